@@ -17,6 +17,16 @@ if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/unit/CMakeLists.txt)
     add_subdirectory(unit)
 endif()
 
+# Each pytest file AREA/test_NAME.py is the test AREA-NAME.
+file(GLOB pytest_files CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} */test_*.py)
+foreach(file ${pytest_files})
+    string(REGEX REPLACE "/test_(.*)\\.py$" "-\\1" name ${file})
+    string(REPLACE "_" "-" name ${name})
+    kafkashark_test(${name} lib/run_pytest.py ${CMAKE_CURRENT_SOURCE_DIR}/${file})
+endforeach()
+
+kafkashark_test(lint ../scripts/lint)
+
 # The generator
 foreach(program run import)
     if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/generator/${program}.py)

@@ -18,8 +18,10 @@ import sys
 import xml.etree.ElementTree as ElementTree
 
 ROOT = os.path.realpath(os.path.join(os.path.dirname(__file__), '..', '..'))
+BUILD = os.path.abspath(os.environ.get('KAFKASHARK_BUILD') or os.path.join(ROOT, 'build'))
 TSHARK = os.path.join(ROOT, 'scripts', 'tshark')
 SKIPPED = 77            # the exit code that tells ctest that a test could not be made here
+IN_CI = os.environ.get('CI') == 'true'
 
 # The same text for everyone, whatever their language and time zone.
 ENVIRONMENT = dict(os.environ, LC_ALL='C.UTF-8', LANGUAGE='', TZ='UTC')
@@ -50,8 +52,7 @@ def tshark(*arguments, environment=None, stderr=False):
 def require_lua():
     """Skips the test where tshark can't run Lua scripts."""
     if not re.search(r'(with\s+|\+)Lua\b', tshark('--version')):
-        print('this tshark has no Lua')
-        sys.exit(SKIPPED)
+        skip('this tshark has no Lua')
 
 
 def script(name):
@@ -284,6 +285,19 @@ def framed(message):
 
 
 # ----------------------------------------------------------------------------------------------------------- results
+def skip_part(reason):
+    """Records that a check cannot run here; scripts/test lists it at the end. With CI=true, the test fails."""
+    if IN_CI:
+        sys.exit('FAILED: %s (a failure, because CI=true)' % reason)
+    print('SKIPPED: ' + reason, flush=True)
+
+
+def skip(reason):
+    """Ends the test as skipped, or as failed with CI=true."""
+    skip_part(reason)
+    sys.exit(SKIPPED)
+
+
 class Report:
     """Collects what is wrong; `end` prints it and exits."""
 

@@ -1,0 +1,56 @@
+"""Fixtures for all pytest files. ctest runs each tests/AREA/test_NAME.py as the test AREA-NAME.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import shutil
+from pathlib import Path
+
+import pytest
+
+import kafkatest
+
+
+@pytest.fixture(scope='session', autouse=True)
+def plugin_loaded():
+    """Without the plugin, the tests would check Wireshark's built-in dissector."""
+    try:
+        kafkatest.require_plugin()
+    except SystemExit as error:
+        pytest.exit(str(error), returncode=1)
+
+
+@pytest.fixture(scope='session')
+def build_dir():
+    return Path(kafkatest.BUILD)
+
+
+@pytest.fixture(scope='session')
+def require_tool():
+    """require_tool(NAME) returns the path of a program. If it is missing, the test is skipped, or fails in CI."""
+    return lambda name: shutil.which(name) or pytest.skip(f'{name} is not installed')
+
+
+def fail_skip_in_ci(report):
+    if kafkatest.IN_CI and report.skipped and not hasattr(report, 'wasxfail'):
+        report.outcome = 'failed'
+        report.longrepr = f'{report.longrepr[2]} (a failure, because CI=true)'
+    return report
+
+
+@pytest.hookimpl(wrapper=True, tryfirst=True)
+def pytest_runtest_makereport():
+    return fail_skip_in_ci((yield))
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_make_collect_report():
+    return fail_skip_in_ci((yield))
+
+
+def pytest_sessionfinish(session, exitstatus):
+    """Tells ctest if every test was skipped."""
+    outcomes = session.config.pluginmanager.get_plugin('terminalreporter').stats
+    nothing_failed = exitstatus in (pytest.ExitCode.OK, pytest.ExitCode.NO_TESTS_COLLECTED)
+    if nothing_failed and 'skipped' in outcomes and 'passed' not in outcomes:
+        session.exitstatus = kafkatest.SKIPPED

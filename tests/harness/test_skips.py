@@ -1,0 +1,37 @@
+"""A test that cannot run is reported as skipped, and fails with CI=true.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+import kafkatest
+
+TESTS = Path(kafkatest.ROOT, 'tests')
+
+
+@pytest.mark.parametrize(('ci', 'status'), [('', 77), ('true', 1)])
+def test_missing_tool_in_a_test_program(ci, status):
+    result = run_python(ci, '-c', 'import kafkatest; kafkatest.skip("no tool")')
+    assert result.returncode == status
+    assert 'no tool' in result.stdout + result.stderr
+
+
+@pytest.mark.parametrize(('ci', 'status', 'summary'), [('', 77, '2 skipped'), ('true', 1, '1 failed, 1 error')])
+def test_missing_tool_and_module_in_pytest(tmp_path, ci, status, summary):
+    shutil.copy(TESTS / 'conftest.py', tmp_path)
+    (tmp_path / 'test_tool.py').write_text('def test(require_tool): require_tool("no-such-tool")')
+    (tmp_path / 'test_module.py').write_text('import pytest; pytest.importorskip("no_such_module")')
+    result = run_python(ci, TESTS / 'lib/run_pytest.py', '--continue-on-collection-errors', tmp_path)
+    assert result.returncode == status, result.stdout
+    assert summary in result.stdout
+
+
+def run_python(ci, *arguments):
+    environment = dict(kafkatest.ENVIRONMENT, CI=ci, PYTHONPATH=str(TESTS / 'lib'))
+    return subprocess.run([sys.executable, '-B', *arguments], env=environment, capture_output=True, text=True)
