@@ -73,6 +73,13 @@ install(FILES docs/man/kafkashark-fetch-schemas.1 docs/man/kafkashark-golden.1 d
     DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
 install(FILES docs/man/kafkashark.7 DESTINATION ${CMAKE_INSTALL_MANDIR}/man7)
 
+add_custom_target(install-personal
+    COMMAND ${CMAKE_COMMAND} -E env KAFKASHARK_BUILD=${PROJECT_BINARY_DIR} scripts/install-personal
+    WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
+    COMMENT "Installing for this user"
+    VERBATIM)
+add_dependencies(install-personal kafkashark kafkashark-log)
+
 add_custom_target(uninstall-personal
     COMMAND ${CMAKE_COMMAND} -E env KAFKASHARK_BUILD=${PROJECT_BINARY_DIR} scripts/install-personal --remove
     WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}

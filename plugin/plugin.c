@@ -66,11 +66,12 @@ plugin_describe(void)
 #endif
 
 static kafka_pref_bool desegment = true;
+static kafka_pref_bool deprecated_reassemble = true;
 
 static int
 dissect_kafka(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
-    return kafka_dissect_stream(tvb, pinfo, tree, desegment, data);
+    return kafka_dissect_stream(tvb, pinfo, tree, desegment && deprecated_reassemble, data);
 }
 
 static void
@@ -103,6 +104,18 @@ register_preferences(void)
                                    "Maximum number of topics, of partitions, of clients and of groups with a row of "
                                    "their own in statistics; further ones are counted as \"others\"", 10,
                                    &kafka_most_rows);
+}
+
+/* Registered last, so that they are at the end of the Preferences dialog. */
+static void
+register_deprecated_preferences(void)
+{
+    module_t *module = prefs_find_module("kafka");
+
+    kafka_register_deprecated_port_preferences(module);
+    prefs_register_bool_preference(module, "reassemble", "Reassemble messages (deprecated)",
+                                   "Has the same effect as kafka.desegment; messages are reassembled if both are set",
+                                   &deprecated_reassemble);
 }
 
 static void
@@ -179,6 +192,7 @@ register_kafka(void)
     register_statistics();
     kafka_register_ports(dissect_kafka);
     register_preferences();
+    register_deprecated_preferences();
 }
 
 static void

@@ -18,7 +18,8 @@
 #include "wireshark/registrar.h"
 
 #define LAST_PORT     65535
-#define DEFAULT_PORTS "9092"
+#define DEFAULT_PORT  9092
+#define DEFAULT_PORTS G_STRINGIFY(DEFAULT_PORT)
 
 /* The preference "Kafka TCP port(s)", which the built-in dissector has registered. */
 #define TCP_PORTS "tcp.port"
@@ -30,9 +31,14 @@ typedef struct {
     range_t *legacy; /* Kafka 0.7 */
 } port_ranges;
 
+/* Each range has two preferences. They cannot share a variable: the Preferences dialog writes both back. */
+typedef struct {
+    port_ranges current, deprecated;
+} port_settings;
+
 static kafka_pref_bool use_plugin = true;
-static port_ranges preferences;         /* except for tcp, which belongs to Wireshark */
-static port_ranges bound; /* what the tables have because of them */
+static port_settings preferences;       /* except for current.tcp, which belongs to Wireshark */
+static port_settings bound; /* what the tables have because of them */
 static range_t *no_ports;
 
 /* One of Wireshark's tables. */
@@ -90,17 +96,24 @@ kafka_register_ports(dissector_t dissector)
 /* ------------------------------------------------------------------------------------------------------- the tables */
 
 static dissector_handle_t
-handle_in_tcp(const port_ranges *ranges, uint32_t port)
+handle_in_tls(const port_settings *ports, uint32_t port)
 {
-    if (value_is_in_range(ranges->legacy, port))
-        return legacy_handle;
-    return value_is_in_range(ranges->tcp, port) || value_is_in_range(ranges->tls, port) ? kafka_handle() : NULL;
+    bool is_tls = value_is_in_range(ports->current.tls, port) || value_is_in_range(ports->deprecated.tls, port);
+
+    return is_tls ? kafka_handle() : NULL;
 }
 
 static dissector_handle_t
-handle_in_tls(const port_ranges *ranges, uint32_t port)
+handle_in_tcp(const port_settings *ports, uint32_t port)
 {
-    return value_is_in_range(ranges->tls, port) ? kafka_handle() : NULL;
+    if (value_is_in_range(ports->current.legacy, port) || value_is_in_range(ports->deprecated.legacy, port))
+        return legacy_handle;
+
+    /* Either preference can add a port, and either can remove the default. */
+    bool in_current = value_is_in_range(ports->current.tcp, port);
+    bool in_deprecated = value_is_in_range(ports->deprecated.tcp, port);
+    bool is_tcp = port == DEFAULT_PORT ? in_current && in_deprecated : in_current || in_deprecated;
+    return is_tcp ? kafka_handle() : handle_in_tls(ports, port);
 }
 
 /*
@@ -133,9 +146,17 @@ keep(range_t **range, range_t *preference)
 }
 
 static void
+keep_ranges(port_ranges *ranges, const port_ranges *wanted)
+{
+    keep(&ranges->tcp, wanted->tcp);
+    keep(&ranges->tls, wanted->tls);
+    keep(&ranges->legacy, wanted->legacy);
+}
+
+static void
 rebind_port(uint32_t port, void *data)
 {
-    const port_ranges *wanted = (const port_ranges *)data;
+    const port_settings *wanted = (const port_settings *)data;
 
     change_port(&in_tcp, port, handle_in_tcp(&bound, port), handle_in_tcp(wanted, port));
     change_port(&in_tls, port, handle_in_tls(&bound, port), handle_in_tls(wanted, port));
@@ -143,27 +164,29 @@ rebind_port(uint32_t port, void *data)
 
 /* Wireshark itself binds the ports of its own preference, tcp.port, and those of Decode As. */
 static void
-bind_ports(port_ranges *wanted)
+bind_ports(port_settings *wanted)
 {
-    const port_ranges *const both[] = { &bound, wanted };
+    const port_settings *const both[] = { &bound, wanted };
 
     for (unsigned i = 0; i < array_length(both); i++) {
-        range_foreach(both[i]->tls, rebind_port, wanted);
-        range_foreach(both[i]->legacy, rebind_port, wanted);
+        range_foreach(both[i]->current.tls, rebind_port, wanted);
+        range_foreach(both[i]->current.legacy, rebind_port, wanted);
+        range_foreach(both[i]->deprecated.tcp, rebind_port, wanted);
+        range_foreach(both[i]->deprecated.tls, rebind_port, wanted);
+        range_foreach(both[i]->deprecated.legacy, rebind_port, wanted);
     }
-    keep(&bound.tcp, wanted->tcp);
-    keep(&bound.tls, wanted->tls);
-    keep(&bound.legacy, wanted->legacy);
+    keep_ranges(&bound.current, &wanted->current);
+    keep_ranges(&bound.deprecated, &wanted->deprecated);
 }
 
 static void
 apply_preferences(void)
 {
-    port_ranges wanted = preferences;
+    port_settings wanted = preferences;
 
-    wanted.tcp = prefs_get_range_value("kafka", TCP_PORTS);
-    if (!use_plugin)
-        wanted.legacy = no_ports;       /* the built-in dissector does not read Kafka 0.7 */
+    wanted.current.tcp = prefs_get_range_value("kafka", TCP_PORTS);
+    if (!use_plugin)                    /* the built-in dissector does not read Kafka 0.7 */
+        wanted.current.legacy = wanted.deprecated.legacy = no_ports;
     kafka_choose_plugin(true); /* takes the built-in's ports, also those that it was given back */
     bind_ports(&wanted);
     kafka_choose_plugin(use_plugin);
@@ -187,18 +210,35 @@ kafka_register_port_preferences(module_t *module)
     in_tcp.replaced = wmem_map_new(wmem_epan_scope(), g_direct_hash, g_direct_equal);
     in_tls.replaced = wmem_map_new(wmem_epan_scope(), g_direct_hash, g_direct_equal);
     no_ports = range_empty(wmem_epan_scope());
-    preferences.tls = range_empty(wmem_epan_scope());
-    preferences.legacy = range_empty(wmem_epan_scope());
-    bound =
-        (port_ranges){ range_empty(wmem_epan_scope()), range_empty(wmem_epan_scope()), range_empty(wmem_epan_scope()) };
+
+    const port_ranges empty = { no_ports, no_ports, no_ports };
+    keep_ranges(&preferences.current, &empty);
+    keep_ranges(&bound.current, &empty);
+    keep_ranges(&bound.deprecated, &empty);
     prefs_register_bool_preference(module, "use_plugin", "Use the Kafkashark plugin",
                                    "Whether to decode Kafka with this plugin or with Wireshark's built-in dissector",
                                    &use_plugin);
     prefs_register_range_preference(module, "tls.port", "Kafka TLS port(s)", "TCP ports to decode as Kafka over TLS",
-                                    &preferences.tls, LAST_PORT);
+                                    &preferences.current.tls, LAST_PORT);
     prefs_register_range_preference(
         module, "legacy.tcp.port", "Kafka 0.7 TCP port(s)",
         "TCP ports to decode as Kafka 0.7 only; on other ports, the first message of "
         "a connection decides",
-        &preferences.legacy, LAST_PORT);
+        &preferences.current.legacy, LAST_PORT);
+}
+
+void
+kafka_register_deprecated_port_preferences(module_t *module)
+{
+    port_ranges *ranges = &preferences.deprecated;
+
+    range_convert_str(wmem_epan_scope(), &ranges->tcp, DEFAULT_PORTS, LAST_PORT);
+    ranges->tls = range_empty(wmem_epan_scope());
+    ranges->legacy = range_empty(wmem_epan_scope());
+    prefs_register_range_preference(module, "tcp_ports", "TCP ports (deprecated)",
+                                    "Has the same effect as kafka.tcp.port", &ranges->tcp, LAST_PORT);
+    prefs_register_range_preference(module, "tls_ports", "TLS ports (deprecated)",
+                                    "Has the same effect as kafka.tls.port", &ranges->tls, LAST_PORT);
+    prefs_register_range_preference(module, "legacy_ports", "Kafka 0.7 ports (deprecated)",
+                                    "Has the same effect as kafka.legacy.tcp.port", &ranges->legacy, LAST_PORT);
 }
