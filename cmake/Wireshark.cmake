@@ -5,8 +5,15 @@
 #
 # SPDX-License-Identifier: GPL-2.0-or-later
 
+function(kafkashark_check_wireshark version)
+    if(version VERSION_LESS 4.0)
+        message(FATAL_ERROR "Kafkashark requires Wireshark 4.0 or later, but found ${version}.")
+    endif()
+endfunction()
+
 find_package(Wireshark CONFIG QUIET)
 if(Wireshark_FOUND)
+    kafkashark_check_wireshark(${Wireshark_VERSION})
     set(wireshark_version ${Wireshark_VERSION})
     set(wireshark_prefix ${Wireshark_INSTALL_PREFIX})
     set(wireshark_plugins ${Wireshark_PLUGIN_INSTALL_DIR})
@@ -15,6 +22,7 @@ if(Wireshark_FOUND)
 else()
     unset(WIRESHARK_FOUND CACHE)                # or what it was at the first time counts
     pkg_check_modules(WIRESHARK REQUIRED IMPORTED_TARGET wireshark)
+    kafkashark_check_wireshark(${WIRESHARK_VERSION})
     add_library(epan ALIAS PkgConfig::WIRESHARK)
     # gmodule's --export-dynamic, which is for programs that load plugins
     set_property(TARGET PkgConfig::WIRESHARK PROPERTY INTERFACE_LINK_OPTIONS)
