@@ -1,21 +1,19 @@
-#!/usr/bin/env python3
-"""Writes all schemas of a schema registry into a folder, for the preference kafka.schema_folder.
+"""Download all schemas of a schema registry into a folder, for the kafka.schema_folder preference.
 
-    scripts/fetch-schemas URL FOLDER            installed: kafkashark-fetch-schemas
+usage: kafkashark-fetch-schemas [-h] [--version] URL FOLDER
 
-URL is that of Confluent's API: http://localhost:8081; of an Apicurio registry http://localhost:8080/apis/ccompat/v7.
-For basic authentication, set REGISTRY_USER and REGISTRY_PASSWORD in the environment, for a bearer token REGISTRY_TOKEN.
+URL is the base of the Confluent-compatible API, such as http://localhost:8081, or for Apicurio
+http://localhost:8080/apis/ccompat/v7. For basic authentication, set the environment variables REGISTRY_USER and
+REGISTRY_PASSWORD. For a bearer token, set REGISTRY_TOKEN.
 
-Writes ID.avsc, ID.proto or ID.json, what JSON schemas refer to under the names that they have for it, and index.json
-with subjects, versions and references. Deleted schemas are included, since records may still use them.
+Each schema is written as ID.avsc, ID.proto or ID.json. Schemas that JSON schemas refer to are also written under their
+reference names, and index.json lists subjects, versions and references. Deleted schemas are included, and ID files from
+earlier runs are kept, because records may still use them.
 
-The folder `protobuf` in it is for Wireshark's Protobuf search paths: it has the newest version of each message type,
-and what .proto files import. Only files that are not in the registry are missing, except for Google's most usual ones.
-What an earlier run has written there and is outdated is removed. ID.avsc and the like stay: records may still use
-schemas that the registry has lost.
+Add FOLDER/protobuf to Wireshark's Protobuf search paths. It holds the latest version of each message type, the imports
+that the registry has, and Google's common well-known types. Outdated files from earlier runs are removed from it.
 
-exit codes: 0: all is well; 1: the registry does not answer as it should; 3: some schemas, which are named, could not be
-written
+exit status: 0 on success, 1 if a registry request failed, 3 if some schemas (listed on stderr) could not be written
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -29,6 +27,8 @@ import sys
 import urllib.error
 import urllib.parse
 import urllib.request
+
+from . import __version__
 
 ENDINGS = {'AVRO': 'avsc', 'PROTOBUF': 'proto', 'JSON': 'json'}
 KEPT = 'id', 'guid', 'subject', 'version', 'schemaType', 'references'   # in index.json
@@ -238,11 +238,15 @@ def export(schemas, folder):
 
 
 def main():
+    usage = __doc__.partition('SPDX')[0].strip()
+    if sys.argv[1:] == ['--version']:
+        print('kafkashark-fetch-schemas', __version__)
+        return
     if sys.argv[1:] in (['-h'], ['--help']):
-        print(__doc__.strip())
+        print(usage)
         return
     if len(sys.argv) != 3 or sys.argv[1].startswith('-'):
-        sys.exit(__doc__.strip())
+        sys.exit(usage)
     url, folder = sys.argv[1], os.path.realpath(sys.argv[2])
     try:
         schemas = Registry(url).schemas()

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Writes the Kafka messages of a capture as text, for regression tests of a client or broker: docs/regression-tests.md.
 
 What changes from run to run is made alike. IDs are numbered in the order in which they appear: UUIDs, also within other
@@ -15,11 +14,12 @@ import decimal
 import difflib
 import os
 import re
-import shutil
 import signal
 import subprocess
 import sys
 import xml.etree.ElementTree as ElementTree
+
+from . import __version__, golden_format, wireshark
 
 # The same text for everyone, whatever their language, time zone and preferences.
 ENVIRONMENT = dict(os.environ, LC_ALL='C.UTF-8', LANGUAGE='', TZ='UTC', WIRESHARK_CONFIG_DIR='/nonexistent')
@@ -30,13 +30,9 @@ class Failure(Exception):
 
 
 def tshark(*arguments):
-    """What tshark prints: the one beside this program, or else the one on the PATH."""
-    beside = os.path.join(os.path.dirname(os.path.realpath(__file__)), 'tshark')
-    program = beside if os.path.exists(beside) else shutil.which('tshark')
-    if not program:
-        raise Failure('tshark is not installed')
-    run = subprocess.run([program, *arguments], env=ENVIRONMENT, stdin=subprocess.DEVNULL, capture_output=True,
-                         check=False)
+    """What tshark prints."""
+    run = subprocess.run([wireshark.find_tshark(), *arguments], env=ENVIRONMENT, stdin=subprocess.DEVNULL,
+                         capture_output=True, check=False)
     if run.returncode:
         lines = [line for line in run.stderr.decode('utf-8', 'replace').splitlines()
                  if line and not line.startswith('Running as user')]        # a list of all that is valid may follow
@@ -118,7 +114,7 @@ WIDTH = 120
 def below(item):
     """The items below one that say something."""
     return [child for child in item if child.get('hide') != 'yes' and child.get('size') != '0' and
-            not LEFT_OUT.fullmatch(child.get('name').split('.')[-1])]
+            not LEFT_OUT.fullmatch(child.get('name').split('.')[-1]) and not golden_format.is_newer_expert(child)]
 
 
 def label(item):
@@ -241,32 +237,38 @@ def difference(expected, lines, name):
 
 
 def main():
+    for number in signal.SIGPIPE, signal.SIGINT:
+        signal.signal(number, signal.SIG_DFL)
+    sys.stdout.reconfigure(encoding='utf-8')
     parser = argparse.ArgumentParser(
-        description='Writes the Kafka messages of a capture as text that is the same in each run of a test.',
-        epilog='Exit code: 0; 1 if --check finds a difference; 2 if something could not be read.')
-    parser.add_argument('capture', metavar='CAPTURE')
-    parser.add_argument('--check', metavar='FILE', help='compare with the text in FILE and print the difference')
-    parser.add_argument('--exact', action='store_true', help='all that Wireshark shows, with what changes')
-    parser.add_argument('-Y', metavar='FILTER', default='kafka', help='only frames that match, as in tshark')
+        description='Print the Kafka messages of a capture as text that is stable across test runs.',
+        epilog='exit status: 0 on success, 1 if --check finds a difference, 2 if an input could not be read')
+    parser.add_argument('capture', metavar='CAPTURE', help='a pcap or pcapng file')
+    parser.add_argument('--version', action='version', version='kafkashark-golden ' + __version__)
+    parser.add_argument('--check', metavar='FILE', help='compare with the text in FILE and print a diff')
+    parser.add_argument('--exact', action='store_true',
+                        help='print the full dissection, including values that vary between runs')
+    parser.add_argument('-Y', metavar='FILTER', default='kafka', help='include only frames that match a display filter')
     parser.add_argument('-d', metavar='PORT,PROTOCOL', action='append', default=[],
-                        help='decode a port as in tshark: tcp.port==19092,kafka')
-    parser.add_argument('-o', metavar='PREFERENCE', action='append', default=[], help='set a preference as in tshark')
+                        help='Decode As rule for tshark, such as tcp.port==19092,kafka')
+    parser.add_argument('-o', metavar='PREFERENCE', action='append', default=[],
+                        help='set a tshark preference, as NAME:VALUE')
     a = parser.parse_args()
     options = ['-Y', 'kafka && (%s)' % a.Y]
     for option, values in ('-d', a.d), ('-o', a.o):
         options += [word for value in values for word in (option, value)]
     try:
         if 'kafkashark.so' not in tshark('-G', 'plugins'):
-            raise Failure('tshark does not load the plugin Kafkashark. As root, it ignores those in personal folders')
+            raise Failure(wireshark.missing_plugin_message())
         lines = (exact if a.exact else alike)(a.capture, options)
         if not lines:
             raise Failure('%s: no Kafka messages' % a.capture)
         if not a.check:
             print('\n'.join(lines))
             return 0
-        with open(a.check, encoding='utf-8') as file:
-            expected = file.read().removesuffix('\n').split('\n')
-    except (Failure, OSError, UnicodeDecodeError) as failure:
+        with open(a.check, 'rb') as file:
+            expected = golden_format.decode(file.read()).removesuffix('\n').split('\n')
+    except (Failure, wireshark.SetupError, OSError, UnicodeDecodeError) as failure:
         print('%s: %s' % (parser.prog, failure), file=sys.stderr)
         return 2
     for line in difference(expected, lines, a.check):
@@ -275,7 +277,4 @@ def main():
 
 
 if __name__ == '__main__':
-    for number in signal.SIGPIPE, signal.SIGINT:
-        signal.signal(number, signal.SIG_DFL)
-    sys.stdout.reconfigure(encoding='utf-8')
     sys.exit(main())

@@ -7,11 +7,13 @@ import os
 import re
 import sys
 
-DESCRIPTION = """Writes a row for each Kafka request in captures, with its response, into a folder of Parquet files.
-Run it again to go on with a scan that was interrupted, or to add captures: what is done is not done again."""
-AFTER = """What stands behind -- tells tshark how to decode: -- -d tcp.port==19092,kafka
+from kafkashark import __version__
 
-exit codes: 0: all is well; 1: the scan could not be made; 2: wrong options; 3: some captures could not be read"""
+DESCRIPTION = """Write one row per Kafka request and its response to a folder of Parquet files.
+Run it again to resume an interrupted scan or to add captures. Files that were already scanned are skipped."""
+AFTER = """Arguments after -- are decoding options for tshark, such as: -- -d tcp.port==19092,kafka
+
+exit status: 0 on success, 1 if the scan failed, 2 for invalid options, 3 if some captures could not be read"""
 UNITS = {'': 1, 'K': 10**3, 'M': 10**6, 'G': 10**9, 'T': 10**12}
 
 
@@ -32,19 +34,20 @@ def arguments():
     parser = argparse.ArgumentParser(prog='kafkashark-scan', description=DESCRIPTION, epilog=AFTER,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument('captures', nargs='*', type=name, metavar='CAPTURE',
-                        help='a file, folder or glob; also s3://…')
+                        help='a file, folder, glob or s3:// URL')
     parser.add_argument('-o', '--output', required=True, type=name, metavar='FOLDER',
-                        help='the folder of the dataset')
+                        help='the dataset folder to create or update')
     parser.add_argument('-j', '--workers', type=int, default=os.cpu_count(), metavar='N',
-                        help='captures that are read at a time (default: %(default)s)')
+                        help='number of captures to read in parallel (default: %(default)s)')
     parser.add_argument('--memory', type=size, metavar='SIZE',
                         default=os.sysconf('SC_PAGE_SIZE') * os.sysconf('SC_PHYS_PAGES') * 3 // 4,
-                        help='memory for all tsharks of a machine together: 8G (default: three quarters of it)')
+                        help='total memory limit for tshark per machine, such as 8G (default: 75%% of RAM)')
     parser.add_argument('--scheduler', metavar='ADDRESS',
-                        help='run on the Dask cluster with this scheduler: tcp://host:8786')
+                        help='run on a Dask cluster, such as tcp://host:8786')
     parser.add_argument('--watch', type=name, metavar='FOLDER',
-                        help='follow the files that dumpcap -b writes there, until interrupted')
-    parser.add_argument('-q', '--quiet', action='store_true', help='no progress bar')
+                        help='scan the files of a ring buffer as they are closed, until interrupted')
+    parser.add_argument('-q', '--quiet', action='store_true', help='do not show a progress bar')
+    parser.add_argument('--version', action='version', version='%(prog)s ' + __version__)
     words = sys.argv[1:]
     at = words.index('--') if '--' in words else len(words)
     chosen = parser.parse_args(words[:at])

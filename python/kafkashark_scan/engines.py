@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 import concurrent.futures
 import os
+import pathlib
 import tempfile
 import zipfile
 
@@ -63,13 +64,13 @@ class Cluster:
 
     def send_package(self):
         """Workers get this program from here."""
-        package = os.path.dirname(os.path.realpath(__file__))
+        top = pathlib.Path(__file__).resolve().parent.parent
         with tempfile.TemporaryDirectory() as folder:
             path = os.path.join(folder, 'kafkashark_scan.zip')
             with zipfile.ZipFile(path, 'w') as archive:
-                for name in sorted(os.listdir(package)):
-                    if name.endswith('.py'):
-                        archive.write(os.path.join(package, name), 'kafkashark_scan/' + name)
+                for package in 'kafkashark', 'kafkashark_scan':
+                    for module in sorted((top / package).glob('*.py')):
+                        archive.write(module, module.relative_to(top))
             self.client.upload_file(path)
 
     def submit(self, capture, job, workers=None):

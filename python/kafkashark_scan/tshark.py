@@ -10,6 +10,8 @@ import subprocess
 import tempfile
 import threading
 
+from kafkashark import wireshark
+
 from . import rows
 from .captures import Fatal, Unusable, is_local, reading
 
@@ -35,7 +37,10 @@ def complaint(lines):
 
 def program():
     """The tshark of this machine."""
-    return os.environ.get('KAFKASHARK_SCAN_TSHARK') or 'tshark'
+    try:
+        return wireshark.find_tshark()
+    except wireshark.SetupError as error:
+        raise Fatal(str(error)) from error
 
 
 def environment():
@@ -88,7 +93,7 @@ def exchanges(path, job, is_part=False):
                                      for line in errors):
         raise Killed('tshark needs more than %d MB for it (--memory), or has crashed' % (job['memory'] // 1000000))
     if any('Invalid -z argument' in line for line in errors):
-        raise Fatal('%s does not have the plugin Kafkashark' % program())
+        raise Fatal(wireshark.missing_plugin_message())
     if code in (1, 126, 127):           # an option is wrong, or there is no tshark; if it is the capture, the code is 2
         raise Fatal(complaint(errors))
     if code or not has_begun:

@@ -17,9 +17,11 @@ import zlib
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 sys.path.insert(0, os.path.join(HERE, '..', 'lib'))
+sys.path.insert(0, os.path.join(HERE, '..', '..', 'python'))
 import kafkatest
+from kafkashark import golden
 
-golden = kafkatest.script('golden')
+os.environ['KAFKASHARK_SCAN_TSHARK'] = kafkatest.TSHARK
 SHOWN = 200         # lines of a difference
 
 

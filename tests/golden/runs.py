@@ -137,7 +137,7 @@ def search_path(folder):
     with open(os.path.join(programs, 'tshark'), 'w', encoding='utf-8') as file:
         file.write("#!/bin/sh\nPATH='%s' exec '%s' \"$@\"\n" % (os.environ['PATH'], kafkatest.TSHARK))
     os.chmod(file.name, 0o755)
-    return os.pathsep.join((programs, folder, os.environ['PATH']))
+    return os.pathsep.join((programs, os.path.join(folder, 'usr/bin'), os.environ['PATH']))
 
 
 def check_secrets(report):
@@ -151,7 +151,9 @@ def check_secrets(report):
 
 def check_installed(report, expected, folder):
     """By itself, it takes the tshark on the PATH, which must have the plugin."""
-    program = shutil.copy(PROGRAM, os.path.join(folder, 'kafkashark-golden'))
+    shutil.copytree(os.path.join(kafkatest.ROOT, 'python'), os.path.join(folder, 'usr/share/kafkashark/python'))
+    os.mkdir(os.path.join(folder, 'usr/bin'))
+    program = shutil.copy(PROGRAM, os.path.join(folder, 'usr/bin/kafkashark-golden'))
     code, _, complaint = run(RUNS[1], program=program, WIRESHARK_PLUGIN_DIR='/nonexistent')
     report.check(code == 2 and 'does not load' in complaint, 'without the plugin: %d %s' % (code, complaint))
     report.check(run(RUNS[1], '--check', expected, program=program, PATH=search_path(folder)) == (0, '', ''),

@@ -69,6 +69,7 @@ class Cluster:
 
     def worker(self, tshark):
         return self.start('worker', '--scheduler-file', self.file(), '--nthreads', '1', '--no-nanny',
+                          '--host', '127.0.0.1',
                           environment={'KAFKASHARK_SCAN_TSHARK': tshark, 'SAYS_IN': self.folder})
 
 
@@ -90,6 +91,7 @@ def serve_captures(stack):
     server.start()
     stack.callback(server.stop)
     os.environ.update(AWS_ACCESS_KEY_ID='name', AWS_SECRET_ACCESS_KEY='secret', AWS_DEFAULT_REGION='us-east-1',
+                      AWS_EC2_METADATA_DISABLED='true',
                       AWS_ENDPOINT_URL='http://127.0.0.1:%d' % server.get_host_and_port()[1])
     storage = fsspec.filesystem('s3')
     storage.mkdir('broker-1')

@@ -10,6 +10,7 @@ import os
 import re
 import shutil
 import signal
+import socket
 import subprocess
 import tempfile
 import threading
@@ -200,9 +201,11 @@ def check_output(faults):
                                   before=AS_OTHERS if os.geteuid() == 0 else ())
         faults.report.check(re.fullmatch(r'kafkashark-scan: %s: [A-Z][a-z ]+\n' % output, complaint),
                             'an output that cannot be: %r' % complaint)
-    complaint = scanning.scan(faults.good, '-o', 's3://bucket/output', code=1, environment={
-        'AWS_ENDPOINT_URL': 'http://127.0.0.1:1', 'AWS_MAX_ATTEMPTS': '1', 'AWS_ACCESS_KEY_ID': 'name',
-        'AWS_SECRET_ACCESS_KEY': 'secret'})
+    with socket.socket() as refusing:
+        refusing.bind(('127.0.0.1', 0))
+        complaint = scanning.scan(faults.good, '-o', 's3://bucket/output', code=1, environment={
+            'AWS_ENDPOINT_URL': 'http://%s:%d' % refusing.getsockname(), 'AWS_MAX_ATTEMPTS': '1',
+            'AWS_ACCESS_KEY_ID': 'name', 'AWS_SECRET_ACCESS_KEY': 'secret', 'AWS_EC2_METADATA_DISABLED': 'true'})
     faults.report.check(complaint.startswith('kafkashark-scan: s3://bucket/output: ') and complaint.count('\n') == 1,
                         'no storage: %r' % complaint)
     complaint = scanning.scan('--watch', faults.path('nowhere'), '-o', faults.path('watched'), code=1)
@@ -288,7 +291,7 @@ def check_options(faults):
         faults.report.check(text in complaint, '%s: %r' % (words, complaint))
     scanning.scan(faults.good, '-o', faults.path('options'))
     for words, environment, text in ((('-d', 'x==1,kafka'), {}, 'Unknown layer type -- x'), (
-            (), {'KAFKASHARK_BUILTIN': 'yes'}, 'tshark does not have the plugin Kafkashark'), (
+            (), {'KAFKASHARK_BUILTIN': 'yes'}, 'run scripts/install-personal in a built checkout'), (
             (), {'KAFKASHARK_SCAN_TSHARK': '/nowhere'}, 'No such file or directory')):
         complaint = scanning.scan(faults.good, kafkatest.captures()[OTHER], '-o', faults.path('options'), '--', *words,
                                   code=1, environment=environment)

@@ -1,0 +1,6 @@
+"""Kafkashark's programs that need only the standard library, and the code that all Python programs share.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+__version__ = '0.2.0'

@@ -1,0 +1,40 @@
+"""Keeps stored golden texts valid, also when the plugin learns to say more about the same bytes.
+
+Generated fields, and expert infos attached to a field, have no bytes and are never part of the text. An expert info
+that is an item of its own does cover bytes. It is part of the text only if format version 1 had it.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import codecs
+import io
+from xml.etree.ElementTree import Element
+
+# Never extend this list: that would change the texts that users have committed.
+VERSION_1_NAMES = """
+    access_denied bad_array_length bad_batch_length bad_bytes_length bad_compression bad_crc bad_index_entry
+    bad_null bad_offset_delta bad_record_length bad_records_count bad_size bad_string_length bad_struct_marker
+    bad_tagged_field bad_token bad_value bad_varint data_loss decompression_limit empty_compression error_code
+    fallback fenced hanging_transaction log_gap malformed missing_topic nested_compression no_begin no_request
+    not_offered offsets_go_back open_transaction partial_batch poll_timeout producer_gap producer_retry rebalance
+    retriable_error routine_error slow streams_not_ready throttled too_many_items torn_batch trailing truncation
+    unanswered unclean_epoch under_replicated unknown_api unknown_content unknown_magic unknown_version
+"""
+VERSION_1_EXPERTS = frozenset(f'kafka.expert.{name}' for name in VERSION_1_NAMES.split())
+
+
+def decode(stored: bytes) -> str:
+    """Decode a stored text as editors and PowerShell save it: with or without a BOM, with any line ending."""
+    is_utf16 = stored.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    return io.TextIOWrapper(io.BytesIO(stored), encoding='utf-16' if is_utf16 else 'utf-8-sig').read()
+
+
+def is_newer_expert(item: Element) -> bool:
+    """Return whether a PDML item is only an expert info that format version 1 does not have."""
+    if item.get('name'):
+        return False
+    children = [child for child in item if child.get('hide') != 'yes']
+    if not children or any(child.get('name') != '_ws.expert' for child in children):
+        return False
+    names = (field.get('name', '') for field in children[0])
+    return any(name.startswith('kafka.expert.') and name not in VERSION_1_EXPERTS for name in names)

@@ -1,0 +1,32 @@
+"""Finds tshark, and explains what to do if it or the plugin is missing.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import os
+import shutil
+import sys
+from pathlib import Path
+
+INSTALL_PLUGIN = 'Install the wireshark-kafkashark package, or run scripts/install-personal in a built checkout'
+
+
+class SetupError(Exception):
+    """Wireshark is not installed properly. The message includes the remedy."""
+
+
+def find_tshark() -> str:
+    """Return the tshark named by KAFKASHARK_SCAN_TSHARK, else the one next to this program, else the one on PATH."""
+    if configured := os.environ.get('KAFKASHARK_SCAN_TSHARK'):
+        return configured
+    program = Path(sys.argv[0]).resolve()
+    found = (program.is_file() and shutil.which(str(program.with_name('tshark')))) or shutil.which('tshark')
+    if not found:
+        raise SetupError('tshark is not installed (on Debian and Ubuntu: apt install tshark)')
+    return found
+
+
+def missing_plugin_message() -> str:
+    """Return the error message for a tshark that runs without the plugin."""
+    as_root = ' (as root, it ignores personal plugins)' if os.geteuid() == 0 else ''
+    return f'{find_tshark()} does not load the Kafkashark plugin{as_root}. {INSTALL_PLUGIN}'
