@@ -3,8 +3,11 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 
 pkg_check_modules(GLIB REQUIRED IMPORTED_TARGET glib-2.0 gmodule-2.0)
-pkg_check_modules(JSON REQUIRED IMPORTED_TARGET json-glib-1.0)
 pkg_check_modules(CODECS REQUIRED IMPORTED_TARGET zlib snappy liblz4 libzstd)
+
+# json-c is linked statically where its archive is installed: Wireshark's Windows and macOS bundles do not ship it.
+pkg_check_modules(JSON_C REQUIRED json-c>=0.15)
+find_library(KAFKASHARK_JSON_C NAMES libjson-c.a json-c-static json-c HINTS ${JSON_C_LIBRARY_DIRS} REQUIRED)
 
 set(generated ${PROJECT_SOURCE_DIR}/generated)
 include(${generated}/sources.cmake OPTIONAL RESULT_VARIABLE found)
@@ -36,7 +39,8 @@ set_target_properties(kafka-written PROPERTIES
     POSITION_INDEPENDENT_CODE ON
     C_EXTENSIONS OFF)                   # so that what only POSIX has is not declared …
 target_compile_options(kafka-written PRIVATE -Werror=implicit-function-declaration)     # … and can't be called
-target_link_libraries(kafka-written PUBLIC kafka-generated PkgConfig::CODECS PkgConfig::JSON)
+target_link_libraries(kafka-written PUBLIC kafka-generated PkgConfig::CODECS ${KAFKASHARK_JSON_C})
+target_include_directories(kafka-written SYSTEM PRIVATE ${JSON_C_INCLUDE_DIRS})
 
 if(PROJECT_IS_TOP_LEVEL)
     add_library(kafkashark MODULE)
@@ -47,6 +51,9 @@ else()
 endif()
 set_target_properties(kafkashark PROPERTIES LINKER_LANGUAGE C PREFIX "")
 target_link_libraries(kafkashark PRIVATE kafka-written kafka-generated)
+if(NOT (APPLE OR WIN32))                # json-glib, which desktop themes load, has symbols with the same names
+    target_link_options(kafkashark PRIVATE LINKER:--exclude-libs,libjson-c.a)
+endif()
 if(NOT PROJECT_IS_TOP_LEVEL)
     return()
 endif()

@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-#include "canonical.h"
+#include "avro/canonical.h"
 
 #define MOST_REFERENCES 1000 /* that are followed from a schema */
 #define RETRY_LOOKS     20   /* what it costs to try a schema again, in looks at others */
@@ -24,10 +24,9 @@ compile(kafka_schema *schema)
         return &content->own;
 
     kafka_pool *pool = kafka_schema_pool(schema->source), part = kafka_pool_part(pool, strlen(schema->text));
-    JsonNode *root = kafka_schemas_parse(schema->source, schema->text, strlen(schema->text));
+    kafka_json *root = kafka_schemas_parse(schema->source, schema->text, strlen(schema->text));
     content->own = kafka_avro_compile(&part, root);
-    if (root)
-        json_node_unref(root);
+    kafka_json_free(root);
     kafka_pool_give_back(pool, &part);
     content->is_compiled = true;
     return &content->own;

@@ -6,7 +6,7 @@
 
 #include "avro_names.h"
 
-#include "avro_fields.h"
+#include "avro/avro_fields.h"
 #include "schemas.h"
 #include "wireshark/builtin.h"
 

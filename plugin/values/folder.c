@@ -42,7 +42,7 @@ static void G_GNUC_PRINTF(3, 4) add_error(errors *e, const char *file, const cha
 
 /* ID -> its object in index.json, which has the references. */
 typedef struct {
-    JsonNode *root;
+    kafka_json *root;
     GHashTable *by_id;
 } schema_index;
 
@@ -78,13 +78,13 @@ read_index(errors *e)
         return found;
     found.root = kafka_json_parse(text, strlen(text));
     g_free(text);
-    if (!found.root || !JSON_NODE_HOLDS_ARRAY(found.root)) {
+    if (!found.root || !kafka_json_is_array(found.root)) {
         add_error(e, "index.json", "No valid JSON, or no array");
         return found;
     }
-    JsonArray *entries = json_node_get_array(found.root);
-    for (unsigned i = 0; i < json_array_get_length(entries); i++) {
-        JsonObject *entry = kafka_json_object(json_array_get_element(entries, i));
+    kafka_json *entries = found.root;
+    for (unsigned i = 0; i < kafka_json_length(entries); i++) {
+        kafka_json *entry = kafka_json_element(entries, i);
         int64_t id = kafka_json_integer(entry, "id");
         if (id >= 0)
             g_hash_table_insert(found.by_id, g_memdup2(&id, sizeof id), entry);
@@ -124,10 +124,10 @@ add_key(kafka_schema *schema, const char *name)
 static void
 add_versions(const schema_index *all)
 {
-    JsonArray *entries = all->root && JSON_NODE_HOLDS_ARRAY(all->root) ? json_node_get_array(all->root) : NULL;
+    kafka_json *entries = all->root && kafka_json_is_array(all->root) ? all->root : NULL;
 
-    for (unsigned i = 0; entries && i < json_array_get_length(entries); i++) {
-        JsonObject *entry = kafka_json_object(json_array_get_element(entries, i));
+    for (unsigned i = 0; entries && i < kafka_json_length(entries); i++) {
+        kafka_json *entry = kafka_json_element(entries, i);
         const char *subject = kafka_json_string(entry, "subject");
         char *key = g_strdup_printf(KAFKA_KEY_ID, kafka_json_integer(entry, "id"));
         if (subject)
@@ -156,7 +156,7 @@ read_schema(const char *file, const schema_index *all, errors *e)
     int64_t id = 0;
     if (text && kinds[i].kind == KAFKA_SCHEMA_AVRO)
         kafka_json_blank_comments(text);
-    JsonObject *entry = is_number(name, &id) ? (JsonObject *)g_hash_table_lookup(all->by_id, &id) : NULL;
+    kafka_json *entry = is_number(name, &id) ? (kafka_json *)g_hash_table_lookup(all->by_id, &id) : NULL;
     kafka_schema *schema = text ? kafka_schema_add(KAFKA_SCHEMAS_OF_FOLDER, kinds[i].kind, text,
                                                    kafka_json_array(entry, "references"), file)
                                 : NULL;
@@ -247,8 +247,7 @@ read_files(errors *e)
     g_ptr_array_free(names, TRUE);
     add_versions(&found);
     g_hash_table_destroy(found.by_id);
-    if (found.root)
-        json_node_unref(found.root);
+    kafka_json_free(found.root);
     kafka_schema_foreach(KAFKA_SCHEMAS_OF_FOLDER, check_schema, e);
 }
 

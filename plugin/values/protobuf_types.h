@@ -7,7 +7,7 @@
 #ifndef KAFKA_VALUES_PROTOBUF_TYPES_H
 #define KAFKA_VALUES_PROTOBUF_TYPES_H
 
-#include "pool.h"
+#include "avro/pool.h"
 
 /** The message types of a schema, by all that serializers call them. */
 typedef struct kafka_message_types kafka_message_types;

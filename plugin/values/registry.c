@@ -25,7 +25,7 @@ typedef struct {
 
 /* An object that has the schema, from an answer, a request or a record; the other members are there or not. */
 static kafka_schema *
-learn_entry(JsonObject *entry, const char *origin)
+learn_entry(kafka_json *entry, const char *origin)
 {
     const char *text = kafka_json_string(entry, "schema");
 
@@ -37,7 +37,7 @@ learn_entry(JsonObject *entry, const char *origin)
 
 /* The names of a schema in an object, which may be another one than that with the schema. */
 static void
-learn_names(kafka_schema *schema, JsonObject *entry, const char *subject)
+learn_names(kafka_schema *schema, kafka_json *entry, const char *subject)
 {
     int64_t id = kafka_json_integer(entry, "id"), version = kafka_json_integer(entry, "version");
     const char *guid = kafka_json_string(entry, "guid");
@@ -55,7 +55,7 @@ learn_names(kafka_schema *schema, JsonObject *entry, const char *subject)
 
 /* GET /schemas/ids/ID */
 static void
-learn_id(const exchange *e, JsonObject *answer)
+learn_id(const exchange *e, kafka_json *answer)
 {
     kafka_schema *schema = learn_entry(answer, e->origin);
 
@@ -65,31 +65,30 @@ learn_id(const exchange *e, JsonObject *answer)
 
 /* POST /subjects/SUBJECT, GET /subjects/SUBJECT/versions/VERSION: the answer has all of it. */
 static void
-learn_version(const exchange *e, JsonObject *answer)
+learn_version(const exchange *e, kafka_json *answer)
 {
     learn_names(learn_entry(answer, e->origin), answer, NULL);
 }
 
 /* POST /subjects/SUBJECT/versions: the schema can be only in the request, its ID only in the answer. */
 static void
-learn_new_version(const exchange *e, JsonObject *answer)
+learn_new_version(const exchange *e, kafka_json *answer)
 {
-    JsonNode *root = e->request ? kafka_schemas_parse(KAFKA_SCHEMAS_OF_CAPTURE, e->request, strlen(e->request)) : NULL;
+    kafka_json *root = e->request ? kafka_schemas_parse(KAFKA_SCHEMAS_OF_CAPTURE, e->request, strlen(e->request)) : NULL;
     kafka_schema *schema = learn_entry(answer, e->origin);
 
     if (!schema)
-        schema = learn_entry(kafka_json_object(root), e->origin);
+        schema = learn_entry(root, e->origin);
     learn_names(schema, answer, e->name);
-    if (root)
-        json_node_unref(root);
+    kafka_json_free(root);
 }
 
 /* GET /schemas: an array of all. */
 static void
-learn_list(const exchange *e, JsonArray *entries)
+learn_list(const exchange *e, kafka_json *entries)
 {
-    for (unsigned i = 0; i < json_array_get_length(entries); i++) {
-        JsonObject *entry = kafka_json_object(json_array_get_element(entries, i));
+    for (unsigned i = 0; i < kafka_json_length(entries); i++) {
+        kafka_json *entry = kafka_json_element(entries, i);
         if (kafka_json_string(entry, "subject") && kafka_json_integer(entry, "version") > 0)
             learn_names(learn_entry(entry, e->origin), entry, NULL);
     }
@@ -101,23 +100,22 @@ learn_list(const exchange *e, JsonArray *entries)
 static kafka_schema_kind
 guess_kind(const char *text)
 {
-    JsonNode *root = kafka_schemas_parse(KAFKA_SCHEMAS_OF_CAPTURE, text, strlen(text));
-    JsonObject *object = kafka_json_object(root);
+    kafka_json *root = kafka_schemas_parse(KAFKA_SCHEMAS_OF_CAPTURE, text, strlen(text));
+    kafka_json *object = root;
     kafka_schema_kind kind = !root ? KAFKA_SCHEMA_PROTOBUF : KAFKA_SCHEMA_AVRO;
 
-    if (object && (json_object_has_member(object, "$schema") || json_object_has_member(object, "properties")))
+    if (object && (kafka_json_member(object, "$schema") || kafka_json_member(object, "properties")))
         kind = KAFKA_SCHEMA_JSON;
-    if (root)
-        json_node_unref(root);
+    kafka_json_free(root);
     return kind;
 }
 
 /* POST /artifacts: the answer has the names; the schema is the request, or in it where it refers to others. */
 static void
-learn_artifact(const exchange *e, JsonObject *answer)
+learn_artifact(const exchange *e, kafka_json *answer)
 {
-    JsonNode *root = e->request ? kafka_schemas_parse(KAFKA_SCHEMAS_OF_CAPTURE, e->request, strlen(e->request)) : NULL;
-    const char *content = kafka_json_string(kafka_json_object(root), "content");
+    kafka_json *root = e->request ? kafka_schemas_parse(KAFKA_SCHEMAS_OF_CAPTURE, e->request, strlen(e->request)) : NULL;
+    const char *content = kafka_json_string(root, "content");
     int64_t global_id = kafka_json_integer(answer, "globalId"), content_id = kafka_json_integer(answer, "contentId");
 
     if (e->request && global_id >= 0) {
@@ -128,8 +126,7 @@ learn_artifact(const exchange *e, JsonObject *answer)
         if (content_id >= 0)
             kafka_schema_set_key(schema, KAFKA_KEY_CONTENT, content_id);
     }
-    if (root)
-        json_node_unref(root);
+    kafka_json_free(root);
 }
 
 /* GET /ids/globalIds/ID, and Confluent's GET /schemas/ids/ID/schema: the answer is the schema. */
@@ -155,8 +152,8 @@ learn_content(const exchange *e)
  */
 typedef struct {
     const char *path;
-    void (*object)(const exchange *e, JsonObject *answer);
-    void (*array)(const exchange *e, JsonArray *answer);
+    void (*object)(const exchange *e, kafka_json *answer);
+    void (*array)(const exchange *e, kafka_json *answer);
     void (*text)(const exchange *e);
     bool needs_request;
 } registry_call;
@@ -228,16 +225,15 @@ kafka_learn_answer(const char *uri, const char *request, const char *answer, con
     char *name = NULL;
     const registry_call *call = find_call(uri, &name);
     exchange e = { name, request, answer, origin };
-    JsonNode *root = call && !call->text ? kafka_schemas_parse(KAFKA_SCHEMAS_OF_CAPTURE, answer, strlen(answer)) : NULL;
+    kafka_json *root = call && !call->text ? kafka_schemas_parse(KAFKA_SCHEMAS_OF_CAPTURE, answer, strlen(answer)) : NULL;
 
     if (call && call->text)
         call->text(&e);
-    if (root && call->object && JSON_NODE_HOLDS_OBJECT(root))
-        call->object(&e, json_node_get_object(root));
-    if (root && call->array && JSON_NODE_HOLDS_ARRAY(root))
-        call->array(&e, json_node_get_array(root));
-    if (root)
-        json_node_unref(root);
+    if (root && call->object && kafka_json_is_object(root))
+        call->object(&e, root);
+    if (root && call->array && kafka_json_is_array(root))
+        call->array(&e, root);
+    kafka_json_free(root);
     g_free(name);
 }
 
@@ -251,10 +247,9 @@ kafka_learn_schema_record(const kafka_reader *r, const kafka_value *value)
     if (!g_strstr_len(text, value->length, "\"schema\""))     /* a setting, or that something was deleted */
         return;
 
-    JsonNode *root = kafka_schemas_parse(KAFKA_SCHEMAS_OF_CAPTURE, text, (size_t)value->length);
-    JsonObject *entry = kafka_json_object(root);
+    kafka_json *root = kafka_schemas_parse(KAFKA_SCHEMAS_OF_CAPTURE, text, (size_t)value->length);
+    kafka_json *entry = root;
     char *origin = wmem_strdup_printf(r->pinfo->pool, "frame %u", r->pinfo->num);
     learn_names(learn_entry(entry, origin), entry, NULL);
-    if (root)
-        json_node_unref(root);
+    kafka_json_free(root);
 }

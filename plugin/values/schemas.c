@@ -91,7 +91,7 @@ kafka_schemas_clear(kafka_schema_source source)
     }
 }
 
-JsonNode *
+kafka_json *
 kafka_schemas_parse(kafka_schema_source source, const char *text, size_t length)
 {
     open_store(source);
@@ -103,13 +103,13 @@ kafka_schemas_parse(kafka_schema_source source, const char *text, size_t length)
  * it refers to.
  */
 static char *
-guid_of(const char *text, JsonArray *references)
+guid_of(const char *text, kafka_json *references)
 {
     GChecksum *md5 = g_checksum_new(G_CHECKSUM_MD5);
 
     g_checksum_update(md5, (const guchar *)text, -1);
-    for (unsigned i = 0; references && i < json_array_get_length(references); i++) {
-        JsonObject *reference = kafka_json_object(json_array_get_element(references, i));
+    for (unsigned i = 0; references && i < kafka_json_length(references); i++) {
+        kafka_json *reference = kafka_json_element(references, i);
         const char *name = kafka_json_string(reference, "name"), *subject = kafka_json_string(reference, "subject");
         uint32_t version = GUINT32_TO_BE((uint32_t)kafka_json_integer(reference, "version"));
         g_checksum_update(md5, (const guchar *)(name ? name : ""), -1);
@@ -123,13 +123,13 @@ guid_of(const char *text, JsonArray *references)
 
 /* NULL if there is no room for them. */
 static const char **
-keys_of(store *s, JsonArray *references)
+keys_of(store *s, kafka_json *references)
 {
-    unsigned count = references ? MIN(json_array_get_length(references), MOST_REFERENCES) : 0, found = 0;
+    unsigned count = references ? MIN(kafka_json_length(references), MOST_REFERENCES) : 0, found = 0;
     const char **keys = (const char **)kafka_pool_take(&s->texts, (count + 1) * sizeof *keys);
 
     for (unsigned i = 0; keys && i < count; i++) {
-        JsonObject *reference = kafka_json_object(json_array_get_element(references, i));
+        kafka_json *reference = kafka_json_element(references, i);
         const char *subject = kafka_json_string(reference, "subject");
         if (!subject || strlen(subject) > LONGEST_KEY)
             continue;
@@ -152,15 +152,14 @@ kafka_schema_name(kafka_schema *schema)
     if (type && type->kind == KAFKA_AVRO_RECORD)        /* it was compiled: no need to parse it again */
         return type->name;
 
-    JsonNode *root = kafka_schemas_parse(schema->source, schema->text, strlen(schema->text));
-    JsonObject *object = kafka_json_object(root);
+    kafka_json *root = kafka_schemas_parse(schema->source, schema->text, strlen(schema->text));
     bool is_avro = schema->kind == KAFKA_SCHEMA_AVRO;
-    const char *name = kafka_json_string(object, is_avro ? "name" : "title");
-    const char *space = is_avro ? kafka_json_string(object, "namespace") : NULL;
+    const char *name = kafka_json_string(root, is_avro ? "name" : "title");
+    const char *space = is_avro ? kafka_json_string(root, "namespace") : NULL;
     bool has_space = name && space && *space && !strchr(name, '.');
 
     if (!name && is_avro)               /* a type without a name: {"type": "string"} or "string" */
-        name = object ? kafka_json_string(object, "type") : kafka_json_text(root);
+        name = kafka_json_is_object(root) ? kafka_json_string(root, "type") : kafka_json_text(root);
     char *full_name = g_strconcat(has_space ? space : "", has_space ? "." : "", name ? name : "", NULL);
     char *line = kafka_json_line(NULL, full_name, LONGEST_NAME);
     schema->name = kafka_pool_text(&stores[schema->source].texts, line, strlen(line));
@@ -168,13 +167,12 @@ kafka_schema_name(kafka_schema *schema)
         schema->name = "";
     wmem_free(NULL, line);
     g_free(full_name);
-    if (root)
-        json_node_unref(root);
+    kafka_json_free(root);
     return schema->name;
 }
 
 static kafka_schema *
-new_schema(store *s, const char *text, JsonArray *references, const char *origin)
+new_schema(store *s, const char *text, kafka_json *references, const char *origin)
 {
     size_t length = strlen(text);
     size_t longest = MIN(KAFKA_LONGEST_SCHEMA, s->texts.left / 8); /* large ones leave room for small ones */
@@ -192,7 +190,7 @@ new_schema(store *s, const char *text, JsonArray *references, const char *origin
 }
 
 kafka_schema *
-kafka_schema_add(kafka_schema_source source, kafka_schema_kind kind, const char *text, JsonArray *references,
+kafka_schema_add(kafka_schema_source source, kafka_schema_kind kind, const char *text, kafka_json *references,
                  const char *origin)
 {
     open_store(source);

@@ -7,8 +7,8 @@
 #ifndef KAFKA_VALUES_SCHEMAS_H
 #define KAFKA_VALUES_SCHEMAS_H
 
-#include "avro_schema.h"
-#include "json.h"
+#include "avro/avro_schema.h"
+#include "avro/json.h"
 #include "protobuf_types.h"
 
 typedef enum {
@@ -80,13 +80,13 @@ struct kafka_schema {
  * long, or the source has no room for it.
  */
 kafka_schema *kafka_schema_add(kafka_schema_source source, kafka_schema_kind kind, const char *text,
-                               JsonArray *references, const char *origin);
+                               kafka_json *references, const char *origin);
 
 /**
  * Parses JSON with schemas of the source, or about them. NULL if it is none, or if a capture had so much that no
  * registry has: anybody can send more.
  */
-JsonNode *kafka_schemas_parse(kafka_schema_source source, const char *text, size_t length);
+kafka_json *kafka_schemas_parse(kafka_schema_source source, const char *text, size_t length);
 
 /** Gives a schema, which may be NULL, a key: a format and its arguments. The last schema that gets a key has it. */
 void kafka_schema_set_key(kafka_schema *schema, const char *format, ...) G_GNUC_PRINTF(2, 3);

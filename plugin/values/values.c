@@ -8,9 +8,9 @@
 
 #include <wsutil/str_util.h>
 
-#include "avro_fields.h"
+#include "avro/avro_fields.h"
 #include "avro_links.h"
-#include "avro_value.h"
+#include "avro/avro_value.h"
 #include "compression/budget.h"
 #include "folder.h"
 #include "message_type.h"

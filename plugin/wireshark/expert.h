@@ -76,6 +76,8 @@ typedef enum {
     /* About structures in byte fields. */
     KAFKA_UNKNOWN_CONTENT,
     KAFKA_BAD_VALUE,                    /* a key or value that does not fit its schema */
+    KAFKA_AMBIGUOUS_SCHEMA,             /* several schemas have the ID of a key or value */
+    KAFKA_ASSUMED_SCHEMA,               /* its schema was chosen without conclusive evidence */
     KAFKA_EXPERTS
 } kafka_expert;
 

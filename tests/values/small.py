@@ -341,7 +341,7 @@ def check_other_registry(report):
 def check_changed_files(report):
     """When a capture is loaded again, so are the folder's files, if they have changed."""
     if not shutil.which('sharkd'):
-        print('there is no sharkd: nothing can be loaded again')
+        kafkatest.skip_part('sharkd is not installed')
         return
     shown = Shown({'1.avsc': record('Old', a='string')}, [(None, headed(1, text(b'ab')))])
     with kafkatest.Sharkd() as sharkd:

@@ -30,7 +30,7 @@ static const kafka_avro_type primitives[KAFKA_AVRO_PRIMITIVES] = {
     [KAFKA_AVRO_STRING] = { .kind = KAFKA_AVRO_STRING, .name = "string" },
 };
 
-static const kafka_avro_type *compile(compiler *c, JsonNode *node, const char *space);
+static const kafka_avro_type *compile(compiler *c, kafka_json *node, const char *space);
 
 /* Only the first problem counts. */
 static const kafka_avro_type *
@@ -121,7 +121,7 @@ static const logical_type logical_types[] = {
 };
 
 static void
-add_logical(kafka_avro_type *type, JsonObject *schema)
+add_logical(kafka_avro_type *type, kafka_json *schema)
 {
     const char *name = kafka_json_string(schema, "logicalType");
     const logical_type *found = NULL;
@@ -136,7 +136,7 @@ add_logical(kafka_avro_type *type, JsonObject *schema)
     type->digits = found->digits;
     if (found->logical == KAFKA_AVRO_DECIMAL) {
         int64_t precision = kafka_json_integer(schema, "precision");
-        int64_t scale = json_object_has_member(schema, "scale") ? kafka_json_integer(schema, "scale") : 0;
+        int64_t scale = kafka_json_member(schema, "scale") ? kafka_json_integer(schema, "scale") : 0;
         if (precision < 1 || scale < 0 || scale > precision || scale > KAFKA_AVRO_MOST_DIGITS)
             return;
         type->digits = (unsigned)scale;
@@ -199,23 +199,23 @@ type_of_name(compiler *c, const char *name, const char *space)
 }
 
 static const kafka_avro_type *
-compile_record(compiler *c, kafka_avro_type *type, JsonObject *schema, const char *space)
+compile_record(compiler *c, kafka_avro_type *type, kafka_json *schema, const char *space)
 {
-    JsonArray *fields = kafka_json_array(schema, "fields");
+    kafka_json *fields = kafka_json_array(schema, "fields");
 
     if (!fields)
         return fail(c, "Record %s has no fields", type->name);
-    type->count = json_array_get_length(fields);
+    type->count = kafka_json_length(fields);
     type->fields = (kafka_avro_field *)take(c, type->count, sizeof *type->fields);
     if (!type->fields)
         return NULL;
     for (unsigned i = 0; i < type->count; i++) {
-        JsonObject *field = kafka_json_object(json_array_get_element(fields, i));
+        kafka_json *field = kafka_json_element(fields, i);
         const char *name = kafka_json_string(field, "name");
         if (!is_name(name))
             return fail(c, "Record %s has a field without a valid name", type->name);
         type->fields[i].name = copy_name(c, name);
-        type->fields[i].type = compile(c, json_object_get_member(field, "type"), space);
+        type->fields[i].type = compile(c, kafka_json_member(field, "type"), space);
         if (!type->fields[i].type || !type->fields[i].name)
             return NULL;
     }
@@ -223,18 +223,18 @@ compile_record(compiler *c, kafka_avro_type *type, JsonObject *schema, const cha
 }
 
 static const kafka_avro_type *
-compile_enum(compiler *c, kafka_avro_type *type, JsonObject *schema)
+compile_enum(compiler *c, kafka_avro_type *type, kafka_json *schema)
 {
-    JsonArray *symbols = kafka_json_array(schema, "symbols");
+    kafka_json *symbols = kafka_json_array(schema, "symbols");
 
     if (!symbols)
         return fail(c, "Enum %s has no symbols", type->name);
-    type->count = json_array_get_length(symbols);
+    type->count = kafka_json_length(symbols);
     type->symbols = (const char **)take(c, type->count, sizeof *type->symbols);
     if (!type->symbols)
         return NULL;
     for (unsigned i = 0; i < type->count; i++) {
-        const char *symbol = kafka_json_text(json_array_get_element(symbols, i));
+        const char *symbol = kafka_json_text(kafka_json_element(symbols, i));
         if (!is_name(symbol))
             return fail(c, "Enum %s has a symbol that is no valid name", type->name);
         type->symbols[i] = copy_name(c, symbol);
@@ -245,7 +245,7 @@ compile_enum(compiler *c, kafka_avro_type *type, JsonObject *schema)
 }
 
 static const kafka_avro_type *
-compile_fixed(compiler *c, kafka_avro_type *type, JsonObject *schema)
+compile_fixed(compiler *c, kafka_avro_type *type, kafka_json *schema)
 {
     int64_t size = kafka_json_integer(schema, "size");
 
@@ -268,7 +268,7 @@ add_name(compiler *c, const kafka_avro_type *type)
 }
 
 static const kafka_avro_type *
-compile_named(compiler *c, JsonObject *schema, kafka_avro_kind kind, const char *space)
+compile_named(compiler *c, kafka_json *schema, kafka_avro_kind kind, const char *space)
 {
     const char *name = kafka_json_string(schema, "name"), *own_space = kafka_json_string(schema, "namespace");
     char full_name[LONGEST_NAME];
@@ -297,7 +297,7 @@ add_types(compiler *c, kafka_avro_type *type, unsigned count)
 }
 
 static const kafka_avro_type *
-compile_elements(compiler *c, JsonNode *elements, kafka_avro_kind kind, const char *space)
+compile_elements(compiler *c, kafka_json *elements, kafka_avro_kind kind, const char *space)
 {
     kafka_avro_type *type = new_type(c, kind, kind == KAFKA_AVRO_ARRAY ? "array" : "map");
 
@@ -308,14 +308,14 @@ compile_elements(compiler *c, JsonNode *elements, kafka_avro_kind kind, const ch
 }
 
 static const kafka_avro_type *
-compile_union(compiler *c, JsonArray *branches, const char *space)
+compile_union(compiler *c, kafka_json *branches, const char *space)
 {
     kafka_avro_type *type = new_type(c, KAFKA_AVRO_UNION, "union");
 
-    if (!type || !add_types(c, type, json_array_get_length(branches)))
+    if (!type || !add_types(c, type, kafka_json_length(branches)))
         return NULL;
     for (unsigned i = 0; i < type->count; i++) {
-        type->types[i] = compile(c, json_array_get_element(branches, i), space);
+        type->types[i] = compile(c, kafka_json_element(branches, i), space);
         if (!type->types[i])
             return NULL;
     }
@@ -323,7 +323,7 @@ compile_union(compiler *c, JsonArray *branches, const char *space)
 }
 
 static const kafka_avro_type *
-compile_object(compiler *c, JsonObject *schema, const char *space)
+compile_object(compiler *c, kafka_json *schema, const char *space)
 {
     static const struct {
         const char *name;
@@ -337,17 +337,17 @@ compile_object(compiler *c, JsonObject *schema, const char *space)
     const char *kind = kafka_json_string(schema, "type");
 
     if (!kind)
-        return compile(c, json_object_get_member(schema, "type"), space);
+        return compile(c, kafka_json_member(schema, "type"), space);
     for (unsigned i = 0; i < array_length(named); i++)
         if (strcmp(named[i].name, kind) == 0)
             return compile_named(c, schema, named[i].kind, space);
     if (strcmp(kind, "array") == 0)
-        return compile_elements(c, json_object_get_member(schema, "items"), KAFKA_AVRO_ARRAY, space);
+        return compile_elements(c, kafka_json_member(schema, "items"), KAFKA_AVRO_ARRAY, space);
     if (strcmp(kind, "map") == 0)
-        return compile_elements(c, json_object_get_member(schema, "values"), KAFKA_AVRO_MAP, space);
+        return compile_elements(c, kafka_json_member(schema, "values"), KAFKA_AVRO_MAP, space);
 
     const kafka_avro_type *type = type_of_name(c, kind, space);
-    if (!type || type->kind >= KAFKA_AVRO_PRIMITIVES || !json_object_has_member(schema, "logicalType"))
+    if (!type || type->kind >= KAFKA_AVRO_PRIMITIVES || !kafka_json_member(schema, "logicalType"))
         return type;
     kafka_avro_type *own = new_type(c, type->kind, type->name);
     if (own)
@@ -356,19 +356,19 @@ compile_object(compiler *c, JsonObject *schema, const char *space)
 }
 
 static const kafka_avro_type *
-compile(compiler *c, JsonNode *node, const char *space)
+compile(compiler *c, kafka_json *node, const char *space)
 {
-    if (node && JSON_NODE_HOLDS_OBJECT(node))
-        return compile_object(c, json_node_get_object(node), space);
-    if (node && JSON_NODE_HOLDS_ARRAY(node))
-        return compile_union(c, json_node_get_array(node), space);
+    if (kafka_json_is_object(node))
+        return compile_object(c, node, space);
+    if (kafka_json_is_array(node))
+        return compile_union(c, node, space);
     if (kafka_json_text(node))
         return type_of_name(c, kafka_json_text(node), space);
     return fail(c, "%s is missing or no schema", "A type");
 }
 
 kafka_avro_schema
-kafka_avro_compile(kafka_pool *pool, JsonNode *root)
+kafka_avro_compile(kafka_pool *pool, kafka_json *root)
 {
     compiler c = { .pool = pool };
 

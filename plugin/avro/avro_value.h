@@ -4,10 +4,10 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#ifndef KAFKA_VALUES_AVRO_VALUE_H
-#define KAFKA_VALUES_AVRO_VALUE_H
+#ifndef KAFKA_AVRO_VALUE_H
+#define KAFKA_AVRO_VALUE_H
 
-#include "avro_schema.h"
+#include "avro/avro_schema.h"
 #include "types/reader.h"
 
 /** Do the bytes from the reader's offset to its end fit the schema, with none left over? Adds no items. */

@@ -4,8 +4,8 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#ifndef KAFKA_VALUES_CANONICAL_H
-#define KAFKA_VALUES_CANONICAL_H
+#ifndef KAFKA_AVRO_CANONICAL_H
+#define KAFKA_AVRO_CANONICAL_H
 
 #include "avro_schema.h"
 

@@ -4,8 +4,8 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#ifndef KAFKA_VALUES_AVRO_FIELDS_H
-#define KAFKA_VALUES_AVRO_FIELDS_H
+#ifndef KAFKA_AVRO_FIELDS_H
+#define KAFKA_AVRO_FIELDS_H
 
 #include "avro_text.h"
 #include "types/reader.h"

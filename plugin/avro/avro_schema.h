@@ -4,15 +4,15 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#ifndef KAFKA_VALUES_AVRO_SCHEMA_H
-#define KAFKA_VALUES_AVRO_SCHEMA_H
+#ifndef KAFKA_AVRO_SCHEMA_H
+#define KAFKA_AVRO_SCHEMA_H
 
 #include <epan/packet.h>
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "json.h"
-#include "pool.h"
+#include "avro/json.h"
+#include "avro/pool.h"
 
 /*
  * A schema is compiled once from its JSON text, as Avro's specification 1.12 has it, into types that point to each
@@ -93,7 +93,7 @@ typedef struct {
 } kafka_avro_schema;
 
 /** Compiles a schema; `root` is NULL if its text is no JSON. All of it is in the pool, and has as much room as that. */
-kafka_avro_schema kafka_avro_compile(kafka_pool *pool, JsonNode *root);
+kafka_avro_schema kafka_avro_compile(kafka_pool *pool, kafka_json *root);
 
 /** A schema's named type: by the full name, or else as it is written. NULL if it has none. */
 const kafka_avro_type *kafka_avro_find_type(const kafka_avro_schema *schema, const char *full_name, const char *name);

@@ -6,17 +6,28 @@
 
 #include "json.h"
 
+#include <json_object.h>
+#include <json_tokener.h>
+#include <limits.h>
 #include <string.h>
 
 #include "types/text.h"
 
-#define DEEPEST       200 /* objects and arrays in each other; json-glib reads them by recursion */
-#define COST_OF_VALUE 32
+/*
+ * The parser is json-c. Wireshark's own (wsutil/wsjson.h) searches backwards for the parent of every closing bracket,
+ * so its time is quadratic in the number of fields of a schema or entries of an index.
+ */
+
+#define DEEPEST         200 /* objects and arrays in each other; they are compiled and freed by recursion */
+#define COST_OF_VALUE   32
+#define BYTE_ORDER_MARK "\xef\xbb\xbf"
+
+/* Rejects long texts with a value every four bytes or less: even an empty object takes 800 bytes of memory. */
+#define MAX_COST(length) (8 * (length) + KAFKA_LONGEST_SCHEMA)
 
 /*
- * Is the text nested no deeper than that? Comments and single quotes, which json-glib takes and JSON does not have,
- * could hide brackets, so there must be none. Nor may anything be in front of an outermost bracket: json-glib reads one
- * value after another, and never frees some of them. Adds what the values cost to `cost`.
+ * Is the text nested no deeper than that? Comments and single quotes could hide brackets, so there must be none. Nor
+ * may anything be in front of an outermost bracket. Adds what the values cost to `cost`.
  */
 static bool
 is_flat_enough(const char *text, size_t length, size_t *cost)
@@ -44,7 +55,7 @@ is_flat_enough(const char *text, size_t length, size_t *cost)
     return true;
 }
 
-JsonNode *
+kafka_json *
 kafka_json_parse(const char *text, size_t length)
 {
     size_t budget = SIZE_MAX;
@@ -52,21 +63,45 @@ kafka_json_parse(const char *text, size_t length)
     return kafka_json_parse_within(&budget, text, length);
 }
 
-JsonNode *
+/* Parses a string that holds exactly one value. */
+static kafka_json *
+parse_string(const char *text, size_t length)
+{
+    json_tokener *tokener = json_tokener_new_ex(DEEPEST + 1);
+    kafka_json *root = json_tokener_parse_ex(tokener, text, (int)length + 1);
+
+    if (root && json_tokener_get_parse_end(tokener) < length) {
+        json_object_put(root);
+        root = NULL;
+    }
+    json_tokener_free(tokener);
+    return root;
+}
+
+kafka_json *
 kafka_json_parse_within(size_t *budget, const char *text, size_t length)
 {
-    size_t cost = length;
-
-    if (length > *budget || !g_utf8_validate(text, (gssize)length, NULL) || !is_flat_enough(text, length, &cost) ||
-        cost > *budget)
+    if (length > *budget || length >= INT_MAX || !g_utf8_validate(text, (gssize)length, NULL))
         return NULL;
-    *budget -= cost;
 
-    JsonParser *parser = json_parser_new_immutable();
-    bool is_json = json_parser_load_from_data(parser, text, (gssize)length, NULL);
-    JsonNode *root = is_json ? json_parser_steal_root(parser) : NULL;
-    g_object_unref(parser);
+    char *copy = g_strndup(text, length);
+    size_t cost = length;
+    kafka_json *root = NULL;
+    if (g_str_has_prefix(copy, BYTE_ORDER_MARK))
+        memset(copy, ' ', strlen(BYTE_ORDER_MARK));
+    kafka_json_blank_comments(copy);
+    if (is_flat_enough(copy, length, &cost) && cost <= MIN(*budget, MAX_COST(length))) {
+        *budget -= cost;
+        root = parse_string(copy, length);
+    }
+    g_free(copy);
     return root;
+}
+
+void
+kafka_json_free(kafka_json *root)
+{
+    json_object_put(root);
 }
 
 /* The grammar of RFC 8259. Nothing in it is tried twice. */
@@ -112,44 +147,62 @@ kafka_json_blank_comments(char *text)
     }
 }
 
-static JsonNode *
-member(JsonObject *object, const char *name)
+kafka_json *
+kafka_json_member(kafka_json *object, const char *name)
 {
-    return object ? json_object_get_member(object, name) : NULL;
+    return json_object_object_get(object, name);
 }
 
 const char *
-kafka_json_text(JsonNode *node)
+kafka_json_text(kafka_json *node)
 {
-    return node && json_node_get_value_type(node) == G_TYPE_STRING ? json_node_get_string(node) : NULL;
+    return json_object_is_type(node, json_type_string) ? json_object_get_string(node) : NULL;
 }
 
 const char *
-kafka_json_string(JsonObject *object, const char *name)
+kafka_json_string(kafka_json *object, const char *name)
 {
-    return kafka_json_text(member(object, name));
+    return kafka_json_text(kafka_json_member(object, name));
 }
 
 int64_t
-kafka_json_integer(JsonObject *object, const char *name)
+kafka_json_integer(kafka_json *object, const char *name)
 {
-    JsonNode *node = member(object, name);
+    kafka_json *node = kafka_json_member(object, name);
 
-    return node && json_node_get_value_type(node) == G_TYPE_INT64 ? json_node_get_int(node) : -1;
+    return json_object_is_type(node, json_type_int) ? json_object_get_int64(node) : -1;
 }
 
-JsonArray *
-kafka_json_array(JsonObject *object, const char *name)
+kafka_json *
+kafka_json_array(kafka_json *object, const char *name)
 {
-    JsonNode *node = member(object, name);
+    kafka_json *node = kafka_json_member(object, name);
 
-    return node && JSON_NODE_HOLDS_ARRAY(node) ? json_node_get_array(node) : NULL;
+    return kafka_json_is_array(node) ? node : NULL;
 }
 
-JsonObject *
-kafka_json_object(JsonNode *node)
+bool
+kafka_json_is_object(const kafka_json *node)
 {
-    return node && JSON_NODE_HOLDS_OBJECT(node) ? json_node_get_object(node) : NULL;
+    return json_object_is_type(node, json_type_object);
+}
+
+bool
+kafka_json_is_array(const kafka_json *node)
+{
+    return json_object_is_type(node, json_type_array);
+}
+
+unsigned
+kafka_json_length(const kafka_json *array)
+{
+    return kafka_json_is_array(array) ? (unsigned)json_object_array_length(array) : 0;
+}
+
+kafka_json *
+kafka_json_element(const kafka_json *array, unsigned i)
+{
+    return i < kafka_json_length(array) ? json_object_array_get_idx(array, i) : NULL;
 }
 
 char *

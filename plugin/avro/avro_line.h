@@ -4,8 +4,8 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#ifndef KAFKA_VALUES_AVRO_LINE_H
-#define KAFKA_VALUES_AVRO_LINE_H
+#ifndef KAFKA_AVRO_LINE_H
+#define KAFKA_AVRO_LINE_H
 
 #include <epan/packet.h>
 #include <stdbool.h>

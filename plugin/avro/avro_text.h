@@ -4,10 +4,10 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#ifndef KAFKA_VALUES_AVRO_TEXT_H
-#define KAFKA_VALUES_AVRO_TEXT_H
+#ifndef KAFKA_AVRO_TEXT_H
+#define KAFKA_AVRO_TEXT_H
 
-#include "avro_schema.h"
+#include "avro/avro_schema.h"
 
 /** A value that has no others in it. Which members are set follows from the type's kind. */
 typedef struct {

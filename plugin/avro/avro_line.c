@@ -8,7 +8,7 @@
 
 #include <inttypes.h>
 
-#include "avro_text.h"
+#include "avro/avro_text.h"
 #include "types/text.h"
 
 #define LONGEST_LINE 200 /* bytes of JSON; Wireshark cuts a line at 240, with the name before it */
