@@ -1,0 +1,14 @@
+# shellcheck shell=bash
+# Sourced by the scripts in this folder. Sets $top, the checkout, and $build, the build folder; both are absolute.
+# The scripts that users run must also work with BSD tools and bash 3.2, which macOS has.
+
+top=$(CDPATH='' cd -P -- "${BASH_SOURCE[0]%/*}/.." && pwd)
+build=${KAFKASHARK_BUILD:-$top/build}
+[[ $build == /* ]] || build=$PWD/$build
+[[ ! -d $build ]] || build=$(cd -P -- "$build" && pwd)
+
+# nproc is preferred where it exists, because it respects the CPU affinity of a container.
+cpu_count()
+{
+    nproc 2>/dev/null || getconf _NPROCESSORS_ONLN
+}
