@@ -16,6 +16,7 @@ HERE = os.path.dirname(os.path.realpath(__file__))
 sys.path.insert(0, os.path.join(HERE, '..', 'lib'))
 import kafkarecords
 import kafkatest
+from polling import wait_for_poll
 
 PROGRAM = sys.argv[1]
 PARTITION = 'logs/kafka-4.4.0/orders-0'
@@ -52,7 +53,7 @@ def check_growth(report, work, whole):
                 target.flush()
                 wait_for(lambda: os.path.getsize(capture) > size)
     os.rename(os.path.join(folder, segments[0]), os.path.join(folder, segments[0] + '.deleted'))
-    time.sleep(0.5)
+    wait_for_poll(os.path.dirname(folder))
     process.send_signal(signal.SIGTERM)
     complaint = process.communicate(timeout=PATIENCE)[1]
     report.check(process.returncode == 0 and not complaint, 'exit code %d, %s' % (process.returncode, complaint))
@@ -95,7 +96,7 @@ def check_changes(report, work):
         """The new folder has the inode of the old one: file systems use them again."""
         os.remove(path)
         os.rename(os.path.dirname(path), folder + '-away')
-        time.sleep(1.5)
+        wait_for_poll(folder)
         os.rename(folder + '-away', os.path.dirname(path))
         write(b''.join(others[:5]))
 
@@ -121,15 +122,16 @@ def check_changes(report, work):
         os.makedirs(os.path.dirname(path))
         write(before)
         process = subprocess.Popen([PROGRAM, '--follow', '-o', capture, *options, folder], stderr=subprocess.PIPE)
-        time.sleep(0.3)
-        wait_for(lambda: count(capture) >= packets[0])
+        wait_for(lambda: os.path.exists(capture))
+        wait_for_poll(folder)
         found = [count(capture)]
         change()
         wait_for(lambda: count(capture) >= packets[1])
-        time.sleep(0.7)
+        wait_for_poll(folder)
         process.terminate()
         complaint = process.communicate(timeout=PATIENCE)[1]
         found.append(count(capture))
+        os.remove(capture)
         report.check(tuple(found) == packets and not complaint, '%s: %s packets, not %s; %s' % (
             name, found, packets, complaint))
 
@@ -143,7 +145,7 @@ def check_own_output(report, work, whole):
         with open(output or os.devnull, 'wb') as file, subprocess.Popen(
                 [PROGRAM, '--follow', *options, folder], stdout=file, stderr=subprocess.PIPE) as process:
             wait_for(lambda: os.path.exists(capture) and os.path.getsize(capture) > 9999)
-            time.sleep(1.5)
+            wait_for_poll(folder)
             process.terminate()
             complaint = process.stderr.read()
         files = {row[0][0] for row in kafkatest.fields(capture, ['kafka.log.file'])}
@@ -190,7 +192,7 @@ def check_end_of_reader(report, whole):
     """The program ends with what reads its packets, also if the broker writes nothing more."""
     with subprocess.Popen([PROGRAM, '--follow', whole], stdout=subprocess.PIPE, stderr=subprocess.PIPE) as process:
         process.stdout.read(100)
-        time.sleep(1)                               # all of the log is written
+        wait_for_poll(whole)                        # all of the log is written
         process.stdout.close()
         try:
             process.wait(PATIENCE)
@@ -219,7 +221,7 @@ def check_permissions(report, work, whole):
     with subprocess.Popen([PROGRAM, '--follow', folder], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True,
                           **user) as process:
         lines = [process.stderr.readline() for _ in segments[1:]]
-        time.sleep(1)
+        wait_for_poll(folder)
         process.terminate()
         rest = process.stderr.read()
     report.check(all(path in line for path, line in zip(segments[1:], lines)) and not rest, 'closed: %s, %s' % (
