@@ -47,8 +47,7 @@ def main():
     # From 4.4 on, Wireshark tells which fields -T fields asks for, so that other trees lack the hidden names of a field.
     has_all_names = ' 4.0.' in kafkatest.tshark('--version').split('\n')[0]
     if not shutil.which('sharkd'):
-        print('there is no sharkd: each filter would take a run of tshark')
-        return
+        kafkatest.skip('sharkd is not installed')
     for name, path in captures().items():
         with kafkatest.Sharkd() as sharkd:
             sharkd.ask('load', file=path)

@@ -36,7 +36,7 @@ def collect():
 def collect_files():
     pairs = []
     with kafkalogs.unpacked('logs') as work:
-        for folder, _, names in os.walk(work):
+        for folder, _, names in sorted(os.walk(work)):
             files = {}
             for name in sorted(names):
                 if os.path.getsize(os.path.join(folder, name)) <= LARGEST:

@@ -23,15 +23,13 @@ LOG = os.path.join(os.environ.get('KAFKASHARK_BUILD') or os.path.join(kafkatest.
 
 def require_programs():
     """Ends the program as skipped, and says why, if something is missing."""
+    version = re.search(r'\d+\.\d+', kafkatest.tshark('--version'))[0]
+    if version != '4.0':                # no tool is missing, so this is not a failure in CI
+        print('SKIPPED: the test uses the keyboard shortcuts of Wireshark 4.0, and this is %s' % version)
+        sys.exit(kafkatest.SKIPPED)
     missing = sorted(package for program, package in PROGRAMS.items() if not shutil.which(program))
     if missing:
-        print('The windows were not tried: apt-get install %s' % ' '.join(missing))
-        sys.exit(kafkatest.SKIPPED)
-    version = subprocess.run(['wireshark', '--version'], stdout=subprocess.PIPE, check=True, text=True,
-                             env=dict(os.environ, QT_QPA_PLATFORM='offscreen')).stdout.split('\n')[0]
-    if not re.match(r'Wireshark 4\.0\.', version):
-        print('The windows were not tried: the keys that open them are those of Wireshark 4.0, and this is %s' % version)
-        sys.exit(kafkatest.SKIPPED)
+        kafkatest.skip('not installed: %s' % ' '.join(missing))
 
 
 def wait_until(condition, what):

@@ -47,8 +47,7 @@ def preferences_in(readme):
 def main():
     report = kafkatest.Report()
     if not shutil.which('mandoc'):
-        print('there is no mandoc')
-        sys.exit(kafkatest.SKIPPED)
+        kafkatest.skip('mandoc is not installed')
     with open(os.path.join(kafkatest.ROOT, 'README.md'), encoding='utf-8') as file:
         readme = file.read()
     manual = render('kafkashark.7')

@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""Like check.py, but with new messages: a run of the oracle with a new seed.
+"""Like check.py, but with new messages: a run of the oracle with a seed that no stored run has.
 
-    fresh.py [SEED]
+    fresh.py [SEED|random]
 
 The records in them are looked at by verify_records.py, too. With an odd seed some Fetch responses have cut batches.
 
-Skipped where there is no Java or no Maven, or where Maven can't get Kafka's jars.
+Needs Java and Kafka's jars, which `scripts/deps --test` installs.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -21,27 +21,24 @@ sys.path.insert(0, os.path.join(HERE, '..', 'lib'))
 import check
 import kafkatest
 
-SECONDS = 400       # for Maven to get the jars
+DEFAULT_SEED = '5'
 
 
 def main():
     kafkatest.require_plugin()
-    seed = sys.argv[1] if len(sys.argv) > 1 else str(random.SystemRandom().randrange(1, 1 << 31))
+    seed = sys.argv[1] if len(sys.argv) > 1 else DEFAULT_SEED
+    if seed == 'random':
+        seed = str(random.SystemRandom().randrange(1, 1 << 31))
     options = ['--partial'] if int(seed) % 2 else []
     print('seed %s' % seed, *options)
-    build = os.path.join(os.environ.get('KAFKASHARK_BUILD') or os.path.join(kafkatest.ROOT, 'build'), 'oracle')
+    build = os.path.join(kafkatest.BUILD, 'oracle')
+    if not os.path.exists(os.path.join(build, 'lib', '.complete')):
+        kafkatest.skip("Kafka's jars are not downloaded (scripts/deps --test)")
     with tempfile.TemporaryDirectory() as rundir:
-        try:
-            run = subprocess.run([os.path.join(HERE, 'run.sh'), 'random', rundir, seed, *options], timeout=SECONDS,
-                                 env=dict(os.environ, ORACLE_BUILD=build),
-                                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-        except subprocess.TimeoutExpired:
-            print('SKIPPED: Maven has not got the jars in %d s' % SECONDS)
-            sys.exit(kafkatest.SKIPPED)
-        print(run.stdout.decode('utf-8', 'replace').rstrip())
+        run = subprocess.run([os.path.join(HERE, 'run.sh'), 'random', rundir, seed, *options],
+                             env=dict(os.environ, ORACLE_BUILD=build))
         if run.returncode == kafkatest.SKIPPED:
-            print('SKIPPED: no fresh messages can be made here')
-            sys.exit(kafkatest.SKIPPED)
+            kafkatest.skip('Java or Maven is not installed')
         if run.returncode:
             sys.exit('run.sh exits with %d' % run.returncode)
         verdict = check.verify(rundir)

@@ -19,8 +19,7 @@ TAGS = None, None, 'v1.2.0-rc1', None, 'v1.2.0-rc2', 'v1.2.0', None, None, 'v1.2
 def main():
     report = kafkatest.Report()
     if not shutil.which('dpkg'):
-        print('there is no dpkg')
-        sys.exit(kafkatest.SKIPPED)
+        kafkatest.skip('dpkg is not installed')
     with tempfile.TemporaryDirectory() as work:
         def run(*command):
             return subprocess.run(command, cwd=work, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
