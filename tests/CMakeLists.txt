@@ -2,7 +2,26 @@
 #
 # SPDX-License-Identifier: GPL-2.0-or-later
 
+# Debian's Python is built with profile-guided optimization, unlike one that pyenv may have put first in PATH.
+if(NOT Python3_EXECUTABLE AND EXISTS /etc/debian_version AND EXISTS /usr/bin/python3)
+    set(Python3_EXECUTABLE /usr/bin/python3)
+endif()
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
+
+# Wireshark's data folder without the tables of vendor and service names. Wireshark 4.0 parses them at every start.
+set(data_folder ${CMAKE_CURRENT_BINARY_DIR}/wireshark-data)
+if(wireshark_series STREQUAL "4.0" AND EXISTS ${wireshark_prefix}/share/wireshark/manuf)
+    file(GLOB data_files RELATIVE ${wireshark_prefix}/share/wireshark ${wireshark_prefix}/share/wireshark/*)
+    list(REMOVE_ITEM data_files manuf enterprises.tsv services)
+    file(MAKE_DIRECTORY ${data_folder})
+    foreach(file ${data_files})
+        if(NOT IS_SYMLINK ${data_folder}/${file})
+            file(CREATE_LINK ${wireshark_prefix}/share/wireshark/${file} ${data_folder}/${file} SYMBOLIC)
+        endif()
+    endforeach()
+else()
+    file(REMOVE_RECURSE ${data_folder})
+endif()
 
 # A test that is a Python program: kafkashark_test(NAME PROGRAM [ARGUMENT]...)
 function(kafkashark_test name program)
@@ -124,6 +143,8 @@ add_subdirectory(fuzz)
 if(TARGET fuzz)
     kafkashark_test(fuzz fuzz/check.py $<TARGET_FILE:fuzz>)
     kafkashark_test(fuzz-logs fuzz/check.py $<TARGET_FILE:fuzz-logs> --seed 1 --count 5000)
+    add_test(NAME fuzz-sanitizers COMMAND ${PROJECT_SOURCE_DIR}/scripts/fuzz --short)
+    set_tests_properties(fuzz-sanitizers PROPERTIES ENVIRONMENT KAFKASHARK_BUILD=${PROJECT_BINARY_DIR} TIMEOUT 1800)
 endif()
 kafkashark_test(logs logs/check.py $<TARGET_FILE:kafkashark-log>)
 kafkashark_test(logs-beside logs/beside.py $<TARGET_FILE:kafkashark-log>)

@@ -6,8 +6,7 @@ decodes, and ends the program with a clear line if it is not.
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 import functools
-import importlib.machinery
-import importlib.util
+import gc
 import json
 import os
 import re
@@ -22,6 +21,13 @@ BUILD = os.path.abspath(os.environ.get('KAFKASHARK_BUILD') or os.path.join(ROOT,
 TSHARK = os.path.join(ROOT, 'scripts', 'tshark')
 SKIPPED = 77            # the exit code that tells ctest that a test could not be made here
 IN_CI = os.environ.get('CI') == 'true'
+
+# A data folder with which tshark starts faster: see tests/CMakeLists.txt.
+if os.path.isdir(os.path.join(BUILD, 'tests', 'wireshark-data')):
+    os.environ.setdefault('KAFKASHARK_DATA', os.path.join(BUILD, 'tests', 'wireshark-data'))
+
+# Trees have millions of objects and no cycles. By default, the collector would traverse them again and again.
+gc.set_threshold(1000000)
 
 # The same text for everyone, whatever their language and time zone.
 ENVIRONMENT = dict(os.environ, LC_ALL='C.UTF-8', LANGUAGE='', TZ='UTC')
@@ -55,14 +61,6 @@ def require_lua():
         skip('this tshark has no Lua')
 
 
-def script(name):
-    """A Python program of scripts/, as a module."""
-    loader = importlib.machinery.SourceFileLoader(name, os.path.join(ROOT, 'scripts', name))
-    module = importlib.util.module_from_spec(importlib.util.spec_from_loader(name, loader))
-    loader.exec_module(module)
-    return module
-
-
 class Item:
     """An item of a packet's tree, as PDML has it. `start` counts from the layer's first byte."""
 
@@ -81,9 +79,11 @@ class Item:
 
     def walk(self):
         """All items below this one, in the order of the tree."""
-        for item in self.items:
+        stack = self.items[::-1]
+        while stack:
+            item = stack.pop()
             yield item
-            yield from item.walk()
+            stack += item.items[::-1]
 
     def visible(self):
         return [item for item in self.items if not item.hidden]
