@@ -8,8 +8,10 @@
 #define KAFKA_MESSAGES_H
 
 #include "records/records.h"
+#include "types/arrays.h"
 #include "types/labels.h"
-#include "types/reader.h"
+#include "types/numbers.h"
+#include "types/strings.h"
 
 extern const kafka_message kafka_abort_transaction_record;
 extern const kafka_message kafka_aborted_txn;

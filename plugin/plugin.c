@@ -40,10 +40,12 @@
 #include "stream/stream.h"
 #include "stream/tls.h"
 #include "types/fields.h"
+#include "types/qualified_names.h"
 #include "wireshark/builtin.h"
 #include "wireshark/registrar.h"
 #include "wireshark/compat.h"
 #include "wireshark/expert.h"
+#include "wireshark/lazy_fields.h"
 
 #ifdef KAFKA_HAVE_PLUGIN_DESCRIBE
 #include <wsutil/plugins.h>
@@ -127,6 +129,7 @@ register_schemas(void)
         proto_register_subtree_array(kafka_messages[i]->trees, (int)kafka_messages[i]->tree_count);
     }
     kafka_prefer_fields(proto_kafka, kafka_alias_fields, kafka_alias_field_count);
+    kafka_register_qualified_names(kafka_messages, kafka_message_count);
 }
 
 /*
@@ -204,6 +207,7 @@ handoff_kafka(void)
     kafka_handoff_topic_dissectors();
     kafka_handoff_ports();
     register_init_routine(expand_trees);
+    kafka_handoff_lazy_fields();
 }
 
 void

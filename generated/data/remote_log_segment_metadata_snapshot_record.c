@@ -136,7 +136,7 @@ static hf_register_info remote_log_segment_metadata_snapshot_record_fields[] = {
         "Leader epochs in the segment, each with its first offset", HFILL } },
     { &hf_remote_log_segment_metadata_snapshot_record_segment_size_in_bytes,
       { "SegmentSizeInBytes", "kafka.remote_log_segment_metadata_snapshot_record.segment_size_in_bytes",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_byte_bytes), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_bytes), 0,
         "Size of the segment in bytes", HFILL } },
     { &hf_remote_log_segment_metadata_snapshot_record_custom_metadata,
       { "CustomMetadata", "kafka.remote_log_segment_metadata_snapshot_record.custom_metadata",

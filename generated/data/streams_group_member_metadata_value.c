@@ -133,7 +133,7 @@ static hf_register_info streams_group_member_metadata_value_fields[] = {
         "Address from which the member connects, as the coordinator sees it", HFILL } },
     { &hf_streams_group_member_metadata_value_rebalance_timeout_ms,
       { "RebalanceTimeoutMs", "kafka.streams_group_member_metadata_value.rebalance_timeout_ms",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Time a member has in a rebalance to release what it owned, in ms (-1: not given or unchanged)", HFILL } },
     { &hf_streams_group_member_metadata_value_topology_epoch,
       { "TopologyEpoch", "kafka.streams_group_member_metadata_value.topology_epoch",

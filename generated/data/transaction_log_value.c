@@ -137,7 +137,7 @@ static hf_register_info transaction_log_value_fields[] = {
         "Producer epoch of the next transaction (-1: none)", HFILL } },
     { &hf_transaction_log_value_transaction_timeout_ms,
       { "TransactionTimeoutMs", "kafka.transaction_log_value.transaction_timeout_ms",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "The coordinator aborts a transaction open for longer than this, in ms", HFILL } },
     { &hf_transaction_log_value_transaction_status,
       { "TransactionStatus", "kafka.transaction_log_value.transaction_status",

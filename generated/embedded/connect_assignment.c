@@ -113,7 +113,7 @@ static hf_register_info connect_assignment_fields[] = {
         "What the worker is to stop, by connector", HFILL } },
     { &hf_connect_assignment_delay,
       { "delay", "kafka.connect_assignment.delay",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Time until the group rebalances again for workers that left, in ms (0: none)", HFILL } },
 };
 

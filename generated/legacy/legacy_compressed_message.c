@@ -38,7 +38,7 @@ static hf_register_info legacy_compressed_message_fields[] = {
         "A message of Kafka 0.7 whose payload is a compressed set of messages", HFILL } },
     { &hf_legacy_compressed_message_length,
       { "LENGTH", "kafka.legacy.message.length",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_byte_bytes), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_bytes), 0,
         "Length of the rest of the message, in bytes", HFILL } },
     { &hf_legacy_compressed_message_magic,
       { "MAGIC", "kafka.legacy.message.magic",

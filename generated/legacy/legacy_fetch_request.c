@@ -45,7 +45,7 @@ static hf_register_info legacy_fetch_request_fields[] = {
         "Byte position of the first message", HFILL } },
     { &hf_legacy_fetch_request_max_size,
       { "MAX_SIZE", "kafka.max_bytes",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_byte_bytes), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_bytes), 0,
         "Maximum size of the messages to return, in bytes", HFILL } },
 };
 
@@ -56,6 +56,12 @@ static const uint8_t legacy_fetch_request_roles[] = {
 
 static int *const legacy_fetch_request_trees[] = {
     &ett_legacy_fetch_request,
+};
+
+static const kafka_qualified_name legacy_fetch_request_qualified_names[] = {
+    { &hf_legacy_fetch_request_topic, NULL, "kafka.legacy.fetch_request.topic" },
+    { &hf_legacy_fetch_request_partition, NULL, "kafka.legacy.fetch_request.partition" },
+    { &hf_legacy_fetch_request_max_size, NULL, "kafka.legacy.fetch_request.max_size" },
 };
 
 static const kafka_header_version legacy_fetch_request_headers[] = { { 0, 0 } };
@@ -73,6 +79,8 @@ const kafka_message kafka_legacy_fetch_request = {
     .fields = legacy_fetch_request_fields,
     .field_count = array_length(legacy_fetch_request_fields),
     .roles = legacy_fetch_request_roles,
+    .qualified_names = legacy_fetch_request_qualified_names,
+    .qualified_count = array_length(legacy_fetch_request_qualified_names),
     .trees = legacy_fetch_request_trees,
     .tree_count = array_length(legacy_fetch_request_trees),
 };

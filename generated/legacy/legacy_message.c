@@ -37,7 +37,7 @@ static hf_register_info legacy_message_fields[] = {
       { "MESSAGE", "kafka.legacy.message", FT_NONE, BASE_NONE, NULL, 0, "A message of Kafka 0.7", HFILL } },
     { &hf_legacy_message_length,
       { "LENGTH", "kafka.legacy.message.length",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_byte_bytes), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_bytes), 0,
         "Length of the rest of the message, in bytes", HFILL } },
     { &hf_legacy_message_magic,
       { "MAGIC", "kafka.legacy.message.magic",

@@ -32,7 +32,7 @@ static hf_register_info legacy_message_set_fields[] = {
         "Response to one of the requests in a MULTIFETCH", HFILL } },
     { &hf_legacy_message_set_length,
       { "LENGTH", "kafka.legacy.message_set.length",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_byte_bytes), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_bytes), 0,
         "Length of the rest of the message, in bytes", HFILL } },
     { &hf_legacy_message_set_error_code,
       { "ERROR_CODE", "kafka.legacy.error_code",

@@ -66,7 +66,7 @@ static hf_register_info legacy_multifetch_request_fields[] = {
         "Byte position of the first message", HFILL } },
     { &hf_legacy_multifetch_request_fetch_max_size,
       { "MAX_SIZE", "kafka.max_bytes",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_byte_bytes), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_bytes), 0,
         "Maximum size of the messages to return, in bytes", HFILL } },
     { &hf_legacy_multifetch_request_requests,
       { "REQUESTS", "kafka.legacy.multifetch_request.requests",
@@ -84,6 +84,15 @@ static int *const legacy_multifetch_request_trees[] = {
     &ett_legacy_multifetch_request,
 };
 
+static const kafka_qualified_name legacy_multifetch_request_qualified_names[] = {
+    { &hf_legacy_multifetch_request_fetch_topic, &legacy_multifetch_request_fetch,
+      "kafka.legacy.multifetch_request.fetch.topic" },
+    { &hf_legacy_multifetch_request_fetch_partition, &legacy_multifetch_request_fetch,
+      "kafka.legacy.multifetch_request.fetch.partition" },
+    { &hf_legacy_multifetch_request_fetch_max_size, &legacy_multifetch_request_fetch,
+      "kafka.legacy.multifetch_request.fetch.max_size" },
+};
+
 static const kafka_header_version legacy_multifetch_request_headers[] = { { 0, 0 } };
 
 const kafka_message kafka_legacy_multifetch_request = {
@@ -99,6 +108,8 @@ const kafka_message kafka_legacy_multifetch_request = {
     .fields = legacy_multifetch_request_fields,
     .field_count = array_length(legacy_multifetch_request_fields),
     .roles = legacy_multifetch_request_roles,
+    .qualified_names = legacy_multifetch_request_qualified_names,
+    .qualified_count = array_length(legacy_multifetch_request_qualified_names),
     .trees = legacy_multifetch_request_trees,
     .tree_count = array_length(legacy_multifetch_request_trees),
 };

@@ -79,6 +79,13 @@ static int *const legacy_multiproduce_request_trees[] = {
     &ett_legacy_multiproduce_request,
 };
 
+static const kafka_qualified_name legacy_multiproduce_request_qualified_names[] = {
+    { &hf_legacy_multiproduce_request_produce_topic, &legacy_multiproduce_request_produce,
+      "kafka.legacy.multiproduce_request.produce.topic" },
+    { &hf_legacy_multiproduce_request_produce_partition, &legacy_multiproduce_request_produce,
+      "kafka.legacy.multiproduce_request.produce.partition" },
+};
+
 static const kafka_header_version legacy_multiproduce_request_headers[] = { { 0, 0 } };
 
 const kafka_message kafka_legacy_multiproduce_request = {
@@ -94,6 +101,8 @@ const kafka_message kafka_legacy_multiproduce_request = {
     .fields = legacy_multiproduce_request_fields,
     .field_count = array_length(legacy_multiproduce_request_fields),
     .roles = legacy_multiproduce_request_roles,
+    .qualified_names = legacy_multiproduce_request_qualified_names,
+    .qualified_count = array_length(legacy_multiproduce_request_qualified_names),
     .trees = legacy_multiproduce_request_trees,
     .tree_count = array_length(legacy_multiproduce_request_trees),
 };

@@ -58,6 +58,12 @@ static int *const legacy_offsets_request_trees[] = {
     &ett_legacy_offsets_request,
 };
 
+static const kafka_qualified_name legacy_offsets_request_qualified_names[] = {
+    { &hf_legacy_offsets_request_topic, NULL, "kafka.legacy.offsets_request.topic" },
+    { &hf_legacy_offsets_request_partition, NULL, "kafka.legacy.offsets_request.partition" },
+    { &hf_legacy_offsets_request_max_number_of_offsets, NULL, "kafka.legacy.offsets_request.max_number_of_offsets" },
+};
+
 static const kafka_header_version legacy_offsets_request_headers[] = { { 0, 0 } };
 
 const kafka_message kafka_legacy_offsets_request = {
@@ -73,6 +79,8 @@ const kafka_message kafka_legacy_offsets_request = {
     .fields = legacy_offsets_request_fields,
     .field_count = array_length(legacy_offsets_request_fields),
     .roles = legacy_offsets_request_roles,
+    .qualified_names = legacy_offsets_request_qualified_names,
+    .qualified_count = array_length(legacy_offsets_request_qualified_names),
     .trees = legacy_offsets_request_trees,
     .tree_count = array_length(legacy_offsets_request_trees),
 };

@@ -51,6 +51,11 @@ static int *const legacy_produce_request_trees[] = {
     &ett_legacy_produce_request,
 };
 
+static const kafka_qualified_name legacy_produce_request_qualified_names[] = {
+    { &hf_legacy_produce_request_topic, NULL, "kafka.legacy.produce_request.topic" },
+    { &hf_legacy_produce_request_partition, NULL, "kafka.legacy.produce_request.partition" },
+};
+
 static const kafka_header_version legacy_produce_request_headers[] = { { 0, 0 } };
 
 const kafka_message kafka_legacy_produce_request = {
@@ -66,6 +71,8 @@ const kafka_message kafka_legacy_produce_request = {
     .fields = legacy_produce_request_fields,
     .field_count = array_length(legacy_produce_request_fields),
     .roles = legacy_produce_request_roles,
+    .qualified_names = legacy_produce_request_qualified_names,
+    .qualified_count = array_length(legacy_produce_request_qualified_names),
     .trees = legacy_produce_request_trees,
     .tree_count = array_length(legacy_produce_request_trees),
 };

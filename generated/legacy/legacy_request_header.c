@@ -29,7 +29,7 @@ static hf_register_info legacy_request_header_fields[] = {
         "Header of a Kafka 0.7 request", HFILL } },
     { &hf_legacy_request_header_request_length,
       { "REQUEST_LENGTH", "kafka.legacy.request_length",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_byte_bytes), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_bytes), 0,
         "Length of the rest of the request, in bytes", HFILL } },
     { &hf_legacy_request_header_request_type,
       { "REQUEST_TYPE", "kafka.legacy.request_type",

@@ -29,7 +29,7 @@ static hf_register_info legacy_response_header_fields[] = {
         "Header of a Kafka 0.7 response", HFILL } },
     { &hf_legacy_response_header_response_length,
       { "RESPONSE_LENGTH", "kafka.legacy.response_length",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_byte_bytes), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_bytes), 0,
         "Length of the rest of the response, in bytes", HFILL } },
     { &hf_legacy_response_header_error_code,
       { "ERROR_CODE", "kafka.legacy.error_code",

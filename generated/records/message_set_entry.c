@@ -65,7 +65,7 @@ static hf_register_info message_set_entry_fields[] = {
         "Offset; within a compressed set of format 1 relative to its first message", HFILL } },
     { &hf_message_set_entry_message_size,
       { "messageSize", "kafka.message.message_size",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_byte_bytes), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_bytes), 0,
         "Length of the rest of the message, in bytes", HFILL } },
     { &hf_message_set_entry_crc,
       { "crc", "kafka.message.crc",

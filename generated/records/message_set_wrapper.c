@@ -66,7 +66,7 @@ static hf_register_info message_set_wrapper_fields[] = {
         "Offset of the last message in it; as a producer sends it, of little meaning", HFILL } },
     { &hf_message_set_wrapper_message_size,
       { "messageSize", "kafka.message.message_size",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_byte_bytes), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_bytes), 0,
         "Length of the rest of the message, in bytes", HFILL } },
     { &hf_message_set_wrapper_crc,
       { "crc", "kafka.message.crc",

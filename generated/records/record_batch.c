@@ -85,7 +85,7 @@ static hf_register_info record_batch_fields[] = {
         "Offset of the first record", HFILL } },
     { &hf_record_batch_batch_length,
       { "batchLength", "kafka.record_batch.batch_length",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_byte_bytes), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_bytes), 0,
         "Length of the rest of the batch, in bytes", HFILL } },
     { &hf_record_batch_partition_leader_epoch,
       { "partitionLeaderEpoch", "kafka.record_batch.partition_leader_epoch",

@@ -59,6 +59,13 @@ static int *const add_offsets_to_txn_request_trees[] = {
     &ett_add_offsets_to_txn_request,
 };
 
+static const kafka_qualified_name add_offsets_to_txn_request_qualified_names[] = {
+    { &hf_add_offsets_to_txn_request_transactional_id, NULL, "kafka.add_offsets_to_txn_request.transactional_id" },
+    { &hf_add_offsets_to_txn_request_producer_id, NULL, "kafka.add_offsets_to_txn_request.producer_id" },
+    { &hf_add_offsets_to_txn_request_producer_epoch, NULL, "kafka.add_offsets_to_txn_request.producer_epoch" },
+    { &hf_add_offsets_to_txn_request_group_id, NULL, "kafka.add_offsets_to_txn_request.group_id" },
+};
+
 static const kafka_header_version add_offsets_to_txn_request_headers[] = { { 0, 1 }, { 3, 2 } };
 
 const kafka_message kafka_add_offsets_to_txn_request = {
@@ -74,6 +81,8 @@ const kafka_message kafka_add_offsets_to_txn_request = {
     .fields = add_offsets_to_txn_request_fields,
     .field_count = array_length(add_offsets_to_txn_request_fields),
     .roles = add_offsets_to_txn_request_roles,
+    .qualified_names = add_offsets_to_txn_request_qualified_names,
+    .qualified_count = array_length(add_offsets_to_txn_request_qualified_names),
     .trees = add_offsets_to_txn_request_trees,
     .tree_count = array_length(add_offsets_to_txn_request_trees),
 };

@@ -30,7 +30,7 @@ static hf_register_info add_offsets_to_txn_response_fields[] = {
         "Body of an AddOffsetsToTxn response", HFILL } },
     { &hf_add_offsets_to_txn_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_add_offsets_to_txn_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -45,6 +45,11 @@ static const uint8_t add_offsets_to_txn_response_roles[] = {
 
 static int *const add_offsets_to_txn_response_trees[] = {
     &ett_add_offsets_to_txn_response,
+};
+
+static const kafka_qualified_name add_offsets_to_txn_response_qualified_names[] = {
+    { &hf_add_offsets_to_txn_response_throttle_time_ms, NULL, "kafka.add_offsets_to_txn_response.throttle_time_ms" },
+    { &hf_add_offsets_to_txn_response_error_code, NULL, "kafka.add_offsets_to_txn_response.error_code" },
 };
 
 static const kafka_header_version add_offsets_to_txn_response_headers[] = { { 0, 0 }, { 3, 1 } };
@@ -63,6 +68,8 @@ const kafka_message kafka_add_offsets_to_txn_response = {
     .fields = add_offsets_to_txn_response_fields,
     .field_count = array_length(add_offsets_to_txn_response_fields),
     .roles = add_offsets_to_txn_response_roles,
+    .qualified_names = add_offsets_to_txn_response_qualified_names,
+    .qualified_count = array_length(add_offsets_to_txn_response_qualified_names),
     .trees = add_offsets_to_txn_response_trees,
     .tree_count = array_length(add_offsets_to_txn_response_trees),
 };

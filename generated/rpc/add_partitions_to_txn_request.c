@@ -177,6 +177,30 @@ static int *const add_partitions_to_txn_request_trees[] = {
     &ett_add_partitions_to_txn_request,
 };
 
+static const kafka_qualified_name add_partitions_to_txn_request_qualified_names[] = {
+    { &hf_add_partitions_to_txn_request_add_partitions_to_txn_topic_name,
+      &add_partitions_to_txn_request_add_partitions_to_txn_topic,
+      "kafka.add_partitions_to_txn_request.add_partitions_to_txn_topic.name" },
+    { &hf_add_partitions_to_txn_request_add_partitions_to_txn_topic_partitions,
+      &add_partitions_to_txn_request_add_partitions_to_txn_topic,
+      "kafka.add_partitions_to_txn_request.add_partitions_to_txn_topic.partitions" },
+    { &hf_add_partitions_to_txn_request_add_partitions_to_txn_transaction_transactional_id,
+      &add_partitions_to_txn_request_add_partitions_to_txn_transaction,
+      "kafka.add_partitions_to_txn_request.add_partitions_to_txn_transaction.transactional_id" },
+    { &hf_add_partitions_to_txn_request_add_partitions_to_txn_transaction_producer_id,
+      &add_partitions_to_txn_request_add_partitions_to_txn_transaction,
+      "kafka.add_partitions_to_txn_request.add_partitions_to_txn_transaction.producer_id" },
+    { &hf_add_partitions_to_txn_request_add_partitions_to_txn_transaction_producer_epoch,
+      &add_partitions_to_txn_request_add_partitions_to_txn_transaction,
+      "kafka.add_partitions_to_txn_request.add_partitions_to_txn_transaction.producer_epoch" },
+    { &hf_add_partitions_to_txn_request_v3_and_below_transactional_id, NULL,
+      "kafka.add_partitions_to_txn_request.v3_and_below_transactional_id" },
+    { &hf_add_partitions_to_txn_request_v3_and_below_producer_id, NULL,
+      "kafka.add_partitions_to_txn_request.v3_and_below_producer_id" },
+    { &hf_add_partitions_to_txn_request_v3_and_below_producer_epoch, NULL,
+      "kafka.add_partitions_to_txn_request.v3_and_below_producer_epoch" },
+};
+
 static const kafka_header_version add_partitions_to_txn_request_headers[] = { { 0, 1 }, { 3, 2 } };
 
 const kafka_message kafka_add_partitions_to_txn_request = {
@@ -192,6 +216,8 @@ const kafka_message kafka_add_partitions_to_txn_request = {
     .fields = add_partitions_to_txn_request_fields,
     .field_count = array_length(add_partitions_to_txn_request_fields),
     .roles = add_partitions_to_txn_request_roles,
+    .qualified_names = add_partitions_to_txn_request_qualified_names,
+    .qualified_count = array_length(add_partitions_to_txn_request_qualified_names),
     .trees = add_partitions_to_txn_request_trees,
     .tree_count = array_length(add_partitions_to_txn_request_trees),
 };

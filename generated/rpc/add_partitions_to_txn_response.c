@@ -152,7 +152,7 @@ static hf_register_info add_partitions_to_txn_response_fields[] = {
         "Outcome for each topic", HFILL } },
     { &hf_add_partitions_to_txn_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_add_partitions_to_txn_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -182,6 +182,24 @@ static int *const add_partitions_to_txn_response_trees[] = {
     &ett_add_partitions_to_txn_response,
 };
 
+static const kafka_qualified_name add_partitions_to_txn_response_qualified_names[] = {
+    { &hf_add_partitions_to_txn_response_add_partitions_to_txn_partition_result_partition_index,
+      &add_partitions_to_txn_response_add_partitions_to_txn_partition_result,
+      "kafka.add_partitions_to_txn_response.add_partitions_to_txn_partition_result.partition_index" },
+    { &hf_add_partitions_to_txn_response_add_partitions_to_txn_partition_result_partition_error_code,
+      &add_partitions_to_txn_response_add_partitions_to_txn_partition_result,
+      "kafka.add_partitions_to_txn_response.add_partitions_to_txn_partition_result.partition_error_code" },
+    { &hf_add_partitions_to_txn_response_add_partitions_to_txn_topic_result_name,
+      &add_partitions_to_txn_response_add_partitions_to_txn_topic_result,
+      "kafka.add_partitions_to_txn_response.add_partitions_to_txn_topic_result.name" },
+    { &hf_add_partitions_to_txn_response_add_partitions_to_txn_result_transactional_id,
+      &add_partitions_to_txn_response_add_partitions_to_txn_result,
+      "kafka.add_partitions_to_txn_response.add_partitions_to_txn_result.transactional_id" },
+    { &hf_add_partitions_to_txn_response_throttle_time_ms, NULL,
+      "kafka.add_partitions_to_txn_response.throttle_time_ms" },
+    { &hf_add_partitions_to_txn_response_error_code, NULL, "kafka.add_partitions_to_txn_response.error_code" },
+};
+
 static const kafka_header_version add_partitions_to_txn_response_headers[] = { { 0, 0 }, { 3, 1 } };
 
 const kafka_message kafka_add_partitions_to_txn_response = {
@@ -197,6 +215,8 @@ const kafka_message kafka_add_partitions_to_txn_response = {
     .fields = add_partitions_to_txn_response_fields,
     .field_count = array_length(add_partitions_to_txn_response_fields),
     .roles = add_partitions_to_txn_response_roles,
+    .qualified_names = add_partitions_to_txn_response_qualified_names,
+    .qualified_count = array_length(add_partitions_to_txn_response_qualified_names),
     .trees = add_partitions_to_txn_response_trees,
     .tree_count = array_length(add_partitions_to_txn_response_trees),
 };

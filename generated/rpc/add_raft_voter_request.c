@@ -85,7 +85,7 @@ static hf_register_info add_raft_voter_request_fields[] = {
         "Cluster meant by the caller; another one is refused (null: not checked)", HFILL } },
     { &hf_add_raft_voter_request_timeout_ms,
       { "TimeoutMs", "kafka.timeout",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "How long the leader may take to add the voter, in ms", HFILL } },
     { &hf_add_raft_voter_request_voter_id,
       { "VoterId", "kafka.node_id",
@@ -116,6 +116,16 @@ static int *const add_raft_voter_request_trees[] = {
     &ett_add_raft_voter_request,
 };
 
+static const kafka_qualified_name add_raft_voter_request_qualified_names[] = {
+    { &hf_add_raft_voter_request_listener_name, &add_raft_voter_request_listener,
+      "kafka.add_raft_voter_request.listener.name" },
+    { &hf_add_raft_voter_request_listener_host, &add_raft_voter_request_listener,
+      "kafka.add_raft_voter_request.listener.host" },
+    { &hf_add_raft_voter_request_cluster_id, NULL, "kafka.add_raft_voter_request.cluster_id" },
+    { &hf_add_raft_voter_request_timeout_ms, NULL, "kafka.add_raft_voter_request.timeout_ms" },
+    { &hf_add_raft_voter_request_voter_id, NULL, "kafka.add_raft_voter_request.voter_id" },
+};
+
 static const kafka_header_version add_raft_voter_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_add_raft_voter_request = {
@@ -131,6 +141,8 @@ const kafka_message kafka_add_raft_voter_request = {
     .fields = add_raft_voter_request_fields,
     .field_count = array_length(add_raft_voter_request_fields),
     .roles = add_raft_voter_request_roles,
+    .qualified_names = add_raft_voter_request_qualified_names,
+    .qualified_count = array_length(add_raft_voter_request_qualified_names),
     .trees = add_raft_voter_request_trees,
     .tree_count = array_length(add_raft_voter_request_trees),
 };

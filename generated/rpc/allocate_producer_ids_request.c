@@ -47,6 +47,11 @@ static int *const allocate_producer_ids_request_trees[] = {
     &ett_allocate_producer_ids_request,
 };
 
+static const kafka_qualified_name allocate_producer_ids_request_qualified_names[] = {
+    { &hf_allocate_producer_ids_request_broker_id, NULL, "kafka.allocate_producer_ids_request.broker_id" },
+    { &hf_allocate_producer_ids_request_broker_epoch, NULL, "kafka.allocate_producer_ids_request.broker_epoch" },
+};
+
 static const kafka_header_version allocate_producer_ids_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_allocate_producer_ids_request = {
@@ -62,6 +67,8 @@ const kafka_message kafka_allocate_producer_ids_request = {
     .fields = allocate_producer_ids_request_fields,
     .field_count = array_length(allocate_producer_ids_request_fields),
     .roles = allocate_producer_ids_request_roles,
+    .qualified_names = allocate_producer_ids_request_qualified_names,
+    .qualified_count = array_length(allocate_producer_ids_request_qualified_names),
     .trees = allocate_producer_ids_request_trees,
     .tree_count = array_length(allocate_producer_ids_request_trees),
 };

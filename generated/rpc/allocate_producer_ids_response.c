@@ -36,7 +36,7 @@ static hf_register_info allocate_producer_ids_response_fields[] = {
         "Body of an AllocateProducerIds response", HFILL } },
     { &hf_allocate_producer_ids_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_allocate_producer_ids_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -61,6 +61,16 @@ static int *const allocate_producer_ids_response_trees[] = {
     &ett_allocate_producer_ids_response,
 };
 
+static const kafka_qualified_name allocate_producer_ids_response_qualified_names[] = {
+    { &hf_allocate_producer_ids_response_throttle_time_ms, NULL,
+      "kafka.allocate_producer_ids_response.throttle_time_ms" },
+    { &hf_allocate_producer_ids_response_error_code, NULL, "kafka.allocate_producer_ids_response.error_code" },
+    { &hf_allocate_producer_ids_response_producer_id_start, NULL,
+      "kafka.allocate_producer_ids_response.producer_id_start" },
+    { &hf_allocate_producer_ids_response_producer_id_len, NULL,
+      "kafka.allocate_producer_ids_response.producer_id_len" },
+};
+
 static const kafka_header_version allocate_producer_ids_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_allocate_producer_ids_response = {
@@ -77,6 +87,8 @@ const kafka_message kafka_allocate_producer_ids_response = {
     .fields = allocate_producer_ids_response_fields,
     .field_count = array_length(allocate_producer_ids_response_fields),
     .roles = allocate_producer_ids_response_roles,
+    .qualified_names = allocate_producer_ids_response_qualified_names,
+    .qualified_count = array_length(allocate_producer_ids_response_qualified_names),
     .trees = allocate_producer_ids_response_trees,
     .tree_count = array_length(allocate_producer_ids_response_trees),
 };

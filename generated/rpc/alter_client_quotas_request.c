@@ -161,6 +161,10 @@ static int *const alter_client_quotas_request_trees[] = {
     &ett_alter_client_quotas_request,
 };
 
+static const kafka_qualified_name alter_client_quotas_request_qualified_names[] = {
+    { &hf_alter_client_quotas_request_validate_only, NULL, "kafka.alter_client_quotas_request.validate_only" },
+};
+
 static const kafka_header_version alter_client_quotas_request_headers[] = { { 0, 1 }, { 1, 2 } };
 
 const kafka_message kafka_alter_client_quotas_request = {
@@ -176,6 +180,8 @@ const kafka_message kafka_alter_client_quotas_request = {
     .fields = alter_client_quotas_request_fields,
     .field_count = array_length(alter_client_quotas_request_fields),
     .roles = alter_client_quotas_request_roles,
+    .qualified_names = alter_client_quotas_request_qualified_names,
+    .qualified_count = array_length(alter_client_quotas_request_qualified_names),
     .trees = alter_client_quotas_request_trees,
     .tree_count = array_length(alter_client_quotas_request_trees),
 };

@@ -108,7 +108,7 @@ static hf_register_info alter_client_quotas_response_fields[] = {
         "User, client id and IP address, or some of these, to which the quota applies", HFILL } },
     { &hf_alter_client_quotas_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_alter_client_quotas_response_entries,
       { "Entries", "kafka.alter_client_quotas_response.entries",
@@ -128,6 +128,14 @@ static int *const alter_client_quotas_response_trees[] = {
     &ett_alter_client_quotas_response,
 };
 
+static const kafka_qualified_name alter_client_quotas_response_qualified_names[] = {
+    { &hf_alter_client_quotas_response_entry_data_error_code, &alter_client_quotas_response_entry_data,
+      "kafka.alter_client_quotas_response.entry_data.error_code" },
+    { &hf_alter_client_quotas_response_entry_data_error_message, &alter_client_quotas_response_entry_data,
+      "kafka.alter_client_quotas_response.entry_data.error_message" },
+    { &hf_alter_client_quotas_response_throttle_time_ms, NULL, "kafka.alter_client_quotas_response.throttle_time_ms" },
+};
+
 static const kafka_header_version alter_client_quotas_response_headers[] = { { 0, 0 }, { 1, 1 } };
 
 const kafka_message kafka_alter_client_quotas_response = {
@@ -143,6 +151,8 @@ const kafka_message kafka_alter_client_quotas_response = {
     .fields = alter_client_quotas_response_fields,
     .field_count = array_length(alter_client_quotas_response_fields),
     .roles = alter_client_quotas_response_roles,
+    .qualified_names = alter_client_quotas_response_qualified_names,
+    .qualified_count = array_length(alter_client_quotas_response_qualified_names),
     .trees = alter_client_quotas_response_trees,
     .tree_count = array_length(alter_client_quotas_response_trees),
 };

@@ -126,6 +126,18 @@ static int *const alter_configs_request_trees[] = {
     &ett_alter_configs_request,
 };
 
+static const kafka_qualified_name alter_configs_request_qualified_names[] = {
+    { &hf_alter_configs_request_alterable_config_name, &alter_configs_request_alterable_config,
+      "kafka.alter_configs_request.alterable_config.name" },
+    { &hf_alter_configs_request_alterable_config_value, &alter_configs_request_alterable_config,
+      "kafka.alter_configs_request.alterable_config.value" },
+    { &hf_alter_configs_request_alter_configs_resource_resource_type, &alter_configs_request_alter_configs_resource,
+      "kafka.alter_configs_request.alter_configs_resource.resource_type" },
+    { &hf_alter_configs_request_alter_configs_resource_resource_name, &alter_configs_request_alter_configs_resource,
+      "kafka.alter_configs_request.alter_configs_resource.resource_name" },
+    { &hf_alter_configs_request_validate_only, NULL, "kafka.alter_configs_request.validate_only" },
+};
+
 static const kafka_header_version alter_configs_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_alter_configs_request = {
@@ -141,6 +153,8 @@ const kafka_message kafka_alter_configs_request = {
     .fields = alter_configs_request_fields,
     .field_count = array_length(alter_configs_request_fields),
     .roles = alter_configs_request_roles,
+    .qualified_names = alter_configs_request_qualified_names,
+    .qualified_count = array_length(alter_configs_request_qualified_names),
     .trees = alter_configs_request_trees,
     .tree_count = array_length(alter_configs_request_trees),
 };

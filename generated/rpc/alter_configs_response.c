@@ -83,7 +83,7 @@ static hf_register_info alter_configs_response_fields[] = {
         "Name of the topic, group or other resource, or a broker's id", HFILL } },
     { &hf_alter_configs_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_alter_configs_response_responses,
       { "Responses", "kafka.alter_configs_response.responses",
@@ -102,6 +102,22 @@ static int *const alter_configs_response_trees[] = {
     &ett_alter_configs_response,
 };
 
+static const kafka_qualified_name alter_configs_response_qualified_names[] = {
+    { &hf_alter_configs_response_alter_configs_resource_response_error_code,
+      &alter_configs_response_alter_configs_resource_response,
+      "kafka.alter_configs_response.alter_configs_resource_response.error_code" },
+    { &hf_alter_configs_response_alter_configs_resource_response_error_message,
+      &alter_configs_response_alter_configs_resource_response,
+      "kafka.alter_configs_response.alter_configs_resource_response.error_message" },
+    { &hf_alter_configs_response_alter_configs_resource_response_resource_type,
+      &alter_configs_response_alter_configs_resource_response,
+      "kafka.alter_configs_response.alter_configs_resource_response.resource_type" },
+    { &hf_alter_configs_response_alter_configs_resource_response_resource_name,
+      &alter_configs_response_alter_configs_resource_response,
+      "kafka.alter_configs_response.alter_configs_resource_response.resource_name" },
+    { &hf_alter_configs_response_throttle_time_ms, NULL, "kafka.alter_configs_response.throttle_time_ms" },
+};
+
 static const kafka_header_version alter_configs_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_alter_configs_response = {
@@ -117,6 +133,8 @@ const kafka_message kafka_alter_configs_response = {
     .fields = alter_configs_response_fields,
     .field_count = array_length(alter_configs_response_fields),
     .roles = alter_configs_response_roles,
+    .qualified_names = alter_configs_response_qualified_names,
+    .qualified_count = array_length(alter_configs_response_qualified_names),
     .trees = alter_configs_response_trees,
     .tree_count = array_length(alter_configs_response_trees),
 };

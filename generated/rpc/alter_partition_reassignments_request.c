@@ -112,7 +112,7 @@ static hf_register_info alter_partition_reassignments_request_fields[] = {
         "One entry per partition of the topic", HFILL } },
     { &hf_alter_partition_reassignments_request_timeout_ms,
       { "TimeoutMs", "kafka.timeout",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "How long the broker may take to process the request, in ms", HFILL } },
     { &hf_alter_partition_reassignments_request_allow_replication_factor_change,
       { "AllowReplicationFactorChange", "kafka.alter_partition_reassignments_request.allow_replication_factor_change",
@@ -136,6 +136,20 @@ static int *const alter_partition_reassignments_request_trees[] = {
     &ett_alter_partition_reassignments_request,
 };
 
+static const kafka_qualified_name alter_partition_reassignments_request_qualified_names[] = {
+    { &hf_alter_partition_reassignments_request_reassignable_partition_partition_index,
+      &alter_partition_reassignments_request_reassignable_partition,
+      "kafka.alter_partition_reassignments_request.reassignable_partition.partition_index" },
+    { &hf_alter_partition_reassignments_request_reassignable_partition_replicas,
+      &alter_partition_reassignments_request_reassignable_partition,
+      "kafka.alter_partition_reassignments_request.reassignable_partition.replicas" },
+    { &hf_alter_partition_reassignments_request_reassignable_topic_name,
+      &alter_partition_reassignments_request_reassignable_topic,
+      "kafka.alter_partition_reassignments_request.reassignable_topic.name" },
+    { &hf_alter_partition_reassignments_request_timeout_ms, NULL,
+      "kafka.alter_partition_reassignments_request.timeout_ms" },
+};
+
 static const kafka_header_version alter_partition_reassignments_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_alter_partition_reassignments_request = {
@@ -151,6 +165,8 @@ const kafka_message kafka_alter_partition_reassignments_request = {
     .fields = alter_partition_reassignments_request_fields,
     .field_count = array_length(alter_partition_reassignments_request_fields),
     .roles = alter_partition_reassignments_request_roles,
+    .qualified_names = alter_partition_reassignments_request_qualified_names,
+    .qualified_count = array_length(alter_partition_reassignments_request_qualified_names),
     .trees = alter_partition_reassignments_request_trees,
     .tree_count = array_length(alter_partition_reassignments_request_trees),
 };

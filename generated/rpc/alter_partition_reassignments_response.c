@@ -121,7 +121,7 @@ static hf_register_info alter_partition_reassignments_response_fields[] = {
         "One entry per partition of the topic", HFILL } },
     { &hf_alter_partition_reassignments_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_alter_partition_reassignments_response_allow_replication_factor_change,
       { "AllowReplicationFactorChange", "kafka.alter_partition_reassignments_response.allow_replication_factor_change",
@@ -154,6 +154,27 @@ static int *const alter_partition_reassignments_response_trees[] = {
     &ett_alter_partition_reassignments_response,
 };
 
+static const kafka_qualified_name alter_partition_reassignments_response_qualified_names[] = {
+    { &hf_alter_partition_reassignments_response_reassignable_partition_response_partition_index,
+      &alter_partition_reassignments_response_reassignable_partition_response,
+      "kafka.alter_partition_reassignments_response.reassignable_partition_response.partition_index" },
+    { &hf_alter_partition_reassignments_response_reassignable_partition_response_error_code,
+      &alter_partition_reassignments_response_reassignable_partition_response,
+      "kafka.alter_partition_reassignments_response.reassignable_partition_response.error_code" },
+    { &hf_alter_partition_reassignments_response_reassignable_partition_response_error_message,
+      &alter_partition_reassignments_response_reassignable_partition_response,
+      "kafka.alter_partition_reassignments_response.reassignable_partition_response.error_message" },
+    { &hf_alter_partition_reassignments_response_reassignable_topic_response_name,
+      &alter_partition_reassignments_response_reassignable_topic_response,
+      "kafka.alter_partition_reassignments_response.reassignable_topic_response.name" },
+    { &hf_alter_partition_reassignments_response_throttle_time_ms, NULL,
+      "kafka.alter_partition_reassignments_response.throttle_time_ms" },
+    { &hf_alter_partition_reassignments_response_error_code, NULL,
+      "kafka.alter_partition_reassignments_response.error_code" },
+    { &hf_alter_partition_reassignments_response_error_message, NULL,
+      "kafka.alter_partition_reassignments_response.error_message" },
+};
+
 static const kafka_header_version alter_partition_reassignments_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_alter_partition_reassignments_response = {
@@ -169,6 +190,8 @@ const kafka_message kafka_alter_partition_reassignments_response = {
     .fields = alter_partition_reassignments_response_fields,
     .field_count = array_length(alter_partition_reassignments_response_fields),
     .roles = alter_partition_reassignments_response_roles,
+    .qualified_names = alter_partition_reassignments_response_qualified_names,
+    .qualified_count = array_length(alter_partition_reassignments_response_qualified_names),
     .trees = alter_partition_reassignments_response_trees,
     .tree_count = array_length(alter_partition_reassignments_response_trees),
 };

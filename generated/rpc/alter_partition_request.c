@@ -211,6 +211,25 @@ static int *const alter_partition_request_trees[] = {
     &ett_alter_partition_request,
 };
 
+static const kafka_qualified_name alter_partition_request_qualified_names[] = {
+    { &hf_alter_partition_request_broker_state_broker_id, &alter_partition_request_broker_state,
+      "kafka.alter_partition_request.broker_state.broker_id" },
+    { &hf_alter_partition_request_broker_state_broker_epoch, &alter_partition_request_broker_state,
+      "kafka.alter_partition_request.broker_state.broker_epoch" },
+    { &hf_alter_partition_request_partition_data_partition_index, &alter_partition_request_partition_data,
+      "kafka.alter_partition_request.partition_data.partition_index" },
+    { &hf_alter_partition_request_partition_data_new_isr, &alter_partition_request_partition_data,
+      "kafka.alter_partition_request.partition_data.new_isr" },
+    { &hf_alter_partition_request_partition_data_leader_recovery_state, &alter_partition_request_partition_data,
+      "kafka.alter_partition_request.partition_data.leader_recovery_state" },
+    { &hf_alter_partition_request_topic_data_topic_name, &alter_partition_request_topic_data,
+      "kafka.alter_partition_request.topic_data.topic_name" },
+    { &hf_alter_partition_request_topic_data_topic_id, &alter_partition_request_topic_data,
+      "kafka.alter_partition_request.topic_data.topic_id" },
+    { &hf_alter_partition_request_broker_id, NULL, "kafka.alter_partition_request.broker_id" },
+    { &hf_alter_partition_request_broker_epoch, NULL, "kafka.alter_partition_request.broker_epoch" },
+};
+
 static const kafka_header_version alter_partition_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_alter_partition_request = {
@@ -227,6 +246,8 @@ const kafka_message kafka_alter_partition_request = {
     .fields = alter_partition_request_fields,
     .field_count = array_length(alter_partition_request_fields),
     .roles = alter_partition_request_roles,
+    .qualified_names = alter_partition_request_qualified_names,
+    .qualified_count = array_length(alter_partition_request_qualified_names),
     .trees = alter_partition_request_trees,
     .tree_count = array_length(alter_partition_request_trees),
 };

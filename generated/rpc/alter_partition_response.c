@@ -153,7 +153,7 @@ static hf_register_info alter_partition_response_fields[] = {
         "One entry per partition of the topic", HFILL } },
     { &hf_alter_partition_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_alter_partition_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -178,6 +178,25 @@ static int *const alter_partition_response_trees[] = {
     &ett_alter_partition_response,
 };
 
+static const kafka_qualified_name alter_partition_response_qualified_names[] = {
+    { &hf_alter_partition_response_partition_data_partition_index, &alter_partition_response_partition_data,
+      "kafka.alter_partition_response.partition_data.partition_index" },
+    { &hf_alter_partition_response_partition_data_error_code, &alter_partition_response_partition_data,
+      "kafka.alter_partition_response.partition_data.error_code" },
+    { &hf_alter_partition_response_partition_data_leader_id, &alter_partition_response_partition_data,
+      "kafka.alter_partition_response.partition_data.leader_id" },
+    { &hf_alter_partition_response_partition_data_isr, &alter_partition_response_partition_data,
+      "kafka.alter_partition_response.partition_data.isr" },
+    { &hf_alter_partition_response_partition_data_leader_recovery_state, &alter_partition_response_partition_data,
+      "kafka.alter_partition_response.partition_data.leader_recovery_state" },
+    { &hf_alter_partition_response_topic_data_topic_name, &alter_partition_response_topic_data,
+      "kafka.alter_partition_response.topic_data.topic_name" },
+    { &hf_alter_partition_response_topic_data_topic_id, &alter_partition_response_topic_data,
+      "kafka.alter_partition_response.topic_data.topic_id" },
+    { &hf_alter_partition_response_throttle_time_ms, NULL, "kafka.alter_partition_response.throttle_time_ms" },
+    { &hf_alter_partition_response_error_code, NULL, "kafka.alter_partition_response.error_code" },
+};
+
 static const kafka_header_version alter_partition_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_alter_partition_response = {
@@ -194,6 +213,8 @@ const kafka_message kafka_alter_partition_response = {
     .fields = alter_partition_response_fields,
     .field_count = array_length(alter_partition_response_fields),
     .roles = alter_partition_response_roles,
+    .qualified_names = alter_partition_response_qualified_names,
+    .qualified_count = array_length(alter_partition_response_qualified_names),
     .trees = alter_partition_response_trees,
     .tree_count = array_length(alter_partition_response_trees),
 };

@@ -119,6 +119,18 @@ static int *const alter_replica_log_dirs_request_trees[] = {
     &ett_alter_replica_log_dirs_request,
 };
 
+static const kafka_qualified_name alter_replica_log_dirs_request_qualified_names[] = {
+    { &hf_alter_replica_log_dirs_request_alter_replica_log_dir_topic_name,
+      &alter_replica_log_dirs_request_alter_replica_log_dir_topic,
+      "kafka.alter_replica_log_dirs_request.alter_replica_log_dir_topic.name" },
+    { &hf_alter_replica_log_dirs_request_alter_replica_log_dir_topic_partitions,
+      &alter_replica_log_dirs_request_alter_replica_log_dir_topic,
+      "kafka.alter_replica_log_dirs_request.alter_replica_log_dir_topic.partitions" },
+    { &hf_alter_replica_log_dirs_request_alter_replica_log_dir_path,
+      &alter_replica_log_dirs_request_alter_replica_log_dir,
+      "kafka.alter_replica_log_dirs_request.alter_replica_log_dir.path" },
+};
+
 static const kafka_header_version alter_replica_log_dirs_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_alter_replica_log_dirs_request = {
@@ -134,6 +146,8 @@ const kafka_message kafka_alter_replica_log_dirs_request = {
     .fields = alter_replica_log_dirs_request_fields,
     .field_count = array_length(alter_replica_log_dirs_request_fields),
     .roles = alter_replica_log_dirs_request_roles,
+    .qualified_names = alter_replica_log_dirs_request_qualified_names,
+    .qualified_count = array_length(alter_replica_log_dirs_request_qualified_names),
     .trees = alter_replica_log_dirs_request_trees,
     .tree_count = array_length(alter_replica_log_dirs_request_trees),
 };

@@ -105,7 +105,7 @@ static hf_register_info alter_replica_log_dirs_response_fields[] = {
         "One entry per partition of the topic", HFILL } },
     { &hf_alter_replica_log_dirs_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_alter_replica_log_dirs_response_results,
       { "Results", "kafka.alter_replica_log_dirs_response.results",
@@ -125,6 +125,20 @@ static int *const alter_replica_log_dirs_response_trees[] = {
     &ett_alter_replica_log_dirs_response,
 };
 
+static const kafka_qualified_name alter_replica_log_dirs_response_qualified_names[] = {
+    { &hf_alter_replica_log_dirs_response_alter_replica_log_dir_partition_result_partition_index,
+      &alter_replica_log_dirs_response_alter_replica_log_dir_partition_result,
+      "kafka.alter_replica_log_dirs_response.alter_replica_log_dir_partition_result.partition_index" },
+    { &hf_alter_replica_log_dirs_response_alter_replica_log_dir_partition_result_error_code,
+      &alter_replica_log_dirs_response_alter_replica_log_dir_partition_result,
+      "kafka.alter_replica_log_dirs_response.alter_replica_log_dir_partition_result.error_code" },
+    { &hf_alter_replica_log_dirs_response_alter_replica_log_dir_topic_result_topic_name,
+      &alter_replica_log_dirs_response_alter_replica_log_dir_topic_result,
+      "kafka.alter_replica_log_dirs_response.alter_replica_log_dir_topic_result.topic_name" },
+    { &hf_alter_replica_log_dirs_response_throttle_time_ms, NULL,
+      "kafka.alter_replica_log_dirs_response.throttle_time_ms" },
+};
+
 static const kafka_header_version alter_replica_log_dirs_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_alter_replica_log_dirs_response = {
@@ -140,6 +154,8 @@ const kafka_message kafka_alter_replica_log_dirs_response = {
     .fields = alter_replica_log_dirs_response_fields,
     .field_count = array_length(alter_replica_log_dirs_response_fields),
     .roles = alter_replica_log_dirs_response_roles,
+    .qualified_names = alter_replica_log_dirs_response_qualified_names,
+    .qualified_count = array_length(alter_replica_log_dirs_response_qualified_names),
     .trees = alter_replica_log_dirs_response_trees,
     .tree_count = array_length(alter_replica_log_dirs_response_trees),
 };

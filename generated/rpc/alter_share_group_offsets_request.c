@@ -118,6 +118,14 @@ static int *const alter_share_group_offsets_request_trees[] = {
     &ett_alter_share_group_offsets_request,
 };
 
+static const kafka_qualified_name alter_share_group_offsets_request_qualified_names[] = {
+    { &hf_alter_share_group_offsets_request_partition_partition_index, &alter_share_group_offsets_request_partition,
+      "kafka.alter_share_group_offsets_request.partition.partition_index" },
+    { &hf_alter_share_group_offsets_request_topic_topic_name, &alter_share_group_offsets_request_topic,
+      "kafka.alter_share_group_offsets_request.topic.topic_name" },
+    { &hf_alter_share_group_offsets_request_group_id, NULL, "kafka.alter_share_group_offsets_request.group_id" },
+};
+
 static const kafka_header_version alter_share_group_offsets_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_alter_share_group_offsets_request = {
@@ -133,6 +141,8 @@ const kafka_message kafka_alter_share_group_offsets_request = {
     .fields = alter_share_group_offsets_request_fields,
     .field_count = array_length(alter_share_group_offsets_request_fields),
     .roles = alter_share_group_offsets_request_roles,
+    .qualified_names = alter_share_group_offsets_request_qualified_names,
+    .qualified_count = array_length(alter_share_group_offsets_request_qualified_names),
     .trees = alter_share_group_offsets_request_trees,
     .tree_count = array_length(alter_share_group_offsets_request_trees),
 };

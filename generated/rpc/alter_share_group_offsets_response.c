@@ -119,7 +119,7 @@ static hf_register_info alter_share_group_offsets_response_fields[] = {
         "One entry per partition of the topic", HFILL } },
     { &hf_alter_share_group_offsets_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_alter_share_group_offsets_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -148,6 +148,24 @@ static int *const alter_share_group_offsets_response_trees[] = {
     &ett_alter_share_group_offsets_response,
 };
 
+static const kafka_qualified_name alter_share_group_offsets_response_qualified_names[] = {
+    { &hf_alter_share_group_offsets_response_partition_partition_index, &alter_share_group_offsets_response_partition,
+      "kafka.alter_share_group_offsets_response.partition.partition_index" },
+    { &hf_alter_share_group_offsets_response_partition_error_code, &alter_share_group_offsets_response_partition,
+      "kafka.alter_share_group_offsets_response.partition.error_code" },
+    { &hf_alter_share_group_offsets_response_partition_error_message, &alter_share_group_offsets_response_partition,
+      "kafka.alter_share_group_offsets_response.partition.error_message" },
+    { &hf_alter_share_group_offsets_response_topic_topic_name, &alter_share_group_offsets_response_topic,
+      "kafka.alter_share_group_offsets_response.topic.topic_name" },
+    { &hf_alter_share_group_offsets_response_topic_topic_id, &alter_share_group_offsets_response_topic,
+      "kafka.alter_share_group_offsets_response.topic.topic_id" },
+    { &hf_alter_share_group_offsets_response_throttle_time_ms, NULL,
+      "kafka.alter_share_group_offsets_response.throttle_time_ms" },
+    { &hf_alter_share_group_offsets_response_error_code, NULL, "kafka.alter_share_group_offsets_response.error_code" },
+    { &hf_alter_share_group_offsets_response_error_message, NULL,
+      "kafka.alter_share_group_offsets_response.error_message" },
+};
+
 static const kafka_header_version alter_share_group_offsets_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_alter_share_group_offsets_response = {
@@ -164,6 +182,8 @@ const kafka_message kafka_alter_share_group_offsets_response = {
     .fields = alter_share_group_offsets_response_fields,
     .field_count = array_length(alter_share_group_offsets_response_fields),
     .roles = alter_share_group_offsets_response_roles,
+    .qualified_names = alter_share_group_offsets_response_qualified_names,
+    .qualified_count = array_length(alter_share_group_offsets_response_qualified_names),
     .trees = alter_share_group_offsets_response_trees,
     .tree_count = array_length(alter_share_group_offsets_response_trees),
 };

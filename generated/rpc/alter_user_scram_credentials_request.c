@@ -141,6 +141,15 @@ static int *const alter_user_scram_credentials_request_trees[] = {
     &ett_alter_user_scram_credentials_request,
 };
 
+static const kafka_qualified_name alter_user_scram_credentials_request_qualified_names[] = {
+    { &hf_alter_user_scram_credentials_request_scram_credential_deletion_name,
+      &alter_user_scram_credentials_request_scram_credential_deletion,
+      "kafka.alter_user_scram_credentials_request.scram_credential_deletion.name" },
+    { &hf_alter_user_scram_credentials_request_scram_credential_upsertion_name,
+      &alter_user_scram_credentials_request_scram_credential_upsertion,
+      "kafka.alter_user_scram_credentials_request.scram_credential_upsertion.name" },
+};
+
 static const kafka_header_version alter_user_scram_credentials_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_alter_user_scram_credentials_request = {
@@ -156,6 +165,8 @@ const kafka_message kafka_alter_user_scram_credentials_request = {
     .fields = alter_user_scram_credentials_request_fields,
     .field_count = array_length(alter_user_scram_credentials_request_fields),
     .roles = alter_user_scram_credentials_request_roles,
+    .qualified_names = alter_user_scram_credentials_request_qualified_names,
+    .qualified_count = array_length(alter_user_scram_credentials_request_qualified_names),
     .trees = alter_user_scram_credentials_request_trees,
     .tree_count = array_length(alter_user_scram_credentials_request_trees),
 };

@@ -78,7 +78,7 @@ static hf_register_info alter_user_scram_credentials_response_fields[] = {
         "Explanation of ErrorCode (null: none)", HFILL } },
     { &hf_alter_user_scram_credentials_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_alter_user_scram_credentials_response_results,
       { "Results", "kafka.alter_user_scram_credentials_response.results",
@@ -97,6 +97,20 @@ static int *const alter_user_scram_credentials_response_trees[] = {
     &ett_alter_user_scram_credentials_response,
 };
 
+static const kafka_qualified_name alter_user_scram_credentials_response_qualified_names[] = {
+    { &hf_alter_user_scram_credentials_response_alter_user_scram_credentials_result_user,
+      &alter_user_scram_credentials_response_alter_user_scram_credentials_result,
+      "kafka.alter_user_scram_credentials_response.alter_user_scram_credentials_result.user" },
+    { &hf_alter_user_scram_credentials_response_alter_user_scram_credentials_result_error_code,
+      &alter_user_scram_credentials_response_alter_user_scram_credentials_result,
+      "kafka.alter_user_scram_credentials_response.alter_user_scram_credentials_result.error_code" },
+    { &hf_alter_user_scram_credentials_response_alter_user_scram_credentials_result_error_message,
+      &alter_user_scram_credentials_response_alter_user_scram_credentials_result,
+      "kafka.alter_user_scram_credentials_response.alter_user_scram_credentials_result.error_message" },
+    { &hf_alter_user_scram_credentials_response_throttle_time_ms, NULL,
+      "kafka.alter_user_scram_credentials_response.throttle_time_ms" },
+};
+
 static const kafka_header_version alter_user_scram_credentials_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_alter_user_scram_credentials_response = {
@@ -112,6 +126,8 @@ const kafka_message kafka_alter_user_scram_credentials_response = {
     .fields = alter_user_scram_credentials_response_fields,
     .field_count = array_length(alter_user_scram_credentials_response_fields),
     .roles = alter_user_scram_credentials_response_roles,
+    .qualified_names = alter_user_scram_credentials_response_qualified_names,
+    .qualified_count = array_length(alter_user_scram_credentials_response_qualified_names),
     .trees = alter_user_scram_credentials_response_trees,
     .tree_count = array_length(alter_user_scram_credentials_response_trees),
 };

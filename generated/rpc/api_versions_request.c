@@ -65,6 +65,13 @@ static int *const api_versions_request_trees[] = {
     &ett_api_versions_request,
 };
 
+static const kafka_qualified_name api_versions_request_qualified_names[] = {
+    { &hf_api_versions_request_client_software_name, NULL, "kafka.api_versions_request.client_software_name" },
+    { &hf_api_versions_request_client_software_version, NULL, "kafka.api_versions_request.client_software_version" },
+    { &hf_api_versions_request_cluster_id, NULL, "kafka.api_versions_request.cluster_id" },
+    { &hf_api_versions_request_node_id, NULL, "kafka.api_versions_request.node_id" },
+};
+
 static const kafka_header_version api_versions_request_headers[] = { { 0, 1 }, { 3, 2 } };
 
 const kafka_message kafka_api_versions_request = {
@@ -80,6 +87,8 @@ const kafka_message kafka_api_versions_request = {
     .fields = api_versions_request_fields,
     .field_count = array_length(api_versions_request_fields),
     .roles = api_versions_request_roles,
+    .qualified_names = api_versions_request_qualified_names,
+    .qualified_count = array_length(api_versions_request_qualified_names),
     .trees = api_versions_request_trees,
     .tree_count = array_length(api_versions_request_trees),
 };

@@ -202,7 +202,7 @@ static hf_register_info api_versions_response_fields[] = {
         "Version range of every API the sender of the response understands", HFILL } },
     { &hf_api_versions_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_api_versions_response_supported_features,
       { "SupportedFeatures", "kafka.api_versions_response.supported_features",
@@ -237,6 +237,17 @@ static int *const api_versions_response_trees[] = {
     &ett_api_versions_response,
 };
 
+static const kafka_qualified_name api_versions_response_qualified_names[] = {
+    { &hf_api_versions_response_api_version_api_key, &api_versions_response_api_version,
+      "kafka.api_versions_response.api_version.api_key" },
+    { &hf_api_versions_response_api_version_min_version, &api_versions_response_api_version,
+      "kafka.api_versions_response.api_version.min_version" },
+    { &hf_api_versions_response_api_version_max_version, &api_versions_response_api_version,
+      "kafka.api_versions_response.api_version.max_version" },
+    { &hf_api_versions_response_error_code, NULL, "kafka.api_versions_response.error_code" },
+    { &hf_api_versions_response_throttle_time_ms, NULL, "kafka.api_versions_response.throttle_time_ms" },
+};
+
 static const kafka_header_version api_versions_response_headers[] = { { 0, 0 } };
 
 const kafka_message kafka_api_versions_response = {
@@ -252,6 +263,8 @@ const kafka_message kafka_api_versions_response = {
     .fields = api_versions_response_fields,
     .field_count = array_length(api_versions_response_fields),
     .roles = api_versions_response_roles,
+    .qualified_names = api_versions_response_qualified_names,
+    .qualified_count = array_length(api_versions_response_qualified_names),
     .trees = api_versions_response_trees,
     .tree_count = array_length(api_versions_response_trees),
 };

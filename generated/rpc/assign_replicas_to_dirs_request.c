@@ -160,6 +160,16 @@ static int *const assign_replicas_to_dirs_request_trees[] = {
     &ett_assign_replicas_to_dirs_request,
 };
 
+static const kafka_qualified_name assign_replicas_to_dirs_request_qualified_names[] = {
+    { &hf_assign_replicas_to_dirs_request_partition_data_partition_index,
+      &assign_replicas_to_dirs_request_partition_data,
+      "kafka.assign_replicas_to_dirs_request.partition_data.partition_index" },
+    { &hf_assign_replicas_to_dirs_request_topic_data_topic_id, &assign_replicas_to_dirs_request_topic_data,
+      "kafka.assign_replicas_to_dirs_request.topic_data.topic_id" },
+    { &hf_assign_replicas_to_dirs_request_broker_id, NULL, "kafka.assign_replicas_to_dirs_request.broker_id" },
+    { &hf_assign_replicas_to_dirs_request_broker_epoch, NULL, "kafka.assign_replicas_to_dirs_request.broker_epoch" },
+};
+
 static const kafka_header_version assign_replicas_to_dirs_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_assign_replicas_to_dirs_request = {
@@ -176,6 +186,8 @@ const kafka_message kafka_assign_replicas_to_dirs_request = {
     .fields = assign_replicas_to_dirs_request_fields,
     .field_count = array_length(assign_replicas_to_dirs_request_fields),
     .roles = assign_replicas_to_dirs_request_roles,
+    .qualified_names = assign_replicas_to_dirs_request_qualified_names,
+    .qualified_count = array_length(assign_replicas_to_dirs_request_qualified_names),
     .trees = assign_replicas_to_dirs_request_trees,
     .tree_count = array_length(assign_replicas_to_dirs_request_trees),
 };

@@ -142,7 +142,7 @@ static hf_register_info assign_replicas_to_dirs_response_fields[] = {
         "Outcome for the replicas of the directory, by topic", HFILL } },
     { &hf_assign_replicas_to_dirs_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_assign_replicas_to_dirs_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -167,6 +167,19 @@ static int *const assign_replicas_to_dirs_response_trees[] = {
     &ett_assign_replicas_to_dirs_response,
 };
 
+static const kafka_qualified_name assign_replicas_to_dirs_response_qualified_names[] = {
+    { &hf_assign_replicas_to_dirs_response_partition_data_partition_index,
+      &assign_replicas_to_dirs_response_partition_data,
+      "kafka.assign_replicas_to_dirs_response.partition_data.partition_index" },
+    { &hf_assign_replicas_to_dirs_response_partition_data_error_code, &assign_replicas_to_dirs_response_partition_data,
+      "kafka.assign_replicas_to_dirs_response.partition_data.error_code" },
+    { &hf_assign_replicas_to_dirs_response_topic_data_topic_id, &assign_replicas_to_dirs_response_topic_data,
+      "kafka.assign_replicas_to_dirs_response.topic_data.topic_id" },
+    { &hf_assign_replicas_to_dirs_response_throttle_time_ms, NULL,
+      "kafka.assign_replicas_to_dirs_response.throttle_time_ms" },
+    { &hf_assign_replicas_to_dirs_response_error_code, NULL, "kafka.assign_replicas_to_dirs_response.error_code" },
+};
+
 static const kafka_header_version assign_replicas_to_dirs_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_assign_replicas_to_dirs_response = {
@@ -184,6 +197,8 @@ const kafka_message kafka_assign_replicas_to_dirs_response = {
     .fields = assign_replicas_to_dirs_response_fields,
     .field_count = array_length(assign_replicas_to_dirs_response_fields),
     .roles = assign_replicas_to_dirs_response_roles,
+    .qualified_names = assign_replicas_to_dirs_response_qualified_names,
+    .qualified_count = array_length(assign_replicas_to_dirs_response_qualified_names),
     .trees = assign_replicas_to_dirs_response_trees,
     .tree_count = array_length(assign_replicas_to_dirs_response_trees),
 };

@@ -191,6 +191,21 @@ static int *const begin_quorum_epoch_request_trees[] = {
     &ett_begin_quorum_epoch_request,
 };
 
+static const kafka_qualified_name begin_quorum_epoch_request_qualified_names[] = {
+    { &hf_begin_quorum_epoch_request_partition_data_partition_index, &begin_quorum_epoch_request_partition_data,
+      "kafka.begin_quorum_epoch_request.partition_data.partition_index" },
+    { &hf_begin_quorum_epoch_request_partition_data_leader_id, &begin_quorum_epoch_request_partition_data,
+      "kafka.begin_quorum_epoch_request.partition_data.leader_id" },
+    { &hf_begin_quorum_epoch_request_topic_data_topic_name, &begin_quorum_epoch_request_topic_data,
+      "kafka.begin_quorum_epoch_request.topic_data.topic_name" },
+    { &hf_begin_quorum_epoch_request_leader_endpoint_name, &begin_quorum_epoch_request_leader_endpoint,
+      "kafka.begin_quorum_epoch_request.leader_endpoint.name" },
+    { &hf_begin_quorum_epoch_request_leader_endpoint_host, &begin_quorum_epoch_request_leader_endpoint,
+      "kafka.begin_quorum_epoch_request.leader_endpoint.host" },
+    { &hf_begin_quorum_epoch_request_cluster_id, NULL, "kafka.begin_quorum_epoch_request.cluster_id" },
+    { &hf_begin_quorum_epoch_request_voter_id, NULL, "kafka.begin_quorum_epoch_request.voter_id" },
+};
+
 static const kafka_header_version begin_quorum_epoch_request_headers[] = { { 0, 1 }, { 1, 2 } };
 
 const kafka_message kafka_begin_quorum_epoch_request = {
@@ -206,6 +221,8 @@ const kafka_message kafka_begin_quorum_epoch_request = {
     .fields = begin_quorum_epoch_request_fields,
     .field_count = array_length(begin_quorum_epoch_request_fields),
     .roles = begin_quorum_epoch_request_roles,
+    .qualified_names = begin_quorum_epoch_request_qualified_names,
+    .qualified_count = array_length(begin_quorum_epoch_request_qualified_names),
     .trees = begin_quorum_epoch_request_trees,
     .tree_count = array_length(begin_quorum_epoch_request_trees),
 };

@@ -194,6 +194,22 @@ static int *const begin_quorum_epoch_response_trees[] = {
     &ett_begin_quorum_epoch_response,
 };
 
+static const kafka_qualified_name begin_quorum_epoch_response_qualified_names[] = {
+    { &hf_begin_quorum_epoch_response_partition_data_partition_index, &begin_quorum_epoch_response_partition_data,
+      "kafka.begin_quorum_epoch_response.partition_data.partition_index" },
+    { &hf_begin_quorum_epoch_response_partition_data_error_code, &begin_quorum_epoch_response_partition_data,
+      "kafka.begin_quorum_epoch_response.partition_data.error_code" },
+    { &hf_begin_quorum_epoch_response_partition_data_leader_id, &begin_quorum_epoch_response_partition_data,
+      "kafka.begin_quorum_epoch_response.partition_data.leader_id" },
+    { &hf_begin_quorum_epoch_response_topic_data_topic_name, &begin_quorum_epoch_response_topic_data,
+      "kafka.begin_quorum_epoch_response.topic_data.topic_name" },
+    { &hf_begin_quorum_epoch_response_node_endpoint_node_id, &begin_quorum_epoch_response_node_endpoint,
+      "kafka.begin_quorum_epoch_response.node_endpoint.node_id" },
+    { &hf_begin_quorum_epoch_response_node_endpoint_host, &begin_quorum_epoch_response_node_endpoint,
+      "kafka.begin_quorum_epoch_response.node_endpoint.host" },
+    { &hf_begin_quorum_epoch_response_error_code, NULL, "kafka.begin_quorum_epoch_response.error_code" },
+};
+
 static const kafka_header_version begin_quorum_epoch_response_headers[] = { { 0, 0 }, { 1, 1 } };
 
 const kafka_message kafka_begin_quorum_epoch_response = {
@@ -209,6 +225,8 @@ const kafka_message kafka_begin_quorum_epoch_response = {
     .fields = begin_quorum_epoch_response_fields,
     .field_count = array_length(begin_quorum_epoch_response_fields),
     .roles = begin_quorum_epoch_response_roles,
+    .qualified_names = begin_quorum_epoch_response_qualified_names,
+    .qualified_count = array_length(begin_quorum_epoch_response_qualified_names),
     .trees = begin_quorum_epoch_response_trees,
     .tree_count = array_length(begin_quorum_epoch_response_trees),
 };

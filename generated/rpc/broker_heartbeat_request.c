@@ -111,6 +111,11 @@ static int *const broker_heartbeat_request_trees[] = {
     &ett_broker_heartbeat_request,
 };
 
+static const kafka_qualified_name broker_heartbeat_request_qualified_names[] = {
+    { &hf_broker_heartbeat_request_broker_id, NULL, "kafka.broker_heartbeat_request.broker_id" },
+    { &hf_broker_heartbeat_request_broker_epoch, NULL, "kafka.broker_heartbeat_request.broker_epoch" },
+};
+
 static const kafka_header_version broker_heartbeat_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_broker_heartbeat_request = {
@@ -126,6 +131,8 @@ const kafka_message kafka_broker_heartbeat_request = {
     .fields = broker_heartbeat_request_fields,
     .field_count = array_length(broker_heartbeat_request_fields),
     .roles = broker_heartbeat_request_roles,
+    .qualified_names = broker_heartbeat_request_qualified_names,
+    .qualified_count = array_length(broker_heartbeat_request_qualified_names),
     .trees = broker_heartbeat_request_trees,
     .tree_count = array_length(broker_heartbeat_request_trees),
 };

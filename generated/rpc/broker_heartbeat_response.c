@@ -39,7 +39,7 @@ static hf_register_info broker_heartbeat_response_fields[] = {
         "Body of a BrokerHeartbeat response", HFILL } },
     { &hf_broker_heartbeat_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_broker_heartbeat_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -68,6 +68,11 @@ static int *const broker_heartbeat_response_trees[] = {
     &ett_broker_heartbeat_response,
 };
 
+static const kafka_qualified_name broker_heartbeat_response_qualified_names[] = {
+    { &hf_broker_heartbeat_response_throttle_time_ms, NULL, "kafka.broker_heartbeat_response.throttle_time_ms" },
+    { &hf_broker_heartbeat_response_error_code, NULL, "kafka.broker_heartbeat_response.error_code" },
+};
+
 static const kafka_header_version broker_heartbeat_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_broker_heartbeat_response = {
@@ -84,6 +89,8 @@ const kafka_message kafka_broker_heartbeat_response = {
     .fields = broker_heartbeat_response_fields,
     .field_count = array_length(broker_heartbeat_response_fields),
     .roles = broker_heartbeat_response_roles,
+    .qualified_names = broker_heartbeat_response_qualified_names,
+    .qualified_count = array_length(broker_heartbeat_response_qualified_names),
     .trees = broker_heartbeat_response_trees,
     .tree_count = array_length(broker_heartbeat_response_trees),
 };

@@ -196,6 +196,18 @@ static int *const broker_registration_request_trees[] = {
     &ett_broker_registration_request,
 };
 
+static const kafka_qualified_name broker_registration_request_qualified_names[] = {
+    { &hf_broker_registration_request_listener_name, &broker_registration_request_listener,
+      "kafka.broker_registration_request.listener.name" },
+    { &hf_broker_registration_request_listener_host, &broker_registration_request_listener,
+      "kafka.broker_registration_request.listener.host" },
+    { &hf_broker_registration_request_listener_security_protocol, &broker_registration_request_listener,
+      "kafka.broker_registration_request.listener.security_protocol" },
+    { &hf_broker_registration_request_broker_id, NULL, "kafka.broker_registration_request.broker_id" },
+    { &hf_broker_registration_request_cluster_id, NULL, "kafka.broker_registration_request.cluster_id" },
+    { &hf_broker_registration_request_rack, NULL, "kafka.broker_registration_request.rack" },
+};
+
 static const kafka_header_version broker_registration_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_broker_registration_request = {
@@ -211,6 +223,8 @@ const kafka_message kafka_broker_registration_request = {
     .fields = broker_registration_request_fields,
     .field_count = array_length(broker_registration_request_fields),
     .roles = broker_registration_request_roles,
+    .qualified_names = broker_registration_request_qualified_names,
+    .qualified_count = array_length(broker_registration_request_qualified_names),
     .trees = broker_registration_request_trees,
     .tree_count = array_length(broker_registration_request_trees),
 };

@@ -33,7 +33,7 @@ static hf_register_info broker_registration_response_fields[] = {
         "Body of a BrokerRegistration response", HFILL } },
     { &hf_broker_registration_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_broker_registration_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -54,6 +54,12 @@ static int *const broker_registration_response_trees[] = {
     &ett_broker_registration_response,
 };
 
+static const kafka_qualified_name broker_registration_response_qualified_names[] = {
+    { &hf_broker_registration_response_throttle_time_ms, NULL, "kafka.broker_registration_response.throttle_time_ms" },
+    { &hf_broker_registration_response_error_code, NULL, "kafka.broker_registration_response.error_code" },
+    { &hf_broker_registration_response_broker_epoch, NULL, "kafka.broker_registration_response.broker_epoch" },
+};
+
 static const kafka_header_version broker_registration_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_broker_registration_response = {
@@ -70,6 +76,8 @@ const kafka_message kafka_broker_registration_response = {
     .fields = broker_registration_response_fields,
     .field_count = array_length(broker_registration_response_fields),
     .roles = broker_registration_response_roles,
+    .qualified_names = broker_registration_response_qualified_names,
+    .qualified_count = array_length(broker_registration_response_qualified_names),
     .trees = broker_registration_response_trees,
     .tree_count = array_length(broker_registration_response_trees),
 };

@@ -52,6 +52,12 @@ static int *const consumer_group_describe_request_trees[] = {
     &ett_consumer_group_describe_request,
 };
 
+static const kafka_qualified_name consumer_group_describe_request_qualified_names[] = {
+    { &hf_consumer_group_describe_request_group_ids, NULL, "kafka.consumer_group_describe_request.group_ids" },
+    { &hf_consumer_group_describe_request_include_authorized_operations, NULL,
+      "kafka.consumer_group_describe_request.include_authorized_operations" },
+};
+
 static const kafka_header_version consumer_group_describe_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_consumer_group_describe_request = {
@@ -67,6 +73,8 @@ const kafka_message kafka_consumer_group_describe_request = {
     .fields = consumer_group_describe_request_fields,
     .field_count = array_length(consumer_group_describe_request_fields),
     .roles = consumer_group_describe_request_roles,
+    .qualified_names = consumer_group_describe_request_qualified_names,
+    .qualified_count = array_length(consumer_group_describe_request_qualified_names),
     .trees = consumer_group_describe_request_trees,
     .tree_count = array_length(consumer_group_describe_request_trees),
 };

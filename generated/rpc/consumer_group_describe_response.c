@@ -292,7 +292,7 @@ static hf_register_info consumer_group_describe_response_fields[] = {
         "ACL operations the caller may do, one bit each (-2147483648: not asked for)", HFILL } },
     { &hf_consumer_group_describe_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_consumer_group_describe_response_groups,
       { "Groups", "kafka.consumer_group_describe_response.groups",
@@ -317,6 +317,45 @@ static int *const consumer_group_describe_response_trees[] = {
     &ett_consumer_group_describe_response,
 };
 
+static const kafka_qualified_name consumer_group_describe_response_qualified_names[] = {
+    { &hf_consumer_group_describe_response_topic_partitions_topic_id,
+      &consumer_group_describe_response_topic_partitions,
+      "kafka.consumer_group_describe_response.topic_partitions.topic_id" },
+    { &hf_consumer_group_describe_response_topic_partitions_topic_name,
+      &consumer_group_describe_response_topic_partitions,
+      "kafka.consumer_group_describe_response.topic_partitions.topic_name" },
+    { &hf_consumer_group_describe_response_topic_partitions_partitions,
+      &consumer_group_describe_response_topic_partitions,
+      "kafka.consumer_group_describe_response.topic_partitions.partitions" },
+    { &hf_consumer_group_describe_response_member_member_id, &consumer_group_describe_response_member,
+      "kafka.consumer_group_describe_response.member.member_id" },
+    { &hf_consumer_group_describe_response_member_instance_id, &consumer_group_describe_response_member,
+      "kafka.consumer_group_describe_response.member.instance_id" },
+    { &hf_consumer_group_describe_response_member_rack_id, &consumer_group_describe_response_member,
+      "kafka.consumer_group_describe_response.member.rack_id" },
+    { &hf_consumer_group_describe_response_member_member_epoch, &consumer_group_describe_response_member,
+      "kafka.consumer_group_describe_response.member.member_epoch" },
+    { &hf_consumer_group_describe_response_member_client_id, &consumer_group_describe_response_member,
+      "kafka.consumer_group_describe_response.member.client_id" },
+    { &hf_consumer_group_describe_response_member_client_host, &consumer_group_describe_response_member,
+      "kafka.consumer_group_describe_response.member.client_host" },
+    { &hf_consumer_group_describe_response_member_subscribed_topic_names, &consumer_group_describe_response_member,
+      "kafka.consumer_group_describe_response.member.subscribed_topic_names" },
+    { &hf_consumer_group_describe_response_described_group_error_code,
+      &consumer_group_describe_response_described_group,
+      "kafka.consumer_group_describe_response.described_group.error_code" },
+    { &hf_consumer_group_describe_response_described_group_error_message,
+      &consumer_group_describe_response_described_group,
+      "kafka.consumer_group_describe_response.described_group.error_message" },
+    { &hf_consumer_group_describe_response_described_group_group_id, &consumer_group_describe_response_described_group,
+      "kafka.consumer_group_describe_response.described_group.group_id" },
+    { &hf_consumer_group_describe_response_described_group_group_state,
+      &consumer_group_describe_response_described_group,
+      "kafka.consumer_group_describe_response.described_group.group_state" },
+    { &hf_consumer_group_describe_response_throttle_time_ms, NULL,
+      "kafka.consumer_group_describe_response.throttle_time_ms" },
+};
+
 static const kafka_header_version consumer_group_describe_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_consumer_group_describe_response = {
@@ -333,6 +372,8 @@ const kafka_message kafka_consumer_group_describe_response = {
     .fields = consumer_group_describe_response_fields,
     .field_count = array_length(consumer_group_describe_response_fields),
     .roles = consumer_group_describe_response_roles,
+    .qualified_names = consumer_group_describe_response_qualified_names,
+    .qualified_count = array_length(consumer_group_describe_response_qualified_names),
     .trees = consumer_group_describe_response_trees,
     .tree_count = array_length(consumer_group_describe_response_trees),
 };

@@ -117,7 +117,7 @@ static hf_register_info consumer_group_heartbeat_request_fields[] = {
         "Rack or zone where the member runs (null: not set or unchanged)", HFILL } },
     { &hf_consumer_group_heartbeat_request_rebalance_timeout_ms,
       { "RebalanceTimeoutMs", "kafka.rebalance_timeout",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Time a member has in a rebalance to release what it owned, in ms (-1: not given or unchanged)", HFILL } },
     { &hf_consumer_group_heartbeat_request_subscribed_topic_names_count,
       { "SubscribedTopicNames", "kafka.consumer_group_heartbeat_request.subscribed_topic_names.count",
@@ -153,6 +153,26 @@ static int *const consumer_group_heartbeat_request_trees[] = {
     &ett_consumer_group_heartbeat_request,
 };
 
+static const kafka_qualified_name consumer_group_heartbeat_request_qualified_names[] = {
+    { &hf_consumer_group_heartbeat_request_topic_partition_topic_id, &consumer_group_heartbeat_request_topic_partition,
+      "kafka.consumer_group_heartbeat_request.topic_partitions.topic_id" },
+    { &hf_consumer_group_heartbeat_request_topic_partition_partitions_count,
+      &consumer_group_heartbeat_request_topic_partition,
+      "kafka.consumer_group_heartbeat_request.topic_partitions.partitions.count" },
+    { &hf_consumer_group_heartbeat_request_topic_partition_partitions,
+      &consumer_group_heartbeat_request_topic_partition,
+      "kafka.consumer_group_heartbeat_request.topic_partitions.partitions" },
+    { &hf_consumer_group_heartbeat_request_group_id, NULL, "kafka.consumer_group_heartbeat_request.group_id" },
+    { &hf_consumer_group_heartbeat_request_member_id, NULL, "kafka.consumer_group_heartbeat_request.member_id" },
+    { &hf_consumer_group_heartbeat_request_member_epoch, NULL, "kafka.consumer_group_heartbeat_request.member_epoch" },
+    { &hf_consumer_group_heartbeat_request_instance_id, NULL, "kafka.consumer_group_heartbeat_request.instance_id" },
+    { &hf_consumer_group_heartbeat_request_rack_id, NULL, "kafka.consumer_group_heartbeat_request.rack_id" },
+    { &hf_consumer_group_heartbeat_request_rebalance_timeout_ms, NULL,
+      "kafka.consumer_group_heartbeat_request.rebalance_timeout_ms" },
+    { &hf_consumer_group_heartbeat_request_subscribed_topic_names, NULL,
+      "kafka.consumer_group_heartbeat_request.subscribed_topic_names" },
+};
+
 static const kafka_header_version consumer_group_heartbeat_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_consumer_group_heartbeat_request = {
@@ -169,6 +189,8 @@ const kafka_message kafka_consumer_group_heartbeat_request = {
     .fields = consumer_group_heartbeat_request_fields,
     .field_count = array_length(consumer_group_heartbeat_request_fields),
     .roles = consumer_group_heartbeat_request_roles,
+    .qualified_names = consumer_group_heartbeat_request_qualified_names,
+    .qualified_count = array_length(consumer_group_heartbeat_request_qualified_names),
     .trees = consumer_group_heartbeat_request_trees,
     .tree_count = array_length(consumer_group_heartbeat_request_trees),
 };

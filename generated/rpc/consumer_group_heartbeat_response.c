@@ -111,7 +111,7 @@ static hf_register_info consumer_group_heartbeat_response_fields[] = {
         "Partitions the member may own now, free of other owners", HFILL } },
     { &hf_consumer_group_heartbeat_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_consumer_group_heartbeat_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -131,7 +131,7 @@ static hf_register_info consumer_group_heartbeat_response_fields[] = {
         "Epoch to use in the next heartbeat; -1 or -2 confirms leaving", HFILL } },
     { &hf_consumer_group_heartbeat_response_heartbeat_interval_ms,
       { "HeartbeatIntervalMs", "kafka.consumer_group_heartbeat_response.heartbeat_interval_ms",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "How often the member is to send heartbeats, in ms", HFILL } },
     { &hf_consumer_group_heartbeat_response_assignment,
       { "Assignment", "kafka.consumer_group_heartbeat_response.assignment",
@@ -152,6 +152,23 @@ static int *const consumer_group_heartbeat_response_trees[] = {
     &ett_consumer_group_heartbeat_response,
 };
 
+static const kafka_qualified_name consumer_group_heartbeat_response_qualified_names[] = {
+    { &hf_consumer_group_heartbeat_response_topic_partitions_topic_id,
+      &consumer_group_heartbeat_response_topic_partitions,
+      "kafka.consumer_group_heartbeat_response.topic_partitions.topic_id" },
+    { &hf_consumer_group_heartbeat_response_topic_partitions_partitions,
+      &consumer_group_heartbeat_response_topic_partitions,
+      "kafka.consumer_group_heartbeat_response.topic_partitions.partitions" },
+    { &hf_consumer_group_heartbeat_response_throttle_time_ms, NULL,
+      "kafka.consumer_group_heartbeat_response.throttle_time_ms" },
+    { &hf_consumer_group_heartbeat_response_error_code, NULL, "kafka.consumer_group_heartbeat_response.error_code" },
+    { &hf_consumer_group_heartbeat_response_error_message, NULL,
+      "kafka.consumer_group_heartbeat_response.error_message" },
+    { &hf_consumer_group_heartbeat_response_member_id, NULL, "kafka.consumer_group_heartbeat_response.member_id" },
+    { &hf_consumer_group_heartbeat_response_member_epoch, NULL,
+      "kafka.consumer_group_heartbeat_response.member_epoch" },
+};
+
 static const kafka_header_version consumer_group_heartbeat_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_consumer_group_heartbeat_response = {
@@ -168,6 +185,8 @@ const kafka_message kafka_consumer_group_heartbeat_response = {
     .fields = consumer_group_heartbeat_response_fields,
     .field_count = array_length(consumer_group_heartbeat_response_fields),
     .roles = consumer_group_heartbeat_response_roles,
+    .qualified_names = consumer_group_heartbeat_response_qualified_names,
+    .qualified_count = array_length(consumer_group_heartbeat_response_qualified_names),
     .trees = consumer_group_heartbeat_response_trees,
     .tree_count = array_length(consumer_group_heartbeat_response_trees),
 };

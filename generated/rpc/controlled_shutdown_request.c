@@ -48,6 +48,11 @@ static int *const controlled_shutdown_request_trees[] = {
     &ett_controlled_shutdown_request,
 };
 
+static const kafka_qualified_name controlled_shutdown_request_qualified_names[] = {
+    { &hf_controlled_shutdown_request_broker_id, NULL, "kafka.controlled_shutdown_request.broker_id" },
+    { &hf_controlled_shutdown_request_broker_epoch, NULL, "kafka.controlled_shutdown_request.broker_epoch" },
+};
+
 static const kafka_header_version controlled_shutdown_request_headers[] = { { 0, 0 }, { 1, 1 }, { 3, 2 } };
 
 const kafka_message kafka_controlled_shutdown_request = {
@@ -63,6 +68,8 @@ const kafka_message kafka_controlled_shutdown_request = {
     .fields = controlled_shutdown_request_fields,
     .field_count = array_length(controlled_shutdown_request_fields),
     .roles = controlled_shutdown_request_roles,
+    .qualified_names = controlled_shutdown_request_qualified_names,
+    .qualified_count = array_length(controlled_shutdown_request_qualified_names),
     .trees = controlled_shutdown_request_trees,
     .tree_count = array_length(controlled_shutdown_request_trees),
 };

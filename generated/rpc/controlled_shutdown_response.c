@@ -82,6 +82,16 @@ static int *const controlled_shutdown_response_trees[] = {
     &ett_controlled_shutdown_response,
 };
 
+static const kafka_qualified_name controlled_shutdown_response_qualified_names[] = {
+    { &hf_controlled_shutdown_response_remaining_partition_topic_name,
+      &controlled_shutdown_response_remaining_partition,
+      "kafka.controlled_shutdown_response.remaining_partition.topic_name" },
+    { &hf_controlled_shutdown_response_remaining_partition_partition_index,
+      &controlled_shutdown_response_remaining_partition,
+      "kafka.controlled_shutdown_response.remaining_partition.partition_index" },
+    { &hf_controlled_shutdown_response_error_code, NULL, "kafka.controlled_shutdown_response.error_code" },
+};
+
 static const kafka_header_version controlled_shutdown_response_headers[] = { { 0, 0 }, { 3, 1 } };
 
 const kafka_message kafka_controlled_shutdown_response = {
@@ -97,6 +107,8 @@ const kafka_message kafka_controlled_shutdown_response = {
     .fields = controlled_shutdown_response_fields,
     .field_count = array_length(controlled_shutdown_response_fields),
     .roles = controlled_shutdown_response_roles,
+    .qualified_names = controlled_shutdown_response_qualified_names,
+    .qualified_count = array_length(controlled_shutdown_response_qualified_names),
     .trees = controlled_shutdown_response_trees,
     .tree_count = array_length(controlled_shutdown_response_trees),
 };

@@ -159,6 +159,16 @@ static int *const controller_registration_request_trees[] = {
     &ett_controller_registration_request,
 };
 
+static const kafka_qualified_name controller_registration_request_qualified_names[] = {
+    { &hf_controller_registration_request_listener_name, &controller_registration_request_listener,
+      "kafka.controller_registration_request.listener.name" },
+    { &hf_controller_registration_request_listener_host, &controller_registration_request_listener,
+      "kafka.controller_registration_request.listener.host" },
+    { &hf_controller_registration_request_listener_security_protocol, &controller_registration_request_listener,
+      "kafka.controller_registration_request.listener.security_protocol" },
+    { &hf_controller_registration_request_controller_id, NULL, "kafka.controller_registration_request.controller_id" },
+};
+
 static const kafka_header_version controller_registration_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_controller_registration_request = {
@@ -174,6 +184,8 @@ const kafka_message kafka_controller_registration_request = {
     .fields = controller_registration_request_fields,
     .field_count = array_length(controller_registration_request_fields),
     .roles = controller_registration_request_roles,
+    .qualified_names = controller_registration_request_qualified_names,
+    .qualified_count = array_length(controller_registration_request_qualified_names),
     .trees = controller_registration_request_trees,
     .tree_count = array_length(controller_registration_request_trees),
 };

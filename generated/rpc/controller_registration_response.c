@@ -33,7 +33,7 @@ static hf_register_info controller_registration_response_fields[] = {
         "Body of a ControllerRegistration response", HFILL } },
     { &hf_controller_registration_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_controller_registration_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -54,6 +54,14 @@ static int *const controller_registration_response_trees[] = {
     &ett_controller_registration_response,
 };
 
+static const kafka_qualified_name controller_registration_response_qualified_names[] = {
+    { &hf_controller_registration_response_throttle_time_ms, NULL,
+      "kafka.controller_registration_response.throttle_time_ms" },
+    { &hf_controller_registration_response_error_code, NULL, "kafka.controller_registration_response.error_code" },
+    { &hf_controller_registration_response_error_message, NULL,
+      "kafka.controller_registration_response.error_message" },
+};
+
 static const kafka_header_version controller_registration_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_controller_registration_response = {
@@ -70,6 +78,8 @@ const kafka_message kafka_controller_registration_response = {
     .fields = controller_registration_response_fields,
     .field_count = array_length(controller_registration_response_fields),
     .roles = controller_registration_response_roles,
+    .qualified_names = controller_registration_response_qualified_names,
+    .qualified_count = array_length(controller_registration_response_qualified_names),
     .trees = controller_registration_response_trees,
     .tree_count = array_length(controller_registration_response_trees),
 };

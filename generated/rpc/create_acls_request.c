@@ -113,6 +113,23 @@ static int *const create_acls_request_trees[] = {
     &ett_create_acls_request,
 };
 
+static const kafka_qualified_name create_acls_request_qualified_names[] = {
+    { &hf_create_acls_request_acl_creation_resource_type, &create_acls_request_acl_creation,
+      "kafka.create_acls_request.acl_creation.resource_type" },
+    { &hf_create_acls_request_acl_creation_resource_name, &create_acls_request_acl_creation,
+      "kafka.create_acls_request.acl_creation.resource_name" },
+    { &hf_create_acls_request_acl_creation_resource_pattern_type, &create_acls_request_acl_creation,
+      "kafka.create_acls_request.acl_creation.resource_pattern_type" },
+    { &hf_create_acls_request_acl_creation_principal, &create_acls_request_acl_creation,
+      "kafka.create_acls_request.acl_creation.principal" },
+    { &hf_create_acls_request_acl_creation_host, &create_acls_request_acl_creation,
+      "kafka.create_acls_request.acl_creation.host" },
+    { &hf_create_acls_request_acl_creation_operation, &create_acls_request_acl_creation,
+      "kafka.create_acls_request.acl_creation.operation" },
+    { &hf_create_acls_request_acl_creation_permission_type, &create_acls_request_acl_creation,
+      "kafka.create_acls_request.acl_creation.permission_type" },
+};
+
 static const kafka_header_version create_acls_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_create_acls_request = {
@@ -128,6 +145,8 @@ const kafka_message kafka_create_acls_request = {
     .fields = create_acls_request_fields,
     .field_count = array_length(create_acls_request_fields),
     .roles = create_acls_request_roles,
+    .qualified_names = create_acls_request_qualified_names,
+    .qualified_count = array_length(create_acls_request_qualified_names),
     .trees = create_acls_request_trees,
     .tree_count = array_length(create_acls_request_trees),
 };

@@ -65,7 +65,7 @@ static hf_register_info create_acls_response_fields[] = {
         "Explanation of ErrorCode (null: none)", HFILL } },
     { &hf_create_acls_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_create_acls_response_results,
       { "Results", "kafka.create_acls_response.results",
@@ -81,6 +81,14 @@ static const uint8_t create_acls_response_roles[] = {
 static int *const create_acls_response_trees[] = {
     &ett_create_acls_response_acl_creation_result,
     &ett_create_acls_response,
+};
+
+static const kafka_qualified_name create_acls_response_qualified_names[] = {
+    { &hf_create_acls_response_acl_creation_result_error_code, &create_acls_response_acl_creation_result,
+      "kafka.create_acls_response.acl_creation_result.error_code" },
+    { &hf_create_acls_response_acl_creation_result_error_message, &create_acls_response_acl_creation_result,
+      "kafka.create_acls_response.acl_creation_result.error_message" },
+    { &hf_create_acls_response_throttle_time_ms, NULL, "kafka.create_acls_response.throttle_time_ms" },
 };
 
 static const kafka_header_version create_acls_response_headers[] = { { 0, 0 }, { 2, 1 } };
@@ -99,6 +107,8 @@ const kafka_message kafka_create_acls_response = {
     .fields = create_acls_response_fields,
     .field_count = array_length(create_acls_response_fields),
     .roles = create_acls_response_roles,
+    .qualified_names = create_acls_response_qualified_names,
+    .qualified_count = array_length(create_acls_response_qualified_names),
     .trees = create_acls_response_trees,
     .tree_count = array_length(create_acls_response_trees),
 };

@@ -86,7 +86,7 @@ static hf_register_info create_delegation_token_request_fields[] = {
         "Principals besides the owner who may renew the token", HFILL } },
     { &hf_create_delegation_token_request_max_lifetime_ms,
       { "MaxLifetimeMs", "kafka.token_max_life_time",
-        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Time after which the token can no longer be renewed, in ms (-1: broker's setting)", HFILL } },
 };
 
@@ -99,6 +99,21 @@ static const uint8_t create_delegation_token_request_roles[] = {
 static int *const create_delegation_token_request_trees[] = {
     &ett_create_delegation_token_request_creatable_renewers,
     &ett_create_delegation_token_request,
+};
+
+static const kafka_qualified_name create_delegation_token_request_qualified_names[] = {
+    { &hf_create_delegation_token_request_creatable_renewers_principal_type,
+      &create_delegation_token_request_creatable_renewers,
+      "kafka.create_delegation_token_request.creatable_renewers.principal_type" },
+    { &hf_create_delegation_token_request_creatable_renewers_principal_name,
+      &create_delegation_token_request_creatable_renewers,
+      "kafka.create_delegation_token_request.creatable_renewers.principal_name" },
+    { &hf_create_delegation_token_request_owner_principal_type, NULL,
+      "kafka.create_delegation_token_request.owner_principal_type" },
+    { &hf_create_delegation_token_request_owner_principal_name, NULL,
+      "kafka.create_delegation_token_request.owner_principal_name" },
+    { &hf_create_delegation_token_request_max_lifetime_ms, NULL,
+      "kafka.create_delegation_token_request.max_lifetime_ms" },
 };
 
 static const kafka_header_version create_delegation_token_request_headers[] = { { 0, 1 }, { 2, 2 } };
@@ -116,6 +131,8 @@ const kafka_message kafka_create_delegation_token_request = {
     .fields = create_delegation_token_request_fields,
     .field_count = array_length(create_delegation_token_request_fields),
     .roles = create_delegation_token_request_roles,
+    .qualified_names = create_delegation_token_request_qualified_names,
+    .qualified_count = array_length(create_delegation_token_request_qualified_names),
     .trees = create_delegation_token_request_trees,
     .tree_count = array_length(create_delegation_token_request_trees),
 };

@@ -99,7 +99,7 @@ static hf_register_info create_delegation_token_response_fields[] = {
         "Secret part of the token, by which its owner logs in and others renew it", HFILL } },
     { &hf_create_delegation_token_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
 };
 
@@ -112,6 +112,22 @@ static const uint8_t create_delegation_token_response_roles[] = {
 
 static int *const create_delegation_token_response_trees[] = {
     &ett_create_delegation_token_response,
+};
+
+static const kafka_qualified_name create_delegation_token_response_qualified_names[] = {
+    { &hf_create_delegation_token_response_error_code, NULL, "kafka.create_delegation_token_response.error_code" },
+    { &hf_create_delegation_token_response_principal_type, NULL,
+      "kafka.create_delegation_token_response.principal_type" },
+    { &hf_create_delegation_token_response_principal_name, NULL,
+      "kafka.create_delegation_token_response.principal_name" },
+    { &hf_create_delegation_token_response_token_requester_principal_type, NULL,
+      "kafka.create_delegation_token_response.token_requester_principal_type" },
+    { &hf_create_delegation_token_response_token_requester_principal_name, NULL,
+      "kafka.create_delegation_token_response.token_requester_principal_name" },
+    { &hf_create_delegation_token_response_token_id, NULL, "kafka.create_delegation_token_response.token_id" },
+    { &hf_create_delegation_token_response_hmac, NULL, "kafka.create_delegation_token_response.hmac" },
+    { &hf_create_delegation_token_response_throttle_time_ms, NULL,
+      "kafka.create_delegation_token_response.throttle_time_ms" },
 };
 
 static const kafka_header_version create_delegation_token_response_headers[] = { { 0, 0 }, { 2, 1 } };
@@ -129,6 +145,8 @@ const kafka_message kafka_create_delegation_token_response = {
     .fields = create_delegation_token_response_fields,
     .field_count = array_length(create_delegation_token_response_fields),
     .roles = create_delegation_token_response_roles,
+    .qualified_names = create_delegation_token_response_qualified_names,
+    .qualified_count = array_length(create_delegation_token_response_qualified_names),
     .trees = create_delegation_token_response_trees,
     .tree_count = array_length(create_delegation_token_response_trees),
 };

@@ -112,7 +112,7 @@ static hf_register_info create_partitions_request_fields[] = {
         "Topics that are to get more partitions", HFILL } },
     { &hf_create_partitions_request_timeout_ms,
       { "TimeoutMs", "kafka.timeout",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "How long to wait until the new partitions exist, in ms", HFILL } },
     { &hf_create_partitions_request_validate_only,
       { "ValidateOnly", "kafka.validate_only",
@@ -132,6 +132,16 @@ static int *const create_partitions_request_trees[] = {
     &ett_create_partitions_request,
 };
 
+static const kafka_qualified_name create_partitions_request_qualified_names[] = {
+    { &hf_create_partitions_request_create_partitions_assignment_broker_ids,
+      &create_partitions_request_create_partitions_assignment,
+      "kafka.create_partitions_request.create_partitions_assignment.broker_ids" },
+    { &hf_create_partitions_request_create_partitions_topic_name, &create_partitions_request_create_partitions_topic,
+      "kafka.create_partitions_request.create_partitions_topic.name" },
+    { &hf_create_partitions_request_timeout_ms, NULL, "kafka.create_partitions_request.timeout_ms" },
+    { &hf_create_partitions_request_validate_only, NULL, "kafka.create_partitions_request.validate_only" },
+};
+
 static const kafka_header_version create_partitions_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_create_partitions_request = {
@@ -147,6 +157,8 @@ const kafka_message kafka_create_partitions_request = {
     .fields = create_partitions_request_fields,
     .field_count = array_length(create_partitions_request_fields),
     .roles = create_partitions_request_roles,
+    .qualified_names = create_partitions_request_qualified_names,
+    .qualified_count = array_length(create_partitions_request_qualified_names),
     .trees = create_partitions_request_trees,
     .tree_count = array_length(create_partitions_request_trees),
 };

@@ -72,7 +72,7 @@ static hf_register_info create_partitions_response_fields[] = {
         "Explanation of ErrorCode (null: none)", HFILL } },
     { &hf_create_partitions_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_create_partitions_response_results,
       { "Results", "kafka.create_partitions_response.results",
@@ -91,6 +91,19 @@ static int *const create_partitions_response_trees[] = {
     &ett_create_partitions_response,
 };
 
+static const kafka_qualified_name create_partitions_response_qualified_names[] = {
+    { &hf_create_partitions_response_create_partitions_topic_result_name,
+      &create_partitions_response_create_partitions_topic_result,
+      "kafka.create_partitions_response.create_partitions_topic_result.name" },
+    { &hf_create_partitions_response_create_partitions_topic_result_error_code,
+      &create_partitions_response_create_partitions_topic_result,
+      "kafka.create_partitions_response.create_partitions_topic_result.error_code" },
+    { &hf_create_partitions_response_create_partitions_topic_result_error_message,
+      &create_partitions_response_create_partitions_topic_result,
+      "kafka.create_partitions_response.create_partitions_topic_result.error_message" },
+    { &hf_create_partitions_response_throttle_time_ms, NULL, "kafka.create_partitions_response.throttle_time_ms" },
+};
+
 static const kafka_header_version create_partitions_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_create_partitions_response = {
@@ -106,6 +119,8 @@ const kafka_message kafka_create_partitions_response = {
     .fields = create_partitions_response_fields,
     .field_count = array_length(create_partitions_response_fields),
     .roles = create_partitions_response_roles,
+    .qualified_names = create_partitions_response_qualified_names,
+    .qualified_count = array_length(create_partitions_response_qualified_names),
     .trees = create_partitions_response_trees,
     .tree_count = array_length(create_partitions_response_trees),
 };

@@ -166,7 +166,7 @@ static hf_register_info create_topics_request_fields[] = {
         "Topics to create, with their size and settings", HFILL } },
     { &hf_create_topics_request_timeout_ms,
       { "timeoutMs", "kafka.timeout",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "How long the controller may take to process the request, in ms", HFILL } },
     { &hf_create_topics_request_validate_only,
       { "validateOnly", "kafka.validate_only",
@@ -188,6 +188,27 @@ static int *const create_topics_request_trees[] = {
     &ett_create_topics_request,
 };
 
+static const kafka_qualified_name create_topics_request_qualified_names[] = {
+    { &hf_create_topics_request_creatable_replica_assignment_partition_index,
+      &create_topics_request_creatable_replica_assignment,
+      "kafka.create_topics_request.creatable_replica_assignment.partition_index" },
+    { &hf_create_topics_request_creatable_replica_assignment_broker_ids,
+      &create_topics_request_creatable_replica_assignment,
+      "kafka.create_topics_request.creatable_replica_assignment.broker_ids" },
+    { &hf_create_topics_request_creatable_topic_config_name, &create_topics_request_creatable_topic_config,
+      "kafka.create_topics_request.creatable_topic_config.name" },
+    { &hf_create_topics_request_creatable_topic_config_value, &create_topics_request_creatable_topic_config,
+      "kafka.create_topics_request.creatable_topic_config.value" },
+    { &hf_create_topics_request_creatable_topic_name, &create_topics_request_creatable_topic,
+      "kafka.create_topics_request.creatable_topic.name" },
+    { &hf_create_topics_request_creatable_topic_num_partitions, &create_topics_request_creatable_topic,
+      "kafka.create_topics_request.creatable_topic.num_partitions" },
+    { &hf_create_topics_request_creatable_topic_replication_factor, &create_topics_request_creatable_topic,
+      "kafka.create_topics_request.creatable_topic.replication_factor" },
+    { &hf_create_topics_request_timeout_ms, NULL, "kafka.create_topics_request.timeout_ms" },
+    { &hf_create_topics_request_validate_only, NULL, "kafka.create_topics_request.validate_only" },
+};
+
 static const kafka_header_version create_topics_request_headers[] = { { 0, 1 }, { 5, 2 } };
 
 const kafka_message kafka_create_topics_request = {
@@ -203,6 +224,8 @@ const kafka_message kafka_create_topics_request = {
     .fields = create_topics_request_fields,
     .field_count = array_length(create_topics_request_fields),
     .roles = create_topics_request_roles,
+    .qualified_names = create_topics_request_qualified_names,
+    .qualified_count = array_length(create_topics_request_qualified_names),
     .trees = create_topics_request_trees,
     .tree_count = array_length(create_topics_request_trees),
 };

@@ -180,7 +180,7 @@ static hf_register_info create_topics_response_fields[] = {
         "Effective settings of the new topic; null if they may not be shown", HFILL } },
     { &hf_create_topics_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_create_topics_response_topics,
       { "Topics", "kafka.create_topics_response.topics",
@@ -201,6 +201,36 @@ static int *const create_topics_response_trees[] = {
     &ett_create_topics_response,
 };
 
+static const kafka_qualified_name create_topics_response_qualified_names[] = {
+    { &hf_create_topics_response_creatable_topic_configs_name, &create_topics_response_creatable_topic_configs,
+      "kafka.create_topics_response.creatable_topic_configs.name" },
+    { &hf_create_topics_response_creatable_topic_configs_value, &create_topics_response_creatable_topic_configs,
+      "kafka.create_topics_response.creatable_topic_configs.value" },
+    { &hf_create_topics_response_creatable_topic_configs_read_only, &create_topics_response_creatable_topic_configs,
+      "kafka.create_topics_response.creatable_topic_configs.read_only" },
+    { &hf_create_topics_response_creatable_topic_configs_config_source, &create_topics_response_creatable_topic_configs,
+      "kafka.create_topics_response.creatable_topic_configs.config_source" },
+    { &hf_create_topics_response_creatable_topic_configs_is_sensitive, &create_topics_response_creatable_topic_configs,
+      "kafka.create_topics_response.creatable_topic_configs.is_sensitive" },
+    { &hf_create_topics_response_creatable_topic_result_name, &create_topics_response_creatable_topic_result,
+      "kafka.create_topics_response.creatable_topic_result.name" },
+    { &hf_create_topics_response_creatable_topic_result_topic_id, &create_topics_response_creatable_topic_result,
+      "kafka.create_topics_response.creatable_topic_result.topic_id" },
+    { &hf_create_topics_response_creatable_topic_result_error_code, &create_topics_response_creatable_topic_result,
+      "kafka.create_topics_response.creatable_topic_result.error_code" },
+    { &hf_create_topics_response_creatable_topic_result_error_message, &create_topics_response_creatable_topic_result,
+      "kafka.create_topics_response.creatable_topic_result.error_message" },
+    { &hf_create_topics_response_creatable_topic_result_topic_config_error_code,
+      &create_topics_response_creatable_topic_result,
+      "kafka.create_topics_response.creatable_topic_result.topic_config_error_code" },
+    { &hf_create_topics_response_creatable_topic_result_num_partitions, &create_topics_response_creatable_topic_result,
+      "kafka.create_topics_response.creatable_topic_result.num_partitions" },
+    { &hf_create_topics_response_creatable_topic_result_replication_factor,
+      &create_topics_response_creatable_topic_result,
+      "kafka.create_topics_response.creatable_topic_result.replication_factor" },
+    { &hf_create_topics_response_throttle_time_ms, NULL, "kafka.create_topics_response.throttle_time_ms" },
+};
+
 static const kafka_header_version create_topics_response_headers[] = { { 0, 0 }, { 5, 1 } };
 
 const kafka_message kafka_create_topics_response = {
@@ -217,6 +247,8 @@ const kafka_message kafka_create_topics_response = {
     .fields = create_topics_response_fields,
     .field_count = array_length(create_topics_response_fields),
     .roles = create_topics_response_roles,
+    .qualified_names = create_topics_response_qualified_names,
+    .qualified_count = array_length(create_topics_response_qualified_names),
     .trees = create_topics_response_trees,
     .tree_count = array_length(create_topics_response_trees),
 };

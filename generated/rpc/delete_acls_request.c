@@ -114,6 +114,23 @@ static int *const delete_acls_request_trees[] = {
     &ett_delete_acls_request,
 };
 
+static const kafka_qualified_name delete_acls_request_qualified_names[] = {
+    { &hf_delete_acls_request_delete_acls_filter_resource_type_filter, &delete_acls_request_delete_acls_filter,
+      "kafka.delete_acls_request.delete_acls_filter.resource_type_filter" },
+    { &hf_delete_acls_request_delete_acls_filter_resource_name_filter, &delete_acls_request_delete_acls_filter,
+      "kafka.delete_acls_request.delete_acls_filter.resource_name_filter" },
+    { &hf_delete_acls_request_delete_acls_filter_pattern_type_filter, &delete_acls_request_delete_acls_filter,
+      "kafka.delete_acls_request.delete_acls_filter.pattern_type_filter" },
+    { &hf_delete_acls_request_delete_acls_filter_principal_filter, &delete_acls_request_delete_acls_filter,
+      "kafka.delete_acls_request.delete_acls_filter.principal_filter" },
+    { &hf_delete_acls_request_delete_acls_filter_host_filter, &delete_acls_request_delete_acls_filter,
+      "kafka.delete_acls_request.delete_acls_filter.host_filter" },
+    { &hf_delete_acls_request_delete_acls_filter_operation, &delete_acls_request_delete_acls_filter,
+      "kafka.delete_acls_request.delete_acls_filter.operation" },
+    { &hf_delete_acls_request_delete_acls_filter_permission_type, &delete_acls_request_delete_acls_filter,
+      "kafka.delete_acls_request.delete_acls_filter.permission_type" },
+};
+
 static const kafka_header_version delete_acls_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_delete_acls_request = {
@@ -129,6 +146,8 @@ const kafka_message kafka_delete_acls_request = {
     .fields = delete_acls_request_fields,
     .field_count = array_length(delete_acls_request_fields),
     .roles = delete_acls_request_roles,
+    .qualified_names = delete_acls_request_qualified_names,
+    .qualified_count = array_length(delete_acls_request_qualified_names),
     .trees = delete_acls_request_trees,
     .tree_count = array_length(delete_acls_request_trees),
 };

@@ -159,7 +159,7 @@ static hf_register_info delete_acls_response_fields[] = {
         "Rules that fit the filter, with the outcome of deleting each", HFILL } },
     { &hf_delete_acls_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_delete_acls_response_filter_results,
       { "FilterResults", "kafka.delete_acls_response.filter_results",
@@ -181,6 +181,32 @@ static int *const delete_acls_response_trees[] = {
     &ett_delete_acls_response,
 };
 
+static const kafka_qualified_name delete_acls_response_qualified_names[] = {
+    { &hf_delete_acls_response_delete_acls_matching_acl_error_code, &delete_acls_response_delete_acls_matching_acl,
+      "kafka.delete_acls_response.delete_acls_matching_acl.error_code" },
+    { &hf_delete_acls_response_delete_acls_matching_acl_error_message, &delete_acls_response_delete_acls_matching_acl,
+      "kafka.delete_acls_response.delete_acls_matching_acl.error_message" },
+    { &hf_delete_acls_response_delete_acls_matching_acl_resource_type, &delete_acls_response_delete_acls_matching_acl,
+      "kafka.delete_acls_response.delete_acls_matching_acl.resource_type" },
+    { &hf_delete_acls_response_delete_acls_matching_acl_resource_name, &delete_acls_response_delete_acls_matching_acl,
+      "kafka.delete_acls_response.delete_acls_matching_acl.resource_name" },
+    { &hf_delete_acls_response_delete_acls_matching_acl_pattern_type, &delete_acls_response_delete_acls_matching_acl,
+      "kafka.delete_acls_response.delete_acls_matching_acl.pattern_type" },
+    { &hf_delete_acls_response_delete_acls_matching_acl_principal, &delete_acls_response_delete_acls_matching_acl,
+      "kafka.delete_acls_response.delete_acls_matching_acl.principal" },
+    { &hf_delete_acls_response_delete_acls_matching_acl_host, &delete_acls_response_delete_acls_matching_acl,
+      "kafka.delete_acls_response.delete_acls_matching_acl.host" },
+    { &hf_delete_acls_response_delete_acls_matching_acl_operation, &delete_acls_response_delete_acls_matching_acl,
+      "kafka.delete_acls_response.delete_acls_matching_acl.operation" },
+    { &hf_delete_acls_response_delete_acls_matching_acl_permission_type, &delete_acls_response_delete_acls_matching_acl,
+      "kafka.delete_acls_response.delete_acls_matching_acl.permission_type" },
+    { &hf_delete_acls_response_delete_acls_filter_result_error_code, &delete_acls_response_delete_acls_filter_result,
+      "kafka.delete_acls_response.delete_acls_filter_result.error_code" },
+    { &hf_delete_acls_response_delete_acls_filter_result_error_message, &delete_acls_response_delete_acls_filter_result,
+      "kafka.delete_acls_response.delete_acls_filter_result.error_message" },
+    { &hf_delete_acls_response_throttle_time_ms, NULL, "kafka.delete_acls_response.throttle_time_ms" },
+};
+
 static const kafka_header_version delete_acls_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_delete_acls_response = {
@@ -196,6 +222,8 @@ const kafka_message kafka_delete_acls_response = {
     .fields = delete_acls_response_fields,
     .field_count = array_length(delete_acls_response_fields),
     .roles = delete_acls_response_roles,
+    .qualified_names = delete_acls_response_qualified_names,
+    .qualified_count = array_length(delete_acls_response_qualified_names),
     .trees = delete_acls_response_trees,
     .tree_count = array_length(delete_acls_response_trees),
 };

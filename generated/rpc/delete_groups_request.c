@@ -46,6 +46,10 @@ static int *const delete_groups_request_trees[] = {
     &ett_delete_groups_request,
 };
 
+static const kafka_qualified_name delete_groups_request_qualified_names[] = {
+    { &hf_delete_groups_request_groups_names, NULL, "kafka.delete_groups_request.groups_names" },
+};
+
 static const kafka_header_version delete_groups_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_delete_groups_request = {
@@ -61,6 +65,8 @@ const kafka_message kafka_delete_groups_request = {
     .fields = delete_groups_request_fields,
     .field_count = array_length(delete_groups_request_fields),
     .roles = delete_groups_request_roles,
+    .qualified_names = delete_groups_request_qualified_names,
+    .qualified_count = array_length(delete_groups_request_qualified_names),
     .trees = delete_groups_request_trees,
     .tree_count = array_length(delete_groups_request_trees),
 };

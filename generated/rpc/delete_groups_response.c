@@ -72,7 +72,7 @@ static hf_register_info delete_groups_response_fields[] = {
         "Explanation of ErrorCode (null: none)", HFILL } },
     { &hf_delete_groups_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_delete_groups_response_results,
       { "Results", "kafka.delete_groups_response.results",
@@ -91,6 +91,16 @@ static int *const delete_groups_response_trees[] = {
     &ett_delete_groups_response,
 };
 
+static const kafka_qualified_name delete_groups_response_qualified_names[] = {
+    { &hf_delete_groups_response_deletable_group_result_group_id, &delete_groups_response_deletable_group_result,
+      "kafka.delete_groups_response.deletable_group_result.group_id" },
+    { &hf_delete_groups_response_deletable_group_result_error_code, &delete_groups_response_deletable_group_result,
+      "kafka.delete_groups_response.deletable_group_result.error_code" },
+    { &hf_delete_groups_response_deletable_group_result_error_message, &delete_groups_response_deletable_group_result,
+      "kafka.delete_groups_response.deletable_group_result.error_message" },
+    { &hf_delete_groups_response_throttle_time_ms, NULL, "kafka.delete_groups_response.throttle_time_ms" },
+};
+
 static const kafka_header_version delete_groups_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_delete_groups_response = {
@@ -106,6 +116,8 @@ const kafka_message kafka_delete_groups_response = {
     .fields = delete_groups_response_fields,
     .field_count = array_length(delete_groups_response_fields),
     .roles = delete_groups_response_roles,
+    .qualified_names = delete_groups_response_qualified_names,
+    .qualified_count = array_length(delete_groups_response_qualified_names),
     .trees = delete_groups_response_trees,
     .tree_count = array_length(delete_groups_response_trees),
 };

@@ -104,7 +104,7 @@ static hf_register_info delete_records_request_fields[] = {
         "Partitions whose oldest records are to go, by topic", HFILL } },
     { &hf_delete_records_request_timeout_ms,
       { "TimeoutMs", "kafka.timeout",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "How long to wait until all replicas have deleted, in ms", HFILL } },
 };
 
@@ -118,6 +118,15 @@ static int *const delete_records_request_trees[] = {
     &ett_delete_records_request_delete_records_partition,
     &ett_delete_records_request_delete_records_topic,
     &ett_delete_records_request,
+};
+
+static const kafka_qualified_name delete_records_request_qualified_names[] = {
+    { &hf_delete_records_request_delete_records_partition_partition_index,
+      &delete_records_request_delete_records_partition,
+      "kafka.delete_records_request.delete_records_partition.partition_index" },
+    { &hf_delete_records_request_delete_records_topic_name, &delete_records_request_delete_records_topic,
+      "kafka.delete_records_request.delete_records_topic.name" },
+    { &hf_delete_records_request_timeout_ms, NULL, "kafka.delete_records_request.timeout_ms" },
 };
 
 static const kafka_header_version delete_records_request_headers[] = { { 0, 1 }, { 2, 2 } };
@@ -135,6 +144,8 @@ const kafka_message kafka_delete_records_request = {
     .fields = delete_records_request_fields,
     .field_count = array_length(delete_records_request_fields),
     .roles = delete_records_request_roles,
+    .qualified_names = delete_records_request_qualified_names,
+    .qualified_count = array_length(delete_records_request_qualified_names),
     .trees = delete_records_request_trees,
     .tree_count = array_length(delete_records_request_trees),
 };

@@ -107,7 +107,7 @@ static hf_register_info delete_records_response_fields[] = {
         "One entry per partition of the topic", HFILL } },
     { &hf_delete_records_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_delete_records_response_topics,
       { "Topics", "kafka.delete_records_response.topics",
@@ -127,6 +127,19 @@ static int *const delete_records_response_trees[] = {
     &ett_delete_records_response,
 };
 
+static const kafka_qualified_name delete_records_response_qualified_names[] = {
+    { &hf_delete_records_response_delete_records_partition_result_partition_index,
+      &delete_records_response_delete_records_partition_result,
+      "kafka.delete_records_response.delete_records_partition_result.partition_index" },
+    { &hf_delete_records_response_delete_records_partition_result_error_code,
+      &delete_records_response_delete_records_partition_result,
+      "kafka.delete_records_response.delete_records_partition_result.error_code" },
+    { &hf_delete_records_response_delete_records_topic_result_name,
+      &delete_records_response_delete_records_topic_result,
+      "kafka.delete_records_response.delete_records_topic_result.name" },
+    { &hf_delete_records_response_throttle_time_ms, NULL, "kafka.delete_records_response.throttle_time_ms" },
+};
+
 static const kafka_header_version delete_records_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_delete_records_response = {
@@ -142,6 +155,8 @@ const kafka_message kafka_delete_records_response = {
     .fields = delete_records_response_fields,
     .field_count = array_length(delete_records_response_fields),
     .roles = delete_records_response_roles,
+    .qualified_names = delete_records_response_qualified_names,
+    .qualified_count = array_length(delete_records_response_qualified_names),
     .trees = delete_records_response_trees,
     .tree_count = array_length(delete_records_response_trees),
 };

@@ -72,6 +72,12 @@ static int *const delete_share_group_offsets_request_trees[] = {
     &ett_delete_share_group_offsets_request,
 };
 
+static const kafka_qualified_name delete_share_group_offsets_request_qualified_names[] = {
+    { &hf_delete_share_group_offsets_request_topic_topic_name, &delete_share_group_offsets_request_topic,
+      "kafka.delete_share_group_offsets_request.topic.topic_name" },
+    { &hf_delete_share_group_offsets_request_group_id, NULL, "kafka.delete_share_group_offsets_request.group_id" },
+};
+
 static const kafka_header_version delete_share_group_offsets_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_delete_share_group_offsets_request = {
@@ -87,6 +93,8 @@ const kafka_message kafka_delete_share_group_offsets_request = {
     .fields = delete_share_group_offsets_request_fields,
     .field_count = array_length(delete_share_group_offsets_request_fields),
     .roles = delete_share_group_offsets_request_roles,
+    .qualified_names = delete_share_group_offsets_request_qualified_names,
+    .qualified_count = array_length(delete_share_group_offsets_request_qualified_names),
     .trees = delete_share_group_offsets_request_trees,
     .tree_count = array_length(delete_share_group_offsets_request_trees),
 };

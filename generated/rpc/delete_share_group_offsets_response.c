@@ -84,7 +84,7 @@ static hf_register_info delete_share_group_offsets_response_fields[] = {
         "Explanation of ErrorCode (null: none)", HFILL } },
     { &hf_delete_share_group_offsets_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_delete_share_group_offsets_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -111,6 +111,23 @@ static int *const delete_share_group_offsets_response_trees[] = {
     &ett_delete_share_group_offsets_response,
 };
 
+static const kafka_qualified_name delete_share_group_offsets_response_qualified_names[] = {
+    { &hf_delete_share_group_offsets_response_topic_topic_name, &delete_share_group_offsets_response_topic,
+      "kafka.delete_share_group_offsets_response.topic.topic_name" },
+    { &hf_delete_share_group_offsets_response_topic_topic_id, &delete_share_group_offsets_response_topic,
+      "kafka.delete_share_group_offsets_response.topic.topic_id" },
+    { &hf_delete_share_group_offsets_response_topic_error_code, &delete_share_group_offsets_response_topic,
+      "kafka.delete_share_group_offsets_response.topic.error_code" },
+    { &hf_delete_share_group_offsets_response_topic_error_message, &delete_share_group_offsets_response_topic,
+      "kafka.delete_share_group_offsets_response.topic.error_message" },
+    { &hf_delete_share_group_offsets_response_throttle_time_ms, NULL,
+      "kafka.delete_share_group_offsets_response.throttle_time_ms" },
+    { &hf_delete_share_group_offsets_response_error_code, NULL,
+      "kafka.delete_share_group_offsets_response.error_code" },
+    { &hf_delete_share_group_offsets_response_error_message, NULL,
+      "kafka.delete_share_group_offsets_response.error_message" },
+};
+
 static const kafka_header_version delete_share_group_offsets_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_delete_share_group_offsets_response = {
@@ -127,6 +144,8 @@ const kafka_message kafka_delete_share_group_offsets_response = {
     .fields = delete_share_group_offsets_response_fields,
     .field_count = array_length(delete_share_group_offsets_response_fields),
     .roles = delete_share_group_offsets_response_roles,
+    .qualified_names = delete_share_group_offsets_response_qualified_names,
+    .qualified_count = array_length(delete_share_group_offsets_response_qualified_names),
     .trees = delete_share_group_offsets_response_trees,
     .tree_count = array_length(delete_share_group_offsets_response_trees),
 };

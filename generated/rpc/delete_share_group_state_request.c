@@ -114,6 +114,15 @@ static int *const delete_share_group_state_request_trees[] = {
     &ett_delete_share_group_state_request,
 };
 
+static const kafka_qualified_name delete_share_group_state_request_qualified_names[] = {
+    { &hf_delete_share_group_state_request_partition_data_partition, &delete_share_group_state_request_partition_data,
+      "kafka.delete_share_group_state_request.partition_data.partition" },
+    { &hf_delete_share_group_state_request_delete_state_data_topic_id,
+      &delete_share_group_state_request_delete_state_data,
+      "kafka.delete_share_group_state_request.delete_state_data.topic_id" },
+    { &hf_delete_share_group_state_request_group_id, NULL, "kafka.delete_share_group_state_request.group_id" },
+};
+
 static const kafka_header_version delete_share_group_state_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_delete_share_group_state_request = {
@@ -130,6 +139,8 @@ const kafka_message kafka_delete_share_group_state_request = {
     .fields = delete_share_group_state_request_fields,
     .field_count = array_length(delete_share_group_state_request_fields),
     .roles = delete_share_group_state_request_roles,
+    .qualified_names = delete_share_group_state_request_qualified_names,
+    .qualified_count = array_length(delete_share_group_state_request_qualified_names),
     .trees = delete_share_group_state_request_trees,
     .tree_count = array_length(delete_share_group_state_request_trees),
 };

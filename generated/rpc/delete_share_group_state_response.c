@@ -123,6 +123,21 @@ static int *const delete_share_group_state_response_trees[] = {
     &ett_delete_share_group_state_response,
 };
 
+static const kafka_qualified_name delete_share_group_state_response_qualified_names[] = {
+    { &hf_delete_share_group_state_response_partition_result_partition,
+      &delete_share_group_state_response_partition_result,
+      "kafka.delete_share_group_state_response.partition_result.partition" },
+    { &hf_delete_share_group_state_response_partition_result_error_code,
+      &delete_share_group_state_response_partition_result,
+      "kafka.delete_share_group_state_response.partition_result.error_code" },
+    { &hf_delete_share_group_state_response_partition_result_error_message,
+      &delete_share_group_state_response_partition_result,
+      "kafka.delete_share_group_state_response.partition_result.error_message" },
+    { &hf_delete_share_group_state_response_delete_state_result_topic_id,
+      &delete_share_group_state_response_delete_state_result,
+      "kafka.delete_share_group_state_response.delete_state_result.topic_id" },
+};
+
 static const kafka_header_version delete_share_group_state_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_delete_share_group_state_response = {
@@ -140,6 +155,8 @@ const kafka_message kafka_delete_share_group_state_response = {
     .fields = delete_share_group_state_response_fields,
     .field_count = array_length(delete_share_group_state_response_fields),
     .roles = delete_share_group_state_response_roles,
+    .qualified_names = delete_share_group_state_response_qualified_names,
+    .qualified_count = array_length(delete_share_group_state_response_qualified_names),
     .trees = delete_share_group_state_response_trees,
     .tree_count = array_length(delete_share_group_state_response_trees),
 };

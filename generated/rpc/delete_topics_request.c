@@ -82,7 +82,7 @@ static hf_register_info delete_topics_request_fields[] = {
       { "TopicNames", "kafka.topic_name", FT_STRING, BASE_NONE, NULL, 0, "Topics to delete", HFILL } },
     { &hf_delete_topics_request_timeout_ms,
       { "TimeoutMs", "kafka.timeout",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "How long to wait until the topics are deleted, in ms", HFILL } },
 };
 
@@ -95,6 +95,15 @@ static const uint8_t delete_topics_request_roles[] = {
 static int *const delete_topics_request_trees[] = {
     &ett_delete_topics_request_delete_topic_state,
     &ett_delete_topics_request,
+};
+
+static const kafka_qualified_name delete_topics_request_qualified_names[] = {
+    { &hf_delete_topics_request_delete_topic_state_name, &delete_topics_request_delete_topic_state,
+      "kafka.delete_topics_request.delete_topic_state.name" },
+    { &hf_delete_topics_request_delete_topic_state_topic_id, &delete_topics_request_delete_topic_state,
+      "kafka.delete_topics_request.delete_topic_state.topic_id" },
+    { &hf_delete_topics_request_topic_names, NULL, "kafka.delete_topics_request.topic_names" },
+    { &hf_delete_topics_request_timeout_ms, NULL, "kafka.delete_topics_request.timeout_ms" },
 };
 
 static const kafka_header_version delete_topics_request_headers[] = { { 0, 1 }, { 4, 2 } };
@@ -113,6 +122,8 @@ const kafka_message kafka_delete_topics_request = {
     .fields = delete_topics_request_fields,
     .field_count = array_length(delete_topics_request_fields),
     .roles = delete_topics_request_roles,
+    .qualified_names = delete_topics_request_qualified_names,
+    .qualified_count = array_length(delete_topics_request_qualified_names),
     .trees = delete_topics_request_trees,
     .tree_count = array_length(delete_topics_request_trees),
 };

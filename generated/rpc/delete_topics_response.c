@@ -86,7 +86,7 @@ static hf_register_info delete_topics_response_fields[] = {
         "Explanation of ErrorCode (null: none)", HFILL } },
     { &hf_delete_topics_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_delete_topics_response_responses,
       { "Responses", "kafka.delete_topics_response.responses",
@@ -105,6 +105,18 @@ static int *const delete_topics_response_trees[] = {
     &ett_delete_topics_response,
 };
 
+static const kafka_qualified_name delete_topics_response_qualified_names[] = {
+    { &hf_delete_topics_response_deletable_topic_result_name, &delete_topics_response_deletable_topic_result,
+      "kafka.delete_topics_response.deletable_topic_result.name" },
+    { &hf_delete_topics_response_deletable_topic_result_topic_id, &delete_topics_response_deletable_topic_result,
+      "kafka.delete_topics_response.deletable_topic_result.topic_id" },
+    { &hf_delete_topics_response_deletable_topic_result_error_code, &delete_topics_response_deletable_topic_result,
+      "kafka.delete_topics_response.deletable_topic_result.error_code" },
+    { &hf_delete_topics_response_deletable_topic_result_error_message, &delete_topics_response_deletable_topic_result,
+      "kafka.delete_topics_response.deletable_topic_result.error_message" },
+    { &hf_delete_topics_response_throttle_time_ms, NULL, "kafka.delete_topics_response.throttle_time_ms" },
+};
+
 static const kafka_header_version delete_topics_response_headers[] = { { 0, 0 }, { 4, 1 } };
 
 const kafka_message kafka_delete_topics_response = {
@@ -121,6 +133,8 @@ const kafka_message kafka_delete_topics_response = {
     .fields = delete_topics_response_fields,
     .field_count = array_length(delete_topics_response_fields),
     .roles = delete_topics_response_roles,
+    .qualified_names = delete_topics_response_qualified_names,
+    .qualified_count = array_length(delete_topics_response_qualified_names),
     .trees = delete_topics_response_trees,
     .tree_count = array_length(delete_topics_response_trees),
 };

@@ -84,6 +84,16 @@ static int *const describe_acls_request_trees[] = {
     &ett_describe_acls_request,
 };
 
+static const kafka_qualified_name describe_acls_request_qualified_names[] = {
+    { &hf_describe_acls_request_resource_type_filter, NULL, "kafka.describe_acls_request.resource_type_filter" },
+    { &hf_describe_acls_request_resource_name_filter, NULL, "kafka.describe_acls_request.resource_name_filter" },
+    { &hf_describe_acls_request_pattern_type_filter, NULL, "kafka.describe_acls_request.pattern_type_filter" },
+    { &hf_describe_acls_request_principal_filter, NULL, "kafka.describe_acls_request.principal_filter" },
+    { &hf_describe_acls_request_host_filter, NULL, "kafka.describe_acls_request.host_filter" },
+    { &hf_describe_acls_request_operation, NULL, "kafka.describe_acls_request.operation" },
+    { &hf_describe_acls_request_permission_type, NULL, "kafka.describe_acls_request.permission_type" },
+};
+
 static const kafka_header_version describe_acls_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_describe_acls_request = {
@@ -99,6 +109,8 @@ const kafka_message kafka_describe_acls_request = {
     .fields = describe_acls_request_fields,
     .field_count = array_length(describe_acls_request_fields),
     .roles = describe_acls_request_roles,
+    .qualified_names = describe_acls_request_qualified_names,
+    .qualified_count = array_length(describe_acls_request_qualified_names),
     .trees = describe_acls_request_trees,
     .tree_count = array_length(describe_acls_request_trees),
 };

@@ -136,7 +136,7 @@ static hf_register_info describe_acls_response_fields[] = {
         "Access rules that apply to this resource", HFILL } },
     { &hf_describe_acls_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_describe_acls_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -165,6 +165,26 @@ static int *const describe_acls_response_trees[] = {
     &ett_describe_acls_response,
 };
 
+static const kafka_qualified_name describe_acls_response_qualified_names[] = {
+    { &hf_describe_acls_response_acl_description_principal, &describe_acls_response_acl_description,
+      "kafka.describe_acls_response.acl_description.principal" },
+    { &hf_describe_acls_response_acl_description_host, &describe_acls_response_acl_description,
+      "kafka.describe_acls_response.acl_description.host" },
+    { &hf_describe_acls_response_acl_description_operation, &describe_acls_response_acl_description,
+      "kafka.describe_acls_response.acl_description.operation" },
+    { &hf_describe_acls_response_acl_description_permission_type, &describe_acls_response_acl_description,
+      "kafka.describe_acls_response.acl_description.permission_type" },
+    { &hf_describe_acls_response_describe_acls_resource_resource_type, &describe_acls_response_describe_acls_resource,
+      "kafka.describe_acls_response.describe_acls_resource.resource_type" },
+    { &hf_describe_acls_response_describe_acls_resource_resource_name, &describe_acls_response_describe_acls_resource,
+      "kafka.describe_acls_response.describe_acls_resource.resource_name" },
+    { &hf_describe_acls_response_describe_acls_resource_pattern_type, &describe_acls_response_describe_acls_resource,
+      "kafka.describe_acls_response.describe_acls_resource.pattern_type" },
+    { &hf_describe_acls_response_throttle_time_ms, NULL, "kafka.describe_acls_response.throttle_time_ms" },
+    { &hf_describe_acls_response_error_code, NULL, "kafka.describe_acls_response.error_code" },
+    { &hf_describe_acls_response_error_message, NULL, "kafka.describe_acls_response.error_message" },
+};
+
 static const kafka_header_version describe_acls_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_describe_acls_response = {
@@ -180,6 +200,8 @@ const kafka_message kafka_describe_acls_response = {
     .fields = describe_acls_response_fields,
     .field_count = array_length(describe_acls_response_fields),
     .roles = describe_acls_response_roles,
+    .qualified_names = describe_acls_response_qualified_names,
+    .qualified_count = array_length(describe_acls_response_qualified_names),
     .trees = describe_acls_response_trees,
     .tree_count = array_length(describe_acls_response_trees),
 };

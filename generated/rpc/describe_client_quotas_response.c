@@ -144,7 +144,7 @@ static hf_register_info describe_client_quotas_response_fields[] = {
         "Limits set for the entity", HFILL } },
     { &hf_describe_client_quotas_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_describe_client_quotas_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -174,6 +174,13 @@ static int *const describe_client_quotas_response_trees[] = {
     &ett_describe_client_quotas_response,
 };
 
+static const kafka_qualified_name describe_client_quotas_response_qualified_names[] = {
+    { &hf_describe_client_quotas_response_throttle_time_ms, NULL,
+      "kafka.describe_client_quotas_response.throttle_time_ms" },
+    { &hf_describe_client_quotas_response_error_code, NULL, "kafka.describe_client_quotas_response.error_code" },
+    { &hf_describe_client_quotas_response_error_message, NULL, "kafka.describe_client_quotas_response.error_message" },
+};
+
 static const kafka_header_version describe_client_quotas_response_headers[] = { { 0, 0 }, { 1, 1 } };
 
 const kafka_message kafka_describe_client_quotas_response = {
@@ -189,6 +196,8 @@ const kafka_message kafka_describe_client_quotas_response = {
     .fields = describe_client_quotas_response_fields,
     .field_count = array_length(describe_client_quotas_response_fields),
     .roles = describe_client_quotas_response_roles,
+    .qualified_names = describe_client_quotas_response_qualified_names,
+    .qualified_count = array_length(describe_client_quotas_response_qualified_names),
     .trees = describe_client_quotas_response_trees,
     .tree_count = array_length(describe_client_quotas_response_trees),
 };

@@ -57,6 +57,12 @@ static int *const describe_cluster_request_trees[] = {
     &ett_describe_cluster_request,
 };
 
+static const kafka_qualified_name describe_cluster_request_qualified_names[] = {
+    { &hf_describe_cluster_request_include_cluster_authorized_operations, NULL,
+      "kafka.describe_cluster_request.include_cluster_authorized_operations" },
+    { &hf_describe_cluster_request_endpoint_type, NULL, "kafka.describe_cluster_request.endpoint_type" },
+};
+
 static const kafka_header_version describe_cluster_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_describe_cluster_request = {
@@ -73,6 +79,8 @@ const kafka_message kafka_describe_cluster_request = {
     .fields = describe_cluster_request_fields,
     .field_count = array_length(describe_cluster_request_fields),
     .roles = describe_cluster_request_roles,
+    .qualified_names = describe_cluster_request_qualified_names,
+    .qualified_count = array_length(describe_cluster_request_qualified_names),
     .trees = describe_cluster_request_trees,
     .tree_count = array_length(describe_cluster_request_trees),
 };

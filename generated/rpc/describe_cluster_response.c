@@ -102,7 +102,7 @@ static hf_register_info describe_cluster_response_fields[] = {
         "Broker is shut out: it leads nothing and clients are not sent to it", HFILL } },
     { &hf_describe_cluster_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_describe_cluster_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -146,6 +146,24 @@ static int *const describe_cluster_response_trees[] = {
     &ett_describe_cluster_response,
 };
 
+static const kafka_qualified_name describe_cluster_response_qualified_names[] = {
+    { &hf_describe_cluster_response_describe_cluster_broker_broker_id,
+      &describe_cluster_response_describe_cluster_broker,
+      "kafka.describe_cluster_response.describe_cluster_broker.broker_id" },
+    { &hf_describe_cluster_response_describe_cluster_broker_host, &describe_cluster_response_describe_cluster_broker,
+      "kafka.describe_cluster_response.describe_cluster_broker.host" },
+    { &hf_describe_cluster_response_describe_cluster_broker_port, &describe_cluster_response_describe_cluster_broker,
+      "kafka.describe_cluster_response.describe_cluster_broker.port" },
+    { &hf_describe_cluster_response_describe_cluster_broker_rack, &describe_cluster_response_describe_cluster_broker,
+      "kafka.describe_cluster_response.describe_cluster_broker.rack" },
+    { &hf_describe_cluster_response_throttle_time_ms, NULL, "kafka.describe_cluster_response.throttle_time_ms" },
+    { &hf_describe_cluster_response_error_code, NULL, "kafka.describe_cluster_response.error_code" },
+    { &hf_describe_cluster_response_error_message, NULL, "kafka.describe_cluster_response.error_message" },
+    { &hf_describe_cluster_response_endpoint_type, NULL, "kafka.describe_cluster_response.endpoint_type" },
+    { &hf_describe_cluster_response_cluster_id, NULL, "kafka.describe_cluster_response.cluster_id" },
+    { &hf_describe_cluster_response_controller_id, NULL, "kafka.describe_cluster_response.controller_id" },
+};
+
 static const kafka_header_version describe_cluster_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_describe_cluster_response = {
@@ -161,6 +179,8 @@ const kafka_message kafka_describe_cluster_response = {
     .fields = describe_cluster_response_fields,
     .field_count = array_length(describe_cluster_response_fields),
     .roles = describe_cluster_response_roles,
+    .qualified_names = describe_cluster_response_qualified_names,
+    .qualified_count = array_length(describe_cluster_response_qualified_names),
     .trees = describe_cluster_response_trees,
     .tree_count = array_length(describe_cluster_response_trees),
 };

@@ -109,6 +109,21 @@ static int *const describe_configs_request_trees[] = {
     &ett_describe_configs_request,
 };
 
+static const kafka_qualified_name describe_configs_request_qualified_names[] = {
+    { &hf_describe_configs_request_describe_configs_resource_resource_type,
+      &describe_configs_request_describe_configs_resource,
+      "kafka.describe_configs_request.describe_configs_resource.resource_type" },
+    { &hf_describe_configs_request_describe_configs_resource_resource_name,
+      &describe_configs_request_describe_configs_resource,
+      "kafka.describe_configs_request.describe_configs_resource.resource_name" },
+    { &hf_describe_configs_request_describe_configs_resource_configuration_keys,
+      &describe_configs_request_describe_configs_resource,
+      "kafka.describe_configs_request.describe_configs_resource.configuration_keys" },
+    { &hf_describe_configs_request_include_synonyms, NULL, "kafka.describe_configs_request.include_synonyms" },
+    { &hf_describe_configs_request_include_documentation, NULL,
+      "kafka.describe_configs_request.include_documentation" },
+};
+
 static const kafka_header_version describe_configs_request_headers[] = { { 0, 1 }, { 4, 2 } };
 
 const kafka_message kafka_describe_configs_request = {
@@ -124,6 +139,8 @@ const kafka_message kafka_describe_configs_request = {
     .fields = describe_configs_request_fields,
     .field_count = array_length(describe_configs_request_fields),
     .roles = describe_configs_request_roles,
+    .qualified_names = describe_configs_request_qualified_names,
+    .qualified_count = array_length(describe_configs_request_qualified_names),
     .trees = describe_configs_request_trees,
     .tree_count = array_length(describe_configs_request_trees),
 };

@@ -79,6 +79,15 @@ static int *const describe_delegation_token_request_trees[] = {
     &ett_describe_delegation_token_request,
 };
 
+static const kafka_qualified_name describe_delegation_token_request_qualified_names[] = {
+    { &hf_describe_delegation_token_request_describe_delegation_token_owner_principal_type,
+      &describe_delegation_token_request_describe_delegation_token_owner,
+      "kafka.describe_delegation_token_request.describe_delegation_token_owner.principal_type" },
+    { &hf_describe_delegation_token_request_describe_delegation_token_owner_principal_name,
+      &describe_delegation_token_request_describe_delegation_token_owner,
+      "kafka.describe_delegation_token_request.describe_delegation_token_owner.principal_name" },
+};
+
 static const kafka_header_version describe_delegation_token_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_describe_delegation_token_request = {
@@ -94,6 +103,8 @@ const kafka_message kafka_describe_delegation_token_request = {
     .fields = describe_delegation_token_request_fields,
     .field_count = array_length(describe_delegation_token_request_fields),
     .roles = describe_delegation_token_request_roles,
+    .qualified_names = describe_delegation_token_request_qualified_names,
+    .qualified_count = array_length(describe_delegation_token_request_qualified_names),
     .trees = describe_delegation_token_request_trees,
     .tree_count = array_length(describe_delegation_token_request_trees),
 };

@@ -183,7 +183,7 @@ static hf_register_info describe_delegation_token_response_fields[] = {
         "Delegation tokens the caller may see", HFILL } },
     { &hf_describe_delegation_token_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
 };
 
@@ -201,6 +201,36 @@ static int *const describe_delegation_token_response_trees[] = {
     &ett_describe_delegation_token_response,
 };
 
+static const kafka_qualified_name describe_delegation_token_response_qualified_names[] = {
+    { &hf_describe_delegation_token_response_described_delegation_token_renewer_principal_type,
+      &describe_delegation_token_response_described_delegation_token_renewer,
+      "kafka.describe_delegation_token_response.described_delegation_token_renewer.principal_type" },
+    { &hf_describe_delegation_token_response_described_delegation_token_renewer_principal_name,
+      &describe_delegation_token_response_described_delegation_token_renewer,
+      "kafka.describe_delegation_token_response.described_delegation_token_renewer.principal_name" },
+    { &hf_describe_delegation_token_response_described_delegation_token_principal_type,
+      &describe_delegation_token_response_described_delegation_token,
+      "kafka.describe_delegation_token_response.described_delegation_token.principal_type" },
+    { &hf_describe_delegation_token_response_described_delegation_token_principal_name,
+      &describe_delegation_token_response_described_delegation_token,
+      "kafka.describe_delegation_token_response.described_delegation_token.principal_name" },
+    { &hf_describe_delegation_token_response_described_delegation_token_token_requester_principal_type,
+      &describe_delegation_token_response_described_delegation_token,
+      "kafka.describe_delegation_token_response.described_delegation_token.token_requester_principal_type" },
+    { &hf_describe_delegation_token_response_described_delegation_token_token_requester_principal_name,
+      &describe_delegation_token_response_described_delegation_token,
+      "kafka.describe_delegation_token_response.described_delegation_token.token_requester_principal_name" },
+    { &hf_describe_delegation_token_response_described_delegation_token_token_id,
+      &describe_delegation_token_response_described_delegation_token,
+      "kafka.describe_delegation_token_response.described_delegation_token.token_id" },
+    { &hf_describe_delegation_token_response_described_delegation_token_hmac,
+      &describe_delegation_token_response_described_delegation_token,
+      "kafka.describe_delegation_token_response.described_delegation_token.hmac" },
+    { &hf_describe_delegation_token_response_error_code, NULL, "kafka.describe_delegation_token_response.error_code" },
+    { &hf_describe_delegation_token_response_throttle_time_ms, NULL,
+      "kafka.describe_delegation_token_response.throttle_time_ms" },
+};
+
 static const kafka_header_version describe_delegation_token_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_describe_delegation_token_response = {
@@ -216,6 +246,8 @@ const kafka_message kafka_describe_delegation_token_response = {
     .fields = describe_delegation_token_response_fields,
     .field_count = array_length(describe_delegation_token_response_fields),
     .roles = describe_delegation_token_response_roles,
+    .qualified_names = describe_delegation_token_response_qualified_names,
+    .qualified_count = array_length(describe_delegation_token_response_qualified_names),
     .trees = describe_delegation_token_response_trees,
     .tree_count = array_length(describe_delegation_token_response_trees),
 };

@@ -52,6 +52,12 @@ static int *const describe_groups_request_trees[] = {
     &ett_describe_groups_request,
 };
 
+static const kafka_qualified_name describe_groups_request_qualified_names[] = {
+    { &hf_describe_groups_request_groups, NULL, "kafka.describe_groups_request.groups" },
+    { &hf_describe_groups_request_include_authorized_operations, NULL,
+      "kafka.describe_groups_request.include_authorized_operations" },
+};
+
 static const kafka_header_version describe_groups_request_headers[] = { { 0, 1 }, { 5, 2 } };
 
 const kafka_message kafka_describe_groups_request = {
@@ -67,6 +73,8 @@ const kafka_message kafka_describe_groups_request = {
     .fields = describe_groups_request_fields,
     .field_count = array_length(describe_groups_request_fields),
     .roles = describe_groups_request_roles,
+    .qualified_names = describe_groups_request_qualified_names,
+    .qualified_count = array_length(describe_groups_request_qualified_names),
     .trees = describe_groups_request_trees,
     .tree_count = array_length(describe_groups_request_trees),
 };

@@ -174,7 +174,7 @@ static hf_register_info describe_groups_response_fields[] = {
         "ACL operations the caller may do, one bit each (-2147483648: not asked for)", HFILL } },
     { &hf_describe_groups_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_describe_groups_response_groups,
       { "Groups", "kafka.describe_groups_response.groups",
@@ -196,6 +196,37 @@ static int *const describe_groups_response_trees[] = {
     &ett_describe_groups_response,
 };
 
+static const kafka_qualified_name describe_groups_response_qualified_names[] = {
+    { &hf_describe_groups_response_described_group_member_member_id, &describe_groups_response_described_group_member,
+      "kafka.describe_groups_response.described_group_member.member_id" },
+    { &hf_describe_groups_response_described_group_member_group_instance_id,
+      &describe_groups_response_described_group_member,
+      "kafka.describe_groups_response.described_group_member.group_instance_id" },
+    { &hf_describe_groups_response_described_group_member_client_id, &describe_groups_response_described_group_member,
+      "kafka.describe_groups_response.described_group_member.client_id" },
+    { &hf_describe_groups_response_described_group_member_client_host, &describe_groups_response_described_group_member,
+      "kafka.describe_groups_response.described_group_member.client_host" },
+    { &hf_describe_groups_response_described_group_member_member_metadata,
+      &describe_groups_response_described_group_member,
+      "kafka.describe_groups_response.described_group_member.member_metadata" },
+    { &hf_describe_groups_response_described_group_member_member_assignment,
+      &describe_groups_response_described_group_member,
+      "kafka.describe_groups_response.described_group_member.member_assignment" },
+    { &hf_describe_groups_response_described_group_error_code, &describe_groups_response_described_group,
+      "kafka.describe_groups_response.described_group.error_code" },
+    { &hf_describe_groups_response_described_group_error_message, &describe_groups_response_described_group,
+      "kafka.describe_groups_response.described_group.error_message" },
+    { &hf_describe_groups_response_described_group_group_id, &describe_groups_response_described_group,
+      "kafka.describe_groups_response.described_group.group_id" },
+    { &hf_describe_groups_response_described_group_group_state, &describe_groups_response_described_group,
+      "kafka.describe_groups_response.described_group.group_state" },
+    { &hf_describe_groups_response_described_group_protocol_type, &describe_groups_response_described_group,
+      "kafka.describe_groups_response.described_group.protocol_type" },
+    { &hf_describe_groups_response_described_group_protocol_data, &describe_groups_response_described_group,
+      "kafka.describe_groups_response.described_group.protocol_data" },
+    { &hf_describe_groups_response_throttle_time_ms, NULL, "kafka.describe_groups_response.throttle_time_ms" },
+};
+
 static const kafka_header_version describe_groups_response_headers[] = { { 0, 0 }, { 5, 1 } };
 
 const kafka_message kafka_describe_groups_response = {
@@ -211,6 +242,8 @@ const kafka_message kafka_describe_groups_response = {
     .fields = describe_groups_response_fields,
     .field_count = array_length(describe_groups_response_fields),
     .roles = describe_groups_response_roles,
+    .qualified_names = describe_groups_response_qualified_names,
+    .qualified_count = array_length(describe_groups_response_qualified_names),
     .trees = describe_groups_response_trees,
     .tree_count = array_length(describe_groups_response_trees),
 };

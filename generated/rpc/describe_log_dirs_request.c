@@ -82,6 +82,15 @@ static int *const describe_log_dirs_request_trees[] = {
     &ett_describe_log_dirs_request,
 };
 
+static const kafka_qualified_name describe_log_dirs_request_qualified_names[] = {
+    { &hf_describe_log_dirs_request_describable_log_dir_topic_topic,
+      &describe_log_dirs_request_describable_log_dir_topic,
+      "kafka.describe_log_dirs_request.describable_log_dir_topic.topic" },
+    { &hf_describe_log_dirs_request_describable_log_dir_topic_partitions,
+      &describe_log_dirs_request_describable_log_dir_topic,
+      "kafka.describe_log_dirs_request.describable_log_dir_topic.partitions" },
+};
+
 static const kafka_header_version describe_log_dirs_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_describe_log_dirs_request = {
@@ -97,6 +106,8 @@ const kafka_message kafka_describe_log_dirs_request = {
     .fields = describe_log_dirs_request_fields,
     .field_count = array_length(describe_log_dirs_request_fields),
     .roles = describe_log_dirs_request_roles,
+    .qualified_names = describe_log_dirs_request_qualified_names,
+    .qualified_count = array_length(describe_log_dirs_request_qualified_names),
     .trees = describe_log_dirs_request_trees,
     .tree_count = array_length(describe_log_dirs_request_trees),
 };

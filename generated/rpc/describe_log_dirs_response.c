@@ -135,7 +135,7 @@ static hf_register_info describe_log_dirs_response_fields[] = {
         "Number of the partition within its topic, from 0", HFILL } },
     { &hf_describe_log_dirs_response_describe_log_dirs_partition_partition_size,
       { "PartitionSize", "kafka.describe_log_dirs_response.describe_log_dirs_partition.partition_size",
-        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&units_byte_bytes), 0,
+        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_bytes), 0,
         "Space the log's segments take on this disk, in bytes", HFILL } },
     { &hf_describe_log_dirs_response_describe_log_dirs_partition_offset_lag,
       { "OffsetLag", "kafka.describe_log_dirs_response.describe_log_dirs_partition.offset_lag",
@@ -171,11 +171,11 @@ static hf_register_info describe_log_dirs_response_fields[] = {
         "Replicas in the log directory, by topic", HFILL } },
     { &hf_describe_log_dirs_response_describe_log_dirs_result_total_bytes,
       { "TotalBytes", "kafka.describe_log_dirs_response.describe_log_dirs_result.total_bytes",
-        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&units_byte_bytes), 0,
+        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_bytes), 0,
         "Capacity of the file system that holds the directory, in bytes (-1: unknown)", HFILL } },
     { &hf_describe_log_dirs_response_describe_log_dirs_result_usable_bytes,
       { "UsableBytes", "kafka.describe_log_dirs_response.describe_log_dirs_result.usable_bytes",
-        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&units_byte_bytes), 0,
+        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_bytes), 0,
         "Free space in the file system that holds the directory, in bytes (-1: unknown)", HFILL } },
     { &hf_describe_log_dirs_response_describe_log_dirs_result_is_cordoned,
       { "IsCordoned", "kafka.describe_log_dirs_response.describe_log_dirs_result.is_cordoned",
@@ -183,7 +183,7 @@ static hf_register_info describe_log_dirs_response_fields[] = {
         "No new replicas are put in this log directory", HFILL } },
     { &hf_describe_log_dirs_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_describe_log_dirs_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -209,6 +209,25 @@ static int *const describe_log_dirs_response_trees[] = {
     &ett_describe_log_dirs_response,
 };
 
+static const kafka_qualified_name describe_log_dirs_response_qualified_names[] = {
+    { &hf_describe_log_dirs_response_describe_log_dirs_partition_partition_index,
+      &describe_log_dirs_response_describe_log_dirs_partition,
+      "kafka.describe_log_dirs_response.describe_log_dirs_partition.partition_index" },
+    { &hf_describe_log_dirs_response_describe_log_dirs_partition_is_future_key,
+      &describe_log_dirs_response_describe_log_dirs_partition,
+      "kafka.describe_log_dirs_response.describe_log_dirs_partition.is_future_key" },
+    { &hf_describe_log_dirs_response_describe_log_dirs_topic_name, &describe_log_dirs_response_describe_log_dirs_topic,
+      "kafka.describe_log_dirs_response.describe_log_dirs_topic.name" },
+    { &hf_describe_log_dirs_response_describe_log_dirs_result_error_code,
+      &describe_log_dirs_response_describe_log_dirs_result,
+      "kafka.describe_log_dirs_response.describe_log_dirs_result.error_code" },
+    { &hf_describe_log_dirs_response_describe_log_dirs_result_log_dir,
+      &describe_log_dirs_response_describe_log_dirs_result,
+      "kafka.describe_log_dirs_response.describe_log_dirs_result.log_dir" },
+    { &hf_describe_log_dirs_response_throttle_time_ms, NULL, "kafka.describe_log_dirs_response.throttle_time_ms" },
+    { &hf_describe_log_dirs_response_error_code, NULL, "kafka.describe_log_dirs_response.error_code" },
+};
+
 static const kafka_header_version describe_log_dirs_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_describe_log_dirs_response = {
@@ -224,6 +243,8 @@ const kafka_message kafka_describe_log_dirs_response = {
     .fields = describe_log_dirs_response_fields,
     .field_count = array_length(describe_log_dirs_response_fields),
     .roles = describe_log_dirs_response_roles,
+    .qualified_names = describe_log_dirs_response_qualified_names,
+    .qualified_count = array_length(describe_log_dirs_response_qualified_names),
     .trees = describe_log_dirs_response_trees,
     .tree_count = array_length(describe_log_dirs_response_trees),
 };

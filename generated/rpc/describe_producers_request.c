@@ -80,6 +80,13 @@ static int *const describe_producers_request_trees[] = {
     &ett_describe_producers_request,
 };
 
+static const kafka_qualified_name describe_producers_request_qualified_names[] = {
+    { &hf_describe_producers_request_topic_request_name, &describe_producers_request_topic_request,
+      "kafka.describe_producers_request.topic_request.name" },
+    { &hf_describe_producers_request_topic_request_partition_indexes, &describe_producers_request_topic_request,
+      "kafka.describe_producers_request.topic_request.partition_indexes" },
+};
+
 static const kafka_header_version describe_producers_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_describe_producers_request = {
@@ -95,6 +102,8 @@ const kafka_message kafka_describe_producers_request = {
     .fields = describe_producers_request_fields,
     .field_count = array_length(describe_producers_request_fields),
     .roles = describe_producers_request_roles,
+    .qualified_names = describe_producers_request_qualified_names,
+    .qualified_count = array_length(describe_producers_request_qualified_names),
     .trees = describe_producers_request_trees,
     .tree_count = array_length(describe_producers_request_trees),
 };

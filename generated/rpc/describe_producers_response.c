@@ -180,7 +180,7 @@ static hf_register_info describe_producers_response_fields[] = {
         "One entry per partition of the topic", HFILL } },
     { &hf_describe_producers_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_describe_producers_response_topics,
       { "Topics", "kafka.describe_producers_response.topics",
@@ -203,6 +203,23 @@ static int *const describe_producers_response_trees[] = {
     &ett_describe_producers_response,
 };
 
+static const kafka_qualified_name describe_producers_response_qualified_names[] = {
+    { &hf_describe_producers_response_producer_state_producer_id, &describe_producers_response_producer_state,
+      "kafka.describe_producers_response.producer_state.producer_id" },
+    { &hf_describe_producers_response_producer_state_coordinator_epoch, &describe_producers_response_producer_state,
+      "kafka.describe_producers_response.producer_state.coordinator_epoch" },
+    { &hf_describe_producers_response_partition_response_partition_index,
+      &describe_producers_response_partition_response,
+      "kafka.describe_producers_response.partition_response.partition_index" },
+    { &hf_describe_producers_response_partition_response_error_code, &describe_producers_response_partition_response,
+      "kafka.describe_producers_response.partition_response.error_code" },
+    { &hf_describe_producers_response_partition_response_error_message, &describe_producers_response_partition_response,
+      "kafka.describe_producers_response.partition_response.error_message" },
+    { &hf_describe_producers_response_topic_response_name, &describe_producers_response_topic_response,
+      "kafka.describe_producers_response.topic_response.name" },
+    { &hf_describe_producers_response_throttle_time_ms, NULL, "kafka.describe_producers_response.throttle_time_ms" },
+};
+
 static const kafka_header_version describe_producers_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_describe_producers_response = {
@@ -218,6 +235,8 @@ const kafka_message kafka_describe_producers_response = {
     .fields = describe_producers_response_fields,
     .field_count = array_length(describe_producers_response_fields),
     .roles = describe_producers_response_roles,
+    .qualified_names = describe_producers_response_qualified_names,
+    .qualified_count = array_length(describe_producers_response_qualified_names),
     .trees = describe_producers_response_trees,
     .tree_count = array_length(describe_producers_response_trees),
 };

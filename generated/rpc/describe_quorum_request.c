@@ -104,6 +104,13 @@ static int *const describe_quorum_request_trees[] = {
     &ett_describe_quorum_request,
 };
 
+static const kafka_qualified_name describe_quorum_request_qualified_names[] = {
+    { &hf_describe_quorum_request_partition_data_partition_index, &describe_quorum_request_partition_data,
+      "kafka.describe_quorum_request.partition_data.partition_index" },
+    { &hf_describe_quorum_request_topic_data_topic_name, &describe_quorum_request_topic_data,
+      "kafka.describe_quorum_request.topic_data.topic_name" },
+};
+
 static const kafka_header_version describe_quorum_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_describe_quorum_request = {
@@ -119,6 +126,8 @@ const kafka_message kafka_describe_quorum_request = {
     .fields = describe_quorum_request_fields,
     .field_count = array_length(describe_quorum_request_fields),
     .roles = describe_quorum_request_roles,
+    .qualified_names = describe_quorum_request_qualified_names,
+    .qualified_count = array_length(describe_quorum_request_qualified_names),
     .trees = describe_quorum_request_trees,
     .tree_count = array_length(describe_quorum_request_trees),
 };

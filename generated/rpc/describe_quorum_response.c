@@ -313,6 +313,29 @@ static int *const describe_quorum_response_trees[] = {
     &ett_describe_quorum_response,
 };
 
+static const kafka_qualified_name describe_quorum_response_qualified_names[] = {
+    { &hf_describe_quorum_response_replica_state_replica_id, &describe_quorum_response_replica_state,
+      "kafka.describe_quorum_response.replica_state.replica_id" },
+    { &hf_describe_quorum_response_partition_data_partition_index, &describe_quorum_response_partition_data,
+      "kafka.describe_quorum_response.partition_data.partition_index" },
+    { &hf_describe_quorum_response_partition_data_error_code, &describe_quorum_response_partition_data,
+      "kafka.describe_quorum_response.partition_data.error_code" },
+    { &hf_describe_quorum_response_partition_data_error_message, &describe_quorum_response_partition_data,
+      "kafka.describe_quorum_response.partition_data.error_message" },
+    { &hf_describe_quorum_response_partition_data_leader_id, &describe_quorum_response_partition_data,
+      "kafka.describe_quorum_response.partition_data.leader_id" },
+    { &hf_describe_quorum_response_topic_data_topic_name, &describe_quorum_response_topic_data,
+      "kafka.describe_quorum_response.topic_data.topic_name" },
+    { &hf_describe_quorum_response_listener_name, &describe_quorum_response_listener,
+      "kafka.describe_quorum_response.listener.name" },
+    { &hf_describe_quorum_response_listener_host, &describe_quorum_response_listener,
+      "kafka.describe_quorum_response.listener.host" },
+    { &hf_describe_quorum_response_node_node_id, &describe_quorum_response_node,
+      "kafka.describe_quorum_response.node.node_id" },
+    { &hf_describe_quorum_response_error_code, NULL, "kafka.describe_quorum_response.error_code" },
+    { &hf_describe_quorum_response_error_message, NULL, "kafka.describe_quorum_response.error_message" },
+};
+
 static const kafka_header_version describe_quorum_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_describe_quorum_response = {
@@ -328,6 +351,8 @@ const kafka_message kafka_describe_quorum_response = {
     .fields = describe_quorum_response_fields,
     .field_count = array_length(describe_quorum_response_fields),
     .roles = describe_quorum_response_roles,
+    .qualified_names = describe_quorum_response_qualified_names,
+    .qualified_count = array_length(describe_quorum_response_qualified_names),
     .trees = describe_quorum_response_trees,
     .tree_count = array_length(describe_quorum_response_trees),
 };

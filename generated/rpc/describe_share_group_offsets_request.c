@@ -117,6 +117,15 @@ static int *const describe_share_group_offsets_request_trees[] = {
     &ett_describe_share_group_offsets_request,
 };
 
+static const kafka_qualified_name describe_share_group_offsets_request_qualified_names[] = {
+    { &hf_describe_share_group_offsets_request_topic_topic_name, &describe_share_group_offsets_request_topic,
+      "kafka.describe_share_group_offsets_request.topic.topic_name" },
+    { &hf_describe_share_group_offsets_request_topic_partitions, &describe_share_group_offsets_request_topic,
+      "kafka.describe_share_group_offsets_request.topic.partitions" },
+    { &hf_describe_share_group_offsets_request_group_group_id, &describe_share_group_offsets_request_group,
+      "kafka.describe_share_group_offsets_request.group.group_id" },
+};
+
 static const kafka_header_version describe_share_group_offsets_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_describe_share_group_offsets_request = {
@@ -132,6 +141,8 @@ const kafka_message kafka_describe_share_group_offsets_request = {
     .fields = describe_share_group_offsets_request_fields,
     .field_count = array_length(describe_share_group_offsets_request_fields),
     .roles = describe_share_group_offsets_request_roles,
+    .qualified_names = describe_share_group_offsets_request_qualified_names,
+    .qualified_count = array_length(describe_share_group_offsets_request_qualified_names),
     .trees = describe_share_group_offsets_request_trees,
     .tree_count = array_length(describe_share_group_offsets_request_trees),
 };

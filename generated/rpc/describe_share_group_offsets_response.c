@@ -185,7 +185,7 @@ static hf_register_info describe_share_group_offsets_response_fields[] = {
         "Explanation of ErrorCode (null: none)", HFILL } },
     { &hf_describe_share_group_offsets_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_describe_share_group_offsets_response_groups,
       { "Groups", "kafka.describe_share_group_offsets_response.groups",
@@ -207,6 +207,29 @@ static int *const describe_share_group_offsets_response_trees[] = {
     &ett_describe_share_group_offsets_response,
 };
 
+static const kafka_qualified_name describe_share_group_offsets_response_qualified_names[] = {
+    { &hf_describe_share_group_offsets_response_partition_partition_index,
+      &describe_share_group_offsets_response_partition,
+      "kafka.describe_share_group_offsets_response.partition.partition_index" },
+    { &hf_describe_share_group_offsets_response_partition_error_code, &describe_share_group_offsets_response_partition,
+      "kafka.describe_share_group_offsets_response.partition.error_code" },
+    { &hf_describe_share_group_offsets_response_partition_error_message,
+      &describe_share_group_offsets_response_partition,
+      "kafka.describe_share_group_offsets_response.partition.error_message" },
+    { &hf_describe_share_group_offsets_response_topic_topic_name, &describe_share_group_offsets_response_topic,
+      "kafka.describe_share_group_offsets_response.topic.topic_name" },
+    { &hf_describe_share_group_offsets_response_topic_topic_id, &describe_share_group_offsets_response_topic,
+      "kafka.describe_share_group_offsets_response.topic.topic_id" },
+    { &hf_describe_share_group_offsets_response_group_group_id, &describe_share_group_offsets_response_group,
+      "kafka.describe_share_group_offsets_response.group.group_id" },
+    { &hf_describe_share_group_offsets_response_group_error_code, &describe_share_group_offsets_response_group,
+      "kafka.describe_share_group_offsets_response.group.error_code" },
+    { &hf_describe_share_group_offsets_response_group_error_message, &describe_share_group_offsets_response_group,
+      "kafka.describe_share_group_offsets_response.group.error_message" },
+    { &hf_describe_share_group_offsets_response_throttle_time_ms, NULL,
+      "kafka.describe_share_group_offsets_response.throttle_time_ms" },
+};
+
 static const kafka_header_version describe_share_group_offsets_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_describe_share_group_offsets_response = {
@@ -223,6 +246,8 @@ const kafka_message kafka_describe_share_group_offsets_response = {
     .fields = describe_share_group_offsets_response_fields,
     .field_count = array_length(describe_share_group_offsets_response_fields),
     .roles = describe_share_group_offsets_response_roles,
+    .qualified_names = describe_share_group_offsets_response_qualified_names,
+    .qualified_count = array_length(describe_share_group_offsets_response_qualified_names),
     .trees = describe_share_group_offsets_response_trees,
     .tree_count = array_length(describe_share_group_offsets_response_trees),
 };

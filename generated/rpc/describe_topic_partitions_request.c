@@ -114,6 +114,15 @@ static int *const describe_topic_partitions_request_trees[] = {
     &ett_describe_topic_partitions_request,
 };
 
+static const kafka_qualified_name describe_topic_partitions_request_qualified_names[] = {
+    { &hf_describe_topic_partitions_request_topic_request_name, &describe_topic_partitions_request_topic_request,
+      "kafka.describe_topic_partitions_request.topic_request.name" },
+    { &hf_describe_topic_partitions_request_cursor_topic_name, &describe_topic_partitions_request_cursor,
+      "kafka.describe_topic_partitions_request.cursor.topic_name" },
+    { &hf_describe_topic_partitions_request_cursor_partition_index, &describe_topic_partitions_request_cursor,
+      "kafka.describe_topic_partitions_request.cursor.partition_index" },
+};
+
 static const kafka_header_version describe_topic_partitions_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_describe_topic_partitions_request = {
@@ -129,6 +138,8 @@ const kafka_message kafka_describe_topic_partitions_request = {
     .fields = describe_topic_partitions_request_fields,
     .field_count = array_length(describe_topic_partitions_request_fields),
     .roles = describe_topic_partitions_request_roles,
+    .qualified_names = describe_topic_partitions_request_qualified_names,
+    .qualified_count = array_length(describe_topic_partitions_request_qualified_names),
     .trees = describe_topic_partitions_request_trees,
     .tree_count = array_length(describe_topic_partitions_request_trees),
 };

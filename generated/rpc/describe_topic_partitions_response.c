@@ -241,7 +241,7 @@ static hf_register_info describe_topic_partitions_response_fields[] = {
         "First partition to list within the topic at the cursor", HFILL } },
     { &hf_describe_topic_partitions_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_describe_topic_partitions_response_topics,
       { "Topics", "kafka.describe_topic_partitions_response.topics",
@@ -269,6 +269,40 @@ static int *const describe_topic_partitions_response_trees[] = {
     &ett_describe_topic_partitions_response,
 };
 
+static const kafka_qualified_name describe_topic_partitions_response_qualified_names[] = {
+    { &hf_describe_topic_partitions_response_partition_error_code, &describe_topic_partitions_response_partition,
+      "kafka.describe_topic_partitions_response.partition.error_code" },
+    { &hf_describe_topic_partitions_response_partition_partition_index, &describe_topic_partitions_response_partition,
+      "kafka.describe_topic_partitions_response.partition.partition_index" },
+    { &hf_describe_topic_partitions_response_partition_leader_id, &describe_topic_partitions_response_partition,
+      "kafka.describe_topic_partitions_response.partition.leader_id" },
+    { &hf_describe_topic_partitions_response_partition_replica_nodes, &describe_topic_partitions_response_partition,
+      "kafka.describe_topic_partitions_response.partition.replica_nodes" },
+    { &hf_describe_topic_partitions_response_partition_isr_nodes, &describe_topic_partitions_response_partition,
+      "kafka.describe_topic_partitions_response.partition.isr_nodes" },
+    { &hf_describe_topic_partitions_response_partition_eligible_leader_replicas,
+      &describe_topic_partitions_response_partition,
+      "kafka.describe_topic_partitions_response.partition.eligible_leader_replicas" },
+    { &hf_describe_topic_partitions_response_partition_last_known_elr, &describe_topic_partitions_response_partition,
+      "kafka.describe_topic_partitions_response.partition.last_known_elr" },
+    { &hf_describe_topic_partitions_response_partition_offline_replicas, &describe_topic_partitions_response_partition,
+      "kafka.describe_topic_partitions_response.partition.offline_replicas" },
+    { &hf_describe_topic_partitions_response_topic_error_code, &describe_topic_partitions_response_topic,
+      "kafka.describe_topic_partitions_response.topic.error_code" },
+    { &hf_describe_topic_partitions_response_topic_name, &describe_topic_partitions_response_topic,
+      "kafka.describe_topic_partitions_response.topic.name" },
+    { &hf_describe_topic_partitions_response_topic_topic_id, &describe_topic_partitions_response_topic,
+      "kafka.describe_topic_partitions_response.topic.topic_id" },
+    { &hf_describe_topic_partitions_response_topic_is_internal, &describe_topic_partitions_response_topic,
+      "kafka.describe_topic_partitions_response.topic.is_internal" },
+    { &hf_describe_topic_partitions_response_cursor_topic_name, &describe_topic_partitions_response_cursor,
+      "kafka.describe_topic_partitions_response.cursor.topic_name" },
+    { &hf_describe_topic_partitions_response_cursor_partition_index, &describe_topic_partitions_response_cursor,
+      "kafka.describe_topic_partitions_response.cursor.partition_index" },
+    { &hf_describe_topic_partitions_response_throttle_time_ms, NULL,
+      "kafka.describe_topic_partitions_response.throttle_time_ms" },
+};
+
 static const kafka_header_version describe_topic_partitions_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_describe_topic_partitions_response = {
@@ -285,6 +319,8 @@ const kafka_message kafka_describe_topic_partitions_response = {
     .fields = describe_topic_partitions_response_fields,
     .field_count = array_length(describe_topic_partitions_response_fields),
     .roles = describe_topic_partitions_response_roles,
+    .qualified_names = describe_topic_partitions_response_qualified_names,
+    .qualified_count = array_length(describe_topic_partitions_response_qualified_names),
     .trees = describe_topic_partitions_response_trees,
     .tree_count = array_length(describe_topic_partitions_response_trees),
 };

@@ -46,6 +46,11 @@ static int *const describe_transactions_request_trees[] = {
     &ett_describe_transactions_request,
 };
 
+static const kafka_qualified_name describe_transactions_request_qualified_names[] = {
+    { &hf_describe_transactions_request_transactional_ids, NULL,
+      "kafka.describe_transactions_request.transactional_ids" },
+};
+
 static const kafka_header_version describe_transactions_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_describe_transactions_request = {
@@ -61,6 +66,8 @@ const kafka_message kafka_describe_transactions_request = {
     .fields = describe_transactions_request_fields,
     .field_count = array_length(describe_transactions_request_fields),
     .roles = describe_transactions_request_roles,
+    .qualified_names = describe_transactions_request_qualified_names,
+    .qualified_count = array_length(describe_transactions_request_qualified_names),
     .trees = describe_transactions_request_trees,
     .tree_count = array_length(describe_transactions_request_trees),
 };

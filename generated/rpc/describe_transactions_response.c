@@ -130,7 +130,7 @@ static hf_register_info describe_transactions_response_fields[] = {
         "Phase, such as Empty, Ongoing, PrepareCommit, CompleteCommit, PrepareAbort or Dead", HFILL } },
     { &hf_describe_transactions_response_transaction_state_transaction_timeout_ms,
       { "TransactionTimeoutMs", "kafka.transaction_timeout",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "The coordinator aborts a transaction open for longer than this, in ms", HFILL } },
     { &hf_describe_transactions_response_transaction_state_transaction_start_time_ms,
       { "TransactionStartTimeMs", "kafka.describe_transactions_response.transaction_state.transaction_start_time_ms",
@@ -150,7 +150,7 @@ static hf_register_info describe_transactions_response_fields[] = {
         "Partitions written to that still lack the end marker, by topic", HFILL } },
     { &hf_describe_transactions_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_describe_transactions_response_transaction_states,
       { "TransactionStates", "kafka.describe_transactions_response.transaction_states",
@@ -171,6 +171,30 @@ static int *const describe_transactions_response_trees[] = {
     &ett_describe_transactions_response,
 };
 
+static const kafka_qualified_name describe_transactions_response_qualified_names[] = {
+    { &hf_describe_transactions_response_topic_data_topic, &describe_transactions_response_topic_data,
+      "kafka.describe_transactions_response.topic_data.topic" },
+    { &hf_describe_transactions_response_topic_data_partitions, &describe_transactions_response_topic_data,
+      "kafka.describe_transactions_response.topic_data.partitions" },
+    { &hf_describe_transactions_response_transaction_state_error_code,
+      &describe_transactions_response_transaction_state,
+      "kafka.describe_transactions_response.transaction_state.error_code" },
+    { &hf_describe_transactions_response_transaction_state_transactional_id,
+      &describe_transactions_response_transaction_state,
+      "kafka.describe_transactions_response.transaction_state.transactional_id" },
+    { &hf_describe_transactions_response_transaction_state_transaction_timeout_ms,
+      &describe_transactions_response_transaction_state,
+      "kafka.describe_transactions_response.transaction_state.transaction_timeout_ms" },
+    { &hf_describe_transactions_response_transaction_state_producer_id,
+      &describe_transactions_response_transaction_state,
+      "kafka.describe_transactions_response.transaction_state.producer_id" },
+    { &hf_describe_transactions_response_transaction_state_producer_epoch,
+      &describe_transactions_response_transaction_state,
+      "kafka.describe_transactions_response.transaction_state.producer_epoch" },
+    { &hf_describe_transactions_response_throttle_time_ms, NULL,
+      "kafka.describe_transactions_response.throttle_time_ms" },
+};
+
 static const kafka_header_version describe_transactions_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_describe_transactions_response = {
@@ -186,6 +210,8 @@ const kafka_message kafka_describe_transactions_response = {
     .fields = describe_transactions_response_fields,
     .field_count = array_length(describe_transactions_response_fields),
     .roles = describe_transactions_response_roles,
+    .qualified_names = describe_transactions_response_qualified_names,
+    .qualified_count = array_length(describe_transactions_response_qualified_names),
     .trees = describe_transactions_response_trees,
     .tree_count = array_length(describe_transactions_response_trees),
 };

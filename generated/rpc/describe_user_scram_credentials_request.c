@@ -68,6 +68,11 @@ static int *const describe_user_scram_credentials_request_trees[] = {
     &ett_describe_user_scram_credentials_request,
 };
 
+static const kafka_qualified_name describe_user_scram_credentials_request_qualified_names[] = {
+    { &hf_describe_user_scram_credentials_request_user_name_name, &describe_user_scram_credentials_request_user_name,
+      "kafka.describe_user_scram_credentials_request.user_name.name" },
+};
+
 static const kafka_header_version describe_user_scram_credentials_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_describe_user_scram_credentials_request = {
@@ -83,6 +88,8 @@ const kafka_message kafka_describe_user_scram_credentials_request = {
     .fields = describe_user_scram_credentials_request_fields,
     .field_count = array_length(describe_user_scram_credentials_request_fields),
     .roles = describe_user_scram_credentials_request_roles,
+    .qualified_names = describe_user_scram_credentials_request_qualified_names,
+    .qualified_count = array_length(describe_user_scram_credentials_request_qualified_names),
     .trees = describe_user_scram_credentials_request_trees,
     .tree_count = array_length(describe_user_scram_credentials_request_trees),
 };

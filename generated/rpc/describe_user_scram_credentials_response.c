@@ -129,7 +129,7 @@ static hf_register_info describe_user_scram_credentials_response_fields[] = {
         "One entry per SCRAM mechanism for which the user has a password", HFILL } },
     { &hf_describe_user_scram_credentials_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_describe_user_scram_credentials_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -157,6 +157,24 @@ static int *const describe_user_scram_credentials_response_trees[] = {
     &ett_describe_user_scram_credentials_response,
 };
 
+static const kafka_qualified_name describe_user_scram_credentials_response_qualified_names[] = {
+    { &hf_describe_user_scram_credentials_response_describe_user_scram_credentials_result_user,
+      &describe_user_scram_credentials_response_describe_user_scram_credentials_result,
+      "kafka.describe_user_scram_credentials_response.describe_user_scram_credentials_result.user" },
+    { &hf_describe_user_scram_credentials_response_describe_user_scram_credentials_result_error_code,
+      &describe_user_scram_credentials_response_describe_user_scram_credentials_result,
+      "kafka.describe_user_scram_credentials_response.describe_user_scram_credentials_result.error_code" },
+    { &hf_describe_user_scram_credentials_response_describe_user_scram_credentials_result_error_message,
+      &describe_user_scram_credentials_response_describe_user_scram_credentials_result,
+      "kafka.describe_user_scram_credentials_response.describe_user_scram_credentials_result.error_message" },
+    { &hf_describe_user_scram_credentials_response_throttle_time_ms, NULL,
+      "kafka.describe_user_scram_credentials_response.throttle_time_ms" },
+    { &hf_describe_user_scram_credentials_response_error_code, NULL,
+      "kafka.describe_user_scram_credentials_response.error_code" },
+    { &hf_describe_user_scram_credentials_response_error_message, NULL,
+      "kafka.describe_user_scram_credentials_response.error_message" },
+};
+
 static const kafka_header_version describe_user_scram_credentials_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_describe_user_scram_credentials_response = {
@@ -172,6 +190,8 @@ const kafka_message kafka_describe_user_scram_credentials_response = {
     .fields = describe_user_scram_credentials_response_fields,
     .field_count = array_length(describe_user_scram_credentials_response_fields),
     .roles = describe_user_scram_credentials_response_roles,
+    .qualified_names = describe_user_scram_credentials_response_qualified_names,
+    .qualified_count = array_length(describe_user_scram_credentials_response_qualified_names),
     .trees = describe_user_scram_credentials_response_trees,
     .tree_count = array_length(describe_user_scram_credentials_response_trees),
 };

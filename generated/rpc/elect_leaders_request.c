@@ -82,7 +82,7 @@ static hf_register_info elect_leaders_request_fields[] = {
         "Partitions that need an election; null: all", HFILL } },
     { &hf_elect_leaders_request_timeout_ms,
       { "TimeoutMs", "kafka.timeout",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "How long the broker may take to process the request, in ms", HFILL } },
 };
 
@@ -95,6 +95,17 @@ static const uint8_t elect_leaders_request_roles[] = {
 static int *const elect_leaders_request_trees[] = {
     &ett_elect_leaders_request_topic_partition,
     &ett_elect_leaders_request,
+};
+
+static const kafka_qualified_name elect_leaders_request_qualified_names[] = {
+    { &hf_elect_leaders_request_topic_partition_topic, &elect_leaders_request_topic_partition,
+      "kafka.elect_leaders_request.topic_partitions.topic" },
+    { &hf_elect_leaders_request_topic_partition_partitions_count, &elect_leaders_request_topic_partition,
+      "kafka.elect_leaders_request.topic_partitions.partitions.count" },
+    { &hf_elect_leaders_request_topic_partition_partitions, &elect_leaders_request_topic_partition,
+      "kafka.elect_leaders_request.topic_partitions.partitions" },
+    { &hf_elect_leaders_request_election_type, NULL, "kafka.elect_leaders_request.election_type" },
+    { &hf_elect_leaders_request_timeout_ms, NULL, "kafka.elect_leaders_request.timeout_ms" },
 };
 
 static const kafka_header_version elect_leaders_request_headers[] = { { 0, 1 }, { 2, 2 } };
@@ -112,6 +123,8 @@ const kafka_message kafka_elect_leaders_request = {
     .fields = elect_leaders_request_fields,
     .field_count = array_length(elect_leaders_request_fields),
     .roles = elect_leaders_request_roles,
+    .qualified_names = elect_leaders_request_qualified_names,
+    .qualified_count = array_length(elect_leaders_request_qualified_names),
     .trees = elect_leaders_request_trees,
     .tree_count = array_length(elect_leaders_request_trees),
 };

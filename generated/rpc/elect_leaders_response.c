@@ -111,7 +111,7 @@ static hf_register_info elect_leaders_response_fields[] = {
         "Outcome of the election for each partition", HFILL } },
     { &hf_elect_leaders_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_elect_leaders_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -135,6 +135,19 @@ static int *const elect_leaders_response_trees[] = {
     &ett_elect_leaders_response,
 };
 
+static const kafka_qualified_name elect_leaders_response_qualified_names[] = {
+    { &hf_elect_leaders_response_partition_result_partition_id, &elect_leaders_response_partition_result,
+      "kafka.elect_leaders_response.partition_result.partition_id" },
+    { &hf_elect_leaders_response_partition_result_error_code, &elect_leaders_response_partition_result,
+      "kafka.elect_leaders_response.partition_result.error_code" },
+    { &hf_elect_leaders_response_partition_result_error_message, &elect_leaders_response_partition_result,
+      "kafka.elect_leaders_response.partition_result.error_message" },
+    { &hf_elect_leaders_response_replica_election_result_topic, &elect_leaders_response_replica_election_result,
+      "kafka.elect_leaders_response.replica_election_result.topic" },
+    { &hf_elect_leaders_response_throttle_time_ms, NULL, "kafka.elect_leaders_response.throttle_time_ms" },
+    { &hf_elect_leaders_response_error_code, NULL, "kafka.elect_leaders_response.error_code" },
+};
+
 static const kafka_header_version elect_leaders_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_elect_leaders_response = {
@@ -150,6 +163,8 @@ const kafka_message kafka_elect_leaders_response = {
     .fields = elect_leaders_response_fields,
     .field_count = array_length(elect_leaders_response_fields),
     .roles = elect_leaders_response_roles,
+    .qualified_names = elect_leaders_response_qualified_names,
+    .qualified_count = array_length(elect_leaders_response_qualified_names),
     .trees = elect_leaders_response_trees,
     .tree_count = array_length(elect_leaders_response_trees),
 };

@@ -234,6 +234,24 @@ static int *const end_quorum_epoch_request_trees[] = {
     &ett_end_quorum_epoch_request,
 };
 
+static const kafka_qualified_name end_quorum_epoch_request_qualified_names[] = {
+    { &hf_end_quorum_epoch_request_replica_info_candidate_id, &end_quorum_epoch_request_replica_info,
+      "kafka.end_quorum_epoch_request.replica_info.candidate_id" },
+    { &hf_end_quorum_epoch_request_partition_data_partition_index, &end_quorum_epoch_request_partition_data,
+      "kafka.end_quorum_epoch_request.partition_data.partition_index" },
+    { &hf_end_quorum_epoch_request_partition_data_leader_id, &end_quorum_epoch_request_partition_data,
+      "kafka.end_quorum_epoch_request.partition_data.leader_id" },
+    { &hf_end_quorum_epoch_request_partition_data_preferred_successors, &end_quorum_epoch_request_partition_data,
+      "kafka.end_quorum_epoch_request.partition_data.preferred_successors" },
+    { &hf_end_quorum_epoch_request_topic_data_topic_name, &end_quorum_epoch_request_topic_data,
+      "kafka.end_quorum_epoch_request.topic_data.topic_name" },
+    { &hf_end_quorum_epoch_request_leader_endpoint_name, &end_quorum_epoch_request_leader_endpoint,
+      "kafka.end_quorum_epoch_request.leader_endpoint.name" },
+    { &hf_end_quorum_epoch_request_leader_endpoint_host, &end_quorum_epoch_request_leader_endpoint,
+      "kafka.end_quorum_epoch_request.leader_endpoint.host" },
+    { &hf_end_quorum_epoch_request_cluster_id, NULL, "kafka.end_quorum_epoch_request.cluster_id" },
+};
+
 static const kafka_header_version end_quorum_epoch_request_headers[] = { { 0, 1 }, { 1, 2 } };
 
 const kafka_message kafka_end_quorum_epoch_request = {
@@ -249,6 +267,8 @@ const kafka_message kafka_end_quorum_epoch_request = {
     .fields = end_quorum_epoch_request_fields,
     .field_count = array_length(end_quorum_epoch_request_fields),
     .roles = end_quorum_epoch_request_roles,
+    .qualified_names = end_quorum_epoch_request_qualified_names,
+    .qualified_count = array_length(end_quorum_epoch_request_qualified_names),
     .trees = end_quorum_epoch_request_trees,
     .tree_count = array_length(end_quorum_epoch_request_trees),
 };

@@ -193,6 +193,22 @@ static int *const end_quorum_epoch_response_trees[] = {
     &ett_end_quorum_epoch_response,
 };
 
+static const kafka_qualified_name end_quorum_epoch_response_qualified_names[] = {
+    { &hf_end_quorum_epoch_response_partition_data_partition_index, &end_quorum_epoch_response_partition_data,
+      "kafka.end_quorum_epoch_response.partition_data.partition_index" },
+    { &hf_end_quorum_epoch_response_partition_data_error_code, &end_quorum_epoch_response_partition_data,
+      "kafka.end_quorum_epoch_response.partition_data.error_code" },
+    { &hf_end_quorum_epoch_response_partition_data_leader_id, &end_quorum_epoch_response_partition_data,
+      "kafka.end_quorum_epoch_response.partition_data.leader_id" },
+    { &hf_end_quorum_epoch_response_topic_data_topic_name, &end_quorum_epoch_response_topic_data,
+      "kafka.end_quorum_epoch_response.topic_data.topic_name" },
+    { &hf_end_quorum_epoch_response_node_endpoint_node_id, &end_quorum_epoch_response_node_endpoint,
+      "kafka.end_quorum_epoch_response.node_endpoint.node_id" },
+    { &hf_end_quorum_epoch_response_node_endpoint_host, &end_quorum_epoch_response_node_endpoint,
+      "kafka.end_quorum_epoch_response.node_endpoint.host" },
+    { &hf_end_quorum_epoch_response_error_code, NULL, "kafka.end_quorum_epoch_response.error_code" },
+};
+
 static const kafka_header_version end_quorum_epoch_response_headers[] = { { 0, 0 }, { 1, 1 } };
 
 const kafka_message kafka_end_quorum_epoch_response = {
@@ -208,6 +224,8 @@ const kafka_message kafka_end_quorum_epoch_response = {
     .fields = end_quorum_epoch_response_fields,
     .field_count = array_length(end_quorum_epoch_response_fields),
     .roles = end_quorum_epoch_response_roles,
+    .qualified_names = end_quorum_epoch_response_qualified_names,
+    .qualified_count = array_length(end_quorum_epoch_response_qualified_names),
     .trees = end_quorum_epoch_response_trees,
     .tree_count = array_length(end_quorum_epoch_response_trees),
 };

@@ -59,6 +59,12 @@ static int *const end_txn_request_trees[] = {
     &ett_end_txn_request,
 };
 
+static const kafka_qualified_name end_txn_request_qualified_names[] = {
+    { &hf_end_txn_request_transactional_id, NULL, "kafka.end_txn_request.transactional_id" },
+    { &hf_end_txn_request_producer_id, NULL, "kafka.end_txn_request.producer_id" },
+    { &hf_end_txn_request_producer_epoch, NULL, "kafka.end_txn_request.producer_epoch" },
+};
+
 static const kafka_header_version end_txn_request_headers[] = { { 0, 1 }, { 3, 2 } };
 
 const kafka_message kafka_end_txn_request = {
@@ -74,6 +80,8 @@ const kafka_message kafka_end_txn_request = {
     .fields = end_txn_request_fields,
     .field_count = array_length(end_txn_request_fields),
     .roles = end_txn_request_roles,
+    .qualified_names = end_txn_request_qualified_names,
+    .qualified_count = array_length(end_txn_request_qualified_names),
     .trees = end_txn_request_trees,
     .tree_count = array_length(end_txn_request_trees),
 };

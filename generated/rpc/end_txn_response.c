@@ -38,7 +38,7 @@ static hf_register_info end_txn_response_fields[] = {
         "Body of an EndTxn response", HFILL } },
     { &hf_end_txn_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_end_txn_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -63,6 +63,13 @@ static int *const end_txn_response_trees[] = {
     &ett_end_txn_response,
 };
 
+static const kafka_qualified_name end_txn_response_qualified_names[] = {
+    { &hf_end_txn_response_throttle_time_ms, NULL, "kafka.end_txn_response.throttle_time_ms" },
+    { &hf_end_txn_response_error_code, NULL, "kafka.end_txn_response.error_code" },
+    { &hf_end_txn_response_producer_id, NULL, "kafka.end_txn_response.producer_id" },
+    { &hf_end_txn_response_producer_epoch, NULL, "kafka.end_txn_response.producer_epoch" },
+};
+
 static const kafka_header_version end_txn_response_headers[] = { { 0, 0 }, { 3, 1 } };
 
 const kafka_message kafka_end_txn_response = {
@@ -78,6 +85,8 @@ const kafka_message kafka_end_txn_response = {
     .fields = end_txn_response_fields,
     .field_count = array_length(end_txn_response_fields),
     .roles = end_txn_response_roles,
+    .qualified_names = end_txn_response_qualified_names,
+    .qualified_count = array_length(end_txn_response_qualified_names),
     .trees = end_txn_response_trees,
     .tree_count = array_length(end_txn_response_trees),
 };

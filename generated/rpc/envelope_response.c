@@ -47,6 +47,10 @@ static int *const envelope_response_trees[] = {
     &ett_envelope_response,
 };
 
+static const kafka_qualified_name envelope_response_qualified_names[] = {
+    { &hf_envelope_response_error_code, NULL, "kafka.envelope_response.error_code" },
+};
+
 static const kafka_header_version envelope_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_envelope_response = {
@@ -63,6 +67,8 @@ const kafka_message kafka_envelope_response = {
     .fields = envelope_response_fields,
     .field_count = array_length(envelope_response_fields),
     .roles = envelope_response_roles,
+    .qualified_names = envelope_response_qualified_names,
+    .qualified_count = array_length(envelope_response_qualified_names),
     .trees = envelope_response_trees,
     .tree_count = array_length(envelope_response_trees),
 };

@@ -34,7 +34,7 @@ static hf_register_info expire_delegation_token_request_fields[] = {
         "Secret part of the token, by which its owner logs in and others renew it", HFILL } },
     { &hf_expire_delegation_token_request_expiry_time_period_ms,
       { "ExpiryTimePeriodMs", "kafka.expiry_time",
-        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Token ends this many ms from now (negative: at once)", HFILL } },
 };
 
@@ -45,6 +45,12 @@ static const uint8_t expire_delegation_token_request_roles[] = {
 
 static int *const expire_delegation_token_request_trees[] = {
     &ett_expire_delegation_token_request,
+};
+
+static const kafka_qualified_name expire_delegation_token_request_qualified_names[] = {
+    { &hf_expire_delegation_token_request_hmac, NULL, "kafka.expire_delegation_token_request.hmac" },
+    { &hf_expire_delegation_token_request_expiry_time_period_ms, NULL,
+      "kafka.expire_delegation_token_request.expiry_time_period_ms" },
 };
 
 static const kafka_header_version expire_delegation_token_request_headers[] = { { 0, 1 }, { 2, 2 } };
@@ -63,6 +69,8 @@ const kafka_message kafka_expire_delegation_token_request = {
     .fields = expire_delegation_token_request_fields,
     .field_count = array_length(expire_delegation_token_request_fields),
     .roles = expire_delegation_token_request_roles,
+    .qualified_names = expire_delegation_token_request_qualified_names,
+    .qualified_count = array_length(expire_delegation_token_request_qualified_names),
     .trees = expire_delegation_token_request_trees,
     .tree_count = array_length(expire_delegation_token_request_trees),
 };

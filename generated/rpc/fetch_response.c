@@ -383,7 +383,7 @@ static hf_register_info fetch_response_fields[] = {
         "Rack or zone of the node (broker.rack; null: not set)", HFILL } },
     { &hf_fetch_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_fetch_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -424,6 +424,36 @@ static int *const fetch_response_trees[] = {
     &ett_fetch_response,
 };
 
+static const kafka_qualified_name fetch_response_qualified_names[] = {
+    { &hf_fetch_response_leader_id_and_epoch_leader_id, &fetch_response_leader_id_and_epoch,
+      "kafka.fetch_response.leader_id_and_epoch.leader_id" },
+    { &hf_fetch_response_aborted_transaction_producer_id, &fetch_response_aborted_transaction,
+      "kafka.fetch_response.aborted_transaction.producer_id" },
+    { &hf_fetch_response_aborted_transaction_first_offset, &fetch_response_aborted_transaction,
+      "kafka.fetch_response.aborted_transaction.first_offset" },
+    { &hf_fetch_response_partition_data_partition_index, &fetch_response_partition_data,
+      "kafka.fetch_response.partition_data.partition_index" },
+    { &hf_fetch_response_partition_data_error_code, &fetch_response_partition_data,
+      "kafka.fetch_response.partition_data.error_code" },
+    { &hf_fetch_response_partition_data_last_stable_offset, &fetch_response_partition_data,
+      "kafka.fetch_response.partition_data.last_stable_offset" },
+    { &hf_fetch_response_partition_data_log_start_offset, &fetch_response_partition_data,
+      "kafka.fetch_response.partition_data.log_start_offset" },
+    { &hf_fetch_response_partition_data_preferred_read_replica, &fetch_response_partition_data,
+      "kafka.fetch_response.partition_data.preferred_read_replica" },
+    { &hf_fetch_response_fetchable_topic_response_topic, &fetch_response_fetchable_topic_response,
+      "kafka.fetch_response.fetchable_topic_response.topic" },
+    { &hf_fetch_response_fetchable_topic_response_topic_id, &fetch_response_fetchable_topic_response,
+      "kafka.fetch_response.fetchable_topic_response.topic_id" },
+    { &hf_fetch_response_node_endpoint_node_id, &fetch_response_node_endpoint,
+      "kafka.fetch_response.node_endpoint.node_id" },
+    { &hf_fetch_response_node_endpoint_host, &fetch_response_node_endpoint, "kafka.fetch_response.node_endpoint.host" },
+    { &hf_fetch_response_node_endpoint_port, &fetch_response_node_endpoint, "kafka.fetch_response.node_endpoint.port" },
+    { &hf_fetch_response_node_endpoint_rack, &fetch_response_node_endpoint, "kafka.fetch_response.node_endpoint.rack" },
+    { &hf_fetch_response_throttle_time_ms, NULL, "kafka.fetch_response.throttle_time_ms" },
+    { &hf_fetch_response_error_code, NULL, "kafka.fetch_response.error_code" },
+};
+
 static const kafka_header_version fetch_response_headers[] = { { 0, 0 }, { 12, 1 } };
 
 const kafka_message kafka_fetch_response = {
@@ -441,6 +471,8 @@ const kafka_message kafka_fetch_response = {
     .fields = fetch_response_fields,
     .field_count = array_length(fetch_response_fields),
     .roles = fetch_response_roles,
+    .qualified_names = fetch_response_qualified_names,
+    .qualified_count = array_length(fetch_response_qualified_names),
     .trees = fetch_response_trees,
     .tree_count = array_length(fetch_response_trees),
 };

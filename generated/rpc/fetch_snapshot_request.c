@@ -164,7 +164,7 @@ static hf_register_info fetch_snapshot_request_fields[] = {
         "Snapshot that is read, named by its end offset and epoch", HFILL } },
     { &hf_fetch_snapshot_request_partition_snapshot_position,
       { "Position", "kafka.fetch_snapshot_request.partition_snapshot.position",
-        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&units_byte_bytes), 0,
+        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_bytes), 0,
         "Byte position in the snapshot file where the part begins", HFILL } },
     { &hf_fetch_snapshot_request_partition_snapshot_replica_directory_id,
       { "ReplicaDirectoryId", "kafka.fetch_snapshot_request.partition_snapshot.replica_directory_id",
@@ -190,7 +190,7 @@ static hf_register_info fetch_snapshot_request_fields[] = {
         "Id (node.id) of the node that fetches the snapshot (-1: unknown)", HFILL } },
     { &hf_fetch_snapshot_request_max_bytes,
       { "MaxBytes", "kafka.max_bytes",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_byte_bytes), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_bytes), 0,
         "Limit for the snapshot data of all partitions together, in bytes", HFILL } },
     { &hf_fetch_snapshot_request_topics,
       { "Topics", "kafka.fetch_snapshot_request.topics",
@@ -212,6 +212,16 @@ static int *const fetch_snapshot_request_trees[] = {
     &ett_fetch_snapshot_request,
 };
 
+static const kafka_qualified_name fetch_snapshot_request_qualified_names[] = {
+    { &hf_fetch_snapshot_request_partition_snapshot_partition, &fetch_snapshot_request_partition_snapshot,
+      "kafka.fetch_snapshot_request.partition_snapshot.partition" },
+    { &hf_fetch_snapshot_request_topic_snapshot_name, &fetch_snapshot_request_topic_snapshot,
+      "kafka.fetch_snapshot_request.topic_snapshot.name" },
+    { &hf_fetch_snapshot_request_cluster_id, NULL, "kafka.fetch_snapshot_request.cluster_id" },
+    { &hf_fetch_snapshot_request_replica_id, NULL, "kafka.fetch_snapshot_request.replica_id" },
+    { &hf_fetch_snapshot_request_max_bytes, NULL, "kafka.fetch_snapshot_request.max_bytes" },
+};
+
 static const kafka_header_version fetch_snapshot_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_fetch_snapshot_request = {
@@ -227,6 +237,8 @@ const kafka_message kafka_fetch_snapshot_request = {
     .fields = fetch_snapshot_request_fields,
     .field_count = array_length(fetch_snapshot_request_fields),
     .roles = fetch_snapshot_request_roles,
+    .qualified_names = fetch_snapshot_request_qualified_names,
+    .qualified_count = array_length(fetch_snapshot_request_qualified_names),
     .trees = fetch_snapshot_request_trees,
     .tree_count = array_length(fetch_snapshot_request_trees),
 };

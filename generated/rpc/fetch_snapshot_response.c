@@ -230,11 +230,11 @@ static hf_register_info fetch_snapshot_response_fields[] = {
         "Whom to ask instead, given when the client's knowledge of the leader is outdated", HFILL } },
     { &hf_fetch_snapshot_response_partition_snapshot_size,
       { "Size", "kafka.fetch_snapshot_response.partition_snapshot.size",
-        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&units_byte_bytes), 0,
+        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_bytes), 0,
         "Length of the whole snapshot in bytes", HFILL } },
     { &hf_fetch_snapshot_response_partition_snapshot_position,
       { "Position", "kafka.fetch_snapshot_response.partition_snapshot.position",
-        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&units_byte_bytes), 0,
+        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_bytes), 0,
         "Byte position in the snapshot file where the part begins", HFILL } },
     { &hf_fetch_snapshot_response_partition_snapshot_unaligned_records,
       { "UnalignedRecords", "kafka.fetch_snapshot_response.partition_snapshot.unaligned_records",
@@ -264,7 +264,7 @@ static hf_register_info fetch_snapshot_response_fields[] = {
         "TCP port to connect to", HFILL } },
     { &hf_fetch_snapshot_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_fetch_snapshot_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -297,6 +297,23 @@ static int *const fetch_snapshot_response_trees[] = {
     &ett_fetch_snapshot_response,
 };
 
+static const kafka_qualified_name fetch_snapshot_response_qualified_names[] = {
+    { &hf_fetch_snapshot_response_leader_id_and_epoch_leader_id, &fetch_snapshot_response_leader_id_and_epoch,
+      "kafka.fetch_snapshot_response.leader_id_and_epoch.leader_id" },
+    { &hf_fetch_snapshot_response_partition_snapshot_index, &fetch_snapshot_response_partition_snapshot,
+      "kafka.fetch_snapshot_response.partition_snapshot.index" },
+    { &hf_fetch_snapshot_response_partition_snapshot_error_code, &fetch_snapshot_response_partition_snapshot,
+      "kafka.fetch_snapshot_response.partition_snapshot.error_code" },
+    { &hf_fetch_snapshot_response_topic_snapshot_name, &fetch_snapshot_response_topic_snapshot,
+      "kafka.fetch_snapshot_response.topic_snapshot.name" },
+    { &hf_fetch_snapshot_response_node_endpoint_node_id, &fetch_snapshot_response_node_endpoint,
+      "kafka.fetch_snapshot_response.node_endpoint.node_id" },
+    { &hf_fetch_snapshot_response_node_endpoint_host, &fetch_snapshot_response_node_endpoint,
+      "kafka.fetch_snapshot_response.node_endpoint.host" },
+    { &hf_fetch_snapshot_response_throttle_time_ms, NULL, "kafka.fetch_snapshot_response.throttle_time_ms" },
+    { &hf_fetch_snapshot_response_error_code, NULL, "kafka.fetch_snapshot_response.error_code" },
+};
+
 static const kafka_header_version fetch_snapshot_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_fetch_snapshot_response = {
@@ -314,6 +331,8 @@ const kafka_message kafka_fetch_snapshot_response = {
     .fields = fetch_snapshot_response_fields,
     .field_count = array_length(fetch_snapshot_response_fields),
     .roles = fetch_snapshot_response_roles,
+    .qualified_names = fetch_snapshot_response_qualified_names,
+    .qualified_count = array_length(fetch_snapshot_response_qualified_names),
     .trees = fetch_snapshot_response_trees,
     .tree_count = array_length(fetch_snapshot_response_trees),
 };

@@ -64,6 +64,12 @@ static int *const find_coordinator_request_trees[] = {
     &ett_find_coordinator_request,
 };
 
+static const kafka_qualified_name find_coordinator_request_qualified_names[] = {
+    { &hf_find_coordinator_request_key, NULL, "kafka.find_coordinator_request.key" },
+    { &hf_find_coordinator_request_key_type, NULL, "kafka.find_coordinator_request.key_type" },
+    { &hf_find_coordinator_request_coordinator_keys, NULL, "kafka.find_coordinator_request.coordinator_keys" },
+};
+
 static const kafka_header_version find_coordinator_request_headers[] = { { 0, 1 }, { 3, 2 } };
 
 const kafka_message kafka_find_coordinator_request = {
@@ -79,6 +85,8 @@ const kafka_message kafka_find_coordinator_request = {
     .fields = find_coordinator_request_fields,
     .field_count = array_length(find_coordinator_request_fields),
     .roles = find_coordinator_request_roles,
+    .qualified_names = find_coordinator_request_qualified_names,
+    .qualified_count = array_length(find_coordinator_request_qualified_names),
     .trees = find_coordinator_request_trees,
     .tree_count = array_length(find_coordinator_request_trees),
 };

@@ -110,7 +110,7 @@ static hf_register_info find_coordinator_response_fields[] = {
         "Explanation of ErrorCode (null: none)", HFILL } },
     { &hf_find_coordinator_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_find_coordinator_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -146,6 +146,27 @@ static int *const find_coordinator_response_trees[] = {
     &ett_find_coordinator_response,
 };
 
+static const kafka_qualified_name find_coordinator_response_qualified_names[] = {
+    { &hf_find_coordinator_response_coordinator_key, &find_coordinator_response_coordinator,
+      "kafka.find_coordinator_response.coordinator.key" },
+    { &hf_find_coordinator_response_coordinator_node_id, &find_coordinator_response_coordinator,
+      "kafka.find_coordinator_response.coordinator.node_id" },
+    { &hf_find_coordinator_response_coordinator_host, &find_coordinator_response_coordinator,
+      "kafka.find_coordinator_response.coordinator.host" },
+    { &hf_find_coordinator_response_coordinator_port, &find_coordinator_response_coordinator,
+      "kafka.find_coordinator_response.coordinator.port" },
+    { &hf_find_coordinator_response_coordinator_error_code, &find_coordinator_response_coordinator,
+      "kafka.find_coordinator_response.coordinator.error_code" },
+    { &hf_find_coordinator_response_coordinator_error_message, &find_coordinator_response_coordinator,
+      "kafka.find_coordinator_response.coordinator.error_message" },
+    { &hf_find_coordinator_response_throttle_time_ms, NULL, "kafka.find_coordinator_response.throttle_time_ms" },
+    { &hf_find_coordinator_response_error_code, NULL, "kafka.find_coordinator_response.error_code" },
+    { &hf_find_coordinator_response_error_message, NULL, "kafka.find_coordinator_response.error_message" },
+    { &hf_find_coordinator_response_node_id, NULL, "kafka.find_coordinator_response.node_id" },
+    { &hf_find_coordinator_response_host, NULL, "kafka.find_coordinator_response.host" },
+    { &hf_find_coordinator_response_port, NULL, "kafka.find_coordinator_response.port" },
+};
+
 static const kafka_header_version find_coordinator_response_headers[] = { { 0, 0 }, { 3, 1 } };
 
 const kafka_message kafka_find_coordinator_response = {
@@ -161,6 +182,8 @@ const kafka_message kafka_find_coordinator_response = {
     .fields = find_coordinator_response_fields,
     .field_count = array_length(find_coordinator_response_fields),
     .roles = find_coordinator_response_roles,
+    .qualified_names = find_coordinator_response_qualified_names,
+    .qualified_count = array_length(find_coordinator_response_qualified_names),
     .trees = find_coordinator_response_trees,
     .tree_count = array_length(find_coordinator_response_trees),
 };

@@ -55,7 +55,7 @@ static hf_register_info get_telemetry_subscriptions_response_fields[] = {
         "Body of a GetTelemetrySubscriptions response", HFILL } },
     { &hf_get_telemetry_subscriptions_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_get_telemetry_subscriptions_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -79,11 +79,11 @@ static hf_register_info get_telemetry_subscriptions_response_fields[] = {
         "Codecs the broker can decompress, preferred first (0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd)", HFILL } },
     { &hf_get_telemetry_subscriptions_response_push_interval_ms,
       { "PushIntervalMs", "kafka.get_telemetry_subscriptions_response.push_interval_ms",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Time between two metric pushes of the client, in ms", HFILL } },
     { &hf_get_telemetry_subscriptions_response_telemetry_max_bytes,
       { "TelemetryMaxBytes", "kafka.get_telemetry_subscriptions_response.telemetry_max_bytes",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_byte_bytes), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_bytes), 0,
         "Largest metrics payload the broker accepts, in bytes", HFILL } },
     { &hf_get_telemetry_subscriptions_response_delta_temporality,
       { "DeltaTemporality", "kafka.get_telemetry_subscriptions_response.delta_temporality",
@@ -109,6 +109,13 @@ static int *const get_telemetry_subscriptions_response_trees[] = {
     &ett_get_telemetry_subscriptions_response,
 };
 
+static const kafka_qualified_name get_telemetry_subscriptions_response_qualified_names[] = {
+    { &hf_get_telemetry_subscriptions_response_throttle_time_ms, NULL,
+      "kafka.get_telemetry_subscriptions_response.throttle_time_ms" },
+    { &hf_get_telemetry_subscriptions_response_error_code, NULL,
+      "kafka.get_telemetry_subscriptions_response.error_code" },
+};
+
 static const kafka_header_version get_telemetry_subscriptions_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_get_telemetry_subscriptions_response = {
@@ -125,6 +132,8 @@ const kafka_message kafka_get_telemetry_subscriptions_response = {
     .fields = get_telemetry_subscriptions_response_fields,
     .field_count = array_length(get_telemetry_subscriptions_response_fields),
     .roles = get_telemetry_subscriptions_response_roles,
+    .qualified_names = get_telemetry_subscriptions_response_qualified_names,
+    .qualified_count = array_length(get_telemetry_subscriptions_response_qualified_names),
     .trees = get_telemetry_subscriptions_response_trees,
     .tree_count = array_length(get_telemetry_subscriptions_response_trees),
 };

@@ -60,6 +60,13 @@ static int *const heartbeat_request_trees[] = {
     &ett_heartbeat_request,
 };
 
+static const kafka_qualified_name heartbeat_request_qualified_names[] = {
+    { &hf_heartbeat_request_group_id, NULL, "kafka.heartbeat_request.group_id" },
+    { &hf_heartbeat_request_generation_id, NULL, "kafka.heartbeat_request.generation_id" },
+    { &hf_heartbeat_request_member_id, NULL, "kafka.heartbeat_request.member_id" },
+    { &hf_heartbeat_request_group_instance_id, NULL, "kafka.heartbeat_request.group_instance_id" },
+};
+
 static const kafka_header_version heartbeat_request_headers[] = { { 0, 1 }, { 4, 2 } };
 
 const kafka_message kafka_heartbeat_request = {
@@ -75,6 +82,8 @@ const kafka_message kafka_heartbeat_request = {
     .fields = heartbeat_request_fields,
     .field_count = array_length(heartbeat_request_fields),
     .roles = heartbeat_request_roles,
+    .qualified_names = heartbeat_request_qualified_names,
+    .qualified_count = array_length(heartbeat_request_qualified_names),
     .trees = heartbeat_request_trees,
     .tree_count = array_length(heartbeat_request_trees),
 };

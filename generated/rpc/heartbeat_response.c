@@ -31,7 +31,7 @@ static hf_register_info heartbeat_response_fields[] = {
         "Body of a Heartbeat response", HFILL } },
     { &hf_heartbeat_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_heartbeat_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -46,6 +46,11 @@ static const uint8_t heartbeat_response_roles[] = {
 
 static int *const heartbeat_response_trees[] = {
     &ett_heartbeat_response,
+};
+
+static const kafka_qualified_name heartbeat_response_qualified_names[] = {
+    { &hf_heartbeat_response_throttle_time_ms, NULL, "kafka.heartbeat_response.throttle_time_ms" },
+    { &hf_heartbeat_response_error_code, NULL, "kafka.heartbeat_response.error_code" },
 };
 
 static const kafka_header_version heartbeat_response_headers[] = { { 0, 0 }, { 4, 1 } };
@@ -64,6 +69,8 @@ const kafka_message kafka_heartbeat_response = {
     .fields = heartbeat_response_fields,
     .field_count = array_length(heartbeat_response_fields),
     .roles = heartbeat_response_roles,
+    .qualified_names = heartbeat_response_qualified_names,
+    .qualified_count = array_length(heartbeat_response_qualified_names),
     .trees = heartbeat_response_trees,
     .tree_count = array_length(heartbeat_response_trees),
 };

@@ -136,6 +136,24 @@ static int *const incremental_alter_configs_request_trees[] = {
     &ett_incremental_alter_configs_request,
 };
 
+static const kafka_qualified_name incremental_alter_configs_request_qualified_names[] = {
+    { &hf_incremental_alter_configs_request_alterable_config_name, &incremental_alter_configs_request_alterable_config,
+      "kafka.incremental_alter_configs_request.alterable_config.name" },
+    { &hf_incremental_alter_configs_request_alterable_config_config_operation,
+      &incremental_alter_configs_request_alterable_config,
+      "kafka.incremental_alter_configs_request.alterable_config.config_operation" },
+    { &hf_incremental_alter_configs_request_alterable_config_value, &incremental_alter_configs_request_alterable_config,
+      "kafka.incremental_alter_configs_request.alterable_config.value" },
+    { &hf_incremental_alter_configs_request_alter_configs_resource_resource_type,
+      &incremental_alter_configs_request_alter_configs_resource,
+      "kafka.incremental_alter_configs_request.alter_configs_resource.resource_type" },
+    { &hf_incremental_alter_configs_request_alter_configs_resource_resource_name,
+      &incremental_alter_configs_request_alter_configs_resource,
+      "kafka.incremental_alter_configs_request.alter_configs_resource.resource_name" },
+    { &hf_incremental_alter_configs_request_validate_only, NULL,
+      "kafka.incremental_alter_configs_request.validate_only" },
+};
+
 static const kafka_header_version incremental_alter_configs_request_headers[] = { { 0, 1 }, { 1, 2 } };
 
 const kafka_message kafka_incremental_alter_configs_request = {
@@ -151,6 +169,8 @@ const kafka_message kafka_incremental_alter_configs_request = {
     .fields = incremental_alter_configs_request_fields,
     .field_count = array_length(incremental_alter_configs_request_fields),
     .roles = incremental_alter_configs_request_roles,
+    .qualified_names = incremental_alter_configs_request_qualified_names,
+    .qualified_count = array_length(incremental_alter_configs_request_qualified_names),
     .trees = incremental_alter_configs_request_trees,
     .tree_count = array_length(incremental_alter_configs_request_trees),
 };

@@ -84,7 +84,7 @@ static hf_register_info incremental_alter_configs_response_fields[] = {
         "Name of the topic, group or other resource, or a broker's id", HFILL } },
     { &hf_incremental_alter_configs_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_incremental_alter_configs_response_responses,
       { "Responses", "kafka.incremental_alter_configs_response.responses",
@@ -103,6 +103,23 @@ static int *const incremental_alter_configs_response_trees[] = {
     &ett_incremental_alter_configs_response,
 };
 
+static const kafka_qualified_name incremental_alter_configs_response_qualified_names[] = {
+    { &hf_incremental_alter_configs_response_alter_configs_resource_response_error_code,
+      &incremental_alter_configs_response_alter_configs_resource_response,
+      "kafka.incremental_alter_configs_response.alter_configs_resource_response.error_code" },
+    { &hf_incremental_alter_configs_response_alter_configs_resource_response_error_message,
+      &incremental_alter_configs_response_alter_configs_resource_response,
+      "kafka.incremental_alter_configs_response.alter_configs_resource_response.error_message" },
+    { &hf_incremental_alter_configs_response_alter_configs_resource_response_resource_type,
+      &incremental_alter_configs_response_alter_configs_resource_response,
+      "kafka.incremental_alter_configs_response.alter_configs_resource_response.resource_type" },
+    { &hf_incremental_alter_configs_response_alter_configs_resource_response_resource_name,
+      &incremental_alter_configs_response_alter_configs_resource_response,
+      "kafka.incremental_alter_configs_response.alter_configs_resource_response.resource_name" },
+    { &hf_incremental_alter_configs_response_throttle_time_ms, NULL,
+      "kafka.incremental_alter_configs_response.throttle_time_ms" },
+};
+
 static const kafka_header_version incremental_alter_configs_response_headers[] = { { 0, 0 }, { 1, 1 } };
 
 const kafka_message kafka_incremental_alter_configs_response = {
@@ -118,6 +135,8 @@ const kafka_message kafka_incremental_alter_configs_response = {
     .fields = incremental_alter_configs_response_fields,
     .field_count = array_length(incremental_alter_configs_response_fields),
     .roles = incremental_alter_configs_response_roles,
+    .qualified_names = incremental_alter_configs_response_qualified_names,
+    .qualified_count = array_length(incremental_alter_configs_response_qualified_names),
     .trees = incremental_alter_configs_response_trees,
     .tree_count = array_length(incremental_alter_configs_response_trees),
 };

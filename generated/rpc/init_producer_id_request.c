@@ -50,7 +50,7 @@ static hf_register_info init_producer_id_request_fields[] = {
         "Name for the producer's transactions (transactional.id; null: only idempotent)", HFILL } },
     { &hf_init_producer_id_request_transaction_timeout_ms,
       { "TransactionTimeoutMs", "kafka.transaction_timeout",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "The coordinator aborts a transaction open for longer than this, in ms", HFILL } },
     { &hf_init_producer_id_request_producer_id,
       { "ProducerId", "kafka.producer_id",
@@ -80,6 +80,14 @@ static int *const init_producer_id_request_trees[] = {
     &ett_init_producer_id_request,
 };
 
+static const kafka_qualified_name init_producer_id_request_qualified_names[] = {
+    { &hf_init_producer_id_request_transactional_id, NULL, "kafka.init_producer_id_request.transactional_id" },
+    { &hf_init_producer_id_request_transaction_timeout_ms, NULL,
+      "kafka.init_producer_id_request.transaction_timeout_ms" },
+    { &hf_init_producer_id_request_producer_id, NULL, "kafka.init_producer_id_request.producer_id" },
+    { &hf_init_producer_id_request_producer_epoch, NULL, "kafka.init_producer_id_request.producer_epoch" },
+};
+
 static const kafka_header_version init_producer_id_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_init_producer_id_request = {
@@ -95,6 +103,8 @@ const kafka_message kafka_init_producer_id_request = {
     .fields = init_producer_id_request_fields,
     .field_count = array_length(init_producer_id_request_fields),
     .roles = init_producer_id_request_roles,
+    .qualified_names = init_producer_id_request_qualified_names,
+    .qualified_count = array_length(init_producer_id_request_qualified_names),
     .trees = init_producer_id_request_trees,
     .tree_count = array_length(init_producer_id_request_trees),
 };

@@ -44,7 +44,7 @@ static hf_register_info init_producer_id_response_fields[] = {
         "Body of an InitProducerId response", HFILL } },
     { &hf_init_producer_id_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_init_producer_id_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -78,6 +78,17 @@ static int *const init_producer_id_response_trees[] = {
     &ett_init_producer_id_response,
 };
 
+static const kafka_qualified_name init_producer_id_response_qualified_names[] = {
+    { &hf_init_producer_id_response_throttle_time_ms, NULL, "kafka.init_producer_id_response.throttle_time_ms" },
+    { &hf_init_producer_id_response_error_code, NULL, "kafka.init_producer_id_response.error_code" },
+    { &hf_init_producer_id_response_producer_id, NULL, "kafka.init_producer_id_response.producer_id" },
+    { &hf_init_producer_id_response_producer_epoch, NULL, "kafka.init_producer_id_response.producer_epoch" },
+    { &hf_init_producer_id_response_ongoing_txn_producer_id, NULL,
+      "kafka.init_producer_id_response.ongoing_txn_producer_id" },
+    { &hf_init_producer_id_response_ongoing_txn_producer_epoch, NULL,
+      "kafka.init_producer_id_response.ongoing_txn_producer_epoch" },
+};
+
 static const kafka_header_version init_producer_id_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_init_producer_id_response = {
@@ -93,6 +104,8 @@ const kafka_message kafka_init_producer_id_response = {
     .fields = init_producer_id_response_fields,
     .field_count = array_length(init_producer_id_response_fields),
     .roles = init_producer_id_response_roles,
+    .qualified_names = init_producer_id_response_qualified_names,
+    .qualified_count = array_length(init_producer_id_response_qualified_names),
     .trees = init_producer_id_response_trees,
     .tree_count = array_length(init_producer_id_response_trees),
 };

@@ -128,6 +128,16 @@ static int *const initialize_share_group_state_request_trees[] = {
     &ett_initialize_share_group_state_request,
 };
 
+static const kafka_qualified_name initialize_share_group_state_request_qualified_names[] = {
+    { &hf_initialize_share_group_state_request_partition_data_partition,
+      &initialize_share_group_state_request_partition_data,
+      "kafka.initialize_share_group_state_request.partition_data.partition" },
+    { &hf_initialize_share_group_state_request_initialize_state_data_topic_id,
+      &initialize_share_group_state_request_initialize_state_data,
+      "kafka.initialize_share_group_state_request.initialize_state_data.topic_id" },
+    { &hf_initialize_share_group_state_request_group_id, NULL, "kafka.initialize_share_group_state_request.group_id" },
+};
+
 static const kafka_header_version initialize_share_group_state_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_initialize_share_group_state_request = {
@@ -144,6 +154,8 @@ const kafka_message kafka_initialize_share_group_state_request = {
     .fields = initialize_share_group_state_request_fields,
     .field_count = array_length(initialize_share_group_state_request_fields),
     .roles = initialize_share_group_state_request_roles,
+    .qualified_names = initialize_share_group_state_request_qualified_names,
+    .qualified_count = array_length(initialize_share_group_state_request_qualified_names),
     .trees = initialize_share_group_state_request_trees,
     .tree_count = array_length(initialize_share_group_state_request_trees),
 };

@@ -123,6 +123,21 @@ static int *const initialize_share_group_state_response_trees[] = {
     &ett_initialize_share_group_state_response,
 };
 
+static const kafka_qualified_name initialize_share_group_state_response_qualified_names[] = {
+    { &hf_initialize_share_group_state_response_partition_result_partition,
+      &initialize_share_group_state_response_partition_result,
+      "kafka.initialize_share_group_state_response.partition_result.partition" },
+    { &hf_initialize_share_group_state_response_partition_result_error_code,
+      &initialize_share_group_state_response_partition_result,
+      "kafka.initialize_share_group_state_response.partition_result.error_code" },
+    { &hf_initialize_share_group_state_response_partition_result_error_message,
+      &initialize_share_group_state_response_partition_result,
+      "kafka.initialize_share_group_state_response.partition_result.error_message" },
+    { &hf_initialize_share_group_state_response_initialize_state_result_topic_id,
+      &initialize_share_group_state_response_initialize_state_result,
+      "kafka.initialize_share_group_state_response.initialize_state_result.topic_id" },
+};
+
 static const kafka_header_version initialize_share_group_state_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_initialize_share_group_state_response = {
@@ -140,6 +155,8 @@ const kafka_message kafka_initialize_share_group_state_response = {
     .fields = initialize_share_group_state_response_fields,
     .field_count = array_length(initialize_share_group_state_response_fields),
     .roles = initialize_share_group_state_response_roles,
+    .qualified_names = initialize_share_group_state_response_qualified_names,
+    .qualified_count = array_length(initialize_share_group_state_response_qualified_names),
     .trees = initialize_share_group_state_response_trees,
     .tree_count = array_length(initialize_share_group_state_response_trees),
 };

@@ -88,11 +88,11 @@ static hf_register_info join_group_request_fields[] = {
       { "GroupId", "kafka.consumer_group", FT_STRING, BASE_NONE, NULL, 0, "Name of the group (group.id)", HFILL } },
     { &hf_join_group_request_session_timeout_ms,
       { "SessionTimeoutMs", "kafka.session_timeout",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Silence after which the coordinator removes the member, in ms", HFILL } },
     { &hf_join_group_request_rebalance_timeout_ms,
       { "RebalanceTimeoutMs", "kafka.rebalance_timeout",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Time members have to rejoin when the group rebalances, in ms", HFILL } },
     { &hf_join_group_request_member_id,
       { "MemberId", "kafka.member_id",
@@ -128,6 +128,19 @@ static int *const join_group_request_trees[] = {
     &ett_join_group_request,
 };
 
+static const kafka_qualified_name join_group_request_qualified_names[] = {
+    { &hf_join_group_request_protocol_name, &join_group_request_protocol, "kafka.join_group_request.protocol.name" },
+    { &hf_join_group_request_protocol_metadata, &join_group_request_protocol,
+      "kafka.join_group_request.protocol.metadata" },
+    { &hf_join_group_request_group_id, NULL, "kafka.join_group_request.group_id" },
+    { &hf_join_group_request_session_timeout_ms, NULL, "kafka.join_group_request.session_timeout_ms" },
+    { &hf_join_group_request_rebalance_timeout_ms, NULL, "kafka.join_group_request.rebalance_timeout_ms" },
+    { &hf_join_group_request_member_id, NULL, "kafka.join_group_request.member_id" },
+    { &hf_join_group_request_group_instance_id, NULL, "kafka.join_group_request.group_instance_id" },
+    { &hf_join_group_request_protocol_type, NULL, "kafka.join_group_request.protocol_type" },
+    { &hf_join_group_request_reason, NULL, "kafka.join_group_request.reason" },
+};
+
 static const kafka_header_version join_group_request_headers[] = { { 0, 1 }, { 6, 2 } };
 
 const kafka_message kafka_join_group_request = {
@@ -143,6 +156,8 @@ const kafka_message kafka_join_group_request = {
     .fields = join_group_request_fields,
     .field_count = array_length(join_group_request_fields),
     .roles = join_group_request_roles,
+    .qualified_names = join_group_request_qualified_names,
+    .qualified_count = array_length(join_group_request_qualified_names),
     .trees = join_group_request_trees,
     .tree_count = array_length(join_group_request_trees),
 };

@@ -100,7 +100,7 @@ static hf_register_info join_group_response_fields[] = {
         "Member's data for the chosen protocol, in the protocol's format", HFILL } },
     { &hf_join_group_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_join_group_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -148,6 +148,23 @@ static int *const join_group_response_trees[] = {
     &ett_join_group_response,
 };
 
+static const kafka_qualified_name join_group_response_qualified_names[] = {
+    { &hf_join_group_response_member_member_id, &join_group_response_member,
+      "kafka.join_group_response.member.member_id" },
+    { &hf_join_group_response_member_group_instance_id, &join_group_response_member,
+      "kafka.join_group_response.member.group_instance_id" },
+    { &hf_join_group_response_member_metadata, &join_group_response_member,
+      "kafka.join_group_response.member.metadata" },
+    { &hf_join_group_response_throttle_time_ms, NULL, "kafka.join_group_response.throttle_time_ms" },
+    { &hf_join_group_response_error_code, NULL, "kafka.join_group_response.error_code" },
+    { &hf_join_group_response_generation_id, NULL, "kafka.join_group_response.generation_id" },
+    { &hf_join_group_response_protocol_type, NULL, "kafka.join_group_response.protocol_type" },
+    { &hf_join_group_response_protocol_name, NULL, "kafka.join_group_response.protocol_name" },
+    { &hf_join_group_response_leader, NULL, "kafka.join_group_response.leader" },
+    { &hf_join_group_response_skip_assignment, NULL, "kafka.join_group_response.skip_assignment" },
+    { &hf_join_group_response_member_id, NULL, "kafka.join_group_response.member_id" },
+};
+
 static const kafka_header_version join_group_response_headers[] = { { 0, 0 }, { 6, 1 } };
 
 const kafka_message kafka_join_group_response = {
@@ -163,6 +180,8 @@ const kafka_message kafka_join_group_response = {
     .fields = join_group_response_fields,
     .field_count = array_length(join_group_response_fields),
     .roles = join_group_response_roles,
+    .qualified_names = join_group_response_qualified_names,
+    .qualified_count = array_length(join_group_response_qualified_names),
     .trees = join_group_response_trees,
     .tree_count = array_length(join_group_response_trees),
 };

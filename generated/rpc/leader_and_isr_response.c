@@ -137,6 +137,22 @@ static int *const leader_and_isr_response_trees[] = {
     &ett_leader_and_isr_response,
 };
 
+static const kafka_qualified_name leader_and_isr_response_qualified_names[] = {
+    { &hf_leader_and_isr_response_leader_and_isr_partition_error_topic_name,
+      &leader_and_isr_response_leader_and_isr_partition_error,
+      "kafka.leader_and_isr_response.leader_and_isr_partition_error.topic_name" },
+    { &hf_leader_and_isr_response_leader_and_isr_partition_error_partition_index,
+      &leader_and_isr_response_leader_and_isr_partition_error,
+      "kafka.leader_and_isr_response.leader_and_isr_partition_error.partition_index" },
+    { &hf_leader_and_isr_response_leader_and_isr_partition_error_error_code,
+      &leader_and_isr_response_leader_and_isr_partition_error,
+      "kafka.leader_and_isr_response.leader_and_isr_partition_error.error_code" },
+    { &hf_leader_and_isr_response_leader_and_isr_topic_error_topic_id,
+      &leader_and_isr_response_leader_and_isr_topic_error,
+      "kafka.leader_and_isr_response.leader_and_isr_topic_error.topic_id" },
+    { &hf_leader_and_isr_response_error_code, NULL, "kafka.leader_and_isr_response.error_code" },
+};
+
 static const kafka_header_version leader_and_isr_response_headers[] = { { 0, 0 }, { 4, 1 } };
 
 const kafka_message kafka_leader_and_isr_response = {
@@ -153,6 +169,8 @@ const kafka_message kafka_leader_and_isr_response = {
     .fields = leader_and_isr_response_fields,
     .field_count = array_length(leader_and_isr_response_fields),
     .roles = leader_and_isr_response_roles,
+    .qualified_names = leader_and_isr_response_qualified_names,
+    .qualified_count = array_length(leader_and_isr_response_qualified_names),
     .trees = leader_and_isr_response_trees,
     .tree_count = array_length(leader_and_isr_response_trees),
 };

@@ -99,6 +99,17 @@ static int *const leave_group_request_trees[] = {
     &ett_leave_group_request,
 };
 
+static const kafka_qualified_name leave_group_request_qualified_names[] = {
+    { &hf_leave_group_request_member_identity_member_id, &leave_group_request_member_identity,
+      "kafka.leave_group_request.member_identity.member_id" },
+    { &hf_leave_group_request_member_identity_group_instance_id, &leave_group_request_member_identity,
+      "kafka.leave_group_request.member_identity.group_instance_id" },
+    { &hf_leave_group_request_member_identity_reason, &leave_group_request_member_identity,
+      "kafka.leave_group_request.member_identity.reason" },
+    { &hf_leave_group_request_group_id, NULL, "kafka.leave_group_request.group_id" },
+    { &hf_leave_group_request_member_id, NULL, "kafka.leave_group_request.member_id" },
+};
+
 static const kafka_header_version leave_group_request_headers[] = { { 0, 1 }, { 4, 2 } };
 
 const kafka_message kafka_leave_group_request = {
@@ -114,6 +125,8 @@ const kafka_message kafka_leave_group_request = {
     .fields = leave_group_request_fields,
     .field_count = array_length(leave_group_request_fields),
     .roles = leave_group_request_roles,
+    .qualified_names = leave_group_request_qualified_names,
+    .qualified_count = array_length(leave_group_request_qualified_names),
     .trees = leave_group_request_trees,
     .tree_count = array_length(leave_group_request_trees),
 };

@@ -77,7 +77,7 @@ static hf_register_info leave_group_response_fields[] = {
         "Outcome for the enclosing item: 0 success, -1 unexpected server error, else a Kafka error", HFILL } },
     { &hf_leave_group_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_leave_group_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -100,6 +100,17 @@ static int *const leave_group_response_trees[] = {
     &ett_leave_group_response,
 };
 
+static const kafka_qualified_name leave_group_response_qualified_names[] = {
+    { &hf_leave_group_response_member_response_member_id, &leave_group_response_member_response,
+      "kafka.leave_group_response.member_response.member_id" },
+    { &hf_leave_group_response_member_response_group_instance_id, &leave_group_response_member_response,
+      "kafka.leave_group_response.member_response.group_instance_id" },
+    { &hf_leave_group_response_member_response_error_code, &leave_group_response_member_response,
+      "kafka.leave_group_response.member_response.error_code" },
+    { &hf_leave_group_response_throttle_time_ms, NULL, "kafka.leave_group_response.throttle_time_ms" },
+    { &hf_leave_group_response_error_code, NULL, "kafka.leave_group_response.error_code" },
+};
+
 static const kafka_header_version leave_group_response_headers[] = { { 0, 0 }, { 4, 1 } };
 
 const kafka_message kafka_leave_group_response = {
@@ -115,6 +126,8 @@ const kafka_message kafka_leave_group_response = {
     .fields = leave_group_response_fields,
     .field_count = array_length(leave_group_response_fields),
     .roles = leave_group_response_roles,
+    .qualified_names = leave_group_response_qualified_names,
+    .qualified_count = array_length(leave_group_response_qualified_names),
     .trees = leave_group_response_trees,
     .tree_count = array_length(leave_group_response_trees),
 };

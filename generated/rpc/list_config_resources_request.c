@@ -47,6 +47,10 @@ static int *const list_config_resources_request_trees[] = {
     &ett_list_config_resources_request,
 };
 
+static const kafka_qualified_name list_config_resources_request_qualified_names[] = {
+    { &hf_list_config_resources_request_resource_types, NULL, "kafka.list_config_resources_request.resource_types" },
+};
+
 static const kafka_header_version list_config_resources_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_list_config_resources_request = {
@@ -62,6 +66,8 @@ const kafka_message kafka_list_config_resources_request = {
     .fields = list_config_resources_request_fields,
     .field_count = array_length(list_config_resources_request_fields),
     .roles = list_config_resources_request_roles,
+    .qualified_names = list_config_resources_request_qualified_names,
+    .qualified_count = array_length(list_config_resources_request_qualified_names),
     .trees = list_config_resources_request_trees,
     .tree_count = array_length(list_config_resources_request_trees),
 };

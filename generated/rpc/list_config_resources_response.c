@@ -72,7 +72,7 @@ static hf_register_info list_config_resources_response_fields[] = {
         "Kind of resource: 2 topic, 4 broker, 8 logger, 16 client metrics, 32 group", HFILL } },
     { &hf_list_config_resources_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_list_config_resources_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -95,6 +95,16 @@ static int *const list_config_resources_response_trees[] = {
     &ett_list_config_resources_response,
 };
 
+static const kafka_qualified_name list_config_resources_response_qualified_names[] = {
+    { &hf_list_config_resources_response_config_resource_resource_name, &list_config_resources_response_config_resource,
+      "kafka.list_config_resources_response.config_resource.resource_name" },
+    { &hf_list_config_resources_response_config_resource_resource_type, &list_config_resources_response_config_resource,
+      "kafka.list_config_resources_response.config_resource.resource_type" },
+    { &hf_list_config_resources_response_throttle_time_ms, NULL,
+      "kafka.list_config_resources_response.throttle_time_ms" },
+    { &hf_list_config_resources_response_error_code, NULL, "kafka.list_config_resources_response.error_code" },
+};
+
 static const kafka_header_version list_config_resources_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_list_config_resources_response = {
@@ -110,6 +120,8 @@ const kafka_message kafka_list_config_resources_response = {
     .fields = list_config_resources_response_fields,
     .field_count = array_length(list_config_resources_response_fields),
     .roles = list_config_resources_response_roles,
+    .qualified_names = list_config_resources_response_qualified_names,
+    .qualified_count = array_length(list_config_resources_response_qualified_names),
     .trees = list_config_resources_response_trees,
     .tree_count = array_length(list_config_resources_response_trees),
 };

@@ -83,7 +83,7 @@ static hf_register_info list_groups_response_fields[] = {
         "Kind of group: Classic, Consumer, Share or Streams", HFILL } },
     { &hf_list_groups_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_list_groups_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -106,6 +106,17 @@ static int *const list_groups_response_trees[] = {
     &ett_list_groups_response,
 };
 
+static const kafka_qualified_name list_groups_response_qualified_names[] = {
+    { &hf_list_groups_response_listed_group_group_id, &list_groups_response_listed_group,
+      "kafka.list_groups_response.listed_group.group_id" },
+    { &hf_list_groups_response_listed_group_protocol_type, &list_groups_response_listed_group,
+      "kafka.list_groups_response.listed_group.protocol_type" },
+    { &hf_list_groups_response_listed_group_group_state, &list_groups_response_listed_group,
+      "kafka.list_groups_response.listed_group.group_state" },
+    { &hf_list_groups_response_throttle_time_ms, NULL, "kafka.list_groups_response.throttle_time_ms" },
+    { &hf_list_groups_response_error_code, NULL, "kafka.list_groups_response.error_code" },
+};
+
 static const kafka_header_version list_groups_response_headers[] = { { 0, 0 }, { 3, 1 } };
 
 const kafka_message kafka_list_groups_response = {
@@ -121,6 +132,8 @@ const kafka_message kafka_list_groups_response = {
     .fields = list_groups_response_fields,
     .field_count = array_length(list_groups_response_fields),
     .roles = list_groups_response_roles,
+    .qualified_names = list_groups_response_qualified_names,
+    .qualified_count = array_length(list_groups_response_qualified_names),
     .trees = list_groups_response_trees,
     .tree_count = array_length(list_groups_response_trees),
 };

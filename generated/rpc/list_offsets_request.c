@@ -135,7 +135,7 @@ static hf_register_info list_offsets_request_fields[] = {
         "Partitions and times for which offsets are wanted, by topic", HFILL } },
     { &hf_list_offsets_request_timeout_ms,
       { "TimeoutMs", "kafka.timeout",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "How long to wait for lookups in tiered storage, in ms", HFILL } },
 };
 
@@ -150,6 +150,18 @@ static int *const list_offsets_request_trees[] = {
     &ett_list_offsets_request_list_offsets_partition,
     &ett_list_offsets_request_list_offsets_topic,
     &ett_list_offsets_request,
+};
+
+static const kafka_qualified_name list_offsets_request_qualified_names[] = {
+    { &hf_list_offsets_request_list_offsets_partition_partition_index, &list_offsets_request_list_offsets_partition,
+      "kafka.list_offsets_request.list_offsets_partition.partition_index" },
+    { &hf_list_offsets_request_list_offsets_partition_max_num_offsets, &list_offsets_request_list_offsets_partition,
+      "kafka.list_offsets_request.list_offsets_partition.max_num_offsets" },
+    { &hf_list_offsets_request_list_offsets_topic_name, &list_offsets_request_list_offsets_topic,
+      "kafka.list_offsets_request.list_offsets_topic.name" },
+    { &hf_list_offsets_request_replica_id, NULL, "kafka.list_offsets_request.replica_id" },
+    { &hf_list_offsets_request_isolation_level, NULL, "kafka.list_offsets_request.isolation_level" },
+    { &hf_list_offsets_request_timeout_ms, NULL, "kafka.list_offsets_request.timeout_ms" },
 };
 
 static const kafka_header_version list_offsets_request_headers[] = { { 0, 1 }, { 6, 2 } };
@@ -167,6 +179,8 @@ const kafka_message kafka_list_offsets_request = {
     .fields = list_offsets_request_fields,
     .field_count = array_length(list_offsets_request_fields),
     .roles = list_offsets_request_roles,
+    .qualified_names = list_offsets_request_qualified_names,
+    .qualified_count = array_length(list_offsets_request_qualified_names),
     .trees = list_offsets_request_trees,
     .tree_count = array_length(list_offsets_request_trees),
 };

@@ -139,7 +139,7 @@ static hf_register_info list_offsets_response_fields[] = {
         "One entry per partition of the topic", HFILL } },
     { &hf_list_offsets_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_list_offsets_response_topics,
       { "Topics", "kafka.list_offsets_response.topics",
@@ -159,6 +159,18 @@ static int *const list_offsets_response_trees[] = {
     &ett_list_offsets_response,
 };
 
+static const kafka_qualified_name list_offsets_response_qualified_names[] = {
+    { &hf_list_offsets_response_list_offsets_partition_response_partition_index,
+      &list_offsets_response_list_offsets_partition_response,
+      "kafka.list_offsets_response.list_offsets_partition_response.partition_index" },
+    { &hf_list_offsets_response_list_offsets_partition_response_error_code,
+      &list_offsets_response_list_offsets_partition_response,
+      "kafka.list_offsets_response.list_offsets_partition_response.error_code" },
+    { &hf_list_offsets_response_list_offsets_topic_response_name, &list_offsets_response_list_offsets_topic_response,
+      "kafka.list_offsets_response.list_offsets_topic_response.name" },
+    { &hf_list_offsets_response_throttle_time_ms, NULL, "kafka.list_offsets_response.throttle_time_ms" },
+};
+
 static const kafka_header_version list_offsets_response_headers[] = { { 0, 0 }, { 6, 1 } };
 
 const kafka_message kafka_list_offsets_response = {
@@ -174,6 +186,8 @@ const kafka_message kafka_list_offsets_response = {
     .fields = list_offsets_response_fields,
     .field_count = array_length(list_offsets_response_fields),
     .roles = list_offsets_response_roles,
+    .qualified_names = list_offsets_response_qualified_names,
+    .qualified_count = array_length(list_offsets_response_qualified_names),
     .trees = list_offsets_response_trees,
     .tree_count = array_length(list_offsets_response_trees),
 };

@@ -77,7 +77,7 @@ static hf_register_info list_partition_reassignments_request_fields[] = {
         "Partitions whose reassignments are asked for", HFILL } },
     { &hf_list_partition_reassignments_request_timeout_ms,
       { "TimeoutMs", "kafka.timeout",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "How long the broker may take to process the request, in ms", HFILL } },
     { &hf_list_partition_reassignments_request_topics,
       { "Topics", "kafka.list_partition_reassignments_request.topics",
@@ -95,6 +95,17 @@ static int *const list_partition_reassignments_request_trees[] = {
     &ett_list_partition_reassignments_request,
 };
 
+static const kafka_qualified_name list_partition_reassignments_request_qualified_names[] = {
+    { &hf_list_partition_reassignments_request_list_partition_reassignments_topics_name,
+      &list_partition_reassignments_request_list_partition_reassignments_topics,
+      "kafka.list_partition_reassignments_request.list_partition_reassignments_topics.name" },
+    { &hf_list_partition_reassignments_request_list_partition_reassignments_topics_partition_indexes,
+      &list_partition_reassignments_request_list_partition_reassignments_topics,
+      "kafka.list_partition_reassignments_request.list_partition_reassignments_topics.partition_indexes" },
+    { &hf_list_partition_reassignments_request_timeout_ms, NULL,
+      "kafka.list_partition_reassignments_request.timeout_ms" },
+};
+
 static const kafka_header_version list_partition_reassignments_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_list_partition_reassignments_request = {
@@ -110,6 +121,8 @@ const kafka_message kafka_list_partition_reassignments_request = {
     .fields = list_partition_reassignments_request_fields,
     .field_count = array_length(list_partition_reassignments_request_fields),
     .roles = list_partition_reassignments_request_roles,
+    .qualified_names = list_partition_reassignments_request_qualified_names,
+    .qualified_count = array_length(list_partition_reassignments_request_qualified_names),
     .trees = list_partition_reassignments_request_trees,
     .tree_count = array_length(list_partition_reassignments_request_trees),
 };

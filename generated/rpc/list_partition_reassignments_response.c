@@ -145,7 +145,7 @@ static hf_register_info list_partition_reassignments_response_fields[] = {
         "One entry per partition of the topic", HFILL } },
     { &hf_list_partition_reassignments_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_list_partition_reassignments_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -174,6 +174,30 @@ static int *const list_partition_reassignments_response_trees[] = {
     &ett_list_partition_reassignments_response,
 };
 
+static const kafka_qualified_name list_partition_reassignments_response_qualified_names[] = {
+    { &hf_list_partition_reassignments_response_ongoing_partition_reassignment_partition_index,
+      &list_partition_reassignments_response_ongoing_partition_reassignment,
+      "kafka.list_partition_reassignments_response.ongoing_partition_reassignment.partition_index" },
+    { &hf_list_partition_reassignments_response_ongoing_partition_reassignment_replicas,
+      &list_partition_reassignments_response_ongoing_partition_reassignment,
+      "kafka.list_partition_reassignments_response.ongoing_partition_reassignment.replicas" },
+    { &hf_list_partition_reassignments_response_ongoing_partition_reassignment_adding_replicas,
+      &list_partition_reassignments_response_ongoing_partition_reassignment,
+      "kafka.list_partition_reassignments_response.ongoing_partition_reassignment.adding_replicas" },
+    { &hf_list_partition_reassignments_response_ongoing_partition_reassignment_removing_replicas,
+      &list_partition_reassignments_response_ongoing_partition_reassignment,
+      "kafka.list_partition_reassignments_response.ongoing_partition_reassignment.removing_replicas" },
+    { &hf_list_partition_reassignments_response_ongoing_topic_reassignment_name,
+      &list_partition_reassignments_response_ongoing_topic_reassignment,
+      "kafka.list_partition_reassignments_response.ongoing_topic_reassignment.name" },
+    { &hf_list_partition_reassignments_response_throttle_time_ms, NULL,
+      "kafka.list_partition_reassignments_response.throttle_time_ms" },
+    { &hf_list_partition_reassignments_response_error_code, NULL,
+      "kafka.list_partition_reassignments_response.error_code" },
+    { &hf_list_partition_reassignments_response_error_message, NULL,
+      "kafka.list_partition_reassignments_response.error_message" },
+};
+
 static const kafka_header_version list_partition_reassignments_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_list_partition_reassignments_response = {
@@ -189,6 +213,8 @@ const kafka_message kafka_list_partition_reassignments_response = {
     .fields = list_partition_reassignments_response_fields,
     .field_count = array_length(list_partition_reassignments_response_fields),
     .roles = list_partition_reassignments_response_roles,
+    .qualified_names = list_partition_reassignments_response_qualified_names,
+    .qualified_count = array_length(list_partition_reassignments_response_qualified_names),
     .trees = list_partition_reassignments_response_trees,
     .tree_count = array_length(list_partition_reassignments_response_trees),
 };

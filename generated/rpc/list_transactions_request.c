@@ -58,7 +58,7 @@ static hf_register_info list_transactions_request_fields[] = {
         "Only transactions of these producers; empty: of all", HFILL } },
     { &hf_list_transactions_request_duration_filter,
       { "DurationFilter", "kafka.list_transactions_request.duration_filter",
-        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Only transactions open for longer than this many ms (negative: all)", HFILL } },
     { &hf_list_transactions_request_transactional_id_pattern,
       { "TransactionalIdPattern", "kafka.list_transactions_request.transactional_id_pattern",
@@ -73,6 +73,10 @@ static const uint8_t list_transactions_request_roles[] = {
 
 static int *const list_transactions_request_trees[] = {
     &ett_list_transactions_request,
+};
+
+static const kafka_qualified_name list_transactions_request_qualified_names[] = {
+    { &hf_list_transactions_request_producer_id_filters, NULL, "kafka.list_transactions_request.producer_id_filters" },
 };
 
 static const kafka_header_version list_transactions_request_headers[] = { { 0, 2 } };
@@ -90,6 +94,8 @@ const kafka_message kafka_list_transactions_request = {
     .fields = list_transactions_request_fields,
     .field_count = array_length(list_transactions_request_fields),
     .roles = list_transactions_request_roles,
+    .qualified_names = list_transactions_request_qualified_names,
+    .qualified_count = array_length(list_transactions_request_qualified_names),
     .trees = list_transactions_request_trees,
     .tree_count = array_length(list_transactions_request_trees),
 };

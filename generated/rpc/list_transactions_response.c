@@ -81,7 +81,7 @@ static hf_register_info list_transactions_response_fields[] = {
         "Phase, such as Empty, Ongoing, PrepareCommit, CompleteCommit, PrepareAbort or Dead", HFILL } },
     { &hf_list_transactions_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_list_transactions_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -112,6 +112,15 @@ static int *const list_transactions_response_trees[] = {
     &ett_list_transactions_response,
 };
 
+static const kafka_qualified_name list_transactions_response_qualified_names[] = {
+    { &hf_list_transactions_response_transaction_state_transactional_id, &list_transactions_response_transaction_state,
+      "kafka.list_transactions_response.transaction_state.transactional_id" },
+    { &hf_list_transactions_response_transaction_state_producer_id, &list_transactions_response_transaction_state,
+      "kafka.list_transactions_response.transaction_state.producer_id" },
+    { &hf_list_transactions_response_throttle_time_ms, NULL, "kafka.list_transactions_response.throttle_time_ms" },
+    { &hf_list_transactions_response_error_code, NULL, "kafka.list_transactions_response.error_code" },
+};
+
 static const kafka_header_version list_transactions_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_list_transactions_response = {
@@ -127,6 +136,8 @@ const kafka_message kafka_list_transactions_response = {
     .fields = list_transactions_response_fields,
     .field_count = array_length(list_transactions_response_fields),
     .roles = list_transactions_response_roles,
+    .qualified_names = list_transactions_response_qualified_names,
+    .qualified_count = array_length(list_transactions_response_qualified_names),
     .trees = list_transactions_response_trees,
     .tree_count = array_length(list_transactions_response_trees),
 };

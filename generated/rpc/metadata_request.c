@@ -108,6 +108,16 @@ static int *const metadata_request_trees[] = {
     &ett_metadata_request,
 };
 
+static const kafka_qualified_name metadata_request_qualified_names[] = {
+    { &hf_metadata_request_topic_topic_id, &metadata_request_topic, "kafka.metadata_request.topic.topic_id" },
+    { &hf_metadata_request_topic_name, &metadata_request_topic, "kafka.metadata_request.topic.name" },
+    { &hf_metadata_request_allow_auto_topic_creation, NULL, "kafka.metadata_request.allow_auto_topic_creation" },
+    { &hf_metadata_request_include_cluster_authorized_operations, NULL,
+      "kafka.metadata_request.include_cluster_authorized_operations" },
+    { &hf_metadata_request_include_topic_authorized_operations, NULL,
+      "kafka.metadata_request.include_topic_authorized_operations" },
+};
+
 static const kafka_header_version metadata_request_headers[] = { { 0, 1 }, { 9, 2 } };
 
 const kafka_message kafka_metadata_request = {
@@ -124,6 +134,8 @@ const kafka_message kafka_metadata_request = {
     .fields = metadata_request_fields,
     .field_count = array_length(metadata_request_fields),
     .roles = metadata_request_roles,
+    .qualified_names = metadata_request_qualified_names,
+    .qualified_count = array_length(metadata_request_qualified_names),
     .trees = metadata_request_trees,
     .tree_count = array_length(metadata_request_trees),
 };

@@ -255,7 +255,7 @@ static hf_register_info metadata_response_fields[] = {
         "ACL operations the caller may do on the topic, one bit each (-2147483648: not asked for)", HFILL } },
     { &hf_metadata_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_metadata_response_brokers,
       { "Brokers", "kafka.metadata_response.brokers",
@@ -299,6 +299,33 @@ static int *const metadata_response_trees[] = {
     &ett_metadata_response,
 };
 
+static const kafka_qualified_name metadata_response_qualified_names[] = {
+    { &hf_metadata_response_broker_node_id, &metadata_response_broker, "kafka.metadata_response.broker.node_id" },
+    { &hf_metadata_response_broker_host, &metadata_response_broker, "kafka.metadata_response.broker.host" },
+    { &hf_metadata_response_broker_port, &metadata_response_broker, "kafka.metadata_response.broker.port" },
+    { &hf_metadata_response_broker_rack, &metadata_response_broker, "kafka.metadata_response.broker.rack" },
+    { &hf_metadata_response_partition_error_code, &metadata_response_partition,
+      "kafka.metadata_response.partition.error_code" },
+    { &hf_metadata_response_partition_partition_index, &metadata_response_partition,
+      "kafka.metadata_response.partition.partition_index" },
+    { &hf_metadata_response_partition_leader_id, &metadata_response_partition,
+      "kafka.metadata_response.partition.leader_id" },
+    { &hf_metadata_response_partition_replica_nodes, &metadata_response_partition,
+      "kafka.metadata_response.partition.replica_nodes" },
+    { &hf_metadata_response_partition_isr_nodes, &metadata_response_partition,
+      "kafka.metadata_response.partition.isr_nodes" },
+    { &hf_metadata_response_partition_offline_replicas, &metadata_response_partition,
+      "kafka.metadata_response.partition.offline_replicas" },
+    { &hf_metadata_response_topic_error_code, &metadata_response_topic, "kafka.metadata_response.topic.error_code" },
+    { &hf_metadata_response_topic_name, &metadata_response_topic, "kafka.metadata_response.topic.name" },
+    { &hf_metadata_response_topic_topic_id, &metadata_response_topic, "kafka.metadata_response.topic.topic_id" },
+    { &hf_metadata_response_topic_is_internal, &metadata_response_topic, "kafka.metadata_response.topic.is_internal" },
+    { &hf_metadata_response_throttle_time_ms, NULL, "kafka.metadata_response.throttle_time_ms" },
+    { &hf_metadata_response_cluster_id, NULL, "kafka.metadata_response.cluster_id" },
+    { &hf_metadata_response_controller_id, NULL, "kafka.metadata_response.controller_id" },
+    { &hf_metadata_response_error_code, NULL, "kafka.metadata_response.error_code" },
+};
+
 static const kafka_header_version metadata_response_headers[] = { { 0, 0 }, { 9, 1 } };
 
 const kafka_message kafka_metadata_response = {
@@ -315,6 +342,8 @@ const kafka_message kafka_metadata_response = {
     .fields = metadata_response_fields,
     .field_count = array_length(metadata_response_fields),
     .roles = metadata_response_roles,
+    .qualified_names = metadata_response_qualified_names,
+    .qualified_count = array_length(metadata_response_qualified_names),
     .trees = metadata_response_trees,
     .tree_count = array_length(metadata_response_trees),
 };

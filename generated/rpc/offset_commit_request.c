@@ -160,7 +160,7 @@ static hf_register_info offset_commit_request_fields[] = {
         "Fixed name of a static member, kept across restarts (group.instance.id; null: dynamic member)", HFILL } },
     { &hf_offset_commit_request_retention_time_ms,
       { "RetentionTimeMs", "kafka.retention_time",
-        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "How long to keep the committed offset, in ms (-1: broker's setting)", HFILL } },
     { &hf_offset_commit_request_topics,
       { "Topics", "kafka.offset_commit_request.topics",
@@ -181,6 +181,22 @@ static int *const offset_commit_request_trees[] = {
     &ett_offset_commit_request,
 };
 
+static const kafka_qualified_name offset_commit_request_qualified_names[] = {
+    { &hf_offset_commit_request_partition_partition_index, &offset_commit_request_partition,
+      "kafka.offset_commit_request.partition.partition_index" },
+    { &hf_offset_commit_request_partition_committed_metadata, &offset_commit_request_partition,
+      "kafka.offset_commit_request.partition.committed_metadata" },
+    { &hf_offset_commit_request_topic_name, &offset_commit_request_topic, "kafka.offset_commit_request.topic.name" },
+    { &hf_offset_commit_request_topic_topic_id, &offset_commit_request_topic,
+      "kafka.offset_commit_request.topic.topic_id" },
+    { &hf_offset_commit_request_group_id, NULL, "kafka.offset_commit_request.group_id" },
+    { &hf_offset_commit_request_generation_id_or_member_epoch, NULL,
+      "kafka.offset_commit_request.generation_id_or_member_epoch" },
+    { &hf_offset_commit_request_member_id, NULL, "kafka.offset_commit_request.member_id" },
+    { &hf_offset_commit_request_group_instance_id, NULL, "kafka.offset_commit_request.group_instance_id" },
+    { &hf_offset_commit_request_retention_time_ms, NULL, "kafka.offset_commit_request.retention_time_ms" },
+};
+
 static const kafka_header_version offset_commit_request_headers[] = { { 0, 1 }, { 8, 2 } };
 
 const kafka_message kafka_offset_commit_request = {
@@ -197,6 +213,8 @@ const kafka_message kafka_offset_commit_request = {
     .fields = offset_commit_request_fields,
     .field_count = array_length(offset_commit_request_fields),
     .roles = offset_commit_request_roles,
+    .qualified_names = offset_commit_request_qualified_names,
+    .qualified_count = array_length(offset_commit_request_qualified_names),
     .trees = offset_commit_request_trees,
     .tree_count = array_length(offset_commit_request_trees),
 };

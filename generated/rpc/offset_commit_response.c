@@ -109,7 +109,7 @@ static hf_register_info offset_commit_response_fields[] = {
         "One entry per partition of the topic", HFILL } },
     { &hf_offset_commit_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_offset_commit_response_topics,
       { "Topics", "kafka.offset_commit_response.topics",
@@ -129,6 +129,17 @@ static int *const offset_commit_response_trees[] = {
     &ett_offset_commit_response,
 };
 
+static const kafka_qualified_name offset_commit_response_qualified_names[] = {
+    { &hf_offset_commit_response_partition_partition_index, &offset_commit_response_partition,
+      "kafka.offset_commit_response.partition.partition_index" },
+    { &hf_offset_commit_response_partition_error_code, &offset_commit_response_partition,
+      "kafka.offset_commit_response.partition.error_code" },
+    { &hf_offset_commit_response_topic_name, &offset_commit_response_topic, "kafka.offset_commit_response.topic.name" },
+    { &hf_offset_commit_response_topic_topic_id, &offset_commit_response_topic,
+      "kafka.offset_commit_response.topic.topic_id" },
+    { &hf_offset_commit_response_throttle_time_ms, NULL, "kafka.offset_commit_response.throttle_time_ms" },
+};
+
 static const kafka_header_version offset_commit_response_headers[] = { { 0, 0 }, { 8, 1 } };
 
 const kafka_message kafka_offset_commit_response = {
@@ -145,6 +156,8 @@ const kafka_message kafka_offset_commit_response = {
     .fields = offset_commit_response_fields,
     .field_count = array_length(offset_commit_response_fields),
     .roles = offset_commit_response_roles,
+    .qualified_names = offset_commit_response_qualified_names,
+    .qualified_count = array_length(offset_commit_response_qualified_names),
     .trees = offset_commit_response_trees,
     .tree_count = array_length(offset_commit_response_trees),
 };

@@ -107,6 +107,13 @@ static int *const offset_delete_request_trees[] = {
     &ett_offset_delete_request,
 };
 
+static const kafka_qualified_name offset_delete_request_qualified_names[] = {
+    { &hf_offset_delete_request_partition_partition_index, &offset_delete_request_partition,
+      "kafka.offset_delete_request.partition.partition_index" },
+    { &hf_offset_delete_request_topic_name, &offset_delete_request_topic, "kafka.offset_delete_request.topic.name" },
+    { &hf_offset_delete_request_group_id, NULL, "kafka.offset_delete_request.group_id" },
+};
+
 static const kafka_header_version offset_delete_request_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_offset_delete_request = {
@@ -122,6 +129,8 @@ const kafka_message kafka_offset_delete_request = {
     .fields = offset_delete_request_fields,
     .field_count = array_length(offset_delete_request_fields),
     .roles = offset_delete_request_roles,
+    .qualified_names = offset_delete_request_qualified_names,
+    .qualified_count = array_length(offset_delete_request_qualified_names),
     .trees = offset_delete_request_trees,
     .tree_count = array_length(offset_delete_request_trees),
 };

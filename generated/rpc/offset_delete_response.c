@@ -103,7 +103,7 @@ static hf_register_info offset_delete_response_fields[] = {
         "Outcome for the enclosing item: 0 success, -1 unexpected server error, else a Kafka error", HFILL } },
     { &hf_offset_delete_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_offset_delete_response_topics,
       { "Topics", "kafka.offset_delete_response.topics",
@@ -123,6 +123,16 @@ static int *const offset_delete_response_trees[] = {
     &ett_offset_delete_response,
 };
 
+static const kafka_qualified_name offset_delete_response_qualified_names[] = {
+    { &hf_offset_delete_response_partition_partition_index, &offset_delete_response_partition,
+      "kafka.offset_delete_response.partition.partition_index" },
+    { &hf_offset_delete_response_partition_error_code, &offset_delete_response_partition,
+      "kafka.offset_delete_response.partition.error_code" },
+    { &hf_offset_delete_response_topic_name, &offset_delete_response_topic, "kafka.offset_delete_response.topic.name" },
+    { &hf_offset_delete_response_error_code, NULL, "kafka.offset_delete_response.error_code" },
+    { &hf_offset_delete_response_throttle_time_ms, NULL, "kafka.offset_delete_response.throttle_time_ms" },
+};
+
 static const kafka_header_version offset_delete_response_headers[] = { { 0, 0 } };
 
 const kafka_message kafka_offset_delete_response = {
@@ -138,6 +148,8 @@ const kafka_message kafka_offset_delete_response = {
     .fields = offset_delete_response_fields,
     .field_count = array_length(offset_delete_response_fields),
     .roles = offset_delete_response_roles,
+    .qualified_names = offset_delete_response_qualified_names,
+    .qualified_count = array_length(offset_delete_response_qualified_names),
     .trees = offset_delete_response_trees,
     .tree_count = array_length(offset_delete_response_trees),
 };

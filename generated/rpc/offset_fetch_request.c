@@ -209,6 +209,28 @@ static int *const offset_fetch_request_trees[] = {
     &ett_offset_fetch_request,
 };
 
+static const kafka_qualified_name offset_fetch_request_qualified_names[] = {
+    { &hf_offset_fetch_request_topic_name, &offset_fetch_request_topic, "kafka.offset_fetch_request.topic.name" },
+    { &hf_offset_fetch_request_topic_partition_indexes, &offset_fetch_request_topic,
+      "kafka.offset_fetch_request.topic.partition_indexes" },
+    { &hf_offset_fetch_request_group_topic_name, &offset_fetch_request_group_topic,
+      "kafka.offset_fetch_request.topics.name" },
+    { &hf_offset_fetch_request_group_topic_topic_id, &offset_fetch_request_group_topic,
+      "kafka.offset_fetch_request.topics.topic_id" },
+    { &hf_offset_fetch_request_group_topic_partition_indexes_count, &offset_fetch_request_group_topic,
+      "kafka.offset_fetch_request.topics.partition_indexes.count" },
+    { &hf_offset_fetch_request_group_topic_partition_indexes, &offset_fetch_request_group_topic,
+      "kafka.offset_fetch_request.topics.partition_indexes" },
+    { &hf_offset_fetch_request_group_group_id, &offset_fetch_request_group,
+      "kafka.offset_fetch_request.group.group_id" },
+    { &hf_offset_fetch_request_group_member_id, &offset_fetch_request_group,
+      "kafka.offset_fetch_request.group.member_id" },
+    { &hf_offset_fetch_request_group_member_epoch, &offset_fetch_request_group,
+      "kafka.offset_fetch_request.group.member_epoch" },
+    { &hf_offset_fetch_request_group_id, NULL, "kafka.offset_fetch_request.group_id" },
+    { &hf_offset_fetch_request_require_stable, NULL, "kafka.offset_fetch_request.require_stable" },
+};
+
 static const kafka_header_version offset_fetch_request_headers[] = { { 0, 1 }, { 6, 2 } };
 
 const kafka_message kafka_offset_fetch_request = {
@@ -225,6 +247,8 @@ const kafka_message kafka_offset_fetch_request = {
     .fields = offset_fetch_request_fields,
     .field_count = array_length(offset_fetch_request_fields),
     .roles = offset_fetch_request_roles,
+    .qualified_names = offset_fetch_request_qualified_names,
+    .qualified_count = array_length(offset_fetch_request_qualified_names),
     .trees = offset_fetch_request_trees,
     .tree_count = array_length(offset_fetch_request_trees),
 };

@@ -268,7 +268,7 @@ static hf_register_info offset_fetch_response_fields[] = {
         "Outcome for the enclosing item: 0 success, -1 unexpected server error, else a Kafka error", HFILL } },
     { &hf_offset_fetch_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_offset_fetch_response_topics,
       { "Topics", "kafka.offset_fetch_response.topics",
@@ -302,6 +302,34 @@ static int *const offset_fetch_response_trees[] = {
     &ett_offset_fetch_response,
 };
 
+static const kafka_qualified_name offset_fetch_response_qualified_names[] = {
+    { &hf_offset_fetch_response_partition_partition_index, &offset_fetch_response_partition,
+      "kafka.offset_fetch_response.partition.partition_index" },
+    { &hf_offset_fetch_response_partition_metadata, &offset_fetch_response_partition,
+      "kafka.offset_fetch_response.partition.metadata" },
+    { &hf_offset_fetch_response_partition_error_code, &offset_fetch_response_partition,
+      "kafka.offset_fetch_response.partition.error_code" },
+    { &hf_offset_fetch_response_topic_name, &offset_fetch_response_topic, "kafka.offset_fetch_response.topic.name" },
+    { &hf_offset_fetch_response_partitions_partition_index, &offset_fetch_response_partitions,
+      "kafka.offset_fetch_response.partitions.partition_index" },
+    { &hf_offset_fetch_response_partitions_metadata, &offset_fetch_response_partitions,
+      "kafka.offset_fetch_response.partitions.metadata" },
+    { &hf_offset_fetch_response_partitions_error_code, &offset_fetch_response_partitions,
+      "kafka.offset_fetch_response.partitions.error_code" },
+    { &hf_offset_fetch_response_group_topic_name, &offset_fetch_response_group_topic,
+      "kafka.offset_fetch_response.topics.name" },
+    { &hf_offset_fetch_response_group_topic_topic_id, &offset_fetch_response_group_topic,
+      "kafka.offset_fetch_response.topics.topic_id" },
+    { &hf_offset_fetch_response_group_topic_partitions, &offset_fetch_response_group_topic,
+      "kafka.offset_fetch_response.topics.partitions" },
+    { &hf_offset_fetch_response_group_group_id, &offset_fetch_response_group,
+      "kafka.offset_fetch_response.group.group_id" },
+    { &hf_offset_fetch_response_group_error_code, &offset_fetch_response_group,
+      "kafka.offset_fetch_response.group.error_code" },
+    { &hf_offset_fetch_response_throttle_time_ms, NULL, "kafka.offset_fetch_response.throttle_time_ms" },
+    { &hf_offset_fetch_response_error_code, NULL, "kafka.offset_fetch_response.error_code" },
+};
+
 static const kafka_header_version offset_fetch_response_headers[] = { { 0, 0 }, { 6, 1 } };
 
 const kafka_message kafka_offset_fetch_response = {
@@ -318,6 +346,8 @@ const kafka_message kafka_offset_fetch_response = {
     .fields = offset_fetch_response_fields,
     .field_count = array_length(offset_fetch_response_fields),
     .roles = offset_fetch_response_roles,
+    .qualified_names = offset_fetch_response_qualified_names,
+    .qualified_count = array_length(offset_fetch_response_qualified_names),
     .trees = offset_fetch_response_trees,
     .tree_count = array_length(offset_fetch_response_trees),
 };

@@ -131,6 +131,16 @@ static int *const offset_for_leader_epoch_request_trees[] = {
     &ett_offset_for_leader_epoch_request,
 };
 
+static const kafka_qualified_name offset_for_leader_epoch_request_qualified_names[] = {
+    { &hf_offset_for_leader_epoch_request_offset_for_leader_partition_partition,
+      &offset_for_leader_epoch_request_offset_for_leader_partition,
+      "kafka.offset_for_leader_epoch_request.offset_for_leader_partition.partition" },
+    { &hf_offset_for_leader_epoch_request_offset_for_leader_topic_topic,
+      &offset_for_leader_epoch_request_offset_for_leader_topic,
+      "kafka.offset_for_leader_epoch_request.offset_for_leader_topic.topic" },
+    { &hf_offset_for_leader_epoch_request_replica_id, NULL, "kafka.offset_for_leader_epoch_request.replica_id" },
+};
+
 static const kafka_header_version offset_for_leader_epoch_request_headers[] = { { 0, 1 }, { 4, 2 } };
 
 const kafka_message kafka_offset_for_leader_epoch_request = {
@@ -146,6 +156,8 @@ const kafka_message kafka_offset_for_leader_epoch_request = {
     .fields = offset_for_leader_epoch_request_fields,
     .field_count = array_length(offset_for_leader_epoch_request_fields),
     .roles = offset_for_leader_epoch_request_roles,
+    .qualified_names = offset_for_leader_epoch_request_qualified_names,
+    .qualified_count = array_length(offset_for_leader_epoch_request_qualified_names),
     .trees = offset_for_leader_epoch_request_trees,
     .tree_count = array_length(offset_for_leader_epoch_request_trees),
 };

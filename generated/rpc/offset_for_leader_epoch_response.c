@@ -116,7 +116,7 @@ static hf_register_info offset_for_leader_epoch_response_fields[] = {
         "One entry per partition of the topic", HFILL } },
     { &hf_offset_for_leader_epoch_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_offset_for_leader_epoch_response_topics,
       { "Topics", "kafka.offset_for_leader_epoch_response.topics",
@@ -136,6 +136,20 @@ static int *const offset_for_leader_epoch_response_trees[] = {
     &ett_offset_for_leader_epoch_response,
 };
 
+static const kafka_qualified_name offset_for_leader_epoch_response_qualified_names[] = {
+    { &hf_offset_for_leader_epoch_response_epoch_end_offset_error_code,
+      &offset_for_leader_epoch_response_epoch_end_offset,
+      "kafka.offset_for_leader_epoch_response.epoch_end_offset.error_code" },
+    { &hf_offset_for_leader_epoch_response_epoch_end_offset_partition,
+      &offset_for_leader_epoch_response_epoch_end_offset,
+      "kafka.offset_for_leader_epoch_response.epoch_end_offset.partition" },
+    { &hf_offset_for_leader_epoch_response_offset_for_leader_topic_result_topic,
+      &offset_for_leader_epoch_response_offset_for_leader_topic_result,
+      "kafka.offset_for_leader_epoch_response.offset_for_leader_topic_result.topic" },
+    { &hf_offset_for_leader_epoch_response_throttle_time_ms, NULL,
+      "kafka.offset_for_leader_epoch_response.throttle_time_ms" },
+};
+
 static const kafka_header_version offset_for_leader_epoch_response_headers[] = { { 0, 0 }, { 4, 1 } };
 
 const kafka_message kafka_offset_for_leader_epoch_response = {
@@ -151,6 +165,8 @@ const kafka_message kafka_offset_for_leader_epoch_response = {
     .fields = offset_for_leader_epoch_response_fields,
     .field_count = array_length(offset_for_leader_epoch_response_fields),
     .roles = offset_for_leader_epoch_response_roles,
+    .qualified_names = offset_for_leader_epoch_response_qualified_names,
+    .qualified_count = array_length(offset_for_leader_epoch_response_qualified_names),
     .trees = offset_for_leader_epoch_response_trees,
     .tree_count = array_length(offset_for_leader_epoch_response_trees),
 };

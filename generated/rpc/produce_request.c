@@ -123,7 +123,7 @@ static hf_register_info produce_request_fields[] = {
         "Copies to be written before the answer: 1 leader's, -1 all in-sync ones, 0 no answer", HFILL } },
     { &hf_produce_request_timeout_ms,
       { "TimeoutMs", "kafka.timeout",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "How long the leader may wait for the other in-sync replicas, in ms", HFILL } },
     { &hf_produce_request_topic_data,
       { "TopicData", "kafka.produce_request.topic_data",
@@ -143,6 +143,18 @@ static int *const produce_request_trees[] = {
     &ett_produce_request,
 };
 
+static const kafka_qualified_name produce_request_qualified_names[] = {
+    { &hf_produce_request_partition_produce_data_index, &produce_request_partition_produce_data,
+      "kafka.produce_request.partition_produce_data.index" },
+    { &hf_produce_request_topic_produce_data_name, &produce_request_topic_produce_data,
+      "kafka.produce_request.topic_produce_data.name" },
+    { &hf_produce_request_topic_produce_data_topic_id, &produce_request_topic_produce_data,
+      "kafka.produce_request.topic_produce_data.topic_id" },
+    { &hf_produce_request_transactional_id, NULL, "kafka.produce_request.transactional_id" },
+    { &hf_produce_request_acks, NULL, "kafka.produce_request.acks" },
+    { &hf_produce_request_timeout_ms, NULL, "kafka.produce_request.timeout_ms" },
+};
+
 static const kafka_header_version produce_request_headers[] = { { 0, 1 }, { 9, 2 } };
 
 const kafka_message kafka_produce_request = {
@@ -160,6 +172,8 @@ const kafka_message kafka_produce_request = {
     .fields = produce_request_fields,
     .field_count = array_length(produce_request_fields),
     .roles = produce_request_roles,
+    .qualified_names = produce_request_qualified_names,
+    .qualified_count = array_length(produce_request_qualified_names),
     .trees = produce_request_trees,
     .tree_count = array_length(produce_request_trees),
 };

@@ -303,7 +303,7 @@ static hf_register_info produce_response_fields[] = {
         "Outcome for each topic of the request", HFILL } },
     { &hf_produce_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_produce_response_node_endpoints,
       { "NodeEndpoints", "kafka.produce_response.node_endpoints",
@@ -329,6 +329,35 @@ static int *const produce_response_trees[] = {
     &ett_produce_response,
 };
 
+static const kafka_qualified_name produce_response_qualified_names[] = {
+    { &hf_produce_response_batch_index_and_error_message_batch_index_error_message,
+      &produce_response_batch_index_and_error_message,
+      "kafka.produce_response.batch_index_and_error_message.batch_index_error_message" },
+    { &hf_produce_response_leader_id_and_epoch_leader_id, &produce_response_leader_id_and_epoch,
+      "kafka.produce_response.leader_id_and_epoch.leader_id" },
+    { &hf_produce_response_partition_produce_response_index, &produce_response_partition_produce_response,
+      "kafka.produce_response.partition_produce_response.index" },
+    { &hf_produce_response_partition_produce_response_error_code, &produce_response_partition_produce_response,
+      "kafka.produce_response.partition_produce_response.error_code" },
+    { &hf_produce_response_partition_produce_response_log_start_offset, &produce_response_partition_produce_response,
+      "kafka.produce_response.partition_produce_response.log_start_offset" },
+    { &hf_produce_response_partition_produce_response_error_message, &produce_response_partition_produce_response,
+      "kafka.produce_response.partition_produce_response.error_message" },
+    { &hf_produce_response_topic_produce_response_name, &produce_response_topic_produce_response,
+      "kafka.produce_response.topic_produce_response.name" },
+    { &hf_produce_response_topic_produce_response_topic_id, &produce_response_topic_produce_response,
+      "kafka.produce_response.topic_produce_response.topic_id" },
+    { &hf_produce_response_node_endpoint_node_id, &produce_response_node_endpoint,
+      "kafka.produce_response.node_endpoint.node_id" },
+    { &hf_produce_response_node_endpoint_host, &produce_response_node_endpoint,
+      "kafka.produce_response.node_endpoint.host" },
+    { &hf_produce_response_node_endpoint_port, &produce_response_node_endpoint,
+      "kafka.produce_response.node_endpoint.port" },
+    { &hf_produce_response_node_endpoint_rack, &produce_response_node_endpoint,
+      "kafka.produce_response.node_endpoint.rack" },
+    { &hf_produce_response_throttle_time_ms, NULL, "kafka.produce_response.throttle_time_ms" },
+};
+
 static const kafka_header_version produce_response_headers[] = { { 0, 0 }, { 9, 1 } };
 
 const kafka_message kafka_produce_response = {
@@ -345,6 +374,8 @@ const kafka_message kafka_produce_response = {
     .fields = produce_response_fields,
     .field_count = array_length(produce_response_fields),
     .roles = produce_response_roles,
+    .qualified_names = produce_response_qualified_names,
+    .qualified_count = array_length(produce_response_qualified_names),
     .trees = produce_response_trees,
     .tree_count = array_length(produce_response_trees),
 };

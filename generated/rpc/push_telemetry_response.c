@@ -30,7 +30,7 @@ static hf_register_info push_telemetry_response_fields[] = {
         "Body of a PushTelemetry response", HFILL } },
     { &hf_push_telemetry_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_push_telemetry_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -45,6 +45,11 @@ static const uint8_t push_telemetry_response_roles[] = {
 
 static int *const push_telemetry_response_trees[] = {
     &ett_push_telemetry_response,
+};
+
+static const kafka_qualified_name push_telemetry_response_qualified_names[] = {
+    { &hf_push_telemetry_response_throttle_time_ms, NULL, "kafka.push_telemetry_response.throttle_time_ms" },
+    { &hf_push_telemetry_response_error_code, NULL, "kafka.push_telemetry_response.error_code" },
 };
 
 static const kafka_header_version push_telemetry_response_headers[] = { { 0, 1 } };
@@ -63,6 +68,8 @@ const kafka_message kafka_push_telemetry_response = {
     .fields = push_telemetry_response_fields,
     .field_count = array_length(push_telemetry_response_fields),
     .roles = push_telemetry_response_roles,
+    .qualified_names = push_telemetry_response_qualified_names,
+    .qualified_count = array_length(push_telemetry_response_qualified_names),
     .trees = push_telemetry_response_trees,
     .tree_count = array_length(push_telemetry_response_trees),
 };

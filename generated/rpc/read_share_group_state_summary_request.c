@@ -121,6 +121,17 @@ static int *const read_share_group_state_summary_request_trees[] = {
     &ett_read_share_group_state_summary_request,
 };
 
+static const kafka_qualified_name read_share_group_state_summary_request_qualified_names[] = {
+    { &hf_read_share_group_state_summary_request_partition_data_partition,
+      &read_share_group_state_summary_request_partition_data,
+      "kafka.read_share_group_state_summary_request.partition_data.partition" },
+    { &hf_read_share_group_state_summary_request_read_state_summary_data_topic_id,
+      &read_share_group_state_summary_request_read_state_summary_data,
+      "kafka.read_share_group_state_summary_request.read_state_summary_data.topic_id" },
+    { &hf_read_share_group_state_summary_request_group_id, NULL,
+      "kafka.read_share_group_state_summary_request.group_id" },
+};
+
 static const kafka_header_version read_share_group_state_summary_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_read_share_group_state_summary_request = {
@@ -137,6 +148,8 @@ const kafka_message kafka_read_share_group_state_summary_request = {
     .fields = read_share_group_state_summary_request_fields,
     .field_count = array_length(read_share_group_state_summary_request_fields),
     .roles = read_share_group_state_summary_request_roles,
+    .qualified_names = read_share_group_state_summary_request_qualified_names,
+    .qualified_count = array_length(read_share_group_state_summary_request_qualified_names),
     .trees = read_share_group_state_summary_request_trees,
     .tree_count = array_length(read_share_group_state_summary_request_trees),
 };

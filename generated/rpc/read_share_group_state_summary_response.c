@@ -154,6 +154,21 @@ static int *const read_share_group_state_summary_response_trees[] = {
     &ett_read_share_group_state_summary_response,
 };
 
+static const kafka_qualified_name read_share_group_state_summary_response_qualified_names[] = {
+    { &hf_read_share_group_state_summary_response_partition_result_partition,
+      &read_share_group_state_summary_response_partition_result,
+      "kafka.read_share_group_state_summary_response.partition_result.partition" },
+    { &hf_read_share_group_state_summary_response_partition_result_error_code,
+      &read_share_group_state_summary_response_partition_result,
+      "kafka.read_share_group_state_summary_response.partition_result.error_code" },
+    { &hf_read_share_group_state_summary_response_partition_result_error_message,
+      &read_share_group_state_summary_response_partition_result,
+      "kafka.read_share_group_state_summary_response.partition_result.error_message" },
+    { &hf_read_share_group_state_summary_response_read_state_summary_result_topic_id,
+      &read_share_group_state_summary_response_read_state_summary_result,
+      "kafka.read_share_group_state_summary_response.read_state_summary_result.topic_id" },
+};
+
 static const kafka_header_version read_share_group_state_summary_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_read_share_group_state_summary_response = {
@@ -171,6 +186,8 @@ const kafka_message kafka_read_share_group_state_summary_response = {
     .fields = read_share_group_state_summary_response_fields,
     .field_count = array_length(read_share_group_state_summary_response_fields),
     .roles = read_share_group_state_summary_response_roles,
+    .qualified_names = read_share_group_state_summary_response_qualified_names,
+    .qualified_count = array_length(read_share_group_state_summary_response_qualified_names),
     .trees = read_share_group_state_summary_response_trees,
     .tree_count = array_length(read_share_group_state_summary_response_trees),
 };

@@ -54,6 +54,11 @@ static int *const remove_raft_voter_request_trees[] = {
     &ett_remove_raft_voter_request,
 };
 
+static const kafka_qualified_name remove_raft_voter_request_qualified_names[] = {
+    { &hf_remove_raft_voter_request_cluster_id, NULL, "kafka.remove_raft_voter_request.cluster_id" },
+    { &hf_remove_raft_voter_request_voter_id, NULL, "kafka.remove_raft_voter_request.voter_id" },
+};
+
 static const kafka_header_version remove_raft_voter_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_remove_raft_voter_request = {
@@ -69,6 +74,8 @@ const kafka_message kafka_remove_raft_voter_request = {
     .fields = remove_raft_voter_request_fields,
     .field_count = array_length(remove_raft_voter_request_fields),
     .roles = remove_raft_voter_request_roles,
+    .qualified_names = remove_raft_voter_request_qualified_names,
+    .qualified_count = array_length(remove_raft_voter_request_qualified_names),
     .trees = remove_raft_voter_request_trees,
     .tree_count = array_length(remove_raft_voter_request_trees),
 };

@@ -33,7 +33,7 @@ static hf_register_info remove_raft_voter_response_fields[] = {
         "Body of a RemoveRaftVoter response", HFILL } },
     { &hf_remove_raft_voter_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_remove_raft_voter_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -54,6 +54,12 @@ static int *const remove_raft_voter_response_trees[] = {
     &ett_remove_raft_voter_response,
 };
 
+static const kafka_qualified_name remove_raft_voter_response_qualified_names[] = {
+    { &hf_remove_raft_voter_response_throttle_time_ms, NULL, "kafka.remove_raft_voter_response.throttle_time_ms" },
+    { &hf_remove_raft_voter_response_error_code, NULL, "kafka.remove_raft_voter_response.error_code" },
+    { &hf_remove_raft_voter_response_error_message, NULL, "kafka.remove_raft_voter_response.error_message" },
+};
+
 static const kafka_header_version remove_raft_voter_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_remove_raft_voter_response = {
@@ -70,6 +76,8 @@ const kafka_message kafka_remove_raft_voter_response = {
     .fields = remove_raft_voter_response_fields,
     .field_count = array_length(remove_raft_voter_response_fields),
     .roles = remove_raft_voter_response_roles,
+    .qualified_names = remove_raft_voter_response_qualified_names,
+    .qualified_count = array_length(remove_raft_voter_response_qualified_names),
     .trees = remove_raft_voter_response_trees,
     .tree_count = array_length(remove_raft_voter_response_trees),
 };

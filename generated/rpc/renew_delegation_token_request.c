@@ -34,7 +34,7 @@ static hf_register_info renew_delegation_token_request_fields[] = {
         "Secret part of the token, by which its owner logs in and others renew it", HFILL } },
     { &hf_renew_delegation_token_request_renew_period_ms,
       { "RenewPeriodMs", "kafka.renew_time",
-        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "How long the token remains valid from now, in ms (negative: broker's setting)", HFILL } },
 };
 
@@ -45,6 +45,12 @@ static const uint8_t renew_delegation_token_request_roles[] = {
 
 static int *const renew_delegation_token_request_trees[] = {
     &ett_renew_delegation_token_request,
+};
+
+static const kafka_qualified_name renew_delegation_token_request_qualified_names[] = {
+    { &hf_renew_delegation_token_request_hmac, NULL, "kafka.renew_delegation_token_request.hmac" },
+    { &hf_renew_delegation_token_request_renew_period_ms, NULL,
+      "kafka.renew_delegation_token_request.renew_period_ms" },
 };
 
 static const kafka_header_version renew_delegation_token_request_headers[] = { { 0, 1 }, { 2, 2 } };
@@ -63,6 +69,8 @@ const kafka_message kafka_renew_delegation_token_request = {
     .fields = renew_delegation_token_request_fields,
     .field_count = array_length(renew_delegation_token_request_fields),
     .roles = renew_delegation_token_request_roles,
+    .qualified_names = renew_delegation_token_request_qualified_names,
+    .qualified_count = array_length(renew_delegation_token_request_qualified_names),
     .trees = renew_delegation_token_request_trees,
     .tree_count = array_length(renew_delegation_token_request_trees),
 };

@@ -41,7 +41,7 @@ static hf_register_info renew_delegation_token_response_fields[] = {
         "Token is invalid from here on unless renewed, ms since 1970", HFILL } },
     { &hf_renew_delegation_token_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
 };
 
@@ -52,6 +52,12 @@ static const uint8_t renew_delegation_token_response_roles[] = {
 
 static int *const renew_delegation_token_response_trees[] = {
     &ett_renew_delegation_token_response,
+};
+
+static const kafka_qualified_name renew_delegation_token_response_qualified_names[] = {
+    { &hf_renew_delegation_token_response_error_code, NULL, "kafka.renew_delegation_token_response.error_code" },
+    { &hf_renew_delegation_token_response_throttle_time_ms, NULL,
+      "kafka.renew_delegation_token_response.throttle_time_ms" },
 };
 
 static const kafka_header_version renew_delegation_token_response_headers[] = { { 0, 0 }, { 2, 1 } };
@@ -70,6 +76,8 @@ const kafka_message kafka_renew_delegation_token_response = {
     .fields = renew_delegation_token_response_fields,
     .field_count = array_length(renew_delegation_token_response_fields),
     .roles = renew_delegation_token_response_roles,
+    .qualified_names = renew_delegation_token_response_qualified_names,
+    .qualified_count = array_length(renew_delegation_token_response_qualified_names),
     .trees = renew_delegation_token_response_trees,
     .tree_count = array_length(renew_delegation_token_response_trees),
 };

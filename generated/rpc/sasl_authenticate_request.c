@@ -40,6 +40,10 @@ static int *const sasl_authenticate_request_trees[] = {
     &ett_sasl_authenticate_request,
 };
 
+static const kafka_qualified_name sasl_authenticate_request_qualified_names[] = {
+    { &hf_sasl_authenticate_request_auth_bytes, NULL, "kafka.sasl_authenticate_request.auth_bytes" },
+};
+
 static const kafka_header_version sasl_authenticate_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_sasl_authenticate_request = {
@@ -56,6 +60,8 @@ const kafka_message kafka_sasl_authenticate_request = {
     .fields = sasl_authenticate_request_fields,
     .field_count = array_length(sasl_authenticate_request_fields),
     .roles = sasl_authenticate_request_roles,
+    .qualified_names = sasl_authenticate_request_qualified_names,
+    .qualified_count = array_length(sasl_authenticate_request_qualified_names),
     .trees = sasl_authenticate_request_trees,
     .tree_count = array_length(sasl_authenticate_request_trees),
 };

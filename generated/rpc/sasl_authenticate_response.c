@@ -49,7 +49,7 @@ static hf_register_info sasl_authenticate_response_fields[] = {
         "One step of the SASL exchange, in the format of the mechanism", HFILL } },
     { &hf_sasl_authenticate_response_session_lifetime_ms,
       { "SessionLifetimeMs", "kafka.session_lifetime_ms",
-        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Client must log in again within so many ms or is disconnected (0: no limit)", HFILL } },
 };
 
@@ -60,6 +60,14 @@ static const uint8_t sasl_authenticate_response_roles[] = {
 
 static int *const sasl_authenticate_response_trees[] = {
     &ett_sasl_authenticate_response,
+};
+
+static const kafka_qualified_name sasl_authenticate_response_qualified_names[] = {
+    { &hf_sasl_authenticate_response_error_code, NULL, "kafka.sasl_authenticate_response.error_code" },
+    { &hf_sasl_authenticate_response_error_message, NULL, "kafka.sasl_authenticate_response.error_message" },
+    { &hf_sasl_authenticate_response_auth_bytes, NULL, "kafka.sasl_authenticate_response.auth_bytes" },
+    { &hf_sasl_authenticate_response_session_lifetime_ms, NULL,
+      "kafka.sasl_authenticate_response.session_lifetime_ms" },
 };
 
 static const kafka_header_version sasl_authenticate_response_headers[] = { { 0, 0 }, { 2, 1 } };
@@ -78,6 +86,8 @@ const kafka_message kafka_sasl_authenticate_response = {
     .fields = sasl_authenticate_response_fields,
     .field_count = array_length(sasl_authenticate_response_fields),
     .roles = sasl_authenticate_response_roles,
+    .qualified_names = sasl_authenticate_response_qualified_names,
+    .qualified_count = array_length(sasl_authenticate_response_qualified_names),
     .trees = sasl_authenticate_response_trees,
     .tree_count = array_length(sasl_authenticate_response_trees),
 };

@@ -39,6 +39,10 @@ static int *const sasl_handshake_request_trees[] = {
     &ett_sasl_handshake_request,
 };
 
+static const kafka_qualified_name sasl_handshake_request_qualified_names[] = {
+    { &hf_sasl_handshake_request_mechanism, NULL, "kafka.sasl_handshake_request.mechanism" },
+};
+
 static const kafka_header_version sasl_handshake_request_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_sasl_handshake_request = {
@@ -55,6 +59,8 @@ const kafka_message kafka_sasl_handshake_request = {
     .fields = sasl_handshake_request_fields,
     .field_count = array_length(sasl_handshake_request_fields),
     .roles = sasl_handshake_request_roles,
+    .qualified_names = sasl_handshake_request_qualified_names,
+    .qualified_count = array_length(sasl_handshake_request_qualified_names),
     .trees = sasl_handshake_request_trees,
     .tree_count = array_length(sasl_handshake_request_trees),
 };

@@ -52,6 +52,11 @@ static int *const sasl_handshake_response_trees[] = {
     &ett_sasl_handshake_response,
 };
 
+static const kafka_qualified_name sasl_handshake_response_qualified_names[] = {
+    { &hf_sasl_handshake_response_error_code, NULL, "kafka.sasl_handshake_response.error_code" },
+    { &hf_sasl_handshake_response_mechanisms, NULL, "kafka.sasl_handshake_response.mechanisms" },
+};
+
 static const kafka_header_version sasl_handshake_response_headers[] = { { 0, 0 } };
 
 const kafka_message kafka_sasl_handshake_response = {
@@ -68,6 +73,8 @@ const kafka_message kafka_sasl_handshake_response = {
     .fields = sasl_handshake_response_fields,
     .field_count = array_length(sasl_handshake_response_fields),
     .roles = sasl_handshake_response_roles,
+    .qualified_names = sasl_handshake_response_qualified_names,
+    .qualified_count = array_length(sasl_handshake_response_qualified_names),
     .trees = sasl_handshake_response_trees,
     .tree_count = array_length(sasl_handshake_response_trees),
 };

@@ -190,6 +190,19 @@ static int *const share_acknowledge_request_trees[] = {
     &ett_share_acknowledge_request,
 };
 
+static const kafka_qualified_name share_acknowledge_request_qualified_names[] = {
+    { &hf_share_acknowledge_request_acknowledgement_batch_first_offset,
+      &share_acknowledge_request_acknowledgement_batch,
+      "kafka.share_acknowledge_request.acknowledgement_batch.first_offset" },
+    { &hf_share_acknowledge_request_acknowledge_partition_partition_index,
+      &share_acknowledge_request_acknowledge_partition,
+      "kafka.share_acknowledge_request.acknowledge_partition.partition_index" },
+    { &hf_share_acknowledge_request_acknowledge_topic_topic_id, &share_acknowledge_request_acknowledge_topic,
+      "kafka.share_acknowledge_request.acknowledge_topic.topic_id" },
+    { &hf_share_acknowledge_request_group_id, NULL, "kafka.share_acknowledge_request.group_id" },
+    { &hf_share_acknowledge_request_member_id, NULL, "kafka.share_acknowledge_request.member_id" },
+};
+
 static const kafka_header_version share_acknowledge_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_share_acknowledge_request = {
@@ -206,6 +219,8 @@ const kafka_message kafka_share_acknowledge_request = {
     .fields = share_acknowledge_request_fields,
     .field_count = array_length(share_acknowledge_request_fields),
     .roles = share_acknowledge_request_roles,
+    .qualified_names = share_acknowledge_request_qualified_names,
+    .qualified_count = array_length(share_acknowledge_request_qualified_names),
     .trees = share_acknowledge_request_trees,
     .tree_count = array_length(share_acknowledge_request_trees),
 };

@@ -202,7 +202,7 @@ static hf_register_info share_acknowledge_response_fields[] = {
         "Rack or zone of the node (broker.rack; null: not set)", HFILL } },
     { &hf_share_acknowledge_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_share_acknowledge_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -214,7 +214,7 @@ static hf_register_info share_acknowledge_response_fields[] = {
         "Explanation of ErrorCode (null: none)", HFILL } },
     { &hf_share_acknowledge_response_acquisition_lock_timeout_ms,
       { "AcquisitionLockTimeoutMs", "kafka.share_acknowledge_response.acquisition_lock_timeout_ms",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Time before unacknowledged records are given to other consumers again, in ms", HFILL } },
     { &hf_share_acknowledge_response_responses,
       { "Responses", "kafka.share_acknowledge_response.responses",
@@ -242,6 +242,31 @@ static int *const share_acknowledge_response_trees[] = {
     &ett_share_acknowledge_response,
 };
 
+static const kafka_qualified_name share_acknowledge_response_qualified_names[] = {
+    { &hf_share_acknowledge_response_leader_id_and_epoch_leader_id, &share_acknowledge_response_leader_id_and_epoch,
+      "kafka.share_acknowledge_response.leader_id_and_epoch.leader_id" },
+    { &hf_share_acknowledge_response_partition_data_partition_index, &share_acknowledge_response_partition_data,
+      "kafka.share_acknowledge_response.partition_data.partition_index" },
+    { &hf_share_acknowledge_response_partition_data_error_code, &share_acknowledge_response_partition_data,
+      "kafka.share_acknowledge_response.partition_data.error_code" },
+    { &hf_share_acknowledge_response_partition_data_error_message, &share_acknowledge_response_partition_data,
+      "kafka.share_acknowledge_response.partition_data.error_message" },
+    { &hf_share_acknowledge_response_share_acknowledge_topic_response_topic_id,
+      &share_acknowledge_response_share_acknowledge_topic_response,
+      "kafka.share_acknowledge_response.share_acknowledge_topic_response.topic_id" },
+    { &hf_share_acknowledge_response_node_endpoint_node_id, &share_acknowledge_response_node_endpoint,
+      "kafka.share_acknowledge_response.node_endpoint.node_id" },
+    { &hf_share_acknowledge_response_node_endpoint_host, &share_acknowledge_response_node_endpoint,
+      "kafka.share_acknowledge_response.node_endpoint.host" },
+    { &hf_share_acknowledge_response_node_endpoint_port, &share_acknowledge_response_node_endpoint,
+      "kafka.share_acknowledge_response.node_endpoint.port" },
+    { &hf_share_acknowledge_response_node_endpoint_rack, &share_acknowledge_response_node_endpoint,
+      "kafka.share_acknowledge_response.node_endpoint.rack" },
+    { &hf_share_acknowledge_response_throttle_time_ms, NULL, "kafka.share_acknowledge_response.throttle_time_ms" },
+    { &hf_share_acknowledge_response_error_code, NULL, "kafka.share_acknowledge_response.error_code" },
+    { &hf_share_acknowledge_response_error_message, NULL, "kafka.share_acknowledge_response.error_message" },
+};
+
 static const kafka_header_version share_acknowledge_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_share_acknowledge_response = {
@@ -258,6 +283,8 @@ const kafka_message kafka_share_acknowledge_response = {
     .fields = share_acknowledge_response_fields,
     .field_count = array_length(share_acknowledge_response_fields),
     .roles = share_acknowledge_response_roles,
+    .qualified_names = share_acknowledge_response_qualified_names,
+    .qualified_count = array_length(share_acknowledge_response_qualified_names),
     .trees = share_acknowledge_response_trees,
     .tree_count = array_length(share_acknowledge_response_trees),
 };

@@ -194,7 +194,7 @@ static hf_register_info share_fetch_request_fields[] = {
         "Number of the partition within its topic, from 0", HFILL } },
     { &hf_share_fetch_request_fetch_partition_partition_max_bytes,
       { "PartitionMaxBytes", "kafka.max_bytes",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_byte_bytes), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_bytes), 0,
         "Limit for this partition in bytes; 0: acknowledge only", HFILL } },
     { &hf_share_fetch_request_fetch_partition_acknowledgement_batches,
       { "AcknowledgementBatches", "kafka.share_fetch_request.fetch_partition.acknowledgement_batches",
@@ -240,15 +240,15 @@ static hf_register_info share_fetch_request_fields[] = {
         "Counts requests in the share session; 0 opens it, -1 closes it", HFILL } },
     { &hf_share_fetch_request_max_wait_ms,
       { "MaxWaitMs", "kafka.max_wait_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "How long the broker may hold the answer until MinBytes are there, in ms", HFILL } },
     { &hf_share_fetch_request_min_bytes,
       { "MinBytes", "kafka.min_bytes",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_byte_bytes), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_bytes), 0,
         "Amount of data for which the broker waits up to MaxWaitMs", HFILL } },
     { &hf_share_fetch_request_max_bytes,
       { "MaxBytes", "kafka.max_bytes",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_byte_bytes), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_bytes), 0,
         "Limit for the whole response, in bytes; a first batch larger than that is sent anyway", HFILL } },
     { &hf_share_fetch_request_max_records,
       { "MaxRecords", "kafka.share_fetch_request.max_records",
@@ -293,6 +293,24 @@ static int *const share_fetch_request_trees[] = {
     &ett_share_fetch_request,
 };
 
+static const kafka_qualified_name share_fetch_request_qualified_names[] = {
+    { &hf_share_fetch_request_acknowledgement_batch_first_offset, &share_fetch_request_acknowledgement_batch,
+      "kafka.share_fetch_request.acknowledgement_batch.first_offset" },
+    { &hf_share_fetch_request_fetch_partition_partition_index, &share_fetch_request_fetch_partition,
+      "kafka.share_fetch_request.fetch_partition.partition_index" },
+    { &hf_share_fetch_request_fetch_partition_partition_max_bytes, &share_fetch_request_fetch_partition,
+      "kafka.share_fetch_request.fetch_partition.partition_max_bytes" },
+    { &hf_share_fetch_request_fetch_topic_topic_id, &share_fetch_request_fetch_topic,
+      "kafka.share_fetch_request.fetch_topic.topic_id" },
+    { &hf_share_fetch_request_forgotten_topic_topic_id, &share_fetch_request_forgotten_topic,
+      "kafka.share_fetch_request.forgotten_topic.topic_id" },
+    { &hf_share_fetch_request_group_id, NULL, "kafka.share_fetch_request.group_id" },
+    { &hf_share_fetch_request_member_id, NULL, "kafka.share_fetch_request.member_id" },
+    { &hf_share_fetch_request_max_wait_ms, NULL, "kafka.share_fetch_request.max_wait_ms" },
+    { &hf_share_fetch_request_min_bytes, NULL, "kafka.share_fetch_request.min_bytes" },
+    { &hf_share_fetch_request_max_bytes, NULL, "kafka.share_fetch_request.max_bytes" },
+};
+
 static const kafka_header_version share_fetch_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_share_fetch_request = {
@@ -309,6 +327,8 @@ const kafka_message kafka_share_fetch_request = {
     .fields = share_fetch_request_fields,
     .field_count = array_length(share_fetch_request_fields),
     .roles = share_fetch_request_roles,
+    .qualified_names = share_fetch_request_qualified_names,
+    .qualified_count = array_length(share_fetch_request_qualified_names),
     .trees = share_fetch_request_trees,
     .tree_count = array_length(share_fetch_request_trees),
 };

@@ -51,6 +51,12 @@ static int *const share_group_describe_request_trees[] = {
     &ett_share_group_describe_request,
 };
 
+static const kafka_qualified_name share_group_describe_request_qualified_names[] = {
+    { &hf_share_group_describe_request_group_ids, NULL, "kafka.share_group_describe_request.group_ids" },
+    { &hf_share_group_describe_request_include_authorized_operations, NULL,
+      "kafka.share_group_describe_request.include_authorized_operations" },
+};
+
 static const kafka_header_version share_group_describe_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_share_group_describe_request = {
@@ -66,6 +72,8 @@ const kafka_message kafka_share_group_describe_request = {
     .fields = share_group_describe_request_fields,
     .field_count = array_length(share_group_describe_request_fields),
     .roles = share_group_describe_request_roles,
+    .qualified_names = share_group_describe_request_qualified_names,
+    .qualified_count = array_length(share_group_describe_request_qualified_names),
     .trees = share_group_describe_request_trees,
     .tree_count = array_length(share_group_describe_request_trees),
 };

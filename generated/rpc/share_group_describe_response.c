@@ -260,7 +260,7 @@ static hf_register_info share_group_describe_response_fields[] = {
         "ACL operations the caller may do, one bit each (-2147483648: not asked for)", HFILL } },
     { &hf_share_group_describe_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_share_group_describe_response_groups,
       { "Groups", "kafka.share_group_describe_response.groups",
@@ -285,6 +285,37 @@ static int *const share_group_describe_response_trees[] = {
     &ett_share_group_describe_response,
 };
 
+static const kafka_qualified_name share_group_describe_response_qualified_names[] = {
+    { &hf_share_group_describe_response_topic_partitions_topic_id, &share_group_describe_response_topic_partitions,
+      "kafka.share_group_describe_response.topic_partitions.topic_id" },
+    { &hf_share_group_describe_response_topic_partitions_topic_name, &share_group_describe_response_topic_partitions,
+      "kafka.share_group_describe_response.topic_partitions.topic_name" },
+    { &hf_share_group_describe_response_topic_partitions_partitions, &share_group_describe_response_topic_partitions,
+      "kafka.share_group_describe_response.topic_partitions.partitions" },
+    { &hf_share_group_describe_response_member_member_id, &share_group_describe_response_member,
+      "kafka.share_group_describe_response.member.member_id" },
+    { &hf_share_group_describe_response_member_rack_id, &share_group_describe_response_member,
+      "kafka.share_group_describe_response.member.rack_id" },
+    { &hf_share_group_describe_response_member_member_epoch, &share_group_describe_response_member,
+      "kafka.share_group_describe_response.member.member_epoch" },
+    { &hf_share_group_describe_response_member_client_id, &share_group_describe_response_member,
+      "kafka.share_group_describe_response.member.client_id" },
+    { &hf_share_group_describe_response_member_client_host, &share_group_describe_response_member,
+      "kafka.share_group_describe_response.member.client_host" },
+    { &hf_share_group_describe_response_member_subscribed_topic_names, &share_group_describe_response_member,
+      "kafka.share_group_describe_response.member.subscribed_topic_names" },
+    { &hf_share_group_describe_response_described_group_error_code, &share_group_describe_response_described_group,
+      "kafka.share_group_describe_response.described_group.error_code" },
+    { &hf_share_group_describe_response_described_group_error_message, &share_group_describe_response_described_group,
+      "kafka.share_group_describe_response.described_group.error_message" },
+    { &hf_share_group_describe_response_described_group_group_id, &share_group_describe_response_described_group,
+      "kafka.share_group_describe_response.described_group.group_id" },
+    { &hf_share_group_describe_response_described_group_group_state, &share_group_describe_response_described_group,
+      "kafka.share_group_describe_response.described_group.group_state" },
+    { &hf_share_group_describe_response_throttle_time_ms, NULL,
+      "kafka.share_group_describe_response.throttle_time_ms" },
+};
+
 static const kafka_header_version share_group_describe_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_share_group_describe_response = {
@@ -301,6 +332,8 @@ const kafka_message kafka_share_group_describe_response = {
     .fields = share_group_describe_response_fields,
     .field_count = array_length(share_group_describe_response_fields),
     .roles = share_group_describe_response_roles,
+    .qualified_names = share_group_describe_response_qualified_names,
+    .qualified_count = array_length(share_group_describe_response_qualified_names),
     .trees = share_group_describe_response_trees,
     .tree_count = array_length(share_group_describe_response_trees),
 };

@@ -72,6 +72,15 @@ static int *const share_group_heartbeat_request_trees[] = {
     &ett_share_group_heartbeat_request,
 };
 
+static const kafka_qualified_name share_group_heartbeat_request_qualified_names[] = {
+    { &hf_share_group_heartbeat_request_group_id, NULL, "kafka.share_group_heartbeat_request.group_id" },
+    { &hf_share_group_heartbeat_request_member_id, NULL, "kafka.share_group_heartbeat_request.member_id" },
+    { &hf_share_group_heartbeat_request_member_epoch, NULL, "kafka.share_group_heartbeat_request.member_epoch" },
+    { &hf_share_group_heartbeat_request_rack_id, NULL, "kafka.share_group_heartbeat_request.rack_id" },
+    { &hf_share_group_heartbeat_request_subscribed_topic_names, NULL,
+      "kafka.share_group_heartbeat_request.subscribed_topic_names" },
+};
+
 static const kafka_header_version share_group_heartbeat_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_share_group_heartbeat_request = {
@@ -87,6 +96,8 @@ const kafka_message kafka_share_group_heartbeat_request = {
     .fields = share_group_heartbeat_request_fields,
     .field_count = array_length(share_group_heartbeat_request_fields),
     .roles = share_group_heartbeat_request_roles,
+    .qualified_names = share_group_heartbeat_request_qualified_names,
+    .qualified_count = array_length(share_group_heartbeat_request_qualified_names),
     .trees = share_group_heartbeat_request_trees,
     .tree_count = array_length(share_group_heartbeat_request_trees),
 };

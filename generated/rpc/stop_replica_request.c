@@ -249,6 +249,31 @@ static int *const stop_replica_request_trees[] = {
     &ett_stop_replica_request,
 };
 
+static const kafka_qualified_name stop_replica_request_qualified_names[] = {
+    { &hf_stop_replica_request_stop_replica_partition_v0_topic_name, &stop_replica_request_stop_replica_partition_v0,
+      "kafka.stop_replica_request.stop_replica_partition_v0.topic_name" },
+    { &hf_stop_replica_request_stop_replica_partition_v0_partition_index,
+      &stop_replica_request_stop_replica_partition_v0,
+      "kafka.stop_replica_request.stop_replica_partition_v0.partition_index" },
+    { &hf_stop_replica_request_stop_replica_topic_v1_name, &stop_replica_request_stop_replica_topic_v1,
+      "kafka.stop_replica_request.stop_replica_topic_v1.name" },
+    { &hf_stop_replica_request_stop_replica_topic_v1_partition_indexes, &stop_replica_request_stop_replica_topic_v1,
+      "kafka.stop_replica_request.stop_replica_topic_v1.partition_indexes" },
+    { &hf_stop_replica_request_stop_replica_partition_state_partition_index,
+      &stop_replica_request_stop_replica_partition_state,
+      "kafka.stop_replica_request.stop_replica_partition_state.partition_index" },
+    { &hf_stop_replica_request_stop_replica_partition_state_delete_partition,
+      &stop_replica_request_stop_replica_partition_state,
+      "kafka.stop_replica_request.stop_replica_partition_state.delete_partition" },
+    { &hf_stop_replica_request_stop_replica_topic_state_topic_name, &stop_replica_request_stop_replica_topic_state,
+      "kafka.stop_replica_request.stop_replica_topic_state.topic_name" },
+    { &hf_stop_replica_request_controller_id, NULL, "kafka.stop_replica_request.controller_id" },
+    { &hf_stop_replica_request_is_kraft_controller, NULL, "kafka.stop_replica_request.is_kraft_controller" },
+    { &hf_stop_replica_request_controller_epoch, NULL, "kafka.stop_replica_request.controller_epoch" },
+    { &hf_stop_replica_request_broker_epoch, NULL, "kafka.stop_replica_request.broker_epoch" },
+    { &hf_stop_replica_request_delete_partitions, NULL, "kafka.stop_replica_request.delete_partitions" },
+};
+
 static const kafka_header_version stop_replica_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_stop_replica_request = {
@@ -264,6 +289,8 @@ const kafka_message kafka_stop_replica_request = {
     .fields = stop_replica_request_fields,
     .field_count = array_length(stop_replica_request_fields),
     .roles = stop_replica_request_roles,
+    .qualified_names = stop_replica_request_qualified_names,
+    .qualified_count = array_length(stop_replica_request_qualified_names),
     .trees = stop_replica_request_trees,
     .tree_count = array_length(stop_replica_request_trees),
 };

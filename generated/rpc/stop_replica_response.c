@@ -89,6 +89,19 @@ static int *const stop_replica_response_trees[] = {
     &ett_stop_replica_response,
 };
 
+static const kafka_qualified_name stop_replica_response_qualified_names[] = {
+    { &hf_stop_replica_response_stop_replica_partition_error_topic_name,
+      &stop_replica_response_stop_replica_partition_error,
+      "kafka.stop_replica_response.stop_replica_partition_error.topic_name" },
+    { &hf_stop_replica_response_stop_replica_partition_error_partition_index,
+      &stop_replica_response_stop_replica_partition_error,
+      "kafka.stop_replica_response.stop_replica_partition_error.partition_index" },
+    { &hf_stop_replica_response_stop_replica_partition_error_error_code,
+      &stop_replica_response_stop_replica_partition_error,
+      "kafka.stop_replica_response.stop_replica_partition_error.error_code" },
+    { &hf_stop_replica_response_error_code, NULL, "kafka.stop_replica_response.error_code" },
+};
+
 static const kafka_header_version stop_replica_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_stop_replica_response = {
@@ -104,6 +117,8 @@ const kafka_message kafka_stop_replica_response = {
     .fields = stop_replica_response_fields,
     .field_count = array_length(stop_replica_response_fields),
     .roles = stop_replica_response_roles,
+    .qualified_names = stop_replica_response_qualified_names,
+    .qualified_count = array_length(stop_replica_response_qualified_names),
     .trees = stop_replica_response_trees,
     .tree_count = array_length(stop_replica_response_trees),
 };

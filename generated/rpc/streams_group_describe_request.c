@@ -60,6 +60,12 @@ static int *const streams_group_describe_request_trees[] = {
     &ett_streams_group_describe_request,
 };
 
+static const kafka_qualified_name streams_group_describe_request_qualified_names[] = {
+    { &hf_streams_group_describe_request_group_ids, NULL, "kafka.streams_group_describe_request.group_ids" },
+    { &hf_streams_group_describe_request_include_authorized_operations, NULL,
+      "kafka.streams_group_describe_request.include_authorized_operations" },
+};
+
 static const kafka_header_version streams_group_describe_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_streams_group_describe_request = {
@@ -75,6 +81,8 @@ const kafka_message kafka_streams_group_describe_request = {
     .fields = streams_group_describe_request_fields,
     .field_count = array_length(streams_group_describe_request_fields),
     .roles = streams_group_describe_request_roles,
+    .qualified_names = streams_group_describe_request_qualified_names,
+    .qualified_count = array_length(streams_group_describe_request_qualified_names),
     .trees = streams_group_describe_request_trees,
     .tree_count = array_length(streams_group_describe_request_trees),
 };

@@ -481,7 +481,7 @@ static hf_register_info streams_group_heartbeat_request_fields[] = {
         "Rack or zone where the member runs (null: not set or unchanged)", HFILL } },
     { &hf_streams_group_heartbeat_request_rebalance_timeout_ms,
       { "RebalanceTimeoutMs", "kafka.rebalance_timeout",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Time a member has in a rebalance to release what it owned, in ms (-1: not given or unchanged)", HFILL } },
     { &hf_streams_group_heartbeat_request_topology,
       { "Topology", "kafka.streams_group_heartbeat_request.topology",
@@ -549,6 +549,33 @@ static int *const streams_group_heartbeat_request_trees[] = {
     &ett_streams_group_heartbeat_request,
 };
 
+static const kafka_qualified_name streams_group_heartbeat_request_qualified_names[] = {
+    { &hf_streams_group_heartbeat_request_topic_info_name, &streams_group_heartbeat_request_topic_info,
+      "kafka.streams_group_heartbeat_request.topic_info.name" },
+    { &hf_streams_group_heartbeat_request_topic_info_partitions, &streams_group_heartbeat_request_topic_info,
+      "kafka.streams_group_heartbeat_request.topic_info.partitions" },
+    { &hf_streams_group_heartbeat_request_topic_info_replication_factor, &streams_group_heartbeat_request_topic_info,
+      "kafka.streams_group_heartbeat_request.topic_info.replication_factor" },
+    { &hf_streams_group_heartbeat_request_subtopology_source_topics, &streams_group_heartbeat_request_subtopology,
+      "kafka.streams_group_heartbeat_request.subtopology.source_topics" },
+    { &hf_streams_group_heartbeat_request_subtopology_repartition_sink_topics,
+      &streams_group_heartbeat_request_subtopology,
+      "kafka.streams_group_heartbeat_request.subtopology.repartition_sink_topics" },
+    { &hf_streams_group_heartbeat_request_task_ids_partitions, &streams_group_heartbeat_request_task_ids,
+      "kafka.streams_group_heartbeat_request.task_ids.partitions" },
+    { &hf_streams_group_heartbeat_request_endpoint_host, &streams_group_heartbeat_request_endpoint,
+      "kafka.streams_group_heartbeat_request.endpoint.host" },
+    { &hf_streams_group_heartbeat_request_task_offset_partition, &streams_group_heartbeat_request_task_offset,
+      "kafka.streams_group_heartbeat_request.task_offset.partition" },
+    { &hf_streams_group_heartbeat_request_group_id, NULL, "kafka.streams_group_heartbeat_request.group_id" },
+    { &hf_streams_group_heartbeat_request_member_id, NULL, "kafka.streams_group_heartbeat_request.member_id" },
+    { &hf_streams_group_heartbeat_request_member_epoch, NULL, "kafka.streams_group_heartbeat_request.member_epoch" },
+    { &hf_streams_group_heartbeat_request_instance_id, NULL, "kafka.streams_group_heartbeat_request.instance_id" },
+    { &hf_streams_group_heartbeat_request_rack_id, NULL, "kafka.streams_group_heartbeat_request.rack_id" },
+    { &hf_streams_group_heartbeat_request_rebalance_timeout_ms, NULL,
+      "kafka.streams_group_heartbeat_request.rebalance_timeout_ms" },
+};
+
 static const kafka_header_version streams_group_heartbeat_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_streams_group_heartbeat_request = {
@@ -564,6 +591,8 @@ const kafka_message kafka_streams_group_heartbeat_request = {
     .fields = streams_group_heartbeat_request_fields,
     .field_count = array_length(streams_group_heartbeat_request_fields),
     .roles = streams_group_heartbeat_request_roles,
+    .qualified_names = streams_group_heartbeat_request_qualified_names,
+    .qualified_count = array_length(streams_group_heartbeat_request_qualified_names),
     .trees = streams_group_heartbeat_request_trees,
     .tree_count = array_length(streams_group_heartbeat_request_trees),
 };

@@ -265,7 +265,7 @@ static hf_register_info streams_group_heartbeat_response_fields[] = {
         "Input partitions of which this member keeps the state as a standby", HFILL } },
     { &hf_streams_group_heartbeat_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_streams_group_heartbeat_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -285,7 +285,7 @@ static hf_register_info streams_group_heartbeat_response_fields[] = {
         "Epoch to use in the next heartbeat; -1 or -2 confirms leaving", HFILL } },
     { &hf_streams_group_heartbeat_response_heartbeat_interval_ms,
       { "HeartbeatIntervalMs", "kafka.streams_group_heartbeat_response.heartbeat_interval_ms",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "How often the member is to send heartbeats, in ms", HFILL } },
     { &hf_streams_group_heartbeat_response_acceptable_recovery_lag_legacy,
       { "AcceptableRecoveryLagLegacy", "kafka.streams_group_heartbeat_response.acceptable_recovery_lag_legacy",
@@ -293,7 +293,7 @@ static hf_register_info streams_group_heartbeat_response_fields[] = {
         "Like AcceptableRecoveryLag, which replaced this 32-bit field in version 1", HFILL } },
     { &hf_streams_group_heartbeat_response_task_offset_interval_ms,
       { "TaskOffsetIntervalMs", "kafka.streams_group_heartbeat_response.task_offset_interval_ms",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "How often the member is to report its TaskOffsets, in ms", HFILL } },
     { &hf_streams_group_heartbeat_response_acceptable_recovery_lag,
       { "AcceptableRecoveryLag", "kafka.streams_group_heartbeat_response.acceptable_recovery_lag",
@@ -348,6 +348,29 @@ static int *const streams_group_heartbeat_response_trees[] = {
     &ett_streams_group_heartbeat_response,
 };
 
+static const kafka_qualified_name streams_group_heartbeat_response_qualified_names[] = {
+    { &hf_streams_group_heartbeat_response_status_entry_status_code, &streams_group_heartbeat_response_status_entry,
+      "kafka.streams_group_heartbeat_response.status.status_code" },
+    { &hf_streams_group_heartbeat_response_status_entry_status_detail, &streams_group_heartbeat_response_status_entry,
+      "kafka.streams_group_heartbeat_response.status.status_detail" },
+    { &hf_streams_group_heartbeat_response_task_ids_partitions, &streams_group_heartbeat_response_task_ids,
+      "kafka.streams_group_heartbeat_response.task_ids.partitions" },
+    { &hf_streams_group_heartbeat_response_endpoint_host, &streams_group_heartbeat_response_endpoint,
+      "kafka.streams_group_heartbeat_response.endpoint.host" },
+    { &hf_streams_group_heartbeat_response_topic_partition_topic, &streams_group_heartbeat_response_topic_partition,
+      "kafka.streams_group_heartbeat_response.topic_partition.topic" },
+    { &hf_streams_group_heartbeat_response_topic_partition_partitions,
+      &streams_group_heartbeat_response_topic_partition,
+      "kafka.streams_group_heartbeat_response.topic_partition.partitions" },
+    { &hf_streams_group_heartbeat_response_throttle_time_ms, NULL,
+      "kafka.streams_group_heartbeat_response.throttle_time_ms" },
+    { &hf_streams_group_heartbeat_response_error_code, NULL, "kafka.streams_group_heartbeat_response.error_code" },
+    { &hf_streams_group_heartbeat_response_error_message, NULL,
+      "kafka.streams_group_heartbeat_response.error_message" },
+    { &hf_streams_group_heartbeat_response_member_id, NULL, "kafka.streams_group_heartbeat_response.member_id" },
+    { &hf_streams_group_heartbeat_response_member_epoch, NULL, "kafka.streams_group_heartbeat_response.member_epoch" },
+};
+
 static const kafka_header_version streams_group_heartbeat_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_streams_group_heartbeat_response = {
@@ -363,6 +386,8 @@ const kafka_message kafka_streams_group_heartbeat_response = {
     .fields = streams_group_heartbeat_response_fields,
     .field_count = array_length(streams_group_heartbeat_response_fields),
     .roles = streams_group_heartbeat_response_roles,
+    .qualified_names = streams_group_heartbeat_response_qualified_names,
+    .qualified_count = array_length(streams_group_heartbeat_response_qualified_names),
     .trees = streams_group_heartbeat_response_trees,
     .tree_count = array_length(streams_group_heartbeat_response_trees),
 };

@@ -274,6 +274,19 @@ static int *const streams_group_topology_description_update_request_trees[] = {
     &ett_streams_group_topology_description_update_request,
 };
 
+static const kafka_qualified_name streams_group_topology_description_update_request_qualified_names[] = {
+    { &hf_streams_group_topology_description_update_request_topology_description_node_source_topics,
+      &streams_group_topology_description_update_request_topology_description_node,
+      "kafka.streams_group_topology_description_update_request.topology_description_node.source_topics" },
+    { &hf_streams_group_topology_description_update_request_topology_description_node_sink_topic,
+      &streams_group_topology_description_update_request_topology_description_node,
+      "kafka.streams_group_topology_description_update_request.topology_description_node.sink_topic" },
+    { &hf_streams_group_topology_description_update_request_group_id, NULL,
+      "kafka.streams_group_topology_description_update_request.group_id" },
+    { &hf_streams_group_topology_description_update_request_member_id, NULL,
+      "kafka.streams_group_topology_description_update_request.member_id" },
+};
+
 static const kafka_header_version streams_group_topology_description_update_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_streams_group_topology_description_update_request = {
@@ -289,6 +302,8 @@ const kafka_message kafka_streams_group_topology_description_update_request = {
     .fields = streams_group_topology_description_update_request_fields,
     .field_count = array_length(streams_group_topology_description_update_request_fields),
     .roles = streams_group_topology_description_update_request_roles,
+    .qualified_names = streams_group_topology_description_update_request_qualified_names,
+    .qualified_count = array_length(streams_group_topology_description_update_request_qualified_names),
     .trees = streams_group_topology_description_update_request_trees,
     .tree_count = array_length(streams_group_topology_description_update_request_trees),
 };

@@ -34,7 +34,7 @@ static hf_register_info streams_group_topology_description_update_response_field
         "Body of a StreamsGroupTopologyDescriptionUpdate response", HFILL } },
     { &hf_streams_group_topology_description_update_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_streams_group_topology_description_update_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -55,6 +55,15 @@ static int *const streams_group_topology_description_update_response_trees[] = {
     &ett_streams_group_topology_description_update_response,
 };
 
+static const kafka_qualified_name streams_group_topology_description_update_response_qualified_names[] = {
+    { &hf_streams_group_topology_description_update_response_throttle_time_ms, NULL,
+      "kafka.streams_group_topology_description_update_response.throttle_time_ms" },
+    { &hf_streams_group_topology_description_update_response_error_code, NULL,
+      "kafka.streams_group_topology_description_update_response.error_code" },
+    { &hf_streams_group_topology_description_update_response_error_message, NULL,
+      "kafka.streams_group_topology_description_update_response.error_message" },
+};
+
 static const kafka_header_version streams_group_topology_description_update_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_streams_group_topology_description_update_response = {
@@ -71,6 +80,8 @@ const kafka_message kafka_streams_group_topology_description_update_response = {
     .fields = streams_group_topology_description_update_response_fields,
     .field_count = array_length(streams_group_topology_description_update_response_fields),
     .roles = streams_group_topology_description_update_response_roles,
+    .qualified_names = streams_group_topology_description_update_response_qualified_names,
+    .qualified_count = array_length(streams_group_topology_description_update_response_qualified_names),
     .trees = streams_group_topology_description_update_response_trees,
     .tree_count = array_length(streams_group_topology_description_update_response_trees),
 };

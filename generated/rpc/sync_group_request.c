@@ -120,6 +120,19 @@ static int *const sync_group_request_trees[] = {
     &ett_sync_group_request,
 };
 
+static const kafka_qualified_name sync_group_request_qualified_names[] = {
+    { &hf_sync_group_request_assignment_member_id, &sync_group_request_assignment,
+      "kafka.sync_group_request.assignment.member_id" },
+    { &hf_sync_group_request_assignment_assignment, &sync_group_request_assignment,
+      "kafka.sync_group_request.assignment.assignment" },
+    { &hf_sync_group_request_group_id, NULL, "kafka.sync_group_request.group_id" },
+    { &hf_sync_group_request_generation_id, NULL, "kafka.sync_group_request.generation_id" },
+    { &hf_sync_group_request_member_id, NULL, "kafka.sync_group_request.member_id" },
+    { &hf_sync_group_request_group_instance_id, NULL, "kafka.sync_group_request.group_instance_id" },
+    { &hf_sync_group_request_protocol_type, NULL, "kafka.sync_group_request.protocol_type" },
+    { &hf_sync_group_request_protocol_name, NULL, "kafka.sync_group_request.protocol_name" },
+};
+
 static const kafka_header_version sync_group_request_headers[] = { { 0, 1 }, { 4, 2 } };
 
 const kafka_message kafka_sync_group_request = {
@@ -135,6 +148,8 @@ const kafka_message kafka_sync_group_request = {
     .fields = sync_group_request_fields,
     .field_count = array_length(sync_group_request_fields),
     .roles = sync_group_request_roles,
+    .qualified_names = sync_group_request_qualified_names,
+    .qualified_count = array_length(sync_group_request_qualified_names),
     .trees = sync_group_request_trees,
     .tree_count = array_length(sync_group_request_trees),
 };

@@ -42,7 +42,7 @@ static hf_register_info sync_group_response_fields[] = {
         "Body of a SyncGroup response", HFILL } },
     { &hf_sync_group_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_sync_group_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -72,6 +72,14 @@ static int *const sync_group_response_trees[] = {
     &ett_sync_group_response,
 };
 
+static const kafka_qualified_name sync_group_response_qualified_names[] = {
+    { &hf_sync_group_response_throttle_time_ms, NULL, "kafka.sync_group_response.throttle_time_ms" },
+    { &hf_sync_group_response_error_code, NULL, "kafka.sync_group_response.error_code" },
+    { &hf_sync_group_response_protocol_type, NULL, "kafka.sync_group_response.protocol_type" },
+    { &hf_sync_group_response_protocol_name, NULL, "kafka.sync_group_response.protocol_name" },
+    { &hf_sync_group_response_assignment, NULL, "kafka.sync_group_response.assignment" },
+};
+
 static const kafka_header_version sync_group_response_headers[] = { { 0, 0 }, { 4, 1 } };
 
 const kafka_message kafka_sync_group_response = {
@@ -87,6 +95,8 @@ const kafka_message kafka_sync_group_response = {
     .fields = sync_group_response_fields,
     .field_count = array_length(sync_group_response_fields),
     .roles = sync_group_response_roles,
+    .qualified_names = sync_group_response_qualified_names,
+    .qualified_count = array_length(sync_group_response_qualified_names),
     .trees = sync_group_response_trees,
     .tree_count = array_length(sync_group_response_trees),
 };

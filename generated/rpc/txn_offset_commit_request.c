@@ -186,6 +186,25 @@ static int *const txn_offset_commit_request_trees[] = {
     &ett_txn_offset_commit_request,
 };
 
+static const kafka_qualified_name txn_offset_commit_request_qualified_names[] = {
+    { &hf_txn_offset_commit_request_partition_partition_index, &txn_offset_commit_request_partition,
+      "kafka.txn_offset_commit_request.partition.partition_index" },
+    { &hf_txn_offset_commit_request_partition_committed_metadata, &txn_offset_commit_request_partition,
+      "kafka.txn_offset_commit_request.partition.committed_metadata" },
+    { &hf_txn_offset_commit_request_topic_name, &txn_offset_commit_request_topic,
+      "kafka.txn_offset_commit_request.topic.name" },
+    { &hf_txn_offset_commit_request_topic_topic_id, &txn_offset_commit_request_topic,
+      "kafka.txn_offset_commit_request.topic.topic_id" },
+    { &hf_txn_offset_commit_request_transactional_id, NULL, "kafka.txn_offset_commit_request.transactional_id" },
+    { &hf_txn_offset_commit_request_group_id, NULL, "kafka.txn_offset_commit_request.group_id" },
+    { &hf_txn_offset_commit_request_producer_id, NULL, "kafka.txn_offset_commit_request.producer_id" },
+    { &hf_txn_offset_commit_request_producer_epoch, NULL, "kafka.txn_offset_commit_request.producer_epoch" },
+    { &hf_txn_offset_commit_request_generation_id_or_member_epoch, NULL,
+      "kafka.txn_offset_commit_request.generation_id_or_member_epoch" },
+    { &hf_txn_offset_commit_request_member_id, NULL, "kafka.txn_offset_commit_request.member_id" },
+    { &hf_txn_offset_commit_request_group_instance_id, NULL, "kafka.txn_offset_commit_request.group_instance_id" },
+};
+
 static const kafka_header_version txn_offset_commit_request_headers[] = { { 0, 1 }, { 3, 2 } };
 
 const kafka_message kafka_txn_offset_commit_request = {
@@ -202,6 +221,8 @@ const kafka_message kafka_txn_offset_commit_request = {
     .fields = txn_offset_commit_request_fields,
     .field_count = array_length(txn_offset_commit_request_fields),
     .roles = txn_offset_commit_request_roles,
+    .qualified_names = txn_offset_commit_request_qualified_names,
+    .qualified_count = array_length(txn_offset_commit_request_qualified_names),
     .trees = txn_offset_commit_request_trees,
     .tree_count = array_length(txn_offset_commit_request_trees),
 };

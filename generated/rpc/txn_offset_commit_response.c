@@ -108,7 +108,7 @@ static hf_register_info txn_offset_commit_response_fields[] = {
         "One entry per partition of the topic", HFILL } },
     { &hf_txn_offset_commit_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_txn_offset_commit_response_topics,
       { "Topics", "kafka.txn_offset_commit_response.topics",
@@ -128,6 +128,18 @@ static int *const txn_offset_commit_response_trees[] = {
     &ett_txn_offset_commit_response,
 };
 
+static const kafka_qualified_name txn_offset_commit_response_qualified_names[] = {
+    { &hf_txn_offset_commit_response_partition_partition_index, &txn_offset_commit_response_partition,
+      "kafka.txn_offset_commit_response.partition.partition_index" },
+    { &hf_txn_offset_commit_response_partition_error_code, &txn_offset_commit_response_partition,
+      "kafka.txn_offset_commit_response.partition.error_code" },
+    { &hf_txn_offset_commit_response_topic_name, &txn_offset_commit_response_topic,
+      "kafka.txn_offset_commit_response.topic.name" },
+    { &hf_txn_offset_commit_response_topic_topic_id, &txn_offset_commit_response_topic,
+      "kafka.txn_offset_commit_response.topic.topic_id" },
+    { &hf_txn_offset_commit_response_throttle_time_ms, NULL, "kafka.txn_offset_commit_response.throttle_time_ms" },
+};
+
 static const kafka_header_version txn_offset_commit_response_headers[] = { { 0, 0 }, { 3, 1 } };
 
 const kafka_message kafka_txn_offset_commit_response = {
@@ -144,6 +156,8 @@ const kafka_message kafka_txn_offset_commit_response = {
     .fields = txn_offset_commit_response_fields,
     .field_count = array_length(txn_offset_commit_response_fields),
     .roles = txn_offset_commit_response_roles,
+    .qualified_names = txn_offset_commit_response_qualified_names,
+    .qualified_count = array_length(txn_offset_commit_response_qualified_names),
     .trees = txn_offset_commit_response_trees,
     .tree_count = array_length(txn_offset_commit_response_trees),
 };

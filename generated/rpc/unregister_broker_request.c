@@ -40,6 +40,10 @@ static int *const unregister_broker_request_trees[] = {
     &ett_unregister_broker_request,
 };
 
+static const kafka_qualified_name unregister_broker_request_qualified_names[] = {
+    { &hf_unregister_broker_request_broker_id, NULL, "kafka.unregister_broker_request.broker_id" },
+};
+
 static const kafka_header_version unregister_broker_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_unregister_broker_request = {
@@ -55,6 +59,8 @@ const kafka_message kafka_unregister_broker_request = {
     .fields = unregister_broker_request_fields,
     .field_count = array_length(unregister_broker_request_fields),
     .roles = unregister_broker_request_roles,
+    .qualified_names = unregister_broker_request_qualified_names,
+    .qualified_count = array_length(unregister_broker_request_qualified_names),
     .trees = unregister_broker_request_trees,
     .tree_count = array_length(unregister_broker_request_trees),
 };

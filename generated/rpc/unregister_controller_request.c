@@ -40,6 +40,10 @@ static int *const unregister_controller_request_trees[] = {
     &ett_unregister_controller_request,
 };
 
+static const kafka_qualified_name unregister_controller_request_qualified_names[] = {
+    { &hf_unregister_controller_request_controller_id, NULL, "kafka.unregister_controller_request.controller_id" },
+};
+
 static const kafka_header_version unregister_controller_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_unregister_controller_request = {
@@ -55,6 +59,8 @@ const kafka_message kafka_unregister_controller_request = {
     .fields = unregister_controller_request_fields,
     .field_count = array_length(unregister_controller_request_fields),
     .roles = unregister_controller_request_roles,
+    .qualified_names = unregister_controller_request_qualified_names,
+    .qualified_count = array_length(unregister_controller_request_qualified_names),
     .trees = unregister_controller_request_trees,
     .tree_count = array_length(unregister_controller_request_trees),
 };

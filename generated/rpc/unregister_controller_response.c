@@ -33,7 +33,7 @@ static hf_register_info unregister_controller_response_fields[] = {
         "Body of an UnregisterController response", HFILL } },
     { &hf_unregister_controller_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_unregister_controller_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -54,6 +54,13 @@ static int *const unregister_controller_response_trees[] = {
     &ett_unregister_controller_response,
 };
 
+static const kafka_qualified_name unregister_controller_response_qualified_names[] = {
+    { &hf_unregister_controller_response_throttle_time_ms, NULL,
+      "kafka.unregister_controller_response.throttle_time_ms" },
+    { &hf_unregister_controller_response_error_code, NULL, "kafka.unregister_controller_response.error_code" },
+    { &hf_unregister_controller_response_error_message, NULL, "kafka.unregister_controller_response.error_message" },
+};
+
 static const kafka_header_version unregister_controller_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_unregister_controller_response = {
@@ -70,6 +77,8 @@ const kafka_message kafka_unregister_controller_response = {
     .fields = unregister_controller_response_fields,
     .field_count = array_length(unregister_controller_response_fields),
     .roles = unregister_controller_response_roles,
+    .qualified_names = unregister_controller_response_qualified_names,
+    .qualified_count = array_length(unregister_controller_response_qualified_names),
     .trees = unregister_controller_response_trees,
     .tree_count = array_length(unregister_controller_response_trees),
 };

@@ -85,7 +85,7 @@ static hf_register_info update_features_request_fields[] = {
         "Permission: 1 upgrade only, 2 downgrade if nothing is lost, 3 downgrade in any case", HFILL } },
     { &hf_update_features_request_timeout_ms,
       { "timeoutMs", "kafka.timeout",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "How long the controller may take to process the request, in ms", HFILL } },
     { &hf_update_features_request_feature_updates,
       { "FeatureUpdates", "kafka.update_features_request.feature_updates",
@@ -108,6 +108,11 @@ static int *const update_features_request_trees[] = {
     &ett_update_features_request,
 };
 
+static const kafka_qualified_name update_features_request_qualified_names[] = {
+    { &hf_update_features_request_timeout_ms, NULL, "kafka.update_features_request.timeout_ms" },
+    { &hf_update_features_request_validate_only, NULL, "kafka.update_features_request.validate_only" },
+};
+
 static const kafka_header_version update_features_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_update_features_request = {
@@ -123,6 +128,8 @@ const kafka_message kafka_update_features_request = {
     .fields = update_features_request_fields,
     .field_count = array_length(update_features_request_fields),
     .roles = update_features_request_roles,
+    .qualified_names = update_features_request_qualified_names,
+    .qualified_count = array_length(update_features_request_qualified_names),
     .trees = update_features_request_trees,
     .tree_count = array_length(update_features_request_trees),
 };

@@ -80,7 +80,7 @@ static hf_register_info update_features_response_fields[] = {
         "Explanation of ErrorCode (null: none)", HFILL } },
     { &hf_update_features_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_update_features_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -107,6 +107,18 @@ static int *const update_features_response_trees[] = {
     &ett_update_features_response,
 };
 
+static const kafka_qualified_name update_features_response_qualified_names[] = {
+    { &hf_update_features_response_updatable_feature_result_error_code,
+      &update_features_response_updatable_feature_result,
+      "kafka.update_features_response.updatable_feature_result.error_code" },
+    { &hf_update_features_response_updatable_feature_result_error_message,
+      &update_features_response_updatable_feature_result,
+      "kafka.update_features_response.updatable_feature_result.error_message" },
+    { &hf_update_features_response_throttle_time_ms, NULL, "kafka.update_features_response.throttle_time_ms" },
+    { &hf_update_features_response_error_code, NULL, "kafka.update_features_response.error_code" },
+    { &hf_update_features_response_error_message, NULL, "kafka.update_features_response.error_message" },
+};
+
 static const kafka_header_version update_features_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_update_features_response = {
@@ -122,6 +134,8 @@ const kafka_message kafka_update_features_response = {
     .fields = update_features_response_fields,
     .field_count = array_length(update_features_response_fields),
     .roles = update_features_response_roles,
+    .qualified_names = update_features_response_qualified_names,
+    .qualified_count = array_length(update_features_response_qualified_names),
     .trees = update_features_response_trees,
     .tree_count = array_length(update_features_response_trees),
 };

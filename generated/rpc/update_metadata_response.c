@@ -40,6 +40,10 @@ static int *const update_metadata_response_trees[] = {
     &ett_update_metadata_response,
 };
 
+static const kafka_qualified_name update_metadata_response_qualified_names[] = {
+    { &hf_update_metadata_response_error_code, NULL, "kafka.update_metadata_response.error_code" },
+};
+
 static const kafka_header_version update_metadata_response_headers[] = { { 0, 0 }, { 6, 1 } };
 
 const kafka_message kafka_update_metadata_response = {
@@ -56,6 +60,8 @@ const kafka_message kafka_update_metadata_response = {
     .fields = update_metadata_response_fields,
     .field_count = array_length(update_metadata_response_fields),
     .roles = update_metadata_response_roles,
+    .qualified_names = update_metadata_response_qualified_names,
+    .qualified_count = array_length(update_metadata_response_qualified_names),
     .trees = update_metadata_response_trees,
     .tree_count = array_length(update_metadata_response_trees),
 };

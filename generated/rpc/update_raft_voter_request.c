@@ -146,6 +146,15 @@ static int *const update_raft_voter_request_trees[] = {
     &ett_update_raft_voter_request,
 };
 
+static const kafka_qualified_name update_raft_voter_request_qualified_names[] = {
+    { &hf_update_raft_voter_request_listener_name, &update_raft_voter_request_listener,
+      "kafka.update_raft_voter_request.listener.name" },
+    { &hf_update_raft_voter_request_listener_host, &update_raft_voter_request_listener,
+      "kafka.update_raft_voter_request.listener.host" },
+    { &hf_update_raft_voter_request_cluster_id, NULL, "kafka.update_raft_voter_request.cluster_id" },
+    { &hf_update_raft_voter_request_voter_id, NULL, "kafka.update_raft_voter_request.voter_id" },
+};
+
 static const kafka_header_version update_raft_voter_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_update_raft_voter_request = {
@@ -161,6 +170,8 @@ const kafka_message kafka_update_raft_voter_request = {
     .fields = update_raft_voter_request_fields,
     .field_count = array_length(update_raft_voter_request_fields),
     .roles = update_raft_voter_request_roles,
+    .qualified_names = update_raft_voter_request_qualified_names,
+    .qualified_count = array_length(update_raft_voter_request_qualified_names),
     .trees = update_raft_voter_request_trees,
     .tree_count = array_length(update_raft_voter_request_trees),
 };

@@ -85,7 +85,7 @@ static hf_register_info update_raft_voter_response_fields[] = {
       { "Port", "kafka.port", FT_INT32, BASE_DEC, NULL, 0, "TCP port to connect to", HFILL } },
     { &hf_update_raft_voter_response_throttle_time_ms,
       { "ThrottleTimeMs", "kafka.throttle_time",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "Pause imposed on the client because it exceeded a quota, in ms (0: none)", HFILL } },
     { &hf_update_raft_voter_response_error_code,
       { "ErrorCode", "kafka.error",
@@ -108,6 +108,17 @@ static int *const update_raft_voter_response_trees[] = {
     &ett_update_raft_voter_response,
 };
 
+static const kafka_qualified_name update_raft_voter_response_qualified_names[] = {
+    { &hf_update_raft_voter_response_current_leader_leader_id, &update_raft_voter_response_current_leader,
+      "kafka.update_raft_voter_response.current_leader.leader_id" },
+    { &hf_update_raft_voter_response_current_leader_host, &update_raft_voter_response_current_leader,
+      "kafka.update_raft_voter_response.current_leader.host" },
+    { &hf_update_raft_voter_response_current_leader_port, &update_raft_voter_response_current_leader,
+      "kafka.update_raft_voter_response.current_leader.port" },
+    { &hf_update_raft_voter_response_throttle_time_ms, NULL, "kafka.update_raft_voter_response.throttle_time_ms" },
+    { &hf_update_raft_voter_response_error_code, NULL, "kafka.update_raft_voter_response.error_code" },
+};
+
 static const kafka_header_version update_raft_voter_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_update_raft_voter_response = {
@@ -123,6 +134,8 @@ const kafka_message kafka_update_raft_voter_response = {
     .fields = update_raft_voter_response_fields,
     .field_count = array_length(update_raft_voter_response_fields),
     .roles = update_raft_voter_response_roles,
+    .qualified_names = update_raft_voter_response_qualified_names,
+    .qualified_count = array_length(update_raft_voter_response_qualified_names),
     .trees = update_raft_voter_response_trees,
     .tree_count = array_length(update_raft_voter_response_trees),
 };

@@ -168,6 +168,16 @@ static int *const vote_request_trees[] = {
     &ett_vote_request,
 };
 
+static const kafka_qualified_name vote_request_qualified_names[] = {
+    { &hf_vote_request_partition_data_partition_index, &vote_request_partition_data,
+      "kafka.vote_request.partition_data.partition_index" },
+    { &hf_vote_request_partition_data_replica_id, &vote_request_partition_data,
+      "kafka.vote_request.partition_data.replica_id" },
+    { &hf_vote_request_topic_data_topic_name, &vote_request_topic_data, "kafka.vote_request.topic_data.topic_name" },
+    { &hf_vote_request_cluster_id, NULL, "kafka.vote_request.cluster_id" },
+    { &hf_vote_request_voter_id, NULL, "kafka.vote_request.voter_id" },
+};
+
 static const kafka_header_version vote_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_vote_request = {
@@ -183,6 +193,8 @@ const kafka_message kafka_vote_request = {
     .fields = vote_request_fields,
     .field_count = array_length(vote_request_fields),
     .roles = vote_request_roles,
+    .qualified_names = vote_request_qualified_names,
+    .qualified_count = array_length(vote_request_qualified_names),
     .trees = vote_request_trees,
     .tree_count = array_length(vote_request_trees),
 };

@@ -197,6 +197,20 @@ static int *const vote_response_trees[] = {
     &ett_vote_response,
 };
 
+static const kafka_qualified_name vote_response_qualified_names[] = {
+    { &hf_vote_response_partition_data_partition_index, &vote_response_partition_data,
+      "kafka.vote_response.partition_data.partition_index" },
+    { &hf_vote_response_partition_data_error_code, &vote_response_partition_data,
+      "kafka.vote_response.partition_data.error_code" },
+    { &hf_vote_response_partition_data_leader_id, &vote_response_partition_data,
+      "kafka.vote_response.partition_data.leader_id" },
+    { &hf_vote_response_topic_data_topic_name, &vote_response_topic_data, "kafka.vote_response.topic_data.topic_name" },
+    { &hf_vote_response_node_endpoint_node_id, &vote_response_node_endpoint,
+      "kafka.vote_response.node_endpoint.node_id" },
+    { &hf_vote_response_node_endpoint_host, &vote_response_node_endpoint, "kafka.vote_response.node_endpoint.host" },
+    { &hf_vote_response_error_code, NULL, "kafka.vote_response.error_code" },
+};
+
 static const kafka_header_version vote_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_vote_response = {
@@ -212,6 +226,8 @@ const kafka_message kafka_vote_response = {
     .fields = vote_response_fields,
     .field_count = array_length(vote_response_fields),
     .roles = vote_response_roles,
+    .qualified_names = vote_response_qualified_names,
+    .qualified_count = array_length(vote_response_qualified_names),
     .trees = vote_response_trees,
     .tree_count = array_length(vote_response_trees),
 };

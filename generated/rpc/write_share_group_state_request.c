@@ -200,6 +200,16 @@ static int *const write_share_group_state_request_trees[] = {
     &ett_write_share_group_state_request,
 };
 
+static const kafka_qualified_name write_share_group_state_request_qualified_names[] = {
+    { &hf_write_share_group_state_request_state_batch_first_offset, &write_share_group_state_request_state_batch,
+      "kafka.write_share_group_state_request.state_batch.first_offset" },
+    { &hf_write_share_group_state_request_partition_data_partition, &write_share_group_state_request_partition_data,
+      "kafka.write_share_group_state_request.partition_data.partition" },
+    { &hf_write_share_group_state_request_write_state_data_topic_id, &write_share_group_state_request_write_state_data,
+      "kafka.write_share_group_state_request.write_state_data.topic_id" },
+    { &hf_write_share_group_state_request_group_id, NULL, "kafka.write_share_group_state_request.group_id" },
+};
+
 static const kafka_header_version write_share_group_state_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_write_share_group_state_request = {
@@ -216,6 +226,8 @@ const kafka_message kafka_write_share_group_state_request = {
     .fields = write_share_group_state_request_fields,
     .field_count = array_length(write_share_group_state_request_fields),
     .roles = write_share_group_state_request_roles,
+    .qualified_names = write_share_group_state_request_qualified_names,
+    .qualified_count = array_length(write_share_group_state_request_qualified_names),
     .trees = write_share_group_state_request_trees,
     .tree_count = array_length(write_share_group_state_request_trees),
 };

@@ -123,6 +123,21 @@ static int *const write_share_group_state_response_trees[] = {
     &ett_write_share_group_state_response,
 };
 
+static const kafka_qualified_name write_share_group_state_response_qualified_names[] = {
+    { &hf_write_share_group_state_response_partition_result_partition,
+      &write_share_group_state_response_partition_result,
+      "kafka.write_share_group_state_response.partition_result.partition" },
+    { &hf_write_share_group_state_response_partition_result_error_code,
+      &write_share_group_state_response_partition_result,
+      "kafka.write_share_group_state_response.partition_result.error_code" },
+    { &hf_write_share_group_state_response_partition_result_error_message,
+      &write_share_group_state_response_partition_result,
+      "kafka.write_share_group_state_response.partition_result.error_message" },
+    { &hf_write_share_group_state_response_write_state_result_topic_id,
+      &write_share_group_state_response_write_state_result,
+      "kafka.write_share_group_state_response.write_state_result.topic_id" },
+};
+
 static const kafka_header_version write_share_group_state_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_write_share_group_state_response = {
@@ -140,6 +155,8 @@ const kafka_message kafka_write_share_group_state_response = {
     .fields = write_share_group_state_response_fields,
     .field_count = array_length(write_share_group_state_response_fields),
     .roles = write_share_group_state_response_roles,
+    .qualified_names = write_share_group_state_response_qualified_names,
+    .qualified_count = array_length(write_share_group_state_response_qualified_names),
     .trees = write_share_group_state_response_trees,
     .tree_count = array_length(write_share_group_state_response_trees),
 };

@@ -147,6 +147,22 @@ static int *const write_txn_markers_request_trees[] = {
     &ett_write_txn_markers_request,
 };
 
+static const kafka_qualified_name write_txn_markers_request_qualified_names[] = {
+    { &hf_write_txn_markers_request_writable_txn_marker_topic_name,
+      &write_txn_markers_request_writable_txn_marker_topic,
+      "kafka.write_txn_markers_request.writable_txn_marker_topic.name" },
+    { &hf_write_txn_markers_request_writable_txn_marker_topic_partition_indexes,
+      &write_txn_markers_request_writable_txn_marker_topic,
+      "kafka.write_txn_markers_request.writable_txn_marker_topic.partition_indexes" },
+    { &hf_write_txn_markers_request_writable_txn_marker_producer_id, &write_txn_markers_request_writable_txn_marker,
+      "kafka.write_txn_markers_request.writable_txn_marker.producer_id" },
+    { &hf_write_txn_markers_request_writable_txn_marker_producer_epoch, &write_txn_markers_request_writable_txn_marker,
+      "kafka.write_txn_markers_request.writable_txn_marker.producer_epoch" },
+    { &hf_write_txn_markers_request_writable_txn_marker_coordinator_epoch,
+      &write_txn_markers_request_writable_txn_marker,
+      "kafka.write_txn_markers_request.writable_txn_marker.coordinator_epoch" },
+};
+
 static const kafka_header_version write_txn_markers_request_headers[] = { { 0, 1 }, { 1, 2 } };
 
 const kafka_message kafka_write_txn_markers_request = {
@@ -162,6 +178,8 @@ const kafka_message kafka_write_txn_markers_request = {
     .fields = write_txn_markers_request_fields,
     .field_count = array_length(write_txn_markers_request_fields),
     .roles = write_txn_markers_request_roles,
+    .qualified_names = write_txn_markers_request_qualified_names,
+    .qualified_count = array_length(write_txn_markers_request_qualified_names),
     .trees = write_txn_markers_request_trees,
     .tree_count = array_length(write_txn_markers_request_trees),
 };

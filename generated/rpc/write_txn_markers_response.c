@@ -153,6 +153,21 @@ static int *const write_txn_markers_response_trees[] = {
     &ett_write_txn_markers_response,
 };
 
+static const kafka_qualified_name write_txn_markers_response_qualified_names[] = {
+    { &hf_write_txn_markers_response_writable_txn_marker_partition_result_partition_index,
+      &write_txn_markers_response_writable_txn_marker_partition_result,
+      "kafka.write_txn_markers_response.writable_txn_marker_partition_result.partition_index" },
+    { &hf_write_txn_markers_response_writable_txn_marker_partition_result_error_code,
+      &write_txn_markers_response_writable_txn_marker_partition_result,
+      "kafka.write_txn_markers_response.writable_txn_marker_partition_result.error_code" },
+    { &hf_write_txn_markers_response_writable_txn_marker_topic_result_name,
+      &write_txn_markers_response_writable_txn_marker_topic_result,
+      "kafka.write_txn_markers_response.writable_txn_marker_topic_result.name" },
+    { &hf_write_txn_markers_response_writable_txn_marker_result_producer_id,
+      &write_txn_markers_response_writable_txn_marker_result,
+      "kafka.write_txn_markers_response.writable_txn_marker_result.producer_id" },
+};
+
 static const kafka_header_version write_txn_markers_response_headers[] = { { 0, 0 }, { 1, 1 } };
 
 const kafka_message kafka_write_txn_markers_response = {
@@ -168,6 +183,8 @@ const kafka_message kafka_write_txn_markers_response = {
     .fields = write_txn_markers_response_fields,
     .field_count = array_length(write_txn_markers_response_fields),
     .roles = write_txn_markers_response_roles,
+    .qualified_names = write_txn_markers_response_qualified_names,
+    .qualified_count = array_length(write_txn_markers_response_qualified_names),
     .trees = write_txn_markers_response_trees,
     .tree_count = array_length(write_txn_markers_response_trees),
 };

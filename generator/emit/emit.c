@@ -75,7 +75,7 @@ has_info(const message *m, const names *n)
 }
 
 static void
-emit_constant(writer *w, const message *m, const names *n)
+emit_constant(writer *w, const message *m, const names *n, bool has_qualified_names)
 {
     g_autofree char *valid = versions_initializer(m->valid);
     g_autofree char *flexible = versions_initializer(m->flexible);
@@ -105,6 +105,10 @@ emit_constant(writer *w, const message *m, const names *n)
     writer_line(w, ".fields = %s_fields,", c_name);
     writer_line(w, ".field_count = array_length(%s_fields),", c_name);
     writer_line(w, ".roles = %s_roles,", c_name);
+    if (has_qualified_names) {
+        writer_line(w, ".qualified_names = %s_qualified_names,", c_name);
+        writer_line(w, ".qualified_count = array_length(%s_qualified_names),", c_name);
+    }
     writer_line(w, ".trees = %s_trees,", c_name);
     writer_line(w, ".tree_count = array_length(%s_trees),", c_name);
     writer_outdent(w);
@@ -135,8 +139,9 @@ emit_message(const message *m, const names *n, output *o)
     for (unsigned i = 0; i < parts->len; i++)
         emit_part(w, parts->pdata[i], n);
     emit_registration(w, m, n);
+    bool has_qualified_names = emit_qualified_names(w, m);
     emit_headers(w, m);
-    emit_constant(w, m, n);
+    emit_constant(w, m, n, has_qualified_names);
 
     output_add(o, file, w);
 }

@@ -16,6 +16,8 @@ void emit_variables(writer *w, const message *m);
 void emit_bits(writer *w, const message *m);
 /** The arrays with which a message's fields and trees are registered. */
 void emit_registration(writer *w, const message *m, const names *n);
+/** The qualified names of the fields that are registered under another name. False if there are none. */
+bool emit_qualified_names(writer *w, const message *m);
 
 /* structs.c */
 /** The function that reads a message or struct, that for its tagged fields, and a struct's constant. */

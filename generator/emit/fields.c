@@ -178,3 +178,42 @@ emit_registration(writer *w, const message *m, const names *n)
     writer_line(w, "};");
     writer_blank(w);
 }
+
+/* A row of the table, unless `filter` is NULL. The first row opens the table. */
+static void
+emit_qualified_name(writer *w, const part *p, const field *f, const char *suffix, const char *filter, unsigned *count)
+{
+    if (!filter)
+        return;
+    if ((*count)++ == 0)
+        writer_line(w, "static const kafka_qualified_name %s_qualified_names[] = {", p->message->c_name);
+
+    g_autofree char *hf = g_strconcat("&hf_", f->c_name, suffix, NULL);
+    g_autofree char *owner = p->structure ? g_strconcat("&", p->c_name, NULL) : g_strdup("NULL");
+    g_autofree char *name = writer_quote(filter);
+
+    writer_indent(w);
+    writer_list(w, "{ ", (const char *const[]){ hf, owner, name, NULL }, " },");
+    writer_outdent(w);
+}
+
+bool
+emit_qualified_names(writer *w, const message *m)
+{
+    g_autoptr(GPtrArray) parts = message_parts(m);
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < parts->len; i++) {
+        g_autoptr(GPtrArray) items = part_items(parts->pdata[i]);
+        for (unsigned j = 0; j < items->len; j++) {
+            const field *f = items->pdata[j];
+            emit_qualified_name(w, parts->pdata[i], f, "_count", f->qualified_count_filter, &count);
+            emit_qualified_name(w, parts->pdata[i], f, "", f->qualified_filter, &count);
+        }
+    }
+    if (count > 0) {
+        writer_line(w, "};");
+        writer_blank(w);
+    }
+    return count > 0;
+}

@@ -82,8 +82,10 @@ messages_header(const GPtrArray *messages, const names *n)
     writer_line(w, "#define KAFKA_MESSAGES_H");
     writer_blank(w);
     writer_line(w, "#include \"records/records.h\"");
+    writer_line(w, "#include \"types/arrays.h\"");
     writer_line(w, "#include \"types/labels.h\"");
-    writer_line(w, "#include \"types/reader.h\"");
+    writer_line(w, "#include \"types/numbers.h\"");
+    writer_line(w, "#include \"types/strings.h\"");
     writer_blank(w);
     for (unsigned i = 0; i < messages->len; i++)
         writer_line(w, "extern const kafka_message kafka_%s;", ((const message *)messages->pdata[i])->c_name);

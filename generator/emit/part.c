@@ -191,13 +191,13 @@ format_base(const names *n, const char *format, char **strings)
         *strings = g_strdup("CF_FUNC(kafka_format_offset_time)");
         return "BASE_CUSTOM";
     case FORMAT_MS:
-        *strings = g_strdup("UNS(&units_milliseconds)");
+        *strings = g_strdup("UNS(&kafka_units_milliseconds)");
         return "BASE_DEC|BASE_UNIT_STRING";
     case FORMAT_SECONDS:
-        *strings = g_strdup("UNS(&units_second_seconds)");
+        *strings = g_strdup("UNS(&kafka_units_seconds)");
         return "BASE_DEC|BASE_UNIT_STRING";
     case FORMAT_BYTES:
-        *strings = g_strdup("UNS(&units_byte_bytes)");
+        *strings = g_strdup("UNS(&kafka_units_bytes)");
         return "BASE_DEC|BASE_UNIT_STRING";
     case FORMAT_TEXT:
         return "BASE_NONE|BASE_SHOW_UTF_8_PRINTABLE";

@@ -101,6 +101,8 @@ field_free(field *f)
     g_free(f->label);
     g_free(f->c_name);
     g_free(f->filter);
+    g_free(f->qualified_filter);
+    g_free(f->qualified_count_filter);
     g_free(f->count_filter);
     g_free(f->blurb);
     g_free(f);

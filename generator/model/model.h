@@ -87,6 +87,8 @@ typedef struct {
     char *c_name;                       /* hf_<c_name> */
     char *filter;                       /* kafka.fetch_request.session_id, or kafka.topic_id: see aliases.json */
     char *count_filter;                 /* of the number of elements, if these have items; or NULL */
+    char *qualified_filter;             /* kafka.fetch_request.fetch_topic.topic_id, if `filter` differs; or NULL */
+    char *qualified_count_filter;       /* the same for `count_filter` */
     char *blurb;                        /* from the glossary, or of the alias */
     const char *role;                   /* a role's name ("topic_name"), or NULL; borrowed from the names */
     const char *format;                 /* how a number is shown: an enumeration's or bit set's name, a unit, or NULL */

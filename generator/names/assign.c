@@ -6,6 +6,7 @@
 
 #include "assign.h"
 #include "check.h"
+#include "qualified.h"
 
 #include <string.h>
 
@@ -303,19 +304,6 @@ take_functions(const context *c, place at, const char *c_name)
     take_identifier(c, at, NULL, "dissect_", c_name, "_tagged");
 }
 
-/* FetchRequestTopic of FetchRequest is "topic", if names.json has no other name for it. */
-static char *
-last_part(const context *c, const structure *s)
-{
-    const char *given = names_text(c->names->structs, c->where, ATTRIBUTE_FILTER);
-    size_t length = strlen(c->message->name);
-
-    if (given)
-        return g_strdup(given);
-    bool repeats = g_str_has_prefix(s->name, c->message->name) && s->name[length] != '\0';
-    return names_snake(c->names, repeats ? s->name + length : s->name);
-}
-
 static void
 name_structure(context *c, structure *s)
 {
@@ -323,7 +311,8 @@ name_structure(context *c, structure *s)
 
     c->structure = s;
     c->where = where;
-    g_autofree char *last = last_part(c, s);
+    const char *given = names_text(c->names->structs, where, ATTRIBUTE_FILTER);
+    g_autofree char *last = given ? g_strdup(given) : default_struct_name(c->message, s, c->names);
     s->c_name = g_strdup_printf("%s_%s", c->message->c_name, last);
     s->filter = g_strdup_printf("%s.%s", c->message->filter, last);
 
@@ -368,11 +357,13 @@ name_message(context *c, message *m)
     take_identifier(c, m->at, NULL, "hf_", m->c_name, "");
     take_identifier(c, m->at, NULL, "", m->c_name, "_fields");
     take_identifier(c, m->at, NULL, "", m->c_name, "_trees");
+    take_identifier(c, m->at, NULL, "", m->c_name, "_qualified_names");
     take_identifier(c, m->at, NULL, "", m->c_name, "_headers");
     take_filter(c, m->at, NULL, m->filter, "", false);
     name_fields(c, m->fields, m->c_name, m->filter);
     for (unsigned i = 0; i < m->structures->len; i++)
         name_structure(c, m->structures->pdata[i]);
+    assign_qualified_names(m, c->names);
 }
 
 static void

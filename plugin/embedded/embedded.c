@@ -6,6 +6,7 @@
 
 #include "embedded.h"
 
+#include "types/numbers.h"
 #include "types/reader.h"
 #include "wireshark/builtin.h"
 #include "wireshark/registrar.h"

@@ -11,6 +11,7 @@
 #include "group_protocols.h"
 #include "topic_dissectors.h"
 #include "types/lengths.h"
+#include "types/numbers.h"
 #include "types/reader.h"
 #include "types/text.h"
 #include "values/registry.h"

@@ -34,7 +34,7 @@ static hf_register_info message_fields[] = {
     { &hf_checksum,
       { "CHECKSUM", "kafka.legacy.message.checksum", FT_UINT32, BASE_HEX, NULL, 0, "CRC-32 of the payload", HFILL } },
     { &hf_checksum_status,
-      { "CHECKSUM status", "kafka.legacy.message.checksum.status", FT_UINT8, BASE_NONE, VALS(proto_checksum_vals), 0,
+      { "CHECKSUM status", "kafka.legacy.message.checksum.status", FT_UINT8, BASE_NONE, VALS(kafka_checksum_statuses), 0,
         "Status of the CRC-32 check", HFILL } },
     { &hf_partial,
       { "Partial MESSAGE", "kafka.legacy.message.partial", FT_BYTES, BASE_NONE, NULL, 0,

@@ -9,6 +9,7 @@
 #include <inttypes.h>
 
 #include "packet.h"
+#include "types/numbers.h"
 #include "wireshark/builtin.h"
 #include "wireshark/registrar.h"
 

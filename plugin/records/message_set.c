@@ -207,7 +207,7 @@ kafka_show_cut_message(const kafka_reader *outer, proto_tree *tree)
 
 static hf_register_info fields[] = {
     { &hf_crc_status,
-      { "CRC status", "kafka.message.crc.status", FT_UINT8, BASE_NONE, VALS(proto_checksum_vals), 0,
+      { "CRC status", "kafka.message.crc.status", FT_UINT8, BASE_NONE, VALS(kafka_checksum_statuses), 0,
         "Status of the CRC-32 check (message formats 0 and 1)", HFILL } },
 };
 

@@ -350,7 +350,7 @@ kafka_show_cut_batch(const kafka_reader *outer, proto_tree *tree)
 
 static hf_register_info fields[] = {
     { &hf_crc_status,
-      { "CRC status", "kafka.record_batch.crc.status", FT_UINT8, BASE_NONE, VALS(proto_checksum_vals), 0,
+      { "CRC status", "kafka.record_batch.crc.status", FT_UINT8, BASE_NONE, VALS(kafka_checksum_statuses), 0,
         "Status of the CRC-32C check", HFILL } },
     { &hf_compressed,
       { "compressed records", "kafka.record_batch.compressed", FT_BYTES, BASE_NONE, NULL, 0,

@@ -46,7 +46,7 @@ add_hidden(proto_tree *tree, const header_field_info *field, tvbuff_t *tvb, cons
         item = proto_tree_add_string(tree, hf, tvb, start, length,
                                      kafka_text_at(PTREE_DATA(tree)->pinfo->pool, tvb, value->offset, length));
         break;
-    case FT_BYTES: case FT_GUID:
+    case FT_BYTES: case FT_GUID: case FT_DOUBLE:
         item = proto_tree_add_item(tree, hf, tvb, start, length, ENC_BIG_ENDIAN);
         break;
     default:

@@ -4,11 +4,14 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "arrays.h"
+
 #include <epan/exceptions.h>
 
 #include "aliases.h"
 #include "fields.h"
 #include "lengths.h"
+#include "numbers.h"
 #include "references.h"
 #include "summary.h"
 #include "wireshark/item_limit.h"
@@ -33,6 +36,9 @@ open_array(kafka_reader *r, proto_tree *tree, int hf, bool nullable, length_kind
     if (tree) {
         if (proto_field_is_referenced(tree, hf))
             open->item = proto_tree_add_int(tree, hf, r->tvb, (int)open->start, (int)prefix, count);
+        if (G_UNLIKELY(kafka_have_qualified_names))
+            kafka_add_qualified_item(tree, r->message, r->structure, r->tvb,
+                                     &(kafka_value){ open->start, (int32_t)prefix, count, open->item, hf });
         if (is_visible(tree)) {
             open->tree = proto_item_add_subtree(open->item, ett_kafka_array);
             if (count == NULL_LENGTH)
@@ -114,9 +120,11 @@ struct_element(kafka_reader *r, open_item *open, const kafka_struct *structure, 
 {
     proto_tree *tree = tree_of_element(r, open);
     kafka_summary *outer = r->summary;
+    const kafka_struct *parent = r->structure;
     uint32_t around = r->element;
 
     r->element = r->offset;
+    r->structure = structure;
     if (is_visible(tree))
         visible_element(r, tree, structure, i, is_only);
     else {
@@ -128,6 +136,7 @@ struct_element(kafka_reader *r, open_item *open, const kafka_struct *structure, 
         kafka_close_item(r, &element);
     }
     r->summary = outer;
+    r->structure = parent;
     r->element = around;
 }
 
@@ -278,9 +287,12 @@ static void
 read_struct(kafka_reader *r, proto_tree *tree, const kafka_struct *structure)
 {
     kafka_summary *summary = r->summary;
+    const kafka_struct *parent = r->structure;
 
     r->summary = NULL;
+    r->structure = structure;
     structure->dissect(r, tree);
+    r->structure = parent;
     r->summary = summary;
 }
 

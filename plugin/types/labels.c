@@ -10,6 +10,18 @@
 #include <inttypes.h>
 
 const unit_name_string kafka_units_elements = { " element", " elements" };
+const unit_name_string kafka_units_milliseconds = { "ms", NULL };
+const unit_name_string kafka_units_seconds = { " second", " seconds" };
+const unit_name_string kafka_units_bytes = { " byte", " bytes" };
+
+const value_string kafka_checksum_statuses[] = {
+    { PROTO_CHECKSUM_E_BAD, "Bad" },
+    { PROTO_CHECKSUM_E_GOOD, "Good" },
+    { PROTO_CHECKSUM_E_UNVERIFIED, "Unverified" },
+    { PROTO_CHECKSUM_E_NOT_PRESENT, "Not present" },
+    { PROTO_CHECKSUM_E_ILLEGAL, "Illegal" },
+    { 0, NULL },
+};
 
 nstime_t
 kafka_time_of(int64_t ms)

@@ -52,4 +52,11 @@ void kafka_format_uuid(char *out, const uint8_t *bytes);
 /** "1 element", "2 elements". */
 extern const unit_name_string kafka_units_elements;
 
+/*
+ * Equivalents of Wireshark's units and of proto_checksum_vals. On Windows, the address of data in another DLL is not a
+ * constant, so field tables cannot refer to the originals.
+ */
+extern const unit_name_string kafka_units_milliseconds, kafka_units_seconds, kafka_units_bytes;
+extern const value_string kafka_checksum_statuses[];
+
 #endif

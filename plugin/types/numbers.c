@@ -4,6 +4,8 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "numbers.h"
+
 #include "filter_names.h"
 #include "labels.h"
 #include "lengths.h"
@@ -164,25 +166,6 @@ kafka_uuid(kafka_reader *r, proto_tree *tree, int hf, kafka_role role)
         proto_item_append_text(item, " (%s)", text);
     }
     kafka_field_read(r, tree, role, &(kafka_value){ start, 16, 0, item, hf });
-}
-
-bool
-kafka_peek_varint(kafka_reader *r, proto_tree *tree, int hf, unsigned bits, uint64_t *value, uint32_t *length)
-{
-    uint32_t longest = (bits + 6) / 7;
-
-    if (!has_bytes(r, tree, hf, 1))
-        return false;
-    *length = tvb_get_varint(r->tvb, (int)r->offset, MIN(longest, left(r)), value, ENC_VARINT_PROTOBUF);
-    if (*length == 0 && left(r) < longest)
-        return has_bytes(r, tree, hf, left(r) + 1);
-
-    bool fits =
-        *length > 0 &&
-        (*length < longest || tvb_get_uint8(r->tvb, (int)(r->offset + longest - 1)) >> (bits - 7 * (longest - 1)) == 0);
-    if (!fits)
-        FAIL(r, tree, hf, KAFKA_BAD_VARINT, "varint longer than %u bits", bits);
-    return fits;
 }
 
 void

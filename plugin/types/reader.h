@@ -18,8 +18,8 @@
 #include "wireshark/referenced.h"
 
 /*
- * The generated functions call what is declared here, and nothing else. A
- * reader stands at an offset of one message. Each function below takes one
+ * The generated functions call those in numbers.h, strings.h and arrays.h. A
+ * reader stands at an offset of one message. Each of these functions takes one
  * field off it: it checks the field's length against what is left of the
  * message before it reads or loops, shows the field under `tree` if there is
  * one, calls the role callback for fields that have a role, and moves on.
@@ -66,6 +66,7 @@ struct kafka_reader {
     uint16_t listening;                 /* … and which of them listen to this message; 0: nobody */
     kafka_summary *summary;             /* of the struct that is read; NULL: its item is not visible */
     const kafka_message *message;       /* whose fields are read */
+    const kafka_struct *structure;      /* the innermost one being read, if there is a tree; NULL: none */
     kafka_references *references; /* what has to be shown: see references.h; NULL: all */
     const char *topic;                  /* of the fields being read, as far as there is a tree; NULL: not known */
     kafka_role decided_role;            /* the second role of fields in kafka_decided_roles; KAFKA_NO_ROLE: none */
@@ -76,79 +77,6 @@ struct kafka_reader {
     bool is_produced;                   /* records are on the way to the broker, which gives them their offsets … */
     int64_t assigned_offset;            /* … from this one on; KAFKA_NO_OFFSET: no response has said it */
 };
-
-/* Simple types; those that most messages have are defined below. */
-void kafka_bool(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-void kafka_int8(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-static inline void kafka_int16(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-static inline void kafka_int32(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-static inline void kafka_int64(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-void kafka_uint16(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-void kafka_uint32(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-void kafka_float64(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-void kafka_uuid(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-/* Zig-zag varints, as in records: up to 5 and up to 10 bytes. */
-void kafka_varint(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-void kafka_varlong(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-/* Integers whose bits mean something: the items of those are below the number's, over the same bytes. */
-void kafka_bits8(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, const kafka_bits *bits);
-void kafka_bits16(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, const kafka_bits *bits);
-void kafka_bits32(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, const kafka_bits *bits);
-
-/* With a length before them; compact if the version is flexible. The item covers the length and the content. */
-void kafka_string(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-void kafka_nullable_string(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-void kafka_bytes(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-void kafka_nullable_bytes(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-/* The same with a length that is an int16, an int32 or a zig-zag varint, whatever the version: "length" of a field. */
-void kafka_string_int16(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-void kafka_nullable_string_int16(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-void kafka_string_int32(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-void kafka_nullable_string_int32(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-void kafka_string_varint(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-void kafka_nullable_string_varint(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-void kafka_bytes_int16(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-void kafka_nullable_bytes_int16(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-void kafka_bytes_int32(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-void kafka_nullable_bytes_int32(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-void kafka_bytes_varint(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-void kafka_nullable_bytes_varint(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-/* All bytes up to r->end, without a length. */
-void kafka_bytes_rest(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-
-/*
- * Arrays: an item with the number of elements (-1: null) that covers all, under
- * it the length as it is on the wire, then the elements. `hf` is an FT_INT32.
- */
-void kafka_array(kafka_reader *r, proto_tree *tree, int hf, kafka_element element, int hf_element, kafka_role role);
-void kafka_nullable_array(kafka_reader *r, proto_tree *tree, int hf, kafka_element element, int hf_element,
-                          kafka_role role);
-void kafka_structs(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure);
-void kafka_nullable_structs(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure);
-void kafka_structs_int16(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure);
-void kafka_nullable_structs_int16(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure);
-void kafka_structs_int32(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure);
-void kafka_nullable_structs_int32(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure);
-void kafka_structs_varint(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure);
-void kafka_nullable_structs_varint(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure);
-/* As many as there are up to r->end, without a number before them; `hf` is an FT_NONE. */
-void kafka_structs_rest(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure);
-
-/*
- * One struct, an FT_NONE. A nullable one has a marker byte before it: -1 null, 1 present (KIP-893); as a tagged field
- * an unsigned varint: 0 null, 1 present.
- */
-void kafka_one_struct(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure);
-void kafka_nullable_struct(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure);
-void kafka_nullable_struct_tagged(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure);
-
-/**
- * The tagged fields that end a struct (KIP-482); nothing in a version that is
- * not flexible. `tagged` shows those that the schema knows and may be NULL; the
- * others are shown as bytes. A known field that does not fill its size exactly
- * is a violation.
- */
-static inline void kafka_tagged_fields(kafka_reader *r, proto_tree *tree, kafka_dissect_tagged tagged);
 
 /* ------------------------------------------------------------------------------------------ fields without a tree */
 
@@ -199,44 +127,6 @@ kafka_pass_over(kafka_reader *r, const proto_tree *tree, kafka_role role, uint32
         return false;
     r->offset += length;
     return true;
-}
-
-/* The same fields, read and shown. */
-void kafka_read_int16(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-void kafka_read_int32(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-void kafka_read_int64(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
-void kafka_read_tagged_fields(kafka_reader *r, proto_tree *tree, kafka_dissect_tagged tagged);
-
-static inline void
-kafka_int16(kafka_reader *r, proto_tree *tree, int hf, kafka_role role)
-{
-    if (!kafka_pass_over(r, tree, role, 2))
-        kafka_read_int16(r, tree, hf, role);
-}
-
-static inline void
-kafka_int32(kafka_reader *r, proto_tree *tree, int hf, kafka_role role)
-{
-    if (!kafka_pass_over(r, tree, role, 4))
-        kafka_read_int32(r, tree, hf, role);
-}
-
-static inline void
-kafka_int64(kafka_reader *r, proto_tree *tree, int hf, kafka_role role)
-{
-    if (!kafka_pass_over(r, tree, role, 8))
-        kafka_read_int64(r, tree, hf, role);
-}
-
-static inline void
-kafka_tagged_fields(kafka_reader *r, proto_tree *tree, kafka_dissect_tagged tagged)
-{
-    if (!r->flexible)
-        return;
-    if (!tree && kafka_holds(r, 1) && r->data[r->offset] == 0)          /* none */
-        r->offset++;
-    else
-        kafka_read_tagged_fields(r, tree, tagged);
 }
 
 /* -------------------------------------------------------------------------------------------------- whole messages */

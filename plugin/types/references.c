@@ -6,6 +6,7 @@
 
 #include "references.h"
 
+#include "qualified_names.h"
 #include "role_fields.h"
 #include "wireshark/compat.h"
 #include "wireshark/expert.h"
@@ -17,6 +18,7 @@ typedef const hf_ref_type *mark;        /* of a field, in Wireshark's table; NUL
 struct kafka_marks {
     mark *marks;                        /* of each field and of its names across messages, field by field */
     unsigned *begin;                    /* where those of a field begin; one more, for the end of the last one */
+    bool has_qualified_names;           /* they were registered when the marks were looked up */
 };
 
 static const hf_register_info *common_fields[MOST_COMMON_FIELDS];
@@ -88,7 +90,18 @@ add_marks_of_role(wmem_array_t *marks, kafka_role role)
     add_marks_of_role(marks, (kafka_role)companions[role]);
 }
 
-/* The marks of a message's fields, looked up once. */
+static void
+add_mark_of_qualified_name(wmem_array_t *marks, const kafka_message *message, const int *hf)
+{
+    const header_field_info *field = kafka_qualified_field(message, hf);
+
+    if (field) {
+        mark one = &field->ref_type;
+        wmem_array_append_one(marks, one);
+    }
+}
+
+/* The marks of a message's fields, looked up once, and again after the qualified names are registered. */
 static const kafka_marks *
 marks_of(const kafka_message *message)
 {
@@ -98,16 +111,18 @@ marks_of(const kafka_message *message)
         found = wmem_map_new(wmem_epan_scope(), g_direct_hash, g_direct_equal);
 
     kafka_marks *all = (kafka_marks *)wmem_map_lookup(found, message);
-    if (all)
+    if (all && all->has_qualified_names == kafka_have_qualified_names)
         return all;
 
     wmem_array_t *marks = wmem_array_new(wmem_epan_scope(), sizeof(mark));
     all = wmem_new(wmem_epan_scope(), kafka_marks);
+    all->has_qualified_names = kafka_have_qualified_names;
     all->begin = wmem_alloc_array(wmem_epan_scope(), unsigned, message->field_count + 1);
     for (unsigned i = 0; i < message->field_count; i++) {
         mark own = mark_of(&message->fields[i]);
         all->begin[i] = wmem_array_get_count(marks);
         wmem_array_append_one(marks, own);
+        add_mark_of_qualified_name(marks, message, message->fields[i].p_id);
         add_marks_of_role(marks, (kafka_role)message->roles[i]);
     }
     all->begin[message->field_count] = wmem_array_get_count(marks);

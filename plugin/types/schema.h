@@ -63,6 +63,13 @@ typedef struct {
     int *ett;
 } kafka_bits;
 
+/** The second filter name of a field that is registered under a shared one: see qualified_names.h. Generated. */
+typedef struct {
+    const int *hf;
+    const kafka_struct *structure;      /* that has the field; NULL: the message itself */
+    const char *filter;
+} kafka_qualified_name;
+
 /** A message: a request, a response, a header or a record's part. Generated, constant. */
 typedef struct {
     const char *name;                   /* as in the schema: FetchRequest */
@@ -81,6 +88,8 @@ typedef struct {
     hf_register_info *fields;
     unsigned field_count;
     const uint8_t *roles;               /* of each field */
+    const kafka_qualified_name *qualified_names;
+    unsigned qualified_count;
     int *const *trees;
     unsigned tree_count;
 } kafka_message;

@@ -7,6 +7,7 @@
 #ifndef KAFKA_TYPES_SUMMARY_H
 #define KAFKA_TYPES_SUMMARY_H
 
+#include "qualified_names.h"
 #include "reader.h"
 #include "text.h"
 
@@ -44,6 +45,8 @@ void kafka_summarize_text(kafka_summary *summary, const kafka_reader *r, kafka_r
 static inline void
 kafka_field_read(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value)
 {
+    if (tree && G_UNLIKELY(kafka_have_qualified_names))
+        kafka_add_qualified_item(tree, r->message, r->structure, r->tvb, value);
     if (tree && role != KAFKA_NO_ROLE)
         kafka_report_role(r, tree, role, value);
     else if (kafka_is_heard(r, role))

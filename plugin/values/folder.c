@@ -12,6 +12,7 @@
 
 #include "avro_links.h"
 #include "avro_names.h"
+#include "wireshark/lazy_fields.h"
 
 #define MOST_FILES    20000
 #define MOST_REPORTED 10 /* files with errors that are named */
@@ -307,5 +308,5 @@ void
 kafka_handoff_schema_folder(void)
 {
     register_init_routine(read_folder);
-    proto_register_prefix("kafka", read_for_name);
+    kafka_register_lazy_fields(read_for_name);
 }

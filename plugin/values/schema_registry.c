@@ -7,6 +7,7 @@
 #include "schema_registry.h"
 
 #include "types/lengths.h"
+#include "types/numbers.h"
 #include "types/reader.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"

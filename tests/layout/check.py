@@ -5,7 +5,8 @@
 
 ARCHITECTURE.md has a table for each tree, below a heading that names it (`generator/`). The first column names its
 folders, and the files beside them, in order. A file may include and use what is in its own folder and in those above
-it; no two files may need each other, where X.c and X.h are one file; and every file must be in one of the folders.
+it; files may not depend on each other in a circle of any length, where X.c and X.h are one file; and every file must be
+in one of the folders.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -91,7 +92,7 @@ class Tree:
 
     def add_uses(self, path):
         """What a header declares may be defined in another file than the one it is named after."""
-        declared = {name for header in self.reachable_headers(path) if header.endswith('.h')
+        declared = {name for header in {path, *self.reachable_headers(path)} if header.endswith('.h')
                     for name in re.findall(r'\b[a-z_]\w*\b', self.code[header])}
         code = self.code[path]
         for start, part in [(0, code)] if path.endswith('.c') else [(m.start(), m[0]) for m in BODY.finditer(code)]:
@@ -165,6 +166,12 @@ FAULTS = {
         {'t/low/a.h': '#include "d.h"\n', 't/low/d.h': '#include "a.h"\n'}, 't/low/d.h:1: includes "low/a.h"'),
     'a circle of uses': (
         {'t/high/c.c': '#include "b.h"\n\nint\nc(void)\n{\n    return b();\n}\n'}, 't/high/b.c:6: uses c of high/c.c'),
+    'a circle of three files through an inline function': (
+        {'t/low/d.h': 'int f(void);\n\nstatic inline int\nd(void)\n{\n    return f();\n}\n',
+         't/low/e.h': '#include "d.h"\n', 't/low/f.c': '#include "e.h"\n\nint\nf(void)\n{\n    return 1;\n}\n'},
+        't/low/d.h:6: uses f of low/f.c'),
+    'a circle of nine files': (
+        {'t/low/%d.h' % i: '#include "%d.h"\n' % ((i + 1) % 9) for i in range(9)}, 't/low/8.h:1: includes "low/0.h"'),
     'a file in no known folder': ({'t/new/d.c': ''}, 't/new/d.c:1: in none'),
     'a file beside the folders': ({'t/d.c': ''}, 't/d.c:1: in none'),
 }

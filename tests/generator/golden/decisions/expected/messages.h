@@ -8,8 +8,10 @@
 #define KAFKA_MESSAGES_H
 
 #include "records/records.h"
+#include "types/arrays.h"
 #include "types/labels.h"
-#include "types/reader.h"
+#include "types/numbers.h"
+#include "types/strings.h"
 
 extern const kafka_message kafka_thing;
 

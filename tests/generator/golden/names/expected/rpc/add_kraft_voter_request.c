@@ -108,7 +108,7 @@ static hf_register_info add_kraft_voter_request_fields[] = {
         "Since when", HFILL } },
     { &hf_add_kraft_voter_request_voter_timeout_ms,
       { "TimeoutMs", "kafka.add_kraft_voter_request.voter.timeout_ms",
-        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&units_milliseconds), 0,
+        FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_milliseconds), 0,
         "How long at most", HFILL } },
     { &hf_add_kraft_voter_request_voter_retry_ms,
       { "RetryMs", "kafka.add_kraft_voter_request.voter.retry_ms",
@@ -116,11 +116,11 @@ static hf_register_info add_kraft_voter_request_fields[] = {
         "How long to wait", HFILL } },
     { &hf_add_kraft_voter_request_voter_lifetime_seconds,
       { "LifetimeSeconds", "kafka.add_kraft_voter_request.voter.lifetime_seconds",
-        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&units_second_seconds), 0,
+        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_seconds), 0,
         "How long it lives", HFILL } },
     { &hf_add_kraft_voter_request_voter_memory_bytes,
       { "MemoryBytes", "kafka.add_kraft_voter_request.voter.memory_bytes",
-        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&units_byte_bytes), 0,
+        FT_INT64, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_bytes), 0,
         "How much memory it has", HFILL } },
     { &hf_add_kraft_voter_request_voter_checksum,
       { "Checksum", "kafka.add_kraft_voter_request.voter.checksum", FT_UINT32, BASE_HEX, NULL, 0, "A check", HFILL } },
@@ -171,6 +171,12 @@ static int *const add_kraft_voter_request_trees[] = {
     &ett_add_kraft_voter_request,
 };
 
+static const kafka_qualified_name add_kraft_voter_request_qualified_names[] = {
+    { &hf_add_kraft_voter_request_voter_name_struct_text, &add_kraft_voter_request_voter_name_struct,
+      "kafka.add_kraft_voter_request.name.text" },
+    { &hf_add_kraft_voter_request_topics, NULL, "kafka.add_kraft_voter_request.topics" },
+};
+
 static const kafka_header_version add_kraft_voter_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_add_kraft_voter_request = {
@@ -186,6 +192,8 @@ const kafka_message kafka_add_kraft_voter_request = {
     .fields = add_kraft_voter_request_fields,
     .field_count = array_length(add_kraft_voter_request_fields),
     .roles = add_kraft_voter_request_roles,
+    .qualified_names = add_kraft_voter_request_qualified_names,
+    .qualified_count = array_length(add_kraft_voter_request_qualified_names),
     .trees = add_kraft_voter_request_trees,
     .tree_count = array_length(add_kraft_voter_request_trees),
 };

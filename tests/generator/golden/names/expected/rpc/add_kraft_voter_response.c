@@ -40,6 +40,10 @@ static int *const add_kraft_voter_response_trees[] = {
     &ett_add_kraft_voter_response,
 };
 
+static const kafka_qualified_name add_kraft_voter_response_qualified_names[] = {
+    { &hf_add_kraft_voter_response_error_code, NULL, "kafka.add_kraft_voter_response.error_code" },
+};
+
 static const kafka_header_version add_kraft_voter_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_add_kraft_voter_response = {
@@ -56,6 +60,8 @@ const kafka_message kafka_add_kraft_voter_response = {
     .fields = add_kraft_voter_response_fields,
     .field_count = array_length(add_kraft_voter_response_fields),
     .roles = add_kraft_voter_response_roles,
+    .qualified_names = add_kraft_voter_response_qualified_names,
+    .qualified_count = array_length(add_kraft_voter_response_qualified_names),
     .trees = add_kraft_voter_response_trees,
     .tree_count = array_length(add_kraft_voter_response_trees),
 };

@@ -1,0 +1,69 @@
+/* lengths.c
+ * Reads length prefixes and varints
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "lengths.h"
+
+#include "fields.h"
+
+bool
+kafka_peek_varint(kafka_reader *r, proto_tree *tree, int hf, unsigned bits, uint64_t *value, uint32_t *length)
+{
+    uint32_t longest = (bits + 6) / 7;
+
+    if (!has_bytes(r, tree, hf, 1))
+        return false;
+    *length = tvb_get_varint(r->tvb, (int)r->offset, MIN(longest, left(r)), value, ENC_VARINT_PROTOBUF);
+    if (*length == 0 && left(r) < longest)
+        return has_bytes(r, tree, hf, left(r) + 1);
+
+    bool fits =
+        *length > 0 &&
+        (*length < longest || tvb_get_uint8(r->tvb, (int)(r->offset + longest - 1)) >> (bits - 7 * (longest - 1)) == 0);
+    if (!fits)
+        FAIL(r, tree, hf, KAFKA_BAD_VARINT, "varint longer than %u bits", bits);
+    return fits;
+}
+
+bool
+kafka_peek_other_length(kafka_reader *r, proto_tree *tree, int hf, length_kind kind, kafka_expert failure,
+                        int32_t *length, uint32_t *prefix)
+{
+    int64_t number;
+
+    if (kind == LENGTH_COMPACT || kind == LENGTH_VARINT) {
+        uint32_t varint;
+        if (!peek_uvarint(r, tree, hf, &varint, prefix))
+            return false;
+        number = kind == LENGTH_COMPACT ? (int64_t)varint - 1 : zigzag(varint);
+    } else {
+        *prefix = kind == LENGTH_INT16 ? 2 : 4;
+        if (!has_bytes(r, tree, hf, *prefix))
+            return false;
+        number =
+            kind == LENGTH_INT16 ? (int16_t)pntoh16(kafka_next_bytes(r, 2)) : (int32_t)pntoh32(kafka_next_bytes(r, 4));
+    }
+    if (G_UNLIKELY(number < NULL_LENGTH || number > (int64_t)(left(r) - *prefix))) {
+        if (number < NULL_LENGTH)
+            FAIL(r, tree, hf, failure, "invalid length %" PRId64, number);
+        else
+            FAIL(r, tree, hf, failure, "length %" PRId64 " exceeds remaining message length %u", number,
+                 left(r) - *prefix);
+        return false;
+    }
+    *length = (int32_t)number;
+    return true;
+}
+
+void
+kafka_show_length(kafka_reader *r, proto_tree *tree, length_kind kind, uint32_t start, uint32_t prefix, int32_t length)
+{
+    if (!proto_field_is_referenced(tree, kind == LENGTH_COMPACT ? hf_kafka_compact_length : hf_kafka_length))
+        return;
+    if (kind == LENGTH_COMPACT)
+        proto_tree_add_uint(tree, hf_kafka_compact_length, r->tvb, (int)start, (int)prefix, (uint32_t)(length + 1));
+    else
+        proto_tree_add_int(tree, hf_kafka_length, r->tvb, (int)start, (int)prefix, length);
+}
