@@ -162,6 +162,17 @@ rebind_port(uint32_t port, void *data)
     change_port(&in_tls, port, handle_in_tls(&bound, port), handle_in_tls(wanted, port));
 }
 
+/* The default port is left to Wireshark unless the deprecated preference removes or restores it. */
+static void
+rebind_deprecated_port(uint32_t port, void *data)
+{
+    const port_settings *wanted = (const port_settings *)data;
+
+    if (port != DEFAULT_PORT ||
+        value_is_in_range(bound.deprecated.tcp, port) != value_is_in_range(wanted->deprecated.tcp, port))
+        rebind_port(port, data);
+}
+
 /* Wireshark itself binds the ports of its own preference, tcp.port, and those of Decode As. */
 static void
 bind_ports(port_settings *wanted)
@@ -171,7 +182,7 @@ bind_ports(port_settings *wanted)
     for (unsigned i = 0; i < array_length(both); i++) {
         range_foreach(both[i]->current.tls, rebind_port, wanted);
         range_foreach(both[i]->current.legacy, rebind_port, wanted);
-        range_foreach(both[i]->deprecated.tcp, rebind_port, wanted);
+        range_foreach(both[i]->deprecated.tcp, rebind_deprecated_port, wanted);
         range_foreach(both[i]->deprecated.tls, rebind_port, wanted);
         range_foreach(both[i]->deprecated.legacy, rebind_port, wanted);
     }
