@@ -18,6 +18,8 @@ import kafkatest
 WITHOUT_KAFKA = ['-d', 'tcp.port==9092,data']
 MOST_MEMORY = 6 << 30           # bytes of address space, and seconds, after which a run is ended
 MOST_SECONDS = 100
+# The limits are multiples of a run that includes tshark's normal start, not the shortened one of the other tests.
+ENVIRONMENT = dict(kafkatest.ENVIRONMENT, KAFKASHARK_DATA='')
 
 # `failed` is None if tshark ended well, else what it ended with.
 Cost = collections.namedtuple('Cost', 'memory seconds failed')          # MiB of memory, seconds of CPU
@@ -38,7 +40,7 @@ def measure(path, options):
     """Linux counts for a process what its parent had when it was made: so this program has to be the smaller one."""
     kafkatest.require_plugin()
     own = own_memory()
-    with subprocess.Popen([kafkatest.TSHARK, '-r', path, *options], env=kafkatest.ENVIRONMENT, preexec_fn=limit,
+    with subprocess.Popen([kafkatest.TSHARK, '-r', path, *options], env=ENVIRONMENT, preexec_fn=limit,
                           stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as run:
         _, status, usage = os.wait4(run.pid, 0)
         run.returncode = os.waitstatus_to_exitcode(status)
