@@ -23,10 +23,8 @@ def main():
     user = {'user': NOBODY, 'group': NOBODY, 'extra_groups': []} if os.geteuid() == 0 else {}
     with tempfile.TemporaryDirectory() as home:
         # Copies, since the user may have no access to this folder.
-        script = shutil.copy(os.path.join(kafkatest.ROOT, 'scripts', 'install-personal'), home)
-        script = os.path.join(home, 'scripts', os.path.basename(script))
-        os.makedirs(os.path.dirname(script))
-        os.rename(os.path.join(home, os.path.basename(script)), script)
+        shutil.copytree(os.path.join(kafkatest.ROOT, 'scripts'), os.path.join(home, 'scripts'))
+        script = os.path.join(home, 'scripts', 'install-personal')
         shutil.copytree(os.path.join(kafkatest.ROOT, 'profile'), os.path.join(home, 'profile'))
         build = shutil.copytree(os.path.join(BUILD, 'plugins'), os.path.join(home, 'build', 'plugins'))
         os.mkdir(os.path.join(home, 'build', 'log'))
