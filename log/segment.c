@@ -164,7 +164,7 @@ adds_up(segment *s, const batch *b)
             return false;
         if (at >= b->position + BATCH_HEADER)
             s->effort -= FEW;
-        at += 4 + MAX((int32_t)pntoh32(length), 0);
+        at += 4 + (int64_t)MAX((int32_t)pntoh32(length), 0);
     }
     return at == end;
 }
