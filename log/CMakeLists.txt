@@ -8,7 +8,8 @@ target_include_directories(log-reading PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} ${PROJ
 target_compile_definitions(log-reading PRIVATE _GNU_SOURCE)     # SEEK_DATA
 target_link_libraries(log-reading PUBLIC wiretap epan)      # in this order, however epan was found
 
-add_executable(kafkashark-log extcap.c follow.c main.c reporter.c)
+add_executable(kafkashark-log extcap.c follow.c main.c reporter.c timestamp.c)
+set_source_files_properties(main.c PROPERTIES COMPILE_DEFINITIONS KAFKASHARK_VERSION="${KAFKASHARK_VERSION}")
 target_link_libraries(kafkashark-log PRIVATE log-reading)
 
 install(TARGETS kafkashark-log)

@@ -74,27 +74,43 @@ is_producers(const beginning *b)
            b->whole == PRODUCERS_HEADER + (int64_t)pntoh32(b->bytes + 6) * PRODUCER;
 }
 
+/* Does the file begin with text that matches? A byte order mark is skipped, and \R matches any line ending. */
+static bool
+matches(const beginning *b, const char *pattern)
+{
+    const char *text = (const char *)b->bytes;
+
+    if (g_str_has_prefix(text, KAFKA_LOG_BOM))
+        text += strlen(KAFKA_LOG_BOM);
+    return g_regex_match_simple(pattern, text, G_REGEX_RAW | G_REGEX_ANCHORED, 0);
+}
+
 /* Its version and the number of entries, each in a line; then lines that end with numbers. */
 static bool
 is_checkpoint(const beginning *b)
 {
-    return g_regex_match_simple("^[0-9]+\n[0-9]+\n([^ \n]+( -?[0-9]+)+\n|$)", (const char *)b->bytes,
-                                G_REGEX_RAW, 0);
+    return matches(b, "[0-9]+ *\\R(0\\s*$|[0-9]+ *\\R(\\S+( -?[0-9]+)+ *(\\R|$)|$))");
 }
 
 /* meta.properties has "version=1", partition.metadata "version: 0". */
 static bool
 is_properties(const beginning *b)
 {
-    return g_regex_match_simple("^(#.*\n|[a-zA-Z._]+[=:].*\n)*version(=|: )[0-9]+\\s", (const char *)b->bytes,
-                                G_REGEX_RAW, 0);
+    return matches(b, "(\\s*+(#|[a-zA-Z._]+ *[=:])[^\r\n]*+)*\\s*version( *= *|: )[0-9]+(\\s|$)");
 }
 
 /* quorum-state and .kafka_cleanshutdown */
 static bool
 is_json(const beginning *b)
 {
-    return g_regex_match_simple("^\\{.*\"(data_)?version\":[0-9]+[,}]", (const char *)b->bytes, G_REGEX_RAW, 0);
+    return matches(b, "\\{.*\"(data_)?version\":[0-9]+[,}]");
+}
+
+bool
+content_is_expected(const char *path)
+{
+    return g_str_has_suffix(path, "-checkpoint") || g_str_has_suffix(path, "meta.properties") ||
+           g_str_has_suffix(path, "partition.metadata") || g_str_has_suffix(path, "quorum-state");
 }
 
 kafka_log_content

@@ -16,6 +16,9 @@
  */
 kafka_log_content content_of(segment *s);
 
+/** Is the file named like one of a broker's text files, so that content_of() should recognize it? */
+bool content_is_expected(const char *path);
+
 /**
  * The next bytes for a packet of a file that has no records: all of it, or some entries of an index. False at the end;
  * the zeros of a preallocated index are no entries.

@@ -198,6 +198,8 @@ convert_file(conversion *c, log_file *f)
         read_batches(c, &s);
     } else if (f->content != KAFKA_LOG_CONTENTS)
         read_parts(c, &s);
+    else if (s.segment.length > 0 && content_is_expected(f->path))
+        reporter_say("%s: skipped: not UTF-8 text in the format that Kafka writes", f->path);
     if (s.history != c->history)
         history_free(s.history);
     index_close_log(s.log);

@@ -94,30 +94,52 @@ index_close_log(index_log *log)
     g_free(log);
 }
 
-/* Is the offset in the batch at the position? If not, `found` has the offsets of that batch. */
-static bool
-lies_in_batch(index_log *log, int64_t offset, int64_t position, int64_t found[2])
+static void
+next_batch(index_log *log)
 {
     int64_t skipped;
 
+    log->has_batch = segment_next(&log->segment, &log->batch, &skipped);
+}
+
+/*
+ * Up to Kafka 3.9.0, an append of several batches, as followers make them, gets one entry: its last offset, at the
+ * position of its first batch. The append ends before `limit`, the position of the next entry.
+ */
+static bool
+ends_append(index_log *log, int64_t offset, int64_t limit)
+{
+    while (log->has_batch && log->batch.position < limit && log->batch.last_offset < offset)
+        next_batch(log);
+    return log->has_batch && log->batch.position < limit && log->batch.last_offset == offset;
+}
+
+/* Can a broker have written this entry? If not, `found` has the offsets of the batch at its position. */
+static bool
+is_valid_entry(index_log *log, int64_t offset, int64_t position, int64_t next_position, int64_t found[2])
+{
     while (log->has_batch && log->batch.position < position)
-        log->has_batch = segment_next(&log->segment, &log->batch, &skipped);
+        next_batch(log);
     bool is_there = log->has_batch && log->batch.position == position;
     found[0] = is_there ? log->batch.base_offset : -1;
     found[1] = is_there ? log->batch.last_offset : -1;
-    return is_there && offset >= found[0] && offset <= found[1];
+    return is_there && offset >= found[0] &&
+           (offset <= found[1] || ends_append(log, offset, next_position > position ? next_position : INT64_MAX));
 }
 
 void
 index_compare(index_log *log, segment *index, const part *p, GArray *findings)
 {
-    uint8_t entries[KAFKA_LOG_ENTRIES * KAFKA_LOG_INDEX_ENTRY];
+    uint8_t entries[(KAFKA_LOG_ENTRIES + 1) * KAFKA_LOG_INDEX_ENTRY] = { 0 };    /* with the first of the next part */
+    uint32_t length = (uint32_t)MIN(index->length - p->position, p->size + KAFKA_LOG_INDEX_ENTRY);
 
-    if (log->content != KAFKA_LOG_OFFSET_INDEX || !segment_read(index, p->position, entries, p->size))
+    if (log->content != KAFKA_LOG_OFFSET_INDEX || !segment_read(index, p->position, entries, length))
         return;
     for (uint32_t at = 0; at < p->size; at += KAFKA_LOG_INDEX_ENTRY) {
+        const uint8_t *entry = entries + at, *next = entry + KAFKA_LOG_INDEX_ENTRY;
         finding wrong = { KAFKA_LOG_WRONG_ENTRY, (int32_t)(at / KAFKA_LOG_INDEX_ENTRY), { 0, 0 } };
-        if (!lies_in_batch(log, log->base_offset + pntoh32(entries + at), pntoh32(entries + at + 4), wrong.numbers))
+        if (!is_valid_entry(log, log->base_offset + pntoh32(entry), pntoh32(entry + 4), pntoh32(next + 4),
+                            wrong.numbers))
             g_array_append_val(findings, wrong);
     }
 }

@@ -21,7 +21,7 @@ typedef struct index_log index_log;
 index_log *index_open_log(log_file *index, char **only);
 void index_close_log(index_log *log);
 
-/** Adds the entries in a part of an offset index that do not lie in the batch at their position. Parts in order. */
+/** Adds the entries in a part of an offset index that do not match the batches at their position. Parts in order. */
 void index_compare(index_log *log, segment *index, const part *p, GArray *findings);
 
 #endif

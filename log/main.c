@@ -21,6 +21,7 @@
 #include "files.h"
 #include "follow.h"
 #include "reporter.h"
+#include "timestamp.h"
 #include "wireshark/compat.h"
 
 #define USAGE_ERROR 2
@@ -68,19 +69,20 @@ static gboolean
 parse_time(const char *name, const char *value, void *data, GError **error)
 {
     wishes *w = &((options *)data)->wishes;
-    g_autoptr(GTimeZone) utc = g_time_zone_new_utc();
-    g_autoptr(GDateTime) time = g_date_time_new_from_iso8601(value, utc);
+    bool is_end = strcmp(name, "--until") == 0;
 
-    if (!*value)
+    if (!*value || timestamp_parse(value, is_end, is_end ? &w->until_ms : &w->from_ms))
         return TRUE;
-    if (!time) {
-        g_set_error(error, G_OPTION_ERROR, G_OPTION_ERROR_BAD_VALUE, "%s %s: times are as 2026-12-17T09:30:00, in UTC",
-                    name, value);
-        return FALSE;
-    }
-    *(strcmp(name, "--from") == 0 ? &w->from_ms : &w->until_ms) =
-        g_date_time_to_unix(time) * 1000 + g_date_time_get_microsecond(time) / 1000;
-    return TRUE;
+    g_set_error(error, G_OPTION_ERROR, G_OPTION_ERROR_BAD_VALUE, "%s %s: invalid time; use " TIMESTAMP_FORMS, name,
+                value);
+    return FALSE;
+}
+
+static gboolean
+print_version(const char *name _U_, const char *value _U_, void *data _U_, GError **error _U_)
+{
+    puts("kafkashark-log " KAFKASHARK_VERSION);
+    exit(EXIT_SUCCESS);
 }
 
 /* Wireshark's dialog has a field for all topics, and passes empty ones on. */
@@ -111,19 +113,19 @@ parse_options(options *o, int argc, char **argv)
 {
     char **paths = NULL;
     const GOptionEntry entries[] = {
-        { "output", 'o', 0, G_OPTION_ARG_FILENAME, &o->output, "Write to FILE; else to standard output", "FILE" },
-        { "topic", 0, 0, G_OPTION_ARG_FILENAME_ARRAY, &o->wishes.topics, "Only these topics, with commas between them",
-          "NAME" },
-        { "partition", 0, 0, G_OPTION_ARG_CALLBACK, parse_partition, "Only this partition", "N" },
-        { "offset", 0, 0, G_OPTION_ARG_CALLBACK, parse_offsets, "Only batches with these offsets", "A-B" },
-        { "from", 0, 0, G_OPTION_ARG_CALLBACK, parse_time, "Only batches from this time on", "TIME" },
-        { "until", 0, 0, G_OPTION_ARG_CALLBACK, parse_time, "Only batches up to this time", "TIME" },
+        { "output", 'o', 0, G_OPTION_ARG_FILENAME, &o->output, "Write to FILE (default: standard output)", "FILE" },
+        { "topic", 0, 0, G_OPTION_ARG_FILENAME_ARRAY, &o->wishes.topics, "Select topics (comma-separated)", "NAME" },
+        { "partition", 0, 0, G_OPTION_ARG_CALLBACK, parse_partition, "Select a partition", "N" },
+        { "offset", 0, 0, G_OPTION_ARG_CALLBACK, parse_offsets, "Select batches by offset: A-B, A- or A", "RANGE" },
+        { "from", 0, 0, G_OPTION_ARG_CALLBACK, parse_time, "Select batches with records at or after TIME", "TIME" },
+        { "until", 0, 0, G_OPTION_ARG_CALLBACK, parse_time, "Select batches with records at or before TIME", "TIME" },
         { "all", 0, 0, G_OPTION_ARG_NONE, &o->wishes.all,
-          "Also indexes, producer state, checkpoints, deleted segments, tiered copies and snapshots", NULL },
-        { "headers", 0, 0, G_OPTION_ARG_NONE, &o->wishes.headers, "Of batches only their headers", NULL },
-        { "sort", 0, 0, G_OPTION_ARG_NONE, &o->wishes.sort, "By time over all files", NULL },
-        { "follow", 'f', 0, G_OPTION_ARG_NONE, &o->follow, "Go on with what the broker writes", NULL },
-        { "only-new", 0, 0, G_OPTION_ARG_NONE, &o->only_new, "With --follow, leave out what is there already", NULL },
+          "Include indexes, producer state, checkpoints, deleted segments, tiered copies and snapshots", NULL },
+        { "headers", 0, 0, G_OPTION_ARG_NONE, &o->wishes.headers, "Write batch headers without records", NULL },
+        { "sort", 0, 0, G_OPTION_ARG_NONE, &o->wishes.sort, "Sort by timestamp across all files", NULL },
+        { "follow", 'f', 0, G_OPTION_ARG_NONE, &o->follow, "Keep reading as the broker appends", NULL },
+        { "only-new", 0, 0, G_OPTION_ARG_NONE, &o->only_new, "With --follow, skip existing records", NULL },
+        { "version", 0, G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, print_version, "Print the version", NULL },
         { G_OPTION_REMAINING, 0, 0, G_OPTION_ARG_FILENAME_ARRAY, &paths, NULL, "PATH..." },
         { NULL, 0, 0, G_OPTION_ARG_NONE, NULL, NULL, NULL },
     };
@@ -135,8 +137,13 @@ parse_options(options *o, int argc, char **argv)
     g_option_group_add_entries(group, entries);
     g_option_group_add_entries(group, for_wireshark);
     g_option_context_set_main_group(context, group);
-    g_option_context_set_summary(context, "Reads log segments and other files of Kafka brokers, and folders of them, "
-                                          "and writes them as packets for Wireshark.");
+    g_option_context_set_summary(context, "Convert a Kafka broker's files to a pcapng capture for Wireshark.\n"
+                                          "PATH is a log segment, a partition directory or a log directory.");
+    g_option_context_set_description(context,
+                                     "TIME is " TIMESTAMP_FORMS ".\n"
+                                     "The default time zone is UTC. With --until, a date includes the whole day.\n\n"
+                                     "Exit status: 0 on success, 1 if an input is missing or an I/O error occurs, "
+                                     "2 on a usage error.");
     bool is_parsed = g_option_context_parse(context, &argc, &argv, &error);
     if (o->wishes.topics)
         split_topics(&o->wishes);

@@ -98,19 +98,25 @@ put_string(uint8_t *to, const char *text)
 }
 
 static uint8_t *
+put_finding(uint8_t *to, const finding *f)
+{
+    to[0] = (uint8_t)f->what;
+    phton32(to + 1, (uint32_t)f->entry);
+    phton64(to + 5, (uint64_t)f->numbers[0]);
+    phton64(to + 13, (uint64_t)f->numbers[1]);
+    return to + 21;
+}
+
+static uint8_t *
 put_findings(uint8_t *to, const finding *findings, unsigned count)
 {
-    count = MIN(count, MOST_FINDINGS);
-    phton16(to, (uint16_t)count);
+    unsigned kept = MIN(count, MOST_FINDINGS);
+
+    phton16(to, (uint16_t)(kept + (kept < count)));
     to += 2;
-    for (unsigned i = 0; i < count; i++) {
-        *to++ = (uint8_t)findings[i].what;
-        phton32(to, (uint32_t)findings[i].entry);
-        phton64(to + 4, (uint64_t)findings[i].numbers[0]);
-        phton64(to + 12, (uint64_t)findings[i].numbers[1]);
-        to += 20;
-    }
-    return to;
+    for (unsigned i = 0; i < kept; i++)
+        to = put_finding(to, &findings[i]);
+    return kept < count ? put_finding(to, &(finding){ KAFKA_LOG_OMITTED, 0, { count - kept, count } }) : to;
 }
 
 /* The tags and the plugin's own header: see logs/packet.h. Returns where the content follows. */
@@ -172,6 +178,8 @@ output_write(output *o, segment *s, const log_file *f, const part *p, const find
     uint32_t begin = 0;
 
     *is_gone = false;
+    if (count > MOST_FINDINGS)
+        reporter_say("%s: %u findings at one batch; only the first %d are written", f->path, count, MOST_FINDINGS);
     while (begin < p->size) {
         uint8_t *at = put_header(o, f, p, begin, findings, count);
         uint32_t header = (uint32_t)(at - o->packet), left = p->size - begin;

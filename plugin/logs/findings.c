@@ -26,6 +26,7 @@ static const value_string names[] = {
     { KAFKA_LOG_OTHER_EPOCH, "other epoch" },
     { KAFKA_LOG_OPEN_TRANSACTION, "open transaction" },
     { KAFKA_LOG_WRONG_ENTRY, "wrong entry" },
+    { KAFKA_LOG_OMITTED, "findings omitted" },
     { 0, NULL },
 };
 
@@ -81,6 +82,10 @@ explain(packet_info *pinfo, proto_item *item, uint8_t what, int32_t entry, int64
             kafka_mark_item(item, pinfo, KAFKA_BAD_INDEX_ENTRY,
                             "Entry %d: the batch at its position has offsets %" PRId64 " to %" PRId64, entry, first,
                             second);
+        break;
+    case KAFKA_LOG_OMITTED:
+        kafka_mark_item(item, pinfo, KAFKA_TOO_MANY_ITEMS, "%" PRId64 " of %" PRId64 " findings are omitted", first,
+                        second);
         break;
     default:
         break;

@@ -167,6 +167,18 @@ typedef struct {
     int length;
 } word;
 
+/* The text from `start` to `end`, without the spaces around it. */
+static word
+trimmed_word(const kafka_reader *r, int start, int end)
+{
+    while (start < end && tvb_get_uint8(r->tvb, start) == ' ')
+        start++;
+    while (start < end && tvb_get_uint8(r->tvb, end - 1) == ' ')
+        end--;
+    return (word){ (const char *)tvb_get_string_enc(r->pinfo->pool, r->tvb, start, end - start, ENC_UTF_8), start,
+                   end - start };
+}
+
 /* Splits a line at a separator, which the last word may contain. */
 static unsigned
 split(const kafka_reader *r, int start, int length, const char *separators, word *words, unsigned most)
@@ -178,9 +190,10 @@ split(const kafka_reader *r, int start, int length, const char *separators, word
         int at = start;
         while (at < end && (count + 1 == most || !strchr(separators, tvb_get_uint8(r->tvb, at))))
             at++;
-        words[count++] = (word){ (const char *)tvb_get_string_enc(r->pinfo->pool, r->tvb, start, at - start, ENC_UTF_8),
-                                 start, at - start };
+        words[count++] = trimmed_word(r, start, at);
         start = at + 1;
+        while (count > 1 && start < end && tvb_get_uint8(r->tvb, start) == ' ')
+            start++;
     }
     return count;
 }
@@ -228,9 +241,8 @@ show_property(const kafka_reader *r, proto_tree *tree, int start, int length)
 
     if (count < 2)
         return;
-    int space = words[1].text[0] == ' ';
     proto_tree_add_item(subtree, hf_property_name, r->tvb, words[0].start, words[0].length, ENC_UTF_8);
-    proto_tree_add_item(subtree, hf_property_value, r->tvb, words[1].start + space, words[1].length - space, ENC_UTF_8);
+    proto_tree_add_item(subtree, hf_property_value, r->tvb, words[1].start, words[1].length, ENC_UTF_8);
 }
 
 /* Two lines with numbers before the checkpoints; comments between properties. */
@@ -242,8 +254,8 @@ show_lines(kafka_reader *r, proto_tree *tree, bool has_checkpoints)
     for (unsigned number = 0; left(r) > 0 && !kafka_tree_is_crowded(tree); number++) {
         int start = (int)r->offset, next;
         int length = tvb_find_line_end(r->tvb, start, (int)left(r), &next, FALSE);
-        bool is_entry = has_checkpoints ? number >= 2 : length > 0 && tvb_get_uint8(r->tvb, start) != '#';
-        count += is_entry && length > 0;
+        bool is_entry = length > 0 && (has_checkpoints ? number >= 2 : tvb_get_uint8(r->tvb, start) != '#');
+        count += is_entry;
         if (!is_entry || length > LONGEST_LINE)
             proto_tree_add_item(tree, hf_line, r->tvb, start, length, ENC_UTF_8);
         else if (has_checkpoints)
@@ -261,6 +273,9 @@ show_lines(kafka_reader *r, proto_tree *tree, bool has_checkpoints)
 int64_t
 kafka_show_log_file(kafka_reader *r, proto_tree *tree, kafka_log_content content, int64_t base_offset)
 {
+    if (content >= KAFKA_LOG_CHECKPOINT &&
+        tvb_strneql(r->tvb, (int)r->offset, KAFKA_LOG_BOM, strlen(KAFKA_LOG_BOM)) == 0)
+        r->offset += (uint32_t)strlen(KAFKA_LOG_BOM);
     switch (content) {
     case KAFKA_LOG_OFFSET_INDEX:
     case KAFKA_LOG_TIME_INDEX:

@@ -43,6 +43,9 @@ typedef enum {
     KAFKA_LOG_CONTENTS
 } kafka_log_content;
 
+/* The byte order mark that an editor may have put before text. */
+#define KAFKA_LOG_BOM "\xef\xbb\xbf"
+
 /* Bytes of an entry. */
 #define KAFKA_LOG_INDEX_ENTRY 8
 #define KAFKA_LOG_TIME_ENTRY 12
@@ -73,6 +76,7 @@ typedef enum {
     KAFKA_LOG_OTHER_EPOCH,              /* the same, and the one by the partition's leader-epoch-checkpoint */
     KAFKA_LOG_OPEN_TRANSACTION,         /* its producer ID and its first offset */
     KAFKA_LOG_WRONG_ENTRY,              /* first and last offset of the batch at the entry's position; -1: none */
+    KAFKA_LOG_OMITTED,                  /* how many findings are left out of the packet, and their total */
     KAFKA_LOG_FINDINGS
 } kafka_log_finding;
 
