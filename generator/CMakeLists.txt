@@ -12,6 +12,7 @@ target_include_directories(kafka-gen-lib PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(kafka-gen-lib PUBLIC PkgConfig::GENERATOR)
 
 add_executable(kafka-gen main.c)
+set_source_files_properties(main.c PROPERTIES COMPILE_DEFINITIONS KAFKASHARK_VERSION="${KAFKASHARK_VERSION}")
 target_link_libraries(kafka-gen PRIVATE kafka-gen-lib)
 
 install(TARGETS kafka-gen)

@@ -21,15 +21,17 @@ enum { OK = 0, BAD_SCHEMAS = 1, BAD_CALL = 2 };
 static const char usage[] =
     "Usage:\n"
     "  kafka-gen generate [--strict] SCHEMAS_DIR GENERATED_DIR\n"
-    "      Generates the C code in GENERATED_DIR from the schemas, names.json, aliases.json and glossary.json in\n"
-    "      SCHEMAS_DIR. With --strict, warnings are errors.\n"
+    "      Generate the dissector's C code from the schemas, names.json, aliases.json and glossary.json in\n"
+    "      SCHEMAS_DIR. --strict treats warnings as errors.\n"
     "  kafka-gen dump SCHEMAS_DIR\n"
-    "      Prints the messages and their fields, with their names in the generated code.\n"
+    "      List all messages and fields with their generated names.\n"
     "  kafka-gen import [--skip RELEASE/FILE.json]... JAR... SCHEMAS_DIR\n"
-    "      Writes SCHEMAS_DIR/{rpc,data}/*.json from the schemas in the jars of one or more releases of Kafka.\n"
+    "      Merge the schemas in the jars of one or more Kafka releases into SCHEMAS_DIR/rpc and SCHEMAS_DIR/data,\n"
+    "      and list new messages and versions. --skip ignores one schema of one release.\n"
+    "  kafka-gen --version\n"
+    "      Print the version.\n"
     "\n"
-    "Exit status: 0 for success, 1 for errors in schemas (all are printed and nothing is written), 2 for other "
-    "errors.\n";
+    "Exit status: 0 on success, 1 if a schema is invalid (no files are written), 2 on a usage or I/O error.\n";
 
 static int
 bad_call(void)
@@ -147,6 +149,10 @@ run(int argc, char **argv)
         return dump(argv[2]);
     if (strcmp(command, "import") == 0)
         return import(argv + 2);
+    if (strcmp(command, "--version") == 0) {
+        puts("kafka-gen " KAFKASHARK_VERSION);
+        return OK;
+    }
     if (strcmp(command, "--help") == 0) {
         fputs(usage, stdout);
         return OK;

@@ -109,36 +109,53 @@ collect_histories(diag *d, const GPtrArray *releases)
 
 /* Facts that are not in Kafka's schemas, but in its code. */
 
-static void
-add_rule(message *m, int first, int last, int header)
+/** Kafka's ApiMessageType.requestHeaderVersion and responseHeaderVersion, in releases without "headerVersions". */
+static int
+derived_header(const message *m, int version)
 {
-    header_rule rule = { { first, last }, header };
+    bool is_flexible = versions_has(m->flexible, version);
 
-    if (first <= last)
-        g_array_append_val(m->headers, rule);
+    if (m->kind == MESSAGE_RESPONSE)
+        return is_flexible && m->api_key != API_VERSIONS ? 1 : 0;
+    if (m->api_key == CONTROLLED_SHUTDOWN && version == 0)
+        return 0;
+    return is_flexible ? 2 : 1;
 }
 
-/** Kafka's ApiMessageType.requestHeaderVersion and responseHeaderVersion. */
-static void
-add_headers(message *m)
+/** The header version that the newest release with this version declares, or else the derived one. */
+static int
+header_of(diag *d, const history *h, int version)
 {
-    bool request = m->kind == MESSAGE_REQUEST;
-    int plain = request ? 1 : 0;
-    int first = m->valid.first;
-    int flexible = versions_empty(m->flexible) ? VERSIONS_OPEN + 1 : MAX(first, m->flexible.first);
+    for (unsigned i = 0; i < h->editions->len; i++) {
+        const message *m = g_array_index(h->editions, edition, i).m;
 
-    if (!request && m->kind != MESSAGE_RESPONSE)
-        return;
-    if (!request && m->api_key == API_VERSIONS) {
-        add_rule(m, first, VERSIONS_OPEN, 0);
-        return;
+        if (!m->declares_headers || !versions_has(m->valid, version))
+            continue;
+        for (unsigned j = 0; j < m->headers->len; j++)
+            if (versions_has(g_array_index(m->headers, header_rule, j).of, version))
+                return g_array_index(m->headers, header_rule, j).header;
+        diag_error(d, m->at, m->name, "\"headerVersions\" does not cover version %d", version);
     }
-    if (request && m->api_key == CONTROLLED_SHUTDOWN && first == 0) {
-        add_rule(m, 0, 0, 0);
-        first = 1;
+    return derived_header(h->merged, version);
+}
+
+static void
+add_headers(diag *d, const history *h)
+{
+    message *m = h->merged;
+
+    if (m->kind != MESSAGE_REQUEST && m->kind != MESSAGE_RESPONSE)
+        return;
+    for (int version = m->valid.first; version <= m->valid.last; version++) {
+        header_rule rule = { { version, VERSIONS_OPEN }, header_of(d, h, version) };
+        header_rule *last = m->headers->len > 0 ? &g_array_index(m->headers, header_rule, m->headers->len - 1) : NULL;
+
+        if (last && last->header == rule.header)
+            continue;
+        if (last)
+            last->of.last = version - 1;
+        g_array_append_val(m->headers, rule);
     }
-    add_rule(m, first, flexible - 1, plain);
-    add_rule(m, flexible, VERSIONS_OPEN, plain + 1);
 }
 
 /** Kafka's ControlRecordType and what it writes for each. */
@@ -162,9 +179,11 @@ add_control_types(message *m)
 }
 
 static void
-add_facts(message *m)
+add_facts(diag *d, const history *h)
 {
-    add_headers(m);
+    message *m = h->merged;
+
+    add_headers(d, h);
     add_control_types(m);
     if (m->kind == MESSAGE_RESPONSE && m->api_key == API_VERSIONS)
         m->fallback = 0;                /* KIP-511 */
@@ -294,7 +313,7 @@ merge_histories(diag *d, GHashTable *histories)
 
         h->merged = merge_editions(d, h->editions);
         if (h->merged)
-            add_facts(h->merged);
+            add_facts(d, h);
         check_held(d, h);
     }
 }

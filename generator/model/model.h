@@ -134,6 +134,7 @@ typedef struct {
     versions flexible;
     bool unstable;                      /* "latestVersionUnstable" */
     GArray *headers;                    /* header_rule, by version */
+    bool declares_headers;              /* has "headerVersions"; otherwise resolve() derives them */
     int fallback;                       /* "fallbackVersion", or -1 */
     bool no_response;                   /* "noResponse": a request that is never answered */
     GPtrArray *fields;                  /* field*, of the message itself */

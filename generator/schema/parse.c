@@ -101,6 +101,7 @@ parse_headers(cursor *outer, message *m)
     }
     if (!ranges)
         member_error(outer, "headerVersions", "\"headerVersions\" is empty");
+    m->declares_headers = true;
     g_array_sort(m->headers, compare_rules);
 }
 
