@@ -28,11 +28,17 @@ typedef struct {
     nstime_t time;
 } kafka_arrival;
 
+static inline kafka_arrival
+kafka_arrival_of(const packet_info *pinfo)
+{
+    return (kafka_arrival){ pinfo->num, pinfo->abs_ts };
+}
+
 /** How a message crossed the wire. */
 typedef struct {
     kafka_arrival first; /* its first segment */
     kafka_arrival last;  /* the last of its segments in the capture */
-    uint32_t size;       /* bytes on the wire, with the size field; the message's tvb is shorter if records are omitted */
+    uint32_t size; /* bytes on the wire, with the size field; the message's tvb is shorter if records are omitted */
     kafka_incomplete incomplete;
     bool is_second_leg; /* its connection repeats another one of the capture, after NAT or a proxy */
 } kafka_transport;

@@ -34,6 +34,8 @@ static int hf_reduction = -1;
 
 int ett_kafka_decompressed = -1;
 
+kafka_pref_bool kafka_headers_only;
+
 kafka_reader
 kafka_reader_inside(const kafka_reader *outer, tvbuff_t *tvb, uint32_t offset, uint32_t end,
                     kafka_role_callback on_role, void *context)
@@ -54,7 +56,7 @@ kafka_reader_inside(const kafka_reader *outer, tvbuff_t *tvb, uint32_t offset, u
 void
 kafka_show_record_data(kafka_reader *r, proto_tree *tree, uint32_t offset, uint32_t end)
 {
-    if (offset < end)
+    if (offset < end && !kafka_headers_only)
         proto_tree_add_item(tree, end - offset > LARGE_DATA ? hf_large_data : hf_data, r->tvb, (int)offset,
                             (int)(end - offset), ENC_NA);
 }

@@ -15,6 +15,7 @@
 extern int ett_kafka_decompressed;
 
 extern kafka_pref_bool kafka_check_crc; /* a preference */
+extern kafka_pref_bool kafka_headers_only; /* a preference: records are skipped */
 
 /* The same in all formats, of batches and of messages. */
 #define KAFKA_BATCH_LENGTH_OFFSET 8
@@ -27,7 +28,7 @@ extern kafka_pref_bool kafka_check_crc; /* a preference */
 kafka_reader kafka_reader_inside(const kafka_reader *outer, tvbuff_t *tvb, uint32_t offset, uint32_t end,
                                  kafka_role_callback on_role, void *context);
 
-/** Shows undecoded bytes from `offset` up to `end`, if there are any. */
+/** Shows undecoded bytes from `offset` up to `end`, if there are any and records are not skipped. */
 void kafka_show_record_data(kafka_reader *r, proto_tree *tree, uint32_t offset, uint32_t end);
 
 /** Do the records that are read have offsets? In a request they have none before its response was seen. */

@@ -9,20 +9,30 @@
 #include "common.h"
 #include "message_set.h"
 #include "record_batch.h"
+#include "types/omissions.h"
+
+uint32_t
+kafka_batch_header_length(int8_t magic)
+{
+    if (magic == KAFKA_BATCH_FORMAT)
+        return KAFKA_BATCH_OVERHEAD + KAFKA_BATCH_MIN_LENGTH;
+    return KAFKA_BATCH_OVERHEAD + KAFKA_MESSAGE_MIN_LENGTH;
+}
 
 bool
 kafka_next_batch(const kafka_reader *r, uint32_t *offset, uint32_t end, kafka_batch_header *header)
 {
-    uint32_t start = *offset;
+    uint32_t start = *offset, present = MAX(MIN(end, r->captured), start) - start;
 
-    if (end - start <= KAFKA_MAGIC_OFFSET)
+    if (present <= KAFKA_MAGIC_OFFSET)
         return false;
 
     const uint8_t *batch = kafka_bytes_at(r, start, KAFKA_MAGIC_OFFSET + 1);
     uint32_t length = pntoh32(batch + KAFKA_BATCH_LENGTH_OFFSET);
     int8_t magic = (int8_t)batch[KAFKA_MAGIC_OFFSET];
     bool is_batch = magic == KAFKA_BATCH_FORMAT;
-    if (length > end - start - KAFKA_BATCH_OVERHEAD ||
+    if (length > kafka_wire_length(r->tvb, start, end) - KAFKA_BATCH_OVERHEAD ||
+        present < kafka_batch_header_length(magic) ||
         length < (uint32_t)(is_batch ? KAFKA_BATCH_MIN_LENGTH : KAFKA_MESSAGE_MIN_LENGTH))
         return false;
 
@@ -39,7 +49,7 @@ kafka_next_batch(const kafka_reader *r, uint32_t *offset, uint32_t end, kafka_ba
         header->is_compressed = kafka_is_compressed_message(r, start);
         header->records = header->is_compressed ? -1 : 1;
     }
-    *offset = start + header->length;
+    *offset = start + kafka_kept_length(r->tvb, start, header->length);
     return true;
 }
 

@@ -33,9 +33,12 @@ kafka_producer kafka_producer_of(const kafka_reader *r, const kafka_batch_header
 /** The checksum in the header of a batch of format 2. */
 uint32_t kafka_crc_of(const kafka_reader *r, const kafka_batch_header *header);
 
+/** The number of bytes at the start of a batch or message of this format that kafka_next_batch() needs. */
+uint32_t kafka_batch_header_length(int8_t magic);
+
 /**
  * Reads the header of the batch or message at `*offset` and moves on to the next one; `end` is that of the records
- * field, which must be captured. False at the end, and if the last one is cut or has a length that can't be.
+ * field. False at the end, if the header is not captured, and if the last one is cut or has a length that can't be.
  */
 bool kafka_next_batch(const kafka_reader *r, uint32_t *offset, uint32_t end, kafka_batch_header *header);
 

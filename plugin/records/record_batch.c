@@ -39,7 +39,7 @@ typedef struct {
     unsigned codec;
     bool log_append_time;               /* max_timestamp applies to all records */
     bool is_control;
-    bool is_cut;                        /* the records were not decompressed completely */
+    bool is_cut;                        /* the records were not captured or decompressed completely */
     unsigned errors;                    /* number of records with errors */
     wmem_array_t *exported;             /* values of the records; NULL: nobody exports them */
     /* The current record. */
@@ -309,9 +309,9 @@ show_summary(const kafka_reader *r, proto_item *item, const batch *b)
 }
 
 static void
-show_batch(const kafka_reader *outer, proto_tree *tree, bool opens_records, bool is_whole)
+show_batch(const kafka_reader *outer, proto_tree *tree, bool opens_records, bool is_whole, bool is_abridged)
 {
-    batch b = { .opens_records = opens_records };
+    batch b = { .opens_records = opens_records, .is_cut = is_abridged };
     kafka_reader r = kafka_reader_inside(outer, outer->tvb, outer->offset, outer->end, handle_role, &b);
     open_item open = kafka_open_struct(&r, tree, *kafka_record_batch.hf, *kafka_record_batch.ett);
 
@@ -320,11 +320,11 @@ show_batch(const kafka_reader *outer, proto_tree *tree, bool opens_records, bool
     r.version = KAFKA_BATCH_FORMAT;
     r.flexible = false;
     r.quiet = !is_whole;
-    r.callback_adds = is_whole ? KAFKA_BATCH_CRC : KAFKA_NO_ROLE;
+    r.callback_adds = !is_abridged ? KAFKA_BATCH_CRC : KAFKA_NO_ROLE;
     kafka_read_fields(&r, open.tree, &kafka_record_batch);
     if (is_visible(tree) && is_whole)
         show_summary(&r, open.item, &b);
-    if (!is_whole)
+    if (!is_whole || (is_abridged && b.codec != KAFKA_UNCOMPRESSED))
         kafka_show_record_data(&r, open.tree, r.offset, outer->end);
     else if (b.codec != KAFKA_UNCOMPRESSED && left(&r) > 0)
         show_compressed_records(&r, open.tree, &b);
@@ -335,15 +335,15 @@ show_batch(const kafka_reader *outer, proto_tree *tree, bool opens_records, bool
 }
 
 void
-kafka_show_record_batch(const kafka_reader *outer, proto_tree *tree, bool opens_records)
+kafka_show_record_batch(const kafka_reader *outer, proto_tree *tree, bool opens_records, bool is_abridged)
 {
-    show_batch(outer, tree, opens_records, true);
+    show_batch(outer, tree, opens_records, true, is_abridged);
 }
 
 void
 kafka_show_cut_batch(const kafka_reader *outer, proto_tree *tree)
 {
-    show_batch(outer, tree, false, false);
+    show_batch(outer, tree, false, false, true);
 }
 
 /* ------------------------------------------------------------------------------------------------------------------ */

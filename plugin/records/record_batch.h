@@ -17,8 +17,8 @@
 #define KAFKA_BATCH_COUNT_OFFSET 57     /* of the number of records */
 #define KAFKA_BATCH_MIN_LENGTH 49       /* minimum length of a batch */
 
-/** Dissects the batch from the reader's offset to its end (KIP-98). */
-void kafka_show_record_batch(const kafka_reader *outer, proto_tree *tree, bool opens_records);
+/** Dissects the batch from the reader's offset to its end (KIP-98). `is_abridged`: records may be missing from it. */
+void kafka_show_record_batch(const kafka_reader *outer, proto_tree *tree, bool opens_records, bool is_abridged);
 
 /** Shows the header of a truncated batch, as far as it is present. */
 void kafka_show_cut_batch(const kafka_reader *outer, proto_tree *tree);

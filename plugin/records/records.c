@@ -17,7 +17,9 @@
 #include "record_batch.h"
 #include "types/fields.h"
 #include "types/lengths.h"
+#include "types/omissions.h"
 #include "types/summary.h"
+#include "types/walk.h"
 #include "values/registry.h"
 #include "values/values.h"
 #include "wireshark/item_limit.h"
@@ -27,6 +29,7 @@
 /* All formats begin with: offset (int64), length of what follows it (int32), 4 bytes that differ, magic (int8). */
 #define UP_TO_MAGIC (KAFKA_MAGIC_OFFSET + 1)
 
+static int hf_omitted = -1;
 static int hf_partial = -1;
 static int hf_truncated = -1;           /* the built-in dissector's name */
 
@@ -42,7 +45,8 @@ show_partial(kafka_reader *r, proto_tree *tree, int8_t magic, uint64_t length)
     proto_tree *subtree = proto_item_add_subtree(item, ett_partial);
 
     if (is_visible(tree))
-        proto_item_append_text(item, length > 0 ? ": %u of %" PRIu64 " bytes" : ": length %u", left(r), length);
+        proto_item_append_text(item, length > 0 ? ": %u of %" PRIu64 " bytes" : ": length %u",
+                               kafka_wire_length(r->tvb, start, r->end), length);
     if (kafka_is_referenced(tree, hf_truncated))
         proto_item_set_hidden(proto_tree_add_item(subtree, hf_truncated, r->tvb, (int)start, (int)left(r), ENC_NA));
     if (!r->quiet)                      /* not decompressed to its end */
@@ -77,16 +81,19 @@ show_batch(kafka_reader *r, proto_tree *tree, bool opens_records, const kafka_wr
                               smallest);
         return false;
     }
-    if ((uint32_t)length > left(r) - KAFKA_BATCH_OVERHEAD) {
+    if ((uint32_t)length > kafka_wire_length(r->tvb, r->offset, end) - KAFKA_BATCH_OVERHEAD) {
         show_partial(r, tree, magic, (uint64_t)KAFKA_BATCH_OVERHEAD + (uint32_t)length);
         return false;
     }
 
-    r->end = r->offset + KAFKA_BATCH_OVERHEAD + (uint32_t)length;
-    if (magic == 0 || magic == 1)
+    r->end = r->offset + kafka_kept_length(r->tvb, r->offset, KAFKA_BATCH_OVERHEAD + (uint32_t)length);
+    bool is_abridged = kafka_headers_only || left(r) < KAFKA_BATCH_OVERHEAD + (uint32_t)length;
+    if ((magic == 0 || magic == 1) && is_abridged)
+        kafka_show_cut_message(r, tree);
+    else if (magic == 0 || magic == 1)
         kafka_show_message(r, tree, opens_records, wrapper, set);
     else if (magic == KAFKA_BATCH_FORMAT && !wrapper)
-        kafka_show_record_batch(r, tree, opens_records);
+        kafka_show_record_batch(r, tree, opens_records, is_abridged);
     else {
         kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_UNKNOWN_MAGIC,
                               "Unexpected message format %d%s", magic, wrapper ? " inside a compressed message" : "");
@@ -150,7 +157,10 @@ is_looked_into(const kafka_reader *r, proto_tree *tree, bool *opens_records)
                            : is_visible(tree) || is_content_wanted(tree) || kafka_expert_infos_are_wanted(tree) ||
                                  kafka_has_schemas(r);
     *opens_records = *opens_records || kafka_are_values_exported();
-    return *opens_records || kafka_fields_are_referenced(tree, proto_kafka_batches);
+
+    bool shows_batches = *opens_records || kafka_fields_are_referenced(tree, proto_kafka_batches);
+    *opens_records = *opens_records && !kafka_headers_only;
+    return shows_batches;
 }
 
 void
@@ -167,34 +177,65 @@ kafka_show_records(const kafka_reader *r, proto_tree *tree, uint32_t offset, uin
     show_batches(&inside, tree, opens_records, NULL);
 }
 
+/* The length of a records field counts omitted bytes, too. */
+static bool
+peek_wire_length(kafka_reader *r, proto_tree *tree, int hf, int32_t *length, uint32_t *prefix)
+{
+    uint32_t end = r->end;
+
+    r->end = r->offset + kafka_wire_length(r->tvb, r->offset, end);
+    if (!kafka_peek_length(r, tree, hf, usual_length(r), KAFKA_BAD_BYTES_LENGTH, length, prefix))
+        return false;
+    r->end = end;
+    return true;
+}
+
+static void
+report_records(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value)
+{
+    if (r->summary)
+        kafka_summarize_records(r->summary, kafka_count_records(r, value->offset, (uint32_t)MAX(value->length, 0),
+                                                                &(int64_t){ 0 }));
+    kafka_field_read(r, tree, role, value);
+}
+
 static void
 records(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullable)
 {
     uint32_t start = r->offset, prefix;
     int32_t length;
 
-    if (!kafka_peek_length(r, tree, hf, usual_length(r), KAFKA_BAD_BYTES_LENGTH, &length, &prefix))
+    if (!peek_wire_length(r, tree, hf, &length, &prefix))
         return;
+    if (r->walk && length > 0 && start + prefix > r->walk->records_offset) {
+        r->walk->records_offset = start + prefix;
+        r->walk->records_length = (uint32_t)length;
+        r->walk->has_batches = role == KAFKA_RECORDS;
+        kafka_fail(r, KAFKA_TRUNCATED); /* ends the trial */
+        return;
+    }
 
-    uint32_t whole = prefix + (uint32_t)MAX(length, 0);
-    proto_item *item = NULL;
+    uint32_t on_wire = (uint32_t)MAX(length, 0);
+    uint32_t whole = MAX(kafka_kept_length(r->tvb, start, prefix + on_wire), prefix), kept = whole - prefix;
+    kafka_value value = { start + prefix, length < 0 ? length : (int32_t)kept, on_wire, NULL, hf };
     proto_tree *subtree = NULL;
     if (tree) {
-        item = proto_tree_add_item(tree, hf, r->tvb, (int)start, (int)MIN(whole, r->captured - start), ENC_NA);
-        subtree = proto_item_add_subtree(item, ett_records);
+        value.item = proto_tree_add_item(tree, hf, r->tvb, (int)start, (int)MIN(whole, r->captured - start), ENC_NA);
+        subtree = proto_item_add_subtree(value.item, ett_records);
         kafka_show_length(r, subtree, usual_length(r), start, prefix, length);
         if (length == NULL_LENGTH)
-            proto_item_append_text(item, ": null");
+            proto_item_append_text(value.item, ": null");
+        if (kept < on_wire)
+            proto_item_set_generated(proto_tree_add_uint(subtree, hf_omitted, r->tvb, (int)start, 0, on_wire - kept));
     }
-    if (length > 0 && !r->quiet)
-        kafka_show_records(r, subtree, start + prefix, (uint32_t)length);
+    if (role == KAFKA_RECORDS && whole > r->captured - start)
+        report_records(r, NULL, role, &value);          /* the batches with a captured header count */
+    if (kept > 0 && !r->quiet)
+        kafka_show_records(r, subtree, start + prefix, kept);
     take(r, whole);                     /* throws only now, so that batches are shown as far as they were captured */
-    if (r->summary)
-        kafka_summarize_records(r->summary, length <= 0 ? 0 : kafka_count_records(r, start + prefix, (uint32_t)length,
-                                                                                  &(int64_t){ 0 }));
     if (length == NULL_LENGTH)
-        kafka_check_null(r, item, hf, nullable);
-    kafka_field_read(r, tree, role, &(kafka_value){ start + prefix, length, 0, item, hf });
+        kafka_check_null(r, value.item, hf, nullable);
+    report_records(r, tree, role, &value);
 }
 
 void
@@ -210,6 +251,9 @@ kafka_nullable_records(kafka_reader *r, proto_tree *tree, int hf, kafka_role rol
 }
 
 static hf_register_info fields[] = {
+    { &hf_omitted,
+      { "Bytes omitted", "kafka.records.omitted", FT_UINT32, BASE_DEC, NULL, 0,
+        "Bytes of this records field that were skipped or not captured", HFILL } },
     { &hf_partial,
       { "Partial batch", "kafka.records.partial", FT_NONE, BASE_NONE, NULL, 0,
         "Incomplete last batch: brokers cut off at the maximum fetch size", HFILL } },

@@ -9,7 +9,10 @@
 
 #include "types/reader.h"
 
-/* Read a records field, for generated functions, like the functions in types/reader.h. */
+/*
+ * Read a records field, for generated functions, like the functions in types/reader.h. The role callback gets its length
+ * on the wire as `number`, and as `length` without omitted bytes (types/omissions.h); these need not all be captured.
+ */
 void kafka_records(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
 void kafka_nullable_records(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);
 

@@ -14,6 +14,7 @@
 #include "numbers.h"
 #include "references.h"
 #include "summary.h"
+#include "walk.h"
 #include "wireshark/item_limit.h"
 
 /*
@@ -165,6 +166,27 @@ pass_over_elements(kafka_reader *r, const kafka_struct *structure, int32_t count
     return passed;
 }
 
+/* Resumes at the element that an earlier trial of the same message has reached. */
+static void
+walk_elements(kafka_reader *r, const kafka_struct *structure, int32_t count)
+{
+    kafka_walk *walk = r->walk;
+    kafka_bookmark fresh = { r->offset, r->offset, 0 }, *bookmark = &walk->bookmarks[walk->depth++];
+
+    if (bookmark->array < r->offset)
+        *bookmark = fresh;
+    else if (bookmark->array > r->offset)
+        bookmark = &fresh;
+    walk->jumped += bookmark->element - r->offset;
+    r->offset = bookmark->element;
+    for (int32_t i = bookmark->index; i < count && r->failure == KAFKA_FINE; i++) {
+        bookmark->element = r->offset;
+        bookmark->index = i;
+        structure->dissect(r, NULL);
+    }
+    walk->depth--;
+}
+
 /* Without a tree. */
 static void
 read_elements(kafka_reader *r, const kafka_struct *structure, int32_t count)
@@ -193,6 +215,10 @@ structs(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure
     if (G_UNLIKELY(kafka_is_heard(r, structure->role)) && r->failure == KAFKA_FINE)
         r->on_role(r, open.tree, structure->role, &(kafka_value){ r->offset, 0, count, open.item, hf });
     open.tree = kafka_tree_for(r->references, open.tree, r->message, structure->items.first, structure->items.end);
+    if (G_UNLIKELY(r->walk) && count > 0 && r->walk->depth < KAFKA_WALK_DEPTH) {
+        walk_elements(r, structure, count);
+        return;
+    }
     if (!open.tree) {
         read_elements(r, structure, count);
         kafka_close_item(r, &open);

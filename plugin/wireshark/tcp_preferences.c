@@ -1,0 +1,31 @@
+/* tcp_preferences.c
+ * The preferences of Wireshark's TCP dissector that matter to its subdissectors
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "tcp_preferences.h"
+
+#include <epan/prefs.h>
+
+#include <epan/prefs-int.h>
+
+kafka_tcp_settings kafka_tcp_preferences;
+
+static bool
+is_on(const char *name)
+{
+    pref_t *preference = prefs_find_preference(prefs_find_module("tcp"), name);
+
+    return preference && prefs_get_bool_value(preference, pref_current);
+}
+
+void
+kafka_read_tcp_preferences(void)
+{
+    kafka_tcp_preferences = (kafka_tcp_settings){
+        .reassembles = is_on("desegment_tcp_streams"),
+        .reassembles_out_of_order = is_on("reassemble_out_of_order"),
+        .has_relative_numbers = is_on("analyze_sequence_numbers") && is_on("relative_sequence_numbers"),
+    };
+}

@@ -1,0 +1,24 @@
+/* tcp_preferences.h
+ * The preferences of Wireshark's TCP dissector that matter to its subdissectors
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_WIRESHARK_TCP_PREFERENCES_H
+#define KAFKA_WIRESHARK_TCP_PREFERENCES_H
+
+#include <stdbool.h>
+
+typedef struct {
+    bool reassembles;
+    bool reassembles_out_of_order;
+    bool has_relative_numbers; /* in struct tcpinfo */
+} kafka_tcp_settings;
+
+/** As they take effect: some depend on others. The plugin never changes them. */
+extern kafka_tcp_settings kafka_tcp_preferences;
+
+/** Reads them. Called before each capture is dissected. */
+void kafka_read_tcp_preferences(void);
+
+#endif
