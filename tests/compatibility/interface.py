@@ -1,0 +1,100 @@
+#!/usr/bin/env python3
+"""Lists the public interface of this build. As a program, adds it to released/: run that for each release.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import os
+import re
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+import pyarrow.dataset
+
+sys.path.append(str(Path(__file__).resolve().parent.parent / 'lib'))
+import kafkatest
+
+ROOT, BUILD = Path(kafkatest.ROOT), Path(kafkatest.BUILD)
+RELEASED = Path(__file__).resolve().parent / 'released'
+DEMO = str(ROOT / 'pcaps' / 'demo.pcap')
+PROGRAMS = {
+    'kafka-gen': BUILD / 'generator' / 'kafka-gen',
+    'kafkashark-log': BUILD / 'log' / 'kafkashark-log',
+    'kafkashark-fetch-schemas': ROOT / 'scripts' / 'fetch-schemas',
+    'kafkashark-golden': ROOT / 'scripts' / 'golden',
+    'kafkashark-scan': ROOT / 'scripts' / 'scan',
+}
+
+
+def run(program, *arguments, status=0, environment=None):
+    """Checks the exit status of a program and returns its standard output."""
+    command = [PROGRAMS.get(program, program), *arguments]
+    env = {**kafkatest.ENVIRONMENT, **(environment or {})}
+    result = subprocess.run(command, capture_output=True, encoding='utf-8', env=env, check=False)
+    assert result.returncode == status, result.stdout + result.stderr
+    return result.stdout
+
+
+def fields():
+    """Protocols, and fields and expert infos with their types."""
+    for line in kafkatest.tshark('-G', 'fields').split('\n'):
+        if '\tkafka' in line and (cells := line.split('\t'))[2].startswith('kafka'):
+            yield ' '.join(cells[2:4])
+
+
+def preferences():
+    """Wireshark describes the type of a preference in the line above it."""
+    for comment, name in re.findall(r'^# (.*)\n#(kafka\.\S+):', kafkatest.tshark('-G', 'defaultprefs'), re.M):
+        kind = re.search('true or false|number|range|directory|file|$', comment.lower())[0]
+        yield f'{name} {kind or "text"}'
+
+
+def statistics():
+    """The names for -z, the positions of the columns of tables, and the sections of the tree."""
+    for name in re.findall(r'^ +(kafka\S*)$', kafkatest.tshark('-z', 'help', stderr=True)[1], re.M):
+        yield name
+        text = kafkatest.tshark('-qr', str(ROOT / 'pcaps' / 'java44-txn.pcap'), '-z', name)
+        if name == 'kafka,tree':
+            yield from (f'{name} section {row}' for row in re.findall(r'^(\w.*?)  +\d', text, re.M))
+        elif '\t' in (header := text.partition('\n')[0]):
+            yield from (f'{name} column {i:02} {column}' for i, column in enumerate(header.split('\t'), 1))
+
+
+def parquet():
+    with tempfile.TemporaryDirectory() as folder:
+        run('kafkashark-scan', '-qj1', '-o', folder, DEMO)
+        for i, column in enumerate(pyarrow.dataset.dataset(folder).schema, 1):
+            yield f'{i:02} {column.name} {column.type}'
+
+
+def options():
+    for program in PROGRAMS:
+        usage = run(program, '--help')
+        words = re.findall(r'(?:^ {2,6}|, |\[)(--?[a-zA-Z][\w-]*)', usage, re.M)
+        yield from (f'{program} {word}' for word in words + re.findall(r'^  kafka-gen (\S+)', usage, re.M))
+    for option in re.findall(r'call=(.*?)\}', run('kafkashark-log', '--extcap-config')):
+        yield f'extcap {option}'
+
+
+def modules():
+    for path in (ROOT / 'python').glob('kafkashark*/**/*.py'):
+        yield str(path.relative_to(ROOT / 'python').with_suffix('')).replace(os.sep, '.').removesuffix('.__init__')
+
+
+PARTS = fields, preferences, statistics, parquet, options, modules
+
+
+def released(part):
+    return set((RELEASED / f'{part.__name__}.txt').read_text().splitlines())
+
+
+def record():
+    for part in PARTS:
+        lines = sorted(released(part) | set(part()))
+        (RELEASED / f'{part.__name__}.txt').write_text(''.join(f'{line}\n' for line in lines))
+
+
+if __name__ == '__main__':
+    record()

@@ -1,0 +1,72 @@
+"""Nothing that a release has offered may disappear or change its type. See docs/compatibility.md.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import re
+from functools import partial
+from http.server import HTTPServer, SimpleHTTPRequestHandler
+from threading import Thread
+
+import pytest
+
+import interface
+from interface import DEMO, ROOT, run
+
+SCHEMAS = r'[{"id": 1, "subject": "a", "version": 1, "schema": "\"long\""}]'
+
+
+@pytest.mark.parametrize('part', interface.PARTS)
+def test_released_interface_is_still_offered(part):
+    released = interface.released(part)
+    assert released
+    assert sorted(released - set(part())) == []
+
+
+@pytest.mark.parametrize('program', interface.PROGRAMS)
+def test_version(build_dir, program):
+    number = re.match(r'[\d.]+', (build_dir / 'VERSION').read_text())[0]
+    assert run(program, '--version').startswith(f'{program} {number}')
+
+
+@pytest.mark.parametrize(
+    ('status', 'command'),
+    [
+        (1, ['kafka-gen', 'dump', ROOT / 'tests/generator/bad/errors/schemas']),
+        (2, ['kafka-gen', 'unknown']),
+        (1, ['kafkashark-log', '-o', 'out', 'missing']),
+        (2, ['kafkashark-log', '--unknown']),
+        (1, ['kafkashark-golden', DEMO, '--check', 'text.pcap']),
+        (2, ['kafkashark-golden', 'text.pcap']),
+        (1, ['kafkashark-scan', '-o', 'out', 'missing']),
+        (2, ['kafkashark-scan', '--unknown']),
+        (3, ['kafkashark-scan', '-qj1', '-o', 'out', 'text.pcap']),
+    ],
+    ids=lambda value: value[0] if isinstance(value, list) else value,
+)
+def test_exit_status(tmp_path, monkeypatch, status, command):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / 'text.pcap').write_text('This is not a capture.\n')
+    run(*command, status=status)
+
+
+@pytest.mark.parametrize(
+    ('status', 'answer'), [(0, SCHEMAS), (1, 'not JSON'), (3, SCHEMAS)], ids=['ok', 'bad', 'unwritable']
+)
+def test_exit_status_of_fetch_schemas(tmp_path, status, answer):
+    (tmp_path / 'schemas').write_text(answer)
+    if status == 3:
+        (tmp_path / 'out' / '1.avsc').mkdir(parents=True)
+    with HTTPServer(('127.0.0.1', 0), partial(SimpleHTTPRequestHandler, directory=tmp_path)) as server:
+        Thread(target=server.serve_forever, args=[0.01], daemon=True).start()
+        url = f'http://127.0.0.1:{server.server_port}'
+        try:
+            run('kafkashark-fetch-schemas', url, tmp_path / 'out', status=status, environment={'no_proxy': '*'})
+        finally:
+            server.shutdown()
+
+
+def test_build_targets(build_dir):
+    listing = (build_dir / 'CMakeFiles' / 'TargetDirectories.txt').read_text()
+    for target in 'kafkashark', 'kafka-gen', 'kafkashark-log', 'regenerate', 'install-personal', 'uninstall-personal':
+        assert f'/{target}.dir' in listing

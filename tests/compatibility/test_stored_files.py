@@ -1,0 +1,87 @@
+"""Files that release 0.1.0 wrote must keep opening. Never regenerate them; see docs/compatibility.md.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import re
+import shutil
+import struct
+from pathlib import Path
+
+import pyarrow.dataset
+import pytest
+
+import kafkarecords
+import kafkatest
+from interface import DEMO, run
+
+STORED = Path(__file__).resolve().parent / 'stored' / '0.1.0'
+
+
+def write_values(folder, topic, values):
+    capture, path = kafkatest.Capture(), str(folder / 'values.pcap')
+    batch = kafkarecords.batch([kafkarecords.record(i, None, value) for i, value in enumerate(values)])
+    capture.connection().request(kafkarecords.produce_request(batch, topic))
+    capture.write(path)
+    return path
+
+
+def test_log_capture():
+    """log.pcapng has every kind of broker file and a torn batch; log.tsv is what 0.1.0 read from it."""
+    expected = (STORED / 'log.tsv').read_text()
+    fields = [f'-e{name}' for name in expected.partition('\n')[0].split('\t')]
+    assert kafkatest.tshark('-r', str(STORED / 'log.pcapng'), '-Tfields', '-Eheader=y', *fields) == expected
+
+
+def test_golden_text():
+    run('kafkashark-golden', DEMO, '--check', STORED / 'demo.golden.txt')
+
+
+def test_schema_folder(tmp_path):
+    """An Avro and a Protobuf schema that refer to others, and a JSON schema."""
+    payloads = {2: kafkarecords.varint(1250), 4: b'\0\x0a\x06\x0a\x04Oslo', 5: b'{"text":"hello"}'}
+    path = write_values(tmp_path, b't', [struct.pack('>bi', 0, schema) + data for schema, data in payloads.items()])
+    folder = STORED / 'schemas'
+    names = ['kafka.record.value.json', 'protobuf.field.name', 'json.value.string']
+    options = [f'-okafka.schema_folder:{folder}', f'-ouat:protobuf_search_paths:"{folder}/protobuf","TRUE"']
+    ((avro, protobuf, json),) = kafkatest.fields(path, names, '-Ykafka', *options)
+    assert (avro[0], protobuf, json) == ('{"amount":{"cents":1250}}', ['destination', 'city'], ['hello'])
+
+
+def test_profile(tmp_path):
+    """The shipped profile, with a row in the table of dissectors for topics."""
+    profile = shutil.copytree(STORED / 'profile', tmp_path / 'wireshark' / 'profiles' / 'Old')
+    buttons = re.findall(r'^"TRUE",".*?","(.*?)",', (profile / 'dfilter_buttons').read_text(), re.M)
+    condition = f'json.value.number == 7 && ({" || ".join(f"({button})" for button in buttons)})'
+    options = ['-COld', '--color', '-r', write_values(tmp_path, b'plain-1', [b'[7]']), '-Y', condition]
+    text, errors = kafkatest.tshark(*options, environment={'KAFKASHARK_HOME': str(tmp_path)}, stderr=True)
+    assert errors == ''
+    assert re.search(r' Produce +plain-1 ', text)
+
+
+@pytest.mark.parametrize('files', ['ring_*', 'ring_00002*'], ids=['old files kept', 'old files rotated out'])
+def test_half_read_ring_buffer_is_continued(tmp_path, files):
+    """ring.zip is demo.pcap in three files. The dataset has the first two, which end with a Produce request.
+
+    A dataset identifies captures by their paths, and zip:// paths are the same in every checkout.
+    """
+
+    def rows():
+        table = pyarrow.dataset.dataset(dataset).to_table().sort_by('request_time')
+        return [
+            tuple(row.values()) for row in table.select(['api', 'response_bytes', 'partitions', 'records']).to_pylist()
+        ]
+
+    dataset = shutil.copytree(STORED / 'dataset', tmp_path / 'dataset')
+    assert rows()[-1] == ('Produce', None, ['codecs-0'], 40)
+    environment = {'FSSPEC_ZIP_FO': str(STORED / 'ring.zip')}
+    run('kafkashark-scan', '-qj1', '-o', dataset, f'zip://ring/{files}', environment=environment)
+    # Each size is the TCP payload of the response's frame, without the size field.
+    assert rows() == [
+        ('ApiVersions', 876, None, 0),
+        ('Metadata', 119, ['codecs-0'], 0),
+        ('InitProducerId', 22, None, 0),
+        ('ApiVersions', 876, None, 0),
+        ('InitProducerId', 22, None, 0),
+        ('Produce', 62, ['codecs-0'], 40),
+    ]
