@@ -19,6 +19,7 @@ typedef struct {
     GHashTable *defined;                /* names of types: the next time they are only named */
     unsigned depth;
     size_t left;                        /* bytes that may still be written */
+    bool with_logical_types;
 } output;
 
 static uint64_t of_byte[256];           /* what each byte does to a fingerprint */
@@ -121,15 +122,20 @@ write_type(output *out, const kafka_avro_type *type)
         out->left = 0;
     if (out->left == 0)
         return;
+    if (out->with_logical_types && type->logical != KAFKA_AVRO_PLAIN) {
+        char logical[32];
+        snprintf(logical, sizeof logical, "%d.%u", (int)type->logical, type->digits);
+        write_text(out, logical);
+    }
     out->depth++;
     write_inner(out, type);
     out->depth--;
 }
 
 bool
-kafka_avro_fingerprint(const kafka_avro_type *schema, size_t longest, uint64_t *fingerprint)
+kafka_avro_fingerprint(const kafka_avro_type *schema, size_t longest, bool with_logical_types, uint64_t *fingerprint)
 {
-    output out = { POLYNOMIAL, g_hash_table_new(wmem_str_hash, g_str_equal), 0, longest };
+    output out = { POLYNOMIAL, g_hash_table_new(wmem_str_hash, g_str_equal), 0, longest, with_logical_types };
 
     if (of_byte[1] == 0)
         fill_table();

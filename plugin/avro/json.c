@@ -63,6 +63,28 @@ kafka_json_parse(const char *text, size_t length)
     return kafka_json_parse_within(&budget, text, length);
 }
 
+/* Replaces comments by blanks: Avro's parser allows them in files, as C++ has them, and JSON does not. */
+static void
+blank_comments(char *text)
+{
+    while (*(text += strcspn(text, "\"/"))) {
+        size_t length = 1;
+        if (*text == '"') {
+            for (length = 1; text[length] && text[length] != '"'; length++)
+                length += text[length] == '\\' && text[length + 1];
+            length += text[length] == '"';
+        } else if (text[1] == '/') {
+            length = strcspn(text, "\n");
+            memset(text, ' ', length);
+        } else if (text[1] == '*') {
+            const char *end = strstr(text + 2, "*/");
+            length = end ? (size_t)(end + 2 - text) : strlen(text);
+            memset(text, ' ', length);
+        }
+        text += length;
+    }
+}
+
 /* Parses a string that holds exactly one value. */
 static kafka_json *
 parse_string(const char *text, size_t length)
@@ -89,7 +111,7 @@ kafka_json_parse_within(size_t *budget, const char *text, size_t length)
     kafka_json *root = NULL;
     if (g_str_has_prefix(copy, BYTE_ORDER_MARK))
         memset(copy, ' ', strlen(BYTE_ORDER_MARK));
-    kafka_json_blank_comments(copy);
+    blank_comments(copy);
     if (is_flat_enough(copy, length, &cost) && cost <= MIN(*budget, MAX_COST(length))) {
         *budget -= cost;
         root = parse_string(copy, length);
@@ -124,27 +146,6 @@ kafka_json_is_valid(const char *text, size_t length)
                            (GRegexMatchFlags)0, NULL);
     return g_utf8_validate(text, (gssize)length, NULL) && is_flat_enough(text, length, &cost) &&
            g_regex_match_full(json, text, (gssize)length, 0, (GRegexMatchFlags)0, NULL, NULL);
-}
-
-void
-kafka_json_blank_comments(char *text)
-{
-    while (*(text += strcspn(text, "\"/"))) {
-        size_t length = 1;
-        if (*text == '"') {
-            for (length = 1; text[length] && text[length] != '"'; length++)
-                length += text[length] == '\\' && text[length + 1];
-            length += text[length] == '"';
-        } else if (text[1] == '/') {
-            length = strcspn(text, "\n");
-            memset(text, ' ', length);
-        } else if (text[1] == '*') {
-            const char *end = strstr(text + 2, "*/");
-            length = end ? (size_t)(end + 2 - text) : strlen(text);
-            memset(text, ' ', length);
-        }
-        text += length;
-    }
 }
 
 kafka_json *

@@ -35,9 +35,6 @@ kafka_json *kafka_json_parse_within(size_t *budget, const char *text, size_t len
  */
 bool kafka_json_is_valid(const char *text, size_t length);
 
-/** Replaces comments by blanks: Avro's parser allows them in files, as C++ has them, and JSON does not. */
-void kafka_json_blank_comments(char *text);
-
 /** The member of an object if it is a string, an integer, an array or an object; else NULL or -1. `object` may be NULL.
  */
 const char *kafka_json_string(kafka_json *object, const char *name);

@@ -16,8 +16,8 @@
 #define CONTENT_OF_BYTE 16
 #define LEAST_CONTENT   4096
 
-static bool
-charge(kafka_pool *pool, size_t size)
+bool
+kafka_pool_charge(kafka_pool *pool, size_t size)
 {
     if (size > pool->left)
         return false;
@@ -28,7 +28,7 @@ charge(kafka_pool *pool, size_t size)
 void *
 kafka_pool_take(kafka_pool *pool, size_t size)
 {
-    return charge(pool, size + PIECE) ? wmem_alloc0(pool->allocator, MAX(size, 1)) : NULL;
+    return kafka_pool_charge(pool, size + PIECE) ? wmem_alloc0(pool->allocator, MAX(size, 1)) : NULL;
 }
 
 kafka_pool
@@ -57,13 +57,13 @@ kafka_pool_text(kafka_pool *pool, const char *text, size_t length)
 wmem_map_t *
 kafka_pool_map(kafka_pool *pool)
 {
-    return charge(pool, MAP) ? wmem_map_new(pool->allocator, wmem_str_hash, g_str_equal) : NULL;
+    return kafka_pool_charge(pool, MAP) ? wmem_map_new(pool->allocator, wmem_str_hash, g_str_equal) : NULL;
 }
 
 bool
 kafka_pool_insert(kafka_pool *pool, wmem_map_t *map, const char *key, const void *value)
 {
-    if (!charge(pool, ENTRY))
+    if (!kafka_pool_charge(pool, ENTRY))
         return false;
     wmem_map_insert(map, key, (void *)(uintptr_t)value);
     return true;

@@ -19,6 +19,9 @@ typedef struct {
 /** So many bytes, all 0; NULL if the pool does not have them, never otherwise. */
 void *kafka_pool_take(kafka_pool *pool, size_t size);
 
+/** Accounts for memory that the caller takes from the allocator itself. False if the pool has no room. */
+bool kafka_pool_charge(kafka_pool *pool, size_t size);
+
 /**
  * Takes a part of the pool for what is made of a text of that length: 16 times as many bytes and 4 KiB, but no more
  * than an eighth of what is left, so that large schemas leave room for small ones. A field of an Avro record takes

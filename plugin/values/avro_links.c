@@ -12,6 +12,7 @@
 
 #define MOST_REFERENCES 1000 /* that are followed from a schema */
 #define RETRY_LOOKS     20   /* what it costs to try a schema again, in looks at others */
+#define NO_SIGNATURE    1    /* the canonical form is too long */
 #define SHOWN_NAME      100  /* bytes */
 
 /* Compiles a schema by itself, the first time. */
@@ -37,7 +38,7 @@ compile(kafka_schema *schema)
 static kafka_schema *
 find_for(const kafka_schema *schema, const char *key)
 {
-    kafka_schema *found = kafka_schema_find_for(schema->source, key);
+    kafka_schema *found = kafka_schema_find_for(schema, key);
 
     return found && found->kind == KAFKA_SCHEMA_AVRO ? found : NULL;
 }
@@ -94,8 +95,11 @@ add_name(kafka_schema *schema)
 {
     const char *name = schema->kind == KAFKA_SCHEMA_AVRO ? kafka_schema_name(schema) : "";
 
-    if (*name)
-        kafka_schema_set_key(schema, KAFKA_KEY_NAME, name);
+    if (!*name)
+        return;
+    char *key = g_strdup_printf(KAFKA_KEY_NAME, schema->context, name);
+    kafka_schema_set_local_key(schema, key);
+    g_free(key);
 }
 
 /* The schema that defines a type and is named after it. */
@@ -104,7 +108,7 @@ find_by_name(const kafka_schema *user, const char *name)
 {
     kafka_schema_foreach_new(KAFKA_NAME_SCHEMAS, add_name);
 
-    char *key = g_strdup_printf(KAFKA_KEY_NAME, name);
+    char *key = g_strdup_printf(KAFKA_KEY_NAME, user->context, name);
     kafka_schema *schema = find_for(user, key);
     g_free(key);
     return schema;
@@ -220,46 +224,38 @@ kafka_schema_problem(wmem_allocator_t *allocator, const kafka_schema *schema)
     return text;
 }
 
-/* Files can have other space between the parts of a schema than the registry's answers. */
-static bool
-is_same_but_space(const char *one, const char *other)
-{
-    for (;; one++, other++) {
-        while (g_ascii_isspace(*one))
-            one++;
-        while (g_ascii_isspace(*other))
-            other++;
-        if (*one != *other || !*one)
-            return *one == *other;
-    }
-}
-
-kafka_schema *
-kafka_schema_with_names(kafka_schema *schema, const char *key)
-{
-    kafka_schema *other = kafka_schema_find(KAFKA_SCHEMAS_OF_FOLDER, key);
-    kafka_schema_content *content = &schema->content;
-
-    if (!other || other == schema || other->kind != KAFKA_SCHEMA_AVRO || schema->kind != KAFKA_SCHEMA_AVRO)
-        return schema;
-    if (content->compared != other) {
-        content->compared = other;
-        content->is_same = is_same_but_space(schema->text, other->text);
-    }
-    return content->is_same && kafka_schema_avro(other) ? other : schema;
-}
-
 /* The canonical form has all types of others in it. In a capture, that must not cost much more than its size. */
+static size_t
+max_canonical_length(const kafka_schema *schema)
+{
+    return schema->source == KAFKA_SCHEMAS_OF_FOLDER ? SIZE_MAX : 16 * strlen(schema->text) + 16384;
+}
+
+bool
+kafka_avro_schemas_are_alike(kafka_schema *one, kafka_schema *other)
+{
+    kafka_schema *both[] = { one, other };
+
+    for (unsigned i = 0; i < 2; i++) {
+        const kafka_avro_type *type = kafka_schema_avro(both[i]);
+        uint64_t *signature = &both[i]->content.signature;
+        if (type && *signature == 0 && !kafka_avro_fingerprint(type, max_canonical_length(both[i]), true, signature))
+            *signature = NO_SIGNATURE;
+        if (!type || *signature == NO_SIGNATURE)
+            return one->digest == other->digest;
+    }
+    return one->content.signature == other->content.signature;
+}
+
 static void
 add_fingerprint(kafka_schema *schema)
 {
-    size_t longest = schema->source == KAFKA_SCHEMAS_OF_FOLDER ? SIZE_MAX : 16 * strlen(schema->text) + 16384;
     uint64_t fingerprint;
 
     if (schema->content.has_fingerprint || schema->kind != KAFKA_SCHEMA_AVRO || !kafka_schema_avro(schema))
         return;
     schema->content.has_fingerprint = true;
-    if (kafka_avro_fingerprint(schema->content.avro, longest, &fingerprint))
+    if (kafka_avro_fingerprint(schema->content.avro, max_canonical_length(schema), false, &fingerprint))
         kafka_schema_set_key(schema, KAFKA_KEY_FINGERPRINT, fingerprint);
 }
 

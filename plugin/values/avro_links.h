@@ -21,11 +21,8 @@ const kafka_avro_type *kafka_schema_avro(kafka_schema *schema);
 /** Why kafka_schema_avro() has returned NULL. */
 char *kafka_schema_problem(wmem_allocator_t *allocator, const kafka_schema *schema);
 
-/**
- * The folder's schema with the key, if it is as good as the given one: complete, with the same text. Only the folder's
- * have filter names for their fields. Else the given one.
- */
-kafka_schema *kafka_schema_with_names(kafka_schema *schema, const char *key);
+/** Do two Avro schemas decode and display all values alike? Incomplete ones are compared by their texts. */
+bool kafka_avro_schemas_are_alike(kafka_schema *one, kafka_schema *other);
 
 /** Computes the fingerprints of all Avro schemas that are complete now, which are keys then. */
 void kafka_schemas_add_fingerprints(void);

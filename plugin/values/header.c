@@ -10,7 +10,6 @@
 #include <string.h>
 #include <wsutil/to_str.h>
 
-#include "folder.h"
 #include "schema_registry.h"
 #include "schemas.h"
 #include "wireshark/builtin.h"
@@ -22,6 +21,7 @@
 #define GLUE_LENGTH    18
 #define SINGLE_LENGTH  10
 #define GUID_LENGTH    16
+#define HASH_LENGTH    64
 
 #define NEWER_IDS      100 /* that a registry may have given since its schemas were learned */
 
@@ -119,6 +119,17 @@ take_content_id(const kafka_reader *r, const kafka_value *value, kafka_schema_he
     return true;
 }
 
+/* Apicurio's SHA-256 in hexadecimal digits. An ID in another header takes precedence. */
+static bool
+take_content_hash(const kafka_reader *r, const kafka_value *value, kafka_schema_header *header)
+{
+    if (value->length != HASH_LENGTH || header->keys[0])
+        return false;
+    set_key(header, r->pinfo->pool, 0, KAFKA_KEY_HASH,
+            tvb_format_text(r->pinfo->pool, r->tvb, (int)value->offset, HASH_LENGTH));
+    return true;
+}
+
 /* Names no schema. */
 static bool
 take_encoding(const kafka_reader *r, const kafka_value *value, kafka_schema_header *header)
@@ -165,6 +176,7 @@ static const record_name record_names[] = {
     { NAMES("__key_schema_id", "__value_schema_id"), take_confluent },
     { NAMES("apicurio.key.globalId", "apicurio.value.globalId"), take_global_id },
     { NAMES("apicurio.key.contentId", "apicurio.value.contentId"), take_content_id },
+    { NAMES("apicurio.key.contentHash", "apicurio.value.contentHash"), take_content_hash },
     { NAMES("apicurio.key.encoding", "apicurio.value.encoding"), take_encoding },
     { NAMES("", "content-type"), take_azure },
 };
@@ -221,6 +233,7 @@ find_id(const kafka_reader *r, kafka_schema_header *header)
                          tvb_get_ntohl(r->tvb, (int)r->offset) != left(r) - sizeof(uint32_t);
     set_key(header, r->pinfo->pool, 0, KAFKA_KEY_ID, (int64_t)id);
     set_key(header, r->pinfo->pool, 1, KAFKA_KEY_CONTENT, (int64_t)id);
+    header->usual_key = 1;
     return true;
 }
 
@@ -281,7 +294,7 @@ kafka_find_schema_header(const kafka_reader *r, const kafka_record_part_of *part
     case KAFKA_HEADER_SINGLE_OBJECT:
         return find_single_object(r, header);
     default:
-        if (!*part->topic || !*kafka_schema_folder())
+        if (!*part->topic || !kafka_schemas_exist(KAFKA_SCHEMAS_OF_FOLDER))
             return false;
         set_key(header, r->pinfo->pool, 0, KAFKA_KEY_TOPIC, part->topic, part->is_key ? "key" : "value");
         return true;

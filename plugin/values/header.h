@@ -30,6 +30,7 @@ typedef struct {
     kafka_header_form form;
     uint32_t length;                    /* in front of the key or value, without what names Protobuf's type */
     const char *keys[KAFKA_SCHEMA_KEYS]; /* of the schema, as in schemas.h: any of them; NULL behind the last one */
+    unsigned usual_key;                 /* index of the one that Apicurio writes in this form by default */
     bool is_confluent;                  /* Avro's bytes have no length if they are all */
     bool is_json;                       /* Avro is in its JSON encoding */
     bool is_compressed;                 /* what follows is zlib data */

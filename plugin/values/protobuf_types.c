@@ -274,10 +274,17 @@ compare(const void *one, const void *other)
     return strcmp(*(const char *const *)one, *(const char *const *)other);
 }
 
+bool
+kafka_is_protobuf_descriptor(const char *schema)
+{
+    static const char base64[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/=\n";
+
+    return !schema[strspn(schema, base64)];
+}
+
 const kafka_message_types *
 kafka_protobuf_types(kafka_pool *pool, const char *schema)
 {
-    static const char base64[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/=\n";
     kafka_message_types *found = (kafka_message_types *)kafka_pool_take(pool, sizeof *found);
     type_list types = { pool, kafka_pool_map(pool), NULL, false };
     char package[LONGEST_NAME + 1] = "";
@@ -285,7 +292,7 @@ kafka_protobuf_types(kafka_pool *pool, const char *schema)
     if (!found || !types.by_indexes)
         return NULL;
     types.names = g_ptr_array_new();
-    if (schema[strspn(schema, base64)])
+    if (!kafka_is_protobuf_descriptor(schema))
         find_in_text(&types, schema, package);
     else
         find_in_base64(&types, schema, package);

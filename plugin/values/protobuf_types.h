@@ -19,6 +19,9 @@ typedef struct kafka_message_types kafka_message_types;
  */
 const kafka_message_types *kafka_protobuf_types(kafka_pool *pool, const char *schema);
 
+/** Is the schema in base64 rather than the text of a .proto file? */
+bool kafka_is_protobuf_descriptor(const char *schema);
+
 /*
  * The full name of a type, such as "bakery.orders.Loaf.Part"; NULL if there is none. `types` may be NULL.
  */

@@ -6,235 +6,154 @@
 
 #include "registry.h"
 
-#include <inttypes.h>
+#include <epan/to_str.h>
 #include <string.h>
+#include <wsutil/str_util.h>
 
-#include "schemas.h"
+#include "apicurio.h"
+#include "confluent.h"
 
-#define GUID_TEXT 36 /* with hyphens */
+#define MAX_URI_LENGTH 4096
 
-/* A request and its answer. */
+/* The segments of a URI's path, unescaped. */
 typedef struct {
-    const char *name;                   /* the last one in the path, which the pattern has as * */
-    const char *request;                /* bodies, in UTF-8; NULL: none */
-    const char *answer;
-    const char *origin;
-} exchange;
+    char **segments;
+    unsigned count;
+} uri_path;
 
-/* -------------------------------------------------------------------------------------------------- Confluent's API */
-
-/* An object that has the schema, from an answer, a request or a record; the other members are there or not. */
-static kafka_schema *
-learn_entry(kafka_json *entry, const char *origin)
+static char *
+unescape(wmem_allocator_t *pool, const char *text, size_t length)
 {
-    const char *text = kafka_json_string(entry, "schema");
+    char *plain = g_uri_unescape_segment(text, text + length, NULL);
+    char *copy = wmem_strdup(pool, plain && g_utf8_validate(plain, -1, NULL) ? plain : "?");
 
-    return text ? kafka_schema_add(KAFKA_SCHEMAS_OF_CAPTURE,
-                                   kafka_schema_kind_of(kafka_json_string(entry, "schemaType")), text,
-                                   kafka_json_array(entry, "references"), origin)
-                : NULL;
+    g_free(plain);
+    return copy;
 }
 
-/* The names of a schema in an object, which may be another one than that with the schema. */
-static void
-learn_names(kafka_schema *schema, kafka_json *entry, const char *subject)
+/* Empty segments are dropped: Apicurio's clients end some paths with a slash. */
+static uri_path
+split_path(wmem_allocator_t *pool, const char *uri)
 {
-    int64_t id = kafka_json_integer(entry, "id"), version = kafka_json_integer(entry, "version");
-    const char *guid = kafka_json_string(entry, "guid");
-    char digits[33];
+    uri_path path = { wmem_alloc_array(pool, char *, strlen(uri) / 2 + 1), 0 };
 
-    if (id > 0)
-        kafka_schema_set_id(schema, id);
-    if (guid && strlen(guid) == GUID_TEXT && kafka_read_guid(guid, digits))
-        kafka_schema_set_key(schema, KAFKA_KEY_GUID, digits);
-    if (kafka_json_string(entry, "subject"))
-        subject = kafka_json_string(entry, "subject");
-    if (subject && version > 0)
-        kafka_schema_set_key(schema, KAFKA_KEY_VERSION, version, subject);
-}
-
-/* GET /schemas/ids/ID */
-static void
-learn_id(const exchange *e, kafka_json *answer)
-{
-    kafka_schema *schema = learn_entry(answer, e->origin);
-
-    learn_names(schema, answer, NULL);
-    kafka_schema_set_id(schema, g_ascii_strtoll(e->name, NULL, 10));
-}
-
-/* POST /subjects/SUBJECT, GET /subjects/SUBJECT/versions/VERSION: the answer has all of it. */
-static void
-learn_version(const exchange *e, kafka_json *answer)
-{
-    learn_names(learn_entry(answer, e->origin), answer, NULL);
-}
-
-/* POST /subjects/SUBJECT/versions: the schema can be only in the request, its ID only in the answer. */
-static void
-learn_new_version(const exchange *e, kafka_json *answer)
-{
-    kafka_json *root = e->request ? kafka_schemas_parse(KAFKA_SCHEMAS_OF_CAPTURE, e->request, strlen(e->request)) : NULL;
-    kafka_schema *schema = learn_entry(answer, e->origin);
-
-    if (!schema)
-        schema = learn_entry(root, e->origin);
-    learn_names(schema, answer, e->name);
-    kafka_json_free(root);
-}
-
-/* GET /schemas: an array of all. */
-static void
-learn_list(const exchange *e, kafka_json *entries)
-{
-    for (unsigned i = 0; i < kafka_json_length(entries); i++) {
-        kafka_json *entry = kafka_json_element(entries, i);
-        if (kafka_json_string(entry, "subject") && kafka_json_integer(entry, "version") > 0)
-            learn_names(learn_entry(entry, e->origin), entry, NULL);
+    if (g_str_has_prefix(uri, "http://"))       /* a request to a proxy */
+        uri += strlen("http://") + strcspn(uri + strlen("http://"), "/");
+    for (;;) {
+        uri += strspn(uri, "/");
+        size_t length = strcspn(uri, "/?#");
+        if (length == 0)
+            return path;
+        path.segments[path.count++] = unescape(pool, uri, length);
+        uri += length;
     }
 }
 
-/* --------------------------------------------------------------------------------------------------- Apicurio's API */
-
-/* Where nobody says what kind of schema it is. */
-static kafka_schema_kind
-guess_kind(const char *text)
-{
-    kafka_json *root = kafka_schemas_parse(KAFKA_SCHEMAS_OF_CAPTURE, text, strlen(text));
-    kafka_json *object = root;
-    kafka_schema_kind kind = !root ? KAFKA_SCHEMA_PROTOBUF : KAFKA_SCHEMA_AVRO;
-
-    if (object && (kafka_json_member(object, "$schema") || kafka_json_member(object, "properties")))
-        kind = KAFKA_SCHEMA_JSON;
-    kafka_json_free(root);
-    return kind;
-}
-
-/* POST /artifacts: the answer has the names; the schema is the request, or in it where it refers to others. */
-static void
-learn_artifact(const exchange *e, kafka_json *answer)
-{
-    kafka_json *root = e->request ? kafka_schemas_parse(KAFKA_SCHEMAS_OF_CAPTURE, e->request, strlen(e->request)) : NULL;
-    const char *content = kafka_json_string(root, "content");
-    int64_t global_id = kafka_json_integer(answer, "globalId"), content_id = kafka_json_integer(answer, "contentId");
-
-    if (e->request && global_id >= 0) {
-        kafka_schema *schema =
-            kafka_schema_add(KAFKA_SCHEMAS_OF_CAPTURE, kafka_schema_kind_of(kafka_json_string(answer, "type")),
-                             content ? content : e->request, NULL, e->origin);
-        kafka_schema_set_id(schema, global_id);
-        if (content_id >= 0)
-            kafka_schema_set_key(schema, KAFKA_KEY_CONTENT, content_id);
-    }
-    kafka_json_free(root);
-}
-
-/* GET /ids/globalIds/ID, and Confluent's GET /schemas/ids/ID/schema: the answer is the schema. */
-static void
-learn_text(const exchange *e)
-{
-    kafka_schema_set_id(kafka_schema_add(KAFKA_SCHEMAS_OF_CAPTURE, guess_kind(e->answer), e->answer, NULL, e->origin),
-                        g_ascii_strtoll(e->name, NULL, 10));
-}
-
-static void
-learn_content(const exchange *e)
-{
-    kafka_schema_set_key(kafka_schema_add(KAFKA_SCHEMAS_OF_CAPTURE, guess_kind(e->answer), e->answer, NULL, e->origin),
-                         KAFKA_KEY_CONTENT, g_ascii_strtoll(e->name, NULL, 10));
-}
-
-/* ------------------------------------------------------------------------------------------------------------ calls */
-
-/*
- * What registries are asked for, as the end of a path, in which * is any name. Other services have JSON with schemas,
- * too. One of the functions is set: for an answer that is an object, an array, or the schema itself.
- */
-typedef struct {
-    const char *path;
-    void (*object)(const exchange *e, kafka_json *answer);
-    void (*array)(const exchange *e, kafka_json *answer);
-    void (*text)(const exchange *e);
-    bool needs_request;
-} registry_call;
-
-static const registry_call calls[] = {
-    { .path = "/schemas", .array = learn_list },
-    { .path = "/schemas/ids/*", .object = learn_id },
-    { .path = "/schemas/ids/*/schema", .text = learn_text },
-    { .path = "/subjects/*", .object = learn_version },
-    { .path = "/subjects/*/versions", .object = learn_new_version, .needs_request = true },
-    { .path = "/subjects/*/versions/*", .object = learn_version },
-    { .path = "/artifacts", .object = learn_artifact, .needs_request = true },
-    { .path = "/artifacts/*", .object = learn_artifact, .needs_request = true },
-    { .path = "/artifacts/*/versions", .object = learn_artifact, .needs_request = true },
-    { .path = "/ids/globalIds/*", .text = learn_text },
-    { .path = "/ids/contentIds/*", .text = learn_content },
-};
-
-/* Does the path end like the pattern? `name` gets the last name that * stands for; to be freed. */
+/* If the path ends like the pattern, removes that end and stores what the wildcards stand for in `names`. */
 static bool
-ends_like(char **path, const char *pattern, char **name)
+strip_end(uri_path *path, const char *pattern, const char **names)
 {
-    char **wanted = g_strsplit(pattern + 1, "/", -1);
-    unsigned length = g_strv_length(path), count = g_strv_length(wanted), i = 0;
-    const char *found = "";
+    unsigned count = 1;
 
-    for (; i < count && count < length; i++) {
-        const char *part = path[length - count + i];
-        if (strcmp(wanted[i], "*") == 0)
-            found = part;
-        else if (strcmp(wanted[i], part) != 0)
-            break;
-    }
-    g_strfreev(wanted);
-    if (i < count)
+    for (const char *c = pattern; *c; c++)
+        count += *c == '/';
+    if (count > path->count)
         return false;
-    *name = g_uri_unescape_string(found, NULL);
-    return *name;
+    for (unsigned i = path->count - count; i < path->count; i++) {
+        size_t length = strcspn(pattern, "/");
+        if (*pattern == '*')
+            *names++ = path->segments[i];
+        else if (strncmp(pattern, path->segments[i], length) != 0 || path->segments[i][length])
+            return false;
+        pattern += length + 1;
+    }
+    path->count -= count;
+    return true;
 }
 
-static const registry_call *
-find_call(const char *uri, char **name)
+/* `base` is set to the part of the path in front of the endpoint's. */
+static const kafka_registry_endpoint *
+find_endpoint(wmem_allocator_t *pool, const char *uri, uri_path *base, const char **names)
 {
-    char *path = g_strndup(uri, strcspn(uri, "?#")), **parts = g_strsplit(path, "/", -1);
-    const registry_call *call = NULL;
+    const kafka_registry_endpoint *apis[] = { kafka_apicurio_endpoints, kafka_confluent_endpoints };
 
-    for (unsigned i = 0; i < array_length(calls) && !call; i++)
-        if (ends_like(parts, calls[i].path, name))
-            call = &calls[i];
-    g_strfreev(parts);
-    g_free(path);
-    return call;
+    if (strlen(uri) > MAX_URI_LENGTH)
+        return NULL;
+    *base = split_path(pool, uri);
+    for (unsigned i = 0; i < array_length(apis); i++)
+        for (const kafka_registry_endpoint *endpoint = apis[i]; endpoint->path; endpoint++)
+            if (strip_end(base, endpoint->path, names))
+                return endpoint;
+    return NULL;
 }
 
 bool
-kafka_is_registry_uri(const char *uri, bool *needs_request)
+kafka_is_registry_uri(packet_info *pinfo, const char *uri, bool *needs_request)
 {
-    char *name = NULL;
-    const registry_call *call = find_call(uri, &name);
+    const char *names[KAFKA_MAX_PATH_NAMES];
+    uri_path base;
+    const kafka_registry_endpoint *endpoint = find_endpoint(pinfo->pool, uri, &base, names);
 
-    g_free(name);
-    *needs_request = call && call->needs_request;
-    return call;
+    *needs_request = endpoint && endpoint->needs_request;
+    return endpoint;
+}
+
+/* The caller destroys `scratch`. The packet's pool is not used because one packet can hold a million schemas. */
+static kafka_provenance
+provenance_of(const packet_info *pinfo, const address *server)
+{
+    wmem_allocator_t *scratch = wmem_allocator_new(WMEM_ALLOCATOR_SIMPLE);
+
+    return (kafka_provenance){
+        .source = KAFKA_SCHEMAS_OF_CAPTURE,
+        .scratch = scratch,
+        .origin = wmem_strdup_printf(scratch, "frame %u", pinfo->num),
+        .context = "",
+        .server = address_to_str(scratch, server),
+        .frame = pinfo->num,
+        .time = pinfo->abs_ts.secs,
+    };
+}
+
+/* Sets the registry, which is known by its base URL, and the context and subject that the URI names. */
+static void
+locate(kafka_provenance *from, const char *host, uint32_t port, uri_path base, const char *uri)
+{
+    wmem_strbuf_t *url = wmem_strbuf_new(from->scratch, host ? host : from->server);
+    const char *name, *subject = strstr(uri, "?subject=");
+
+    strip_end(&base, "groups/*", &name);        /* Apicurio's groups share their IDs */
+    if (strip_end(&base, "contexts/*", &name))
+        kafka_set_subject(from, wmem_strconcat(from->scratch, ":.", name + strspn(name, ":."), NULL));
+    if (!host || !strchr(host, ':'))
+        wmem_strbuf_append_printf(url, ":%u", port);
+    for (unsigned i = 0; i < base.count; i++)
+        wmem_strbuf_append_printf(url, "/%s", base.segments[i]);
+    from->registry = wmem_strbuf_get_str(url);
+    if (subject || (subject = strstr(uri, "&subject="))) {
+        subject += strlen("&subject=");
+        kafka_set_subject(from, unescape(from->scratch, subject, strcspn(subject, "&#")));
+    }
 }
 
 void
-kafka_learn_answer(const char *uri, const char *request, const char *answer, const char *origin)
+kafka_learn_answer(packet_info *pinfo, const char *host, const char *uri, const char *request, const char *answer)
 {
-    char *name = NULL;
-    const registry_call *call = find_call(uri, &name);
-    exchange e = { name, request, answer, origin };
-    kafka_json *root = call && !call->text ? kafka_schemas_parse(KAFKA_SCHEMAS_OF_CAPTURE, answer, strlen(answer)) : NULL;
+    kafka_registry_call call = { .request = request, .response = answer };
+    uri_path base;
+    const kafka_registry_endpoint *endpoint = find_endpoint(pinfo->pool, uri, &base, call.names);
 
-    if (call && call->text)
-        call->text(&e);
-    if (root && call->object && kafka_json_is_object(root))
-        call->object(&e, root);
-    if (root && call->array && kafka_json_is_array(root))
-        call->array(&e, root);
-    kafka_json_free(root);
-    g_free(name);
+    if (!endpoint)
+        return;
+    call.from = provenance_of(pinfo, &pinfo->src);
+    call.from.client = address_to_str(call.from.scratch, &pinfo->dst);
+    locate(&call.from, host && g_str_is_ascii(host) ? host : NULL, pinfo->srcport, base, uri);
+    call.request_json = request ? kafka_schemas_parse(KAFKA_SCHEMAS_OF_CAPTURE, request, strlen(request)) : NULL;
+    call.response_json = kafka_schemas_parse(KAFKA_SCHEMAS_OF_CAPTURE, answer, strlen(answer));
+    endpoint->learn(&call);
+    kafka_json_free(call.request_json);
+    kafka_json_free(call.response_json);
+    wmem_destroy_allocator(call.from.scratch);
 }
 
 void
@@ -248,8 +167,9 @@ kafka_learn_schema_record(const kafka_reader *r, const kafka_value *value)
         return;
 
     kafka_json *root = kafka_schemas_parse(KAFKA_SCHEMAS_OF_CAPTURE, text, (size_t)value->length);
-    kafka_json *entry = root;
-    char *origin = wmem_strdup_printf(r->pinfo->pool, "frame %u", r->pinfo->num);
-    learn_names(learn_entry(entry, origin), entry, NULL);
+    kafka_provenance from = provenance_of(r->pinfo, r->is_produced ? &r->pinfo->dst : &r->pinfo->src);
+    from.registry = wmem_strconcat(from.scratch, KAFKA_SCHEMAS_TOPIC, *from.server ? " at " : "", from.server, NULL);
+    kafka_learn_confluent_entry(&from, root);
     kafka_json_free(root);
+    wmem_destroy_allocator(from.scratch);
 }

@@ -34,11 +34,11 @@ void kafka_learn_schema_record(const kafka_reader *r, const kafka_value *value);
 
 /**
  * Is the URI of an HTTP request one that registries have? The APIs are Confluent's, also as others have it, and
- * Apicurio's version 2. `needs_request`: the schema can be in the request, and its ID in the answer.
+ * Apicurio's. `needs_request`: the schema can be in the request, and its ID in the answer.
  */
-bool kafka_is_registry_uri(const char *uri, bool *needs_request);
+bool kafka_is_registry_uri(packet_info *pinfo, const char *uri, bool *needs_request);
 
 /** Learns what the answer tells of schemas. `request` is the body of the request, if that is needed; else NULL. */
-void kafka_learn_answer(const char *uri, const char *request, const char *answer, const char *origin);
+void kafka_learn_answer(packet_info *pinfo, const char *host, const char *uri, const char *request, const char *answer);
 
 #endif

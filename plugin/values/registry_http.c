@@ -29,6 +29,7 @@ static size_t pending_length;           /* of their bodies */
 
 static int proto_http;
 static dissector_handle_t json_handle;  /* what HTTP calls for JSON without this plugin */
+static dissector_handle_t binary_handle; /* the same for application/octet-stream; NULL: the heuristics */
 
 /* Gives the body back, to be freed in file scope. */
 static char *
@@ -85,25 +86,26 @@ is_active(void)
 
 /* Learns schemas from a body of HTTP, on the first pass: a request and its answer together name a schema. */
 static void
-look_at_body(tvbuff_t *tvb, packet_info *pinfo, const void *media_info)
+look_at_body(tvbuff_t *tvb, packet_info *pinfo)
 {
-    const kafka_media_info *info = (const kafka_media_info *)media_info;
-    bool may_learn = info && !PINFO_FD_VISITED(pinfo) && is_active();
+    bool may_learn = !PINFO_FD_VISITED(pinfo) && is_active();
     conversation_t *conversation = may_learn ? find_conversation_pinfo(pinfo, 0) : NULL;
     http_conv_t *http = conversation ? (http_conv_t *)conversation_get_proto_data(conversation, proto_http) : NULL;
-    const char *uri = http && KAFKA_HTTP_LAST(http) ? KAFKA_HTTP_LAST(http)->request_uri : NULL;
+    const char *uri = http && http->req_res_tail ? KAFKA_HTTP_LAST(http)->request_uri : NULL;
     unsigned length = tvb_reported_length(tvb);
     bool needs_request;
 
     if (!uri || length > KAFKA_LONGEST_SCHEMA || tvb_captured_length(tvb) < length ||
-        !kafka_is_registry_uri(uri, &needs_request))
+        !kafka_is_registry_uri(pinfo, uri, &needs_request))
         return;
 
     const char *text = (const char *)tvb_get_string_enc(pinfo->pool, tvb, 0, (int)length, ENC_UTF_8);
     char *request = take_request(conversation, uri);
-    if (info->type != KAFKA_HTTP_REQUEST && KAFKA_HTTP_LAST(http)->response_code / 100 == 2)
-        kafka_learn_answer(uri, request, text, wmem_strdup_printf(pinfo->pool, "frame %u", pinfo->num));
-    else if (info->type == KAFKA_HTTP_REQUEST && needs_request)
+    /* Wireshark 4.0 does not tell heuristic dissectors whether a body is a response's. */
+    bool is_response = http->req_res_tail->res_framenum == pinfo->num;
+    if (is_response && KAFKA_HTTP_LAST(http)->response_code / 100 == 2)
+        kafka_learn_answer(pinfo, KAFKA_HTTP_LAST(http)->http_host, uri, request, text);
+    else if (!is_response && needs_request)
         keep_request(conversation, uri, text);
     wmem_free(wmem_file_scope(), request);
 }
@@ -112,8 +114,16 @@ look_at_body(tvbuff_t *tvb, packet_info *pinfo, const void *media_info)
 static int
 dissect_json_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
-    look_at_body(tvb, pinfo, data);
+    look_at_body(tvb, pinfo);
     return call_dissector_only(json_handle, tvb, pinfo, tree, data);
+}
+
+/* Apicurio 3 returns the schema of a content ID as application/octet-stream. */
+static int
+dissect_binary_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
+{
+    look_at_body(tvb, pinfo);
+    return call_dissector_only(binary_handle, tvb, pinfo, tree, data);
 }
 
 /* A registry's own media types, which Wireshark does not know: with Kafka disabled, they stay unknown. */
@@ -125,9 +135,9 @@ dissect_registry_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void 
 
 /* Sees all bodies that no other dissector takes, and takes none. */
 static kafka_heuristic_result
-look_at_other_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree _U_, void *data)
+look_at_other_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree _U_, void *data _U_)
 {
-    look_at_body(tvb, pinfo, data);
+    look_at_body(tvb, pinfo);
     return false;
 }
 
@@ -155,6 +165,8 @@ kafka_handoff_registry_traffic(void)
     static const char *const own_types[] = {
         "application/vnd.schemaregistry.v1+json",
         "application/vnd.schemaregistry+json",
+        "application/create.extended+json",     /* Apicurio 2: a schema with references */
+        "application/get.extended+json",
     };
     dissector_table_t table = find_dissector_table("media_type");
     /* Of no protocol: HTTP calls them with Kafka disabled, too. */
@@ -168,6 +180,11 @@ kafka_handoff_registry_traffic(void)
     if (!json_handle || proto_http <= 0)
         return;
     dissector_add_string("media_type", "application/json", handle);
+    binary_handle = dissector_get_string_handle(table, "application/octet-stream");
+    if (binary_handle)
+        dissector_add_string("media_type", "application/octet-stream",
+                             create_dissector_handle_with_name_and_description(
+                                 dissect_binary_body, -1, NULL, "Binary data, maybe a schema of Kafka's registries"));
     for (unsigned i = 0; i < array_length(own_types); i++)
         if (!dissector_get_string_handle(table, own_types[i]))
             dissector_add_string("media_type", own_types[i], own_handle);

@@ -8,14 +8,17 @@
 
 #include <string.h>
 
-#define MOST_REFERENCES 1000 /* of a schema */
+#include "wireshark/compat.h"
+
 #define LONGEST_NAME    500  /* bytes */
-#define LONGEST_KEY     1000
+#define LONGEST_KEY     1500
+#define KEY_ANY_ID      "any id %" PRId64
+#define KEY_LOCAL       "local %s\n%s" /* registry and key */
 
 /* Bytes for texts and keys, and as many for what is made of them. A capture's schemas are from anybody. */
 static const size_t room[KAFKA_SCHEMA_SOURCES] = {
     [KAFKA_SCHEMAS_OF_FOLDER] = (size_t)512 << 20,
-    [KAFKA_SCHEMAS_OF_CAPTURE] = (size_t)32 << 20,
+    [KAFKA_SCHEMAS_OF_CAPTURE] = (size_t)48 << 20,
 };
 
 /* Bytes of JSON that may be parsed: see json.h. Those of a capture take a few seconds. */
@@ -40,6 +43,12 @@ typedef struct {
     size_t json;                        /* that may still be parsed, in bytes */
     unsigned done[KAFKA_SCHEMA_TASKS];  /* so many schemas a task has had */
 } store;
+
+/* The schemas with an ID, of whatever registry. */
+typedef struct {
+    kafka_schema *last;
+    bool kinds_differ;
+} id_use;
 
 static store stores[KAFKA_SCHEMA_SOURCES];
 
@@ -98,50 +107,6 @@ kafka_schemas_parse(kafka_schema_source source, const char *text, size_t length)
     return kafka_json_parse_within(&stores[source].json, text, length);
 }
 
-/*
- * The GUID as Confluent's registry makes it: the MD5 of the text, and of name, subject and version of each schema that
- * it refers to.
- */
-static char *
-guid_of(const char *text, kafka_json *references)
-{
-    GChecksum *md5 = g_checksum_new(G_CHECKSUM_MD5);
-
-    g_checksum_update(md5, (const guchar *)text, -1);
-    for (unsigned i = 0; references && i < kafka_json_length(references); i++) {
-        kafka_json *reference = kafka_json_element(references, i);
-        const char *name = kafka_json_string(reference, "name"), *subject = kafka_json_string(reference, "subject");
-        uint32_t version = GUINT32_TO_BE((uint32_t)kafka_json_integer(reference, "version"));
-        g_checksum_update(md5, (const guchar *)(name ? name : ""), -1);
-        g_checksum_update(md5, (const guchar *)(subject ? subject : ""), -1);
-        g_checksum_update(md5, (const guchar *)&version, sizeof version);
-    }
-    char *guid = g_strdup(g_checksum_get_string(md5));
-    g_checksum_free(md5);
-    return guid;
-}
-
-/* NULL if there is no room for them. */
-static const char **
-keys_of(store *s, kafka_json *references)
-{
-    unsigned count = references ? MIN(kafka_json_length(references), MOST_REFERENCES) : 0, found = 0;
-    const char **keys = (const char **)kafka_pool_take(&s->texts, (count + 1) * sizeof *keys);
-
-    for (unsigned i = 0; keys && i < count; i++) {
-        kafka_json *reference = kafka_json_element(references, i);
-        const char *subject = kafka_json_string(reference, "subject");
-        if (!subject || strlen(subject) > LONGEST_KEY)
-            continue;
-        char *key = g_strdup_printf(KAFKA_KEY_VERSION, kafka_json_integer(reference, "version"), subject);
-        keys[found] = kafka_pool_text(&s->texts, key, strlen(key));
-        g_free(key);
-        if (!keys[found++])
-            return NULL;
-    }
-    return keys;
-}
-
 const char *
 kafka_schema_name(kafka_schema *schema)
 {
@@ -171,85 +136,167 @@ kafka_schema_name(kafka_schema *schema)
     return schema->name;
 }
 
-static kafka_schema *
-new_schema(store *s, const char *text, kafka_json *references, const char *origin)
+static bool
+insert(store *s, const char *key, void *value)
 {
+    const void *known = NULL;
+
+    if (wmem_map_lookup_extended(s->by_key, key, &known, NULL)) {
+        wmem_map_insert(s->by_key, known, value);
+        return true;
+    }
+    known = strlen(key) <= LONGEST_KEY ? kafka_pool_text(&s->texts, key, strlen(key)) : NULL;
+    return known && kafka_pool_insert(&s->texts, s->by_key, (const char *)known, value);
+}
+
+kafka_pool *
+kafka_schemas_memory(kafka_schema_source source)
+{
+    open_store(source);
+    return &stores[source].texts;
+}
+
+void *
+kafka_schemas_find_record(kafka_schema_source source, const char *key)
+{
+    return stores[source].by_key ? wmem_map_lookup(stores[source].by_key, key) : NULL;
+}
+
+void *
+kafka_schemas_record(kafka_schema_source source, const char *key, size_t size)
+{
+    void *record = kafka_schemas_find_record(source, key);
+
+    if (record || strlen(key) > LONGEST_KEY)
+        return record;
+    record = kafka_pool_take(kafka_schemas_memory(source), size);
+    return record && insert(&stores[source], key, record) ? record : NULL;
+}
+
+const char *
+kafka_schemas_intern(kafka_schema_source source, const char *name)
+{
+    if (!name)
+        return NULL;
+
+    char *key = g_strconcat("string ", name, NULL);
+    void *copy = kafka_schemas_record(source, key, strlen(name) + 1);
+    g_free(key);
+    return copy ? (const char *)memcpy(copy, name, strlen(name)) : NULL;
+}
+
+/* FNV-1a. Files can have other white space between the parts of a schema than the registry's responses. */
+static uint64_t
+digest_of(const char *text)
+{
+    uint64_t digest = UINT64_C(0xcbf29ce484222325);
+
+    for (; *text; text++)
+        if (!g_ascii_isspace(*text))
+            digest = (digest ^ (uint8_t)*text) * UINT64_C(0x100000001b3);
+    return digest;
+}
+
+static kafka_schema *
+new_schema(const kafka_provenance *from, kafka_schema_kind kind, const char *text)
+{
+    static const char *no_references[] = { NULL };
+    kafka_pool *pool = kafka_schemas_memory(from->source);
     size_t length = strlen(text);
-    size_t longest = MIN(KAFKA_LONGEST_SCHEMA, s->texts.left / 8); /* large ones leave room for small ones */
-    kafka_schema *schema = length <= longest ? (kafka_schema *)kafka_pool_take(&s->texts, sizeof *schema) : NULL;
+    size_t longest = MIN(KAFKA_LONGEST_SCHEMA, pool->left / 8); /* large ones leave room for small ones */
+    kafka_schema *schema = length <= longest ? (kafka_schema *)kafka_pool_take(pool, sizeof *schema) : NULL;
 
     if (!schema)
         return NULL;
-    schema->text = kafka_pool_text(&s->texts, text, length);
-    schema->origin = kafka_pool_text(&s->texts, origin, strlen(origin));
-    schema->references = keys_of(s, references);
-    if (!schema->text || !schema->origin || !schema->references)
+    schema->source = from->source;
+    schema->kind = kind;
+    schema->text = kafka_pool_text(pool, text, length);
+    schema->origin = kafka_pool_text(pool, from->origin, strlen(from->origin));
+    schema->registry = kafka_schemas_intern(from->source, from->registry);
+    schema->context = kafka_schemas_intern(from->source, from->context);
+    schema->subject = kafka_schemas_intern(from->source, from->subject);
+    schema->digest = digest_of(text);
+    schema->is_from_http = from->client;
+    schema->is_descriptor = kind == KAFKA_SCHEMA_PROTOBUF && kafka_is_protobuf_descriptor(text);
+    schema->references = no_references;
+    if (!schema->text || !schema->origin || !schema->registry || !schema->context)
         return NULL;
-    wmem_array_append_one(s->all, schema);
+    wmem_array_append_one(stores[from->source].all, schema);
     return schema;
 }
 
 kafka_schema *
-kafka_schema_add(kafka_schema_source source, kafka_schema_kind kind, const char *text, kafka_json *references,
-                 const char *origin)
+kafka_schema_add(const kafka_provenance *from, kafka_schema_kind kind, const char *text, const char *variant)
 {
-    open_store(source);
+    const char *parts[] = { from->registry, from->context, variant, text };
+    GChecksum *md5 = g_checksum_new(G_CHECKSUM_MD5);
+    char key[64];
 
-    char *guid = guid_of(text, references), *key = g_strdup_printf(KAFKA_KEY_TEXT, (int)kind, guid);
-    kafka_schema *schema = kafka_schema_find(source, key);
+    for (unsigned i = 0; i < array_length(parts); i++)
+        g_checksum_update(md5, (const guchar *)parts[i], (gssize)strlen(parts[i]) + 1);
+    snprintf(key, sizeof key, "text %d %s", (int)kind, g_checksum_get_string(md5));
+    g_checksum_free(md5);
+
+    kafka_schema *schema = kafka_schema_find(from->source, key);
     if (!schema) {
-        schema = new_schema(&stores[source], text, references, origin);
-        if (schema) {
-            schema->source = source;
-            schema->kind = kind;
-        }
+        schema = new_schema(from, kind, text);
         kafka_schema_set_key(schema, "%s", key);
-        kafka_schema_set_key(schema, KAFKA_KEY_GUID, guid);
     }
-    g_free(key);
-    g_free(guid);
     return schema;
+}
+
+void
+kafka_schema_set_references(kafka_schema *schema, const char *const *keys, unsigned count)
+{
+    if (!schema || count == 0 || *schema->references)
+        return;
+
+    const char **copy = (const char **)kafka_pool_take(&stores[schema->source].texts, (count + 1) * sizeof *copy);
+    if (!copy)
+        return;
+    for (unsigned i = 0, kept = 0; i < count; i++) {
+        copy[kept] = kafka_schemas_intern(schema->source, keys[i]);
+        kept += copy[kept] != NULL;
+    }
+    schema->references = copy;
+    forget_content(schema, NULL);       /* its types may have been looked up by name */
 }
 
 void
 kafka_schema_set_key(kafka_schema *schema, const char *format, ...)
 {
-    store *s = schema ? &stores[schema->source] : NULL;
-    const void *known = NULL;
     va_list arguments;
 
-    if (!s)
+    if (!schema)
         return;
     va_start(arguments, format);
     char *key = g_strdup_vprintf(format, arguments);
     va_end(arguments);
-    if (wmem_map_lookup_extended(s->by_key, key, &known, NULL))
-        wmem_map_insert(s->by_key, known, schema);
-    else if (strlen(key) <= LONGEST_KEY && (known = kafka_pool_text(&s->texts, key, strlen(key))))
-        kafka_pool_insert(&s->texts, s->by_key, (const char *)known, schema);
+    insert(&stores[schema->source], key, schema);
     g_free(key);
 }
 
-bool
-kafka_read_guid(const char *text, char *digits)
-{
-    unsigned length = 0;
-
-    for (; *text && length < 32; text++)
-        if (g_ascii_isxdigit(*text))
-            digits[length++] = g_ascii_tolower(*text);
-        else if (*text != '-')
-            return false;
-    digits[length] = '\0';
-    return length == 32 && !*text;
-}
-
 void
-kafka_schema_set_id(kafka_schema *schema, int64_t id)
+kafka_schema_set_local_key(kafka_schema *schema, const char *key)
 {
     if (!schema)
         return;
-    kafka_schema_set_key(schema, KAFKA_KEY_ID, id);
+    kafka_schema_set_key(schema, KEY_LOCAL, schema->registry, key);
+    if (!schema->is_from_http || !kafka_schema_find(schema->source, key))
+        insert(&stores[schema->source], key, schema);
+}
+
+void
+kafka_schema_count_id(kafka_schema *schema, int64_t id)
+{
+    char key[32];
+
+    snprintf(key, sizeof key, KEY_ANY_ID, id);
+    id_use *use = (id_use *)kafka_schemas_record(schema->source, key, sizeof *use);
+    if (use) {
+        use->kinds_differ |= use->last && use->last->kind != schema->kind;
+        use->last = schema;
+    }
     stores[schema->source].highest_id = MAX(stores[schema->source].highest_id, id);
 }
 
@@ -266,19 +313,22 @@ kafka_schemas_highest_id(void)
 kafka_schema *
 kafka_schema_find(kafka_schema_source source, const char *key)
 {
-    const store *s = &stores[source];
-
-    return s->by_key ? (kafka_schema *)wmem_map_lookup(s->by_key, key) : NULL;
+    return (kafka_schema *)kafka_schemas_find_record(source, key);
 }
 
 kafka_schema *
-kafka_schema_find_for(kafka_schema_source source, const char *key)
+kafka_schema_find_for(const kafka_schema *user, const char *key)
 {
-    kafka_schema *schema = NULL;
+    kafka_schema *any = kafka_schema_find(user->source, key);
 
-    for (unsigned i = source + 1; i-- > 0 && !schema;)
-        schema = kafka_schema_find((kafka_schema_source)i, key);
-    return schema;
+    if (any && (any->is_from_http || any->registry != user->registry)) {
+        char *local = g_strdup_printf(KEY_LOCAL, user->registry, key);
+        kafka_schema *own = kafka_schema_find(user->source, local);
+        g_free(local);
+        if (own || (any->is_from_http && user->is_from_http))
+            any = own;
+    }
+    return any ? any : kafka_schema_find(KAFKA_SCHEMAS_OF_FOLDER, key);
 }
 
 static kafka_schema *
@@ -317,6 +367,12 @@ kafka_schemas_look(kafka_schema_source source, unsigned looks)
     return s->looks > 0;
 }
 
+bool
+kafka_schemas_exist(kafka_schema_source source)
+{
+    return schema_at(&stores[source], 0);
+}
+
 unsigned
 kafka_schemas_count(void)
 {
@@ -333,21 +389,16 @@ kafka_schema_pool(kafka_schema_source source)
     return &stores[source].content;
 }
 
-kafka_schema_kind
-kafka_schema_kind_of(const char *name)
-{
-    if (g_strcmp0(name, "PROTOBUF") == 0)
-        return KAFKA_SCHEMA_PROTOBUF;
-    return g_strcmp0(name, "JSON") == 0 ? KAFKA_SCHEMA_JSON : KAFKA_SCHEMA_AVRO;
-}
-
 kafka_schema *
 kafka_schema_of_id(int64_t id)
 {
     char key[32];
 
-    snprintf(key, sizeof key, KAFKA_KEY_ID, id);
-    return kafka_schema_find_for(KAFKA_SCHEMA_SOURCES - 1, key);
+    snprintf(key, sizeof key, KEY_ANY_ID, id);
+    const id_use *use = (const id_use *)kafka_schemas_find_record(KAFKA_SCHEMAS_OF_CAPTURE, key);
+    if (!use)
+        use = (const id_use *)kafka_schemas_find_record(KAFKA_SCHEMAS_OF_FOLDER, key);
+    return use && !use->kinds_differ ? use->last : NULL;
 }
 
 const kafka_message_types *

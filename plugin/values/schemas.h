@@ -27,6 +27,21 @@ typedef enum {
     KAFKA_SCHEMA_SOURCES
 } kafka_schema_source;
 
+/** Where a schema or one of its IDs was learned. */
+typedef struct {
+    kafka_schema_source source;
+    wmem_allocator_t *scratch;          /* for strings that are needed only while learning */
+    const char *origin;                 /* for the user: "2.avsc", "frame 26" */
+    const char *registry;               /* a base URL, the topic _schemas of a broker, or a subfolder */
+    const char *context;                /* Confluent's schema context, ".billing"; "" for the default one */
+    const char *subject;                /* without its context; NULL: not known */
+    const char *server;                 /* address of the registry or broker; NULL for the folder */
+    const char *client;                 /* address of the host that asked over HTTP; else NULL */
+    uint32_t frame;
+    time_t time;
+    bool is_unusual;                    /* other schemas with the same ID are preferred if no evidence decides */
+} kafka_provenance;
+
 typedef struct kafka_schema kafka_schema;
 
 /** Another schema that has types which this one refers to. */
@@ -46,8 +61,7 @@ typedef struct {
     kafka_schema_need *needs;
     kafka_schema *lacking;              /* with an error or an unknown type: this one, or one that it needs */
     unsigned known;                     /* schemas that were known then */
-    const kafka_schema *compared;       /* the folder's, with this one; NULL: not yet */
-    bool is_same;
+    uint64_t signature;                 /* fingerprint with logical types; 0: not needed yet */
     bool has_fingerprint;               /* as a key, or it is too long for one */
 } kafka_schema_content;
 
@@ -57,30 +71,57 @@ struct kafka_schema {
     const char *text;
     const char *name;                   /* see kafka_schema_name(); NULL: not needed yet */
     const char *origin;                 /* where it was learned, for the user: "2.avsc", "frame 26" */
+    const char *registry;               /* these three as in the kafka_provenance that it was first added with */
+    const char *context;
+    const char *subject;
+    const char *protobuf_prefix;        /* see protobuf_names.h; NULL: the folder's index has none */
+    uint64_t digest;                    /* of the text without white space */
+    bool is_from_http;
+    bool is_descriptor;                 /* Protobuf in base64 */
     const char **references;            /* keys of the schemas that it refers to; NULL behind the last one */
     kafka_schema_content content;
 };
 
 /*
- * Schemas are found by keys, which are texts: what kind of name, and the name. A schema can have many. Names of the
- * same kind are unique in a registry.
+ * Schemas are found by keys, which are texts: what kind of name, and the name. A schema can have many.
+ *
+ * These keys identify a schema only within a registry and context, and records carry neither: see bindings.h.
  */
 #define KAFKA_KEY_ID          "id %" PRId64             /* Confluent's schema ID, Apicurio's global ID */
 #define KAFKA_KEY_CONTENT     "content %" PRId64        /* Apicurio's content ID */
-#define KAFKA_KEY_GUID        "guid %s"                 /* 32 hexadecimal digits in lower case */
 #define KAFKA_KEY_TOPIC       "topic %s-%s"             /* topic, and key or value */
-#define KAFKA_KEY_VERSION     "version %" PRId64 " %s"  /* version and subject */
-#define KAFKA_KEY_NAME        "name %s"                 /* full name of the Avro type that it defines */
-#define KAFKA_KEY_TEXT        "text %d %s"              /* kind, and GUID as the text has it */
+/* By these, schemas refer to others of their registry: see kafka_schema_set_local_key(). */
+#define KAFKA_KEY_VERSION     "version %" PRId64 " %s:%s" /* version, context and subject */
+#define KAFKA_KEY_ARTIFACT    "artifact %s/%s/%s"       /* Apicurio's group, artifact and version */
+#define KAFKA_KEY_NAME        "name %s:%s"              /* context, and full name of the Avro type that it defines */
+/* These are unique across registries: see kafka_schema_set_key(). */
+#define KAFKA_KEY_GUID        "guid %s"                 /* 32 hexadecimal digits in lower case */
+#define KAFKA_KEY_HASH        "hash %s"                 /* Apicurio's content hash */
 #define KAFKA_KEY_FINGERPRINT "fingerprint %016" PRIx64 /* CRC-64-AVRO of its canonical form */
 
+#define KAFKA_MAX_REFERENCES 1000 /* of a schema */
+
 /**
- * Adds a schema; one that is there already with the same kind, text and references is returned as it is. `references`
- * is as in Confluent's API, an array of objects with name, subject and version; it may be NULL. NULL if the text is too
- * long, or the source has no room for it.
+ * Adds a schema, or returns the one that the registry and context already have with the same kind, text and `variant`,
+ * which distinguishes equal texts with different references. NULL if the text is too long or the source has no room.
  */
-kafka_schema *kafka_schema_add(kafka_schema_source source, kafka_schema_kind kind, const char *text,
-                               kafka_json *references, const char *origin);
+kafka_schema *kafka_schema_add(const kafka_provenance *from, kafka_schema_kind kind, const char *text,
+                               const char *variant);
+
+/** Sets the local keys of the schemas that a schema, which may be NULL, refers to, unless it already has some. */
+void kafka_schema_set_references(kafka_schema *schema, const char *const *keys, unsigned count);
+
+/** A zeroed record of `size` bytes that lives as long as the source's schemas, created on first use. NULL: no room. */
+void *kafka_schemas_record(kafka_schema_source source, const char *key, size_t size);
+
+/** The record with that key; NULL if there is none. Records and schemas must have different keys. */
+void *kafka_schemas_find_record(kafka_schema_source source, const char *key);
+
+/** The memory that lives as long as the source's schemas. */
+kafka_pool *kafka_schemas_memory(kafka_schema_source source);
+
+/** A copy of a name in that memory, shared with earlier copies. NULL for NULL, or if there is no room. */
+const char *kafka_schemas_intern(kafka_schema_source source, const char *name);
 
 /**
  * Parses JSON with schemas of the source, or about them. NULL if it is none, or if a capture had so much that no
@@ -91,14 +132,8 @@ kafka_json *kafka_schemas_parse(kafka_schema_source source, const char *text, si
 /** Gives a schema, which may be NULL, a key: a format and its arguments. The last schema that gets a key has it. */
 void kafka_schema_set_key(kafka_schema *schema, const char *format, ...) G_GNUC_PRINTF(2, 3);
 
-/**
- * The 32 hexadecimal digits of a GUID as KAFKA_KEY_GUID has them, with a NUL, from a text with hyphens or without.
- * False if it is no GUID.
- */
-bool kafka_read_guid(const char *text, char *digits);
-
-/** Gives a schema, which may be NULL, the ID that the registry has for it. */
-void kafka_schema_set_id(kafka_schema *schema, int64_t id);
+/** Records that a schema has the ID, for kafka_schemas_highest_id() and kafka_schema_of_id(). */
+void kafka_schema_count_id(kafka_schema *schema, int64_t id);
 
 /** The highest ID that a schema has; 0 if none has one. Registries number their schemas one after the other. */
 int64_t kafka_schemas_highest_id(void);
@@ -106,10 +141,16 @@ int64_t kafka_schemas_highest_id(void);
 /** The schema with that key; NULL if there is none. */
 kafka_schema *kafka_schema_find(kafka_schema_source source, const char *key);
 
-/** The same for what a schema of the source refers to: in that source, or else in those before it. */
-kafka_schema *kafka_schema_find_for(kafka_schema_source source, const char *key);
+/** Gives a schema, which may be NULL, a key that is unique only in its registry. */
+void kafka_schema_set_local_key(kafka_schema *schema, const char *key);
 
-/** The schema with an ID as Confluent's serializers write it, from any source; NULL if there is none. */
+/**
+ * The schema that `user` refers to by a local key: in its own registry, else in a topic _schemas or the folder, which
+ * may belong to that registry. Never that of another registry's HTTP traffic.
+ */
+kafka_schema *kafka_schema_find_for(const kafka_schema *user, const char *key);
+
+/** Any schema with an ID as Confluent's serializers write it; NULL if there is none, or if their kinds differ. */
 kafka_schema *kafka_schema_of_id(int64_t id);
 
 /** The name of an Avro schema's type, or the title of a JSON Schema; "" if it has none. */
@@ -138,6 +179,9 @@ bool kafka_schema_foreach_new(kafka_schema_task task, void (*function)(kafka_sch
  */
 bool kafka_schemas_look(kafka_schema_source source, unsigned looks);
 
+/** Does the source have a schema? */
+bool kafka_schemas_exist(kafka_schema_source source);
+
 /** How many schemas are known. */
 unsigned kafka_schemas_count(void);
 
@@ -146,8 +190,5 @@ kafka_pool *kafka_schema_pool(kafka_schema_source source);
 
 /** Forgets all schemas of the source, and what those of others have from them. */
 void kafka_schemas_clear(kafka_schema_source source);
-
-/** The kind that a registry names ("PROTOBUF"); Avro if it is not said, which is NULL. */
-kafka_schema_kind kafka_schema_kind_of(const char *name);
 
 #endif

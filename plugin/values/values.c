@@ -14,6 +14,7 @@
 #include "compression/budget.h"
 #include "folder.h"
 #include "message_type.h"
+#include "protobuf_names.h"
 #include "registry_http.h"
 #include "types/text.h"
 #include "wireshark/builtin.h"
@@ -94,12 +95,23 @@ is_bare(const kafka_schema_match *match, const kafka_avro_type *type)
     return match->header.is_confluent && type->kind == KAFKA_AVRO_BYTES;
 }
 
+/* A key or value that is tried against schemas. */
+typedef struct {
+    const kafka_reader *reader;
+    kafka_schema_match *match;
+    const kafka_schema *last;           /* tried last: match->message is one of its types */
+} trial;
+
 static bool
-fits(const kafka_reader *r, kafka_schema_match *match)
+fits(kafka_schema *schema, void *context)
 {
-    kafka_schema *schema = match->schema;
+    trial *t = (trial *)context;
+    const kafka_reader *r = t->reader;
+    kafka_schema_match *match = t->match;
     const kafka_avro_type *type = schema->kind == KAFKA_SCHEMA_AVRO ? kafka_schema_avro(schema) : NULL;
 
+    t->last = schema;
+    match->message = NULL;
     unpack(r, match);
     if (match->header.is_compressed && !match->unpacked)
         return false;
@@ -119,49 +131,38 @@ fits(const kafka_reader *r, kafka_schema_match *match)
                                            length == left(&data)) > 0;
 }
 
-/*
- * Does one of the schemas with the header's keys fit? If not, the first one of them stays in `match`. What the capture
- * says goes before the folder, which can be old, or of another registry.
- */
+/* Does the data fit a schema with one of the header's keys? */
 static bool
-find_schema(const kafka_reader *r, kafka_schema_match *match)
+find_schema(const kafka_reader *r, const kafka_record_part_of *part, kafka_schema_match *match)
 {
-    kafka_schema *first = NULL;
+    trial t = { r, match, NULL };
 
-    for (unsigned i = 0; i < KAFKA_SCHEMA_SOURCES * KAFKA_SCHEMA_KEYS; i++) {
-        const char *key = match->header.keys[i % KAFKA_SCHEMA_KEYS];
-        unsigned source = KAFKA_SCHEMA_SOURCES - 1 - i / KAFKA_SCHEMA_KEYS;
-        match->schema = key ? kafka_schema_find((kafka_schema_source)source, key) : NULL;
-        if (match->schema)
-            match->schema = kafka_schema_with_names(match->schema, key);
-        if (match->schema && fits(r, match))
-            return true;
-        first = first ? first : match->schema;
-    }
-    match->schema = first;
-    return false;
+    kafka_choose_schema(&match->choice, &match->header, part, fits, &t);
+    if (match->choice.schema && match->choice.schema != t.last)
+        fits(match->choice.schema, &t);
+    return match->choice.fits;
 }
 
 bool
 kafka_match_schema(const kafka_reader *r, proto_tree *tree, const kafka_record_part_of *part, kafka_schema_match *match)
 {
-    kafka_schema_match next;
+    kafka_schema_header header;
     bool is_found = false;
 
     if (!is_visible(tree) && !kafka_values_are_wanted(tree) && !kafka_expert_infos_are_wanted(tree))
         return false;
     for (unsigned form = 0; form < KAFKA_HEADER_FORMS; form++) {
-        next = (kafka_schema_match){ .is_key = part->is_key };
-        if (!kafka_find_schema_header(r, part, (kafka_header_form)form, &next.header))
+        if (!kafka_find_schema_header(r, part, (kafka_header_form)form, &header))
             continue;
+        kafka_schema_match next = { .header = header, .topic = part->topic, .is_key = part->is_key };
         if (form == KAFKA_HEADER_SINGLE_OBJECT)
             kafka_schemas_add_fingerprints();
-        if (find_schema(r, &next)) {
+        if (find_schema(r, part, &next)) {
             *match = next;
             return true;
         }
         /* Without one that fits: rather a schema that does not than none, and rather none than a mere guess. */
-        if (next.schema ? !is_found || !match->schema : !is_found && next.header.is_certain) {
+        if (next.choice.count > 0 ? !is_found || match->choice.count == 0 : !is_found && next.header.is_certain) {
             *match = next;
             is_found = true;
         }
@@ -175,20 +176,26 @@ static void
 show_schema(const kafka_reader *r, proto_tree *tree, const kafka_schema_match *match)
 {
     static const char *const kinds[] = { "Avro", "Protobuf", "JSON Schema" };
-    const kafka_schema *schema = match->schema;
+    const kafka_schema *schema = match->choice.schema;
     const char *folder = kafka_schema_folder();
+    proto_item *item;
 
-    if (!schema) {
-        proto_item_set_generated(proto_tree_add_string_format_value(
+    if (schema) {
+        const char *name = match->message ? match->message : kafka_schema_name(match->choice.schema);
+        item = proto_tree_add_string_format_value(tree, hf_schema, r->tvb, (int)r->offset, 0, name, "%s%s%s, from %s%s",
+                                                  name, *name ? " (" : "", kinds[schema->kind], schema->origin,
+                                                  *name ? ")" : "");
+    } else if (match->choice.count > 0) {
+        item = proto_tree_add_string_format_value(tree, hf_schema, r->tvb, (int)r->offset, 0, "", "ambiguous (%s)",
+                                                  match->header.keys[0]);
+    } else {
+        item = proto_tree_add_string_format_value(
             tree, hf_schema, r->tvb, (int)r->offset, 0, "", "unknown (%s): not in the capture%s%s",
             match->header.keys[0], *folder ? ", nor in " : "; there is no folder of schemas, see kafka.schema_folder",
-            folder));
-        return;
+            folder);
     }
-    const char *name = match->message ? match->message : kafka_schema_name(match->schema);
-    proto_item_set_generated(proto_tree_add_string_format_value(tree, hf_schema, r->tvb, (int)r->offset, 0, name,
-                                                                "%s%s%s, from %s%s", name, *name ? " (" : "",
-                                                                kinds[schema->kind], schema->origin, *name ? ")" : ""));
+    proto_item_set_generated(item);
+    kafka_report_choice(&match->choice, item, r->pinfo);
 }
 
 static void
@@ -210,11 +217,11 @@ json_field(const proto_tree *tree, const kafka_schema_match *match)
 static const char *
 show_avro(kafka_reader *r, proto_tree *tree, const kafka_schema_match *match)
 {
-    const kafka_avro_type *type = kafka_schema_avro(match->schema);
+    const kafka_avro_type *type = kafka_schema_avro(match->choice.schema);
 
     if (!type) {
         kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_BAD_VALUE, "The schema cannot be used: %s",
-                              kafka_schema_problem(r->pinfo->pool, match->schema));
+                              kafka_schema_problem(r->pinfo->pool, match->choice.schema));
         show_data(r, tree);
         return NULL;
     }
@@ -242,11 +249,12 @@ add_json(const kafka_reader *r, proto_tree *tree, int hf)
 static const char *
 show_by_other(const kafka_reader *r, proto_tree *tree, const kafka_schema_match *match)
 {
-    bool is_protobuf = match->schema->kind == KAFKA_SCHEMA_PROTOBUF;
-    const char *type = match->message ? wmem_strconcat(r->pinfo->pool, "message,", match->message, NULL) : NULL;
+    bool is_protobuf = match->choice.schema->kind == KAFKA_SCHEMA_PROTOBUF;
 
     if (r->offset == r->end)
         return NULL;
+    const char *type =
+        match->message ? kafka_protobuf_argument(r, tree, match->choice.schema, match->message, match->topic) : NULL;
     tvbuff_t *data = tvb_new_subset_length(r->tvb, (int)r->offset, (int)left(r));
     if (!kafka_call_subdissector(is_protobuf ? "protobuf" : "json", data, r->pinfo, tree, type))
         show_data(r, tree);
@@ -270,7 +278,7 @@ const char *
 kafka_show_matched(kafka_reader *r, proto_tree *tree, proto_item *item, const kafka_schema_match *match)
 {
     const kafka_schema_header *header = &match->header;
-    kafka_schema *schema = match->schema;
+    kafka_schema *schema = match->choice.schema;
     bool is_readable = schema && (!header->is_compressed || match->unpacked);
     const char *line = NULL, *message;
 

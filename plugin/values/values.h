@@ -7,14 +7,14 @@
 #ifndef KAFKA_VALUES_VALUES_H
 #define KAFKA_VALUES_VALUES_H
 
+#include "choice.h"
 #include "compression/decompress.h"
-#include "header.h"
-#include "schemas.h"
 
 /** A key or value that names a schema. */
 typedef struct {
     kafka_schema_header header;
-    kafka_schema *schema;               /* NULL: it is not known */
+    kafka_choice choice;
+    const char *topic;
     const char *message;                /* the message type's full name, of a Protobuf schema; NULL: not known */
     tvbuff_t *unpacked;                 /* what was compressed, as far as it is valid; NULL: nothing */
     kafka_codec_result unpacking;       /* how that went */

@@ -201,7 +201,7 @@ def copies_of_a_namespace():
 
 @kind(memory=130, times=30)
 def json_behind_json():
-    """30 values of _schemas with two JSON texts of 100,000 empty arrays, of which json-glib keeps one for ever"""
+    """30 values of _schemas with two JSON texts of 100,000 empty arrays, neither of which may be kept"""
     text = b'[' + b'[],' * 100000 + b'[]]'
     records = [kafkarecords.record(0, b'{}', text * 2)]
     return several(*[(True, produce('_schemas', kafkarecords.batch(records, kafkarecords.GZIP, crc=0,

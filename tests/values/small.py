@@ -364,7 +364,7 @@ def check_odd_files(report):
         file.truncate(3 << 30)
     output, complaint = kafkatest.tshark('-r', shown.path, '-V', *shown.options, stderr=True)
     report.check('string: "ab"' in output and all(line in complaint for line in (
-        '2.avsc: Not a regular file', '3.avsc: Not a regular file', '4.json: Longer than 1 MiB')), complaint)
+        '2.avsc: Not a regular file', '3.avsc: Not a regular file', '4.json: Longer than 64 MiB')), complaint)
 
 
 def main():

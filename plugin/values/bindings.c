@@ -1,0 +1,362 @@
+/* bindings.c
+ * Which schema an ID stands for in each registry, and the evidence that links a record to one of them
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "bindings.h"
+
+#include <epan/to_str.h>
+#include <string.h>
+
+#define MAX_BINDINGS   256 /* of one key in a capture */
+#define LOOKUP_SECONDS 10  /* within which a consumer looks up the ID of a record that it has fetched */
+#define TREE_NODE_SIZE 80  /* bytes of a wmem tree, and of each node */
+#define KEY_SIZE       320 /* a topic name has up to 249 bytes */
+
+/* Keys of records in the schema store. */
+#define KEY_TOTALS   "totals"
+#define KEY_BINDINGS "bindings %s"
+#define KEY_HOST     "host %s"
+#define KEY_BROKER   "broker %s"
+#define KEY_SUBJECT  "subject %.*s-%s" /* topic; "key", "value", or "" for the subject TOPIC-RECORDNAME */
+
+typedef struct {
+    uint32_t frame;
+    time_t time;
+} moment;
+
+/* A scope is a context of a registry. Scopes and bindings have serial numbers from one sequence. */
+typedef struct {
+    uint32_t last_serial;
+    unsigned scopes;
+} totals;
+
+typedef struct binding binding;
+
+/* The bindings that one server of a scope has given for one key. */
+typedef struct {
+    binding *first;
+    binding *last;
+    wmem_tree_t *changes; /* frame -> the binding from then on; NULL: there was only one */
+} timeline;
+
+struct binding {
+    binding *next;
+    kafka_schema *schema;
+    timeline *history;
+    const char *server; /* interned */
+    uint32_t serial;
+    uint32_t scope;
+    moment learned;
+    bool has_subject; /* one that names a topic */
+    bool is_unusual;
+};
+
+/* A host or a subject. */
+typedef struct {
+    wmem_tree_t *seen; /* serial number of a scope or binding -> the moment when they were first seen together */
+} party;
+
+/* --------------------------------------------------------------------------------------------------------- learning */
+
+static void
+tree_insert(kafka_pool *pool, wmem_tree_t **tree, uint32_t key, void *value)
+{
+    if (!kafka_pool_charge(pool, *tree ? TREE_NODE_SIZE : 2 * TREE_NODE_SIZE))
+        return;
+    if (!*tree)
+        *tree = wmem_tree_new(pool->allocator);
+    wmem_tree_insert32(*tree, key, value);
+}
+
+static const moment *
+seen_with(const party *p, uint32_t serial)
+{
+    return p && p->seen ? (const moment *)wmem_tree_lookup32(p->seen, serial) : NULL;
+}
+
+static void
+add_party(const binding *b, const kafka_provenance *from, const char *key)
+{
+    kafka_pool *pool = kafka_schemas_memory(from->source);
+    party *p = (party *)kafka_schemas_record(from->source, key, sizeof *p);
+    moment *now = p && !seen_with(p, b->serial) ? (moment *)kafka_pool_take(pool, sizeof *now) : NULL;
+
+    if (!now)
+        return;
+    *now = (moment){ from->frame, from->time };
+    tree_insert(pool, &p->seen, b->serial, now);
+    if (!seen_with(p, b->scope))
+        tree_insert(pool, &p->seen, b->scope, now);
+}
+
+/* Serializers name subjects TOPIC-key, TOPIC-value, TOPIC-RECORDNAME or RECORDNAME; record names have no hyphen. */
+static void
+add_subject(binding *b, const kafka_provenance *from)
+{
+    const char *hyphen = from->subject ? strrchr(from->subject, '-') : NULL;
+    char key[KEY_SIZE];
+
+    if (!hyphen)
+        return;
+    bool names_part = strcmp(hyphen, "-key") == 0 || strcmp(hyphen, "-value") == 0;
+    g_snprintf(key, sizeof key, KEY_SUBJECT, (int)(hyphen - from->subject), from->subject,
+               names_part ? hyphen + 1 : "");
+    add_party(b, from, key);
+    b->has_subject |= names_part || strchr(hyphen, '.');
+}
+
+static const char *
+scope_key(const kafka_provenance *from)
+{
+    return wmem_strdup_printf(from->scratch, "scope %s\n%s", from->registry, from->context);
+}
+
+static binding *
+bindings_of(kafka_schema_source source, const char *key)
+{
+    char full_key[KEY_SIZE];
+
+    g_snprintf(full_key, sizeof full_key, KEY_BINDINGS, key);
+    binding **first = (binding **)kafka_schemas_find_record(source, full_key);
+    return first ? *first : NULL;
+}
+
+/* Finds or creates a binding; NULL if there is no room. */
+static binding *
+get_binding(kafka_schema *schema, const kafka_provenance *from, const char *key)
+{
+    kafka_schema_source source = from->source;
+    totals *all = (totals *)kafka_schemas_record(source, KEY_TOTALS, sizeof *all);
+    uint32_t *scope = (uint32_t *)kafka_schemas_record(source, scope_key(from), sizeof *scope);
+    binding **link =
+        (binding **)kafka_schemas_record(source, wmem_strdup_printf(from->scratch, KEY_BINDINGS, key), sizeof *link);
+    const char *server = kafka_schemas_intern(source, from->server);
+    timeline *history = NULL;
+    unsigned count = 0;
+
+    if (!all || !scope || !link)
+        return NULL;
+    if (*scope == 0) {
+        *scope = ++all->last_serial;
+        all->scopes++;
+    }
+    for (; *link; link = &(*link)->next, count++) {
+        if ((*link)->scope != *scope || (*link)->server != server)
+            continue;
+        if ((*link)->schema == schema)
+            return *link;
+        history = (*link)->history;
+    }
+    if (source == KAFKA_SCHEMAS_OF_CAPTURE && count >= MAX_BINDINGS)
+        return NULL;
+    if (!history || source == KAFKA_SCHEMAS_OF_FOLDER) /* files do not replace each other */
+        history = (timeline *)kafka_pool_take(kafka_schemas_memory(source), sizeof *history);
+    *link = history ? (binding *)kafka_pool_take(kafka_schemas_memory(source), sizeof **link) : NULL;
+    if (*link)
+        **link = (binding){
+            .schema = schema,
+            .history = history,
+            .server = server,
+            .serial = ++all->last_serial,
+            .scope = *scope,
+            .learned = { from->frame, from->time },
+            .is_unusual = from->is_unusual,
+        };
+    return *link;
+}
+
+void
+kafka_bind_schema(kafka_schema *schema, const kafka_provenance *from, const char *key)
+{
+    binding *b = schema ? get_binding(schema, from, key) : NULL;
+
+    if (!b)
+        return;
+    if (!b->history->first)
+        b->history->first = b;
+    else if (b->history->last != b)
+        tree_insert(kafka_schemas_memory(from->source), &b->history->changes, from->frame, b);
+    b->history->last = b;
+    add_subject(b, from);
+    if (from->client)
+        add_party(b, from, wmem_strdup_printf(from->scratch, KEY_HOST, from->client));
+    else if (from->server)
+        add_party(b, from, wmem_strdup_printf(from->scratch, KEY_BROKER, from->server));
+}
+
+void
+kafka_bind_schema_id(kafka_schema *schema, const kafka_provenance *from, int64_t id)
+{
+    if (!schema || id < 0)
+        return;
+    kafka_bind_schema(schema, from, wmem_strdup_printf(from->scratch, KAFKA_KEY_ID, id));
+    kafka_schema_count_id(schema, id);
+}
+
+kafka_schema *
+kafka_bound_schema(const kafka_provenance *from, const char *key)
+{
+    const uint32_t *scope = (const uint32_t *)kafka_schemas_find_record(from->source, scope_key(from));
+
+    for (const binding *b = bindings_of(from->source, key); b && scope; b = b->next)
+        if (b->scope == *scope && g_strcmp0(b->server, from->server) == 0)
+            return b->history->last->schema;
+    return NULL;
+}
+
+/* --------------------------------------------------------------------------------------------------------- weighing */
+
+/* What is known about a record. Parties that no registry has mentioned are NULL. */
+typedef struct {
+    moment now;
+    bool is_produced;
+    bool has_topic;
+    const party *client;
+    const party *broker;
+    const party *subjects[2];
+} circumstances;
+
+static const party *G_GNUC_PRINTF(2, 3) find_party(kafka_schema_source source, const char *format, ...)
+{
+    char key[KEY_SIZE];
+    va_list arguments;
+
+    va_start(arguments, format);
+    g_vsnprintf(key, sizeof key, format, arguments);
+    va_end(arguments);
+    return (const party *)kafka_schemas_find_record(source, key);
+}
+
+static circumstances
+circumstances_of(kafka_schema_source source, const kafka_record_part_of *part)
+{
+    const packet_info *pinfo = part->reader->pinfo;
+    circumstances c = {
+        .now = { pinfo->num, pinfo->abs_ts.secs },
+        .is_produced = part->reader->is_produced,
+        .has_topic = *part->topic,
+    };
+    int length = (int)strlen(part->topic);
+    char host[KEY_SIZE];
+
+    c.subjects[0] = find_party(source, KEY_SUBJECT, length, part->topic, part->is_key ? "key" : "value");
+    c.subjects[1] = find_party(source, KEY_SUBJECT, length, part->topic, "");
+    if (source == KAFKA_SCHEMAS_OF_FOLDER)
+        return c;
+    address_to_str_buf(c.is_produced ? &pinfo->src : &pinfo->dst, host, sizeof host);
+    c.client = find_party(source, KEY_HOST, host);
+    address_to_str_buf(c.is_produced ? &pinfo->dst : &pinfo->src, host, sizeof host);
+    c.broker = find_party(source, KEY_BROKER, host);
+    return c;
+}
+
+/* A producer gets an ID before it writes the record; a consumer may look it up just after reading it. */
+static bool
+is_in_time(const circumstances *c, const moment *asked)
+{
+    return asked &&
+           (asked->frame <= c->now.frame || (!c->is_produced && difftime(asked->time, c->now.time) <= LOOKUP_SECONDS));
+}
+
+static bool
+is_current(const circumstances *c, const binding *b)
+{
+    const timeline *history = b->history;
+
+    if (!history->changes || history->first->learned.frame > c->now.frame)
+        return b == history->first;
+
+    const binding *latest = (const binding *)wmem_tree_lookup32_le(history->changes, c->now.frame);
+    return b == (latest ? latest : history->first) || (b->learned.frame > c->now.frame && is_in_time(c, &b->learned));
+}
+
+static bool
+has_subject(const circumstances *c, uint32_t serial)
+{
+    return seen_with(c->subjects[0], serial) || seen_with(c->subjects[1], serial);
+}
+
+static void
+weigh(kafka_candidate *candidate, const circumstances *c, const binding *b)
+{
+    bool asked = is_in_time(c, seen_with(c->client, b->serial));
+    bool uses_registry = seen_with(c->client, b->scope) || seen_with(c->broker, b->scope);
+    bool in_schema = has_subject(c, b->serial), in_registry = has_subject(c, b->scope);
+
+    candidate->evidence = asked * KAFKA_CLIENT_ASKED | uses_registry * KAFKA_HOST_USES_REGISTRY |
+                          is_current(c, b) * KAFKA_BINDING_IS_CURRENT | in_schema * KAFKA_SCHEMA_HAS_SUBJECT |
+                          in_registry * KAFKA_REGISTRY_HAS_SUBJECT;
+    candidate->has_other_subject = c->has_topic && b->has_subject && !in_schema;
+
+    bool client_is_elsewhere = c->client && b->schema->is_from_http && !uses_registry;
+    bool topic_is_elsewhere = (c->subjects[0] || c->subjects[1]) && !in_registry;
+    candidate->is_foreign = client_is_elsewhere || (topic_is_elsewhere && (!asked || candidate->has_other_subject));
+}
+
+/* One host can run many applications, so a schema of the topic's subject rules out those of other topics' subjects. */
+static unsigned
+keep_best(kafka_candidate *candidates, unsigned count)
+{
+    unsigned all_evidence = 0, kept = 0;
+
+    for (unsigned i = 0; i < count; i++)
+        all_evidence |= candidates[i].evidence;
+    for (unsigned i = 0; i < count; i++) {
+        if (candidates[i].has_other_subject && (all_evidence & KAFKA_SCHEMA_HAS_SUBJECT))
+            continue;
+        if (kept > 0 && candidates[i].evidence > candidates[0].evidence)
+            kept = 0;
+        if (kept == 0 || candidates[i].evidence == candidates[0].evidence)
+            candidates[kept++] = candidates[i];
+    }
+    return kept;
+}
+
+static unsigned
+scope_count(kafka_schema_source source)
+{
+    const totals *all = (const totals *)kafka_schemas_find_record(source, KEY_TOTALS);
+
+    return all ? all->scopes : 0;
+}
+
+const kafka_candidate *
+kafka_find_candidates(kafka_schema_source source, const kafka_schema_header *header, const kafka_record_part_of *part,
+                      unsigned *count)
+{
+    static GArray *found;
+    const binding *lists[KAFKA_SCHEMA_KEYS] = { NULL };
+    unsigned scopes = scope_count(source), rivals = 0;
+
+    if (!found)
+        found = g_array_new(FALSE, FALSE, sizeof(kafka_candidate));
+    g_array_set_size(found, 0);
+    for (unsigned i = 0; i < KAFKA_SCHEMA_KEYS && header->keys[i] && scopes > 0; i++) {
+        lists[i] = bindings_of(source, header->keys[i]);
+        rivals += !lists[i] ? 0 : lists[i]->next ? 2 : 1;
+    }
+    if (rivals == 0) { /* a key that is unique across registries needs no binding */
+        kafka_candidate unique = { .schema = kafka_schema_find(source, header->keys[0]), .key = header->keys[0] };
+        if (unique.schema)
+            g_array_append_val(found, unique);
+    }
+
+    /* With one registry and one schema for the key, which is the usual case, there is nothing to weigh. */
+    bool is_contested =
+        rivals > 1 || (rivals == 1 && scope_count(KAFKA_SCHEMAS_OF_FOLDER) + scope_count(KAFKA_SCHEMAS_OF_CAPTURE) > 1);
+    circumstances c = is_contested ? circumstances_of(source, part) : (circumstances){ .client = NULL };
+    for (unsigned i = 0; i < KAFKA_SCHEMA_KEYS; i++) {
+        for (const binding *b = lists[i]; b; b = b->next) {
+            kafka_candidate candidate = { .schema = b->schema, .key = header->keys[i] };
+            candidate.penalty = 2u * b->is_unusual + (source == KAFKA_SCHEMAS_OF_FOLDER && i != header->usual_key);
+            if (is_contested)
+                weigh(&candidate, &c, b);
+            g_array_append_val(found, candidate);
+        }
+    }
+    kafka_candidate *candidates = (kafka_candidate *)(void *)found->data;
+    *count = keep_best(candidates, found->len);
+    return candidates;
+}

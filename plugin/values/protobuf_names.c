@@ -1,0 +1,52 @@
+/* protobuf_names.c
+ * The name of a message type in Wireshark's Protobuf search path
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "protobuf_names.h"
+
+#include <string.h>
+#include <wsutil/str_util.h>
+
+#define KEY_MESSAGE "message %s"
+
+void
+kafka_claim_protobuf_names(kafka_schema *schema)
+{
+    const kafka_message_types *types = kafka_schema_messages(schema);
+    const char *name;
+
+    for (uint32_t i = 0; (name = kafka_message_type_numbered(types, i)); i++)
+        kafka_schema_set_key(schema, KEY_MESSAGE, name);
+}
+
+/* Versions of one subject are compatible, so they agree on what a field number means. */
+static bool
+is_related(const kafka_schema *owner, const kafka_schema *schema, const char *topic)
+{
+    if (owner->digest == schema->digest || !owner->subject)
+        return true;
+    if (schema->subject)
+        return strcmp(owner->subject, schema->subject) == 0;
+    return g_str_has_prefix(owner->subject, topic) && strrchr(owner->subject, '-') == owner->subject + strlen(topic);
+}
+
+const char *
+kafka_protobuf_argument(const kafka_reader *r, proto_tree *tree, const kafka_schema *schema, const char *message,
+                        const char *topic)
+{
+    wmem_allocator_t *pool = r->pinfo->pool;
+
+    if (schema->protobuf_prefix)
+        return wmem_strconcat(pool, "message,", schema->protobuf_prefix, message, NULL);
+
+    const kafka_schema *owner =
+        kafka_schema_find(KAFKA_SCHEMAS_OF_FOLDER, wmem_strdup_printf(pool, KEY_MESSAGE, message));
+    if (!owner || is_related(owner, schema, topic))
+        return wmem_strconcat(pool, "message,", message, NULL);
+    kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_AMBIGUOUS_SCHEMA,
+                          "No field names: %s and %s both define %s. Run kafkashark-fetch-schemas again",
+                          schema->origin, owner->origin, message);
+    return NULL;
+}

@@ -1,0 +1,61 @@
+/* text_file.c
+ * Reads a text file that a user has saved
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "text_file.h"
+
+#include <errno.h>
+#include <glib.h>
+#include <glib/gstdio.h>
+#include <string.h>
+
+#define BYTE_ORDER_MARK "\xef\xbb\xbf"
+
+/* Without a byte order mark, the first character is expected to be ASCII. */
+static const char *
+encoding_of(const char *bytes, size_t length)
+{
+    if (length >= 4 && !bytes[0] && !bytes[1])
+        return "UTF-32BE";
+    if (length >= 4 && !bytes[2] && !bytes[3])
+        return "UTF-32LE";
+    if (length >= 2 && (!bytes[0] || g_str_has_prefix(bytes, "\xfe\xff")))
+        return "UTF-16BE";
+    if (length >= 2 && (!bytes[1] || g_str_has_prefix(bytes, "\xff\xfe")))
+        return "UTF-16LE";
+    return g_utf8_validate(bytes, -1, NULL) ? NULL : "ISO-8859-1";
+}
+
+char *
+kafka_read_text_file(const char *path, size_t max_size, char **error)
+{
+    GError *failure = NULL;
+    GStatBuf status;
+    char *text = NULL;
+    gsize length = 0;
+
+    *error = NULL;
+    if (g_stat(path, &status) != 0)
+        *error = g_strdup(g_strerror(errno));
+    else if (!g_file_test(path, G_FILE_TEST_IS_REGULAR)) /* reading a pipe would block */
+        *error = g_strdup("Not a regular file");
+    else if ((guint64)status.st_size > max_size)
+        *error = g_strdup_printf("Longer than %u MiB", (unsigned)(max_size >> 20));
+    else if (!g_file_get_contents(path, &text, &length, &failure))
+        *error = g_strdup(failure->message);
+    g_clear_error(&failure);
+
+    const char *encoding = text ? encoding_of(text, length) : NULL;
+    if (encoding) {
+        char *converted = g_convert(text, (gssize)length, "UTF-8", encoding, NULL, NULL, NULL);
+        g_free(text);
+        text = converted;
+        if (!text)
+            *error = g_strdup_printf("Not text, or invalid %s", encoding);
+    }
+    if (text && g_str_has_prefix(text, BYTE_ORDER_MARK))
+        memmove(text, text + strlen(BYTE_ORDER_MARK), strlen(text) - strlen(BYTE_ORDER_MARK) + 1);
+    return text;
+}
