@@ -1,260 +1,202 @@
-"""Download all schemas of a schema registry into a folder, for the kafka.schema_folder preference.
-
-usage: kafkashark-fetch-schemas [-h] [--version] URL FOLDER
-
-URL is the base of the Confluent-compatible API, such as http://localhost:8081, or for Apicurio
-http://localhost:8080/apis/ccompat/v7. For basic authentication, set the environment variables REGISTRY_USER and
-REGISTRY_PASSWORD. For a bearer token, set REGISTRY_TOKEN.
-
-Each schema is written as ID.avsc, ID.proto or ID.json. Schemas that JSON schemas refer to are also written under their
-reference names, and index.json lists subjects, versions and references. Deleted schemas are included, and ID files from
-earlier runs are kept, because records may still use them.
-
-Add FOLDER/protobuf to Wireshark's Protobuf search paths. It holds the latest version of each message type, the imports
-that the registry has, and Google's common well-known types. Outdated files from earlier runs are removed from it.
-
-exit status: 0 on success, 1 if a registry request failed, 3 if some schemas (listed on stderr) could not be written
+"""kafkashark-fetch-schemas: downloads a registry's schemas into a folder. docs/schemas.md describes its format.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
-import base64
+
+import argparse
 import contextlib
 import errno
+import http.client
 import json
 import os
-import re
+import ssl
 import sys
-import urllib.error
 import urllib.parse
-import urllib.request
+from pathlib import Path
+from typing import NoReturn
 
 from . import __version__
+from .proto_builtins import BUILTINS
+from .proto_search_path import HEADER, SearchPath
+from .schema_registry import Entry, References, Registry, split_subject
 
-ENDINGS = {'AVRO': 'avsc', 'PROTOBUF': 'proto', 'JSON': 'json'}
-KEPT = 'id', 'guid', 'subject', 'version', 'schemaType', 'references'   # in index.json
-SECONDS = 30
-# What is wrong with the name of a file that can't be written. Other errors, such as a full disk, end the program.
-MISNAMED = {errno.EEXIST: 'a file has the name of its folder', errno.ENOTDIR: 'a file has the name of its folder',
-            errno.EISDIR: 'a folder has this name', errno.ENAMETOOLONG: 'the name is too long'}
-VALUE_TYPES = 'double', 'float', 'int64', 'uint64', 'int32', 'uint32', 'bool', 'string', 'bytes'
+DESCRIPTION = """\
+Download all schemas of a schema registry into a folder, for the
+kafka.schema_folder preference. All contexts and soft-deleted schemas are
+included. Schemas from earlier runs are kept, because records may still use
+them. For Protobuf field names, add FOLDER/protobuf to Wireshark's Protobuf
+search paths."""
+EPILOG = """\
+environment:
+  REGISTRY_USER, REGISTRY_PASSWORD  basic authentication
+  REGISTRY_TOKEN                    bearer token
+  REGISTRY_KEY_PASSWORD             password of an encrypted private key
 
-# Google's types that everybody uses and no registry has: google/protobuf/NAME.proto, as protobuf.dev documents them.
-GOOGLE_HEAD = 'syntax = "proto3";\npackage google.protobuf;\n\n'
-GOOGLE = {
-    'any': 'message Any { string type_url = 1; bytes value = 2; }',
-    'duration': 'message Duration { int64 seconds = 1; int32 nanos = 2; }',
-    'empty': 'message Empty { }',
-    'field_mask': 'message FieldMask { repeated string paths = 1; }',
-    'struct': """message Struct { map<string, Value> fields = 1; }
-message Value {
-  oneof kind {
-    NullValue null_value = 1;
-    double number_value = 2;
-    string string_value = 3;
-    bool bool_value = 4;
-    Struct struct_value = 5;
-    ListValue list_value = 6;
-  }
-}
-enum NullValue { NULL_VALUE = 0; }
-message ListValue { repeated Value values = 1; }""",
-    'timestamp': 'message Timestamp { int64 seconds = 1; int32 nanos = 2; }',
-    'wrappers': '\n'.join('message %sValue { %s value = 1; }' % (name.title().replace('Uint', 'UInt'), name)
-                         for name in VALUE_TYPES),
+exit status:
+  0  success
+  1  wrong usage, or a request failed (HTTP 429 and 5xx are retried first)
+  3  some schemas, listed on stderr, could not be read or written"""
+
+EXTENSIONS = {'AVRO': 'avsc', 'PROTOBUF': 'proto', 'JSON': 'json'}
+INDEX_MEMBERS = 'id', 'guid', 'subject', 'version', 'schemaType', 'references'
+# Errors that the name of one file causes. Others, such as a full disk, end the program.
+NAME_ERRORS = {
+    errno.EEXIST: 'a file has the name of its folder',
+    errno.ENOTDIR: 'a file has the name of its folder',
+    errno.EISDIR: 'a folder has this name',
+    errno.ENAMETOOLONG: 'the name is too long',
 }
 
 
-class Redirects(urllib.request.HTTPRedirectHandler):
-    """Only the registry's host gets the login, and not without encryption if it came with it."""
-
-    def redirect_request(self, request, *answer):
-        redirected = super().redirect_request(request, *answer)
-        before, now = (urllib.parse.urlsplit(one.full_url) for one in (request, redirected))
-        if before.netloc != now.netloc or now.scheme not in (before.scheme, 'https'):
-            redirected.remove_header('Authorization')
-        return redirected
+def warn(text: str) -> None:
+    print('fetch-schemas:', text, file=sys.stderr)
 
 
-class Registry:
-    def __init__(self, url):
-        self.opener = urllib.request.build_opener(Redirects)
-        self.url = url.rstrip('/')
-        self.headers = {'Accept': 'application/vnd.schemaregistry.v1+json, application/json'}
-        if 'REGISTRY_TOKEN' in os.environ:
-            self.headers['Authorization'] = 'Bearer ' + os.environ['REGISTRY_TOKEN']
-        elif 'REGISTRY_USER' in os.environ:
-            login = '%s:%s' % (os.environ['REGISTRY_USER'], os.environ.get('REGISTRY_PASSWORD', ''))
-            self.headers['Authorization'] = 'Basic ' + base64.b64encode(login.encode()).decode()
-
-    def get(self, *path, offset=0):
-        url = '/'.join([self.url, *(urllib.parse.quote(str(one), safe='') for one in path)])
-        request = urllib.request.Request('%s?deleted=true&offset=%d' % (url, offset), headers=self.headers)
-        with self.opener.open(request, timeout=SECONDS) as response:
-            return json.load(response)
-
-    def all(self, *path):
-        """A whole list. Confluent's registry gives 1,000 schemas at a time; others give all, whatever the offset."""
-        found = {}
-        while True:
-            before = len(found)
-            found.update((json.dumps(one, sort_keys=True), one) for one in self.get(*path, offset=before))
-            if len(found) == before:
-                return list(found.values())
-
-    def schemas(self):
-        """All versions of all subjects: with one request, or in registries that do not have it, with one for each."""
-        try:
-            return self.all('schemas')
-        except urllib.error.HTTPError as error:
-            if error.code not in (404, 405):
-                raise
-        return [self.get('subjects', subject, 'versions', version) for subject in self.all('subjects')
-                for version in self.get('subjects', subject, 'versions')]
-
-
-def place(folder, name):
-    """The path of a file. Names are the registry's: none leads out of the folder."""
-    path = os.path.normpath(os.path.join(folder, name))
-    if os.path.commonpath([folder, path]) != folder or path == folder:
-        raise ValueError('no name for a file')
+def path_in(folder: Path, name: str) -> Path:
+    """Names come from the registry, and must not lead out of the folder."""
+    path = Path(os.path.normpath(folder / name))
+    if folder not in path.parents:
+        raise ValueError('not a valid file name')
     return path
 
 
-def write(folder, files, others=None):
-    """
-    Writes name -> text, but not in place of `others`, which are the same. Names those that can't be written because of
-    their name or text, and returns how many they are.
-    """
+def write(folder: Path, files: dict[str, str], reserved: dict[str, str] | None = None) -> int:
+    """Writes name -> text, but not over other texts in `reserved`. Returns the number of files that failed."""
     failed = 0
     for name, text in files.items():
         try:
-            octets, path = bytes(text, 'utf-8'), place(folder, name)
-            if (others or {}).get(os.path.relpath(path, folder), text) != text:
+            content, path = text.encode(), path_in(folder, name)
+            if (reserved or {}).get(path.relative_to(folder).as_posix(), text) != text:
                 raise ValueError('another schema has this name')
-            os.makedirs(os.path.dirname(path), exist_ok=True)
-            with open(path, 'wb') as file:
-                file.write(octets)
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_bytes(content)
         except (OSError, ValueError) as error:
-            if isinstance(error, OSError) and error.errno not in MISNAMED:
+            cause = NAME_ERRORS.get(error.errno or 0) if isinstance(error, OSError) else str(error)
+            if not cause:
                 raise
             failed += 1
-            print("fetch-schemas: schema %r can't be written: %s" %
-                  (name, MISNAMED[error.errno] if isinstance(error, OSError) else error), file=sys.stderr)
+            warn(f"schema {name!r} can't be written: {cause}")
     return failed
 
 
-def read(path):
-    """The text of a file; None if there is none."""
-    try:
-        with open(path, encoding='utf-8', newline='') as file:
-            return file.read()
-    except (OSError, ValueError):
+def read(path: Path) -> str:
+    with contextlib.suppress(OSError, ValueError):
+        return path.read_bytes().decode() if path.is_file() else ''
+    return ''
+
+
+def clean_search_path(folder: Path) -> None:
+    """Removes the files of earlier runs, and leaves the user's own."""
+    # In format version 1, they have no header, but are copies of schemas under the names that the index has.
+    names, texts = set(BUILTINS), set(BUILTINS.values())
+    with contextlib.suppress(ValueError, KeyError, TypeError, AttributeError):  # no index, or somebody else's
+        for entry in json.loads(read(folder / 'index.json')):
+            if entry.get('schemaType') == 'PROTOBUF':
+                name = f'{entry["id"]:d}.proto'
+                names.update([name], (reference['name'] for reference in entry.get('references') or []))
+                texts.add(read(folder / name))
+    for path in list((folder / 'protobuf').rglob('*')):
+        text = read(path)
+        is_copy = text and text in texts and path.relative_to(folder / 'protobuf').as_posix() in names
+        if text.startswith(HEADER) or is_copy:
+            path.unlink()
+
+
+def export_search_path(search_path: SearchPath, folder: Path) -> int:
+    (folder / 'protobuf').mkdir(parents=True, exist_ok=True)
+    clean_search_path(folder)
+    for warning in search_path.warnings():
+        warn(warning)
+    for label, error in search_path.errors.items():
+        warn(f'schema {label} is left out of the Protobuf search path: {error}')
+    return len(search_path.errors) + write(folder / 'protobuf', search_path.files)
+
+
+def export(entries: list[Entry], folder: Path, *, is_one_context: bool) -> int:
+    """Returns the number of schemas that could not be written."""
+    search_path = SearchPath([entry for entry in entries if entry.get('schemaType') == 'PROTOBUF'])
+    references = References(entries)
+    files, referenced = {}, {}
+    indexes: dict[str, list[str]] = {'': []}
+    for entry in entries:
+        context = '' if is_one_context else split_subject(entry['subject'])[0]
+        subfolder = context and f'contexts/{urllib.parse.quote(context, safe="").replace(".", "%2E")}/'
+        kind = entry.get('schemaType') or 'AVRO'
+        files[f'{subfolder}{entry["id"]}.{EXTENSIONS.get(kind, kind.lower())}'] = entry['schema']
+        line = {name: entry[name] for name in INDEX_MEMBERS if entry.get(name)}
+        if kind == 'PROTOBUF':
+            line['protobufPrefix'] = search_path.prefix_of(entry)
+        elif kind == 'JSON':
+            referenced.update({subfolder + name: one['schema'] for name, one in references.of(entry).items()})
+        indexes.setdefault(subfolder, []).append(json.dumps(line))
+    for subfolder, lines in indexes.items():
+        files[subfolder + 'index.json'] = '[\n' + ',\n'.join(lines) + '\n]\n'
+    return export_search_path(search_path, folder) + write(folder, files) + write(folder, referenced, files)
+
+
+class Parser(argparse.ArgumentParser):
+    def error(self, message: str) -> NoReturn:
+        self.exit(1, f'{self.format_usage()}fetch-schemas: {message}\n')
+
+
+def parse_arguments() -> argparse.Namespace:
+    parser = Parser(
+        prog='kafkashark-fetch-schemas',
+        description=DESCRIPTION,
+        epilog=EPILOG,
+        formatter_class=argparse.RawDescriptionHelpFormatter,
+    )
+    parser.add_argument(
+        'url',
+        metavar='URL',
+        help='base of the Confluent-compatible API, such as http://localhost:8081, '
+        'or for Apicurio http://localhost:8080/apis/ccompat/v7',
+    )
+    parser.add_argument('folder', metavar='FOLDER', type=Path, help='output folder, created if needed')
+    parser.add_argument('--cacert', metavar='FILE', help="trust these CA certificates (PEM) instead of the system's")
+    parser.add_argument('--cert', metavar='FILE', help='client certificate (PEM)')
+    parser.add_argument('--key', metavar='FILE', help='its private key (PEM), unless it is in the same file')
+    parser.add_argument('--version', action='version', version=f'%(prog)s {__version__}')
+    arguments = parser.parse_args()
+    if arguments.key and not arguments.cert:
+        parser.error('--key needs --cert')
+    if not arguments.url.lower().startswith(('http://', 'https://')):
+        parser.error('URL must begin with http:// or https://')
+    return arguments
+
+
+def tls_context(cacert: str | None, cert: str | None, key: str | None) -> ssl.SSLContext | None:
+    if not cacert and not cert:
         return None
-
-
-def types_of(schema):
-    """The full names of the outermost types in the text of a .proto file."""
-    schema = re.sub(r'//[^\n]*|/\*.*?\*/|"[^"\n]*"', ' ', schema, flags=re.S)
-    count = 1
-    while count:
-        schema, count = re.subn(r'\{[^{}]*\}', ';', schema)
-    package = re.search(r'\bpackage\s+([\w.]+)', schema)
-    return {(package and package[1], name) for name in re.findall(r'\b(?:message|enum)\s+(\w+)', schema)}
-
-
-def google_files():
-    return {'google/protobuf/%s.proto' % name: GOOGLE_HEAD + text + '\n' for name, text in GOOGLE.items()}
-
-
-def protobuf_files(schemas):
-    """
-    Name -> text. Each type is there once, or Wireshark complains: what others import, under that name, and then the
-    newest versions.
-    """
-    names = {(reference['subject'], reference['version']): reference['name']
-             for one in schemas for reference in one.get('references') or []}
-    types, files = set(), {}
-    for one in sorted(schemas, key=lambda one: ((one['subject'], one['version']) in names, one['id']), reverse=True):
-        own = types_of(one['schema'])
-        if types.isdisjoint(own):
-            types |= own
-            files[names.get((one['subject'], one['version']), '%d.proto' % one['id'])] = one['schema']
-    imported = {name for one in schemas for name in re.findall(r'"(google/protobuf/\w+\.proto)"', one['schema'])}
-    return {**files, **{name: text for name, text in google_files().items() if name in imported}}
-
-
-def written(schemas):
-    """The names and the texts that .proto files made of schemas can have."""
-    references = {reference['name'] for one in schemas for reference in one.get('references') or []}
-    return ({'%d.proto' % one['id'] for one in schemas} | references | google_files().keys(),
-            {one['schema'] for one in schemas} | set(google_files().values()))
-
-
-def earlier(folder):
-    """The Protobuf schemas that the last run has written."""
-    for one in json.loads(read(os.path.join(folder, 'index.json'))):
-        if one.get('schemaType') == 'PROTOBUF':
-            yield {**one, 'schema': read(os.path.join(folder, '%d.proto' % one['id']))}
-
-
-def remove_old(folder, schemas, current):
-    """Removes what earlier runs have written into the folder `protobuf`, but for the current names."""
-    names, texts = written(schemas)
-    with contextlib.suppress(ValueError, KeyError, TypeError, AttributeError):      # there is none, or it is another's
-        names, texts = map(set.union, (names, texts), written(list(earlier(folder))))
-    for name in names - current:
-        with contextlib.suppress(ValueError):
-            path = place(os.path.join(folder, 'protobuf'), name)
-            if os.path.isfile(path) and read(path) in texts:
-                os.remove(path)
-
-
-def export_protobuf(schemas, folder):
-    files = protobuf_files(schemas)
-    remove_old(folder, schemas, files.keys())
-    return write(os.path.join(folder, 'protobuf'), files)
-
-
-def imported(schemas):
-    """Name -> text of what JSON schemas refer to."""
-    by_version = {(one['subject'], one['version']): one['schema'] for one in schemas}
-    references = [reference for one in schemas if one.get('schemaType') == 'JSON'
-                  for reference in one.get('references') or []]
-    return {one['name']: by_version[one['subject'], one['version']] for one in references
-            if (one['subject'], one['version']) in by_version}
-
-
-def export(schemas, folder):
-    """Returns how many files can't be written. Those that may have any name come last, and take the place of none."""
-    os.makedirs(os.path.join(folder, 'protobuf'), exist_ok=True)
-    failed = export_protobuf([one for one in schemas if one.get('schemaType') == 'PROTOBUF'], folder)
-    files = {}
-    for one in schemas:
-        kind = one.get('schemaType') or 'AVRO'
-        files['%d.%s' % (one['id'], ENDINGS.get(kind, kind.lower()))] = one['schema']
-    index = [{key: one[key] for key in KEPT if one.get(key)} for one in schemas]
-    files['index.json'] = '[\n%s\n]\n' % ',\n'.join(map(json.dumps, index))
-    return failed + write(folder, files) + write(folder, imported(schemas), files)
-
-
-def main():
-    usage = __doc__.partition('SPDX')[0].strip()
-    if sys.argv[1:] == ['--version']:
-        print('kafkashark-fetch-schemas', __version__)
-        return
-    if sys.argv[1:] in (['-h'], ['--help']):
-        print(usage)
-        return
-    if len(sys.argv) != 3 or sys.argv[1].startswith('-'):
-        sys.exit(usage)
-    url, folder = sys.argv[1], os.path.realpath(sys.argv[2])
     try:
-        schemas = Registry(url).schemas()
-        failed = export(schemas, folder)
-    except (OSError, ValueError, KeyError, TypeError) as error:         # among them those of urllib and json
-        sys.exit('fetch-schemas: %s: %s: %s' % (url, type(error).__name__, error))
-    print('%d schemas in %s' % (len({one['id'] for one in schemas}), folder))
-    sys.exit(3 if failed else 0)
+        context = ssl.create_default_context(cafile=cacert)
+    except OSError as error:
+        sys.exit(f'fetch-schemas: cannot load the CA certificates {cacert} (PEM): {error}')
+    try:
+        if cert:
+            context.load_cert_chain(cert, key, os.environ.get('REGISTRY_KEY_PASSWORD'))
+    except OSError as error:
+        sys.exit(f'fetch-schemas: cannot load the certificate {cert} with the key in {key or cert} (PEM): {error}')
+    return context
+
+
+def main() -> None:
+    arguments = parse_arguments()
+    folder = arguments.folder.resolve()
+    try:
+        registry = Registry(arguments.url, tls_context(arguments.cacert, arguments.cert, arguments.key), warn)
+        entries = registry.entries()
+        failed = export(entries, folder, is_one_context=registry.is_one_context)
+    except (OSError, ValueError, http.client.HTTPException) as error:
+        is_untrusted = isinstance(getattr(error, 'reason', None), ssl.SSLCertVerificationError)
+        sys.exit(
+            f'fetch-schemas: {arguments.url}: {error}' + ('; for a private CA, use --cacert' if is_untrusted else '')
+        )
+    except (KeyError, TypeError, AttributeError) as error:
+        sys.exit(f'fetch-schemas: {arguments.url}: unexpected response: {error!r}')
+    count = len({(split_subject(entry['subject'])[0], entry['id']) for entry in entries})
+    print(f'{count} schemas in {folder}')
+    sys.exit(3 if failed or registry.skipped else 0)
 
 
 if __name__ == '__main__':

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Checks scripts/fetch-schemas with a small registry that has the schemas of a capture, and what README says of both.
+"""Checks scripts/fetch-schemas with a small registry that has the schemas of a capture, and what the docs say of both.
 
 Whatever API the registry has and whatever login it wants, the folder must do for the capture's records alone. The
-commands in README's section on schemas must work as they stand there.
+commands in docs/schemas.md must work as they stand there.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -88,8 +88,8 @@ def fetch(url, folder, **environment):
 
 def commands():
     """The commands of the section, each a list of words."""
-    with open(os.path.join(kafkatest.ROOT, 'README.md'), encoding='utf-8') as file:
-        section = re.search(r'^## Keys and values with schemas\n(.*?)^## ', file.read(), re.M | re.S)[1]
+    with open(os.path.join(kafkatest.ROOT, 'docs', 'schemas.md'), encoding='utf-8') as file:
+        section = re.search(r'^## Getting the schemas\n(.*?)^## ', file.read(), re.M | re.S)[1]
     return [shlex.split(line) for block in re.findall(r'^```\n(.*?)^```', section, re.M | re.S)
             for line in block.splitlines() if line.startswith(('scripts/', 'tshark '))]
 
@@ -100,7 +100,7 @@ def check_readme(report, url):
         places = {'http://localhost:8081': url, 'FOLDER': folder, 'FILE': os.path.join(FOLDER, 'folder.pcap'),
                   'scripts/fetch-schemas': SCRIPT}
         lines = commands()
-        report.check(len(lines) == 5, 'README has %d commands' % len(lines))
+        report.check(len(lines) == 5, 'docs/schemas.md has %d commands' % len(lines))
         for line in lines:
             words = [kafkatest.TSHARK if word == 'tshark' else word for word in line]
             for name, place in places.items():
@@ -157,17 +157,17 @@ def check_again(report, url):
             report.check(run.returncode == 0 and found == set(expected), 'again: %s %s' % (found, run.stderr))
 
         check(orders[:1], '1.proto')
-        check(orders[:2], '2.proto')
+        check(orders[:2], 'schema_1.proto', '2.proto')
         check(orders[2:3], '3.proto')                       # the others were deleted for good
         for name, text in ('3.proto', 'mine'), ('own.proto', orders[2]['schema']):
             with open(os.path.join(protobuf, name), 'w', encoding='utf-8') as file:
                 file.write(text)
-        check(orders[:4], '3.proto', '4.proto', 'own.proto')
+        check(orders[2:4], '3.proto', 'schema_3.proto', '4.proto', 'own.proto')
         check([place, importing[0]], '3.proto', '7.proto', 'own.proto', 'place.proto')
         check([place, importing[1]], '3.proto', '7.proto', 'own.proto', 'shop/place.proto')
         with open(os.path.join(folder, 'index.json'), 'w', encoding='utf-8') as file:
             file.write('[1, {"schemaType": "PROTOBUF", "references": 7}]')
-        check([place], '3.proto', '6.proto', '7.proto', 'own.proto', 'shop/place.proto')
+        check([place], '3.proto', '6.proto', 'own.proto')
 
 
 def check_names(report, url):
