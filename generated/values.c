@@ -788,6 +788,7 @@ kafka_expert_of_error(int64_t code)
     case 89: /* THROTTLING_QUOTA_EXCEEDED */
     case 100: /* UNKNOWN_TOPIC_ID */
     case 103: /* INCONSISTENT_TOPIC_ID */
+    case 133: /* SHARE_SESSION_LIMIT_REACHED */
         return KAFKA_RETRIABLE_ERROR;
     case 29: /* TOPIC_AUTHORIZATION_FAILED */
     case 30: /* GROUP_AUTHORIZATION_FAILED */
