@@ -16,6 +16,7 @@ if(NOT PROJECT_IS_TOP_LEVEL)
     return()
 endif()
 
+option(KAFKASHARK_PLUGIN_ONLY "Build only the plugin, from the committed generated/" ${WIN32})
 option(KAFKASHARK_WERROR "Warnings are errors" OFF)
 option(KAFKASHARK_COVERAGE "Instrument for gcov" OFF)
 set(KAFKASHARK_SANITIZE "" CACHE STRING "Sanitizers, as for -fsanitize=: address,undefined")
@@ -31,28 +32,35 @@ set(CMAKE_C_EXTENSIONS ON)
 set(CMAKE_C_VISIBILITY_PRESET hidden)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
-add_compile_options(-Wall -Wextra -Wshadow -Wstrict-prototypes $<$<BOOL:${KAFKASHARK_WERROR}>:-Werror>)
-if(KAFKASHARK_COVERAGE)
-    add_compile_options(--coverage -fprofile-update=atomic)
-    add_link_options(--coverage)
-else()
-    # The same code wherever it is built. The last one that matches counts.
-    add_compile_options(-ffile-prefix-map=${PROJECT_SOURCE_DIR}=. -ffile-prefix-map=${PROJECT_BINARY_DIR}=build)
-endif()
-if(KAFKASHARK_SANITIZE)
-    add_compile_options(-fsanitize=${KAFKASHARK_SANITIZE} -fno-omit-frame-pointer)
-    add_link_options(-fsanitize=${KAFKASHARK_SANITIZE})
-endif()
-
 include(GNUInstallDirs)
+include(cmake/Compiler.cmake)
 include(cmake/Wireshark.cmake)
+
+add_subdirectory(plugin)
+
+add_custom_target(install-personal
+    COMMAND ${CMAKE_COMMAND} -E env KAFKASHARK_BUILD=${PROJECT_BINARY_DIR} scripts/install-personal
+    WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
+    COMMENT "Installing for this user"
+    VERBATIM)
+add_dependencies(install-personal kafkashark)
+
+add_custom_target(uninstall-personal
+    COMMAND ${CMAKE_COMMAND} -E env KAFKASHARK_BUILD=${PROJECT_BINARY_DIR} scripts/install-personal --remove
+    WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
+    COMMENT "Removing what scripts/install-personal has installed"
+    VERBATIM)
+
+if(KAFKASHARK_PLUGIN_ONLY)
+    return()
+endif()
 
 option(BUILD_TESTING "Build what the tests need" ON)
 enable_testing()
 
 add_subdirectory(generator)
-add_subdirectory(plugin)
 add_subdirectory(log)
+add_dependencies(install-personal kafkashark-log)
 if(BUILD_TESTING)
     add_subdirectory(tests)
 endif()
@@ -72,18 +80,5 @@ install(FILES docs/scripts.md DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/wireshark
 install(FILES docs/man/kafkashark-fetch-schemas.1 docs/man/kafkashark-golden.1 docs/man/kafkashark-scan.1
     DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
 install(FILES docs/man/kafkashark.7 DESTINATION ${CMAKE_INSTALL_MANDIR}/man7)
-
-add_custom_target(install-personal
-    COMMAND ${CMAKE_COMMAND} -E env KAFKASHARK_BUILD=${PROJECT_BINARY_DIR} scripts/install-personal
-    WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
-    COMMENT "Installing for this user"
-    VERBATIM)
-add_dependencies(install-personal kafkashark kafkashark-log)
-
-add_custom_target(uninstall-personal
-    COMMAND ${CMAKE_COMMAND} -E env KAFKASHARK_BUILD=${PROJECT_BINARY_DIR} scripts/install-personal --remove
-    WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
-    COMMENT "Removing what scripts/install-personal has installed"
-    VERBATIM)
 
 include(cmake/Package.cmake)

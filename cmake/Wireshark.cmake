@@ -26,9 +26,11 @@ else()
     add_library(epan ALIAS PkgConfig::WIRESHARK)
     # gmodule's --export-dynamic, which is for programs that load plugins
     set_property(TARGET PkgConfig::WIRESHARK PROPERTY INTERFACE_LINK_OPTIONS)
-    find_library(WIRETAP wiretap HINTS ${WIRESHARK_LIBRARY_DIRS} REQUIRED)      # wireshark.pc leaves it out
-    add_library(wiretap UNKNOWN IMPORTED)
-    set_target_properties(wiretap PROPERTIES IMPORTED_LOCATION ${WIRETAP})
+    if(NOT KAFKASHARK_PLUGIN_ONLY)
+        find_library(WIRETAP wiretap HINTS ${WIRESHARK_LIBRARY_DIRS} REQUIRED)  # wireshark.pc leaves it out
+        add_library(wiretap UNKNOWN IMPORTED)
+        set_target_properties(wiretap PROPERTIES IMPORTED_LOCATION ${WIRETAP})
+    endif()
     set(wireshark_version ${WIRESHARK_VERSION})
     pkg_get_variable(wireshark_prefix wireshark prefix)
     pkg_get_variable(wireshark_plugins wireshark plugindir)
@@ -42,6 +44,12 @@ if(NOT wireshark_plugins)
     message(FATAL_ERROR "This Wireshark was built without support for plugins")
 endif()
 string(REGEX MATCH "^[0-9]+\\.[0-9]+" wireshark_series ${wireshark_version})
+
+# The series as it is spelled in plugin folders: 4.4, but 4-4 in the macOS bundle.
+cmake_path(GET wireshark_plugins FILENAME wireshark_plugin_id)
+if(NOT wireshark_plugin_id MATCHES "^[0-9]+[.-][0-9]+$")
+    set(wireshark_plugin_id ${wireshark_series})
+endif()
 
 # All is compiled anew for another version: its headers may be older than what was compiled with those before.
 add_compile_definitions(KAFKASHARK_FOR_WIRESHARK=${wireshark_version})

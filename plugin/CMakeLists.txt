@@ -25,10 +25,6 @@ set_target_properties(kafka-generated PROPERTIES
     UNITY_BUILD_BATCH_SIZE 32)
 target_include_directories(kafka-generated PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} ${generated})
 target_link_libraries(kafka-generated PUBLIC epan PkgConfig::GLIB)
-if(MINGW)
-    # So that addresses of Wireshark's data are constants: this linker finds them in its DLL all the same.
-    target_compile_definitions(kafka-generated PUBLIC WS_BUILD_DLL)
-endif()
 
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.c)
 set_source_files_properties(plugin.c PROPERTIES COMPILE_DEFINITIONS KAFKASHARK_VERSION="${KAFKASHARK_VERSION}")
@@ -38,7 +34,8 @@ add_library(kafka-written OBJECT ${sources})
 set_target_properties(kafka-written PROPERTIES
     POSITION_INDEPENDENT_CODE ON
     C_EXTENSIONS OFF)                   # so that what only POSIX has is not declared …
-target_compile_options(kafka-written PRIVATE -Werror=implicit-function-declaration)     # … and can't be called
+target_compile_options(kafka-written PRIVATE    # … and can't be called
+    $<$<C_COMPILER_ID:GNU,Clang,AppleClang>:-Werror=implicit-function-declaration>)
 target_link_libraries(kafka-written PUBLIC kafka-generated PkgConfig::CODECS ${KAFKASHARK_JSON_C})
 target_include_directories(kafka-written SYSTEM PRIVATE ${JSON_C_INCLUDE_DIRS})
 
@@ -57,15 +54,15 @@ endif()
 if(NOT PROJECT_IS_TOP_LEVEL)
     return()
 endif()
-if(NOT (APPLE OR KAFKASHARK_SANITIZE))
+if(NOT (APPLE OR WIN32 OR KAFKASHARK_SANITIZE))
     target_link_options(kafkashark PRIVATE LINKER:--as-needed,--no-undefined)
 endif()
 
 # Where Wireshark looks for plugins when WIRESHARK_PLUGIN_DIR is plugins/ of the build: <major.minor>/epan below it.
 set_target_properties(kafkashark PROPERTIES
-    LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/plugins/${wireshark_series}/epan)
+    LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/plugins/${wireshark_plugin_id}/epan)
 file(GLOB others ${PROJECT_BINARY_DIR}/plugins/*)       # built before Wireshark was upgraded
-list(REMOVE_ITEM others ${PROJECT_BINARY_DIR}/plugins/${wireshark_series})
+list(REMOVE_ITEM others ${PROJECT_BINARY_DIR}/plugins/${wireshark_plugin_id})
 if(others)
     file(REMOVE_RECURSE ${others})
 endif()
