@@ -38,11 +38,11 @@ class Lab:
 
     # ------------------------------------------------------------------------------------------------------- recording
     @contextlib.contextmanager
-    def recording(self, packet_filter='tcp port 9092', name=None, keys=None):
+    def recording(self, packet_filter='tcp port 9092', name=None, keys=None, bulk=False):
         """Records while the block runs, into NAME.pcap; NAME is the scenario's unless another is given. With `keys`, a
         client's log of TLS keys in the lab's folder, they are put into the file, which is NAME.pcapng then."""
         capture = self.path((name or self.scenario.name) + '.pcap')
-        with recorder.recording(capture, packet_filter, self.new_log('tcpdump')):
+        with recorder.recording(capture, packet_filter, self.new_log('tcpdump'), bulk):
             yield capture
         if keys:
             self.run(['editcap', '--inject-secrets', 'tls,' + self.path(keys), capture, capture + 'ng'])

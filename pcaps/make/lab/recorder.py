@@ -26,9 +26,10 @@ def complete(tcpdump):
 
 
 @contextlib.contextmanager
-def recording(path, packet_filter, log):
-    """Records what the filter lets through while the block runs."""
-    command = ['tcpdump', '-i', 'lo', '-s', '0', '-U', '--immediate-mode', '-B', '32768', '-w', path]
+def recording(path, packet_filter, log, bulk=False):
+    """Records what the filter lets through while the block runs. `bulk`: with a buffer for hundreds of MB."""
+    command = ['tcpdump', '-i', 'lo', '-s', '0', '-U', '-w', path]
+    command += ['-B', '524288'] if bulk else ['--immediate-mode', '-B', '32768']
     if os.geteuid() == 0:
         command += ['-Z', 'root']
     with Service(command + [packet_filter], log, ready='listening on') as tcpdump:
