@@ -100,14 +100,21 @@ def layers(path):
     return {int(line.split('\t')[0]): line.split('\t') for line in text.split('\n')[:-1]}
 
 
-def frame_of(message, parts, begins, frames):
-    """The frame in which a message ends, and how many bytes of it are in the segment where it begins."""
+@functools.lru_cache(maxsize=None)
+def segments_of(parts):
+    """Each message with its segment_of(), which is the same for all variants of a connection."""
+    begins = places(parts)
+    return [(message, *segment_of(message, parts, begins)) for message in messages(parts)]
+
+
+def segment_of(message, parts, begins):
+    """The segment in which a message ends, and how many bytes of it are in the segment where it begins."""
     for number, (direction, octets) in enumerate(parts):
         if direction == message.from_client and begins[number] < message.end <= begins[number] + len(octets):
             last = number
         if direction == message.from_client and begins[number] <= message.start < begins[number] + len(octets):
             first = min(message.end, begins[number] + len(octets)) - message.start
-    return frames[last], first
+    return last, first
 
 
 def check(report, form, parts, whole, shown, frames, whole_frames, dropped):
@@ -119,10 +126,10 @@ def check(report, form, parts, whole, shown, frames, whole_frames, dropped):
     waiting_for_first = True
     expected = {}                               # frame -> the messages that must be whole in it
     optional = {}
-    for message in messages(parts):
+    for message, last, begun in segments_of(parts):
         if message.from_client == direction and message.start < lost_end and message.end > lost_start:
             continue                            # lost
-        frame, begun = frame_of(message, parts, begins, frames)
+        frame = frames[last]
         if message.from_client == direction and message.start >= lost_end and waiting_for_first:
             waiting_for_first = False
             if begun < CONFIRMED and begun < message.end - message.start:
