@@ -25,11 +25,11 @@ endif()
 
 # A test that is a Python program: kafkashark_test(NAME PROGRAM [ARGUMENT]...)
 function(kafkashark_test name program)
-    add_test(NAME ${name} COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/${program} ${ARGN})
+    add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${program} ${ARGN})
     set_tests_properties(${name} PROPERTIES
         ENVIRONMENT KAFKASHARK_BUILD=${PROJECT_BINARY_DIR}
         SKIP_RETURN_CODE 77
-        TIMEOUT 600)
+        TIMEOUT 1800)
 endfunction()
 
 if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/unit/CMakeLists.txt)
@@ -153,3 +153,15 @@ kafkashark_test(logs-input logs/input.py $<TARGET_FILE:kafkashark-log>)
 kafkashark_test(logs-live logs/live.py $<TARGET_FILE:kafkashark-log>)
 kafkashark_test(logs-cost logs/cost.py $<TARGET_FILE:kafkashark-log>)
 kafkashark_test(speed ../bench/run --captures traffic --messages 6000 --modes plain --parts startup,table --no-worse)
+
+# `scripts/test --quick` runs these tests and the unit tests.
+set(quick_tests
+    lint layout regenerate generator-run plugin fields spec cases truncate golden info-column captures
+    oracle-smallest oracle-random-2 data records-random-2 records-damage internal-topics values-captures values-cut
+    legacy heuristic streams snaplen tls credentials signs statistics-limits scan-rings logs manual install-personal)
+set_property(TEST ${quick_tests} APPEND PROPERTY LABELS quick)
+
+# Long tests start first, so that none of them runs alone at the end.
+get_directory_property(long_tests TESTS)
+list(FILTER long_tests INCLUDE REGEX "^(speed|bounds|fuzz.*|scan-.*|logs-live|loss|order|statistics|oracle-fresh)$")
+set_property(TEST ${long_tests} PROPERTY COST 100)

@@ -9,6 +9,7 @@ foreach(file ${tests})
     add_executable(unit-${name} ${file})
     target_link_libraries(unit-${name} PRIVATE kafka-gen-lib)
     add_test(NAME unit-${name} COMMAND unit-${name})
+    set_tests_properties(unit-${name} PROPERTIES LABELS quick)
 endforeach()
 
 # The part of the plugin that needs no Wireshark.
