@@ -11,7 +11,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-import pyarrow.dataset
+import pytest
 
 sys.path.append(str(Path(__file__).resolve().parent.parent / 'lib'))
 import kafkatest
@@ -35,6 +35,10 @@ def run(program, *arguments, status=0, environment=None):
     result = subprocess.run(command, capture_output=True, encoding='utf-8', env=env, check=False)
     assert result.returncode == status, result.stdout + result.stderr
     return result.stdout
+
+
+def read_dataset(folder):
+    return pytest.importorskip('pyarrow.dataset').dataset(folder).to_table()
 
 
 def fields():
@@ -63,9 +67,10 @@ def statistics():
 
 
 def parquet():
+    pytest.importorskip('pyarrow')
     with tempfile.TemporaryDirectory() as folder:
         run('kafkashark-scan', '-qj1', '-o', folder, DEMO)
-        for i, column in enumerate(pyarrow.dataset.dataset(folder).schema, 1):
+        for i, column in enumerate(read_dataset(folder).schema, 1):
             yield f'{i:02} {column.name} {column.type}'
 
 

@@ -45,6 +45,8 @@ def test_version(build_dir, program):
     ids=lambda value: value[0] if isinstance(value, list) else value,
 )
 def test_exit_status(tmp_path, monkeypatch, status, command):
+    if command[0] == 'kafkashark-scan':
+        pytest.importorskip('pyarrow')
     monkeypatch.chdir(tmp_path)
     (tmp_path / 'text.pcap').write_text('This is not a capture.\n')
     run(*command, status=status)

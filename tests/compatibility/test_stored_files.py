@@ -8,12 +8,11 @@ import shutil
 import struct
 from pathlib import Path
 
-import pyarrow.dataset
 import pytest
 
 import kafkarecords
 import kafkatest
-from interface import DEMO, run
+from interface import DEMO, read_dataset, run
 
 STORED = Path(__file__).resolve().parent / 'stored' / '0.1.0'
 
@@ -67,7 +66,7 @@ def test_half_read_ring_buffer_is_continued(tmp_path, files):
     """
 
     def rows():
-        table = pyarrow.dataset.dataset(dataset).to_table().sort_by('request_time')
+        table = read_dataset(dataset).sort_by('request_time')
         return [
             tuple(row.values()) for row in table.select(['api', 'response_bytes', 'partitions', 'records']).to_pylist()
         ]
