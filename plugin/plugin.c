@@ -9,6 +9,7 @@
 #include <epan/packet.h>
 #include <epan/prefs.h>
 
+#include "analyzers/analyzers.h"
 #include "compression/budget.h"
 #include "conversation/api_versions.h"
 #include "conversation/apis.h"
@@ -28,13 +29,14 @@
 #include "records/common.h"
 #include "records/records.h"
 #include "sasl/sasl.h"
-#include "signs/waits.h"
 #include "statistics/conversation_filters.h"
 #include "statistics/counts.h"
 #include "statistics/exchanges.h"
 #include "statistics/export_objects.h"
 #include "statistics/response_times.h"
+#include "statistics/tree_rows.h"
 #include "statistics/unanswered.h"
+#include "stream/frames.h"
 #include "stream/heuristic.h"
 #include "stream/ports.h"
 #include "stream/stream.h"
@@ -179,6 +181,7 @@ register_kafka(void)
     kafka_register_topics();
     kafka_register_sasl();
     kafka_register_request_response();
+    kafka_register_analyzers();
     kafka_register_message();
     kafka_register_envelope();
     register_schemas();
@@ -194,6 +197,7 @@ register_kafka(void)
     kafka_add_builtin_value_names();
     register_statistics();
     kafka_register_ports(dissect_kafka);
+    kafka_register_frames();
     register_preferences();
     register_deprecated_preferences();
 }

@@ -10,6 +10,7 @@
 #include <epan/packet.h>
 
 #include "api_versions.h"
+#include "transport.h"
 #include "types/reader.h"
 
 /*
@@ -41,12 +42,6 @@ typedef struct {
     bool has_producer;                  /* is `producer_id` valid? */
 } kafka_parties;
 
-/** A sign of trouble in a request or its response: see signs/findings.h. */
-typedef struct kafka_finding kafka_finding;
-
-/** Sequence numbers that an idempotent producer seems to have skipped: see signs/sequences.h. */
-typedef struct kafka_gap kafka_gap;
-
 /** A request and its response, either of which may be missing. */
 typedef struct kafka_exchange {
     struct kafka_conversation *conversation;    /* of the request; NULL: that was not seen */
@@ -61,7 +56,6 @@ typedef struct kafka_exchange {
     uint32_t request_frame;             /* 0: not seen */
     unsigned request_ordinal;           /* which message of that frame the request is, from 0 */
     uint32_t response_frame;            /* 0: not seen */
-    int32_t wait_ms;                    /* how long the response may take: see signs/waits.h */
     bool no_response : 1;               /* acks=0: no response is expected */
     bool first_of_api : 1;              /* first request of this API in the connection */
     bool are_offsets_sorted : 1;        /* see assigned_offsets.h */
@@ -71,10 +65,7 @@ typedef struct kafka_exchange {
     nstime_t request_time;
     const kafka_broker_versions *broker_versions; /* known before the request; NULL: unknown */
     const kafka_parties *parties;       /* NULL: none; see kafka_parties_of() */
-    int32_t generation;                 /* by the request, or the member's epoch: see signs/rebalances.h */
-    uint32_t members;                   /* of its group, if the response is the first with a new generation; or 0 */
-    const kafka_gap *gaps;              /* in the request's sequence numbers: see signs/sequences.h; NULL: none */
-    const kafka_finding *findings;      /* a list; NULL: none */
+    int64_t send_time, queue_time;      /* in ns: see summary/time_parts.h */
     kafka_sasl_step *sasl;              /* NULL: no SASL token */
     struct kafka_exchange *inner;       /* the forwarded request in an Envelope; only API key and version are set */
     wmem_array_t *legacy_parts;         /* kafka_legacy_part: partitions in a request of Kafka 0.7, in order, or NULL */
@@ -142,19 +133,12 @@ typedef struct kafka_conversation {
     const char *client_id;              /* of the last request; NULL: none */
     const char *software;               /* of the client, for statistics: "apache-kafka-java 4.4.0"; NULL: unknown */
     const kafka_parties *parties;       /* of the last message that named any */
-    struct kafka_rebalancing_group *group; /* the last one, and its ID: see signs/rebalances.h */
-    const char *group_id;
-    nstime_t busy_until;                /* when the broker is ready for the next request: see signs/waits.h */
-    wmem_map_t *missing_topics;         /* how often each was asked for: see signs/missing_topics.h; NULL: none */
-    bool lacks_replicas;                /* was that told? See signs/replicas.h */
-    wmem_map_t *held_partitions;        /* by open transactions: see signs/transactions.h; NULL: none */
-    const char *refused_id;             /* transactional ID whose last transaction has not ended; NULL: none … */
-    nstime_t refused_since, last_refusal;
-    bool is_refusal_told;
-    const char *client_name;            /* the last one in statistics, and the client ID in it: see message/tap.c */
-    const char *named_client_id;
+    struct kafka_connection *connection; /* in the cluster model; NULL: none yet */
+    int64_t last_response_time;         /* in ns: see summary/time_parts.h */
+    unsigned last_response_number;
     kafka_sasl_state sasl;
     kafka_flow flows[2];
+    kafka_capture_faults faults[2];     /* indexed like `flows` */
     bool has_gap;                       /* were bytes of the stream missing, at least at the time? */
     bool sure_of_server;                /* is the server known? */
     uint32_t server_port;

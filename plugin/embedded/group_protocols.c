@@ -191,26 +191,20 @@ show_user_data_of(kafka_embedded *p, const payload_context *context)
     kafka_show_text(p->item, &p->reader, p->value);
 }
 
-/* `context` is NULL in user data, which has topics of its own. */
-static void
-report_assigned(const payload_context *context, const kafka_reader *r, kafka_role role, const kafka_value *value)
-{
-    if (context && context->is_assignment && context->message->on_assigned)
-        context->message->on_assigned(context->message->assigned_context, r, role, value);
-}
-
 /* The role callback for the content of a field. */
 static void
 handle_payload_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value)
 {
+    const payload_context *context = (const payload_context *)r->context;
+    payload_context in_user_data = { NULL, false, context->message };
     kafka_embedded p;
 
     switch (role) {
     case KAFKA_USER_DATA:
         if (!kafka_embedded_open(&p, r, tree, value))
             break;
-        kafka_tell_roles(&p.reader, handle_payload_role, NULL);
-        show_user_data_of(&p, (const payload_context *)r->context);
+        kafka_tell_roles(&p.reader, handle_payload_role, &in_user_data);
+        show_user_data_of(&p, context);
         break;
     case KAFKA_CONNECT_ALLOCATION:
         if (kafka_embedded_open(&p, r, tree, value))
@@ -222,7 +216,8 @@ handle_payload_role(kafka_reader *r, proto_tree *tree, kafka_role role, const ka
     case KAFKA_ASSIGNED_PARTITIONS:
     case KAFKA_TOPIC_NAME:
     case KAFKA_PARTITION:
-        report_assigned((const payload_context *)r->context, r, role, value);
+        if (context->message->on_topic)
+            context->message->on_topic(context->message->context, r, role, value, context->is_assignment);
         break;
     default:
         break;
@@ -276,11 +271,11 @@ kafka_group_protocol_field(kafka_group_protocol *e, kafka_reader *r, proto_tree 
         break;
     case KAFKA_PROTOCOL_METADATA:
     case KAFKA_MEMBER_METADATA:
-        if (tree)
+        if (tree || e->reads_subscriptions)
             show_of_member(e, r, tree, value, false);
         break;
     case KAFKA_MEMBER_ASSIGNMENT:
-        if (tree || e->on_assigned)
+        if (tree || e->on_topic)
             show_of_member(e, r, tree, value, true);
         break;
     case KAFKA_EMBEDDED_PRINCIPAL:

@@ -29,9 +29,10 @@ typedef struct {
     kafka_name group_id;
     kafka_name type;                    /* protocol type in this message */
     kafka_name name;
-    /* Called for the topics and partitions of an assignment, also without a tree; may be NULL. */
-    void (*on_assigned)(void *context, const kafka_reader *r, kafka_role role, const kafka_value *value);
-    void *assigned_context;
+    /* Called for the topics and partitions in these structures; may be NULL. Assignments need no tree for that. */
+    void (*on_topic)(void *context, const kafka_reader *r, kafka_role role, const kafka_value *value, bool is_assigned);
+    void *context;
+    bool reads_subscriptions;           /* also without a tree */
 } kafka_group_protocol;
 
 /**

@@ -8,13 +8,17 @@
 
 #include <epan/exceptions.h>
 
+#include "analysis/analysis.h"
 #include "conversation/conversation.h"
 #include "conversation/server.h"
 #include "heuristics.h"
 #include "message/info_column.h"
 #include "message/request_response.h"
+#include "message/tap.h"
 #include "message_set.h"
 #include "messages.h"
+#include "summary/builder.h"
+#include "summary/time_parts.h"
 #include "types/fields.h"
 #include "types/reader.h"
 #include "wireshark/builtin.h"
@@ -41,7 +45,7 @@ typedef struct {
     bool remember;                      /* is it a request, on the first pass? */
     bool show_part;                     /* is the partition of the message set known? */
     kafka_legacy_part part;             /* the current partition of the request */
-    kafka_info info;
+    kafka_summary_builder builder;
     const char *summary;                /* for the Info column */
 } message;
 
@@ -126,6 +130,8 @@ show_sets(message *m, proto_tree *tree, const kafka_value *value)
             return;
         }
         m->show_part = take_part(m, i);
+        if (i > 0 && m->builder.partition)
+            kafka_select_partition(&m->builder, m->builder.partition->next);
         kafka_legacy_read_part(&set, tree, &kafka_legacy_message_set, VERSION, &item);
         if (is_visible(tree))
             proto_item_append_text(item, "[%u]", i);
@@ -142,6 +148,12 @@ show_messages(message *m, proto_tree *tree, const kafka_value *value)
         .may_be_cut = !m->is_request,
     };
 
+    if (value->length > 0 && kafka_is_tapped()) {
+        if (!m->builder.partition)
+            kafka_add_implied_partition(&m->builder, NULL, KAFKA_ABSENT);
+        if (m->builder.partition)
+            m->builder.partition->records = kafka_legacy_count_messages(&m->reader, value);
+    }
     kafka_legacy_show_messages(&m->reader, tree, value, &origin);
 }
 
@@ -176,7 +188,7 @@ handle_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_valu
     default:
         break;
     }
-    kafka_info_add_field(&m->info, r, role, value);
+    kafka_add_to_summary(&m->builder, r, role, value);
 }
 
 /* ---------------------------------------------------------------------------------------------- headers and bodies */
@@ -227,6 +239,7 @@ show_request(message *m, kafka_conversation *conversation, unsigned ordinal)
 
     m->summary = api ? label_of(api->request) : wmem_strdup_printf(r->pinfo->pool, "Unknown request type %d", type);
     m->exchange = kafka_request_seen(conversation, r->pinfo, ordinal, type, VERSION, 0);
+    kafka_set_exchange(&m->builder.summary, m->exchange, api);
     m->exchange->no_response = api && !api->response;
     m->remember = !PINFO_FD_VISITED(r->pinfo) && !m->exchange->no_response;
     if (m->remember)
@@ -264,14 +277,13 @@ show_unmatched_response(message *m)
         kafka_show_remaining(&m->reader, m->tree);
 }
 
-/* What the request asked for, for the Info column. */
+/* What the request asked for: the response does not repeat it. */
 static void
 add_request_parts(message *m)
 {
-    for (unsigned i = 0; take_part(m, i); i++) {
-        kafka_add_topic_by_id(&m->info.places, &m->reader, m->part.topic);
-        kafka_add_partition(&m->info.places, &m->reader, m->part.partition);
-    }
+    for (unsigned i = 0; take_part(m, i); i++)
+        kafka_add_implied_partition(&m->builder, m->part.topic, m->part.partition);
+    kafka_select_partition(&m->builder, m->builder.summary.partitions);
 }
 
 static void
@@ -290,6 +302,7 @@ show_response(message *m, kafka_conversation *conversation, unsigned ordinal)
 
     const kafka_api *api = api_of(m->exchange->api_key);
     m->summary = api && api->response ? label_of(api->response) : "Response to a request of unknown type";
+    kafka_set_exchange(&m->builder.summary, m->exchange, api);
     add_request_parts(m);
     read_fields(m, &kafka_legacy_response_header);
     proto_item_set_generated(proto_tree_add_int(m->tree, hf_request_type, r->tvb, 0, 0, m->exchange->api_key));
@@ -302,7 +315,7 @@ show_response(message *m, kafka_conversation *conversation, unsigned ordinal)
     if (take_part(m, 0) && m->tree && api->response != &kafka_legacy_multifetch_response)
         show_part(m, m->tree, 0);
     /* With an error code, the body may be missing. */
-    if (left(r) > 0 || m->info.error_count == 0)
+    if (left(r) > 0 || !m->builder.summary.errors)
         read_fields(m, api->response);
     kafka_show_remaining(&m->reader, m->tree);
 }
@@ -319,6 +332,7 @@ show_message(message *m, kafka_conversation *conversation, unsigned ordinal)
         kafka_add_expert_info(m->tree, r->pinfo, r->tvb, 0, 0, KAFKA_BAD_SIZE,
                               "Invalid message size %d: negative or above the maximum in the preferences", size);
         kafka_show_undecoded(r, m->tree, KAFKA_LEGACY_LENGTH, r->end);
+        kafka_fail(r, KAFKA_BAD_SIZE);
         return;
     }
     if (m->tree)
@@ -336,8 +350,10 @@ show_summary(message *m)
     proto_item_append_text(m->tree, " 0.7, %s", m->summary);
     if (col_get_writable(m->reader.pinfo->cinfo, COL_INFO)) {
         kafka_line line;
+        kafka_info info;
+        kafka_begin_info(&info);
         kafka_begin_line(&line, m->summary);
-        kafka_info_show(m->reader.pinfo, kafka_info_text(&m->info, &m->reader, &line));
+        kafka_info_show(m->reader.pinfo, kafka_info_text(&info, &m->builder.summary, &m->reader, &line));
     }
 }
 
@@ -353,16 +369,17 @@ goes_to_server(kafka_conversation *conversation, tvbuff_t *tvb, packet_info *pin
 }
 
 int
-kafka_legacy_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_conversation *conversation)
+kafka_legacy_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_conversation *conversation,
+                             const kafka_transport *transport)
 {
     unsigned ordinal = kafka_next_ordinal();
     message m = { .part = { .offset = KAFKA_NO_OFFSET }, .summary = "Message" };
 
     kafka_reader_init(&m.reader, tvb, pinfo);
     kafka_tell_roles(&m.reader, handle_role, &m);
-    kafka_begin_info(&m.info);
-    m.info.error_values = &kafka_legacy_error_values;
     m.is_request = goes_to_server(conversation, tvb, pinfo);
+    kafka_begin_message_summary(&m.builder, &m.reader, conversation, transport, ordinal, m.is_request);
+    m.builder.summary.is_legacy = true;
 
     proto_item *item = kafka_tree_is_full(tree) ? NULL : proto_tree_add_item(tree, proto_kafka, tvb, 0, -1, ENC_NA);
     if (item && kafka_message_is_wanted(tree))
@@ -374,7 +391,12 @@ kafka_legacy_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree
         kafka_show_exception(tvb, pinfo, tree, EXCEPT_CODE, GET_MESSAGE);
     }
     FINALLY {
+        kafka_end_message_summary(&m.builder, &m.reader, m.tree);
         show_summary(&m);
+        if (!PINFO_FD_VISITED(pinfo) && kafka_analysis_is_active())
+            kafka_analyze_message(pinfo, &m.builder.summary);
+        if (kafka_is_tapped())
+            kafka_tap(pinfo, &m.builder.summary);
     }
     ENDTRY;
     return (int)tvb_captured_length(tvb);

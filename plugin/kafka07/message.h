@@ -17,7 +17,8 @@
  */
 
 /** Dissects the message that fills `tvb`, including its size. Returns its captured length. */
-int kafka_legacy_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_conversation *conversation);
+int kafka_legacy_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_conversation *conversation,
+                                 const kafka_transport *transport);
 
 /** Registers the fields of messages; those of the schemas must already be registered. */
 void kafka_register_legacy(void);

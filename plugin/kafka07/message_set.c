@@ -237,6 +237,25 @@ kafka_legacy_show_messages(kafka_reader *r, proto_tree *tree, const kafka_value 
     show_set(&payload.reader, payload.tree, &set);
 }
 
+kafka_record_counts *
+kafka_legacy_count_messages(const kafka_reader *r, const kafka_value *value)
+{
+    kafka_record_counts *counts = wmem_new0(r->pinfo->pool, kafka_record_counts);
+    uint32_t at = value->offset, end = MIN(at + (uint32_t)value->length, r->captured);
+
+    counts->bytes = (uint32_t)value->length;
+    while (at + COMPRESSION_OFFSET < end && pntoh32(r->data + at) <= end - at - LENGTH_SIZE) {
+        uint32_t length = LENGTH_SIZE + pntoh32(r->data + at);
+        if (r->data[at + LENGTH_SIZE] == MAGIC_WITH_COMPRESSION && r->data[at + COMPRESSION_OFFSET] != 0)
+            counts->compressed_bytes += length;
+        else
+            counts->count++;
+        at += length;
+    }
+    counts->is_count_partial = counts->compressed_bytes > 0;
+    return counts;
+}
+
 bool
 kafka_legacy_are_messages(const uint8_t *data, uint32_t length, unsigned *count)
 {

@@ -7,7 +7,7 @@
 #ifndef KAFKA_KAFKA07_MESSAGE_SET_H
 #define KAFKA_KAFKA07_MESSAGE_SET_H
 
-#include "types/reader.h"
+#include "summary/message_summary.h"
 
 /** Where a message set comes from. */
 typedef struct {
@@ -26,6 +26,9 @@ typedef struct {
  */
 void kafka_legacy_show_messages(kafka_reader *r, proto_tree *tree, const kafka_value *value,
                                 const kafka_legacy_origin *origin);
+
+/** Counts the complete messages in `value`, as far as they were captured; in packet scope. */
+kafka_record_counts *kafka_legacy_count_messages(const kafka_reader *r, const kafka_value *value);
 
 /**
  * Are these bytes, which must be captured, messages with valid checksums, except for a truncated last one? Adds the

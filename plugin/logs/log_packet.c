@@ -17,10 +17,12 @@
 #include "message/info_column.h"
 #include "message/tap.h"
 #include "packet.h"
+#include "records/exported.h"
 #include "records/common.h"
 #include "records/headers.h"
 #include "records/record_batch.h"
 #include "records/records.h"
+#include "summary/builder.h"
 #include "types/numbers.h"
 #include "types/reader.h"
 #include "types/strings.h"
@@ -209,6 +211,25 @@ length_by_headers(const kafka_reader *r)
     return r->captured >= KAFKA_BATCH_OVERHEAD + KAFKA_BATCH_MIN_LENGTH ? r->end : r->captured;
 }
 
+static void
+summarize(kafka_summary_builder *builder, const kafka_reader *r, const char *topic, int32_t partition, bool has_records)
+{
+    *builder = (kafka_summary_builder){ .summary.is_logged = true, .pool = r->pinfo->pool };
+    kafka_add_implied_partition(builder, topic, partition);
+    if (has_records)
+        kafka_add_to_summary(builder, r, KAFKA_RECORDS, &(kafka_value){ .length = (int32_t)length_by_headers(r) });
+}
+
+static void
+tap_records(const kafka_reader *r, const log_place *place)
+{
+    kafka_summary_builder builder;
+
+    summarize(&builder, r, place->topic, (int32_t)place->partition, true);
+    builder.partition->values = kafka_exported_values(r->pinfo);
+    kafka_tap(r->pinfo, &builder.summary);
+}
+
 /*
  * Behind what it is "orders-0: 225 records from 17", as in the Info column of messages, "orders-0: 4 entries", or, for
  * one of several packets, "orders-0: part of 700000 bytes".
@@ -216,21 +237,17 @@ length_by_headers(const kafka_reader *r)
 static void
 show_info(kafka_reader *r, const log_place *place, bool is_part, int64_t entries)
 {
+    const char *name = place->topic || place->content >= KAFKA_LOG_CHECKPOINT ? place->topic
+                       : place->file ? place->file : "?";
+    kafka_summary_builder builder;
     kafka_info info;
     kafka_line line;
 
     kafka_begin_info(&info);
-    if (place->topic || place->content < KAFKA_LOG_CHECKPOINT)
-        kafka_add_topic_by_id(&info.places, r, place->topic ? place->topic : place->file ? place->file : "?");
-    if (place->topic && place->partition >= 0)
-        kafka_add_partition(&info.places, r, place->partition);
-    if (place->content == KAFKA_LOG_RECORDS && !is_part) {
-        int64_t offset = -1, records = kafka_count_records(r, 0, length_by_headers(r), &offset);
-        if (records != 0)
-            kafka_add_records(&info.places, records, offset);
-    }
+    summarize(&builder, r, name, place->topic ? (int32_t)place->partition : KAFKA_ABSENT,
+              place->content == KAFKA_LOG_RECORDS && !is_part);
     kafka_begin_line(&line, place->text);
-    kafka_info_text(&info, r, &line);
+    kafka_info_text(&info, &builder.summary, r, &line);
     if (is_part) {
         kafka_append_number(&line, ": part of ", place->size);
         kafka_append(&line, " bytes");
@@ -272,7 +289,8 @@ dissect_log(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U_)
     r.topic = place.topic;
     show_info(&r, &place, false, -1);
     kafka_show_records(&r, subtree, 0, r.captured);
-    kafka_tap_log(&r, place.topic, place.partition, &(kafka_value){ .length = (int32_t)length_by_headers(&r) });
+    if (kafka_is_tapped())
+        tap_records(&r, &place);
     tvb_ensure_bytes_exist(whole, 0, (int)r.end);       /* if not, Wireshark tells that the packet was cut */
     return (int)tvb_captured_length(tvb);
 }

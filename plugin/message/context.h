@@ -14,9 +14,8 @@
 #include "embedded/group_protocols.h"
 #include "info_column.h"
 #include "sasl/sasl.h"
-#include "signs/signs.h"
 #include "snapshot.h"
-#include "tap.h"
+#include "summary/builder.h"
 
 /** State of the message that is being dissected; the context of its reader's role callback. */
 typedef struct {
@@ -28,20 +27,18 @@ typedef struct {
     bool is_request;
     bool is_new_request;                /* first pass */
     bool lacks_links;                   /* to the request or response, which are shown behind the header */
-    bool has_error;                     /* the message contains an error code other than 0 */
     kafka_value error_message;          /* the last one in the message */
-    bool in_envelope;                   /* reading the forwarded message in an Envelope */
     kafka_group_protocol embedded;
     int64_t compression;                /* compression type of the metrics that follow */
     kafka_snapshot_fragment fragment;
     kafka_topic_pair topics;
-    kafka_partition_key partition;      /* of the records that follow, or of the offset that the response gives them */
     kafka_undecided undecided;
     kafka_broker_versions *broker_versions; /* from this message, on the first pass */
     bool is_shown;                      /* in the Info column or in the tree */
-    kafka_parties parties;
-    kafka_signs signs;
-    kafka_tap_builder *tapped;          /* what the tap hears; NULL: nobody listens */
+    bool is_marked;                     /* somebody sees its expert infos */
+    bool is_tapped;
+    bool is_analyzed;                   /* it is passed to the cluster model and the analyzers */
+    kafka_summary_builder builder;
     const char *title;                  /* of a message without an API, for the Info column; NULL: it has one */
     const char *forwarded;              /* the same of the forwarded message in an Envelope; NULL: none */
     kafka_info info;                    /* the last member: see kafka_begin_info() */
@@ -52,21 +49,31 @@ enum {
     KAFKA_FOR_MESSAGE = 1 << 0,         /* what the message itself shows of them */
     KAFKA_FOR_LATER_MESSAGES = 1 << 1,  /* which need to know them */
     KAFKA_FOR_LATER_TOPICS = 1 << 2,    /* the same of topics: see kafka_message.tells_topics */
-    KAFKA_FOR_OFFSETS = 1 << 3,         /* that the broker gave to produced records */
-    KAFKA_FOR_INFO = 1 << 4,
-    KAFKA_FOR_PARTIES = 1 << 5,
-    KAFKA_FOR_PRODUCER = 1 << 6,        /* the party that has produced records */
-    KAFKA_FOR_TAP = 1 << 7,
-    KAFKA_FOR_ERRORS = 1 << 8,          /* which are marked, or make the message say nothing else */
-    KAFKA_FOR_SIGNS = KAFKA_SIGNS_OF_TRANSACTIONS | KAFKA_SIGNS_OF_REPLICAS | KAFKA_SIGNS_OF_WAITS |
-                      KAFKA_SIGNS_OF_REBALANCES | KAFKA_SIGNS_OF_TOPICS     /* see signs.h */
+    KAFKA_FOR_ASSIGNMENTS = 1 << 3,     /* which contain topics for the summary */
+    KAFKA_FOR_PRODUCED = 1 << 4,        /* records in a request show the offsets from its response */
+    KAFKA_FOR_ERRORS = 1 << 5,          /* which are marked, or make the message say nothing else */
+    KAFKA_FOR_OFFSETS = 1 << 6,         /* that the broker gave to produced records */
+    KAFKA_FOR_INFO = 1 << 7,
+    KAFKA_FOR_PARTIES = 1 << 8,
+    KAFKA_FOR_RECORDS = 1 << 9,         /* their producer, and the lag */
+    KAFKA_FOR_TAP = 1 << 10,
+    KAFKA_FOR_ANALYSIS = 1 << 11,       /* the cluster model, and all analyzers of the message's API */
+
+    /* Those that act where the field is read, and those that read the summary afterwards. */
+    KAFKA_ROLE_HANDLERS = KAFKA_FOR_MESSAGE | KAFKA_FOR_LATER_MESSAGES | KAFKA_FOR_LATER_TOPICS |
+                          KAFKA_FOR_ASSIGNMENTS | KAFKA_FOR_PRODUCED | KAFKA_FOR_ERRORS,
+    KAFKA_SUMMARY_READERS = KAFKA_FOR_ERRORS | KAFKA_FOR_OFFSETS | KAFKA_FOR_INFO | KAFKA_FOR_PARTIES |
+                            KAFKA_FOR_RECORDS | KAFKA_FOR_TAP | KAFKA_FOR_ANALYSIS
 };
 
-/** Who they are by role. */
-extern uint16_t kafka_message_listeners[KAFKA_ROLE_COUNT];
+/** Who they are by role, for a message of this API; NULL stands for any other. */
+const uint16_t *kafka_message_listeners(const kafka_api *api);
 
-/** Fills that. Called once, before any packet is seen. */
+/** Called once, before any packet is seen. */
 void kafka_register_message_roles(void);
+
+/** Keeps the offsets that a response has assigned to the records of its request. First pass only. */
+void kafka_keep_assigned_offsets(kafka_dissection *m);
 
 /** The role callback of the reader of a message. */
 void kafka_message_on_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value);

@@ -10,6 +10,7 @@
 #include <wsutil/utf8_entities.h>
 
 #include "messages.h"
+#include "places.h"
 #include "wireshark/compat.h"
 
 #define LONGEST_VALUE 100               /* bytes of a value in it */
@@ -20,19 +21,26 @@
 
 #define SPECIFIED 2                     /* of quotas: any name matches */
 
-/* ---------------------------------------------------------------------------------------------------------- fields */
+#define KAFKA_INFO_PARTS 12             /* fields that are shown */
 
-static void
-add_error(kafka_info *info, int16_t code)
-{
-    for (unsigned i = 0; i < MIN(info->error_count, KAFKA_INFO_ERRORS); i++) {
-        if (info->errors[i] == code)
-            return;
-    }
-    if (info->error_count < KAFKA_INFO_ERRORS)
-        info->errors[info->error_count] = code;
-    info->error_count++;
-}
+/* A field with a role in "info": the first value, and how many there are. */
+typedef struct {
+    unsigned part;                      /* in kafka_info_parts */
+    unsigned count;
+    bool differs;                       /* they are not all the same number */
+    bool is_known;                      /* it was said already, as a topic or a group */
+    kafka_value value;
+} kafka_info_value;
+
+/* The fields of a summary that are shown. */
+typedef struct {
+    unsigned value_count;
+    const char *without_topics;         /* what it means that the message names none; NULL: nothing */
+    bool is_any_entity;                 /* do quotas of any name match? */
+    kafka_info_value values[KAFKA_INFO_PARTS];  /* in the order of the parts */
+} selection;
+
+/* ---------------------------------------------------------------------------------------------------------- fields */
 
 /* Null, a negative number without a name and no time at all mean that there is nothing to say. */
 static bool
@@ -47,16 +55,14 @@ says_nothing(const kafka_value *value)
 
 /* Was the same field added with another role: as a topic, a group? */
 static bool
-is_known(const kafka_info *info, const kafka_value *value)
+is_known(const selection *info, const kafka_field *field)
 {
-    const kafka_place *place = info->places.current;
-
-    if (value->length == 0)
+    if (field->value.length == 0)
         return false;
     for (unsigned i = 0; i < info->value_count; i++)
-        if (info->values[i].value.offset == value->offset)
+        if (info->values[i].value.offset == field->value.offset)
             return true;
-    return place && place->topic.length > 0 && place->topic.offset == value->offset;
+    return kafka_decided_roles[field->role] && field->decided_role == KAFKA_TOPIC_NAME;
 }
 
 /* Several fields with the same number are said like one. */
@@ -68,7 +74,7 @@ is_other_value(const kafka_value *a, const kafka_value *b)
 }
 
 static void
-add_value(kafka_info *info, unsigned part, const kafka_value *value)
+add_value(selection *info, unsigned part, const kafka_value *value, bool known)
 {
     for (unsigned i = 0; i < info->value_count; i++) {
         if (info->values[i].part == part) {
@@ -80,7 +86,6 @@ add_value(kafka_info *info, unsigned part, const kafka_value *value)
     if (info->value_count == KAFKA_INFO_PARTS)
         return;
 
-    bool known = is_known(info, value);
     unsigned place = info->value_count++;
     for (; place > 0 && info->values[place - 1].part > part; place--)
         info->values[place] = info->values[place - 1];
@@ -89,14 +94,14 @@ add_value(kafka_info *info, unsigned part, const kafka_value *value)
 
 /* A client or user without a name: those that have no quota of their own, or all of them where quotas are described. */
 static void
-add_unnamed_entity(kafka_info *info, const kafka_reader *r, const kafka_value *value)
+add_unnamed_entity(selection *info, const kafka_field *field)
 {
-    unsigned part = r->decided_role < KAFKA_ROLE_COUNT ? kafka_info_part_of_role[r->decided_role] : 0;
-    kafka_value unnamed = *value;
+    unsigned part = field->decided_role < KAFKA_ROLE_COUNT ? kafka_info_part_of_role[field->decided_role] : 0;
+    kafka_value unnamed = field->value;
 
     unnamed.number = info->is_any_entity;
-    if (value->length < 0 && part > 0)
-        add_value(info, part - 1, &unnamed);
+    if (unnamed.length < 0 && part > 0)
+        add_value(info, part - 1, &unnamed, false);
 }
 
 /*
@@ -112,62 +117,29 @@ is_usual(const kafka_reader *r, kafka_role role, const kafka_value *value)
 }
 
 static void
-add_by_part(kafka_info *info, unsigned part, const kafka_value *value)
+add_by_part(selection *info, unsigned part, const kafka_field *field)
 {
+    const kafka_value *value = &field->value;
+
     if (kafka_info_parts[part].second == '/') {
         if (value->number <= 0)
             info->without_topics = kafka_info_parts[part].phrases[value->number == 0].before;
     } else if (value->number > 0 || !says_nothing(value))
-        add_value(info, part, value);
+        add_value(info, part, value, is_known(info, field));
 }
 
-bool
-kafka_info_has_role(kafka_role role)
+static void
+add_field(selection *info, const kafka_reader *r, const kafka_field *field)
 {
-    static const kafka_role others[] = {
-        KAFKA_ERROR_CODE, KAFKA_PARTITION, KAFKA_OFFSET, KAFKA_RECORDS, KAFKA_FORGOTTEN_TOPIC_NAME,
-        KAFKA_FORGOTTEN_PARTITION, KAFKA_ACQUIRED_FIRST_OFFSET, KAFKA_ACQUIRED_LAST_OFFSET, KAFKA_QUOTA_ENTITY_NAME,
-        KAFKA_QUOTA_MATCH_TYPE,
-    };
+    const kafka_value *value = &field->value;
+    kafka_role role = field->role;
 
-    for (unsigned i = 0; i < array_length(others); i++)
-        if (others[i] == role)
-            return true;
-    return kafka_info_part_of_role[role] > 0;
-}
-
-void
-kafka_info_add_field(kafka_info *info, const kafka_reader *r, kafka_role role, const kafka_value *value)
-{
     switch (role) {
-    case KAFKA_ERROR_CODE:
-        if (value->number == 0)
-            break;
-        add_error(info, (int16_t)value->number);
-        kafka_add_failure(&info->places, r);
-        break;
-    case KAFKA_TOPIC_NAME:
-    case KAFKA_FORGOTTEN_TOPIC_NAME:
-        kafka_add_topic(&info->places, r, value);
-        break;
-    case KAFKA_PARTITION:
-    case KAFKA_FORGOTTEN_PARTITION:
-        kafka_add_partition(&info->places, r, value->number);
-        break;
-    case KAFKA_OFFSET:
-        kafka_add_offset(&info->places, value->number);
-        break;
-    case KAFKA_ACQUIRED_FIRST_OFFSET:
-        info->first_acquired = value->number;
-        break;
-    case KAFKA_ACQUIRED_LAST_OFFSET:
-        kafka_add_acquired(&info->places, info->first_acquired, value->number);
-        break;
     case KAFKA_QUOTA_MATCH_TYPE:
         info->is_any_entity = value->number == SPECIFIED;
         break;
     case KAFKA_QUOTA_ENTITY_NAME:
-        add_unnamed_entity(info, r, value);
+        add_unnamed_entity(info, field);
         break;
     case KAFKA_ACL_PATTERN_TYPE:
     case KAFKA_JOIN_REASON:
@@ -176,7 +148,7 @@ kafka_info_add_field(kafka_info *info, const kafka_reader *r, kafka_role role, c
         /* fall through */
     default:
         if (kafka_info_part_of_role[role] > 0)
-            add_by_part(info, kafka_info_part_of_role[role] - 1u, value);
+            add_by_part(info, kafka_info_part_of_role[role] - 1u, field);
         break;
     }
 }
@@ -190,21 +162,27 @@ append_part(kafka_line *line, const char *part)
     kafka_append(line, part);
 }
 
+/* The first two different error codes. */
 static void
-append_errors(kafka_line *line, const kafka_info *info)
+append_errors(kafka_line *line, const kafka_message_summary *message)
 {
-    unsigned named = MIN(info->error_count, KAFKA_INFO_ERRORS);
+    int16_t named[2] = { 0, 0 };
 
-    for (unsigned i = 0; i < named; i++) {
-        uint32_t code = (uint32_t)info->errors[i];
-        const char *name = try_val_to_str_ext(code, info->error_values ? info->error_values : &kafka_error_values);
+    for (const kafka_error_row *error = message->errors; error; error = error->next) {
+        if (error->code == named[0] || error->code == named[1])
+            continue;
+        if (named[1] != 0) {
+            kafka_append(line, " and other errors");
+            return;
+        }
+        named[named[0] != 0] = error->code;
+
+        const char *name = kafka_error_name(message, error->code);
         if (!name)
-            kafka_append_number(line, " error ", info->errors[i]);
+            kafka_append_number(line, " error ", error->code);
         else
             append_part(line, name);
     }
-    if (info->error_count > named)
-        kafka_append(line, " and other errors");
 }
 
 /* Of several values that are one number, only a phrase for them says more than the first one. */
@@ -275,7 +253,7 @@ is_part_of(const kafka_info_value *field, kafka_role role)
 
 /* Does the message itself name the group or transaction that it is about? */
 static bool
-names_subject(const kafka_info *info)
+names_subject(const selection *info)
 {
     for (unsigned i = 0; i < info->value_count; i++)
         if ((is_part_of(&info->values[i], KAFKA_GROUP_ID) || is_part_of(&info->values[i], KAFKA_TRANSACTIONAL_ID)) &&
@@ -296,7 +274,7 @@ append_subject(kafka_line *line, const kafka_reader *r, kafka_role role, const c
 
 /* The fields from `first` on, up to the place of a role, if any. Returns the first that is behind it. */
 static unsigned
-append_values_before(kafka_line *line, const kafka_info *info, const kafka_reader *r, unsigned first,
+append_values_before(kafka_line *line, const selection *info, const kafka_reader *r, unsigned first,
                      kafka_role role)
 {
     unsigned end = role == KAFKA_NO_ROLE ? UINT_MAX : kafka_info_part_of_role[role] - 1u;
@@ -317,27 +295,31 @@ cut_line(kafka_line *line, size_t longest, size_t kept)
 }
 
 const char *
-kafka_info_text(kafka_info *info, const kafka_reader *r, kafka_line *line)
+kafka_info_text(kafka_info *info, const kafka_message_summary *message, const kafka_reader *r, kafka_line *line)
 {
-    append_errors(line, info);
+    selection shown;
+
+    memset(&shown, 0, offsetof(selection, values));
+    for (const kafka_field *field = message->fields; field; field = field->next)
+        add_field(&shown, r, field);
+    append_errors(line, message);
     if (info->remark)
         append_part(line, kafka_escape(r, info->remark, KAFKA_INFO_LENGTH));
-    else if (info->fields.fields > 0 && info->places.count == 0)
+    else if (info->fields.fields > 0 && !message->topics)
         append_part(line, kafka_summary_text(&info->fields));
 
-    unsigned i = append_values_before(line, info, r, 0, KAFKA_TOPIC_NAME);
-    if (info->places.count > 0)
-        kafka_append_places(line, &info->places, r);
-    else if (info->has_records)
+    unsigned i = append_values_before(line, &shown, r, 0, KAFKA_TOPIC_NAME);
+    bool has_places = message->topics && kafka_append_places(line, message, r->pinfo->pool);
+    if (!has_places && info->has_records)
         kafka_append(line, " no records");
-    else if (info->without_topics && *info->without_topics)
-        append_part(line, info->without_topics);
-    i = append_values_before(line, info, r, i, KAFKA_GROUP_ID);
-    if (info->request && !names_subject(info)) {
-        append_subject(line, r, KAFKA_GROUP_ID, info->request->group_id);
-        append_subject(line, r, KAFKA_TRANSACTIONAL_ID, info->request->transactional_id);
+    else if (!has_places && shown.without_topics && *shown.without_topics)
+        append_part(line, shown.without_topics);
+    i = append_values_before(line, &shown, r, i, KAFKA_GROUP_ID);
+    if (message->exchange && !message->is_request && !names_subject(&shown)) {
+        append_subject(line, r, KAFKA_GROUP_ID, kafka_parties_of(message->exchange)->group_id);
+        append_subject(line, r, KAFKA_TRANSACTIONAL_ID, kafka_parties_of(message->exchange)->transactional_id);
     }
-    append_values_before(line, info, r, i, KAFKA_NO_ROLE);
+    append_values_before(line, &shown, r, i, KAFKA_NO_ROLE);
     cut_line(line, KAFKA_INFO_LENGTH, KAFKA_INFO_LENGTH - 1);
     return kafka_line_text(line);
 }

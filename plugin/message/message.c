@@ -10,15 +10,19 @@
 #include <wsutil/str_util.h>
 #include <wsutil/to_str.h>
 
+#include "analysis/analysis.h"
 #include "context.h"
 #include "conversation/apis.h"
 #include "conversation/heuristics.h"
 #include "conversation/server.h"
 #include "embedded/topic_dissectors.h"
+#include "lag.h"
 #include "links.h"
 #include "parties.h"
 #include "records/records.h"
 #include "request_response.h"
+#include "summary/time_parts.h"
+#include "tap.h"
 #include "types/fields.h"
 #include "types/reader.h"
 #include "types/references.h"
@@ -82,16 +86,17 @@ show_body(kafka_dissection *m, const kafka_api *api, int16_t version)
     m->info.has_records = body->has_records;
     r->is_produced = m->is_request;
     r->assigned_offset = KAFKA_NO_OFFSET;
-    if (m->is_request ? kafka_has_assigned_offsets(m->exchange)
-                      : api->request->has_records && !PINFO_FD_VISITED(r->pinfo))
+    r->listeners = kafka_message_listeners(api);
+    if (m->is_request && kafka_has_assigned_offsets(m->exchange))
+        r->listening |= KAFKA_FOR_OFFSETS | KAFKA_FOR_PRODUCED;
+    if (!m->is_request && api->request->has_records && !PINFO_FD_VISITED(r->pinfo))
         r->listening |= KAFKA_FOR_OFFSETS;
     if (body->tells_topics)
         r->listening |= KAFKA_FOR_LATER_TOPICS;
     if (body->fallback >= 0)            /* with an error, its versions are none of the broker */
         r->listening |= KAFKA_FOR_ERRORS;
-    if (m->is_request && !PINFO_FD_VISITED(r->pinfo))
-        r->listening |= KAFKA_FOR_PRODUCER;
-    r->listening |= (uint16_t)kafka_signs_wanted(&m->signs, m->exchange, r->pinfo, body->has_records);
+    if (body->has_records && (m->is_request ? !PINFO_FD_VISITED(r->pinfo) : m->tree != NULL))
+        r->listening |= KAFKA_FOR_RECORDS;
     if (r->references && body->has_records && kafka_records_are_wanted(m->tree))
         r->references->shows_records = true;
     if (m->is_shown && body->lacks_info) {
@@ -110,6 +115,7 @@ show_header(kafka_dissection *m, const kafka_message *header, int16_t version)
 {
     kafka_reader *r = &m->reader;
 
+    kafka_set_exchange(&m->builder.summary, m->exchange, m->exchange ? kafka_api_of(m->exchange->api_key) : NULL);
     m->embedded.exchange = m->exchange;
     m->embedded.is_request = m->is_request;
     if (m->exchange && !PINFO_FD_VISITED(r->pinfo))
@@ -148,6 +154,7 @@ show_request(kafka_dissection *m)
     const kafka_api *api = kafka_api_of(key);
 
     m->exchange = kafka_request_seen(m->conversation, r->pinfo, m->ordinal, key, version, correlation_id);
+    m->builder.summary.correlation_id = correlation_id;
     m->is_new_request = !PINFO_FD_VISITED(r->pinfo);
     m->title = NULL;
     show_header(m, &kafka_request_header, api ? kafka_header_of(api->request, version) : UNKNOWN_API_HEADER);
@@ -183,6 +190,7 @@ find_request(kafka_dissection *m)
         return;
 
     int32_t correlation_id = (int32_t)pntoh32(kafka_bytes_at(r, KAFKA_SIZE_LENGTH, sizeof(int32_t)));
+    m->builder.summary.correlation_id = correlation_id;
     m->exchange = kafka_response_seen(m->conversation, r->pinfo, m->ordinal, correlation_id, can_answer, r);
     if (!m->exchange && !PINFO_FD_VISITED(r->pinfo) && kafka_guess_response(r->tvb, r->pinfo, 0, &key, &version))
         m->exchange = kafka_response_guessed(r->pinfo, m->ordinal, key, version, correlation_id);
@@ -221,7 +229,7 @@ show_response(kafka_dissection *m)
         show_body(m, api, m->exchange->api_version);
     else
         show_unknown_api(m);
-    if (m->broker_versions && !m->has_error)
+    if (m->broker_versions && !m->builder.summary.errors)
         m->conversation->broker_versions = kafka_keep_broker_versions(m->broker_versions);
 }
 
@@ -247,6 +255,7 @@ show_bad_size(kafka_dissection *m, int32_t size)
     kafka_show_undecoded(&m->reader, m->tree, KAFKA_SIZE_LENGTH, tvb_reported_length(m->reader.tvb));
     kafka_fail(&m->reader, KAFKA_BAD_SIZE);
     m->title = "Message with invalid size";
+    m->builder.summary.size = size;
 }
 
 /* Is the message a SASL token without a Kafka header? */
@@ -270,7 +279,7 @@ show_token(kafka_dissection *m)
     kafka_reader *r = &m->reader;
     kafka_value value = { .offset = r->offset, .length = (int32_t)(r->end - r->offset) };
 
-    m->tapped = NULL;
+    m->is_tapped = m->is_analyzed = false;
     m->exchange = kafka_sasl_token_seen(m->conversation, r->pinfo, m->ordinal, m->is_request);
     m->title = m->is_request ? "SASL client token" : "SASL server token";
     if (m->is_request) {
@@ -326,26 +335,80 @@ show_summary(kafka_dissection *m)
 {
     if (!m->is_shown)
         return;
-    if (m->exchange && !m->is_request)
-        m->info.request = kafka_parties_of(m->exchange);
 
     kafka_line line;
     write_title(&line, m);
-    const char *text = kafka_info_text(&m->info, &m->reader, &line);
+    const char *text = kafka_info_text(&m->info, &m->builder.summary, &m->reader, &line);
     if (is_visible(m->tree))
         kafka_info_label(m->tree, text);
     kafka_info_show(m->reader.pinfo, text);
 }
 
-/* What a member was assigned, for the Info column. */
+/* A topic or partition in a member's subscription or assignment. */
 static void
-add_assigned(void *context, const kafka_reader *r, kafka_role role, const kafka_value *value)
+add_embedded(void *context, const kafka_reader *r, kafka_role role, const kafka_value *value, bool is_assigned)
 {
-    kafka_info_add_field((kafka_info *)context, r, role, value);
+    kafka_summary_builder *builder = (kafka_summary_builder *)context;
+    kafka_origin origin = builder->origin;
+
+    builder->origin = is_assigned ? KAFKA_IN_ASSIGNMENT : KAFKA_IN_SUBSCRIPTION;
+    kafka_add_to_summary(builder, r, role, value);
+    builder->origin = origin;
+}
+
+static void
+choose_listeners(kafka_dissection *m)
+{
+    kafka_reader *r = &m->reader;
+
+    r->listeners = kafka_message_listeners(NULL);
+    r->listening = KAFKA_FOR_LATER_MESSAGES | (m->is_shown ? KAFKA_FOR_INFO : 0) | (m->is_tapped ? KAFKA_FOR_TAP : 0);
+    if (m->tree || m->is_shown || m->is_tapped)
+        r->listening |= KAFKA_FOR_MESSAGE;
+    if (m->is_marked)
+        r->listening |= KAFKA_FOR_ERRORS;
+    if (m->is_analyzed || (m->tree && kafka_message_annotations(r->pinfo->num, m->ordinal)))
+        r->listening |= KAFKA_FOR_ANALYSIS | KAFKA_FOR_ASSIGNMENTS;
+    if (m->is_shown || m->is_tapped || m->is_analyzed) {
+        m->embedded.on_topic = add_embedded;
+        m->embedded.context = &m->builder;
+        m->embedded.reads_subscriptions = m->is_tapped;
+    }
+}
+
+/* Passes the summary to its readers, also after an exception. */
+static void
+end_message(kafka_dissection *m)
+{
+    const kafka_reader *r = &m->reader;
+    const kafka_message_summary *summary = &m->builder.summary;
+
+    if (m->lacks_links)                 /* the capture ends within the header */
+        kafka_show_links(m);
+    if (m->is_new_request && !m->exchange->no_response)
+        kafka_wait_for_response(m->conversation, m->exchange);
+    if (!m->is_request && r->listening & KAFKA_FOR_OFFSETS)
+        kafka_keep_assigned_offsets(m);
+    kafka_end_message_summary(&m->builder, r, m->tree);
+    show_summary(m);
+    if (m->exchange) {
+        if (summary->is_first_pass)
+            kafka_keep_parties(m->exchange, summary, r->pinfo->pool);
+        kafka_show_parties(m->tree, r->tvb, m->exchange);
+    }
+    if (m->is_analyzed)
+        kafka_analyze_message(r->pinfo, summary);
+    if (m->is_marked)
+        kafka_show_message_findings(r->tvb, r->pinfo, m->tree, summary);
+    if (m->is_tapped) {
+        kafka_keep_software(summary, r->pinfo->pool);
+        kafka_tap(r->pinfo, summary);
+    }
 }
 
 int
-kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_conversation *conversation)
+kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_conversation *conversation,
+                      const kafka_transport *transport)
 {
     kafka_dissection m;
     kafka_references references;
@@ -359,28 +422,20 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
     m.reader.context = &m;
     m.ordinal = kafka_next_ordinal();
     m.is_request = kafka_goes_to_server(m.conversation, tvb, pinfo, 0);
-    m.signs.conversation = conversation;
-    m.signs.is_request = m.is_request;
+    kafka_settle_demand();
 
     /* Wherever there is a tree, it has the protocol: for frame.protocols and for Wireshark's protocol hierarchy. */
     proto_item *item = kafka_tree_is_full(tree) ? NULL : proto_tree_add_item(tree, proto_kafka, tvb, 0, -1, ENC_NA);
     if (item && (kafka_message_is_wanted(tree) || kafka_subdissectors_are_wanted(tree)))
         m.tree = proto_item_add_subtree(item, ett_kafka);
     m.is_shown = is_visible(m.tree) || col_get_writable(pinfo->cinfo, COL_INFO);
-    m.tapped = kafka_tap_begin(pinfo, m.ordinal, m.is_request);
-    m.signs.is_shown = m.tree || kafka_is_marked(NULL, pinfo);
-    if (PINFO_FD_VISITED(pinfo) && !m.signs.is_shown && !m.is_shown && !m.tapped && !kafka_credentials_are_listed())
+    m.is_tapped = kafka_is_tapped();
+    m.is_marked = m.tree || kafka_is_marked(NULL, pinfo);
+    m.is_analyzed = !PINFO_FD_VISITED(pinfo) && (m.is_tapped || kafka_analysis_is_active());
+    if (PINFO_FD_VISITED(pinfo) && !m.is_marked && !m.is_shown && !m.is_tapped && !kafka_credentials_are_listed())
         return (int)tvb_captured_length(tvb);           /* nobody looks, and nothing is learned on later passes */
-    m.reader.listeners = kafka_message_listeners;
-    m.reader.listening = KAFKA_FOR_LATER_MESSAGES | (m.is_shown ? KAFKA_FOR_INFO : 0) | (m.tapped ? KAFKA_FOR_TAP : 0);
-    if (m.tree || m.is_shown || m.tapped)
-        m.reader.listening |= KAFKA_FOR_MESSAGE;
-    if (m.signs.is_shown)
-        m.reader.listening |= KAFKA_FOR_ERRORS;
-    if (m.is_shown) {
-        m.embedded.on_assigned = add_assigned;
-        m.embedded.assigned_context = &m.info;
-    }
+    kafka_begin_message_summary(&m.builder, &m.reader, conversation, transport, m.ordinal, m.is_request);
+    choose_listeners(&m);
     if (m.tree && kafka_find_references(&references, m.tree))
         m.reader.references = &references;
     TRY {
@@ -390,18 +445,7 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
         kafka_show_exception(tvb, pinfo, tree, EXCEPT_CODE, GET_MESSAGE);
     }
     FINALLY {
-        if (m.lacks_links)              /* the capture ends within the header */
-            kafka_show_links(&m);
-        if (m.is_new_request && !m.exchange->no_response)
-            kafka_wait_for_response(conversation, m.exchange);
-        show_summary(&m);
-        if (m.exchange) {
-            kafka_keep_parties(conversation, m.exchange, &m.parties);
-            kafka_show_parties(m.tree, tvb, m.exchange);
-            kafka_signs_end(&m.signs, m.exchange, &m.reader, m.tree);
-        }
-        if (m.tapped)
-            kafka_tap_end(m.tapped, &m.reader, conversation, m.exchange);
+        end_message(&m);
     }
     ENDTRY;
     return (int)tvb_captured_length(tvb);
@@ -415,6 +459,6 @@ kafka_register_message(void)
     proto_register_subtree_array(trees, array_length(trees));
     kafka_register_message_roles();
     kafka_register_parties();
-    kafka_register_signs();
+    kafka_register_lag();
     kafka_register_tap();
 }

@@ -10,7 +10,8 @@
 #include "conversation/conversation.h"
 
 /** Dissects the message that fills `tvb`, including its size. Returns its captured length. */
-int kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_conversation *conversation);
+int kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_conversation *conversation,
+                          const kafka_transport *transport);
 
 /** Registers the fields of a message. */
 void kafka_register_message(void);

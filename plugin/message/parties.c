@@ -6,7 +6,6 @@
 
 #include "parties.h"
 
-#include "records/headers.h"
 #include "types/text.h"
 #include "wireshark/builtin.h"
 #include "wireshark/referenced.h"
@@ -32,23 +31,13 @@ static hf_register_info fields[] = {
         "Producer ID that the request or its response is about", HFILL } },
 };
 
-bool
-kafka_is_party(kafka_role role)
-{
-    return role == KAFKA_CLIENT_ID || role == KAFKA_GROUP_ID || role == KAFKA_TRANSACTIONAL_ID ||
-           role == KAFKA_PRODUCER_ID || role == KAFKA_RECORDS;
-}
-
 /* The text in file scope; `last` is the one that the connection had before, and most often has again. */
 static const char *
-keep(const kafka_reader *r, const kafka_value *value, const char *last)
+keep(wmem_allocator_t *pool, kafka_span text, const char *last)
 {
-    if (value->length <= 0 || value->length > KAFKA_LONGEST_NAME)
+    if (text.length == 0 || text.length > KAFKA_LONGEST_NAME)
         return NULL;
-    if (last && strlen(last) == (size_t)value->length &&
-        tvb_memeql(r->tvb, (int)value->offset, (const uint8_t *)last, (size_t)value->length) == 0)
-        return last;
-    return kafka_keep_text(kafka_string_of(r, value));
+    return last && kafka_spans_equal(text, kafka_span_from(last)) ? last : kafka_keep_text(kafka_span_text(pool, text));
 }
 
 static void
@@ -60,34 +49,29 @@ set_producer(kafka_parties *parties, int64_t id)
     }
 }
 
-void
-kafka_party_field(kafka_conversation *conversation, kafka_exchange *exchange, kafka_parties *parties,
-                  const kafka_reader *r, kafka_role role, const kafka_value *value)
+static void
+add_field(kafka_parties *parties, const kafka_message_summary *message, const kafka_field *field,
+          wmem_allocator_t *pool)
 {
+    kafka_conversation *conversation = message->conversation;
     const kafka_parties *last = conversation->parties;
-    kafka_batch_header header;
-    uint32_t offset = value->offset;
 
-    switch (role) {
+    switch (field->role) {
     case KAFKA_CLIENT_ID:
-        parties->client_id = value->length == 0 ? "" : keep(r, value, conversation->client_id);
-        conversation->client_id = parties->client_id;
+        if (!field->is_forwarded && field->value.length >= 0)
+            conversation->client_id =
+                field->value.length == 0 ? "" : keep(pool, kafka_span_of(message, field), conversation->client_id);
         break;
     case KAFKA_GROUP_ID:
         if (!parties->group_id)
-            parties->group_id = keep(r, value, last ? last->group_id : NULL);
+            parties->group_id = keep(pool, kafka_span_of(message, field), last ? last->group_id : NULL);
         break;
     case KAFKA_TRANSACTIONAL_ID:
         if (!parties->transactional_id)
-            parties->transactional_id = keep(r, value, last ? last->transactional_id : NULL);
+            parties->transactional_id = keep(pool, kafka_span_of(message, field), last ? last->transactional_id : NULL);
         break;
     case KAFKA_PRODUCER_ID:
-        set_producer(parties, value->number);
-        break;
-    case KAFKA_RECORDS:
-        if (!parties->has_producer && value->length > 0 && exchange->response_frame == 0 &&
-            kafka_next_batch(r, &offset, offset + (uint32_t)value->length, &header))
-            set_producer(parties, kafka_producer_of(r, &header).id);
+        set_producer(parties, field->value.number);
         break;
     default:
         break;
@@ -102,23 +86,36 @@ are_equal(const kafka_parties *a, const kafka_parties *b)
 }
 
 void
-kafka_keep_parties(kafka_conversation *conversation, kafka_exchange *exchange, const kafka_parties *parties)
+kafka_keep_parties(kafka_exchange *exchange, const kafka_message_summary *message, wmem_allocator_t *pool)
 {
+    kafka_conversation *conversation = message->conversation;
     kafka_parties all = *kafka_parties_of(exchange);
 
-    if (!all.client_id)
-        all.client_id = parties->client_id;
-    if (!all.group_id)
-        all.group_id = parties->group_id;
-    if (!all.transactional_id)
-        all.transactional_id = parties->transactional_id;
-    if (parties->has_producer)
-        set_producer(&all, parties->producer_id);
+    for (const kafka_field *field = message->fields; field; field = field->next)
+        add_field(&all, message, field, pool);
+    if (message->is_request) {
+        all.client_id = conversation->client_id;
+        for (const kafka_partition_row *row = message->partitions; row && row->has_records_field; row = row->next)
+            if (row->records)
+                set_producer(&all, row->records->producer.id);
+    }
     if (are_equal(&all, kafka_parties_of(exchange)))
         return;
     if (!conversation->parties || !are_equal(&all, conversation->parties))
         conversation->parties = (kafka_parties *)wmem_memdup(wmem_file_scope(), &all, sizeof all);
     exchange->parties = conversation->parties;
+}
+
+void
+kafka_keep_software(const kafka_message_summary *message, wmem_allocator_t *pool)
+{
+    kafka_span name = kafka_string_in(message, KAFKA_CLIENT_SOFTWARE_NAME);
+    kafka_span version = kafka_string_in(message, KAFKA_CLIENT_SOFTWARE_VERSION);
+
+    if (name.length > 0 && version.length > 0)
+        message->conversation->software =
+            kafka_keep_text(wmem_strconcat(pool, kafka_span_label(pool, name, KAFKA_LONGEST_TOPIC), " ",
+                                           kafka_span_label(pool, version, KAFKA_LONGEST_TOPIC), NULL));
 }
 
 static void

@@ -7,21 +7,16 @@
 #ifndef KAFKA_MESSAGE_PARTIES_H
 #define KAFKA_MESSAGE_PARTIES_H
 
-#include "conversation/conversation.h"
-
-/** Is it one of the roles that kafka_party_field() takes? */
-bool kafka_is_party(kafka_role role);
+#include "summary/message_summary.h"
 
 /**
- * Takes a field with one of these roles, or the records of a Produce request: `parties`, initially zero, has the first
- * value of each. Texts of more than 32,767 bytes are left out.
+ * Keeps the first client, group, transaction and producer of a message with its exchange. Texts of more than 32,767
+ * bytes are left out. A request without a client ID has that of the connection's previous request (KIP-1313).
  */
-void kafka_party_field(kafka_conversation *conversation, kafka_exchange *exchange, kafka_parties *parties,
-                       const kafka_reader *r, kafka_role role, const kafka_value *value);
+void kafka_keep_parties(kafka_exchange *exchange, const kafka_message_summary *message, wmem_allocator_t *pool);
 
-/** Behind the last field: keeps them with the request and its response, once for all messages in a row that have the
- * same. */
-void kafka_keep_parties(kafka_conversation *conversation, kafka_exchange *exchange, const kafka_parties *parties);
+/** Keeps the client's software with the connection, if the message names it. */
+void kafka_keep_software(const kafka_message_summary *message, wmem_allocator_t *pool);
 
 /** Adds hidden items for those that a filter or a column refers to. `tree` may be NULL. */
 void kafka_show_parties(proto_tree *tree, tvbuff_t *tvb, const kafka_exchange *exchange);

@@ -6,245 +6,178 @@
 
 #include "places.h"
 
-#include <wsutil/to_str.h>
-
+#include "types/ascii.h"
 
 #define LONGEST_TOPIC 100               /* bytes of a topic's name that are shown */
+#define MAX_NAMED     3                 /* topics or partitions that are named; others are only counted */
+
+/* A topic, or one of its partitions. */
+typedef struct {
+    const kafka_topic_row *topic;       /* its first row */
+    const kafka_partition_row *row;     /* NULL: the topic alone */
+    bool has_error;
+    bool is_forgotten;
+} place;
+
+typedef struct {
+    place named[MAX_NAMED];
+    unsigned count, forgotten;          /* places, including those that are only counted */
+    unsigned topics, forgotten_topics;
+    bool has_offsets;                   /* or records */
+    bool shows_empty;                   /* partitions without records, too */
+} selection;
 
 static unsigned
-named_count(const kafka_places *places)
+named_count(const selection *places)
 {
-    return MIN(places->count, KAFKA_PLACES);
+    return MIN(places->count, MAX_NAMED);
 }
 
 /* A place with an error is named, even if others that have none came before it. */
 static void
-name_failure(kafka_places *places)
+add_place(selection *places, place added)
 {
-    kafka_place *counted = &places->named[KAFKA_PLACES];
-
-    if (places->current != counted)
+    places->forgotten += added.is_forgotten;
+    if (places->count++ < MAX_NAMED) {
+        places->named[places->count - 1] = added;
         return;
-    for (unsigned i = KAFKA_PLACES; i-- > 0;) {
+    }
+    for (unsigned i = MAX_NAMED; added.has_error && i-- > 0;) {
         if (!places->named[i].has_error) {
-            kafka_place other = places->named[i];
-            places->named[i] = *counted;
-            *counted = other;
-            places->current = &places->named[i];
+            places->named[i] = added;
             return;
         }
     }
 }
 
-/* Of the current place. An error code may have come before it. */
-static void
-set_partition(kafka_places *places, const kafka_reader *r, int64_t partition)
-{
-    places->current->partition = partition;
-    places->current->element = r->element;
-    if (places->failed_element != 0 && places->failed_element == r->element) {
-        places->current->has_error = true;
-        name_failure(places);
-    }
-}
-
-static void
-add_place(kafka_places *places, const kafka_reader *r, int64_t partition)
-{
-    places->current = &places->named[named_count(places)];
-    places->count++;
-    *places->current = places->topic;
-    places->current->is_forgotten = places->are_forgotten;
-    places->forgotten += places->are_forgotten;
-    set_partition(places, r, partition);
-}
-
-static void
-begin_topic(kafka_places *places, const kafka_reader *r, kafka_name name, const char *by_id)
-{
-    places->topic = (kafka_place){ .topic = name, .topic_by_id = by_id, .partition = -1, .offset = -1 };
-    places->topics++;
-    places->forgotten_topics += places->are_forgotten;
-    places->is_topic_alone = true;
-    add_place(places, r, -1);
-}
-
-/* A topic that was named already: what follows belongs to it. */
-static void
-return_to(kafka_places *places, kafka_place *place)
-{
-    places->topic = *place;
-    places->topic.has_error = false;
-    places->topic.offset = -1;
-    places->topic.records = 0;
-    places->topic.acquired = 0;
-    places->current = place;
-    places->is_topic_alone = place->partition < 0;
-}
-
-/* Goes on with a topic that was named already, whether by its name or its ID. */
 static bool
-find_topic(kafka_places *places, const kafka_reader *r, const void *name, size_t length)
+has_records(const kafka_partition_row *row)
 {
-    for (unsigned i = 0; i < named_count(places); i++) {
-        kafka_place *place = &places->named[i];
-        bool is_same = place->topic_by_id ? strlen(place->topic_by_id) == length &&
-                                                memcmp(place->topic_by_id, name, length) == 0
-                                          : place->topic.length == length &&
-                                                tvb_memeql(r->tvb, (int)place->topic.offset, name, length) == 0;
-        if (is_same) {
-            return_to(places, place);
-            return true;
-        }
-    }
-    return false;
+    return row->has_records_field && row->records && (row->records->count > 0 || row->records->is_count_partial);
 }
 
-void
-kafka_add_topic(kafka_places *places, const kafka_reader *r, const kafka_value *value)
+/* The first partition takes the place of its topic. One with neither records nor an error is left out. */
+static void
+add_partition(selection *places, const kafka_topic_row *topic, const kafka_partition_row *row)
 {
-    if (value->length > 0 &&
-        !find_topic(places, r, kafka_bytes_at(r, value->offset, value->length), (size_t)value->length))
-        begin_topic(places, r, kafka_name_at(value, KAFKA_LONGEST_NAME), NULL);
-}
+    bool has_error = row->error != 0 || (row->topic->error != 0 && row == row->topic->partitions);
 
-void
-kafka_add_topic_by_id(kafka_places *places, const kafka_reader *r, const char *name)
-{
-    if (!find_topic(places, r, name, strlen(name)))
-        begin_topic(places, r, (kafka_name){ .length = 0 }, name);
-}
-
-static bool
-is_same_topic(const kafka_place *a, const kafka_place *b)
-{
-    return a->topic.offset == b->topic.offset && a->topic_by_id == b->topic_by_id;
-}
-
-/* The first partition takes the place of its topic; each further one has its own. */
-void
-kafka_add_partition(kafka_places *places, const kafka_reader *r, int64_t partition)
-{
-    if (places->topics == 0)
+    if (row->has_records_field && !has_records(row) && !has_error && !places->shows_empty)
         return;
-    if (places->is_topic_alone) {
-        places->is_topic_alone = false;
-        set_partition(places, r, partition);
-        return;
-    }
-    for (unsigned i = 0; i < named_count(places); i++) {
-        if (places->named[i].partition == partition && is_same_topic(&places->named[i], &places->topic)) {
-            places->current = &places->named[i];
+    places->has_offsets |= row->has_records_field || row->offset >= 0;
+    for (place *named = places->named; named < places->named + named_count(places); named++) {
+        if (named->topic == topic && (!named->row || named->row->partition == row->partition)) {
+            if (!named->row || has_records(row) || (named->row->offset < 0 && row->offset >= 0))
+                named->row = row;
+            named->has_error |= has_error;
             return;
         }
     }
-    add_place(places, r, partition);
+    add_place(places, (place){ topic, row, has_error, row->topic->is_forgotten });
 }
 
-void
-kafka_add_offset(kafka_places *places, int64_t offset)
+static bool
+is_same_topic(const kafka_topic_row *a, const kafka_topic_row *b)
 {
-    if (!places->current || places->current->offset >= 0)
-        return;
-    places->current->offset = offset;
-    places->has_records = places->has_records || offset >= 0;
+    return kafka_spans_equal(a->name, b->name) && (a->name.length > 0 || memcmp(a->id, b->id, GUID_LEN) == 0);
 }
 
-void
-kafka_add_records(kafka_places *places, int64_t records, int64_t offset)
+static void
+add_topic(selection *places, const kafka_topic_row *topic)
 {
-    if (!places->current)
-        return;
-    if (records == 0 && !places->current->has_error) {
-        places->count--;
-        places->current = NULL;
-        return;
+    const kafka_topic_row *first = topic;
+    const kafka_partition_row *row = topic->partitions && !topic->partitions->is_snapshot ? topic->partitions : NULL;
+
+    for (unsigned i = 0; i < named_count(places); i++)
+        if (is_same_topic(places->named[i].topic, topic))
+            first = places->named[i].topic;
+    if (first == topic) {
+        places->topics++;
+        places->forgotten_topics += topic->is_forgotten;
+        if (!row)
+            add_place(places, (place){ topic, NULL, topic->error != 0, topic->is_forgotten });
     }
-    places->current->records = records;
-    places->current->offset = offset;
-    places->has_records = true;
-}
-
-void
-kafka_add_acquired(kafka_places *places, int64_t first, int64_t last)
-{
-    kafka_place *place = places->current;
-
-    if (!place || place->records <= 0 || first < 0 || last < first)
-        return;
-    if (place->acquired == 0)
-        place->offset = first;
-    place->acquired = MIN(place->acquired + MIN(last - first, place->records - 1) + 1, place->records);
-}
-
-void
-kafka_add_failure(kafka_places *places, const kafka_reader *r)
-{
-    places->failed_element = r->element;
-    if (places->current && places->current->element == r->element) {
-        places->current->has_error = true;
-        name_failure(places);
-    }
+    for (; row && row->topic == topic; row = row->next)
+        add_partition(places, first, row);
 }
 
 /* ------------------------------------------------------------------------------------------------------------ text */
 
 static void
-append_place(kafka_line *line, const kafka_place *place, const kafka_reader *r, bool is_topic_only)
+append_records(kafka_line *line, const kafka_record_counts *records, bool has_offsets)
 {
-    if (place->topic_by_id)
-        kafka_append(line, kafka_escape(r, place->topic_by_id, LONGEST_TOPIC));
-    else
-        kafka_append_text(line, r, place->topic.offset, (int32_t)place->topic.length, LONGEST_TOPIC);
-    if (!is_topic_only && place->partition >= 0)
-        kafka_append_number(line, "-", place->partition);
-    if (place->records > 0) {
-        kafka_append(line, ": ");
-        if (place->acquired > 0 && place->acquired < place->records) {
-            kafka_append_digits(line, place->acquired);
-            kafka_append(line, " of ");
-        }
-        kafka_append_digits(line, place->records);
-        kafka_append(line, place->records == 1 ? " record" : " records");
-    } else if (place->records < 0)
+    if (records->is_count_partial) {
         kafka_append(line, ": compressed records");
-    if (place->offset >= 0)
-        kafka_append_number(line, place->records > 0 ? " from " : "@", place->offset);
+        return;
+    }
+    kafka_append(line, ": ");
+    if (records->acquired > 0 && records->acquired < records->count) {
+        kafka_append_digits(line, records->acquired);
+        kafka_append(line, " of ");
+    }
+    kafka_append_digits(line, records->count);
+    kafka_append(line, records->count == 1 ? " record" : " records");
+    if (has_offsets && records->first_offset >= 0)
+        kafka_append_number(line, " from ", records->first_offset);
 }
 
-/* Of many partitions of which no more is known than their numbers, the topics are enough. */
-static bool
-are_topics_enough(const kafka_places *places)
+static void
+append_topic(kafka_line *line, const kafka_topic_row *topic, wmem_allocator_t *pool)
 {
-    return !places->has_records && places->count > KAFKA_PLACES;
+    kafka_span name = topic->name;
+
+    if (name.length > 0 && name.length <= LONGEST_TOPIC && kafka_is_printable(name.bytes, name.length))
+        kafka_append_bytes(line, name.bytes, name.length);
+    else
+        kafka_append(line, kafka_topic_label(pool, topic, LONGEST_TOPIC));
+}
+
+static void
+append_partition(kafka_line *line, const kafka_partition_row *row, bool is_request)
+{
+    if (row->partition >= 0)
+        kafka_append_number(line, "-", row->partition);
+    if (has_records(row))
+        append_records(line, row->records, !is_request);
+    else if (row->offset >= 0)
+        kafka_append_number(line, "@", row->offset);
 }
 
 /* Was the place's topic named before it? */
 static bool
-is_topic_known(const kafka_places *places, const kafka_place *place)
+is_topic_known(const selection *places, const place *one)
 {
-    for (const kafka_place *other = places->named; other < place; other++)
-        if (is_same_topic(other, place))
+    for (const place *other = places->named; other < one; other++)
+        if (other->topic == one->topic)
             return true;
     return false;
 }
 
-void
-kafka_append_places(kafka_line *line, const kafka_places *places, const kafka_reader *r)
+bool
+kafka_append_places(kafka_line *line, const kafka_message_summary *message, wmem_allocator_t *pool)
 {
-    bool topics_only = are_topics_enough(places), is_forgotten = false;
-    unsigned all = topics_only ? places->topics : places->count, shown = 0;
-    unsigned forgotten = topics_only ? places->forgotten_topics : places->forgotten;
-    const kafka_place *end = places->named + named_count(places);
+    selection places = { .shows_empty = message->is_logged };
 
+    for (const kafka_topic_row *topic = message->topics; topic; topic = topic->next)
+        if (topic->origin != KAFKA_IN_SUBSCRIPTION && (topic->name.length > 0 || topic->id))
+            add_topic(&places, topic);
+    if (places.count == 0)
+        return false;
+
+    /* Of many partitions of which no more is known than their numbers, the topics are enough. */
+    bool topics_only = !places.has_offsets && places.count > MAX_NAMED, is_forgotten = false;
+    unsigned all = topics_only ? places.topics : places.count, shown = 0;
+    unsigned forgotten = topics_only ? places.forgotten_topics : places.forgotten;
     for (int has_error = true; has_error >= false; has_error--) {       /* first those with errors, then the others */
-        for (const kafka_place *place = places->named; place < end; place++) {
-            if (place->has_error != has_error || (topics_only && is_topic_known(places, place)))
+        for (const place *one = places.named; one < places.named + named_count(&places); one++) {
+            if (one->has_error != has_error || (topics_only && is_topic_known(&places, one)))
                 continue;
-            kafka_append(line, place->is_forgotten && !is_forgotten ? " without " : shown > 0 ? ", " : " ");
-            is_forgotten = place->is_forgotten;
+            kafka_append(line, one->is_forgotten && !is_forgotten ? " without " : shown > 0 ? ", " : " ");
+            is_forgotten = one->is_forgotten;
             shown++;
-            append_place(line, place, r, topics_only);
+            append_topic(line, one->topic, pool);
+            if (one->row && !topics_only)
+                append_partition(line, one->row, message->is_request);
         }
     }
     if (is_forgotten)
@@ -255,4 +188,5 @@ kafka_append_places(kafka_line *line, const kafka_places *places, const kafka_re
         kafka_append_number(line, " without ", forgotten);
         kafka_append(line, forgotten == 1 ? " other" : " others");
     }
+    return true;
 }

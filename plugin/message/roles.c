@@ -4,11 +4,12 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "analysis/analysis.h"
 #include "context.h"
 #include "envelope.h"
+#include "lag.h"
 #include "messages.h"
-#include "parties.h"
-#include "records/headers.h"
+#include "records/exported.h"
 #include "sasl/sasl.h"
 #include "telemetry.h"
 #include "types/references.h"
@@ -16,17 +17,7 @@
 #include "values/registry.h"
 #include "wireshark/compat.h"
 
-#define OFFSET_OUT_OF_RANGE 1           /* an error code */
-
-/* For the Info column: a topic whose name is not known has its ID. */
-static void
-add_topic_by_id(kafka_dissection *m, const kafka_reader *r, const uint8_t *id, const char *name)
-{
-    if (!name)
-        name = kafka_topic_id_text(r, id);
-    if (name)
-        kafka_add_topic_by_id(&m->info.places, r, name);
-}
+#define READ_COMMITTED 1                /* an isolation level */
 
 /* A topic, by name or ID. */
 static void
@@ -35,9 +26,6 @@ handle_topic(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role 
     bool is_name = role == KAFKA_TOPIC_NAME || role == KAFKA_FORGOTTEN_TOPIC_NAME;
     bool again = kafka_topic_seen(&m->topics, r, is_name ? KAFKA_TOPIC_NAME : KAFKA_TOPIC_ID, value);
 
-    m->info.places.are_forgotten = role == KAFKA_FORGOTTEN_TOPIC_NAME || role == KAFKA_FORGOTTEN_TOPIC_ID;
-    if (m->tapped && !m->in_envelope && role == KAFKA_TOPIC_NAME)
-        kafka_tap_topic(m->tapped, r, role, value, NULL);
     if (is_name) {
         bool is_wanted = (tree && (!r->references || r->references->shows_records)) || kafka_names_schemas(r, value);
         bool is_topic = value->length > 0 && value->length <= KAFKA_LONGEST_TOPIC;
@@ -47,67 +35,50 @@ handle_topic(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role 
 
     const uint8_t *id = kafka_bytes_at(r, value->offset, value->length);
     const char *name = again ? r->topic : kafka_topic_name(id);
-    if (r->listening & KAFKA_FOR_INFO && !again)
-        add_topic_by_id(m, r, id, name);
     if (name && !again && tree)
         kafka_show_topic_name(r, tree, value->offset, name);
-    if (m->tapped && !m->in_envelope && role == KAFKA_TOPIC_ID && !again)
-        kafka_tap_topic(m->tapped, r, role, value, name);
     r->topic = name;
 }
 
-static void
-count_records(kafka_dissection *m, kafka_reader *r, const kafka_value *value)
+static kafka_partition_key
+key_of(const kafka_partition_row *row)
 {
-    int64_t first = -1;
-    int64_t count = value->length > 0 ? kafka_count_records(r, value->offset, (uint32_t)value->length, &first) : 0;
+    const kafka_topic_row *topic = row->topic;
+    uint32_t hash = topic->id ? wmem_strong_hash(topic->id, GUID_LEN)
+                    : topic->name.length > 0 ? wmem_strong_hash((const uint8_t *)topic->name.bytes, topic->name.length)
+                                             : 0;
 
-    kafka_add_records(&m->info.places, count, m->is_request || count < 0 ? -1 : first);
+    return (kafka_partition_key){ hash, row->partition };
 }
 
-static bool
-follows_offsets(kafka_role role)
+void
+kafka_keep_assigned_offsets(kafka_dissection *m)
 {
-    return role == KAFKA_TOPIC_NAME || role == KAFKA_TOPIC_ID || role == KAFKA_PARTITION || role == KAFKA_OFFSET;
+    for (const kafka_partition_row *row = m->builder.summary.partitions; row; row = row->next)
+        if (row->offset >= 0)
+            kafka_assign_offset(m->exchange, key_of(row), row->offset);
 }
 
-/* Learns the offsets of produced records from a response, and finds them for a request. */
+/* The records that were dissected last belong to the current partition. */
 static void
-follow_offsets(kafka_dissection *m, kafka_reader *r, kafka_role role, const kafka_value *value)
+export_values(kafka_dissection *m, const kafka_reader *r)
 {
-    switch (role) {
-    case KAFKA_TOPIC_NAME:
-    case KAFKA_TOPIC_ID:
-        if (value->length > 0)
-            m->partition.topic = wmem_strong_hash(kafka_bytes_at(r, value->offset, value->length),
-                                                  (size_t)value->length);
-        break;
-    case KAFKA_PARTITION:
-        m->partition.partition = (int32_t)value->number;
-        if (m->is_request)
-            r->assigned_offset = kafka_assigned_offset(m->exchange, m->partition);
-        break;
-    case KAFKA_OFFSET:
-        if (!m->is_request)
-            kafka_assign_offset(m->exchange, m->partition, value->number);
-        break;
-    default:
-        break;
-    }
+    if (m->is_tapped && m->builder.partition && kafka_are_values_exported())
+        m->builder.partition->values = kafka_exported_values(r->pinfo);
 }
 
 /* A follower whose offset is out of range goes on where the leader's log begins or ends: that is routine. */
 static kafka_expert
 expert_of_error(const kafka_exchange *exchange, int64_t code)
 {
-    return code == OFFSET_OUT_OF_RANGE && exchange->is_of_follower ? KAFKA_ROUTINE_ERROR : kafka_expert_of_error(code);
+    return code == KAFKA_CODE_OFFSET_OUT_OF_RANGE && exchange->is_of_follower ? KAFKA_ROUTINE_ERROR
+                                                                              : kafka_expert_of_error(code);
 }
 
 /* An error code other than 0. */
 static void
 handle_error_code(kafka_dissection *m, kafka_reader *r, const kafka_value *value)
 {
-    m->has_error = true;
     if (kafka_is_marked(value->item, r->pinfo))
         kafka_mark_item(value->item, r->pinfo, expert_of_error(m->exchange, value->number), "%s",
                         val_to_str_ext_const((uint32_t)value->number, &kafka_error_values, "Unknown error code"));
@@ -138,28 +109,33 @@ handle_token(kafka_dissection *m, kafka_reader *r, const kafka_value *value)
 static void
 handle_forwarded(kafka_dissection *m, kafka_reader *r, proto_tree *tree, const kafka_value *value)
 {
-    if (m->in_envelope)
+    if (m->builder.origin == KAFKA_IN_ENVELOPE)
         return;
 
     uint16_t listening = r->listening;
-    m->in_envelope = true;
-    r->listening &= (uint16_t)~(KAFKA_FOR_SIGNS | KAFKA_FOR_TAP);
+    m->builder.origin = KAFKA_IN_ENVELOPE;
     r->listening |= KAFKA_FOR_LATER_TOPICS;
     m->forwarded = kafka_show_forwarded(r, tree, value, m->exchange, m->is_request);
     r->listening = listening;
-    m->in_envelope = false;
+    m->builder.origin = KAFKA_IN_BODY;
 }
 
 /* Roles that change the state of the connection; ignored in forwarded messages. */
 static void
 handle_connection_role(kafka_dissection *m, kafka_reader *r, kafka_role role, const kafka_value *value)
 {
-    if (m->in_envelope)
+    if (m->builder.origin == KAFKA_IN_ENVELOPE)
         return;
     switch (role) {
     case KAFKA_ACKS:
         if (m->is_request && value->number == 0)
             m->exchange->no_response = true;
+        break;
+    case KAFKA_FETCHING_REPLICA_ID:
+        m->exchange->is_of_follower = value->number >= 0;
+        break;
+    case KAFKA_ISOLATION_LEVEL:
+        m->exchange->is_read_committed = value->number == READ_COMMITTED;
         break;
     case KAFKA_SASL_MECHANISM:
         handle_mechanism(m, r, value);
@@ -209,7 +185,7 @@ static const struct {
     { KAFKA_PROTOCOL_NAME, KAFKA_FOR_LATER_MESSAGES },
     { KAFKA_PROTOCOL_METADATA, KAFKA_FOR_MESSAGE },
     { KAFKA_MEMBER_METADATA, KAFKA_FOR_MESSAGE },
-    { KAFKA_MEMBER_ASSIGNMENT, KAFKA_FOR_MESSAGE },
+    { KAFKA_MEMBER_ASSIGNMENT, KAFKA_FOR_MESSAGE | KAFKA_FOR_ASSIGNMENTS },
     { KAFKA_EMBEDDED_PRINCIPAL, KAFKA_FOR_MESSAGE },
     { KAFKA_TELEMETRY_COMPRESSION, KAFKA_FOR_MESSAGE },
     { KAFKA_TELEMETRY_METRICS, KAFKA_FOR_MESSAGE },
@@ -219,6 +195,10 @@ static const struct {
     { KAFKA_SASL_MECHANISM, KAFKA_FOR_LATER_MESSAGES },
     { KAFKA_SASL_AUTH_BYTES, KAFKA_FOR_LATER_MESSAGES },
     { KAFKA_API_VERSIONS, KAFKA_FOR_LATER_MESSAGES },
+    { KAFKA_FETCHING_REPLICA_ID, KAFKA_FOR_LATER_MESSAGES },
+    { KAFKA_ISOLATION_LEVEL, KAFKA_FOR_LATER_MESSAGES },
+    { KAFKA_RECORDS, KAFKA_FOR_MESSAGE },
+    { KAFKA_PARTITION, KAFKA_FOR_PRODUCED },
 };
 
 /* Roles of fields that contain others, which are not in the table of the message. */
@@ -228,29 +208,63 @@ static const kafka_role containers[] = {
     KAFKA_SASL_AUTH_BYTES, KAFKA_SNAPSHOT_RECORDS,
 };
 
-uint16_t kafka_message_listeners[KAFKA_ROLE_COUNT];
+#define RECORD_ROLES \
+    KAFKA_PARTITION_ROLES, KAFKA_RECORDS, KAFKA_HIGH_WATERMARK, KAFKA_LAST_STABLE_OFFSET, KAFKA_PREFERRED_REPLICA_ID
+#define FORGOTTEN_ROLES KAFKA_FORGOTTEN_TOPIC_NAME, KAFKA_FORGOTTEN_TOPIC_ID, KAFKA_FORGOTTEN_PARTITION
+
+/* What each reader of the summary needs. The Info column also needs the roles under "info" in schemas/names.json. */
+static const struct {
+    uint16_t listener;
+    const kafka_role *roles;
+} summary_roles[] = {
+    { KAFKA_FOR_OFFSETS, KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_OFFSET) },
+    { KAFKA_FOR_RECORDS, KAFKA_ROLES(RECORD_ROLES) },
+    { KAFKA_FOR_PARTIES, KAFKA_ROLES(KAFKA_CLIENT_ID, KAFKA_GROUP_ID, KAFKA_TRANSACTIONAL_ID, KAFKA_PRODUCER_ID) },
+    { KAFKA_FOR_INFO, KAFKA_ROLES(KAFKA_PARTITION_ROLES, FORGOTTEN_ROLES, KAFKA_ERROR_CODE, KAFKA_OFFSET, KAFKA_RECORDS,
+                                  KAFKA_ACQUIRED_FIRST_OFFSET, KAFKA_ACQUIRED_LAST_OFFSET, KAFKA_QUOTA_ENTITY_NAME,
+                                  KAFKA_QUOTA_MATCH_TYPE) },
+    { KAFKA_FOR_TAP, KAFKA_ROLES(RECORD_ROLES, FORGOTTEN_ROLES, KAFKA_ERROR_CODE, KAFKA_OFFSET, KAFKA_GROUP_ID,
+                                 KAFKA_SNAPSHOT_PARTITION, KAFKA_FETCH_SESSION_EPOCH, KAFKA_THROTTLE_TIME,
+                                 KAFKA_MEMBER_EPOCH, KAFKA_CLIENT_SOFTWARE_NAME, KAFKA_CLIENT_SOFTWARE_VERSION) },
+};
+
+static uint16_t common_listeners[KAFKA_ROLE_COUNT];
+static uint16_t **api_listeners;        /* by API key, made on first use; the last one is for unknown APIs */
+
+const uint16_t *
+kafka_message_listeners(const kafka_api *api)
+{
+    ptrdiff_t key = api ? api - kafka_apis : (ptrdiff_t)kafka_api_count;
+
+    if (!api_listeners[key]) {
+        api_listeners[key] = (uint16_t *)wmem_memdup(wmem_epan_scope(), common_listeners, sizeof common_listeners);
+        kafka_mark_analyzed_roles((int16_t)key, api_listeners[key], KAFKA_FOR_ANALYSIS);
+    }
+    return api_listeners[key];
+}
 
 static void
 listen_if(bool listens, unsigned role, unsigned listener)
 {
     if (listens)
-        kafka_message_listeners[role] |= (uint16_t)listener;
+        common_listeners[role] |= (uint16_t)listener;
 }
 
 void
 kafka_register_message_roles(void)
 {
+    api_listeners = wmem_alloc0_array(wmem_epan_scope(), uint16_t *, kafka_api_count + 1);
     for (unsigned role = 0; role < KAFKA_ROLE_COUNT; role++)
-        kafka_message_listeners[role] = (uint16_t)(KAFKA_FOR_SUMMARY | kafka_signs_of_role((kafka_role)role));
+        common_listeners[role] = KAFKA_FOR_SUMMARY;
     for (unsigned i = 0; i < array_length(handled_roles); i++)
-        kafka_message_listeners[handled_roles[i].role] |= (uint16_t)handled_roles[i].listeners;
+        common_listeners[handled_roles[i].role] |= (uint16_t)handled_roles[i].listeners;
+    for (unsigned i = 0; i < array_length(summary_roles); i++)
+        for (const kafka_role *role = summary_roles[i].roles; *role != KAFKA_NO_ROLE; role++)
+            common_listeners[*role] |= summary_roles[i].listener;
     for (unsigned i = KAFKA_NO_ROLE + 1; i < KAFKA_ROLE_COUNT; i++) {
         kafka_role role = (kafka_role)i;
         listen_if(kafka_decisions[role] || kafka_decided_roles[role], role, KAFKA_FOR_LATER_MESSAGES);
-        listen_if(follows_offsets(role), role, KAFKA_FOR_OFFSETS);
-        listen_if(kafka_info_has_role(role), role, KAFKA_FOR_INFO);
-        listen_if(kafka_is_party(role), role, role == KAFKA_RECORDS ? KAFKA_FOR_PRODUCER : KAFKA_FOR_PARTIES);
-        listen_if(kafka_tap_has_role(role), role, KAFKA_FOR_TAP);
+        listen_if(kafka_info_part_of_role[role] > 0, role, KAFKA_FOR_INFO);
         if (kafka_decided_roles[role])  /* it may turn out to be any */
             kafka_add_container(role);
     }
@@ -261,7 +275,8 @@ kafka_register_message_roles(void)
     kafka_add_companion(KAFKA_SHARE_PARTITION_KEY, KAFKA_GROUP_ID);
 }
 
-static void
+/* Not inlined: most fields only go to the summary, for which nothing of this has to be prepared. */
+static G_GNUC_NO_INLINE void
 handle_role(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value)
 {
     switch (role) {
@@ -281,7 +296,18 @@ handle_role(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role r
     case KAFKA_SNAPSHOT_SIZE:
     case KAFKA_SNAPSHOT_POSITION:
     case KAFKA_SNAPSHOT_RECORDS:
-        kafka_snapshot_field(&m->fragment, r, tree, role, value);
+        if (kafka_snapshot_field(&m->fragment, r, tree, role, value))
+            export_values(m, r);
+        break;
+    case KAFKA_PARTITION:
+        r->assigned_offset =
+            m->builder.partition ? kafka_assigned_offset(m->exchange, key_of(m->builder.partition)) : KAFKA_NO_OFFSET;
+        break;
+    case KAFKA_RECORDS:
+        if (tree && m->builder.partition)
+            kafka_show_lag(r, tree, m->builder.partition, value->offset);
+        if (value->length > 0)
+            export_values(m, r);
         break;
     case KAFKA_TOPIC_ID:
     case KAFKA_FORGOTTEN_TOPIC_NAME:
@@ -312,6 +338,8 @@ handle_role(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role r
         handle_forwarded(m, r, tree, value);
         break;
     case KAFKA_ACKS:
+    case KAFKA_FETCHING_REPLICA_ID:
+    case KAFKA_ISOLATION_LEVEL:
     case KAFKA_SASL_MECHANISM:
     case KAFKA_SASL_AUTH_BYTES:
     case KAFKA_API_VERSIONS:
@@ -323,27 +351,6 @@ handle_role(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role r
     }
 }
 
-/* Not inlined: of most fields only the Info column is told, for which nothing of this has to be prepared. */
-static G_GNUC_NO_INLINE void
-tell_listeners(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value,
-               unsigned listeners)
-{
-    if (listeners & (KAFKA_FOR_MESSAGE | KAFKA_FOR_ERRORS | KAFKA_FOR_LATER_MESSAGES | KAFKA_FOR_LATER_TOPICS))
-        handle_role(m, r, tree, role, value);
-    if (listeners & KAFKA_FOR_OFFSETS)
-        follow_offsets(m, r, role, value);
-    if (listeners & KAFKA_FOR_INFO && role == KAFKA_RECORDS)
-        count_records(m, r, value);
-    else if (listeners & KAFKA_FOR_INFO)
-        kafka_info_add_field(&m->info, r, role, value);
-    if (listeners & (KAFKA_FOR_PARTIES | KAFKA_FOR_PRODUCER) && !(m->in_envelope && role == KAFKA_CLIENT_ID))
-        kafka_party_field(m->conversation, m->exchange, &m->parties, r, role, value);
-    if (listeners & KAFKA_FOR_SIGNS)
-        kafka_signs_field(&m->signs, m->exchange, r, tree, role, value);
-    if (listeners & KAFKA_FOR_TAP)
-        kafka_tap_field(m->tapped, r, role, value);
-}
-
 void
 kafka_message_on_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value)
 {
@@ -352,8 +359,12 @@ kafka_message_on_role(kafka_reader *r, proto_tree *tree, kafka_role role, const 
 
     if (role == KAFKA_ERROR_CODE && value->number == 0)
         return;
-    if (listeners == KAFKA_FOR_INFO && role != KAFKA_RECORDS)
-        kafka_info_add_field(&m->info, r, role, value);
-    else
-        tell_listeners(m, r, tree, role, value, listeners);
+    if (G_UNLIKELY(kafka_decided_roles[role]) && listeners & KAFKA_ROLE_HANDLERS) {
+        handle_role(m, r, tree, role, value);           /* its second role comes first */
+        listeners &= ~(unsigned)KAFKA_ROLE_HANDLERS;
+    }
+    if (listeners & KAFKA_SUMMARY_READERS)
+        kafka_add_to_summary(&m->builder, r, role, value);
+    if (listeners & KAFKA_ROLE_HANDLERS)
+        handle_role(m, r, tree, role, value);
 }

@@ -11,6 +11,7 @@
 #include "conversation/apis.h"
 #include "compression/budget.h"
 #include "records/common.h"
+#include "records/exported.h"
 #include "records/records.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
@@ -162,13 +163,13 @@ has_room(packet_info *pinfo, unsigned id, const snapshot_key *key)
     return count < MAX_FRAGMENTS;
 }
 
-static void
+static bool
 show_fragment(kafka_snapshot_fragment *fragment, kafka_reader *r, proto_tree *tree, const kafka_value *value)
 {
     kafka_budget *budget = kafka_budget_of(r->pinfo);
 
     if (!is_one_of_several(fragment, value->length))
-        return;
+        return value->length > 0;
 
     snapshot_key key = {
         .follower = r->pinfo->dst,
@@ -180,26 +181,27 @@ show_fragment(kafka_snapshot_fragment *fragment, kafka_reader *r, proto_tree *tr
     };
     unsigned id = hash_key(&key);
     if (!has_room(r->pinfo, id, &key))
-        return;
+        return false;
 
     bool more = fragment->position + value->length < fragment->size;
     fragment_head *all = fragment_add_check(&snapshots, r->tvb, (int)value->offset, r->pinfo, id, &key,
                                             (uint32_t)fragment->position, (uint32_t)value->length, more);
     if (budget->snapshots == 0)
-        return;
+        return false;
     tvbuff_t *tvb = process_reassembled_data(r->tvb, (int)value->offset, r->pinfo, "Reassembled snapshot", all, &items,
                                              NULL, tree);
-    if (!tvb || !tree)
-        return;
+    if (!tvb || !(tree || kafka_are_values_exported()))
+        return false;
 
     budget->snapshots--;
     uint32_t length = tvb_captured_length(tvb);
     kafka_reader whole = kafka_reader_inside(r, tvb, 0, length, NULL, NULL);
     proto_item *item = proto_tree_add_item(tree, hf_snapshot, tvb, 0, (int)length, ENC_NA);
     kafka_show_records(&whole, proto_item_add_subtree(item, ett_snapshot), 0, length);
+    return true;
 }
 
-void
+bool
 kafka_snapshot_field(kafka_snapshot_fragment *fragment, kafka_reader *r, proto_tree *tree, kafka_role role,
                      const kafka_value *value)
 {
@@ -223,9 +225,9 @@ kafka_snapshot_field(kafka_snapshot_fragment *fragment, kafka_reader *r, proto_t
         fragment->position = value->number;
         break;
     case KAFKA_SNAPSHOT_RECORDS:
-        show_fragment(fragment, r, tree, value);
-        break;
+        return show_fragment(fragment, r, tree, value);
     default:
         break;
     }
+    return false;
 }

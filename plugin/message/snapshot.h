@@ -29,8 +29,10 @@ typedef struct {
  * Handles a field with one of the snapshot roles. The records themselves, which `r` has just read, are added to the
  * snapshot on the first pass. In the frame with the last fragment, the batches of the whole snapshot are shown, in a
  * data source of their own; the other frames link to it. A snapshot in a single fragment needs no reassembly.
+ *
+ * True if the records that were dissected last are those of a whole snapshot.
  */
-void kafka_snapshot_field(kafka_snapshot_fragment *fragment, kafka_reader *r, proto_tree *tree, kafka_role role,
+bool kafka_snapshot_field(kafka_snapshot_fragment *fragment, kafka_reader *r, proto_tree *tree, kafka_role role,
                           const kafka_value *value);
 
 /** Registers the fields of reassembled snapshots. */

@@ -7,9 +7,6 @@
 #ifndef KAFKA_STATISTICS_COUNTS_H
 #define KAFKA_STATISTICS_COUNTS_H
 
-/** The preference for the number of topics, of partitions, of clients and of groups that have rows of their own. */
-extern unsigned kafka_most_rows;
-
 /** Registers the tree. */
 void kafka_register_counts(void);
 

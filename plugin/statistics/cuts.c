@@ -15,6 +15,7 @@
 #include <wsutil/ws_assert.h>
 
 #include "conversation/conversation.h"
+#include "exchange_columns.h"
 #include "wireshark/builtin.h"
 
 #define MOST_FRAMES 50000 /* a message that is spread over more is none, or not worth it */
@@ -142,8 +143,10 @@ kafka_cut_message(kafka_cuts *cuts, packet_info *pinfo)
 void
 kafka_print_cut(const char *connection, uint32_t first, uint32_t last)
 {
-    if (first != 0 && last - first < MOST_FRAMES)
-        printf("\t\t\t%s\t\t\t\t\t\t\t\t\t\t\t\t\t\t\t%u\t%u\tcut\n", connection, first, last);
+    if (first != 0 && last - first < MOST_FRAMES) {
+        printf("\t\t\t%s\t\t\t\t\t\t\t\t\t\t\t\t\t\t\t%u\t%u\tcut", connection, first, last);
+        kafka_end_exchange_line("unpaired");
+    }
 }
 
 static void

@@ -7,301 +7,100 @@
 #include "exchanges.h"
 
 #include <stdio.h>
-#include <time.h>
 
-#include <epan/epan_dissect.h>
+#include <epan/dissectors/packet-tcp.h>
 #include <epan/stat_tap_ui.h>
 #include <epan/tap.h>
+#include <epan/to_str.h>
 #include <wsutil/report_message.h>
 
-#include "conversation/apis.h"
-#include "conversation/topic_ids.h"
 #include "cuts.h"
-#include "message/tap.h"
-#include "name_list.h"
-#include "types/labels.h"
-#include "types/text.h"
-#include "wireshark/builtin.h"
+#include "exchange_columns.h"
 #include "wireshark/compat.h"
 
-/* Refers to the fields that are read from the tree, so that they are in it, and is true for each message. */
-#define FIELDS                                                                                                        \
-    "(kafka || kafka.len || kafka.correlation_id || kafka.throttle_time || kafka.topic_name || kafka.topic_id || "     \
-    "kafka.forgotten_topic_name || kafka.forgotten_topic_id || kafka.partition_id)"
-
-static const char columns[] =
-    "request_time\tresponse_time\tresponse_ms\tstream\tclient\tclient_port\tserver\tserver_port\tapi\tversion\t"
-    "correlation_id\tclient_id\tgroup\ttransactional_id\ttopics\ttopic_ids\tpartitions\terrors\trecords\tthrottle_ms\t"
-    "request_bytes\tresponse_bytes\trequest_frame\tresponse_frame\tunpaired\n";
-
-/* What a request and its response say. */
 typedef struct {
-    const char *connection;     /* the columns from `stream` to `server_port` */
-    kafka_name_list topics;     /* by ID where the name is not known; their numbers are partitions */
-    kafka_name_list errors;
-    int64_t records;
-    int64_t throttle_ms;
-    int32_t correlation_id;
-    int64_t bytes[2];           /* of the response, of the request; -1: not seen */
-    uint32_t begin;             /* the frame where the request begins, if `cuts` is there */
-} row;
-
-typedef struct {
-    GHashTable *waiting;        /* exchange -> row */
-    GHashTable *connections;    /* conversation -> text */
-    uint32_t frame;             /* of the last message, and its layer in the tree */
-    const proto_node *layer;
-    unsigned ordinal;
+    GHashTable *waiting;        /* exchange -> kafka_exchange_row */
+    GHashTable *connections;    /* conversation -> kafka_exchange_connection */
+    bool has_filter;
+    bool matches;               /* does the filter match the current message? */
     kafka_cuts *cuts;           /* NULL: nobody wants them */
 } listener;
 
 static GSList *listeners;       /* one for each -z */
 
-static void
-free_row(void *data)
+static kafka_exchange_connection *
+connection_of(listener *l, packet_info *pinfo, const kafka_message_summary *message)
 {
-    row *r = (row *)data;
+    kafka_exchange_connection *connection = g_hash_table_lookup(l->connections, message->conversation);
+    bool is_request = message->is_request;
 
-    kafka_clear_names(&r->topics);
-    kafka_clear_names(&r->errors);
-    g_free(r);
-}
-
-/* ------------------------------------------------------------------------------------------------------- the tree */
-
-/* Is it a message? Continuation data has no size. */
-static bool
-has_size(const proto_node *node)
-{
-    if (PNODE_FINFO(node) && strcmp(PNODE_FINFO(node)->hfinfo->abbrev, "kafka.len") == 0)
-        return true;
-    for (const proto_node *child = node->first_child; child; child = child->next)
-        if (has_size(child))
-            return true;
-    return false;
-}
-
-/* The layer of a message. Those of SASL tokens without a header are not heard of. */
-static const proto_node *
-layer_of(listener *l, packet_info *pinfo, const epan_dissect_t *edt, const kafka_tap_message *message)
-{
-    if (!edt->tree)
-        return NULL;
-    if (l->frame != pinfo->num || !l->layer) {
-        l->frame = pinfo->num;
-        l->layer = edt->tree->first_child;
-        l->ordinal = 0;
-    } else {
-        l->layer = l->layer->next;
+    if (!connection) {
+        connection = wmem_new0(wmem_file_scope(), kafka_exchange_connection);
+        connection->stream = get_tcp_conversation_data(NULL, pinfo)->stream;
+        connection->client = address_to_str(wmem_file_scope(), is_request ? &pinfo->src : &pinfo->dst);
+        connection->server = address_to_str(wmem_file_scope(), is_request ? &pinfo->dst : &pinfo->src);
+        connection->client_port = is_request ? pinfo->srcport : pinfo->destport;
+        connection->server_port = is_request ? pinfo->destport : pinfo->srcport;
+        g_hash_table_insert(l->connections, message->conversation, connection);
     }
-    for (; l->layer; l->layer = l->layer->next) {
-        const field_info *field = PNODE_FINFO(l->layer);
-        if (!field || field->hfinfo->id != proto_kafka || !has_size(l->layer))
-            continue;
-        if (kafka_exchange_of(pinfo, l->ordinal++, message->is_request) == message->exchange)
-            return l->layer;
-    }
-    return NULL;
-}
-
-/* A request that has the ID of a topic has an empty name. Each of the topic's partitions repeats the name. */
-static void
-add_topic_name(row *r, const char *name)
-{
-    char text[KAFKA_LONGEST_TOPIC + 1];
-
-    g_strlcpy(text, name, kafka_length_within(name, KAFKA_LONGEST_TOPIC) + 1);
-    if (*text)
-        kafka_add_name(&r->topics, text);
+    return connection;
 }
 
 static void
-add_topic_id(row *r, const field_info *field)
+print_row(kafka_exchange_row *row, const char *unpaired)
 {
-    const uint8_t *id = tvb_get_ptr(field->ds_tvb, field->start, field->length);
-    char text[KAFKA_UUID_TEXT];
-
-    if (!kafka_is_topic_id(id))
-        return;
-    const char *name = kafka_topic_name(id);
-    kafka_format_uuid(text, id);
-    kafka_add_name(&r->topics, name ? name : text);
-    kafka_set_detail(&r->topics, text);
+    row->unpaired = unpaired;
+    if (row->is_selected)
+        kafka_print_exchange_row(row);
 }
 
 static void
-add_field(row *r, field_info *field, bool is_request)
+print_cut(const kafka_exchange_row *row, uint32_t last_frame)
 {
-    const char *name = field->hfinfo->abbrev;
+    const kafka_exchange_connection *c = row->connection;
+    char *text = g_strdup_printf("%u\t%s\t%u\t%s\t%u", c->stream, c->client, c->client_port, c->server, c->server_port);
 
-    if (strcmp(name, "kafka.topic_name") == 0 || strcmp(name, "kafka.forgotten_topic_name") == 0)
-        add_topic_name(r, fvalue_get_string(KAFKA_VALUE_OF(field)));
-    else if (strcmp(name, "kafka.topic_id") == 0 || strcmp(name, "kafka.forgotten_topic_id") == 0)
-        add_topic_id(r, field);
-    else if (strcmp(name, "kafka.partition_id") == 0)
-        kafka_add_number(&r->topics, fvalue_get_sinteger(KAFKA_VALUE_OF(field)));
-    else if (strcmp(name, "kafka.correlation_id") == 0)
-        r->correlation_id = fvalue_get_sinteger(KAFKA_VALUE_OF(field));
-    else if (strcmp(name, "kafka.throttle_time") == 0)
-        r->throttle_ms = fvalue_get_sinteger(KAFKA_VALUE_OF(field));
-    else if (strcmp(name, "kafka.len") == 0)
-        r->bytes[is_request] = fvalue_get_sinteger(KAFKA_VALUE_OF(field));
+    kafka_print_cut(text, row->first_frame, last_frame);
+    g_free(text);
 }
 
-static void
-add_fields(row *r, const proto_node *parent, bool is_request)
+/* A second listener has the filter, so that add_message() receives both halves of each exchange. */
+static tap_packet_status
+note_match(void *matches, packet_info *pinfo _U_, epan_dissect_t *edt _U_, const void *tapped _U_, tap_flags_t flags _U_)
 {
-    for (const proto_node *node = parent->first_child; node; node = node->next) {
-        if (PNODE_FINFO(node))
-            add_field(r, PNODE_FINFO(node), is_request);
-        add_fields(r, node, is_request);
-    }
-}
-
-/* ------------------------------------------------------------------------------------------------------- the lines */
-
-/* `time` may be NULL. */
-static void
-print_time(const nstime_t *time)
-{
-    const struct tm *utc = time ? gmtime(&time->secs) : NULL;
-    char text[32];
-
-    if (utc && strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%S", utc))
-        printf("%s.%09dZ", text, time->nsecs);
-    putchar('\t');
-}
-
-static void
-print_number(int64_t number, bool is_known)
-{
-    if (is_known)
-        printf("%" PRId64, number);
-    putchar('\t');
-}
-
-static void
-print_text(const char *text)
-{
-    if (text && !*text)
-        fputs("\\e", stdout);
-    else if (text)
-        kafka_print_name(stdout, text, 0);
-    putchar('\t');
-}
-
-/* `response_time` is NULL if there is no response. */
-static void
-print_row(const row *r, const kafka_exchange *exchange, const nstime_t *response_time, uint32_t response_frame,
-          const char *unpaired)
-{
-    static const kafka_exchange unknown = { .api_key = -1 };
-    const kafka_exchange *request = exchange ? exchange : &unknown;
-    const kafka_api *api = kafka_api_of(request->api_key);
-    const kafka_parties *parties = kafka_parties_of(request);
-    bool has_request = request->request_frame != 0;
-
-    print_time(has_request ? &request->request_time : NULL);
-    print_time(response_time);
-    if (has_request && response_time) {
-        nstime_t delta;
-        char text[G_ASCII_DTOSTR_BUF_SIZE];
-        nstime_delta(&delta, response_time, &request->request_time);
-        fputs(g_ascii_formatd(text, sizeof text, "%.6f", nstime_to_msec(&delta)), stdout);
-    }
-    printf("\t%s\t", r->connection);
-    if (api)
-        print_text(api->name);
-    else
-        print_number(request->api_key, exchange != NULL);
-    print_number(request->api_version, exchange != NULL);
-    print_number(r->correlation_id, true);
-    print_text(parties->client_id);
-    print_text(parties->group_id);
-    print_text(parties->transactional_id);
-    kafka_print_names(stdout, &r->topics);
-    kafka_print_details(stdout, &r->topics);
-    kafka_print_numbers(stdout, &r->topics);
-    kafka_print_names(stdout, &r->errors);
-    print_number(r->records, true);
-    print_number(r->throttle_ms, response_time != NULL);
-    print_number(r->bytes[true], r->bytes[true] >= 0);
-    print_number(r->bytes[false], r->bytes[false] >= 0);
-    print_number(request->request_frame, has_request);
-    print_number(response_frame, response_frame != 0);
-    printf("%s\n", unpaired);
-}
-
-/* -------------------------------------------------------------------------------------------------------- messages */
-
-static const char *
-connection_of(listener *l, packet_info *pinfo, bool is_request)
-{
-    kafka_conversation *conversation = kafka_conversation_of(pinfo);
-    char *text = (char *)g_hash_table_lookup(l->connections, conversation);
-
-    if (!text) {
-        text = kafka_format_connection(pinfo, is_request);
-        g_hash_table_insert(l->connections, conversation, text);
-    }
-    return text;
-}
-
-static void
-add_errors(row *r, const kafka_tap_message *message)
-{
-    for (unsigned i = 0; i < kafka_tap_count(message->errors); i++) {
-        const kafka_tap_error *error = (const kafka_tap_error *)wmem_array_index(message->errors, i);
-        char code[16];
-        const char *name = try_val_to_str_ext((uint32_t)error->code, &kafka_error_values);
-        snprintf(code, sizeof code, "%d", error->code);
-        kafka_add_name(&r->errors, name ? name : code);
-    }
+    *(bool *)matches = true;
+    return TAP_PACKET_DONT_REDRAW;
 }
 
 static tap_packet_status
-add_message(void *data, packet_info *pinfo, epan_dissect_t *edt, const void *tapped, tap_flags_t flags _U_)
+add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
 {
     listener *l = (listener *)data;
-    const kafka_tap_message *message = (const kafka_tap_message *)tapped;
+    const kafka_message_summary *message = (const kafka_message_summary *)tapped;
     const kafka_exchange *exchange = message->exchange;
+    bool is_selected = !l->has_filter || l->matches;
     void *key, *found = NULL;
 
-    if (message->is_logged || (message->is_request && !exchange)) /* the header of such a request can't be read */
+    l->matches = false;
+    if (message->is_logged || message->is_legacy || (message->is_request && !exchange))     /* these have no header */
         return TAP_PACKET_DONT_REDRAW;
 
-    const proto_node *layer = layer_of(l, pinfo, edt, message);
     if (!message->is_request && exchange)
         g_hash_table_steal_extended(l->waiting, exchange, &key, &found);
-    row *r = (row *)found;
-    if (!r) {
-        r = g_new0(row, 1);
-        r->connection = connection_of(l, pinfo, message->is_request);
-        r->bytes[true] = r->bytes[false] = -1;
-    }
-    if (layer)
-        add_fields(r, layer, message->is_request);
-    add_errors(r, message);
-    for (unsigned i = 0; i < kafka_tap_count(message->records); i++)
-        r->records += ((const kafka_tap_records *)wmem_array_index(message->records, i))->records;
-
-    uint32_t begin = l->cuts ? kafka_cut_message(l->cuts, pinfo) : 0;
+    kafka_exchange_row *row = found ? found : kafka_new_exchange_row(exchange, connection_of(l, pinfo, message));
+    kafka_add_to_exchange_row(row, pinfo, message);
+    row->is_selected |= is_selected;
+    row->first_frame = l->cuts ? kafka_cut_message(l->cuts, pinfo) : 0;
     if (message->is_request && !exchange->no_response) {
-        r->begin = begin;
-        g_hash_table_insert(l->waiting, (void *)exchange, r);
+        g_hash_table_insert(l->waiting, (void *)exchange, row);
         return TAP_PACKET_REDRAW;
     }
-    if (message->is_request)
-        print_row(r, exchange, NULL, 0, "no response expected");
-    else
-        print_row(r, exchange, &pinfo->abs_ts, pinfo->num, found ? "" : "request not captured");
+    print_row(row, message->is_request ? "no response expected" : found ? "" : "request not captured");
     if (l->cuts && !message->is_request && !found)
-        kafka_print_cut(r->connection, begin, pinfo->num);
-    free_row(r);
+        print_cut(row, pinfo->num);
+    kafka_free_exchange_row(row);
     return TAP_PACKET_REDRAW;
 }
-
-/* ------------------------------------------------------------------------------------------------------------------ */
 
 static int
 compare_requests(const void *a, const void *b)
@@ -323,11 +122,10 @@ print_waiting(void *data)
 
     qsort(requests, count, sizeof *requests, compare_requests);
     for (unsigned i = 0; i < count; i++) {
-        const row *r = (const row *)g_hash_table_lookup(l->waiting, requests[i]);
-        const kafka_exchange *request = (const kafka_exchange *)requests[i];
-        print_row(r, request, NULL, 0, "response not captured");
+        kafka_exchange_row *row = (kafka_exchange_row *)g_hash_table_lookup(l->waiting, requests[i]);
+        print_row(row, "response not captured");
         if (l->cuts)
-            kafka_print_cut(r->connection, r->begin, request->request_frame);
+            print_cut(row, row->exchange->request_frame);
     }
     if (l->cuts)
         kafka_print_cuts(l->cuts);
@@ -343,7 +141,6 @@ forget(void *data)
 
     g_hash_table_remove_all(l->waiting);
     g_hash_table_remove_all(l->connections);
-    l->frame = 0;
 }
 
 /* The listeners have pointers to memory that ends with the file, and with `tshark -M` several times before that. */
@@ -361,14 +158,15 @@ static kafka_statistic_result
 listen(const char *argument, void *data)
 {
     const char *filter = strchr(argument + strlen("kafka,"), ',');
-    char *whole = filter ? g_strdup_printf("(%s) && " FIELDS, filter + 1) : g_strdup(FIELDS);
     listener *l = g_new0(listener, 1);
 
-    l->waiting = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, free_row);
-    l->connections = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, g_free);
+    l->waiting = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, kafka_free_exchange_row);
+    l->connections = g_hash_table_new(g_direct_hash, g_direct_equal);
+    l->has_filter = filter != NULL;
     GString *error =
-        register_tap_listener("kafka", l, whole, TL_REQUIRES_NOTHING, forget, add_message, print_waiting, NULL);
-    g_free(whole);
+        register_tap_listener("kafka", l, NULL, TL_REQUIRES_NOTHING, forget, add_message, print_waiting, NULL);
+    if (!error && filter)       /* Wireshark calls the newest listener first */
+        error = register_tap_listener("kafka", &l->matches, filter + 1, TL_REQUIRES_NOTHING, NULL, note_match, NULL, NULL);
     if (error) {
         report_failure("Couldn't register the statistic %s: %s", argument, error->str);
         exit(1);
@@ -376,7 +174,7 @@ listen(const char *argument, void *data)
     listeners = g_slist_append(listeners, l);
     if (data)
         l->cuts = kafka_begin_cuts();
-    fputs(columns, stdout);
+    kafka_print_exchange_header();
     return KAFKA_STATISTIC_BEGINS;
 }
 

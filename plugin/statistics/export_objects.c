@@ -79,11 +79,12 @@ safe_topic(const char *topic)
 }
 
 static void
-export_value(export_object_list_t *list, const packet_info *pinfo, const kafka_tap_message *message,
-             const kafka_tap_records *records, const kafka_exported_value *value, unsigned number)
+export_value(export_object_list_t *list, const packet_info *pinfo, const kafka_message_summary *message,
+             const kafka_partition_row *row, const kafka_exported_value *value, unsigned number)
 {
     export_object_entry_t *entry = g_new0(export_object_entry_t, 1);
-    char *topic = safe_topic(records->topic),
+    const char *label = kafka_topic_label(pinfo->pool, row->topic, KAFKA_LONGEST_TOPIC);
+    char *topic = safe_topic(label ? label : "(unknown topic)"),
          *server = address_to_str(NULL, message->is_request ? &pinfo->dst : &pinfo->src);
     format is = format_of(value);
 
@@ -92,8 +93,8 @@ export_value(export_object_list_t *list, const packet_info *pinfo, const kafka_t
     entry->content_type = g_strdup(is.type);
     entry->filename =
         message->is_request
-            ? g_strdup_printf("%s-%" PRId64 "-frame%u-%u.%s", topic, records->partition, pinfo->num, number, is.ending)
-            : g_strdup_printf("%s-%" PRId64 "-%" PRId64 ".%s", topic, records->partition, value->offset, is.ending);
+            ? g_strdup_printf("%s-%d-frame%u-%u.%s", topic, row->partition, pinfo->num, number, is.ending)
+            : g_strdup_printf("%s-%d-%" PRId64 ".%s", topic, row->partition, value->offset, is.ending);
     entry->payload_len = value->length;
     entry->payload_data = (uint8_t *)g_memdup2(value->bytes, value->length);
     list->add_entry(list->gui_data, entry);
@@ -104,14 +105,12 @@ export_value(export_object_list_t *list, const packet_info *pinfo, const kafka_t
 static tap_packet_status
 export_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
 {
-    const kafka_tap_message *message = (const kafka_tap_message *)tapped;
+    const kafka_message_summary *message = (const kafka_message_summary *)tapped;
 
-    for (unsigned i = 0; i < kafka_tap_count(message->records); i++) {
-        const kafka_tap_records *records = (const kafka_tap_records *)wmem_array_index(message->records, i);
-        for (unsigned j = 0; j < kafka_tap_count(records->values); j++)
-            export_value((export_object_list_t *)data, pinfo, message, records,
-                         (const kafka_exported_value *)wmem_array_index(records->values, j), j);
-    }
+    for (const kafka_partition_row *row = message->partitions; row; row = row->next)
+        for (unsigned i = 0; row->values && i < wmem_array_get_count(row->values); i++)
+            export_value((export_object_list_t *)data, pinfo, message, row,
+                         (const kafka_exported_value *)wmem_array_index(row->values, i), i);
     return TAP_PACKET_REDRAW;
 }
 

@@ -27,6 +27,16 @@ add_api_rows(srt_stat_table *table)
             init_srt_table_row(table, (int)key, kafka_apis[key].name);
 }
 
+/* The request type of an API of Kafka 0.7; -1 for any other. */
+static int
+legacy_type(const kafka_api *api)
+{
+    for (unsigned type = 0; type < kafka_legacy_api_count; type++)
+        if (api == &kafka_legacy_apis[type])
+            return (int)type;
+    return -1;
+}
+
 static void
 add_tables(register_srt_t *srt _U_, GArray *tables)
 {
@@ -36,19 +46,49 @@ add_tables(register_srt_t *srt _U_, GArray *tables)
         "kafka.request_header && !kafka.response_frame && !kafka.no_response && kafka.api_key", NULL));
 }
 
+static srt_stat_table *
+find_table(GArray *tables, const void *subject)
+{
+    for (unsigned i = FIRST_API; i < tables->len; i++) {
+        srt_stat_table *table = g_array_index(tables, srt_stat_table *, i);
+        if (table->table_specific_data == subject)
+            return table;
+    }
+    return NULL;
+}
+
+/* Kafka 0.7 has request types of its own, and so its own versions of the tables ALL_APIS and UNANSWERED. */
+static srt_stat_table *
+overview(GArray *tables, unsigned which, bool is_legacy)
+{
+    static const char *const legacy[][2] = {
+        [ALL_APIS] = { "Kafka 0.7", "kafka.legacy.request_type" },
+        [UNANSWERED] = { "No response to 0.7", "kafka.legacy.request_header && !kafka.response_frame && "
+                                               "!kafka.no_response && kafka.legacy.request_type" },
+    };
+    const char *name = legacy[which][0];
+    srt_stat_table *table = is_legacy ? find_table(tables, name) : g_array_index(tables, srt_stat_table *, which);
+
+    if (!table) {
+        table = init_srt_table(name, name, tables, (int)kafka_legacy_api_count, name, legacy[which][1], (void *)name);
+        for (unsigned type = 0; type < kafka_legacy_api_count; type++)
+            init_srt_table_row(table, (int)type, kafka_legacy_apis[type].name);
+    }
+    return table;
+}
+
 /* The table of an API with a row for each version; created when the API is seen for the first time. */
 static srt_stat_table *
 table_of(GArray *tables, const kafka_api *api)
 {
-    for (unsigned i = FIRST_API; i < tables->len; i++) {
-        srt_stat_table *table = g_array_index(tables, srt_stat_table *, i);
-        if (table->table_specific_data == api)
-            return table;
-    }
+    srt_stat_table *table = find_table(tables, api);
+
+    if (table)
+        return table;
 
     char *filter = g_strdup_printf("kafka.api_key == %u && kafka.api_version", (unsigned)(api - kafka_apis));
     int versions = api->response->versions.last + 1;
-    srt_stat_table *table = init_srt_table(api->name, api->name, tables, versions, api->name, filter, (void *)api);
+    table = init_srt_table(api->name, api->name, tables, versions, api->name, filter, (void *)api);
     g_free(filter);
     for (int version = 0; version < versions; version++) {
         char name[16];
@@ -59,30 +99,32 @@ table_of(GArray *tables, const kafka_api *api)
 }
 
 static void
-change_unanswered(void *table, int16_t api_key, int change)
+change_unanswered(void *table, const kafka_api *api, int change)
 {
+    ptrdiff_t api_key = legacy_type(api) >= 0 ? legacy_type(api) : api - kafka_apis;
+
     ((srt_stat_table *)table)->procedures[api_key].stats.num += (unsigned)change;
 }
 
 /* Only tshark fills tables on the first pass. Wireshark's window frees them without telling. */
 static void
-count_unanswered(srt_data_t *data, const kafka_tap_message *message)
+count_unanswered(srt_data_t *data, const kafka_message_summary *message)
 {
-    srt_stat_table *table = g_array_index(data->srt_array, srt_stat_table *, UNANSWERED);
+    srt_stat_table *table = overview(data->srt_array, UNANSWERED, message->is_legacy);
 
     if (!kafka_lacks_response(message))
         return;
     if (message->is_first_pass)
         kafka_note_request(table, message, change_unanswered);
     else
-        change_unanswered(table, message->exchange->api_key, 1);
+        change_unanswered(table, message->api, 1);
 }
 
 static tap_packet_status
 add_message(void *tables, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
 {
     srt_data_t *data = (srt_data_t *)tables;
-    const kafka_tap_message *message = (const kafka_tap_message *)tapped;
+    const kafka_message_summary *message = (const kafka_message_summary *)tapped;
 
     if (!message->api)
         return TAP_PACKET_DONT_REDRAW;
@@ -91,9 +133,9 @@ add_message(void *tables, packet_info *pinfo, epan_dissect_t *edt _U_, const voi
     const kafka_exchange *exchange = message->exchange;
     if (message->is_request || message->is_malformed || exchange->request_frame == 0)
         return TAP_PACKET_REDRAW;
-    add_srt_table_data(g_array_index(data->srt_array, srt_stat_table *, ALL_APIS), exchange->api_key,
+    add_srt_table_data(overview(data->srt_array, ALL_APIS, message->is_legacy), exchange->api_key,
                        &exchange->request_time, pinfo);
-    if (kafka_has_version(message->api->response, exchange->api_version))
+    if (!message->is_legacy && kafka_has_version(message->api->response, exchange->api_version))
         add_srt_table_data(table_of(data->srt_array, message->api), exchange->api_version, &exchange->request_time,
                            pinfo);
     return TAP_PACKET_REDRAW;

@@ -12,6 +12,7 @@
 
 typedef struct {
     const kafka_exchange *exchange;
+    const kafka_api *api;
     bool is_counted; /* in the table */
 } request;
 
@@ -36,7 +37,7 @@ update(void *table, waiting *known, bool is_drawn)
         request one = requests[i];
         bool counts = one.exchange->response_frame == 0 && (one.is_counted || is_drawn);
         if (counts != one.is_counted)
-            known->change(table, one.exchange->api_key, counts ? 1 : -1);
+            known->change(table, one.api, counts ? 1 : -1);
         one.is_counted = counts;
         if (one.exchange->response_frame == 0) {
             wmem_array_append_one(others, one);
@@ -96,14 +97,14 @@ is_again(const waiting *known, const kafka_exchange *exchange)
 }
 
 bool
-kafka_lacks_response(const kafka_tap_message *message)
+kafka_lacks_response(const kafka_message_summary *message)
 {
     return message->is_request && !message->is_malformed && message->exchange && !message->exchange->no_response &&
            message->exchange->response_frame == 0;
 }
 
 void
-kafka_note_request(void *table, const kafka_tap_message *message, kafka_change_unanswered change)
+kafka_note_request(void *table, const kafka_message_summary *message, kafka_change_unanswered change)
 {
     const kafka_exchange *exchange = message->exchange;
     waiting *known = (waiting *)wmem_map_lookup(tables, table);
@@ -118,9 +119,9 @@ kafka_note_request(void *table, const kafka_tap_message *message, kafka_change_u
         wmem_destroy_array(known->requests);
         known->requests = wmem_array_new(wmem_file_scope(), sizeof(request));
     }
-    request one = { exchange, !message->is_first_pass };
+    request one = { exchange, message->api, !message->is_first_pass };
     if (one.is_counted)
-        change(table, exchange->api_key, 1);
+        change(table, message->api, 1);
     wmem_array_append_one(known->requests, one);
     if (wmem_array_get_count(known->requests) >= known->limit)
         update(table, known, false);

@@ -14,17 +14,17 @@
  * Wireshark draws them, by what is known then; a display filter may have kept the responses from a table.
  */
 
-/** Changes the number of requests without a response in a table, of an API, by 1 or -1. */
-typedef void (*kafka_change_unanswered)(void *table, int16_t api_key, int change);
+/** Changes the number of requests without a response in a table, of an API (NULL: unknown), by 1 or -1. */
+typedef void (*kafka_change_unanswered)(void *table, const kafka_api *api, int change);
 
 /** Is it a request that has no response yet, but expects one? Malformed messages don't count. */
-bool kafka_lacks_response(const kafka_tap_message *message);
+bool kafka_lacks_response(const kafka_message_summary *message);
 
 /**
  * To be called for each such request that a table hears. `change` is called for it, now or later, until the file is
  * closed or the table is forgotten.
  */
-void kafka_note_request(void *table, const kafka_tap_message *message, kafka_change_unanswered change);
+void kafka_note_request(void *table, const kafka_message_summary *message, kafka_change_unanswered change);
 
 /** To be called before a table is freed. */
 void kafka_forget_table(const void *table);

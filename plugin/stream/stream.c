@@ -113,13 +113,15 @@ dissect_part(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
     const dissection *d = (const dissection *)data;
     kafka_conversation *conversation = d->segment.conversation;
+    kafka_arrival now = { pinfo->num, pinfo->abs_ts };
+    kafka_transport transport = { .first = now, .last = now, .size = tvb_reported_length(tvb) };
 
     if (d->kind == KAFKA_PART_CONTINUATION)
         show_continuation(tvb, pinfo, tree);
     else if (is_legacy(conversation, tvb, pinfo))
-        kafka_legacy_dissect_message(tvb, pinfo, tree, conversation);
+        kafka_legacy_dissect_message(tvb, pinfo, tree, conversation, &transport);
     else
-        kafka_dissect_message(tvb, pinfo, tree, conversation);
+        kafka_dissect_message(tvb, pinfo, tree, conversation, &transport);
     return (int)tvb_captured_length(tvb);
 }
 

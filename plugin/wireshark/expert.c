@@ -67,31 +67,6 @@ static ei_register_info expert_fields[] = {
       { "kafka.expert.data_loss", PI_SEQUENCE, PI_ERROR, "Records are missing or damaged", EXPFILL } },
     { &experts[KAFKA_UNKNOWN_CONTENT],
       { "kafka.expert.unknown_content", PI_UNDECODED, PI_NOTE, "Unexpected content, not decoded", EXPFILL } },
-    { &experts[KAFKA_TRUNCATION],
-      { "kafka.expert.truncation", PI_SEQUENCE, PI_WARN, "Records are removed: they differ from the leader's",
-        EXPFILL } },
-    { &experts[KAFKA_THROTTLED],
-      { "kafka.expert.throttled", PI_RESPONSE_CODE, PI_NOTE, "Client throttled because of a quota", EXPFILL } },
-    { &experts[KAFKA_SLOW], { "kafka.expert.slow", PI_SEQUENCE, PI_NOTE, "Slow response", EXPFILL } },
-    { &experts[KAFKA_UNANSWERED],
-      { "kafka.expert.unanswered", PI_SEQUENCE, PI_WARN, "Request without a response", EXPFILL } },
-    { &experts[KAFKA_REBALANCE], { "kafka.expert.rebalance", PI_SEQUENCE, PI_NOTE, "Group rebalanced", EXPFILL } },
-    { &experts[KAFKA_MISSING_TOPIC],
-      { "kafka.expert.missing_topic", PI_SEQUENCE, PI_WARN, "Topic that does not exist, asked for repeatedly",
-        EXPFILL } },
-    { &experts[KAFKA_PRODUCER_RETRY],
-      { "kafka.expert.producer_retry", PI_SEQUENCE, PI_NOTE, "Idempotent producer repeats records", EXPFILL } },
-    { &experts[KAFKA_PRODUCER_GAP],
-      { "kafka.expert.producer_gap", PI_SEQUENCE, PI_WARN, "Idempotent producer skips sequence numbers", EXPFILL } },
-    { &experts[KAFKA_POLL_TIMEOUT],
-      { "kafka.expert.poll_timeout", PI_SEQUENCE, PI_WARN, "Consumer leaves its group because it has not polled",
-        EXPFILL } },
-    { &experts[KAFKA_HANGING_TRANSACTION],
-      { "kafka.expert.hanging_transaction", PI_SEQUENCE, PI_NOTE, "Transaction takes long to end", EXPFILL } },
-    { &experts[KAFKA_UNDER_REPLICATED],
-      { "kafka.expert.under_replicated", PI_SEQUENCE, PI_NOTE, "Replicas are offline or not in sync", EXPFILL } },
-    { &experts[KAFKA_STREAMS_NOT_READY],
-      { "kafka.expert.streams_not_ready", PI_RESPONSE_CODE, PI_WARN, "Streams application does not run", EXPFILL } },
     { &experts[KAFKA_TORN_BATCH],
       { "kafka.expert.torn_batch", PI_UNDECODED, PI_WARN, "Batch that was not written completely", EXPFILL } },
     { &experts[KAFKA_OFFSETS_GO_BACK],
@@ -208,8 +183,8 @@ kafka_register_expert(void)
     kafka_adopt_fields(proto_kafka_expert, message_field, array_length(message_field));
 }
 
-static void
-add_message(proto_tree *tree, const char *text)
+void
+kafka_add_expert_message(proto_tree *tree, const char *text)
 {
     if (kafka_is_referenced(tree, hf_message))
         proto_item_set_hidden(proto_tree_add_string(tree, hf_message, NULL, 0, 0, text));
@@ -275,7 +250,7 @@ kafka_add_expert_info(proto_tree *tree, packet_info *pinfo, tvbuff_t *tvb, uint3
     va_end(arguments);
     proto_tree_add_expert_format(tree, pinfo, &experts[ei], tvb, (int)offset, (int)length, "%s", text);
     add_alias(tree, tvb, offset, ei);
-    add_message(tree, text);
+    kafka_add_expert_message(tree, text);
 }
 
 bool
@@ -297,7 +272,7 @@ kafka_mark_item(proto_item *item, packet_info *pinfo, kafka_expert ei, const cha
     vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
     expert_add_info_format(pinfo, item, &experts[ei], "%s", text);
-    add_message(item, text);
+    kafka_add_expert_message(item, text);
     if (item && alias[ei] > 0 && kafka_is_referenced(item, alias[ei]))
         proto_item_set_hidden(proto_tree_add_none_format(item, alias[ei], NULL, 0, 0, "%s", text));
 }

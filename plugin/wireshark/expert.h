@@ -41,19 +41,6 @@ typedef enum {
     KAFKA_ACCESS_DENIED,
     KAFKA_FENCED,                       /* another member, producer, controller or broker has taken over */
     KAFKA_DATA_LOSS,                    /* records are missing or damaged */
-    /* Signs of trouble that no error code tells: see signs/. */
-    KAFKA_THROTTLED,
-    KAFKA_TRUNCATION,                   /* a replica has records that the leader has not */
-    KAFKA_SLOW,
-    KAFKA_UNANSWERED,
-    KAFKA_REBALANCE,
-    KAFKA_MISSING_TOPIC,
-    KAFKA_PRODUCER_RETRY,
-    KAFKA_PRODUCER_GAP,
-    KAFKA_POLL_TIMEOUT,
-    KAFKA_HANGING_TRANSACTION,
-    KAFKA_UNDER_REPLICATED,
-    KAFKA_STREAMS_NOT_READY,
     /* What is wrong with a broker's log: see logs/findings.c. */
     KAFKA_TORN_BATCH,
     KAFKA_OFFSETS_GO_BACK,
@@ -87,6 +74,9 @@ void kafka_register_expert(void);
 /** Adds an expert info as an item of its own, for `length` bytes of `tvb` from `offset`. `tree` may be NULL. */
 void kafka_add_expert_info(proto_tree *tree, packet_info *pinfo, tvbuff_t *tvb, uint32_t offset, uint32_t length,
                            kafka_expert ei, const char *format, ...) G_GNUC_PRINTF(7, 8);
+
+/** Adds kafka.expert_message for an expert info that is not listed above. `tree` may be NULL. */
+void kafka_add_expert_message(proto_tree *tree, const char *text);
 
 /** For Wireshark's functions that add the expert info themselves. */
 struct expert_field *kafka_expert_field(kafka_expert ei);

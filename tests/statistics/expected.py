@@ -16,7 +16,7 @@ ALL = ' || '.join(('kafka', TOPIC, PARTITION, GROUP, ERROR))
 FORWARDED = ('RequestData', 'ResponseData')
 UNKNOWN_ID = re.compile(r'TopicId: .*\((.{22})\)$')
 
-Exchange = collections.namedtuple('Exchange', 'client group epoch')
+Exchange = collections.namedtuple('Exchange', 'client group epoch is_follower')
 Group = collections.namedtuple('Group', 'epochs members')
 
 
@@ -108,6 +108,7 @@ class Statistics:
         self.error_names = error_names
         self.exchanges = {}             # (frame, correlation ID) -> Exchange
         self.software = {}              # by TCP stream
+        self.hosts = {}                 # of clients, by TCP stream
         self.groups = collections.defaultdict(lambda: Group([0], set()))        # those with member epochs
 
     def count(self, *path, by=1):
@@ -122,6 +123,10 @@ class Statistics:
                              for name in ('tcp.stream', 'frame.number'))
             messages += [(Message(layer), stream, frame) for layer in packet.messages()
                          if layer.find('kafka.request_header') or layer.find('kafka.response_header')]
+            if messages and messages[-1][2] == frame:
+                side = 'src' if messages[-1][0].is_request else 'dst'
+                self.hosts[stream] = next(item.show for layer in packet.layers for item in layer.items
+                                          if item.name in ('ip.' + side, 'ipv6.' + side))
         for message, stream, _ in messages:
             name, version = (field(message.layer, 'ClientSoftware' + part) for part in ('Name', 'Version'))
             if name:
@@ -133,7 +138,7 @@ class Statistics:
         correlation_id = message.layer.find('kafka.correlation_id')[0].show
         if message.is_request:
             client = first(message.layer, 'kafka.client_id')
-            exchange = Exchange(client, message.group, epoch_of(message))
+            exchange = Exchange(client, message.group, epoch_of(message), (field(message.layer, 'ReplicaId') or '').isdigit())
             self.exchanges[frame, correlation_id] = exchange
             self.add_request(message, stream, exchange)
         else:
@@ -145,6 +150,7 @@ class Statistics:
         message.group = message.group or (exchange.group if exchange else '')
         self.add_errors(message)
         self.add_records(message)
+        self.add_talker(message, stream, exchange)
         self.add_group(message)
         if message.key in NEW_HEARTBEATS and message.group and exchange:
             self.add_heartbeat(message, exchange)
@@ -170,6 +176,13 @@ class Statistics:
                 path = ('Topics', '%s %s' % (measure, how), topic, '%s-%d' % (topic, partition))
                 for length in range(2, 5):
                     self.tree[path[:length]] += number
+
+    def add_talker(self, message, stream, exchange):
+        kind = 'Producers' if message.is_request else 'Followers' if exchange and exchange.is_follower else 'Consumers'
+        client = '%s %s' % (self.hosts[stream], exchange and exchange.client or '(no client ID)')
+        for topic, _, records, _, _ in message.records:
+            for length in range(2, 5):
+                self.tree[('Topics', kind + ' (records)', topic, client)[:length]] += records
 
     def add_group(self, message):
         action = {JOIN_GROUP: 'Joins', SYNC_GROUP: 'Syncs', HEARTBEAT: 'Heartbeats'}.get(message.key)

@@ -46,7 +46,7 @@ def values_of(run):
     with open(os.path.join(run, 'cases.jsonl'), encoding='utf-8') as lines:
         for case in map(json.loads, lines):
             for field in case.get('records') or ():
-                for batch in field['batches'] if field['path'].endswith('/records') else ():
+                for batch in field['batches']:
                     for record in batch['records'] if not batch.get('control') else ():
                         if record['value'] is not None:
                             place = 'frame%d' % case['frame'] if case['dir'] == 'request' else record['offset']

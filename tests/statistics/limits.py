@@ -108,7 +108,7 @@ def main():
         lines = kafkatest.tshark('-q', '-r', path, '-z', 'kafka,exchanges').splitlines()[1:]
         counts = counts_in(kafkatest.tshark('-q', '-r', path, '-z', 'kafka,tree', '-z', 'kafka,srt'))
     same('requests that the capture cuts within their headers', counts.get(('Requests',)), None)
-    same('the response to one', [line.split('\t')[-1] for line in lines], ['request not captured'])
+    same('the response to one', [line.split('\t')[24] for line in lines], ['request not captured'])
     same('the response to one', counts['Responses',], 1)
 
     counts, times = statistics(session([b'a', b'b', b'b']), chosen=',kafka.topic_name == "b"')

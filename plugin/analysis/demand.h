@@ -1,0 +1,36 @@
+/* demand.h
+ * Whether anybody can see the results of the analyzers
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_ANALYSIS_DEMAND_H
+#define KAFKA_ANALYSIS_DEMAND_H
+
+#include <stdbool.h>
+
+/*
+ * Analyzers must see the whole first pass, but somebody may ask for their results only afterwards: in Wireshark's
+ * window, in sharkd, or in the second pass of tshark -2. So they run, unless this is tshark's only pass and its first
+ * frame shows that no filter, column, tree or statistic uses expert infos or findings.
+ */
+
+/** Use kafka_analysis_is_active(). */
+extern bool kafka_analysis_is_unused;
+
+static inline bool
+kafka_analysis_is_active(void)
+{
+    return !kafka_analysis_is_unused;
+}
+
+/** Keeps the analyzers running. To be called before the first frame. */
+void kafka_require_analysis(void);
+
+/** Removes the tap listener that looked at the first frame, once it has. Must not be called from a tap listener. */
+void kafka_settle_demand(void);
+
+/** Called once. */
+void kafka_register_demand(void);
+
+#endif

@@ -1,0 +1,117 @@
+/* findings.h
+ * Findings: what analyzers report, merged by cause and subject
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_ANALYSIS_FINDINGS_H
+#define KAFKA_ANALYSIS_FINDINGS_H
+
+#include <epan/expert.h>
+
+#include "cluster/connections.h"
+
+#define KAFKA_FINDING_FRAMES  5  /* example frames of a finding */
+#define KAFKA_FINDING_STREAMS 20 /* connections in its display filter */
+
+typedef enum {
+    KAFKA_NOTE,    /* worth knowing, and part of normal operation */
+    KAFKA_WARNING, /* costs latency, throughput or availability */
+    KAFKA_ERROR    /* something does not work, or records are lost */
+} kafka_severity;
+
+/** Where the expert info of a cause appears. */
+typedef enum {
+    KAFKA_ON_FRAME,   /* in the layer "Kafka diagnosis"; the frame need not have a message */
+    KAFKA_ON_MESSAGE, /* in the message, at the byte offset `at` */
+    KAFKA_ON_FIELD,   /* on the field of the summary that is at `at` */
+    KAFKA_ELSEWHERE   /* the dissector marks these frames by itself */
+} kafka_placement;
+
+/** A kind of finding. Analyzers define theirs statically. */
+typedef struct {
+    const char *name;  /* `cause` in -z kafka,findings; the filter name is kafka.expert.NAME */
+    const char *title; /* summary of the expert info */
+    kafka_severity severity;
+    const char *advice;
+    const char *filter;   /* narrows the display filter, and must match each reported frame; NULL: whole connections */
+    const char *symptoms; /* names of the causes that this one explains, separated by spaces; NULL: none */
+    kafka_placement placement;
+    int expert_group;        /* 0: PI_SEQUENCE */
+    hf_register_info *field; /* an FT_INT32 or FT_RELATIVE_TIME that shows an occurrence's `value`; NULL: none */
+
+    expert_field expert; /* set at registration */
+    unsigned rank;       /* the same: the order among causes of equal severity */
+} kafka_cause;
+
+/** Whom a finding is about. Occurrences with the same cause and subject are one finding. Any member may be NULL. */
+typedef struct {
+    const kafka_client *client;
+    const kafka_broker *broker;
+    const kafka_topic *topic;
+    const char *group;
+    const void *variant; /* keeps findings apart that have the same subject otherwise */
+} kafka_subject;
+
+/** One occurrence of a cause. Only `cause` and `when` are required. */
+typedef struct {
+    kafka_cause *cause;
+    kafka_subject subject;
+    const kafka_connection *connection;
+    kafka_moment when;
+    unsigned ordinal; /* of the message in the frame, for KAFKA_ON_MESSAGE and KAFKA_ON_FIELD */
+    uint32_t at;
+    int64_t value;  /* for the field of the cause, or KAFKA_ABSENT */
+    int64_t weight; /* the first occurrence with the highest weight represents the finding */
+} kafka_occurrence;
+
+/** In file scope. */
+typedef struct kafka_finding {
+    const kafka_cause *cause;
+    kafka_subject subject;
+    kafka_severity severity; /* initially that of the cause; an analyzer may change it */
+    const char *advice;      /* the same */
+    const char *summary;
+    char *evidence;
+    int64_t weight;
+    uint64_t count;
+    kafka_moment first, last;
+    uint32_t frames[KAFKA_FINDING_FRAMES]; /* the last one is replaced by that of a weightier occurrence */
+    uint32_t streams[KAFKA_FINDING_STREAMS];
+    unsigned frame_count, stream_count;
+    const struct kafka_finding *symptom_of; /* set by kafka_rank_findings() */
+} kafka_finding;
+
+/** An expert info that is kept for later passes. */
+typedef struct kafka_annotation {
+    const struct kafka_annotation *next;
+    kafka_cause *cause;
+    const kafka_finding *finding; /* NULL: there are too many findings */
+    const char *text;
+    int64_t value;
+    uint32_t at;
+    unsigned number; /* in the list, from 1 */
+} kafka_annotation;
+
+/**
+ * Reports an occurrence, with one sentence that begins with its point. Returns the finding if this occurrence now
+ * represents it, else NULL.
+ */
+kafka_finding *kafka_report(const kafka_occurrence *occurrence, const char *format, ...) G_GNUC_PRINTF(2, 3);
+
+/** Replaces the evidence of a finding; does nothing if `finding` is NULL. */
+void kafka_set_evidence(kafka_finding *finding, const char *format, ...) G_GNUC_PRINTF(2, 3);
+
+/** Adds an example frame to a finding; does nothing if `finding` is NULL or has enough. */
+void kafka_add_frame(kafka_finding *finding, const kafka_connection *connection, uint32_t frame);
+
+/** The first finding of the capture; kafka_table_next() finds the others. */
+kafka_finding *kafka_first_finding(void);
+
+/** The annotations of a message, newest first; NULL if there are none. */
+const kafka_annotation *kafka_message_annotations(uint32_t frame, unsigned ordinal);
+
+/** The same for those with the placement KAFKA_ON_FRAME. */
+const kafka_annotation *kafka_frame_annotations(uint32_t frame);
+
+#endif

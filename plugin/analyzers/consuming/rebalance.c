@@ -1,0 +1,96 @@
+/* rebalance.c
+ * A group has rebalanced
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "analysis/analyzer.h"
+
+static int hf_time = -1;
+
+static hf_register_info time_field = {
+    &hf_time,
+    { "Time of the rebalance", "kafka.rebalance.time", FT_RELATIVE_TIME, BASE_NONE, NULL, 0,
+      "Time from the first JoinGroup request to the last SyncGroup response of the generation", HFILL },
+};
+
+static kafka_cause rebalance = {
+    .name = "rebalance",
+    .title = "Group rebalanced",
+    .severity = KAFKA_NOTE,
+    .advice = "Nothing to do if members were started or stopped on purpose. With group.instance.id, a restart needs "
+              "no rebalance.",
+    .placement = KAFKA_ON_MESSAGE,
+    .field = &time_field,
+};
+
+typedef struct {
+    wmem_map_t *others;
+    unsigned missing;
+} comparison;
+
+static void
+count_missing(void *member, void *value _U_, void *data)
+{
+    comparison *compared = (comparison *)data;
+
+    compared->missing += !wmem_map_contains(compared->others, member);
+}
+
+/* The number of members that are not among the others. */
+static unsigned
+difference(wmem_map_t *members, wmem_map_t *others)
+{
+    comparison compared = { others, 0 };
+
+    wmem_map_foreach(members, count_missing, &compared);
+    return compared.missing;
+}
+
+static void
+report_generation(const kafka_event *event, kafka_occurrence *found)
+{
+    const kafka_group_state *group = event->group;
+    char members[80] = "";
+
+    if (group->members && group->previous_members)
+        snprintf(members, sizeof members, ", members: %u (%u joined, %u left)", wmem_map_size(group->members),
+                 difference(group->members, group->previous_members),
+                 difference(group->previous_members, group->members));
+    else if (group->members)
+        snprintf(members, sizeof members, ", members: %u", wmem_map_size(group->members));
+    found->value = found->weight = MAX(event->now.time - group->rebalance_start, 0);
+
+    kafka_finding *finding =
+        kafka_report(found, "Group %s rebalanced from generation %" PRId64 " to %" PRId64 " in %.3f s%s", group->name,
+                     group->previous_generation > 0 ? group->previous_generation : group->generation - 1,
+                     group->generation, kafka_seconds(found->value), members);
+    kafka_set_evidence(finding, "The last captured member received its assignment in frame %u.", event->now.frame);
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    if (!event->group || !event->request || event->message->errors)
+        return;
+
+    int64_t epoch = kafka_number_in(event->message, KAFKA_MEMBER_EPOCH, 0);
+    kafka_occurrence found = kafka_occurrence_at(event, &rebalance);
+    found.subject = (kafka_subject){ .group = event->group->name, .variant = event->group };
+    if (!kafka_is_epoch_heartbeat(event->message->exchange->api_key)) {
+        if (kafka_group_change_of(event->message->exchange).generation > 0)
+            report_generation(event, &found);
+    } else if (event->request->generation > 0 && epoch > event->request->generation) {
+        found.value = KAFKA_ABSENT;
+        kafka_finding *finding = kafka_report(&found, "Group %s rebalances: member epoch %d becomes %" PRId64,
+                                              event->group->name, event->request->generation, epoch);
+        kafka_set_evidence(finding, "The heartbeat response in frame %u has a new member epoch.", event->now.frame);
+    }
+}
+
+const kafka_analyzer kafka_rebalance_analyzer = {
+    .causes = KAFKA_CAUSES(&rebalance),
+    .apis = KAFKA_APIS(KAFKA_API_SYNC_GROUP, KAFKA_API_CONSUMER_GROUP_HEARTBEAT, KAFKA_API_SHARE_GROUP_HEARTBEAT,
+                       KAFKA_API_STREAMS_GROUP_HEARTBEAT),
+    .on_response = on_response,
+};

@@ -1,0 +1,135 @@
+/* response_time.c
+ * Responses that take long or never come
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "analysis/analyzer.h"
+
+/*
+ * A broker may take its time on purpose: a Fetch waits for records, a JoinGroup for the other members. It handles the
+ * requests of a connection one by one, and reads none while the client is throttled (KIP-219). None of this is slow.
+ */
+
+static kafka_cause slow = {
+    .name = "slow",
+    .title = "Slow response",
+    .severity = KAFKA_NOTE,
+    .advice = "Compare RequestQueueTimeMs, LocalTimeMs and RemoteTimeMs in the broker's metrics: they point to "
+              "num.io.threads, the disk and the followers.",
+    .filter = "kafka.expert.slow",
+    .placement = KAFKA_ON_MESSAGE,
+};
+
+static kafka_cause unanswered = {
+    .name = "unanswered",
+    .title = "Request without a response",
+    .severity = KAFKA_WARNING,
+    .advice = "Look in the broker's log for a restart, a pause or a rejected request at this time; a proxy in between "
+              "could also be responsible. Clients give up after request.timeout.ms (librdkafka: socket.timeout.ms).",
+    .symptoms = "producer_retry",
+    .placement = KAFKA_ON_MESSAGE,
+};
+
+typedef struct {
+    int64_t busy_until; /* when the broker reads the next request */
+} connection_state;
+
+/*
+ * Before KIP-219, brokers delayed the response by the throttle time. These are the first versions with KIP-219 by API
+ * key, as in Kafka's shouldClientThrottle(). An old version does not tell how old the broker is, but the delay does.
+ */
+static bool
+is_delayed_for_quota(const kafka_exchange *exchange, int64_t elapsed, int64_t throttle)
+{
+    static const uint8_t versions[] = { 6, 8, 3, 6, 0, 0, 0, 0, 4, 4, 2, 3, 2, 2, 2, 2, 2, 0, 2, 3, 2, 1,
+                                        1, 0, 1, 1, 1, 0, 1, 1, 1, 1, 2, 1, 1, 1, 0, 1, 1, 1, 1, 1, 1 };
+
+    return exchange->api_key >= 0 && exchange->api_key < (int)array_length(versions) &&
+           exchange->api_version < versions[exchange->api_key] && elapsed >= throttle;
+}
+
+static int64_t
+allowed_time(const connection_state *state, const kafka_request *request)
+{
+    return request->wait_ms * KAFKA_MILLISECOND + MAX(state->busy_until - request->sent.time, 0);
+}
+
+static bool
+is_slow(const kafka_request *request, int64_t elapsed, int64_t allowed)
+{
+    return request->wait_ms != KAFKA_ABSENT && elapsed > allowed + kafka_slow_ms * KAFKA_MILLISECOND;
+}
+
+static void
+report_slow(const kafka_event *event, int64_t elapsed, int64_t allowed)
+{
+    kafka_occurrence found = kafka_occurrence_at(event, &slow);
+
+    found.weight = elapsed - allowed;
+    if (allowed >= KAFKA_MILLISECOND)
+        kafka_report(&found, "Slow response: %.3f s, of which up to %.3f s may be spent waiting",
+                     kafka_seconds(elapsed), kafka_seconds(allowed - allowed % KAFKA_MILLISECOND));
+    else
+        kafka_report(&found, "Slow response: %.3f s", kafka_seconds(elapsed));
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    connection_state *state = event->state;
+    int64_t throttle = MAX(kafka_number_in(event->message, KAFKA_THROTTLE_TIME, 0), 0) * KAFKA_MILLISECOND;
+
+    if (event->request) {
+        int64_t elapsed = event->now.time - event->request->sent.time, allowed = allowed_time(state, event->request);
+        if (throttle > 0 && is_delayed_for_quota(event->message->exchange, elapsed, throttle)) {
+            allowed += throttle;
+            throttle = 0;
+        }
+        if (is_slow(event->request, elapsed, allowed))
+            report_slow(event, elapsed, allowed);
+    }
+    state->busy_until = event->now.time + throttle;
+}
+
+static void
+report_unanswered(const kafka_event *event, const kafka_request *request)
+{
+    const kafka_connection *connection = event->connection;
+    double waited = kafka_seconds(connection->closed.time - request->sent.time);
+    kafka_occurrence found = kafka_occurrence_at(event, &unanswered);
+
+    found.subject.broker = connection->broker;
+    found.when = (kafka_moment){ request->exchange->request_frame, request->sent.time };
+    found.ordinal = request->exchange->request_ordinal;
+    kafka_finding *finding =
+        connection->closed_by == KAFKA_BROKER
+            ? kafka_report(&found, "No response: the broker ended the connection")
+            : kafka_report(&found, "No response in %.3f s: the client ended the connection", waited);
+    kafka_set_evidence(finding, "The %s request in frame %u is followed by %s in frame %u, %.3f s later.",
+                       kafka_api_name(request->exchange->api_key), found.when.frame,
+                       connection->is_reset ? "RST" : "FIN", connection->closed.frame, waited);
+}
+
+static void
+on_end(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    const kafka_request *oldest = kafka_unanswered_request(connection);
+
+    if (connection->closed_by == KAFKA_BROKER) {
+        for (const kafka_request *request = oldest; request; request = request->next)
+            report_unanswered(event, request);
+    } else if (oldest && connection->closed_by == KAFKA_CLIENT && !oldest->is_cut_by_close &&
+               is_slow(oldest, connection->closed.time - oldest->sent.time, allowed_time(event->state, oldest))) {
+        report_unanswered(event, oldest);
+    }
+}
+
+const kafka_analyzer kafka_response_time_analyzer = {
+    .causes = KAFKA_CAUSES(&unanswered, &slow),
+    .roles = KAFKA_ROLES(KAFKA_THROTTLE_TIME),
+    .state_size = sizeof(connection_state),
+    .on_response = on_response,
+    .on_end = on_end,
+};

@@ -1,0 +1,41 @@
+/* brokers.h
+ * Brokers, their advertised addresses, and the clusters that they belong to
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_CLUSTER_BROKERS_H
+#define KAFKA_CLUSTER_BROKERS_H
+
+#include "summary/message_summary.h"
+
+/** A host and port that clients connect to, that a broker advertises, or both. In file scope; exists once. */
+typedef struct {
+    const char *host;    /* IP address or host name, from kafka_keep_text() */
+    const char *label;   /* "host:port" */
+    const char *cluster; /* the cluster ID, from kafka_keep_text(); NULL: unknown */
+    bool has_responded;  /* a Kafka response came from here */
+    bool is_advertised;
+    uint16_t port;
+} kafka_broker;
+
+/** `host` is from kafka_keep_text(). NULL if there are too many. */
+kafka_broker *kafka_broker_at(const char *host, uint16_t port);
+
+/** The endpoint in a row; NULL if it is not a valid one, or if there are too many. */
+kafka_broker *kafka_advertised_broker(const kafka_broker_row *row);
+
+/** Learns from a response of `source` which endpoints are advertised, and which cluster they are part of. */
+void kafka_update_brokers(kafka_broker *source, const kafka_message_summary *response);
+
+/** Does the capture show that two brokers belong to different clusters? */
+static inline bool
+kafka_clusters_differ(const kafka_broker *a, const kafka_broker *b)
+{
+    return a->cluster && b->cluster && a->cluster != b->cluster;
+}
+
+/** Is it the port of any known endpoint? */
+bool kafka_is_broker_port(uint16_t port);
+
+#endif

@@ -1,0 +1,174 @@
+/* groups.c
+ * Consumer groups: their generations and members
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "groups.h"
+
+#include "messages.h"
+#include "table.h"
+
+/*
+ * In the classic protocol, all members send JoinGroup and receive the new generation, then send SyncGroup and receive
+ * their assignment. A capture may contain only some members, so a rebalance is over when all those that received the
+ * generation have their assignment. A returning static member receives the current generation (KIP-345).
+ *
+ * In the newer protocols, each member receives a new epoch in the response to a heartbeat.
+ */
+
+static kafka_table groups = KAFKA_TABLE_OF(kafka_group_state *); /* by group ID, with a broker or a cluster */
+static kafka_table changes = KAFKA_TABLE_OF(kafka_group_change);
+
+bool
+kafka_is_epoch_heartbeat(int16_t api_key)
+{
+    return api_key == KAFKA_API_CONSUMER_GROUP_HEARTBEAT || api_key == KAFKA_API_SHARE_GROUP_HEARTBEAT ||
+           api_key == KAFKA_API_STREAMS_GROUP_HEARTBEAT;
+}
+
+/* Within a known cluster, a group keeps its state when it moves to another coordinator. */
+static kafka_group_state *
+group_of(const kafka_broker *broker, const char *id)
+{
+    kafka_group_state **on_broker = kafka_table_get(&groups, (kafka_key){ id, broker, 0 });
+
+    if (!on_broker || (*on_broker && (*on_broker)->cluster == broker->cluster))
+        return on_broker ? *on_broker : NULL;
+
+    kafka_group_state **in_cluster =
+        broker->cluster ? kafka_table_get(&groups, (kafka_key){ id, broker->cluster, 0 }) : NULL;
+    kafka_group_state *group = *on_broker && !(*on_broker)->cluster ? *on_broker : NULL;
+    if (in_cluster && *in_cluster && (!group || group->generation == 0))
+        group = *in_cluster;
+    if (!group) {
+        group = wmem_new0(wmem_file_scope(), kafka_group_state);
+        group->name = kafka_keep_name(kafka_span_from(id));
+    }
+    group->cluster = broker->cluster;
+    if (in_cluster)
+        *in_cluster = group;
+    return *on_broker = group;
+}
+
+static void
+add_member(kafka_group_state *group, const char *member)
+{
+    if (!group->members)
+        group->members = wmem_map_new(wmem_file_scope(), g_direct_hash, g_direct_equal);
+    wmem_map_insert(group->members, member, group);
+}
+
+static void
+keep_change(const kafka_message_summary *response, unsigned members, int64_t generation)
+{
+    kafka_group_change *change = kafka_table_get(&changes, (kafka_key){ .first = response->exchange });
+
+    if (change)
+        *change = (kafka_group_change){ members, generation };
+}
+
+kafka_group_change
+kafka_group_change_of(const kafka_exchange *exchange)
+{
+    const kafka_group_change *change = kafka_table_find(&changes, (kafka_key){ .first = exchange });
+
+    return change ? *change : (kafka_group_change){ 0 };
+}
+
+/* ------------------------------------------------------------------------------------------------- classic protocol */
+
+static void
+begin_generation(kafka_group_state *group, int64_t generation, int64_t start, bool is_stable)
+{
+    *group = (kafka_group_state){
+        .name = group->name,
+        .cluster = group->cluster,
+        .generation = generation,
+        .previous_generation = group->generation,
+        .rebalance_start = start,
+        .is_stable = is_stable,
+        .previous_members = group->members,
+    };
+}
+
+static void
+apply_join(kafka_group_state *group, const kafka_message_summary *response, const kafka_request *request)
+{
+    int64_t generation = kafka_number_in(response, KAFKA_GENERATION_ID, 0);
+    bool has_members = response->members && !response->is_partial;
+
+    if (generation == 1 && group->generation > 1) /* the group was deleted in the meantime */
+        *group = (kafka_group_state){ .name = group->name, .cluster = group->cluster };
+    if (generation < group->generation)
+        return;
+    if (generation > group->generation)
+        begin_generation(group, generation, request->sent.time,
+                         group->generation == 0 && generation > 1 && request->is_static_member);
+    if (has_members) {
+        group->members = NULL;
+        for (const kafka_member_row *member = response->members; member; member = member->next)
+            add_member(group, kafka_keep_name(member->id));
+    }
+    if (group->is_stable)
+        return;
+    if (has_members)
+        keep_change(response, wmem_map_size(group->members), 0);
+    group->joined++;
+    group->rebalance_start = MIN(group->rebalance_start, request->sent.time);
+}
+
+static void
+apply_sync(kafka_group_state *group, const kafka_message_summary *response, const kafka_request *request)
+{
+    if (group->is_stable || request->generation != group->generation || ++group->synced != group->joined)
+        return;
+    group->is_stable = true;
+    if (group->generation > 1)
+        keep_change(response, 0, group->generation);
+}
+
+/* -------------------------------------------------------------------------------------------------- newer protocols */
+
+static void
+apply_epoch(kafka_group_state *group, const kafka_message_summary *message, const kafka_request *request)
+{
+    const char *member = kafka_keep_name(kafka_string_in(message, KAFKA_MEMBER_ID));
+    int64_t epoch = kafka_number_in(message, KAFKA_MEMBER_EPOCH, 0); /* 0 to join, negative to leave */
+
+    if (member && epoch >= 0)
+        add_member(group, member);
+    else if (member && group->members)
+        wmem_map_remove(group->members, member);
+    if (message->is_request || epoch <= request->generation)
+        return;
+
+    bool was_deleted = request->generation == 0 && epoch < group->generation;
+    if (epoch > group->generation || was_deleted) {
+        bool is_first = request->generation == 0 && (group->generation == 0 || was_deleted);
+        group->generation = epoch;
+        keep_change(message, group->members ? wmem_map_size(group->members) : 0, is_first ? 0 : epoch);
+    }
+}
+
+const kafka_group_state *
+kafka_update_group(kafka_connection *connection, const kafka_message_summary *message, const kafka_request *request)
+{
+    const char *id = kafka_parties_of(message->exchange)->group_id;
+    kafka_group_state *group = id && *id ? group_of(connection->broker, id) : NULL;
+    int16_t api_key = message->exchange->api_key;
+
+    if (!group || !request || message->errors)
+        return group;
+    if (request->member)
+        connection->client->group = group->name;
+    if (kafka_is_epoch_heartbeat(api_key))
+        apply_epoch(group, message, request);
+    else if (api_key == KAFKA_API_HEARTBEAT && message->is_request && request->generation > group->generation)
+        begin_generation(group, request->generation, request->sent.time, true);
+    else if (api_key == KAFKA_API_JOIN_GROUP && !message->is_request)
+        apply_join(group, message, request);
+    else if (api_key == KAFKA_API_SYNC_GROUP && !message->is_request)
+        apply_sync(group, message, request);
+    return group;
+}

@@ -1,0 +1,90 @@
+/* names.c
+ * Topics, clients and other names that outlive a message
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "names.h"
+
+#include "table.h"
+#include "types/labels.h"
+#include "types/text.h"
+
+#define MAX_NAME_LENGTH 400 /* bytes: a member ID is a client ID, which may be long, followed by a UUID */
+#define MAX_ID_IN_LABEL 100
+
+static kafka_table topics = KAFKA_TABLE_OF(kafka_topic *); /* by name, and by the text of the ID */
+static kafka_table clients = KAFKA_TABLE_OF(kafka_client);
+
+const char *
+kafka_keep_name(kafka_span name)
+{
+    char text[MAX_NAME_LENGTH + 1];
+
+    if (name.length == 0)
+        return NULL;
+    if (name.length <= MAX_NAME_LENGTH && kafka_is_printable(name.bytes, name.length)) {
+        memcpy(text, name.bytes, name.length);
+        text[name.length] = '\0';
+        return kafka_keep_text(text);
+    }
+
+    char *label = kafka_span_label(NULL, name, MAX_NAME_LENGTH);
+    const char *kept = kafka_keep_text(label);
+    wmem_free(NULL, label);
+    return kept;
+}
+
+static const char *
+keep_id(const uint8_t *id)
+{
+    char text[KAFKA_UUID_TEXT];
+
+    kafka_format_uuid(text, id);
+    return kafka_keep_text(text);
+}
+
+/* A topic that was first seen by its ID remains the same object when its name becomes known. */
+static const kafka_topic *
+find_topic(const kafka_topic_row *row)
+{
+    bool has_name = row->name.length > 0;
+    const char *name = has_name ? kafka_keep_name(row->name) : keep_id(row->id);
+    kafka_topic **entry = (kafka_topic **)kafka_table_get(&topics, (kafka_key){ name, NULL, has_name });
+
+    if (entry && !*entry) {
+        kafka_topic **unnamed = NULL;
+        if (has_name && row->id)
+            unnamed = (kafka_topic **)kafka_table_find(&topics, (kafka_key){ keep_id(row->id), NULL, false });
+        *entry = unnamed && !(*unnamed)->has_name ? *unnamed : wmem_new(wmem_file_scope(), kafka_topic);
+        **entry = (kafka_topic){ name, has_name };
+    }
+    return entry ? *entry : NULL;
+}
+
+const kafka_topic *
+kafka_topic_of(const kafka_topic_row *row)
+{
+    if (!row->model && (row->name.length > 0 || row->id))
+        ((kafka_topic_row *)row)->model = find_topic(row);
+    return (const kafka_topic *)row->model;
+}
+
+kafka_client *
+kafka_client_of(const char *host, const char *client_id)
+{
+    if (client_id && !*client_id)
+        client_id = NULL;
+
+    kafka_client *client = (kafka_client *)kafka_table_get(&clients, (kafka_key){ host, client_id, 0 });
+    if (!client || client->host)
+        return client;
+    client->host = client->label = host;
+    if (client_id) {
+        char *short_id = kafka_span_label(NULL, kafka_span_from(client_id), MAX_ID_IN_LABEL);
+        client->id = kafka_keep_name(kafka_span_from(client_id));
+        client->label = wmem_strconcat(wmem_file_scope(), short_id, " (", host, ")", NULL);
+        wmem_free(NULL, short_id);
+    }
+    return client;
+}

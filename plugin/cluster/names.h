@@ -1,0 +1,37 @@
+/* names.h
+ * Topics, clients and other names that outlive a message
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_CLUSTER_NAMES_H
+#define KAFKA_CLUSTER_NAMES_H
+
+#include "summary/message_summary.h"
+
+/* Everything here is in file scope and exists once, so that addresses can be compared. Strings are escaped. */
+
+/** A topic, whether messages refer to it by name or by ID. */
+typedef struct {
+    const char *name; /* its ID as long as the name is unknown */
+    bool has_name;
+} kafka_topic;
+
+/** A client ID on a host. Several processes may share one. */
+typedef struct {
+    const char *host;  /* IP address */
+    const char *id;    /* NULL: none, or no request yet */
+    const char *label; /* both, for sentences: "billing (10.0.0.1)" */
+    const char *group; /* the group that it last acted in as a member; NULL: none */
+} kafka_client;
+
+/** A name from the wire, cut to a length that no real one has; NULL if it is empty. */
+const char *kafka_keep_name(kafka_span name);
+
+/** The topic of a row; NULL if it has neither name nor ID, or if there are too many. */
+const kafka_topic *kafka_topic_of(const kafka_topic_row *row);
+
+/** `host` and `client_id`, which may be NULL, are from kafka_keep_text(). NULL if there are too many clients. */
+kafka_client *kafka_client_of(const char *host, const char *client_id);
+
+#endif

@@ -1,0 +1,44 @@
+/* lag.c
+ * The field kafka.lag
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "lag.h"
+
+#include "types/text.h"
+#include "wireshark/registrar.h"
+
+static int hf_lag = -1;
+static int hf_partition = -1;
+
+static hf_register_info fields[] = {
+    { &hf_lag,
+      { "Lag", "kafka.lag", FT_INT64, BASE_DEC, NULL, 0,
+        "Offsets between the last record of the response and the high watermark: what is still to be fetched",
+        HFILL } },
+    { &hf_partition,
+      { "Partition of the lag", "kafka.lag.partition", FT_STRING, BASE_NONE, NULL, 0,
+        "Topic and partition of a lag, such as orders-0: there are as many as lags", HFILL } },
+};
+
+void
+kafka_show_lag(const kafka_reader *r, proto_tree *tree, const kafka_partition_row *row, uint32_t at)
+{
+    if (row->lag == KAFKA_ABSENT)
+        return;
+    proto_item_set_generated(proto_tree_add_int64(tree, hf_lag, r->tvb, (int)at, 0, row->lag));
+    if (!kafka_is_referenced(tree, hf_partition))
+        return;
+
+    const char *topic = kafka_topic_label(r->pinfo->pool, row->topic, KAFKA_LONGEST_TOPIC);
+    const char *name = wmem_strdup_printf(r->pinfo->pool, "%s-%d", topic ? topic : "", row->partition);
+    proto_item_set_hidden(proto_tree_add_string(tree, hf_partition, r->tvb, (int)at, 0, name));
+}
+
+void
+kafka_register_lag(void)
+{
+    kafka_adopt_fields(proto_kafka, fields, array_length(fields));
+    kafka_add_common_fields(fields, array_length(fields));
+}

@@ -1,0 +1,91 @@
+/* cells.c
+ * Formats the cells of a tab-separated table, independently of the locale
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "cells.h"
+
+#include <string.h>
+#include <time.h>
+
+#include <wsutil/to_str.h>
+
+/* The length of the character at `at` if it has to be escaped, else 0. */
+static size_t
+unsafe_length(const uint8_t *at, char separator)
+{
+    if (at[0] == 0xc2 && at[1] >= 0x80 && at[1] <= 0x9f) /* C1 controls */
+        return 2;
+    if (at[0] == 0xe2 && at[1] == 0x80 && (at[2] == 0xa8 || at[2] == 0xa9)) /* line and paragraph separator */
+        return 3;
+    return at[0] < ' ' || at[0] == 0x7f || at[0] == '\\' || at[0] == (uint8_t)separator;
+}
+
+void
+kafka_put_name(GString *line, const char *name, char separator)
+{
+    if (!name)
+        return;
+    if (!*name)
+        g_string_append(line, "\\e");
+
+    const uint8_t *first = (const uint8_t *)name + strspn(name, " "); /* some readers skip leading spaces */
+    for (const uint8_t *at = (const uint8_t *)name; *at;) {
+        size_t length = at == first && strchr("\"=+-@", *at) ? 1 : unsafe_length(at, separator);
+        if (length == 0) {
+            g_string_append_c(line, (char)*at);
+            at++;
+        }
+        for (; length > 0; length--)
+            g_string_append_printf(line, "\\x%02x", *at++);
+    }
+}
+
+void
+kafka_put_number(GString *line, int64_t number, bool is_known)
+{
+    char digits[24] = "";
+
+    if (is_known)
+        g_string_append(line, int64_to_str_back(digits + sizeof digits - 1, number));
+}
+
+void
+kafka_put_count(GString *line, int64_t count)
+{
+    kafka_put_number(line, count, count >= 0);
+}
+
+static void
+put_fraction(GString *line, uint32_t fraction, int decimals)
+{
+    char digits[16] = "";
+
+    g_string_append_c(line, '.');
+    g_string_append(line, uint_to_str_back_len(digits + sizeof digits - 1, fraction, decimals));
+}
+
+void
+kafka_put_milliseconds(GString *line, int64_t duration, bool is_known)
+{
+    if (!is_known)
+        return;
+    if (duration < 0)
+        g_string_append_c(line, '-');
+    kafka_put_count(line, ABS(duration) / 1000000);
+    put_fraction(line, (uint32_t)(ABS(duration) % 1000000), 6);
+}
+
+void
+kafka_put_time(GString *line, const nstime_t *time, bool is_known)
+{
+    const struct tm *utc = is_known ? gmtime(&time->secs) : NULL;
+    char text[32];
+
+    if (!utc || !strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%S", utc))
+        return;
+    g_string_append(line, text);
+    put_fraction(line, (uint32_t)time->nsecs, 9);
+    g_string_append_c(line, 'Z');
+}

@@ -1,0 +1,205 @@
+/* exchange_columns.c
+ * The columns of kafka,exchanges
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "exchange_columns.h"
+
+#include <stdio.h>
+#include <time.h>
+
+#include "cells.h"
+#include "cluster/groups.h"
+#include "conversation/apis.h"
+
+/* Defines the getter of a column, which appends the cell of `row` to `line`. */
+#define GETTER(name) static void get_##name(GString *line, const kafka_exchange_row *row)
+
+static const kafka_exchange *
+exchange_of(const kafka_exchange_row *row)
+{
+    static const kafka_exchange unknown = { .api_key = -1 };
+
+    return row->exchange ? row->exchange : &unknown;
+}
+
+static bool
+has_request(const kafka_exchange_row *row)
+{
+    return exchange_of(row)->request_frame != 0;
+}
+
+static const kafka_parties *
+parties_of(const kafka_exchange_row *row)
+{
+    return kafka_parties_of(exchange_of(row));
+}
+
+static const kafka_exchange_topic *
+topic_at(const kafka_exchange_row *row, unsigned index)
+{
+    return &g_array_index(row->topics, kafka_exchange_topic, index);
+}
+
+static void
+put_part(GString *line, const kafka_exchange_row *row, unsigned part)
+{
+    kafka_put_milliseconds(line, row->times[part], row->times[part] >= 0);
+}
+
+/* A value for each topic, separated by commas; nothing if no topic has one. */
+static void
+put_for_topics(GString *line, const kafka_exchange_row *row, void (*put)(GString *, const kafka_exchange_topic *))
+{
+    size_t start = line->len;
+    unsigned count = kafka_array_length(row->topics);
+
+    for (unsigned i = 0; i < count; i++) {
+        put(line, topic_at(row, i));
+        g_string_append_c(line, ',');
+    }
+    g_string_truncate(line, line->len - start == count ? start : line->len - 1);
+}
+
+/* clang-format off */
+static void name_of(GString *line, const kafka_exchange_topic *topic)    { kafka_put_name(line, topic->name, ','); }
+static void id_of(GString *line, const kafka_exchange_topic *topic)      { kafka_put_name(line, topic->id, ','); }
+static void records_of(GString *line, const kafka_exchange_topic *topic) { kafka_put_count(line, topic->records); }
+static void bytes_of(GString *line, const kafka_exchange_topic *topic)   { kafka_put_count(line, topic->bytes); }
+static void lag_of(GString *line, const kafka_exchange_topic *topic)     { kafka_put_count(line, topic->lag); }
+
+GETTER(request_time)     { kafka_put_time(line, &exchange_of(row)->request_time, has_request(row)); }
+GETTER(response_time)    { kafka_put_time(line, &row->response_time, row->response_frame != 0); }
+GETTER(stream)           { kafka_put_count(line, row->connection->stream); }
+GETTER(client)           { g_string_append(line, row->connection->client); }
+GETTER(client_port)      { kafka_put_count(line, row->connection->client_port); }
+GETTER(server)           { g_string_append(line, row->connection->server); }
+GETTER(server_port)      { kafka_put_count(line, row->connection->server_port); }
+GETTER(version)          { kafka_put_number(line, exchange_of(row)->api_version, row->exchange != NULL); }
+GETTER(correlation_id)   { kafka_put_number(line, row->correlation_id, true); }
+GETTER(client_id)        { kafka_put_name(line, parties_of(row)->client_id, 0); }
+GETTER(group)            { kafka_put_name(line, parties_of(row)->group_id, 0); }
+GETTER(transactional_id) { kafka_put_name(line, parties_of(row)->transactional_id, 0); }
+GETTER(topics)           { put_for_topics(line, row, name_of); }
+GETTER(topic_ids)        { put_for_topics(line, row, id_of); }
+GETTER(records)          { kafka_put_count(line, row->records); }
+GETTER(throttle_ms)      { kafka_put_number(line, row->throttle_ms, row->response_frame != 0); }
+GETTER(request_bytes)    { kafka_put_count(line, row->request_bytes); }
+GETTER(response_bytes)   { kafka_put_count(line, row->response_bytes); }
+GETTER(request_frame)    { kafka_put_number(line, exchange_of(row)->request_frame, has_request(row)); }
+GETTER(response_frame)   { kafka_put_number(line, row->response_frame, row->response_frame != 0); }
+GETTER(unpaired)         { g_string_append(line, row->unpaired); }
+GETTER(send_ms)          { put_part(line, row, KAFKA_SEND_TIME); }
+GETTER(queue_ms)         { put_part(line, row, KAFKA_QUEUE_TIME); }
+GETTER(broker_ms)        { put_part(line, row, KAFKA_BROKER_TIME); }
+GETTER(receive_ms)       { put_part(line, row, KAFKA_RECEIVE_TIME); }
+GETTER(client_software)  { kafka_put_name(line, row->software, 0); }
+GETTER(topic_records)    { put_for_topics(line, row, records_of); }
+GETTER(topic_bytes)      { put_for_topics(line, row, bytes_of); }
+GETTER(topic_lag)        { put_for_topics(line, row, lag_of); }
+/* clang-format on */
+
+GETTER(response_ms)
+{
+    int64_t elapsed = kafka_nanoseconds(&row->response_time) - kafka_nanoseconds(&exchange_of(row)->request_time);
+
+    kafka_put_milliseconds(line, elapsed, has_request(row) && row->response_frame != 0);
+}
+
+GETTER(api)
+{
+    const kafka_api *api = kafka_api_of(exchange_of(row)->api_key);
+
+    if (api)
+        g_string_append(line, api->name);
+    else
+        kafka_put_number(line, exchange_of(row)->api_key, row->exchange != NULL);
+}
+
+GETTER(partitions)
+{
+    G_STATIC_ASSERT(sizeof(kafka_exchange_partition) == sizeof(int64_t));
+    if (!row->partitions)
+        return;
+
+    GHashTable *printed = g_hash_table_new(wmem_int64_hash, g_int64_equal);
+    for (unsigned i = 0; i < row->partitions->len; i++) {
+        kafka_exchange_partition *partition = &g_array_index(row->partitions, kafka_exchange_partition, i);
+        if (!g_hash_table_add(printed, partition))
+            continue;
+        if (i > 0)
+            g_string_append_c(line, ',');
+        if (partition->topic > 0) {
+            name_of(line, topic_at(row, partition->topic - 1));
+            g_string_append_c(line, '-');
+        }
+        kafka_put_number(line, partition->partition, true);
+    }
+    g_hash_table_destroy(printed);
+}
+
+GETTER(errors)
+{
+    for (unsigned i = 0; i < kafka_array_length(row->errors); i++) {
+        int16_t code = g_array_index(row->errors, int16_t, i);
+        const char *name = try_val_to_str_ext((uint32_t)code, &kafka_error_values);
+        if (i > 0)
+            g_string_append_c(line, ',');
+        kafka_put_name(line, name, ',');
+        kafka_put_number(line, code, !name);
+    }
+}
+
+GETTER(rebalance)
+{
+    int64_t generation = parties_of(row)->group_id ? kafka_group_change_of(row->exchange).generation : 0;
+
+    kafka_put_number(line, generation, generation > 0);
+}
+
+#define COLUMN(name) { #name, get_##name }
+
+/* New columns go at the end: see docs/compatibility.md. */
+static const struct {
+    const char *name;
+    void (*get)(GString *line, const kafka_exchange_row *row);
+} columns[] = {
+    COLUMN(request_time),  COLUMN(response_time),    COLUMN(response_ms),    COLUMN(stream),
+    COLUMN(client),        COLUMN(client_port),      COLUMN(server),         COLUMN(server_port),
+    COLUMN(api),           COLUMN(version),          COLUMN(correlation_id), COLUMN(client_id),
+    COLUMN(group),         COLUMN(transactional_id), COLUMN(topics),         COLUMN(topic_ids),
+    COLUMN(partitions),    COLUMN(errors),           COLUMN(records),        COLUMN(throttle_ms),
+    COLUMN(request_bytes), COLUMN(response_bytes),   COLUMN(request_frame),  COLUMN(response_frame),
+    COLUMN(unpaired),      COLUMN(send_ms),          COLUMN(queue_ms),       COLUMN(broker_ms),
+    COLUMN(receive_ms),    COLUMN(client_software),  COLUMN(topic_records),  COLUMN(topic_bytes),
+    COLUMN(topic_lag),     COLUMN(rebalance),
+};
+
+void
+kafka_print_exchange_header(void)
+{
+    for (unsigned i = 0; i < array_length(columns); i++)
+        printf("%s%c", columns[i].name, i + 1 < array_length(columns) ? '\t' : '\n');
+}
+
+void
+kafka_print_exchange_row(const kafka_exchange_row *row)
+{
+    GString *line = g_string_sized_new(500);
+
+    for (unsigned i = 0; i < array_length(columns); i++) {
+        columns[i].get(line, row);
+        g_string_append_c(line, i + 1 < array_length(columns) ? '\t' : '\n');
+    }
+    fwrite(line->str, 1, line->len, stdout);
+    g_string_free(line, TRUE);
+}
+
+void
+kafka_end_exchange_line(const char *column)
+{
+    for (unsigned i = array_length(columns) - 1; i > 0 && strcmp(columns[i].name, column) != 0; i--)
+        putchar('\t');
+    putchar('\n');
+}

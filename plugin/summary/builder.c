@@ -1,0 +1,420 @@
+/* builder.c
+ * Fills the summary of a message from its roles: the only code that depends on the order of fields
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "builder.h"
+
+#include "compression/budget.h"
+#include "conversation/apis.h"
+#include "conversation/topic_ids.h"
+#include "types/omissions.h"
+#include "types/text.h"
+
+#define APPEND(first, last, row) (*((last) ? &(last)->next : &(first)) = (row), (last) = (row))
+
+static bool
+has_room(kafka_summary_builder *builder, unsigned *count)
+{
+    if (*count == KAFKA_MAX_ROWS) {
+        builder->is_full = true;
+        return false;
+    }
+    ++*count;
+    return true;
+}
+
+/* ----------------------------------------------------------------------------------------------------------- errors */
+
+static void
+add_error(kafka_summary_builder *builder, const kafka_reader *r, const kafka_value *value)
+{
+    if (value->number == 0 || !has_room(builder, &builder->errors))
+        return;
+
+    kafka_error_row *error = wmem_new(builder->pool, kafka_error_row);
+    *error = (kafka_error_row){
+        .topic = builder->topic_element <= r->element ? builder->topic : NULL,
+        .group = builder->group_element <= r->element ? builder->group : NULL,
+        .at = value->offset,
+        .code = (int16_t)value->number,
+        .is_forwarded = builder->origin == KAFKA_IN_ENVELOPE,
+    };
+    APPEND(builder->summary.errors, builder->last_error, error);
+    if (builder->partition && builder->partition_element == r->element) {
+        error->partition = builder->partition;
+        builder->partition->error = error->code;
+    } else if (builder->topic && builder->topic_element == r->element) {
+        builder->topic->error = error->code;
+    } else if (!builder->early_errors || builder->error_element != r->element) {
+        builder->early_errors = error;
+        builder->error_element = r->element;
+    }
+}
+
+/* Some structs have the error code before the partition, topic or group that it refers to. Returns that code, or 0. */
+static int16_t
+claim_early_errors(kafka_summary_builder *builder, const kafka_reader *r)
+{
+    kafka_error_row *first = builder->early_errors;
+
+    builder->early_errors = NULL;
+    if (!first || builder->error_element != r->element)
+        return 0;
+    for (kafka_error_row *error = first; error; error = error->next) {
+        error->topic = builder->topic;
+        error->partition = builder->partition;
+        error->group = builder->group;
+    }
+    return first->code;
+}
+
+/* -------------------------------------------------------------------------------------------- topics and partitions */
+
+static kafka_topic_row *
+begin_topic(kafka_summary_builder *builder, uint32_t element)
+{
+    builder->topic = NULL;
+    builder->partition = NULL;
+    if (!has_room(builder, &builder->topics))
+        return NULL;
+
+    kafka_topic_row *topic = wmem_new(builder->pool, kafka_topic_row);
+    *topic = (kafka_topic_row){ .origin = builder->origin };
+    APPEND(builder->summary.topics, builder->last_topic, topic);
+    builder->topic = topic;
+    builder->topic_element = element;
+    return topic;
+}
+
+/* A name and an ID in the same element are one topic. */
+static void
+add_topic(kafka_summary_builder *builder, const kafka_reader *r, const kafka_value *value, bool is_id,
+          bool is_forgotten)
+{
+    kafka_topic_row *topic = builder->topic;
+    bool is_same = topic && r->element != 0 && builder->topic_element == r->element && !topic->partitions &&
+                   (is_id ? !topic->id : topic->name.at == 0);
+
+    if (!is_same) {
+        topic = begin_topic(builder, r->element);
+        if (!topic)
+            return;
+        topic->is_forgotten = is_forgotten;
+        topic->error = claim_early_errors(builder, r);
+    }
+    if (value->length <= 0)
+        return;
+
+    const uint8_t *bytes = kafka_bytes_at(r, value->offset, value->length);
+    if (!is_id) {
+        topic->name = (kafka_span){ (const char *)bytes, (uint32_t)value->length, value->offset };
+    } else if (kafka_is_topic_id(bytes)) {
+        const char *name = topic->name.length == 0 ? kafka_topic_name(bytes) : NULL;
+        topic->id = bytes;
+        if (name)
+            topic->name = kafka_span_from(name);
+    }
+}
+
+static kafka_partition_row *
+begin_partition(kafka_summary_builder *builder, int32_t partition, uint32_t element)
+{
+    builder->partition = NULL;
+    if ((!builder->topic && !begin_topic(builder, UINT32_MAX)) || !has_room(builder, &builder->partitions))
+        return NULL;
+
+    kafka_partition_row *row = wmem_new(builder->pool, kafka_partition_row);
+    *row = (kafka_partition_row){
+        .topic = builder->topic,
+        .partition = partition,
+        .leader = KAFKA_ABSENT,
+        .offset = KAFKA_ABSENT,
+        .high_watermark = KAFKA_ABSENT,
+        .last_stable_offset = KAFKA_ABSENT,
+        .lag = KAFKA_ABSENT,
+    };
+    APPEND(builder->summary.partitions, builder->last_partition, row);
+    if (!builder->topic->partitions)
+        builder->topic->partitions = row;
+    builder->partition = row;
+    builder->partition_element = element;
+    return row;
+}
+
+static void
+add_partition(kafka_summary_builder *builder, const kafka_reader *r, kafka_role role, const kafka_value *value)
+{
+    kafka_partition_row *row = begin_partition(builder, (int32_t)value->number, r->element);
+
+    if (row) {
+        row->is_snapshot = role == KAFKA_SNAPSHOT_PARTITION;
+        row->error = claim_early_errors(builder, r);
+    }
+}
+
+void
+kafka_add_implied_partition(kafka_summary_builder *builder, const char *topic, int32_t partition)
+{
+    if (begin_topic(builder, 0) && topic)
+        builder->topic->name = kafka_span_from(topic);
+    begin_partition(builder, partition, 0);
+}
+
+void
+kafka_select_partition(kafka_summary_builder *builder, kafka_partition_row *row)
+{
+    builder->partition = row;
+    builder->topic = row ? (kafka_topic_row *)row->topic : NULL;
+}
+
+/* ---------------------------------------------------------------------------------------------------------- records */
+
+/* Takes what was decompressed since the previous records field. */
+static void
+add_decompressed(kafka_record_counts *records, packet_info *pinfo)
+{
+    kafka_budget *budget = kafka_budget_of(pinfo);
+
+    records->ratio = budget->compressed > 0 ? (double)budget->decompressed / (double)budget->compressed : 0;
+    records->unpacked_count = budget->messages;
+    budget->compressed = budget->decompressed = 0;
+    budget->messages = 0;
+}
+
+static kafka_record_counts *
+count_records(kafka_summary_builder *builder, const kafka_reader *r, const kafka_value *value)
+{
+    kafka_record_counts *records = wmem_new(builder->pool, kafka_record_counts);
+    uint32_t offset = value->offset, end = offset + (uint32_t)value->length;
+    kafka_batch_header header;
+
+    *records = (kafka_record_counts){
+        .first_offset = KAFKA_ABSENT,
+        .next_offset = KAFKA_ABSENT,
+        .bytes = (uint32_t)MAX(value->number, value->length), /* the former if records are omitted */
+        .at = value->offset,
+        .producer = { KAFKA_ABSENT, KAFKA_ABSENT, KAFKA_ABSENT },
+    };
+    while (kafka_next_batch(r, &offset, end, &header)) {
+        if (builder->summary.is_request && header.offset == value->offset) {
+            records->producer = kafka_producer_of(r, &header);
+            records->crc = records->producer.id >= 0 ? kafka_crc_of(r, &header) : 0;
+        }
+        if (records->count == 0)
+            records->first_offset = header.base_offset;
+        records->next_offset = (int64_t)((uint64_t)header.last_offset + 1);
+        records->count += MAX(header.records, 0);
+        records->is_count_partial |= header.records < 0;
+        records->compressed_bytes += header.is_compressed ? header.length : 0;
+    }
+    if (kafka_hides_batches(r->tvb, end)) {
+        records->next_offset = KAFKA_ABSENT;
+        builder->summary.is_partial = true;
+    }
+    if (records->compressed_bytes > 0)
+        add_decompressed(records, r->pinfo);
+    return records;
+}
+
+/* The lag counts from the end of the records, or from the open transaction that holds the consumer. */
+static void
+add_records(kafka_summary_builder *builder, kafka_partition_row *row, const kafka_reader *r, const kafka_value *value)
+{
+    const kafka_exchange *exchange = builder->summary.exchange;
+    int64_t position = KAFKA_ABSENT;
+
+    row->has_records_field = true;
+    if (value->length > 0) {
+        row->records = count_records(builder, r, value);
+        position = row->records->next_offset;
+        builder->may_be_behind = true;
+    } else if (exchange && exchange->is_read_committed && !builder->may_be_behind && row->last_stable_offset >= 0 &&
+               row->last_stable_offset < row->high_watermark) {
+        row->is_held = true;
+        position = row->last_stable_offset;
+    }
+    if (row->high_watermark > 0 && position >= 0)
+        row->lag = MAX(row->high_watermark - position, 0);
+}
+
+static void
+add_acquired(kafka_record_counts *records, int64_t first, int64_t last)
+{
+    if (!records || records->count == 0 || first < 0 || last < first)
+        return;
+    if (records->acquired == 0)
+        records->first_offset = first;
+    records->acquired = MIN(records->acquired + MIN(last - first, records->count - 1) + 1, records->count);
+}
+
+/* ----------------------------------------------------------------------------------------------------- other fields */
+
+static void
+add_broker(kafka_summary_builder *builder, int32_t port)
+{
+    kafka_broker_row *broker = wmem_new(builder->pool, kafka_broker_row);
+
+    *broker = (kafka_broker_row){
+        .host = kafka_span_of(&builder->summary, builder->host),
+        .port = port,
+        .node_id = builder->node_id ? (int32_t)builder->node_id->value.number : KAFKA_ABSENT,
+    };
+    APPEND(builder->summary.brokers, builder->last_broker, broker);
+}
+
+static void
+add_member(kafka_summary_builder *builder)
+{
+    kafka_member_row *member = wmem_new(builder->pool, kafka_member_row);
+
+    *member = (kafka_member_row){ .id = kafka_span_of(&builder->summary, builder->member) };
+    APPEND(builder->summary.members, builder->last_member, member);
+    builder->member = NULL;
+}
+
+static void
+add_field(kafka_summary_builder *builder, const kafka_reader *r, kafka_role role, const kafka_value *value)
+{
+    if (!has_room(builder, &builder->fields))
+        return;
+
+    kafka_field *field = wmem_new(builder->pool, kafka_field);
+    *field = (kafka_field){ NULL, *value, role, (uint16_t)r->decided_role, builder->origin == KAFKA_IN_ENVELOPE };
+    APPEND(builder->summary.fields, builder->last_field, field);
+    if (value->length <= 0 && role != KAFKA_MEMBER_METADATA && role != KAFKA_HOST)
+        return;
+    switch (role) {
+    case KAFKA_GROUP_ID:
+        builder->group = field;
+        builder->group_element = r->element;
+        builder->topic = NULL;
+        builder->partition = NULL;
+        claim_early_errors(builder, r);
+        break;
+    case KAFKA_BROKER_ID:
+        builder->node_id = field;
+        break;
+    case KAFKA_HOST:
+        builder->host = field;
+        break;
+    case KAFKA_PORT:
+        if (builder->host)
+            add_broker(builder, (int32_t)value->number);
+        break;
+    case KAFKA_MEMBER_ID:
+    case KAFKA_GROUP_INSTANCE_ID:
+        builder->member = field;
+        break;
+    case KAFKA_MEMBER_METADATA:
+        if (builder->member)
+            add_member(builder);
+        break;
+    default:
+        break;
+    }
+}
+
+/* False if the role is not a column of the row. */
+static inline bool
+set_column(kafka_summary_builder *builder, kafka_partition_row *row, const kafka_reader *r, kafka_role role,
+           const kafka_value *value)
+{
+    switch (role) {
+    case KAFKA_OFFSET:
+        if (row->offset < 0)
+            row->offset = value->number;
+        break;
+    case KAFKA_HIGH_WATERMARK:
+        row->high_watermark = value->number;
+        break;
+    case KAFKA_LAST_STABLE_OFFSET:
+        row->last_stable_offset = value->number;
+        break;
+    case KAFKA_LEADER_ID:
+        row->leader = (int32_t)value->number;
+        break;
+    case KAFKA_REPLICA_ID:
+        row->replicas_out_of_sync++;
+        break;
+    case KAFKA_ISR_ID:
+        row->replicas_out_of_sync--;
+        break;
+    case KAFKA_OFFLINE_REPLICA_ID:
+        row->has_offline_replica = true;
+        break;
+    case KAFKA_PREFERRED_REPLICA_ID:
+        builder->may_be_behind |= value->number >= 0;
+        break;
+    case KAFKA_RECORDS:
+        add_records(builder, row, r, value);
+        break;
+    case KAFKA_ACQUIRED_FIRST_OFFSET:
+        builder->first_acquired = value->number;
+        break;
+    case KAFKA_ACQUIRED_LAST_OFFSET:
+        add_acquired(row->records, builder->first_acquired, value->number);
+        break;
+    default:
+        return false;
+    }
+    return true;
+}
+
+void
+kafka_add_to_summary(kafka_summary_builder *builder, const kafka_reader *r, kafka_role role, const kafka_value *value)
+{
+    switch (role) {
+    case KAFKA_ERROR_CODE:
+        add_error(builder, r, value);
+        break;
+    case KAFKA_TOPIC_NAME:
+    case KAFKA_TOPIC_ID:
+        add_topic(builder, r, value, role == KAFKA_TOPIC_ID, false);
+        break;
+    case KAFKA_FORGOTTEN_TOPIC_NAME:
+    case KAFKA_FORGOTTEN_TOPIC_ID:
+        add_topic(builder, r, value, role == KAFKA_FORGOTTEN_TOPIC_ID, true);
+        break;
+    case KAFKA_PARTITION:
+    case KAFKA_FORGOTTEN_PARTITION:
+    case KAFKA_SNAPSHOT_PARTITION:
+        add_partition(builder, r, role, value);
+        break;
+    default:
+        if (!builder->partition || !set_column(builder, builder->partition, r, role, value))
+            add_field(builder, r, role, value);
+        break;
+    }
+}
+
+void
+kafka_begin_message_summary(kafka_summary_builder *builder, const kafka_reader *r, kafka_conversation *conversation,
+                            const kafka_transport *transport, unsigned ordinal, bool is_request)
+{
+    kafka_message_summary *summary = &builder->summary;
+
+    builder->pool = r->pinfo->pool;
+    summary->conversation = conversation;
+    summary->bytes = (const char *)r->data;
+    summary->ordinal = ordinal;
+    summary->is_request = is_request;
+    summary->is_first_pass = !PINFO_FD_VISITED(r->pinfo);
+    summary->first_segment = (kafka_moment){ transport->first.frame, kafka_nanoseconds(&transport->first.time) };
+    summary->last_segment = (kafka_moment){ transport->last.frame, kafka_nanoseconds(&transport->last.time) };
+    summary->size = (int32_t)(transport->size - KAFKA_SIZE_LENGTH);
+    summary->incomplete = transport->incomplete;
+    summary->is_second_leg = transport->is_second_leg;
+}
+
+void
+kafka_end_message_summary(kafka_summary_builder *builder, const kafka_reader *r, proto_tree *tree)
+{
+    builder->summary.is_malformed = r->failure != KAFKA_FINE;
+    builder->summary.is_partial |= r->failure != KAFKA_FINE || r->offset < r->end || builder->is_full;
+    if (builder->is_full)
+        kafka_add_expert_info(tree, r->pinfo, r->tvb, 0, 0, KAFKA_TOO_MANY_ITEMS,
+                              "The Info column and statistics cover only the first %d entries of this message",
+                              KAFKA_MAX_ROWS);
+}

@@ -1,0 +1,58 @@
+/* builder.h
+ * Fills the summary of a message from its roles: the only code that depends on the order of fields
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_SUMMARY_BUILDER_H
+#define KAFKA_SUMMARY_BUILDER_H
+
+#include "message_summary.h"
+
+/** Maximum length of each list in a summary. */
+#define KAFKA_MAX_ROWS 250000
+
+/** The state while a message is read. An element is identified as in kafka_reader. */
+typedef struct {
+    kafka_message_summary summary;
+    wmem_allocator_t *pool;
+    kafka_origin origin; /* of the fields that follow; set by the caller */
+    bool is_full;        /* a list has reached KAFKA_MAX_ROWS */
+    bool may_be_behind;  /* a partition without records may have some: the response is full, or names a replica */
+
+    kafka_topic_row *topic;         /* the current one; NULL: none */
+    kafka_partition_row *partition; /* the current one; NULL: none */
+    const kafka_field *group;
+    kafka_error_row *early_errors; /* the first error of `error_element`, whose subject may still follow */
+    uint32_t topic_element, partition_element, group_element, error_element;
+    const kafka_field *node_id, *host, *member;
+    int64_t first_acquired;
+
+    kafka_field *last_field;
+    kafka_topic_row *last_topic;
+    kafka_partition_row *last_partition;
+    kafka_error_row *last_error;
+    kafka_broker_row *last_broker;
+    kafka_member_row *last_member;
+    unsigned fields, topics, partitions, errors;
+} kafka_summary_builder;
+
+/** Begins the summary of the message that `r` is about to read. `builder` must be zero. */
+void kafka_begin_message_summary(kafka_summary_builder *builder, const kafka_reader *r,
+                                 kafka_conversation *conversation, const kafka_transport *transport, unsigned ordinal,
+                                 bool is_request);
+
+/** Adds a field. Fields must be added in wire order. */
+void kafka_add_to_summary(kafka_summary_builder *builder, const kafka_reader *r, kafka_role role,
+                          const kafka_value *value);
+
+/** Adds a partition that the message does not name itself. `topic` may be NULL, and must outlive the summary. */
+void kafka_add_implied_partition(kafka_summary_builder *builder, const char *topic, int32_t partition);
+
+/** Makes the fields that follow belong to such a partition; `row` may be NULL. */
+void kafka_select_partition(kafka_summary_builder *builder, kafka_partition_row *row);
+
+/** Completes the summary, also after an exception. Adds an expert info to `tree` if a list has reached its limit. */
+void kafka_end_message_summary(kafka_summary_builder *builder, const kafka_reader *r, proto_tree *tree);
+
+#endif

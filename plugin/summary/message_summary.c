@@ -1,0 +1,81 @@
+/* message_summary.c
+ * The summary of a message: what the Info column, statistics and analyzers read
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "message_summary.h"
+
+#include <epan/charsets.h>
+#include <epan/strutil.h>
+#include <wsutil/str_util.h>
+#include <wsutil/utf8_entities.h>
+
+#include "messages.h"
+#include "types/ascii.h"
+#include "types/labels.h"
+
+int16_t
+kafka_first_error(const kafka_message_summary *message)
+{
+    for (const kafka_error_row *error = message->errors; error; error = error->next)
+        if (!error->is_forwarded)
+            return error->code;
+    return 0;
+}
+
+const char *
+kafka_error_name(const kafka_message_summary *message, int16_t code)
+{
+    return try_val_to_str_ext((uint32_t)code, message->is_legacy ? &kafka_legacy_error_values : &kafka_error_values);
+}
+
+char *
+kafka_span_text(wmem_allocator_t *scope, kafka_span span)
+{
+    if (kafka_is_printable(span.bytes, span.length))
+        return kafka_copy_text(scope, span.bytes, span.length);
+    return (char *)get_utf_8_string(scope, (const uint8_t *)span.bytes, (int)span.length);
+}
+
+char *
+kafka_span_label(wmem_allocator_t *scope, kafka_span span, uint32_t limit)
+{
+    uint32_t length = MIN(span.length, limit);
+
+    while (length > 0 && length < span.length && (span.bytes[length] & 0xc0) == 0x80) /* inside a character */
+        length--;
+
+    char *label = kafka_is_printable(span.bytes, length) ? kafka_copy_text(scope, span.bytes, length)
+                                                         : format_text(scope, (const void *)span.bytes, length);
+    if (length == span.length)
+        return label;
+    char *cut = wmem_strconcat(scope, label, UTF8_HORIZONTAL_ELLIPSIS, NULL);
+    wmem_free(scope, label);
+    return cut;
+}
+
+kafka_span
+kafka_take_line(const char **text, size_t width)
+{
+    const char *line = *text;
+    size_t length = strcspn(line, " ");
+
+    while (line[length] && length + 1 + strcspn(line + length + 1, " ") <= width)
+        length += 1 + strcspn(line + length + 1, " ");
+    *text = line + length + (line[length] != '\0');
+    return (kafka_span){ line, (uint32_t)length, 0 };
+}
+
+char *
+kafka_topic_label(wmem_allocator_t *scope, const kafka_topic_row *topic, uint32_t limit)
+{
+    if (topic->name.length > 0)
+        return kafka_span_label(scope, topic->name, limit);
+    if (!topic->id)
+        return NULL;
+
+    char *label = (char *)wmem_alloc(scope, KAFKA_UUID_TEXT);
+    kafka_format_uuid(label, topic->id);
+    return label;
+}

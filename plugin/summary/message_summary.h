@@ -1,0 +1,255 @@
+/* message_summary.h
+ * The summary of a message: what the Info column, statistics and analyzers read
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_SUMMARY_MESSAGE_SUMMARY_H
+#define KAFKA_SUMMARY_MESSAGE_SUMMARY_H
+
+#include <wsutil/str_util.h>
+
+#include "conversation/conversation.h"
+#include "conversation/transport.h"
+#include "records/headers.h"
+
+/*
+ * A summary is plain data in packet scope, filled by builder.c. It contains only the roles that one of its readers has
+ * asked for; all others appear as absent. Lists are linked by `next`, in wire order.
+ */
+
+#define KAFKA_ABSENT (-1) /* a partition, offset or node ID that the message does not contain */
+
+/* Times and durations are nanoseconds in an int64_t. */
+#define KAFKA_MILLISECOND INT64_C(1000000)
+#define KAFKA_SECOND      INT64_C(1000000000)
+
+/** A frame and its capture time. */
+typedef struct {
+    uint32_t frame; /* 0: none */
+    int64_t time;
+} kafka_moment;
+
+/** A string as it is on the wire: neither terminated nor validated. */
+typedef struct {
+    const char *bytes;
+    uint32_t length; /* 0: null, empty or absent */
+    uint32_t at;     /* byte offset in the message */
+} kafka_span;
+
+/** The part of a message in which a topic is named. */
+typedef enum {
+    KAFKA_IN_BODY,
+    KAFKA_IN_ENVELOPE,    /* the forwarded message */
+    KAFKA_IN_ASSIGNMENT,  /* a member's assignment in the classic group protocol */
+    KAFKA_IN_SUBSCRIPTION /* a member's subscription, or an assignor's user data */
+} kafka_origin;
+
+/** A field that belongs to no partition: client, group, member, transaction, timeouts and so on. */
+typedef struct kafka_field {
+    struct kafka_field *next;
+    kafka_value value;
+    kafka_role role;
+    uint16_t decided_role; /* see kafka_reader */
+    bool is_forwarded;
+} kafka_field;
+
+/** A topic. Partitions that belong to none, such as Streams tasks, get one without name and ID. */
+typedef struct kafka_topic_row {
+    struct kafka_topic_row *next;
+    struct kafka_partition_row *partitions; /* the first one; NULL: none */
+    kafka_span name;                        /* from the message, or looked up by the ID */
+    const uint8_t *id;                      /* 16 bytes; NULL: none */
+    const void *model;                      /* cache of kafka_topic_of(), see cluster/names.h */
+    kafka_origin origin;
+    int16_t error;
+    bool is_forgotten; /* a Fetch request removes its partitions from the session */
+} kafka_topic_row;
+
+/** A records field, according to the headers of its complete batches. */
+typedef struct {
+    int64_t count;             /* without those in compressed messages of formats 0 and 1 */
+    int64_t unpacked_count;    /* records in such messages, if they were decompressed for another purpose */
+    int64_t first_offset;      /* or KAFKA_ABSENT */
+    int64_t next_offset;       /* the offset after the last record, or KAFKA_ABSENT */
+    int64_t acquired;          /* records that the member of a share group may read; 0: all */
+    uint32_t bytes;            /* size on the wire */
+    uint32_t compressed_bytes; /* size of the compressed batches among them */
+    uint32_t at;               /* byte offset in the message */
+    bool is_count_partial;     /* there are compressed messages of format 0 or 1 */
+    double ratio;              /* compression ratio; 0: not decompressed */
+    kafka_producer producer;   /* of the first batch in a request; Kafka allows no second one */
+    uint32_t crc;              /* of that batch */
+} kafka_record_counts;
+
+/** A partition. */
+typedef struct kafka_partition_row {
+    struct kafka_partition_row *next; /* continues with the partitions of the next topic */
+    const kafka_topic_row *topic;
+    kafka_record_counts *records; /* NULL: none */
+    wmem_array_t *values;         /* kafka_exported_value; NULL unless objects are being exported */
+    int64_t offset;               /* requested, committed, assigned or listed */
+    int64_t high_watermark;
+    int64_t last_stable_offset;
+    int64_t lag; /* in a Fetch response, or KAFKA_ABSENT */
+    int32_t partition;
+    int32_t leader;
+    int16_t error;
+    int16_t replicas_out_of_sync;
+    bool has_offline_replica;
+    bool has_records_field;
+    bool is_held;     /* a read_committed consumer has reached an open transaction */
+    bool is_snapshot; /* the message transfers a snapshot of the partition */
+} kafka_partition_row;
+
+/** An error code other than 0, and what it refers to. */
+typedef struct kafka_error_row {
+    struct kafka_error_row *next;
+    const kafka_topic_row *topic;         /* may be NULL */
+    const kafka_partition_row *partition; /* may be NULL */
+    const kafka_field *group;             /* may be NULL */
+    uint32_t at;                          /* byte offset in the message */
+    int16_t code;
+    bool is_forwarded;
+} kafka_error_row;
+
+/** An advertised endpoint. */
+typedef struct kafka_broker_row {
+    struct kafka_broker_row *next;
+    kafka_span host;
+    int32_t port;
+    int32_t node_id;
+} kafka_broker_row;
+
+/** A member in the member list of a group. */
+typedef struct kafka_member_row {
+    struct kafka_member_row *next;
+    kafka_span id; /* the instance ID of a static member (KIP-345) */
+} kafka_member_row;
+
+/** The parts of the time of an exchange. The last three add up to kafka.time. */
+enum {
+    KAFKA_SEND_TIME,    /* from the first to the last segment of the request */
+    KAFKA_QUEUE_TIME,   /* until the previous response of the connection has been sent */
+    KAFKA_BROKER_TIME,  /* until the first segment of the response */
+    KAFKA_RECEIVE_TIME, /* until its last segment */
+    KAFKA_TIME_PARTS
+};
+
+/** A request, a response, or a record batch from a log segment. */
+typedef struct {
+    kafka_conversation *conversation; /* NULL for a log segment */
+    const kafka_exchange *exchange;   /* API key, version, frames, parties; NULL: the request is unknown */
+    const kafka_api *api;             /* NULL: unknown */
+    const char *bytes;                /* the message, in which the fields have their strings */
+    kafka_moment first_segment;
+    kafka_moment last_segment;
+    int64_t times[KAFKA_TIME_PARTS]; /* if `has_times`; any may be KAFKA_ABSENT */
+    unsigned ordinal;                /* number of the message in its frame, from 0 */
+    int32_t size;                    /* value of the size field */
+    int32_t correlation_id;
+    kafka_incomplete incomplete;
+    bool is_second_leg; /* see kafka_transport */
+    bool is_request;
+    bool is_legacy; /* Kafka 0.7, which has API keys and error codes of its own */
+    bool has_times; /* it is a response whose request was captured */
+    bool is_logged;
+    bool is_first_pass;
+    bool is_malformed;
+    bool is_partial; /* fields may be missing: the message is malformed, not fully captured, or beyond a limit */
+    kafka_field *fields;
+    kafka_topic_row *topics;
+    kafka_partition_row *partitions;
+    kafka_error_row *errors;
+    kafka_broker_row *brokers;
+    kafka_member_row *members;
+} kafka_message_summary;
+
+/** The first field with this role, from `field` on, that is not in a forwarded message; NULL if there is none. */
+static inline const kafka_field *
+kafka_find_field(const kafka_field *field, kafka_role role)
+{
+    while (field && (field->role != role || field->is_forwarded))
+        field = field->next;
+    return field;
+}
+
+/** The number in the first field with this role, or `absent`. */
+static inline int64_t
+kafka_number_in(const kafka_message_summary *message, kafka_role role, int64_t absent)
+{
+    const kafka_field *field = kafka_find_field(message->fields, role);
+
+    return field ? field->value.number : absent;
+}
+
+/** The string in a field, which may be NULL. */
+static inline kafka_span
+kafka_span_of(const kafka_message_summary *message, const kafka_field *field)
+{
+    if (!field || field->value.length <= 0)
+        return (kafka_span){ "", 0, 0 };
+    return (kafka_span){ message->bytes + field->value.offset, (uint32_t)field->value.length, field->value.offset };
+}
+
+/** The string in the first field with this role. */
+static inline kafka_span
+kafka_string_in(const kafka_message_summary *message, kafka_role role)
+{
+    return kafka_span_of(message, kafka_find_field(message->fields, role));
+}
+
+/** A terminated string as a span. */
+static inline kafka_span
+kafka_span_from(const char *text)
+{
+    return (kafka_span){ text, (uint32_t)strlen(text), 0 };
+}
+
+/** Compares the bytes of two strings. */
+static inline bool
+kafka_spans_equal(kafka_span a, kafka_span b)
+{
+    return a.length == b.length && (a.length == 0 || memcmp(a.bytes, b.bytes, a.length) == 0);
+}
+
+/** The first error code of the message itself; 0 if there is none. */
+int16_t kafka_first_error(const kafka_message_summary *message);
+
+/** Kafka's name for an error code in this message; NULL if the code is unknown. */
+const char *kafka_error_name(const kafka_message_summary *message, int16_t code);
+
+/** A string as valid UTF-8, allocated in `scope`. */
+char *kafka_span_text(wmem_allocator_t *scope, kafka_span span);
+
+/** A string for display, allocated in `scope`: escaped, and cut with an ellipsis after `limit` bytes. */
+char *kafka_span_label(wmem_allocator_t *scope, kafka_span span, uint32_t limit);
+
+/** Takes the next line from `*text` to wrap it at spaces. A word longer than `width` bytes is a line of its own. */
+kafka_span kafka_take_line(const char **text, size_t width);
+
+/** A topic for display, allocated in `scope`: its name, or else its ID. NULL if it has neither. */
+char *kafka_topic_label(wmem_allocator_t *scope, const kafka_topic_row *topic, uint32_t limit);
+
+/** A capture time in nanoseconds, clamped so that differences and sums with timeouts cannot overflow. */
+static inline int64_t
+kafka_nanoseconds(const nstime_t *time)
+{
+    return CLAMP((int64_t)time->secs, 0, (int64_t)UINT32_MAX) * KAFKA_SECOND + time->nsecs;
+}
+
+/** A duration in seconds. */
+static inline double
+kafka_seconds(int64_t duration)
+{
+    return (double)duration / (double)KAFKA_SECOND;
+}
+
+/** A duration as the value of a field. */
+static inline nstime_t
+kafka_nstime(int64_t duration)
+{
+    return (nstime_t){ (time_t)(duration / KAFKA_SECOND), (int)(duration % KAFKA_SECOND) };
+}
+
+#endif

@@ -1,0 +1,28 @@
+/* tcp_segment.h
+ * The TCP header of a frame, for a postdissector
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_WIRESHARK_TCP_SEGMENT_H
+#define KAFKA_WIRESHARK_TCP_SEGMENT_H
+
+#include <epan/packet.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+/** A TCP segment, with sequence numbers as they are on the wire. */
+typedef struct {
+    uint32_t sequence;
+    uint32_t acknowledgment;
+    uint16_t flags; /* TH_SYN and the others of packet-tcp.h */
+    uint16_t window;
+    uint32_t length;   /* of the payload on the wire */
+    uint32_t captured; /* bytes at `payload` */
+    const uint8_t *payload;
+} kafka_tcp_segment;
+
+/** Finds the segment with the packet's addresses and ports in `frame`. False if there is none. */
+bool kafka_find_tcp_segment(tvbuff_t *frame, const packet_info *pinfo, kafka_tcp_segment *segment);
+
+#endif
