@@ -6,27 +6,34 @@
 
 #include "topic_ids.h"
 
+#include <wsutil/report_message.h>
+
 #include "messages.h"
+#include "topic_file.h"
 #include "types/filter_names.h"
 #include "types/labels.h"
 #include "types/text.h"
 #include "wireshark/builtin.h"
 #include "wireshark/registrar.h"
 
-#define ID_LENGTH 16
+#define ID_LENGTH KAFKA_TOPIC_ID_LENGTH
 #define MAX_LENGTH_FIELD 2 /* bytes of the length field between ID and name */
 
 static int hf_topic_name = -1;
 static int hf_stored_topic_name = -1;   /* in records: filters across messages do not look into them */
 static wmem_map_t *names;               /* id -> name */
+static wmem_map_t *names_in_file;       /* the same from kafka.topic_names; the capture takes precedence */
+static const char *file_path = "";      /* that preference */
 
 static hf_register_info fields[] = {
     { &hf_topic_name,
       { "Topic", "kafka.topic_name", FT_STRING, BASE_NONE, NULL, 0,
-        "Name of the topic with this ID, from another message in the capture", HFILL } },
+        "Name of the topic with this ID, from another message in the capture or from kafka.topic_names",
+        HFILL } },
     { &hf_stored_topic_name,
       { "Topic", "kafka.topic_id.name", FT_STRING, BASE_NONE, NULL, 0,
-        "Name of the topic with this ID, from another message in the capture", HFILL } },
+        "Name of the topic with this ID, from another message in the capture or from kafka.topic_names",
+        HFILL } },
 };
 
 static unsigned
@@ -47,6 +54,43 @@ kafka_register_topics(void)
     kafka_adopt_fields(proto_kafka, fields, array_length(fields));
     kafka_share_field(proto_kafka_records, hf_stored_topic_name);
     names = wmem_map_new_autoreset(wmem_epan_scope(), wmem_file_scope(), hash_id, equal_ids);
+    names_in_file = wmem_map_new_autoreset(wmem_epan_scope(), wmem_file_scope(), hash_id, equal_ids);
+}
+
+static const char *
+add_name_from_file(const uint8_t *id, const char *name)
+{
+    const char *known = (const char *)wmem_map_lookup(names_in_file, id);
+
+    if (!known)
+        wmem_map_insert(names_in_file, wmem_memdup(wmem_file_scope(), id, ID_LENGTH),
+                        wmem_strdup(wmem_file_scope(), name));
+    return known ? known : name;
+}
+
+/* Called whenever a capture is opened or dissected again; an unchanged error is reported only the first time. */
+static void
+read_file(void)
+{
+    static char *reported;
+    char *error = *file_path ? kafka_read_topic_file(file_path, add_name_from_file) : NULL;
+    char *message = error ? g_strdup_printf("kafka.topic_names: %s: %s", file_path, error) : NULL;
+
+    if (message && g_strcmp0(message, reported) != 0)
+        report_failure("%s", message);
+    g_free(error);
+    g_free(reported);
+    reported = message;
+}
+
+void
+kafka_register_topic_names_preference(module_t *module)
+{
+    prefs_register_filename_preference(module, "topic_names", "Topic names file",
+                                       "Names for the topic IDs in a capture without Metadata responses: the output of "
+                                       "kafka-topics.sh --describe, or lines with an ID and a name",
+                                       &file_path, false);
+    register_init_routine(read_file);
 }
 
 bool
@@ -65,13 +109,15 @@ kafka_topic_name(const uint8_t *id)
 
     if (memcmp(id, metadata_id, ID_LENGTH) == 0)
         return "__cluster_metadata";
-    return (const char *)wmem_map_lookup(names, id);
+
+    const char *name = (const char *)wmem_map_lookup(names, id);
+    return name || !*file_path ? name : (const char *)wmem_map_lookup(names_in_file, id);
 }
 
 static void
 learn(kafka_reader *r, const kafka_topic_pair *pair)
 {
-    if (!kafka_is_topic_id(pair->id) || kafka_topic_name(pair->id))
+    if (!kafka_is_topic_id(pair->id) || wmem_map_contains(names, pair->id))
         return;
     wmem_map_insert(names, wmem_memdup(wmem_file_scope(), pair->id, ID_LENGTH),
                     tvb_get_string_enc(wmem_file_scope(), r->tvb, (int)pair->name, (int)(pair->name_end - pair->name),

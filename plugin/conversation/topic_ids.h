@@ -7,6 +7,8 @@
 #ifndef KAFKA_CONVERSATION_TOPIC_IDS_H
 #define KAFKA_CONVERSATION_TOPIC_IDS_H
 
+#include <epan/prefs.h>
+
 #include "types/reader.h"
 
 /*
@@ -44,5 +46,8 @@ void kafka_show_topic_name(const kafka_reader *r, proto_tree *tree, uint32_t off
 
 /** Registers the fields. */
 void kafka_register_topics(void);
+
+/** Registers kafka.topic_names, a file with the names that the capture lacks. */
+void kafka_register_topic_names_preference(module_t *module);
 
 #endif
