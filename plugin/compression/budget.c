@@ -6,9 +6,12 @@
 
 #include "budget.h"
 
+#include <epan/prefs.h>
 #include <epan/proto_data.h>
+#include <wsutil/wslog.h>
 
 #include "wireshark/builtin.h"
+#include "wireshark/item_limit.h"
 
 #define BUDGET_KEY          UINT32_C(0xfffffffe) /* key of the packet data */
 #define RECORDS_OF_PACKET   1000000     /* Wireshark's default limit for the items in a tree */
@@ -42,11 +45,25 @@ kafka_budget_of(packet_info *pinfo)
 
     if (!budget) {
         budget = wmem_new(pinfo->pool, kafka_budget);
-        *budget = (kafka_budget){ KAFKA_LIMITS_OF_PACKET * limit_of_preference(), RECORDS_OF_PACKET,
+        *budget = (kafka_budget){ KAFKA_LIMITS_OF_PACKET * limit_of_preference(),
+                                  MAX(RECORDS_OF_PACKET, prefs.gui_max_tree_items),
                                   SNAPSHOTS_OF_PACKET, SOURCES_OF_PACKET, VALUES_OF_PACKET, 0, 0, 0 };
         p_add_proto_data(pinfo->pool, pinfo, proto_kafkashark, BUDGET_KEY, budget);
     }
     return budget;
+}
+
+static void
+warn_of_limit(const packet_info *pinfo)
+{
+    static bool has_warned;
+
+    if (!has_warned)
+        ws_log(KAFKA_LOG_DOMAIN, LOG_LEVEL_WARNING,
+               "Frame %u exceeds the decompression limit: some data is left out of filters and output, possibly in "
+               "later frames too. Raise kafka.decompress_limit (now %u MiB)",
+               pinfo->num, kafka_decompress_limit);
+    has_warned = true;
 }
 
 kafka_codec_result
@@ -57,6 +74,8 @@ kafka_decompress_in_packet(packet_info *pinfo, kafka_codec codec, const uint8_t 
     kafka_codec_result result = kafka_decompress(codec, data, length, MIN(limit_of_field(length), budget->bytes), out);
 
     budget->bytes -= out->length;
+    if (result == KAFKA_TOO_LARGE)
+        warn_of_limit(pinfo);
     return result;
 }
 

@@ -142,6 +142,8 @@ kafka_show_checksum(kafka_reader *r, proto_tree *tree, int hf, int hf_status, ui
 
     if (computes)
         computed = checksum(kafka_bytes_at(r, behind, (int)(r->end - behind)), r->end - behind);
+    else if (!proto_field_is_referenced(tree, hf) && !proto_field_is_referenced(tree, hf_status))
+        return;
     proto_tree_add_checksum(tree, r->tvb, offset, hf, hf_status, kafka_expert_field(KAFKA_BAD_CRC), r->pinfo, computed,
                             ENC_BIG_ENDIAN, computes ? PROTO_CHECKSUM_VERIFY : PROTO_CHECKSUM_NO_FLAGS);
 }

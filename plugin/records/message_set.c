@@ -159,8 +159,10 @@ kafka_show_message(const kafka_reader *outer, proto_tree *tree, bool opens_recor
     const kafka_message *message = codec == KAFKA_UNCOMPRESSED ? &kafka_message_set_entry : &kafka_message_set_wrapper;
     entry e = { .opens_records = opens_records, .timestamp = KAFKA_NO_TIMESTAMP };
     kafka_reader r = kafka_reader_inside(outer, outer->tvb, outer->offset, outer->end, handle_role, &e);
-    open_item open = kafka_open_struct(&r, tree, *message->hf, *message->ett);
+    open_item open = { .start = r.offset, .tree = tree };
 
+    if (codec != KAFKA_UNCOMPRESSED || proto_field_is_referenced(tree, *message->hf))
+        open = kafka_open_struct(&r, tree, *message->hf, *message->ett);
     set->is_compressed = codec != KAFKA_UNCOMPRESSED;
     r.version = (int8_t)tvb_get_uint8(r.tvb, (int)r.offset + KAFKA_MAGIC_OFFSET);
     r.flexible = false;

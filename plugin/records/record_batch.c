@@ -252,6 +252,8 @@ show_records(kafka_reader *r, proto_tree *tree, batch *b)
 
     for (; goes_on && number < b->records_count && left(r) > 0; number += goes_on) {
         if (kafka_tree_is_crowded(tree) || budget->records == 0 || (b->is_cut && number == MAX_RECORDS_OF_CUT)) {
+            if (budget->records == 0)
+                kafka_warn_of_item_limit(r->pinfo);
             kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_TOO_MANY_ITEMS,
                                   "Records from %d of %d on not shown: too many items", number, b->records_count);
             goes_on = false;

@@ -111,9 +111,10 @@ show_batches(kafka_reader *r, proto_tree *tree, bool opens_records, const kafka_
     kafka_budget *budget = kafka_budget_of(r->pinfo);
 
     while (left(r) > 0) {
-        if (kafka_tree_is_crowded(tree) || budget->records == 0) {
-            kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_TOO_MANY_ITEMS,
-                                  "Remaining records not shown: too many items");
+        if (!kafka_tree_has_room_for_batch(tree) || budget->records == 0) {
+            kafka_warn_of_item_limit(r->pinfo);
+            kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_TOO_MANY_ITEMS, KAFKA_NOT_SHOWN,
+                                  "records");
             break;
         }
         budget->records--;
@@ -163,6 +164,20 @@ is_looked_into(const kafka_reader *r, proto_tree *tree, bool *opens_records)
     return shows_batches;
 }
 
+typedef struct {
+    kafka_reader *reader;
+    proto_tree *tree;
+    bool opens_records;
+} records_field;
+
+static void
+show_field(void *context)
+{
+    const records_field *field = (const records_field *)context;
+
+    show_batches(field->reader, field->tree, field->opens_records, NULL);
+}
+
 void
 kafka_show_records(const kafka_reader *r, proto_tree *tree, uint32_t offset, uint32_t length)
 {
@@ -174,7 +189,7 @@ kafka_show_records(const kafka_reader *r, proto_tree *tree, uint32_t offset, uin
         kafka_set_decode_as_topic(r->pinfo, r->topic);
     kafka_begin_export(r->pinfo);
     kafka_reader inside = kafka_reader_inside(r, r->tvb, offset, offset + length, NULL, NULL);
-    show_batches(&inside, tree, opens_records, NULL);
+    kafka_add_record_items(tree, show_field, &(records_field){ &inside, tree, opens_records });
 }
 
 /* The length of a records field counts omitted bytes, too. */

@@ -72,6 +72,7 @@ kafka_call_handle(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinfo, 
 {
     if (take_room(pinfo, tvb_captured_length(tvb)))
         return call(handle, tvb, pinfo, tree, data);
+    kafka_warn_of_item_limit(pinfo);
     kafka_add_expert_info(tree, pinfo, tvb, 0, 0, KAFKA_TOO_MANY_ITEMS, KAFKA_NOT_SHOWN, "contents");
     return false;
 }
