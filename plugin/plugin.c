@@ -8,6 +8,7 @@
 
 #include <epan/packet.h>
 #include <epan/prefs.h>
+#include <gmodule.h>
 
 #include "analyzers/analyzers.h"
 #include "compression/budget.h"
@@ -53,14 +54,14 @@
 #include <wsutil/plugins.h>
 #endif
 
-WS_DLL_PUBLIC_DEF const char plugin_version[] = KAFKASHARK_VERSION;
-WS_DLL_PUBLIC_DEF const int plugin_want_major = WIRESHARK_VERSION_MAJOR;
-WS_DLL_PUBLIC_DEF const int plugin_want_minor = WIRESHARK_VERSION_MINOR;
+G_MODULE_EXPORT const char plugin_version[] = KAFKASHARK_VERSION;
+G_MODULE_EXPORT const int plugin_want_major = WIRESHARK_VERSION_MAJOR;
+G_MODULE_EXPORT const int plugin_want_minor = WIRESHARK_VERSION_MINOR;
 
-WS_DLL_PUBLIC void plugin_register(void);
+G_MODULE_EXPORT void plugin_register(void);
 
 #ifdef KAFKA_HAVE_PLUGIN_DESCRIBE
-WS_DLL_PUBLIC uint32_t plugin_describe(void);
+G_MODULE_EXPORT uint32_t plugin_describe(void);
 
 uint32_t
 plugin_describe(void)
