@@ -224,6 +224,19 @@ show_set(kafka_reader *r, proto_tree *tree, message_set *set)
     }
 }
 
+typedef struct {
+    kafka_embedded *payload;
+    message_set *set;
+} messages_field;
+
+static void
+show_field(void *context)
+{
+    const messages_field *field = (const messages_field *)context;
+
+    show_set(&field->payload->reader, field->payload->tree, field->set);
+}
+
 void
 kafka_legacy_show_messages(kafka_reader *r, proto_tree *tree, const kafka_value *value,
                            const kafka_legacy_origin *origin)
@@ -234,7 +247,7 @@ kafka_legacy_show_messages(kafka_reader *r, proto_tree *tree, const kafka_value 
     if ((!tree && !kafka_expert_infos_are_listed()) || !kafka_embedded_open(&payload, r, tree, value))
         return;
     kafka_embedded_add_subtree(&payload);
-    show_set(&payload.reader, payload.tree, &set);
+    kafka_add_record_items(tree, show_field, &(messages_field){ &payload, &set });
 }
 
 kafka_record_counts *

@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import json
 import struct
+import zlib
 
 import pytest
 
@@ -64,3 +65,14 @@ def test_filter_builds_only_the_items_it_needs(capture):
 def test_decompression_limit_is_reported_once(capture):
     _, warnings = kafkatest.tshark('-r', capture, '-okafka.decompress_limit:0', '-Ykafka.record.value', stderr=True)
     assert warnings.count('Raise kafka.decompress_limit') == 1
+
+
+def test_every_partition_of_kafka_07_is_shown(tmp_path):
+    messages = struct.pack('>ibI1s', 6, 0, zlib.crc32(b'v'), b'v') * RECORDS
+    parts = [struct.pack('>h1sii', 1, b't', i, len(messages)) + messages for i in range(PARTITIONS)]
+    capture, path = kafkatest.Capture(), str(tmp_path / 'multiproduce.pcap')
+    capture.connection().request(struct.pack('>hh', 3, PARTITIONS) + b''.join(parts))
+    capture.write(path)
+    request = json.loads(kafkatest.tshark('-r', path, LIMIT, '-Ykafka', '-Tek').splitlines()[1])['layers']['kafka']
+    assert request['kafka_kafka_partition_id'] == [str(i) for i in range(PARTITIONS)]
+    assert 'Remaining messages not shown' in str(request)
