@@ -70,9 +70,12 @@ read_index(kafka_listing *listing, const kafka_directory *directory)
     index->root = text ? kafka_json_parse(text, strlen(text)) : NULL;
     if (text && !kafka_json_is_array(index->root))
         kafka_listing_error(listing, name, "No valid JSON, or no array");
-    for (unsigned i = 0; i < kafka_json_length(index->root); i++) {
+    for (unsigned i = 0, invalid = 0; i < kafka_json_length(index->root); i++) {
         kafka_json *entry = kafka_json_element(index->root, i);
         int64_t id = kafka_json_integer(entry, "id");
+        bool is_valid = id >= 0 && (!kafka_json_member(entry, "version") || kafka_json_integer(entry, "version") >= 0);
+        if (!is_valid && invalid++ == 0)
+            kafka_listing_error(listing, name, "Entry %u: \"id\" and \"version\" must be integers", i + 1);
         if (id < 0)
             continue;
         if (!g_hash_table_contains(index->entries, &id))

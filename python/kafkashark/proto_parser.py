@@ -15,14 +15,14 @@ TOKEN = re.compile(
 )
 NAME = r'[A-Za-z_]\w*'
 FULL_NAME = rf'{NAME}(?:\.{NAME})*'
-NUMBER = r'-?(?:0[xX][0-9a-fA-F]+|\d+)'
+NUMBER = r'(?:0[xX][0-9a-fA-F]+|\d+)'
 # Statements, with one space between tokens
 FIELD = re.compile(
     rf'(?:(?P<label>optional|required|repeated) )?(?:map < (?P<key>{NAME}) , )?(?P<type>\.?{FULL_NAME})(?(key) >) '
     rf'(?P<name>{NAME}) = (?P<number>{NUMBER})(?P<options> \[.*\])?',
     re.ASCII,
 )
-ENUM_VALUE = re.compile(rf'({NAME}) = ({NUMBER})(?: \[.*\])?', re.ASCII)
+ENUM_VALUE = re.compile(rf'({NAME}) = (-?{NUMBER})(?: \[.*\])?', re.ASCII)
 BLOCK = re.compile(rf'(?:export |local )?(message|enum|oneof) ({NAME})', re.ASCII)
 KEPT_OPTION = re.compile(rf'(?<=[\[,] )(?:packed|default) = (?:{NAME}|-?\d+(?:\.\d+)?|"[^"\\]*")(?= [,\]])', re.ASCII)
 IGNORED = '', 'syntax', 'option', 'reserved', 'extensions'
@@ -108,7 +108,11 @@ class ProtoFile:
 
     def _add_statement(self, outer: Definition, statement: str) -> None:
         keyword, _, rest = statement.partition(' ')
-        if outer.keyword == 'enum' and (match := ENUM_VALUE.fullmatch(statement)):
+        if (
+            outer.keyword == 'enum'
+            and keyword not in ('option', 'reserved')
+            and (match := ENUM_VALUE.fullmatch(statement))
+        ):
             outer.fields.append(Field(match[1], match[2]))
         elif keyword == 'edition' or (keyword == 'syntax' and 'proto3' in rest):
             self.syntax = 'proto3'  # as in proto3, an edition's fields need no label and are packed

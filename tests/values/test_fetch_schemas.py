@@ -209,7 +209,7 @@ def test_imports_and_options_cost_no_other_schema(registry, fetch, tmp_path):
         ),
         proto(2, 'b', 'import "google/type/money.proto"; message B { google.type.Money price = 1; }'),
         proto(3, 'c', 'import "lost.proto"; message C { int32 kept = 1; Lost lost = 2; }'),
-        proto(4, 'd', 'message D { int32'),
+        proto(4, 'd', 'message D { int32 d = -1; }'),
         entry(
             5,
             'e',
@@ -222,7 +222,7 @@ def test_imports_and_options_cost_no_other_schema(registry, fetch, tmp_path):
     assert status == 3
     assert messages.splitlines() == [
         "fetch-schemas: schema 3: fields of type Lost are not decoded (missing imports: 'lost.proto')",
-        "fetch-schemas: schema 4 is left out of the Protobuf search path: syntax error at 'int32'",
+        "fetch-schemas: schema 4 is left out of the Protobuf search path: syntax error at 'int32 d = -1'",
     ]
     second = b'\0\x0a\2\x10\5'
     values = with_id(1, second), with_id(2, second), with_id(3, FLAT + b'\x12\0'), with_id(5, FLAT)

@@ -36,6 +36,7 @@ BROKEN = {  # file name -> content, cause
     '21.json': ('<html>Login</html>', 'No valid JSON'),
     '22.proto': ('', 'Neither Protobuf nor valid JSON'),
     'team/23.avsc': (b'\xff\xfe{\0\0\xdc', 'Not text, or invalid UTF-16LE'),
+    'typed/index.json': ('[{"id": "1"}]', 'Entry 1: "id" and "version" must be integers'),
     '24.avsc': (SCHEMA + ' ' * 2**20, 'Longer than 1 MiB'),
 }
 OTHERS = {
