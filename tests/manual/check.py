@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
-"""Checks that README.md and the man pages in docs/man/ say what the programs do, and the same.
+"""Checks the reference pages in docs/ and the man pages against the programs.
 
     check.py KAFKA-GEN KAFKASHARK-LOG
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+import glob
 import os
 import re
 import shutil
@@ -16,6 +17,7 @@ import kafkatest
 
 PAGES = os.path.join(kafkatest.ROOT, 'docs', 'man')
 WORDS = {'TRUE': 'on', 'FALSE': 'off', '': 'none'}
+UNLISTED_PREFERENCES = {'kafka.tcp.port', 'kafka.topics'}       # tshark -G defaultprefs omits Decode As and tables
 
 
 def render(page):
@@ -25,20 +27,32 @@ def render(page):
     return re.sub('.\b', '', run.stdout)
 
 
-def section(text, heading):
-    """What README has below a heading of the second level."""
-    return re.search(r'^## %s\n(.*?)(?=^## |\Z)' % heading, text, re.M | re.S)[1]
+def read(*pattern):
+    """The text of all files that match a pattern."""
+    text = ''
+    for path in sorted(glob.glob(os.path.join(glob.escape(kafkatest.ROOT), *pattern))):
+        with open(path, encoding='utf-8') as file:
+            text += file.read()
+    return text
+
+
+def names_in(text):
+    """Filter and preference names in code spans. `kafka.a.b`, `.c` stands for kafka.a.b and kafka.a.c."""
+    for name, rest in re.findall(r'`(?:any )?(kafka(?:\.\w+)+)[^`]*`((?:, `\.[\w.]+`)*)', text):
+        if name.islower():                                                  # capitals are placeholders
+            yield name
+            yield from (name.rsplit('.', 1)[0] + suffix for suffix in re.findall('`(.*?)`', rest))
 
 
 def preferences():
-    """Name -> default of each preference, in README's words."""
+    """Name -> default of each preference, in the manual's words."""
     lines = re.findall(r'^#(kafka\.\S+): ?(.*)$', kafkatest.tshark('-G', 'defaultprefs'), re.M)
     return {name: WORDS.get(value, value) for name, value in lines}
 
 
-def preferences_in(readme):
+def preferences_in(page):
     found = {}
-    for names, defaults in re.findall(r'^\| (`kafka\..*?) \| (.*?) \|', section(readme, 'Preferences'), re.M):
+    for names, defaults in re.findall(r'^\| (`kafka\..*?) \| (.*?) \|', page, re.M):
         names, defaults = re.findall('`(.*?)`', names), defaults.split(', ')
         found.update(zip(names, defaults * len(names) if len(defaults) == 1 else defaults))
     return found
@@ -48,8 +62,7 @@ def main():
     report = kafkatest.Report()
     if not shutil.which('mandoc'):
         kafkatest.skip('mandoc is not installed')
-    with open(os.path.join(kafkatest.ROOT, 'README.md'), encoding='utf-8') as file:
-        readme = file.read()
+    documents = read('README.md') + read('docs', '*.md')
     manual = render('kafkashark.7')
 
     for page in sorted(os.listdir(PAGES)):
@@ -59,34 +72,31 @@ def main():
 
     # Preferences and their defaults
     expected = preferences()
-    for place, found in (('README.md', preferences_in(readme)),
-                         ('kafkashark.7', dict(re.findall(r'^ +(kafka\.\S+) \((.*)\)$', manual, re.M)))):
-        for name in sorted({*expected, *found}):
-            report.check(found.get(name) == expected.get(name), '%s: the default of %s is %s, not %s' % (
-                place, name, expected.get(name), found.get(name)))
+    found = preferences_in(read('docs', 'preferences.md'))
+    for name in sorted({*expected, *found}):
+        report.check(found.get(name) == expected.get(name), 'docs/preferences.md: the default of %s is %s, not %s' % (
+            name, expected.get(name), found.get(name)))
 
     # Statistics
     statistics = re.findall(r'^ +(kafka\S*)$', kafkatest.tshark('-z', 'help', stderr=True)[1], re.M)
     report.check(statistics, 'tshark -z help has none of Kafka')
+    page = read('docs', 'statistics.md')
     for name in statistics:
-        report.check('-z %s`' % name in readme, 'README.md lacks -z %s' % name)
-        report.check('-z %s[' % name in manual, 'kafkashark.7 lacks -z %s' % name)
+        report.check('-z %s`' % name in page, 'docs/statistics.md lacks -z %s' % name)
+    header = kafkatest.tshark('-q', '-r', kafkatest.captures()['demo'], '-z', 'kafka,exchanges').splitlines()[0]
+    for name in header.split('\t'):
+        report.check('`%s`' % name in page, 'docs/statistics.md lacks the column %s' % name)
 
-    # Filters: those that README's tables name are there, and all that are there exist
+    # Every filter name in the manual exists
     fields = {line.split('\t')[2] for line in kafkatest.tshark('-G', 'fields').splitlines() if line.startswith('F')}
-    named = set(re.findall(r'\bkafka(?:\.\w+)+', manual))
-    for name in sorted(named - set(expected)):
-        if '.message.' not in name and not name.startswith('kafka.avro.'):          # such as kafka.message.struct.field
-            report.check(name in fields, 'kafkashark.7: there is no field %s' % name)
-    for heading in 'Filters', 'Signs of trouble':
-        for name in re.findall(r'`(kafka(?:\.\w+)+)`', section(readme, heading)):
-            report.check(name in named, 'kafkashark.7 lacks the filter %s' % name)
+    for name in sorted(set(names_in(documents)) - set(expected) - UNLISTED_PREFERENCES):
+        report.check(name in fields, 'the manual names %s, which does not exist' % name)
 
-    # Commands: tests/readme runs those of README
+    # Commands: tests/readme runs those of the manual
     examples = re.findall(r'^ +(tshark -.*FILE.*)$', manual, re.M)
     report.check(examples, 'kafkashark.7 has no examples')
     for command in examples:
-        report.check(re.search('^%s( +#.*)?$' % re.escape(command), readme, re.M), 'README.md lacks: %s' % command)
+        report.check(re.search('^%s( +#.*)?$' % re.escape(command), documents, re.M), 'docs/ lacks: %s' % command)
 
     # The options of the other programs
     for program, command in (('kafkashark-log', sys.argv[2]),

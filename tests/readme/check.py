@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Runs each command of README.md for captures with one of ours, and counts the lines that come out.
+"""Runs the commands of README.md and other PAGES on sample captures, and counts the lines that they print.
 
-A command that is not in the table here is an error, and so is one that README no longer has. Those for schemas are run by
-tests/values/fetch.py, and those that add a release of Kafka by tests/regenerate.
+A command that is missing from the table here is an error, and so is one that no page has. The commands of other pages are
+run by test_tls.py, tests/values/fetch.py, tests/scan/examples.py and tests/golden/runs.py.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -10,10 +10,12 @@ import os
 import re
 import subprocess
 import sys
+import tempfile
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), '..', 'lib'))
 import kafkatest
 
+PAGES = ['README.md', 'docs/statistics.md', 'docs/tshark.md']
 TROUBLE = 'java44-trouble'
 CLASSIC = 'java44-consume-classic'      # 41 requests and 41 responses, a message a frame
 
@@ -35,28 +37,33 @@ COMMANDS = {
     "tshark -r FILE -Y 'kafka.topic_name == \"codecs\"'": (CLASSIC, '', 46),
     "tshark -r FILE -Y 'kafka.record.value.text matches": (CLASSIC, 'Fetch v18 Response', 2),
     "tshark -r FILE -d tcp.port==19092,kafka": (CLASSIC, '', 82),
-    "tshark -r FILE -d tcp.port==9093,tls": ('franz-go-tls13', '', 156),
+    "tshark -G plugins": ('demo', '^kafkashark.so', 1),
+    "tshark -r pcaps/tls/": ('demo', 'Produce v13 Request orders-0: 5 records client=with-agent', 1),
+    "tshark -q -r FILE -z 'kafka,exchanges,": (TROUBLE, r'\tProduce\t', 6),
+    "tshark -q -r FILE --export-objects": (TROUBLE, r'^orders-[01]-frame\d+-\d+', 175),
     "tshark -r FILE -Y kafka -T json": (TROUBLE, "^{", 183),                      # also batches with a single record
 }
 
 
 def commands():
-    """The commands in README.md's code blocks that show a capture."""
-    with open(os.path.join(kafkatest.ROOT, 'README.md'), encoding='utf-8') as file:
-        blocks = re.findall(r'^```\n(.*?)^```$', file.read(), re.M | re.S)
-    return [line for block in blocks for line in block.splitlines()
-            if line.startswith(('tshark ', 'scripts/demo ')) and 'schema_folder' not in line]
+    """The commands in the pages' code blocks that show a capture."""
+    lines = []
+    for page in PAGES:
+        with open(os.path.join(kafkatest.ROOT, page), encoding='utf-8') as file:
+            lines += ''.join(re.findall(r'^```\n(.*?)^```$', file.read(), re.M | re.S)).splitlines()
+    return [line for line in lines if line.startswith(('tshark ', 'scripts/demo '))]
 
 
 def output(command, capture):
-    """What a command prints, run by a shell with the plugin's tshark in place of the installed one."""
-    path = kafkatest.captures()[capture]
-    command = command.replace('FILE', path).replace('KEYS', path)        # the captures hold their TLS keys themselves
-    tshark = os.path.join(kafkatest.ROOT, 'scripts', 'tshark')
-    run = subprocess.run(['bash', '-c', 'set -o pipefail; tshark() { "$TSHARK" "$@"; }\n' + command], check=False,
-                         cwd=kafkatest.ROOT, stdout=subprocess.PIPE, stderr=subprocess.PIPE, encoding='utf-8',
-                         env=dict(os.environ, TSHARK=tshark))
-    return run.stdout.splitlines(), run.returncode, run.stderr
+    """The lines that a command prints and the files that it writes to FOLDER; tshark is that of this build."""
+    with tempfile.TemporaryDirectory() as folder:
+        os.chmod(folder, 0o777)                 # tshark does not run as root
+        command = command.replace('FILE', '"$FILE"').replace('FOLDER', '"$FOLDER"')
+        run = subprocess.run(['bash', '-c', 'set -o pipefail; tshark() { "$TSHARK" "$@"; }\n' + command], check=False,
+                             cwd=kafkatest.ROOT, stdout=subprocess.PIPE, stderr=subprocess.PIPE, encoding='utf-8',
+                             env=dict(os.environ, TSHARK=kafkatest.TSHARK, FILE=kafkatest.captures()[capture],
+                                      FOLDER=folder))
+        return run.stdout.splitlines() + os.listdir(folder), run.returncode, run.stderr
 
 
 def main():
@@ -64,14 +71,14 @@ def main():
     unused = dict(COMMANDS)
     for command in commands():
         found = [begin for begin in COMMANDS if command.startswith(begin)]
-        if not report.check(len(found) == 1, 'README.md has a command that no test knows: %s' % command):
+        if not report.check(len(found) == 1, 'the manual has a command that no test knows: %s' % command):
             continue
         capture, text, count = unused.pop(found[0])
         lines, code, errors = output(command, capture)
         report.check(code == 0, '%s: exit code %d: %s' % (command, code, errors))
         lines = [line for line in lines if re.search(text, line)]
         report.check(len(lines) == count, '%s: %d lines, not %d' % (command, len(lines), count))
-    report.check(not unused, 'README.md no longer has %s' % ', '.join(unused))
+    report.check(not unused, 'the manual no longer has %s' % ', '.join(unused))
     report.end()
 
 
