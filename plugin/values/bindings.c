@@ -16,7 +16,7 @@
 
 /* Keys of records in the schema store. */
 #define KEY_TOTALS   "totals"
-#define KEY_BINDINGS "bindings %s"
+#define KEY_BINDINGS "bindings " /* followed by a key */
 #define KEY_HOST     "host %s"
 #define KEY_BROKER   "broker %s"
 #define KEY_SUBJECT  "subject %.*s-%s" /* topic; "key", "value", or "" for the subject TOPIC-RECORDNAME */
@@ -118,7 +118,7 @@ bindings_of(kafka_schema_source source, const char *key)
 {
     char full_key[KEY_SIZE];
 
-    g_snprintf(full_key, sizeof full_key, KEY_BINDINGS, key);
+    g_strlcpy(g_stpcpy(full_key, KEY_BINDINGS), key, sizeof full_key - strlen(KEY_BINDINGS));
     binding **first = (binding **)kafka_schemas_find_record(source, full_key);
     return first ? *first : NULL;
 }
@@ -130,8 +130,8 @@ get_binding(kafka_schema *schema, const kafka_provenance *from, const char *key)
     kafka_schema_source source = from->source;
     totals *all = (totals *)kafka_schemas_record(source, KEY_TOTALS, sizeof *all);
     uint32_t *scope = (uint32_t *)kafka_schemas_record(source, scope_key(from), sizeof *scope);
-    binding **link =
-        (binding **)kafka_schemas_record(source, wmem_strdup_printf(from->scratch, KEY_BINDINGS, key), sizeof *link);
+    binding **link = (binding **)kafka_schemas_record(source, wmem_strdup_printf(from->scratch, KEY_BINDINGS "%s", key),
+                                                      sizeof *link);
     const char *server = kafka_schemas_intern(source, from->server);
     timeline *history = NULL;
     unsigned count = 0;

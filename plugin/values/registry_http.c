@@ -30,6 +30,7 @@ static size_t pending_length;           /* of their bodies */
 static int proto_http;
 static dissector_handle_t json_handle;  /* what HTTP calls for JSON without this plugin */
 static dissector_handle_t binary_handle; /* the same for application/octet-stream; NULL: the heuristics */
+static dissector_handle_t protobuf_handle; /* and for application/x-protobuf */
 
 /* Gives the body back, to be freed in file scope. */
 static char *
@@ -126,6 +127,14 @@ dissect_binary_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *d
     return call_dissector_only(binary_handle, tvb, pinfo, tree, data);
 }
 
+/* Apicurio sends the text of .proto files as application/x-protobuf. */
+static int
+dissect_protobuf_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
+{
+    look_at_body(tvb, pinfo);
+    return call_dissector_only(protobuf_handle, tvb, pinfo, tree, data);
+}
+
 /* A registry's own media types, which Wireshark does not know: with Kafka disabled, they stay unknown. */
 static int
 dissect_registry_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
@@ -156,9 +165,21 @@ kafka_register_registry_traffic(void)
 }
 
 /*
- * HTTP calls one dissector for a media type, so that for JSON has to be called from here. The handle has no protocol:
- * nothing can disable it, and packets get no layer from it.
+ * HTTP calls one dissector for a media type, so the present one is returned, to be called from the new one. NULL if there
+ * is none: then the heuristic sees these bodies. The handle has no protocol: nothing can disable it, and packets get no
+ * layer from it.
  */
+static dissector_handle_t
+intercept(dissector_table_t table, const char *media_type, dissector_t dissector, const char *description)
+{
+    dissector_handle_t present = dissector_get_string_handle(table, media_type);
+
+    if (present)
+        dissector_add_string("media_type", media_type,
+                             create_dissector_handle_with_name_and_description(dissector, -1, NULL, description));
+    return present;
+}
+
 void
 kafka_handoff_registry_traffic(void)
 {
@@ -169,23 +190,18 @@ kafka_handoff_registry_traffic(void)
         "application/get.extended+json",
     };
     dissector_table_t table = find_dissector_table("media_type");
-    /* Of no protocol: HTTP calls them with Kafka disabled, too. */
-    dissector_handle_t handle = create_dissector_handle_with_name_and_description(
-        dissect_json_body, -1, NULL, "JSON, maybe with schemas of Kafka's registries");
+    /* Of no protocol: HTTP calls it with Kafka disabled, too. */
     dissector_handle_t own_handle = create_dissector_handle_with_name_and_description(
         dissect_registry_body, -1, NULL, "JSON of Kafka's registries");
 
     proto_http = proto_get_id_by_filter_name("http");
-    json_handle = table ? dissector_get_string_handle(table, "application/json") : NULL;
-    if (!json_handle || proto_http <= 0)
+    if (!table || proto_http <= 0)
         return;
-    dissector_add_string("media_type", "application/json", handle);
-    binary_handle = dissector_get_string_handle(table, "application/octet-stream");
-    if (binary_handle)
-        dissector_add_string("media_type", "application/octet-stream",
-                             create_dissector_handle_with_name_and_description(
-                                 dissect_binary_body, -1, NULL, "Binary data, maybe a schema of Kafka's registries"));
-    for (unsigned i = 0; i < array_length(own_types); i++)
+    json_handle =
+        intercept(table, "application/json", dissect_json_body, "JSON, maybe with schemas of Kafka's registries");
+    binary_handle = intercept(table, "application/octet-stream", dissect_binary_body, "Binary data, or a Kafka schema");
+    protobuf_handle = intercept(table, "application/x-protobuf", dissect_protobuf_body, "Protobuf, or a Kafka schema");
+    for (unsigned i = 0; json_handle && i < array_length(own_types); i++)
         if (!dissector_get_string_handle(table, own_types[i]))
             dissector_add_string("media_type", own_types[i], own_handle);
     heur_dissector_add("http", look_at_other_body, "Schemas of a registry over HTTP", "kafka_registry_http",
