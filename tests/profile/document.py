@@ -27,29 +27,30 @@ INTRODUCTION = '''# Filter names of the built-in dissector
 
 <!-- Written by tests/profile/document.py --update -->
 
-What was made for Wireshark's built-in Kafka dissector works unchanged: all its filter names, of Wireshark 4.0 to 4.6,
-are here for display filters, columns, colour rules, Lua scripts and `tshark -e`. Filters also accept its names of
-values: `kafka.error == "Unknown member"` is the same as `kafka.error == UNKNOWN_MEMBER_ID`, which is what columns show.
+All filter names of the Kafka dissector in Wireshark 4.0 to 4.6 keep working in display filters, columns, coloring rules,
+Lua scripts and `tshark -e`. Filters also accept its value names: `kafka.error == "Unknown member"` is equivalent to
+`kafka.error == UNKNOWN_MEMBER_ID`, which is what columns show.
 
-In versions of messages that it does not know, the built-in dissector often shows wrong values. In those that it knows,
-some are wrong, too: see the last column. Strings that are null have the text `[ Null ]` there, and are empty here:
-`kafka.rack == ""`. If a client uses a correlation ID again, the built-in dissector takes all responses with it for those of
-the first request: see `kafka.request_frame`. Not in the table are messages that it marks as malformed or in part
-undecoded itself, such as old versions of JoinGroup and SyncGroup.
+Values can differ:
 
-Scripts that don't ask for fields by their names need a change:
+- Null strings are empty here (`kafka.rack == ""`), and `[ Null ]` in the built-in dissector.
+- If a client reuses a correlation ID, the built-in dissector pairs every response with the first request.
+- The last column below lists its other wrong values. It omits versions that the built-in dissector does not know, and
+  messages that it marks as malformed or partly undecoded, such as old versions of JoinGroup and SyncGroup.
+
+Scripts that do not select fields by name may need changes:
 
 - In JSON and PDML, fields are in subtrees: `kafka.api_key` is below `kafka.request_header`. Ask for it with
   `tshark -T json -e kafka.api_key`, or with `jq '.. | ."kafka.api_key"? // empty'`, which finds it in both. Instead of
   `-j kafka`, use `-J kafka`, which has the subtrees.
-- With Wireshark 4.0, `-T ek` repeats more keys than with the built-in dissector: a field has one for each kind of
-  subtree that it is in. Ask for it with `-e`.
+- With Wireshark 4.0, `-T ek` repeats more keys than with the built-in dissector: a field gets one for each kind of
+  subtree that contains it. Select it with `-e`.
 - `tshark -V` and the labels in PDML have Kafka's names: `Name: orders` was `Topic Name: orders`.
 - The Info column does not begin with `Kafka`, as the Protocol column says that.
-- Bodies of HTTP that a schema registry marks as its own JSON are dissected as JSON. They were `media`.
+- HTTP bodies with a schema registry's content type are dissected as JSON instead of `media`.
 - `tshark -D` has one more interface, Kafka log directory. Choose interfaces by name, as numbers can change.
 
-| name | what it is | prefer | wrong in the built-in dissector |
+| Name | Meaning | Preferred name | Wrong in the built-in dissector |
 | --- | --- | --- | --- |
 '''
 
