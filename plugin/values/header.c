@@ -214,7 +214,7 @@ is_probable(uint32_t id)
 {
     int64_t highest = kafka_schemas_highest_id();
 
-    return highest > 0 ? id <= highest + NEWER_IDS : id <= UINT8_MAX;
+    return highest > 0 ? (int64_t)id - NEWER_IDS <= highest : id <= UINT8_MAX;
 }
 
 /* Other data begins with zeros, too: a single number of 8 bytes, or text behind its length. */
