@@ -9,20 +9,26 @@ import signal
 
 from lab.processes import Failure, Service, read, wait_until
 
-STATISTICS = re.compile(r'(\d+) packets captured, (\d+) packets received by filter, (\d+) packets dropped')
+STATISTICS = re.compile(r'(\d+) packets? captured, (\d+) packets? received by filter, (\d+) packets? dropped')
 LIMIT = 10              # seconds in which all that was sent is to be in the file
 
 
-def complete(tcpdump):
-    """Asks tcpdump for its counts: is all that its filter let through in the file? On loopback the kernel may count a
-    packet twice, as it leaves and as it arrives; the file has it once."""
+def counts(tcpdump):
+    """Asks tcpdump how many packets it has captured and received."""
     before = len(STATISTICS.findall(read(tcpdump.log)))
     tcpdump.process.send_signal(signal.SIGUSR1)
     wait_until(lambda: len(STATISTICS.findall(read(tcpdump.log))) > before, LIMIT, 'statistics of tcpdump', tcpdump.log)
     captured, received, dropped = map(int, STATISTICS.findall(read(tcpdump.log))[-1])
     if dropped:
         raise Failure('tcpdump has dropped %d packets' % dropped)
-    return received in (captured, 2 * captured)
+    return captured, received
+
+
+def complete(tcpdump, at_start):
+    """Is all that the filter let through in the file? On loopback the kernel may count a packet twice, as it leaves and
+    as it arrives; the file has it once. The counts `at_start` include other traffic from before the filter was set."""
+    captured, received = counts(tcpdump)
+    return any(received - base[1] == times * (captured - base[0]) for base in ((0, 0), at_start) for times in (1, 2))
 
 
 @contextlib.contextmanager
@@ -33,5 +39,6 @@ def recording(path, packet_filter, log, bulk=False):
     if os.geteuid() == 0:
         command += ['-Z', 'root']
     with Service(command + [packet_filter], log, ready='listening on') as tcpdump:
+        at_start = counts(tcpdump)
         yield
-        wait_until(lambda: complete(tcpdump), LIMIT, 'all packets in the file', log)
+        wait_until(lambda: complete(tcpdump, at_start), LIMIT, 'all packets in the file', log)
