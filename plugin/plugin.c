@@ -73,10 +73,10 @@ plugin_describe(void)
 static kafka_pref_bool desegment = true;
 static kafka_pref_bool deprecated_reassemble = true;
 
-static int
-dissect_kafka(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
+static void
+apply_preferences(void)
 {
-    return kafka_dissect_stream(tvb, pinfo, tree, desegment && deprecated_reassemble, data);
+    kafka_set_desegment(desegment && deprecated_reassemble);
 }
 
 static void
@@ -90,6 +90,11 @@ register_preferences(void)
                                    "option, you must also enable \"Allow subdissector to reassemble TCP streams\" "
                                    "in the TCP protocol settings",
                                    &desegment);
+    prefs_register_bool_preference(module, "headers_only", "Skip records, read headers only",
+                                   "For large files and live captures: messages are not reassembled, and their records "
+                                   "are skipped. Counts, lag, errors and response times stay the same; keys and values "
+                                   "are not shown, and CRCs are not validated",
+                                   &kafka_headers_only);
     prefs_register_uint_preference(module, "max_message_size", "Maximum request size (bytes)",
                                    "A larger size in front of a request is treated as malformed. Set this to the "
                                    "broker's socket.request.max.bytes, or above", 10, &kafka_max_size);
@@ -197,7 +202,8 @@ register_kafka(void)
     kafka_register_log_packet();
     kafka_add_builtin_value_names();
     register_statistics();
-    kafka_register_ports(dissect_kafka);
+    kafka_register_ports(kafka_dissect_stream);
+    register_init_routine(apply_preferences);
     kafka_register_frames();
     register_preferences();
     register_deprecated_preferences();

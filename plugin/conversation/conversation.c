@@ -10,10 +10,10 @@
 #include <epan/proto_data.h>
 
 #include "wireshark/builtin.h"
+#include "wireshark/tcp_preferences.h"
 
 #define FIRST_RESERVED_ID 0x7ffffff0 /* the Java client uses correlation IDs from here on for SASL requests (KIP-368) */
-#define ORDINAL_KEY       0             /* packet data: is next_ordinal that of this packet? */
-/* Frame data in file scope: the exchanges of its messages, those of requests under the next key. 1 is stream.c's. */
+/* Frame data in file scope: the exchanges of its messages, those of requests under the next key. */
 #define FIRST_KEY         2             /* that of the first message */
 #define OTHERS_KEY        4             /* and of all others: an array */
 #define MOST_TRIED        16            /* requests with the same correlation ID that a response is compared with */
@@ -76,19 +76,11 @@ kafka_set_server(kafka_conversation *conversation, const packet_info *pinfo, boo
     copy_address_wmem(wmem_file_scope(), &conversation->server, receiver ? &pinfo->dst : &pinfo->src);
 }
 
-kafka_flow *
-kafka_flow_of(kafka_conversation *conversation, const packet_info *pinfo)
+unsigned
+kafka_direction_index(const packet_info *pinfo)
 {
-    bool upward = pinfo->srcport != pinfo->destport ? pinfo->srcport < pinfo->destport
-                                                    : cmp_address(&pinfo->src, &pinfo->dst) < 0;
-
-    return &conversation->flows[upward];
-}
-
-bool
-kafka_is_new_flow(const kafka_flow *flow)
-{
-    return flow->begin == flow->end && flow->end == flow->behind_proxy_header;
+    return pinfo->srcport != pinfo->destport ? pinfo->srcport < pinfo->destport
+                                             : cmp_address(&pinfo->src, &pinfo->dst) < 0;
 }
 
 /* --------------------------------------------------------------------------------------- requests and responses */
@@ -319,34 +311,22 @@ kafka_response_guessed(packet_info *pinfo, unsigned ordinal, int16_t api_key, in
 const char *
 kafka_missing_request(const kafka_conversation *conversation)
 {
-    return conversation->has_gap ? "Request not captured, or out of order: then the TCP preference \"Reassemble "
-                                   "out-of-order segments\" finds it"
-                                 : "Request not captured";
+    const kafka_capture_faults *faults = conversation->faults;
+
+    /* That preference stalls a direction at a segment that is missing for good. */
+    if (faults[0].late.bytes + faults[1].late.bytes == 0 || faults[0].missing.bytes + faults[1].missing.bytes > 0 ||
+        kafka_tcp_preferences.reassembles_out_of_order)
+        return "Request not captured";
+    return "Request not captured, or out of order: then the TCP preference \"Reassemble out-of-order segments\" "
+           "finds it";
 }
 
 static unsigned next_ordinal;
-static uint32_t numbered_frame;         /* the last one that began with layer 1 */
 
-/*
- * Layer 1 of Kafka's begins a packet, but where Wireshark's number of it, a byte, begins again; or where the built-in
- * dissector had the packet before: then packet data tells.
- */
 void
-kafka_begin_layer(packet_info *pinfo)
+kafka_set_ordinal(unsigned ordinal)
 {
-    if (pinfo->curr_proto_layer_num <= 1 && wmem_list_count(pinfo->layers) <= UINT8_MAX)
-        numbered_frame = pinfo->num;
-    else if (numbered_frame == pinfo->num || p_get_proto_data(pinfo->pool, pinfo, proto_kafkashark, ORDINAL_KEY))
-        return;
-    else
-        p_add_proto_data(pinfo->pool, pinfo, proto_kafkashark, ORDINAL_KEY, &next_ordinal);
-    next_ordinal = 0;
-}
-
-unsigned
-kafka_ordinal(void)
-{
-    return next_ordinal;
+    next_ordinal = ordinal;
 }
 
 unsigned

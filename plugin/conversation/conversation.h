@@ -87,32 +87,6 @@ typedef enum {
     KAFKA_FRAMING_LEGACY                /* Kafka 0.7 */
 } kafka_framing;
 
-/** Is it known where the next message of a direction begins? See stream.h. */
-typedef enum {
-    KAFKA_SEEKING,                      /* no */
-    KAFKA_TENTATIVE,                    /* probably: nothing has contradicted it yet */
-    KAFKA_ALIGNED                       /* yes */
-} kafka_alignment;
-
-/** The search for a message that may begin at some place. Offsets count from there. */
-typedef struct {
-    bool is_likely;                     /* a segment begins there, or the message before it ends there */
-    unsigned waits;                     /* how many segments were waited for */
-    uint32_t seen;                      /* how many bytes were there when more was waited for */
-    uint32_t segment;                   /* where a later segment begins, maybe with a message; 0: none */
-    uint32_t scanned;                   /* no other message begins before this */
-} kafka_search;
-
-/** One direction of a connection: where its messages begin, as TCP sequence numbers. See stream.h. */
-typedef struct {
-    kafka_alignment alignment;
-    uint32_t begin;                     /* of the last message, or of the one that is sought */
-    uint32_t end;                       /* of the last message, where the next one begins */
-    kafka_search search;                /* for the message at `begin` */
-    bool is_text;                       /* it is no Kafka at all: see stream/other_protocols.h */
-    uint32_t behind_proxy_header;       /* where Kafka begins behind a header of the PROXY protocol; 0: there is none */
-} kafka_flow;
-
 /** The state of the SASL exchange on the first pass: see sasl.h. */
 typedef struct {
     const char *mechanism;
@@ -137,9 +111,9 @@ typedef struct kafka_conversation {
     int64_t last_response_time;         /* in ns: see summary/time_parts.h */
     unsigned last_response_number;
     kafka_sasl_state sasl;
-    kafka_flow flows[2];
-    kafka_capture_faults faults[2];     /* indexed like `flows` */
-    bool has_gap;                       /* were bytes of the stream missing, at least at the time? */
+    struct kafka_direction *directions; /* two, by kafka_direction_index(): see stream/direction.h */
+    uint32_t held_since[2];             /* first pass: the frame where an unfinished message begins; 0: none */
+    kafka_capture_faults faults[2];     /* indexed like `directions` */
     bool sure_of_server;                /* is the server known? */
     uint32_t server_port;
     address server;
@@ -154,11 +128,8 @@ bool kafka_to_server(const kafka_conversation *conversation, const packet_info *
 /** Sets the server: the packet's destination if `receiver`, else its source. */
 void kafka_set_server(kafka_conversation *conversation, const packet_info *pinfo, bool receiver);
 
-/** The direction of the packet. */
-kafka_flow *kafka_flow_of(kafka_conversation *conversation, const packet_info *pinfo);
-
-/** Has nothing of this direction been dissected as Kafka yet? */
-bool kafka_is_new_flow(const kafka_flow *flow);
+/** The direction of the packet in its connection: 0 or 1. */
+unsigned kafka_direction_index(const packet_info *pinfo);
 
 /**
  * Remembers a request that is message number `ordinal` of its frame (from 0). On later passes, returns the exchange of
@@ -208,14 +179,11 @@ void kafka_keep_exchange(packet_info *pinfo, unsigned ordinal, bool is_request, 
 kafka_exchange *kafka_response_guessed(packet_info *pinfo, unsigned ordinal, int16_t api_key, int16_t api_version,
                                        int32_t correlation_id);
 
-/** To be called for each part of a frame that Kafka's dissector gets: TCP and TLS may have several. */
-void kafka_begin_layer(packet_info *pinfo);
+/** Sets what kafka_next_ordinal() returns next. */
+void kafka_set_ordinal(unsigned ordinal);
 
 /** The number of the message in its frame; each call returns the next one, from 0. */
 unsigned kafka_next_ordinal(void);
-
-/** What kafka_next_ordinal() will return. */
-unsigned kafka_ordinal(void);
 
 /** Keeps a text in file scope, once however often it is said. */
 const char *kafka_keep_text(const char *text);

@@ -11,13 +11,14 @@
 
 #include "apis.h"
 #include "messages.h"
+#include "types/omissions.h"
 #include "types/reader.h"
 #include "types/text.h"
 #include "wireshark/compat.h"
 
-/* Bytes of the largest message that all known responses are tried on: whole, and as far as it is there. */
-#define WHOLE_SIZE 65536
+/* Bytes of the largest message that all known responses are tried on, as far as it is there. */
 #define BEGUN_SIZE 1048576
+#define MIN_BEGINNING 64                /* bytes of a request that is not whole, to be sure of it */
 #define LONGEST_CLIENT 1000             /* bytes of a client id that is credible */
 
 unsigned kafka_max_size = 100 * 1024 * 1024;    /* a broker's default of socket.request.max.bytes */
@@ -116,7 +117,7 @@ begin_trial(kafka_reader *r, tvbuff_t *tvb, packet_info *pinfo, uint32_t offset,
     if (left < KAFKA_SIZE_LENGTH + least)
         return KAFKA_FITS_TOO_SHORT;
     r->offset = offset + KAFKA_SIZE_LENGTH;
-    r->end = r->offset + size;
+    r->end = r->offset + kafka_kept_length(tvb, r->offset, size);
     r->captured = MIN(r->captured, r->end);
     r->quiet = true;
     r->knows_all_tags = true;
@@ -210,6 +211,32 @@ kafka_surely_request(tvbuff_t *tvb, packet_info *pinfo, bool must_name)
            tvb_get_ntohil(tvb, KAFKA_SIZE_LENGTH + 4) >= 0;
 }
 
+bool
+kafka_surely_begins_request(tvbuff_t *tvb, packet_info *pinfo)
+{
+    names named;
+
+    return tvb_reported_length(tvb) >= MIN_BEGINNING && try_request(tvb, pinfo, 0, &named) == KAFKA_FITS_SO_FAR &&
+           (named.client || named.topic) && tvb_get_ntohil(tvb, KAFKA_SIZE_LENGTH + 4) >= 0;
+}
+
+kafka_fit
+kafka_fit_newer_response(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, int16_t api_key, int16_t api_version)
+{
+    const kafka_api *api = kafka_api_of(api_key);
+    kafka_reader r;
+    names named;
+    kafka_fit fit = begin_trial(&r, tvb, pinfo, offset, KAFKA_RESPONSE_FIXED);
+
+    if (fit != KAFKA_FITS)
+        return fit;
+    if (!api || !kafka_has_version(api->response, api_version))
+        return KAFKA_FITS_SO_FAR;
+    r.knows_all_tags = false;
+    r.listening = 0;
+    return try_message(&r, &kafka_response_header, api->response, api_version, &named);
+}
+
 static kafka_fit
 try_response(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, const kafka_message *response, int16_t version)
 {
@@ -285,6 +312,6 @@ kafka_could_be_response(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset)
 bool
 kafka_guess_response(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, int16_t *api_key, int16_t *api_version)
 {
-    return is_worth_trials(tvb, offset, WHOLE_SIZE) &&
+    return is_worth_trials(tvb, offset, KAFKA_MAX_GUESSED_SIZE) &&
            count_responses(tvb, pinfo, offset, KAFKA_FITS, 2, api_key, api_version) == 1;
 }

@@ -19,6 +19,8 @@
  * codes that exist, and a client id that is text.
  */
 
+#define KAFKA_MAX_GUESSED_SIZE 65536    /* of a response whose API is determined without its request */
+
 typedef enum {
     KAFKA_FITS_NOT,                     /* something contradicts it */
     KAFKA_FITS_TOO_SHORT,               /* nothing contradicts it, but there are too few bytes to tell */
@@ -38,6 +40,16 @@ kafka_fit kafka_fit_request(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset);
  * a connection, may do without, unless `must_name`.
  */
 bool kafka_surely_request(tvbuff_t *tvb, packet_info *pinfo, bool must_name);
+
+/** The same of a request that continues after `tvb`. It must name its client or a topic, and enough of it must fit. */
+bool kafka_surely_begins_request(tvbuff_t *tvb, packet_info *pinfo);
+
+/**
+ * Like kafka_fit_response(), for bytes with the correlation ID of that request, from a broker that may be newer than the
+ * schemas: unknown error codes and tagged fields are accepted, and any content if the API or the version is unknown.
+ */
+kafka_fit kafka_fit_newer_response(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, int16_t api_key,
+                                   int16_t api_version);
 
 /**
  * Is this the response to a request of an API, in its version or in that in

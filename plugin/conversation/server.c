@@ -21,7 +21,7 @@ port_decides(uint32_t port, const packet_info *pinfo)
 static uint32_t
 port_of_syn(packet_info *pinfo)
 {
-    return proto_is_frame_protocol(pinfo->layers, "tcp") ? get_tcp_conversation_data(NULL, pinfo)->server_port : 0;
+    return pinfo->ptype == PT_TCP ? get_tcp_conversation_data(NULL, pinfo)->server_port : 0;
 }
 
 static void

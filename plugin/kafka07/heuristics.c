@@ -96,10 +96,12 @@ kafka_legacy_request_fits(tvbuff_t *tvb, packet_info *pinfo)
            fits(tvb, pinfo, kafka_legacy_apis[type].request, handle_request_role, &found) && found.topics > 0;
 }
 
-static bool
-has_known_error(tvbuff_t *tvb)
+bool
+kafka_legacy_response_header_at(tvbuff_t *tvb, uint32_t offset)
 {
-    return try_val_to_str_ext((uint32_t)tvb_get_ntohis(tvb, KAFKA_LEGACY_LENGTH), &kafka_legacy_error_values) != NULL;
+    return tvb_captured_length(tvb) - offset >= KAFKA_LEGACY_HEADER &&
+           try_val_to_str_ext((uint32_t)tvb_get_ntohis(tvb, (int)offset + KAFKA_LEGACY_LENGTH),
+                              &kafka_legacy_error_values) != NULL;
 }
 
 /* The API whose response this is, if there is exactly one. */
@@ -108,7 +110,7 @@ only_api(tvbuff_t *tvb, packet_info *pinfo, findings *found)
 {
     const kafka_api *only = NULL;
 
-    if (!is_whole(tvb) || !has_known_error(tvb))
+    if (!is_whole(tvb) || !kafka_legacy_response_header_at(tvb, 0))
         return NULL;
     for (unsigned i = 0; i < kafka_legacy_api_count; i++) {
         const kafka_api *api = &kafka_legacy_apis[i];

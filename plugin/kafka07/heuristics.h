@@ -25,7 +25,10 @@ bool kafka_legacy_request_fits(tvbuff_t *tvb, packet_info *pinfo);
  */
 bool kafka_legacy_response_fits(tvbuff_t *tvb, packet_info *pinfo);
 
-/** Is there a complete message at `offset`, according to the two functions above? */
+/** Is there the header of a response at `offset`, with a known error code? */
+bool kafka_legacy_response_header_at(tvbuff_t *tvb, uint32_t offset);
+
+/** Is there a complete message at `offset`, a request or a response that fits? */
 bool kafka_legacy_message_at(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset);
 
 /**

@@ -15,6 +15,7 @@
 #include "message/info_column.h"
 #include "message/request_response.h"
 #include "message/tap.h"
+#include "message/transport_fields.h"
 #include "message_set.h"
 #include "messages.h"
 #include "summary/builder.h"
@@ -393,6 +394,7 @@ kafka_legacy_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree
     FINALLY {
         kafka_end_message_summary(&m.builder, &m.reader, m.tree);
         show_summary(&m);
+        kafka_show_transport(tvb, pinfo, m.tree, transport);
         if (!PINFO_FD_VISITED(pinfo) && kafka_analysis_is_active())
             kafka_analyze_message(pinfo, &m.builder.summary);
         if (kafka_is_tapped())

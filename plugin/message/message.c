@@ -23,7 +23,9 @@
 #include "request_response.h"
 #include "summary/time_parts.h"
 #include "tap.h"
+#include "transport_fields.h"
 #include "types/fields.h"
+#include "types/omissions.h"
 #include "types/reader.h"
 #include "types/references.h"
 #include "wireshark/builtin.h"
@@ -83,7 +85,7 @@ show_body(kafka_dissection *m, const kafka_api *api, int16_t version)
     if (known != version)
         kafka_add_expert_info(m->tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_FALLBACK,
                               "The broker does not support %s v%d and responds in v%d", api->name, version, known);
-    m->info.has_records = body->has_records;
+    m->info.has_records = body->has_records && !m->builder.summary.incomplete;   /* or "no records" may be wrong */
     r->is_produced = m->is_request;
     r->assigned_offset = KAFKA_NO_OFFSET;
     r->listeners = kafka_message_listeners(api);
@@ -300,7 +302,7 @@ show_message(kafka_dissection *m)
     int32_t size = (int32_t)pntoh32(kafka_bytes_at(&m->reader, 0, KAFKA_SIZE_LENGTH));
 
     show_size(m);
-    if (size < 0 || (uint32_t)size != m->reader.end - KAFKA_SIZE_LENGTH)        /* see stream/alignment.h */
+    if (size < 0 || (uint32_t)size != kafka_wire_offset(m->reader.tvb, m->reader.end) - KAFKA_SIZE_LENGTH)
         show_bad_size(m, size);
     else if (is_token(m))
         show_token(m);
@@ -441,11 +443,12 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
     TRY {
         show_message(&m);
     }
-    CATCH(DissectorError) {             /* tcp_dissect_pdus() handles the other exceptions */
+    CATCH(DissectorError) {             /* the caller handles the other exceptions */
         kafka_show_exception(tvb, pinfo, tree, EXCEPT_CODE, GET_MESSAGE);
     }
     FINALLY {
         end_message(&m);
+        kafka_show_transport(tvb, pinfo, m.tree, transport);
     }
     ENDTRY;
     return (int)tvb_captured_length(tvb);
@@ -455,6 +458,7 @@ void
 kafka_register_message(void)
 {
     kafka_register_links();
+    kafka_register_transport_fields();
     kafka_adopt_fields(proto_kafka, fields, array_length(fields));
     proto_register_subtree_array(trees, array_length(trees));
     kafka_register_message_roles();

@@ -208,10 +208,11 @@ peek_wire_length(kafka_reader *r, proto_tree *tree, int hf, int32_t *length, uin
 static void
 report_records(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value)
 {
-    if (r->summary)
-        kafka_summarize_records(r->summary, kafka_count_records(r, value->offset, (uint32_t)MAX(value->length, 0),
-                                                                &(int64_t){ 0 }));
-    kafka_field_read(r, tree, role, value);
+    uint32_t length = (uint32_t)MAX(value->length, 0);
+
+    if (r->summary && !kafka_hides_batches(r->tvb, value->offset + length))
+        kafka_summarize_records(r->summary, kafka_count_records(r, value->offset, length, &(int64_t){ 0 }));
+    kafka_report_role(r, tree, role, value);
 }
 
 static void

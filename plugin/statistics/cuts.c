@@ -22,18 +22,15 @@
 
 /* One direction of a connection, and the last frame of it that has data. */
 typedef struct {
-    const kafka_flow *flow;
     char *connection;
-    uint32_t begin;             /* of the message at hand, as in `flow` */
-    uint32_t from;              /* the frame where it begins */
+    uint32_t from;              /* the frame where the unfinished message begins; 0: there is none */
     uint32_t before;            /* the frame where the one begins that ends in the last frame */
     uint32_t last;              /* the last frame */
-    uint32_t end;               /* the sequence number behind it */
     uint32_t late;              /* the first frame if the connection began earlier; 0: a message has ended since */
 } direction;
 
 struct kafka_cuts {
-    GHashTable *directions;     /* kafka_flow -> direction */
+    GHashTable *directions;     /* its kafka_conversation.held_since -> direction */
 };
 
 static void
@@ -62,13 +59,12 @@ kafka_format_connection(packet_info *pinfo, bool is_request)
 static direction *
 direction_of(kafka_cuts *cuts, packet_info *pinfo, kafka_conversation *conversation)
 {
-    const kafka_flow *flow = kafka_flow_of(conversation, pinfo);
+    const uint32_t *flow = &conversation->held_since[kafka_direction_index(pinfo)];
     direction *d = (direction *)g_hash_table_lookup(cuts->directions, flow);
 
     if (!d) {
         const struct tcp_analysis *tcp = get_tcp_conversation_data(NULL, pinfo);
         d = g_new0(direction, 1);
-        d->flow = flow;
         d->connection = kafka_format_connection(pinfo, kafka_to_server(conversation, pinfo));
         d->late = tcp->server_port == 0 ? pinfo->num : 0; /* TCP knows the server by the SYN */
         g_hash_table_insert(cuts->directions, (void *)flow, d);
@@ -80,7 +76,7 @@ direction_of(kafka_cuts *cuts, packet_info *pinfo, kafka_conversation *conversat
 static bool
 is_whole(const direction *d)
 {
-    return d->end == d->flow->end;
+    return d->from == 0;
 }
 
 static tap_packet_status
@@ -96,14 +92,8 @@ add_segment(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
         return TAP_PACKET_DONT_REDRAW;
 
     direction *d = direction_of(cuts, pinfo, conversation);
-    bool goes_on = d->last != 0 && !is_whole(d);
-    uint32_t end = tcp->th_seq + tcp->th_seglen;
-    d->before = goes_on ? d->from : pinfo->num;
-    if (!goes_on || d->begin != d->flow->begin)
-        d->from = pinfo->num;
-    d->begin = d->flow->begin;
-    if (d->last == 0 || (int32_t)(end - d->end) > 0)
-        d->end = end;
+    d->before = is_whole(d) ? pinfo->num : d->from;
+    d->from = conversation->held_since[kafka_direction_index(pinfo)];
     d->last = pinfo->num;
     return TAP_PACKET_DONT_REDRAW;
 }
@@ -129,7 +119,7 @@ kafka_begin_cuts(void)
 uint32_t
 kafka_cut_message(kafka_cuts *cuts, packet_info *pinfo)
 {
-    const kafka_flow *flow = kafka_flow_of(kafka_conversation_of(pinfo), pinfo);
+    const uint32_t *flow = &kafka_conversation_of(pinfo)->held_since[kafka_direction_index(pinfo)];
     direction *d = (direction *)g_hash_table_lookup(cuts->directions, flow);
 
     if (!d)

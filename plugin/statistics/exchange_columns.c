@@ -12,6 +12,7 @@
 #include "cells.h"
 #include "cluster/groups.h"
 #include "conversation/apis.h"
+#include "message/transport_fields.h"
 
 /* Defines the getter of a column, which appends the cell of `row` to `line`. */
 #define GETTER(name) static void get_##name(GString *line, const kafka_exchange_row *row)
@@ -158,6 +159,16 @@ GETTER(rebalance)
     kafka_put_number(line, generation, generation > 0);
 }
 
+GETTER(second_leg)
+{
+    kafka_put_number(line, 1, row->is_second_leg);
+}
+
+GETTER(incomplete)
+{
+    g_string_append(line, kafka_incomplete_name(row->incomplete));
+}
+
 #define COLUMN(name) { #name, get_##name }
 
 /* New columns go at the end: see docs/compatibility.md. */
@@ -173,7 +184,7 @@ static const struct {
     COLUMN(request_bytes), COLUMN(response_bytes),   COLUMN(request_frame),  COLUMN(response_frame),
     COLUMN(unpaired),      COLUMN(send_ms),          COLUMN(queue_ms),       COLUMN(broker_ms),
     COLUMN(receive_ms),    COLUMN(client_software),  COLUMN(topic_records),  COLUMN(topic_bytes),
-    COLUMN(topic_lag),     COLUMN(rebalance),
+    COLUMN(topic_lag),     COLUMN(rebalance),        COLUMN(second_leg),     COLUMN(incomplete),
 };
 
 void

@@ -127,6 +127,8 @@ kafka_add_to_exchange_row(kafka_exchange_row *row, packet_info *pinfo, const kaf
         if (!at->is_forwarded)
             add_error(row, at->code);
     row->correlation_id = message->correlation_id;
+    row->incomplete = row->incomplete ? row->incomplete : message->incomplete;
+    row->is_second_leg = message->is_second_leg;
     row->software = message->conversation->software;
     if (message->is_request) {
         row->request_bytes = message->size;

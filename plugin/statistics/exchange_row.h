@@ -48,6 +48,8 @@ typedef struct {
     int32_t correlation_id;
     int64_t records, throttle_ms, request_bytes, response_bytes;
     int64_t times[KAFKA_TIME_PARTS];
+    kafka_incomplete incomplete; /* of the request, or else of the response */
+    bool is_second_leg;
     bool is_selected; /* by the filter */
 } kafka_exchange_row;
 

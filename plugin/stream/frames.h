@@ -1,5 +1,5 @@
 /* frames.h
- * A postdissector for the segments that TCP does not pass on: SYN, FIN, RST and bare ACKs
+ * A postdissector for the segments that TCP does not pass on, and for the end of the capture
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -7,7 +7,7 @@
 #ifndef KAFKA_STREAM_FRAMES_H
 #define KAFKA_STREAM_FRAMES_H
 
-/** Registers the postdissector. */
+/** Registers the postdissector. Called after the analysis is registered, so that it ends before the analysis does. */
 void kafka_register_frames(void);
 
 #endif

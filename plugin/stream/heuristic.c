@@ -15,14 +15,14 @@
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
 
-/* Are these requests, up to the end of the segment, the first of them whole and beyond doubt? */
+/* Are these requests, up to the end of the segment, the first of them beyond doubt? */
 static bool
 are_requests(tvbuff_t *tvb, packet_info *pinfo)
 {
     uint32_t length = tvb_captured_length(tvb);
 
     if (!kafka_surely_request(tvb, pinfo, false))
-        return false;
+        return kafka_surely_begins_request(tvb, pinfo);
 
     uint32_t offset = KAFKA_SIZE_LENGTH + tvb_get_ntohl(tvb, 0);
     while (offset < length && length - offset >= KAFKA_SIZE_LENGTH + KAFKA_REQUEST_FIXED) {
@@ -34,12 +34,54 @@ are_requests(tvbuff_t *tvb, packet_info *pinfo)
     return true;
 }
 
+/* The connection is Kafka's from this sequence number on. */
+static void
+adopt(kafka_direction *direction, packet_info *pinfo, uint32_t sequence)
+{
+    if (sequence != direction->tcp->base_seq + 1)
+        direction->has_syn = direction->peer->has_syn = false;          /* earlier bytes have passed unseen */
+    direction->content = KAFKA_CONTENT_KAFKA;
+    conversation_set_dissector_from_frame_number(find_or_create_conversation(pinfo), pinfo->num, kafka_handle());
+}
+
+/* Is the connection left to heuristics, ours among them, and has none but that of SMPP claimed it? */
+static bool
+is_unassigned(packet_info *pinfo)
+{
+    dissector_table_t ports = find_dissector_table("tcp.port");
+    dissector_handle_t owner = conversation_get_dissector(find_or_create_conversation(pinfo), pinfo->num);
+
+    return !dissector_get_uint_handle(ports, pinfo->destport) && !dissector_is_uint_changed(ports, pinfo->destport) &&
+           !dissector_get_uint_handle(ports, pinfo->srcport) &&
+           (!owner || dissector_handle_get_protocol_index(owner) == proto_get_id_by_filter_name("smpp")) &&
+           find_heur_dissector_by_unique_short_name("kafka_tcp")->enabled;
+}
+
+kafka_direction *
+kafka_recognize_segment(packet_info *pinfo, const kafka_tcp_segment *segment)
+{
+    if (segment->captured < KAFKA_SIZE_LENGTH + KAFKA_REQUEST_FIXED || segment->flags & (TH_SYN | TH_RST) ||
+        !kafka_api_of((int16_t)pntoh16(segment->payload + KAFKA_SIZE_LENGTH)) || !kafka_plugin_is_chosen() ||
+        !is_unassigned(pinfo))
+        return NULL;
+
+    tvbuff_t *tvb = tvb_new_real_data(segment->payload, segment->captured, (int)segment->length);
+    kafka_direction *direction = are_requests(tvb, pinfo) ? kafka_direction_of(kafka_conversation_of(pinfo), pinfo) : NULL;
+    tvb_free(tvb);
+    if (direction && direction->tcp)
+        adopt(direction, pinfo, segment->sequence);
+    return direction;
+}
+
 static kafka_heuristic_result
 find_in_tcp(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
-    if (!kafka_plugin_is_chosen() || !are_requests(tvb, pinfo))
+    if (!kafka_plugin_is_chosen() || pinfo->flags.in_error_pkt || !are_requests(tvb, pinfo))
         return false;
-    conversation_set_dissector_from_frame_number(find_or_create_conversation(pinfo), pinfo->num, kafka_handle());
+
+    kafka_direction *direction = kafka_direction_of(kafka_conversation_of(pinfo), pinfo);
+    if (data && direction->tcp)
+        adopt(direction, pinfo, kafka_raw_sequence(direction, ((const struct tcpinfo *)data)->seq));
     kafka_dissect_inner(tvb, pinfo, tree, data);
     return true;
 }

@@ -7,9 +7,18 @@
 #ifndef KAFKA_STREAM_HEURISTIC_H
 #define KAFKA_STREAM_HEURISTIC_H
 
+#include "direction.h"
+#include "wireshark/tcp_segment.h"
+
+/**
+ * The heuristic kafka_tcp, for the postdissector. SMPP's heuristic takes many Kafka responses for its own, and then
+ * gets the whole connection. Returns the segment's direction, or NULL if it is no request.
+ */
+kafka_direction *kafka_recognize_segment(packet_info *pinfo, const kafka_tcp_segment *segment);
+
 /**
  * Registers the heuristics kafka_tcp and kafka_tls. A connection is Kafka's from
- * its first segment on that begins with a whole request of which a trial finds
+ * its first segment on that begins with a request, whole or not, of which a trial finds
  * nothing wrong (see conversation/heuristics.h), and that is followed by nothing but requests.
  * Registered last, they are tried before those of Wireshark's own dissectors.
  * Called once, when plugins hand off.

@@ -9,7 +9,6 @@
 #include <epan/dissectors/packet-tcp.h>
 #include <epan/exceptions.h>
 
-#include "alignment.h"
 #include "conversation/apis.h"
 #include "conversation/heuristics.h"
 #include "tls.h"
@@ -55,14 +54,13 @@ has_known_beginning(tvbuff_t *tvb)
 }
 
 bool
-kafka_is_text_protocol(kafka_flow *flow, tvbuff_t *tvb, packet_info *pinfo, uint32_t sequence)
+kafka_is_text_protocol(kafka_direction *direction, tvbuff_t *tvb, packet_info *pinfo, uint32_t sequence)
 {
-    if (PINFO_FD_VISITED(pinfo) || flow->is_text || !kafka_is_new_flow(flow))
-        return flow->is_text;
-    flow->is_text = tvb_captured_length(tvb) >= KAFKA_SIZE_LENGTH && is_text(tvb) &&
-                    kafka_impossible_size(tvb_get_ntohil(tvb, 0)) &&
-                    (has_known_beginning(tvb) || kafka_follows_syn(pinfo, sequence));
-    return flow->is_text;
+    if (!PINFO_FD_VISITED(pinfo) && direction->content == KAFKA_CONTENT_UNKNOWN &&
+        tvb_captured_length(tvb) >= KAFKA_SIZE_LENGTH && is_text(tvb) && kafka_impossible_size(tvb_get_ntohil(tvb, 0)) &&
+        (has_known_beginning(tvb) || kafka_follows_syn(direction, sequence)))
+        direction->content = KAFKA_CONTENT_TEXT;
+    return direction->content == KAFKA_CONTENT_TEXT;
 }
 
 /* The bytes of the PROXY protocol's header; 0 if there is none, more than there are if it is not whole. */
@@ -89,25 +87,24 @@ kafka_dissect_proxy_header(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, 
     volatile uint32_t length = data ? proxy_header_length(tvb) : 0;         /* is read behind TRY */
     heur_dtbl_entry_t *proxy =
         length > 0 && kafka_is_over_tcp(pinfo) ? find_heur_dissector_by_unique_short_name("proxy_tcp") : NULL;
-    kafka_flow *flow = proxy ? kafka_flow_of(kafka_conversation_of(pinfo), pinfo) : NULL;
+    kafka_direction *direction = proxy ? kafka_direction_of(kafka_conversation_of(pinfo), pinfo) : NULL;
 
-    if (!flow)
+    if (!direction || !direction->tcp)
         return 0;
 
+    bool is_new = direction->content == KAFKA_CONTENT_UNKNOWN;
     if (length > tvb_captured_length(tvb)) {
-        if (!kafka_is_new_flow(flow) || !pinfo->can_desegment || tvb_captured_length(tvb) < tvb_reported_length(tvb))
+        if (!is_new || !pinfo->can_desegment || tvb_captured_length(tvb) < tvb_reported_length(tvb))
             return 0;
         pinfo->desegment_offset = 0;
         pinfo->desegment_len = DESEGMENT_ONE_MORE_SEGMENT;
         return tvb_reported_length(tvb);
     }
 
-    uint32_t behind = ((const struct tcpinfo *)data)->seq + length;
-    if (!PINFO_FD_VISITED(pinfo) && kafka_is_new_flow(flow)) {
-        flow->alignment = KAFKA_ALIGNED;
-        flow->begin = flow->end = flow->behind_proxy_header = behind;
-    }
-    if (flow->behind_proxy_header != behind)
+    uint32_t behind = kafka_raw_sequence(direction, ((const struct tcpinfo *)data)->seq) + length;
+    if (!PINFO_FD_VISITED(pinfo) && is_new)
+        direction->after_proxy_header = behind;
+    if (direction->after_proxy_header != behind)
         return 0;
 
     tvbuff_t *header = tvb_new_subset_length(tvb, 0, (int)length);

@@ -7,13 +7,13 @@
 #ifndef KAFKA_STREAM_OTHER_PROTOCOLS_H
 #define KAFKA_STREAM_OTHER_PROTOCOLS_H
 
-#include "conversation/conversation.h"
+#include "direction.h"
 
 /**
  * Is this direction of the connection a text protocol: HTTP, SSH, Redis? Decided by
  * its first bytes, which would be an impossible size. `sequence` is TCP's, of `tvb`.
  */
-bool kafka_is_text_protocol(kafka_flow *flow, tvbuff_t *tvb, packet_info *pinfo, uint32_t sequence);
+bool kafka_is_text_protocol(kafka_direction *direction, tvbuff_t *tvb, packet_info *pinfo, uint32_t sequence);
 
 /**
  * Hands the header that a load balancer puts before the first request to

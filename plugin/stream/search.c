@@ -174,9 +174,21 @@ fit_response(const stream *s, uint32_t offset, bool is_likely)
 
     if (!kafka_has_response_header(s->tvb, offset))
         return kafka_fit_size(s->tvb, offset, is_likely ? UINT32_MAX : CREDIBLE_SIZE);
-    if (kafka_waiting(s->conversation, tvb_get_ntohil(s->tvb, (int)offset + KAFKA_SIZE_LENGTH), can_answer, &here))
-        return here.fit == KAFKA_FITS_SO_FAR && !is_credible(s, offset, is_likely) ? KAFKA_FITS_TOO_SHORT : here.fit;
-    return fit_stray_response(s, offset, is_likely);
+    if (s->conversation->framing == KAFKA_FRAMING_LEGACY)       /* which has an error code, and no correlation ID */
+        return is_likely && kafka_legacy_response_header_at(s->tvb, offset) ? kafka_fit_size(s->tvb, offset, UINT32_MAX)
+                                                                            : KAFKA_FITS_NOT;
+
+    int32_t id = tvb_get_ntohil(s->tvb, (int)offset + KAFKA_SIZE_LENGTH);
+    if (!kafka_waiting(s->conversation, id, can_answer, &here) && is_likely) {
+        const kafka_exchange *request = kafka_waiting(s->conversation, id, NULL, NULL);
+        if (request && (id != 0 || s->conversation->answered == 0))
+            here.fit = kafka_end_by_size(s->tvb, offset) == tvb_reported_length(s->tvb)
+                           ? KAFKA_FITS
+                           : kafka_fit_newer_response(s->tvb, s->pinfo, offset, request->api_key, request->api_version);
+    }
+    if (here.fit == KAFKA_FITS_NOT)
+        return fit_stray_response(s, offset, is_likely);
+    return here.fit == KAFKA_FITS_SO_FAR && !is_credible(s, offset, is_likely) ? KAFKA_FITS_TOO_SHORT : here.fit;
 }
 
 /* The evidence for a message at `offset`. */
@@ -218,9 +230,10 @@ static kafka_beginning
 scan(const stream *s, uint32_t from)
 {
     kafka_beginning first = { tvb_reported_length(s->tvb), KAFKA_FITS_NOT };
+    const uint8_t *bytes = tvb_get_ptr(s->tvb, 0, (int)s->captured);
 
     for (uint32_t at = from; at < s->captured && may_read(s); at++) {
-        if (tvb_get_uint8(s->tvb, (int)at) > kafka_max_size >> 24)
+        if (bytes[at] > kafka_max_size >> 24)
             continue;                   /* most bytes of what is no size */
         kafka_fit fit = fit_message(s, at, false);
         if (fit >= KAFKA_FITS_SO_FAR)
@@ -314,4 +327,36 @@ kafka_find_message(kafka_conversation *conversation, tvbuff_t *tvb, packet_info 
     if (here.fit == KAFKA_FITS_NOT)
         here = later.fit == KAFKA_FITS_NOT || within.offset < later.offset ? within : later;
     return here;
+}
+
+void
+kafka_advance_search(kafka_search *search, uint32_t by, uint32_t length)
+{
+    *search = (kafka_search){ .is_likely = search->segment == by || by == length,
+                              .segment = search->segment > by ? search->segment - by : length - by,
+                              .scanned = search->scanned > by ? search->scanned - by : 0 };
+}
+
+bool
+kafka_has_credible_header(const kafka_conversation *conversation, tvbuff_t *tvb, uint32_t offset)
+{
+    return kafka_has_response_header(tvb, offset) &&
+           (tvb_get_ntohl(tvb, (int)offset + KAFKA_SIZE_LENGTH) != 0 || conversation->answered == 0);
+}
+
+bool
+kafka_begins_with_message(kafka_conversation *conversation, tvbuff_t *tvb, packet_info *pinfo)
+{
+    uint64_t read = 0;
+    const stream s = open_stream(conversation, tvb, pinfo, &read);
+    uint32_t header_end = KAFKA_SIZE_LENGTH + (s.has_requests ? KAFKA_REQUEST_FIXED : KAFKA_RESPONSE_FIXED);
+    place here = { &s, 0, KAFKA_FITS_NOT };
+
+    if (conversation->framing == KAFKA_FRAMING_LEGACY || s.captured < header_end ||
+        kafka_end_by_size(tvb, 0) > s.captured)
+        return false;
+
+    int32_t id = tvb_get_ntohil(tvb, (int)(header_end - sizeof id));
+    return id != 0 && (s.has_requests ? kafka_surely_request(tvb, pinfo, true)
+                                      : kafka_waiting(conversation, id, can_answer, &here) != NULL);
 }

@@ -1,148 +1,330 @@
 /* stream.c
- * Where messages begin in what TCP or TLS hands over
+ * From the bytes that TCP or TLS passes to messages
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
 #include "stream.h"
 
-#include <epan/dissectors/packet-tcp.h>
-#include <epan/proto_data.h>
-
-#include "alignment.h"
-#include "conversation/heuristics.h"
-#include "kafka07/heuristics.h"
-#include "kafka07/message.h"
-#include "message/info_column.h"
-#include "message/message.h"
+#include "backlog.h"
+#include "ciphertext.h"
+#include "heuristic.h"
+#include "legs.h"
+#include "order.h"
 #include "other_protocols.h"
+#include "records/common.h"
 #include "tls.h"
-#include "types/fields.h"
 #include "wireshark/builtin.h"
-#include "wireshark/compat.h"
-#include "wireshark/expert.h"
+#include "wireshark/tcp_preferences.h"
 
-#define PARTS_KEY 1                     /* among a frame's data in file scope; 0 is that of conversation.c */
+/* What the dissector has received of the current frame, for the postdissector. */
+static struct {
+    uint32_t frame;
+    kafka_direction *direction;
+    uint32_t new_bytes;
+    uint32_t end; /* sequence number */
+} passed;
 
-/* -------------------------------------------------------------------------------------- results of the first pass */
+static bool desegment;
 
-/*
- * Keeps a part that is not simply a message of the size before it with the frame, for later passes. `place` is its
- * sequence number, or inside TLS the number of the message in the frame.
- */
-static void
-keep_part(packet_info *pinfo, uint32_t place, kafka_part part)
+void
+kafka_set_desegment(bool is_on)
 {
-    wmem_tree_t *parts = (wmem_tree_t *)p_get_proto_data(wmem_file_scope(), pinfo, proto_kafkashark, PARTS_KEY);
+    desegment = is_on;
+}
 
-    if (!parts) {
-        parts = wmem_tree_new(wmem_file_scope());
-        p_add_proto_data(wmem_file_scope(), pinfo, proto_kafkashark, PARTS_KEY, parts);
+bool
+kafka_is_busy(const kafka_direction *direction)
+{
+    return (direction->inner && kafka_framer_is_busy(direction->inner)) ||
+           (direction->order && kafka_order_is_busy(direction));
+}
+
+static void
+release_request(kafka_call *call, kafka_direction *requests, int32_t correlation_id)
+{
+    if (call->is_releasing || !kafka_is_busy(requests) ||
+        kafka_waiting(requests->conversation, correlation_id, NULL, NULL))
+        return;
+    call->is_releasing = true;
+    if (requests->order)
+        kafka_order_release(requests, call, correlation_id);
+    if (requests->inner && kafka_framer_holds_request(requests->inner, correlation_id))
+        kafka_framer_flush(requests->inner, call, KAFKA_INCOMPLETE_UNDECRYPTED);
+    call->is_releasing = false;
+}
+
+kafka_call
+kafka_new_call(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, bool is_postdissector)
+{
+    kafka_call call = { pinfo, tree, tvb, .is_postdissector = is_postdissector, .release_request = release_request };
+
+    kafka_begin_call(&call);
+    return call;
+}
+
+static void
+flush_inner(kafka_call *call, kafka_direction *direction, kafka_incomplete reason)
+{
+    if (direction->inner)
+        kafka_framer_flush(direction->inner, call,
+                           direction->faults->undecrypted.bytes > 0 ? KAFKA_INCOMPLETE_UNDECRYPTED : reason);
+}
+
+void
+kafka_flush_connection(kafka_call *call, kafka_direction *direction, kafka_incomplete reason)
+{
+    if (direction->source_port == direction->conversation->server_port)
+        direction = direction->peer;
+    for (unsigned i = 0; i < 2; i++, direction = direction->peer) {
+        if (direction->order)
+            kafka_order_flush(direction, call, reason);
+        flush_inner(call, direction, reason);
     }
-    if (!wmem_tree_lookup32(parts, place))
-        wmem_tree_insert32(parts, place, wmem_memdup(wmem_file_scope(), &part, sizeof part));
-}
-
-/* ------------------------------------------------------------------------------------------------------------ parts */
-
-/* A segment that is dissected part by part. */
-typedef struct {
-    kafka_segment segment;
-    bool has_sequence;                  /* is it TCP's own, with sequence numbers? Not inside TLS. */
-    wmem_tree_t *parts;                 /* place -> kafka_part, on later passes; may be NULL */
-    kafka_part_kind kind;               /* of the part that is dissected now */
-} dissection;
-
-static kafka_part
-part_on_first_pass(dissection *d, tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, uint32_t place)
-{
-    kafka_part part = d->has_sequence ? kafka_next_part(&d->segment, tvb, pinfo, offset)
-                                      : kafka_part_of_any_size(&d->segment, tvb, pinfo, offset);
-
-    /* Inside TLS, continuation data is the same on each pass, and has no number of its own. */
-    if (part.kind != KAFKA_PART_MESSAGE && (d->has_sequence || part.kind != KAFKA_PART_CONTINUATION))
-        keep_part(pinfo, place, part);
-    return part;
-}
-
-/* What tcp_dissect_pdus wants: the length of the part at `offset`; 0 if the next segment is needed to tell. */
-static unsigned
-length_of_part(packet_info *pinfo, tvbuff_t *tvb, int offset, void *data)
-{
-    dissection *d = (dissection *)data;
-    uint32_t place = d->has_sequence ? d->segment.sequence + (uint32_t)offset : kafka_ordinal();
-    const kafka_part *kept = d->parts ? (const kafka_part *)wmem_tree_lookup32(d->parts, place) : NULL;
-    kafka_part part;
-
-    if (!PINFO_FD_VISITED(pinfo))
-        part = part_on_first_pass(d, tvb, pinfo, (uint32_t)offset, place);
-    else
-        part = kept ? *kept : kafka_part_of_any_size(&d->segment, tvb, pinfo, (uint32_t)offset);
-    d->kind = part.kind;
-    return part.length;
 }
 
 static void
-show_continuation(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
+ensure_started(kafka_direction *direction, uint32_t sequence)
 {
-    int captured = (int)tvb_captured_length(tvb);
-    proto_tree *subtree = proto_item_add_subtree(proto_tree_add_item(tree, proto_kafka, tvb, 0, captured, ENC_NA),
-                                                 ett_kafka);
+    if (direction->order)
+        return;
 
-    kafka_add_expert_info(subtree, pinfo, tvb, 0, 0, KAFKA_NO_BEGIN,
-                          "Continuation data (length %u), start of the message not captured", tvb_reported_length(tvb));
-    proto_tree_add_item(subtree, hf_kafka_undecoded, tvb, 0, captured, ENC_NA);
-    kafka_info_show(pinfo, "Continuation data");
+    bool reassembles_tcp = kafka_headers_only || (desegment && kafka_tcp_preferences.reassembles);
+    if (direction->after_proxy_header)
+        kafka_order_start(direction, direction->after_proxy_header, true, reassembles_tcp);
+    else
+        kafka_order_start(direction, direction->has_syn ? direction->tcp->base_seq + 1 : sequence, direction->has_syn,
+                          reassembles_tcp);
 }
 
-/* The first message that decodes in one of the framings decides for the connection. */
+/* -------------------------------------------------------------------------------------------------------- dissector */
+
+static kafka_chunk
+chunk_of(tvbuff_t *tvb, const packet_info *pinfo)
+{
+    uint32_t captured = tvb_captured_length(tvb);
+
+    return (kafka_chunk){ tvb_get_ptr(tvb, 0, (int)captured), captured, tvb_reported_length(tvb),
+                          kafka_arrival_of(pinfo) };
+}
+
+/* Asks the caller to reassemble a message that has begun in this call. Returns whether it did. */
 static bool
-is_legacy(kafka_conversation *conversation, tvbuff_t *tvb, packet_info *pinfo)
+ask_for_reassembly(kafka_call *call, const kafka_framer *framer)
 {
-    if (conversation->framing == KAFKA_FRAMING_UNKNOWN) {
-        if (kafka_fit_request(tvb, pinfo, 0) > KAFKA_FITS_TOO_SHORT)
-            conversation->framing = KAFKA_FRAMING_MODERN;
-        else if (kafka_legacy_request_fits(tvb, pinfo) || kafka_legacy_response_fits(tvb, pinfo))
-            conversation->framing = KAFKA_FRAMING_LEGACY;
-    }
-    return conversation->framing == KAFKA_FRAMING_LEGACY;
+    const kafka_assembly *open = framer->open;
+
+    if (!open || kafka_headers_only || !call->pinfo->can_desegment || !call->source || call->is_disordered ||
+        framer->alignment != KAFKA_ALIGNED || open->position < call->position ||
+        open->transport.first.frame != call->pinfo->num)
+        return false;
+    kafka_emit_reassembly(call, open->position, open->transport.size);
+    return true;
 }
 
-static int
-dissect_part(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
+/* Behind HTTP CONNECT or SOCKS, Kafka does not begin after the SYN. */
+static bool
+is_tunneled(const packet_info *pinfo)
 {
-    const dissection *d = (const dissection *)data;
-    kafka_conversation *conversation = d->segment.conversation;
-    kafka_arrival now = { pinfo->num, pinfo->abs_ts };
-    kafka_transport transport = { .first = now, .last = now, .size = tvb_reported_length(tvb) };
+    wmem_list_frame_t *below = wmem_list_frame_prev(wmem_list_tail(pinfo->layers));
 
-    if (d->kind == KAFKA_PART_CONTINUATION)
-        show_continuation(tvb, pinfo, tree);
-    else if (is_legacy(conversation, tvb, pinfo))
-        kafka_legacy_dissect_message(tvb, pinfo, tree, conversation, &transport);
-    else
-        kafka_dissect_message(tvb, pinfo, tree, conversation, &transport);
-    return (int)tvb_captured_length(tvb);
+    return GPOINTER_TO_INT(wmem_list_frame_data(below)) != proto_get_id_by_filter_name("tcp");
+}
+
+static void
+receive_from_tcp(kafka_call *call, const struct tcpinfo *tcp)
+{
+    kafka_direction *direction = call->direction;
+    const kafka_chunk chunk = chunk_of(call->source, call->pinfo);
+
+    if (direction->content == KAFKA_CONTENT_UNKNOWN) {
+        direction->content = KAFKA_CONTENT_KAFKA;
+        if (!direction->after_proxy_header && !kafka_follows_syn(direction, tcp->seq) && is_tunneled(call->pinfo))
+            direction->has_syn = direction->peer->has_syn = false;
+    }
+    ensure_started(direction, (uint32_t)call->position);
+    call->position = kafka_order_position(direction, (uint32_t)call->position);
+    if (tcp->is_reassembled && kafka_order_has_hole(direction))
+        call->source = NULL; /* TCP may combine late segments differently on a later pass */
+    if (direction->peer->order && tcp->flags & TH_ACK)
+        kafka_order_acknowledge(direction->peer, call, kafka_raw_sequence(direction->peer, tcp->lastackseq));
+    if (direction->content == KAFKA_CONTENT_KAFKA)
+        kafka_probe_ciphertext(direction, call->pinfo, (uint32_t)call->position, chunk.data, chunk.captured);
+
+    if (passed.frame != call->pinfo->num || passed.direction != direction)
+        passed.new_bytes = 0;
+    passed.frame = call->pinfo->num;
+    passed.direction = direction;
+    passed.new_bytes += kafka_order_add(direction, call, call->position, &chunk);
+    passed.end = (uint32_t)call->position + chunk.length;
+    if (!kafka_order_has_wrapped(direction, kafka_order_framer(direction)->message_end))
+        ask_for_reassembly(call, kafka_order_framer(direction));
+}
+
+/* TLS and other protocols pass bytes in order. Exported PDUs and the like each begin with a message. */
+static void
+receive_in_order(kafka_call *call)
+{
+    kafka_direction *direction = call->direction;
+    const kafka_chunk chunk = chunk_of(call->source, call->pinfo);
+
+    if (!direction->inner) {
+        direction->inner = wmem_new(wmem_file_scope(), kafka_framer);
+        kafka_framer_init(direction->inner, direction, 0, KAFKA_ALIGNED, false);
+        if (direction->tcp && proto_is_frame_protocol(call->pinfo->layers, "tls"))
+            kafka_set_encrypted(direction);
+    }
+
+    kafka_framer *framer = direction->inner;
+    bool is_tls = direction->content == KAFKA_CONTENT_TLS;
+    uint32_t repeated = MIN(direction->inner_repeated, chunk.length);
+    framer->reassembles = (desegment && call->pinfo->can_desegment) || (kafka_headers_only && is_tls);
+    if (!is_tls && !framer->open)
+        framer->message_end = framer->position;
+    call->position = framer->position - repeated;
+    if (repeated < chunk.length) {
+        const kafka_chunk rest = kafka_slice(&chunk, repeated, chunk.length - repeated);
+        kafka_framer_add(framer, call, &rest);
+    }
+
+    bool has_asked = ask_for_reassembly(call, framer);
+    direction->inner_repeated = has_asked ? framer->open->skeleton.received : 0;
+    if (is_tls)
+        kafka_count_plaintext(direction, call->pinfo, has_asked ? kafka_assembly_remaining(framer->open) : 0);
 }
 
 int
-kafka_dissect_stream(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, bool desegment, void *data)
+kafka_dissect_stream(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
-    dissection d = { .segment = { .conversation = kafka_conversation_of(pinfo) } };
+    if (pinfo->flags.in_error_pkt || tvb_captured_length(tvb) == 0) /* ICMP quotes bytes that were sent before */
+        return 0;
 
-    kafka_begin_layer(pinfo);
-    d.segment.flow = kafka_flow_of(d.segment.conversation, pinfo);
-    d.segment.can_wait = desegment && pinfo->can_desegment;
+    kafka_direction *direction = kafka_direction_of(kafka_conversation_of(pinfo), pinfo);
+    const struct tcpinfo *tcp = direction->tcp && kafka_is_over_tcp(pinfo) ? (const struct tcpinfo *)data : NULL;
+    if (tcp && kafka_is_text_protocol(direction, tvb, pinfo, tcp->seq))
+        return 0;
+
+    kafka_call call = kafka_new_call(tvb, pinfo, tree, false);
+    call.direction = direction;
+    call.source = tvb;
+    call.position = tcp ? kafka_raw_sequence(direction, tcp->seq) : 0;
     if (PINFO_FD_VISITED(pinfo))
-        d.parts = (wmem_tree_t *)p_get_proto_data(wmem_file_scope(), pinfo, proto_kafkashark, PARTS_KEY);
-    if (data && kafka_is_over_tcp(pinfo)) {
-        d.has_sequence = true;
-        d.segment.sequence = ((const struct tcpinfo *)data)->seq;
-        if (kafka_is_text_protocol(d.segment.flow, tvb, pinfo, d.segment.sequence))
-            return 0;
-    }
-    col_set_str(pinfo->cinfo, COL_PROTOCOL, "Kafka");
-    col_clear(pinfo->cinfo, COL_INFO);
-    tcp_dissect_pdus(tvb, pinfo, tree, desegment, 1, length_of_part, dissect_part, &d);
+        kafka_replay(&call);
+    else if (tcp)
+        receive_from_tcp(&call, tcp);
+    else
+        receive_in_order(&call);
     return (int)tvb_captured_length(tvb);
+}
+
+/* ---------------------------------------------------------------------------------------------------- postdissector */
+
+static uint32_t
+payload_sequence(const kafka_tcp_segment *segment)
+{
+    return segment->sequence + (segment->flags & TH_SYN ? 1 : 0);
+}
+
+void
+kafka_set_source(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segment)
+{
+    if (segment->captured == 0 || call->direction->inner)
+        return;
+    call->source =
+        tvb_new_subset_length(frame, (int)(segment->payload - tvb_get_ptr(frame, 0, 1)), (int)segment->length);
+    call->position = payload_sequence(segment);
+}
+
+static void
+receive_payload(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segment)
+{
+    kafka_direction *direction = call->direction;
+    const kafka_chunk chunk = { segment->payload, segment->captured, segment->length, kafka_arrival_of(call->pinfo) };
+    uint64_t position = kafka_order_position(direction, payload_sequence(segment));
+    uint32_t new_bytes = passed.direction == direction ? passed.new_bytes : 0;
+
+    if (passed.direction != direction || new_bytes != chunk.length || passed.end != (uint32_t)position + chunk.length) {
+        kafka_set_source(call, frame, segment);
+        call->position = position;
+        new_bytes += kafka_order_add(direction, call, position, &chunk);
+    }
+
+    bool has_proxy_header = direction->after_proxy_header - (uint32_t)position - 1 < chunk.length;
+    if (new_bytes < chunk.length && chunk.length > 1 && !has_proxy_header) /* a keep-alive repeats one byte */
+        kafka_count_fault(&direction->faults->duplicated, chunk.length - new_bytes, call->pinfo->num);
+    if (new_bytes > 0)
+        kafka_count_fault(&direction->faults->truncated, chunk.length - chunk.captured, call->pinfo->num);
+    if (new_bytes > 0 && direction->content == KAFKA_CONTENT_TLS)
+        kafka_count_ciphertext(direction, call->pinfo, chunk.data, chunk.captured, new_bytes);
+    if (segment->flags & TH_FIN) {
+        direction->is_closed = true;
+        kafka_order_finish(direction, call, position + chunk.length);
+        if (!kafka_order_is_busy(direction))
+            flush_inner(call, direction, KAFKA_INCOMPLETE_CLOSED);
+    }
+}
+
+static void
+receive_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segment)
+{
+    kafka_direction *direction = call->direction, *peer = direction->peer;
+
+    if (direction->content == KAFKA_CONTENT_UNKNOWN && peer->content == KAFKA_CONTENT_KAFKA && segment->length > 0)
+        direction->content = KAFKA_CONTENT_KAFKA;
+    if (segment->flags & TH_ACK) {
+        if (peer->has_syn)
+            ensure_started(peer, segment->acknowledgment);
+        if (peer->order)
+            kafka_order_acknowledge(peer, call, segment->acknowledgment);
+    }
+    if (!(segment->flags & TH_RST)) {
+        ensure_started(direction, payload_sequence(segment));
+        receive_payload(call, frame, segment);
+        direction->conversation->held_since[kafka_direction_index(call->pinfo)] = kafka_order_held_since(direction);
+    } else if (!direction->is_closed || !peer->is_closed) {
+        direction->is_closed = peer->is_closed = true;
+        kafka_flush_connection(call, direction, KAFKA_INCOMPLETE_CLOSED);
+    }
+}
+
+void
+kafka_follow_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segment)
+{
+    if (passed.frame != call->pinfo->num)
+        passed.direction = NULL;
+    call->direction = passed.direction && passed.direction->source_port == call->pinfo->srcport &&
+                              passed.direction->peer->source_port == call->pinfo->destport
+                          ? passed.direction
+                          : kafka_find_direction(call->pinfo);
+    if (!call->direction)
+        call->direction = kafka_recognize_segment(call->pinfo, segment);
+
+    const kafka_direction *direction = call->direction;
+    if (direction && direction->tcp &&
+        (direction->content != KAFKA_CONTENT_UNKNOWN || direction->peer->content != KAFKA_CONTENT_UNKNOWN)) {
+        call->pinfo->match_uint = direction->matched_port;
+        receive_segment(call, frame, segment);
+    }
+    passed.direction = NULL;
+}
+
+static void
+free_direction(void *item, void *data _U_)
+{
+    kafka_direction *direction = (kafka_direction *)item;
+
+    kafka_order_free(direction);
+    if (direction->inner)
+        kafka_framer_clear(direction->inner);
+}
+
+void
+kafka_forget_streams(void)
+{
+    if (kafka_all_directions())
+        wmem_list_foreach(kafka_all_directions(), free_direction, NULL);
+    kafka_forget_directions();
+    kafka_forget_parts();
+    kafka_forget_legs();
+    passed.direction = NULL;
 }

@@ -1,5 +1,5 @@
 /* stream.h
- * Where messages begin in what TCP or TLS hands over
+ * From the bytes that TCP or TLS passes to messages
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -9,40 +9,40 @@
 
 #include <epan/packet.h>
 
-#include "conversation/conversation.h"
+#include "parts.h"
+#include "wireshark/tcp_segment.h"
 
 /*
- * Each message has its size before it, so one leads to the next. What is known of
- * a direction of a connection is kept as a kafka_flow:
+ * TCP does not pass every segment to a dissector: it withholds retransmitted and out-of-order ones, and those of a
+ * message that it is reassembling, even if it never finishes. So the first pass has two inputs, the dissector and a
+ * postdissector (frames.h). Both feed order.h, which passes each byte once to framer.h.
  *
- * - KAFKA_ALIGNED: sizes lead from message to message. So it begins with a SYN.
- *   This costs a comparison of sequence numbers.
- * - KAFKA_SEEKING: there was no SYN, bytes are missing, or a size was impossible.
- *   A message is sought (search.h), first where the segment begins, as most do.
- *   If it fits, the flow is aligned. If there are too few bytes to tell, the next
- *   segment is waited for, within bounds, and meanwhile a later segment that
- *   begins with a message wins. If something contradicts it, the rest of the
- *   segment is searched, where more must speak for a message.
- * - KAFKA_TENTATIVE: nothing contradicts a message, and nothing proves it. The
- *   first contradiction, or a message that is beyond doubt, ends this.
- *
- * Evidence for a message: the schema of its API and version, up to the last
- * byte there is; a request that waits with the correlation ID of a response; a
- * size that leads to the end of the segment, or to another message.
- *
- * All of this is found out on the first pass. What is not simply a message of the
- * size before it is kept with the frame for later passes. Where a snaplen cuts
- * the segments, nothing can be reassembled: each is dissected by itself, and the
- * sizes lead on over what was not captured. TLS loses no bytes without losing the
- * connection, so there sizes are enough.
+ * By default TCP or TLS is still asked to reassemble, so that an intact message looks as in any other protocol. The
+ * framer's own copy is kept only where that fails.
  */
 
-/**
- * Shows the messages of `tvb`, which is what TCP or TLS has of a connection in one
- * direction. Asks for more of it if `desegment` and a message is not whole.
- * `data` is what TCP or TLS gave along. Returns the number of bytes dissected: 0 if
- * this is another protocol.
- */
-int kafka_dissect_stream(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, bool desegment, void *data);
+/** Dissects what TCP or TLS has passed. Returns the number of bytes dissected: 0 if this is another protocol. */
+int kafka_dissect_stream(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data);
+
+/** Sets whether messages that span segments are reassembled. Called before each capture is dissected. */
+void kafka_set_desegment(bool is_on);
+
+/** A call without a source. */
+kafka_call kafka_new_call(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, bool is_postdissector);
+
+/** First pass: receives the frame's TCP segment from the postdissector. `frame` contains its payload. */
+void kafka_follow_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segment);
+
+/** Makes the payload of a segment the source of a call. */
+void kafka_set_source(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segment);
+
+/** First pass: emits all that both directions of a connection hold, requests first. */
+void kafka_flush_connection(kafka_call *call, kafka_direction *direction, kafka_incomplete reason);
+
+/** Would that emit or count anything in this direction? */
+bool kafka_is_busy(const kafka_direction *direction);
+
+/** Frees the state of all streams when a capture is closed. */
+void kafka_forget_streams(void);
 
 #endif

@@ -8,7 +8,7 @@
 
 #include <epan/dissectors/packet-tls-utils.h>
 
-#include "conversation/conversation.h"
+#include "ciphertext.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
 
@@ -80,11 +80,10 @@ is_new(packet_info *pinfo)
 
 /* Is this how a server on a port for TLS answers a client that sent plaintext: with an alert and nothing else? */
 static bool
-is_answer_to_plaintext(tvbuff_t *tvb, packet_info *pinfo)
+is_answer_to_plaintext(const kafka_direction *direction, tvbuff_t *tvb)
 {
-    const kafka_flow *flow = kafka_flow_of(kafka_conversation_of(pinfo), pinfo);
-
-    return tvb_get_uint8(tvb, 0) == ALERT_TYPE && kafka_is_new_flow(flow) &&
+    return tvb_get_uint8(tvb, 0) == ALERT_TYPE &&
+           (direction->content == KAFKA_CONTENT_UNKNOWN || direction->content == KAFKA_CONTENT_ALERT) &&
            RECORD_HEADER + (uint32_t)tvb_get_ntohs(tvb, 3) == tvb_reported_length(tvb);
 }
 
@@ -93,12 +92,18 @@ kafka_dissect_tls(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *dat
 {
     if (!tls_handle || !begins_with_record(tvb) || !kafka_is_over_tcp(pinfo))
         return 0;
-    if (is_answer_to_plaintext(tvb, pinfo))
+
+    kafka_direction *direction = kafka_direction_of(kafka_conversation_of(pinfo), pinfo);
+    if (is_answer_to_plaintext(direction, tvb)) {
+        direction->content = KAFKA_CONTENT_ALERT;
         return call_dissector_only(tls_handle, tvb, pinfo, tree, data);
+    }
     if (!is_new(pinfo))
         return 0;
-    if (!PINFO_FD_VISITED(pinfo))
+    if (!PINFO_FD_VISITED(pinfo)) {
         ssl_starttls_post_ack(tls_handle, pinfo, inside);
+        kafka_set_encrypted(direction);
+    }
     return call_dissector_only(tls_handle, tvb, pinfo, tree, data);
 }
 

@@ -226,7 +226,7 @@ add_records(kafka_summary_builder *builder, kafka_partition_row *row, const kafk
     int64_t position = KAFKA_ABSENT;
 
     row->has_records_field = true;
-    if (value->length > 0) {
+    if (value->number > 0) {
         row->records = count_records(builder, r, value);
         position = row->records->next_offset;
         builder->may_be_behind = true;

@@ -46,6 +46,8 @@ static ei_register_info expert_fields[] = {
     { &experts[KAFKA_NO_BEGIN],
       { "kafka.expert.no_begin", PI_SEQUENCE, PI_NOTE, "Continuation data, start of the message not captured",
         EXPFILL } },
+    { &experts[KAFKA_INCOMPLETE_MESSAGE],
+      { "kafka.expert.incomplete", PI_SEQUENCE, PI_NOTE, "Incomplete message", EXPFILL } },
     { &experts[KAFKA_NOT_OFFERED],
       { "kafka.expert.not_offered", PI_PROTOCOL, PI_NOTE, "API or API version not supported by the broker", EXPFILL } },
     { &experts[KAFKA_BAD_TOKEN],

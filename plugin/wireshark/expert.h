@@ -31,6 +31,7 @@ typedef enum {
     KAFKA_UNKNOWN_VERSION,
     KAFKA_NO_REQUEST,
     KAFKA_NO_BEGIN,                     /* the start of the message was not captured */
+    KAFKA_INCOMPLETE_MESSAGE,
     KAFKA_NOT_OFFERED,                  /* an API or version that the broker does not support */
     KAFKA_BAD_TOKEN,                    /* a token that is invalid for its SASL mechanism */
     KAFKA_FALLBACK,

@@ -6,6 +6,7 @@
 
 #include "tcp_segment.h"
 
+#include <epan/ipproto.h>
 #include <wsutil/pint.h>
 
 #include "compat.h"
@@ -14,8 +15,31 @@
 #define IPV6_SOURCE   8
 #define IPV6_LENGTH   40
 #define TCP_LENGTH    20
-#define MAX_IP_OFFSET 256
+#define MAX_IP_OFFSET 512
+#define FRAGMENT_BITS 0x3fff
 
+/* The offset of the TCP header in an IP packet; 0 if it has none, or is a fragment. */
+static uint32_t
+tcp_offset(const uint8_t *ip, uint32_t captured, bool is_ipv4)
+{
+    uint32_t offset = is_ipv4 ? (ip[0] & 0x0fU) * 4 : IPV6_LENGTH;
+    uint8_t next = ip[is_ipv4 ? 9 : 6];
+
+    if (is_ipv4 && pntoh16(ip + 6) & FRAGMENT_BITS)
+        return 0;
+    while (offset + TCP_LENGTH <= captured) {
+        if (next == IP_PROTO_TCP)
+            return offset;
+        if (next != IP_PROTO_HOPOPTS && next != IP_PROTO_ROUTING && next != IP_PROTO_DSTOPTS && next != IP_PROTO_AH)
+            break;
+        uint32_t length = 8 + ip[offset + 1] * (next == IP_PROTO_AH ? 4U : 8U);
+        next = ip[offset];
+        offset += length;
+    }
+    return 0;
+}
+
+/* Wireshark keeps no offsets without a tree, so this looks for an IP header with the packet's address and ports. */
 bool
 kafka_find_tcp_segment(tvbuff_t *frame, const packet_info *pinfo, kafka_tcp_segment *segment)
 {
@@ -31,21 +55,27 @@ kafka_find_tcp_segment(tvbuff_t *frame, const packet_info *pinfo, kafka_tcp_segm
         if (ip[0] >> 4 != (is_ipv4 ? 4 : 6) ||
             memcmp(ip + (is_ipv4 ? IPV4_SOURCE : IPV6_SOURCE), pinfo->net_src.data, (size_t)pinfo->net_src.len) != 0)
             continue;
-        uint32_t start = at + (is_ipv4 ? (ip[0] & 0x0fU) * 4 : IPV6_LENGTH), length = pntoh16(ip + (is_ipv4 ? 2 : 4));
-        uint32_t end = length == 0 ? tvb_reported_length(frame) : (is_ipv4 ? at : start) + length;
-        const uint8_t *tcp = bytes + start;
-        if (start + TCP_LENGTH > captured || pntoh16(tcp) != pinfo->srcport || pntoh16(tcp + 2) != pinfo->destport)
+
+        uint32_t offset = tcp_offset(ip, captured - at, is_ipv4);
+        const uint8_t *tcp = ip + offset;
+        if (offset == 0 || pntoh16(tcp) != pinfo->srcport || pntoh16(tcp + 2) != pinfo->destport)
             continue;
-        start += (tcp[12] >> 4) * 4U;
-        if (start > end)
+
+        uint32_t header = (tcp[12] >> 4) * 4U, start = at + offset + header;
+        uint32_t length = pntoh16(ip + (is_ipv4 ? 2 : 4)), end = tvb_reported_length(frame);
+        if (length > 0) /* it is 0 with segmentation offload */
+            end = MIN(end, at + (is_ipv4 ? 0 : IPV6_LENGTH) + length);
+        if (header < TCP_LENGTH || start > end)
             return false;
-        *segment = (kafka_tcp_segment){ pntoh32(tcp + 4),
-                                        pntoh32(tcp + 8),
-                                        tcp[13],
-                                        pntoh16(tcp + 14),
-                                        end - start,
-                                        MIN(end, captured) - MIN(start, captured),
-                                        bytes + MIN(start, captured) };
+        *segment = (kafka_tcp_segment){
+            .sequence = pntoh32(tcp + 4),
+            .acknowledgment = pntoh32(tcp + 8),
+            .flags = tcp[13],
+            .window = pntoh16(tcp + 14),
+            .length = end - start,
+            .captured = MIN(end, captured) - MIN(start, captured),
+            .payload = bytes + MIN(start, captured),
+        };
         return true;
     }
     return false;

@@ -7,7 +7,8 @@ anywhere. All variants are connections of one capture for each form.
 
 Messages outside of the dropped segment must be dissected as without the loss, except for links to lost messages: the
 next complete message is found, and requests and responses match. A message of which less than CONFIRMED bytes
-are in the segment where it begins may be lost as well, if it is the first after the loss.
+are in the segment where it begins may be lost as well, if it is the first after the loss. A message that begins
+before the dropped segment must be on its first frame, marked as incomplete.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -26,9 +27,9 @@ CAPTURE = 'java44-admin'
 CONFIRMED = 64
 FIELDS = ['frame.number', '_ws.col.Info', 'kafka.len', 'kafka.api_key', 'kafka.api_version', 'kafka.correlation_id',
           'kafka.topic_name', 'kafka.partition_id', 'kafka.error', 'kafka.request_frame', 'kafka.response_frame',
-          'kafka.expert.no_request', 'kafka.undecoded', 'kafka.expert.malformed', '_ws.malformed']
+          'kafka.expert.no_request', 'kafka.undecoded', 'kafka.expert.malformed', '_ws.malformed', 'kafka.incomplete']
 NUMBER, INFO, SIZE, KEY, VERSION, CORRELATION = range(6)
-REQUEST, RESPONSE, ALONE, UNDECODED, MALFORMED, BROKEN = range(9, 15)
+REQUEST, RESPONSE, ALONE, UNDECODED, MALFORMED, BROKEN, INCOMPLETE = range(9, 16)
 
 
 class Message:
@@ -126,9 +127,15 @@ def check(report, form, parts, whole, shown, frames, whole_frames, dropped):
     waiting_for_first = True
     expected = {}                               # frame -> the messages that must be whole in it
     optional = {}
+    cut_frame = None                            # where the message begins that loses its rest
     for message, last, begun in segments_of(parts):
         if message.from_client == direction and message.start < lost_end and message.end > lost_start:
-            continue                            # lost
+            if lost_start - message.start >= 4:
+                cut_frame = max(frame for frame, (side, _), begin in zip(frames, parts, begins)
+                                if side == direction and begin <= message.start)
+            if lost_start - message.start >= (12 if direction else 8):      # up to its correlation ID
+                expected.setdefault(cut_frame, []).append(message)
+            continue
         frame = frames[last]
         if message.from_client == direction and message.start >= lost_end and waiting_for_first:
             waiting_for_first = False
@@ -138,9 +145,12 @@ def check(report, form, parts, whole, shown, frames, whole_frames, dropped):
         expected.setdefault(frame, []).append(message)
     requests = {struct.unpack_from('>i', message.octets, 8)[0] for found in expected.values() for message in found
                 if message.from_client}
+    marked = [frame for frame in frames if frame in shown and shown[frame][INCOMPLETE]]
+    report.check(marked == [cut_frame] * bool(cut_frame), '%s, segment %d lost: incomplete in %s, not in %s' % (
+        form, dropped, marked, cut_frame))
     for frame, found in expected.items():
         what = '%s, segment %d lost, frame %d' % (form, dropped, back[frame])
-        row, original = shown.get(frame), whole[back[frame]]
+        row, original = shown.get(frame), whole.get(back[frame])
         if not report.check(row, '%s: no Kafka' % what):
             continue
         ids = [str(struct.unpack_from('>i', message.octets, 8 if message.from_client else 4)[0]) for message in found]
@@ -148,6 +158,8 @@ def check(report, form, parts, whole, shown, frames, whole_frames, dropped):
         if frame not in optional:
             report.check(shown_ids == ids, '%s: correlation ids %s, not %s' % (what, shown_ids, ids))
         report.check(not row[BROKEN] and not row[MALFORMED], '%s: malformed' % what)
+        if frame == cut_frame:
+            continue
         paired = all(message.from_client or struct.unpack_from('>i', message.octets, 4)[0] in requests
                      for message in found)
         same_messages = shown_ids == original[CORRELATION].split('\x1f')
@@ -158,7 +170,8 @@ def check(report, form, parts, whole, shown, frames, whole_frames, dropped):
             report.check(row[INFO].endswith(original[INFO]),        # TCP puts its own remarks before it
                          '%s: Info is %s, not %s' % (what, row[INFO], original[INFO]))
         for column in (REQUEST, RESPONSE):
-            linked = [str(back[int(number)]) for number in row[column].split('\x1f') if number]
+            linked = [str(back[int(number)]) for number in row[column].split('\x1f')
+                      if number and int(number) != cut_frame]
             wanted = original[column].split('\x1f')
             report.check(all(number in wanted for number in linked), '%s: %s is %s, not of %s' % (
                 what, FIELDS[column], linked, wanted))

@@ -1,0 +1,73 @@
+/* transport_fields.c
+ * What a message shows of its way over the wire
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "transport_fields.h"
+
+#include "wireshark/builtin.h"
+#include "wireshark/expert.h"
+#include "wireshark/registrar.h"
+
+static int hf_incomplete = -1;
+static int hf_second_leg = -1;
+
+static const value_string reasons[] = {
+    { KAFKA_INCOMPLETE_LOST, "lost_segment" },
+    { KAFKA_INCOMPLETE_SNAPLEN, "snaplen" },
+    { KAFKA_INCOMPLETE_CLOSED, "connection_closed" },
+    { KAFKA_INCOMPLETE_CAPTURE_END, "capture_ended" },
+    { KAFKA_INCOMPLETE_UNREASSEMBLED, "not_reassembled" },
+    { KAFKA_INCOMPLETE_UNDECRYPTED, "not_decrypted" },
+    { 0, NULL },
+};
+
+static const char *const explanations[] = {
+    [KAFKA_INCOMPLETE_LOST] = "a segment was not captured",
+    [KAFKA_INCOMPLETE_SNAPLEN] = "truncated by the snapshot length",
+    [KAFKA_INCOMPLETE_CLOSED] = "the connection ended first",
+    [KAFKA_INCOMPLETE_CAPTURE_END] = "the capture ended first",
+    [KAFKA_INCOMPLETE_UNREASSEMBLED] = "reassembly is off",
+    [KAFKA_INCOMPLETE_UNDECRYPTED] = "the rest was not decrypted",
+};
+
+static hf_register_info fields[] = {
+    { &hf_incomplete,
+      { "Incomplete", "kafka.incomplete", FT_UINT8, BASE_DEC, VALS(reasons), 0,
+        "Why the capture does not have all of the message", HFILL } },
+    { &hf_second_leg,
+      { "Second leg", "kafka.second_leg", FT_BOOLEAN, BASE_NONE, NULL, 0,
+        "The connection repeats another one of the capture, after NAT or a proxy", HFILL } },
+};
+
+void
+kafka_show_transport(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_transport *transport)
+{
+    if (transport->is_second_leg)
+        proto_item_set_generated(proto_tree_add_boolean(tree, hf_second_leg, tvb, 0, 0, true));
+    if (!transport->incomplete)
+        return;
+
+    const char *explanation = explanations[transport->incomplete];
+    proto_item *item = proto_tree_add_uint(tree, hf_incomplete, tvb, 0, 0, transport->incomplete);
+    proto_item_set_generated(item);
+    kafka_mark_item(item, pinfo, KAFKA_INCOMPLETE_MESSAGE, "Incomplete message: %s", explanation);
+    /* Wireshark itself says these two in the Info column. */
+    if (transport->incomplete != KAFKA_INCOMPLETE_SNAPLEN && transport->incomplete != KAFKA_INCOMPLETE_UNREASSEMBLED) {
+        col_append_fstr(pinfo->cinfo, COL_INFO, " [Incomplete: %s]", explanation);
+        col_set_fence(pinfo->cinfo, COL_INFO);
+    }
+}
+
+const char *
+kafka_incomplete_name(kafka_incomplete reason)
+{
+    return val_to_str_const(reason, reasons, "");
+}
+
+void
+kafka_register_transport_fields(void)
+{
+    kafka_adopt_fields(proto_kafka, fields, array_length(fields));
+}

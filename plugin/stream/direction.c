@@ -1,0 +1,116 @@
+/* direction.c
+ * The two byte streams of a connection
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "direction.h"
+
+#include <epan/conversation.h>
+
+#include "wireshark/builtin.h"
+#include "wireshark/tcp_preferences.h"
+
+static wmem_list_t *directions;
+
+static void
+init_direction(kafka_conversation *conversation, unsigned index, const address *source, uint32_t port)
+{
+    kafka_direction *direction = &conversation->directions[index];
+
+    direction->conversation = conversation;
+    direction->peer = &conversation->directions[!index];
+    direction->faults = &conversation->faults[index];
+    direction->source_port = port;
+    copy_address_wmem(wmem_file_scope(), &direction->source, source);
+    if (!directions)
+        directions = wmem_list_new(wmem_file_scope());
+    wmem_list_append(directions, direction);
+}
+
+kafka_direction *
+kafka_direction_of(kafka_conversation *conversation, packet_info *pinfo)
+{
+    unsigned index = kafka_direction_index(pinfo);
+
+    if (conversation->directions)
+        return &conversation->directions[index];
+
+    conversation->directions = wmem_alloc0_array(wmem_file_scope(), kafka_direction, 2);
+    init_direction(conversation, index, &pinfo->src, pinfo->srcport);
+    init_direction(conversation, !index, &pinfo->dst, pinfo->destport);
+
+    kafka_direction *direction = &conversation->directions[index];
+    direction->matched_port = direction->peer->matched_port = pinfo->match_uint;
+    if (proto_is_frame_protocol(pinfo->layers, "tcp")) {
+        const struct tcp_analysis *tcp = get_tcp_conversation_data(NULL, pinfo);
+        direction->tcp = tcp->fwd;
+        direction->peer->tcp = tcp->rev;
+        direction->has_syn = direction->peer->has_syn = tcp->server_port != 0;
+    }
+    return direction;
+}
+
+kafka_direction *
+kafka_find_direction(packet_info *pinfo)
+{
+    const conversation_t *found = directions ? find_conversation_pinfo(pinfo, 0) : NULL;
+    const kafka_conversation *conversation =
+        found ? (const kafka_conversation *)conversation_get_proto_data(found, proto_kafkashark) : NULL;
+
+    return conversation && conversation->directions ? &conversation->directions[kafka_direction_index(pinfo)] : NULL;
+}
+
+wmem_list_t *
+kafka_all_directions(void)
+{
+    return directions;
+}
+
+packet_info *
+kafka_view_from(const kafka_direction *direction, packet_info *pinfo)
+{
+    if (pinfo->srcport == direction->source_port && pinfo->destport == direction->peer->source_port &&
+        addresses_equal(&pinfo->src, &direction->source))
+        return pinfo;
+
+    packet_info *view = (packet_info *)wmem_memdup(pinfo->pool, pinfo, sizeof *pinfo);
+    copy_address_shallow(&view->src, &direction->source);
+    copy_address_shallow(&view->dst, &direction->peer->source);
+    view->net_src = view->src;
+    view->net_dst = view->dst;
+    view->ptype = PT_TCP;
+    view->srcport = direction->source_port;
+    view->destport = direction->peer->source_port;
+    view->match_uint = direction->matched_port;
+    return view;
+}
+
+uint32_t
+kafka_raw_sequence(const kafka_direction *direction, uint32_t sequence)
+{
+    return kafka_tcp_preferences.has_relative_numbers ? sequence + direction->tcp->base_seq : sequence;
+}
+
+bool
+kafka_follows_syn(const kafka_direction *direction, uint32_t sequence)
+{
+    return direction->has_syn && kafka_raw_sequence(direction, sequence) == direction->tcp->base_seq + 1;
+}
+
+void
+kafka_count_fault(kafka_fault *fault, uint64_t bytes, uint32_t frame)
+{
+    if (bytes == 0)
+        return;
+    if (fault->bytes == 0)
+        fault->first_frame = frame;
+    fault->last_frame = MAX(fault->last_frame, frame);
+    fault->bytes += bytes;
+}
+
+void
+kafka_forget_directions(void)
+{
+    directions = NULL;
+}

@@ -1,0 +1,137 @@
+/* display.c
+ * Shows a piece of a stream: a message, or bytes that belong to none
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "display.h"
+
+#include <epan/exceptions.h>
+
+#include "ciphertext.h"
+#include "conversation/heuristics.h"
+#include "kafka07/heuristics.h"
+#include "kafka07/message.h"
+#include "legs.h"
+#include "message/info_column.h"
+#include "message/message.h"
+#include "types/fields.h"
+#include "wireshark/builtin.h"
+#include "wireshark/expert.h"
+#include "wireshark/item_limit.h"
+
+static void
+show_continuation(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_direction *direction)
+{
+    if (!direction->inner && kafka_is_encrypted(direction)) {
+        col_set_str(pinfo->cinfo, COL_PROTOCOL, "TLS");
+        kafka_info_show(pinfo, "Encrypted data");
+        return;
+    }
+
+    int captured = (int)tvb_captured_length(tvb);
+    proto_tree *subtree =
+        proto_item_add_subtree(proto_tree_add_item(tree, proto_kafka, tvb, 0, captured, ENC_NA), ett_kafka);
+    bool may_be_tls = direction->conversation->framing == KAFKA_FRAMING_UNKNOWN && kafka_looks_random(tvb);
+    const char *title = may_be_tls ? "Encrypted or compressed data" : "Continuation data";
+
+    kafka_add_expert_info(subtree, pinfo, tvb, 0, 0, KAFKA_NO_BEGIN,
+                          "%s (length %u), start of the message not captured", title, tvb_reported_length(tvb));
+    proto_tree_add_item(subtree, hf_kafka_undecoded, tvb, 0, captured, ENC_NA);
+    kafka_info_show(pinfo, title);
+}
+
+/* The first message that decodes in one of the framings decides for the connection. */
+static bool
+is_legacy(kafka_conversation *conversation, tvbuff_t *tvb, packet_info *pinfo)
+{
+    if (conversation->framing == KAFKA_FRAMING_UNKNOWN) {
+        if (kafka_fit_request(tvb, pinfo, 0) > KAFKA_FITS_TOO_SHORT)
+            conversation->framing = KAFKA_FRAMING_MODERN;
+        else if (kafka_legacy_request_fits(tvb, pinfo) || kafka_legacy_response_fits(tvb, pinfo))
+            conversation->framing = KAFKA_FRAMING_LEGACY;
+    }
+    return conversation->framing == KAFKA_FRAMING_LEGACY;
+}
+
+static int
+show_piece(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
+{
+    kafka_piece *piece = (kafka_piece *)data;
+    kafka_conversation *conversation = piece->direction->conversation;
+
+    if (!piece->is_message) {
+        show_continuation(tvb, pinfo, kafka_tree_is_full(tree) ? NULL : tree, piece->direction);
+    } else if (is_legacy(conversation, tvb, pinfo)) {
+        kafka_legacy_dissect_message(tvb, pinfo, tree, conversation, &piece->transport);
+    } else {
+        if (!PINFO_FD_VISITED(pinfo))
+            kafka_compare_legs(piece->direction, tvb, pinfo, piece->position);
+        piece->transport.is_second_leg = kafka_is_second_leg(piece->direction);
+        kafka_dissect_message(tvb, pinfo, tree, conversation, &piece->transport);
+    }
+    return (int)tvb_captured_length(tvb);
+}
+
+void
+kafka_display(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_piece *piece)
+{
+    const char *protocol = pinfo->current_proto;
+
+    pinfo->current_proto = "Kafka";
+    TRY
+    {
+        show_piece(tvb, pinfo, tree, piece);
+    }
+    CATCH_BOUNDS_AND_DISSECTOR_ERRORS
+    {
+        /* Wireshark would blame the snapshot length for any message that ends early. */
+        if (EXCEPT_CODE != BoundsError || piece->transport.incomplete == KAFKA_INCOMPLETE_SNAPLEN)
+            kafka_show_exception(tvb, pinfo, tree, EXCEPT_CODE, GET_MESSAGE);
+    }
+    ENDTRY;
+    pinfo->current_proto = protocol;
+}
+
+static unsigned
+length_of_piece(packet_info *pinfo _U_, tvbuff_t *tvb _U_, int offset _U_, void *data)
+{
+    return ((const kafka_piece *)data)->transport.size;
+}
+
+void
+kafka_display_within(tvbuff_t *tvb, uint32_t offset, packet_info *pinfo, proto_tree *tree, kafka_piece *piece)
+{
+    uint32_t size = piece->transport.size, length = tvb_reported_length(tvb);
+
+    if (offset > 0 || size < length)
+        tvb = tvb_new_subset_length(tvb, (int)offset, (int)MIN(size, length - offset));
+    /* Adds tcp.pdu.size, and reports a truncated or unreassembled message as for any other protocol. */
+    tcp_dissect_pdus(tvb, pinfo, tree, false, 1, length_of_piece, show_piece, piece);
+}
+
+void
+kafka_display_deferred(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_piece *piece, uint32_t frame,
+                       GSList **proto_data)
+{
+    /* In the pool, because tap listeners get the pointer after the frame has been dissected. */
+    packet_info *own = (packet_info *)wmem_memdup(pinfo->pool, kafka_view_from(piece->direction, pinfo), sizeof *pinfo);
+    nstime_t shift;
+
+    own->fd = (frame_data *)wmem_memdup(pinfo->pool, pinfo->fd, sizeof *pinfo->fd);
+    own->fd->pfd = *proto_data;
+    own->num = own->fd->num = frame;
+    own->abs_ts = own->fd->abs_ts = piece->transport.last.time;
+    nstime_delta(&shift, &own->abs_ts, &pinfo->abs_ts);
+    nstime_sum(&own->rel_ts, &pinfo->rel_ts, &shift);
+    kafka_display(tvb, own, tree, piece);
+
+    *proto_data = own->fd->pfd;
+    pinfo->proto_data = own->proto_data; /* lists that Wireshark frees */
+    pinfo->data_src = own->data_src;
+    pinfo->frame_end_routines = own->frame_end_routines;
+    pinfo->curr_layer_num = own->curr_layer_num;
+    KAFKA_DEPENDENCIES(pinfo) = KAFKA_DEPENDENCIES(own);
+    if (piece->direction->tcp && pinfo->ptype == PT_TCP)
+        get_tcp_conversation_data(NULL, pinfo); /* each lookup turns TCP's `fwd` and `rev` to its own direction */
+}

@@ -1,0 +1,95 @@
+/* frame_index.c
+ * The parts of all frames, by frame number
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "frame_index.h"
+
+static GByteArray *plain_frames;
+static wmem_map_t *frames; /* frame number -> kafka_frame_parts */
+static uint32_t newest_frame;
+
+bool
+kafka_is_plain_frame(uint32_t frame)
+{
+    return plain_frames && frame / 8 < plain_frames->len && plain_frames->data[frame / 8] & 1U << frame % 8;
+}
+
+void
+kafka_set_plain_frame(uint32_t frame, bool plain)
+{
+    if (kafka_is_plain_frame(frame) == plain)
+        return;
+    if (!plain_frames)
+        plain_frames = g_byte_array_new();
+    while (plain_frames->len <= frame / 8)
+        g_byte_array_append(plain_frames, &(uint8_t){ 0 }, 1);
+    plain_frames->data[frame / 8] ^= (uint8_t)(1U << frame % 8);
+}
+
+kafka_frame_parts *
+kafka_find_parts(uint32_t frame)
+{
+    return frames ? (kafka_frame_parts *)wmem_map_lookup(frames, GUINT_TO_POINTER(frame)) : NULL;
+}
+
+kafka_frame_parts *
+kafka_parts_of(kafka_arrival arrival)
+{
+    kafka_frame_parts *parts = kafka_find_parts(arrival.frame);
+
+    if (!parts) {
+        if (!frames)
+            frames = wmem_map_new(wmem_file_scope(), g_direct_hash, g_direct_equal);
+        parts = wmem_new0(wmem_file_scope(), kafka_frame_parts);
+        parts->nanoseconds = arrival.time.nsecs;
+        wmem_map_insert(frames, GUINT_TO_POINTER(arrival.frame), parts);
+    }
+    return parts;
+}
+
+void
+kafka_insert_part(kafka_frame_parts *parts, const kafka_part *added)
+{
+    kafka_part **link = parts->last ? &parts->last->next : &parts->first;
+
+    if (parts->last && added->kind == KAFKA_PART_CONTINUATION && added->position < parts->last->position)
+        for (link = &parts->first; (*link)->position <= added->position;)
+            link = &(*link)->next;
+
+    kafka_part *kept = (kafka_part *)wmem_memdup(wmem_file_scope(), added, sizeof *added);
+    kept->next = *link;
+    *link = kept;
+    if (!kept->next)
+        parts->last = kept;
+}
+
+void
+kafka_reset_frame(kafka_arrival arrival)
+{
+    kafka_frame_parts *parts = arrival.frame <= newest_frame ? kafka_find_parts(arrival.frame) : NULL;
+
+    if (parts)
+        *parts = (kafka_frame_parts){ .nanoseconds = arrival.time.nsecs, .proto_data = parts->proto_data };
+    kafka_set_plain_frame(arrival.frame, false);
+    newest_frame = arrival.frame;
+}
+
+static void
+free_proto_data(void *key _U_, void *value, void *data _U_)
+{
+    g_slist_free(((kafka_frame_parts *)value)->proto_data);
+}
+
+void
+kafka_forget_frames(void)
+{
+    if (frames)
+        wmem_map_foreach(frames, free_proto_data, NULL);
+    if (plain_frames)
+        g_byte_array_free(plain_frames, true);
+    frames = NULL;
+    plain_frames = NULL;
+    newest_frame = 0;
+}

@@ -1,0 +1,29 @@
+/* legs.h
+ * Connections that a capture has twice: before and after NAT or a proxy
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_STREAM_LEGS_H
+#define KAFKA_STREAM_LEGS_H
+
+#include "direction.h"
+
+/*
+ * The twin of a request is an identical one on a connection with other endpoints, sent at most a second earlier and not
+ * yet answered. Two clients with the same configuration also send twins, so a second leg needs one of these proofs:
+ * - the twin has the same client port and TCP sequence number (NAT);
+ * - it has the same record batch;
+ * - twice in a row, the later request was answered first (a proxy).
+ */
+
+/** Compares the message that fills `tvb` with those of other connections. First pass, before it is dissected. */
+void kafka_compare_legs(kafka_direction *direction, tvbuff_t *tvb, packet_info *pinfo, uint64_t position);
+
+/** Is there such a proof for the connection, and do most of its requests have a twin? */
+bool kafka_is_second_leg(const kafka_direction *direction);
+
+/** Forgets all requests when a capture is closed. */
+void kafka_forget_legs(void);
+
+#endif

@@ -1,0 +1,377 @@
+/* order.c
+ * Puts the TCP segments of a direction in order, and passes each byte on once
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "order.h"
+
+#include "backlog.h"
+#include "wireshark/tcp_preferences.h"
+
+#define SEQUENCE_SPACE (UINT64_C(1) << 32)
+#define MAX_WINDOW     (UINT64_C(1) << 30) /* RFC 7323; a segment that seems older follows a long gap */
+#define MAX_UNSEEN     (UINT64_C(1) << 26) /* an empty segment or an ACK further ahead of the data is ignored */
+#define MAX_RANGES     32
+
+/* How long a hole may stay open. Without ACKs nothing else tells that it is lost. */
+#define MAX_WAIT_MS         120000
+#define MAX_WAIT_WITHOUT_MS 1000
+
+typedef enum {
+    RANGE_EXPECTED,
+    RANGE_LOST,        /* given up and counted as missing; what still arrives is read by itself */
+    RANGE_BEFORE_START /* the same, but not counted */
+} range_kind;
+
+/* Positions that have not been passed on yet: from that of the framer up to `end`. */
+typedef struct range {
+    struct range *earlier;
+    uint64_t end; /* UINT64_MAX for the newest range */
+    range_kind kind;
+    kafka_framer framer;
+    kafka_backlog backlog;
+} range;
+
+typedef struct kafka_order {
+    range *newest;
+    uint64_t start;
+    uint64_t captured_end; /* after the highest byte that was captured */
+    uint64_t sent_end;     /* the same, including what empty segments reveal */
+    uint64_t acknowledged; /* 0: no ACK was seen */
+    uint64_t fin;          /* 0: none was seen */
+    uint32_t last_frame;
+} kafka_order;
+
+static range *
+insert_range(range **link, const kafka_framer *like, uint64_t start, uint64_t end, range_kind kind)
+{
+    range *added = g_new0(range, 1);
+
+    added->earlier = *link;
+    added->end = end;
+    added->kind = kind;
+    kafka_framer_init(&added->framer, like->direction, start, like->alignment, like->reassembles);
+    return *link = added;
+}
+
+static void
+remove_range(range **link)
+{
+    range *removed = *link;
+
+    *link = removed->earlier;
+    kafka_framer_clear(&removed->framer);
+    while (kafka_backlog_first(&removed->backlog))
+        kafka_backlog_remove_first(&removed->backlog);
+    g_free(removed);
+}
+
+void
+kafka_order_start(kafka_direction *direction, uint32_t sequence, bool is_aligned, bool reassembles)
+{
+    kafka_order *order = direction->order = g_new0(kafka_order, 1);
+    const kafka_framer like = { .direction = direction,
+                                .alignment = is_aligned ? KAFKA_ALIGNED : KAFKA_SEEKING,
+                                .reassembles = reassembles };
+
+    order->start = order->captured_end = order->sent_end = SEQUENCE_SPACE + sequence;
+    if (!is_aligned && direction->content != KAFKA_CONTENT_TLS)
+        insert_range(&order->newest, &like, order->start - MAX_WINDOW, order->start, RANGE_BEFORE_START);
+    insert_range(&order->newest, &like, order->start, UINT64_MAX, RANGE_EXPECTED);
+}
+
+void
+kafka_order_free(kafka_direction *direction)
+{
+    while (direction->order && direction->order->newest)
+        remove_range(&direction->order->newest);
+    g_clear_pointer(&direction->order, g_free);
+}
+
+uint64_t
+kafka_order_position(const kafka_direction *direction, uint32_t sequence)
+{
+    uint64_t oldest = direction->order->newest->framer.position - MAX_WINDOW;
+
+    return oldest + (uint32_t)(sequence - (uint32_t)oldest);
+}
+
+/* ------------------------------------------------------------------------------------------------------------ holes */
+
+/* Other content, such as TLS, is put in order only to count the faults of the capture. */
+static bool
+is_kafka(const range *r)
+{
+    return r->framer.direction->content == KAFKA_CONTENT_KAFKA;
+}
+
+static void
+pass_on(range *r, kafka_call *call, const kafka_chunk *chunk)
+{
+    if (is_kafka(r) && (chunk->data || chunk->length <= kafka_framer_unneeded(&r->framer))) {
+        kafka_framer_add(&r->framer, call, chunk);
+    } else {
+        kafka_framer_clear(&r->framer);
+        r->framer.position += chunk->length;
+    }
+}
+
+static void
+give_up_hole(range *r, kafka_call *call, uint64_t end, uint32_t frame)
+{
+    kafka_direction *direction = r->framer.direction;
+    uint64_t start = r->framer.position;
+    bool is_keep_alive = end - start == 1 && start == direction->order->start && !direction->has_syn;
+    range_kind kind = r->kind == RANGE_BEFORE_START || is_keep_alive ? RANGE_BEFORE_START : RANGE_LOST;
+    range *lost = insert_range(&r->earlier, &r->framer, start, end, kind);
+
+    if (r->framer.pending)
+        lost->framer.alignment = KAFKA_SEEKING;
+    if (r->kind == RANGE_EXPECTED && kind == RANGE_LOST)
+        kafka_count_fault(&direction->faults->missing, end - start, frame);
+    kafka_framer_skip(&r->framer, call, end - start);
+    lost->framer.message_end = r->framer.message_end;
+}
+
+static bool
+is_overdue(const range *r, const kafka_call *call, const kafka_held *held)
+{
+    double waited = nstime_to_msec(&call->pinfo->abs_ts) - nstime_to_msec(&held->chunk.arrival.time);
+
+    return r->kind != RANGE_EXPECTED || kafka_backlog_is_full(&r->backlog) ||
+           waited > (r->framer.direction->order->acknowledged ? MAX_WAIT_MS : MAX_WAIT_WITHOUT_MS);
+}
+
+/* Passes on all that need not wait. Holes are lost as far as `lost_end`. */
+static void
+drain(range *r, kafka_call *call, uint64_t lost_end)
+{
+    const kafka_order *order = r->framer.direction->order;
+
+    for (const kafka_held *held; (held = kafka_backlog_first(&r->backlog));) {
+        if (held->position > r->framer.position) {
+            if (held->position > lost_end && !is_overdue(r, call, held))
+                return;
+            give_up_hole(r, call, held->position, held->chunk.arrival.frame);
+        }
+        pass_on(r, call, &held->chunk);
+        kafka_backlog_remove_first(&r->backlog);
+    }
+
+    uint64_t end = r == order->newest ? order->fin : r->end;
+    if (r->kind == RANGE_EXPECTED && r->framer.position < end && end <= lost_end)
+        give_up_hole(r, call, end, order->last_frame);
+    if (r->framer.position == end)
+        kafka_framer_flush(&r->framer, call, r == order->newest ? KAFKA_INCOMPLETE_CLOSED : KAFKA_INCOMPLETE_LOST);
+}
+
+/* Lists the ranges, oldest first, from the returned index to the end of `list`. Those beyond the maximum are given up,
+ * and those that are used up are removed. */
+static unsigned
+list_ranges(kafka_order *order, kafka_call *call, range *list[MAX_RANGES])
+{
+    unsigned count = 0;
+
+    for (range **link = &order->newest; *link;) {
+        if (count < MAX_RANGES && (*link)->framer.position < (*link)->end) {
+            list[MAX_RANGES - ++count] = *link;
+            link = &(*link)->earlier;
+        } else {
+            drain(*link, call, UINT64_MAX);
+            kafka_framer_flush(&(*link)->framer, call, KAFKA_INCOMPLETE_LOST);
+            remove_range(link);
+        }
+    }
+    return MAX_RANGES - count;
+}
+
+static void
+drain_all(kafka_order *order, kafka_call *call, uint64_t lost_end)
+{
+    range *list[MAX_RANGES];
+
+    for (unsigned i = list_ranges(order, call, list); i < MAX_RANGES; i++)
+        drain(list[i], call, lost_end);
+}
+
+/* --------------------------------------------------------------------------------------------------------- segments */
+
+/*
+ * A segment after a hole need not wait if it begins with a whole message, so that a single pass shows the message on
+ * its own frame. Whoever sets tcp.reassemble_out_of_order prefers the order of the stream.
+ */
+static bool
+can_overtake(const range *r, const kafka_call *call, uint64_t position, const kafka_chunk *chunk)
+{
+    const kafka_direction *direction = r->framer.direction;
+
+    if (!is_kafka(r) || kafka_tcp_preferences.reassembles_out_of_order || position < r->framer.message_end ||
+        position < direction->order->captured_end || position <= direction->order->acknowledged)
+        return false;
+
+    tvbuff_t *tvb = tvb_new_real_data(chunk->data, chunk->captured, (int)chunk->length);
+    bool can = kafka_begins_with_message(direction->conversation, tvb, call->pinfo);
+    tvb_free(tvb);
+    return can;
+}
+
+static uint32_t
+add_to_range(range *r, kafka_call *call, uint64_t position, kafka_chunk chunk)
+{
+    kafka_direction *direction = r->framer.direction;
+    uint32_t added = chunk.length;
+
+    if (position == r->framer.position && !kafka_backlog_first(&r->backlog)) {
+        pass_on(r, call, &chunk);
+    } else {
+        if (!is_kafka(r) || position + chunk.length <= r->framer.position + kafka_framer_unneeded(&r->framer))
+            chunk.data = NULL;
+        call->is_disordered = true;
+        added = kafka_backlog_add(&r->backlog, position, &chunk);
+    }
+    if (position < direction->order->captured_end)
+        kafka_count_fault(&direction->faults->late, added, chunk.arrival.frame);
+    if (r->kind == RANGE_LOST)
+        direction->faults->missing.bytes -= added;
+    return added;
+}
+
+uint32_t
+kafka_order_add(kafka_direction *direction, kafka_call *call, uint64_t position, const kafka_chunk *chunk)
+{
+    kafka_order *order = direction->order;
+    uint64_t end = position + chunk->length;
+    range *list[MAX_RANGES];
+    uint32_t added = 0;
+
+    order->last_frame = chunk->arrival.frame;
+    if (chunk->length > 0 || end < order->captured_end + MAX_UNSEEN)
+        order->sent_end = MAX(order->sent_end, end);
+    if (chunk->length == 0)
+        return 0;
+    if (position > order->newest->framer.position && can_overtake(order->newest, call, position, chunk)) {
+        order->newest->end = position;
+        insert_range(&order->newest, &order->newest->framer, position, UINT64_MAX, RANGE_EXPECTED);
+        order->newest->framer.alignment = KAFKA_ALIGNED;
+    }
+
+    bool can_wait = !is_kafka(order->newest) || (order->newest->framer.reassembles && chunk->captured == chunk->length);
+    for (unsigned i = list_ranges(order, call, list); i < MAX_RANGES; i++) {
+        uint64_t from = MAX(position, list[i]->framer.position), to = MIN(end, list[i]->end);
+        if (from < to)
+            added += add_to_range(list[i], call, from, kafka_slice(chunk, from - position, to - from));
+        drain(list[i], call, can_wait ? order->acknowledged : MAX(order->acknowledged, position));
+    }
+    order->captured_end = MAX(order->captured_end, end);
+    return added;
+}
+
+void
+kafka_order_acknowledge(kafka_direction *direction, kafka_call *call, uint32_t sequence)
+{
+    kafka_order *order = direction->order;
+    uint64_t position = kafka_order_position(direction, sequence);
+
+    if (position <= order->acknowledged || position < order->start || position > order->captured_end + MAX_UNSEEN)
+        return;
+    order->acknowledged = position;
+    order->last_frame = call->pinfo->num;
+    if (order->fin || kafka_order_has_hole(direction))
+        drain_all(order, call, position);
+}
+
+void
+kafka_order_finish(kafka_direction *direction, kafka_call *call, uint64_t position)
+{
+    kafka_order *order = direction->order;
+
+    if (position >= order->captured_end && position <= order->sent_end)
+        order->fin = position;
+    drain_all(order, call, order->acknowledged);
+}
+
+/* The end of the bytes that are known to have been sent. A single one may be a FIN that was not captured. */
+static uint64_t
+known_end(const kafka_order *order)
+{
+    uint64_t end = MAX(order->sent_end, order->acknowledged), next = order->newest->framer.position;
+
+    return order->fin ? order->fin : end > next + 1 ? end : next;
+}
+
+void
+kafka_order_flush(kafka_direction *direction, kafka_call *call, kafka_incomplete reason)
+{
+    kafka_order *order = direction->order;
+
+    drain_all(order, call, UINT64_MAX);
+    if (known_end(order) > order->newest->framer.position)
+        give_up_hole(order->newest, call, known_end(order), order->last_frame);
+    for (range *r = order->newest->earlier; r; r = r->earlier)
+        kafka_framer_flush(&r->framer, call, KAFKA_INCOMPLETE_LOST);
+    kafka_framer_flush(&order->newest->framer, call, reason);
+}
+
+void
+kafka_order_release(kafka_direction *direction, kafka_call *call, int32_t correlation_id)
+{
+    kafka_order *order = direction->order;
+
+    /* A response acknowledges its request, so with ACKs the holes that remain are in later requests. */
+    if (order->acknowledged <= order->start)
+        drain_all(order, call, UINT64_MAX);
+    for (range *r = order->newest; r; r = r->earlier) {
+        /* Some clients give all requests the ID 0. */
+        if (!kafka_framer_holds_request(&r->framer, correlation_id) ||
+            (correlation_id == 0 && order->acknowledged < r->framer.message_end))
+            continue;
+        drain(r, call, r->framer.message_end);
+        if (kafka_framer_holds_request(&r->framer, correlation_id))
+            kafka_framer_flush(&r->framer, call, KAFKA_INCOMPLETE_LOST);
+    }
+}
+
+bool
+kafka_order_has_hole(const kafka_direction *direction)
+{
+    for (const range *r = direction->order->newest; r; r = r->earlier)
+        if (r->backlog.chunks || (r->kind == RANGE_EXPECTED && r->end != UINT64_MAX && r->framer.position < r->end))
+            return true;
+    return false;
+}
+
+bool
+kafka_order_is_busy(const kafka_direction *direction)
+{
+    const kafka_order *order = direction->order;
+
+    if (known_end(order) > order->newest->framer.position)
+        return true;
+    for (const range *r = order->newest; r; r = r->earlier)
+        if (kafka_framer_is_busy(&r->framer))
+            return true;
+    return kafka_order_has_hole(direction);
+}
+
+uint32_t
+kafka_order_held_since(const kafka_direction *direction)
+{
+    const range *newest = direction->order->newest;
+    const kafka_held *held = kafka_backlog_first(&newest->backlog);
+
+    return held && !kafka_framer_is_busy(&newest->framer) ? held->chunk.arrival.frame
+                                                          : kafka_framer_held_since(&newest->framer);
+}
+
+const kafka_framer *
+kafka_order_framer(const kafka_direction *direction)
+{
+    return &direction->order->newest->framer;
+}
+
+bool
+kafka_order_has_wrapped(const kafka_direction *direction, uint64_t position)
+{
+    return position - direction->order->start >= SEQUENCE_SPACE - MAX_UNSEEN;
+}

@@ -1,0 +1,34 @@
+/* capture_end.h
+ * Dissection after the last frame of a capture
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_WIRESHARK_CAPTURE_END_H
+#define KAFKA_WIRESHARK_CAPTURE_END_H
+
+#include <epan/packet.h>
+#include <stdbool.h>
+
+/*
+ * Wireshark does not tell a dissector which frame is the last, and taps receive data only while a record is dissected.
+ * Wireshark and tshark -2 call the "postseq" routines after the first pass. A single pass of tshark calls nothing but
+ * the draw functions of tap listeners, newest listener first.
+ */
+
+/** Registers the function that is called when the first pass has ended, before statistics are printed. */
+void kafka_register_capture_end(void (*on_end)(void));
+
+/** To be called for each frame of the first pass, once there is something to do at the end. */
+void kafka_expect_capture_end(const packet_info *pinfo);
+
+/**
+ * For `on_end`: has the postdissectors called for an empty record. It is a record of a file and not a frame, so no
+ * statistic counts it. Tap listeners receive what is queued, unless a later pass will follow.
+ */
+void kafka_dissect_empty_record(void);
+
+/** Gives that record the time of the last frame, and the next number. */
+void kafka_date_empty_record(packet_info *pinfo);
+
+#endif

@@ -1,0 +1,71 @@
+"""Large messages inside TLS, and TLS that cannot be decrypted.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import itertools
+import ssl
+
+import pytest
+
+import kafkatest
+import wire
+from records import Side
+
+INTACT, LOST, CUT, MIDDLE = range(40000, 40004)
+MODES = {**wire.MODES, 'headers-only': wire.HEADERS_ONLY}  # TLS needs TCP's analysis where sequence numbers wrap
+HANDSHAKE_FLIGHTS = 4
+MESSAGES = (*wire.produce(1, 600), *wire.fetch(2, [200, 300], [100]), *wire.produce(3, 1))
+
+
+def encrypted_flights(keys):
+    client, server = Side(ssl.PROTOCOL_TLS_CLIENT, keys), Side(ssl.PROTOCOL_TLS_SERVER, keys)
+    turns, flight = [], b''
+    for side in (client, server, client, server, client):
+        flight = side.shake_hands(flight)
+        turns.append((side is client, flight))
+    data = [(up, (client if up else server).records([message])) for up, message in wire.alternating(*MESSAGES)]
+    return wire.flights(turns[:HANDSHAKE_FLIGHTS] + data, itertools.repeat(1448))
+
+
+@pytest.fixture(scope='module')
+def capture(tmp_path_factory):
+    """The path of a capture, and the option for its keys."""
+    folder = tmp_path_factory.mktemp('encrypted')
+    keys, made = str(folder / 'keys'), kafkatest.Capture()
+    wire.send(made, INTACT, itertools.chain(*encrypted_flights(keys)))
+
+    flights = encrypted_flights(keys)
+    del flights[HANDSHAKE_FLIGHTS + 1]
+    last = flights[-1][-1]
+    fin = last._replace(position=last.position + len(last.data), data=b'', flags=wire.FIN | wire.ACK)
+    wire.send(made, LOST, itertools.chain(*flights, [fin]))
+
+    flights = encrypted_flights(keys)[: HANDSHAKE_FLIGHTS + 2]
+    del flights[HANDSHAKE_FLIGHTS][20]
+    wire.send(made, CUT, itertools.chain(*flights))
+
+    wire.send(made, MIDDLE, encrypted_flights(keys)[HANDSHAKE_FLIGHTS][1:], syn=False)
+    made.write(folder / 'tls.pcap')
+    return str(folder / 'tls.pcap'), '-otls.keylog_file:' + keys
+
+
+@pytest.mark.parametrize('mode', MODES)
+def test_records_are_counted(capture, mode):
+    rows = wire.rows_by_port(*capture, *MODES[mode])
+    found = {port: [(r['records'], r['unpaired'], r['incomplete']) for r in rows[port]] for port in (INTACT, CUT)}
+    assert found[INTACT] == [('600', '', ''), ('600', '', ''), ('1', '', '')]
+    assert found[CUT] == [('600', '', 'not_decrypted')]
+
+
+def test_the_broker_is_not_blamed_for_a_lost_segment(capture):
+    path, keys = capture
+    rows = kafkatest.fields(path, ['kafka.expert.unanswered'], keys, '-Y', f'kafka && tcp.srcport == {LOST}')
+    assert rows == [[[]]] * 3
+
+
+@pytest.mark.parametrize('passes', [(), ('-2',)])
+def test_ciphertext_is_no_continuation_data(capture, passes):
+    lines = kafkatest.tshark(*passes, '-r', capture[0], '-Y', f'tcp.port == {MIDDLE}').splitlines()
+    assert not [line for line in lines if 'Continuation' in line]
+    assert 'Encrypted data' in lines[0 if passes else -1]
