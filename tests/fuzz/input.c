@@ -9,6 +9,8 @@
 #include <string.h>
 
 #include "mutate.h"
+#include "network.h"
+#include "records/common.h"
 
 #define FIRST_PORT 10000
 #define PORTS 50000
@@ -20,6 +22,7 @@
 /* Of flags, the first byte of an input that says everything itself. */
 #define FLAG_AGAIN 0x04
 #define FLAG_SERVER_FIRST 0x08
+#define FLAG_HEADERS_ONLY 0x10
 
 /* -------------------------------------------------------------------------------------------------------- inputs */
 
@@ -119,7 +122,7 @@ append_segments(fuzz_input *input, bool to_server, uint32_t at)
             length = 1 + (uint32_t)(fuzz_random(&input->random) % length);
         if (input->count % 8 > 4)
             pieces = false;
-        input->segments[input->count++] = (fuzz_segment){ bytes->data + at, length, 0, to_server };
+        input->segments[input->count++] = (fuzz_segment){ bytes->data + at, length, .to_server = to_server };
         at += length;
     }
 }
@@ -159,6 +162,10 @@ fuzz_make_input(fuzz_input *input, const GArray *corpus, uint64_t seed, uint64_t
     append_segments(input, server_first, 0);
     if (one_in(&input->random, 12))
         cut_last(input);
+    fuzz_number_segments(input);
+    if (one_in(&input->random, 2))
+        fuzz_disturb_segments(input);
+    input->headers_only = one_in(&input->random, 4);
 }
 
 void
@@ -176,11 +183,14 @@ fuzz_input_of_octets(fuzz_input *input, const uint8_t *bytes, size_t length, uin
     g_byte_array_append(input->bytes[1], bytes + 3 + split, (guint)(length - 3 - split));
     append_segments(input, !(bytes[0] & FLAG_SERVER_FIRST), 0);
     append_segments(input, bytes[0] & FLAG_SERVER_FIRST, 0);
+    fuzz_number_segments(input);
+    input->headers_only = bytes[0] & FLAG_HEADERS_ONLY;
 }
 
 const char *
 fuzz_run(fuzz_input *input)
 {
+    kafka_headers_only = input->headers_only;
     return fuzz_dissect(input->segments, input->count, input->client_port, input->first, input->again, input->second,
                         &input->random);
 }
@@ -192,13 +202,12 @@ fuzz_capture_of(const fuzz_input *input)
 {
     /* pcap: magic, version 2.4, time zone, accuracy, the longest packet, raw IP */
     const uint32_t header[] = { 0xa1b2c3d4, GUINT32_TO_LE(0x00040002), 0, 0, 262144, 101 };
-    uint32_t sequence[2] = { 1, 1 };
     GByteArray *out = g_byte_array_new(), *packet = g_byte_array_new();
 
     g_byte_array_append(out, (const uint8_t *)header, sizeof header);
     for (unsigned i = 0; i < input->count; i++) {
         g_byte_array_set_size(packet, 0);
-        fuzz_packet(&input->segments[i], input->client_port, sequence, packet);
+        fuzz_packet(&input->segments[i], input->client_port, packet);
         const uint32_t record[] = { 0, i, packet->len - input->segments[i].cut, packet->len };
         g_byte_array_append(out, (const uint8_t *)record, sizeof record);
         g_byte_array_append(out, packet->data, packet->len - input->segments[i].cut);

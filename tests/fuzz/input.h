@@ -30,6 +30,7 @@ typedef struct {
     uint16_t client_port;
     fuzz_view first, second;
     bool again;
+    bool headers_only;                         /* the preference */
     uint64_t random;
 } fuzz_input;
 

@@ -52,6 +52,7 @@ open_session(void)
 static void
 close_session(void)
 {
+    postseq_cleanup_all_protocols();    /* the end of the capture */
     for (unsigned view = 0; view < VIEWS; view++)
         epan_dissect_free(dissections[view]);
     epan_free(session);
@@ -117,7 +118,7 @@ append32(GByteArray *out, uint32_t number)
 }
 
 void
-fuzz_packet(const fuzz_segment *segment, uint16_t client_port, uint32_t sequence[2], GByteArray *out)
+fuzz_packet(const fuzz_segment *segment, uint16_t client_port, GByteArray *out)
 {
     static const uint8_t before[] = { 0x40, 0x00, 0x40, 0x06, 0x00, 0x00 };     /* no fragment, TTL 64, TCP, checksum */
     static const uint32_t client = 0x0a000001, server = 0x0a000002;
@@ -131,12 +132,11 @@ fuzz_packet(const fuzz_segment *segment, uint16_t client_port, uint32_t sequence
     append32(out, from ? client : server);
     append16(out, from ? SERVER_PORT : client_port);
     append16(out, from ? client_port : SERVER_PORT);
-    append32(out, sequence[from]);
-    append32(out, sequence[!from]);
-    append32(out, 0x5018ffff); /* 20 bytes, PSH and ACK, a window */
+    append32(out, segment->sequence);
+    append32(out, segment->acknowledgment);
+    append32(out, 0x5000ffff | (uint32_t)segment->flags << 16); /* 20 bytes, a window */
     append32(out, 0);
     g_byte_array_append(out, segment->payload, segment->length);
-    sequence[from] += segment->length;
 }
 
 /* ---------------------------------------------------------------------------------------------------- dissection */
@@ -206,14 +206,14 @@ const char *
 fuzz_dissect(const fuzz_segment *segments, unsigned count, uint16_t client_port, fuzz_view first, bool again,
              fuzz_view second, uint64_t *random)
 {
-    uint32_t sequence[2] = { 1, 1 }, total = 0;
+    uint32_t total = 0;
     frame_data *frames = g_new0(frame_data, count);
     GByteArray **packets = g_new0(GByteArray *, count);
     const char *wrong = NULL;
 
     for (unsigned i = 0; i < count; i++) {
         packets[i] = g_byte_array_new();
-        fuzz_packet(&segments[i], client_port, sequence, packets[i]);
+        fuzz_packet(&segments[i], client_port, packets[i]);
     }
     for (unsigned pass = 0; pass < (again ? 2 : 1) && !wrong; pass++) {
         for (unsigned i = 0; i < count && !wrong; i++) {

@@ -25,6 +25,9 @@ typedef struct {
     uint32_t length;
     uint32_t cut; /* bytes at the end that were not captured */
     bool to_server;
+    uint32_t sequence;
+    uint32_t acknowledgment;
+    uint8_t flags; /* of TCP */
 } fuzz_segment;
 
 #define FUZZ_HEADERS 40 /* bytes of IPv4 and TCP before a payload */
@@ -48,7 +51,7 @@ const char *fuzz_dissect(const fuzz_segment *segments, unsigned count, uint16_t 
 const char *fuzz_dissect_packet(const uint8_t *bytes, uint32_t captured, uint32_t length, int encap, fuzz_view view,
                                 uint64_t *random);
 
-/** Appends the segment as an IPv4 packet. `sequence` has the next sequence numbers of client and server. */
-void fuzz_packet(const fuzz_segment *segment, uint16_t client_port, uint32_t sequence[2], GByteArray *out);
+/** Appends the segment as an IPv4 packet. */
+void fuzz_packet(const fuzz_segment *segment, uint16_t client_port, GByteArray *out);
 
 #endif
