@@ -168,7 +168,7 @@ show_fragment(kafka_snapshot_fragment *fragment, kafka_reader *r, proto_tree *tr
 {
     kafka_budget *budget = kafka_budget_of(r->pinfo);
 
-    if (!is_one_of_several(fragment, value->length))
+    if (kafka_headers_only || value->length != value->number || !is_one_of_several(fragment, value->length))
         return value->length > 0;
 
     snapshot_key key = {

@@ -226,7 +226,6 @@ records(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullabl
     if (r->walk && length > 0 && start + prefix > r->walk->records_offset) {
         r->walk->records_offset = start + prefix;
         r->walk->records_length = (uint32_t)length;
-        r->walk->has_batches = role == KAFKA_RECORDS;
         kafka_fail(r, KAFKA_TRUNCATED); /* ends the trial */
         return;
     }

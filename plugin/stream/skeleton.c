@@ -168,8 +168,6 @@ add_fields(kafka_skeleton *s, packet_info *pinfo, const uint8_t *data, uint32_t 
         taken -= rewind_to(s, s->walk.records_offset);
         s->field_end = s->received + s->walk.records_length;
         expect_batch(s);
-        if (!s->walk.has_batches)
-            enter_batch(s, s->received, s->field_end);
     }
     return taken;
 }

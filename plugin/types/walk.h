@@ -29,7 +29,6 @@ typedef struct kafka_walk {
     uint32_t jumped;         /* bytes that the last trial did not read again */
     uint32_t records_offset; /* of the content of the last records field that was found */
     uint32_t records_length; /* on the wire */
-    bool has_batches;        /* false for a chunk of a snapshot, which begins anywhere */
 } kafka_walk;
 
 #endif
