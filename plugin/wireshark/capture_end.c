@@ -9,6 +9,7 @@
 #include <epan/epan_dissect.h>
 #include <epan/funnel.h>
 #include <epan/tap.h>
+#include <wiretap/wtap.h>
 
 #include "compat.h"
 
