@@ -35,6 +35,7 @@
 #include "statistics/exchanges.h"
 #include "statistics/export_objects.h"
 #include "statistics/response_times.h"
+#include "statistics/transport_summary.h"
 #include "statistics/tree_rows.h"
 #include "statistics/unanswered.h"
 #include "stream/frames.h"
@@ -172,6 +173,7 @@ register_statistics(void)
     kafka_register_response_times();
     kafka_register_counts();
     kafka_register_exchanges();
+    kafka_register_transport_summary();
     kafka_register_export_objects();
     kafka_register_conversation_filters();
 }

@@ -1,12 +1,10 @@
 /* cuts.c
- * Messages that go on in another capture: tshark -z kafka,parts
+ * The frames at the start and end of a capture that another capture may continue
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
 #include "cuts.h"
-
-#include <stdio.h>
 
 #include <epan/conversation.h>
 #include <epan/dissectors/packet-tcp.h>
@@ -14,69 +12,139 @@
 #include <epan/to_str.h>
 #include <wsutil/ws_assert.h>
 
-#include "conversation/conversation.h"
-#include "exchange_columns.h"
 #include "wireshark/builtin.h"
 
-#define MOST_FRAMES 50000 /* a message that is spread over more is none, or not worth it */
+#define MAX_SEGMENTS     200000 /* of one cut; half of it holds the largest request that a broker accepts by default */
+#define ONE_WAY_MESSAGES 32     /* this many without even an ACK from the peer: the other direction is not captured */
 
-/* One direction of a connection, and the last frame of it that has data. */
 typedef struct {
-    char *connection;
-    uint32_t from;              /* the frame where the unfinished message begins; 0: there is none */
-    uint32_t before;            /* the frame where the one begins that ends in the last frame */
-    uint32_t last;              /* the last frame */
-    uint32_t late;              /* the first frame if the connection began earlier; 0: a message has ended since */
+    uint32_t frame;
+    uint16_t unanswered; /* requests that end in this segment and have no response yet */
+    bool ends_message;   /* its last byte is the last byte of a message */
+} segment;
+
+typedef struct {
+    GArray *head;       /* frame numbers up to the first finished exchange; NULL: none is finished, or after a SYN */
+    GArray *tail;       /* segments after the last finished exchange */
+    uint32_t finishing; /* the frame of the last paired message, if its exchange is incomplete */
+    unsigned messages;
+    bool has_packets;
+    bool has_fin;
 } direction;
 
+typedef struct {
+    kafka_cut identity;
+    direction directions[2]; /* to the client, to the server */
+    uint32_t awaited;        /* the frame of the last request, as long as it waits for its response */
+    bool has_syn;
+    bool is_reset;
+    bool is_tls;
+} connection;
+
 struct kafka_cuts {
-    GHashTable *directions;     /* its kafka_conversation.held_since -> direction */
+    GHashTable *connections; /* kafka_conversation -> connection */
+    int proto_tls;
 };
 
 static void
-free_direction(void *data)
+free_connection(void *data)
 {
-    direction *d = (direction *)data;
+    connection *c = (connection *)data;
 
-    g_free(d->connection);
-    g_free(d);
-}
-
-char *
-kafka_format_connection(packet_info *pinfo, bool is_request)
-{
-    const struct tcp_analysis *tcp = get_tcp_conversation_data(NULL, pinfo);
-    char *source = address_to_str(NULL, &pinfo->src), *target = address_to_str(NULL, &pinfo->dst);
-    char *text = g_strdup_printf("%u\t%s\t%u\t%s\t%u", tcp ? tcp->stream : 0, is_request ? source : target,
-                                 is_request ? pinfo->srcport : pinfo->destport, is_request ? target : source,
-                                 is_request ? pinfo->destport : pinfo->srcport);
-
-    wmem_free(NULL, source);
-    wmem_free(NULL, target);
-    return text;
-}
-
-static direction *
-direction_of(kafka_cuts *cuts, packet_info *pinfo, kafka_conversation *conversation)
-{
-    const uint32_t *flow = &conversation->held_since[kafka_direction_index(pinfo)];
-    direction *d = (direction *)g_hash_table_lookup(cuts->directions, flow);
-
-    if (!d) {
-        const struct tcp_analysis *tcp = get_tcp_conversation_data(NULL, pinfo);
-        d = g_new0(direction, 1);
-        d->connection = kafka_format_connection(pinfo, kafka_to_server(conversation, pinfo));
-        d->late = tcp->server_port == 0 ? pinfo->num : 0; /* TCP knows the server by the SYN */
-        g_hash_table_insert(cuts->directions, (void *)flow, d);
+    for (unsigned i = 0; i < G_N_ELEMENTS(c->directions); i++) {
+        g_clear_pointer(&c->directions[i].head, g_array_unref);
+        g_array_unref(c->directions[i].tail);
     }
-    return d;
+    wmem_free(NULL, (char *)c->identity.client);
+    wmem_free(NULL, (char *)c->identity.server);
+    g_free(c);
 }
 
-/* Does the last frame end with a message? */
-static bool
-is_whole(const direction *d)
+static connection *
+new_connection(packet_info *pinfo, const tcp_info_t *tcp, bool to_server)
 {
-    return d->from == 0;
+    const struct tcp_analysis *analysis = get_tcp_conversation_data(NULL, pinfo);
+    connection *c = g_new0(connection, 1);
+
+    c->identity = (kafka_cut){ .stream = tcp->th_stream,
+                               .client = address_to_str(NULL, to_server ? &tcp->ip_src : &tcp->ip_dst),
+                               .server = address_to_str(NULL, to_server ? &tcp->ip_dst : &tcp->ip_src),
+                               .client_port = to_server ? tcp->th_sport : tcp->th_dport,
+                               .server_port = to_server ? tcp->th_dport : tcp->th_sport };
+    c->has_syn = analysis && analysis->server_port != 0;
+    for (unsigned i = 0; i < G_N_ELEMENTS(c->directions); i++)
+        c->directions[i].tail = g_array_new(FALSE, FALSE, sizeof(segment));
+    return c;
+}
+
+/* The frame numbers of the first `count` segments. */
+static GArray *
+frames_of(const GArray *segments, unsigned count)
+{
+    GArray *frames = g_array_sized_new(FALSE, FALSE, sizeof(uint32_t), count);
+
+    for (unsigned i = 0; i < count; i++)
+        g_array_append_val(frames, g_array_index(segments, segment, i).frame);
+    return frames;
+}
+
+/* Removes the segments up to `frame` from the tail. That frame itself stays if a later message needs it. */
+static void
+finish(const connection *c, direction *d, uint32_t frame)
+{
+    unsigned count = 0;
+
+    while (count < d->tail->len && g_array_index(d->tail, segment, count).frame <= frame)
+        count++;
+    if (count == 0)
+        return;
+    if (!d->head && !c->has_syn)
+        d->head = frames_of(d->tail, count);
+
+    segment *last = &g_array_index(d->tail, segment, count - 1);
+    if (last->unanswered > 0)
+        last->unanswered--;
+    g_array_remove_range(d->tail, 0, last->ends_message && last->unanswered == 0 ? count : count - 1);
+}
+
+/* An incomplete exchange is finished only by the next one: its missing bytes may be in the next capture. */
+static void
+add_paired(const connection *c, direction *d, uint32_t frame, bool is_incomplete)
+{
+    finish(c, d, d->finishing);
+    d->finishing = is_incomplete ? frame : 0;
+    if (!is_incomplete)
+        finish(c, d, frame);
+}
+
+void
+kafka_cuts_add_message(kafka_cuts *cuts, const kafka_message_summary *message)
+{
+    connection *c = (connection *)g_hash_table_lookup(cuts->connections, message->conversation);
+    const kafka_exchange *exchange = message->exchange;
+    uint32_t frame = message->last_segment.frame;
+    bool is_incomplete = message->incomplete != KAFKA_COMPLETE;
+
+    if (!c)
+        return;
+
+    direction *own = &c->directions[message->is_request], *peer = &c->directions[!message->is_request];
+    if (message->is_legacy || (++own->messages > ONE_WAY_MESSAGES && !peer->has_packets)) {
+        add_paired(c, own, frame, is_incomplete);
+    } else if (!exchange || exchange->request_frame == 0) {
+        return;
+    } else if (!message->is_request) {
+        add_paired(c, peer, exchange->request_frame, is_incomplete);
+        add_paired(c, own, frame, is_incomplete);
+        if (c->awaited == exchange->request_frame)
+            c->awaited = 0;
+    } else if (!exchange->no_response) {
+        c->awaited = exchange->request_frame;
+        if (own->tail->len > 0)
+            g_array_index(own->tail, segment, own->tail->len - 1).unanswered++;
+    } else if (c->awaited == 0) {
+        add_paired(c, own, frame, is_incomplete);
+    }
 }
 
 static tap_packet_status
@@ -88,13 +156,28 @@ add_segment(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
     kafka_conversation *conversation =
         of_wireshark ? (kafka_conversation *)conversation_get_proto_data(of_wireshark, proto_kafkashark) : NULL;
 
-    if (!conversation || !tcp->th_have_seglen || tcp->th_seglen == 0 || proto_is_frame_protocol(pinfo->layers, "tls"))
+    if (!conversation || !tcp->th_have_seglen)
         return TAP_PACKET_DONT_REDRAW;
 
-    direction *d = direction_of(cuts, pinfo, conversation);
-    d->before = is_whole(d) ? pinfo->num : d->from;
-    d->from = conversation->held_since[kafka_direction_index(pinfo)];
-    d->last = pinfo->num;
+    bool to_server = kafka_to_server(conversation, pinfo);
+    connection *c = (connection *)g_hash_table_lookup(cuts->connections, conversation);
+    if (!c) {
+        c = new_connection(pinfo, tcp, to_server);
+        g_hash_table_insert(cuts->connections, conversation, c);
+    }
+
+    direction *d = &c->directions[to_server];
+    d->has_packets = true;
+    d->has_fin |= (tcp->th_flags & TH_FIN) != 0;
+    c->is_reset |= (tcp->th_flags & TH_RST) != 0;
+    c->is_tls |= wmem_list_find(pinfo->layers, GINT_TO_POINTER(cuts->proto_tls)) != NULL;
+    if (c->is_tls || (tcp->th_seglen == 0 && !(tcp->th_flags & (TH_FIN | TH_RST))))
+        return TAP_PACKET_DONT_REDRAW;
+
+    segment added = { pinfo->num, 0, conversation->held_since[kafka_direction_index(pinfo)] == 0 };
+    g_array_append_val(d->tail, added);
+    if (d->tail->len > MAX_SEGMENTS)
+        finish(c, d, g_array_index(d->tail, segment, MAX_SEGMENTS / 2).frame);
     return TAP_PACKET_DONT_REDRAW;
 }
 
@@ -102,7 +185,7 @@ add_segment(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
 static void
 forget(void *data)
 {
-    g_hash_table_remove_all(((kafka_cuts *)data)->directions);
+    g_hash_table_remove_all(((kafka_cuts *)data)->connections);
 }
 
 kafka_cuts *
@@ -110,47 +193,53 @@ kafka_begin_cuts(void)
 {
     kafka_cuts *cuts = g_new0(kafka_cuts, 1);
 
-    cuts->directions = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, free_direction);
+    cuts->connections = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, free_connection);
+    cuts->proto_tls = proto_get_id_by_filter_name("tls");
     GString *error = register_tap_listener("tcp", cuts, NULL, TL_REQUIRES_NOTHING, forget, add_segment, NULL, NULL);
     ws_assert(!error);          /* only a filter could be wrong */
     return cuts;
 }
 
-uint32_t
-kafka_cut_message(kafka_cuts *cuts, packet_info *pinfo)
-{
-    const uint32_t *flow = &kafka_conversation_of(pinfo)->held_since[kafka_direction_index(pinfo)];
-    direction *d = (direction *)g_hash_table_lookup(cuts->directions, flow);
-
-    if (!d)
-        return 0;
-    if (d->late)
-        kafka_print_cut(d->connection, d->late, pinfo->num);
-    d->late = 0;
-    return d->before;
-}
-
-void
-kafka_print_cut(const char *connection, uint32_t first, uint32_t last)
-{
-    if (first != 0 && last - first < MOST_FRAMES) {
-        printf("\t\t\t%s\t\t\t\t\t\t\t\t\t\t\t\t\t\t\t%u\t%u\tcut", connection, first, last);
-        kafka_end_exchange_line("unpaired");
-    }
-}
-
 static void
-print_direction(void *key _U_, void *value, void *data _U_)
+report_frames(const connection *c, const GArray *frames, bool is_at_end, void (*report)(const kafka_cut *cut))
 {
-    const direction *d = (const direction *)value;
+    kafka_cut cut = c->identity;
 
-    if (d->late || !is_whole(d))
-        kafka_print_cut(d->connection, d->late ? d->late : d->from, d->last);
+    cut.is_at_end = is_at_end;
+    cut.frames = (const uint32_t *)(const void *)frames->data;
+    cut.count = frames->len;
+    if (cut.count > 0 && !c->is_tls)
+        report(&cut);
+}
+
+static int
+compare_streams(const void *a, const void *b)
+{
+    uint32_t one = ((const connection *)a)->identity.stream, other = ((const connection *)b)->identity.stream;
+
+    return (one > other) - (one < other);
 }
 
 void
-kafka_print_cuts(kafka_cuts *cuts)
+kafka_report_cuts(kafka_cuts *cuts, void (*report)(const kafka_cut *cut))
 {
-    g_hash_table_foreach(cuts->directions, print_direction, NULL);
+    GList *sorted = g_list_sort(g_hash_table_get_values(cuts->connections), compare_streams);
+
+    for (const GList *link = sorted; link; link = link->next) {
+        const connection *c = (const connection *)link->data;
+        bool is_closed = c->is_reset || (c->directions[0].has_fin && c->directions[1].has_fin);
+
+        for (unsigned i = 0; i < G_N_ELEMENTS(c->directions); i++) {
+            const direction *d = &c->directions[i];
+            GArray *tail = frames_of(d->tail, d->tail->len);
+
+            if (!c->has_syn)
+                report_frames(c, d->head ? d->head : tail, false, report);
+            if (!is_closed)
+                report_frames(c, tail, true, report);
+            g_array_unref(tail);
+        }
+    }
+    g_list_free(sorted);
     forget(cuts);
 }

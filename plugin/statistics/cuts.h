@@ -1,5 +1,5 @@
 /* cuts.h
- * Messages that go on in another capture: tshark -z kafka,parts
+ * The frames at the start and end of a capture that another capture may continue
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -7,33 +7,32 @@
 #ifndef KAFKA_STATISTICS_CUTS_H
 #define KAFKA_STATISTICS_CUTS_H
 
-#include <epan/packet.h>
+#include "summary/message_summary.h"
 
 /*
- * The files of a ring buffer cut messages, and part requests from their responses. Whoever joins them needs the frames
- * of these messages only. This knows in which frame a message begins, and which ones are not whole.
+ * The files of a ring buffer cut messages, and separate requests from their responses. A broker answers the requests of
+ * a connection in order, so only the frames up to its first finished exchange, and those after its last one, are
+ * affected. TLS connections have no cuts, because they cannot be decrypted from the middle.
  */
 typedef struct kafka_cuts kafka_cuts;
+
+/** The frames of one direction of a connection, at one end of the capture. */
+typedef struct {
+    uint32_t stream;
+    const char *client, *server; /* addresses */
+    uint16_t client_port, server_port;
+    bool is_at_end;
+    const uint32_t *frames; /* ascending */
+    unsigned count;         /* at least 1 */
+} kafka_cut;
 
 /** Listens to TCP from now on. Never freed, as the listener stays. */
 kafka_cuts *kafka_begin_cuts(void);
 
-/**
- * To be called for a message that ends in this frame: the frame where the first such message of its direction begins; 0
- * inside TLS, which nobody can read from the middle on.
- */
-uint32_t kafka_cut_message(kafka_cuts *cuts, packet_info *pinfo);
+/** To be called for each message. */
+void kafka_cuts_add_message(kafka_cuts *cuts, const kafka_message_summary *message);
 
-/** The TCP stream, client and server of a packet, separated by tabs. To be freed with g_free(). */
-char *kafka_format_connection(packet_info *pinfo, bool is_request);
-
-/**
- * Writes a line as those of exchanges.c, with the frames that are needed; none if `first` is 0. `connection` is the text
- * of the function above.
- */
-void kafka_print_cut(const char *connection, uint32_t first, uint32_t last);
-
-/** Writes those of messages that are not whole, and forgets everything. */
-void kafka_print_cuts(kafka_cuts *cuts);
+/** Calls `report` for each cut, in the order of the TCP streams, and forgets them. */
+void kafka_report_cuts(kafka_cuts *cuts, void (*report)(const kafka_cut *cut));
 
 #endif

@@ -44,7 +44,6 @@ typedef struct {
     unsigned last_topic;     /* index plus 1; partitions without a topic are listed under it */
     nstime_t response_time;
     uint32_t response_frame; /* 0: none */
-    uint32_t first_frame;    /* of the request, for kafka,parts */
     int32_t correlation_id;
     int64_t records, throttle_ms, request_bytes, response_bytes;
     int64_t times[KAFKA_TIME_PARTS];

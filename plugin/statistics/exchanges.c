@@ -55,13 +55,11 @@ print_row(kafka_exchange_row *row, const char *unpaired)
 }
 
 static void
-print_cut(const kafka_exchange_row *row, uint32_t last_frame)
+print_cut(const kafka_cut *cut)
 {
-    const kafka_exchange_connection *c = row->connection;
-    char *text = g_strdup_printf("%u\t%s\t%u\t%s\t%u", c->stream, c->client, c->client_port, c->server, c->server_port);
-
-    kafka_print_cut(text, row->first_frame, last_frame);
-    g_free(text);
+    printf("\t\t\t%u\t%s\t%u\t%s\t%u\t\t\t\t\t\t\t\t\t\t\t\t\t\t\t%u\t%u\tcut", cut->stream, cut->client,
+           cut->client_port, cut->server, cut->server_port, cut->frames[0], cut->frames[cut->count - 1]);
+    kafka_end_exchange_line("unpaired");
 }
 
 /* A second listener has the filter, so that add_message() receives both halves of each exchange. */
@@ -82,6 +80,8 @@ add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
     void *key, *found = NULL;
 
     l->matches = false;
+    if (l->cuts)
+        kafka_cuts_add_message(l->cuts, message);
     if (message->is_logged || message->is_legacy || (message->is_request && !exchange))     /* these have no header */
         return TAP_PACKET_DONT_REDRAW;
 
@@ -90,14 +90,11 @@ add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
     kafka_exchange_row *row = found ? found : kafka_new_exchange_row(exchange, connection_of(l, pinfo, message));
     kafka_add_to_exchange_row(row, pinfo, message);
     row->is_selected |= is_selected;
-    row->first_frame = l->cuts ? kafka_cut_message(l->cuts, pinfo) : 0;
     if (message->is_request && !exchange->no_response) {
         g_hash_table_insert(l->waiting, (void *)exchange, row);
         return TAP_PACKET_REDRAW;
     }
     print_row(row, message->is_request ? "no response expected" : found ? "" : "request not captured");
-    if (l->cuts && !message->is_request && !found)
-        print_cut(row, pinfo->num);
     kafka_free_exchange_row(row);
     return TAP_PACKET_REDRAW;
 }
@@ -124,11 +121,9 @@ print_waiting(void *data)
     for (unsigned i = 0; i < count; i++) {
         kafka_exchange_row *row = (kafka_exchange_row *)g_hash_table_lookup(l->waiting, requests[i]);
         print_row(row, "response not captured");
-        if (l->cuts)
-            print_cut(row, row->exchange->request_frame);
     }
     if (l->cuts)
-        kafka_print_cuts(l->cuts);
+        kafka_report_cuts(l->cuts, print_cut);
     g_free(requests);
     g_hash_table_remove_all(l->waiting);
     fflush(stdout);

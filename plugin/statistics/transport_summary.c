@@ -1,0 +1,129 @@
+/* transport_summary.c
+ * What kafkashark-scan needs to know about the TCP segments of a capture: tshark -z kafka,transport
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "transport_summary.h"
+
+#include <stdio.h>
+
+#include <epan/dissectors/packet-tcp.h>
+#include <epan/stat_tap_ui.h>
+#include <epan/tap.h>
+#include <wsutil/ws_assert.h>
+
+#include "cuts.h"
+#include "wireshark/compat.h"
+
+typedef struct {
+    uint32_t next_sequence[2]; /* by kafka_direction_index() */
+    bool has_data[2];
+    bool is_reordered;
+    bool is_tls;
+} tcp_stream;
+
+typedef struct {
+    kafka_cuts *cuts;
+    GArray *streams; /* tcp_stream, by tcp.stream */
+    uint64_t segments;
+    int64_t begin, end;
+    int proto_tls;
+    bool has_decrypted;
+} listener;
+
+static bool
+has_tls(const listener *l, const packet_info *pinfo)
+{
+    return wmem_list_find(pinfo->layers, GINT_TO_POINTER(l->proto_tls)) != NULL;
+}
+
+/* Covers all TCP streams: with a late handshake segment, one on another port is never recognized as Kafka. */
+static tap_packet_status
+add_segment(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
+{
+    listener *l = data;
+    const tcp_info_t *tcp = tapped;
+    int64_t time = kafka_nanoseconds(&pinfo->abs_ts);
+
+    l->begin = l->segments++ == 0 ? time : MIN(l->begin, time);
+    l->end = MAX(l->end, time);
+    if (!tcp->th_have_seglen || tcp->th_seglen == 0)
+        return TAP_PACKET_DONT_REDRAW;
+    if (tcp->th_stream >= l->streams->len)
+        g_array_set_size(l->streams, tcp->th_stream + 1);
+
+    tcp_stream *stream = &g_array_index(l->streams, tcp_stream, tcp->th_stream);
+    unsigned direction = kafka_direction_index(pinfo);
+    if (stream->has_data[direction] && (int32_t)(tcp->th_rawseq - stream->next_sequence[direction]) < 0)
+        stream->is_reordered = true;
+    stream->next_sequence[direction] = tcp->th_rawseq + tcp->th_seglen;
+    if (stream->next_sequence[direction] < tcp->th_rawseq) /* TLS survives this only with relative numbers */
+        stream->is_reordered = true;
+    stream->has_data[direction] = true;
+    stream->is_tls = stream->is_tls || has_tls(l, pinfo);
+    return TAP_PACKET_DONT_REDRAW;
+}
+
+static tap_packet_status
+add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
+{
+    listener *l = data;
+
+    l->has_decrypted = l->has_decrypted || has_tls(l, pinfo);
+    kafka_cuts_add_message(l->cuts, tapped);
+    return TAP_PACKET_DONT_REDRAW;
+}
+
+static void
+print_cut(const kafka_cut *cut)
+{
+    printf("{\"type\":\"cut\",\"at\":\"%s\",\"stream\":%u,\"client\":\"%s\",\"client_port\":%u,\"server\":\"%s\","
+           "\"server_port\":%u,\"frames\":[[%u",
+           cut->is_at_end ? "end" : "start", cut->stream, cut->client, cut->client_port, cut->server, cut->server_port,
+           cut->frames[0]);
+    for (unsigned i = 1; i < cut->count; i++) {
+        if (cut->frames[i] > cut->frames[i - 1] + 1)
+            printf(",%u],[%u", cut->frames[i - 1], cut->frames[i]);
+    }
+    printf(",%u]]}\n", cut->frames[cut->count - 1]);
+}
+
+static void
+print_summary(void *data)
+{
+    listener *l = data;
+
+    printf("{\"type\":\"capture\",\"segments\":%" PRIu64 ",\"begin_ns\":%" PRId64 ",\"end_ns\":%" PRId64
+           ",\"decrypted\":%s}\n",
+           l->segments, l->begin, l->end, l->has_decrypted ? "true" : "false");
+    for (unsigned i = 0; i < l->streams->len; i++) {
+        const tcp_stream *stream = &g_array_index(l->streams, tcp_stream, i);
+        if (stream->is_tls && stream->is_reordered)
+            printf("{\"type\":\"reordered_tls\",\"stream\":%u}\n", i);
+    }
+    kafka_report_cuts(l->cuts, print_cut);
+}
+
+static kafka_statistic_result
+start(const char *argument _U_, void *data _U_)
+{
+    listener *l = g_new0(listener, 1);
+
+    l->cuts = kafka_begin_cuts();
+    l->streams = g_array_new(FALSE, TRUE, sizeof(tcp_stream));
+    l->proto_tls = proto_get_id_by_filter_name("tls");
+    /* Only a filter could make these fail. */
+    if (register_tap_listener("tcp", l, NULL, TL_REQUIRES_NOTHING, NULL, add_segment, NULL, NULL) ||
+        register_tap_listener("kafka", l, NULL, TL_REQUIRES_NOTHING, NULL, add_message, print_summary, NULL))
+        ws_assert_not_reached();
+    return KAFKA_STATISTIC_BEGINS;
+}
+
+void
+kafka_register_transport_summary(void)
+{
+    static stat_tap_ui statistic = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,transport", start, 0, NULL };
+
+    register_stat_tap_ui(&statistic, NULL);
+}
