@@ -199,7 +199,9 @@ def connections(capture, options):
     text = re.sub('[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]', '\ufffd', text)
     streams = collections.defaultdict(list)
     for packet in ElementTree.fromstring(text.encode('utf-8')):
-        streams[find(packet, 'tcp.stream')] += packet.findall("proto[@name='kafka']")
+        for layer in packet.findall("proto[@name='kafka']"):
+            if find(layer, 'kafka.incomplete') in golden_format.VERSION_1_INCOMPLETE:
+                streams[find(packet, 'tcp.stream')].append(layer)
     clients = [(mark_uuids(find(found[0], 'kafka.exchange.client_id') or 'no client ID'), found)
                for found in streams.values()]
     return sorted(clients, key=lambda pair: ID.sub(r'\1', pair[0]))

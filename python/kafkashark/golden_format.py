@@ -21,6 +21,8 @@ VERSION_1_NAMES = """
     unanswered unclean_epoch under_replicated unknown_api unknown_content unknown_magic unknown_version
 """
 VERSION_1_EXPERTS = frozenset(f'kafka.expert.{name}' for name in VERSION_1_NAMES.split())
+# The values of kafka.incomplete for which a message is part of the text: absent, snaplen and not_reassembled.
+VERSION_1_INCOMPLETE = None, '2', '5'
 
 
 def decode(stored: bytes) -> str:

@@ -8,6 +8,8 @@ import shutil
 import sys
 from pathlib import Path
 
+from . import __version__
+
 INSTALL_PLUGIN = 'Install the wireshark-kafkashark package, or run scripts/install-personal in a built checkout'
 
 
@@ -29,4 +31,4 @@ def find_tshark() -> str:
 def missing_plugin_message() -> str:
     """Return the error message for a tshark that runs without the plugin."""
     as_root = ' (as root, it ignores personal plugins)' if os.geteuid() == 0 else ''
-    return f'{find_tshark()} does not load the Kafkashark plugin{as_root}. {INSTALL_PLUGIN}'
+    return f'{find_tshark()} does not load the Kafkashark plugin {__version__}{as_root}. {INSTALL_PLUGIN}'

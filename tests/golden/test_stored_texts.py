@@ -1,0 +1,27 @@
+"""Stored golden texts stay valid, however they were saved and whatever expert infos the plugin gains.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import subprocess
+from xml.etree import ElementTree
+
+import pytest
+
+import kafkatest
+from kafkashark import golden
+
+
+def test_byte_order_marks_and_line_endings(tmp_path):
+    command = [f'{kafkatest.ROOT}/scripts/golden', kafkatest.captures()['demo']]
+    text = subprocess.check_output(command, encoding='utf-8')
+    for encoding in 'utf-8-sig', 'utf-16':
+        (tmp_path / 'stored').write_text(text, encoding, newline='\r\n')
+        assert subprocess.run([*command, '--check', tmp_path / 'stored']).returncode == 0
+
+
+@pytest.mark.parametrize(('name', 'shown'), [('partial_batch', 1), ('added_later', 0)])
+def test_only_expert_infos_of_format_1_are_shown(name, shown):
+    expert = f'<field name="_ws.expert" size="0"><field name="kafka.expert.{name}" size="0"/></field>'
+    parent = ElementTree.fromstring(f'<field><field name="" show="Text" size="9">{expert}</field></field>')
+    assert len(golden.below(parent)) == shown
