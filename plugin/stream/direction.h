@@ -37,6 +37,7 @@ typedef struct kafka_direction {
     const tcp_flow_t *tcp; /* NULL: there is no TCP, as in exported PDUs */
     kafka_content content;
     bool has_syn;                /* the stream is read from its first byte */
+    bool is_followed;            /* the postdissector finds its segments */
     bool is_closed;              /* by a FIN of its sender, or by a RST */
     uint32_t after_proxy_header; /* sequence number after a header of the PROXY protocol; 0: there is none */
     struct kafka_order *order;   /* of its TCP segments; NULL: none was seen */

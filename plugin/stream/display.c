@@ -54,10 +54,9 @@ is_legacy(kafka_conversation *conversation, tvbuff_t *tvb, packet_info *pinfo)
     return conversation->framing == KAFKA_FRAMING_LEGACY;
 }
 
-static int
-show_piece(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
+static void
+show_piece(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_piece *piece)
 {
-    kafka_piece *piece = (kafka_piece *)data;
     kafka_conversation *conversation = piece->direction->conversation;
 
     if (!piece->is_message) {
@@ -70,7 +69,6 @@ show_piece(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
         piece->transport.is_second_leg = kafka_is_second_leg(piece->direction);
         kafka_dissect_message(tvb, pinfo, tree, conversation, &piece->transport);
     }
-    return (int)tvb_captured_length(tvb);
 }
 
 void
@@ -93,6 +91,14 @@ kafka_display(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_piece *
     pinfo->current_proto = protocol;
 }
 
+/* No exception may pass through the framer, and tcp_dissect_pdus() does not catch that of a truncated packet. */
+static int
+display_piece(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
+{
+    kafka_display(tvb, pinfo, tree, (kafka_piece *)data);
+    return (int)tvb_captured_length(tvb);
+}
+
 static unsigned
 length_of_piece(packet_info *pinfo _U_, tvbuff_t *tvb _U_, int offset _U_, void *data)
 {
@@ -107,7 +113,7 @@ kafka_display_within(tvbuff_t *tvb, uint32_t offset, packet_info *pinfo, proto_t
     if (offset > 0 || size < length)
         tvb = tvb_new_subset_length(tvb, (int)offset, (int)MIN(size, length - offset));
     /* Adds tcp.pdu.size, and reports a truncated or unreassembled message as for any other protocol. */
-    tcp_dissect_pdus(tvb, pinfo, tree, false, 1, length_of_piece, show_piece, piece);
+    tcp_dissect_pdus(tvb, pinfo, tree, false, 1, length_of_piece, display_piece, piece);
 }
 
 void

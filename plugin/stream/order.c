@@ -202,15 +202,13 @@ drain_all(kafka_order *order, kafka_call *call, uint64_t lost_end)
  * its own frame. Whoever sets tcp.reassemble_out_of_order prefers the order of the stream.
  */
 static bool
-can_overtake(const range *r, const kafka_call *call, uint64_t position, const kafka_chunk *chunk)
+can_overtake(const kafka_direction *direction, const kafka_call *call, uint64_t position, kafka_chunk chunk)
 {
-    const kafka_direction *direction = r->framer.direction;
-
-    if (!is_kafka(r) || kafka_tcp_preferences.reassembles_out_of_order || position < r->framer.message_end ||
-        position < direction->order->captured_end || position <= direction->order->acknowledged)
+    if (direction->content != KAFKA_CONTENT_KAFKA || kafka_tcp_preferences.reassembles_out_of_order ||
+        position < direction->order->captured_end)
         return false;
 
-    tvbuff_t *tvb = tvb_new_real_data(chunk->data, chunk->captured, (int)chunk->length);
+    tvbuff_t *tvb = tvb_new_real_data(chunk.data, chunk.captured, (int)chunk.length);
     bool can = kafka_begins_with_message(direction->conversation, tvb, call->pinfo);
     tvb_free(tvb);
     return can;
@@ -250,9 +248,12 @@ kafka_order_add(kafka_direction *direction, kafka_call *call, uint64_t position,
         order->sent_end = MAX(order->sent_end, end);
     if (chunk->length == 0)
         return 0;
-    if (position > order->newest->framer.position && can_overtake(order->newest, call, position, chunk)) {
-        order->newest->end = position;
-        insert_range(&order->newest, &order->newest->framer, position, UINT64_MAX, RANGE_EXPECTED);
+
+    uint64_t boundary = MAX(position, order->newest->framer.message_end);
+    if (position > order->newest->framer.position && position > order->acknowledged && boundary < end &&
+        can_overtake(direction, call, boundary, kafka_slice(chunk, boundary - position, end - boundary))) {
+        order->newest->end = boundary;
+        insert_range(&order->newest, &order->newest->framer, boundary, UINT64_MAX, RANGE_EXPECTED);
         order->newest->framer.alignment = KAFKA_ALIGNED;
     }
 

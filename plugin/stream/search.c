@@ -13,6 +13,7 @@
 #define TELLING_LENGTH  256             /* bytes of a message that tell whether it is one */
 #define CREDIBLE_LENGTH 32              /* bytes of a response that is not whole, to find it within a segment */
 #define CREDIBLE_SIZE   1048576         /* bytes of the largest message that is found so */
+#define CREDIBLE_WITHOUT_RECORDS 65536  /* the same, of a message that has no records */
 #define CREDIBLE_COUNT  0x10000000      /* requests that a connection had before the capture */
 #define CREDIBLE_STEP   1000            /* correlation ids of requests that follow one another are no farther apart */
 #define LONGEST_CHECKED 16384           /* bytes of a message of Kafka 0.7, which has a checksum, within a segment */
@@ -78,6 +79,13 @@ is_near(const stream *s, uint32_t offset, uint32_t before)
     return id - (uint32_t)s->conversation->last_correlation_id + before <= before + CREDIBLE_STEP;
 }
 
+/* Any two small numbers read as a large size, and the trial of a large message may end at its first string. */
+static bool
+is_too_large(const stream *s, uint32_t offset, const kafka_message *message)
+{
+    return !message->has_records && tvb_get_ntohl(s->tvb, (int)offset) > CREDIBLE_WITHOUT_RECORDS;
+}
+
 static kafka_fit
 fit_request(const stream *s, uint32_t offset, bool is_likely)
 {
@@ -88,6 +96,11 @@ fit_request(const stream *s, uint32_t offset, bool is_likely)
         count_reading(s, offset, 0);
     if (fit != KAFKA_FITS_SO_FAR)
         return fit;
+
+    const kafka_api *api = kafka_api_of(tvb_get_ntohis(s->tvb, (int)offset + KAFKA_SIZE_LENGTH));
+    bool has_id = s->conversation->requests > 0 || tvb_get_ntohl(s->tvb, (int)offset + KAFKA_SIZE_LENGTH + 4) != 0;
+    if (!is_likely && (!has_id || is_too_large(s, offset, api->request)))
+        return KAFKA_FITS_TOO_SHORT;
     return (is_likely || s->captured - offset >= CREDIBLE_LENGTH) && is_near(s, offset + KAFKA_SIZE_LENGTH + 4, 0)
                ? fit
                : KAFKA_FITS_TOO_SHORT;
@@ -179,8 +192,12 @@ fit_response(const stream *s, uint32_t offset, bool is_likely)
                                                                             : KAFKA_FITS_NOT;
 
     int32_t id = tvb_get_ntohil(s->tvb, (int)offset + KAFKA_SIZE_LENGTH);
-    if (!kafka_waiting(s->conversation, id, can_answer, &here) && is_likely) {
-        const kafka_exchange *request = kafka_waiting(s->conversation, id, NULL, NULL);
+    const kafka_exchange *request = kafka_waiting(s->conversation, id, can_answer, &here);
+    if (request && !is_likely && here.fit == KAFKA_FITS_SO_FAR &&
+        is_too_large(s, offset, kafka_api_of(request->api_key)->response))
+        return KAFKA_FITS_TOO_SHORT;
+    if (!request && is_likely) {
+        request = kafka_waiting(s->conversation, id, NULL, NULL);
         if (request && (id != 0 || s->conversation->answered == 0))
             here.fit = kafka_end_by_size(s->tvb, offset) == tvb_reported_length(s->tvb)
                            ? KAFKA_FITS

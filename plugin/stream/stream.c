@@ -131,6 +131,15 @@ is_tunneled(const packet_info *pinfo)
     return GPOINTER_TO_INT(wmem_list_frame_data(below)) != proto_get_id_by_filter_name("tcp");
 }
 
+/* Where TCP thinks that a message ends which it could not reassemble, it passes only the rest of the segment. */
+static bool
+may_lack_head(const kafka_direction *direction, uint64_t position)
+{
+    const kafka_framer *framer = kafka_order_framer(direction);
+
+    return position > framer->position && (position <= framer->message_end || kafka_order_has_wrapped(direction, position));
+}
+
 static void
 receive_from_tcp(kafka_call *call, const struct tcpinfo *tcp)
 {
@@ -144,6 +153,8 @@ receive_from_tcp(kafka_call *call, const struct tcpinfo *tcp)
     }
     ensure_started(direction, (uint32_t)call->position);
     call->position = kafka_order_position(direction, (uint32_t)call->position);
+    if (direction->is_followed && may_lack_head(direction, call->position))
+        return; /* the postdissector has the whole segment */
     if (tcp->is_reassembled && kafka_order_has_hole(direction))
         call->source = NULL; /* TCP may combine late segments differently on a later pass */
     if (direction->peer->order && tcp->flags & TH_ACK)
@@ -279,6 +290,7 @@ receive_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segm
     }
     if (!(segment->flags & TH_RST)) {
         ensure_started(direction, payload_sequence(segment));
+        direction->is_followed = true;
         receive_payload(call, frame, segment);
         direction->conversation->held_since[kafka_direction_index(call->pinfo)] = kafka_order_held_since(direction);
     } else if (!direction->is_closed || !peer->is_closed) {

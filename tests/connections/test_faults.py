@@ -155,6 +155,16 @@ def test_batch_headers_within_the_snapshot_length_count(tmp_path, mode):
     ]
 
 
+def test_a_size_beyond_the_snapshot_length_invents_no_message(tmp_path):
+    requests = b''.join(kafkatest.framed(wire.produce(number, 3)[0]) for number in range(1, 20))
+    capture = kafkatest.Capture()
+    wire.send(capture, 40000, *wire.flights([(True, requests)]))
+    capture.write(tmp_path / 'short.pcap', snaplen=256)
+    sizes = [size for (found,) in kafkatest.fields(str(tmp_path / 'short.pcap'), ['kafka.len']) for size in found]
+    assert len(sizes) > 1
+    assert set(sizes) == {str(len(wire.produce(1, 3)[0]))}
+
+
 def test_kafka07_pairs_a_first_offsets_response(tmp_path):
     request, response = struct.pack('>hh1siqi', 4, 1, b't', 0, -1, 1), struct.pack('>hiq', 0, 1, 500)
     capture = kafkatest.Capture()
