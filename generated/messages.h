@@ -12,6 +12,7 @@
 #include "types/labels.h"
 #include "types/numbers.h"
 #include "types/strings.h"
+#include "types/tagged_fields.h"
 
 extern const kafka_message kafka_abort_transaction_record;
 extern const kafka_message kafka_aborted_txn;

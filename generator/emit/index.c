@@ -86,6 +86,7 @@ messages_header(const GPtrArray *messages, const names *n)
     writer_line(w, "#include \"types/labels.h\"");
     writer_line(w, "#include \"types/numbers.h\"");
     writer_line(w, "#include \"types/strings.h\"");
+    writer_line(w, "#include \"types/tagged_fields.h\"");
     writer_blank(w);
     for (unsigned i = 0; i < messages->len; i++)
         writer_line(w, "extern const kafka_message kafka_%s;", ((const message *)messages->pdata[i])->c_name);

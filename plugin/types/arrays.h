@@ -1,5 +1,5 @@
 /* arrays.h
- * Reads arrays, structs and tagged fields; reader.h has the contract
+ * Reads arrays and structs; reader.h has the contract
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -35,24 +35,7 @@ void kafka_one_struct(kafka_reader *r, proto_tree *tree, int hf, const kafka_str
 void kafka_nullable_struct(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure);
 void kafka_nullable_struct_tagged(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure);
 
-/** The slow path of kafka_tagged_fields(). */
-void kafka_read_tagged_fields(kafka_reader *r, proto_tree *tree, kafka_dissect_tagged tagged);
-
-/**
- * The tagged fields that end a struct (KIP-482); nothing in a version that is
- * not flexible. `tagged` shows those that the schema knows and may be NULL; the
- * others are shown as bytes. A known field that does not fill its size exactly
- * is a violation.
- */
-static inline void
-kafka_tagged_fields(kafka_reader *r, proto_tree *tree, kafka_dissect_tagged tagged)
-{
-    if (!r->flexible)
-        return;
-    if (!tree && kafka_holds(r, 1) && r->data[r->offset] == 0) /* none */
-        r->offset++;
-    else
-        kafka_read_tagged_fields(r, tree, tagged);
-}
+/** The tree for the next element of an open item: NULL, with an expert info, near Wireshark's maximum of items. */
+proto_tree *kafka_tree_of_element(kafka_reader *r, open_item *open);
 
 #endif

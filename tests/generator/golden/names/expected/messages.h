@@ -12,6 +12,7 @@
 #include "types/labels.h"
 #include "types/numbers.h"
 #include "types/strings.h"
+#include "types/tagged_fields.h"
 
 extern const kafka_message kafka_vote;
 extern const kafka_message kafka_add_kraft_voter_request;

@@ -12,6 +12,7 @@
 #include "types/labels.h"
 #include "types/numbers.h"
 #include "types/strings.h"
+#include "types/tagged_fields.h"
 
 extern const kafka_message kafka_types_request;
 extern const kafka_message kafka_types_response;
