@@ -11,38 +11,14 @@
 #include "wireshark/compat.h"
 
 #define LONGEST_NAME    500  /* bytes */
-#define LONGEST_KEY     1500
 #define KEY_ANY_ID      "any id %" PRId64
 #define KEY_LOCAL       "local %s\n%s" /* registry and key */
 
-/* Bytes for texts and keys, and as many for what is made of them. A capture's schemas are from anybody. */
-static const size_t room[KAFKA_SCHEMA_SOURCES] = {
-    [KAFKA_SCHEMAS_OF_FOLDER] = (size_t)512 << 20,
-    [KAFKA_SCHEMAS_OF_CAPTURE] = (size_t)48 << 20,
-};
-
-/* Bytes of JSON that may be parsed: see json.h. Those of a capture take a few seconds. */
-static const size_t most_json[KAFKA_SCHEMA_SOURCES] = {
-    [KAFKA_SCHEMAS_OF_FOLDER] = SIZE_MAX,
-    [KAFKA_SCHEMAS_OF_CAPTURE] = (size_t)128 << 20,
-};
-
-/* Looks at schemas because others may need them; ten million take about a second. */
-static const unsigned most_looks[KAFKA_SCHEMA_SOURCES] = {
-    [KAFKA_SCHEMAS_OF_FOLDER] = 200000000,
-    [KAFKA_SCHEMAS_OF_CAPTURE] = 10000000,
-};
-
 typedef struct {
-    kafka_pool texts;                   /* without an allocator, there is no schema */
-    kafka_pool content;                 /* of kafka_schema_content */
-    wmem_map_t *by_key;
-    wmem_array_t *all;                  /* of kafka_schema * */
+    wmem_array_t *all;                  /* of kafka_schema *; NULL: there is none */
     int64_t highest_id;
-    unsigned looks;                     /* that are left */
-    size_t json;                        /* that may still be parsed, in bytes */
     unsigned done[KAFKA_SCHEMA_TASKS];  /* so many schemas a task has had */
-} store;
+} schema_list;
 
 /* The schemas with an ID, of whatever registry. */
 typedef struct {
@@ -50,30 +26,7 @@ typedef struct {
     bool kinds_differ;
 } id_use;
 
-static store stores[KAFKA_SCHEMA_SOURCES];
-
-/* ---------------------------------------------------------------------------------------------------------- schemas */
-
-static kafka_pool
-new_pool(kafka_schema_source source)
-{
-    return (kafka_pool){ wmem_allocator_new(WMEM_ALLOCATOR_BLOCK), room[source] };
-}
-
-static void
-open_store(kafka_schema_source source)
-{
-    store *s = &stores[source];
-
-    if (s->texts.allocator)
-        return;
-    s->texts = new_pool(source);
-    s->content = new_pool(source);
-    s->looks = most_looks[source];
-    s->json = most_json[source];
-    s->by_key = wmem_map_new(s->texts.allocator, wmem_str_hash, g_str_equal);
-    s->all = wmem_array_new(s->texts.allocator, sizeof(kafka_schema *));
-}
+static schema_list lists[KAFKA_SCHEMA_SOURCES];
 
 static void
 forget_content(kafka_schema *schema, void *context _U_)
@@ -84,27 +37,12 @@ forget_content(kafka_schema *schema, void *context _U_)
 void
 kafka_schemas_clear(kafka_schema_source source)
 {
-    if (!stores[source].texts.allocator)
-        return;
-    wmem_destroy_allocator(stores[source].texts.allocator);
-    wmem_destroy_allocator(stores[source].content.allocator);
-    stores[source] = (store){ .by_key = NULL };
+    lists[source] = (schema_list){ .all = NULL };
+    kafka_close_store(source);
     for (unsigned i = source + 1; i < KAFKA_SCHEMA_SOURCES; i++) {
-        if (!stores[i].texts.allocator)
-            continue;
         kafka_schema_foreach((kafka_schema_source)i, forget_content, NULL);
-        wmem_destroy_allocator(stores[i].content.allocator);
-        stores[i].content = new_pool((kafka_schema_source)i);
-        stores[i].looks = most_looks[i];
-        stores[i].json = most_json[i];
+        kafka_clear_store_content((kafka_schema_source)i);
     }
-}
-
-kafka_json *
-kafka_schemas_parse(kafka_schema_source source, const char *text, size_t length)
-{
-    open_store(source);
-    return kafka_json_parse_within(&stores[source].json, text, length);
 }
 
 const char *
@@ -127,62 +65,13 @@ kafka_schema_name(kafka_schema *schema)
         name = kafka_json_is_object(root) ? kafka_json_string(root, "type") : kafka_json_text(root);
     char *full_name = g_strconcat(has_space ? space : "", has_space ? "." : "", name ? name : "", NULL);
     char *line = kafka_json_line(NULL, full_name, LONGEST_NAME);
-    schema->name = kafka_pool_text(&stores[schema->source].texts, line, strlen(line));
+    schema->name = kafka_pool_text(kafka_schemas_memory(schema->source), line, strlen(line));
     if (!schema->name)
         schema->name = "";
     wmem_free(NULL, line);
     g_free(full_name);
     kafka_json_free(root);
     return schema->name;
-}
-
-static bool
-insert(store *s, const char *key, void *value)
-{
-    const void *known = NULL;
-
-    if (wmem_map_lookup_extended(s->by_key, key, &known, NULL)) {
-        wmem_map_insert(s->by_key, known, value);
-        return true;
-    }
-    known = strlen(key) <= LONGEST_KEY ? kafka_pool_text(&s->texts, key, strlen(key)) : NULL;
-    return known && kafka_pool_insert(&s->texts, s->by_key, (const char *)known, value);
-}
-
-kafka_pool *
-kafka_schemas_memory(kafka_schema_source source)
-{
-    open_store(source);
-    return &stores[source].texts;
-}
-
-void *
-kafka_schemas_find_record(kafka_schema_source source, const char *key)
-{
-    return stores[source].by_key ? wmem_map_lookup(stores[source].by_key, key) : NULL;
-}
-
-void *
-kafka_schemas_record(kafka_schema_source source, const char *key, size_t size)
-{
-    void *record = kafka_schemas_find_record(source, key);
-
-    if (record || strlen(key) > LONGEST_KEY)
-        return record;
-    record = kafka_pool_take(kafka_schemas_memory(source), size);
-    return record && insert(&stores[source], key, record) ? record : NULL;
-}
-
-const char *
-kafka_schemas_intern(kafka_schema_source source, const char *name)
-{
-    if (!name)
-        return NULL;
-
-    char *key = g_strconcat("string ", name, NULL);
-    void *copy = kafka_schemas_record(source, key, strlen(name) + 1);
-    g_free(key);
-    return copy ? (const char *)memcpy(copy, name, strlen(name)) : NULL;
 }
 
 /* FNV-1a. Files can have other white space between the parts of a schema than the registry's responses. */
@@ -221,7 +110,9 @@ new_schema(const kafka_provenance *from, kafka_schema_kind kind, const char *tex
     schema->references = no_references;
     if (!schema->text || !schema->origin || !schema->registry || !schema->context)
         return NULL;
-    wmem_array_append_one(stores[from->source].all, schema);
+    if (!lists[from->source].all)
+        lists[from->source].all = wmem_array_new(pool->allocator, sizeof(kafka_schema *));
+    wmem_array_append_one(lists[from->source].all, schema);
     return schema;
 }
 
@@ -251,7 +142,8 @@ kafka_schema_set_references(kafka_schema *schema, const char *const *keys, unsig
     if (!schema || count == 0 || *schema->references)
         return;
 
-    const char **copy = (const char **)kafka_pool_take(&stores[schema->source].texts, (count + 1) * sizeof *copy);
+    const char **copy =
+        (const char **)kafka_pool_take(kafka_schemas_memory(schema->source), (count + 1) * sizeof *copy);
     if (!copy)
         return;
     for (unsigned i = 0, kept = 0; i < count; i++) {
@@ -272,7 +164,7 @@ kafka_schema_set_key(kafka_schema *schema, const char *format, ...)
     va_start(arguments, format);
     char *key = g_strdup_vprintf(format, arguments);
     va_end(arguments);
-    insert(&stores[schema->source], key, schema);
+    kafka_schemas_set_record(schema->source, key, schema);
     g_free(key);
 }
 
@@ -283,7 +175,7 @@ kafka_schema_set_local_key(kafka_schema *schema, const char *key)
         return;
     kafka_schema_set_key(schema, KEY_LOCAL, schema->registry, key);
     if (!schema->is_from_http || !kafka_schema_find(schema->source, key))
-        insert(&stores[schema->source], key, schema);
+        kafka_schemas_set_record(schema->source, key, schema);
 }
 
 void
@@ -297,7 +189,7 @@ kafka_schema_count_id(kafka_schema *schema, int64_t id)
         use->kinds_differ |= use->last && use->last->kind != schema->kind;
         use->last = schema;
     }
-    stores[schema->source].highest_id = MAX(stores[schema->source].highest_id, id);
+    lists[schema->source].highest_id = MAX(lists[schema->source].highest_id, id);
 }
 
 int64_t
@@ -306,7 +198,7 @@ kafka_schemas_highest_id(void)
     int64_t highest = 0;
 
     for (unsigned i = 0; i < KAFKA_SCHEMA_SOURCES; i++)
-        highest = MAX(highest, stores[i].highest_id);
+        highest = MAX(highest, lists[i].highest_id);
     return highest;
 }
 
@@ -332,7 +224,7 @@ kafka_schema_find_for(const kafka_schema *user, const char *key)
 }
 
 static kafka_schema *
-schema_at(const store *s, unsigned i)
+schema_at(const schema_list *s, unsigned i)
 {
     return s->all && i < wmem_array_get_count(s->all) ? *(kafka_schema **)wmem_array_index(s->all, i) : NULL;
 }
@@ -342,7 +234,7 @@ kafka_schema_foreach(kafka_schema_source source, void (*function)(kafka_schema *
 {
     kafka_schema *schema;
 
-    for (unsigned i = 0; (schema = schema_at(&stores[source], i)); i++)
+    for (unsigned i = 0; (schema = schema_at(&lists[source], i)); i++)
         function(schema, context);
 }
 
@@ -353,24 +245,15 @@ kafka_schema_foreach_new(kafka_schema_task task, void (*function)(kafka_schema *
     bool any = false;
 
     for (unsigned i = 0; i < KAFKA_SCHEMA_SOURCES; i++)
-        for (; (schema = schema_at(&stores[i], stores[i].done[task])); stores[i].done[task]++, any = true)
+        for (; (schema = schema_at(&lists[i], lists[i].done[task])); lists[i].done[task]++, any = true)
             function(schema);
     return any;
 }
 
 bool
-kafka_schemas_look(kafka_schema_source source, unsigned looks)
-{
-    store *s = &stores[source];
-
-    s->looks -= MIN(s->looks, looks);
-    return s->looks > 0;
-}
-
-bool
 kafka_schemas_exist(kafka_schema_source source)
 {
-    return schema_at(&stores[source], 0);
+    return schema_at(&lists[source], 0);
 }
 
 unsigned
@@ -379,14 +262,8 @@ kafka_schemas_count(void)
     unsigned count = 0;
 
     for (unsigned i = 0; i < KAFKA_SCHEMA_SOURCES; i++)
-        count += stores[i].all ? wmem_array_get_count(stores[i].all) : 0;
+        count += lists[i].all ? wmem_array_get_count(lists[i].all) : 0;
     return count;
-}
-
-kafka_pool *
-kafka_schema_pool(kafka_schema_source source)
-{
-    return &stores[source].content;
 }
 
 kafka_schema *

@@ -8,24 +8,14 @@
 #define KAFKA_VALUES_SCHEMAS_H
 
 #include "avro/avro_schema.h"
-#include "avro/json.h"
 #include "protobuf_types.h"
+#include "store.h"
 
 typedef enum {
     KAFKA_SCHEMA_AVRO,
     KAFKA_SCHEMA_PROTOBUF,
     KAFKA_SCHEMA_JSON
 } kafka_schema_kind;
-
-/**
- * Where schemas come from. A schema can have types of its own source and of those before it. Data is decoded by what
- * was captured with it, if that is there: a folder can be old, or of another registry.
- */
-typedef enum {
-    KAFKA_SCHEMAS_OF_FOLDER,
-    KAFKA_SCHEMAS_OF_CAPTURE,
-    KAFKA_SCHEMA_SOURCES
-} kafka_schema_source;
 
 /** Where a schema or one of its IDs was learned. */
 typedef struct {
@@ -111,24 +101,6 @@ kafka_schema *kafka_schema_add(const kafka_provenance *from, kafka_schema_kind k
 /** Sets the local keys of the schemas that a schema, which may be NULL, refers to, unless it already has some. */
 void kafka_schema_set_references(kafka_schema *schema, const char *const *keys, unsigned count);
 
-/** A zeroed record of `size` bytes that lives as long as the source's schemas, created on first use. NULL: no room. */
-void *kafka_schemas_record(kafka_schema_source source, const char *key, size_t size);
-
-/** The record with that key; NULL if there is none. Records and schemas must have different keys. */
-void *kafka_schemas_find_record(kafka_schema_source source, const char *key);
-
-/** The memory that lives as long as the source's schemas. */
-kafka_pool *kafka_schemas_memory(kafka_schema_source source);
-
-/** A copy of a name in that memory, shared with earlier copies. NULL for NULL, or if there is no room. */
-const char *kafka_schemas_intern(kafka_schema_source source, const char *name);
-
-/**
- * Parses JSON with schemas of the source, or about them. NULL if it is none, or if a capture had so much that no
- * registry has: anybody can send more.
- */
-kafka_json *kafka_schemas_parse(kafka_schema_source source, const char *text, size_t length);
-
 /** Gives a schema, which may be NULL, a key: a format and its arguments. The last schema that gets a key has it. */
 void kafka_schema_set_key(kafka_schema *schema, const char *format, ...) G_GNUC_PRINTF(2, 3);
 
@@ -173,20 +145,11 @@ typedef enum {
 /** Calls a function for each schema, of all sources, that the task did not have yet. False if there was none. */
 bool kafka_schema_foreach_new(kafka_schema_task task, void (*function)(kafka_schema *schema));
 
-/**
- * Counts looks at schemas that others may need. False if a source's schemas have cost too many: anybody can make them
- * refer to each other so that finding a type takes hours.
- */
-bool kafka_schemas_look(kafka_schema_source source, unsigned looks);
-
 /** Does the source have a schema? */
 bool kafka_schemas_exist(kafka_schema_source source);
 
 /** How many schemas are known. */
 unsigned kafka_schemas_count(void);
-
-/** The memory for what is made of the texts of a source's schemas. */
-kafka_pool *kafka_schema_pool(kafka_schema_source source);
 
 /** Forgets all schemas of the source, and what those of others have from them. */
 void kafka_schemas_clear(kafka_schema_source source);
