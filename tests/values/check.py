@@ -102,7 +102,8 @@ def check(report, name, truth, capture, *options):
 
 def lines_below(item):
     for one in item.visible():
-        yield one.label
+        # Wireshark 4.6 puts its truncation mark after the name if the field is registered with that name.
+        yield re.sub(r'^(\w+) \[…\]:', r'[…] \1:', one.label)
         yield from lines_below(one)
 
 
