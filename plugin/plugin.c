@@ -32,6 +32,7 @@
 #include "sasl/sasl.h"
 #include "statistics/conversation_filters.h"
 #include "statistics/counts.h"
+#include "statistics/diagnosis.h"
 #include "statistics/exchanges.h"
 #include "statistics/export_objects.h"
 #include "statistics/response_times.h"
@@ -173,6 +174,7 @@ register_statistics(void)
     kafka_register_response_times();
     kafka_register_counts();
     kafka_register_exchanges();
+    kafka_register_diagnosis();
     kafka_register_transport_summary();
     kafka_register_export_objects();
     kafka_register_conversation_filters();

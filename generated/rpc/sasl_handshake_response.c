@@ -68,7 +68,6 @@ const kafka_message kafka_sasl_handshake_response = {
     .flexible = { 1, 0 },
     .headers = sasl_handshake_response_headers,
     .header_count = array_length(sasl_handshake_response_headers),
-    .lacks_info = true,
     .fallback = -1,
     .fields = sasl_handshake_response_fields,
     .field_count = array_length(sasl_handshake_response_fields),

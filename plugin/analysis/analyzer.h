@@ -52,7 +52,7 @@ typedef struct {
     kafka_handler on_response;
     kafka_handler on_open; /* the first SYN of a connection */
     kafka_handler on_segment;
-    kafka_handler on_end;         /* once for each connection: no response can follow, or the capture ends */
+    kafka_handler on_end;         /* once for each connection: when it or the capture ends */
     kafka_handler on_capture_end; /* after on_end of all connections */
 } kafka_analyzer;
 
@@ -75,6 +75,29 @@ kafka_occurrence_at(const kafka_event *event, kafka_cause *cause)
         .ordinal = event->message ? event->message->ordinal : 0,
     };
 }
+
+/** Is it a request that clients send on their own, to any broker? */
+static inline bool
+kafka_is_bootstrap_api(int16_t api)
+{
+    return api == KAFKA_API_API_VERSIONS || api == KAFKA_API_METADATA || api == KAFKA_API_SASL_HANDSHAKE ||
+           api == KAFKA_API_SASL_AUTHENTICATE || api == KAFKA_API_FIND_COORDINATOR ||
+           api == KAFKA_API_INIT_PRODUCER_ID || api == KAFKA_API_GET_TELEMETRY_SUBSCRIPTIONS ||
+           api == KAFKA_API_PUSH_TELEMETRY;
+}
+
+/** The number of records in a message, according to its batch headers. */
+static inline int64_t
+kafka_record_count(const kafka_message_summary *message)
+{
+    int64_t count = 0;
+
+    for (const kafka_partition_row *row = message->partitions; row; row = row->next)
+        count += row->records ? row->records->count : 0;
+    return count;
+}
+
+#define KAFKA_PLURAL(count) ((count) == 1 ? "" : "s")
 
 /** The name of an API, for sentences. */
 static inline const char *

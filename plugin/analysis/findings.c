@@ -46,7 +46,8 @@ add_annotation(const kafka_occurrence *occurrence, const kafka_finding *finding)
 
     unsigned ordinal = cause->placement == KAFKA_ON_FRAME ? WHOLE_FRAME : occurrence->ordinal;
     kafka_annotation **list = kafka_table_get(&annotations, annotation_key(occurrence->when.frame, ordinal));
-    if (!list || (*list && (*list)->number == MAX_ANNOTATIONS))
+    if (!list ||
+        (*list && ((*list)->number == MAX_ANNOTATIONS || (occurrence->total > 0 && (*list)->finding == finding))))
         return NULL;
 
     kafka_annotation *added = wmem_new(wmem_file_scope(), kafka_annotation);
@@ -94,8 +95,14 @@ add_example(kafka_finding *finding, const kafka_connection *connection, uint32_t
 {
     if (frame != 0)
         add_number(finding->frames, &finding->frame_count, KAFKA_FINDING_FRAMES, frame, replaces_last);
-    if (connection)
-        add_number(finding->streams, &finding->stream_count, KAFKA_FINDING_STREAMS, connection->stream, replaces_last);
+    if (!connection)
+        return;
+    if (!finding->first_connection)
+        finding->first_connection = connection;
+    finding->has_several_brokers |= connection->broker != finding->first_connection->broker;
+    finding->has_other_streams |= finding->stream_count == KAFKA_FINDING_STREAMS;
+    finding->has_incomplete |= connection->has_incomplete;
+    add_number(finding->streams, &finding->stream_count, KAFKA_FINDING_STREAMS, connection->stream, replaces_last);
 }
 
 void
@@ -113,7 +120,14 @@ kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
     bool represents = finding && (finding->count == 0 || occurrence->weight > finding->weight);
 
     if (finding) {
-        finding->count++;
+        finding->count = occurrence->total > 0 ? MAX(finding->count, occurrence->total) : finding->count + 1;
+        if (occurrence->since.frame != 0) {
+            finding->has_other_streams |=
+                occurrence->first_connection != occurrence->connection && occurrence->total > 2;
+            if (occurrence->since.frame < finding->first.frame)
+                finding->first = occurrence->since;
+            add_example(finding, occurrence->first_connection, occurrence->since.frame, false);
+        }
         if (occurrence->when.frame < finding->first.frame)
             finding->first = occurrence->when;
         if (occurrence->when.frame > finding->last.frame)
@@ -147,6 +161,13 @@ kafka_set_evidence(kafka_finding *finding, const char *format, ...)
     va_start(arguments, format);
     finding->evidence = wmem_strdup_vprintf(wmem_file_scope(), format, arguments);
     va_end(arguments);
+}
+
+void
+kafka_set_severity(kafka_finding *finding, kafka_severity severity)
+{
+    if (finding)
+        finding->severity = severity;
 }
 
 kafka_finding *

@@ -34,8 +34,9 @@ typedef struct {
     const char *title; /* summary of the expert info */
     kafka_severity severity;
     const char *advice;
-    const char *filter;   /* narrows the display filter, and must match each reported frame; NULL: whole connections */
-    const char *symptoms; /* names of the causes that this one explains, separated by spaces; NULL: none */
+    const char *filter; /* narrows the display filter, and must match each reported frame; NULL: whole connections */
+    const char
+        *symptoms; /* names of the causes and error codes that this one explains, separated by spaces; NULL: none */
     kafka_placement placement;
     int expert_group;        /* 0: PI_SEQUENCE */
     hf_register_info *field; /* an FT_INT32 or FT_RELATIVE_TIME that shows an occurrence's `value`; NULL: none */
@@ -63,6 +64,10 @@ typedef struct {
     uint32_t at;
     int64_t value;  /* for the field of the cause, or KAFKA_ABSENT */
     int64_t weight; /* the first occurrence with the highest weight represents the finding */
+
+    uint64_t total; /* if not 0, it sums up a series of this many, which began as follows */
+    kafka_moment since;
+    const kafka_connection *first_connection;
 } kafka_occurrence;
 
 /** In file scope. */
@@ -79,7 +84,14 @@ typedef struct kafka_finding {
     uint32_t frames[KAFKA_FINDING_FRAMES]; /* the last one is replaced by that of a weightier occurrence */
     uint32_t streams[KAFKA_FINDING_STREAMS];
     unsigned frame_count, stream_count;
+    const kafka_connection *first_connection;
+    bool has_several_brokers;
+    bool has_other_streams; /* than those in `streams` */
+    bool has_incomplete;    /* some frames may show their message only on the second pass */
+    const char *error_name; /* if the finding is about one error code */
+
     const struct kafka_finding *symptom_of; /* set by kafka_rank_findings() */
+    unsigned number;                        /* the same */
 } kafka_finding;
 
 /** An expert info that is kept for later passes. */
@@ -101,6 +113,9 @@ kafka_finding *kafka_report(const kafka_occurrence *occurrence, const char *form
 
 /** Replaces the evidence of a finding; does nothing if `finding` is NULL. */
 void kafka_set_evidence(kafka_finding *finding, const char *format, ...) G_GNUC_PRINTF(2, 3);
+
+/** Changes the severity of a finding, but not of its expert info; does nothing if `finding` is NULL. */
+void kafka_set_severity(kafka_finding *finding, kafka_severity severity);
 
 /** Adds an example frame to a finding; does nothing if `finding` is NULL or has enough. */
 void kafka_add_frame(kafka_finding *finding, const kafka_connection *connection, uint32_t frame);

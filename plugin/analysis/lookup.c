@@ -45,12 +45,6 @@ is_assigned_in(const char *table, uint32_t port)
     return handle && dissector_handle_get_protocol_index(handle) == proto_kafkashark;
 }
 
-bool
-kafka_is_assigned_port(uint32_t port)
-{
-    return is_assigned_in("tcp.port", port) || is_assigned_in("tls.port", port);
-}
-
 /* Higher ports of this pattern are also the ephemeral ones of clients. */
 static bool
 is_customary(uint32_t port)
@@ -61,7 +55,8 @@ is_customary(uint32_t port)
 static bool
 may_be_broker(uint32_t port)
 {
-    return kafka_is_broker_port((uint16_t)port) || is_customary(port) || kafka_is_assigned_port(port);
+    return kafka_is_broker_port((uint16_t)port) || is_customary(port) || is_assigned_in("tcp.port", port) ||
+           is_assigned_in("tls.port", port);
 }
 
 static uint32_t
@@ -83,6 +78,7 @@ kafka_connection_of_message(packet_info *pinfo, const kafka_message_summary *mes
         message->conversation->connection = connection;
     }
     connection->messages++;
+    connection->has_incomplete |= message->incomplete != KAFKA_COMPLETE;
     connection->is_second_leg = message->is_second_leg;
     return connection;
 }

@@ -18,9 +18,6 @@ kafka_connection *kafka_connection_of_message(packet_info *pinfo, const kafka_me
  */
 kafka_connection *kafka_connection_of_segment(packet_info *pinfo, const kafka_tcp_segment *segment);
 
-/** Is the port assigned to Kafka, by default, in the preferences or with Decode As? */
-bool kafka_is_assigned_port(uint32_t port);
-
 /** To be called before each capture. */
 void kafka_reset_lookup(void);
 

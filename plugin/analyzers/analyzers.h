@@ -11,16 +11,43 @@
 
 /* Findings of equal severity are listed in this order. X(name) refers to kafka_NAME_analyzer, in NAME.c. */
 #define KAFKA_ANALYZERS(X) \
+    X(tls)                 \
+    X(sasl)                \
+    X(removed_version)     \
+    X(same_address)        \
+    X(advertised)          \
+    X(idle)                \
+    X(request_too_large)   \
+    X(message_too_large)   \
+    X(stale_leader)        \
+    X(offset_reset)        \
+    X(stuck_offset)        \
     X(poll_timeout)        \
+    X(session_timeout)     \
+    X(rebalance_storm)     \
     X(streams_status)      \
     X(transactions)        \
     X(truncation)          \
     X(missing_topic)       \
     X(sequences)           \
-    X(replicas)            \
+    X(error_codes)         \
     X(throttling)          \
+    X(slow_reader)         \
+    X(nagle)               \
+    X(connection_churn)    \
+    X(hot_partition)       \
+    X(metadata_storm)      \
+    X(fetch_busy_loop)     \
+    X(long_poll)           \
+    X(growing_lag)         \
+    X(idle_consumers)      \
+    X(no_batching)         \
     X(response_time)       \
-    X(rebalance)
+    X(capture_faults)      \
+    X(replicas)            \
+    X(rebalance)           \
+    X(topic_names)         \
+    X(coverage)
 
 #define KAFKA_DECLARE_ANALYZER(name) extern const kafka_analyzer kafka_##name##_analyzer;
 KAFKA_ANALYZERS(KAFKA_DECLARE_ANALYZER)

@@ -12,6 +12,12 @@
 static kafka_table brokers = KAFKA_TABLE_OF(kafka_broker);
 static kafka_table ports = KAFKA_TABLE_OF(bool);
 
+char *
+kafka_endpoint_label(wmem_allocator_t *scope, const char *host, uint32_t port)
+{
+    return wmem_strdup_printf(scope, strchr(host, ':') ? "[%s]:%u" : "%s:%u", host, port);
+}
+
 kafka_broker *
 kafka_broker_at(const char *host, uint16_t port)
 {
@@ -20,7 +26,7 @@ kafka_broker_at(const char *host, uint16_t port)
     if (broker && !broker->host) {
         broker->host = host;
         broker->port = port;
-        broker->label = wmem_strdup_printf(wmem_file_scope(), strchr(host, ':') ? "[%s]:%u" : "%s:%u", host, port);
+        broker->label = kafka_endpoint_label(wmem_file_scope(), host, port);
         kafka_table_get(&ports, (kafka_key){ .number = port });
     }
     return broker;
@@ -52,6 +58,13 @@ kafka_update_brokers(kafka_broker *source, const kafka_message_summary *response
         if (!broker->cluster) /* what an endpoint says about itself takes precedence */
             broker->cluster = source->cluster;
     }
+}
+
+bool
+kafka_is_loopback(const kafka_broker *broker)
+{
+    return strcmp(broker->host, "localhost") == 0 || strcmp(broker->host, "::1") == 0 ||
+           g_str_has_prefix(broker->host, "127.");
 }
 
 bool

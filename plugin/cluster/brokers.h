@@ -17,7 +17,12 @@ typedef struct {
     bool has_responded;  /* a Kafka response came from here */
     bool is_advertised;
     uint16_t port;
+    uint32_t last_dialed; /* the last frame with a SYN to it */
+    uint32_t last_active; /* the last frame in which it accepted a connection or sent data */
 } kafka_broker;
+
+/** "host:port", with brackets around an IPv6 address. */
+char *kafka_endpoint_label(wmem_allocator_t *scope, const char *host, uint32_t port);
 
 /** `host` is from kafka_keep_text(). NULL if there are too many. */
 kafka_broker *kafka_broker_at(const char *host, uint16_t port);
@@ -34,6 +39,16 @@ kafka_clusters_differ(const kafka_broker *a, const kafka_broker *b)
 {
     return a->cluster && b->cluster && a->cluster != b->cluster;
 }
+
+/** Have all attempts to connect to a broker failed since this frame, and was there one? */
+static inline bool
+kafka_went_down(const kafka_broker *broker, uint32_t frame)
+{
+    return broker->last_dialed > frame && broker->last_active < frame;
+}
+
+/** Is its host "localhost" or a loopback address? */
+bool kafka_is_loopback(const kafka_broker *broker);
 
 /** Is it the port of any known endpoint? */
 bool kafka_is_broker_port(uint16_t port);

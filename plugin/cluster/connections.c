@@ -12,7 +12,9 @@
 #include "messages.h"
 #include "table.h"
 
-#define MAX_TLS_CLOSE 100 /* bytes of the alerts with which a broker closes a TLS connection */
+#define MAX_TLS_CLOSE  100                /* bytes of the alerts with which a broker closes a TLS connection */
+#define MAX_COPY_DELAY KAFKA_MILLISECOND  /* between the interfaces of a host; a retransmission takes longer */
+#define MAX_REJECTION  (5 * KAFKA_SECOND) /* a broker rejects a request at once, even under load */
 
 static kafka_table connections = KAFKA_TABLE_OF(kafka_connection);
 
@@ -71,12 +73,12 @@ advance(kafka_sender *sender, uint32_t sequence)
     return ahead;
 }
 
-/* RFC 8446, 5.1. As the size of a Kafka message, these bytes would be above 300 MB. */
+/* A broker may answer the client's close_notify with its FIN before the client has sent its own. */
 static bool
-begins_with_tls_record(const kafka_tcp_segment *segment)
+has_sent_close_notify(const kafka_connection *connection, kafka_moment now)
 {
-    return segment->captured >= 3 && segment->payload[0] >= 20 && segment->payload[0] <= 23 &&
-           segment->payload[1] == 3 && segment->payload[2] <= 4;
+    return connection->tls.has_application_data && connection->ends_with_alert &&
+           now.time - connection->from_client.last_data.time <= MAX_REJECTION;
 }
 
 uint32_t
@@ -92,29 +94,43 @@ kafka_update_connection(kafka_connection *connection, const kafka_tcp_segment *s
         connection->opened = now;
     if (!(segment->flags & TH_RST) && (!is_from_client || segment->flags & TH_ACK))
         connection->is_established = true;
-    if (is_from_client && sender->last_data.frame == 0 && begins_with_tls_record(segment))
-        connection->is_tls = true;
 
     uint32_t skipped = advance(sender, sequence), added = advance(sender, sequence + segment->length);
     if (segment->flags & TH_ACK) {
         unseen = advance(receiver, segment->acknowledgment);
-        if (segment->acknowledgment - receiver->acknowledged <= INT32_MAX)
+        if ((int32_t)(segment->acknowledgment - receiver->acknowledged) > 0) {
             receiver->acknowledged = segment->acknowledgment;
+            receiver->last_acknowledgment = now.frame;
+        }
     }
     if ((is_from_client ? unseen : skipped) > 1) /* one byte may be a FIN */
         connection->last_gap = now.frame;
-    if (added > 0)
+    if (added > 0) {
+        if (connection->responses == 0)
+            kafka_update_tls_state(&connection->tls, segment, is_from_client, sender->last_data.frame == 0, now);
+        if (is_from_client && connection->tls.is_used)
+            connection->ends_with_alert = kafka_is_tls_alert(segment);
         sender->last_data = now;
+    } else if (segment->length > 0 && sequence + segment->length == sender->next &&
+               now.time - sender->last_data.time < MAX_COPY_DELAY) {
+        connection->copied_segments++;
+    }
+    if (is_from_client && segment->flags & TH_SYN)
+        connection->broker->last_dialed = now.frame;
+    else if (!is_from_client && (added > 0 || segment->flags & TH_SYN))
+        connection->broker->last_active = now.frame;
     if (connection->last_response.frame == now.frame || !connection->outstanding)
         connection->explained_bytes = connection->from_broker.bytes;
 
     if (segment->flags & (TH_FIN | TH_RST)) {
         if (connection->closed_by == KAFKA_NOBODY) {
             connection->closed = now;
-            connection->closed_by = is_from_client ? KAFKA_CLIENT : KAFKA_BROKER;
+            connection->closed_by =
+                is_from_client || has_sent_close_notify(connection, now) ? KAFKA_CLIENT : KAFKA_BROKER;
             connection->is_reset = (segment->flags & TH_RST) != 0;
         }
-        connection->has_ended = !is_from_client || segment->flags & TH_RST;
+        sender->has_finished = true;
+        connection->has_ended = receiver->has_finished || segment->flags & TH_RST;
     }
     return added;
 }
@@ -184,7 +200,8 @@ kafka_add_request(kafka_connection *connection, const kafka_message_summary *mes
         .sent = message->last_segment,
         .size = message->size,
         .wait_ms = allowed_wait(message),
-        .is_cut_by_close = message->incomplete == KAFKA_INCOMPLETE_CLOSED,
+        .is_cut_by_close =
+            message->incomplete == KAFKA_INCOMPLETE_CLOSED || message->incomplete == KAFKA_INCOMPLETE_CAPTURE_END,
     };
     if (parties->group_id)
         read_membership(request, message);
@@ -235,7 +252,18 @@ kafka_unanswered_request(const kafka_connection *connection)
 
     if (!oldest || connection->last_gap > MAX(oldest->began.frame, connection->last_response.frame))
         return NULL;
-    if (connection->is_tls && connection->last_gap > connection->last_response.frame) /* decryption has stopped */
+    if (connection->tls.is_used && connection->last_gap > connection->last_response.frame) /* decryption has stopped */
         return NULL;
-    return unexplained <= (connection->is_tls ? MAX_TLS_CLOSE : 1) ? oldest : NULL;
+    return unexplained <= (connection->tls.is_used ? MAX_TLS_CLOSE : 1) ? oldest : NULL;
+}
+
+const kafka_request *
+kafka_rejected_request(const kafka_connection *connection)
+{
+    const kafka_request *request = connection->closed_by == KAFKA_BROKER ? kafka_unanswered_request(connection) : NULL;
+
+    return request && request->began.frame < connection->closed.frame &&
+                   connection->closed.time - request->sent.time <= MAX_REJECTION
+               ? request
+               : NULL;
 }

@@ -9,7 +9,7 @@
 
 #include "brokers.h"
 #include "fetch_sessions.h"
-#include "wireshark/tcp_segment.h"
+#include "tls_state.h"
 
 /** Maximum number of outstanding requests that are kept for a connection; beyond it, the oldest ones are dropped. */
 #define KAFKA_MAX_OUTSTANDING 4096
@@ -26,7 +26,7 @@ typedef struct kafka_request {
     int32_t generation;         /* or member epoch; 0: none */
     int32_t session_timeout_ms; /* 0: none */
     bool is_static_member;
-    bool is_cut_by_close; /* the connection ended before all of it was sent */
+    bool is_cut_by_close; /* the connection or the capture ended before all of it was sent */
 } kafka_request;
 
 typedef enum {
@@ -37,12 +37,14 @@ typedef enum {
 
 /** What one side has sent. */
 typedef struct {
-    bool has_sequence;      /* are `next` and `acknowledged` valid? */
-    uint32_t next;          /* the sequence number after the last byte known to be sent */
-    uint32_t acknowledged;  /* by the other side */
-    uint64_t bytes;         /* sent, each counted once, whether captured or not */
-    uint64_t segments;      /* captured, with or without payload */
-    kafka_moment last_data; /* the last segment with new payload */
+    bool has_sequence;            /* are `next` and `acknowledged` valid? */
+    uint32_t next;                /* the sequence number after the last byte known to be sent */
+    uint32_t acknowledged;        /* by the other side */
+    uint64_t bytes;               /* sent, each counted once, whether captured or not */
+    uint64_t segments;            /* captured, with or without payload */
+    kafka_moment last_data;       /* the last segment with new payload */
+    uint32_t last_acknowledgment; /* the last frame that acknowledged new bytes */
+    bool has_finished;            /* it has sent a FIN */
 } kafka_sender;
 
 /** In file scope. It exists from the first segment on, so there may never be a Kafka message on it. */
@@ -60,10 +62,13 @@ typedef struct kafka_connection {
     kafka_side closed_by;
     bool is_established; /* the broker has sent something other than a reset */
     bool is_reset;       /* it was closed with RST */
-    bool has_ended;      /* no response can follow */
-    bool is_tls;         /* the client's bytes are TLS records */
+    bool has_ended;      /* it was reset, or both sides have closed it */
+    bool has_incomplete; /* a message was not captured completely */
     bool is_second_leg;  /* see kafka_transport */
     kafka_sender from_client, from_broker;
+    uint64_t copied_segments; /* that repeat the previous one of their direction at once */
+    kafka_tls_state tls;
+    bool ends_with_alert; /* the client's last segment with payload is a TLS alert */
 
     uint64_t messages; /* including those that are not analyzed */
     uint64_t requests, responses;
@@ -110,5 +115,8 @@ void kafka_drop_requests(kafka_connection *connection);
 
 /** The oldest outstanding request, unless the broker has sent anything that could be its response; else NULL. */
 const kafka_request *kafka_unanswered_request(const kafka_connection *connection);
+
+/** The same if the broker reacted to that request by closing the connection; else NULL. */
+const kafka_request *kafka_rejected_request(const kafka_connection *connection);
 
 #endif

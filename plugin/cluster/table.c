@@ -78,6 +78,12 @@ kafka_table_get(kafka_table *table, kafka_key key)
     return added + 1;
 }
 
+bool
+kafka_table_add(kafka_table *table, kafka_key key)
+{
+    return !kafka_table_find(table, key) && kafka_table_get(table, key);
+}
+
 void *
 kafka_table_first(const kafka_table *table)
 {

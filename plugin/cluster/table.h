@@ -38,6 +38,9 @@ void *kafka_table_find(const kafka_table *table, kafka_key key);
 /** The entry with this key, created as zero if necessary; NULL if the table is full. */
 void *kafka_table_get(kafka_table *table, kafka_key key);
 
+/** Uses a table as a set. True if the key is new, and was added. */
+bool kafka_table_add(kafka_table *table, kafka_key key);
+
 /** Iterates in the order of creation; NULL at the end. */
 void *kafka_table_first(const kafka_table *table);
 void *kafka_table_next(const void *entry);

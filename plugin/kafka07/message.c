@@ -309,6 +309,7 @@ show_response(message *m, kafka_conversation *conversation, unsigned ordinal)
     proto_item_set_generated(proto_tree_add_int(m->tree, hf_request_type, r->tvb, 0, 0, m->exchange->api_key));
     kafka_show_frame_link(m->tree, m->reader.tvb, hf_kafka_request_frame, m->exchange->request_frame);
     kafka_show_time(m->tree, m->reader.tvb, m->reader.pinfo, m->exchange);
+    kafka_show_time_parts(m->tree, r->tvb, &m->builder.summary);
     if (!api || !api->response) {
         kafka_show_undecoded(r, m->tree, r->offset, r->end);
         return;

@@ -22,6 +22,7 @@
 #define SPECIFIED 2                     /* of quotas: any name matches */
 
 #define KAFKA_INFO_PARTS 12             /* fields that are shown */
+#define MAX_LISTED       3              /* endpoints or mechanisms that are named; others are counted */
 
 /* A field with a role in "info": the first value, and how many there are. */
 typedef struct {
@@ -34,6 +35,7 @@ typedef struct {
 
 /* The fields of a summary that are shown. */
 typedef struct {
+    const kafka_message_summary *message;
     unsigned value_count;
     const char *without_topics;         /* what it means that the message names none; NULL: nothing */
     bool is_any_entity;                 /* do quotas of any name match? */
@@ -272,6 +274,37 @@ append_subject(kafka_line *line, const kafka_reader *r, kafka_role role, const c
     kafka_append(line, kafka_escape(r, id, LONGEST_VALUE));
 }
 
+static void
+append_endpoints(kafka_line *line, const kafka_broker_row *broker, const kafka_reader *r)
+{
+    unsigned count = 0;
+
+    for (; broker; broker = broker->next) {
+        if (broker->host.length == 0 || count++ >= MAX_LISTED)
+            continue;
+        kafka_append(line, count > 1 ? ", " : " ");
+        kafka_append_text(line, r, broker->host.at, (int32_t)broker->host.length, LONGEST_VALUE);
+        kafka_append_number(line, ":", broker->port);
+    }
+    if (count > MAX_LISTED)
+        kafka_append_number(line, " +", count - MAX_LISTED);
+}
+
+static void
+append_list(kafka_line *line, const kafka_field *field, kafka_role role, const kafka_reader *r)
+{
+    unsigned count = 0;
+
+    for (; (field = kafka_find_field(field, role)); field = field->next) {
+        if (count++ >= MAX_LISTED)
+            continue;
+        kafka_append(line, count > 1 ? ", " : " ");
+        kafka_append_text(line, r, field->value.offset, field->value.length, LONGEST_VALUE);
+    }
+    if (count > MAX_LISTED)
+        kafka_append_number(line, " +", count - MAX_LISTED);
+}
+
 /* The fields from `first` on, up to the place of a role, if any. Returns the first that is behind it. */
 static unsigned
 append_values_before(kafka_line *line, const selection *info, const kafka_reader *r, unsigned first,
@@ -279,8 +312,15 @@ append_values_before(kafka_line *line, const selection *info, const kafka_reader
 {
     unsigned end = role == KAFKA_NO_ROLE ? UINT_MAX : kafka_info_part_of_role[role] - 1u;
 
-    for (; first < info->value_count && info->values[first].part < end; first++)
-        append_value(line, &info->values[first], r);
+    for (; first < info->value_count && info->values[first].part < end; first++) {
+        const kafka_info_value *field = &info->values[first];
+        if (is_part_of(field, KAFKA_HOST))
+            append_endpoints(line, info->message->brokers, r);
+        else if (is_part_of(field, KAFKA_SASL_MECHANISM_OFFERED))
+            append_list(line, info->message->fields, KAFKA_SASL_MECHANISM_OFFERED, r);
+        else if (!is_part_of(field, KAFKA_PORT))
+            append_value(line, field, r);
+    }
     return first;
 }
 
@@ -300,6 +340,7 @@ kafka_info_text(kafka_info *info, const kafka_message_summary *message, const ka
     selection shown;
 
     memset(&shown, 0, offsetof(selection, values));
+    shown.message = message;
     for (const kafka_field *field = message->fields; field; field = field->next)
         add_field(&shown, r, field);
     append_errors(line, message);

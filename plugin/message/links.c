@@ -74,6 +74,7 @@ kafka_show_links(kafka_dissection *m)
     if (exchange->request_frame != 0) {
         kafka_show_frame_link(m->tree, m->reader.tvb, hf_kafka_request_frame, exchange->request_frame);
         kafka_show_time(m->tree, m->reader.tvb, m->reader.pinfo, m->exchange);
+        kafka_show_time_parts(m->tree, r->tvb, &m->builder.summary);
     } else {
         kafka_add_expert_info(m->tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_NO_REQUEST,
                               "%s; API and version determined from the response",

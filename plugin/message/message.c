@@ -393,11 +393,9 @@ end_message(kafka_dissection *m)
         kafka_keep_assigned_offsets(m);
     kafka_end_message_summary(&m->builder, r, m->tree);
     show_summary(m);
-    if (m->exchange) {
-        if (summary->is_first_pass)
-            kafka_keep_parties(m->exchange, summary, r->pinfo->pool);
-        kafka_show_parties(m->tree, r->tvb, m->exchange);
-    }
+    if (m->exchange && summary->is_first_pass)
+        kafka_keep_parties(m->exchange, summary, r->pinfo->pool);
+    kafka_show_parties(m->tree, r->tvb, summary);
     if (m->is_analyzed)
         kafka_analyze_message(r->pinfo, summary);
     if (m->is_marked)

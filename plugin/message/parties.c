@@ -6,17 +6,24 @@
 
 #include "parties.h"
 
+#include <epan/to_str.h>
+
+#include "cluster/connections.h"
 #include "types/text.h"
 #include "wireshark/builtin.h"
 #include "wireshark/referenced.h"
 #include "wireshark/registrar.h"
 
+static int hf_broker = -1;
 static int hf_client_id = -1;
 static int hf_group_id = -1;
 static int hf_transactional_id = -1;
 static int hf_producer_id = -1;
 
 static hf_register_info fields[] = {
+    { &hf_broker,
+      { "Broker", "kafka.broker", FT_STRING, BASE_NONE, NULL, 0,
+        "IP address and port of the broker's side of the connection", HFILL } },
     { &hf_client_id,
       { "Client ID", "kafka.exchange.client_id", FT_STRING, BASE_NONE, NULL, 0,
         "Client ID of the request, also in its response", HFILL } },
@@ -125,13 +132,25 @@ show_text(proto_tree *tree, int hf, tvbuff_t *tvb, const char *text)
         proto_item_set_hidden(proto_tree_add_string(tree, hf, tvb, 0, 0, text));
 }
 
-void
-kafka_show_parties(proto_tree *tree, tvbuff_t *tvb, const kafka_exchange *exchange)
+static const char *
+broker_label(wmem_allocator_t *pool, const kafka_conversation *conversation)
 {
-    const kafka_parties *parties = kafka_parties_of(exchange);
+    if (conversation->connection)
+        return conversation->connection->broker->label;
+    return kafka_endpoint_label(pool, address_to_str(pool, &conversation->server), conversation->server_port);
+}
 
+void
+kafka_show_parties(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summary *message)
+{
     if (!kafka_is_any_referenced(tree))
         return;
+    if (kafka_is_referenced(tree, hf_broker))
+        show_text(tree, hf_broker, tvb, broker_label(PTREE_DATA(tree)->pinfo->pool, message->conversation));
+    if (!message->exchange)
+        return;
+
+    const kafka_parties *parties = kafka_parties_of(message->exchange);
     show_text(tree, hf_client_id, tvb, parties->client_id);
     show_text(tree, hf_group_id, tvb, parties->group_id);
     show_text(tree, hf_transactional_id, tvb, parties->transactional_id);

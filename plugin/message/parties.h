@@ -19,7 +19,7 @@ void kafka_keep_parties(kafka_exchange *exchange, const kafka_message_summary *m
 void kafka_keep_software(const kafka_message_summary *message, wmem_allocator_t *pool);
 
 /** Adds hidden items for those that a filter or a column refers to. `tree` may be NULL. */
-void kafka_show_parties(proto_tree *tree, tvbuff_t *tvb, const kafka_exchange *exchange);
+void kafka_show_parties(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summary *message);
 
 /** Registers their fields: kafka.exchange.… */
 void kafka_register_parties(void);

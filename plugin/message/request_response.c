@@ -13,6 +13,7 @@ int hf_kafka_request_frame = -1;
 int hf_kafka_response_frame = -1;
 int hf_kafka_no_response = -1;
 static int hf_time = -1;
+static int hf_parts[KAFKA_TIME_PARTS] = { -1, -1, -1, -1 };
 
 static hf_register_info fields[] = {
     { &hf_kafka_request_frame,
@@ -24,6 +25,18 @@ static hf_register_info fields[] = {
     { &hf_time,
       { "Time from request", "kafka.time", FT_RELATIVE_TIME, BASE_NONE, NULL, 0,
         "Time between the request and the response", HFILL } },
+    { &hf_parts[KAFKA_SEND_TIME],
+      { "Time to send the request", "kafka.time.send", FT_RELATIVE_TIME, BASE_NONE, NULL, 0,
+        "Time from the first to the last segment of the request; not part of kafka.time", HFILL } },
+    { &hf_parts[KAFKA_QUEUE_TIME],
+      { "Time behind earlier requests", "kafka.time.queue", FT_RELATIVE_TIME, BASE_NONE, NULL, 0,
+        "Time from the request until the previous response of the connection was sent", HFILL } },
+    { &hf_parts[KAFKA_BROKER_TIME],
+      { "Time at the broker", "kafka.time.broker", FT_RELATIVE_TIME, BASE_NONE, NULL, 0,
+        "Time from then until the first segment of the response", HFILL } },
+    { &hf_parts[KAFKA_RECEIVE_TIME],
+      { "Time to receive the response", "kafka.time.receive", FT_RELATIVE_TIME, BASE_NONE, NULL, 0,
+        "Time from the first to the last segment of the response", HFILL } },
     { &hf_kafka_no_response,
       { "No response expected", "kafka.no_response", FT_BOOLEAN, BASE_NONE, NULL, 0,
         "The client expects no response to this request (acks=0)", HFILL } },
@@ -49,4 +62,21 @@ kafka_show_time(proto_tree *tree, tvbuff_t *tvb, const packet_info *pinfo, const
 
     nstime_delta(&delta, &pinfo->abs_ts, &exchange->request_time);
     proto_item_set_generated(proto_tree_add_time(tree, hf_time, tvb, 0, 0, &delta));
+}
+
+void
+kafka_show_time_parts(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summary *message)
+{
+    const int64_t *times = message->times;
+    bool is_split = times[KAFKA_SEND_TIME] > 0 || times[KAFKA_QUEUE_TIME] > 0 || times[KAFKA_RECEIVE_TIME] > 0;
+
+    for (unsigned part = 0; part < KAFKA_TIME_PARTS && tree && message->has_times; part++) {
+        if (times[part] == KAFKA_ABSENT || !kafka_is_referenced(tree, hf_parts[part]))
+            continue;
+        nstime_t duration = kafka_nstime(times[part]);
+        proto_item *item = proto_tree_add_time(tree, hf_parts[part], tvb, 0, 0, &duration);
+        proto_item_set_generated(item);
+        if (!is_split)
+            proto_item_set_hidden(item);
+    }
 }

@@ -7,7 +7,7 @@
 #ifndef KAFKA_MESSAGE_REQUEST_RESPONSE_H
 #define KAFKA_MESSAGE_REQUEST_RESPONSE_H
 
-#include "conversation/conversation.h"
+#include "summary/message_summary.h"
 
 extern int hf_kafka_request_frame;
 extern int hf_kafka_response_frame;
@@ -21,5 +21,8 @@ void kafka_show_time(proto_tree *tree, tvbuff_t *tvb, const packet_info *pinfo, 
 
 /** Registers these fields. */
 void kafka_register_request_response(void);
+
+/** Adds the parts of the time to a response; hidden, if all of it was the broker's. `tree` may be NULL. */
+void kafka_show_time_parts(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summary *message);
 
 #endif

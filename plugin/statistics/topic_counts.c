@@ -26,6 +26,7 @@ typedef struct {
     int parent;
     const char *topic;
     const char *leaf; /* a partition or a client */
+    bool has_hosts;   /* the leaf has rows below it */
 } position;
 
 /* Wireshark's counters are an int. */
@@ -35,8 +36,8 @@ shown(uint64_t total, unsigned shift)
     return (int)MIN((total + ((UINT64_C(1) << shift) >> 1)) >> shift, INT_MAX);
 }
 
-/* Rows in MiB appear when they round to at least 1. */
-static void
+/* Rows in MiB appear when they round to at least 1. Returns the node of the leaf. */
+static int
 count(const position *at, const char *measure, int64_t amount, unsigned shift)
 {
     const char *path[] = { measure, at->topic, at->leaf };
@@ -49,10 +50,12 @@ count(const position *at, const char *measure, int64_t amount, unsigned shift)
         *total += (uint64_t)amount;
         int after = shown(*total, shift);
         if (after > 0 || shift == 0)
-            node = increase_stat_node(at->tree, path[level], node, level + 1 < array_length(path), after - before);
+            node = increase_stat_node(at->tree, path[level], node, level + 1 < array_length(path) || at->has_hosts,
+                                      after - before);
         if (level == 0 && after == INT_MAX && before < INT_MAX)
             zero_stat_node(at->tree, "(2147483647 means at least that: see the rows in MiB)", node, FALSE);
     }
+    return node;
 }
 
 /* The average over the records fields that were decompressed anyway, as for a tree. */
@@ -98,13 +101,20 @@ relation_of(const kafka_message_summary *message, const kafka_topic_row *topic)
     return message->exchange->is_of_follower ? "Followers (records)" : "Consumers (records)";
 }
 
-static const char *
-client_row(stats_tree *tree, packet_info *pinfo, const kafka_message_summary *message)
+/* Records are counted by client ID, so that no count depends on the point of capture. Its addresses are listed below
+ * it. */
+static void
+count_client(position at, packet_info *pinfo, const kafka_message_summary *message, const char *relation,
+             int64_t records)
 {
+    const char *id = kafka_client_id_label(pinfo->pool, message);
     const char *host = address_to_str(pinfo->pool, message->is_request ? &pinfo->src : &pinfo->dst);
 
-    return kafka_row_name(tree, KAFKA_HOST_ROW,
-                          wmem_strconcat(pinfo->pool, host, " ", kafka_client_id_label(pinfo->pool, message), NULL));
+    at.leaf = kafka_row_name(at.tree, KAFKA_CLIENT_ID_ROW, id);
+    at.has_hosts = true;
+    zero_stat_node(at.tree,
+                   kafka_row_name(at.tree, KAFKA_HOST_ROW, wmem_strconcat(pinfo->pool, id, " at ", host, NULL)),
+                   count(&at, relation, records, 0), FALSE);
 }
 
 void
@@ -118,7 +128,7 @@ kafka_count_topics(stats_tree *tree, int topics, packet_info *pinfo, const kafka
             continue;
         const char *name = kafka_topic_label(pinfo->pool, topic, KAFKA_LONGEST_TOPIC);
         name = name ? name : "(unknown topic)";
-        position at = { tree, topics, kafka_row_name(tree, KAFKA_TOPIC_ROW, name), NULL };
+        position at = { tree, topics, kafka_row_name(tree, KAFKA_TOPIC_ROW, name), NULL, false };
         int64_t records = 0;
         for (const kafka_partition_row *row = topic->partitions; row && row->topic == topic; row = row->next) {
             if (!row->records)
@@ -128,9 +138,7 @@ kafka_count_topics(stats_tree *tree, int topics, packet_info *pinfo, const kafka
             count_records(&at, message, row->records);
             records += row->records->count + row->records->unpacked_count;
         }
-        if (relation) {
-            at.leaf = client_row(tree, pinfo, message);
-            count(&at, relation, records, 0);
-        }
+        if (relation)
+            count_client(at, pinfo, message, relation, records);
     }
 }

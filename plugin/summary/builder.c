@@ -251,17 +251,19 @@ add_acquired(kafka_record_counts *records, int64_t first, int64_t last)
 
 /* ----------------------------------------------------------------------------------------------------- other fields */
 
+/* Host and port come in either order. */
 static void
-add_broker(kafka_summary_builder *builder, int32_t port)
+add_broker(kafka_summary_builder *builder)
 {
     kafka_broker_row *broker = wmem_new(builder->pool, kafka_broker_row);
 
     *broker = (kafka_broker_row){
         .host = kafka_span_of(&builder->summary, builder->host),
-        .port = port,
+        .port = (int32_t)builder->port->value.number,
         .node_id = builder->node_id ? (int32_t)builder->node_id->value.number : KAFKA_ABSENT,
     };
     APPEND(builder->summary.brokers, builder->last_broker, broker);
+    builder->host = builder->port = NULL;
 }
 
 static void
@@ -297,11 +299,10 @@ add_field(kafka_summary_builder *builder, const kafka_reader *r, kafka_role role
         builder->node_id = field;
         break;
     case KAFKA_HOST:
-        builder->host = field;
-        break;
     case KAFKA_PORT:
-        if (builder->host)
-            add_broker(builder, (int32_t)value->number);
+        *(role == KAFKA_HOST ? &builder->host : &builder->port) = field;
+        if (builder->host && builder->port)
+            add_broker(builder);
         break;
     case KAFKA_MEMBER_ID:
     case KAFKA_GROUP_INSTANCE_ID:

@@ -25,7 +25,7 @@ typedef struct {
     const kafka_field *group;
     kafka_error_row *early_errors; /* the first error of `error_element`, whose subject may still follow */
     uint32_t topic_element, partition_element, group_element, error_element;
-    const kafka_field *node_id, *host, *member;
+    const kafka_field *node_id, *host, *port, *member;
     int64_t first_acquired;
 
     kafka_field *last_field;

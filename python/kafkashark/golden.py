@@ -84,7 +84,7 @@ def frames(capture, options):
         summary, *rest = frame.strip('\n').split('\n')
         if summary:
             yield (re.sub(r'^ *(\d+) ', r'frame \1: ', summary),
-                   layers([as_by_all_releases(line) for line in rest]))
+                   layers([as_by_all_releases(line) for line in rest if not line.startswith(golden_format.NEWER_LINES)]))
 
 
 def exact(capture, options):

@@ -108,7 +108,6 @@ class Statistics:
         self.error_names = error_names
         self.exchanges = {}             # (frame, correlation ID) -> Exchange
         self.software = {}              # by TCP stream
-        self.hosts = {}                 # of clients, by TCP stream
         self.groups = collections.defaultdict(lambda: Group([0], set()))        # those with member epochs
 
     def count(self, *path, by=1):
@@ -123,10 +122,6 @@ class Statistics:
                              for name in ('tcp.stream', 'frame.number'))
             messages += [(Message(layer), stream, frame) for layer in packet.messages()
                          if layer.find('kafka.request_header') or layer.find('kafka.response_header')]
-            if messages and messages[-1][2] == frame:
-                side = 'src' if messages[-1][0].is_request else 'dst'
-                self.hosts[stream] = next(item.show for layer in packet.layers for item in layer.items
-                                          if item.name in ('ip.' + side, 'ipv6.' + side))
         for message, stream, _ in messages:
             name, version = (field(message.layer, 'ClientSoftware' + part) for part in ('Name', 'Version'))
             if name:
@@ -150,7 +145,7 @@ class Statistics:
         message.group = message.group or (exchange.group if exchange else '')
         self.add_errors(message)
         self.add_records(message)
-        self.add_talker(message, stream, exchange)
+        self.add_talker(message, exchange)
         self.add_group(message)
         if message.key in NEW_HEARTBEATS and message.group and exchange:
             self.add_heartbeat(message, exchange)
@@ -177,9 +172,9 @@ class Statistics:
                 for length in range(2, 5):
                     self.tree[path[:length]] += number
 
-    def add_talker(self, message, stream, exchange):
+    def add_talker(self, message, exchange):
         kind = 'Producers' if message.is_request else 'Followers' if exchange and exchange.is_follower else 'Consumers'
-        client = '%s %s' % (self.hosts[stream], exchange and exchange.client or '(no client ID)')
+        client = exchange and exchange.client or '(no client ID)'
         for topic, _, records, _, _ in message.records:
             for length in range(2, 5):
                 self.tree[('Topics', kind + ' (records)', topic, client)[:length]] += records

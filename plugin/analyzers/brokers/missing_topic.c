@@ -16,7 +16,7 @@ static kafka_cause missing_topic = {
     .advice = "Check the topic's name and bootstrap.servers, or create the topic. Brokers create it on demand only "
               "with auto.create.topics.enable, and for a consumer only with allow.auto.create.topics.",
     .filter = "kafka.api_key == 3",
-    .symptoms = "retriable_error metadata_storm",
+    .symptoms = "UNKNOWN_TOPIC_OR_PARTITION metadata_storm",
     .placement = KAFKA_ON_MESSAGE,
 };
 

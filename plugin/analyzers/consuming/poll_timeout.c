@@ -15,7 +15,7 @@ static kafka_cause poll_timeout = {
     .severity = KAFKA_WARNING,
     .advice = "Processing the records of one poll takes too long. Lower max.poll.records, or raise "
               "max.poll.interval.ms.",
-    .symptoms = "rebalance rebalance_storm fenced stuck_offset growing_lag",
+    .symptoms = "rebalance rebalance_storm UNKNOWN_MEMBER_ID ILLEGAL_GENERATION slow_reader stuck_offset growing_lag",
     .placement = KAFKA_ON_FIELD,
 };
 

@@ -44,7 +44,7 @@ static kafka_cause gap = {
     .severity = KAFKA_WARNING,
     .advice = "Records were not written. Look for expired batches in the producer's log, and raise "
               "delivery.timeout.ms (librdkafka: message.timeout.ms) if there are any.",
-    .symptoms = "data_loss",
+    .symptoms = "OUT_OF_ORDER_SEQUENCE_NUMBER",
     .placement = KAFKA_ON_MESSAGE,
     .field = &fields[1],
 };

@@ -53,8 +53,7 @@ check_partition(const kafka_event *event, const kafka_fetched_partition *partiti
                        "The last stable offset has stayed at %" PRId64 " while the high watermark is %" PRId64
                        ", and the consumer uses read_committed.",
                        stable, partition->high_watermark);
-    if (finding)
-        finding->severity = KAFKA_WARNING;
+    kafka_set_severity(finding, KAFKA_WARNING);
 }
 
 /* Incremental responses omit a quiet partition, so this reads the session instead of the response. */
@@ -97,8 +96,7 @@ check_refusal(const kafka_event *event, connection_state *state, const char *id)
         kafka_keep_name(kafka_span_from(id)), kafka_seconds(event->now.time - state->first_refusal));
     kafka_set_evidence(finding, "Each retry until frame %u was answered with CONCURRENT_TRANSACTIONS.",
                        event->now.frame);
-    if (finding)
-        finding->severity = KAFKA_WARNING;
+    kafka_set_severity(finding, KAFKA_WARNING);
 }
 
 static void

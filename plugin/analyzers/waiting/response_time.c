@@ -11,6 +11,14 @@
  * requests of a connection one by one, and reads none while the client is throttled (KIP-219). None of this is slow.
  */
 
+/* A single slow response is normal, for example while a coordinator loads. Many, or a very slow one, are a warning. */
+#define MIN_REPEATS 10
+#define VERY_SLOW   10 /* times kafka.slow_ms */
+
+#define TRANSFER_ADVICE                                                                                        \
+    "Look for retransmissions and zero windows (tcp.analysis.flags). On a link with a long round trip, raise " \
+    "send.buffer.bytes and receive.buffer.bytes, and the broker's socket.*.buffer.bytes."
+
 static kafka_cause slow = {
     .name = "slow",
     .title = "Slow response",
@@ -61,17 +69,44 @@ is_slow(const kafka_request *request, int64_t elapsed, int64_t allowed)
     return request->wait_ms != KAFKA_ABSENT && elapsed > allowed + kafka_slow_ms * KAFKA_MILLISECOND;
 }
 
+/* Blames the part with the longest time that was not spent on purpose. */
 static void
-report_slow(const kafka_event *event, int64_t elapsed, int64_t allowed)
+check_time(const kafka_event *event, int64_t elapsed, int64_t allowed)
 {
-    kafka_occurrence found = kafka_occurrence_at(event, &slow);
+    static const char *const names[] = { [KAFKA_SEND_TIME] = "sending the request",
+                                         [KAFKA_BROKER_TIME] = "at the broker",
+                                         [KAFKA_RECEIVE_TIME] = "receiving it" };
+    const int64_t *times = event->message->times;
+    unsigned part = times[KAFKA_SEND_TIME] > times[KAFKA_RECEIVE_TIME] ? KAFKA_SEND_TIME : KAFKA_RECEIVE_TIME;
+    int64_t excess = times[part], until_first_byte = elapsed - times[KAFKA_RECEIVE_TIME];
 
-    found.weight = elapsed - allowed;
-    if (allowed >= KAFKA_MILLISECOND)
-        kafka_report(&found, "Slow response: %.3f s, of which up to %.3f s may be spent waiting",
-                     kafka_seconds(elapsed), kafka_seconds(allowed - allowed % KAFKA_MILLISECOND));
-    else
-        kafka_report(&found, "Slow response: %.3f s", kafka_seconds(elapsed));
+    if (!is_slow(event->request, elapsed, allowed) && excess <= kafka_slow_ms * KAFKA_MILLISECOND)
+        return;
+
+    kafka_occurrence found = kafka_occurrence_at(event, &slow);
+    char waiting[80] = "";
+    if (event->request->wait_ms != KAFKA_ABSENT && until_first_byte - allowed >= excess) {
+        part = KAFKA_BROKER_TIME;
+        excess = until_first_byte - allowed;
+        found.subject.client = NULL;
+        if (allowed >= KAFKA_MILLISECOND)
+            snprintf(waiting, sizeof waiting, ", of which up to %.3f s may be spent waiting", kafka_seconds(allowed));
+    }
+    found.subject.broker = event->connection->broker;
+    found.subject.variant = names[part];
+    found.weight = excess;
+
+    kafka_finding *finding =
+        kafka_report(&found, "Slow response: %.3f s %s%s",
+                     kafka_seconds(part == KAFKA_BROKER_TIME ? until_first_byte : excess), names[part], waiting);
+    kafka_set_evidence(finding,
+                       "The slowest is %s of %s in frame %u: %.3f s to send the request, %.3f s until the response "
+                       "begins, which includes the network's round trip, and %.3f s to receive it.",
+                       kafka_api_name(event->message->exchange->api_key), event->connection->client->label,
+                       event->now.frame, kafka_seconds(times[KAFKA_SEND_TIME]), kafka_seconds(until_first_byte),
+                       kafka_seconds(times[KAFKA_RECEIVE_TIME]));
+    if (finding && part != KAFKA_BROKER_TIME)
+        finding->advice = TRANSFER_ADVICE;
 }
 
 static void
@@ -86,8 +121,7 @@ on_response(const kafka_event *event)
             allowed += throttle;
             throttle = 0;
         }
-        if (is_slow(event->request, elapsed, allowed))
-            report_slow(event, elapsed, allowed);
+        check_time(event, elapsed, allowed);
     }
     state->busy_until = event->now.time + throttle;
 }
@@ -106,9 +140,9 @@ report_unanswered(const kafka_event *event, const kafka_request *request)
         connection->closed_by == KAFKA_BROKER
             ? kafka_report(&found, "No response: the broker ended the connection")
             : kafka_report(&found, "No response in %.3f s: the client ended the connection", waited);
-    kafka_set_evidence(finding, "The %s request in frame %u is followed by %s in frame %u, %.3f s later.",
-                       kafka_api_name(request->exchange->api_key), found.when.frame,
-                       connection->is_reset ? "RST" : "FIN", connection->closed.frame, waited);
+    kafka_set_evidence(finding, "The %s request in frame %u has waited %.3f s at the %s in frame %u.",
+                       kafka_api_name(request->exchange->api_key), found.when.frame, MAX(waited, 0),
+                       connection->is_reset ? "RST" : "FIN", connection->closed.frame);
 }
 
 static void
@@ -126,10 +160,20 @@ on_end(const kafka_event *event)
     }
 }
 
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    for (kafka_finding *finding = kafka_first_finding(); finding; finding = kafka_table_next(finding))
+        if (finding->cause == &slow &&
+            (finding->count >= MIN_REPEATS || finding->weight / VERY_SLOW >= kafka_slow_ms * KAFKA_MILLISECOND))
+            finding->severity = KAFKA_WARNING;
+}
+
 const kafka_analyzer kafka_response_time_analyzer = {
     .causes = KAFKA_CAUSES(&unanswered, &slow),
     .roles = KAFKA_ROLES(KAFKA_THROTTLE_TIME),
     .state_size = sizeof(connection_state),
     .on_response = on_response,
     .on_end = on_end,
+    .on_capture_end = on_capture_end,
 };

@@ -1,0 +1,18 @@
+/* ranking.h
+ * Orders findings: the weightiest first, and each cause before its symptoms
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_ANALYSIS_RANKING_H
+#define KAFKA_ANALYSIS_RANKING_H
+
+#include "findings.h"
+
+/** All findings of the capture, with `symptom_of` set. To be freed with g_ptr_array_unref(). */
+GPtrArray *kafka_rank_findings(void);
+
+/** A display filter that matches the example frames of a finding on any pass. It contains no text from the wire. */
+char *kafka_finding_filter(wmem_allocator_t *scope, const kafka_finding *finding);
+
+#endif

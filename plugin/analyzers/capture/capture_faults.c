@@ -1,0 +1,165 @@
+/* capture_faults.c
+ * What the capture lacks, or contains twice
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "analysis/runs.h"
+
+#define MIN_ONE_WAY_SEGMENTS  3  /* a connection at the very end of a capture may have fewer without an answer */
+#define MIN_DUPLICATE_PERCENT 10 /* of a connection's segments; retransmissions stay far below this */
+
+static kafka_cause dropped_packets = {
+    .name = "dropped_packets",
+    .title = "Packets are missing from the capture",
+    .advice =
+        "Capture with a larger buffer (tcpdump -B 262144), a narrower filter and a fast disk: see docs/capturing.md. "
+        "With kafka.headers_only, bytes that are missing inside records do not affect the counts.",
+};
+
+static kafka_cause snaplen = {
+    .name = "snaplen",
+    .title = "Packets are truncated",
+    .advice = "Capture whole packets (tcpdump -s 0).",
+};
+
+static kafka_cause one_direction = {
+    .name = "one_direction",
+    .title = "Only one direction was captured",
+    .advice = "Filter with \"port\", not \"src port\" or \"dst port\", and capture where both directions pass.",
+};
+
+static kafka_cause not_decrypted = {
+    .name = "tls_not_decrypted",
+    .title = "TLS is not decrypted",
+    .advice = "Capture from the start of the connections, and pass the key log of the client or broker with "
+              "-o tls.keylog_file:FILE. docs/tls.md explains how to get one.",
+};
+
+static kafka_cause late_segments = {
+    .name = "late_segments",
+    .title = "Segments inside TLS are out of order",
+    .advice = "Read the capture with -o tcp.reassemble_out_of_order:TRUE.",
+};
+
+static kafka_cause duplicates = {
+    .name = "duplicate_packets",
+    .title = "Packets were captured more than once",
+    .advice =
+        "Capture on one interface instead of \"any\". Copies of a segment count once; the filter !kafka.second_leg "
+        "leaves out connections that repeat others after NAT or a proxy.",
+    .placement = KAFKA_ELSEWHERE, /* TCP marks the copies */
+};
+
+typedef enum {
+    DROPPED,
+    TRUNCATED,
+    ONE_WAY,
+    ENCRYPTED,
+    LATE,
+    DUPLICATED,
+    FAULT_KINDS
+} fault_kind;
+
+static const struct {
+    kafka_cause *cause;
+    kafka_severity severity; /* of the finding; the expert info is a note, because the frame is not at fault */
+    const char *summary;
+    const char *state; /* of the bytes */
+} kinds[] = {
+    [DROPPED] = { &dropped_packets, KAFKA_WARNING, "The capture has dropped packets, so counts may be too low",
+                  "were sent, but not captured" },
+    [TRUNCATED] = { &snaplen, KAFKA_WARNING, "A snapshot length cuts packets, so fields and records are missing",
+                    "are cut off" },
+    [ONE_WAY] = { &one_direction, KAFKA_WARNING, "One direction is missing, so requests and responses are not paired",
+                  "have no packet in the other direction" },
+    [ENCRYPTED] = { &not_decrypted, KAFKA_NOTE, "TLS is not decrypted, so its requests and responses are not examined",
+                    "remain encrypted" },
+    [LATE] = { &late_segments, KAFKA_WARNING, "Late segments stop the decryption of TLS",
+               "remain encrypted, although none is missing" },
+    [DUPLICATED] = { &duplicates, KAFKA_NOTE, "The capture has the same traffic more than once",
+                     "are copies or retransmissions" },
+};
+
+static void
+add(kafka_run *total, const kafka_connection *connection, kafka_fault fault)
+{
+    if (fault.bytes == 0)
+        return;
+    kafka_extend_run(total, connection, (kafka_moment){ fault.first_frame, 0 });
+    total->amount += fault.bytes;
+}
+
+static kafka_fault
+sum(kafka_fault a, kafka_fault b)
+{
+    return (kafka_fault){ .bytes = a.bytes + b.bytes, .first_frame = a.bytes > 0 ? a.first_frame : b.first_frame };
+}
+
+static void
+add_connection(kafka_run *totals, const kafka_connection *connection)
+{
+    static const kafka_capture_faults none[2];
+    const kafka_capture_faults *faults = connection->conversation ? connection->conversation->faults : none;
+    const kafka_sender *client = &connection->from_client, *broker = &connection->from_broker;
+    const kafka_tls_state *tls = &connection->tls;
+    kafka_fault all = { client->bytes + broker->bytes, MAX(client->last_data.frame, broker->last_data.frame), 0 };
+    kafka_fault missing = sum(faults[0].missing, faults[1].missing);
+    kafka_fault encrypted = sum(faults[0].undecrypted, faults[1].undecrypted);
+    kafka_fault copies = sum(faults[0].duplicated, faults[1].duplicated);
+
+    if (all.first_frame == 0 || (!connection->conversation && !tls->is_used))
+        return;
+    if (client->segments > 0 && broker->segments > 0)
+        add(&totals[DROPPED], connection, missing);
+    else if (client->segments + broker->segments >= MIN_ONE_WAY_SEGMENTS &&
+             (MIN(client->bytes, broker->bytes) > 0 ||
+              connection->opened.frame != 0)) /* the other side has sent something */
+        add(&totals[ONE_WAY], connection,
+            (kafka_fault){ client->segments > 0 ? client->bytes : broker->bytes, all.first_frame, 0 });
+    add(&totals[TRUNCATED], connection, sum(faults[0].truncated, faults[1].truncated));
+
+    bool is_late = connection->messages > 0 && missing.bytes == 0 && faults[0].late.bytes + faults[1].late.bytes > 0;
+    if (connection->messages > 0 || !tls->is_used)
+        add(&totals[is_late ? LATE : ENCRYPTED], connection, encrypted);
+    else if (!tls->has_client_hello || tls->has_application_data || tls->is_lost) /* else the handshake has failed */
+        add(&totals[ENCRYPTED], connection, all);
+
+    if (connection->is_second_leg)
+        add(&totals[DUPLICATED], connection, all);
+    else if (connection->copied_segments > 1 &&
+             connection->copied_segments * 100 >= (client->segments + broker->segments) * MIN_DUPLICATE_PERCENT)
+        add(&totals[DUPLICATED], connection, copies);
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    kafka_run totals[FAULT_KINDS] = { { 0 } };
+    uint64_t bytes = 0;
+    unsigned connections = 0;
+
+    for (const kafka_connection *at = kafka_first_connection(); at; at = kafka_table_next(at), connections++) {
+        add_connection(totals, at);
+        bytes += at->from_client.bytes + at->from_broker.bytes;
+    }
+    for (unsigned kind = 0; kind < FAULT_KINDS; kind++) {
+        const kafka_run *total = &totals[kind];
+        if (total->count == 0)
+            continue;
+        kafka_occurrence found = kafka_occurrence_of_run(total, kinds[kind].cause);
+        found.subject.client = NULL;
+        kafka_finding *finding = kafka_report(&found, "%s", kinds[kind].summary);
+        kafka_set_evidence(finding,
+                           "%" PRIu64 " bytes %s, on %" PRIu64
+                           " of %u connections, first to %s. All connections carry %" PRIu64 " bytes.",
+                           total->amount, kinds[kind].state, total->count, connections,
+                           total->first_connection->broker->label, bytes);
+        kafka_set_severity(finding, kinds[kind].severity);
+    }
+}
+
+const kafka_analyzer kafka_capture_faults_analyzer = {
+    .causes = KAFKA_CAUSES(&one_direction, &snaplen, &dropped_packets, &late_segments, &not_decrypted, &duplicates),
+    .on_capture_end = on_capture_end,
+};

@@ -1,0 +1,130 @@
+/* idle.c
+ * A firewall, NAT or load balancer forgets an idle connection
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include <epan/dissectors/packet-tcp.h>
+
+#include "analysis/analyzer.h"
+
+#define MIN_IDLE            (15 * KAFKA_SECOND) /* below the idle timeouts in use, above heartbeats and long polls */
+#define MIN_RETRANSMISSIONS 3                   /* fewer are ordinary packet loss */
+#define MIN_TIMEOUT         (100 * KAFKA_MILLISECOND) /* a segment that repeats sooner is a copy, not a retransmission */
+
+#define ADVICE                                                                                                        \
+    "Set connections.max.idle.ms and metadata.max.age.ms of the client below the idle timeout of the load balancer, " \
+    "NAT or firewall on the path. With librdkafka, also set socket.keepalive.enable=true."
+
+static kafka_cause dropped = {
+    .name = "idle_dropped",
+    .title = "Idle connection was dropped silently",
+    .severity = KAFKA_WARNING,
+    .advice = ADVICE,
+    .symptoms = "unanswered producer_retry",
+};
+
+static kafka_cause reset = {
+    .name = "idle_reset",
+    .title = "Idle connection was reset",
+    .severity = KAFKA_WARNING,
+    .advice = ADVICE,
+    .symptoms = "unanswered producer_retry request_too_large",
+};
+
+typedef struct {
+    int64_t last_data;    /* in either direction; 0: none */
+    kafka_moment resumed; /* the client's first data after a long pause, until the broker reacts */
+    int64_t idle;
+    int64_t last_attempt;
+    unsigned retransmissions;
+    const kafka_connection *connection; /* in `suspects` */
+} connection_state;
+
+static kafka_table suspects = KAFKA_TABLE_OF(connection_state);
+
+static void
+on_segment(const kafka_event *event)
+{
+    connection_state *state = event->state;
+
+    if (!event->is_from_client) {
+        if (!(event->segment->flags & TH_RST))
+            state->resumed.frame = 0;
+    } else if (state->resumed.frame != 0) {
+        if (event->segment->length > event->new_bytes && event->now.time - state->last_attempt >= MIN_TIMEOUT) {
+            state->retransmissions++;
+            state->last_attempt = event->now.time;
+        }
+    } else if (event->new_bytes > 0 && state->last_data != 0 && event->now.time - state->last_data >= MIN_IDLE) {
+        *state = (connection_state){ .resumed = event->now,
+                                     .idle = event->now.time - state->last_data,
+                                     .last_attempt = event->now.time };
+    }
+    if (event->new_bytes > 0)
+        state->last_data = event->now.time;
+}
+
+static void
+on_end(const kafka_event *event)
+{
+    const connection_state *state = event->state;
+    const kafka_connection *connection = event->connection;
+
+    if (state->resumed.frame == 0 || connection->from_broker.last_data.frame == 0 ||
+        connection->last_gap > state->resumed.frame ||
+        (state->retransmissions < MIN_RETRANSMISSIONS && connection->closed_by != KAFKA_BROKER))
+        return;
+
+    connection_state *suspect = kafka_table_get(&suspects, (kafka_key){ .first = connection });
+    if (suspect) {
+        *suspect = *state;
+        suspect->connection = connection;
+    }
+}
+
+static void
+report(const connection_state *suspect)
+{
+    const kafka_connection *connection = suspect->connection;
+    bool is_dropped = suspect->retransmissions >= MIN_RETRANSMISSIONS;
+    const char *afterwards =
+        connection->broker->last_active > suspect->resumed.frame
+            ? "The broker works on another connection afterwards. A restart of its host would look the same."
+            : "The broker's host could also be down: the capture has no later connection.";
+    kafka_occurrence found = {
+        .cause = is_dropped ? &dropped : &reset,
+        .subject = { connection->client, connection->broker, NULL, NULL, NULL },
+        .connection = connection,
+        .when = suspect->resumed,
+        .weight = -suspect->idle, /* the shortest pause is closest to the timeout */
+    };
+    kafka_finding *finding = kafka_report(&found, "Connection %s after %.0f s of idleness, probably by a middlebox",
+                                          is_dropped ? "dropped" : "reset", kafka_seconds(suspect->idle));
+
+    if (is_dropped) {
+        kafka_set_evidence(finding, "Frame %u is retransmitted %u times in %.1f s and never acknowledged. %s",
+                           found.when.frame, suspect->retransmissions,
+                           kafka_seconds(suspect->last_attempt - found.when.time), afterwards);
+    } else {
+        kafka_set_evidence(finding, "Frame %u is answered with RST in frame %u, without a FIN before. %s",
+                           found.when.frame, connection->closed.frame, afterwards);
+        kafka_add_frame(finding, connection, connection->closed.frame);
+    }
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    for (const connection_state *suspect = kafka_table_first(&suspects); suspect; suspect = kafka_table_next(suspect))
+        if (!kafka_went_down(suspect->connection->broker, suspect->resumed.frame))
+            report(suspect);
+}
+
+const kafka_analyzer kafka_idle_analyzer = {
+    .causes = KAFKA_CAUSES(&dropped, &reset),
+    .state_size = sizeof(connection_state),
+    .on_segment = on_segment,
+    .on_end = on_end,
+    .on_capture_end = on_capture_end,
+};

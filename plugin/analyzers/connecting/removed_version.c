@@ -1,0 +1,110 @@
+/* removed_version.c
+ * A client uses an API version that the broker no longer supports
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "analysis/runs.h"
+
+#define MIN_CLOSES 2 /* if the broker's ApiVersions response is not known: one close could be a restart */
+
+#define PRODUCE_OF_KAFKA_4 12 /* a broker that offers this version still lists v0 to v2, but rejects them */
+
+static kafka_cause removed_version = {
+    .name = "removed_version",
+    .title = "API version was removed from the broker",
+    .severity = KAFKA_ERROR,
+    .advice =
+        "Upgrade the client, or stop pinning its protocol version: api_version in kafka-python, Config.Version in "
+        "Sarama, api.version.request=false in librdkafka. Kafka 4 supports clients from 2.1 on (KIP-896).",
+    .symptoms = "unanswered request_too_large metadata_storm",
+};
+
+/* The oldest versions in Kafka 4. */
+static const int8_t oldest_versions[] = {
+    [KAFKA_API_PRODUCE] = 3,       [KAFKA_API_FETCH] = 4,
+    [KAFKA_API_LIST_OFFSETS] = 1,  [KAFKA_API_OFFSET_COMMIT] = 2,
+    [KAFKA_API_OFFSET_FETCH] = 1,  [KAFKA_API_CREATE_TOPICS] = 2,
+    [KAFKA_API_DELETE_TOPICS] = 1, [KAFKA_API_OFFSET_FOR_LEADER_EPOCH] = 2,
+    [KAFKA_API_DESCRIBE_ACLS] = 1, [KAFKA_API_CREATE_ACLS] = 1,
+    [KAFKA_API_DELETE_ACLS] = 1,   [KAFKA_API_DESCRIBE_CONFIGS] = 1,
+};
+
+typedef struct {
+    kafka_run closes;
+    const kafka_exchange *example;
+} rejection;
+
+static kafka_table rejections = KAFKA_TABLE_OF(rejection); /* by client, broker and API */
+static kafka_table old_brokers = KAFKA_TABLE_OF(bool);     /* those that have answered such a version */
+
+/* The oldest version that the broker accepts, or that Kafka 4 accepts if the broker's versions are unknown. */
+static int
+oldest_version(const kafka_exchange *exchange)
+{
+    unsigned api = (uint16_t)exchange->api_key;
+
+    if (exchange->broker_versions && api < KAFKA_OFFERED_APIS) {
+        const kafka_offered_range *range = &exchange->broker_versions->apis[api];
+        if (api != KAFKA_API_PRODUCE || range->last < PRODUCE_OF_KAFKA_4)
+            return range->offered ? range->first : 0;
+    }
+    return api < array_length(oldest_versions) ? oldest_versions[api] : 0;
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    if (event->request && event->message->exchange->api_version < oldest_version(event->message->exchange))
+        kafka_table_add(&old_brokers, (kafka_key){ .first = event->connection->broker });
+}
+
+static void
+on_end(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    const kafka_request *request = kafka_rejected_request(connection);
+
+    if (!request || request->exchange->api_version >= oldest_version(request->exchange))
+        return;
+
+    rejection *known =
+        kafka_table_get(&rejections, (kafka_key){ connection->client, connection->broker, request->exchange->api_key });
+    if (known) {
+        kafka_extend_run(&known->closes, connection, request->sent);
+        known->example = request->exchange;
+    }
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    for (const rejection *known = kafka_table_first(&rejections); known; known = kafka_table_next(known)) {
+        const kafka_broker *broker = known->closes.last_connection->broker;
+        const kafka_exchange *example = known->example;
+        bool is_certain = example->broker_versions != NULL;
+        if (kafka_table_find(&old_brokers, (kafka_key){ .first = broker }) ||
+            (!is_certain && known->closes.count < MIN_CLOSES))
+            continue;
+        const char *api = kafka_api_name(example->api_key);
+        kafka_occurrence found = kafka_occurrence_of_run(&known->closes, &removed_version);
+        found.subject.broker = broker;
+        found.subject.variant = api;
+        kafka_finding *finding = kafka_report(&found, "%s v%d is %stoo old for %s", api, example->api_version,
+                                              is_certain ? "" : "probably ", broker->label);
+        kafka_set_evidence(finding,
+                           "The broker closes %" PRIu64 " connection%s at this request, and never answers it. %s "
+                           "accepts %s from v%d on.%s",
+                           known->closes.count, KAFKA_PLURAL(known->closes.count), is_certain ? "It" : "Kafka 4", api,
+                           oldest_version(example),
+                           is_certain ? ""
+                                      : " The broker's release is unknown; an older one would have another reason.");
+    }
+}
+
+const kafka_analyzer kafka_removed_version_analyzer = {
+    .causes = KAFKA_CAUSES(&removed_version),
+    .on_response = on_response,
+    .on_end = on_end,
+    .on_capture_end = on_capture_end,
+};

@@ -1,0 +1,125 @@
+/* growing_lag.c
+ * A consumer falls further and further behind
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "analysis/runs.h"
+
+/* Lag rises and falls with each batch, and jumps with a burst. A trend is several rising samples in a row. */
+#define SAMPLE_INTERVAL (2 * KAFKA_SECOND)
+#define MIN_SAMPLES     4
+#define MIN_DURATION    (8 * KAFKA_SECOND)
+#define MIN_GROWTH      100 /* records */
+#define MIN_SHORTFALL   10  /* percent of the produced records that were not consumed */
+
+static kafka_cause growing_lag = {
+    .name = "growing_lag",
+    .title = "Consumer lag grows",
+    .severity = KAFKA_WARNING,
+    .advice =
+        "Process faster, or add consumers, up to the number of partitions. If each Fetch response is full and the next "
+        "request follows at once, raise max.partition.fetch.bytes and fetch.max.bytes.",
+    .filter = "kafka.api_key in {1, 8}",
+};
+
+typedef struct {
+    int64_t lag, high_watermark;
+} sample;
+
+typedef struct {
+    kafka_run samples;
+    sample first, last;
+} trend;
+
+/* A client that prefetches, as librdkafka does, shows its lag only in its commits. */
+typedef struct {
+    const kafka_topic *topic;
+    int32_t partition;
+    int64_t high_watermark;
+    trend fetched, committed;
+    trend worst; /* the longest one from which the consumer has not recovered */
+    bool is_worst_committed;
+} consumer;
+
+static kafka_table consumers = KAFKA_TABLE_OF(consumer); /* by client, topic and partition */
+
+static void
+add_sample(const kafka_event *event, consumer *reader, bool is_committed, int64_t lag)
+{
+    trend *series = is_committed ? &reader->committed : &reader->fetched;
+    sample now = { lag, reader->high_watermark };
+
+    if (reader->is_worst_committed == is_committed && lag - reader->worst.first.lag < MIN_GROWTH)
+        reader->worst.samples.count = 0;
+    if (series->samples.count > 0 && lag > series->first.lag &&
+        event->now.time - series->samples.last.time < SAMPLE_INTERVAL)
+        return;
+    if (series->samples.count == 0 || lag <= series->last.lag || series->samples.last_connection != event->connection)
+        *series = (trend){ .first = now };
+    series->last = now;
+    kafka_extend_run(&series->samples, event->connection, event->now);
+
+    int64_t growth = lag - series->first.lag, produced = now.high_watermark - series->first.high_watermark;
+    if (series->samples.count >= MAX(MIN_SAMPLES, reader->worst.samples.count) && growth >= MIN_GROWTH &&
+        growth <= produced && growth >= produced / 100 * MIN_SHORTFALL &&
+        event->now.time - series->samples.first.time >= MIN_DURATION) {
+        reader->worst = *series;
+        reader->is_worst_committed = is_committed;
+    }
+}
+
+static void
+on_message(const kafka_event *event)
+{
+    bool is_commit = event->message->exchange->api_key == KAFKA_API_OFFSET_COMMIT;
+
+    if (is_commit != event->message->is_request || event->message->exchange->is_of_follower)
+        return;
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
+        const kafka_topic *topic = (is_commit ? row->offset : row->lag) >= 0 ? kafka_topic_of(row->topic) : NULL;
+        consumer *reader =
+            topic ? kafka_table_get(&consumers, (kafka_key){ event->connection->client, topic, row->partition }) : NULL;
+        if (!reader)
+            continue;
+        reader->topic = topic;
+        reader->partition = row->partition;
+        if (!is_commit)
+            reader->high_watermark = row->high_watermark;
+        add_sample(event, reader, is_commit, is_commit ? MAX(reader->high_watermark - row->offset, 0) : row->lag);
+    }
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    for (const consumer *reader = kafka_table_first(&consumers); reader; reader = kafka_table_next(reader)) {
+        const trend *worst = &reader->worst;
+        if (worst->samples.count == 0)
+            continue;
+        double seconds = kafka_run_seconds(&worst->samples);
+        int64_t produced = worst->last.high_watermark - worst->first.high_watermark;
+        kafka_occurrence found = kafka_occurrence_of_run(&worst->samples, &growing_lag);
+        found.subject.topic = reader->topic;
+        found.subject.group = found.subject.client->group;
+        found.weight = worst->last.lag - worst->first.lag;
+        found.total = 0; /* the count is that of partitions */
+        kafka_finding *finding =
+            kafka_report(&found, "Lag grows from %" PRId64 " to %" PRId64 " records in %s-%d", worst->first.lag,
+                         worst->last.lag, reader->topic->name, reader->partition);
+        kafka_set_evidence(finding,
+                           "Over %.0f s, the partition receives %.0f records a second and the consumer %s %.0f. It "
+                           "does not catch up within the capture.",
+                           seconds, (double)produced / seconds, reader->is_worst_committed ? "commits" : "fetches",
+                           (double)(produced - found.weight) / seconds);
+    }
+}
+
+const kafka_analyzer kafka_growing_lag_analyzer = {
+    .causes = KAFKA_CAUSES(&growing_lag),
+    .apis = KAFKA_APIS(KAFKA_API_FETCH, KAFKA_API_OFFSET_COMMIT),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_OFFSET),
+    .on_request = on_message,
+    .on_response = on_message,
+    .on_capture_end = on_capture_end,
+};

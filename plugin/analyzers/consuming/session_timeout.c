@@ -1,0 +1,120 @@
+/* session_timeout.c
+ * A member stops sending heartbeats, and the coordinator removes it
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "analysis/analyzer.h"
+
+/* The default of group.min.session.timeout.ms, for members whose own timeout is not in the capture. */
+#define MIN_TIMEOUT (6 * KAFKA_SECOND)
+
+static kafka_cause session_timeout = {
+    .name = "session_timeout",
+    .title = "Member was removed after its session timeout",
+    .severity = KAFKA_WARNING,
+    .advice =
+        "Find out why the process was silent: a crash, garbage collection, CPU throttling, a blocked event loop or "
+        "the network. Raise session.timeout.ms, or group.consumer.session.timeout.ms with group.protocol=consumer.",
+    .symptoms =
+        "UNKNOWN_MEMBER_ID ILLEGAL_GENERATION FENCED_MEMBER_EPOCH rebalance rebalance_storm slow_reader growing_lag",
+};
+
+typedef struct {
+    const kafka_connection *connection; /* of the last contact; NULL: it has left, or was reported */
+    kafka_moment contact;
+    int32_t timeout_ms; /* 0: unknown */
+} member;
+
+static kafka_table members = KAFKA_TABLE_OF(member); /* by group and member */
+
+/* `how` completes a sentence about the frame of the event. */
+static void
+check_removed(const kafka_event *event, const char *id, int64_t until, const char *how)
+{
+    member *known = kafka_table_find(&members, (kafka_key){ event->group, id, 0 });
+
+    if (!known || !known->connection || known->connection->last_gap > known->contact.frame)
+        return;
+
+    /* The coordinator's timer starts shortly before its response. */
+    int64_t silence = until - known->contact.time;
+    if (silence < (known->timeout_ms > 0 ? known->timeout_ms * KAFKA_MILLISECOND : MIN_TIMEOUT) / 100 * 98)
+        return;
+
+    char timeout[100] = "The timeout is not in the capture; an administrator could also have removed it.";
+    if (known->timeout_ms > 0)
+        snprintf(timeout, sizeof timeout, "Its session timeout is %d ms.", known->timeout_ms);
+    kafka_occurrence found = kafka_occurrence_at(event, &session_timeout);
+    found.subject = (kafka_subject){ .client = known->connection->client, .group = event->group->name };
+    kafka_finding *finding =
+        kafka_report(&found, "%s: the group %s has removed the member %s",
+                     known->timeout_ms > 0 ? "Session timeout" : "Probably a session timeout", event->group->name, id);
+    kafka_set_evidence(
+        finding, "After frame %u, the member neither sends a heartbeat nor leaves for %.1f s, and frame %u %s. %s",
+        known->contact.frame, kafka_seconds(silence), event->now.frame, how, timeout);
+    kafka_add_frame(finding, known->connection, known->contact.frame);
+    known->connection = NULL;
+}
+
+static void
+check_former_member(void *id, void *value _U_, void *data)
+{
+    const kafka_event *event = data;
+
+    if (!wmem_map_contains(event->group->members, id))
+        check_removed(event, id, event->group->rebalance_start, "lists the members without it");
+}
+
+static void
+on_request(const kafka_event *event)
+{
+    int16_t api = event->message->exchange->api_key;
+
+    if (api != KAFKA_API_LEAVE_GROUP && !(kafka_is_epoch_heartbeat(api) && event->request->generation < 0))
+        return;
+    for (const kafka_field *field = event->message->fields; field; field = field->next) {
+        if (field->role != KAFKA_MEMBER_ID && field->role != KAFKA_GROUP_INSTANCE_ID)
+            continue;
+        const char *id = kafka_keep_name(kafka_span_of(event->message, field));
+        member *known = kafka_table_find(&members, (kafka_key){ event->group, id, 0 });
+        if (known)
+            known->connection = NULL;
+    }
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    const kafka_request *request = event->request;
+    int16_t api = event->message->exchange->api_key, error = kafka_first_error(event->message);
+
+    if (!event->group || !request || request->generation < 0 || api == KAFKA_API_LEAVE_GROUP)
+        return;
+
+    const char *id =
+        request->member ? request->member : kafka_keep_name(kafka_string_in(event->message, KAFKA_MEMBER_ID));
+    if (error == KAFKA_CODE_UNKNOWN_MEMBER_ID) {
+        check_removed(event, id, request->sent.time, "answers it with UNKNOWN_MEMBER_ID");
+        return;
+    }
+
+    member *known =
+        id && api != KAFKA_API_OFFSET_COMMIT ? kafka_table_get(&members, (kafka_key){ event->group, id, 0 }) : NULL;
+    if (known)
+        *known = (member){ event->connection, event->now,
+                           request->session_timeout_ms > 0 ? request->session_timeout_ms : known->timeout_ms };
+    if (api == KAFKA_API_JOIN_GROUP && event->group->joined > 0 && event->group->previous_members &&
+        kafka_group_change_of(event->message->exchange).members > 0 &&
+        kafka_table_add(&members, (kafka_key){ event->group->previous_members, NULL, 0 })) /* once for each list */
+        wmem_map_foreach(event->group->previous_members, check_former_member, (void *)event);
+}
+
+const kafka_analyzer kafka_session_timeout_analyzer = {
+    .causes = KAFKA_CAUSES(&session_timeout),
+    .apis = KAFKA_APIS(KAFKA_API_JOIN_GROUP, KAFKA_API_SYNC_GROUP, KAFKA_API_HEARTBEAT, KAFKA_API_LEAVE_GROUP,
+                       KAFKA_API_OFFSET_COMMIT, KAFKA_API_CONSUMER_GROUP_HEARTBEAT, KAFKA_API_SHARE_GROUP_HEARTBEAT,
+                       KAFKA_API_STREAMS_GROUP_HEARTBEAT),
+    .on_request = on_request,
+    .on_response = on_response,
+};

@@ -1,0 +1,102 @@
+/* stuck_offset.c
+ * A consumer keeps going back to a record that it has already received
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "analysis/runs.h"
+
+#define MIN_RETURNS 4 /* a seek, a rebalance or a retry of the application explain one or two */
+
+static kafka_cause stuck_offset = {
+    .name = "stuck_offset",
+    .title = "Consumer is stuck at one offset",
+    .severity = KAFKA_ERROR,
+    .advice =
+        "Look at this record (kafka.record.offset) and at the consumer's log. Handle the error, or send the record "
+        "to a dead letter topic and seek past it; kafka-consumer-groups.sh --reset-offsets --shift-by 1 skips it.",
+    .filter = "kafka.api_key == 1",
+    .symptoms = "growing_lag rebalance_storm rebalance",
+};
+
+typedef struct {
+    int64_t delivered_end; /* the offset after the last records */
+    int64_t offset;        /* to which the consumer returns */
+    kafka_run returns;
+} progress;
+
+typedef struct {
+    const kafka_connection *connection;
+    const char *group;
+    const progress *state;
+} last_reader;
+
+static kafka_table readers = KAFKA_TABLE_OF(progress);         /* by partition of a fetch session */
+static kafka_table last_readers = KAFKA_TABLE_OF(last_reader); /* by client, topic and partition */
+
+/* A member that crashes on a record comes back on a new connection. Other readers may start over on purpose. */
+static void
+inherit(const kafka_connection *connection, const kafka_fetched_partition *partition, progress *state)
+{
+    last_reader *last =
+        kafka_table_get(&last_readers, (kafka_key){ connection->client, partition->topic, partition->partition });
+
+    if (!last)
+        return;
+    if (last->group && last->group == connection->client->group && last->connection->closed_by != KAFKA_NOBODY)
+        *state = *last->state;
+    *last = (last_reader){ connection, connection->client->group, state };
+}
+
+static void
+report(const kafka_event *event, const kafka_fetched_partition *partition, const progress *state)
+{
+    kafka_occurrence found = kafka_occurrence_of_run(&state->returns, &stuck_offset);
+
+    found.subject.topic = partition->topic;
+    found.subject.group = event->connection->client->group;
+    kafka_finding *finding =
+        kafka_report(&found, "Stuck at offset %" PRId64 " of %s-%d: the consumer probably cannot process that record",
+                     state->offset, partition->topic->name, partition->partition);
+    kafka_set_evidence(finding,
+                       "It fetches this offset again %" PRIu64 " times in %.1f s, although it was delivered each time. "
+                       "The high watermark is %" PRId64 ", so its real lag is %" PRId64
+                       ". An application that rereads on "
+                       "purpose would look the same.",
+                       state->returns.count, kafka_run_seconds(&state->returns), partition->high_watermark,
+                       MAX(partition->high_watermark, state->offset) - state->offset);
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    if (!event->request || event->message->exchange->is_of_follower)
+        return;
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
+        const kafka_fetched_partition *partition =
+            row->records && row->records->next_offset > 0 ? kafka_fetched(&event->connection->session, row) : NULL;
+        progress *state = partition && partition->fetch_offset >= 0
+                              ? kafka_table_get(&readers, (kafka_key){ .first = partition })
+                              : NULL;
+        if (!state)
+            continue;
+        if (state->delivered_end == 0)
+            inherit(event->connection, partition, state);
+        int64_t offset =
+            MAX(partition->fetch_offset, row->records->first_offset); /* the former is stale after a loss */
+        if (offset < state->delivered_end) {
+            if (offset != state->offset)
+                *state = (progress){ .offset = offset };
+            kafka_extend_run(&state->returns, event->connection, event->now);
+            if (state->returns.count >= MIN_RETURNS)
+                report(event, partition, state);
+        }
+        state->delivered_end = row->records->next_offset;
+    }
+}
+
+const kafka_analyzer kafka_stuck_offset_analyzer = {
+    .causes = KAFKA_CAUSES(&stuck_offset),
+    .apis = KAFKA_APIS(KAFKA_API_FETCH),
+    .on_response = on_response,
+};

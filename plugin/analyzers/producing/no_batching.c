@@ -1,0 +1,92 @@
+/* no_batching.c
+ * A busy producer sends each record in a request of its own
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "analysis/runs.h"
+
+#define MAX_SIZE    8192 /* bytes: two larger records do not fit into the default batch.size */
+#define MIN_PERCENT 80   /* of the client's requests; a producer that batches has some single records, too */
+#define BUSY_RATE   50   /* requests a second, from which a linger.ms that nobody notices would form batches */
+
+/* A slower producer is limited by its round trips if it sends this soon after each response (linger.ms is 5). */
+#define MAX_PAUSE (10 * KAFKA_MILLISECOND)
+
+/* Below ten requests a second, batching gains nothing. */
+static const kafka_run_limit unbatched = { 100, KAFKA_SECOND / 10 };
+
+static kafka_cause no_batching = {
+    .name = "no_batching",
+    .title = "One record per Produce request",
+    .severity = KAFKA_WARNING,
+    .advice = "Do not wait for each record with get() or flush(); handle results in a callback. Set linger.ms to 10 or "
+              "more, and check batch.size (librdkafka: also batch.num.messages).",
+    .filter = "kafka.api_key == 0",
+};
+
+typedef struct {
+    kafka_runs singles; /* `amount` counts those that directly follow the previous response */
+    uint64_t requests, single_requests;
+    int64_t last_response;
+} producer;
+
+static kafka_table producers = KAFKA_TABLE_OF(producer); /* by client */
+
+static void
+judge(const producer *client)
+{
+    const kafka_run *run = &client->singles.longest;
+    double rate = (double)run->count / kafka_run_seconds(run);
+    bool is_synchronous = run->amount * 2 > run->count;
+
+    if (run->count == 0 || client->single_requests * 100 < client->requests * MIN_PERCENT ||
+        (rate < BUSY_RATE && !is_synchronous))
+        return;
+
+    kafka_occurrence found = kafka_occurrence_of_run(run, &no_batching);
+    kafka_set_evidence(
+        kafka_report(&found, "No batching: %.0f requests a second with one record each", rate),
+        "%" PRIu64 " Produce requests in %.1f s have a single small record.%s", run->count, kafka_run_seconds(run),
+        is_synchronous ? " Most directly follow the previous response, so the application probably waits for each one."
+                       : "");
+}
+
+static void
+on_message(const kafka_event *event)
+{
+    const kafka_message_summary *message = event->message;
+    producer *client = kafka_table_get(&producers, (kafka_key){ .first = event->connection->client });
+
+    if (!client || message->is_partial)
+        return;
+    if (!message->is_request) {
+        client->last_response = event->now.time;
+        if (message->errors) /* retries are not new records */
+            client->singles.current = (kafka_run){ 0 };
+        return;
+    }
+    client->requests++;
+    if (message->size > MAX_SIZE || kafka_record_count(message) != 1)
+        return;
+    client->single_requests++;
+    kafka_add_to_run(&client->singles, &unbatched, event,
+                     event->connection->outstanding_count == 1 &&
+                         message->first_segment.time - client->last_response <= MAX_PAUSE);
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    for (const producer *client = kafka_table_first(&producers); client; client = kafka_table_next(client))
+        judge(client);
+}
+
+const kafka_analyzer kafka_no_batching_analyzer = {
+    .causes = KAFKA_CAUSES(&no_batching),
+    .apis = KAFKA_APIS(KAFKA_API_PRODUCE),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS),
+    .on_request = on_message,
+    .on_response = on_message,
+    .on_capture_end = on_capture_end,
+};

@@ -1,0 +1,93 @@
+/* request_too_large.c
+ * A broker closes the connection when it reads the size of a request
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "analysis/runs.h"
+
+#define MIN_SIZE 16384 /* bytes: the default batch.size, below which nobody sets socket.request.max.bytes */
+
+static kafka_cause too_large = {
+    .name = "request_too_large",
+    .title = "Request exceeds the broker's size limit",
+    .severity = KAFKA_ERROR,
+    .advice =
+        "Lower max.request.size of the producer (librdkafka: message.max.bytes), or raise socket.request.max.bytes "
+        "of the broker, whose log has an InvalidReceiveException with the limit.",
+    .symptoms = "unanswered producer_retry",
+};
+
+typedef struct {
+    kafka_run closes; /* `amount` counts requests that were not sent completely */
+    int32_t size;     /* of the largest one */
+} rejection;
+
+static kafka_table rejections = KAFKA_TABLE_OF(rejection); /* by client and broker */
+static kafka_table accepted = KAFKA_TABLE_OF(int32_t);     /* the largest request, by broker */
+
+static void
+on_response(const kafka_event *event)
+{
+    int32_t *largest = event->state;
+
+    if (event->request)
+        *largest = MAX(*largest, event->request->size);
+}
+
+static void
+on_end(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    const kafka_request *request = kafka_rejected_request(connection);
+    int32_t *largest = kafka_table_get(&accepted, (kafka_key){ .first = connection->broker });
+
+    if (!largest)
+        return;
+    *largest = MAX(*largest, *(const int32_t *)event->state);
+
+    /* The broker cannot have read the size unless its host has acknowledged it. */
+    rejection *known = request && request->size > MAX(MIN_SIZE, *largest) &&
+                               connection->from_client.last_acknowledgment >= request->began.frame
+                           ? kafka_table_get(&rejections, (kafka_key){ connection->client, connection->broker, 0 })
+                           : NULL;
+    if (known) {
+        kafka_extend_run(&known->closes, connection, request->began);
+        known->closes.amount += request->is_cut_by_close;
+        known->size = MAX(known->size, request->size);
+    }
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    for (const rejection *known = kafka_table_first(&rejections); known; known = kafka_table_next(known)) {
+        const kafka_run *closes = &known->closes;
+        const kafka_broker *broker = closes->last_connection->broker;
+        int32_t largest = *(const int32_t *)kafka_table_find(&accepted, (kafka_key){ .first = broker });
+        uint32_t closed = closes->first_connection->closed.frame;
+        /* Batches that are filled to the same limit differ by a few percent. */
+        if (known->size - largest <= (closes->count > 1 ? 0 : largest / 10) || kafka_went_down(broker, closed) ||
+            (closes->amount == 0 && broker->last_active < closed))
+            continue;
+        kafka_occurrence found = kafka_occurrence_of_run(closes, &too_large);
+        found.subject.broker = broker;
+        kafka_finding *finding =
+            kafka_report(&found, "Request of %d bytes is probably too large for %s", known->size, broker->label);
+        kafka_set_evidence(
+            finding,
+            "The broker closes %" PRIu64 " connection%s %s, first in frame %u. The largest request "
+            "that it answers has %d bytes. A proxy's limit, or a restart at that moment, would look the same.",
+            closes->count, KAFKA_PLURAL(closes->count),
+            closes->amount > 0 ? "before the announced size has arrived" : "without a response", closed, largest);
+        kafka_add_frame(finding, closes->first_connection, closed);
+    }
+}
+
+const kafka_analyzer kafka_request_too_large_analyzer = {
+    .causes = KAFKA_CAUSES(&too_large),
+    .state_size = sizeof(int32_t),
+    .on_response = on_response,
+    .on_end = on_end,
+    .on_capture_end = on_capture_end,
+};
