@@ -37,6 +37,7 @@
     X(connection_churn)    \
     X(hot_partition)       \
     X(metadata_storm)      \
+    X(commit_per_record)   \
     X(fetch_busy_loop)     \
     X(long_poll)           \
     X(growing_lag)         \
