@@ -1,0 +1,83 @@
+"""The diagnosis of real incidents: pcaps/incidents/truth.tsv has the cause that each one was set up to show.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import csv
+import json
+import pathlib
+
+import pytest
+
+import kafkatest
+
+FOLDER = pathlib.Path(kafkatest.ROOT, 'pcaps', 'incidents')
+INCIDENTS = list(csv.DictReader((FOLDER / 'truth.tsv').read_text(encoding='utf-8').splitlines(), delimiter='\t'))
+AS_A_SCAN = ['-okafka.headers_only:TRUE', '-otcp.analyze_sequence_numbers:FALSE']
+
+
+def tshark(prefix, *options):
+    incident = next(incident for incident in INCIDENTS if incident['file'].startswith(prefix))
+    return kafkatest.tshark('-r', str(FOLDER / incident['file']), *incident['options'].split(), *options)
+
+
+def findings_in(text):
+    return [json.loads(line) for line in text.splitlines() if line.startswith('{')]
+
+
+@pytest.mark.parametrize('incident', INCIDENTS, ids=lambda incident: incident['file'])
+def test_the_cause_comes_first(incident):
+    findings = findings_in(tshark(incident['file'], '-qzkafka,findings'))
+    if incident['cause'] == 'none':
+        assert [finding for finding in findings if finding['severity'] != 'note'] == []
+        return
+    first = findings[0]
+    assert first['cause'] == incident['cause']
+    assert incident['subject'] in json.dumps(first)
+    assert all(finding[key] for finding in findings for key in ('summary', 'evidence', 'advice', 'frames'))
+
+    options = AS_A_SCAN[:1] if '.pcapng' in incident['file'] else AS_A_SCAN  # decryption needs TCP's analysis
+    text = tshark(incident['file'], *options, '-zkafka,findings', '-Y', first['filter'], '-Tfields', '-eframe.number')
+    assert findings_in(text) == findings
+    assert set(first['frames']) <= {int(line) for line in text.splitlines() if line.isdigit()}
+
+
+def test_the_page_puts_symptoms_below_their_cause():
+    page = tshark('18-', '-qzkafka,diagnosis')
+    assert page.splitlines()[1] == '1 error, 0 warnings, 0 notes'
+    assert (
+        page.index('skips 90 records') < page.index('auto.offset.reset') < page.index('Symptom:   OFFSET_OUT_OF_RANGE')
+    )
+    assert max(map(len, page.splitlines())) <= 100
+
+
+def test_a_healthy_page_says_what_was_examined():
+    overview, verdict = tshark('24-', '-qzkafka,diagnosis').splitlines()
+    sizes = tshark('24-', '-Tfields', '-ekafka.len')
+    assert f'{len(sizes.splitlines())} frames' in overview
+    assert f'{len(sizes.replace(",", " ").split())} Kafka messages' in overview
+    assert verdict.startswith('No problem found')
+
+
+def test_encrypted_traffic_is_not_called_healthy():
+    page = tshark('55-', '-qzkafka,diagnosis')
+    assert 'No problem found' not in page
+    assert 'docs/tls.md' in page
+
+
+def test_a_finding_is_an_expert_info_on_a_frame_without_a_message():
+    text = tshark(
+        '01-',
+        '-2',
+        '-Ykafka.expert.advertised_unreachable',
+        '-Tfields',
+        '-ekafka.finding',
+        '-etcp.dstport',
+        '-etcp.len',
+    )
+    assert text.split() == ['advertised_unreachable', '9097', '0']
+
+
+@pytest.mark.parametrize('prefix', ['10-', '20-', '23-'])
+def test_two_passes_find_the_same(prefix):
+    assert tshark(prefix, '-2', '-qzkafka,findings') == tshark(prefix, '-qzkafka,findings')

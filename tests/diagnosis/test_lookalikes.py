@@ -1,0 +1,487 @@
+"""Each cause in a small capture, and a harmless capture that differs from it in one respect.
+
+A scenario has the name of its cause, and builds the lookalike if `faulty` is false.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import json
+import pathlib
+import re
+import struct
+
+import pytest
+
+import kafkatest
+from kafkatraffic import ACK, RST, Traffic, batch
+
+SCENARIOS = []
+
+
+def scenario(*phrases):
+    """Registers a scenario, with phrases that its summary or evidence must contain."""
+    return lambda build: SCENARIOS.append(pytest.param(build, phrases, id=build.__name__))
+
+
+def tls_record(kind, content):
+    return struct.pack('>BHH', kind, 0x0303, len(content)) + content
+
+
+def handshake(net):
+    client = net.connect()
+    client.send(True, tls_record(22, b'\1' + bytes(99)))
+    client.send(False, tls_record(22, b'\2' + bytes(99)))
+    return client
+
+
+@scenario('kafka.test:9100', '2 are refused')
+def advertised_unreachable(net, faulty):
+    net.connect().metadata([('kafka.test', 9100)])
+    net.refuse('10.0.0.3', 9100)
+    net.refuse('10.0.0.3', 9100)
+    if not faulty:  # the broker was restarting
+        net.connect(broker='10.0.0.3', port=9100).produce(batch())
+
+
+@scenario('kafka.test:9092', '6 times')
+def advertised_unresolvable(net, faulty):
+    client = net.connect()
+    for _ in range(6):
+        client.metadata([('kafka.test', 9092)])
+        net.pause(1000)
+    if not faulty:
+        client.produce(batch())
+
+
+@scenario('10.0.0.2:9092')
+def connection_failed(net, faulty):
+    net.refuse(port=9092 if faulty else 5432)
+
+
+@scenario('Brokers 1 and 2')
+def same_advertised_address(net, faulty):
+    net.connect().metadata([('10.0.0.2', 9092)] * 2).produce(batch(), error=6 if faulty else 0)  # else a proxy routes
+
+
+@scenario('probably', '3 connections')
+def sasl_missing(net, faulty):
+    for _ in range(3):
+        net.connect().ask('ApiVersions', 0).answer().ask('Metadata', 4).close(by_client=False)
+    if not faulty:
+        net.connect().metadata()
+
+
+@scenario('GSSAPI is not enabled', 'PLAIN, SCRAM-SHA-256')
+def sasl_wrong_mechanism(net, faulty):
+    client = net.connect().ask('SaslHandshake', 1, Mechanism='GSSAPI' if faulty else 'PLAIN')
+    client.answer(ErrorCode=33 * faulty, Mechanisms=['PLAIN', 'SCRAM-SHA-256'])
+
+
+@scenario('asks for PLAIN')
+def sasl_on_plaintext(net, faulty):
+    client = net.connect()
+    if not faulty:  # a second handshake fails for another reason
+        client.ask('SaslHandshake', 1, Mechanism='PLAIN').answer()
+    client.ask('SaslHandshake', 1, Mechanism='PLAIN').answer(ErrorCode=34)
+
+
+@scenario('Probably no TLS')
+def tls_on_plaintext(net, faulty):
+    client = net.connect()
+    client.send(True, tls_record(22, b'\1' + bytes(99)))
+    client.close(by_client=False)
+    if not faulty:
+        handshake(net)
+
+
+@scenario('frame 5')
+def plaintext_on_tls(net, faulty):
+    client = net.connect()
+    client.send(True, client.request_bytes('ApiVersions', 0) if faulty else tls_record(22, b'\1' + bytes(99)))
+    client.send(False, tls_record(21, b'\2\x50'))
+
+
+@scenario('encrypted record')
+def untrusted_certificate(net, faulty):
+    client = handshake(net)
+    if not faulty:  # Finished, so that the alert is a close_notify
+        client.send(True, tls_record(23, bytes(53)))
+    client.send(True, tls_record(23, bytes(19)))
+    client.close()
+
+
+@scenario('Produce v2 is too old', 'from v3 on')
+def removed_version(net, faulty):
+    client = net.connect().ask('ApiVersions', 0).answer(ApiKeys=[{'ApiKey': 0, 'MaxVersion': 13 if faulty else 9}])
+    client.send(True, client.produce_bytes(b'', version=2))
+    client.close(by_client=False)
+
+
+@scenario('after 300 s', '3 times')
+def idle_dropped(net, faulty):
+    client = net.connect().metadata()
+    net.pause(300000)
+    client.ask('Metadata', 4)
+    for timeout in 200, 400, 800:
+        net.pause(timeout)
+        net.frames.append(net.frames[-1])
+    if not faulty:
+        client.answer()
+
+
+@scenario('after 300 s')
+def idle_reset(net, faulty):
+    client = net.connect().metadata()
+    net.pause(300000)
+    client.ask('Metadata', 4).control(False, RST)
+    if faulty:
+        net.connect().metadata()
+    else:
+        net.refuse()
+
+
+@scenario('before the announced size')
+def request_too_large(net, faulty):
+    client = net.connect().produce(batch(size=1 if faulty else 40000))
+    client.send(True, client.produce_bytes(batch(size=40000))[:10000])
+    client.control(False, RST | ACK)
+
+
+@scenario('orders-0')
+def message_too_large(net, faulty):
+    net.connect().produce(batch(size=5000), error=10 * faulty)
+
+
+@scenario('12 short-lived connections for 24 records')
+def connection_churn(net, faulty):
+    clients = (net.connect(f'producer-{i}').produce(batch(2)) for i in range(12))
+    for client in clients if faulty else list(clients):  # else they run side by side
+        client.close()
+
+
+@scenario('120 Produce requests')
+def no_batching(net, faulty):
+    client = net.connect()
+    for _ in range(120):
+        client.produce(batch())
+        net.pause(0 if faulty else 50)
+
+
+@scenario('orders-0', '600 of 600', '3 partitions')
+def hot_partition(net, faulty):
+    client = net.connect().metadata(leaders=(1, 1, 1) if faulty else (1, 2, 3))  # else other brokers have the rest
+    records = batch(50, size=150)
+    for _ in range(12):
+        client.produce(records)
+        net.pause(200)
+
+
+@scenario('39 responses')
+def metadata_storm(net, faulty):
+    client = net.connect()
+    for i in range(40):
+        client.metadata(leaders=(1 if faulty else i,))
+
+
+@scenario('8 Produce requests')
+def stale_leader(net, faulty):
+    client = net.connect()
+    for _ in range(8):
+        client.produce(batch(), error=6)
+        net.pause(1000 if faulty else 10)
+
+
+@scenario('offset 7 of orders-0', 'real lag is 13')
+def stuck_offset(net, faulty):
+    client = net.connect()
+    for i in range(6):  # else it pauses and resumes, and makes progress
+        client.fetch(7 if faulty else i, HighWatermark=20, Records=batch(20))
+
+
+@scenario('skips 90 records')
+def offset_reset(net, faulty):
+    replica = {'ReplicaId': -1 if faulty else 2}
+    net.connect().fetch(10, request=replica, ErrorCode=1).fetch(100, request=replica)
+
+
+@scenario('1 of 2 members')
+def idle_consumers(net, faulty):
+    client = net.connect().join(1, 'ab', partitions=())
+    if not faulty:
+        client.join(2, 'ab')
+    net.pause(6000)
+    client.heartbeat(1 if faulty else 2)
+
+
+@scenario('the member a', '10000 ms')
+def session_timeout(net, faulty):
+    client = net.connect().join(1)
+    net.pause(11000 if faulty else 3000)
+    client.heartbeat(error=25)
+
+
+@scenario('60 responses', 'MaxWaitMs 0')
+def fetch_busy_loop(net, faulty):
+    client = net.connect()
+    for offset in range(60):
+        client.fetch(offset, wait=0, Records=b'' if faulty else batch(offset=offset))
+
+
+@scenario('59 OffsetCommit requests')
+def commit_per_record(net, faulty):
+    client = net.connect()
+    for i in range(60):
+        client.commit(100 + i * (1 if faulty else 50))
+
+
+@scenario('rebalances 8 times')
+def rebalance_storm(net, faulty):
+    client = net.connect()
+    for generation in range(1, 10):  # else the group grows
+        client.join(generation, 'abcdefghi'[: 1 + generation % 2 if faulty else generation])
+
+
+@scenario('from 490 to 2940')
+def growing_lag(net, faulty):
+    client = net.connect()
+    for i in range(6):  # else it works off a backlog
+        client.fetch(10 * i, HighWatermark=500 * (i + 1) if faulty else 3000, Records=batch(10, 10 * i))
+        net.pause(3000)
+
+
+@scenario('by 41 ms', '5 times')
+def nagle_delay(net, faulty):
+    client = net.connect()
+    for _ in range(5):
+        request = client.produce_bytes(batch())
+        client.send(True, request[:30])
+        net.pause(40)
+        client.control(False)
+        net.pause(0 if faulty else 60)  # else the application is slow
+        client.send(True, request[30:])
+        client.answer()
+
+
+@scenario('ListOffsets waits 3.00 s')
+def behind_long_poll(net, faulty):
+    client = net.connect()
+    for _ in range(3):  # else the broker is slow
+        client.ask('Fetch', 11, MaxWaitMs=3000 if faulty else 500).ask('ListOffsets', 2)
+        net.pause(3000)
+        client.answer().answer()
+
+
+@scenario('for 2.0 s')
+def slow_reader(net, faulty):
+    client = net.connect().ask('Fetch', 11)
+    response = client.response_bytes()
+    client.send(False, response[:12])
+    client.control(True, window=0 if faulty else 1000)
+    net.pause(2000)
+    client.control(True)
+    client.send(False, response[12:])
+
+
+@scenario('orders-0 for 70 s')
+def hanging_transaction(net, faulty):
+    client = net.connect().fetch(
+        4, request={'IsolationLevel': 1, 'SessionEpoch': 0}, HighWatermark=9, LastStableOffset=4
+    )
+    net.pause(70000)
+    forgotten = [] if faulty else [{'Topic': 'orders', 'Partitions': [0]}]
+    client.ask('Fetch', 11, IsolationLevel=1, SessionId=5, SessionEpoch=1, ForgottenTopicsData=forgotten).answer()
+
+
+@scenario('sequence number 3')
+def producer_retry(net, faulty):
+    for broker, cluster in ('10.0.0.2', 'east'), ('10.0.0.3', 'east' if faulty else 'west'):
+        net.connect(broker=broker).metadata([(broker, 9092)], cluster=cluster).produce(batch(sequence=3))
+
+
+@scenario('skipped 4')
+def producer_gap(net, faulty):
+    net.connect().produce(batch(sequence=0)).produce(batch(sequence=5), error=45 * faulty)
+
+
+@scenario('from generation 1 to 2', '1 joined, 0 left')
+def rebalance(net, faulty):
+    net.connect().metadata().join(1)  # the group moves to another coordinator, or another cluster has one of that name
+    other = net.connect(broker='10.0.0.3').metadata([('10.0.0.3', 9092)], cluster='east' if faulty else 'west')
+    other.join(2 if faulty else 1, 'ab')
+
+
+@scenario('max.poll.interval.ms')
+def poll_timeout(net, faulty):
+    reason = 'consumer poll timeout has expired.' if faulty else 'the consumer is being closed'
+    net.connect().ask('LeaveGroup', 5, GroupId='billing', Members=[{'Reason': reason}]).answer()
+
+
+@scenario('MISSING_SOURCE_TOPICS')
+def streams_not_ready(net, faulty):
+    net.connect().ask('StreamsGroupHeartbeat', 0, GroupId='billing').answer(Status=[{'StatusCode': 1 if faulty else 3}])
+
+
+@scenario('from offset 17')
+def truncation(net, faulty):
+    client = net.connect().ask('Fetch', 12)
+    response = client.response_bytes(Responses=[{'Topic': 'orders', 'Partitions': [{}]}])
+    diverging_epoch = b'\1\0\x0d' + struct.pack('>iqx', 2, 17 if faulty else -1)
+    client.response(response[4:-3] + diverging_epoch + response[-2:])
+
+
+@scenario('Topic orders')
+def missing_topic(net, faulty):
+    client = net.connect()
+    for i in range(6):
+        client.metadata(error=3 * (faulty or i < 2))
+
+
+@scenario('orders-0')
+def under_replicated(net, faulty):
+    net.connect().metadata(in_sync=() if faulty else (1,))
+
+
+@scenario('700 ms')
+def throttled(net, faulty):
+    net.connect().produce(batch(), ThrottleTimeMs=700 * faulty)
+
+
+@scenario('2.001 s at the broker')
+def slow(net, faulty):
+    client = net.connect().ask('Fetch', 11, MaxWaitMs=0 if faulty else 2000)
+    net.pause(2000)
+    client.answer()
+
+
+@scenario('the broker ended the connection')
+def unanswered(net, faulty):
+    client = net.connect().metadata().ask('Metadata', 4)
+    if not faulty:
+        client.answer()
+        net.frames.pop()
+    client.close(by_client=False)
+
+
+@scenario('TOPIC_AUTHORIZATION_FAILED')
+def access_denied(net, faulty):
+    net.connect().produce(batch(), error=29 * faulty)
+
+
+@scenario('OFFSET_OUT_OF_RANGE')
+def data_loss(net, faulty):
+    net.connect().fetch(10, request={'ReplicaId': -1 if faulty else 2}, ErrorCode=1)
+
+
+@scenario('ILLEGAL_GENERATION')
+def fenced(net, faulty):
+    net.connect().heartbeat(error=22 if faulty else 27)
+
+
+@scenario('UNSUPPORTED_VERSION')
+def error_code(net, faulty):
+    net.connect().ask('Heartbeat' if faulty else 'ApiVersions', 0).answer(ErrorCode=35)
+
+
+@scenario('COORDINATOR_NOT_AVAILABLE')
+def retriable_error(net, faulty):
+    net.connect().heartbeat(error=15 if faulty else 14)
+
+
+@scenario('100 bytes were sent')
+def dropped_packets(net, faulty):
+    client = net.connect()
+    request = client.produce_bytes(batch(size=300))
+    for part in request[:200], request[200:300], request[300:]:
+        client.send(True, part)
+    middle = net.frames.pop(-2)
+    if not faulty:
+        net.frames.append(middle)
+    client.answer()
+
+
+@scenario('cut off')
+def snaplen(net, faulty):
+    net.connect().produce(batch(size=1000 if faulty else 10))
+    return 256
+
+
+@scenario('1 of 1 connections')
+def one_direction(net, faulty):
+    client = net.connect(late=True)
+    for _ in range(4):  # else the broker has not answered yet
+        client.ask('Metadata', 4)
+        if faulty:
+            client.answer()
+            net.frames.pop()
+
+
+@scenario('copies')
+def duplicate_packets(net, faulty):
+    client = net.connect()
+    for _ in range(3):
+        client.ask('Metadata', 4)
+        net.pause(-1 if faulty else 200)  # else a retransmission
+        net.frames.append(net.frames[-1])
+        client.answer()
+
+
+@scenario('remain encrypted')
+def tls_not_decrypted(net, faulty):
+    client = net.connect(port=9093 if faulty else 443, late=True)
+    client.send(True, tls_record(23, bytes(100)))
+    client.send(False, tls_record(23, bytes(100)))
+
+
+@scenario('1 topic ID')
+def topic_ids_without_names(net, faulty):
+    client = net.connect().ask('Fetch', 13, Topics=[{'TopicId': b'x' * 16}]).answer()
+    if not faulty:
+        client.ask('Metadata', 12).answer(Topics=[{'Name': 'orders', 'TopicId': b'x' * 16}])
+
+
+@scenario('No TCP connection')
+def no_kafka(net, faulty):
+    client = net.connect(port=7777)
+    client.send(True, b'hello\n' if faulty else client.request_bytes('Metadata', 4, Topics=[{'Name': 'orders'}]))
+
+
+@scenario('Metadata v4 request')
+def malformed(net, faulty):
+    client = net.connect().metadata()
+    request = client.request_bytes('Metadata', 4, Topics=[{'Name': 'orders'}])
+    if faulty:
+        client.request(request[4:-4])
+    else:  # the capture ends
+        client.send(True, request[:-4])
+
+
+@scenario('Kafka 0.7')
+def not_analyzed(net, faulty):
+    client = net.connect()
+    client.request(
+        struct.pack('>hh6siqi', 1, 6, b'orders', 0, 0, 1000) if faulty else client.request_bytes('Fetch', 0)[4:]
+    )
+
+
+def findings(build, faulty, folder):
+    net = Traffic()
+    length = build(net, faulty) or 262144
+    return [json.loads(line) for line in net.run(folder, '-qzkafka,findings', snaplen=length).splitlines()]
+
+
+@pytest.mark.parametrize(('build', 'phrases'), SCENARIOS)
+def test_cause_comes_first_and_lookalike_is_not_blamed(build, phrases, tmp_path):
+    first = findings(build, True, tmp_path)[0]
+    assert first['cause'] == build.__name__
+    assert first['advice']
+    for phrase in phrases:
+        assert phrase in first['summary'] + first['evidence']
+    assert build.__name__ not in [finding['cause'] for finding in findings(build, False, tmp_path)]
+
+
+def test_each_cause_has_a_scenario_and_a_row_in_the_manual():
+    root = pathlib.Path(kafkatest.ROOT)
+    source = ''.join(path.read_text(encoding='utf-8') for path in (root / 'plugin/analyzers').rglob('*.c'))
+    causes = set(re.findall(r'(?:\.name = |ERROR_CAUSE\(\s*)"(\w+)"', source))
+    assert causes - {'late_segments'} == {case.id for case in SCENARIOS}  # that one needs real TLS: test_incidents.py
+    assert causes <= set(re.findall(r'^\| `(\w+)`', (root / 'docs/diagnosis.md').read_text(encoding='utf-8'), re.M))

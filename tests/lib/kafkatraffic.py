@@ -1,0 +1,200 @@
+"""Builds captures of Kafka traffic from field values, with the layouts in schemas/rpc.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import functools
+import ipaddress
+import json
+import pathlib
+import struct
+
+import kafkarecords
+import kafkatest
+
+FIN, SYN, RST, ACK = 0x01, 0x02, 0x04, 0x10
+NUMBERS = {'bool': '?', 'int8': 'b', 'int16': 'h', 'uint16': 'H', 'int32': 'i', 'int64': 'q'}
+TCP_WINDOW = slice(48, 50)  # in a frame of kafkatest.Capture
+
+
+@functools.cache
+def schema(name):
+    return json.loads(pathlib.Path(kafkatest.ROOT, 'schemas', 'rpc', name + '.json').read_text(encoding='utf-8'))
+
+
+def covers(versions, version):
+    if versions == 'none':
+        return False
+    if versions.endswith('+'):
+        return version >= int(versions[:-1])
+    first, _, last = versions.partition('-')
+    return int(first) <= version <= int(last or first)
+
+
+def unsigned_varint(number):
+    return bytes([number]) if number < 128 else bytes([number & 127 | 128]) + unsigned_varint(number >> 7)
+
+
+class Encoder:
+    """Fields that are not given have their default value. Tagged fields are not written."""
+
+    def __init__(self, name, version):
+        self.schema, self.version = schema(name), version
+        self.is_flexible = covers(self.schema['flexibleVersions'], version)
+        self.common = {entry['name']: entry['fields'] for entry in self.schema.get('commonStructs', ())}
+
+    def length(self, number, code):
+        return unsigned_varint(number + 1) if self.is_flexible else struct.pack(code, number)
+
+    def value(self, field, kind, value):
+        if kind.startswith('[]'):
+            return self.length(len(value or ()), '>i') + b''.join(self.value(field, kind[2:], v) for v in value or ())
+        if kind in NUMBERS:
+            default = 0 if kind == 'bool' else int(str(field.get('default', 0)), 0)
+            return struct.pack('>' + NUMBERS[kind], default if value is None else value)
+        if kind == 'uuid':
+            return value or bytes(16)
+        if kind in ('string', 'bytes', 'records'):
+            octets = value.encode() if isinstance(value, str) else bytes(value or b'')
+            return self.length(len(octets), '>h' if kind == 'string' else '>i') + octets
+        fields = field.get('fields') or self.common[kind]
+        if field['type'] == kind and 'nullableVersions' in field:
+            return b'\xff' if value is None else b'\1' + self.struct(fields, value)
+        return self.struct(fields, value or {})
+
+    def struct(self, fields, values):
+        present = [field for field in fields if covers(field['versions'], self.version) and 'tag' not in field]
+        assert values.keys() <= {field['name'] for field in present}
+        return b''.join(self.value(f, f['type'], values.get(f['name'])) for f in present) + bytes(self.is_flexible)
+
+
+def batch(count=1, offset=0, size=1, sequence=None):
+    """A record batch; with a sequence number, it is from the idempotent producer 7."""
+    records = [kafkarecords.record(i, None, b'v' * size) for i in range(count)]
+    octets = bytearray(kafkarecords.batch(records, base_offset=offset))
+    if sequence is not None:
+        struct.pack_into('>qhi', octets, 43, 7, 0, sequence)
+        struct.pack_into('>I', octets, 17, kafkarecords.crc32c(octets[21:]))
+    return bytes(octets)
+
+
+class Traffic(kafkatest.Capture):
+    def pause(self, milliseconds):
+        super().pause(self.pauses.get(len(self.frames), 0) + milliseconds)
+
+    def connect(self, client_id='app', broker='10.0.0.2', port=9092, late=False):
+        return Client(self, client_id, broker, port, late)
+
+    def refuse(self, broker='10.0.0.2', port=9092):
+        client = self.connect(None, broker, port, late=True)
+        client.control(True, SYN)
+        client.control(False, RST | ACK)
+
+    def run(self, folder, *options, snaplen=262144):
+        path = str(folder / 'traffic.pcap')
+        self.write(path, snaplen)
+        return kafkatest.tshark('-r', path, *options)
+
+
+class Client(kafkatest.Connection):
+    def __init__(self, capture, client_id, broker, port, late):
+        capture.SERVER = self.address = ipaddress.ip_address(broker).packed
+        super().__init__(capture, port, 50000 + len(capture.frames), late)
+        self.client_id, self.correlation_id, self.outstanding = client_id, 0, []
+
+    def send(self, from_client, octets):
+        self.capture.SERVER = self.address
+        return super().send(from_client, octets)
+
+    def control(self, from_client, flags=ACK, window=65535):
+        """A segment without payload."""
+        self.capture.SERVER = self.address
+        self.capture.add(from_client, self.ports, self.next[from_client], self.next[not from_client], flags)
+        frame = bytearray(self.capture.frames[-1])
+        frame[TCP_WINDOW] = struct.pack('>H', window)
+        self.capture.frames[-1] = bytes(frame)
+
+    def close(self, by_client=True):
+        self.control(by_client, FIN | ACK)
+        self.control(not by_client, FIN | ACK)
+
+    def request_bytes(self, api, version, **fields):
+        encoder = Encoder(api + 'Request', version)
+        self.correlation_id += 1
+        self.outstanding.append((api, version, self.correlation_id))
+        name = (self.client_id or '').encode()
+        header = struct.pack(
+            '>hhih', encoder.schema['apiKey'], version, self.correlation_id, -1 if self.client_id is None else len(name)
+        )
+        return kafkatest.framed(
+            header + name + bytes(encoder.is_flexible) + encoder.struct(encoder.schema['fields'], fields)
+        )
+
+    def response_bytes(self, **fields):
+        api, version, correlation_id = self.outstanding.pop(0)
+        encoder = Encoder(api + 'Response', version)
+        header = struct.pack('>i', correlation_id) + bytes(encoder.is_flexible and api != 'ApiVersions')
+        return kafkatest.framed(header + encoder.struct(encoder.schema['fields'], fields))
+
+    def ask(self, api, version, **fields):
+        self.stream(True, self.request_bytes(api, version, **fields))
+        return self
+
+    def answer(self, **fields):
+        self.stream(False, self.response_bytes(**fields))
+        return self
+
+    # Whole exchanges about the topic "orders" and the group "billing".
+
+    def metadata(self, brokers=(('10.0.0.2', 9092),), leaders=(1,), cluster='east', error=0, in_sync=(1,)):
+        partitions = [
+            {'PartitionIndex': i, 'LeaderId': leader, 'ReplicaNodes': [1], 'IsrNodes': in_sync}
+            for i, leader in enumerate(leaders)
+        ]
+        return self.ask('Metadata', 4, Topics=[{'Name': 'orders'}]).answer(
+            Brokers=[{'NodeId': i, 'Host': host, 'Port': port} for i, (host, port) in enumerate(brokers, 1)],
+            ClusterId=cluster,
+            Topics=[{'ErrorCode': error, 'Name': 'orders', 'Partitions': partitions}],
+        )
+
+    def produce_bytes(self, records, partition=0, version=7):
+        data = [{'Name': 'orders', 'PartitionData': [{'Index': partition, 'Records': records}]}]
+        return self.request_bytes('Produce', version, Acks=-1, TopicData=data)
+
+    def produce(self, records, partition=0, error=0, **response):
+        self.stream(True, self.produce_bytes(records, partition))
+        return self.answer(
+            Responses=[{'Name': 'orders', 'PartitionResponses': [{'Index': partition, 'ErrorCode': error}]}], **response
+        )
+
+    def fetch(self, offset, wait=500, request=None, **partition):
+        topics = [
+            {
+                'Topic': 'orders',
+                'Partitions': [{'Partition': partition.get('PartitionIndex', 0), 'FetchOffset': offset}],
+            }
+        ]
+        self.ask('Fetch', 11, MaxWaitMs=wait, MinBytes=1, Topics=topics, **(request or {}))
+        return self.answer(Responses=[{'Topic': 'orders', 'Partitions': [partition]}])
+
+    def commit(self, offset):
+        return self.ask(
+            'OffsetCommit',
+            7,
+            GroupId='billing',
+            Topics=[{'Name': 'orders', 'Partitions': [{'CommittedOffset': offset}]}],
+        ).answer()
+
+    def join(self, generation, members=('a',), partitions=(0,)):
+        """A rebalance, as the group leader "a" sees it."""
+        self.ask('JoinGroup', 4, GroupId='billing', SessionTimeoutMs=10000, MemberId='a', ProtocolType='consumer')
+        self.answer(GenerationId=generation, MemberId='a', Members=[{'MemberId': member} for member in members])
+        assignment = struct.pack(f'>hih6si{len(partitions)}ii', 0, 1, 6, b'orders', len(partitions), *partitions, -1)
+        return self.ask('SyncGroup', 2, GroupId='billing', GenerationId=generation, MemberId='a').answer(
+            Assignment=assignment
+        )
+
+    def heartbeat(self, generation=1, error=0):
+        return self.ask('Heartbeat', 2, GroupId='billing', GenerationId=generation, MemberId='a').answer(
+            ErrorCode=error
+        )
