@@ -11,6 +11,7 @@
 
 static int hf_lag = -1;
 static int hf_partition = -1;
+static int hf_total = -1;
 
 static hf_register_info fields[] = {
     { &hf_lag,
@@ -20,6 +21,11 @@ static hf_register_info fields[] = {
     { &hf_partition,
       { "Partition of the lag", "kafka.lag.partition", FT_STRING, BASE_NONE, NULL, 0,
         "Topic and partition of a lag, such as orders-0: there are as many as lags", HFILL } },
+};
+
+static hf_register_info message_fields[] = {
+    { &hf_total,
+      { "Total lag", "kafka.lag.total", FT_INT64, BASE_DEC, NULL, 0, "Sum of the lags in a Fetch response", HFILL } },
 };
 
 void
@@ -37,8 +43,27 @@ kafka_show_lag(const kafka_reader *r, proto_tree *tree, const kafka_partition_ro
 }
 
 void
+kafka_show_total_lag(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summary *message)
+{
+    int64_t total = 0;
+    bool has_lag = false;
+
+    if (!kafka_is_referenced(tree, hf_total))
+        return;
+    for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
+        if (row->lag == KAFKA_ABSENT)
+            continue;
+        total += MIN(row->lag, INT64_MAX - total);
+        has_lag = true;
+    }
+    if (has_lag)
+        proto_item_set_hidden(proto_tree_add_int64(tree, hf_total, tvb, 0, 0, total));
+}
+
+void
 kafka_register_lag(void)
 {
+    kafka_adopt_fields(proto_kafka, message_fields, array_length(message_fields));
     kafka_adopt_fields(proto_kafka, fields, array_length(fields));
     kafka_add_common_fields(fields, array_length(fields));
 }

@@ -396,6 +396,7 @@ end_message(kafka_dissection *m)
     if (m->exchange && summary->is_first_pass)
         kafka_keep_parties(m->exchange, summary, r->pinfo->pool);
     kafka_show_parties(m->tree, r->tvb, summary);
+    kafka_show_total_lag(m->tree, r->tvb, summary);
     if (m->is_analyzed)
         kafka_analyze_message(r->pinfo, summary);
     if (m->is_marked)
