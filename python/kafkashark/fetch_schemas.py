@@ -9,6 +9,7 @@ import errno
 import http.client
 import json
 import os
+import shlex
 import ssl
 import sys
 import urllib.parse
@@ -17,7 +18,8 @@ from typing import NoReturn
 
 from . import __version__
 from .proto_builtins import BUILTINS
-from .proto_search_path import HEADER, SearchPath
+from .proto_search_path import HEADER, SearchPath, label_of
+from .schema_folder import contexts_of, index_text, protobuf_schemas, read_index
 from .schema_registry import Entry, References, Registry, split_subject
 
 DESCRIPTION = """\
@@ -25,7 +27,7 @@ Download all schemas of a schema registry into a folder, for the
 kafka.schema_folder preference. All contexts and soft-deleted schemas are
 included. Schemas from earlier runs are kept, because records may still use
 them. For Protobuf field names, add FOLDER/protobuf to Wireshark's Protobuf
-search paths."""
+search paths, as an absolute path."""
 EPILOG = """\
 environment:
   REGISTRY_USER, REGISTRY_PASSWORD  basic authentication
@@ -38,7 +40,7 @@ exit status:
   3  some schemas, listed on stderr, could not be read or written"""
 
 EXTENSIONS = {'AVRO': 'avsc', 'PROTOBUF': 'proto', 'JSON': 'json'}
-INDEX_MEMBERS = 'id', 'guid', 'subject', 'version', 'schemaType', 'references'
+INDEX_MEMBERS = 'guid', 'subject', 'version', 'schemaType', 'references'
 # Errors that the name of one file causes. Others, such as a full disk, end the program.
 NAME_ERRORS = {
     errno.EEXIST: 'a file has the name of its folder',
@@ -105,6 +107,9 @@ def clean_search_path(folder: Path) -> None:
 def export_search_path(search_path: SearchPath, folder: Path) -> int:
     (folder / 'protobuf').mkdir(parents=True, exist_ok=True)
     clean_search_path(folder)
+    if search_path.files:  # Wireshark loads nothing from a relative path
+        option = f'uat:protobuf_search_paths:"{folder.as_posix()}/protobuf","TRUE"'
+        print(f'For Protobuf field names: tshark -o {shlex.quote(option)}')
     for warning in search_path.warnings():
         warn(warning)
     for label, error in search_path.errors.items():
@@ -112,26 +117,50 @@ def export_search_path(search_path: SearchPath, folder: Path) -> int:
     return len(search_path.errors) + write(folder / 'protobuf', search_path.files)
 
 
+def index_line(entry: Entry) -> Entry:
+    return {'id': entry['id'], **{name: entry[name] for name in INDEX_MEMBERS if entry.get(name)}}
+
+
 def export(entries: list[Entry], folder: Path, *, is_one_context: bool) -> int:
     """Returns the number of schemas that could not be written."""
     search_path = SearchPath([entry for entry in entries if entry.get('schemaType') == 'PROTOBUF'])
     references = References(entries)
     files, referenced = {}, {}
-    indexes: dict[str, list[str]] = {'': []}
+    indexes: dict[str, list[Entry]] = {'': []}
     for entry in entries:
         context = '' if is_one_context else split_subject(entry['subject'])[0]
         subfolder = context and f'contexts/{urllib.parse.quote(context, safe="").replace(".", "%2E")}/'
         kind = entry.get('schemaType') or 'AVRO'
         files[f'{subfolder}{entry["id"]}.{EXTENSIONS.get(kind, kind.lower())}'] = entry['schema']
-        line = {name: entry[name] for name in INDEX_MEMBERS if entry.get(name)}
+        line = index_line(entry)
         if kind == 'PROTOBUF':
             line['protobufPrefix'] = search_path.prefix_of(entry)
         elif kind == 'JSON':
             referenced.update({subfolder + name: one['schema'] for name, one in references.of(entry).items()})
-        indexes.setdefault(subfolder, []).append(json.dumps(line))
+        indexes.setdefault(subfolder, []).append(line)
     for subfolder, lines in indexes.items():
-        files[subfolder + 'index.json'] = '[\n' + ',\n'.join(lines) + '\n]\n'
+        files[subfolder + 'index.json'] = index_text(lines)
     return export_search_path(search_path, folder) + write(folder, files) + write(folder, referenced, files)
+
+
+def rebuild(folder: Path) -> int:
+    """Writes the search path and its prefixes from the folder's own files. Returns the number of failures."""
+    indexes: dict[str, list[Entry]] = {}
+    entries: list[tuple[Entry, Entry]] = []  # a line of an index, and the same with all members
+    for directory, context in contexts_of(folder).items():
+        index = indexes[str(directory / 'index.json')] = read_index(directory)
+        schemas = {one['id']: one for one in protobuf_schemas(directory)}
+        index += [index_line(schemas[number]) for number in sorted(schemas.keys() - {line['id'] for line in index})]
+        defaults = {'subject': context, 'version': 0}
+        entries += [(line, defaults | schemas[line['id']] | line) for line in index if line['id'] in schemas]
+    search_path = SearchPath([entry for _, entry in entries])
+    for line, entry in entries:
+        line['protobufPrefix'] = search_path.prefix_of(entry)
+    print(f'{len({label_of(entry) for _, entry in entries})} Protobuf schemas in {folder}')
+    if not entries:
+        return 0
+    failed = export_search_path(search_path, folder)
+    return failed + write(folder, {name: index_text(index) for name, index in indexes.items()})
 
 
 class Parser(argparse.ArgumentParser):
@@ -142,6 +171,7 @@ class Parser(argparse.ArgumentParser):
 def parse_arguments() -> argparse.Namespace:
     parser = Parser(
         prog='kafkashark-fetch-schemas',
+        usage='%(prog)s [OPTION]... URL FOLDER\n       %(prog)s --offline FOLDER',
         description=DESCRIPTION,
         epilog=EPILOG,
         formatter_class=argparse.RawDescriptionHelpFormatter,
@@ -149,6 +179,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument(
         'url',
         metavar='URL',
+        nargs='?',
         help='base of the Confluent-compatible API, such as http://localhost:8081, '
         'or for Apicurio http://localhost:8080/apis/ccompat/v7',
     )
@@ -156,11 +187,16 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument('--cacert', metavar='FILE', help="trust these CA certificates (PEM) instead of the system's")
     parser.add_argument('--cert', metavar='FILE', help='client certificate (PEM)')
     parser.add_argument('--key', metavar='FILE', help='its private key (PEM), unless it is in the same file')
+    parser.add_argument(
+        '--offline', action='store_true', help='download nothing; rebuild FOLDER/protobuf from the schemas in FOLDER'
+    )
     parser.add_argument('--version', action='version', version=f'%(prog)s {__version__}')
-    arguments = parser.parse_args()
+    arguments = parser.parse_intermixed_args()
+    if arguments.offline == bool(arguments.url):
+        parser.error('expected URL FOLDER, or --offline FOLDER')
     if arguments.key and not arguments.cert:
         parser.error('--key needs --cert')
-    if not arguments.url.lower().startswith(('http://', 'https://')):
+    if arguments.url and not arguments.url.lower().startswith(('http://', 'https://')):
         parser.error('URL must begin with http:// or https://')
     return arguments
 
@@ -183,17 +219,18 @@ def tls_context(cacert: str | None, cert: str | None, key: str | None) -> ssl.SS
 def main() -> None:
     arguments = parse_arguments()
     folder = arguments.folder.resolve()
+    source = arguments.url or arguments.folder
     try:
+        if arguments.offline:
+            sys.exit(3 if rebuild(folder) else 0)
         registry = Registry(arguments.url, tls_context(arguments.cacert, arguments.cert, arguments.key), warn)
         entries = registry.entries()
         failed = export(entries, folder, is_one_context=registry.is_one_context)
     except (OSError, ValueError, http.client.HTTPException) as error:
         is_untrusted = isinstance(getattr(error, 'reason', None), ssl.SSLCertVerificationError)
-        sys.exit(
-            f'fetch-schemas: {arguments.url}: {error}' + ('; for a private CA, use --cacert' if is_untrusted else '')
-        )
+        sys.exit(f'fetch-schemas: {source}: {error}' + ('; for a private CA, use --cacert' if is_untrusted else ''))
     except (KeyError, TypeError, AttributeError) as error:
-        sys.exit(f'fetch-schemas: {arguments.url}: unexpected response: {error!r}')
+        sys.exit(f'fetch-schemas: {source}: unexpected data: {error!r}')
     count = len({(split_subject(entry['subject'])[0], entry['id']) for entry in entries})
     print(f'{count} schemas in {folder}')
     sys.exit(3 if failed or registry.skipped else 0)

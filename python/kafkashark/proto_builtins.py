@@ -1,7 +1,8 @@
 """The imports that Confluent's registry has built in, and therefore never returns.
 
 Field names and numbers are those of Google's well-known types (protobuf.dev), Google's common types (googleapis) and
-Confluent's protobuf-types. Files that only describe schemas or define options are left out.
+Confluent's protobuf-types, as in the packages protobuf 7.37, googleapis-common-protos 1.76 and confluent-kafka 2.16.
+Files that only describe schemas or define options are left out.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -23,6 +24,7 @@ WRAPPED = 'Double', 'Float', 'Int64', 'UInt64', 'Int32', 'UInt32', 'Bool', 'Stri
 DEFINITIONS = {
     'confluent/type/decimal': message('Decimal', 'bytes value, uint32 precision, int32 scale'),
     'confluent/type/variant': message('Variant', 'bytes metadata, bytes value'),
+    'confluent/types/decimal': 'import "confluent/type/decimal.proto";',  # its other name in the Python client
     'google/protobuf/any': message('Any', 'string type_url, bytes value'),
     'google/protobuf/duration': message('Duration', 'int64 seconds, int32 nanos'),
     'google/protobuf/empty': message('Empty', ''),
@@ -49,13 +51,13 @@ message ListValue { repeated Value values = 1; }""",
     'google/type/color': 'import "google/protobuf/wrappers.proto";'
     + message('Color', 'float red, float green, float blue, google.protobuf.FloatValue alpha'),
     'google/type/date': message('Date', 'int32 year, int32 month, int32 day'),
-    'google/type/datetime': 'import "google/protobuf/duration.proto";'
-    + message(
-        'DateTime',
-        'int32 year, int32 month, int32 day, int32 hours, int32 minutes, int32 seconds, int32 nanos, '
-        'google.protobuf.Duration utc_offset, TimeZone time_zone',
-    )
-    + message('TimeZone', 'string id, string version'),
+    'google/type/datetime': """import "google/protobuf/duration.proto";
+message DateTime {
+  int32 year = 1; int32 month = 2; int32 day = 3;
+  int32 hours = 4; int32 minutes = 5; int32 seconds = 6; int32 nanos = 7;
+  oneof time_offset { google.protobuf.Duration utc_offset = 8; TimeZone time_zone = 9; }
+}
+message TimeZone { string id = 1; string version = 2; }""",
     'google/type/dayofweek': enum(
         'DayOfWeek', 'DAY_OF_WEEK_UNSPECIFIED MONDAY TUESDAY WEDNESDAY THURSDAY FRIDAY SATURDAY SUNDAY'
     ),
@@ -65,6 +67,7 @@ message ListValue { repeated Value values = 1; }""",
     'google/type/interval': 'import "google/protobuf/timestamp.proto";'
     + message('Interval', 'google.protobuf.Timestamp start_time, google.protobuf.Timestamp end_time'),
     'google/type/latlng': message('LatLng', 'double latitude, double longitude'),
+    'google/type/localized_text': message('LocalizedText', 'string text, string language_code'),
     'google/type/money': message('Money', 'string currency_code, int64 units, int32 nanos'),
     'google/type/month': enum(
         'Month',

@@ -12,6 +12,7 @@ from collections.abc import Iterator
 from functools import cached_property
 
 from .proto_builtins import BUILTINS
+from .proto_descriptor import proto_text
 from .proto_parser import Definition, Field, ProtoFile
 from .schema_registry import Entry, References, split_subject
 
@@ -26,7 +27,7 @@ class Unit:
 
     def __init__(self, label: str, text: str) -> None:
         self.label = label  # unique, and valid in a name: '7', 'billing_7'
-        self.proto = ProtoFile(text)
+        self.proto = ProtoFile(proto_text(text))
         self.imports: dict[str, Unit] = {}
         self.import_name = ''  # by which others import it
         self.stand_in = self  # the unit whose file has its types
