@@ -59,8 +59,9 @@ kafka_json *
 kafka_json_parse(const char *text, size_t length)
 {
     size_t budget = SIZE_MAX;
+    bool is_refused;
 
-    return kafka_json_parse_within(&budget, text, length);
+    return kafka_json_parse_within(&budget, SIZE_MAX, text, length, &is_refused);
 }
 
 /* Replaces comments by blanks: Avro's parser allows them in files, as C++ has them, and JSON does not. */
@@ -101,9 +102,10 @@ parse_string(const char *text, size_t length)
 }
 
 kafka_json *
-kafka_json_parse_within(size_t *budget, const char *text, size_t length)
+kafka_json_parse_within(size_t *budget, size_t max_values, const char *text, size_t length, bool *is_refused)
 {
-    if (length > *budget || length >= INT_MAX || !g_utf8_validate(text, (gssize)length, NULL))
+    *is_refused = length > *budget || length >= INT_MAX;
+    if (*is_refused || !g_utf8_validate(text, (gssize)length, NULL))
         return NULL;
 
     char *copy = g_strndup(text, length);
@@ -112,7 +114,9 @@ kafka_json_parse_within(size_t *budget, const char *text, size_t length)
     if (g_str_has_prefix(copy, BYTE_ORDER_MARK))
         memset(copy, ' ', strlen(BYTE_ORDER_MARK));
     blank_comments(copy);
-    if (is_flat_enough(copy, length, &cost) && cost <= MIN(*budget, MAX_COST(length))) {
+    bool is_flat = is_flat_enough(copy, length, &cost);
+    *is_refused = is_flat && (cost > MIN(*budget, MAX_COST(length)) || (cost - length) / COST_OF_VALUE > max_values);
+    if (is_flat && !*is_refused) {
         *budget -= cost;
         root = parse_string(copy, length);
     }

@@ -11,7 +11,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define KAFKA_LONGEST_SCHEMA (1u << 20) /* bytes of a schema's text, or of an answer with one */
+#define KAFKA_LONGEST_SCHEMA (1u << 20) /* bytes of a schema's text */
 
 /** A JSON value. All functions accept NULL, which stands for null and for a missing value, and any type of value. */
 typedef struct json_object kafka_json;
@@ -25,9 +25,10 @@ void kafka_json_free(kafka_json *root);
 
 /**
  * The same, within a budget of bytes, from which it takes the length, and 32 bytes for each value: those take longest.
- * NULL also if that is more than what is left.
+ * NULL also if that is more than what is left, or than the length and `max_values` cost; then `is_refused` is set.
  */
-kafka_json *kafka_json_parse_within(size_t *budget, const char *text, size_t length);
+kafka_json *kafka_json_parse_within(size_t *budget, size_t max_values, const char *text, size_t length,
+                                    bool *is_refused);
 
 /**
  * Is the text, of `length` bytes, JSON by the letter of RFC 8259, and not nested too deeply? kafka_json_parse() also

@@ -19,8 +19,10 @@
 bool
 kafka_pool_charge(kafka_pool *pool, size_t size)
 {
-    if (size > pool->left)
+    if (size > pool->left) {
+        pool->has_refused = true;
         return false;
+    }
     pool->left -= size;
     return true;
 }
@@ -34,7 +36,7 @@ kafka_pool_take(kafka_pool *pool, size_t size)
 kafka_pool
 kafka_pool_part(kafka_pool *pool, size_t length)
 {
-    kafka_pool part = { pool->allocator, MIN(CONTENT_OF_BYTE * length + LEAST_CONTENT, pool->left / 8) };
+    kafka_pool part = { pool->allocator, MIN(CONTENT_OF_BYTE * length + LEAST_CONTENT, pool->left / 8), false };
 
     pool->left -= part.left;
     return part;

@@ -14,6 +14,7 @@
 typedef struct {
     wmem_allocator_t *allocator;
     size_t left;                        /* bytes that may still be taken */
+    bool has_refused;                   /* a request for more than that */
 } kafka_pool;
 
 /** So many bytes, all 0; NULL if the pool does not have them, never otherwise. */

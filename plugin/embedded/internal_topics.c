@@ -226,8 +226,7 @@ kafka_show_value(kafka_reader *r, proto_tree *tree, const char *topic, const kaf
     content_context context;
     kafka_embedded p;
 
-    if (kafka_has_schemas(r))
-        kafka_learn_schema_record(r, value);
+    kafka_learn_schema_record(r, tree, value);
     if (!open_content(&p, r, tree, value, &context))
         return NULL;
     if (internal && internal->framing == KAFKA_FRAMED_BY_KEY)

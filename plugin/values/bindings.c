@@ -9,10 +9,11 @@
 #include <epan/to_str.h>
 #include <string.h>
 
-#define MAX_BINDINGS   256 /* of one key in a capture */
-#define LOOKUP_SECONDS 10  /* within which a consumer looks up the ID of a record that it has fetched */
-#define TREE_NODE_SIZE 80  /* bytes of a wmem tree, and of each node */
-#define KEY_SIZE       320 /* a topic name has up to 249 bytes */
+#define MAX_BINDINGS   256   /* of one key in a capture */
+#define LOOKUP_SECONDS 10    /* within which a consumer looks up the ID of a record that it has fetched */
+#define TREE_NODE_SIZE 80    /* bytes of a wmem tree, and of each node */
+#define KEY_SIZE       320   /* a topic name has up to 249 bytes */
+#define SEPARATORS     "._-" /* of the words in a topic name */
 
 /* Keys of records in the schema store. */
 #define KEY_TOTALS   "totals"
@@ -53,9 +54,15 @@ struct binding {
     bool is_unusual;
 };
 
+typedef struct {
+    binding *first;
+    bool is_incomplete; /* a schema with this key was ignored */
+} binding_list;
+
 /* A host or a subject. */
 typedef struct {
     wmem_tree_t *seen; /* serial number of a scope or binding -> the moment when they were first seen together */
+    unsigned scopes;
 } party;
 
 /* --------------------------------------------------------------------------------------------------------- learning */
@@ -87,8 +94,10 @@ add_party(const binding *b, const kafka_provenance *from, const char *key)
         return;
     *now = (moment){ from->frame, from->time };
     tree_insert(pool, &p->seen, b->serial, now);
-    if (!seen_with(p, b->scope))
+    if (!seen_with(p, b->scope)) {
         tree_insert(pool, &p->seen, b->scope, now);
+        p->scopes++;
+    }
 }
 
 /* Serializers name subjects TOPIC-key, TOPIC-value, TOPIC-RECORDNAME or RECORDNAME; record names have no hyphen. */
@@ -113,30 +122,29 @@ scope_key(const kafka_provenance *from)
     return wmem_strdup_printf(from->scratch, "scope %s\n%s", from->registry, from->context);
 }
 
-static binding *
+static binding_list
 bindings_of(kafka_schema_source source, const char *key)
 {
     char full_key[KEY_SIZE];
 
     g_strlcpy(g_stpcpy(full_key, KEY_BINDINGS), key, sizeof full_key - strlen(KEY_BINDINGS));
-    binding **first = (binding **)kafka_schemas_find_record(source, full_key);
-    return first ? *first : NULL;
+    const binding_list *list = (const binding_list *)kafka_schemas_find_record(source, full_key);
+    return list ? *list : (binding_list){ NULL, false };
 }
 
 /* Finds or creates a binding; NULL if there is no room. */
 static binding *
-get_binding(kafka_schema *schema, const kafka_provenance *from, const char *key)
+get_binding(kafka_schema *schema, const kafka_provenance *from, binding_list *list)
 {
     kafka_schema_source source = from->source;
     totals *all = (totals *)kafka_schemas_record(source, KEY_TOTALS, sizeof *all);
     uint32_t *scope = (uint32_t *)kafka_schemas_record(source, scope_key(from), sizeof *scope);
-    binding **link = (binding **)kafka_schemas_record(source, wmem_strdup_printf(from->scratch, KEY_BINDINGS "%s", key),
-                                                      sizeof *link);
+    binding **link = &list->first;
     const char *server = kafka_schemas_intern(source, from->server);
     timeline *history = NULL;
     unsigned count = 0;
 
-    if (!all || !scope || !link)
+    if (!all || !scope)
         return NULL;
     if (*scope == 0) {
         *scope = ++all->last_serial;
@@ -149,8 +157,10 @@ get_binding(kafka_schema *schema, const kafka_provenance *from, const char *key)
             return *link;
         history = (*link)->history;
     }
-    if (source == KAFKA_SCHEMAS_OF_CAPTURE && count >= MAX_BINDINGS)
+    if (source == KAFKA_SCHEMAS_OF_CAPTURE && count >= MAX_BINDINGS) {
+        kafka_set_schema_loss(source, "An ID has more than " G_STRINGIFY(MAX_BINDINGS) " schemas");
         return NULL;
+    }
     if (!history || source == KAFKA_SCHEMAS_OF_FOLDER) /* files do not replace each other */
         history = (timeline *)kafka_pool_take(kafka_schemas_memory(source), sizeof *history);
     *link = history ? (binding *)kafka_pool_take(kafka_schemas_memory(source), sizeof **link) : NULL;
@@ -170,8 +180,14 @@ get_binding(kafka_schema *schema, const kafka_provenance *from, const char *key)
 void
 kafka_bind_schema(kafka_schema *schema, const kafka_provenance *from, const char *key)
 {
-    binding *b = schema ? get_binding(schema, from, key) : NULL;
+    if (!schema && !kafka_schema_loss(from->source))
+        return;
 
+    const char *full_key = wmem_strdup_printf(from->scratch, KEY_BINDINGS "%s", key);
+    binding_list *list = (binding_list *)kafka_schemas_record(from->source, full_key, sizeof *list);
+    binding *b = schema && list ? get_binding(schema, from, list) : NULL;
+    if (list && !b)
+        list->is_incomplete = true;
     if (!b)
         return;
     if (!b->history->first)
@@ -189,10 +205,11 @@ kafka_bind_schema(kafka_schema *schema, const kafka_provenance *from, const char
 void
 kafka_bind_schema_id(kafka_schema *schema, const kafka_provenance *from, int64_t id)
 {
-    if (!schema || id < 0)
+    if (id < 0)
         return;
     kafka_bind_schema(schema, from, wmem_strdup_printf(from->scratch, KAFKA_KEY_ID, id));
-    kafka_schema_count_id(schema, id);
+    if (schema)
+        kafka_schema_count_id(schema, id);
 }
 
 kafka_schema *
@@ -200,7 +217,7 @@ kafka_bound_schema(const kafka_provenance *from, const char *key)
 {
     const uint32_t *scope = (const uint32_t *)kafka_schemas_find_record(from->source, scope_key(from));
 
-    for (const binding *b = bindings_of(from->source, key); b && scope; b = b->next)
+    for (const binding *b = bindings_of(from->source, key).first; b && scope; b = b->next)
         if (b->scope == *scope && g_strcmp0(b->server, from->server) == 0)
             return b->history->last->schema;
     return NULL;
@@ -212,7 +229,8 @@ kafka_bound_schema(const kafka_provenance *from, const char *key)
 typedef struct {
     moment now;
     bool is_produced;
-    bool has_topic;
+    const char *topic;    /* "": not known */
+    bool trusts_subjects; /* a folder lists all subjects of a schema, but a client may ask for only one of them */
     const party *client;
     const party *broker;
     const party *subjects[2];
@@ -229,6 +247,14 @@ static const party *G_GNUC_PRINTF(2, 3) find_party(kafka_schema_source source, c
     return (const party *)kafka_schemas_find_record(source, key);
 }
 
+static unsigned
+scope_count(kafka_schema_source source)
+{
+    const totals *all = (const totals *)kafka_schemas_find_record(source, KEY_TOTALS);
+
+    return all ? all->scopes : 0;
+}
+
 static circumstances
 circumstances_of(kafka_schema_source source, const kafka_record_part_of *part)
 {
@@ -236,7 +262,8 @@ circumstances_of(kafka_schema_source source, const kafka_record_part_of *part)
     circumstances c = {
         .now = { pinfo->num, pinfo->abs_ts.secs },
         .is_produced = part->reader->is_produced,
-        .has_topic = *part->topic,
+        .topic = part->topic,
+        .trusts_subjects = source == KAFKA_SCHEMAS_OF_FOLDER,
     };
     int length = (int)strlen(part->topic);
     char host[KEY_SIZE];
@@ -247,6 +274,7 @@ circumstances_of(kafka_schema_source source, const kafka_record_part_of *part)
         return c;
     address_to_str_buf(c.is_produced ? &pinfo->src : &pinfo->dst, host, sizeof host);
     c.client = find_party(source, KEY_HOST, host);
+    c.trusts_subjects = (c.client ? c.client->scopes : scope_count(source)) > 1;
     address_to_str_buf(c.is_produced ? &pinfo->dst : &pinfo->src, host, sizeof host);
     c.broker = find_party(source, KEY_BROKER, host);
     return c;
@@ -278,6 +306,21 @@ has_subject(const circumstances *c, uint32_t serial)
     return seen_with(c->subjects[0], serial) || seen_with(c->subjects[1], serial);
 }
 
+/* Mirrors and dead-letter topics, such as eu.orders and orders-dlq, hold records with the schemas of orders-value. */
+static bool
+is_named_after(const char *topic, const char *subject)
+{
+    const char *hyphen = subject ? strrchr(subject, '-') : NULL;
+    size_t length = hyphen ? (size_t)(hyphen - subject) : 0;
+
+    for (const char *word = topic; *word && length > 0; word += strspn(word, SEPARATORS)) {
+        if (strncmp(word, subject, length) == 0 && strchr(SEPARATORS, word[length]))
+            return true;
+        word += strcspn(word, SEPARATORS);
+    }
+    return false;
+}
+
 static void
 weigh(kafka_candidate *candidate, const circumstances *c, const binding *b)
 {
@@ -288,11 +331,14 @@ weigh(kafka_candidate *candidate, const circumstances *c, const binding *b)
     candidate->evidence = asked * KAFKA_CLIENT_ASKED | uses_registry * KAFKA_HOST_USES_REGISTRY |
                           is_current(c, b) * KAFKA_BINDING_IS_CURRENT | in_schema * KAFKA_SCHEMA_HAS_SUBJECT |
                           in_registry * KAFKA_REGISTRY_HAS_SUBJECT;
-    candidate->has_other_subject = c->has_topic && b->has_subject && !in_schema;
+    candidate->has_other_subject = *c->topic && b->has_subject && !in_schema;
 
     bool client_is_elsewhere = c->client && b->schema->is_from_http && !uses_registry;
     bool topic_is_elsewhere = (c->subjects[0] || c->subjects[1]) && !in_registry;
-    candidate->is_foreign = client_is_elsewhere || (topic_is_elsewhere && (!asked || candidate->has_other_subject));
+    if (client_is_elsewhere || (topic_is_elsewhere && (!asked || candidate->has_other_subject)))
+        candidate->doubt = "this client or topic was seen only with another registry or context";
+    else if (candidate->has_other_subject && c->trusts_subjects && !is_named_after(c->topic, b->schema->subject))
+        candidate->doubt = "it is known only under the subjects of other topics";
 }
 
 /* One host can run many applications, so a schema of the topic's subject rules out those of other topics' subjects. */
@@ -314,20 +360,12 @@ keep_best(kafka_candidate *candidates, unsigned count)
     return kept;
 }
 
-static unsigned
-scope_count(kafka_schema_source source)
-{
-    const totals *all = (const totals *)kafka_schemas_find_record(source, KEY_TOTALS);
-
-    return all ? all->scopes : 0;
-}
-
 const kafka_candidate *
 kafka_find_candidates(kafka_schema_source source, const kafka_schema_header *header, const kafka_record_part_of *part,
                       unsigned *count)
 {
     static GArray *found;
-    const binding *lists[KAFKA_SCHEMA_KEYS] = { NULL };
+    binding_list lists[KAFKA_SCHEMA_KEYS] = { { NULL, false } };
     unsigned scopes = scope_count(source), rivals = 0;
 
     if (!found)
@@ -335,7 +373,7 @@ kafka_find_candidates(kafka_schema_source source, const kafka_schema_header *hea
     g_array_set_size(found, 0);
     for (unsigned i = 0; i < KAFKA_SCHEMA_KEYS && header->keys[i] && scopes > 0; i++) {
         lists[i] = bindings_of(source, header->keys[i]);
-        rivals += !lists[i] ? 0 : lists[i]->next ? 2 : 1;
+        rivals += !lists[i].first ? 0 : lists[i].first->next ? 2 : 1;
     }
     if (rivals == 0) { /* a key that is unique across registries needs no binding */
         kafka_candidate unique = { .schema = kafka_schema_find(source, header->keys[0]), .key = header->keys[0] };
@@ -343,16 +381,17 @@ kafka_find_candidates(kafka_schema_source source, const kafka_schema_header *hea
             g_array_append_val(found, unique);
     }
 
-    /* With one registry and one schema for the key, which is the usual case, there is nothing to weigh. */
-    bool is_contested =
-        rivals > 1 || (rivals == 1 && scope_count(KAFKA_SCHEMAS_OF_FOLDER) + scope_count(KAFKA_SCHEMAS_OF_CAPTURE) > 1);
+    /* A capture with one registry and one schema for the key has nothing to weigh. */
+    bool is_contested = rivals > 1 || (rivals == 1 && (scopes > 1 || scope_count(KAFKA_SCHEMAS_OF_FOLDER) > 0));
     circumstances c = is_contested ? circumstances_of(source, part) : (circumstances){ .client = NULL };
     for (unsigned i = 0; i < KAFKA_SCHEMA_KEYS; i++) {
-        for (const binding *b = lists[i]; b; b = b->next) {
+        for (const binding *b = lists[i].first; b; b = b->next) {
             kafka_candidate candidate = { .schema = b->schema, .key = header->keys[i] };
             candidate.penalty = 2u * b->is_unusual + (source == KAFKA_SCHEMAS_OF_FOLDER && i != header->usual_key);
             if (is_contested)
                 weigh(&candidate, &c, b);
+            if (lists[i].is_incomplete)
+                candidate.doubt = "another schema with this ID was ignored";
             g_array_append_val(found, candidate);
         }
     }

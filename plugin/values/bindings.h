@@ -15,7 +15,7 @@
  * IDs. A binding is one observation: in this registry and context, this key stands for this schema.
  */
 
-/** Binds a key such as KAFKA_KEY_CONTENT to a schema, which may be NULL. */
+/** Binds a key such as KAFKA_KEY_CONTENT to a schema. NULL stands for none, or for one that was just lost. */
 void kafka_bind_schema(kafka_schema *schema, const kafka_provenance *from, const char *key);
 
 /** Binds KAFKA_KEY_ID. */
@@ -40,7 +40,7 @@ typedef struct {
     unsigned evidence;
     unsigned penalty;       /* the lowest is the conventional choice among candidates with equal evidence */
     bool has_other_subject; /* it is known only under subjects of other topics */
-    bool is_foreign;        /* the client or the topic is known only to other registries or contexts */
+    const char *doubt;      /* why it may be wrong even if it is the only candidate; NULL: no reason */
 } kafka_candidate;
 
 /** The source's schemas for the header that have the best evidence. The array is valid until the next call. */

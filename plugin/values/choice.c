@@ -36,8 +36,11 @@ are_alike(kafka_schema *one, kafka_schema *other)
         return one == other;
     if (one->kind == KAFKA_SCHEMA_AVRO)
         return kafka_avro_schemas_are_alike(one, other);
-    if (one->kind == KAFKA_SCHEMA_JSON || one->is_descriptor != other->is_descriptor)
+    if (one->kind == KAFKA_SCHEMA_JSON)
         return strcmp(name_of(one), name_of(other)) == 0;
+    if (one->is_descriptor != other->is_descriptor)
+        return strcmp(name_of(one), name_of(other)) == 0 &&
+               kafka_have_same_fields(kafka_schema_messages(one), kafka_schema_messages(other));
     return one->digest == other->digest;
 }
 
@@ -120,8 +123,8 @@ decide(kafka_choice *choice, kafka_fit_test fits, void *context)
     keep_fitting(choice, fits, context);
     if (choice->count > 1)
         choice->certainty = prefer_conventional(choice) ? KAFKA_CHOICE_CONVENTIONAL : KAFKA_CHOICE_AMBIGUOUS;
-    else if (choice->remaining[0].is_foreign)
-        choice->certainty = KAFKA_CHOICE_FOREIGN;
+    else if (choice->remaining[0].doubt)
+        choice->certainty = KAFKA_CHOICE_DOUBTFUL;
     if (choice->certainty != KAFKA_CHOICE_AMBIGUOUS)
         choice->schema = choice->remaining[0].schema;
 }
@@ -204,8 +207,8 @@ kafka_report_choice(const kafka_choice *choice, proto_item *item, packet_info *p
         g_string_append(text, i == 0 ? "" : i == 1 && choice->schema ? "; also possible: " : ", ");
         describe(text, &choice->remaining[i]);
     }
-    if (choice->certainty == KAFKA_CHOICE_FOREIGN)
-        g_string_append(text, ", but this client or topic was seen only with another registry or context");
+    if (choice->certainty == KAFKA_CHOICE_DOUBTFUL)
+        g_string_append_printf(text, ", but %s", choice->remaining[0].doubt);
     g_strlcpy(line, text->str, kafka_length_within(text->str, sizeof line - 1) + 1);
     g_string_free(text, TRUE);
     kafka_mark_item(item, pinfo, choice->schema ? KAFKA_ASSUMED_SCHEMA : KAFKA_AMBIGUOUS_SCHEMA, "%s", line);

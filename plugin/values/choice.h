@@ -13,7 +13,7 @@
 
 typedef enum {
     KAFKA_CHOICE_CERTAIN,
-    KAFKA_CHOICE_FOREIGN,      /* the only schema is from a registry or context that the record is not linked to */
+    KAFKA_CHOICE_DOUBTFUL,     /* one remains, which has a `doubt` */
     KAFKA_CHOICE_CONVENTIONAL, /* several remain, of which the first is the usual one */
     KAFKA_CHOICE_AMBIGUOUS     /* several remain, and none is used */
 } kafka_choice_certainty;

@@ -23,6 +23,7 @@
 typedef struct {
     kafka_json *root;
     GHashTable *entries; /* ID -> GPtrArray of its entries, one for each subject and version */
+    bool has_prefixes;   /* false in format version 1 */
 } schema_index;
 
 /* The file that is being read. */
@@ -30,6 +31,7 @@ typedef struct {
     kafka_listing *listing;
     const kafka_directory *directory;
     const schema_index *index; /* may be NULL */
+    GHashTable *copies; /* the texts in search paths of format version 1, which are read before their originals */
     kafka_provenance from;
     const char *stem;
     const char *extension;
@@ -78,6 +80,7 @@ read_index(kafka_listing *listing, const kafka_directory *directory)
             kafka_listing_error(listing, name, "Entry %u: \"id\" and \"version\" must be integers", i + 1);
         if (id < 0)
             continue;
+        index->has_prefixes |= kafka_json_string(entry, "protobufPrefix") != NULL;
         if (!g_hash_table_contains(index->entries, &id))
             g_hash_table_insert(index->entries, g_memdup2(&id, sizeof id), g_ptr_array_new());
         g_ptr_array_add((GPtrArray *)g_hash_table_lookup(index->entries, &id), entry);
@@ -126,7 +129,12 @@ locate_in_search_path(const schema_file *file, kafka_schema *schema, kafka_json 
 
     if (prefix)
         schema->protobuf_prefix = kafka_schemas_intern(schema->source, prefix);
-    if (prefix ? !*prefix : file_exists(file->listing, file->directory->path, copy))
+    else if (!schema->is_descriptor && /* which Wireshark cannot load */
+             (g_hash_table_contains(file->copies, schema->text) ||
+              file_exists(file->listing, file->directory->path, copy)))
+        prefix = "";
+    schema->is_left_out = !prefix && file->index && (file->index->has_prefixes || g_hash_table_size(file->copies) > 0);
+    if (prefix && !*prefix)
         kafka_claim_protobuf_names(schema);
 }
 
@@ -243,13 +251,16 @@ read_file(schema_file file, const char *name)
 
     file.extension = kafka_schema_extension(name, &stem);
     file.stem = wmem_strndup(scratch, name, stem);
-    if (is_derived(&file, name))
+    bool is_copy = is_derived(&file, name);
+    if (is_copy && file.index && file.index->has_prefixes)
         return;
 
     const char *path = wmem_strconcat(scratch, file.directory->path, name, NULL);
     char *text = read_text(file.listing, path), *origin = g_utf8_make_valid(path, -1);
     file.from.origin = origin;
-    if (text)
+    if (text && is_copy)
+        g_hash_table_add(file.copies, g_strdup(text));
+    else if (text)
         add_content(&file, skip_http_headers(text));
     g_free(origin);
     g_free(text);
@@ -259,6 +270,7 @@ void
 kafka_read_schema_files(kafka_listing *listing)
 {
     GHashTable *indexes = g_hash_table_new_full(NULL, NULL, NULL, free_index);
+    GHashTable *copies = g_hash_table_new_full(wmem_str_hash, g_str_equal, g_free, NULL);
     wmem_allocator_t *scratch = wmem_allocator_new(WMEM_ALLOCATOR_SIMPLE);
 
     for (unsigned i = 0; i < listing->directories->len; i++) {
@@ -270,7 +282,7 @@ kafka_read_schema_files(kafka_listing *listing)
     /* Subfolders come first, so that a backup in one of them loses where the last schema with a name wins. */
     for (unsigned i = listing->directories->len; i-- > 0;) {
         const kafka_directory *directory = (const kafka_directory *)listing->directories->pdata[i];
-        schema_file file = { .listing = listing, .directory = directory };
+        schema_file file = { .listing = listing, .directory = directory, .copies = copies };
         for (const kafka_directory *d = directory; d && !file.index; d = d->parent)
             file.index = (const schema_index *)g_hash_table_lookup(indexes, d);
         file.from = (kafka_provenance){
@@ -286,5 +298,6 @@ kafka_read_schema_files(kafka_listing *listing)
         }
     }
     wmem_destroy_allocator(scratch);
+    g_hash_table_destroy(copies);
     g_hash_table_destroy(indexes);
 }

@@ -21,9 +21,9 @@ void kafka_claim_protobuf_names(kafka_schema *schema);
 
 /**
  * The data argument for Wireshark's Protobuf dissector. NULL, with an expert info, if that would label the fields with
- * the names of an unrelated schema.
+ * the names of an unrelated schema. Names that are missing, or are another version's, get an expert info too.
  */
-const char *kafka_protobuf_argument(const kafka_reader *r, proto_tree *tree, const kafka_schema *schema,
-                                    const char *message, const char *topic);
+const char *kafka_protobuf_argument(const kafka_reader *r, proto_tree *tree, kafka_schema *schema, const char *message,
+                                    const char *topic);
 
 #endif

@@ -26,6 +26,7 @@ struct kafka_message_types {
     wmem_map_t *by_indexes;
     const char **sorted;                /* full names */
     unsigned count;                     /* of these; 0 if some had no room */
+    uint64_t fields;                    /* the sum of the hashes of all fields: see add_field() */
 };
 
 /* The types that were found. */
@@ -34,6 +35,7 @@ typedef struct {
     wmem_map_t *by_indexes;
     GPtrArray *names;                   /* full ones, which are the pool's */
     bool is_full;                       /* there is no room for more */
+    uint64_t fields;
 } type_list;
 
 /* Adds the full name of a type to the list; NULL if there is no room. */
@@ -71,6 +73,20 @@ add_type(type_list *types, scope *outer, const char *name, size_t length)
     type.name = own_name;
     type.indexes = own_indexes;
     return type;
+}
+
+/* Hashes a field's name and number with FNV-1a, alike for a text and for its descriptor. */
+static void
+add_field(type_list *types, const char *name, size_t length, uint64_t number)
+{
+    const char *implied = number == 1 ? "key" : "value"; /* only descriptors have the fields of a map's entries */
+    uint64_t hash = UINT64_C(0xcbf29ce484222325) * number;
+
+    if (number <= 2 && length == strlen(implied) && memcmp(name, implied, length) == 0)
+        return;
+    for (size_t i = 0; i < length; i++) /* descriptors have the names of groups in lower case */
+        hash = (hash ^ (uint8_t)g_ascii_tolower(name[i])) * UINT64_C(0x100000001b3);
+    types->fields += hash ^ hash >> 32;
 }
 
 /* ----------------------------------------------------------------------------------------------------- .proto files */
@@ -150,6 +166,17 @@ add_map_entry(type_list *types, const scope *outer, const char *text)
     g_string_free(name, TRUE);
 }
 
+/* A field has a type and a name in front of its number. Enum values have no type, and options no such pair. */
+static void
+find_fields_in_text(type_list *types, const char *text)
+{
+    token type = { ";", 1 }, name = type;
+
+    for (token t = next_token(&text); t.length > 0; type = name, name = t, t = next_token(&text))
+        if (is(t, "=") && !strchr(";{}[,()", *type.text) && !is(type, "option") && !is(name, ")"))
+            add_field(types, name.text, name.length, g_ascii_strtoull(skip_blanks(text), NULL, 0));
+}
+
 static void
 find_in_text(type_list *types, const char *text, char *package)
 {
@@ -157,6 +184,7 @@ find_in_text(type_list *types, const char *text, char *package)
     unsigned depth = 0, level = 0;      /* braces around; types around, which are all braces that are read into */
     bool is_begin = true;               /* of a statement */
 
+    find_fields_in_text(types, text);
     for (token t = next_token(&text); t.length > 0 && !types->is_full; t = next_token(&text)) {
         const char *behind = text;
         if (is_begin && depth == 0 && is(t, "package")) {
@@ -190,7 +218,12 @@ typedef struct {
 #define FILE_PACKAGE 2
 #define FILE_TYPE    4
 #define TYPE_NAME    1
+#define TYPE_FIELD   2
 #define TYPE_NESTED  3
+#define TYPE_EXTENDS 6
+#define FILE_EXTENDS 7
+#define FIELD_NAME   1
+#define FIELD_NUMBER 3
 
 static bool
 read_varint(span *s, uint64_t *value)
@@ -205,21 +238,22 @@ read_varint(span *s, uint64_t *value)
     return false;
 }
 
-/* The next field that has a length; others are skipped. False at the end. */
+/* The next field that has a length or is a varint; others are skipped. False at the end. */
 static bool
 next_field(span *message, uint64_t *number, span *content)
 {
     uint64_t tag, value;
 
     while (read_varint(message, &tag)) {
+        const uint8_t *start = message->at;
         uint64_t length = (tag & 7) == 1 ? 8 : (tag & 7) == 5 ? 4 : 0;
         if (((tag & 7) == 0 && !read_varint(message, &value)) || ((tag & 7) == 2 && !read_varint(message, &length)) ||
             length > (uint64_t)(message->end - message->at))
             return false;
-        *content = (span){ message->at, message->at + length };
+        *content = (span){ (tag & 7) == 0 ? start : message->at, message->at + length };
         *number = tag >> 3;
         message->at += length;
-        if ((tag & 7) == 2)
+        if ((tag & 7) == 2 || (tag & 7) == 0)
             return true;
     }
     return false;
@@ -239,12 +273,24 @@ field_of(span message, uint64_t wanted)
 }
 
 static void
+add_described_field(type_list *types, span field)
+{
+    span name = field_of(field, FIELD_NAME), varint = field_of(field, FIELD_NUMBER);
+    uint64_t number;
+
+    if (read_varint(&varint, &number))
+        add_field(types, (const char *)name.at, (size_t)(name.end - name.at), number);
+}
+
+static void
 find_in_descriptor(type_list *types, span message, uint64_t nested, scope *outer, unsigned depth)
 {
     uint64_t number;
     span type;
 
     while (depth > 0 && !types->is_full && next_field(&message, &number, &type)) {
+        if (nested == FILE_TYPE ? number == FILE_EXTENDS : number == TYPE_FIELD || number == TYPE_EXTENDS)
+            add_described_field(types, type);
         if (number != nested)
             continue;
         span name = field_of(type, TYPE_NAME);
@@ -277,7 +323,7 @@ compare(const void *one, const void *other)
 bool
 kafka_is_protobuf_descriptor(const char *schema)
 {
-    static const char base64[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/=\n";
+    static const char base64[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/=\r\n";
 
     return !schema[strspn(schema, base64)];
 }
@@ -286,7 +332,7 @@ const kafka_message_types *
 kafka_protobuf_types(kafka_pool *pool, const char *schema)
 {
     kafka_message_types *found = (kafka_message_types *)kafka_pool_take(pool, sizeof *found);
-    type_list types = { pool, kafka_pool_map(pool), NULL, false };
+    type_list types = { pool, kafka_pool_map(pool), NULL, false, 0 };
     char package[LONGEST_NAME + 1] = "";
 
     if (!found || !types.by_indexes)
@@ -298,6 +344,7 @@ kafka_protobuf_types(kafka_pool *pool, const char *schema)
         find_in_base64(&types, schema, package);
 
     size_t size = types.names->len * sizeof *found->sorted;
+    found->fields = types.fields;
     found->by_indexes = types.by_indexes;
     found->package = kafka_pool_text(pool, package, strlen(package));
     found->sorted = size > 0 && !types.is_full ? (const char **)kafka_pool_take(pool, size) : NULL;
@@ -308,6 +355,12 @@ kafka_protobuf_types(kafka_pool *pool, const char *schema)
     }
     g_ptr_array_free(types.names, TRUE);
     return found;
+}
+
+bool
+kafka_have_same_fields(const kafka_message_types *one, const kafka_message_types *other)
+{
+    return one && other && one->fields == other->fields;
 }
 
 const char *

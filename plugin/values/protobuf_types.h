@@ -22,6 +22,9 @@ const kafka_message_types *kafka_protobuf_types(kafka_pool *pool, const char *sc
 /** Is the schema in base64 rather than the text of a .proto file? */
 bool kafka_is_protobuf_descriptor(const char *schema);
 
+/** Do two schemas have the same field names and numbers, whether they are texts or descriptors? False for NULL. */
+bool kafka_have_same_fields(const kafka_message_types *one, const kafka_message_types *other);
+
 /*
  * The full name of a type, such as "bakery.orders.Loaf.Part"; NULL if there is none. `types` may be NULL.
  */

@@ -12,6 +12,7 @@
 
 #include "apicurio.h"
 #include "confluent.h"
+#include "ignored.h"
 
 #define MAX_URI_LENGTH 4096
 
@@ -145,31 +146,48 @@ kafka_learn_answer(packet_info *pinfo, const char *host, const char *uri, const 
 
     if (!endpoint)
         return;
+    kafka_set_schema_loss(KAFKA_SCHEMAS_OF_CAPTURE, NULL);
     call.from = provenance_of(pinfo, &pinfo->src);
     call.from.client = address_to_str(call.from.scratch, &pinfo->dst);
     locate(&call.from, host && g_str_is_ascii(host) ? host : NULL, pinfo->srcport, base, uri);
     call.request_json = request ? kafka_schemas_parse(KAFKA_SCHEMAS_OF_CAPTURE, request, strlen(request)) : NULL;
     call.response_json = kafka_schemas_parse(KAFKA_SCHEMAS_OF_CAPTURE, answer, strlen(answer));
     endpoint->learn(&call);
+    kafka_ignore_schemas(pinfo, kafka_schema_loss(KAFKA_SCHEMAS_OF_CAPTURE));
     kafka_json_free(call.request_json);
     kafka_json_free(call.response_json);
     wmem_destroy_allocator(call.from.scratch);
 }
 
-void
-kafka_learn_schema_record(const kafka_reader *r, const kafka_value *value)
+/* Returns NULL, or why the schema is ignored. */
+static const char *
+learn_record(const kafka_reader *r, const kafka_value *value)
 {
-    if (value->length <= 0 || (uint32_t)value->length > KAFKA_LONGEST_SCHEMA)
-        return;
+    if (value->length <= 0)
+        return NULL;
+    if ((uint32_t)value->length > KAFKA_MAX_REGISTRY_BODY)
+        return "A record is longer than 16 MiB";
 
     const char *text = (const char *)tvb_get_ptr(r->tvb, (int)value->offset, value->length);
     if (!g_strstr_len(text, value->length, "\"schema\""))     /* a setting, or that something was deleted */
-        return;
+        return NULL;
 
+    kafka_set_schema_loss(KAFKA_SCHEMAS_OF_CAPTURE, NULL);
     kafka_json *root = kafka_schemas_parse(KAFKA_SCHEMAS_OF_CAPTURE, text, (size_t)value->length);
     kafka_provenance from = provenance_of(r->pinfo, r->is_produced ? &r->pinfo->dst : &r->pinfo->src);
     from.registry = wmem_strconcat(from.scratch, KAFKA_SCHEMAS_TOPIC, *from.server ? " at " : "", from.server, NULL);
     kafka_learn_confluent_entry(&from, root);
     kafka_json_free(root);
     wmem_destroy_allocator(from.scratch);
+    return kafka_schema_loss(KAFKA_SCHEMAS_OF_CAPTURE);
+}
+
+void
+kafka_learn_schema_record(const kafka_reader *r, proto_tree *tree, const kafka_value *value)
+{
+    if (!r->topic || strcmp(r->topic, KAFKA_SCHEMAS_TOPIC) != 0)
+        return;
+    if (!PINFO_FD_VISITED(r->pinfo))
+        kafka_ignore_schemas(r->pinfo, learn_record(r, value));
+    kafka_show_ignored_schemas(tree, r->pinfo, r->tvb);
 }

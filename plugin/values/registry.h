@@ -14,6 +14,8 @@
 
 #define KAFKA_SCHEMAS_TOPIC "_schemas" /* where Confluent's registry keeps its schemas */
 
+#define KAFKA_MAX_REGISTRY_BODY (16u << 20) /* bytes of an HTTP body, or of a record of that topic */
+
 /** Is that its name, and the message seen for the first time? */
 static inline bool
 kafka_names_schemas(const kafka_reader *r, const kafka_value *topic)
@@ -29,8 +31,8 @@ kafka_has_schemas(const kafka_reader *r)
     return r->topic && !PINFO_FD_VISITED(r->pinfo) && strcmp(r->topic, KAFKA_SCHEMAS_TOPIC) == 0;
 }
 
-/** Learns a schema from the value of a record of that topic, which is JSON. Anything else is ignored. */
-void kafka_learn_schema_record(const kafka_reader *r, const kafka_value *value);
+/** If the reader is in that topic, learns a schema from the value of a record, or reports why it cannot. */
+void kafka_learn_schema_record(const kafka_reader *r, proto_tree *tree, const kafka_value *value);
 
 /**
  * Is the URI of an HTTP request one that registries have? The APIs are Confluent's, also as others have it, and

@@ -9,6 +9,7 @@
 #include <epan/conversation.h>
 #include <epan/dissectors/packet-http.h>
 
+#include "ignored.h"
 #include "registry.h"
 #include "schemas.h"
 #include "wireshark/builtin.h"
@@ -48,7 +49,7 @@ take_body(pending_request *request)
 
 /* The body of the request that this is the answer to; NULL if it had none. To be freed, in file scope. */
 static char *
-take_request(conversation_t *conversation, const char *uri)
+take_request(packet_info *pinfo, conversation_t *conversation, const char *uri)
 {
     pending_request *request = (pending_request *)conversation_get_proto_data(conversation, proto_kafka_values);
 
@@ -58,6 +59,8 @@ take_request(conversation_t *conversation, const char *uri)
     if (request->uri != uri) {
         wmem_free(wmem_file_scope(), body);
         body = NULL;
+    } else if (!body) {
+        kafka_ignore_schemas(pinfo, "Over 8 MiB of requests were waiting for a response");
     }
     wmem_free(wmem_file_scope(), request);
     conversation_delete_proto_data(conversation, proto_kafka_values);
@@ -85,37 +88,68 @@ is_active(void)
     return kafka_plugin_is_chosen() && proto_is_protocol_enabled(find_protocol_by_id(proto_kafka));
 }
 
-/* Learns schemas from a body of HTTP, on the first pass: a request and its answer together name a schema. */
-static void
-look_at_body(tvbuff_t *tvb, packet_info *pinfo)
+/* NULL if the body can be read. */
+static const char *
+why_unreadable(tvbuff_t *tvb)
 {
-    bool may_learn = !PINFO_FD_VISITED(pinfo) && is_active();
-    conversation_t *conversation = may_learn ? find_conversation_pinfo(pinfo, 0) : NULL;
+    if (tvb_reported_length(tvb) > KAFKA_MAX_REGISTRY_BODY)
+        return "The HTTP body is longer than 16 MiB";
+    return tvb_captured_length(tvb) < tvb_reported_length(tvb) ? "The HTTP body was not captured in full" : NULL;
+}
+
+/* Other services have paths such as /artifacts/NAME too, and their downloads are no schemas. */
+static bool
+begins_like_json(tvbuff_t *tvb)
+{
+    return tvb_captured_length(tvb) > 0 && (tvb_get_uint8(tvb, 0) == '{' || tvb_get_uint8(tvb, 0) == '[');
+}
+
+/* Learns schemas from a body of HTTP: a request and its answer together name a schema. */
+static void
+learn_body(tvbuff_t *tvb, packet_info *pinfo)
+{
+    conversation_t *conversation = find_conversation_pinfo(pinfo, 0);
     http_conv_t *http = conversation ? (http_conv_t *)conversation_get_proto_data(conversation, proto_http) : NULL;
-    const char *uri = http && http->req_res_tail ? KAFKA_HTTP_LAST(http)->request_uri : NULL;
+    /* For a response whose request was not captured, Wireshark 4.0 has the URI of the previous request. */
+    bool has_request = http && http->req_res_tail && http->req_res_tail->req_framenum != 0;
+    const char *uri = has_request ? KAFKA_HTTP_LAST(http)->request_uri : NULL, *problem = why_unreadable(tvb);
     unsigned length = tvb_reported_length(tvb);
     bool needs_request;
 
-    if (!uri || length > KAFKA_LONGEST_SCHEMA || tvb_captured_length(tvb) < length ||
-        !kafka_is_registry_uri(pinfo, uri, &needs_request))
+    if (!uri || !kafka_is_registry_uri(pinfo, uri, &needs_request))
+        return;
+    if (needs_request && (problem || length > KAFKA_LONGEST_SCHEMA) && !begins_like_json(tvb))
         return;
 
-    const char *text = (const char *)tvb_get_string_enc(pinfo->pool, tvb, 0, (int)length, ENC_UTF_8);
-    char *request = take_request(conversation, uri);
     /* Wireshark 4.0 does not tell heuristic dissectors whether a body is a response's. */
     bool is_response = http->req_res_tail->res_framenum == pinfo->num;
-    if (is_response && KAFKA_HTTP_LAST(http)->response_code / 100 == 2)
-        kafka_learn_answer(pinfo, KAFKA_HTTP_LAST(http)->http_host, uri, request, text);
-    else if (!is_response && needs_request)
-        keep_request(conversation, uri, text);
+    bool is_needed = is_response ? KAFKA_HTTP_LAST(http)->response_code / 100 == 2 : needs_request;
+    char *request = take_request(pinfo, conversation, uri);
+    if (is_needed && problem) {
+        kafka_ignore_schemas(pinfo, problem);
+    } else if (is_needed) {
+        const char *text = (const char *)tvb_get_string_enc(pinfo->pool, tvb, 0, (int)length, ENC_UTF_8);
+        if (is_response)
+            kafka_learn_answer(pinfo, KAFKA_HTTP_LAST(http)->http_host, uri, request, text);
+        else
+            keep_request(conversation, uri, text);
+    }
     wmem_free(wmem_file_scope(), request);
+}
+
+static void
+look_at_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
+{
+    if (!PINFO_FD_VISITED(pinfo) && is_active())
+        learn_body(tvb, pinfo);
+    kafka_show_ignored_schemas(tree, pinfo, tvb);
 }
 
 /* Whether Kafka is enabled or not, JSON is dissected as ever. */
 static int
 dissect_json_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
-    look_at_body(tvb, pinfo);
+    look_at_body(tvb, pinfo, tree);
     return call_dissector_only(json_handle, tvb, pinfo, tree, data);
 }
 
@@ -123,7 +157,7 @@ dissect_json_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *dat
 static int
 dissect_binary_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
-    look_at_body(tvb, pinfo);
+    look_at_body(tvb, pinfo, tree);
     return call_dissector_only(binary_handle, tvb, pinfo, tree, data);
 }
 
@@ -131,7 +165,7 @@ dissect_binary_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *d
 static int
 dissect_protobuf_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
-    look_at_body(tvb, pinfo);
+    look_at_body(tvb, pinfo, tree);
     return call_dissector_only(protobuf_handle, tvb, pinfo, tree, data);
 }
 
@@ -144,9 +178,9 @@ dissect_registry_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void 
 
 /* Sees all bodies that no other dissector takes, and takes none. */
 static kafka_heuristic_result
-look_at_other_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree _U_, void *data _U_)
+look_at_other_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U_)
 {
-    look_at_body(tvb, pinfo);
+    look_at_body(tvb, pinfo, tree);
     return false;
 }
 

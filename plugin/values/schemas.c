@@ -95,8 +95,11 @@ new_schema(const kafka_provenance *from, kafka_schema_kind kind, const char *tex
     size_t longest = MIN(KAFKA_LONGEST_SCHEMA, pool->left / 8); /* large ones leave room for small ones */
     kafka_schema *schema = length <= longest ? (kafka_schema *)kafka_pool_take(pool, sizeof *schema) : NULL;
 
-    if (!schema)
+    if (!schema) {
+        kafka_set_schema_loss(from->source,
+                              length > KAFKA_LONGEST_SCHEMA ? "A schema is longer than 1 MiB" : KAFKA_NO_SCHEMA_MEMORY);
         return NULL;
+    }
     schema->source = from->source;
     schema->kind = kind;
     schema->text = kafka_pool_text(pool, text, length);

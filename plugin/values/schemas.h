@@ -66,6 +66,7 @@ struct kafka_schema {
     const char *subject;
     const char *protobuf_prefix;        /* see protobuf_names.h; NULL: the folder's index has none */
     uint64_t digest;                    /* of the text without white space */
+    bool is_left_out;                   /* the folder has a Protobuf search path, which lacks this schema */
     bool is_from_http;
     bool is_descriptor;                 /* Protobuf in base64 */
     const char **references;            /* keys of the schemas that it refers to; NULL behind the last one */

@@ -13,10 +13,11 @@
 static const struct {
     size_t memory;    /* bytes for texts and keys, and as many for compiled schemas */
     size_t json;      /* the cost of all JSON that is parsed: see json.h. That of a capture takes a few seconds */
+    size_t values;    /* of one JSON text; each can take 800 bytes of memory */
     unsigned lookups; /* to resolve references; ten million take about a second */
 } limits[KAFKA_SCHEMA_SOURCES] = {
-    [KAFKA_SCHEMAS_OF_FOLDER] = { (size_t)512 << 20, SIZE_MAX, 200000000 },
-    [KAFKA_SCHEMAS_OF_CAPTURE] = { (size_t)48 << 20, (size_t)128 << 20, 10000000 },
+    [KAFKA_SCHEMAS_OF_FOLDER] = { (size_t)512 << 20, SIZE_MAX, SIZE_MAX, 200000000 },
+    [KAFKA_SCHEMAS_OF_CAPTURE] = { (size_t)48 << 20, (size_t)128 << 20, 250000, 10000000 },
 };
 
 typedef struct {
@@ -25,6 +26,7 @@ typedef struct {
     wmem_map_t *by_key; /* NULL: the store is closed */
     unsigned looks;     /* remaining */
     size_t json;        /* remaining */
+    const char *loss;
 } store;
 
 static store stores[KAFKA_SCHEMA_SOURCES];
@@ -77,8 +79,26 @@ kafka_clear_store_content(kafka_schema_source source)
 kafka_json *
 kafka_schemas_parse(kafka_schema_source source, const char *text, size_t length)
 {
+    bool is_refused;
+
     open_store(source);
-    return kafka_json_parse_within(&stores[source].json, text, length);
+    kafka_json *root = kafka_json_parse_within(&stores[source].json, limits[source].values, text, length, &is_refused);
+    if (is_refused)
+        kafka_set_schema_loss(source, "The limit on JSON from registries is reached");
+    return root;
+}
+
+void
+kafka_set_schema_loss(kafka_schema_source source, const char *cause)
+{
+    stores[source].loss = cause;
+    stores[source].texts.has_refused = false;
+}
+
+const char *
+kafka_schema_loss(kafka_schema_source source)
+{
+    return stores[source].texts.has_refused ? KAFKA_NO_SCHEMA_MEMORY : stores[source].loss;
 }
 
 bool

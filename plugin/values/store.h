@@ -50,6 +50,14 @@ bool kafka_schemas_look(kafka_schema_source source, unsigned looks);
 /** The memory for what is made of the texts of a source's schemas. */
 kafka_pool *kafka_schema_pool(kafka_schema_source source);
 
+#define KAFKA_NO_SCHEMA_MEMORY "The memory for schemas is used up"
+
+/** Records why something could not be learned; `cause` is a static string. NULL begins the next thing to learn. */
+void kafka_set_schema_loss(kafka_schema_source source, const char *cause);
+
+/** Why something was lost since then, including for lack of memory; NULL if nothing was. */
+const char *kafka_schema_loss(kafka_schema_source source);
+
 /** Empties kafka_schema_pool(), and renews the budgets for parsing and lookups. */
 void kafka_clear_store_content(kafka_schema_source source);
 

@@ -88,7 +88,7 @@ static ei_register_info expert_fields[] = {
     { &experts[KAFKA_ASSUMED_SCHEMA],
       { "kafka.expert.assumed_schema", PI_ASSUMPTION, PI_NOTE, "Schema of a key or value is assumed", EXPFILL } },
     { &experts[KAFKA_IGNORED_SCHEMA],
-      { "kafka.expert.ignored_schema", PI_UNDECODED, PI_WARN, "Schema in the capture is ignored", EXPFILL } },
+      { "kafka.expert.ignored_schema", PI_UNDECODED, PI_WARN, "Schema is ignored", EXPFILL } },
     { &experts[KAFKA_PARTIAL_BATCH],
       { "kafka.expert.partial_batch", PI_UNDECODED, PI_CHAT, "Partial batch or message",
         EXPFILL } },

@@ -66,7 +66,7 @@ typedef enum {
     KAFKA_BAD_VALUE,                    /* a key or value that does not fit its schema */
     KAFKA_AMBIGUOUS_SCHEMA,             /* several schemas have the ID of a key or value */
     KAFKA_ASSUMED_SCHEMA,               /* its schema was chosen without conclusive evidence */
-    KAFKA_IGNORED_SCHEMA,               /* a schema in the capture could not be learned */
+    KAFKA_IGNORED_SCHEMA,               /* a schema exceeds a limit, or the Protobuf search path lacks it */
     KAFKA_EXPERTS
 } kafka_expert;
 

@@ -15,6 +15,7 @@ import sys
 import threading
 import time
 import urllib.parse
+from pathlib import Path
 
 import pytest
 
@@ -78,9 +79,8 @@ def fetch(registry, tmp_path, monkeypatch, capsys):
 
     def run(*options, scheme='http'):
         monkeypatch.setenv('no_proxy', '*')
-        monkeypatch.setattr(
-            sys, 'argv', ['', *map(str, options), f'{scheme}://127.0.0.1:{registry.server_port}', str(tmp_path)]
-        )
+        url = [] if '--offline' in options else [f'{scheme}://127.0.0.1:{registry.server_port}']
+        monkeypatch.setattr(sys, 'argv', ['', *url, *map(str, options), str(tmp_path)])
         with pytest.raises(SystemExit) as stop:
             fetch_schemas.main()
         status = stop.value.code
@@ -89,8 +89,8 @@ def fetch(registry, tmp_path, monkeypatch, capsys):
     return run
 
 
-def dissect(folder, *records):
-    traffic = Traffic()
+def dissect(folder, *records, traffic=None):
+    traffic = traffic or Traffic()
     frames = [traffic.produce(*record) for record in records]
     shown, warnings = traffic.dissect(
         folder, f'-okafka.schema_folder:{folder}', f'-ouat:protobuf_search_paths:"{folder}/protobuf","TRUE"'
@@ -252,3 +252,77 @@ def test_folder_of_format_version_1(registry, fetch, tmp_path):
     registry.entries = [*SAME_NAME, proto(3, 'new', 'message ConnectDefault1 { }')]
     assert fetch() == (0, '')
     assert [one.protobuf_fields for one in dissect(tmp_path, *records)] == [['weight'], ['number']]
+
+
+def test_offline_rebuild_gives_every_schema_its_names(fetch, tmp_path):
+    """Format version 1 left out schemas 1, 3 and 5, and has schema 2 under the name by which it is imported."""
+    reference = {'name': 'invoice.proto', 'subject': 'invoices-value', 'version': 1}
+    entries = [
+        *SAME_NAME,
+        proto(3, 'boxes', 'message Box { int32 depth = 1; } message Stamp { }'),
+        proto(4, 'bills', 'import "invoice.proto"; message Stamp { }', references=[reference]),
+        proto(5, 'place', 'message Place { int32 zip = 1; }', 1),
+        proto(6, 'place', 'message Place { int32 postcode = 1; }', 2),
+    ]
+    (tmp_path / 'protobuf').mkdir()
+    for name, number in ('invoice', 2), ('4', 4), ('6', 6):
+        (tmp_path / f'protobuf/{name}.proto').write_text(entries[number - 1]['schema'])
+    for one in entries:
+        (tmp_path / f'{one["id"]}.proto').write_text(one['schema'])
+    (tmp_path / 'index.json').write_text(json.dumps([fetch_schemas.index_line(one) for one in entries]))
+    (tmp_path / '7.PROTO').write_text('message Saved { optional int32 by_hand = 1; }', 'utf-16')
+    records = [('crates', with_id(1, FLAT)), *(('invoices', with_id(number, FLAT)) for number in (3, 5, 7, 2, 6))]
+    before = dissect(tmp_path, *records)
+    assert ['--offline' in one.experts for one in before] == [True] * 4 + [False] * 2
+    assert 'number' not in before[0].protobuf_fields
+
+    assert [fetch('--offline'), fetch('--offline')] == [(0, '')] * 2
+    names = 'weight', 'depth', 'zip', 'by_hand', 'number', 'postcode'
+    assert dissect(tmp_path, *records) == [(None, '', [name]) for name in names]
+
+
+def test_folder_of_another_registry(fetch, tmp_path):
+    assert fetch() == (0, '')
+    *own, other = dissect(
+        tmp_path, *((topic, with_id(1)) for topic in ('crates', 'eu.crates', 'crates-dlq', 'weather'))
+    )
+    assert [one.experts for one in own] == [''] * 3
+    assert 'only under the subjects of other topics' in other.experts
+
+
+# What Apicurio 2.3.1 returned for the schemas that confluent-kafka 2.16 had registered: IDs 3 to 6.
+DESCRIPTORS = json.loads(Path(__file__).with_name('descriptors.json').read_text())
+BILL = """package shop; import "google/protobuf/timestamp.proto"; import "google/type/money.proto";
+option java_package = "shop"; message Other { int32 o = 1 [deprecated = true, (a.b).c = 1, (d) = 2]; }
+message Bill {
+  google.type.Money price = 1; google.protobuf.Timestamp at = 2; Other place = 3; map<string, int32> counts = 4;
+  optional string note = 5; oneof pay { string card = 6; bool cash = 7; } enum K { A = 0; B = 1; } K kind = 8;
+  repeated sint32 deltas = 9; message Line { string item = 1; } repeated Line lines = 10;
+}"""
+A_BILL = 'bills', with_id(6, bytes.fromhex('0202 0a021003 22050a01611001 3801 4001 52030a0169'))
+BILL_FIELDS = ['price', 'units', 'counts', 'key', 'value', 'cash', 'kind', 'lines', 'item']
+
+
+def test_registry_returns_descriptors(registry, fetch, tmp_path):
+    registry.entries = [*DESCRIPTORS, entry(7, 'cut', DESCRIPTORS[0]['schema'][:40], schemaType='PROTOBUF')]
+    status, messages = fetch()
+    assert (status, messages.count('\n'), 'schema 7 is left out' in messages) == (3, 1, True)
+    shown = dissect(tmp_path, ('crates', with_id(3, FLAT)), ('invoices', with_id(4, FLAT)), A_BILL)
+    assert [one.protobuf_fields for one in shown] == [['weight'], ['number'], BILL_FIELDS]
+
+
+def test_captured_descriptor_is_matched_to_a_text_by_its_fields(registry, fetch, tmp_path):
+    registry.entries = [
+        {**SAME_NAME[0], 'id': 3},
+        proto(4, 'pallets-value', 'message ConnectDefault1 { int32 height = 1; }'),
+        proto(6, 'bills-value', BILL),
+    ]
+    assert fetch() == (0, '')
+    traffic = Traffic()
+    for one in DESCRIPTORS:
+        traffic.call(f'/subjects/{one["subject"]}/versions', {'id': one['id']}, one)
+    records = ('crates', with_id(3, FLAT)), ('invoices', with_id(4, FLAT)), A_BILL
+    crate, invoice, bill = dissect(tmp_path, *records, traffic=traffic)
+    assert [crate, bill] == [(None, '', ['weight']), (None, '', BILL_FIELDS)]
+    assert 'height' not in invoice.protobuf_fields
+    assert 'No field names' in invoice.experts

@@ -87,10 +87,18 @@ def contexts(t, n):
 def registry_is_set_up_again(t, n):
     yield t.fetch(with_id(n), client=2), 'cents'
     for entry, name in (CENTS, 'cents'), (CELSIUS, 'celsius'), (CENTS, 'cents'):
-        t.call('/subjects/reset-value/versions', {'id': n}, entry)
+        t.call('/subjects/Reset/versions', {'id': n}, entry)
         yield t.produce('reset', with_id(n)), name
         yield t.fetch(with_id(n), client=2), name
         t.pause(60000)
+
+
+@scenario
+def client_of_two_registries_has_asked_only_one_for_the_id(t, n):
+    t.call(f'/schemas/ids/{n}?subject=fees-value', CENTS, registry=101)
+    t.call(f'/schemas/ids/{n + 1}', CELSIUS, registry=102)
+    yield t.produce('fees', with_id(n)), 'cents'
+    yield t.produce('coffees', with_id(n)), 'cents', 'Assumed Cents', 'other topics'
 
 
 @scenario
