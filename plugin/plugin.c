@@ -10,6 +10,7 @@
 #include <epan/prefs.h>
 #include <gmodule.h>
 
+#include "analysis/annotations.h"
 #include "analyzers/analyzers.h"
 #include "compression/budget.h"
 #include "conversation/api_versions.h"
@@ -158,6 +159,7 @@ expand_trees(void)
     tree_expanded_set(ett_kafka_array, true);
     tree_expanded_set(ett_kafka_only_element, true);
     kafka_expand_records();
+    kafka_expand_findings();
     for (unsigned i = 0; i < kafka_api_count; i++) {
         if (!kafka_apis[i].name)
             continue;

@@ -9,7 +9,7 @@
 #include "wireshark/item_limit.h"
 #include "wireshark/registrar.h"
 
-#define LINE_LENGTH 110 /* of evidence and advice in the tree, whose labels do not wrap */
+#define LINE_LENGTH 88 /* of evidence and advice: labels do not wrap, and must fit half of a window of 1600 pixels */
 
 static int hf_finding = -1;
 static int hf_evidence = -1;
@@ -37,6 +37,12 @@ kafka_register_annotations(void)
     kafka_adopt_fields(proto_kafka_expert, fields, array_length(fields));
     proto_register_subtree_array(trees, array_length(trees));
     cause_fields = wmem_list_new(wmem_epan_scope());
+}
+
+void
+kafka_expand_findings(void)
+{
+    tree_expanded_set(ett_diagnosis, true);
 }
 
 void

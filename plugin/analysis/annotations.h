@@ -15,6 +15,9 @@ void kafka_register_cause(kafka_cause *cause);
 /** Registers the fields that all findings share. */
 void kafka_register_annotations(void);
 
+/** Opens the layer "Kafka diagnosis" in the GUI. */
+void kafka_expand_findings(void);
+
 /** Does a filter, a column or -T fields refer to the field of any cause? */
 bool kafka_cause_fields_are_referenced(void);
 
