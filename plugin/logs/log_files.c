@@ -254,7 +254,9 @@ show_lines(kafka_reader *r, proto_tree *tree, bool has_checkpoints)
     for (unsigned number = 0; left(r) > 0 && !kafka_tree_is_crowded(tree); number++) {
         int start = (int)r->offset, next;
         int length = tvb_find_line_end(r->tvb, start, (int)left(r), &next, FALSE);
-        bool is_entry = length > 0 && (has_checkpoints ? number >= 2 : tvb_get_uint8(r->tvb, start) != '#');
+        int first = tvb_skip_wsp(r->tvb, start, length);
+        bool is_entry =
+            first < start + length && (has_checkpoints ? number >= 2 : tvb_get_uint8(r->tvb, first) != '#');
         count += is_entry;
         if (!is_entry || length > LONGEST_LINE)
             proto_tree_add_item(tree, hf_line, r->tvb, start, length, ENC_UTF_8);

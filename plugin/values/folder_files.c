@@ -192,6 +192,22 @@ wrapped_schema(kafka_json *root)
     return kafka_json_member(root, "type") ? NULL : kafka_json_string(root, "schema");
 }
 
+/* Any object is a valid JSON Schema, but these members are no keywords of one. */
+static bool
+is_response(kafka_json *root)
+{
+    return !kafka_json_member(root, "type") && !kafka_json_member(root, "$schema") &&
+           (kafka_json_integer(root, "id") >= 0 || kafka_json_integer(root, "globalId") >= 0 ||
+            kafka_json_member(root, "schemaType") || kafka_json_array(root, "references"));
+}
+
+static bool
+looks_like_protobuf(const char *text)
+{
+    text += strspn(text, " \t\r\n");
+    return *text && (kafka_is_protobuf_descriptor(text) || (strpbrk(text, ";{") && !strchr("<{[", *text)));
+}
+
 /* The content says what a file is; the extension decides only where the content does not. */
 static void
 add_content(schema_file *file, const char *text)
@@ -203,7 +219,13 @@ add_content(schema_file *file, const char *text)
 
     if (wrapped) {
         const char *type = kafka_json_string(root, "schemaType");
-        add_schema(file, kafka_schema_kind_of(file->from.source, type, wrapped, KAFKA_SCHEMA_AVRO), wrapped, root);
+        kafka_schema_kind kind = kafka_schema_kind_of(file->from.source, type, wrapped, KAFKA_SCHEMA_AVRO);
+        if (kind != KAFKA_SCHEMA_PROTOBUF || looks_like_protobuf(wrapped))
+            add_schema(file, kind, wrapped, root);
+        else
+            kafka_listing_error(file->listing, name, "Its schema is neither Protobuf nor valid JSON");
+    } else if (is_response(root)) {
+        kafka_listing_error(file->listing, name, "A registry's response without \"schema\"");
     } else if (kafka_json_string(kafka_json_element(root, 0), "schema")) {
         add_list(file, root);
     } else if (kafka_json_integer(root, "error_code") >= 0) {
@@ -215,7 +237,7 @@ add_content(schema_file *file, const char *text)
         add_schema(file, by_extension, text, NULL);
         if (is_json) /* Avro schemas are checked when all files have been read */
             kafka_listing_error(file->listing, name, "No valid JSON");
-    } else if (*text && (kafka_is_protobuf_descriptor(text) || (strpbrk(text, ";{") && !strchr("<{[", *text)))) {
+    } else if (looks_like_protobuf(text)) {
         add_schema(file, KAFKA_SCHEMA_PROTOBUF, text, NULL);
     } else {
         kafka_listing_error(file->listing, name, "Neither Protobuf nor valid JSON");

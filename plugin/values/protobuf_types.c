@@ -325,7 +325,8 @@ kafka_is_protobuf_descriptor(const char *schema)
 {
     static const char base64[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/=\r\n";
 
-    return !schema[strspn(schema, base64)];
+    schema += strspn(schema, base64);
+    return !schema[strspn(schema, " \t\r\n")];
 }
 
 const kafka_message_types *

@@ -28,6 +28,20 @@ encoding_of(const char *bytes, size_t length)
     return g_utf8_validate(bytes, -1, NULL) ? NULL : "ISO-8859-1";
 }
 
+/* Concatenated files have one at the start of each part. */
+static void
+remove_byte_order_marks(char *text)
+{
+    char *to = text;
+
+    for (const char *from = text; *from;)
+        if ((to == text || to[-1] == '\n') && strncmp(from, BYTE_ORDER_MARK, strlen(BYTE_ORDER_MARK)) == 0)
+            from += strlen(BYTE_ORDER_MARK);
+        else
+            *to++ = *from++;
+    *to = '\0';
+}
+
 char *
 kafka_read_text_file(const char *path, size_t max_size, char **error)
 {
@@ -49,13 +63,20 @@ kafka_read_text_file(const char *path, size_t max_size, char **error)
 
     const char *encoding = text ? encoding_of(text, length) : NULL;
     if (encoding) {
-        char *converted = g_convert(text, (gssize)length, "UTF-8", encoding, NULL, NULL, NULL);
+        char *converted = g_convert(text, (gssize)length, "UTF-8", encoding, NULL, &length, NULL);
         g_free(text);
         text = converted;
         if (!text)
             *error = g_strdup_printf("Not text, or invalid %s", encoding);
     }
-    if (text && g_str_has_prefix(text, BYTE_ORDER_MARK))
-        memmove(text, text + strlen(BYTE_ORDER_MARK), strlen(text) - strlen(BYTE_ORDER_MARK) + 1);
+    while (text && length > 0 && !text[length - 1])
+        length--;
+    if (text && strlen(text) < length) { /* PowerShell's >> appends UTF-16 to a file of any encoding */
+        *error = g_strdup("Contains NUL characters: not text, or in several encodings");
+        g_free(text);
+        return NULL;
+    }
+    if (text)
+        remove_byte_order_marks(text);
     return text;
 }

@@ -107,7 +107,7 @@ def type_lines(messages: list[Message], enums: list[Message], default_label: str
 
 def proto_text(schema: str) -> str:
     """The text of a schema in either form, which has yet to be parsed. Raises ValueError for an invalid descriptor."""
-    if not BASE64.fullmatch(schema):
+    if not BASE64.fullmatch(schema.rstrip()):
         return schema
     file = Message(base64.b64decode(schema))
     is_proto2 = file.text(FILE_SYNTAX) in ('', 'proto2')

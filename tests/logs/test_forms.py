@@ -95,6 +95,12 @@ def test_edited_text_files(write, convert, capture):
     assert found == {(form, name): values for form in forms for name, (_, values) in files.items()}
 
 
+def test_line_of_spaces_is_no_entry(write, convert, capture):
+    write('replication-offset-checkpoint', b'0\n1\norders 2 140\n  \n')
+    assert convert('--all').stderr == ''
+    assert kafkatest.tshark('-r', str(capture), '-V').count(' Checkpoint:') == 1
+
+
 def test_unreadable_text_file_is_reported(write, convert):
     write('meta.properties', 'version=1\n'.encode('utf-16'))
     assert 'meta.properties: skipped: not UTF-8' in convert('--all').stderr

@@ -3,7 +3,6 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import gzip
 import json
 
 import pytest
@@ -17,12 +16,12 @@ FAST = '--disable-protocol=json', '--disable-protocol=media'
 
 
 def get(connection, path, body):
-    """Returns the frame of the response, which is compressed to fit into one. Without a path, the request is lost."""
-    content = gzip.compress(json.dumps(body).encode())
+    """Returns the frame of the response. Without a path, the request is lost."""
+    content = json.dumps(body).encode()
     if path:
         connection.send(True, f'GET {path} HTTP/1.1\r\nHost: registry.test\r\n\r\n'.encode())
-    head = b'HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Encoding: gzip\r\nContent-Length: %d\r\n\r\n'
-    return connection.send(False, head % len(content) + content)
+    head = b'HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n'
+    return connection.stream(False, head % len(content) + content)
 
 
 def entry(number, field, padding=0):
