@@ -276,7 +276,8 @@ kafka_mark_item(proto_item *item, packet_info *pinfo, kafka_expert ei, const cha
     vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
     expert_add_info_format(pinfo, item, &experts[ei], "%s", text);
-    kafka_add_expert_message(item, text);
+    if (ei != KAFKA_PARTIAL_BATCH)      /* normal at the end of a fetch: not worth a column */
+        kafka_add_expert_message(item, text);
     if (item && alias[ei] > 0 && kafka_is_referenced(item, alias[ei]))
         proto_item_set_hidden(proto_tree_add_none_format(item, alias[ei], NULL, 0, 0, "%s", text));
 }

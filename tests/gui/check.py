@@ -13,14 +13,29 @@ import kafkalogs
 import kafkatest
 
 TROUBLE = 'java44-trouble'
-TREE = '690x390+0+485'                  # where the tree is: two columns of text are read as one
+TREE = '780x390+0+485'                  # where the tree is: two columns of text are read as one
 
 
 def packets(desktop):
     """The packet list with the profile's columns, buttons and colours."""
-    desktop.open(TROUBLE, '-Y', 'kafka && frame.number > 50')
-    return 'root', ['Response time', 'Expert info', 'Rebalances', 'Throttled for 209 ms', 'throttled 2047ms',
-                    'Profile: Kafka']
+    desktop.open(TROUBLE)
+    desktop.click('Findings')
+    return 'root', ['Response time', 'Expert info', 'Findings', 'Throttled for 209 ms: the client exceeds a quota',
+                    'throttled 2047ms', 'java-greedy 127.0.0.1:9092', 'Profile: Kafka']
+
+
+def lag(desktop):
+    """The Lag button: frame numbers are whole, and no expert info stands between the lag and the Info column."""
+    desktop.open(TROUBLE)
+    desktop.click('Lag')
+    return 'root', ['321', '326', '4 Fetch v18 Response', '3 Fetch v18 Response']
+
+
+def finding(desktop):
+    """A finding on a frame without a Kafka message, with its evidence and advice."""
+    desktop.open(os.path.join(kafkatest.ROOT, 'pcaps', 'incidents', '01-advertised_unreachable.pcap.gz'))
+    desktop.click('Findings')
+    return 'root', ['Cannot connect to localhost:9097, which the cluster advertises', 'Set advertised.listeners']
 
 
 def tree(desktop):
@@ -87,7 +102,7 @@ def logs(desktop):
 
 WINDOWS = {'packets': packets, 'tree': tree, 'response-times': response_times, 'counts': counts,
            'export-objects': export_objects, 'preferences': preferences, 'colours': colours, 'tls': encrypted,
-           'interfaces': interfaces, 'logs': logs}
+           'interfaces': interfaces, 'logs': logs, 'lag': lag, 'finding': finding}
 
 
 def main():

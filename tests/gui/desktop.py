@@ -2,6 +2,7 @@
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+import csv
 import os
 import re
 import shutil
@@ -15,7 +16,9 @@ import kafkatest
 
 PROGRAMS = {'wireshark': 'wireshark', 'Xvfb': 'xvfb', 'openbox': 'openbox', 'xdotool': 'xdotool',
             'import': 'imagemagick', 'tesseract': 'tesseract-ocr'}
-SIZE = (1400, 880)
+SIZE = (1600, 880)
+FILTER_BAR = (78, 32)                   # its top and its height
+MAGNIFICATION = 3                       # for OCR
 PATIENCE = 60                           # seconds for a window to open
 NOBODY = 65534
 LOG = os.path.join(os.environ.get('KAFKASHARK_BUILD') or os.path.join(kafkatest.ROOT, 'build'), 'log', 'kafkashark-log')
@@ -123,13 +126,30 @@ class Desktop:
             return before == last[0]
         wait_until(is_still, 'a screen on which nothing moves')
 
+    def recognize(self, window, part, *options):
+        """The output of tesseract for a part of a window."""
+        large = subprocess.run(['convert', 'png:-', '-crop', part, '-colorspace', 'Gray', '-resize',
+                                '%d%%' % (100 * MAGNIFICATION), 'pgm:-'],
+                               input=self.picture(window), stdout=subprocess.PIPE, check=True).stdout
+        return subprocess.run(['tesseract', '-', '-', '--psm', '6', *options], input=large, stdout=subprocess.PIPE,
+                              stderr=subprocess.DEVNULL, env=dict(os.environ, OMP_THREAD_LIMIT='1'),
+                              check=True).stdout.decode('utf-8', 'replace')
+
     def text(self, window='root', part='100%x100%+0+0'):
         """What can be read in a window: letters and digits alone, since the others are misread too often."""
-        large = subprocess.run(['convert', 'png:-', '-crop', part, '-colorspace', 'Gray', '-resize', '300%', 'png:-'],
-                               input=self.picture(window), stdout=subprocess.PIPE, check=True).stdout
-        read = subprocess.run(['tesseract', '-', '-', '--psm', '6'], input=large, stdout=subprocess.PIPE,
-                              stderr=subprocess.DEVNULL, check=True).stdout
-        return plain(read.decode('utf-8', 'replace'))
+        return plain(self.recognize(window, part))
+
+    def click(self, label):
+        """Clicks a filter button."""
+        top, height = FILTER_BAR
+
+        def positions():
+            table = self.recognize('root', '%dx%d+0+%d' % (SIZE[0], height, top), 'tsv').splitlines()
+            words = csv.DictReader(table, delimiter='\t', quoting=csv.QUOTE_NONE)
+            return [int(word['left']) + int(word['width']) // 2 for word in words if plain(word['text']) == plain(label)]
+        x = wait_until(positions, 'a button "%s"' % label)[0] // MAGNIFICATION
+        self.xdotool('mousemove', x, top + height // 2, 'click', 1, 'mousemove', 0, 0)      # away from the tooltip
+        self.settle()
 
 
 def plain(text):
