@@ -96,7 +96,7 @@ def main():
     examples = re.findall(r'^ +(tshark -.*FILE.*)$', manual, re.M)
     report.check(examples, 'kafkashark.7 has no examples')
     for command in examples:
-        report.check(re.search('^%s( +#.*)?$' % re.escape(command), documents, re.M), 'docs/ lacks: %s' % command)
+        report.check(re.search('^ *%s( +#.*)?$' % re.escape(command), documents, re.M), 'docs/ lacks: %s' % command)
 
     # The options of the other programs
     for program, command in (('kafkashark-log', sys.argv[2]),
