@@ -24,17 +24,21 @@ typedef struct {
 } segment;
 
 typedef struct {
+    char *address;      /* of the sender, like the port */
+    uint16_t port;
     GArray *head;       /* frame numbers up to the first finished exchange; NULL: none is finished, or after a SYN */
     GArray *tail;       /* segments after the last finished exchange */
     uint32_t finishing; /* the frame of the last paired message, if its exchange is incomplete */
+    uint64_t repeated;  /* duplicate bytes before the current segment */
     unsigned messages;
     bool has_packets;
     bool has_fin;
 } direction;
 
 typedef struct {
-    kafka_cut identity;
-    direction directions[2]; /* to the client, to the server */
+    direction directions[2]; /* by kafka_direction_index() */
+    unsigned to_server;      /* index of that direction; a guess until the first message */
+    uint32_t stream;
     uint32_t awaited;        /* the frame of the last request, as long as it waits for its response */
     bool has_syn;
     bool is_reset;
@@ -54,23 +58,20 @@ free_connection(void *data)
     for (unsigned i = 0; i < G_N_ELEMENTS(c->directions); i++) {
         g_clear_pointer(&c->directions[i].head, g_array_unref);
         g_array_unref(c->directions[i].tail);
+        wmem_free(NULL, c->directions[i].address);
     }
-    wmem_free(NULL, (char *)c->identity.client);
-    wmem_free(NULL, (char *)c->identity.server);
     g_free(c);
 }
 
 static connection *
-new_connection(packet_info *pinfo, const tcp_info_t *tcp, bool to_server)
+new_connection(packet_info *pinfo, const tcp_info_t *tcp, unsigned index)
 {
     const struct tcp_analysis *analysis = get_tcp_conversation_data(NULL, pinfo);
     connection *c = g_new0(connection, 1);
 
-    c->identity = (kafka_cut){ .stream = tcp->th_stream,
-                               .client = address_to_str(NULL, to_server ? &tcp->ip_src : &tcp->ip_dst),
-                               .server = address_to_str(NULL, to_server ? &tcp->ip_dst : &tcp->ip_src),
-                               .client_port = to_server ? tcp->th_sport : tcp->th_dport,
-                               .server_port = to_server ? tcp->th_dport : tcp->th_sport };
+    c->stream = tcp->th_stream;
+    c->directions[index] = (direction){ .address = address_to_str(NULL, &tcp->ip_src), .port = tcp->th_sport };
+    c->directions[!index] = (direction){ .address = address_to_str(NULL, &tcp->ip_dst), .port = tcp->th_dport };
     c->has_syn = analysis && analysis->server_port != 0;
     for (unsigned i = 0; i < G_N_ELEMENTS(c->directions); i++)
         c->directions[i].tail = g_array_new(FALSE, FALSE, sizeof(segment));
@@ -128,7 +129,8 @@ kafka_cuts_add_message(kafka_cuts *cuts, const kafka_message_summary *message)
     if (!c)
         return;
 
-    direction *own = &c->directions[message->is_request], *peer = &c->directions[!message->is_request];
+    unsigned index = message->is_request ? c->to_server : !c->to_server;
+    direction *own = &c->directions[index], *peer = &c->directions[!index];
     if (message->is_legacy || (++own->messages > ONE_WAY_MESSAGES && !peer->has_packets)) {
         add_paired(c, own, frame, is_incomplete);
     } else if (!exchange || exchange->request_frame == 0) {
@@ -159,14 +161,15 @@ add_segment(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
     if (!conversation || !tcp->th_have_seglen)
         return TAP_PACKET_DONT_REDRAW;
 
-    bool to_server = kafka_to_server(conversation, pinfo);
+    unsigned index = kafka_direction_index(pinfo);
     connection *c = (connection *)g_hash_table_lookup(cuts->connections, conversation);
     if (!c) {
-        c = new_connection(pinfo, tcp, to_server);
+        c = new_connection(pinfo, tcp, index);
         g_hash_table_insert(cuts->connections, conversation, c);
     }
 
-    direction *d = &c->directions[to_server];
+    direction *d = &c->directions[index];
+    c->to_server = kafka_to_server(conversation, pinfo) ? index : !index;
     d->has_packets = true;
     d->has_fin |= (tcp->th_flags & TH_FIN) != 0;
     c->is_reset |= (tcp->th_flags & TH_RST) != 0;
@@ -174,7 +177,13 @@ add_segment(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
     if (c->is_tls || (tcp->th_seglen == 0 && !(tcp->th_flags & (TH_FIN | TH_RST))))
         return TAP_PACKET_DONT_REDRAW;
 
-    segment added = { pinfo->num, 0, conversation->held_since[kafka_direction_index(pinfo)] == 0 };
+    /* Without their originals, the copies of a finished exchange would look like another one. */
+    uint64_t repeated = conversation->faults[index].duplicated.bytes - d->repeated;
+    d->repeated += repeated;
+    if (repeated > 0 && repeated >= tcp->th_seglen)
+        return TAP_PACKET_DONT_REDRAW;
+
+    segment added = { pinfo->num, 0, conversation->held_since[index] == 0 };
     g_array_append_val(d->tail, added);
     if (d->tail->len > MAX_SEGMENTS)
         finish(c, d, g_array_index(d->tail, segment, MAX_SEGMENTS / 2).frame);
@@ -203,11 +212,11 @@ kafka_begin_cuts(void)
 static void
 report_frames(const connection *c, const GArray *frames, bool is_at_end, void (*report)(const kafka_cut *cut))
 {
-    kafka_cut cut = c->identity;
+    const direction *client = &c->directions[c->to_server], *server = &c->directions[!c->to_server];
+    kafka_cut cut = { .stream = c->stream, .client = client->address, .server = server->address,
+                      .client_port = client->port, .server_port = server->port, .is_at_end = is_at_end,
+                      .frames = (const uint32_t *)(const void *)frames->data, .count = frames->len };
 
-    cut.is_at_end = is_at_end;
-    cut.frames = (const uint32_t *)(const void *)frames->data;
-    cut.count = frames->len;
     if (cut.count > 0 && !c->is_tls)
         report(&cut);
 }
@@ -215,7 +224,7 @@ report_frames(const connection *c, const GArray *frames, bool is_at_end, void (*
 static int
 compare_streams(const void *a, const void *b)
 {
-    uint32_t one = ((const connection *)a)->identity.stream, other = ((const connection *)b)->identity.stream;
+    uint32_t one = ((const connection *)a)->stream, other = ((const connection *)b)->stream;
 
     return (one > other) - (one < other);
 }

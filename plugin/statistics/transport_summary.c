@@ -117,7 +117,7 @@ start(const char *argument _U_, void *data _U_)
     if (register_tap_listener("tcp", l, NULL, TL_REQUIRES_NOTHING, NULL, add_segment, NULL, NULL) ||
         register_tap_listener("kafka", l, NULL, TL_REQUIRES_NOTHING, NULL, add_message, print_summary, NULL))
         ws_assert_not_reached();
-    return KAFKA_STATISTIC_BEGINS;
+    return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): empty before Wireshark 4.6 */
 }
 
 void
