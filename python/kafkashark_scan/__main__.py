@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 import argparse
+import importlib
 import os
 import re
 import sys
@@ -14,6 +15,7 @@ Run it again to resume an interrupted scan or to add captures. Files that were a
 AFTER = """Arguments after -- are decoding options for tshark, such as: -- -d tcp.port==19092,kafka
 
 exit status: 0 on success, 1 if the scan failed, 2 for invalid options, 3 if some captures could not be read"""
+INSTALL = 'see `man kafkashark-scan` or docs/scan.md to install the Python dependencies and the dask and s3 extras'
 UNITS = {'': 1, 'K': 10**3, 'M': 10**6, 'G': 10**9, 'T': 10**12}
 
 
@@ -30,6 +32,28 @@ def name(text):
     return text
 
 
+def add_common_options(parser: argparse.ArgumentParser) -> None:
+    """Add the options that kafkashark-report has, too."""
+    parser.add_argument('-j', '--workers', type=int, default=os.cpu_count(), metavar='N',
+                        help='number of captures to read in parallel (default: %(default)s)')
+    parser.add_argument('--memory', type=size, metavar='SIZE',
+                        default=os.sysconf('SC_PAGE_SIZE') * os.sysconf('SC_PHYS_PAGES') * 3 // 4,
+                        help='total memory limit per machine, such as 8G (default: 75%% of RAM)')
+    parser.add_argument('-q', '--quiet', action='store_true', help='print only warnings and errors')
+    parser.add_argument('--version', action='version', version='%(prog)s ' + __version__)
+
+
+def parse(parser: argparse.ArgumentParser) -> argparse.Namespace:
+    """Parse the command line. The words after -- become `options`."""
+    words = sys.argv[1:]
+    at = words.index('--') if '--' in words else len(words)
+    chosen = parser.parse_args(words[:at])
+    if chosen.workers < 1:
+        parser.error('--workers must be at least 1')
+    chosen.options = words[at + 1:]
+    return chosen
+
+
 def arguments():
     parser = argparse.ArgumentParser(prog='kafkashark-scan', description=DESCRIPTION, epilog=AFTER,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
@@ -37,43 +61,35 @@ def arguments():
                         help='a file, folder, glob or s3:// URL')
     parser.add_argument('-o', '--output', required=True, type=name, metavar='FOLDER',
                         help='the dataset folder to create or update')
-    parser.add_argument('-j', '--workers', type=int, default=os.cpu_count(), metavar='N',
-                        help='number of captures to read in parallel (default: %(default)s)')
-    parser.add_argument('--memory', type=size, metavar='SIZE',
-                        default=os.sysconf('SC_PAGE_SIZE') * os.sysconf('SC_PHYS_PAGES') * 3 // 4,
-                        help='total memory limit for tshark per machine, such as 8G (default: 75%% of RAM)')
+    add_common_options(parser)
     parser.add_argument('--scheduler', metavar='ADDRESS',
                         help='run on a Dask cluster, such as tcp://host:8786')
     parser.add_argument('--watch', type=name, metavar='FOLDER',
                         help='scan the files of a ring buffer as they are closed, until interrupted')
-    parser.add_argument('-q', '--quiet', action='store_true', help='do not show a progress bar')
-    parser.add_argument('--version', action='version', version='%(prog)s ' + __version__)
-    words = sys.argv[1:]
-    at = words.index('--') if '--' in words else len(words)
-    chosen = parser.parse_args(words[:at])
+    chosen = parse(parser)
     if bool(chosen.captures) == bool(chosen.watch):
         parser.error('name captures, or a folder to --watch')
     if chosen.watch and '://' in chosen.watch:
         parser.error('--watch needs a local folder')
-    if chosen.workers < 1:
-        parser.error('--workers must be at least 1')
-    chosen.options = words[at + 1:]
     return chosen
 
 
-def main():
-    chosen, code = arguments(), 1
+def execute(program: str, module: str, chosen: argparse.Namespace, interrupted: str) -> None:
+    """Call run() of a module and exit. The import is late, so that --help works without the dependencies."""
+    code = 1
     try:
-        from . import scan                  # needs more than Python itself, unlike --help
-        code = scan.run(chosen)
+        code = importlib.import_module(module).run(chosen)
     except ImportError as missing:
-        print('kafkashark-scan: %s; docs/scripts.md and `man kafkashark-scan` tell how to install what it needs' %
-              missing, file=sys.stderr)
+        print('%s: %s; %s' % (program, missing, INSTALL), file=sys.stderr)
     except KeyboardInterrupt:
-        print('kafkashark-scan: interrupted; run it again to go on', file=sys.stderr)
+        print('%s: %s' % (program, interrupted), file=sys.stderr)
     sys.stdout.flush()
     sys.stderr.flush()
     os._exit(code)                          # threads of Arrow may still run, and abort a Python that ends around them
+
+
+def main():
+    execute('kafkashark-scan', 'kafkashark_scan.scan', arguments(), 'interrupted; run it again to go on')
 
 
 if __name__ == '__main__':

@@ -2,18 +2,23 @@
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+import collections
 import contextlib
 import dataclasses
 import hashlib
 import os
 import re
+import zlib
 
 import fsspec
 
-COMPRESSED = re.compile(r'\.(gz|zst|lz4)$', re.I)
+from . import ring_names
+from .ring_names import COMPRESSED
+
 ENDING = re.compile(r'\.(pcap|pcapng|cap)\d*$', re.I)     # tcpdump -C appends numbers
-# dumpcap -b, editcap -c: NAME_00001_20261217165137.pcapng, or the number last
-RING = re.compile(r'(.*)_(?:(\d{5,})_\d{14}|\d{14}_(\d{5,}))(\.[^/]*)?$')
+# Other names that tcpdump -w is given: without an extension, or ending in a time. The content decides for these.
+OTHER_NAME = re.compile(r'[^.]+|[^.].*(\d|\.(dump|dmp|tcpdump))')
+MAGIC = {bytes.fromhex(magic) for magic in ('a1b2c3d4', 'd4c3b2a1', 'a1b23c4d', '4d3cb2a1', '0a0d0d0a')}
 OPEN = '_open'                          # a folder in each dataset: it has parts of captures
 
 
@@ -52,12 +57,14 @@ def reading():
 class Capture:
     """
     A capture file. `version` changes if the file does; of a local one, it is the time of that. `identity` is the
-    path without links, and before it was compressed: it is the same for what is the same capture.
+    path without links, and before it was compressed: it is the same for what is the same capture. `ring` is the
+    name pattern of its ring buffer, or None: see with_rings().
     """
     path: str
     size: int
     version: str
     identity: str = dataclasses.field(compare=False)
+    ring: str | None = dataclasses.field(default=None, compare=False)
 
     @property
     def key(self):
@@ -71,16 +78,9 @@ class Capture:
         return not re.search('[\ud800-\udfff]', self.path)
 
     @property
-    def ring(self):
-        """What the files of a ring buffer have in common; None if it is a file by itself."""
-        match = RING.match(COMPRESSED.sub('', self.path))
-        return match and match[1] + (match[4] or '')
-
-    @property
     def number(self):
         """Its number in the ring buffer. They begin anew at some time, and the time in the name is the local one."""
-        match = RING.match(self.path)
-        return int(match[2] or match[3]) if match else 0
+        return ring_names.number(self.path)
 
 
 def locate(url):
@@ -100,7 +100,55 @@ def at(filesystem, path):
     changed = info.get('mtime') or info.get('ETag') or info.get('LastModified') or ''
     url = filesystem.unstrip_protocol(path).removeprefix('file://')
     identity = COMPRESSED.sub('', os.path.realpath(url) if is_local(filesystem) else url)
-    return Capture(url, info['size'], str(changed), identity)
+    return Capture(url, info['size'], str(changed), identity,
+                   ring_names.pattern(url) if ring_names.is_rotated(url) else None)
+
+
+def unchanged(origin: dict) -> Capture | None:
+    """Return the capture that a Parquet file was made from, unless it has changed or is gone."""
+    try:
+        capture = at(*locate(origin['path']))
+    except OSError:
+        return None
+    return capture if (capture.size, capture.version) == (origin['size'], origin['version']) else None
+
+
+def in_ring(capture: Capture) -> Capture:
+    return dataclasses.replace(capture, ring=ring_names.pattern(capture.path))
+
+
+def with_rings(found: list[Capture], origins: list[dict]) -> list[Capture]:
+    """
+    Mark the captures that share their name pattern with another, such as the first file of tcpdump -C. If such a file
+    was scanned on its own before, it is added, to be scanned again.
+    """
+    paths = {ring_names.uncompressed(one.path) for one in found}
+    earlier = {ring_names.uncompressed(one['path']): one for one in origins if 'size' in one}
+    counts = collections.Counter(map(ring_names.pattern, paths | earlier.keys()))
+    rings = {one.get('ring') for one in origins} | {pattern for pattern, count in counts.items() if count > 1}
+    rings &= set(map(ring_names.pattern, paths))
+    added = [unchanged(one) for path, one in earlier.items()
+             if path not in paths and not was_in_ring(one) and ring_names.pattern(path) in rings]
+    return [in_ring(one) if ring_names.pattern(one.path) in rings else one for one in found + added if one]
+
+
+def was_in_ring(origin: dict) -> bool:
+    """Return whether a capture was scanned as part of a ring buffer. Format 1 knew only those of dumpcap."""
+    return bool(origin.get('ring')) or ring_names.is_dumpcap(origin['path'])
+
+
+def is_capture(filesystem: fsspec.AbstractFileSystem, path: str) -> bool:
+    """Return whether a file that was found in a folder is a capture."""
+    name = ring_names.uncompressed(os.path.basename(path))
+    if ENDING.search(name):
+        return True
+    if not (is_local(filesystem) and OTHER_NAME.fullmatch(name) and os.path.isfile(path)):
+        return False
+    try:
+        with filesystem.open(path, 'rb', compression='gzip' if path.endswith('.gz') else None) as file:
+            return file.read(4) in MAGIC
+    except (OSError, EOFError, zlib.error):
+        return False
 
 
 def in_folder(filesystem, path):
@@ -111,7 +159,7 @@ def in_folder(filesystem, path):
                  os.walk(path, onerror=lambda error: closed.append(error.filename)) for name in names]
     else:
         found = filesystem.find(path)
-    return [one for one in found if ENDING.search(COMPRESSED.sub('', one))] + closed
+    return [one for one in found if is_capture(filesystem, one)] + closed
 
 
 def named_by(argument):
@@ -130,7 +178,7 @@ def named_by(argument):
             paths = [one for one in filesystem.glob(path) if filesystem.isfile(one)]
     found = []
     for one in paths:
-        if one.endswith('.parquet') or one.split('/')[-2] == OPEN:
+        if one.endswith('.parquet') or one.split('/')[-2:-1] == [OPEN]:
             continue                                        # a dataset is among the captures
         with contextlib.suppress(FileNotFoundError):        # a link to nothing, or a ring buffer went on
             found.append(at(filesystem, one))

@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 import contextlib
+import hashlib
 import json
 import posixpath
 import re
@@ -13,12 +14,19 @@ import pyarrow.parquet
 from . import rows
 from .captures import OPEN, Fatal, locate, visible
 
+FORMAT = 2                              # raise it when columns are added: see upgrade.py
+FINDINGS = '_findings'                  # a folder with the second table
 SOURCE = b'kafkashark-scan'             # the key of what a file's metadata says of its origin
 OURS = re.compile(r'.+-[0-9a-f]{12}\.parquet')       # Capture.key, or a ring buffer's
 MADE = re.compile(r'.+-[0-9a-f]{12}\.(parquet|pcapng)')        # the same, and the frames that are kept in OPEN
 TEMPORARY = '_writing-'                 # what the name of a file that is not whole begins with
 REPEATED = [field.name for field in rows.SCHEMA if field.type in (rows.TEXT, rows.TEXTS)]   # columns with few values
 ASCENDING = ['request_time', 'response_time', 'request_frame', 'response_frame', 'correlation_id']   # nearly so
+
+
+def files_of(key: str) -> list[str]:
+    """Return the files that are made from a capture. The last one marks it as scanned."""
+    return [f'{OPEN}/{key}.pcapng', f'{OPEN}/{key}.parquet', f'{FINDINGS}/{key}.parquet', f'{key}.parquet']
 
 
 class Dataset:
@@ -56,9 +64,13 @@ class Dataset:
         with self.create(name) as file, pyarrow.parquet.ParquetWriter(
                 file, rows.SCHEMA, compression='zstd', use_dictionary=REPEATED,
                 column_encoding=dict.fromkeys(ASCENDING, 'DELTA_BINARY_PACKED')) as writer:
+            counts = {'rows': 0, 'incomplete': 0, 'unpaired': 0}
             for table in tables:
                 writer.write_table(table)
-            writer.add_key_value_metadata({SOURCE: json.dumps(origin())})
+                counts['rows'] += len(table)
+                counts['incomplete'] += len(table) - table['incomplete'].null_count
+                counts['unpaired'] += len(table['unpaired'].filter(rows.is_unpaired(table)))
+            writer.add_key_value_metadata({SOURCE: json.dumps({**origin(), **counts, 'format': FORMAT})})
 
     def origin(self, name):
         """What the metadata of a Parquet file says; None if there is no such file, or another's."""
@@ -68,6 +80,10 @@ class Dataset:
         except (FileNotFoundError, NotADirectoryError, pyarrow.ArrowInvalid):
             return None
         return json.loads(text) if text else None
+
+    def origins(self) -> dict[str, dict]:
+        """Return the metadata of each file of exchanges. Only those made from a single capture have a `size`."""
+        return {name: origin for name in self.names() if (origin := self.origin(name))}
 
     def tables(self, name):
         """The rows of a Parquet file, in parts."""
@@ -101,12 +117,19 @@ class Dataset:
 
     def forget(self, key):
         """Removes all that was made of a capture."""
-        for name in '%s.parquet' % key, '%s/%s.parquet' % (OPEN, key), '%s/%s.pcapng' % (OPEN, key):
+        for name in files_of(key):
             self.remove(name)
+
+    def archive(self, key: str, version: str) -> None:
+        """Move the results of a capture to another key, because a ring buffer has reused its name."""
+        archived = '%s-%s' % (key, hashlib.sha256(version.encode()).hexdigest()[:12])
+        for old, new in zip(files_of(key), files_of(archived)):
+            if self.filesystem.exists(self.name(old)):
+                self.filesystem.mv(self.name(old), self.name(new))
 
     def sweep(self):
         """Removes what workers have left that were killed. To be called while none is running."""
-        for folder in '', OPEN:
+        for folder in '', OPEN, FINDINGS:
             for name in self.listed(folder):
                 if name.startswith(TEMPORARY):
                     self.filesystem.rm_file(self.name(posixpath.join(folder, name)))

@@ -1,124 +1,145 @@
-"""Joins what the files of a ring buffer have cut: requests whose response is in a later file, and messages that begin
-in one file and end in the next.
+"""Maintains the rows that belong to no single file of a ring buffer.
 
-A task keeps the frames of such messages, and the rows that lack a half: see task.py. Here, the frames of all files
-become one capture, which tshark reads again.
+A task holds back the frames and the partial rows at the start and end of its file (task.py). They are joined once
+(joining.py), and the rows go to one Parquet file for each ring. Then the frames are deleted, except for those of
+exchanges that a later file may finish. The metadata of the Parquet file lists the joined files and their remaining
+frames, so writing it commits the whole step.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
 import collections
 import hashlib
 import os
+import shutil
 import tempfile
 
-from . import ports, rows, topics, tshark
+import pyarrow
+import pyarrow.compute as compute
+
+from . import frames, merging, parts, ring_names, rows, topics
 from .captures import OPEN
+from .dissection import Json
+from .joining import Excerpt, Joiner
+from .output import MADE, Dataset
+from .parts import Part, Row
 
-JOINED = 'joined-'                      # what the name of a ring buffer's own Parquet file begins with
-
-
-class Kept:
-    """What was kept of a file."""
-
-    def __init__(self, dataset, name):
-        self.dataset = dataset
-        self.name = '%s/%s' % (OPEN, name.removesuffix('.parquet'))
-        self.origin = dataset.origin(self.name + '.parquet')
-        self.path, self.ranges = self.origin['path'], self.origin['ranges']
-
-    def rows(self):
-        return (row for table in self.dataset.tables(self.name + '.parquet') for row in rows.to_dictionaries(table))
-
-    def copy(self, path):
-        """Writes the frames to a local file."""
-        self.dataset.filesystem.get_file(self.dataset.name(self.name + '.pcapng'), path)
+JOINED = 'joined-'  # the prefix of a ring buffer's own Parquet file
+BATCH_BYTES = 256 << 20  # of frames for one run of tshark; limits temporary files
+NEIGHBORS = 20  # files on each side that are joined again with a file that has changed or arrives out of order
 
 
-def halves(row, file=None):
-    """What tells a request and a response from others, as far as they are there. `file` is that of both if given."""
-    return [(file or row['%s_file' % side], row['%s_frame' % side], row['correlation_id'])
-            for side in ('request', 'response') if row['%s_frame' % side]]
+def carry_file(part_id: str, ranges: frames.Ranges) -> str:
+    return f'{OPEN}/unfinished-{parts.digest(part_id, ranges)}.pcapng'
 
 
-def endpoints(row):
-    """The connection, whoever is the client: where requests are missing, that is a guess."""
-    return frozenset([(row['client'], row['client_port']), (row['server'], row['server_port'])])
+class Ring:
+    """The files with one name pattern."""
 
+    def __init__(self, dataset: Dataset, pattern: str, members: list[Part]) -> None:
+        self.dataset, self.pattern, self.members = dataset, pattern, members
+        self.name = f'{JOINED}{hashlib.sha256(pattern.encode()).hexdigest()[:12]}.parquet'
+        origin = dataset.origin(self.name) or {}
+        # Format 1 has neither key. It kept all frames, so its rows are joined again.
+        self.joined: dict[str, Json] = origin.get('parts', {})
+        self.carried = {part.id: origin['carried'][part.id] for part in members if part.id in origin.get('carried', {})}
+        self.state = {part.id: {'path': part.path, 'content': part.content} for part in members}
+        self.pending = {part for part in members if self.joined.get(part.id, {}).get('content') != part.content}
+        self.by_path = collections.defaultdict(list)
+        for part in members:
+            self.by_path[ring_names.uncompressed(part.path)].append(part)
+        self.table = rows.SCHEMA.empty_table()
 
-class Known:
-    """What is known of the rows in each file by itself."""
+    def part_of(self, row: Row, side: str) -> Part | None:
+        """Return the file of a stored row's request or response, or None if it was removed or replaced."""
+        known = [part for part in self.by_path[ring_names.uncompressed(row[f'{side}_file'])] if part.id in self.joined]
+        later = [part for part in known if row[f'{side}_time'] <= part.end]
+        return min(later, key=lambda part: part.end, default=None)
 
-    def __init__(self, kept):
-        self.whole = set()              # halves of rows that have both
-        self.lacking = {}               # half -> row without the other
-        self.cuts = collections.defaultdict(list)       # file and connection -> (first frame, last frame, stream)
-        for file, row in ((one.path, row) for one in kept for row in one.rows()):
-            if row['unpaired'] == rows.CUT:
-                self.cuts[file, endpoints(row)].append((row['request_frame'], row['response_frame'], row['stream']))
-            elif row['unpaired'] in rows.LACKING:
-                self.lacking[halves(row)[0]] = row
+    def take_rows(self, paths: set[str], since: int = 0) -> list[Row]:
+        """Remove the rows of some files from the table, and return them."""
+        wanted = pyarrow.array(paths, rows.TEXT)
+        taken = compute.or_(*(compute.is_in(self.table[name], wanted) for name in ('request_file', 'response_file')))
+        time = compute.coalesce(self.table['response_time'], self.table['request_time'])
+        taken = compute.and_(taken, compute.greater_equal(time.cast(pyarrow.int64()), since))
+        found, self.table = self.table.filter(taken), self.table.filter(compute.invert(taken))
+        return rows.to_dictionaries(found)
+
+    def add_rows(self, found: list[Row]) -> None:
+        self.table = pyarrow.concat_tables([self.table, rows.from_dictionaries(found)])
+
+    def revise_rows(self) -> None:
+        """Follow files that were compressed, and drop the rows of files that were removed or replaced."""
+        valid = []
+        for row in self.take_rows({old['path'] for key, old in self.joined.items() if self.state.get(key) != old}):
+            found = {side: part for side in merging.sides(row) if (part := self.part_of(row, side))}
+            if len(found) == len(merging.sides(row)):
+                valid.append(row | {f'{side}_file': part.path for side, part in found.items()})
             else:
-                self.whole.update(halves(row, file))
+                self.pending.update(found.values())
+        self.add_rows(valid)
 
-    def stream(self, row):
-        """The number of the TCP stream in the row's file; None if no message of the connection is cut there."""
-        side = 'request' if row['request_frame'] else 'response'
-        return next((stream for first, last, stream in self.cuts.get((row['%s_file' % side], endpoints(row)), [])
-                     if first <= row['%s_frame' % side] <= last), None)
+    def files_to_join(self, sequence: list[Part]) -> list[Part]:
+        """Return the pending files, with their neighbors unless they simply continue the sequence."""
+        last = max((index for index, part in enumerate(sequence) if part.id in self.joined), default=-1)
+        if not self.joined.keys() <= self.state.keys():
+            last += 1  # the next file may replace one that was already joined
+        chosen = set()
+        for index, part in enumerate(sequence):
+            if part in self.pending:
+                reach = NEIGHBORS if index <= last else 0
+                chosen.update(sequence[max(index - reach, 0) : index + reach + 1])
+        return [part for part in sequence if part in chosen]
 
+    def join(self, joiner: Joiner, chosen: list[Part]) -> None:
+        for part in joiner.sequence:
+            ranges = self.carried.pop(part.id, None)
+            if ranges and self.dataset.filesystem.exists(stored := self.dataset.name(carry_file(part.id, ranges))):
+                joiner.excerpts[part] = Excerpt(joiner.new_file(), ranges)
+                self.dataset.filesystem.get_file(stored, joiner.excerpts[part].file)
+        for part in chosen:
+            joiner.add(part)
+            if joiner.added_bytes >= BATCH_BYTES or part is chosen[-1]:
+                involved = joiner.involved()
+                earlier = self.take_rows({one.path for one in involved}, min(one.begin for one in involved))
+                self.add_rows(joiner.join(earlier))
+        for part, excerpt in joiner.excerpts.items():
+            self.carried[part.id] = excerpt.ranges
+            with open(excerpt.file, 'rb') as source, self.dataset.create(carry_file(part.id, excerpt.ranges)) as target:
+                shutil.copyfileobj(source, target)
 
-def read_again(kept, job):
-    """The rows of all that was kept, with files and frames as they were."""
-    places = [(one.path, frame) for one in kept for first, last in one.ranges for frame in range(first, last + 1)]
-    with tempfile.TemporaryDirectory() as folder:
-        os.chmod(folder, 0o755)
-        parts = [os.path.join(folder, '%d.pcapng' % number) for number in range(len(kept))]
-        for one, part in zip(kept, parts):
-            one.copy(part)
-        whole = os.path.join(folder, 'whole.pcapng')
-        tshark.append(parts, whole)
-        for table in tshark.exchanges(whole, job):
-            for row in rows.to_dictionaries(rows.add_files(table, '')):
-                for side in 'request', 'response':
-                    if row['%s_frame' % side]:
-                        row['%s_file' % side], row['%s_frame' % side] = places[row['%s_frame' % side] - 1]
-                yield row
-
-
-def join(kept, again):
-    """The rows of what the files have cut, and of what lacks its other half for good."""
-    known, found = Known(kept), []
-    for row in again:
-        stream = known.stream(row)
-        if stream is None or not known.whole.isdisjoint(halves(row)):
-            continue                    # a file has it by itself
-        for half in halves(row):
-            known.lacking.pop(half, None)
-        found.append(dict(row, stream=stream))
-    # What looked like a message in a file by itself may be none: TCP has sent it again, or it is of Kafka 0.7.
-    return found + [row for row in known.lacking.values() if known.stream(row) is None]
-
-
-def join_all(dataset, job):
-    """Writes what belongs to no single file: a Parquet file for each ring buffer, if one of its files is new."""
-    rings = collections.defaultdict(list)
-    for name in dataset.names(OPEN):
-        one = Kept(dataset, name)
-        rings[one.origin['ring']].append(one)
-    names = set()
-    for ring, kept in rings.items():
-        kept.sort(key=lambda one: one.origin['place'])
-        name = '%s%s.parquet' % (JOINED, hashlib.sha256(ring.encode()).hexdigest()[:12])
-        names.add(name)
-        files = [[one.path, one.origin['version']] for one in kept]
-        options = ports.options(job, ring)
-        made_of = {'path': ring, 'options': options, 'keys': job['keys'], 'files': files}
-        if made_of.items() <= (dataset.origin(name) or {}).items():
-            continue
-        table = rows.from_dictionaries(join(kept, read_again(kept, dict(job, options=options))))
+    def update(self, job: Json) -> None:
+        if self.state == self.joined:
+            return
+        if self.joined:
+            self.table = pyarrow.concat_tables([self.table, *self.dataset.tables(self.name)])
+            self.revise_rows()
+        for sequence in parts.sequences(self.members):
+            if chosen := self.files_to_join(sequence):
+                with tempfile.TemporaryDirectory() as folder:
+                    os.chmod(folder, 0o755)
+                    self.join(Joiner(sequence, job, folder), chosen)
         known = topics.Topics()
-        table = known.learn(table)
-        dataset.write(name, [table], lambda: {**made_of, **known.described()})
-    for name in set(dataset.names()) - names:
-        if name.startswith(JOINED) and 'files' in (dataset.origin(name) or {}):     # a capture may be named so, too
-            dataset.remove(name)
+        table = known.learn(self.table)
+        origin = {'path': self.pattern, 'parts': self.state, 'carried': self.carried, **known.described()}
+        self.dataset.write(self.name, [table], origin.copy)
+
+
+def join_all(dataset: Dataset, job: Json) -> None:
+    """Join the new files of all ring buffers, and delete the frames that are no longer needed."""
+    origins = dataset.origins()
+    members = collections.defaultdict(list)
+    for name in dataset.names(OPEN):
+        # An interrupted task may have written only one of the two files.
+        if name in origins and origins[name]['version'] == (dataset.origin(f'{OPEN}/{name}') or {}).get('version'):
+            part = Part(dataset, name, origins[name])
+            members[part.ring].append(part)
+    needed = set()
+    for pattern, found in members.items():
+        ring = Ring(dataset, pattern, found)
+        ring.update(job)
+        needed |= {ring.name, *(carry_file(*item) for item in ring.carried.items())}
+    joined = {name for name, origin in origins.items() if 'size' not in origin}
+    kept = {f'{OPEN}/{name}' for name in dataset.listed(OPEN) if MADE.fullmatch(name) and name.endswith('.pcapng')}
+    for name in (joined | kept) - needed:
+        dataset.remove(name)

@@ -2,6 +2,7 @@
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+import json
 import re
 
 import pyarrow
@@ -13,6 +14,7 @@ pyarrow.set_memory_pool(pyarrow.system_memory_pool())       # the others give me
 TIME = pyarrow.timestamp('ns', 'UTC')
 TEXT = pyarrow.string()
 TEXTS = pyarrow.list_(TEXT)
+NUMBERS = pyarrow.list_(pyarrow.int64())
 
 # The columns of the dataset. The files are not from tshark.
 SCHEMA = pyarrow.schema([
@@ -25,7 +27,13 @@ SCHEMA = pyarrow.schema([
     ('records', pyarrow.int64()), ('throttle_ms', pyarrow.int32()),
     ('request_bytes', pyarrow.int32()), ('response_bytes', pyarrow.int32()),
     ('request_frame', pyarrow.int64()), ('response_frame', pyarrow.int64()), ('unpaired', TEXT),
-    ('request_file', TEXT), ('response_file', TEXT)])
+    ('request_file', TEXT), ('response_file', TEXT),
+    # Since format 2
+    ('send_ms', pyarrow.float64()), ('queue_ms', pyarrow.float64()), ('broker_ms', pyarrow.float64()),
+    ('receive_ms', pyarrow.float64()), ('client_software', TEXT),
+    ('topic_records', NUMBERS), ('topic_bytes', NUMBERS), ('topic_lag', NUMBERS), ('rebalance', pyarrow.int64()),
+    ('second_leg', pyarrow.bool_()), ('incomplete', TEXT)])
+PER_TOPIC = 'topic_records', 'topic_bytes', 'topic_lag'         # lists that are parallel to `topics`
 
 COLUMNS = [field for field in SCHEMA if not field.name.endswith('_file')]      # those that tshark writes
 
@@ -36,7 +44,8 @@ CUT = 'cut'
 
 BLOCK = 1 << 20                     # bytes that are parsed at a time
 GROUP = 30000                       # rows that are handled and written together
-ESCAPED = re.compile(r'\\(?:x([0-9a-f]{2})|e)')
+ESCAPED = re.compile(r'(?:\\x[0-9a-f]{2})+|\\e')
+JSON_LINE = re.compile(rb'^\{.*\n', re.M)
 
 
 def change(column, change_one):
@@ -45,15 +54,20 @@ def change(column, change_one):
     return pyarrow.array(map(change_one, values.dictionary.to_pylist()), TEXT).take(values.indices)
 
 
+def decode_escapes(match: re.Match[str]) -> str:
+    """Consecutive escapes are the bytes of UTF-8 text."""
+    return '' if match[0] == '\\e' else bytes.fromhex(match[0].replace('\\x', '')).decode('utf-8', 'replace')
+
+
 def unescape(column):
     """Replaces \\xNN, control characters, backslashes and commas, and \\e, an empty text."""
     if not compute.any(compute.match_substring(column, '\\')).as_py():
         return column
-    return change(column, lambda text: ESCAPED.sub(lambda match: match[1] and chr(int(match[1], 16)) or '', text))
+    return change(column, lambda text: ESCAPED.sub(decode_escapes, text))
 
 
 def convert(column, kind, is_escaped):
-    if kind not in (TEXT, TEXTS):
+    if kind not in (TEXT, TEXTS, NUMBERS):
         return column
     if column.null_count == len(column):
         return pyarrow.nulls(len(column), kind)
@@ -61,6 +75,8 @@ def convert(column, kind, is_escaped):
         return unescape(column) if is_escaped else column
     lists = compute.split_pattern(column, ',')
     parts = unescape(lists.flatten()) if is_escaped else lists.flatten()
+    if kind == NUMBERS:
+        parts = compute.if_else(compute.equal(parts, ''), pyarrow.scalar(None, TEXT), parts).cast(kind.value_type)
     return pyarrow.ListArray.from_arrays(lists.offsets, parts, mask=column.is_null())
 
 
@@ -71,16 +87,20 @@ def copy(octets):
     return pyarrow.BufferReader(stream.getvalue())
 
 
-def parse(stream):
+def parse(stream, objects=None):
     """What tshark writes to a binary stream, in small tables of texts and numbers, and whether a text has escapes."""
     names = stream.readline().decode().rstrip('\n').split('\t')
     options = (
         pyarrow.csv.ParseOptions(delimiter='\t', quote_char=False),
         pyarrow.csv.ConvertOptions(
-            column_types={field.name: TEXT if field.type == TEXTS else field.type for field in COLUMNS},
+            column_types={field.name: TEXT if field.type in (TEXTS, NUMBERS) else field.type for field in COLUMNS},
             null_values=[''], strings_can_be_null=True, include_columns=[field.name for field in COLUMNS]))
     while lines := stream.read(BLOCK):
         lines += stream.readline()
+        if objects is not None and (lines.startswith(b'{') or b'\n{' in lines):
+            objects += [json.loads(line.decode('utf-8', 'replace')) for line in JSON_LINE.findall(lines)]
+            if not (lines := JSON_LINE.sub(b'', lines)):
+                continue
         at_once = pyarrow.csv.ReadOptions(use_threads=False, column_names=names, block_size=len(lines))
         yield pyarrow.csv.read_csv(copy(lines), at_once, *options), b'\\' in lines
 
@@ -94,10 +114,13 @@ def take(parts):
                          pyarrow.schema(COLUMNS))
 
 
-def read(stream):
-    """The rows that tshark writes, in tables of GROUP rows or a little more. Without files: see add_files()."""
+def read(stream, objects=None):
+    """
+    The rows that tshark writes, in tables of GROUP rows or a little more. Without files: see add_files(). JSON lines
+    of other statistics are appended to the list `objects`.
+    """
     waiting = []
-    for part in parse(stream):
+    for part in parse(stream, objects):
         waiting.append(part)
         if sum(len(table) for table, _ in waiting) >= GROUP:
             yield take(waiting)
@@ -110,7 +133,22 @@ def add_files(table, path):
     for side in 'request', 'response':
         there = compute.is_valid(table['%s_frame' % side])
         table = table.append_column('%s_file' % side, compute.if_else(there, path, pyarrow.scalar(None, TEXT)))
-    return table.cast(SCHEMA)
+    return table.select(SCHEMA.names).cast(SCHEMA)
+
+
+def with_all_columns(table: pyarrow.Table) -> pyarrow.Table:
+    """Add the columns that a table in an older format lacks, as nulls."""
+    return pyarrow.table([table[field.name] if field.name in table.column_names else
+                          pyarrow.nulls(len(table), field.type) for field in SCHEMA], SCHEMA)
+
+
+def is_unpaired(table: pyarrow.Table) -> pyarrow.ChunkedArray:
+    return compute.is_in(table['unpaired'], pyarrow.array(LACKING))
+
+
+def is_partial(table: pyarrow.Table) -> pyarrow.ChunkedArray:
+    """Mark the rows that lack a message, or part of one."""
+    return compute.or_(is_unpaired(table), table['incomplete'].is_valid())
 
 
 def as_numbers(schema):

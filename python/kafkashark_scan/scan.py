@@ -8,7 +8,7 @@ import sys
 
 import tqdm
 
-from . import captures, engines, options, ports, rings, topics, watching
+from . import captures, engines, findings, options, ports, rings, summary, task, topics, upgrade, watching
 from .captures import Unusable
 from .output import Dataset
 
@@ -26,11 +26,12 @@ def left(found, dataset, job):
         ports.learn(job, capture.ring, origin.get('ports', []))
     return [capture for capture, origin in origins
             if (capture.path, capture.size, capture.version, job['keys'], ports.options(job, capture.ring)) !=
-            tuple(map(origin.get, ('path', 'size', 'version', 'keys', 'options')))]
+            tuple(map(origin.get, ('path', 'size', 'version', 'keys', 'options')))
+            or (capture.ring and not captures.was_in_ring(origin))]
 
 
 def run_tasks(found, dataset, runner, job, quiet):
-    """Scans captures. Returns those that failed; nothing is left of what they had before."""
+    """Scans captures. Returns those that failed; their old rows are removed, unless a ring reuses the name."""
     failed = []
     with tqdm.tqdm(total=sum(capture.size for capture in found), unit='B', unit_scale=True, disable=quiet or None,
                    desc='0/%d files' % len(found)) as progress, contextlib.closing(runner.run(found, job)) as results:
@@ -39,11 +40,14 @@ def run_tasks(found, dataset, runner, job, quiet):
                 raise Unusable(result['error'])
             progress.set_description('%d/%d files' % (number, len(found)), refresh=False)
             progress.update(capture.size)
+            for warning in result.get('warnings', []):
+                tqdm.tqdm.write('%s: warning: %s' % (capture.path, warning), file=sys.stderr)
             if 'error' in result:
                 failed.append(capture)
                 tqdm.tqdm.write('%s: %s' % (capture.path, result['error']), file=sys.stderr)
     for capture in failed:
-        dataset.forget(capture.key)
+        if not task.reuses_name(capture, job):
+            dataset.forget(capture.key)
     return failed
 
 
@@ -67,10 +71,11 @@ def finish(dataset, job):
     """What needs all captures."""
     rings.join_all(dataset, job)
     topics.name_all(dataset)
+    findings.revise(dataset)
 
 
-def run_all(chosen):
-    """Returns the exit code."""
+def update(chosen):
+    """Brings the dataset up to date. Returns it, all captures, and those that failed."""
     with captures.looking_at(chosen.output):
         dataset = Dataset(chosen.output)
         foreign = dataset.foreign()
@@ -80,7 +85,8 @@ def run_all(chosen):
         raise Unusable('%s: exists, and is not from kafkashark-scan' % foreign[0])
     decoding = options.parse(chosen.options)
     job = {'output': dataset.url, 'options': decoding, 'keys': options.keys(decoding), 'ports': {},
-           'memory': chosen.memory}
+           'memory': chosen.memory, 'watch': bool(chosen.watch)}
+    upgrade.run(dataset)
     if chosen.watch:
         if not os.path.isdir(chosen.watch):
             raise Unusable('%s: no folder is there' % chosen.watch)
@@ -88,10 +94,19 @@ def run_all(chosen):
         found, failed = watching.watch(chosen.watch, lambda found: scan(found, dataset, runner, job, quiet=True),
                                        lambda: finish(dataset, job))
     else:
-        found = captures.find(chosen.captures)
+        found = captures.with_rings(captures.find(chosen.captures), list(dataset.origins().values()))
         failed = scan(found, dataset, engine(chosen), job, chosen.quiet)
         dataset.sweep()
         finish(dataset, job)
+    return dataset, found, failed
+
+
+def run_all(chosen):
+    """Returns the exit code."""
+    dataset, found, failed = update(chosen)
+    exchanges, line = summary.describe(dataset)
+    if not chosen.quiet or not exchanges:
+        print('kafkashark-scan: %s' % line, file=sys.stderr)
     if failed:
         print('kafkashark-scan: %d of %d captures could not be read' % (len(failed), len(found)), file=sys.stderr)
     return 3 if failed else 0

@@ -2,33 +2,17 @@
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
-import os
-import tempfile
-
 import pyarrow
 import pyarrow.compute as compute
 
-from . import captures, options, ports, rows, topics, tshark
+from . import captures, dissection, findings, frames, options, ports, ring_names, rows, topics, tshark
 from .captures import OPEN, Fatal, Unusable
 from .output import Dataset
 
-MOST_RANGES = 500                       # that editcap copies at once
-HALVES = ['request_frame', 'response_frame', 'correlation_id']     # what tells messages of a file from others
 
-
-def ranges(wanted):
-    """(first, last) of each range of frames that has those wanted; some more if these are too many ranges."""
-    distance = 1
-    while True:
-        found = []
-        for first, last in sorted(wanted):
-            if found and first <= found[-1][1] + distance:
-                found[-1] = found[-1][0], max(last, found[-1][1])
-            else:
-                found.append((first, last))
-        if len(found) <= MOST_RANGES:
-            return found
-        distance *= 2
+def reuses_name(capture: captures.Capture, job: dict) -> bool:
+    """Return whether new content under this name continues a ring buffer, as with tcpdump -W, or corrects a file."""
+    return job.get('watch') or ring_names.has_counter(capture.path)
 
 
 class Task:
@@ -36,62 +20,64 @@ class Task:
 
     def __init__(self, capture, job):
         self.capture = capture
+        self.user_options = job['options']
         self.job = dict(job, options=ports.options(job, capture.ring))
         self.dataset = Dataset(job['output'])
+        self.name = '%s.parquet' % capture.key
         self.topics = topics.Topics()
         self.ports = set()
         self.count = 0
-        self.open = []                  # rows that lack a half, and what is cut
-        self.whole = []                 # the halves of all others
+        self.warnings = []
 
-    def finished(self, batches):
-        """The rows for the dataset; those that may find their other half are put aside."""
-        for table in batches:
-            table = rows.add_files(table, self.capture.path)
+    def tables(self, result, local):
+        """The rows for the dataset. Those that another file of the ring buffer may complete are held back."""
+        cuts = result.cuts if self.capture.ring else []
+        ranges = frames.merge(one for cut in cuts for one in cut['frames'])
+        kept = pyarrow.array(frames.expand(ranges), pyarrow.int64())
+        held = [rows.from_dictionaries(dict(cut, unpaired=rows.CUT, request_frame=cut['frames'][0][0],
+                                            response_frame=cut['frames'][-1][1]) for cut in cuts)]
+        for table in result.tables():
+            table = self.topics.learn(rows.add_files(table, self.capture.path))
             if self.capture.ring:
-                is_open = compute.is_in(table['unpaired'], pyarrow.array([*rows.LACKING, rows.CUT]))
-                self.open.append(table.filter(is_open))
-                table = table.filter(compute.invert(is_open))
-                self.whole.append(table.select(HALVES))
                 self.ports |= ports.of_brokers(table)
+                is_kept = compute.is_in(compute.coalesce(table['request_frame'], table['response_frame']), kept)
+                is_open = compute.and_(rows.is_partial(table), is_kept)
+                held.append(table.filter(is_open))
+                table = table.filter(compute.invert(is_open))
             self.count += len(table)
-            yield self.topics.learn(table)
+            yield table
+        if ranges:
+            with self.dataset.create('%s/%s.pcapng' % (OPEN, self.capture.key)) as target:
+                frames.extract(local, ranges, target)
+                self.check_unchanged()
+        if self.capture.ring:
+            self.dataset.write('%s/%s' % (OPEN, self.name), [pyarrow.concat_tables(held)], lambda: {
+                'path': self.capture.path, 'ring': self.capture.ring, 'version': self.capture.version,
+                'place': [result.capture['begin_ns'], self.capture.number], 'ranges': ranges,
+                'user_options': self.user_options})
+        findings.write(self.dataset, self.capture.key, self.capture.path, result.findings)
 
-    def keep_open(self, path):
-        """Writes what may be continued in another capture: frames, and the rows that are or lack something there."""
-        found = pyarrow.concat_tables([rows.SCHEMA.empty_table(), *self.open])
-        cuts = found.filter(compute.equal(found['unpaired'], rows.CUT))
-        kept = ranges([(1, 1), *zip(cuts['request_frame'].to_pylist(), cuts['response_frame'].to_pylist())])
-        frames = pyarrow.array([frame for first, last in kept for frame in range(first, last + 1)], pyarrow.int64())
-        whole = pyarrow.concat_tables([rows.SCHEMA.empty_table().select(HALVES), *self.whole])
-        whole = whole.filter(compute.or_(*(compute.is_in(whole['%s_frame' % side], frames)
-                                           for side in ('request', 'response'))))
-        name = '%s/%s' % (OPEN, self.capture.key)
-        with tempfile.TemporaryDirectory() as folder:
-            copy = os.path.join(folder, 'kept.pcapng')
-            tshark.keep(path, kept, copy)
-            begin = tshark.begin(copy)
-            with open(copy, 'rb') as source, self.dataset.create(name + '.pcapng') as target:
-                target.write(source.read())
-        known = pyarrow.concat_tables([found, whole], promote_options='default')
-        self.dataset.write(name + '.parquet', [known], lambda: {
-            'path': self.capture.path, 'ring': self.capture.ring, 'place': [begin, self.capture.number],
-            'version': self.capture.version, 'ranges': kept})
-
-    def origin(self):
+    def origin(self, result):
         return {'path': self.capture.path, 'size': self.capture.size, 'version': self.capture.version,
                 'options': self.job['options'], 'keys': self.job['keys'], 'ports': sorted(self.ports),
-                'rows': self.count, **self.topics.described()}
+                'ring': self.capture.ring, 'end': result.capture['end_ns'], 'warnings': result.warnings,
+                **self.topics.described()}
 
-    def tables(self, filesystem, path, local):
-        """All rows. Raises Unusable behind the last one if something is wrong with the capture."""
-        yield from self.finished(tshark.exchanges(local, self.job, bool(self.capture.ring)))
+    def check_unchanged(self) -> None:
         with captures.reading():
-            now = captures.at(filesystem, path)
+            now = captures.at(*captures.locate(self.capture.path))
         if now != self.capture:
             raise Unusable('the file has changed while it was read: scan it again when it is closed')
-        if self.capture.ring:
-            self.keep_open(local)
+
+    def archive_overwritten(self, result: dissection.Dissection) -> None:
+        """Keep the rows of the file that had this name before, unless the new one has packets from the same time."""
+        old = self.dataset.origin(self.name)
+        if not old or old['version'] == self.capture.version or not reuses_name(self.capture, self.job):
+            return
+        end = old.get('end') or max((compute.max(table['request_time'].cast(pyarrow.int64())).as_py() or 0
+                                     for table in self.dataset.tables(self.name)), default=0)
+        if end and (result.capture['begin_ns'] > end or not result.capture['segments']):
+            self.dataset.archive(self.capture.key, old['version'])
 
     def run(self):
         """Returns the number of rows."""
@@ -99,18 +85,22 @@ class Task:
             raise Unusable('the file is empty')
         options.keys(self.job['options'])       # are they here, too?
         filesystem, path = captures.locate(self.capture.path)
-        with tshark.local_copy(filesystem, path) as local:
-            self.dataset.write('%s.parquet' % self.capture.key, self.tables(filesystem, path, local), self.origin)
+        with tshark.local_copy(filesystem, path) as local, dissection.dissect(local, self.job) as result:
+            self.check_unchanged()
+            self.archive_overwritten(result)
+            self.dataset.write(self.name, self.tables(result, local), lambda: self.origin(result))
+            self.warnings = result.warnings
         return self.count
 
 
 def run(capture, job):
     """
-    Scans a capture. Returns what became of it: `rows`, or `error` and whether more `memory` might help, or whether it
-    is `fatal` for the scan.
+    Scans a capture. Returns what became of it: `rows` and `warnings`, or `error` and whether more `memory` might help,
+    or whether it is `fatal` for the scan.
     """
     try:
-        return {'rows': Task(capture, job).run()}
+        task = Task(capture, job)
+        return {'rows': task.run(), 'warnings': task.warnings}
     except tshark.Killed as error:
         return {'error': str(error), 'memory': True}
     except Fatal as error:

@@ -45,6 +45,12 @@ def each_once(row):
     found = {}
     for name, topic in zip(row['topics'], row['topic_ids'] or row['topics']):
         found[name] = topic or found.get(name, '')
+    sums = {column: dict.fromkeys(found) for column in rows.PER_TOPIC if row[column]}
+    for column, by_topic in sums.items():
+        for name, number in zip(row['topics'], row[column]):
+            if number is not None:
+                by_topic[name] = (by_topic[name] or 0) + number
+    row = row | {column: list(by_topic.values()) for column, by_topic in sums.items()}
     return dict(row, topics=list(found), topic_ids=row['topic_ids'] and list(found.values()),
                 partitions=row['partitions'] and list(dict.fromkeys(row['partitions'])))
 
@@ -64,7 +70,7 @@ def rename(table, names):
 
 def name_all(dataset):
     """Names the topics in all files of a dataset as far as one of them tells the name."""
-    origins = {name: origin for name in dataset.names() if (origin := dataset.origin(name))}
+    origins = dataset.origins()
     known = {topic: name for origin in origins.values() for topic, name in origin['topics'].items()}
     for file, origin in origins.items():
         names = {topic: known[topic] for topic in origin['unknown'] if topic in known}

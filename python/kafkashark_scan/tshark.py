@@ -3,9 +3,9 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 import contextlib
-import decimal
 import os
 import re
+import shutil
 import subprocess
 import tempfile
 import threading
@@ -16,6 +16,8 @@ from . import rows
 from .captures import Fatal, Unusable, is_local, reading
 
 NOISE = re.compile(r'^(Running as user|$)|will continue anyway')
+CUT_SHORT = 'cut short in the middle of a packet'
+MISSING_PLUGIN = re.compile(r'Invalid -z argument|kafka\.headers_only.*unknown preference')
 MOST_LINES = 20
 MOST_FILES = 500                        # that are open at a time: a process may often have 1024
 BUFFER = 65536                          # bytes that tshark writes at a time: with 4096, pipes cost 3% of the time
@@ -27,6 +29,10 @@ running = set()
 
 class Killed(Unusable):
     """A signal has ended tshark, or it could not even start: mostly, it needed more memory than it may have."""
+
+
+class Truncated(Unusable):
+    """The capture ends in the middle of a packet. All packets before that one were processed."""
 
 
 def complaint(lines):
@@ -51,7 +57,7 @@ def run(*command):
     """What a program prints. Raises Unusable if it fails."""
     done = subprocess.run(command, env=environment(), capture_output=True, text=True, errors='replace', check=False,
                           start_new_session=True)
-    if done.returncode:
+    if done.returncode and CUT_SHORT not in done.stderr:
         raise Unusable(complaint(done.stderr.splitlines()))
     return done.stdout
 
@@ -63,12 +69,14 @@ def keep_first(kept, stream):
             kept.append(line.decode('utf-8', 'replace'))
 
 
-def exchanges(path, job, is_part=False):
+def exchanges(path, job, is_part=False, objects=None):
     """
     The rows of a capture, in batches. Raises Unusable behind the last one if tshark has not read all of it. Of a part
-    of a longer capture, there are also rows for what goes on in another: see rows.CUT.
+    of a longer capture, there are also rows for what goes on in another: see rows.CUT. For `objects`, see
+    rows.read().
     """
-    limits = ['prlimit', '--data=%d' % job['memory'], 'stdbuf', '-o%d' % BUFFER]
+    limits = [word for wrapper in (('prlimit', '--data=%d' % job['memory']), ('stdbuf', '-o%d' % BUFFER))
+              if shutil.which(wrapper[0]) for word in wrapper]      # macOS does not have them
     command = [*limits, program(), '-q', '-n', '-r', path, *job['options'],
                '-z', 'kafka,parts' if is_part else 'kafka,exchanges']
     errors = []
@@ -80,7 +88,7 @@ def exchanges(path, job, is_part=False):
         try:
             has_begun = bool(process.stdout.peek(1))
             if has_begun:
-                yield from rows.read(process.stdout)
+                yield from rows.read(process.stdout, objects)
         except BaseException:
             process.kill()
             raise
@@ -92,10 +100,12 @@ def exchanges(path, job, is_part=False):
     if code < 0 or code > 128 or any('error while loading shared libraries' in line and 'map' in line
                                      for line in errors):
         raise Killed('tshark needs more than %d MB for it (--memory), or has crashed' % (job['memory'] // 1000000))
-    if any('Invalid -z argument' in line for line in errors):
+    if any(map(MISSING_PLUGIN.search, errors)):
         raise Fatal(wireshark.missing_plugin_message())
     if code in (1, 126, 127):           # an option is wrong, or there is no tshark; if it is the capture, the code is 2
         raise Fatal(complaint(errors))
+    if has_begun and any(CUT_SHORT in line for line in errors):
+        raise Truncated(complaint(errors))
     if code or not has_begun:
         raise Unusable(complaint(errors))
 
@@ -106,15 +116,9 @@ def stop():
         process.kill()
 
 
-def begin(path):
-    """The time of the first packet in nanoseconds; 0 if there is none."""
-    seconds = run('capinfos', '-T', '-r', '-M', '-S', '-a', path).rstrip().rpartition('\t')[2]
-    return 0 if seconds == 'n/a' else int(decimal.Decimal(seconds).scaleb(9))
-
-
 def keep(path, ranges, target):
     """Copies the frames in these ranges, (first, last) from 1, to another file, without TLS secrets."""
-    rest = '--discard-all-secrets', '-r', path, target, *('%d-%d' % one for one in ranges)
+    rest = '-F', 'pcapng', '--discard-all-secrets', '-r', path, target, *('%d-%d' % one for one in ranges)
     try:
         run('editcap', *rest)
     except Unusable:                    # if secrets come first, editcap must be told the encapsulation
@@ -127,7 +131,10 @@ def append(parts, target):
     names = ['%s.%d' % (target, number) for number in range(len(groups))]
     for group, name in zip(groups, names):
         run('mergecap', '-a', '-w', name, *group)
-    run('mergecap', '-a', '-w', target, *names)
+    if len(names) == 1:
+        os.replace(names[0], target)
+    else:
+        run('mergecap', '-a', '-w', target, *names)
 
 
 @contextlib.contextmanager

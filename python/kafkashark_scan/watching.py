@@ -1,4 +1,4 @@
-"""Follows a folder in which dumpcap writes a ring buffer.
+"""Follows a folder in which dumpcap or tcpdump writes a ring buffer.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -21,15 +21,16 @@ class Folder:
     def closed(self):
         """The captures that are not written any more: a ring buffer has a newer file, or they have long been quiet."""
         try:
-            found = captures.find([self.path])
+            found = list(map(captures.in_ring, captures.find([self.path])))
         except Unusable:
             return []                   # nothing is there yet
         now = time.monotonic()
         self.changed = {one.path: self.changed[one.path] if self.changed.get(one.path, [None])[0] == one else (one, now)
                         for one in found}
         newest = {one.ring: one for one in sorted(found, key=lambda one: (float(one.version), one.number))}
-        return [one for one in found if (one.ring and one != newest[one.ring]) or
-                now - self.changed[one.path][1] >= QUIET]
+        # Two capture processes may share a name pattern, so an older file must have stopped growing, too.
+        return [one for one in found
+                if now - self.changed[one.path][1] >= (QUIET if one == newest[one.ring] else INTERVAL)]
 
 
 def watch(path, scan, finish):
@@ -45,8 +46,8 @@ def watch(path, scan, finish):
         time.sleep(INTERVAL)
         new = [one for one in folder.closed() if one not in done]
         if new:
-            failed -= {one.path for one in new}
-            failed |= {one.path for one in scan(new)}
+            failed -= {one.identity for one in new}
+            failed |= {one.identity for one in scan(new)}
             done.update(new)
             is_complete = False
         begin = time.monotonic()
@@ -56,4 +57,4 @@ def watch(path, scan, finish):
             next_time = time.monotonic() + SHARE * (time.monotonic() - begin)
     if not is_complete:
         finish()
-    return {one.path for one in done}, failed
+    return {one.identity for one in done}, failed

@@ -72,13 +72,13 @@ class Faults:
 
 
 def left_over(folder):
-    return [name for name in os.listdir(folder) if name.startswith('_') and name != '_open']
+    return [name for name in os.listdir(folder) if name.startswith('_') and name not in ('_open', '_findings')]
 
 
 def check_captures(faults):
     with open(kafkatest.captures()[OTHER], 'rb') as file:
         octets = file.read()
-    faults.expect('cut', 'cut short in the middle of a packet', faults.write('cut.pcap', octets[:-10]))
+    faults.expect('cut', 'cut short in the middle of a packet', faults.write('cut.pcap', octets[:10]))
     faults.expect('empty', 'the file is empty', faults.write('empty.pcap', b''))
     faults.expect('text', "isn't a capture file", faults.write('text.pcap', b'\x01\x02 no capture at all' * 100))
     os.mkdir(faults.path('odd'))
@@ -231,7 +231,7 @@ def check_interruption(faults):
             os.remove(faults.path(name))
     output = faults.path('interrupted')
     scanning.scan(faults.good, '-o', output)
-    done = os.path.join(output, os.listdir(output)[0])
+    done = glob.glob(output + '/*.parquet')[0]
     before = os.stat(done)
     captures = [faults.good, kafkatest.captures()[OTHER]]
     process = subprocess.Popen([scanning.SCAN, '-q', *captures, '-o', output], env=dict(

@@ -21,6 +21,8 @@ import kafkatest
 # SASL, and Kafka 0.7, which has no rows.
 CAPTURES = ('java44-trouble', 'java44-internal-topics', 'java44-sasl-plain-scram', 'kafka07-samsa-0.3.11')
 FILES = 20
+# These depend on earlier exchanges, which may be in another file. Other columns determine the sum of the last two.
+PER_FILE = 'client_software', 'topic_lag', 'rebalance', 'queue_ms', 'broker_ms'
 
 
 def count_frames(capture):
@@ -38,7 +40,7 @@ def split(capture, folder):
 
 def in_whole(row, each):
     """A row as it is in the whole capture: with its frames' numbers there. The numbers of TCP streams differ."""
-    row = dict(row, stream=None)
+    row = dict(row, stream=None, **dict.fromkeys(PER_FILE))
     for side in 'request', 'response':
         file = row.pop('%s_file' % side)
         number = re.search(r'_(\d{5})_\d{14}\.pcap$', file or '')

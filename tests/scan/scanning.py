@@ -16,13 +16,13 @@ import kafkatest
 BUILD = os.environ.get('KAFKASHARK_BUILD') or os.path.join(kafkatest.ROOT, 'build')
 PYTHON = os.path.join(BUILD, 'python', 'bin', 'python')
 SCAN = os.path.join(kafkatest.ROOT, 'scripts', 'scan')
+REPORT = os.path.join(kafkatest.ROOT, 'scripts', 'report')
 
 try:
     import duckdb
 except ImportError:
     if not os.path.exists(PYTHON) or 'KAFKASHARK_IN_ENVIRONMENT' in os.environ:
-        print('Skipped: there is no Python environment with DuckDB and others; `scripts/deps --python` makes it.')
-        sys.exit(kafkatest.SKIPPED)
+        kafkatest.skip('there is no Python environment with DuckDB and others; `scripts/deps --python` makes it')
     os.environ['KAFKASHARK_IN_ENVIRONMENT'] = 'yes'
     os.execv(PYTHON, [PYTHON, '-B', *sys.argv])
 
@@ -37,7 +37,7 @@ def scan(*arguments, code=0, environment=None, before=()):
     run = subprocess.run([*before, SCAN, '-q', *arguments], capture_output=True, text=True, check=False,
                          env={**os.environ, **kafkatest.ENVIRONMENT, **(environment or {})})
     if run.returncode != code:
-        sys.exit('scan %s: exit code %d, not %d: %s' % (' '.join(arguments), run.returncode, code, run.stderr))
+        sys.exit('scan %s: exit code %d, not %d: %s' % (arguments, run.returncode, code, run.stderr))
     return run.stderr
 
 

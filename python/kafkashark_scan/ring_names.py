@@ -1,0 +1,54 @@
+"""Recognizes the files of a ring buffer by their names. Their order comes from packet times, not from the names.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import posixpath
+import re
+
+COMPRESSED = re.compile(r'\.(gz|zst|lz4)$', re.I)
+# dumpcap -b, editcap -c: NAME_00001_20261217165137.pcapng, or with the number last
+DUMPCAP = re.compile(r'(.*)_(?:(\d{5,})_\d{14}|\d{14}_(\d{5,}))(\.[^/]*)?$')
+# tcpdump -C and -W append a counter to the whole name: broker.pcap, broker.pcap1, or broker.pcap00
+COUNTER = re.compile(r'\d+$')
+# tcpdump -G expands strftime fields. Short numbers that end a word, as in broker01, identify a host instead.
+TIME_FIELD = re.compile(r'\d{4,}|(?:(?<![A-Za-z\d])|(?<=\d[Thm]))\d\d(?!\d)')
+TIMESTAMP_DIGITS = 6  # as in %H%M%S
+
+
+def uncompressed(path: str) -> str:
+    return COMPRESSED.sub('', path)
+
+
+def is_dumpcap(path: str) -> bool:
+    return bool(DUMPCAP.match(uncompressed(path)))
+
+
+def has_counter(path: str) -> bool:
+    return bool(COUNTER.search(uncompressed(path)))
+
+
+def pattern(path: str) -> str:
+    """Return the path without counters and times. All files of a ring buffer have the same pattern."""
+    if match := DUMPCAP.match(uncompressed(path)):
+        return match[1] + (match[4] or '')
+    folder, name = posixpath.split(uncompressed(path))
+    return f'{folder}/{TIME_FIELD.sub("#", COUNTER.sub("", name))}*'
+
+
+def is_rotated(path: str) -> bool:
+    """Return whether the name alone suggests a ring buffer, even if no other file of it is known yet."""
+    return has_counter(path) or sum(map(len, TIME_FIELD.findall(posixpath.basename(path)))) >= TIMESTAMP_DIGITS
+
+
+def number(path: str) -> int:
+    """Return the counter in the name, or 0. Counters wrap around, so they only order files with equal times."""
+    if match := DUMPCAP.match(path):
+        return int(match[2] or match[3])
+    counter = COUNTER.search(uncompressed(path))
+    return int(counter[0]) if counter else 0
+
+
+def numbers(path: str) -> list[str]:
+    """Return all numbers in the name."""
+    return re.findall(r'\d+', posixpath.basename(uncompressed(path)))

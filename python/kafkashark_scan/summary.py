@@ -1,0 +1,37 @@
+"""The closing line of a scan.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+from . import findings
+from .output import Dataset
+
+MAX_REASONS = 3
+
+
+def counted(number: int, noun: str) -> str:
+    return f'{number:,} {noun}{"" if number == 1 else "s"}'
+
+
+def printable(text: str) -> str:
+    """Escape control characters, because findings quote names from the wire."""
+    return ''.join(char if char.isprintable() else ascii(char)[1:-1] for char in text)
+
+
+def describe(dataset: Dataset) -> tuple[int, str]:
+    """Return the number of exchanges in a dataset, and a line that describes it."""
+    origins = dataset.origins().values()
+    total, incomplete, unpaired = (sum(one[key] for one in origins) for key in ('rows', 'incomplete', 'unpaired'))
+    captures = counted(sum('size' in one for one in origins), 'capture')
+    found = findings.read(dataset)
+    if total:
+        details = f'{incomplete:,} incomplete, {unpaired:,} with the request or response not captured'
+        return total, f'{counted(total, "exchange")} in {captures} ({details}); {counted(len(found), "finding")}'
+    if not origins:
+        return 0, '0 exchanges: no capture was read'
+    reasons = {one['cause']: one for one in found.sort_by('rank').to_pylist()}
+    texts = [f'{one["summary"].rstrip(".")}. {one["advice"]}' for one in reasons.values()][:MAX_REASONS]
+    if any(' -o ' in text or ' -d ' in text for text in texts):
+        texts.append('Options for tshark go after --.')
+    fallback = 'no requests of Kafka 0.8 or later were recognized. For another port, add: -- -d tcp.port==PORT,kafka'
+    return 0, f'0 exchanges in {captures}: {printable(" ".join(texts)) or fallback}'

@@ -1,0 +1,22 @@
+"""Upgrades datasets in place, without their captures. docs/scan.md describes the format versions.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+from . import rows
+from .captures import Fatal
+from .output import FORMAT, Dataset
+
+
+def check(dataset: Dataset) -> list[str]:
+    """Return the files in an older format. Raises Fatal if any is newer than this program."""
+    formats = {name: origin.get('format', 1) for name, origin in dataset.origins().items()}
+    if max(formats.values(), default=FORMAT) > FORMAT:
+        raise Fatal(f'{dataset.url}: written by a newer release; upgrade Kafkashark to use it')
+    return [name for name, version in formats.items() if version < FORMAT]
+
+
+def run(dataset: Dataset) -> None:
+    """Give all files the same columns, which a plain query of FOLDER/*.parquet needs. Safe to interrupt."""
+    for name in check(dataset):
+        dataset.write(name, map(rows.with_all_columns, dataset.tables(name)), dataset.origin(name).copy)

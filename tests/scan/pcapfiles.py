@@ -1,0 +1,44 @@
+"""Splits pcap files as tcpdump does, and reads datasets for comparison.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import struct
+from collections import Counter
+from pathlib import Path
+
+import pyarrow.dataset
+
+from kafkashark_scan import rows
+
+COMPARED = 'request_time response_time client_port correlation_id api records response_bytes unpaired incomplete'
+
+
+def read(path):
+    """Return the file header and the packet records of a little-endian pcap file."""
+    data, packets, offset = Path(path).read_bytes(), [], 24
+    while offset < len(data):
+        packets.append(data[offset : offset + 16 + struct.unpack_from('<I', data, offset + 8)[0]])
+        offset += len(packets[-1])
+    return data[:24], packets
+
+
+def split(path, files):
+    header, packets = read(path)
+    each = -(-len(packets) // files)
+    return [header + b''.join(packets[start : start + each]) for start in range(0, len(packets), each)]
+
+
+def write(folder, names, contents):
+    folder.mkdir(exist_ok=True)
+    for name, content in zip(names, contents, strict=True):
+        (folder / name).write_bytes(content)
+
+
+def table(dataset):
+    return rows.to_dictionaries(pyarrow.dataset.dataset(dataset).to_table())
+
+
+def exchanges(dataset):
+    """Count the rows by the columns that do not depend on how a capture was split."""
+    return Counter(tuple(row[name] for name in COMPARED.split()) for row in table(dataset))
