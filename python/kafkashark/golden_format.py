@@ -41,6 +41,7 @@ def is_newer_expert(item: Element) -> bool:
     names = (field.get('name', '') for field in children[0])
     return any(name.startswith('kafka.expert.') and name not in VERSION_1_EXPERTS for name in names)
 
+
 # The beginnings of generated lines that are newer than version 1, and that --exact therefore leaves out as well.
 NEWER_LINES = (
     'Kafka diagnosis: ',

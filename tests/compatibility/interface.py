@@ -24,6 +24,7 @@ PROGRAMS = {
     'kafkashark-log': BUILD / 'log' / 'kafkashark-log',
     'kafkashark-fetch-schemas': ROOT / 'scripts' / 'fetch-schemas',
     'kafkashark-golden': ROOT / 'scripts' / 'golden',
+    'kafkashark-report': ROOT / 'scripts' / 'report',
     'kafkashark-scan': ROOT / 'scripts' / 'scan',
 }
 

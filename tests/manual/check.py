@@ -101,6 +101,7 @@ def main():
     # The options of the other programs
     for program, command in (('kafkashark-log', sys.argv[2]),
                              ('kafkashark-golden', os.path.join(kafkatest.ROOT, 'scripts', 'golden')),
+                             ('kafkashark-report', os.path.join(kafkatest.ROOT, 'scripts', 'report')),
                              ('kafkashark-scan', os.path.join(kafkatest.ROOT, 'scripts', 'scan'))):
         usage = subprocess.run([command, '--help'], check=True, stdout=subprocess.PIPE, encoding='utf-8').stdout
         told, explained = (set(re.findall(r'(?<![\w-])--[a-z][\w-]*', text)) for text in (

@@ -134,6 +134,11 @@ def main():
         report.check(not complaints, 'complaints: %s' % complaints)
         report.check(counted(there) == wanted, 'the cluster has other rows: %s' % (counted(there) - wanted))
 
+        fsspec.filesystem('s3').put(there, 'broker-1/dataset', recursive=True)
+        made = subprocess.run([scanning.REPORT, url + '/dataset', '-o', os.path.join(folder, 'report.html')],
+                              capture_output=True, text=True, check=False)
+        report.check(f'({wanted.total():,} exchanges)' in made.stderr, 'a report from S3: %s' % made.stderr)
+
         os.remove(os.path.join(folder, 'worker'))
         cluster.worker(hanging)
         killer = threading.Thread(target=lambda: (wait_for(os.path.join(folder, 'worker')), cluster.scheduler.kill()))

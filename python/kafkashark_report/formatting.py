@@ -1,0 +1,40 @@
+"""Values as plain text. Escaping is left to the template and the charts.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import datetime
+
+from tqdm import tqdm
+
+from kafkashark_scan.summary import printable
+
+UNKNOWN = '–'
+EPOCH = datetime.datetime(1970, 1, 1)
+
+
+def name(text: str | None, limit: int = 120) -> str:
+    """Shorten text from a capture in the middle, because names often differ only at the end."""
+    if text is None:
+        return UNKNOWN
+    text = printable(text) or '(empty)'
+    return text if len(text) <= limit else f'{text[: limit // 2]}…{text[-limit // 2 :]}'
+
+
+def names(texts: list[str], limit: int = 3) -> str:
+    more = f' and {len(texts) - limit:,} more' if len(texts) > limit else ''
+    return ', '.join(map(name, texts[:limit])) + more or UNKNOWN
+
+
+def number(value: float | None, decimals: int = 0) -> str:
+    return UNKNOWN if value is None else f'{value:,.{decimals}f}'
+
+
+def size(value: int | None) -> str:
+    if value is None:
+        return UNKNOWN
+    return f'{value}B' if value < 1000 else tqdm.format_sizeof(value, 'B')
+
+
+def time(milliseconds: int) -> str:
+    return (EPOCH + datetime.timedelta(milliseconds=milliseconds)).isoformat(' ', 'milliseconds')

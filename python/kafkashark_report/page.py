@@ -1,0 +1,42 @@
+"""Fills in the HTML template.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import base64
+import hashlib
+import posixpath
+
+import jinja2
+import plotly.offline
+
+from kafkashark import __version__
+
+from . import charts, formatting, tables
+
+
+def script_hash(script: str) -> str:
+    """Return the Content Security Policy source that allows exactly this inline script."""
+    return f"'sha256-{base64.b64encode(hashlib.sha256(script.encode()).digest()).decode()}'"
+
+
+def render(**content: object) -> str:
+    environment = jinja2.Environment(
+        loader=jinja2.PackageLoader('kafkashark_report'),
+        autoescape=True,
+        undefined=jinja2.StrictUndefined,
+        trim_blocks=True,
+        lstrip_blocks=True,
+    )
+    filters = formatting.name, formatting.names, formatting.number, formatting.size, formatting.time, posixpath.basename
+    environment.filters.update({function.__name__: function for function in filters})
+    scripts = [plotly.offline.get_plotlyjs(), environment.get_template('draw.js').render()]
+    return environment.get_template('report.html').render(
+        version=__version__,
+        scripts=scripts,
+        script_hashes=' '.join(map(script_hash, scripts)),
+        time_parts=charts.TIME_PARTS,
+        max_rows=tables.MAX_ROWS,
+        max_slowest_per_api=tables.MAX_SLOWEST_PER_API,
+        **content,
+    )

@@ -1,0 +1,69 @@
+"""The steps of a report: scan, aggregate, draw, write.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import argparse
+import os
+import sys
+import tempfile
+from pathlib import Path
+
+import duckdb
+import pyarrow
+import tqdm
+
+from kafkashark_scan import captures, summary
+from kafkashark_scan.captures import Unusable
+from kafkashark_scan.output import Dataset
+
+from . import charts, database, page, sources, tables
+
+STEPS = (
+    tables.findings,
+    charts.throughput,
+    charts.latency,
+    charts.lag,
+    charts.errors,
+    charts.rebalances,
+    tables.response_times,
+    tables.clients,
+    tables.topic_clients,
+    tables.slowest,
+)
+
+
+def check_output(path: Path) -> None:
+    """Fail before a long scan rather than after it."""
+    if not path.parent.is_dir() or not os.access(path.parent, os.W_OK):
+        raise Unusable(f'{path.parent}: not a writable folder')
+    if path.exists() and not path.is_file():
+        raise Unusable(f'{path}: not a regular file')
+    if path.exists() and captures.is_capture(*captures.locate(str(path))):
+        raise Unusable(f'{path}: is a capture; choose another name for the report')
+
+
+def write(options: argparse.Namespace, scratch: str) -> int:
+    output = Path(options.output).resolve()
+    check_output(output)
+    inputs = sources.load(options, scratch)
+    with tqdm.tqdm(STEPS, desc='aggregating', unit='section', disable=options.quiet or None) as steps:
+        data = database.Database(inputs.datasets, scratch, options.memory)
+        sections = {step.__name__: step(data) for step in steps}
+    text = page.render(inputs=inputs, totals=data.totals, interval_ms=data.interval_ms, **sections)
+    with Dataset(str(output.parent)).create(output.name) as file:
+        file.write(text.encode('utf-8', 'replace'))
+    if not options.quiet:
+        exchanges = summary.counted(data.totals['exchanges'], 'exchange')
+        print(f'kafkashark-report: wrote {options.output} ({exchanges})', file=sys.stderr)
+    return 3 if inputs.failed else 0
+
+
+def run(options: argparse.Namespace) -> int:
+    """Write the report and return the exit status."""
+    try:
+        with tempfile.TemporaryDirectory() as scratch:
+            return write(options, scratch)
+    except (Unusable, OSError, pyarrow.ArrowException, duckdb.Error) as error:
+        print(f'kafkashark-report: {error}', file=sys.stderr)
+        return 1

@@ -1,0 +1,77 @@
+"""The queries behind the tables. Each has a row limit, and the number of rows before the limit in `total`.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+from .database import Database, Row
+
+MAX_FINDINGS = 50
+MAX_FINDINGS_PER_CAUSE = 10
+MAX_ROWS = 200
+MAX_SLOWEST = 50
+MAX_SLOWEST_PER_API = 10  # otherwise, long polls fill the table
+
+
+def findings(data: Database) -> list[Row]:
+    """A finding from several files is listed once, with the evidence of the file where it is most frequent.
+
+    The order is the plugin's, in which symptoms follow their cause. Files are interleaved by the severity of causes.
+    """
+    return data.query(f"""
+        with merged as (
+            select *, count(distinct file) over subject as files,
+                max([list_position(['error', 'warning', 'note'], severity), rank]) filter (symptom_of is null)
+                    over (partition by file order by rank) as position
+            from findings window subject as (partition by cause, severity, client, client_id, broker, topic, "group")
+            qualify file = first_value(file) over (subject order by count desc, file))
+        select *, count(*) over () as total from merged
+        qualify row_number() over (partition by cause order by position, file, rank) <= {MAX_FINDINGS_PER_CAUSE}
+        order by position, file, rank limit {MAX_FINDINGS}
+    """)
+
+
+def response_times(data: Database) -> list[Row]:
+    return data.query(f"""
+        select api, broker, count(*) as exchanges, percentile(response_ms, 0.5) as p50,
+            percentile(response_ms, 0.99) as p99, max(response_ms) as max, avg(send_ms) as send_ms,
+            avg(queue_ms) as queue_ms, avg(broker_ms) as broker_ms, avg(receive_ms) as receive_ms,
+            count(*) over () as total
+        from exchanges where response_ms is not null
+        group by api, broker order by exchanges desc, api, broker limit {MAX_ROWS}
+    """)
+
+
+def clients(data: Database) -> list[Row]:
+    return data.query(f"""
+        select client, client_id, sum(exchanges) as exchanges, sum(bytes) as bytes,
+            list_sort(list_distinct(list(broker))) as brokers, list_sort(list_distinct(list("group"))) as groups,
+            list_sort(list_distinct(list(client_software))) as software,
+            list_sort(list_distinct(list(api || ' v' || version))) as apis, count(*) over () as total
+        from (
+            select client, client_id, broker, "group", client_software, api, version, count(*) as exchanges,
+                coalesce(sum(request_bytes), 0) + coalesce(sum(response_bytes), 0) as bytes
+            from exchanges group by all)
+        group by client, client_id order by bytes desc, client, client_id limit {MAX_ROWS}
+    """)
+
+
+def topic_clients(data: Database) -> list[Row]:
+    return data.query(f"""
+        from (
+            select topic, direction, client, client_id, sum(records) as records, sum(bytes) as bytes,
+                max(lag) as lag, count(*) over () as total
+            from topic_traffic group by topic, direction, client, client_id
+            order by bytes desc, records desc, topic, client, client_id limit {MAX_ROWS})
+        order by topic, direction desc, bytes desc, client, client_id
+    """)
+
+
+def slowest(data: Database) -> list[Row]:
+    return data.query(f"""
+        select unnest(max_by(struct_pack(
+            response_ms, send_ms, queue_ms, broker_ms, receive_ms, api, version, client, client_id, broker, errors,
+            incomplete, request_file, request_frame, response_file, response_frame, stream, correlation_id,
+            request_ms := milliseconds(request_time)), response_ms, {MAX_SLOWEST_PER_API}), recursive := true)
+        from exchanges where response_ms is not null
+        group by exchanges.api order by 1 desc limit {MAX_SLOWEST}
+    """)

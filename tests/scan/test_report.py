@@ -1,0 +1,138 @@
+"""Opens reports in headless Chromium.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import csv
+import json
+import shutil
+import struct
+import subprocess
+
+import pytest
+from playwright.sync_api import sync_playwright
+
+import busy
+import kafkarecords
+import kafkatest
+import scanning
+from kafkashark_scan import rows
+from kafkashark_scan.output import Dataset
+
+CLIENT_ID = '</script><img src=x onerror=alert(1)>'
+TOPIC = """="'<a href="x">&amp;%{x}</a>"""
+
+
+def report(*arguments):
+    return subprocess.run([scanning.REPORT, '-q', *arguments], capture_output=True, text=True)
+
+
+@pytest.fixture(scope='module')
+def browser(require_tool):
+    chromium = require_tool('chromium')
+    with sync_playwright() as playwright:
+        yield playwright.chromium.launch(executable_path=chromium, args=['--host-resolver-rules=MAP * ~NOTFOUND'])
+
+
+@pytest.fixture
+def open_report(browser, tmp_path):
+    """Makes a report and opens it. Any console error, dialog or request for another file fails the test."""
+    path, page, problems = tmp_path / 'report.html', browser.new_page(offline=True), []
+    page.set_default_timeout(180_000)
+    page.on('console', lambda message: message.type == 'error' and problems.append(message.text))
+    page.on('pageerror', lambda error: problems.append(error))
+    page.on('dialog', lambda dialog: (problems.append(dialog.message), dialog.dismiss()))
+    page.on('request', lambda request: request.url == path.as_uri() or problems.append(request.url))
+
+    def load(*arguments):
+        result = report('-o', path, *arguments)
+        assert (result.returncode, result.stderr) == (0, '')
+        page.goto(path.as_uri())
+        return page
+
+    yield load
+    page.close()
+    assert not problems
+
+
+def test_incident(open_report):
+    capture = kafkatest.captures()['java44-trouble']
+    lines = kafkatest.tshark('-qr', capture, '-zkafka,exchanges', '-zkafka,findings').splitlines()
+    table = list(csv.DictReader((line for line in lines if not line.startswith('{')), delimiter='\t'))
+    causes = [json.loads(line)['cause'] for line in lines if line.startswith('{')]
+    page = open_report(capture)
+
+    totals = {
+        'exchanges': len(table),
+        'records': sum(int(row['records']) for row in table),
+        'bytes': sum(int(row['request_bytes'] or 0) + int(row['response_bytes'] or 0) for row in table),
+        'errors': sum(bool(row['errors']) for row in table),
+    }
+    assert {name: int(page.inner_text(f'#total-{name}').replace(',', '')) for name in totals} == totals
+    assert causes and page.locator('.finding').evaluate_all('all => all.map(one => one.dataset.cause)') == causes
+
+    for section in 'throughput', 'latency', 'lag', 'errors', 'rebalances':
+        marks = page.locator(f'#{section} .chart').evaluate_all(
+            'all => all.map(chart => chart.querySelectorAll(".cartesianlayer .point").length)'
+        )
+        assert marks and all(marks), section
+    bars = page.locator('figure:has-text("Records produced") .chart').evaluate('chart => chart.data')
+    produced = sum(int(row['records']) for row in table if row['api'] == 'Produce')
+    assert round(sum(sum(bar['y']) * bar['width'] / 1000 for bar in bars)) == produced
+
+    slowest = max(table, key=lambda row: float(row['response_ms'] or 0))
+    matches = kafkatest.fields(capture, ['frame.number'], '-Y', page.locator('#slowest code').first.inner_text())
+    assert matches == [[[slowest['request_frame']]], [[slowest['response_frame']]]]
+
+
+def test_names_stay_text_and_secrets_stay_out(open_report, tmp_path, monkeypatch):
+    for name, text in ('CLIENT', CLIENT_ID), ('TOPIC', TOPIC):
+        monkeypatch.setattr(busy, name, struct.pack('>h', len(text)) + text.encode())
+    capture = kafkatest.Capture()
+    connection = capture.connection()
+    request, response = busy.fetch(1, kafkarecords.batch([kafkarecords.record(0, b'secret-key', b'secret-value')]))
+    connection.request(request)
+    connection.response(response)
+    capture.write(path := tmp_path / "<img src=x>'.pcap")
+    login = 'java44-sasl-plain-scram'
+    page = open_report(path, kafkatest.captures()[login], '--', *kafkatest.options(login))
+
+    assert CLIENT_ID in page.inner_text('#clients')
+    assert page.text_content('#lag .legendtext').startswith(CLIENT_ID)
+    assert TOPIC in page.locator('#throughput .legendtext').all_text_contents()
+    assert page.locator('img, section a').count() == 0
+    text = (tmp_path / 'report.html').read_bytes()
+    assert not [secret for secret in (b'secret-key', b'secret-value', b'alice-secret') if secret in text]
+
+
+def test_size_is_bounded(tmp_path):
+    def row(number):
+        name = f'{number}{"<" * 240}'
+        return {
+            **dict.fromkeys(['client_id', 'client_software', 'group'], name),
+            **dict.fromkeys(['request_time', 'response_time'], number * 10**11),
+            **dict.fromkeys(['request_file', 'response_file'], '/many.pcap'),
+            **dict.fromkeys(['response_ms', 'records', 'rebalance', 'server_port'], number),
+            **{column: [number] for column in rows.PER_TOPIC},
+            'api': ('Produce', 'Fetch')[number % 2],
+            'topics': [name],
+            'errors': [str(number)],
+        }
+
+    origin = {'path': '/many.pcap', 'size': 1, 'version': '', 'warnings': []}
+    table = rows.from_dictionaries(map(row, range(20_000)))
+    Dataset(str(tmp_path / 'many')).write('many-000000000000.parquet', [table], origin.copy)
+    assert report(tmp_path / 'many', '-o', tmp_path / 'report.html').stderr == ''
+    text = (tmp_path / 'report.html').read_bytes()
+    assert len(text) < 8_000_000
+    assert text.count(b'Showing the top 200 of 20,000') == 3
+
+
+def test_unreadable_inputs_and_wrong_outputs(tmp_path):
+    good = shutil.copy(kafkatest.captures()['demo'], tmp_path)
+    (tmp_path / 'bad.pcap').write_bytes(b'')
+    assert report(tmp_path / 'bad.pcap', '-o', tmp_path / 'report.html').returncode == 1
+    assert not (tmp_path / 'report.html').exists()
+    assert report(tmp_path, '-o', tmp_path / 'report.html').returncode == 3
+    assert (tmp_path / 'report.html').read_text('utf-8').count(f'could not be read: {tmp_path}/bad.pcap') == 1
+    assert 'is a capture' in report(good, '-o', good).stderr
