@@ -130,3 +130,24 @@ def removed_version(run: Run) -> None:
     """A consumer pinned to Kafka 0.10.1 sends a Fetch version that Kafka 4 has removed."""
     run.record('consume', {'api_version': '0.10.1', 'group_id': None}, seconds=4)
     run.confirm('Fetch.*unsupported version')
+
+
+@incident(82, 'helm', JAVA, advertised='pod-{node}.inner.test')
+def advertised_unresolvable_coordinator(run: Run) -> None:
+    """A Java consumer cannot resolve the advertised name of its coordinator."""
+    run.record('consume', seconds=15)
+    run.confirm('UnknownHostException: pod-')
+
+
+@incident(83, 'islet', KAFKA_PYTHON, advertised='pod-{node}.inner.test')
+def advertised_unresolvable_python(run: Run) -> None:
+    """A kafka-python producer cannot resolve the advertised names."""
+    run.record('produce', {'max_block_ms': 10000})
+    run.confirm('DNS')
+
+
+@incident(84, 'junk', KAFKAJS, protocol='SASL_PLAINTEXT')
+def sasl_missing_few_attempts(run: Run) -> None:
+    """A client without SASL gives up after few attempts, and sends ApiVersions only on its first connection."""
+    run.record('produce', FEW_RETRIES)
+    run.confirm(f'{run.incident.port}.*\n.*during SASL handshake')

@@ -206,3 +206,30 @@ def session_timeout_crash(run: Run) -> None:
             time.sleep(4)
         survivor.wait_end()
     run.confirm('bowsprit-readers has failed')
+
+
+@incident(77, 'capstan', KAFKAJS)
+def none_low_latency(run: Run) -> None:
+    """Healthy: the consumer keeps up with 20 records a second, so each fetch and each commit covers one record."""
+    with run.recording(), run.background('consume', QUICK_KAFKAJS, seconds=14) as consumer:
+        consumer.wait_log('has joined the group')
+        run.unrecorded('produce', rounds=150, pause_ms=45)
+        consumer.wait_end()
+    run.confirm('read offset', 100)
+
+
+@incident(78, 'drift', LIBRDKAFKA)
+def poll_timeout(run: Run) -> None:
+    """Each record takes 8 s and max.poll.interval.ms is 6 s; librdkafka's LeaveGroup gives no reason."""
+    run.unrecorded('produce', records=20)
+    settings = {'max.poll.interval.ms': 6000, 'session.timeout.ms': 6000, 'heartbeat.interval.ms': 1000}
+    run.record('consume', settings, pause_ms=8000, seconds=34)
+    run.confirm('MAXPOLL', 3)
+
+
+@incident(79, 'eddy', KAFKA_PYTHON)
+def growing_lag_stalled(run: Run) -> None:
+    """The application hangs on its first record while heartbeats go on and a captured producer keeps writing."""
+    with run.recording(), run.background('consume', pause_ms=90000, seconds=60):
+        run.client('produce', library=KAFKAJS, client='eddy-writer', rounds=40, records=50, size=4, pause_ms=1000)
+    run.confirm('read offset 0')

@@ -3,7 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-from lab.incident import JAVA, KAFKA_PYTHON, KAFKAJS, Run, Settings, incident
+from lab.incident import JAVA, KAFKA_PYTHON, KAFKAJS, LIBRDKAFKA, Run, Settings, incident
 
 
 def move_leader(run: Run, settings: Settings, fault: str = '') -> None:
@@ -93,3 +93,17 @@ def tls_not_decrypted(run: Run) -> None:
     """Three short-lived producers work over TLS 1.3; the capture has no keys."""
     run.record('produce', {'ssl': {'rejectUnauthorized': False}}, instances=3, rounds=3, records=10, pause_ms=300)
     run.confirm('sent round', 9)
+
+
+@incident(80, 'flotilla', JAVA)
+def no_batching_pipelined(run: Run) -> None:
+    """With batch.size 0 each of 400 records has a request of its own, although the application does not wait."""
+    run.record('produce', {'batch.size': 0}, records=400)
+    run.confirm('wrote flotilla', 400)
+
+
+@incident(81, 'gulf', LIBRDKAFKA, leaders=(1, 2))
+def none_acks_0(run: Run) -> None:
+    """Healthy: a producer with acks=0 writes a batch every 2 s and gets no responses."""
+    run.record('produce', {'acks': 0}, rounds=8, records=20, pause_ms=2000)
+    run.confirm('sent round', 8)
