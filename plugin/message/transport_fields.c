@@ -60,6 +60,12 @@ kafka_show_transport(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const 
     }
 }
 
+bool
+kafka_second_leg_is_referenced(proto_tree *tree)
+{
+    return tree && proto_field_is_referenced(tree, hf_second_leg);
+}
+
 const char *
 kafka_incomplete_name(kafka_incomplete reason)
 {

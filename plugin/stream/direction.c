@@ -11,6 +11,14 @@
 #include "wireshark/builtin.h"
 #include "wireshark/tcp_preferences.h"
 
+#define CACHE_SIZE 1024
+
+typedef struct {
+    kafka_direction *direction;
+    const conversation_t *span;
+} cached_direction;
+
+static cached_direction cache[CACHE_SIZE]; /* by ports; Wireshark's lookup costs as much as a small message */
 static wmem_list_t *directions;
 
 static void
@@ -28,13 +36,10 @@ init_direction(kafka_conversation *conversation, unsigned index, const address *
     wmem_list_append(directions, direction);
 }
 
-kafka_direction *
-kafka_direction_of(kafka_conversation *conversation, packet_info *pinfo)
+static void
+create_directions(kafka_conversation *conversation, packet_info *pinfo)
 {
     unsigned index = kafka_direction_index(pinfo);
-
-    if (conversation->directions)
-        return &conversation->directions[index];
 
     conversation->directions = wmem_alloc0_array(wmem_file_scope(), kafka_direction, 2);
     init_direction(conversation, index, &pinfo->src, pinfo->srcport);
@@ -48,17 +53,48 @@ kafka_direction_of(kafka_conversation *conversation, packet_info *pinfo)
         direction->peer->tcp = tcp->rev;
         direction->has_syn = direction->peer->has_syn = tcp->server_port != 0;
     }
-    return direction;
+}
+
+static bool
+matches(const kafka_direction *direction, const packet_info *pinfo)
+{
+    return pinfo->srcport == direction->source_port && pinfo->destport == direction->peer->source_port &&
+           addresses_equal(&pinfo->src, &direction->source) && addresses_equal(&pinfo->dst, &direction->peer->source);
 }
 
 kafka_direction *
 kafka_find_direction(packet_info *pinfo)
 {
-    const conversation_t *found = directions ? find_conversation_pinfo(pinfo, 0) : NULL;
+    if (!directions)
+        return NULL;
+
+    /* TCP extends a conversation to each of its frames, so this also tells connections with reused ports apart. */
+    cached_direction *cached = &cache[(pinfo->srcport * 31 + pinfo->destport) % CACHE_SIZE];
+    if (cached->direction && cached->span->setup_frame <= pinfo->num && pinfo->num <= cached->span->last_frame &&
+        matches(cached->direction, pinfo))
+        return cached->direction;
+
+    const conversation_t *found = find_conversation_pinfo(pinfo, 0);
     const kafka_conversation *conversation =
         found ? (const kafka_conversation *)conversation_get_proto_data(found, proto_kafkashark) : NULL;
+    if (!conversation || !conversation->directions)
+        return NULL;
+    *cached = (cached_direction){ &conversation->directions[kafka_direction_index(pinfo)], found };
+    return cached->direction;
+}
 
-    return conversation && conversation->directions ? &conversation->directions[kafka_direction_index(pinfo)] : NULL;
+kafka_direction *
+kafka_direction_of(packet_info *pinfo)
+{
+    kafka_direction *direction = kafka_find_direction(pinfo);
+
+    if (direction)
+        return direction;
+
+    kafka_conversation *conversation = kafka_conversation_of(pinfo);
+    if (!conversation->directions)
+        create_directions(conversation, pinfo);
+    return &conversation->directions[kafka_direction_index(pinfo)];
 }
 
 wmem_list_t *
@@ -70,8 +106,7 @@ kafka_all_directions(void)
 packet_info *
 kafka_view_from(const kafka_direction *direction, packet_info *pinfo)
 {
-    if (pinfo->srcport == direction->source_port && pinfo->destport == direction->peer->source_port &&
-        addresses_equal(&pinfo->src, &direction->source))
+    if (matches(direction, pinfo))
         return pinfo;
 
     packet_info *view = (packet_info *)wmem_memdup(pinfo->pool, pinfo, sizeof *pinfo);
@@ -113,4 +148,5 @@ void
 kafka_forget_directions(void)
 {
     directions = NULL;
+    memset(cache, 0, sizeof cache);
 }

@@ -48,7 +48,7 @@ typedef struct kafka_direction {
 } kafka_direction;
 
 /** The direction of a packet; both directions are created if necessary. */
-kafka_direction *kafka_direction_of(kafka_conversation *conversation, packet_info *pinfo);
+kafka_direction *kafka_direction_of(packet_info *pinfo);
 
 /** The same, but NULL if the packet's connection has never reached Kafka's dissector. */
 kafka_direction *kafka_find_direction(packet_info *pinfo);

@@ -8,6 +8,7 @@
 
 #include <epan/exceptions.h>
 
+#include "analysis/analysis.h"
 #include "ciphertext.h"
 #include "conversation/heuristics.h"
 #include "kafka07/heuristics.h"
@@ -15,6 +16,8 @@
 #include "legs.h"
 #include "message/info_column.h"
 #include "message/message.h"
+#include "message/transport_fields.h"
+#include "message/tap.h"
 #include "types/fields.h"
 #include "wireshark/builtin.h"
 #include "wireshark/expert.h"
@@ -64,7 +67,8 @@ show_piece(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_piece *pie
     } else if (is_legacy(conversation, tvb, pinfo)) {
         kafka_legacy_dissect_message(tvb, pinfo, tree, conversation, &piece->transport);
     } else {
-        if (!PINFO_FD_VISITED(pinfo))
+        if (!PINFO_FD_VISITED(pinfo) &&
+            (kafka_analysis_is_active() || kafka_is_tapped() || kafka_second_leg_is_referenced(tree)))
             kafka_compare_legs(piece->direction, tvb, pinfo, piece->position);
         piece->transport.is_second_leg = kafka_is_second_leg(piece->direction);
         kafka_dissect_message(tvb, pinfo, tree, conversation, &piece->transport);
@@ -108,12 +112,18 @@ length_of_piece(packet_info *pinfo _U_, tvbuff_t *tvb _U_, int offset _U_, void 
 void
 kafka_display_within(tvbuff_t *tvb, uint32_t offset, packet_info *pinfo, proto_tree *tree, kafka_piece *piece)
 {
+    static int hf_pdu_size;
     uint32_t size = piece->transport.size, length = tvb_reported_length(tvb);
 
     if (offset > 0 || size < length)
         tvb = tvb_new_subset_length(tvb, (int)offset, (int)MIN(size, length - offset));
-    /* Adds tcp.pdu.size, and reports a truncated or unreassembled message as for any other protocol. */
-    tcp_dissect_pdus(tvb, pinfo, tree, false, 1, length_of_piece, display_piece, piece);
+    if (hf_pdu_size == 0)
+        hf_pdu_size = proto_registrar_get_id_byname("tcp.pdu.size");
+    /* TCP's function adds that field, and marks the tvb of an unreassembled message as for any other protocol. */
+    if (size > length - offset || (tree && proto_field_is_referenced(tree, hf_pdu_size) && !kafka_tree_is_full(tree)))
+        tcp_dissect_pdus(tvb, pinfo, tree, false, 1, length_of_piece, display_piece, piece);
+    else
+        kafka_display(tvb, pinfo, tree, piece);
 }
 
 void

@@ -34,6 +34,14 @@ are_requests(tvbuff_t *tvb, packet_info *pinfo)
     return true;
 }
 
+/* A response with a small correlation ID and zeros after it can also be read as a Produce request without a client ID. */
+static bool
+has_client_id(tvbuff_t *tvb)
+{
+    return tvb_bytes_exist(tvb, KAFKA_SIZE_LENGTH + KAFKA_REQUEST_FIXED, 2) &&
+           tvb_get_ntohis(tvb, KAFKA_SIZE_LENGTH + KAFKA_REQUEST_FIXED) > 0;
+}
+
 /* The connection is Kafka's from this sequence number on. */
 static void
 adopt(kafka_direction *direction, packet_info *pinfo, uint32_t sequence)
@@ -66,7 +74,7 @@ kafka_recognize_segment(packet_info *pinfo, const kafka_tcp_segment *segment)
         return NULL;
 
     tvbuff_t *tvb = tvb_new_real_data(segment->payload, segment->captured, (int)segment->length);
-    kafka_direction *direction = are_requests(tvb, pinfo) ? kafka_direction_of(kafka_conversation_of(pinfo), pinfo) : NULL;
+    kafka_direction *direction = has_client_id(tvb) && are_requests(tvb, pinfo) ? kafka_direction_of(pinfo) : NULL;
     tvb_free(tvb);
     if (direction && direction->tcp)
         adopt(direction, pinfo, segment->sequence);
@@ -78,8 +86,11 @@ find_in_tcp(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
     if (!kafka_plugin_is_chosen() || pinfo->flags.in_error_pkt || !are_requests(tvb, pinfo))
         return false;
+    if (!has_client_id(tvb) && pinfo->srcport != pinfo->destport &&
+        pinfo->srcport == get_tcp_conversation_data(NULL, pinfo)->server_port)
+        return false;
 
-    kafka_direction *direction = kafka_direction_of(kafka_conversation_of(pinfo), pinfo);
+    kafka_direction *direction = kafka_direction_of(pinfo);
     if (data && direction->tcp)
         adopt(direction, pinfo, kafka_raw_sequence(direction, ((const struct tcpinfo *)data)->seq));
     kafka_dissect_inner(tvb, pinfo, tree, data);

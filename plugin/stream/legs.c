@@ -34,7 +34,8 @@ typedef struct kafka_leg {
     uint32_t correlation_id;
     unsigned twins;
     unsigned nested;
-    bool is_proven;
+    bool is_proven;  /* by a request */
+    bool is_refuted; /* as a proxy: the first leg was once answered first */
 } kafka_leg;
 
 static request *recent; /* by hash; a new request displaces the oldest one of its slot */
@@ -64,7 +65,7 @@ find_records(tvbuff_t *tvb, packet_info *pinfo, const kafka_message *body, int16
 
 /* A request with records is hashed up to the CRC of its first batch, which is there even if records are omitted. */
 static uint64_t
-hash_request(tvbuff_t *tvb, packet_info *pinfo, bool *has_batch)
+hash_request(tvbuff_t *tvb, packet_info *pinfo, const uint8_t **batch)
 {
     uint32_t captured = tvb_captured_length(tvb);
     const uint8_t *bytes = tvb_get_ptr(tvb, 0, (int)captured);
@@ -73,12 +74,14 @@ hash_request(tvbuff_t *tvb, packet_info *pinfo, bool *has_batch)
     uint32_t length = MIN(captured, HASHED_LENGTH);
     uint64_t hash = 0;
 
-    *has_batch = false;
+    *batch = NULL;
     if (api && api->request->has_records && kafka_has_version(api->request, version)) {
         uint32_t records = find_records(tvb, pinfo, api->request, version, &(kafka_walk){ .depth = 0 });
-        *has_batch = records > 0 && records + KAFKA_BATCH_CODEC_OFFSET <= captured;
-        if (*has_batch)
+        if (records > 0 && records + KAFKA_BATCH_CODEC_OFFSET <= captured) {
             length = records + KAFKA_BATCH_CODEC_OFFSET;
+            if (records + kafka_batch_header_length((int8_t)bytes[records + KAFKA_MAGIC_OFFSET]) <= captured)
+                *batch = bytes + records;
+        }
     }
     for (uint32_t at = 0; at < length; at += sizeof hash) {
         hash = (hash ^ pntoh64(bytes + MIN(at, length - sizeof hash))) * UINT64_C(0x9e3779b97f4a7c15);
@@ -105,16 +108,28 @@ is_twin(const request *earlier, const request *later)
              a->peer->source_port == b->peer->source_port);
 }
 
+/* An application that writes to two clusters sends equal batches too, but from one address and without a producer ID.
+ */
+static bool
+is_proof(const request *twin, const request *later, const uint8_t *batch)
+{
+    if (twin->sequence == later->sequence && twin->direction->source_port == later->direction->source_port)
+        return true;
+    return batch &&
+           (!addresses_equal(&twin->direction->source, &later->direction->source) ||
+            (batch[KAFKA_MAGIC_OFFSET] == KAFKA_BATCH_FORMAT && (int8_t)batch[KAFKA_BATCH_PRODUCER_OFFSET] >= 0));
+}
+
 static void
 compare_request(kafka_direction *direction, tvbuff_t *tvb, packet_info *pinfo, uint64_t position)
 {
-    bool has_batch;
-    request later = { hash_request(tvb, pinfo, &has_batch), direction, direction->conversation->requests + 1,
+    const uint8_t *batch;
+    request later = { hash_request(tvb, pinfo, &batch), direction, direction->conversation->requests + 1,
                       direction->inner && direction->tcp ? direction->tcp->base_seq : (uint32_t)position,
                       nstime_to_msec(&pinfo->abs_ts) };
 
     if (!recent)
-        recent = wmem_alloc0_array(wmem_file_scope(), request, WAYS << RECENT_BITS);
+        recent = g_new0(request, WAYS << RECENT_BITS);
 
     request *slot = &recent[WAYS * (later.hash >> (64 - RECENT_BITS))], *twin = slot;
     while (twin < slot + WAYS && !is_twin(twin, &later))
@@ -125,7 +140,7 @@ compare_request(kafka_direction *direction, tvbuff_t *tvb, packet_info *pinfo, u
         direction->leg->twin = *twin;
         direction->leg->correlation_id = tvb_get_ntohl(tvb, KEY_LENGTH - sizeof(uint32_t));
         direction->leg->twins++;
-        if (has_batch || (twin->sequence == later.sequence && twin->direction->source_port == direction->source_port))
+        if (is_proof(twin, &later, batch))
             direction->leg->is_proven = true;
     }
     memmove(slot + 1, slot, (WAYS - 1) * sizeof *slot);
@@ -138,7 +153,7 @@ compare_response(kafka_leg *leg, tvbuff_t *tvb)
     if (!leg || !leg->twin.direction || tvb_get_ntohl(tvb, KAFKA_SIZE_LENGTH) != leg->correlation_id)
         return;
     leg->nested = is_unanswered(&leg->twin) ? leg->nested + 1 : 0;
-    leg->is_proven = leg->is_proven || leg->nested >= MIN_NESTED;
+    leg->is_refuted = leg->is_refuted || leg->nested == 0;
     leg->twin.direction = NULL;
 }
 
@@ -156,11 +171,14 @@ kafka_compare_legs(kafka_direction *direction, tvbuff_t *tvb, packet_info *pinfo
 bool
 kafka_is_second_leg(const kafka_direction *direction)
 {
-    return direction->leg && direction->leg->is_proven && direction->leg->twins > direction->conversation->requests / 2;
+    const kafka_leg *leg = direction->leg;
+
+    return leg && (leg->is_proven || (leg->nested >= MIN_NESTED && !leg->is_refuted)) &&
+           leg->twins > direction->conversation->requests / 2;
 }
 
 void
 kafka_forget_legs(void)
 {
-    recent = NULL;
+    g_clear_pointer(&recent, g_free);
 }

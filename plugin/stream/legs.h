@@ -13,8 +13,8 @@
  * The twin of a request is an identical one on a connection with other endpoints, sent at most a second earlier and not
  * yet answered. Two clients with the same configuration also send twins, so a second leg needs one of these proofs:
  * - the twin has the same client port and TCP sequence number (NAT);
- * - it has the same record batch;
- * - twice in a row, the later request was answered first (a proxy).
+ * - it has the same record batch, from another address or with a producer ID;
+ * - the later request was always answered first, at least twice (a proxy).
  */
 
 /** Compares the message that fills `tvb` with those of other connections. First pass, before it is dissected. */

@@ -223,7 +223,8 @@ add_to_range(range *r, kafka_call *call, uint64_t position, kafka_chunk chunk)
     if (position == r->framer.position && !kafka_backlog_first(&r->backlog)) {
         pass_on(r, call, &chunk);
     } else {
-        if (!is_kafka(r) || position + chunk.length <= r->framer.position + kafka_framer_unneeded(&r->framer))
+        if (direction->content == KAFKA_CONTENT_TLS ||
+            position + chunk.length <= r->framer.position + kafka_framer_unneeded(&r->framer))
             chunk.data = NULL;
         call->is_disordered = true;
         added = kafka_backlog_add(&r->backlog, position, &chunk);

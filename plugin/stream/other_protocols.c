@@ -11,6 +11,7 @@
 
 #include "conversation/apis.h"
 #include "conversation/heuristics.h"
+#include "order.h"
 #include "tls.h"
 #include "wireshark/compat.h"
 #include "wireshark/item_limit.h"
@@ -87,7 +88,7 @@ kafka_dissect_proxy_header(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, 
     volatile uint32_t length = data ? proxy_header_length(tvb) : 0;         /* is read behind TRY */
     heur_dtbl_entry_t *proxy =
         length > 0 && kafka_is_over_tcp(pinfo) ? find_heur_dissector_by_unique_short_name("proxy_tcp") : NULL;
-    kafka_direction *direction = proxy ? kafka_direction_of(kafka_conversation_of(pinfo), pinfo) : NULL;
+    kafka_direction *direction = proxy ? kafka_direction_of(pinfo) : NULL;
 
     if (!direction || !direction->tcp)
         return 0;
@@ -102,8 +103,10 @@ kafka_dissect_proxy_header(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, 
     }
 
     uint32_t behind = kafka_raw_sequence(direction, ((const struct tcpinfo *)data)->seq) + length;
-    if (!PINFO_FD_VISITED(pinfo) && is_new)
+    if (!PINFO_FD_VISITED(pinfo) && is_new) {
         direction->after_proxy_header = behind;
+        kafka_order_free(direction);                /* the stream starts there */
+    }
     if (direction->after_proxy_header != behind)
         return 0;
 

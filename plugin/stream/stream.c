@@ -140,6 +140,14 @@ may_lack_head(const kafka_direction *direction, uint64_t position)
     return position > framer->position && (position <= framer->message_end || kafka_order_has_wrapped(direction, position));
 }
 
+static bool
+is_irregular(const kafka_direction *direction, packet_info *pinfo)
+{
+    const struct tcp_acked *analysis = get_tcp_conversation_data(NULL, pinfo)->ta;
+
+    return kafka_order_has_hole(direction) || (analysis && analysis->flags != 0);
+}
+
 static void
 receive_from_tcp(kafka_call *call, const struct tcpinfo *tcp)
 {
@@ -155,8 +163,8 @@ receive_from_tcp(kafka_call *call, const struct tcpinfo *tcp)
     call->position = kafka_order_position(direction, (uint32_t)call->position);
     if (direction->is_followed && may_lack_head(direction, call->position))
         return; /* the postdissector has the whole segment */
-    if (tcp->is_reassembled && kafka_order_has_hole(direction))
-        call->source = NULL; /* TCP may combine late segments differently on a later pass */
+    if (tcp->is_reassembled && is_irregular(direction, call->pinfo))
+        call->source = NULL; /* TCP may not repeat this reassembly on a later pass */
     if (direction->peer->order && tcp->flags & TH_ACK)
         kafka_order_acknowledge(direction->peer, call, kafka_raw_sequence(direction->peer, tcp->lastackseq));
     if (direction->content == KAFKA_CONTENT_KAFKA)
@@ -210,7 +218,7 @@ kafka_dissect_stream(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *
     if (pinfo->flags.in_error_pkt || tvb_captured_length(tvb) == 0) /* ICMP quotes bytes that were sent before */
         return 0;
 
-    kafka_direction *direction = kafka_direction_of(kafka_conversation_of(pinfo), pinfo);
+    kafka_direction *direction = kafka_direction_of(pinfo);
     const struct tcpinfo *tcp = direction->tcp && kafka_is_over_tcp(pinfo) ? (const struct tcpinfo *)data : NULL;
     if (tcp && kafka_is_text_protocol(direction, tvb, pinfo, tcp->seq))
         return 0;
@@ -299,22 +307,33 @@ receive_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segm
     }
 }
 
+/* With tcp.reassemble_out_of_order, the dissector receives nothing of a connection until its first bytes are there. */
+static bool
+precedes_first_bytes(kafka_call *call, const kafka_tcp_segment *segment)
+{
+    if (!kafka_tcp_preferences.reassembles_out_of_order || segment->length == 0 ||
+        dissector_get_uint_handle(find_dissector_table("tcp.port"), call->pinfo->destport) != kafka_handle())
+        return false;
+    call->pinfo->match_uint = call->pinfo->destport;
+    call->direction = kafka_direction_of(call->pinfo);
+    return call->direction->has_syn && !call->direction->after_proxy_header &&
+           payload_sequence(segment) != call->direction->tcp->base_seq + 1;
+}
+
 void
 kafka_follow_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segment)
 {
     if (passed.frame != call->pinfo->num)
         passed.direction = NULL;
-    call->direction = passed.direction && passed.direction->source_port == call->pinfo->srcport &&
-                              passed.direction->peer->source_port == call->pinfo->destport
-                          ? passed.direction
-                          : kafka_find_direction(call->pinfo);
+    call->direction = kafka_find_direction(call->pinfo);
     if (!call->direction)
         call->direction = kafka_recognize_segment(call->pinfo, segment);
 
     const kafka_direction *direction = call->direction;
-    if (direction && direction->tcp &&
-        (direction->content != KAFKA_CONTENT_UNKNOWN || direction->peer->content != KAFKA_CONTENT_UNKNOWN)) {
-        call->pinfo->match_uint = direction->matched_port;
+    bool has_content = direction && direction->tcp &&
+        (direction->content != KAFKA_CONTENT_UNKNOWN || direction->peer->content != KAFKA_CONTENT_UNKNOWN);
+    if (has_content || precedes_first_bytes(call, segment)) {
+        call->pinfo->match_uint = call->direction->matched_port;
         receive_segment(call, frame, segment);
     }
     passed.direction = NULL;

@@ -93,7 +93,7 @@ kafka_dissect_tls(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *dat
     if (!tls_handle || !begins_with_record(tvb) || !kafka_is_over_tcp(pinfo))
         return 0;
 
-    kafka_direction *direction = kafka_direction_of(kafka_conversation_of(pinfo), pinfo);
+    kafka_direction *direction = kafka_direction_of(pinfo);
     if (is_answer_to_plaintext(direction, tvb)) {
         direction->content = KAFKA_CONTENT_ALERT;
         return call_dissector_only(tls_handle, tvb, pinfo, tree, data);

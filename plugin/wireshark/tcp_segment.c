@@ -43,6 +43,7 @@ tcp_offset(const uint8_t *ip, uint32_t captured, bool is_ipv4)
 bool
 kafka_find_tcp_segment(tvbuff_t *frame, const packet_info *pinfo, kafka_tcp_segment *segment)
 {
+    static uint32_t last_offset; /* most frames have the same encapsulation */
     bool is_ipv4 = pinfo->net_src.type == AT_IPv4;
     uint32_t captured = tvb_captured_length(frame);
 
@@ -50,7 +51,11 @@ kafka_find_tcp_segment(tvbuff_t *frame, const packet_info *pinfo, kafka_tcp_segm
         return false;
 
     const uint8_t *bytes = tvb_get_ptr(frame, 0, (int)captured);
-    for (uint32_t at = 0; at < MAX_IP_OFFSET && at + IPV6_LENGTH <= captured; at++) {
+    for (uint32_t tried = 0; tried < MAX_IP_OFFSET; tried++) {
+        uint32_t at = (last_offset + tried) % MAX_IP_OFFSET;
+        if (at + IPV6_LENGTH > captured)
+            continue;
+
         const uint8_t *ip = bytes + at;
         if (ip[0] >> 4 != (is_ipv4 ? 4 : 6) ||
             memcmp(ip + (is_ipv4 ? IPV4_SOURCE : IPV6_SOURCE), pinfo->net_src.data, (size_t)pinfo->net_src.len) != 0)
@@ -67,6 +72,7 @@ kafka_find_tcp_segment(tvbuff_t *frame, const packet_info *pinfo, kafka_tcp_segm
             end = MIN(end, at + (is_ipv4 ? 0 : IPV6_LENGTH) + length);
         if (header < TCP_LENGTH || start > end)
             return false;
+        last_offset = at;
         *segment = (kafka_tcp_segment){
             .sequence = pntoh32(tcp + 4),
             .acknowledgment = pntoh32(tcp + 8),

@@ -187,9 +187,9 @@ def long_name_of_topic_id():
 
 
 # ------------------------------------------------------------------------------------------------------------- sizes
-@kind(counts={'kafka.len': 1, 'kafka.api_key': 1})
+@kind(counts={'kafka.len': 2, 'kafka.api_key': 2, 'kafka.incomplete': 1})
 def large_response():
-    """The beginning of a Fetch response of 120 MB is legal, and waited for: the limit is the broker's for requests"""
+    """The beginning of a Fetch response of 120 MB is legal, and incomplete: the limit is the broker's for requests"""
     response = kafkatest.framed(kafkarecords.fetch_response([bytes(120000000)]))
     return several((True, kafkatest.framed(kafkarecords.fetch_request())), (False, response[:40000]))
 

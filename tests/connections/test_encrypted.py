@@ -69,3 +69,16 @@ def test_ciphertext_is_no_continuation_data(capture, passes):
     lines = kafkatest.tshark(*passes, '-r', capture[0], '-Y', f'tcp.port == {MIDDLE}').splitlines()
     assert not [line for line in lines if 'Continuation' in line]
     assert 'Encrypted data' in lines[0 if passes else -1]
+
+
+def test_out_of_order_reassembly_is_advised_for_late_segments_only(capture, tmp_path):
+    keys, path, made = str(tmp_path / 'keys'), str(tmp_path / 'late.pcap'), kafkatest.Capture()
+    flights = encrypted_flights(keys)
+    request = flights[HANDSHAKE_FLIGHTS]
+    request[0], request[1] = request[1], request[0]
+    wire.send(made, INTACT, itertools.chain(*flights))
+    made.write(path)
+    late = path, '-otls.keylog_file:' + keys
+    assert '"late_segments"' in kafkatest.tshark('-qzkafka,findings', '-r', *late)
+    assert '"late_segments"' not in kafkatest.tshark('-qzkafka,findings', '-r', *capture)
+    assert [row['records'] for row in wire.rows_by_port(*late, '-2', *wire.OUT_OF_ORDER)[INTACT]] == ['600', '600', '1']

@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import functools
 import itertools
+import re
 import struct
 
 import pytest
@@ -38,6 +39,7 @@ TWO_PRODUCES = (*wire.produce(1, 50), *wire.produce(2, 30))
 TWO_FETCHES = (*wire.fetch(1, [25, 30], [40]), *wire.fetch(2, [7]))  # headers in segments 0, 2 and 5
 UNKNOWN_API = struct.pack('>hhih5s', 999, 0, 7, 5, b'baker'), struct.pack('>i', 7) + b'x' * 2500
 SMPP_LOOKALIKE = kafkatest.framed(struct.pack('>ii', 9, 0) + bytes(18))
+PRODUCE_LOOKALIKE = kafkatest.framed(struct.pack('>iihhiih1siii', 2, 0, 0, 0, 0, 1, 1, b't', 1, 1, 0))
 BOTH = [(1, 50, '', ''), (2, 30, '', '')]
 
 # name: (segments, options of wire.send, rows of correlation ID, records, `unpaired` and `incomplete`)
@@ -77,6 +79,7 @@ CASES = {
         {'syn': False, 'server_port': 9094},
         BOTH,
     ),
+    'responses alone on another port': ([Segment(False, 0, 0, PRODUCE_LOOKALIKE)], {'server_port': 21058}, []),
     'large first response': (after_broker_tail(*wire.fetch(64, [100] * 120)), {'syn': False}, [(64, 12000, '', '')]),
     'first response of an unknown API': (after_broker_tail(*UNKNOWN_API), {'syn': False}, [(7, 0, '', '')]),
     'first response with an unknown error': (
@@ -125,21 +128,22 @@ def test_a_reset_request_has_its_client_and_size(faulty):
 
 def test_an_incomplete_message_is_on_its_first_frame(faulty):
     path, frames = faulty
-    names = ['frame.number', 'kafka.incomplete', 'kafka.record.value', 'kafka.response_frame', '_ws.col.Info']
+    names = ['frame.number', 'kafka.incomplete', 'kafka.record.value', 'kafka.response_frame']
     rows = kafkatest.fields(path, names, '-Y', f'kafka && tcp.srcport == {PORTS["hole in records"]}')
-    (frame, reason, values, response, info), whole = rows
+    (frame, reason, values, response), whole = rows
     own = [str(number) for number in frames['hole in records']]
     assert (frame, reason, response) == ([own[0]], ['1'], [own[5]])
     assert len(values) == 18  # those before the hole
-    assert 'Produce v3 Request' in info[0]
-    assert 'Incomplete' in info[0]
+    line = kafkatest.tshark('-2', '-r', path, '-Y', f'frame.number == {own[0]}')
+    assert 'Produce v3 Request' in line
+    assert 'Incomplete' in line
     assert whole[:2] == [[own[-2]], []]
 
 
 def test_nobody_is_blamed(faulty):
     """Except for a real reset, and where the dissectors of TCP or SMPP fail."""
     signs = 'kafka.expert.malformed || kafka.expert.bad_crc || _ws.short || _ws.malformed || kafka.expert.unanswered'
-    excepted = ', '.join(str(PORTS[name]) for name in CASES if name == 'reset' or 'GiB' in name or 'SMPP' in name)
+    excepted = ', '.join(str(PORTS[name]) for name in CASES if re.search('reset|GiB|SMPP|responses alone', name))
     assert not kafkatest.tshark('-2', '-r', faulty[0], '-Y', f'({signs}) && !(tcp.port in {{{excepted}}})')
 
 
@@ -187,3 +191,12 @@ def test_second_legs_are_marked(tmp_path):
     rows = wire.rows_by_port(tmp_path / 'legs.pcap', '-2')
     marked = {port: sum(bool(row['second_leg']) for row in found) for port, found in rows.items()}
     assert marked == {41000: 0, 41001: 2, 42000: 0, 42001: 3, 43000: 0, 43001: 0}
+
+
+def test_writing_to_two_clusters_is_no_second_leg(tmp_path):
+    capture = kafkatest.Capture()
+    for segment, cluster in itertools.product(laid_out(*TWO_PRODUCES), (0, 1)):
+        capture.SERVER = bytes((10, 0, 2, 1 + cluster))
+        wire.send(capture, 41000 + cluster, [segment], syn=False)
+    capture.write(tmp_path / 'clusters.pcap')
+    assert [row['second_leg'] for row in wire.rows_by_port(tmp_path / 'clusters.pcap', '-2')[41001]] == ['', '']

@@ -85,7 +85,8 @@ class Message:
     def add_records(self, item, topic, partition):
         prefix = next((below.size for below in item.items if below.label.startswith('length: ')), 0)
         records = compressed = 0
-        if item.size <= prefix:
+        size = item.size - prefix + sum(int(below.show) for below in item.items if below.name == 'kafka.records.omitted')
+        if size <= 0:
             return
         for below in item.items:
             if below.name == 'kafka.record_batch':
@@ -96,7 +97,7 @@ class Message:
                 records += 1
             elif below.name == 'kafka.message_set':
                 compressed += below.size
-        self.records.append((topic, partition, records, item.size - prefix, compressed))
+        self.records.append((topic, partition, records, size, compressed))
 
 
 class Statistics:
