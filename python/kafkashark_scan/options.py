@@ -10,7 +10,7 @@ from .captures import Fatal
 
 DECODING = ('-d', '-o', '-C', '-K', '-X', '--enable-protocol', '--disable-protocol', '--enable-heuristic',
             '--disable-heuristic')
-KEYS = re.compile(r'((?:tls|ssl)\.keylog_file:)(.+)')
+KEYS = re.compile(r'((?:tls|ssl)\.keylog_file:|kafka\.topic_names:)(.+)')
 
 
 def parse(words):
@@ -24,7 +24,7 @@ def parse(words):
 
 
 def keys(options):
-    """The files of TLS keys, with their sizes and times: other keys may give other rows."""
+    """The files of TLS keys and topic names, with their sizes and times: other contents may give other rows."""
     found = []
     for path in (match[2] for match in map(KEYS.fullmatch, options) if match):
         try:

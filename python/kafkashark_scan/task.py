@@ -2,6 +2,8 @@
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+import os
+
 import pyarrow
 import pyarrow.compute as compute
 
@@ -55,12 +57,14 @@ class Task:
                 'path': self.capture.path, 'ring': self.capture.ring, 'version': self.capture.version,
                 'place': [result.capture['begin_ns'], self.capture.number], 'ranges': ranges,
                 'user_options': self.user_options})
+        else:
+            self.dataset.remove('%s/%s' % (OPEN, self.name))       # it may have been in a ring under another name
         findings.write(self.dataset, self.capture.key, self.capture.path, result.findings)
 
     def origin(self, result):
         return {'path': self.capture.path, 'size': self.capture.size, 'version': self.capture.version,
                 'options': self.job['options'], 'keys': self.job['keys'], 'ports': sorted(self.ports),
-                'ring': self.capture.ring, 'end': result.capture['end_ns'], 'warnings': result.warnings,
+                'ring': self.capture.ring, 'end': result.capture['end_ns'], 'warnings': self.warnings,
                 **self.topics.described()}
 
     def check_unchanged(self) -> None:
@@ -68,6 +72,14 @@ class Task:
             now = captures.at(*captures.locate(self.capture.path))
         if now != self.capture:
             raise Unusable('the file has changed while it was read: scan it again when it is closed')
+
+    def shadowed_files(self) -> list[str]:
+        """After tcpdump -W -z gzip has wrapped around, NAME.gz is not a copy of NAME. Warn unless it was scanned."""
+        packed = self.capture.path + '.gz'
+        if not os.path.isfile(packed) or self.dataset.origin(self.name):
+            return []
+        is_older = os.path.getmtime(packed) < float(self.capture.version) - 1
+        return ['an older .gz file of the same name was skipped; rename it if it is not a copy'] if is_older else []
 
     def archive_overwritten(self, result: dissection.Dissection) -> None:
         """Keep the rows of the file that had this name before, unless the new one has packets from the same time."""
@@ -87,9 +99,9 @@ class Task:
         filesystem, path = captures.locate(self.capture.path)
         with tshark.local_copy(filesystem, path) as local, dissection.dissect(local, self.job) as result:
             self.check_unchanged()
+            self.warnings = result.warnings + self.shadowed_files()
             self.archive_overwritten(result)
             self.dataset.write(self.name, self.tables(result, local), lambda: self.origin(result))
-            self.warnings = result.warnings
         return self.count
 
 

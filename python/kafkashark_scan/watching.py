@@ -11,6 +11,7 @@ from .captures import Unusable
 INTERVAL = 1                            # seconds between looks
 QUIET = 30                              # seconds without a change, after which a file is taken for closed
 SHARE = 10                              # of the time at most one part in so many is for what needs all captures
+MAX_PAUSE = 30                          # seconds between joins at most: frames pile up in the dataset until then
 
 
 class Folder:
@@ -54,7 +55,7 @@ def watch(path, scan, finish):
         if not is_complete and begin >= next_time:
             finish()
             is_complete = True
-            next_time = time.monotonic() + SHARE * (time.monotonic() - begin)
+            next_time = time.monotonic() + min(SHARE * (time.monotonic() - begin), MAX_PAUSE)
     if not is_complete:
         finish()
     return {one.identity for one in done}, failed

@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import gzip
+import os
 import re
 import signal
 import subprocess
@@ -151,6 +152,12 @@ def test_findings_that_other_files_refute_are_dropped(tmp_path):
     assert {row['cause'] for row in scanning.rows(f'{tmp_path}/out/_findings')} & refuted == {'topic_ids_without_names'}
     scan_folder(tmp_path)
     assert not {row['cause'] for row in scanning.rows(f'{tmp_path}/out/_findings')} & refuted
+
+
+def test_older_compressed_file_of_the_same_name_is_reported(tmp_path, parts):
+    write(tmp_path, ['b.pcap0.gz', 'b.pcap0'], [gzip.compress(parts[0]), parts[2]])
+    os.utime(tmp_path / 'b.pcap0.gz', (1, 1))
+    assert 'b.pcap0: warning: an older .gz file' in scan(tmp_path, '-o', tmp_path / 'out')
 
 
 def test_file_that_ends_within_a_packet(tmp_path):
