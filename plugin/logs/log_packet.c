@@ -216,8 +216,10 @@ summarize(kafka_summary_builder *builder, const kafka_reader *r, const char *top
 {
     *builder = (kafka_summary_builder){ .summary.is_logged = true, .pool = r->pinfo->pool };
     kafka_add_implied_partition(builder, topic, partition);
-    if (has_records)
-        kafka_add_to_summary(builder, r, KAFKA_RECORDS, &(kafka_value){ .length = (int32_t)length_by_headers(r) });
+    if (has_records) {
+        int32_t length = (int32_t)length_by_headers(r);
+        kafka_add_to_summary(builder, r, KAFKA_RECORDS, &(kafka_value){ .length = length, .number = length });
+    }
 }
 
 static void
