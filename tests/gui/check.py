@@ -54,7 +54,8 @@ def counts(desktop):
     """Statistics → Kafka, the last entry of the menu"""
     desktop.open(TROUBLE)
     desktop.keys('alt+s', 'Up', 'Return')
-    return desktop.window('· Kafka ·'), ['Records produced', 'orders', 'Requests without a response']
+    return desktop.tall_window('· Kafka ·'), ['Records produced', 'orders', 'Producers (records)',
+                                              'Requests without a response']
 
 
 def export_objects(desktop):
@@ -71,8 +72,8 @@ def preferences(desktop):
     desktop.write('Protocols')
     desktop.keys('Right')
     desktop.write('Kafka')
-    return desktop.window('Preferences'), ['Dissectors for record keys and values', 'Response time of slow responses',
-                                           'Maximum number of rows in statistics']
+    return desktop.tall_window('Preferences'), ['Dissectors for record keys and values', 'Response time of slow responses',
+                                                'Maximum number of rows in statistics']
 
 
 def colours(desktop):

@@ -103,6 +103,12 @@ class Desktop:
         self.settle()
         return window
 
+    def tall_window(self, title):
+        """Like window(), and makes it as tall as the screen."""
+        window = self.window(title)
+        self.xdotool('windowmove', window, 0, 0, 'windowsize', window, SIZE[0] // 2, SIZE[1] - 20)
+        return window
+
     def keys(self, *keys):
         """Presses keys, one after the other."""
         self.xdotool('key', '--delay', 300, *keys)
