@@ -38,6 +38,7 @@ COMMANDS = {
     "tshark -r FILE -Y 'kafka.topic_name == \"codecs\"'": (CLASSIC, '', 46),
     "tshark -r FILE -Y 'kafka.record.value.text matches": (CLASSIC, 'Fetch v18 Response', 2),
     "tshark -r FILE -d tcp.port==19092,kafka": (CLASSIC, '', 82),
+    "scripts/report ": (TROUBLE, r'^report\.html$', 1),
     "tshark -G plugins": ('demo', '^kafkashark.so', 1),
     "tshark -r pcaps/tls/": ('demo', 'Produce v13 Request orders-0: 5 records client=with-agent', 1),
     "tshark -q -r FILE -z 'kafka,exchanges,": (TROUBLE, r'\tProduce\t', 6),
@@ -52,13 +53,14 @@ def commands():
     for page in PAGES:
         with open(os.path.join(kafkatest.ROOT, page), encoding='utf-8') as file:
             lines += ''.join(re.findall(r'^```\n(.*?)^```$', file.read(), re.M | re.S)).splitlines()
-    return [line for line in lines if line.startswith(('tshark ', 'scripts/demo '))]
+    return [line for line in lines if line.startswith(('tshark ', 'scripts/demo ', 'scripts/report '))]
 
 
 def output(command, capture):
     """The lines that a command prints and the files that it writes to FOLDER; tshark is that of this build."""
     with tempfile.TemporaryDirectory() as folder:
         os.chmod(folder, 0o777)                 # tshark does not run as root
+        command = command.replace('report.html', 'FOLDER/report.html')
         command = command.replace('FILE', '"$FILE"').replace('FOLDER', '"$FOLDER"')
         run = subprocess.run(['bash', '-c', 'set -o pipefail; tshark() { "$TSHARK" "$@"; }\n' + command], check=False,
                              cwd=kafkatest.ROOT, stdout=subprocess.PIPE, stderr=subprocess.PIPE, encoding='utf-8',
