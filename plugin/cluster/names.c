@@ -11,10 +11,30 @@
 #include "types/text.h"
 
 #define MAX_NAME_LENGTH 400 /* bytes: a member ID is a client ID, which may be long, followed by a UUID */
+#define RECENT_BITS     9
 #define MAX_ID_IN_LABEL 100
 
 static kafka_table topics = KAFKA_TABLE_OF(kafka_topic *); /* by name, and by the text of the ID */
 static kafka_table clients = KAFKA_TABLE_OF(kafka_client);
+
+/* Printable names that were used recently: comparing one costs far less than its strong hash. */
+static kafka_span recent[1 << RECENT_BITS];
+
+void
+kafka_forget_names(void)
+{
+    memset(recent, 0, sizeof recent);
+}
+
+static kafka_span *
+recent_slot(kafka_span name)
+{
+    uint64_t tail = name.length >= sizeof tail
+                        ? pntoh64(name.bytes + name.length - sizeof tail)
+                        : (uint64_t)(uint8_t)name.bytes[name.length - 1] << 8 | (uint8_t)name.bytes[0];
+
+    return &recent[(tail + name.length) * UINT64_C(0x9e3779b97f4a7c15) >> (64 - RECENT_BITS)];
+}
 
 const char *
 kafka_keep_name(kafka_span name)
@@ -23,10 +43,15 @@ kafka_keep_name(kafka_span name)
 
     if (name.length == 0)
         return NULL;
+
+    kafka_span *slot = recent_slot(name);
+    if (kafka_spans_equal(*slot, name))
+        return slot->bytes;
     if (name.length <= MAX_NAME_LENGTH && kafka_is_printable(name.bytes, name.length)) {
         memcpy(text, name.bytes, name.length);
         text[name.length] = '\0';
-        return kafka_keep_text(text);
+        *slot = (kafka_span){ kafka_keep_text(text), name.length, 0 };
+        return slot->bytes;
     }
 
     char *label = kafka_span_label(NULL, name, MAX_NAME_LENGTH);

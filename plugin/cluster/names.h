@@ -28,6 +28,9 @@ typedef struct {
 /** A name from the wire, cut to a length that no real one has; NULL if it is empty. */
 const char *kafka_keep_name(kafka_span name);
 
+/** To be called before each capture. */
+void kafka_forget_names(void);
+
 /** The topic of a row; NULL if it has neither name nor ID, or if there are too many. */
 const kafka_topic *kafka_topic_of(const kafka_topic_row *row);
 

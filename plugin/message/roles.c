@@ -351,6 +351,16 @@ handle_role(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role r
     }
 }
 
+static G_GNUC_NO_INLINE void
+summarize_and_handle(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value)
+{
+    if (!kafka_decided_roles[role])
+        kafka_add_to_summary(&m->builder, r, role, value);
+    handle_role(m, r, tree, role, value);
+    if (kafka_decided_roles[role])      /* after its second role */
+        kafka_add_to_summary(&m->builder, r, role, value);
+}
+
 void
 kafka_message_on_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value)
 {
@@ -359,12 +369,10 @@ kafka_message_on_role(kafka_reader *r, proto_tree *tree, kafka_role role, const 
 
     if (role == KAFKA_ERROR_CODE && value->number == 0)
         return;
-    if (G_UNLIKELY(kafka_decided_roles[role]) && listeners & KAFKA_ROLE_HANDLERS) {
-        handle_role(m, r, tree, role, value);           /* its second role comes first */
-        listeners &= ~(unsigned)KAFKA_ROLE_HANDLERS;
-    }
-    if (listeners & KAFKA_SUMMARY_READERS)
+    if (listeners & KAFKA_SUMMARY_READERS && listeners & KAFKA_ROLE_HANDLERS)
+        summarize_and_handle(m, r, tree, role, value);
+    else if (listeners & KAFKA_SUMMARY_READERS)
         kafka_add_to_summary(&m->builder, r, role, value);
-    if (listeners & KAFKA_ROLE_HANDLERS)
+    else if (listeners & KAFKA_ROLE_HANDLERS)
         handle_role(m, r, tree, role, value);
 }

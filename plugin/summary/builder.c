@@ -14,6 +14,21 @@
 
 #define APPEND(first, last, row) (*((last) ? &(last)->next : &(first)) = (row), (last) = (row))
 
+#define NEW_ROW(builder, type) ((type *)allocate((builder), sizeof(type)))
+#define CHUNK_SIZE             512 /* bytes: enough for most messages, and cheaper than an allocation for each row */
+
+static inline void *
+allocate(kafka_summary_builder *builder, size_t size)
+{
+    size = (size + sizeof(int64_t) - 1) / sizeof(int64_t) * sizeof(int64_t);
+    if (G_UNLIKELY(builder->spare_size < size)) {
+        builder->spare = wmem_alloc(builder->pool, CHUNK_SIZE);
+        builder->spare_size = CHUNK_SIZE;
+    }
+    builder->spare_size -= size;
+    return builder->spare + builder->spare_size;
+}
+
 static bool
 has_room(kafka_summary_builder *builder, unsigned *count)
 {
@@ -27,13 +42,13 @@ has_room(kafka_summary_builder *builder, unsigned *count)
 
 /* ----------------------------------------------------------------------------------------------------------- errors */
 
-static void
+static G_GNUC_NO_INLINE void
 add_error(kafka_summary_builder *builder, const kafka_reader *r, const kafka_value *value)
 {
     if (value->number == 0 || !has_room(builder, &builder->errors))
         return;
 
-    kafka_error_row *error = wmem_new(builder->pool, kafka_error_row);
+    kafka_error_row *error = NEW_ROW(builder, kafka_error_row);
     *error = (kafka_error_row){
         .topic = builder->topic_element <= r->element ? builder->topic : NULL,
         .group = builder->group_element <= r->element ? builder->group : NULL,
@@ -80,7 +95,7 @@ begin_topic(kafka_summary_builder *builder, uint32_t element)
     if (!has_room(builder, &builder->topics))
         return NULL;
 
-    kafka_topic_row *topic = wmem_new(builder->pool, kafka_topic_row);
+    kafka_topic_row *topic = NEW_ROW(builder, kafka_topic_row);
     *topic = (kafka_topic_row){ .origin = builder->origin };
     APPEND(builder->summary.topics, builder->last_topic, topic);
     builder->topic = topic;
@@ -89,7 +104,7 @@ begin_topic(kafka_summary_builder *builder, uint32_t element)
 }
 
 /* A name and an ID in the same element are one topic. */
-static void
+static G_GNUC_NO_INLINE void
 add_topic(kafka_summary_builder *builder, const kafka_reader *r, const kafka_value *value, bool is_id,
           bool is_forgotten)
 {
@@ -125,7 +140,7 @@ begin_partition(kafka_summary_builder *builder, int32_t partition, uint32_t elem
     if ((!builder->topic && !begin_topic(builder, UINT32_MAX)) || !has_room(builder, &builder->partitions))
         return NULL;
 
-    kafka_partition_row *row = wmem_new(builder->pool, kafka_partition_row);
+    kafka_partition_row *row = NEW_ROW(builder, kafka_partition_row);
     *row = (kafka_partition_row){
         .topic = builder->topic,
         .partition = partition,
@@ -143,7 +158,7 @@ begin_partition(kafka_summary_builder *builder, int32_t partition, uint32_t elem
     return row;
 }
 
-static void
+static G_GNUC_NO_INLINE void
 add_partition(kafka_summary_builder *builder, const kafka_reader *r, kafka_role role, const kafka_value *value)
 {
     kafka_partition_row *row = begin_partition(builder, (int32_t)value->number, r->element);
@@ -186,7 +201,7 @@ add_decompressed(kafka_record_counts *records, packet_info *pinfo)
 static kafka_record_counts *
 count_records(kafka_summary_builder *builder, const kafka_reader *r, const kafka_value *value)
 {
-    kafka_record_counts *records = wmem_new(builder->pool, kafka_record_counts);
+    kafka_record_counts *records = NEW_ROW(builder, kafka_record_counts);
     uint32_t offset = value->offset, end = offset + (uint32_t)value->length;
     kafka_batch_header header;
 
@@ -219,7 +234,7 @@ count_records(kafka_summary_builder *builder, const kafka_reader *r, const kafka
 }
 
 /* The lag counts from the end of the records, or from the open transaction that holds the consumer. */
-static void
+static G_GNUC_NO_INLINE void
 add_records(kafka_summary_builder *builder, kafka_partition_row *row, const kafka_reader *r, const kafka_value *value)
 {
     const kafka_exchange *exchange = builder->summary.exchange;
@@ -255,7 +270,7 @@ add_acquired(kafka_record_counts *records, int64_t first, int64_t last)
 static void
 add_broker(kafka_summary_builder *builder)
 {
-    kafka_broker_row *broker = wmem_new(builder->pool, kafka_broker_row);
+    kafka_broker_row *broker = NEW_ROW(builder, kafka_broker_row);
 
     *broker = (kafka_broker_row){
         .host = kafka_span_of(&builder->summary, builder->host),
@@ -269,20 +284,20 @@ add_broker(kafka_summary_builder *builder)
 static void
 add_member(kafka_summary_builder *builder)
 {
-    kafka_member_row *member = wmem_new(builder->pool, kafka_member_row);
+    kafka_member_row *member = NEW_ROW(builder, kafka_member_row);
 
     *member = (kafka_member_row){ .id = kafka_span_of(&builder->summary, builder->member) };
     APPEND(builder->summary.members, builder->last_member, member);
     builder->member = NULL;
 }
 
-static void
+static G_GNUC_NO_INLINE void
 add_field(kafka_summary_builder *builder, const kafka_reader *r, kafka_role role, const kafka_value *value)
 {
     if (!has_room(builder, &builder->fields))
         return;
 
-    kafka_field *field = wmem_new(builder->pool, kafka_field);
+    kafka_field *field = NEW_ROW(builder, kafka_field);
     *field = (kafka_field){ NULL, *value, role, (uint16_t)r->decided_role, builder->origin == KAFKA_IN_ENVELOPE };
     APPEND(builder->summary.fields, builder->last_field, field);
     if (value->length <= 0 && role != KAFKA_MEMBER_METADATA && role != KAFKA_HOST)
@@ -363,6 +378,7 @@ set_column(kafka_summary_builder *builder, kafka_partition_row *row, const kafka
     return true;
 }
 
+/* The larger cases are not inlined, so that this needs no stack frame. */
 void
 kafka_add_to_summary(kafka_summary_builder *builder, const kafka_reader *r, kafka_role role, const kafka_value *value)
 {

@@ -16,6 +16,8 @@
 typedef struct {
     kafka_message_summary summary;
     wmem_allocator_t *pool;
+    char *spare; /* memory for further rows */
+    size_t spare_size;
     kafka_origin origin; /* of the fields that follow; set by the caller */
     bool is_full;        /* a list has reached KAFKA_MAX_ROWS */
     bool may_be_behind;  /* a partition without records may have some: the response is full, or names a replica */
