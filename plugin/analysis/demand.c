@@ -15,6 +15,7 @@
 bool kafka_analysis_is_unused;
 
 static bool is_required;
+static bool is_second_pass;
 
 static enum {
     NOT_STARTED,
@@ -23,18 +24,29 @@ static enum {
     SETTLED
 } probe;
 
+bool
+kafka_findings_are_required(void)
+{
+    return is_required;
+}
+
+static void
+end_first_pass(void)
+{
+    is_second_pass = true;
+}
+
 void
-kafka_require_analysis(void)
+kafka_require_findings(void)
 {
     is_required = true;
 }
 
-/* tshark -2 runs taps only on its second pass. */
 static tap_packet_status
 decide(void *data _U_, packet_info *pinfo, epan_dissect_t *edt, const void *tapped _U_, tap_flags_t flags _U_)
 {
     if (probe == LISTENING)
-        kafka_analysis_is_unused = !PINFO_FD_VISITED(pinfo) && !is_required && !kafka_is_marked(edt->tree, pinfo) &&
+        kafka_analysis_is_unused = !is_required && !is_second_pass && !kafka_is_marked(edt->tree, pinfo) &&
                                    !kafka_cause_fields_are_referenced();
     probe = DECIDED;
     return TAP_PACKET_DONT_REDRAW;
@@ -68,4 +80,5 @@ void
 kafka_register_demand(void)
 {
     register_init_routine(start_probe);
+    register_postseq_cleanup_routine(end_first_pass); /* tshark -2 runs taps only on its second pass */
 }

@@ -24,8 +24,11 @@ kafka_analysis_is_active(void)
     return !kafka_analysis_is_unused;
 }
 
-/** Keeps the analyzers running. To be called before the first frame. */
-void kafka_require_analysis(void);
+/** A statistic will list all findings, including those without an expert info. To be called before the first frame. */
+void kafka_require_findings(void);
+
+/** Was that called? */
+bool kafka_findings_are_required(void);
 
 /** Removes the tap listener that looked at the first frame, once it has. Must not be called from a tap listener. */
 void kafka_settle_demand(void);

@@ -9,14 +9,40 @@
 #include <epan/conversation.h>
 #include <epan/dissectors/packet-tcp.h>
 
+#include "cluster/table.h"
+#include "demand.h"
+
 #define CACHE_SIZE 1024
 
 /* Wireshark's own lookup of a conversation costs more than the rest of a segment's analysis. */
 static kafka_connection *cache[CACHE_SIZE];
 
+static kafka_table other_ports = KAFKA_TABLE_OF(uint64_t); /* numbers of segments */
+static uint32_t busiest_port;
+static uint64_t busiest_count;
+
+static void
+count_other_port(uint32_t port)
+{
+    uint64_t *count =
+        kafka_findings_are_required() ? kafka_table_get(&other_ports, (kafka_key){ .number = port }) : NULL;
+
+    if (count && ++*count > busiest_count) {
+        busiest_count = *count;
+        busiest_port = port;
+    }
+}
+
+uint32_t
+kafka_busiest_other_port(void)
+{
+    return busiest_port;
+}
+
 void
 kafka_reset_lookup(void)
 {
+    busiest_count = busiest_port = 0;
     memset(cache, 0, sizeof cache);
 }
 
@@ -74,6 +100,10 @@ kafka_connection_of_message(packet_info *pinfo, const kafka_message_summary *mes
         connection = kafka_add_connection(pinfo, stream_of(pinfo), message->is_request);
         if (!connection)
             return NULL;
+        const struct tcp_analysis *tcp = get_tcp_conversation_data(NULL, pinfo);
+        if (connection->opened.frame == 0 && tcp->server_port != 0) /* its SYN came before the port was known */
+            connection->opened =
+                (kafka_moment){ find_or_create_conversation(pinfo)->setup_frame, message->first_segment.time };
         connection->conversation = message->conversation;
         message->conversation->connection = connection;
     }
@@ -90,8 +120,10 @@ kafka_connection_of_segment(packet_info *pinfo, const kafka_tcp_segment *segment
 
     if (!connection || segment->flags & TH_SYN || !has_endpoints(connection, pinfo)) {
         bool is_from_client = segment->flags & TH_SYN ? !(segment->flags & TH_ACK) : may_be_broker(pinfo->destport);
-        if (!may_be_broker(is_from_client ? pinfo->destport : pinfo->srcport))
+        if (!may_be_broker(is_from_client ? pinfo->destport : pinfo->srcport)) {
+            count_other_port(MIN(pinfo->srcport, pinfo->destport));
             return NULL;
+        }
         uint32_t stream = stream_of(pinfo);
         connection = kafka_find_connection(stream);
         if (!connection)

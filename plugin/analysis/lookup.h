@@ -18,6 +18,9 @@ kafka_connection *kafka_connection_of_message(packet_info *pinfo, const kafka_me
  */
 kafka_connection *kafka_connection_of_segment(packet_info *pinfo, const kafka_tcp_segment *segment);
 
+/** The port with the most segments among all other connections; 0 if there are none, or if no findings are listed. */
+uint32_t kafka_busiest_other_port(void);
+
 /** To be called before each capture. */
 void kafka_reset_lookup(void);
 

@@ -116,16 +116,21 @@ kafka_finding_filter(wmem_allocator_t *scope, const kafka_finding *finding)
         return wmem_strdup(scope, "frame");
 
     wmem_strbuf_t *filter = wmem_strbuf_new(scope, "");
-    if (finding->has_other_streams && !finding->has_several_brokers) {
+    bool has_both = finding->has_other_streams && finding->has_several_brokers;
+    wmem_strbuf_append(filter, has_both ? "((" : "");
+    if (finding->has_other_streams) {
         const kafka_broker *broker = finding->first_connection->broker;
         wmem_strbuf_append_printf(filter, "%s.addr == %s && tcp.port == %u", strchr(broker->host, ':') ? "ipv6" : "ip",
                                   broker->host, broker->port);
-    } else {
+    }
+    wmem_strbuf_append(filter, has_both ? ") || " : "");
+    if (has_both || !finding->has_other_streams) {
         wmem_strbuf_append(filter, finding->stream_count == 1 ? "tcp.stream == " : "tcp.stream in {");
         for (unsigned i = 0; i < finding->stream_count; i++)
             wmem_strbuf_append_printf(filter, i == 0 ? "%u" : ", %u", finding->streams[i]);
         wmem_strbuf_append(filter, finding->stream_count == 1 ? "" : "}");
     }
+    wmem_strbuf_append(filter, has_both ? ")" : "");
     if (finding->cause->filter && !finding->has_incomplete)
         wmem_strbuf_append_printf(filter, " && %s", finding->cause->filter);
     return wmem_strbuf_finalize(filter);

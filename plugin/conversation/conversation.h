@@ -109,7 +109,7 @@ typedef struct kafka_conversation {
     const kafka_parties *parties;       /* of the last message that named any */
     struct kafka_connection *connection; /* in the cluster model; NULL: none yet */
     int64_t last_response_time;         /* in ns: see summary/time_parts.h */
-    unsigned last_response_number;
+    uint32_t last_response_id;          /* its correlation ID */
     kafka_sasl_state sasl;
     struct kafka_direction *directions; /* two, by kafka_direction_index(): see stream/direction.h */
     uint32_t held_since[2];             /* first pass: the frame where an unfinished message begins; 0: none */

@@ -38,6 +38,23 @@ compare_frames(const void *a, const void *b)
     return (*(const uint32_t *)a > *(const uint32_t *)b) - (*(const uint32_t *)a < *(const uint32_t *)b);
 }
 
+/* ISO 8601 in UTC, in file scope; NULL if the time is not known. */
+static const char *
+format_time(int64_t time)
+{
+    GDateTime *utc = time > 0 ? g_date_time_new_from_unix_utc(time / KAFKA_SECOND) : NULL;
+
+    if (!utc)
+        return NULL;
+
+    char *seconds = g_date_time_format(utc, "%Y-%m-%dT%H:%M:%S");
+    const char *text =
+        wmem_strdup_printf(wmem_file_scope(), "%s.%03dZ", seconds, (int)(time % KAFKA_SECOND / KAFKA_MILLISECOND));
+    g_free(seconds);
+    g_date_time_unref(utc);
+    return text;
+}
+
 /* ------------------------------------------------------------------------------------------------------- JSON lines */
 
 static void
@@ -70,6 +87,7 @@ print_json(const listener *self _U_, const GPtrArray *findings)
         dump_string(&dumper, "filter", kafka_finding_filter(wmem_file_scope(), finding));
         json_dumper_set_member_name(&dumper, "count");
         json_dumper_value_anyf(&dumper, "%" PRIu64, finding->count);
+        dump_string(&dumper, "time", format_time(finding->first.time));
         dump_string(&dumper, "client", subject->client ? subject->client->host : NULL);
         dump_string(&dumper, "client_id", subject->client ? subject->client->id : NULL);
         dump_string(&dumper, "broker", subject->broker ? subject->broker->label : NULL);
@@ -107,6 +125,7 @@ print_finding(const kafka_finding *finding, unsigned number)
     print_paragraph("Advice:", finding->advice);
     if (finding->stream_count == 0)
         return;
+    print_paragraph("Since:", format_time(finding->first.time));
     printf("   %-10s", "Frames:");
     for (unsigned i = 0; i < finding->frame_count; i++)
         printf(i == 0 ? " %u" : ", %u", finding->frames[i]);
@@ -244,7 +263,7 @@ start(const char *argument, void *data)
         report_failure("Couldn't register the statistic %s: %s", argument, error->str);
         exit(1);
     }
-    kafka_require_analysis();
+    kafka_require_findings();
     listeners = g_slist_append(listeners, self);
     return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
 }

@@ -10,9 +10,11 @@
 static int64_t
 queue_time(const kafka_conversation *conversation, const kafka_exchange *exchange, int64_t sent, int64_t waited)
 {
-    bool has_loss = conversation->faults[0].missing.bytes > 0 || conversation->faults[1].missing.bytes > 0;
+    uint32_t last_loss = MAX(conversation->faults[0].missing.last_frame, conversation->faults[1].missing.last_frame);
 
-    if (has_loss && exchange->number != conversation->last_response_number + 1)
+    /* Java clients number their requests across connections, so a jump matters only together with a loss. */
+    if (last_loss >= exchange->request_frame &&
+        (uint32_t)exchange->correlation_id != conversation->last_response_id + 1)
         return KAFKA_ABSENT;
     return CLAMP(conversation->last_response_time - sent, 0, waited);
 }
@@ -34,7 +36,7 @@ kafka_set_exchange(kafka_message_summary *message, kafka_exchange *exchange, con
         int64_t sent = kafka_nanoseconds(&exchange->request_time), waited = MAX(message->first_segment.time - sent, 0);
         if (message->is_first_pass) {
             exchange->queue_time = queue_time(conversation, exchange, sent, waited);
-            conversation->last_response_number = exchange->number;
+            conversation->last_response_id = (uint32_t)exchange->correlation_id;
         }
         message->has_times = true;
         message->times[KAFKA_SEND_TIME] = exchange->send_time;

@@ -34,7 +34,7 @@ def handshake(net):
     return client
 
 
-@scenario('kafka.test:9100', '2 are refused')
+@scenario('kafka.test:9100', '2 refused')
 def advertised_unreachable(net, faulty):
     net.connect().metadata([('kafka.test', 9100)])
     net.refuse('10.0.0.3', 9100)
@@ -234,7 +234,7 @@ def commit_per_record(net, faulty):
         client.commit(100 + i * (1 if faulty else 50))
 
 
-@scenario('rebalances 8 times')
+@scenario('at least 8 times')
 def rebalance_storm(net, faulty):
     client = net.connect()
     for generation in range(1, 10):  # else the group grows
@@ -262,7 +262,7 @@ def nagle_delay(net, faulty):
         client.answer()
 
 
-@scenario('ListOffsets waits 3.00 s')
+@scenario('ListOffsets waits up to 3.00 s')
 def behind_long_poll(net, faulty):
     client = net.connect()
     for _ in range(3):  # else the broker is slow
@@ -439,7 +439,7 @@ def topic_ids_without_names(net, faulty):
         client.ask('Metadata', 12).answer(Topics=[{'Name': 'orders', 'TopicId': b'x' * 16}])
 
 
-@scenario('No TCP connection')
+@scenario('busiest port is 7777')
 def no_kafka(net, faulty):
     client = net.connect(port=7777)
     client.send(True, b'hello\n' if faulty else client.request_bytes('Metadata', 4, Topics=[{'Name': 'orders'}]))
@@ -463,6 +463,13 @@ def not_analyzed(net, faulty):
     )
 
 
+@scenario('advertises 2', 'responses from 1')
+def partial_view(net, faulty):
+    net.connect().metadata([('a.test', 9092), ('b.test', 9092)])
+    if not faulty:
+        net.connect(broker='10.0.0.3').produce(batch())
+
+
 def findings(build, faulty, folder):
     net = Traffic()
     length = build(net, faulty) or 262144
@@ -479,9 +486,46 @@ def test_cause_comes_first_and_lookalike_is_not_blamed(build, phrases, tmp_path)
     assert build.__name__ not in [finding['cause'] for finding in findings(build, False, tmp_path)]
 
 
+def test_a_full_window_is_not_nagle(tmp_path):
+    net = Traffic()
+    client = net.connect()
+    request = client.produce_bytes(batch(size=20000))
+    for start in range(0, len(request), 1448):
+        client.send(True, request[start : start + 1448])
+        net.pause(40)
+        client.control(False)
+    client.answer()
+    [finding] = map(json.loads, net.run(tmp_path, '-qzkafka,findings').splitlines())
+    assert finding['summary'].endswith('sending the request')
+
+
+def test_a_member_that_dies_is_found_without_its_join(tmp_path):
+    net = Traffic()
+    net.connect('dead', late=True).ask('Heartbeat', 2, GroupId='billing', GenerationId=4, MemberId='b').answer()
+    net.pause(45000)
+    net.connect(late=True).join(5)
+    first = json.loads(net.run(tmp_path, '-qzkafka,findings').splitlines()[0])
+    assert (first['cause'], first['client_id']) == ('session_timeout', 'dead')
+    assert first['summary'].startswith('Probably')
+
+
+@pytest.mark.parametrize('lost', [[-4], [-2], [-4, -2]])
+def test_a_lost_long_poll_does_not_make_the_broker_slow(tmp_path, lost):
+    net = Traffic()
+    client = net.connect().metadata().ask('Fetch', 11, MaxWaitMs=3000).ask('ListOffsets', 2)
+    net.pause(3000)
+    client.answer().answer()
+    for index in lost:
+        net.frames[index] = bytes(60)
+    client.metadata()
+    assert [json.loads(line)['cause'] for line in net.run(tmp_path, '-qzkafka,findings').splitlines()] == [
+        'dropped_packets'
+    ]
+
+
 def test_each_cause_has_a_scenario_and_a_row_in_the_manual():
     root = pathlib.Path(kafkatest.ROOT)
     source = ''.join(path.read_text(encoding='utf-8') for path in (root / 'plugin/analyzers').rglob('*.c'))
     causes = set(re.findall(r'(?:\.name = |ERROR_CAUSE\(\s*)"(\w+)"', source))
-    assert causes - {'late_segments'} == {case.id for case in SCENARIOS}  # that one needs real TLS: test_incidents.py
+    assert causes - {'late_segments'} == {case.id for case in SCENARIOS}  # see connections/test_encrypted.py
     assert causes <= set(re.findall(r'^\| `(\w+)`', (root / 'docs/diagnosis.md').read_text(encoding='utf-8'), re.M))

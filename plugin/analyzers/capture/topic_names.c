@@ -56,7 +56,9 @@ on_capture_end(const kafka_event *event _U_)
     found.subject.client = NULL;
     kafka_set_evidence(
         kafka_report(&found, "No name is known for %" PRIu64 " topic ID%s", run.count, KAFKA_PLURAL(run.count)),
-        "Frame %u refers to %s, which no Metadata response in the capture lists.", run.last.frame, example->name);
+        "Frame %u refers to %s, which no Metadata response in the capture lists. Fetches of such topics cannot be "
+        "compared with commits, so a growing lag may go unnoticed.",
+        run.last.frame, example->name);
 }
 
 const kafka_analyzer kafka_topic_names_analyzer = {

@@ -8,8 +8,8 @@
 
 #define MIN_SYN_WAIT KAFKA_SECOND /* TCP's first retransmission timeout; a younger SYN may still be answered */
 
-/* A client that cannot reach a leader refreshes its metadata about once a second; a healthy one every five minutes. */
-static const kafka_run_limit refreshing = { 5, 2 * KAFKA_SECOND };
+/* A client that cannot reach a leader refreshes its metadata every second or two; a healthy one every five minutes. */
+static const kafka_run_limit refreshing = { 5, 2100 * KAFKA_MILLISECOND };
 #define MIN_REFRESHING (2 * KAFKA_SECOND)       /* several lookups in a row are normal while a client starts */
 #define MIN_BACKOFF    (50 * KAFKA_MILLISECOND) /* reconnect.backoff.ms: faster lookups are not retries */
 #define SAME_LOOKUP    (20 * KAFKA_MILLISECOND) /* one call of a client library may send several requests */
@@ -198,11 +198,11 @@ report_unreachable(const kafka_run *attempts, const advertisement *origin)
         kafka_report(&found, "Cannot connect to %s, %s", found.subject.broker->label,
                      is_ambiguous ? "probably one of the advertised brokers" : "which the cluster advertises");
     kafka_set_evidence(finding,
-                       "%s advertises %s%s in frame %u. Of %" PRIu64 " attempts to connect to %s, %" PRIu64
-                       " are refused and %" PRIu64 " get no answer.",
+                       "%s advertises %s%s in frame %u. Attempts to connect to %s: %" PRIu64 " refused, %" PRIu64
+                       " without an answer.",
                        origin->connection->broker->label, origin->endpoint->label,
-                       is_ambiguous ? " and other names with this port" : "", origin->frame, attempts->count,
-                       endpoint->label, attempts->amount, attempts->count - attempts->amount);
+                       is_ambiguous ? " and other names with this port" : "", origin->frame, endpoint->label,
+                       attempts->amount, attempts->count - attempts->amount);
     kafka_add_frame(finding, origin->connection, origin->frame);
 }
 
@@ -227,7 +227,7 @@ judge_failures(const kafka_run *attempts)
     found.subject.broker = endpoint;
     kafka_finding *finding =
         kafka_report(&found, "Cannot connect to %s%s", endpoint->label, has_recovered ? " for a while" : "");
-    kafka_set_evidence(finding, "In %.1f s, %" PRIu64 " attempts are refused and %" PRIu64 " get no answer.%s",
+    kafka_set_evidence(finding, "Attempts in %.1f s: %" PRIu64 " refused, %" PRIu64 " without an answer.%s",
                        kafka_run_seconds(attempts), attempts->amount, attempts->count - attempts->amount,
                        endpoint->has_responded ? "" : " Only its port suggests that this is a broker.");
     if (!has_recovered && attempts->count > 1)
@@ -245,7 +245,7 @@ may_have_reached(const kafka_run *lookups, const kafka_broker *wanted)
         return true;
     if (wanted->port != connection->broker->port)
         return kafka_table_find(&reached, by_port) != NULL;
-    return wanted->has_responded || (kafka_is_loopback(wanted) && kafka_is_loopback(connection->broker)) ||
+    return wanted->has_responded || (strcmp(wanted->host, "localhost") == 0 && kafka_is_loopback(connection->broker)) ||
            (lookups->last.time - lookups->first.time) / (int64_t)lookups->count < MIN_BACKOFF;
 }
 
@@ -283,7 +283,6 @@ on_capture_end(const kafka_event *event _U_)
 
 const kafka_analyzer kafka_advertised_analyzer = {
     .causes = KAFKA_CAUSES(&unreachable, &unresolvable, &connection_failed),
-    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_LEADER_ID),
     .state_size = sizeof(connection_state),
     .on_request = on_request,
     .on_response = on_response,

@@ -91,7 +91,7 @@ report(const connection_state *suspect)
     const char *afterwards =
         connection->broker->last_active > suspect->resumed.frame
             ? "The broker works on another connection afterwards. A restart of its host would look the same."
-            : "The broker's host could also be down: the capture has no later connection.";
+            : "The broker's host could also be down: the capture has no later connection to it.";
     kafka_occurrence found = {
         .cause = is_dropped ? &dropped : &reset,
         .subject = { connection->client, connection->broker, NULL, NULL, NULL },

@@ -14,9 +14,9 @@ static kafka_cause removed_version = {
     .name = "removed_version",
     .title = "API version was removed from the broker",
     .severity = KAFKA_ERROR,
-    .advice =
-        "Upgrade the client, or stop pinning its protocol version: api_version in kafka-python, Config.Version in "
-        "Sarama, api.version.request=false in librdkafka. Kafka 4 supports clients from 2.1 on (KIP-896).",
+    .advice = "Upgrade the client, or remove the setting that pins its protocol version: api_version in kafka-python, "
+              "Config.Version in "
+              "Sarama, api.version.request=false in librdkafka. Kafka 4 supports clients from 2.1 on (KIP-896).",
     .symptoms = "unanswered request_too_large metadata_storm",
 };
 

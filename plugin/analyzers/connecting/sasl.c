@@ -145,11 +145,12 @@ on_capture_end(const kafka_event *event _U_)
         found.subject.broker = broker;
         kafka_finding *finding = kafka_report(&found, "SASL is %srequired on %s, but the client does not authenticate",
                                               is_certain ? "" : "probably ", broker->label);
-        kafka_set_evidence(
-            finding, "The broker closes %" PRIu64 " connection%s at a %s request that no SaslHandshake precedes. %s",
-            run->count, KAFKA_PLURAL(run->count), kafka_api_name((int16_t)run->amount),
-            is_certain ? "Other connections authenticate on this listener."
-                       : "A controller's listener, or a proxy without a backend, would do the same.");
+        kafka_set_evidence(finding,
+                           "The broker closes %" PRIu64
+                           " connection%s at a request, such as %s, that no SaslHandshake precedes. %s",
+                           run->count, KAFKA_PLURAL(run->count), kafka_api_name((int16_t)run->amount),
+                           is_certain ? "Other connections authenticate on this listener."
+                                      : "A controller's listener, or a proxy without a backend, would do the same.");
     }
 }
 

@@ -107,11 +107,12 @@ on_capture_end(const kafka_event *event _U_)
         kafka_finding *finding =
             kafka_report(&found, "Lag grows from %" PRId64 " to %" PRId64 " records in %s-%d", worst->first.lag,
                          worst->last.lag, reader->topic->name, reader->partition);
-        kafka_set_evidence(finding,
-                           "Over %.0f s, the partition receives %.0f records a second and the consumer %s %.0f. It "
-                           "does not catch up within the capture.",
-                           seconds, (double)produced / seconds, reader->is_worst_committed ? "commits" : "fetches",
-                           (double)(produced - found.weight) / seconds);
+        kafka_set_evidence(
+            finding,
+            "Over %.0f s, the partition receives %.0f records a second and the %s offset advances by %.0f. It "
+            "does not catch up within the capture.",
+            seconds, (double)produced / seconds, reader->is_worst_committed ? "committed" : "fetch",
+            (double)(produced - found.weight) / seconds);
     }
 }
 

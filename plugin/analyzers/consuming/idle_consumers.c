@@ -19,12 +19,14 @@ static kafka_cause idle_consumers = {
     .severity = KAFKA_WARNING,
     .advice =
         "Unless they are meant as standbys, run fewer members, or add partitions with kafka-topics.sh --alter. With "
-        "several topics, use a round-robin or sticky partition.assignment.strategy instead of range.",
+        "several topics, use a round-robin or sticky partition.assignment.strategy instead of range (with "
+        "group.protocol=consumer: group.remote.assignor=uniform).",
 };
 
 typedef struct {
     kafka_moment emptied; /* when it received an empty assignment; none if it has partitions */
     int32_t generation;
+    const kafka_connection *connection;
 } member;
 
 static kafka_table members = KAFKA_TABLE_OF(member);       /* by group and member */
@@ -65,11 +67,12 @@ report(const kafka_event *event, const member *idle)
         snprintf(size, sizeof size, " of %u", wmem_map_size(group->members));
     kafka_finding *finding = kafka_report(&found, "No partitions for %u%s member%s of the group %s", *count, size,
                                           *size ? "s" : KAFKA_PLURAL(*count), group->name);
-    kafka_set_evidence(finding,
-                       "%s receives an empty assignment in frame %u, and still has it %.0f s later. The group probably "
-                       "has more members than partitions; a subscription that matches no topic would look the same.",
-                       event->connection->client->label, idle->emptied.frame,
-                       kafka_seconds(event->now.time - idle->emptied.time));
+    kafka_set_evidence(
+        finding,
+        "%s receives an empty assignment in frame %u, and keeps it for at least %.0f s. The group probably "
+        "has more members than partitions; a subscription that matches no topic would look the same.",
+        event->connection->client->label, idle->emptied.frame, kafka_seconds(event->now.time - idle->emptied.time));
+    kafka_add_frame(finding, idle->connection, idle->emptied.frame);
 }
 
 static void
@@ -87,7 +90,8 @@ on_response(const kafka_event *event)
     if (!known)
         return;
     if (has_assignment(message)) {
-        *known = (member){ has_partitions(message) ? (kafka_moment){ 0 } : event->now, event->request->generation };
+        *known = (member){ has_partitions(message) ? (kafka_moment){ 0 } : event->now, event->request->generation,
+                           event->connection };
     } else if (is_classic ? event->request->generation != known->generation
                           : event->connection->last_gap > known->emptied.frame) {
         known->emptied.frame = 0; /* the capture may lack a newer assignment */

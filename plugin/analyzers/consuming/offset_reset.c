@@ -10,9 +10,9 @@ static kafka_cause offset_reset = {
     .name = "offset_reset",
     .title = "Consumer's offset was reset",
     .severity = KAFKA_ERROR,
-    .advice =
-        "Raise retention.ms and retention.bytes of the topic, or keep the consumer from falling so far behind. With "
-        "auto.offset.reset=earliest it skips only deleted records; with none (librdkafka: error) it stops.",
+    .advice = "Raise retention.ms and retention.bytes of the topic, or keep the consumer from falling so far behind. "
+              "auto.offset.reset decides what follows: earliest skips the deleted records, latest skips all, and none "
+              "(librdkafka: error) stops.",
     .filter = "kafka.api_key == 1",
     .symptoms = "OFFSET_OUT_OF_RANGE",
 };

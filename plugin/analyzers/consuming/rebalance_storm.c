@@ -26,7 +26,7 @@ typedef struct {
     unsigned size;
     int trend;        /* the sign of the last change in size */
     bool was_resized; /* by the last rebalance */
-    const kafka_client *last_leaver;
+    kafka_run leaves;
 } history;
 
 static kafka_table groups = KAFKA_TABLE_OF(history);
@@ -57,7 +57,7 @@ on_response(const kafka_event *event)
 
     history *known = kafka_table_get(&groups, (kafka_key){ .first = group });
     if (known && is_leaving)
-        known->last_leaver = event->connection->client;
+        kafka_extend_run(&known->leaves, event->connection, event->now);
     if (!known || is_leaving)
         return;
     known->rebalances++;
@@ -70,13 +70,14 @@ on_response(const kafka_event *event)
         return;
     kafka_occurrence found = kafka_occurrence_of_run(run, &storm);
     found.subject = (kafka_subject){ .group = group->name, .variant = group };
-    kafka_finding *finding = kafka_report(&found, "Rebalance storm: the group %s rebalances %" PRIu64 " times",
+    kafka_finding *finding = kafka_report(&found, "Rebalance storm: the group %s rebalances at least %" PRIu64 " times",
                                           group->name, known->rebalances);
-    kafka_set_evidence(
-        finding,
-        "%" PRIu64 " of them in %.0f s are not steps of a group that grows or shrinks. The last member to "
-        "leave: %s. A rolling restart, or scaling outside the capture, would look the same.",
-        run->count, kafka_run_seconds(run), known->last_leaver ? known->last_leaver->label : "none in the capture");
+    kafka_set_evidence(finding,
+                       "Members leave and return, or rejoin, %" PRIu64 " times in %.0f s. The last member to "
+                       "leave: %s. A rolling restart, or scaling outside the capture, would look the same.",
+                       run->count, kafka_run_seconds(run),
+                       known->leaves.count > 0 ? known->leaves.last_connection->client->label : "none in the capture");
+    kafka_add_frame(finding, known->leaves.last_connection, known->leaves.last.frame);
 }
 
 const kafka_analyzer kafka_rebalance_storm_analyzer = {

@@ -16,17 +16,19 @@ static kafka_cause session_timeout = {
     .advice =
         "Find out why the process was silent: a crash, garbage collection, CPU throttling, a blocked event loop or "
         "the network. Raise session.timeout.ms, or group.consumer.session.timeout.ms with group.protocol=consumer.",
-    .symptoms =
-        "UNKNOWN_MEMBER_ID ILLEGAL_GENERATION FENCED_MEMBER_EPOCH rebalance rebalance_storm slow_reader growing_lag",
+    .symptoms = "UNKNOWN_MEMBER_ID ILLEGAL_GENERATION FENCED_MEMBER_EPOCH rebalance_storm slow_reader growing_lag",
 };
 
-typedef struct {
+typedef struct member {
+    struct member *next;                /* among those that were heard from since the last member list */
+    const char *id;                     /* NULL: it is not among them */
     const kafka_connection *connection; /* of the last contact; NULL: it has left, or was reported */
     kafka_moment contact;
     int32_t timeout_ms; /* 0: unknown */
 } member;
 
-static kafka_table members = KAFKA_TABLE_OF(member); /* by group and member */
+static kafka_table members = KAFKA_TABLE_OF(member);          /* by group and member */
+static kafka_table recent_members = KAFKA_TABLE_OF(member *); /* by group */
 
 /* `how` completes a sentence about the frame of the event. */
 static void
@@ -57,13 +59,15 @@ check_removed(const kafka_event *event, const char *id, int64_t until, const cha
     known->connection = NULL;
 }
 
+/* The leader's JoinGroup response lists all members. */
 static void
-check_former_member(void *id, void *value _U_, void *data)
+check_member_list(const kafka_event *event, member **recent)
 {
-    const kafka_event *event = data;
-
-    if (!wmem_map_contains(event->group->members, id))
-        check_removed(event, id, event->group->rebalance_start, "lists the members without it");
+    for (; *recent; *recent = (*recent)->next) {
+        if (!wmem_map_contains(event->group->members, (*recent)->id))
+            check_removed(event, (*recent)->id, event->group->rebalance_start, "lists the members without it");
+        (*recent)->id = NULL;
+    }
 }
 
 static void
@@ -101,13 +105,22 @@ on_response(const kafka_event *event)
 
     member *known =
         id && api != KAFKA_API_OFFSET_COMMIT ? kafka_table_get(&members, (kafka_key){ event->group, id, 0 }) : NULL;
-    if (known)
-        *known = (member){ event->connection, event->now,
-                           request->session_timeout_ms > 0 ? request->session_timeout_ms : known->timeout_ms };
-    if (api == KAFKA_API_JOIN_GROUP && event->group->joined > 0 && event->group->previous_members &&
-        kafka_group_change_of(event->message->exchange).members > 0 &&
-        kafka_table_add(&members, (kafka_key){ event->group->previous_members, NULL, 0 })) /* once for each list */
-        wmem_map_foreach(event->group->previous_members, check_former_member, (void *)event);
+    member **recent = known && (!known->id || api == KAFKA_API_JOIN_GROUP)
+                          ? kafka_table_get(&recent_members, (kafka_key){ .first = event->group })
+                          : NULL;
+    if (!known)
+        return;
+    known->connection = event->connection;
+    known->contact = event->now;
+    if (request->session_timeout_ms > 0)
+        known->timeout_ms = request->session_timeout_ms;
+    if (recent && api == KAFKA_API_JOIN_GROUP && kafka_group_change_of(event->message->exchange).members > 0)
+        check_member_list(event, recent);
+    if (recent && !known->id && error == 0) {
+        known->id = id;
+        known->next = *recent;
+        *recent = known;
+    }
 }
 
 const kafka_analyzer kafka_session_timeout_analyzer = {

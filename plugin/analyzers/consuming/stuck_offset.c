@@ -14,7 +14,8 @@ static kafka_cause stuck_offset = {
     .severity = KAFKA_ERROR,
     .advice =
         "Look at this record (kafka.record.offset) and at the consumer's log. Handle the error, or send the record "
-        "to a dead letter topic and seek past it; kafka-consumer-groups.sh --reset-offsets --shift-by 1 skips it.",
+        "to a dead letter topic and seek past it. To skip it once, stop the group and run kafka-consumer-groups.sh "
+        "--reset-offsets --to-offset with the next offset.",
     .filter = "kafka.api_key == 1",
     .symptoms = "growing_lag rebalance_storm rebalance",
 };
@@ -56,21 +57,21 @@ report(const kafka_event *event, const kafka_fetched_partition *partition, const
     found.subject.topic = partition->topic;
     found.subject.group = event->connection->client->group;
     kafka_finding *finding =
-        kafka_report(&found, "Stuck at offset %" PRId64 " of %s-%d: the consumer probably cannot process that record",
+        kafka_report(&found, "Stuck at offset %" PRId64 " of %s-%d: the consumer fetches it again and again",
                      state->offset, partition->topic->name, partition->partition);
-    kafka_set_evidence(finding,
-                       "It fetches this offset again %" PRIu64 " times in %.1f s, although it was delivered each time. "
-                       "The high watermark is %" PRId64 ", so its real lag is %" PRId64
-                       ". An application that rereads on "
-                       "purpose would look the same.",
-                       state->returns.count, kafka_run_seconds(&state->returns), partition->high_watermark,
-                       MAX(partition->high_watermark, state->offset) - state->offset);
+    kafka_set_evidence(
+        finding,
+        "It fetches this offset again %" PRIu64 " times in %.1f s, although it was delivered each time. "
+        "The high watermark is %" PRId64 ", so its real lag is %" PRId64
+        ". The application probably fails on this record; one that rereads on purpose would look the same.",
+        state->returns.count, kafka_run_seconds(&state->returns), partition->high_watermark,
+        MAX(partition->high_watermark, state->offset) - state->offset);
 }
 
 static void
 on_response(const kafka_event *event)
 {
-    if (!event->request || event->message->exchange->is_of_follower)
+    if (event->message->exchange->is_of_follower)
         return;
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
         const kafka_fetched_partition *partition =

@@ -76,8 +76,8 @@ on_capture_end(const kafka_event *event _U_)
             kafka_report(&found, "Request of %d bytes is probably too large for %s", known->size, broker->label);
         kafka_set_evidence(
             finding,
-            "The broker closes %" PRIu64 " connection%s %s, first in frame %u. The largest request "
-            "that it answers has %d bytes. A proxy's limit, or a restart at that moment, would look the same.",
+            "The broker closes %" PRIu64 " connection%s %s, first in frame %u. It answers smaller requests, here up to "
+            "%d bytes. A proxy's limit, or a restart at that moment, would look the same.",
             closes->count, KAFKA_PLURAL(closes->count),
             closes->amount > 0 ? "before the announced size has arrived" : "without a response", closed, largest);
         kafka_add_frame(finding, closes->first_connection, closed);

@@ -25,16 +25,18 @@ typedef struct {
     uint32_t counted;      /* the same frame, if a request behind it has been counted */
     uint32_t fetch_frame;
     int32_t wait_ms;
+    int64_t longest;
     kafka_run waits; /* `amount` is their total time */
 } connection_state;
 
 static void
-report(const kafka_event *event, const connection_state *state, int64_t waited)
+report(const kafka_event *event, const connection_state *state)
 {
     const char *api = kafka_api_name(event->message->exchange->api_key);
     kafka_occurrence found = kafka_occurrence_of_run(&state->waits, &behind_long_poll);
-    kafka_finding *finding = kafka_report(&found, "%s waits %.2f s behind a long-poll Fetch; the broker is not slow",
-                                          api, kafka_seconds(waited));
+    kafka_finding *finding =
+        kafka_report(&found, "%s waits up to %.2f s behind a long-poll Fetch; the broker is not slow", api,
+                     kafka_seconds(state->longest));
 
     kafka_set_evidence(finding,
                        "The request in frame %u follows the Fetch in frame %u (MaxWaitMs %d) on the same connection, "
@@ -73,8 +75,9 @@ on_response(const kafka_event *event)
     state->counted = state->released.frame;
     kafka_extend_run(&state->waits, event->connection, event->now);
     state->waits.amount += (uint64_t)waited;
-    if (state->waits.count >= MIN_WAITS || (state->waits.count > 1 && waited >= LONG_WAIT))
-        report(event, state, waited);
+    state->longest = MAX(state->longest, waited);
+    if (state->waits.count >= MIN_WAITS || (state->waits.count > 1 && state->longest >= LONG_WAIT))
+        report(event, state);
 }
 
 const kafka_analyzer kafka_long_poll_analyzer = {

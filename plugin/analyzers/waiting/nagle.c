@@ -14,6 +14,10 @@
 #define MAX_REACTION \
     (5 * KAFKA_MILLISECOND) /* the kernel sends the rest at once; in a capture at the broker, a LAN away */
 
+/* Nagle's algorithm waits only after a segment below the MSS. A sender with much in flight waits for its window. */
+#define MIN_MSS       1200
+#define MAX_IN_FLIGHT (10 * MIN_MSS)
+
 /* An application may happen to write just after an ACK, but not after most of them. */
 #define MIN_STALLS 4
 
@@ -32,6 +36,7 @@ typedef struct {
     int64_t delay;
     int64_t round_trip;   /* the shortest wait for an ACK, plus 1; 0: unknown */
     uint32_t request_end; /* frame */
+    bool may_hold;        /* could Nagle's algorithm hold back what follows the unacknowledged bytes? */
     uint64_t delayed_acks;
     kafka_run stalls; /* `amount` is their total time */
 } connection_state;
@@ -59,7 +64,7 @@ on_broker_segment(const kafka_event *event, connection_state *state)
         state->delayed_ack.frame = 0;
     if (state->unacknowledged.frame == 0 || event->segment->acknowledgment != event->connection->from_client.next)
         return;
-    if (is_bare && state->round_trip > 0 && delay >= MIN_ACK_DELAY && delay <= MAX_ACK_DELAY &&
+    if (is_bare && state->may_hold && state->round_trip > 0 && delay >= MIN_ACK_DELAY && delay <= MAX_ACK_DELAY &&
         state->request_end < state->unacknowledged.frame) {
         state->delayed_ack = event->now;
         state->delay = waited;
@@ -74,6 +79,7 @@ static void
 on_segment(const kafka_event *event)
 {
     connection_state *state = event->state;
+    const kafka_sender *client = &event->connection->from_client;
 
     if (!event->is_from_client) {
         on_broker_segment(event, state);
@@ -83,6 +89,8 @@ on_segment(const kafka_event *event)
             state->stalls.amount += (uint64_t)state->delay;
         }
         state->delayed_ack.frame = 0;
+        state->may_hold = (event->segment->length < MIN_MSS || (state->may_hold && state->unacknowledged.frame != 0)) &&
+                          client->next - client->acknowledged <= MAX_IN_FLIGHT;
         state->unacknowledged = event->now;
     }
 }

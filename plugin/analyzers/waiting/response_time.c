@@ -79,18 +79,22 @@ check_time(const kafka_event *event, int64_t elapsed, int64_t allowed)
     const int64_t *times = event->message->times;
     unsigned part = times[KAFKA_SEND_TIME] > times[KAFKA_RECEIVE_TIME] ? KAFKA_SEND_TIME : KAFKA_RECEIVE_TIME;
     int64_t excess = times[part], until_first_byte = elapsed - times[KAFKA_RECEIVE_TIME];
+    bool is_queue_known = times[KAFKA_QUEUE_TIME] != KAFKA_ABSENT && event->request->wait_ms != KAFKA_ABSENT;
 
-    if (!is_slow(event->request, elapsed, allowed) && excess <= kafka_slow_ms * KAFKA_MILLISECOND)
+    if (is_queue_known) /* it may include a response whose request is unknown */
+        allowed = MAX(allowed, event->request->wait_ms * KAFKA_MILLISECOND + times[KAFKA_QUEUE_TIME]);
+    if (!(is_queue_known && is_slow(event->request, elapsed, allowed)) && excess <= kafka_slow_ms * KAFKA_MILLISECOND)
         return;
 
     kafka_occurrence found = kafka_occurrence_at(event, &slow);
-    char waiting[80] = "";
-    if (event->request->wait_ms != KAFKA_ABSENT && until_first_byte - allowed >= excess) {
+    char waiting[100] = "";
+    if (is_queue_known && until_first_byte - allowed >= excess) {
         part = KAFKA_BROKER_TIME;
         excess = until_first_byte - allowed;
         found.subject.client = NULL;
         if (allowed >= KAFKA_MILLISECOND)
-            snprintf(waiting, sizeof waiting, ", of which up to %.3f s may be spent waiting", kafka_seconds(allowed));
+            snprintf(waiting, sizeof waiting, ", of which up to %.3f s may be a long poll, queue or throttle",
+                     kafka_seconds(allowed));
     }
     found.subject.broker = event->connection->broker;
     found.subject.variant = names[part];
