@@ -109,7 +109,7 @@ report_no_kafka(const kafka_event *event)
         kafka_set_evidence(finding, "There are connections on Kafka's ports, but no message begins in them.");
     else if (kafka_busiest_other_port() != 0)
         kafka_set_evidence(finding,
-                           "No TCP connection uses a port of Kafka or has a plaintext request. The busiest port is %u.",
+                           "No TCP connection uses a port that is known to be Kafka's. The busiest port is %u.",
                            kafka_busiest_other_port());
     else
         kafka_set_evidence(finding, "The capture has no TCP packets.");

@@ -26,18 +26,34 @@ typedef struct {
 
 static kafka_table offsets = KAFKA_TABLE_OF(uint64_t);   /* by group, topic and partition */
 static kafka_table consumers = KAFKA_TABLE_OF(consumer); /* by connection and group */
+static kafka_table trickles = KAFKA_TABLE_OF(uint64_t);  /* by client: fetched records that came alone, without lag */
 
 static void
 report(const consumer *client)
 {
     const kafka_run *run = &client->singles.longest;
     kafka_occurrence found = kafka_occurrence_of_run(run, &commit_per_record);
+    const uint64_t *trickled = kafka_table_find(&trickles, (kafka_key){ .first = found.subject.client });
 
+    if (trickled && *trickled * 2 > run->count) /* it commits once per poll, and keeps up */
+        return;
     found.subject.group = client->group;
     kafka_set_evidence(kafka_report(&found, "A commit for each record: %.0f commits a second",
                                     (double)run->count / kafka_run_seconds(run)),
                        "%" PRIu64 " OffsetCommit requests in %.1f s each advance the group's offsets by exactly one.",
                        run->count, kafka_run_seconds(run));
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
+        uint64_t *count = row->records && row->records->count == 1 && row->lag == 0
+                              ? kafka_table_get(&trickles, (kafka_key){ .first = event->connection->client })
+                              : NULL;
+        if (count)
+            ++*count;
+    }
 }
 
 static void
@@ -72,8 +88,9 @@ on_capture_end(const kafka_event *event _U_)
 
 const kafka_analyzer kafka_commit_per_record_analyzer = {
     .causes = KAFKA_CAUSES(&commit_per_record),
-    .apis = KAFKA_APIS(KAFKA_API_OFFSET_COMMIT),
+    .apis = KAFKA_APIS(KAFKA_API_OFFSET_COMMIT, KAFKA_API_FETCH),
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_OFFSET),
     .on_request = on_request,
+    .on_response = on_response,
     .on_capture_end = on_capture_end,
 };

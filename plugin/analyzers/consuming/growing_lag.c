@@ -10,8 +10,9 @@
 #define SAMPLE_INTERVAL (2 * KAFKA_SECOND)
 #define MIN_SAMPLES     4
 #define MIN_DURATION    (8 * KAFKA_SECOND)
-#define MIN_GROWTH      100 /* records */
-#define MIN_SHORTFALL   10  /* percent of the produced records that were not consumed */
+#define MIN_GROWTH      100                 /* records */
+#define MIN_SHORTFALL   10                  /* percent of the produced records that were not consumed */
+#define MIN_STALL       (20 * KAFKA_SECOND) /* without a fetch; processing one response rarely takes so long */
 
 static kafka_cause growing_lag = {
     .name = "growing_lag",
@@ -37,12 +38,23 @@ typedef struct {
     const kafka_topic *topic;
     int32_t partition;
     int64_t high_watermark;
+    int64_t position; /* after the last fetched records */
+    kafka_run fetches;
     trend fetched, committed;
     trend worst; /* the longest one from which the consumer has not recovered */
     bool is_worst_committed;
 } consumer;
 
 static kafka_table consumers = KAFKA_TABLE_OF(consumer); /* by client, topic and partition */
+
+/* A consumer that hangs receives no more high watermarks, but it sends heartbeats, and producers learn the offsets. */
+typedef struct {
+    int64_t since, last; /* heartbeats of this generation */
+    int32_t generation;
+} membership;
+
+static kafka_table memberships = KAFKA_TABLE_OF(membership); /* by client */
+static kafka_table log_ends = KAFKA_TABLE_OF(int64_t);       /* by broker, topic and partition */
 
 static void
 add_sample(const kafka_event *event, consumer *reader, bool is_committed, int64_t lag)
@@ -70,12 +82,8 @@ add_sample(const kafka_event *event, consumer *reader, bool is_committed, int64_
 }
 
 static void
-on_message(const kafka_event *event)
+add_offsets(const kafka_event *event, bool is_commit)
 {
-    bool is_commit = event->message->exchange->api_key == KAFKA_API_OFFSET_COMMIT;
-
-    if (is_commit != event->message->is_request || event->message->exchange->is_of_follower)
-        return;
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
         const kafka_topic *topic = (is_commit ? row->offset : row->lag) >= 0 ? kafka_topic_of(row->topic) : NULL;
         consumer *reader =
@@ -84,17 +92,88 @@ on_message(const kafka_event *event)
             continue;
         reader->topic = topic;
         reader->partition = row->partition;
-        if (!is_commit)
+        if (!is_commit) {
             reader->high_watermark = row->high_watermark;
+            reader->position = row->high_watermark - row->lag;
+            kafka_extend_run(&reader->fetches, event->connection, event->now);
+        }
         add_sample(event, reader, is_commit, is_commit ? MAX(reader->high_watermark - row->offset, 0) : row->lag);
     }
 }
 
 static void
-on_capture_end(const kafka_event *event _U_)
+on_request(const kafka_event *event)
+{
+    if (event->message->exchange->api_key == KAFKA_API_OFFSET_COMMIT) {
+        add_offsets(event, true);
+    } else if (event->group) {
+        membership *member = kafka_table_get(&memberships, (kafka_key){ .first = event->connection->client });
+        if (member && member->generation != event->request->generation)
+            *member = (membership){ member->generation > 0 ? event->now.time : 0, 0, event->request->generation };
+        if (member)
+            member->last = event->now.time;
+    }
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    const kafka_exchange *exchange = event->message->exchange;
+
+    if (exchange->api_key == KAFKA_API_FETCH && !exchange->is_of_follower)
+        add_offsets(event, false);
+    if (exchange->api_key != KAFKA_API_PRODUCE || !kafka_table_first(&memberships))
+        return;
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
+        int64_t *end = kafka_table_get(
+            &log_ends, (kafka_key){ event->connection->broker, kafka_topic_of(row->topic), row->partition });
+        if (end)
+            *end = MAX(*end, row->offset);
+    }
+}
+
+static void
+check_stall(const consumer *reader, int64_t capture_end)
+{
+    const kafka_connection *connection = reader->fetches.last_connection;
+    kafka_moment fetched = reader->fetches.last;
+    const membership *member = kafka_table_find(&memberships, (kafka_key){ .first = connection->client });
+    const int64_t *end =
+        kafka_table_find(&log_ends, (kafka_key){ connection->broker, reader->topic, reader->partition });
+
+    if (!member || !end || member->since > fetched.time || member->last - fetched.time < MIN_STALL ||
+        capture_end - member->last >= MIN_STALL || member->last - connection->last_response.time < MIN_STALL ||
+        connection->last_gap > fetched.frame || *end - reader->high_watermark < MIN_GROWTH)
+        return;
+
+    kafka_occurrence found = {
+        .cause = &growing_lag,
+        .connection = connection,
+        .when = fetched,
+        .weight = *end - reader->position,
+        .subject = { .client = connection->client, .topic = reader->topic, .group = connection->client->group }
+    };
+    kafka_finding *finding =
+        kafka_report(&found, "Lag grows to %" PRId64 " records in %s-%d: the consumer has stopped fetching",
+                     found.weight, reader->topic->name, reader->partition);
+    kafka_set_evidence(
+        finding,
+        "Its last records end at offset %" PRId64
+        " in frame %u. It sends heartbeats for %.0f s more, while producers reach offset %" PRId64
+        ". The application probably hangs; it could also have paused, or read from a replica outside the capture.",
+        reader->position, fetched.frame, kafka_seconds(member->last - fetched.time), *end);
+    if (finding)
+        finding->advice =
+            "Take a thread dump of the consumer. It keeps its partitions until max.poll.interval.ms has passed.";
+}
+
+static void
+on_capture_end(const kafka_event *event)
 {
     for (const consumer *reader = kafka_table_first(&consumers); reader; reader = kafka_table_next(reader)) {
         const trend *worst = &reader->worst;
+        if (reader->fetches.count > 0)
+            check_stall(reader, event->now.time);
         if (worst->samples.count == 0)
             continue;
         double seconds = kafka_run_seconds(&worst->samples);
@@ -118,9 +197,10 @@ on_capture_end(const kafka_event *event _U_)
 
 const kafka_analyzer kafka_growing_lag_analyzer = {
     .causes = KAFKA_CAUSES(&growing_lag),
-    .apis = KAFKA_APIS(KAFKA_API_FETCH, KAFKA_API_OFFSET_COMMIT),
+    .apis = KAFKA_APIS(KAFKA_API_FETCH, KAFKA_API_OFFSET_COMMIT, KAFKA_API_PRODUCE, KAFKA_API_HEARTBEAT,
+                       KAFKA_API_CONSUMER_GROUP_HEARTBEAT),
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_OFFSET),
-    .on_request = on_message,
-    .on_response = on_message,
+    .on_request = on_request,
+    .on_response = on_response,
     .on_capture_end = on_capture_end,
 };
