@@ -269,7 +269,9 @@ def main():
             print('\n'.join(lines))
             return 0
         with open(a.check, 'rb') as file:
-            expected = golden_format.decode(file.read()).removesuffix('\n').split('\n')
+            expected = golden_format.decode(file.read()).split('\n')
+        while len(expected) > 1 and not expected[-1].strip():       # editors add blank lines at the end
+            expected.pop()
     except (Failure, wireshark.SetupError, OSError, UnicodeDecodeError) as failure:
         print('%s: %s' % (parser.prog, failure), file=sys.stderr)
         return 2

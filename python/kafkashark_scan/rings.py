@@ -86,7 +86,7 @@ class Ring:
             last += 1  # the next file may replace one that was already joined
         chosen = set()
         for index, part in enumerate(sequence):
-            if part in self.pending:
+            if part in self.pending and part.end:  # a file without TCP segments has no place in time
                 reach = NEIGHBORS if index <= last else 0
                 chosen.update(sequence[max(index - reach, 0) : index + reach + 1])
         return [part for part in sequence if part in chosen]

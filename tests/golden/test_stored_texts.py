@@ -16,7 +16,7 @@ def test_byte_order_marks_and_line_endings(tmp_path):
     command = [f'{kafkatest.ROOT}/scripts/golden', kafkatest.captures()['demo']]
     text = subprocess.check_output(command, encoding='utf-8')
     for encoding in 'utf-8-sig', 'utf-16':
-        (tmp_path / 'stored').write_text(text, encoding, newline='\r\n')
+        (tmp_path / 'stored').write_text(text + '\n', encoding, newline='\r\n')
         assert subprocess.run([*command, '--check', tmp_path / 'stored']).returncode == 0
 
 
