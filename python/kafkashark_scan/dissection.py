@@ -26,7 +26,7 @@ HEADERS_ONLY = ['-okafka.headers_only:TRUE', '-otcp.calculate_timestamps:FALSE']
 STREAMING = ['-otcp.analyze_sequence_numbers:FALSE', '-otcp.reassemble_out_of_order:FALSE']
 REORDERING = ['-otcp.analyze_sequence_numbers:TRUE', '-otcp.reassemble_out_of_order:TRUE']
 STATISTICS = ['-zkafka,findings', '-zkafka,transport']
-SPOOL_MEMORY = 8 << 20  # more compressed rows than this go to a temporary file
+SPOOL_MEMORY = 1 << 20  # more compressed rows than this go to a temporary file
 # A late handshake segment hides that a file has embedded TLS keys. Up to this size, a second pass is cheap to try.
 SMALL_CAPTURE = 100_000_000
 TRUNCATED = 'the file ends in the middle of a packet; all packets before that one were read'

@@ -43,7 +43,7 @@ LACKING = 'response not captured', 'request not captured'
 CUT = 'cut'
 
 BLOCK = 1 << 20                     # bytes that are parsed at a time
-GROUP = 30000                       # rows that are handled and written together
+GROUP = 15000                       # rows that are handled and written together
 ESCAPED = re.compile(r'(?:\\x[0-9a-f]{2})+|\\e')
 JSON_LINE = re.compile(rb'^\{.*\n', re.M)
 
@@ -97,7 +97,7 @@ def parse(stream, objects=None):
             null_values=[''], strings_can_be_null=True, include_columns=[field.name for field in COLUMNS]))
     while lines := stream.read(BLOCK):
         lines += stream.readline()
-        if objects is not None and (lines.startswith(b'{') or b'\n{' in lines):
+        if objects is not None and b'{' in lines:
             objects += [json.loads(line.decode('utf-8', 'replace')) for line in JSON_LINE.findall(lines)]
             if not (lines := JSON_LINE.sub(b'', lines)):
                 continue

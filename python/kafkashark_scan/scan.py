@@ -5,12 +5,16 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import contextlib
 import os
 import sys
+import threading
 
 import tqdm
 
 from . import captures, engines, findings, options, ports, rings, summary, task, topics, upgrade, watching
 from .captures import Unusable
 from .output import Dataset
+
+# The default lock is a semaphore, which Python 3.14 reports as leaked after os._exit().
+tqdm.tqdm.set_lock(threading.RLock())
 
 
 def engine(chosen):
