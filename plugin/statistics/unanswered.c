@@ -115,7 +115,7 @@ kafka_note_request(void *table, const kafka_message_summary *message, kafka_chan
         wmem_map_insert(tables, table, known);
         listen();
     }
-    if (is_again(known, exchange)) {
+    if (!message->is_first_pass && is_again(known, exchange)) {     /* the first pass reports incomplete ones late */
         wmem_destroy_array(known->requests);
         known->requests = wmem_array_new(wmem_file_scope(), sizeof(request));
     }
@@ -133,9 +133,8 @@ kafka_forget_table(const void *table)
     wmem_map_remove(tables, table);
 }
 
-/* With `tshark -M`, requests are forgotten long before the tables are drawn. */
-static void
-end_file(void)
+void
+kafka_update_unanswered(void)
 {
     draw(NULL);
 }
@@ -144,5 +143,5 @@ void
 kafka_register_unanswered(void)
 {
     tables = wmem_map_new_autoreset(wmem_epan_scope(), wmem_file_scope(), g_direct_hash, g_direct_equal);
-    register_cleanup_routine(end_file);
+    register_cleanup_routine(kafka_update_unanswered);      /* `tshark -M` forgets requests before tables are drawn */
 }

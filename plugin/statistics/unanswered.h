@@ -32,4 +32,7 @@ void kafka_forget_table(const void *table);
 /** Initializes the list of tables. Called once. */
 void kafka_register_unanswered(void);
 
+/** Brings all tables up to date, after the messages that the end of the capture has cut. */
+void kafka_update_unanswered(void);
+
 #endif

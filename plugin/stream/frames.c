@@ -7,6 +7,7 @@
 #include "frames.h"
 
 #include "analysis/analysis.h"
+#include "statistics/unanswered.h"
 #include "stream.h"
 #include "wireshark/builtin.h"
 #include "wireshark/capture_end.h"
@@ -95,6 +96,7 @@ end_capture(void)
             kafka_dissect_empty_record();
     }
     ending = NULL;
+    kafka_update_unanswered();
 }
 
 void

@@ -121,6 +121,16 @@ def test_one_pass_gives_the_rows_of_two(faulty):
     assert rows_of(faulty[0]) == rows_of(faulty[0], '-2')
 
 
+@pytest.mark.parametrize('mode', wire.MODES)
+def test_incomplete_messages_count_in_statistics(faulty, mode):
+    text = kafkatest.tshark('-qr', faulty[0], '-z', 'kafka,tree', *wire.MODES[mode])
+    counts = {name: int(count) for name, count in re.findall(r'(?m)^ ?(\w[\w ]*?)  +(\d+) ', text)}
+    rows = [row for _, _, expected in CASES.values() for row in expected]
+    assert counts['Requests'] == len(rows)
+    assert counts['Requests without a response'] == sum(row[2] == NO_RESPONSE for row in rows)
+    assert counts['Records produced'] + counts['Records fetched'] == sum(row[1] for row in rows)
+
+
 def test_a_reset_request_has_its_client_and_size(faulty):
     (row,) = rows_of(faulty[0])[PORTS['reset']]
     assert (row['client_id'], int(row['request_bytes'])) == ('baker', len(TWO_PRODUCES[0]))
