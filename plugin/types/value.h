@@ -15,7 +15,7 @@
 typedef struct {
     uint32_t offset;                    /* of the value in the reader's tvb, a string's without its prefix */
     int32_t length;                     /* in bytes; -1: null */
-    int64_t number;                     /* of integer types and bool; 0 otherwise */
+    int64_t number;                     /* of integer types and bool; the wire length of records; else 0 */
     proto_item *item;                   /* that shows it; its parent if the field has none; NULL without a tree */
     int hf;                             /* of the field; 0: it is computed, and has none */
 } kafka_value;
