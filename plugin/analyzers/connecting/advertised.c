@@ -225,11 +225,13 @@ judge_failures(const kafka_run *attempts)
     bool has_recovered = was_reached && endpoint->last_active > attempts->last.frame;
     kafka_occurrence found = kafka_occurrence_of_run(attempts, &connection_failed);
     found.subject.broker = endpoint;
-    kafka_finding *finding =
-        kafka_report(&found, "Cannot connect to %s%s", endpoint->label, has_recovered ? " for a while" : "");
-    kafka_set_evidence(finding, "Attempts in %.1f s: %" PRIu64 " refused, %" PRIu64 " without an answer.%s",
-                       kafka_run_seconds(attempts), attempts->amount, attempts->count - attempts->amount,
-                       endpoint->has_responded ? "" : " Only its port suggests that this is a broker.");
+    kafka_finding *finding = kafka_report(&found, "Cannot connect to the broker");
+    kafka_set_evidence(
+        finding, "Attempts to connect to %s in %.1f s: %" PRIu64 " refused, %" PRIu64 " without an answer.%s",
+        endpoint->label, kafka_run_seconds(attempts), attempts->amount, attempts->count - attempts->amount,
+        has_recovered             ? " It accepts connections afterwards."
+        : endpoint->has_responded ? ""
+                                  : " Only its port suggests that this is a broker.");
     if (!has_recovered && attempts->count > 1)
         kafka_set_severity(finding, KAFKA_WARNING);
 }
