@@ -166,11 +166,13 @@ kafka_analyze_message(packet_info *pinfo, const kafka_message_summary *message)
 static void
 end_connection(kafka_connection *connection)
 {
-    connection->has_ended = true;
     raise_event(on_end, &(kafka_event){ .now = latest }, connection);
-    kafka_drop_requests(connection);
     wmem_free(wmem_file_scope(), connection->analyzer_state);
     connection->analyzer_state = NULL;
+    if (connection->closed_by != KAFKA_NOBODY) { /* else more frames may follow: see kafka_end_analysis() */
+        connection->has_ended = true;
+        kafka_drop_requests(connection);
+    }
 }
 
 void
@@ -178,6 +180,7 @@ kafka_analyze_segment(packet_info *pinfo, const kafka_tcp_segment *segment)
 {
     kafka_connection *connection = kafka_connection_of_segment(pinfo, segment);
 
+    has_ended = false;
     latest = (kafka_moment){ pinfo->num, kafka_nanoseconds(&pinfo->abs_ts) };
     if (!connection || connection->has_ended)
         return;
@@ -204,7 +207,7 @@ kafka_end_analysis(void)
     if (!on_request)
         subscribe_all();
     for (kafka_connection *at = kafka_first_connection(); at; at = kafka_table_next(at))
-        if (!at->has_ended)
+        if (!at->has_ended && at->analyzer_state)
             end_connection(at);
     for (const subscription *at = on_capture_end; at; at = at->next)
         at->handler(&(kafka_event){ .now = latest });

@@ -23,7 +23,10 @@ void kafka_analyze_message(packet_info *pinfo, const kafka_message_summary *mess
 /** First pass only, for each TCP segment of the capture, after the messages that end in it. */
 void kafka_analyze_segment(packet_info *pinfo, const kafka_tcp_segment *segment);
 
-/** The capture has ended. Further calls for the same capture do nothing. */
+/**
+ * The capture has ended, or has been filtered while it is live: Wireshark signals both alike. Further calls do nothing
+ * until there are more segments.
+ */
 void kafka_end_analysis(void);
 
 #endif

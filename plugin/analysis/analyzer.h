@@ -53,7 +53,7 @@ typedef struct {
     kafka_handler on_open; /* the first SYN of a connection */
     kafka_handler on_segment;
     kafka_handler on_end;         /* once for each connection: when it or the capture ends */
-    kafka_handler on_capture_end; /* after on_end of all connections */
+    kafka_handler on_capture_end; /* after all on_end; both recur if a live capture continues */
 } kafka_analyzer;
 
 #define KAFKA_CAUSES(...) ((kafka_cause *const[]){ __VA_ARGS__, NULL })

@@ -47,7 +47,7 @@ add_annotation(const kafka_occurrence *occurrence, const kafka_finding *finding)
     unsigned ordinal = cause->placement == KAFKA_ON_FRAME ? WHOLE_FRAME : occurrence->ordinal;
     kafka_annotation **list = kafka_table_get(&annotations, annotation_key(occurrence->when.frame, ordinal));
     if (!list ||
-        (*list && ((*list)->number == MAX_ANNOTATIONS || (occurrence->total > 0 && (*list)->finding == finding))))
+        (*list && ((*list)->number == MAX_ANNOTATIONS || (ordinal == WHOLE_FRAME && (*list)->finding == finding))))
         return NULL;
 
     kafka_annotation *added = wmem_new(wmem_file_scope(), kafka_annotation);

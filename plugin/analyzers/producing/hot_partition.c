@@ -51,7 +51,7 @@ static kafka_table led_counts = KAFKA_TABLE_OF(unsigned); /* by topic and leader
 
 static kafka_table topics = KAFKA_TABLE_OF(topic_load);         /* by topic and cluster */
 static kafka_table partitions = KAFKA_TABLE_OF(partition_load); /* by topic_load and partition */
-static kafka_table seen = KAFKA_TABLE_OF(bool);                 /* topics in Metadata; leaders of a topic_load */
+static kafka_table seen = KAFKA_TABLE_OF(bool);                 /* topics in Metadata; counted leaders and partitions */
 
 static void
 on_response(const kafka_event *event)
@@ -103,7 +103,7 @@ add_to_topic(const partition_load *load)
     const int32_t *leader = kafka_table_find(&leaders, (kafka_key){ all->topic, NULL, load->partition });
 
     if (!leader)
-        all->partitions++;
+        all->partitions += kafka_table_add(&seen, (kafka_key){ .first = load });
     else if (kafka_table_add(&seen, (kafka_key){ all, NULL, *leader }))
         all->partitions += *(const unsigned *)kafka_table_find(&led_counts, (kafka_key){ all->topic, NULL, *leader });
     if (!all->hottest || load->batches.amount > all->hottest->batches.amount) {
@@ -142,6 +142,8 @@ judge(const topic_load *all)
 static void
 on_capture_end(const kafka_event *event _U_)
 {
+    for (topic_load *all = kafka_table_first(&topics); all; all = kafka_table_next(all))
+        all->hottest = all->second = NULL;
     for (const partition_load *load = kafka_table_first(&partitions); load; load = kafka_table_next(load))
         add_to_topic(load);
     for (const topic_load *all = kafka_table_first(&topics); all; all = kafka_table_next(all))
