@@ -17,6 +17,7 @@
 /* How long a hole may stay open. Without ACKs nothing else tells that it is lost. */
 #define MAX_WAIT_MS         120000
 #define MAX_WAIT_WITHOUT_MS 1000
+#define MAX_AHEAD           131072 /* bytes of later messages, without ACKs: taps take only 5,000 from one frame */
 
 typedef enum {
     RANGE_EXPECTED,
@@ -138,9 +139,13 @@ static bool
 is_overdue(const range *r, const kafka_call *call, const kafka_held *held)
 {
     double waited = nstime_to_msec(&call->pinfo->abs_ts) - nstime_to_msec(&held->chunk.arrival.time);
+    const kafka_order *order = r->framer.direction->order;
 
-    return r->kind != RANGE_EXPECTED || kafka_backlog_is_full(&r->backlog) ||
-           waited > (r->framer.direction->order->acknowledged ? MAX_WAIT_MS : MAX_WAIT_WITHOUT_MS);
+    if (r->kind != RANGE_EXPECTED || kafka_backlog_is_full(&r->backlog))
+        return true;
+    if (order->acknowledged)
+        return waited > MAX_WAIT_MS;
+    return waited > MAX_WAIT_WITHOUT_MS || order->captured_end > MAX(held->position, r->framer.message_end) + MAX_AHEAD;
 }
 
 /* Passes on all that need not wait. Holes are lost as far as `lost_end`. */

@@ -210,3 +210,13 @@ def test_writing_to_two_clusters_is_no_second_leg(tmp_path):
         wire.send(capture, 41000 + cluster, [segment], syn=False)
     capture.write(tmp_path / 'clusters.pcap')
     assert [row['second_leg'] for row in wire.rows_by_port(tmp_path / 'clusters.pcap', '-2')[41001]] == ['', '']
+
+
+def test_thousands_of_messages_after_an_unacknowledged_hole_reach_the_statistics(tmp_path):
+    request = kafkatest.framed(wire.produce(1, 1)[0])
+    (segments,) = wire.flights([(True, request * 6000)], itertools.repeat(100 * len(request) + 1))
+    del segments[1]  # with bytes of 101 requests
+    capture = kafkatest.Capture()
+    wire.send(capture, 40000, segments, syn=False)
+    capture.write(tmp_path / 'one-way.pcap')
+    assert len(wire.rows_by_port(tmp_path / 'one-way.pcap')[40000]) == 6000 - 101
