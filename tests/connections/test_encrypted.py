@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import itertools
+import json
 import ssl
 
 import pytest
@@ -82,3 +83,21 @@ def test_out_of_order_reassembly_is_advised_for_late_segments_only(capture, tmp_
     assert '"late_segments"' in kafkatest.tshark('-qzkafka,findings', '-r', *late)
     assert '"late_segments"' not in kafkatest.tshark('-qzkafka,findings', '-r', *capture)
     assert [row['records'] for row in wire.rows_by_port(*late, '-2', *wire.OUT_OF_ORDER)[INTACT]] == ['600', '600', '1']
+
+
+@pytest.mark.parametrize(
+    ('fault', 'remedies'), [('keys', ['key log']), ('segment', ['drops']), ('handshake', ['mergecap', 'key log'])]
+)
+def test_advice_names_what_decryption_lacks(tmp_path, fault, remedies):
+    keys, path, made = str(tmp_path / 'keys'), str(tmp_path / 'tls.pcap'), kafkatest.Capture()
+    flights = encrypted_flights(keys)
+    if fault == 'segment':
+        del flights[HANDSHAKE_FLIGHTS][20]
+    elif fault == 'handshake':
+        del flights[:HANDSHAKE_FLIGHTS]
+    wire.send(made, INTACT, itertools.chain(*flights), syn=fault != 'handshake')
+    made.write(path)
+    options = [] if fault == 'keys' else ['-otls.keylog_file:' + keys]
+    found = map(json.loads, kafkatest.tshark('-qzkafka,findings', '-r', path, *options).splitlines())
+    [advice] = [one['advice'] for one in found if one['cause'] == 'tls_not_decrypted']
+    assert [remedy for remedy in ('drops', 'mergecap', 'key log') if remedy in advice] == remedies

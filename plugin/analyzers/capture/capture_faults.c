@@ -81,6 +81,36 @@ static const struct {
                      "are copies or retransmissions" },
 };
 
+/* Why connections remain encrypted. Each reason has another remedy. */
+typedef struct {
+    bool lacks_segments;
+    bool lacks_handshake;
+    bool may_lack_keys;
+} tls_reasons;
+
+static void
+add_tls_reasons(tls_reasons *reasons, const kafka_connection *connection, bool is_damaged)
+{
+    bool has_keys = connection->messages > 0;
+
+    reasons->lacks_segments |= is_damaged;
+    reasons->lacks_handshake |= !has_keys && connection->opened.frame == 0 && !connection->tls.has_client_hello;
+    reasons->may_lack_keys |= !has_keys || !is_damaged;
+}
+
+static const char *
+tls_advice(const tls_reasons *reasons)
+{
+    static const char segments[] = "Even with the keys, decryption ends at a missing or truncated segment: capture "
+                                   "whole packets, without drops (docs/capturing.md). ";
+    static const char handshake[] = "Connections whose handshake is not in this file cannot be decrypted; if it is in "
+                                    "an earlier file, join the files with mergecap. ";
+
+    return g_strchomp(wmem_strconcat(wmem_file_scope(), reasons->lacks_segments ? segments : "",
+                                     reasons->lacks_handshake ? handshake : "",
+                                     reasons->may_lack_keys ? not_decrypted.advice : "", NULL));
+}
+
 static void
 add(kafka_run *total, const kafka_connection *connection, kafka_fault fault)
 {
@@ -97,7 +127,7 @@ sum(kafka_fault a, kafka_fault b)
 }
 
 static void
-add_connection(kafka_run *totals, const kafka_connection *connection)
+add_connection(kafka_run *totals, tls_reasons *reasons, const kafka_connection *connection)
 {
     static const kafka_capture_faults none[2];
     const kafka_capture_faults *faults = connection->conversation ? connection->conversation->faults : none;
@@ -105,6 +135,7 @@ add_connection(kafka_run *totals, const kafka_connection *connection)
     const kafka_tls_state *tls = &connection->tls;
     kafka_fault all = { client->bytes + broker->bytes, MAX(client->last_data.frame, broker->last_data.frame), 0 };
     kafka_fault missing = sum(faults[0].missing, faults[1].missing);
+    kafka_fault truncated = sum(faults[0].truncated, faults[1].truncated);
     kafka_fault encrypted = sum(faults[0].undecrypted, faults[1].undecrypted);
     kafka_fault copies = sum(faults[0].duplicated, faults[1].duplicated);
 
@@ -117,13 +148,16 @@ add_connection(kafka_run *totals, const kafka_connection *connection)
               connection->opened.frame != 0)) /* the other side has sent something */
         add(&totals[ONE_WAY], connection,
             (kafka_fault){ client->segments > 0 ? client->bytes : broker->bytes, all.first_frame, 0 });
-    add(&totals[TRUNCATED], connection, sum(faults[0].truncated, faults[1].truncated));
+    add(&totals[TRUNCATED], connection, truncated);
 
+    uint64_t encrypted_before = totals[ENCRYPTED].count;
     bool is_late = connection->messages > 0 && missing.bytes == 0 && faults[0].late.bytes + faults[1].late.bytes > 0;
     if (connection->messages > 0 || !tls->is_used)
         add(&totals[is_late ? LATE : ENCRYPTED], connection, encrypted);
     else if (!tls->has_client_hello || tls->has_application_data || tls->is_lost) /* else the handshake has failed */
         add(&totals[ENCRYPTED], connection, all);
+    if (totals[ENCRYPTED].count > encrypted_before)
+        add_tls_reasons(reasons, connection, missing.bytes + truncated.bytes > 0);
 
     if (connection->is_second_leg)
         add(&totals[DUPLICATED], connection, all);
@@ -136,11 +170,12 @@ static void
 on_capture_end(const kafka_event *event _U_)
 {
     kafka_run totals[FAULT_KINDS] = { { 0 } };
+    tls_reasons reasons = { 0 };
     uint64_t bytes = 0;
     unsigned connections = 0;
 
     for (const kafka_connection *at = kafka_first_connection(); at; at = kafka_table_next(at), connections++) {
-        add_connection(totals, at);
+        add_connection(totals, &reasons, at);
         bytes += at->from_client.bytes + at->from_broker.bytes;
     }
     for (unsigned kind = 0; kind < FAULT_KINDS; kind++) {
@@ -156,6 +191,8 @@ on_capture_end(const kafka_event *event _U_)
                            total->amount, kinds[kind].state, total->count, connections,
                            total->first_connection->broker->label, bytes);
         kafka_set_severity(finding, kinds[kind].severity);
+        if (finding && kind == ENCRYPTED)
+            finding->advice = tls_advice(&reasons);
     }
 }
 

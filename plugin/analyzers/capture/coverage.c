@@ -92,7 +92,8 @@ report_partial_view(void)
                            endpoints);
     }
     if (late) {
-        kafka_occurrence found = { .cause = &partial_view, .connection = late, .when = late->from_client.last_data };
+        kafka_moment example = { .frame = late->from_client.last_data.frame }; /* no time: nothing began there */
+        kafka_occurrence found = { .cause = &partial_view, .connection = late, .when = example };
         kafka_set_evidence(
             kafka_report(&found, "Logins, assignments and timeouts from before the capture are not known"),
             "The SYN of %u connection%s is not in the capture.", late_count, KAFKA_PLURAL(late_count));
