@@ -3,12 +3,14 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+from datetime import datetime
 from typing import Any
 
 import pyarrow
 import pyarrow.parquet
 
 from .output import FINDINGS, Dataset
+from .rows import TIME
 
 TEXT_COLUMNS = 'cause severity summary evidence advice filter client client_id broker topic group symptom_of file'
 SCHEMA = pyarrow.schema(
@@ -17,19 +19,25 @@ SCHEMA = pyarrow.schema(
         ('frames', pyarrow.list_(pyarrow.int64())),
         ('count', pyarrow.int64()),
         ('rank', pyarrow.int32()),  # the position within its file; 1 is the most important finding
+        ('time', TIME),
     ]
 )
 
 
+def parse_time(time: str | datetime | None) -> datetime | None:
+    return datetime.fromisoformat(time) if isinstance(time, str) else time
+
+
 def write(dataset: Dataset, key: str, path: str, found: list[dict[str, Any]]) -> None:
-    table = pyarrow.Table.from_pylist([dict(one, file=path, rank=rank) for rank, one in enumerate(found, 1)], SCHEMA)
+    rows = [dict(one, file=path, rank=rank, time=parse_time(one.get('time'))) for rank, one in enumerate(found, 1)]
+    table = pyarrow.Table.from_pylist(rows, SCHEMA)
     with dataset.create(f'{FINDINGS}/{key}.parquet') as file:
         pyarrow.parquet.write_table(table, file, compression='zstd')
 
 
 def read(dataset: Dataset) -> pyarrow.Table:
     tables = [table for name in dataset.names(FINDINGS) for table in dataset.tables(f'{FINDINGS}/{name}')]
-    return pyarrow.concat_tables([SCHEMA.empty_table(), *tables])
+    return pyarrow.concat_tables([SCHEMA.empty_table(), *tables], promote_options='default')
 
 
 def revise(dataset: Dataset) -> None:

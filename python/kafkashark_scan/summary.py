@@ -3,10 +3,17 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+from collections import Counter
+
+import pyarrow
+
 from . import findings
 from .output import Dataset
 
 MAX_REASONS = 3
+SEVERITIES = ('error', 'warning', 'note')
+# Causes that can hide whole exchanges, which count neither as incomplete nor as unpaired.
+OMISSIONS = {'tls_not_decrypted': 'TLS that is not decrypted', 'dropped_packets': 'dropped packets'}
 
 
 def counted(number: int, noun: str) -> str:
@@ -18,6 +25,15 @@ def printable(text: str) -> str:
     return ''.join(char if char.isprintable() else ascii(char)[1:-1] for char in text)
 
 
+def describe_findings(found: pyarrow.Table) -> str:
+    severities, causes = (Counter(found[column].to_pylist()) for column in ('severity', 'cause'))
+    text = counted(len(found), 'finding')
+    if severities:
+        text += f' ({", ".join(counted(severities[name], name) for name in SEVERITIES if severities[name])})'
+    omissions = [f'{what} in {counted(causes[name], "capture")}' for name, what in OMISSIONS.items() if causes[name]]
+    return f'{text}. Exchanges may be missing: {", ".join(omissions)}' if omissions else text
+
+
 def describe(dataset: Dataset) -> tuple[int, str]:
     """Return the number of exchanges in a dataset, and a line that describes it."""
     origins = dataset.origins().values()
@@ -26,7 +42,7 @@ def describe(dataset: Dataset) -> tuple[int, str]:
     found = findings.read(dataset)
     if total:
         details = f'{incomplete:,} incomplete, {unpaired:,} with the request or response not captured'
-        return total, f'{counted(total, "exchange")} in {captures} ({details}); {counted(len(found), "finding")}'
+        return total, f'{counted(total, "exchange")} in {captures} ({details}); {describe_findings(found)}'
     if not origins:
         return 0, '0 exchanges: no capture was read'
     reasons = {one['cause']: one for one in found.sort_by('rank').to_pylist()}

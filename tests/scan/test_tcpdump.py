@@ -9,6 +9,7 @@ import re
 import signal
 import subprocess
 import time
+from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
@@ -17,7 +18,8 @@ import busy
 import kafkatest
 import pcapfiles
 import scanning
-from kafkashark_scan import ring_names
+from kafkashark_scan import findings, ring_names, summary
+from kafkashark_scan.output import Dataset
 from pcapfiles import exchanges, table, write
 from scanning import SCAN, scan
 
@@ -193,3 +195,21 @@ def test_tls_without_keys_is_explained_and_is_a_finding(tmp_path):
     found = scanning.rows(f'{tmp_path}/_findings', 'cause, file')
     assert {'cause': 'tls_not_decrypted', 'file': str(CASES / 'tls-nokeys-9092.pcap')} in found
     assert not table(tmp_path)
+
+
+def test_closing_line_says_that_undecrypted_tls_hides_exchanges(tmp_path, parts):
+    write(tmp_path, ['middle.pcap'], [parts[1]])
+    scan(CASES / 'tls-nokeys-9092.pcap', tmp_path / 'middle.pcap', '-o', tmp_path / 'out')
+    dataset = Dataset(str(tmp_path / 'out'))
+    assert re.search(r'notes\)\. Exchanges may be missing: TLS .* in 1 capture$', summary.describe(dataset)[1])
+    assert {one['time'] for one in findings.read(dataset).to_pylist() if one['cause'] == 'partial_view'} == {None}
+
+
+def test_findings_keep_their_time_when_rewritten(tmp_path):
+    dataset = Dataset(str(tmp_path))
+    (tmp_path / '_findings').mkdir(exist_ok=True)
+    findings.write(dataset, 'b-0123456789ab', 'b.pcap', [{'severity': 'warning', 'time': '2026-01-02T03:04:05.678Z'}])
+    findings.write(dataset, 'b-0123456789ab', 'b.pcap', findings.read(dataset).to_pylist())
+    found = findings.read(dataset)
+    assert found['time'].to_pylist() == [datetime(2026, 1, 2, 3, 4, 5, 678000, UTC)]
+    assert summary.describe_findings(found) == '1 finding (1 warning)'
