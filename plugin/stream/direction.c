@@ -83,6 +83,26 @@ kafka_find_direction(packet_info *pinfo)
     return cached->direction;
 }
 
+/* Newer versions of TCP's dissector start another conversation at the copy of a SYN that comes after a FIN. */
+static void
+join_original(packet_info *pinfo)
+{
+    conversation_t *copy = find_or_create_conversation(pinfo);
+    const conversation_t *original = find_conversation(copy->setup_frame - 1, &pinfo->src, &pinfo->dst,
+                                                       CONVERSATION_TCP, pinfo->srcport, pinfo->destport, 0);
+    kafka_conversation *known =
+        original ? (kafka_conversation *)conversation_get_proto_data(original, proto_kafkashark) : NULL;
+    const kafka_direction *direction =
+        known && known->directions ? &known->directions[kafka_direction_index(pinfo)] : NULL;
+
+    if (!direction || !direction->has_syn)
+        return;
+
+    const struct tcp_analysis *tcp = get_tcp_conversation_data(NULL, pinfo);
+    if (tcp->fwd->base_seq == direction->tcp->base_seq && tcp->rev->base_seq == direction->peer->tcp->base_seq)
+        conversation_add_proto_data(copy, proto_kafkashark, known);
+}
+
 kafka_direction *
 kafka_direction_of(packet_info *pinfo)
 {
@@ -90,6 +110,7 @@ kafka_direction_of(packet_info *pinfo)
 
     if (direction)
         return direction;
+    join_original(pinfo);
 
     kafka_conversation *conversation = kafka_conversation_of(pinfo);
     if (!conversation->directions)

@@ -30,6 +30,13 @@ def shifted(segments, distance):
     return [s._replace(position=s.position + distance, acknowledged=s.acknowledged + distance) for s in segments]
 
 
+def closed(segments):
+    """With a handshake, and a FIN after the last response."""
+    last = segments[-1]
+    fin = Segment(True, last.acknowledged, last.position + len(last.data), flags=wire.FIN | wire.ACK)
+    return [*wire.HANDSHAKE, *segments, fin]
+
+
 def after_broker_tail(request, response):
     """The capture begins with the last 3 bytes of a response, which the Java broker sends by themselves."""
     return list(itertools.chain(*wire.flights([(False, bytes(3)), *wire.alternating(request, response)])))
@@ -68,6 +75,7 @@ CASES = {
     ),
     'each segment three times': ([s for s in laid_out(*TWO_PRODUCES) for _ in range(3)], {}, BOTH),
     'whole connection twice': (2 * laid_out(*TWO_PRODUCES), {}, BOTH),
+    'a copy from the SYN on after the FIN': (2 * closed(laid_out(*TWO_PRODUCES)), {'syn': False}, BOTH),
     'beyond 4 GiB': (
         [s for i in range(6) for s in shifted(laid_out(*wire.produce(i + 1, 50)), i * (2**30 + 100))],
         {},

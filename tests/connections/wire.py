@@ -26,6 +26,7 @@ MODES = {
 
 # `position` and `acknowledged` count from the first byte of each direction.
 Segment = collections.namedtuple('Segment', 'from_client position acknowledged data flags', defaults=(b'', ACK))
+HANDSHAKE = [Segment(True, -1, -START, flags=SYN), Segment(False, -1, 0, flags=SYN | ACK)]
 
 
 def flights(turns, sizes=None):
@@ -49,7 +50,7 @@ def alternating(*messages):
 
 def send(capture, port, segments, syn=True, server_port=9092):
     """Adds a connection to a kafkatest.Capture. Returns the frame of each segment."""
-    opening = [Segment(True, -1, -START, flags=SYN), Segment(False, -1, 0, flags=SYN | ACK)] if syn else []
+    opening = HANDSHAKE if syn else []
     frames = []
     for segment in [*opening, *segments]:
         numbers = (START + segment.position) % 2**32, (START + segment.acknowledged) % 2**32
