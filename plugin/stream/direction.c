@@ -88,10 +88,15 @@ static void
 join_original(packet_info *pinfo)
 {
     conversation_t *copy = find_or_create_conversation(pinfo);
-    const conversation_t *original = find_conversation(copy->setup_frame - 1, &pinfo->src, &pinfo->dst,
-                                                       CONVERSATION_TCP, pinfo->srcport, pinfo->destport, 0);
-    kafka_conversation *known =
-        original ? (kafka_conversation *)conversation_get_proto_data(original, proto_kafkashark) : NULL;
+    const conversation_t *earlier = copy;
+    kafka_conversation *known = NULL;
+
+    for (unsigned i = 0; i < 2 && earlier && !known; i++) { /* the SYN-ACK may have started one, too */
+        earlier = find_conversation(earlier->setup_frame - 1, &pinfo->src, &pinfo->dst, CONVERSATION_TCP,
+                                    pinfo->srcport, pinfo->destport, 0);
+        known = earlier ? (kafka_conversation *)conversation_get_proto_data(earlier, proto_kafkashark) : NULL;
+    }
+
     const kafka_direction *direction =
         known && known->directions ? &known->directions[kafka_direction_index(pinfo)] : NULL;
 
