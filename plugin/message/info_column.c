@@ -381,6 +381,6 @@ kafka_info_label(proto_item *item, const char *text)
 void
 kafka_info_show(packet_info *pinfo, const char *text)
 {
-    col_append_sep_str(pinfo->cinfo, COL_INFO, " | ", text);
+    col_append_sep_fstr(pinfo->cinfo, COL_INFO, " | ", "%s", text);      /* col_append_sep_str() copies byte by byte */
     col_set_fence(pinfo->cinfo, COL_INFO);
 }

@@ -370,7 +370,7 @@ choose_listeners(kafka_dissection *m)
     if (m->is_marked)
         r->listening |= KAFKA_FOR_ERRORS;
     if (m->is_analyzed || (m->tree && kafka_message_annotations(r->pinfo->num, m->ordinal)))
-        r->listening |= KAFKA_FOR_ANALYSIS | KAFKA_FOR_ASSIGNMENTS;
+        r->listening |= KAFKA_FOR_ANALYSIS | (m->is_request ? 0 : KAFKA_FOR_ASSIGNMENTS);
     if (m->is_shown || m->is_tapped || m->is_analyzed) {
         m->embedded.on_topic = add_embedded;
         m->embedded.context = &m->builder;
@@ -426,7 +426,8 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
     kafka_settle_demand();
 
     /* Wherever there is a tree, it has the protocol: for frame.protocols and for Wireshark's protocol hierarchy. */
-    proto_item *item = kafka_tree_is_full(tree) ? NULL : proto_tree_add_item(tree, proto_kafka, tvb, 0, -1, ENC_NA);
+    proto_item *item =
+        !tree || kafka_tree_is_full(tree) ? NULL : proto_tree_add_item(tree, proto_kafka, tvb, 0, -1, ENC_NA);
     if (item && (kafka_message_is_wanted(tree) || kafka_subdissectors_are_wanted(tree)))
         m.tree = proto_item_add_subtree(item, ett_kafka);
     m.is_shown = is_visible(m.tree) || col_get_writable(pinfo->cinfo, COL_INFO);

@@ -133,7 +133,7 @@ add_topic(kafka_summary_builder *builder, const kafka_reader *r, const kafka_val
     }
 }
 
-static kafka_partition_row *
+static inline kafka_partition_row *
 begin_partition(kafka_summary_builder *builder, int32_t partition, uint32_t element)
 {
     builder->partition = NULL;
