@@ -81,3 +81,21 @@ def test_a_finding_is_an_expert_info_on_a_frame_without_a_message():
 @pytest.mark.parametrize('prefix', ['10-', '20-', '23-'])
 def test_two_passes_find_the_same(prefix):
     assert tshark(prefix, '-2', '-qzkafka,findings') == tshark(prefix, '-qzkafka,findings')
+
+
+@pytest.mark.parametrize(
+    ('options', 'expected'),
+    [
+        (['-Ykafka.expert.rebalance'], 'SyncGroup'),
+        (['-Ykafka.rebalance.time'], 'SyncGroup'),
+        (['-qzkafka,exchanges,kafka.expert.rebalance'], 'SyncGroup'),
+        (['-2', '-qzkafka,exchanges,kafka.expert.rebalance'], 'SyncGroup'),
+        (['-Tfields', '-ekafka.finding'], 'rebalance'),
+        (['-Tfields', '-e_ws.expert.message'], 'rebalanced'),
+        (['-ogui.column.format:"E","%Cus:kafka.expert_message"'], 'rebalanced'),
+        (['-qzexpert'], 'rebalanced'),
+        (['-V'], 'rebalanced'),
+    ],
+)
+def test_analyzers_run_for_each_way_of_asking(options, expected):
+    assert expected in tshark('25-', *options)

@@ -184,6 +184,7 @@ on_capture_end(const kafka_event *event _U_)
             continue;
         kafka_occurrence found = kafka_occurrence_of_run(total, kinds[kind].cause);
         found.subject.client = NULL;
+        found.total = 1; /* the run counts connections and their first faults, not occurrences */
         kafka_finding *finding = kafka_report(&found, "%s", kinds[kind].summary);
         kafka_set_evidence(finding,
                            "%" PRIu64 " bytes %s, on %" PRIu64
