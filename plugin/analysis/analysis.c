@@ -35,7 +35,7 @@ static const kafka_analyzer *const *analyzers;
 static unsigned analyzer_count;
 static size_t state_size;
 static subscription **on_request, **on_response; /* by API key; the last one is for unknown APIs */
-static subscription *on_open, *on_segment, *on_end, *on_capture_end;
+static subscription *on_unreadable, *on_open, *on_segment, *on_end, *on_capture_end;
 
 unsigned kafka_slow_ms = 500;
 
@@ -101,6 +101,7 @@ subscribe_analyzer(const kafka_analyzer *analyzer)
             subscribe(&on_response[api], analyzer->on_response);
         }
     }
+    subscribe(&on_unreadable, analyzer->on_unreadable);
     subscribe(&on_open, analyzer->on_open);
     subscribe(&on_segment, analyzer->on_segment);
     subscribe(&on_end, analyzer->on_end);
@@ -142,8 +143,15 @@ kafka_analyze_message(packet_info *pinfo, const kafka_message_summary *message)
     kafka_request request;
     kafka_event event = { .now = { pinfo->num, message->last_segment.time }, .message = message, .request = &request };
 
-    if (!connection || !message->exchange || message->is_legacy || connection->is_second_leg)
+    if (!connection || message->is_legacy || connection->is_second_leg)
         return;
+    if (!on_request)
+        subscribe_all();
+    if (!message->exchange) {
+        if (message->is_malformed && kafka_analysis_is_active())
+            raise_event(on_unreadable, &(kafka_event){ .now = event.now, .message = message }, connection);
+        return;
+    }
     if (message->is_request) {
         kafka_add_request(connection, message, &request);
     } else {
@@ -156,8 +164,6 @@ kafka_analyze_message(packet_info *pinfo, const kafka_message_summary *message)
         return;
 
     unsigned api = message->api ? (unsigned)message->exchange->api_key : kafka_api_count;
-    if (!on_request)
-        subscribe_all();
     if (api == KAFKA_API_FETCH)
         kafka_update_fetch_session(&connection->session, message);
     raise_event(message->is_request ? on_request[api] : on_response[api], &event, connection);

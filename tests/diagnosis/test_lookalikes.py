@@ -523,6 +523,16 @@ def test_a_lost_long_poll_does_not_make_the_broker_slow(tmp_path, lost):
     ]
 
 
+def test_a_request_above_the_default_limit_is_too_large(tmp_path):
+    net = Traffic()
+    client = net.connect().metadata()
+    client.send(True, struct.pack('>i', 120_000_000) + client.produce_bytes(batch())[4:])
+    client.control(False, RST | ACK)
+    first, symptom = map(json.loads, net.run(tmp_path, '-qzkafka,findings').splitlines())
+    assert (first['client_id'], symptom['symptom_of']) == ('app', 'request_too_large')
+    assert '120000000 bytes' in first['summary']
+
+
 def test_each_cause_has_a_scenario_and_a_row_in_the_manual():
     root = pathlib.Path(kafkatest.ROOT)
     source = ''.join(path.read_text(encoding='utf-8') for path in (root / 'plugin/analyzers').rglob('*.c'))

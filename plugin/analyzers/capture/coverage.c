@@ -134,6 +134,17 @@ on_message(const kafka_event *event)
 }
 
 static void
+on_unreadable(const kafka_event *event)
+{
+    kafka_occurrence found = kafka_occurrence_at(event, &malformed);
+
+    found.subject.broker = event->connection->broker;
+    kafka_set_evidence(kafka_report(&found, "A message with the size %d is not decoded", event->message->size),
+                       "The size in frame %u is too small for a header, or above kafka.max_message_size.",
+                       event->now.frame);
+}
+
+static void
 on_capture_end(const kafka_event *event)
 {
     bool has_kafka = kafka_first_finding() != NULL;
@@ -163,5 +174,6 @@ const kafka_analyzer kafka_coverage_analyzer = {
     .causes = KAFKA_CAUSES(&malformed, &no_kafka, &not_analyzed, &partial_view),
     .on_request = on_message,
     .on_response = on_message,
+    .on_unreadable = on_unreadable,
     .on_capture_end = on_capture_end,
 };

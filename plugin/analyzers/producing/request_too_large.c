@@ -15,7 +15,7 @@ static kafka_cause too_large = {
     .advice =
         "Lower max.request.size of the producer (librdkafka: message.max.bytes), or raise socket.request.max.bytes "
         "of the broker, whose log has an InvalidReceiveException with the limit.",
-    .symptoms = "unanswered producer_retry",
+    .symptoms = "unanswered producer_retry malformed",
 };
 
 typedef struct {
@@ -23,28 +23,47 @@ typedef struct {
     int32_t size;     /* of the largest one */
 } rejection;
 
+typedef struct {
+    int32_t largest;         /* of the answered requests */
+    kafka_request oversized; /* above kafka.max_message_size, so that only its size was read */
+} connection_state;
+
 static kafka_table rejections = KAFKA_TABLE_OF(rejection); /* by client and broker */
 static kafka_table accepted = KAFKA_TABLE_OF(int32_t);     /* the largest request, by broker */
 
 static void
 on_response(const kafka_event *event)
 {
-    int32_t *largest = event->state;
+    connection_state *state = event->state;
 
     if (event->request)
-        *largest = MAX(*largest, event->request->size);
+        state->largest = MAX(state->largest, event->request->size);
+}
+
+/* That preference defaults to the broker's default limit. The first bytes of other protocols are no size at all. */
+static void
+on_unreadable(const kafka_event *event)
+{
+    connection_state *state = event->state;
+
+    if (event->message->is_request && event->connection->responses > 0 && state->oversized.size == 0)
+        state->oversized =
+            (kafka_request){ .began = event->now, .size = event->message->size, .is_cut_by_close = true };
 }
 
 static void
 on_end(const kafka_event *event)
 {
     const kafka_connection *connection = event->connection;
+    const connection_state *state = event->state;
     const kafka_request *request = kafka_rejected_request(connection);
     int32_t *largest = kafka_table_get(&accepted, (kafka_key){ .first = connection->broker });
 
     if (!largest)
         return;
-    *largest = MAX(*largest, *(const int32_t *)event->state);
+    *largest = MAX(*largest, state->largest);
+    if (state->oversized.began.frame > connection->last_response.frame && connection->closed_by == KAFKA_BROKER)
+        request = &state->oversized;
 
     /* The broker cannot have read the size unless its host has acknowledged it. */
     rejection *known = request && request->size > MAX(MIN_SIZE, *largest) &&
@@ -86,7 +105,8 @@ on_capture_end(const kafka_event *event _U_)
 
 const kafka_analyzer kafka_request_too_large_analyzer = {
     .causes = KAFKA_CAUSES(&too_large),
-    .state_size = sizeof(int32_t),
+    .state_size = sizeof(connection_state),
+    .on_unreadable = on_unreadable,
     .on_response = on_response,
     .on_end = on_end,
     .on_capture_end = on_capture_end,
