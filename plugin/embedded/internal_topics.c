@@ -39,7 +39,7 @@ static const kafka_internal_topic *
 internal_topic(const char *topic)
 {
     for (unsigned i = 0; topic && i < kafka_internal_topic_count; i++)
-        if (strcmp(kafka_internal_topics[i].topic, topic) == 0)
+        if (kafka_internal_topics[i].topic[0] == topic[0] && strcmp(kafka_internal_topics[i].topic, topic) == 0)
             return &kafka_internal_topics[i];
     return NULL;
 }
@@ -205,12 +205,13 @@ open_content(kafka_embedded *p, kafka_reader *r, proto_tree *tree, const kafka_v
 const char *
 kafka_show_key(kafka_reader *r, proto_tree *tree, const char *topic, const kafka_value *key)
 {
-    const kafka_internal_topic *internal = internal_topic(topic);
     content_context context;
     kafka_embedded p;
 
     if (!open_content(&p, r, tree, key, &context))
         return NULL;
+
+    const kafka_internal_topic *internal = internal_topic(topic);
     if (internal && internal->framing == KAFKA_FRAMED_BY_KEY)
         show_typed_key(&p, internal);
     else if (!kafka_show_by_topic_dissector(&p, r, topic, KAFKA_KEY_PART))
@@ -222,13 +223,14 @@ const char *
 kafka_show_value(kafka_reader *r, proto_tree *tree, const char *topic, const kafka_value *key,
                  const kafka_value *value)
 {
-    const kafka_internal_topic *internal = internal_topic(topic);
     content_context context;
     kafka_embedded p;
 
     kafka_learn_schema_record(r, tree, value);
     if (!open_content(&p, r, tree, value, &context))
         return NULL;
+
+    const kafka_internal_topic *internal = internal_topic(topic);
     if (internal && internal->framing == KAFKA_FRAMED_BY_KEY)
         show_typed_value(&p, internal, key);
     else if (internal)

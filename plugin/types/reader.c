@@ -64,7 +64,7 @@ kafka_report_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafk
 {
     bool has_no_offset = r->is_produced && (role == KAFKA_BATCH_BASE_OFFSET || role == KAFKA_MESSAGE_OFFSET);
 
-    if (tree && !r->is_stored && !has_no_offset)
+    if (tree && kafka_role_aliases[role] && !r->is_stored && !has_no_offset)
         kafka_role_alias(tree, role, r->tvb, value);
     if (kafka_is_heard(r, role))
         r->on_role(r, tree, role, value);
