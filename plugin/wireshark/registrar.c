@@ -8,7 +8,10 @@
 
 #include "builtin.h"
 
-static wmem_map_t *own_fields;          /* IDs of the fields that we registered or took over */
+#define NAME_HASHES 65521               /* a prime, some 20 times the number of fields */
+
+static GArray *own_fields;              /* of bool, by field ID from proto_kafka on: did we register or take it over? */
+static bool used_name_hashes[NAME_HASHES];
 static wmem_map_t *builtin_names;       /* filter name -> value_string, of the fields that we took over */
 static wmem_array_t *taken_fields;      /* of taken_field */
 static wmem_map_t *shared_fields; /* protocol -> wmem_array_t of fields that are registered under another protocol */
@@ -20,6 +23,47 @@ typedef struct {
     int display;
     const void *strings;
 } taken_field;
+
+static bool
+is_own_field(int hf)
+{
+    unsigned index = (unsigned)(hf - proto_kafka);
+
+    return index < own_fields->len && g_array_index(own_fields, bool, index);
+}
+
+static void
+mark_own_field(int hf)
+{
+    unsigned index = (unsigned)(hf - proto_kafka);
+
+    if (index >= own_fields->len)
+        g_array_set_size(own_fields, index + 1024);
+    g_array_index(own_fields, bool, index) = true;
+}
+
+/*
+ * Records a filter name, and returns false if it is certainly new. Most names are, and Wireshark's lookup of an unknown
+ * name costs almost as much as its registration.
+ */
+static bool
+use_name(const char *abbrev)
+{
+    bool *used = &used_name_hashes[g_str_hash(abbrev) % NAME_HASHES], was_used = *used;
+
+    *used = true;
+    return was_used;
+}
+
+static void
+use_builtin_names(void)
+{
+    void *cookie;
+
+    for (const header_field_info *field = proto_get_first_protocol_field(proto_kafka, &cookie); field;
+         field = proto_get_next_protocol_field(proto_kafka, &cookie))
+        use_name(field->abbrev);
+}
 
 /* Does everything that users see of two fields agree? */
 static bool
@@ -46,9 +90,7 @@ find_field(header_field_info *field, int proto, const header_field_info *ours)
     for (; field; field = earlier_namesake(field)) {
         if (field->type != ours->type)
             continue;
-        if (wmem_map_contains(own_fields, GINT_TO_POINTER(field->id))
-                ? field->parent == proto && look_the_same(field, ours)
-                : field->parent == proto_kafka)
+        if (is_own_field(field->id) ? field->parent == proto && look_the_same(field, ours) : field->parent == proto_kafka)
             break;
     }
     return field;
@@ -69,8 +111,7 @@ describe(header_field_info *field, const char *blurb)
 static void
 keep_value_names(const header_field_info *field)
 {
-    if (field->strings && field->type != FT_FRAMENUM && field->type != FT_BOOLEAN &&
-        !wmem_map_contains(own_fields, GINT_TO_POINTER(field->id)))
+    if (field->strings && field->type != FT_FRAMENUM && field->type != FT_BOOLEAN && !is_own_field(field->id))
         wmem_map_insert(builtin_names, field->abbrev, (void *)field->strings);
 }
 
@@ -78,27 +119,29 @@ void
 kafka_adopt_fields(int proto, hf_register_info *fields, unsigned count)
 {
     if (!own_fields) {
-        own_fields = wmem_map_new(wmem_epan_scope(), g_direct_hash, g_direct_equal);
+        own_fields = g_array_new(FALSE, TRUE, sizeof(bool));
         builtin_names = wmem_map_new(wmem_epan_scope(), wmem_str_hash, g_str_equal);
         taken_fields = wmem_array_new(wmem_epan_scope(), sizeof(taken_field));
+        use_builtin_names();
     }
     for (unsigned i = 0; i < count; i++) {
-        header_field_info *namesake = proto_registrar_get_byname(fields[i].hfinfo.abbrev);
+        const char *abbrev = fields[i].hfinfo.abbrev;
+        header_field_info *namesake = use_name(abbrev) ? proto_registrar_get_byname(abbrev) : NULL;
         header_field_info *field = find_field(namesake, proto, &fields[i].hfinfo);
 
         if (!field) {
             if (namesake)               /* one text for both: see kafka_have_same_name() */
                 fields[i].hfinfo.abbrev = namesake->abbrev;
             proto_register_field_array(proto, &fields[i], 1);
-            wmem_map_insert(own_fields, GINT_TO_POINTER(*fields[i].p_id), own_fields);
+            mark_own_field(*fields[i].p_id);
             continue;
         }
         keep_value_names(field);
-        if (!wmem_map_contains(own_fields, GINT_TO_POINTER(field->id))) {
+        if (!is_own_field(field->id)) {
             taken_field taken = { field, field->name, field->display, field->strings };
             wmem_array_append_one(taken_fields, taken);
         }
-        wmem_map_insert(own_fields, GINT_TO_POINTER(field->id), own_fields);
+        mark_own_field(field->id);
         *fields[i].p_id = field->id;
         field->name = fields[i].hfinfo.name;
         field->display = fields[i].hfinfo.display;
@@ -140,7 +183,7 @@ kafka_prefer_fields(int proto, hf_register_info *fields, unsigned count)
                                              again->hfinfo.strings, 0, blurb, HFILL };
         *again->p_id = -1;
         proto_register_field_array(proto, again, 1);
-        wmem_map_insert(own_fields, GINT_TO_POINTER(*again->p_id), own_fields);
+        mark_own_field(*again->p_id);
     }
 }
 
@@ -148,9 +191,12 @@ kafka_prefer_fields(int proto, hf_register_info *fields, unsigned count)
 static bool
 has_value_name(const value_string *names, const char *name)
 {
-    while (names && names->strptr && g_ascii_strcasecmp(names->strptr, name) != 0)
-        names++;
-    return names && names->strptr;
+    char lower = g_ascii_tolower(*name), upper = g_ascii_toupper(*name);
+
+    for (; names && names->strptr; names++)
+        if ((*names->strptr == lower || *names->strptr == upper) && g_ascii_strcasecmp(names->strptr, name) == 0)
+            return true;
+    return false;
 }
 
 /* The names that a field has for its values, and behind them `more`: for the field's "strings". */
