@@ -11,6 +11,7 @@ import json
 import os
 import re
 import shlex
+import signal
 import struct
 import subprocess
 import sys
@@ -28,6 +29,9 @@ if os.path.isdir(os.path.join(BUILD, 'tests', 'wireshark-data')):
 
 # Trees have millions of objects and no cycles. By default, the collector would traverse them again and again.
 gc.set_threshold(1000000)
+
+# A shell starts background jobs with SIGINT ignored. The programs that tests interrupt must not inherit that.
+signal.signal(signal.SIGINT, signal.default_int_handler)
 
 # The same text for everyone, whatever their language and time zone.
 ENVIRONMENT = dict(os.environ, LC_ALL='C.UTF-8', LANGUAGE='', TZ='UTC')
