@@ -113,6 +113,8 @@ kafka_dissect_proxy_header(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, 
     tvbuff_t *header = tvb_new_subset_length(tvb, 0, (int)length);
     const char *protocol = pinfo->current_proto, *heuristics = pinfo->heur_list_name;
     uint16_t can_desegment = pinfo->can_desegment;
+    conversation_t *conversation = find_or_create_conversation(pinfo);
+    dissector_handle_t owner = conversation_get_dissector(conversation, 0);
     TRY {
         call_heur_dissector_direct(proxy, header, pinfo, tree, data);
     }
@@ -120,6 +122,8 @@ kafka_dissect_proxy_header(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, 
         kafka_show_exception(header, pinfo, tree, EXCEPT_CODE, GET_MESSAGE);
     }
     ENDTRY;
+    /* Newer versions of that dissector claim the connection, and pass its payload on as another conversation. */
+    conversation_set_dissector(conversation, owner);
     pinfo->current_proto = protocol;
     pinfo->heur_list_name = heuristics;
     pinfo->can_desegment = can_desegment;           /* the message behind the header may need more segments */
