@@ -81,6 +81,24 @@ kafka_recognize_segment(packet_info *pinfo, const kafka_tcp_segment *segment)
     return direction;
 }
 
+/*
+ * The PROXY dissector passes a payload on with the sequence number of its header and, in newer versions, as another
+ * conversation. This returns to TCP's conversation, and gives the payload its own sequence number.
+ */
+static struct tcpinfo *
+leave_proxy(tvbuff_t *tvb, packet_info *pinfo, const struct tcpinfo *segment)
+{
+    struct tcpinfo *payload = (struct tcpinfo *)wmem_memdup(pinfo->pool, segment, sizeof *segment);
+
+    pinfo->use_conv_addr_port_endpoints = false;
+    payload->seq = segment->nxtseq - (segment->flags & TH_FIN ? 1 : 0) - tvb_reported_length(tvb);
+
+    kafka_direction *direction = kafka_direction_of(pinfo);
+    if (payload->seq != segment->seq && direction->tcp && direction->content == KAFKA_CONTENT_UNKNOWN)
+        direction->after_proxy_header = kafka_raw_sequence(direction, payload->seq);
+    return payload;
+}
+
 static kafka_heuristic_result
 find_in_tcp(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
@@ -89,6 +107,8 @@ find_in_tcp(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
     if (!has_client_id(tvb) && pinfo->srcport != pinfo->destport &&
         pinfo->srcport == get_tcp_conversation_data(NULL, pinfo)->server_port)
         return false;
+    if (data && proto_is_frame_protocol(pinfo->layers, "proxy"))
+        data = leave_proxy(tvb, pinfo, (const struct tcpinfo *)data);
 
     kafka_direction *direction = kafka_direction_of(pinfo);
     if (data && direction->tcp)

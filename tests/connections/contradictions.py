@@ -4,7 +4,8 @@
 - A retransmission with another content than the original.
 - Sequence numbers that wrap, also where a connection is captured from the middle or has lost a segment.
 - Sizes near 2 GiB.
-- A header of the PROXY protocol in two segments, or without room for its addresses.
+- A header of the PROXY protocol in two segments, or without room for its addresses; also on a port that only the
+  heuristic finds.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -94,9 +95,23 @@ def short_proxy_header(capture):
     return [(connection.send(True, rest), connection.send(False, answer(1)))]
 
 
+def proxied(port, is_joined):
+    """The header comes in a segment of its own, or with the first request."""
+    def build(capture):
+        connection, header = capture.connection(port), b'PROXY TCP4 1.2.3.4 5.6.7.8 1 31999\r\n'
+        if not is_joined:
+            connection.send(True, header)
+        first = connection.send(True, header * is_joined + heartbeat(1)), connection.send(False, answer(1))
+        return [first] + [exchange(connection, number) for number in range(2, MESSAGES + 1)]
+    return build
+
+
 MALFORMED = 'PROXY header without room for its addresses'
 CASES = {'PROXY header in two segments': proxy_header, 'retransmission with another content': retransmission,
          MALFORMED: short_proxy_header}
+for server_port in (9092, 31777):
+    for joined in (False, True):
+        CASES['PROXY header on port %d%s' % (server_port, ', with a request' * joined)] = proxied(server_port, joined)
 for is_late in (False, True):
     for has_loss in (False, True):
         CASES['sequence numbers wrap%s%s' % (', from the middle' * is_late, ', a message is lost' * has_loss)] = \
