@@ -76,6 +76,13 @@ is_maybe_compacted(const log_file *f)
     return strstr(text, line) != NULL;
 }
 
+/* A file can hold IDs that collide in wmem_int64_hash(), which has no random seed in Wireshark 4.6. */
+static unsigned
+hash_producer_id(const void *id)
+{
+    return wmem_strong_hash((const uint8_t *)id, sizeof(int64_t));
+}
+
 history *
 history_new(const log_file *first, bool is_whole)
 {
@@ -83,7 +90,7 @@ history_new(const log_file *first, bool is_whole)
 
     h->next_offset = h->epoch = -1;
     h->epochs = g_array_new(FALSE, FALSE, sizeof(epoch_begin));
-    h->transactions = g_hash_table_new_full(wmem_int64_hash, g_int64_equal, g_free, g_free);
+    h->transactions = g_hash_table_new_full(hash_producer_id, g_int64_equal, g_free, g_free);
     h->is_whole = is_whole;
     h->is_compacted = !is_whole || is_maybe_compacted(first);
     if (is_whole)

@@ -118,13 +118,19 @@ GETTER(api)
         kafka_put_number(line, exchange_of(row)->api_key, row->exchange != NULL);
 }
 
+static unsigned
+hash_partition(const void *partition)
+{
+    return wmem_strong_hash((const uint8_t *)partition, sizeof(int64_t)); /* the topic and the partition number */
+}
+
 GETTER(partitions)
 {
     G_STATIC_ASSERT(sizeof(kafka_exchange_partition) == sizeof(int64_t));
     if (!row->partitions)
         return;
 
-    GHashTable *printed = g_hash_table_new(wmem_int64_hash, g_int64_equal);
+    GHashTable *printed = g_hash_table_new(hash_partition, g_int64_equal);
     for (unsigned i = 0; i < row->partitions->len; i++) {
         kafka_exchange_partition *partition = &g_array_index(row->partitions, kafka_exchange_partition, i);
         if (!g_hash_table_add(printed, partition))

@@ -44,7 +44,7 @@ mark_own_field(int hf)
 
 /*
  * Records a filter name, and returns false if it is certainly new. Most names are, and Wireshark's lookup of an unknown
- * name costs almost as much as its registration.
+ * name costs almost as much as its registration. A collision only costs that lookup, so the hash needs no seed.
  */
 static bool
 use_name(const char *abbrev)
