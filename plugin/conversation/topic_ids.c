@@ -145,16 +145,6 @@ kafka_topic_seen(kafka_topic_pair *pair, kafka_reader *r, kafka_role role, const
     return second;
 }
 
-const char *
-kafka_topic_id_text(const kafka_reader *r, const uint8_t *id)
-{
-    if (!kafka_is_topic_id(id))
-        return NULL;
-    char *text = (char *)wmem_alloc(r->pinfo->pool, KAFKA_UUID_TEXT);
-    kafka_format_uuid(text, id);
-    return text;
-}
-
 void
 kafka_show_topic_name(const kafka_reader *r, proto_tree *tree, uint32_t offset, const char *name)
 {

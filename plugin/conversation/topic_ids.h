@@ -33,9 +33,6 @@ bool kafka_topic_seen(kafka_topic_pair *pair, kafka_reader *r, kafka_role role, 
 /** Is it the ID (16 bytes) of a topic? Zeros mean that there is none. */
 bool kafka_is_topic_id(const uint8_t *id);
 
-/** A topic's ID (16 bytes) as Kafka writes it, in packet scope; NULL if it is zero, which is no ID. */
-const char *kafka_topic_id_text(const kafka_reader *r, const uint8_t *id);
-
 /** The name of the topic with this ID (16 bytes), in file scope; NULL if it is unknown. */
 const char *kafka_topic_name(const uint8_t *id);
 
