@@ -9,7 +9,8 @@
 #include <string.h>
 
 #include <glib/gstdio.h>
-#include <wsutil/wmem/wmem.h>
+
+#include "wireshark/compat.h"
 
 #define MOST_EPOCHS 100000
 #define LARGEST_CHECKPOINT (16 << 20)   /* bytes: enough for 100,000 partitions */
@@ -76,13 +77,6 @@ is_maybe_compacted(const log_file *f)
     return strstr(text, line) != NULL;
 }
 
-/* A file can hold IDs that collide in wmem_int64_hash(), which has no random seed in Wireshark 4.6. */
-static unsigned
-hash_producer_id(const void *id)
-{
-    return wmem_strong_hash((const uint8_t *)id, sizeof(int64_t));
-}
-
 history *
 history_new(const log_file *first, bool is_whole)
 {
@@ -90,7 +84,7 @@ history_new(const log_file *first, bool is_whole)
 
     h->next_offset = h->epoch = -1;
     h->epochs = g_array_new(FALSE, FALSE, sizeof(epoch_begin));
-    h->transactions = g_hash_table_new_full(hash_producer_id, g_int64_equal, g_free, g_free);
+    h->transactions = g_hash_table_new_full(kafka_int64_hash, g_int64_equal, g_free, g_free);
     h->is_whole = is_whole;
     h->is_compacted = !is_whole || is_maybe_compacted(first);
     if (is_whole)

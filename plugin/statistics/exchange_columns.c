@@ -13,6 +13,7 @@
 #include "cluster/groups.h"
 #include "conversation/apis.h"
 #include "message/transport_fields.h"
+#include "wireshark/compat.h"
 
 /* Defines the getter of a column, which appends the cell of `row` to `line`. */
 #define GETTER(name) static void get_##name(GString *line, const kafka_exchange_row *row)
@@ -118,19 +119,13 @@ GETTER(api)
         kafka_put_number(line, exchange_of(row)->api_key, row->exchange != NULL);
 }
 
-static unsigned
-hash_partition(const void *partition)
-{
-    return wmem_strong_hash((const uint8_t *)partition, sizeof(int64_t)); /* the topic and the partition number */
-}
-
 GETTER(partitions)
 {
     G_STATIC_ASSERT(sizeof(kafka_exchange_partition) == sizeof(int64_t));
     if (!row->partitions)
         return;
 
-    GHashTable *printed = g_hash_table_new(hash_partition, g_int64_equal);
+    GHashTable *printed = g_hash_table_new(kafka_int64_hash, g_int64_equal);
     for (unsigned i = 0; i < row->partitions->len; i++) {
         kafka_exchange_partition *partition = &g_array_index(row->partitions, kafka_exchange_partition, i);
         if (!g_hash_table_add(printed, partition))
