@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import os
+import re
 import shutil
 import sys
 from pathlib import Path
@@ -11,6 +12,7 @@ from pathlib import Path
 from . import __version__
 
 INSTALL_PLUGIN = 'Install the wireshark-kafkashark package, or run scripts/install-personal in a built checkout'
+NOISE = re.compile(r'^(Running as user|$)|will continue anyway')
 
 
 class SetupError(Exception):
@@ -32,3 +34,11 @@ def missing_plugin_message() -> str:
     """Return the error message for a tshark that runs without the plugin."""
     as_root = ' (as root, it ignores personal plugins)' if os.geteuid() == 0 else ''
     return f'{find_tshark()} does not load the Kafkashark plugin {__version__}{as_root}. {INSTALL_PLUGIN}'
+
+
+def error_message(errors: str) -> str:
+    """Return the first line of tshark's standard error that reports a fault, without the program's name."""
+    lines = [line.strip() for line in errors.splitlines() if not NOISE.search(line)]
+    if not lines:
+        return 'tshark failed without a message'
+    return re.sub(r'^The (file "-"|standard input)', 'the file', lines[0].removeprefix('tshark: ')).rstrip('.')
