@@ -178,9 +178,9 @@ walk_elements(kafka_reader *r, const kafka_struct *structure, int32_t count)
         bookmark = &fresh;
     walk->jumped += bookmark->element - r->offset;
     r->offset = bookmark->element;
-    for (int32_t i = bookmark->index; i < count && r->failure == KAFKA_FINE; i++) {
+    for (int32_t i = bookmark->number; i < count && r->failure == KAFKA_FINE; i++) {
         bookmark->element = r->offset;
-        bookmark->index = i;
+        bookmark->number = i;
         structure->dissect(r, NULL);
     }
     walk->depth--;

@@ -16,7 +16,7 @@
 typedef struct {
     uint32_t array; /* offset of the array's first element */
     uint32_t element;
-    int32_t index;
+    int32_t number; /* of that element, from 0 */
 } kafka_bookmark;
 
 /**

@@ -7,6 +7,7 @@
 #include "bindings.h"
 
 #include <epan/to_str.h>
+#include <stdio.h>
 #include <string.h>
 
 #define MAX_BINDINGS   256   /* of one key in a capture */
@@ -24,7 +25,7 @@
 
 typedef struct {
     uint32_t frame;
-    time_t time;
+    time_t seconds;
 } moment;
 
 /* A scope is a context of a registry. Scopes and bindings have serial numbers from one sequence. */
@@ -92,7 +93,7 @@ add_party(const binding *b, const kafka_provenance *from, const char *key)
 
     if (!now)
         return;
-    *now = (moment){ from->frame, from->time };
+    *now = (moment){ from->frame, from->seconds };
     tree_insert(pool, &p->seen, b->serial, now);
     if (!seen_with(p, b->scope)) {
         tree_insert(pool, &p->seen, b->scope, now);
@@ -110,8 +111,7 @@ add_subject(binding *b, const kafka_provenance *from)
     if (!hyphen)
         return;
     bool names_part = strcmp(hyphen, "-key") == 0 || strcmp(hyphen, "-value") == 0;
-    g_snprintf(key, sizeof key, KEY_SUBJECT, (int)(hyphen - from->subject), from->subject,
-               names_part ? hyphen + 1 : "");
+    snprintf(key, sizeof key, KEY_SUBJECT, (int)(hyphen - from->subject), from->subject, names_part ? hyphen + 1 : "");
     add_party(b, from, key);
     b->has_subject |= names_part || strchr(hyphen, '.');
 }
@@ -171,7 +171,7 @@ get_binding(kafka_schema *schema, const kafka_provenance *from, binding_list *li
             .server = server,
             .serial = ++all->last_serial,
             .scope = *scope,
-            .learned = { from->frame, from->time },
+            .learned = { from->frame, from->seconds },
             .is_unusual = from->is_unusual,
         };
     return *link;
@@ -242,7 +242,7 @@ static const party *G_GNUC_PRINTF(2, 3) find_party(kafka_schema_source source, c
     va_list arguments;
 
     va_start(arguments, format);
-    g_vsnprintf(key, sizeof key, format, arguments);
+    vsnprintf(key, sizeof key, format, arguments);
     va_end(arguments);
     return (const party *)kafka_schemas_find_record(source, key);
 }
@@ -284,8 +284,8 @@ circumstances_of(kafka_schema_source source, const kafka_record_part_of *part)
 static bool
 is_in_time(const circumstances *c, const moment *asked)
 {
-    return asked &&
-           (asked->frame <= c->now.frame || (!c->is_produced && difftime(asked->time, c->now.time) <= LOOKUP_SECONDS));
+    return asked && (asked->frame <= c->now.frame ||
+                     (!c->is_produced && difftime(asked->seconds, c->now.seconds) <= LOOKUP_SECONDS));
 }
 
 static bool

@@ -30,8 +30,8 @@ typedef struct {
 typedef struct {
     kafka_listing *listing;
     const kafka_directory *directory;
-    const schema_index *index; /* may be NULL */
-    GHashTable *copies; /* the texts in search paths of format version 1, which are read before their originals */
+    const schema_index *list; /* may be NULL */
+    GHashTable *copies;       /* the texts in search paths of format version 1, which are read before their originals */
     kafka_provenance from;
     const char *stem;
     const char *extension;
@@ -65,39 +65,39 @@ file_exists(const kafka_listing *listing, const char *directory, const char *nam
 static schema_index *
 read_index(kafka_listing *listing, const kafka_directory *directory)
 {
-    schema_index *index = g_new0(schema_index, 1);
+    schema_index *list = g_new0(schema_index, 1);
     char *name = g_strconcat(directory->path, KAFKA_INDEX_FILE, NULL), *text = read_text(listing, name);
 
-    index->entries = g_hash_table_new_full(wmem_int64_hash, g_int64_equal, g_free, (GDestroyNotify)g_ptr_array_unref);
-    index->root = text ? kafka_json_parse(text, strlen(text)) : NULL;
-    if (text && !kafka_json_is_array(index->root))
+    list->entries = g_hash_table_new_full(wmem_int64_hash, g_int64_equal, g_free, (GDestroyNotify)g_ptr_array_unref);
+    list->root = text ? kafka_json_parse(text, strlen(text)) : NULL;
+    if (text && !kafka_json_is_array(list->root))
         kafka_listing_error(listing, name, "No valid JSON, or no array");
-    for (unsigned i = 0, invalid = 0; i < kafka_json_length(index->root); i++) {
-        kafka_json *entry = kafka_json_element(index->root, i);
+    for (unsigned i = 0, invalid = 0; i < kafka_json_length(list->root); i++) {
+        kafka_json *entry = kafka_json_element(list->root, i);
         int64_t id = kafka_json_integer(entry, "id");
         bool is_valid = id >= 0 && (!kafka_json_member(entry, "version") || kafka_json_integer(entry, "version") >= 0);
         if (!is_valid && invalid++ == 0)
             kafka_listing_error(listing, name, "Entry %u: \"id\" and \"version\" must be integers", i + 1);
         if (id < 0)
             continue;
-        index->has_prefixes |= kafka_json_string(entry, "protobufPrefix") != NULL;
-        if (!g_hash_table_contains(index->entries, &id))
-            g_hash_table_insert(index->entries, g_memdup2(&id, sizeof id), g_ptr_array_new());
-        g_ptr_array_add((GPtrArray *)g_hash_table_lookup(index->entries, &id), entry);
+        list->has_prefixes |= kafka_json_string(entry, "protobufPrefix") != NULL;
+        if (!g_hash_table_contains(list->entries, &id))
+            g_hash_table_insert(list->entries, g_memdup2(&id, sizeof id), g_ptr_array_new());
+        g_ptr_array_add((GPtrArray *)g_hash_table_lookup(list->entries, &id), entry);
     }
     g_free(text);
     g_free(name);
-    return index;
+    return list;
 }
 
 static void
 free_index(void *data)
 {
-    schema_index *index = (schema_index *)data;
+    schema_index *list = (schema_index *)data;
 
-    g_hash_table_destroy(index->entries);
-    kafka_json_free(index->root);
-    g_free(index);
+    g_hash_table_destroy(list->entries);
+    kafka_json_free(list->root);
+    g_free(list);
 }
 
 /* ---------------------------------------------------------------------------------------------------------- schemas */
@@ -133,7 +133,7 @@ locate_in_search_path(const schema_file *file, kafka_schema *schema, kafka_json 
              (g_hash_table_contains(file->copies, schema->text) ||
               file_exists(file->listing, file->directory->path, copy)))
         prefix = "";
-    schema->is_left_out = !prefix && file->index && (file->index->has_prefixes || g_hash_table_size(file->copies) > 0);
+    schema->is_left_out = !prefix && file->list && (file->list->has_prefixes || g_hash_table_size(file->copies) > 0);
     if (prefix && !*prefix)
         kafka_claim_protobuf_names(schema);
 }
@@ -143,7 +143,7 @@ static void
 add_schema(schema_file *file, kafka_schema_kind kind, const char *text, kafka_json *response)
 {
     int64_t id = kafka_read_id(file->stem);
-    const GPtrArray *entries = file->index ? (const GPtrArray *)g_hash_table_lookup(file->index->entries, &id) : NULL;
+    const GPtrArray *entries = file->list ? (const GPtrArray *)g_hash_table_lookup(file->list->entries, &id) : NULL;
     kafka_json *entry = entries ? (kafka_json *)entries->pdata[0] : response;
 
     kafka_set_subject(&file->from, kafka_json_string(entry, "subject"));
@@ -274,7 +274,7 @@ read_file(schema_file file, const char *name)
     file.extension = kafka_schema_extension(name, &stem);
     file.stem = wmem_strndup(scratch, name, stem);
     bool is_copy = is_derived(&file, name);
-    if (is_copy && file.index && file.index->has_prefixes)
+    if (is_copy && file.list && file.list->has_prefixes)
         return;
 
     const char *path = wmem_strconcat(scratch, file.directory->path, name, NULL);
@@ -305,8 +305,8 @@ kafka_read_schema_files(kafka_listing *listing)
     for (unsigned i = listing->directories->len; i-- > 0;) {
         const kafka_directory *directory = (const kafka_directory *)listing->directories->pdata[i];
         schema_file file = { .listing = listing, .directory = directory, .copies = copies };
-        for (const kafka_directory *d = directory; d && !file.index; d = d->parent)
-            file.index = (const schema_index *)g_hash_table_lookup(indexes, d);
+        for (const kafka_directory *d = directory; d && !file.list; d = d->parent)
+            file.list = (const schema_index *)g_hash_table_lookup(indexes, d);
         file.from = (kafka_provenance){
             .source = KAFKA_SCHEMAS_OF_FOLDER,
             .scratch = scratch,

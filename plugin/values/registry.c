@@ -112,7 +112,7 @@ provenance_of(const packet_info *pinfo, const address *server)
         .context = "",
         .server = address_to_str(scratch, server),
         .frame = pinfo->num,
-        .time = pinfo->abs_ts.secs,
+        .seconds = pinfo->abs_ts.secs,
     };
 }
 

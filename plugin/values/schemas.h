@@ -28,7 +28,7 @@ typedef struct {
     const char *server;                 /* address of the registry or broker; NULL for the folder */
     const char *client;                 /* address of the host that asked over HTTP; else NULL */
     uint32_t frame;
-    time_t time;
+    time_t seconds;
     bool is_unusual;                    /* other schemas with the same ID are preferred if no evidence decides */
 } kafka_provenance;
 
