@@ -2,7 +2,7 @@
 
 What changes from run to run is made alike. IDs are numbered in the order in which they appear: UUIDs, also within other
 values, and those of producers, fetch sessions, group members and clusters; ports, too. Times, epochs of producers and
-secrets of SASL are an asterisk. Sizes, CRCs, correlation IDs and what only Wireshark adds are left out. Connections are
+secrets are an asterisk. Sizes, CRCs, correlation IDs and what only Wireshark adds are left out. Connections are
 in the order of their client IDs, each response follows its request, and of a request that is sent several times in a
 row only the last one is there.
 
@@ -19,7 +19,7 @@ import subprocess
 import sys
 import xml.etree.ElementTree as ElementTree
 
-from . import __version__, golden_format, wireshark
+from . import __version__, golden_format, golden_secrets, wireshark
 
 # The same text for everyone, whatever their language, time zone and preferences.
 ENVIRONMENT = dict(os.environ, LC_ALL='C.UTF-8', LANGUAGE='', TZ='UTC', WIRESHARK_CONFIG_DIR='/nonexistent')
@@ -193,12 +193,21 @@ def exchanges(connection):
     return found
 
 
-def connections(capture, options):
-    """(client ID, Kafka's layers) of each connection, in the order of the client IDs."""
+def packets(capture: str, options: list[str]) -> ElementTree.Element:
+    """Return the dissection of a capture as PDML."""
     text = tshark('-2', '-r', capture, *options, '-T', 'pdml', '-J', 'tcp kafka')
     text = re.sub('[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]', '\ufffd', text)
+    return ElementTree.fromstring(text.encode('utf-8'))
+
+
+def conceal(pdml: ElementTree.Element) -> int:
+    return golden_secrets.conceal(pdml.findall("packet/proto[@name='kafka']"))
+
+
+def connections(pdml):
+    """(client ID, Kafka's layers) of each connection, in the order of the client IDs."""
     streams = collections.defaultdict(list)
-    for packet in ElementTree.fromstring(text.encode('utf-8')):
+    for packet in pdml:
         for layer in packet.findall("proto[@name='kafka']"):
             if find(layer, 'kafka.incomplete') in golden_format.VERSION_1_INCOMPLETE:
                 streams[find(packet, 'tcp.stream')].append(layer)
@@ -209,8 +218,14 @@ def connections(capture, options):
 
 def alike(capture, options):
     """The lines of a capture's text, the same in each run."""
+    pdml = packets(capture, options)
+    conceal(pdml)
+    return normalized(pdml)
+
+
+def normalized(pdml):
     lines = []
-    for client, connection in connections(capture, options):
+    for client, connection in connections(pdml):
         lines.append('connection of %s' % client)
         last = []
         for exchange in exchanges(connection):
@@ -238,6 +253,37 @@ def difference(expected, lines, name):
         yield line
 
 
+def warn(text: str) -> None:
+    print('kafkashark-golden: warning: ' + text, file=sys.stderr)
+
+
+def read(path: str) -> list[str]:
+    with open(path, 'rb') as file:
+        lines = golden_format.decode(file.read()).split('\n')
+    while len(lines) > 1 and not lines[-1].strip():         # editors add blank lines at the end
+        lines.pop()
+    return lines
+
+
+def texts(a: argparse.Namespace, options: list[str]) -> tuple[list[str], list[str] | None]:
+    """Return the text of the capture, and the one to compare it with, if any."""
+    if a.exact:
+        lines, expected = exact(a.capture, options), read(a.check) if a.check else None
+        if lines != expected and conceal(packets(a.capture, options)):
+            warn('--exact shows passwords, keys and tokens, and this capture may have some; do not share the output')
+        return lines, expected
+    if not a.check:
+        return alike(a.capture, options), None
+    pdml = packets(a.capture, options)
+    revealing = normalized(pdml)
+    lines = normalized(pdml) if conceal(pdml) else revealing
+    stored = read(a.check)
+    expected = golden_format.without_secrets(stored, revealing, lines)
+    if expected != stored:
+        warn('%s may contain passwords or keys, which are now concealed; write it again' % a.check)
+    return lines, expected
+
+
 def main():
     for number in signal.SIGPIPE, signal.SIGINT:
         signal.signal(number, signal.SIG_DFL)
@@ -249,7 +295,7 @@ def main():
     parser.add_argument('--version', action='version', version='kafkashark-golden ' + __version__)
     parser.add_argument('--check', metavar='FILE', help='compare with the text in FILE and print a diff')
     parser.add_argument('--exact', action='store_true',
-                        help='print the full dissection, including values that vary between runs')
+                        help='print the full dissection, including secrets and values that vary between runs')
     parser.add_argument('-Y', metavar='FILTER', default='kafka', help='include only frames that match a display filter')
     parser.add_argument('-d', metavar='PORT,PROTOCOL', action='append', default=[],
                         help='Decode As rule for tshark, such as tcp.port==19092,kafka')
@@ -262,16 +308,12 @@ def main():
     try:
         if 'kafkashark.so' not in tshark('-G', 'plugins'):
             raise Failure(wireshark.missing_plugin_message())
-        lines = (exact if a.exact else alike)(a.capture, options)
+        lines, expected = texts(a, options)
         if not lines:
             raise Failure('%s: no Kafka messages' % a.capture)
         if not a.check:
             print('\n'.join(lines))
             return 0
-        with open(a.check, 'rb') as file:
-            expected = golden_format.decode(file.read()).split('\n')
-        while len(expected) > 1 and not expected[-1].strip():       # editors add blank lines at the end
-            expected.pop()
     except (Failure, wireshark.SetupError, OSError, UnicodeDecodeError) as failure:
         print('%s: %s' % (parser.prog, failure), file=sys.stderr)
         return 2

@@ -7,6 +7,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import codecs
+import difflib
 import io
 from xml.etree.ElementTree import Element
 
@@ -29,6 +30,18 @@ def decode(stored: bytes) -> str:
     """Decode a stored text as editors and PowerShell save it: with or without a BOM, with any line ending."""
     is_utf16 = stored.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
     return io.TextIOWrapper(io.BytesIO(stored), encoding='utf-16' if is_utf16 else 'utf-8-sig').read()
+
+
+def without_secrets(stored: list[str], revealing: list[str], concealed: list[str]) -> list[str]:
+    """Convert a stored text that has secrets in it, given both forms of the capture's text. Others stay as they are."""
+    if stored in (revealing, concealed):
+        return concealed
+    text = '\n'.join(['', *stored, ''])
+    for kind, start, end, new_start, new_end in difflib.SequenceMatcher(None, revealing, concealed).get_opcodes():
+        old, new = ('\n'.join(['', *lines, '']) for lines in (revealing[start:end], concealed[new_start:new_end]))
+        if kind == 'replace':
+            text = text.replace(old, new)
+    return text.split('\n')[1:-1]
 
 
 def is_newer_expert(item: Element) -> bool:

@@ -1,0 +1,125 @@
+"""Replaces the secrets in dissected messages (PDML) by an asterisk. docs/security.md lists them.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import re
+from collections.abc import Iterator
+from xml.etree.ElementTree import Element
+
+from . import secret_apis
+
+MASK = '*'
+
+# Filter names
+CREDENTIAL = re.compile(
+    r'kafka\.(token_hmac|sasl\.(password|scram\.(proof|signature)|oauthbearer\.token)'
+    r'|.*scram_credential\w*\.(salted_password|stored_key|server_key))'
+)
+CONFIG_NAME = re.compile(r'kafka\.(config_key|config_record\.name|streams_.*\.(key_value|\w+_config)\.key)')
+CONFIG_VALUE = re.compile(r'kafka\.(config_value|config_record\.value|streams_.*\.(key_value|\w+_config)\.value)')
+SASL_TOKEN = re.compile(r'kafka\.(sasl\.token|sasl_authentication)')
+HARMLESS_BYTES = re.compile(r'.*address')
+
+# Kafka's settings of type PASSWORD, and the usual names of such settings in plugins.
+SECRET_SETTING = re.compile(
+    r'passw|passphrase|secret|credential|jaas|private.?key|user.?info|connection.?string'
+    r'|(key|token|pwd|pass|authorization|certificates|certificate\.chain)$',
+    re.I,
+)
+SETTING_ABOUT_A_SECRET = re.compile(r'\.(algorithm|class|enabled?|iterations|length|location|ms|source|type)$')
+SECRET_TEXT = re.compile(r'(password|secret|token)\w*["\']?\s*[=:]|PRIVATE KEY|LoginModule\s|://[^/\s]*:[^/\s]*@', re.I)
+MARKS_AS_SECRET = {('kafka.config_sensitive', '1'), ('kafka.config_sensitive', 'True'), ('kafka.config_data_type', '9')}
+# How Kafka's ConfigException and JaasConfig quote what they reject
+REJECTED_VALUE = re.compile(r"(?<=Invalid value ).*(?= for configuration )|(?<=for key ').*(?=' in JAAS config)", re.S)
+MIN_ECHO = 4  # a shorter value is part of too many words to be looked for in error messages
+BYTES = re.compile(r'([0-9a-f]{2}:){2,}[0-9a-f]{2}')
+
+
+def name_of(item: Element) -> str:
+    return item.get('name', '')
+
+
+def is_decoded(item: Element) -> bool:
+    """Return whether the text shows the fields below an item instead of its own value."""
+    shown = (child for child in item if child.get('hide') != 'yes' and child.get('size') != '0')
+    return any(name_of(child) and not name_of(child).endswith('length') for child in shown)
+
+
+def is_secret_setting(name: str) -> bool:
+    return bool(SECRET_SETTING.search(name)) and not SETTING_ABOUT_A_SECRET.search(name)
+
+
+def config_values(parent: Element, is_marked: bool = False) -> Iterator[Element]:
+    """Find the values of secret settings. A broker's mark also applies to the synonyms below it."""
+    is_marked = is_marked or any((name_of(item), item.get('show')) in MARKS_AS_SECRET for item in parent)
+    setting = ''
+    for item in parent:
+        if CONFIG_NAME.fullmatch(name_of(item)):
+            setting = item.get('show', '')
+        elif not CONFIG_VALUE.fullmatch(name_of(item)):
+            yield from config_values(item, is_marked)
+        elif is_marked or is_secret_setting(setting) or SECRET_TEXT.search(item.get('show', '')):
+            yield item
+
+
+def is_opaque_token(item: Element) -> bool:
+    """Return whether an item is a SASL token without fields of its own: malformed, or of GSSAPI or AWS_MSK_IAM."""
+    parts = (child for child in item if name_of(child).startswith('kafka.sasl.') and child.get('size') != '0')
+    return bool(SASL_TOKEN.fullmatch(name_of(item))) and next(parts, None) is None
+
+
+def api_of(layer: Element) -> str | None:
+    item = layer.find(".//field[@name='kafka.api_key']")
+    return None if item is None else item.get('showname', '').partition(': ')[2].partition(' (')[0]
+
+
+def find(layer: Element) -> list[Element]:
+    """Return the items of a message that are secret, or that are not decoded and may contain a secret."""
+    api = api_of(layer)
+    topics = (item.get('show') for item in layer.iterfind(".//field[@name='kafka.topic_name']"))
+    may_have_secrets = api in secret_apis.NAMES or secret_apis.METADATA_TOPIC in topics
+
+    def is_secret(item: Element) -> bool:
+        name, show = name_of(item), item.get('show', '')
+        if CREDENTIAL.fullmatch(name) or is_opaque_token(item):
+            return True
+        if name == 'kafka.sasl.scram.extension':  # also what is left of another mechanism's token
+            return show != 'tokenauth=true'
+        if may_have_secrets:
+            return bool(BYTES.fullmatch(show)) and not is_decoded(item) and not HARMLESS_BYTES.fullmatch(name)
+        return name == 'kafka.undecoded' and not secret_apis.is_known(api)
+
+    found = [*config_values(layer), *filter(is_secret, layer.iter('field'))]
+    return [item for item in found if has_content(item)]
+
+
+def has_content(item: Element) -> bool:
+    """Null and empty values reveal nothing, and a test should see them."""
+    return item.get('hide') != 'yes' and not item.get('showname', '').endswith((': null', ': (empty)', ': '))
+
+
+def replace(item: Element, text: str) -> None:
+    label = re.sub(r' \[(…|truncated)]$', '', item.get('showname', '').partition(': ')[0])
+    item[:] = []
+    item.attrib.update(show=text, showname=f'{label}: {text}')
+
+
+def conceal(layers: list[Element]) -> int:
+    """Change the messages of a capture in place. Return the number of values that were concealed."""
+    found = [item for layer in layers for item in find(layer)]
+    values = {item.get('show', '') for item in found if not BYTES.fullmatch(item.get('show', ''))}
+    echoes = sorted((value for value in values if len(value) >= MIN_ECHO), key=len, reverse=True)
+    for item in found:
+        replace(item, MASK)
+    for layer in layers:
+        if api_of(layer) not in secret_apis.NAMES - {'SaslAuthenticate'}:
+            continue
+        for item in layer.iterfind(".//field[@name='kafka.error_message']"):
+            text = REJECTED_VALUE.sub(MASK, item.get('show', ''))
+            for echo in echoes:
+                text = text.replace(echo, MASK)
+            if text != item.get('show', ''):
+                replace(item, text)
+                found.append(item)
+    return len(found)
