@@ -13,7 +13,7 @@ import duckdb
 import pyarrow
 import tqdm
 
-from kafkashark_scan import captures, summary
+from kafkashark_scan import captures, summary, urls
 from kafkashark_scan.captures import Unusable
 from kafkashark_scan.output import Dataset
 
@@ -65,5 +65,5 @@ def run(options: argparse.Namespace) -> int:
         with tempfile.TemporaryDirectory() as scratch:
             return write(options, scratch)
     except (Unusable, OSError, pyarrow.ArrowException, duckdb.Error) as error:
-        print(f'kafkashark-report: {error}', file=sys.stderr)
+        print(f'kafkashark-report: {urls.in_message(str(error))}', file=sys.stderr)
         return 1

@@ -8,7 +8,7 @@ import dataclasses
 import os
 from typing import Any
 
-from kafkashark_scan import captures, scan, upgrade
+from kafkashark_scan import captures, scan, upgrade, urls
 from kafkashark_scan.captures import Unusable
 from kafkashark_scan.output import Dataset
 
@@ -22,7 +22,7 @@ class Inputs:
     def short_path(self, path: str) -> str:
         """Return a path without the folders that all captures share."""
         shared = os.path.commonprefix([capture['path'] for capture in self.captures])
-        return path.removeprefix(shared[: shared.rfind('/') + 1])
+        return urls.public(path).removeprefix(shared[: shared.rfind('/') + 1])
 
 
 def load(options: argparse.Namespace, scratch: str) -> Inputs:
@@ -43,6 +43,7 @@ def load(options: argparse.Namespace, scratch: str) -> Inputs:
     elif options.options:
         raise Unusable('tshark options have no effect on a dataset; pass them to kafkashark-scan')
     read = [origin for dataset in datasets.values() for origin in dataset.origins().values() if 'size' in origin]
+    read = [dict(origin, path=urls.public(origin['path'])) for origin in read]  # earlier releases kept signatures
     if not read:
         raise Unusable('no capture could be read')
     if len({(origin['path'], origin['version']) for origin in read}) < len(read):

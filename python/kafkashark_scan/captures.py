@@ -11,14 +11,16 @@ import re
 import zlib
 
 import fsspec
+from fsspec.implementations.local import LocalFileSystem
 
-from . import ring_names
+from . import ring_names, urls
 from .ring_names import COMPRESSED
 
 ENDING = re.compile(r'\.(pcap|pcapng|cap)\d*$', re.I)     # tcpdump -C appends numbers
 # Other names that tcpdump -w is given: without an extension, or ending in a time. The content decides for these.
 OTHER_NAME = re.compile(r'[^.]+|[^.].*(\d|\.(dump|dmp|tcpdump))')
 MAGIC = {bytes.fromhex(magic) for magic in ('a1b2c3d4', 'd4c3b2a1', 'a1b23c4d', '4d3cb2a1', '0a0d0d0a')}
+CHAIN = re.compile(r'::(?![^\[]*\])')       # between the links of an fsspec URL, not in an IPv6 address
 OPEN = '_open'                          # a folder in each dataset: it has parts of captures
 
 
@@ -35,22 +37,31 @@ class Fatal(Unusable):
     """No capture is to blame, and others would fare no better."""
 
 
+def reason(error: Exception) -> str:
+    return urls.in_message(getattr(error, 'strerror', None) or str(error) or type(error).__name__)
+
+
 @contextlib.contextmanager
 def looking_at(url):
     """Says where it is that something fails."""
     try:
         yield
     except Exception as error:              # each kind of storage has its own
-        raise Unusable('%s: %s' % (url, getattr(error, 'strerror', None) or error)) from error
+        raise Unusable(urls.in_message('%s: %s' % (url, reason(error)))) from error
 
 
 @contextlib.contextmanager
 def reading():
-    """An OSError in here is one of a capture."""
+    """An error in here is one of a capture."""
     try:
         yield
-    except OSError as error:
-        raise Unusable(error.strerror or str(error)) from error
+    except Exception as error:              # each kind of storage has its own
+        raise Unusable(reason(error)) from error
+
+
+def key_of(identity: str) -> str:
+    name = re.sub(r'[^\w.-]', '_', os.path.basename(identity))
+    return '%s-%s' % (visible(name), hashlib.sha256(os.fsencode(identity)).hexdigest()[:12])
 
 
 @dataclasses.dataclass(frozen=True)
@@ -58,19 +69,19 @@ class Capture:
     """
     A capture file. `version` changes if the file does; of a local one, it is the time of that. `identity` is the
     path without links, and before it was compressed: it is the same for what is the same capture. `ring` is the
-    name pattern of its ring buffer, or None: see with_rings().
+    name pattern of its ring buffer, or None: see with_rings(). Only `url`, which opens it, may contain credentials.
     """
     path: str
     size: int
     version: str
     identity: str = dataclasses.field(compare=False)
     ring: str | None = dataclasses.field(default=None, compare=False)
+    url: str = dataclasses.field(default='', compare=False, repr=False)
 
     @property
     def key(self):
         """A name for what is made of it, which no other capture has."""
-        name = re.sub(r'[^\w.-]', '_', os.path.basename(self.identity))
-        return '%s-%s' % (visible(name), hashlib.sha256(os.fsencode(self.identity)).hexdigest()[:12])
+        return key_of(self.identity)
 
     @property
     def has_text_path(self):
@@ -91,24 +102,47 @@ def locate(url):
 
 
 def is_local(filesystem):
-    return 'file' in filesystem.protocol
+    return isinstance(filesystem, LocalFileSystem)
 
 
-def at(filesystem, path):
-    """The capture at a path of an fsspec file system."""
+def url_of(argument: str, path: str) -> str:
+    """Return the URL of a path in the file system of an argument, with the host and the chain that fsspec strips."""
+    filesystem, located = locate(argument)
+    if is_local(filesystem):
+        return path
+    links = CHAIN.split(argument)
+    index = next(index for index, link in enumerate(links) if '://' in link)
+    scheme, _, rest = links[index].partition('://')
+    host = rest.partition('/')[0]
+    if '://' in path:                       # HTTP
+        links[index] = path
+    elif host and located.strip('/') != rest.strip('/'):
+        links[index] = '%s://%s/%s' % (scheme, host, path.removeprefix(host.partition('@')[0] + '/').lstrip('/'))
+    else:
+        links[index] = '%s://%s' % (scheme, path) if len(links) > 1 else filesystem.unstrip_protocol(path)
+    return '::'.join(links)
+
+
+def at(url: str) -> Capture:
+    """The capture at a local path or a URL."""
+    filesystem, path = locate(url)
     info = filesystem.info(path)
     changed = info.get('mtime') or info.get('ETag') or info.get('LastModified') or ''
-    url = filesystem.unstrip_protocol(path).removeprefix('file://')
-    identity = COMPRESSED.sub('', os.path.realpath(url) if is_local(filesystem) else url)
-    return Capture(url, info['size'], str(changed), identity,
-                   ring_names.pattern(url) if ring_names.is_rotated(url) else None)
+    name = urls.public(url)
+    identity = COMPRESSED.sub('', os.path.realpath(name) if is_local(filesystem) else name)
+    return Capture(name, info['size'], str(changed), identity,
+                   ring_names.pattern(name) if ring_names.is_rotated(name) else None, url)
 
 
-def unchanged(origin: dict) -> Capture | None:
-    """Return the capture that a Parquet file was made from, unless it has changed or is gone."""
+def unchanged(origin: dict, known_urls: dict[str, str]) -> Capture | None:
+    """
+    Return the capture that a Parquet file was made from, unless it has changed or cannot be opened. `known_urls` has
+    the URLs with credentials, by path.
+    """
     try:
-        capture = at(*locate(origin['path']))
-    except OSError:
+        with reading():
+            capture = at(known_urls.get(origin['path'], origin['path']))
+    except Unusable:
         return None
     return capture if (capture.size, capture.version) == (origin['size'], origin['version']) else None
 
@@ -127,7 +161,7 @@ def with_rings(found: list[Capture], origins: list[dict]) -> list[Capture]:
     counts = collections.Counter(map(ring_names.pattern, paths | earlier.keys()))
     rings = {one.get('ring') for one in origins} | {pattern for pattern, count in counts.items() if count > 1}
     rings &= set(map(ring_names.pattern, paths))
-    added = [unchanged(one) for path, one in earlier.items()
+    added = [unchanged(one, {}) for path, one in earlier.items()
              if path not in paths and not was_in_ring(one) and ring_names.pattern(path) in rings]
     return [in_ring(one) if ring_names.pattern(one.path) in rings else one for one in found + added if one]
 
@@ -173,7 +207,7 @@ def named_by(argument):
         paths = in_folder(filesystem, path)
     else:
         try:
-            return [at(filesystem, path)]
+            return [at(url_of(argument, path))]
         except FileNotFoundError:
             paths = [one for one in filesystem.glob(path) if filesystem.isfile(one)]
     found = []
@@ -181,7 +215,7 @@ def named_by(argument):
         if one.endswith('.parquet') or one.split('/')[-2:-1] == [OPEN]:
             continue                                        # a dataset is among the captures
         with contextlib.suppress(FileNotFoundError):        # a link to nothing, or a ring buffer went on
-            found.append(at(filesystem, one))
+            found.append(at(url_of(argument, one)))
     return found
 
 
@@ -195,7 +229,7 @@ def find(arguments):
         with looking_at(argument):
             captures = named_by(argument)
         if not captures:
-            raise Unusable('%s: no capture is there' % argument)
+            raise Unusable('%s: no capture is there' % urls.in_message(argument))
         named += captures
     found = {}
     for one in sorted(named, key=lambda one: (one.path != one.identity, os.path.islink(one.path), one.path)):

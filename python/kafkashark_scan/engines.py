@@ -43,8 +43,10 @@ def run_on_worker(capture, job):
     """The task of a cluster's worker. Its threads share the memory."""
     import distributed
     worker = distributed.get_worker()
-    result = task.run(capture, dict(job, memory=job['memory'] // worker.state.nthreads))
-    return dict(result, worker=worker.address)
+    with tempfile.TemporaryDirectory() as scratch:
+        result = task.run(capture, dict(job, memory=job['memory'] // worker.state.nthreads, scratch=scratch))
+        files = {path.name: path.read_bytes() for path in pathlib.Path(scratch).iterdir()}
+    return dict(result, worker=worker.address, scratch=files)
 
 
 class Cluster:
@@ -97,6 +99,8 @@ class Cluster:
             if future.status == 'cancelled':
                 raise self.gone()
             result = {'error': str(future.exception())} if future.status == 'error' else future.result()
+            for name, content in result.pop('scratch', {}).items():
+                pathlib.Path(job['scratch'], name).write_bytes(content)
             others = self.others(result['worker']) if 'error' in result and 'worker' in result else []
             if others and tries < self.TRIES:
                 again = self.submit(capture, job, others)

@@ -7,8 +7,11 @@ import collections
 import dataclasses
 import os
 import tempfile
+from pathlib import Path
 
-from . import dissection, frames, merging, rows, tshark
+from kafkashark import secret_apis
+
+from . import dissection, frames, merging, options, redaction, rows, tshark
 from .dissection import Json
 from .parts import Part, Row
 
@@ -23,6 +26,11 @@ class Excerpt:
 
     file: str
     ranges: frames.Ranges
+    is_redacted: bool = False
+
+
+def is_unknown_request(row: Row) -> bool:
+    return bool(row['request_frame']) and not secret_apis.is_known(row['api'])
 
 
 class Joiner:
@@ -33,16 +41,22 @@ class Joiner:
         self.excerpts: dict[Part, Excerpt] = {}
         self.added: list[Part] = []
         self.added_bytes = 0
+        self.latest = sequence[-1]  # the file that was added last
+        self.last_read: list[Row] = []
 
     def new_file(self) -> str:
         descriptor, path = tempfile.mkstemp('.pcapng', dir=self.folder)
         os.close(descriptor)
         return path
 
+    def options(self) -> list[str]:
+        return options.restored(self.latest.source['options'], self.job['options'])
+
     def add(self, part: Part) -> None:
         """Add the start and end of a file to the next batch."""
         self.added.append(part)
-        if part.copy_frames(file := self.new_file()):
+        self.latest = part
+        if part.copy_frames(file := self.new_file(), self.job):
             self.excerpts[part] = Excerpt(file, part.ranges())
             self.added_bytes += os.path.getsize(file)
 
@@ -54,7 +68,9 @@ class Joiner:
         """Read the batch, and return `earlier` with the rows that it adds or completes."""
         involved = self.involved()
         unread = set(self.added) - self.excerpts.keys()
+        redacted = {part.path for part, excerpt in self.excerpts.items() if excerpt.is_redacted}
         joined = self.read() if self.excerpts else []
+        redaction.complete([row for row in joined if row['request_file'] in redacted], earlier)
         # At the start of a file, record bytes can resemble a response. It counts only if the joined frames confirm it.
         confirmed = {key for row in joined for key in merging.messages(row)}
         own = [
@@ -63,8 +79,12 @@ class Joiner:
             for row in part.partial_rows()
             if row['request_frame'] or part in unread or part.stream(row) is None or merging.messages(row) & confirmed
         ]
+        # Apart from its handshake, a raw SASL token resembles a request of an unknown API.
+        seen = {key for row in earlier + own for key in merging.headers(row)}
+        joined = [row for row in joined if not is_unknown_request(row) or merging.headers(row) & seen]
         self.added, self.added_bytes = [], 0
-        return merging.merge(merging.published(involved, earlier + own + joined), earlier, own, joined)
+        paired = redaction.pair([row for row in earlier if row['request_file'] in redacted], own + joined)
+        return merging.merge(merging.published(involved, earlier + own + joined), earlier, own, joined, paired)
 
     def read(self) -> list[Row]:
         """Dissect the excerpts, and return rows with the files, frames and streams of the original captures."""
@@ -72,8 +92,9 @@ class Joiner:
         places = [(part, frame) for part in parts for frame in frames.expand(self.excerpts[part].ranges)]
         capture = os.path.join(self.folder, 'joined.pcapng')
         tshark.append([self.excerpts[part].file for part in parts], capture)
-        with dissection.dissect(capture, dict(self.job, options=self.added[-1].source['options'])) as result:
+        with dissection.dissect(capture, dict(self.job, options=self.options())) as result:
             found = [row for table in result.tables() for row in rows.to_dictionaries(rows.add_files(table, ''))]
+        self.last_read = found
         decoded = {row['stream'] for row in found}
         unfinished = collections.defaultdict(list)
         for cut in result.cuts:
@@ -90,13 +111,24 @@ class Joiner:
             row['stream'] = part.stream(row)
         return [row for row in found if row['stream'] is not None]
 
+    def redact(self) -> None:
+        """Overwrite the secrets in the excerpts, so that they can be stored."""
+        excerpts = [self.excerpts[part] for part in self.sequence if part in self.excerpts]
+        if not excerpts:
+            return
+        contents = redaction.redact([excerpt.file for excerpt in excerpts], self.last_read, self.options())
+        for excerpt, content in zip(excerpts, contents, strict=True):
+            if content != (file := Path(excerpt.file)).read_bytes():
+                file.write_bytes(content)
+                excerpt.is_redacted = True
+
     def carry(self, unfinished: dict[Part, frames.Ranges]) -> None:
         """Reduce the excerpts to these frames. Beyond the limits, the oldest rows stay incomplete or unpaired."""
         size = 0
         for part, ranges in reversed(unfinished.items()):
             old = self.excerpts.pop(part)
-            if ranges and size < MAX_CARRIED_BYTES and self.added[-1].begin - part.end < MAX_WAIT_NS:
-                self.excerpts[part] = Excerpt(self.new_file(), ranges)
+            if ranges and size < MAX_CARRIED_BYTES and self.latest.begin - part.end < MAX_WAIT_NS:
+                self.excerpts[part] = Excerpt(self.new_file(), ranges, old.is_redacted)
                 with open(self.excerpts[part].file, 'wb') as file:
                     frames.select(old.file, old.ranges, ranges, file)
                     size += file.tell()

@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 import argparse
+import hashlib
 import os
 import re
 
@@ -11,6 +12,9 @@ from .captures import Fatal
 DECODING = ('-d', '-o', '-C', '-K', '-X', '--enable-protocol', '--disable-protocol', '--enable-heuristic',
             '--disable-heuristic')
 KEYS = re.compile(r'((?:tls|ssl)\.keylog_file:|kafka\.topic_names:)(.+)')
+# Preferences with keys or passwords in their values, such as tls.psk, uat:ssl_keys and uat:esp_sa
+SECRET = re.compile(r'((?:uat:)?(?!kafka)\w*\.?\w*(?:psk|passw|keys|secret|esp_sa|ikev|users)\w*:)(?!\*\w{4}$).+', re.S)
+CONCEALED = re.compile(r'.*:\*\w{4}')
 
 
 def parse(words):
@@ -21,6 +25,19 @@ def parse(words):
         parser.add_argument(option, dest=option, action='append', default=[])
     return [word for option, values in vars(parser.parse_args(words)).items() for value in values
             for word in (option, KEYS.sub(lambda match: match[1] + os.path.abspath(match[2]), value))]
+
+
+def stored(options: list[str]) -> list[str]:
+    """Return the options as a dataset has them. The hash of a secret shows a change, but is too short to reveal it."""
+    return ['%s*%s' % (match[1], hashlib.sha256(os.fsencode(word)).hexdigest()[:4])
+            if (match := SECRET.fullmatch(word)) else word for word in options]
+
+
+def restored(options: list[str], given: list[str]) -> list[str]:
+    """Undo stored() with the options that were given now. Other secret options are left out."""
+    known = dict(zip(stored(given), given))
+    pairs = ((option, known.get(value, value)) for option, value in zip(options[::2], options[1::2]))
+    return [word for pair in pairs if not CONCEALED.fullmatch(pair[1]) for word in pair]
 
 
 def keys(options):

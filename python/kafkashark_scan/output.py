@@ -10,6 +10,7 @@ import re
 import uuid
 
 import pyarrow.parquet
+from fsspec import AbstractFileSystem
 
 from . import rows
 from .captures import OPEN, Fatal, locate, visible
@@ -37,6 +38,14 @@ class Dataset:
     def name(self, name):
         return '%s/%s' % (self.path.rstrip('/'), name)
 
+    def move(self, path: str, target: str) -> None:
+        """The generic mv() of fsspec takes its first argument as a glob."""
+        if type(self.filesystem).mv is AbstractFileSystem.mv:
+            self.filesystem.cp_file(path, target)
+            self.filesystem.rm_file(path)
+        else:
+            self.filesystem.mv(path, target)
+
     @contextlib.contextmanager
     def create(self, name):
         """
@@ -50,7 +59,7 @@ class Dataset:
             self.filesystem.makedirs(folder, exist_ok=True)
             with self.filesystem.open(temporary, 'wb') as file:
                 yield file
-            self.filesystem.mv(temporary, path)
+            self.move(temporary, path)
         except BaseException as error:
             with contextlib.suppress(OSError):
                 self.filesystem.rm_file(temporary)
@@ -109,7 +118,7 @@ class Dataset:
             for name in self.listed(folder):
                 path, shown = (self.name(posixpath.join(folder, one)) for one in (name, visible(name)))
                 if path != shown and MADE.fullmatch(name):
-                    self.filesystem.mv(path, shown)
+                    self.move(path, shown)
 
     def remove(self, name):
         with contextlib.suppress(FileNotFoundError):
@@ -125,7 +134,7 @@ class Dataset:
         archived = '%s-%s' % (key, hashlib.sha256(version.encode()).hexdigest()[:12])
         for old, new in zip(files_of(key), files_of(archived)):
             if self.filesystem.exists(self.name(old)):
-                self.filesystem.mv(self.name(old), self.name(new))
+                self.move(self.name(old), self.name(new))
 
     def sweep(self):
         """Removes what workers have left that were killed. To be called while none is running."""

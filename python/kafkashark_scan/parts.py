@@ -24,6 +24,19 @@ def digest(*values: object) -> str:
     return hashlib.sha256(json.dumps(values).encode()).hexdigest()[:12]
 
 
+def boundary_file(path: str, version: str, ranges: frames.Ranges) -> str:
+    """Name the frames that a task leaves in the scan's temporary folder. They may have secrets."""
+    return f'{digest(path, version, ranges)}.pcapng'
+
+
+def identity(origin: dict[str, Any], source: dict[str, Any]) -> list[str]:
+    """Return Part.id and Part.content, from the metadata of a capture's file in OPEN and of its exchanges."""
+    return origin.get('identity') or [
+        digest(ring_names.uncompressed(origin['path']), origin['place'][0], origin.get('user_options')),
+        digest(source.get('end', math.inf), origin['ranges'], source['options'], source['keys']),
+    ]
+
+
 def endpoints(row: Row) -> Endpoints:
     """Identify a connection without regard to which side is the client: without requests, that is a guess."""
     return frozenset([(row['client'], row['client_port']), (row['server'], row['server_port'])])
@@ -41,8 +54,7 @@ class Part:
         self.begin, self.number = origin['place']
         self.end = source.get('end', math.inf)  # format 1 does not have it
         # `id` stays the same when the file grows or is compressed. `content` changes whenever its rows may.
-        self.id = digest(ring_names.uncompressed(self.path), self.begin, origin.get('user_options'))
-        self.content = digest(self.end, origin['ranges'], source['options'], source['keys'])
+        self.id, self.content = identity(origin, source)
 
     def ranges(self) -> frames.Ranges:
         """Return the frames at the start and end of the file that other files may continue."""
@@ -69,23 +81,29 @@ class Part:
         frame = row['request_frame'] or row['response_frame']
         return next((stream for first, last, stream in self.cuts[endpoints(row)] if first <= frame <= last), None)
 
-    def copy_frames(self, target: str) -> bool:
-        """Write the frames to a local file, from the dataset or else from the capture. False if both are gone."""
+    def copy_frames(self, target: str, job: dict[str, Any]) -> bool:
+        """Write the frames at the start and end to a local file. False if they are gone."""
         if not (ranges := self.ranges()):
             return False
-        if self.dataset.filesystem.exists(self.dataset.name(self.frames_file)):
-            self.dataset.filesystem.get_file(self.dataset.name(self.frames_file), target)
-            return True
-        capture = captures.unchanged(self.source)
+        scratch = Dataset(job['scratch']), boundary_file(self.path, self.source['version'], ranges)
+        for folder, name in scratch, (self.dataset, self.frames_file):  # the latter is from an earlier release
+            if folder.filesystem.exists(folder.name(name)):
+                folder.filesystem.get_file(folder.name(name), target)
+                return True
+        return self.extract(ranges, target, job)
+
+    def extract(self, ranges: frames.Ranges, target: str, job: dict[str, Any]) -> bool:
+        """Copy frames from the capture to a local file. False if the capture has changed or is gone."""
+        capture = captures.unchanged(self.source, job['urls'])
         if not capture:
             return False
         try:
-            with tshark.local_copy(*captures.locate(capture.path)) as local, open(target, 'wb') as file:
+            with tshark.local_copy(capture) as local, open(target, 'wb') as file:
                 frames.extract(local, ranges, file)
         except Unusable:
-            if captures.unchanged(self.source):
+            if captures.unchanged(self.source, job['urls']):
                 raise
-        return bool(captures.unchanged(self.source))
+        return bool(captures.unchanged(self.source, job['urls']))
 
 
 def overlaps(parts: list[Part]) -> int:

@@ -2,17 +2,17 @@
 
 A task holds back the frames and the partial rows at the start and end of its file (task.py). They are joined once
 (joining.py), and the rows go to one Parquet file for each ring. Then the frames are deleted, except for those of
-exchanges that a later file may finish. The metadata of the Parquet file lists the joined files and their remaining
-frames, so writing it commits the whole step.
+exchanges that a later file may finish, which are stored without their secrets (redaction.py). The metadata of the
+Parquet file lists the joined files and their remaining frames, so writing it commits the whole step.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import collections
 import hashlib
-import os
 import shutil
 import tempfile
+from pathlib import Path
 
 import pyarrow
 import pyarrow.compute as compute
@@ -29,6 +29,10 @@ BATCH_BYTES = 256 << 20  # of frames for one run of tshark; limits temporary fil
 NEIGHBORS = 20  # files on each side that are joined again with a file that has changed or arrives out of order
 
 
+def joined_file(pattern: str) -> str:
+    return f'{JOINED}{hashlib.sha256(pattern.encode()).hexdigest()[:12]}.parquet'
+
+
 def carry_file(part_id: str, ranges: frames.Ranges) -> str:
     return f'{OPEN}/unfinished-{parts.digest(part_id, ranges)}.pcapng'
 
@@ -38,11 +42,13 @@ class Ring:
 
     def __init__(self, dataset: Dataset, pattern: str, members: list[Part]) -> None:
         self.dataset, self.pattern, self.members = dataset, pattern, members
-        self.name = f'{JOINED}{hashlib.sha256(pattern.encode()).hexdigest()[:12]}.parquet'
+        self.name = joined_file(pattern)
         origin = dataset.origin(self.name) or {}
         # Format 1 has neither key. It kept all frames, so its rows are joined again.
         self.joined: dict[str, Json] = origin.get('parts', {})
         self.carried = {part.id: origin['carried'][part.id] for part in members if part.id in origin.get('carried', {})}
+        self.redacted = set(origin.get('redacted', []))  # the carried frames that differ from those in the capture
+        self.has_secrets = bool(self.carried) and 'redacted' not in origin  # earlier releases stored them unchanged
         self.state = {part.id: {'path': part.path, 'content': part.content} for part in members}
         self.pending = {part for part in members if self.joined.get(part.id, {}).get('content') != part.content}
         self.by_path = collections.defaultdict(list)
@@ -95,33 +101,41 @@ class Ring:
         for part in joiner.sequence:
             ranges = self.carried.pop(part.id, None)
             if ranges and self.dataset.filesystem.exists(stored := self.dataset.name(carry_file(part.id, ranges))):
-                joiner.excerpts[part] = Excerpt(joiner.new_file(), ranges)
-                self.dataset.filesystem.get_file(stored, joiner.excerpts[part].file)
+                excerpt = joiner.excerpts[part] = Excerpt(joiner.new_file(), ranges)
+                if not (part.id in self.redacted and part.extract(ranges, excerpt.file, joiner.job)):
+                    self.dataset.filesystem.get_file(stored, excerpt.file)
+                    excerpt.is_redacted = part.id in self.redacted
+            self.redacted.discard(part.id)
         for part in chosen:
             joiner.add(part)
             if joiner.added_bytes >= BATCH_BYTES or part is chosen[-1]:
                 involved = joiner.involved()
                 earlier = self.take_rows({one.path for one in involved}, min(one.begin for one in involved))
                 self.add_rows(joiner.join(earlier))
+        if joiner.excerpts and not chosen:
+            joiner.read()
+        joiner.redact()
         for part, excerpt in joiner.excerpts.items():
             self.carried[part.id] = excerpt.ranges
+            if excerpt.is_redacted:
+                self.redacted.add(part.id)
             with open(excerpt.file, 'rb') as source, self.dataset.create(carry_file(part.id, excerpt.ranges)) as target:
                 shutil.copyfileobj(source, target)
 
     def update(self, job: Json) -> None:
-        if self.state == self.joined:
+        if self.state == self.joined and not self.has_secrets:
             return
         if self.joined:
             self.table = pyarrow.concat_tables([self.table, *self.dataset.tables(self.name)])
             self.revise_rows()
         for sequence in parts.sequences(self.members):
-            if chosen := self.files_to_join(sequence):
+            if (chosen := self.files_to_join(sequence)) or self.has_secrets:
                 with tempfile.TemporaryDirectory() as folder:
-                    os.chmod(folder, 0o755)
                     self.join(Joiner(sequence, job, folder), chosen)
         known = topics.Topics()
         table = known.learn(self.table)
         origin = {'path': self.pattern, 'parts': self.state, 'carried': self.carried, **known.described()}
+        origin['redacted'] = sorted(self.redacted & self.carried.keys())
         self.dataset.write(self.name, [table], origin.copy)
 
 
@@ -143,3 +157,5 @@ def join_all(dataset: Dataset, job: Json) -> None:
     kept = {f'{OPEN}/{name}' for name in dataset.listed(OPEN) if MADE.fullmatch(name) and name.endswith('.pcapng')}
     for name in (joined | kept) - needed:
         dataset.remove(name)
+    for path in Path(job['scratch']).iterdir():
+        path.unlink()

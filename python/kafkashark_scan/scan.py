@@ -5,11 +5,12 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import contextlib
 import os
 import sys
+import tempfile
 import threading
 
 import tqdm
 
-from . import captures, engines, findings, options, ports, rings, summary, task, topics, upgrade, watching
+from . import captures, engines, findings, options, ports, rings, summary, task, topics, upgrade, urls, watching
 from .captures import Unusable
 from .output import Dataset
 
@@ -29,7 +30,8 @@ def left(found, dataset, job):
     for capture, origin in origins:
         ports.learn(job, capture.ring, origin.get('ports', []))
     return [capture for capture, origin in origins
-            if (capture.path, capture.size, capture.version, job['keys'], ports.options(job, capture.ring)) !=
+            if (capture.path, capture.size, capture.version, job['keys'],
+                options.stored(ports.options(job, capture.ring))) !=
             tuple(map(origin.get, ('path', 'size', 'version', 'keys', 'options')))
             or (capture.ring and not captures.was_in_ring(origin))]
 
@@ -88,8 +90,13 @@ def update(chosen):
     if foreign:
         raise Unusable('%s: exists, and is not from kafkashark-scan' % foreign[0])
     decoding = options.parse(chosen.options)
-    job = {'output': dataset.url, 'options': decoding, 'keys': options.keys(decoding), 'ports': {},
-           'memory': chosen.memory, 'watch': bool(chosen.watch)}
+    with tempfile.TemporaryDirectory(prefix='kafkashark-') as scratch:
+        job = {'output': dataset.url, 'options': decoding, 'keys': options.keys(decoding), 'ports': {}, 'urls': {},
+               'memory': chosen.memory, 'watch': bool(chosen.watch), 'scratch': scratch}
+        return dataset, *update_with(job, dataset, chosen)
+
+
+def update_with(job, dataset, chosen):
     upgrade.run(dataset)
     if chosen.watch:
         if not os.path.isdir(chosen.watch):
@@ -101,8 +108,8 @@ def update(chosen):
         found = captures.with_rings(captures.find(chosen.captures), list(dataset.origins().values()))
         failed = scan(found, dataset, engine(chosen), job, chosen.quiet)
         dataset.sweep()
-        finish(dataset, job)
-    return dataset, found, failed
+        finish(dataset, dict(job, urls={capture.path: capture.url for capture in found}))
+    return found, failed
 
 
 def run_all(chosen):
@@ -121,5 +128,5 @@ def run(chosen):
     try:
         return run_all(chosen)
     except (Unusable, OSError) as error:
-        print('kafkashark-scan: %s' % error, file=sys.stderr)
+        print('kafkashark-scan: %s' % urls.in_message(str(error)), file=sys.stderr)
         return 1

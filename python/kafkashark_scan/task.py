@@ -7,7 +7,7 @@ import os
 import pyarrow
 import pyarrow.compute as compute
 
-from . import captures, dissection, findings, frames, options, ports, ring_names, rows, topics, tshark
+from . import captures, dissection, findings, frames, options, parts, ports, ring_names, rows, topics, tshark
 from .captures import OPEN, Fatal, Unusable
 from .output import Dataset
 
@@ -22,7 +22,7 @@ class Task:
 
     def __init__(self, capture, job):
         self.capture = capture
-        self.user_options = job['options']
+        self.user_options = options.stored(job['options'])
         self.job = dict(job, options=ports.options(job, capture.ring))
         self.dataset = Dataset(job['output'])
         self.name = '%s.parquet' % capture.key
@@ -49,9 +49,11 @@ class Task:
             self.count += len(table)
             yield table
         if ranges:
-            with self.dataset.create('%s/%s.pcapng' % (OPEN, self.capture.key)) as target:
+            name = parts.boundary_file(self.capture.path, self.capture.version, ranges)
+            with Dataset(self.job['scratch']).create(name) as target:
                 frames.extract(local, ranges, target)
                 self.check_unchanged()
+        self.dataset.remove('%s/%s.pcapng' % (OPEN, self.capture.key))      # earlier releases kept the frames there
         if self.capture.ring:
             self.dataset.write('%s/%s' % (OPEN, self.name), [pyarrow.concat_tables(held)], lambda: {
                 'path': self.capture.path, 'ring': self.capture.ring, 'version': self.capture.version,
@@ -63,13 +65,13 @@ class Task:
 
     def origin(self, result):
         return {'path': self.capture.path, 'size': self.capture.size, 'version': self.capture.version,
-                'options': self.job['options'], 'keys': self.job['keys'], 'ports': sorted(self.ports),
+                'options': options.stored(self.job['options']), 'keys': self.job['keys'], 'ports': sorted(self.ports),
                 'ring': self.capture.ring, 'end': result.capture['end_ns'], 'warnings': self.warnings,
                 **self.topics.described()}
 
     def check_unchanged(self) -> None:
         with captures.reading():
-            now = captures.at(*captures.locate(self.capture.path))
+            now = captures.at(self.capture.url)
         if now != self.capture:
             raise Unusable('the file has changed while it was read: scan it again when it is closed')
 
@@ -96,8 +98,7 @@ class Task:
         if self.capture.size == 0:
             raise Unusable('the file is empty')
         options.keys(self.job['options'])       # are they here, too?
-        filesystem, path = captures.locate(self.capture.path)
-        with tshark.local_copy(filesystem, path) as local, dissection.dissect(local, self.job) as result:
+        with tshark.local_copy(self.capture) as local, dissection.dissect(local, self.job) as result:
             self.check_unchanged()
             self.warnings = result.warnings + self.shadowed_files()
             self.archive_overwritten(result)
@@ -118,4 +119,4 @@ def run(capture, job):
     except Fatal as error:
         return {'error': str(error), 'fatal': True}
     except (Unusable, OSError, pyarrow.ArrowException) as error:
-        return {'error': getattr(error, 'strerror', None) or str(error)}
+        return {'error': captures.reason(error)}

@@ -13,7 +13,7 @@ import threading
 from kafkashark import wireshark
 
 from . import rows
-from .captures import Fatal, Unusable, is_local, reading
+from .captures import Fatal, Unusable, is_local, locate, reading
 
 NOISE = re.compile(r'^(Running as user|$)|will continue anyway')
 CUT_SHORT = 'cut short in the middle of a packet'
@@ -138,14 +138,14 @@ def append(parts, target):
 
 
 @contextlib.contextmanager
-def local_copy(filesystem, path):
-    """The path of a file that Wireshark can read: itself, or a temporary copy."""
+def local_copy(capture):
+    """The path of a capture that Wireshark can read: its own, or that of a temporary copy."""
+    filesystem, path = locate(capture.url)
     if is_local(filesystem):
         yield path
         return
     with tempfile.TemporaryDirectory() as folder:
-        os.chmod(folder, 0o755)
-        copy = os.path.join(folder, path.rpartition('/')[2])
+        copy = os.path.join(folder, os.path.basename(capture.path.partition('::')[0]) or 'capture')
         with reading():
             filesystem.get_file(path, copy)
         yield copy

@@ -3,7 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-from . import rows
+from . import credentials, rows
 from .captures import Fatal
 from .output import FORMAT, Dataset
 
@@ -20,3 +20,4 @@ def run(dataset: Dataset) -> None:
     """Give all files the same columns, which a plain query of FOLDER/*.parquet needs. Safe to interrupt."""
     for name in check(dataset):
         dataset.write(name, map(rows.with_all_columns, dataset.tables(name)), dataset.origin(name).copy)
+    credentials.remove(dataset)
