@@ -36,6 +36,7 @@
 #include "statistics/diagnosis.h"
 #include "statistics/exchanges.h"
 #include "statistics/export_objects.h"
+#include "statistics/record_lines.h"
 #include "statistics/response_times.h"
 #include "statistics/transport_summary.h"
 #include "statistics/tree_rows.h"
@@ -178,6 +179,7 @@ register_statistics(void)
     kafka_register_exchanges();
     kafka_register_diagnosis();
     kafka_register_transport_summary();
+    kafka_register_record_lines();
     kafka_register_export_objects();
     kafka_register_conversation_filters();
 }

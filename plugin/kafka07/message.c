@@ -18,6 +18,7 @@
 #include "message/transport_fields.h"
 #include "message_set.h"
 #include "messages.h"
+#include "records/exported.h"
 #include "summary/builder.h"
 #include "summary/time_parts.h"
 #include "types/fields.h"
@@ -152,8 +153,11 @@ show_messages(message *m, proto_tree *tree, const kafka_value *value)
     if (value->length > 0 && kafka_is_tapped()) {
         if (!m->builder.partition)
             kafka_add_implied_partition(&m->builder, NULL, KAFKA_ABSENT);
-        if (m->builder.partition)
+        kafka_begin_export(m->reader.pinfo);
+        if (m->builder.partition) {
             m->builder.partition->records = kafka_legacy_count_messages(&m->reader, value);
+            m->builder.partition->values = kafka_exported_values(m->reader.pinfo);
+        }
     }
     kafka_legacy_show_messages(&m->reader, tree, value, &origin);
 }

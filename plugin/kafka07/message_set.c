@@ -14,6 +14,7 @@
 #include "messages.h"
 #include "compression/budget.h"
 #include "records/common.h"
+#include "records/exported.h"
 #include "types/fields.h"
 #include "wireshark/builtin.h"
 #include "wireshark/item_limit.h"
@@ -109,6 +110,8 @@ show_compressed(kafka_reader *r, proto_tree *tree, const message *m, const kafka
     }
 
     kafka_opened opened = kafka_open_compressed(r, tree, value->item, m->codec, value->offset, (uint32_t)value->length);
+    if (!opened.tvb || opened.is_cut)
+        kafka_export_gap(r->pinfo);
     if (!opened.tvb)
         return;
 
@@ -116,6 +119,19 @@ show_compressed(kafka_reader *r, proto_tree *tree, const message *m, const kafka
     message_set inner = { &origin, KAFKA_NO_OFFSET, m->set->depth + 1 };
     kafka_reader inside = kafka_reader_inside(r, opened.tvb, 0, tvb_reported_length(opened.tvb), NULL, NULL);
     show_set(&inside, opened.tree, &inner);
+}
+
+static void
+export_message(kafka_reader *r, const message_set *set, const kafka_value *value)
+{
+    wmem_array_t *records = kafka_exported_values(r->pinfo);
+    kafka_exported_record record = { .offset = set->offset, .timestamp = KAFKA_NO_TIMESTAMP, .producer_id = -1 };
+
+    if (!records)
+        return;
+    r->topic = set->origin->topic;
+    kafka_export_field(&record, r, KAFKA_RECORD_VALUE, value);
+    wmem_array_append_one(records, record);
 }
 
 static void
@@ -133,6 +149,7 @@ handle_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_valu
     case KAFKA_RECORD_VALUE:
         kafka_show_value(r, tree, m->set->origin->topic, NULL, value);
         kafka_show_record_text(r, tree, role, value);
+        export_message(r, m->set, value);
         break;
     case KAFKA_MESSAGE_SET:
         show_compressed(r, tree, m, value);
@@ -244,7 +261,8 @@ kafka_legacy_show_messages(kafka_reader *r, proto_tree *tree, const kafka_value 
     kafka_embedded payload;
     message_set set = { origin, origin->offset, 0 };
 
-    if ((!tree && !kafka_expert_infos_are_listed()) || !kafka_embedded_open(&payload, r, tree, value))
+    if ((!tree && !kafka_expert_infos_are_listed() && !kafka_are_values_exported()) ||
+        !kafka_embedded_open(&payload, r, tree, value))
         return;
     kafka_embedded_add_subtree(&payload);
     kafka_add_record_items(tree, show_field, &(messages_field){ &payload, &set });

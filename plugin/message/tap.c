@@ -35,6 +35,6 @@ kafka_tap(packet_info *pinfo, const kafka_message_summary *message)
     const void *copy = wmem_memdup(pinfo->pool, message, sizeof *message);
     if (have_tap_listener(tap))
         tap_queue_packet(tap, pinfo, copy);
-    if (message->partitions && kafka_are_values_exported())
+    if (message->partitions && kafka_has_export_listener())
         tap_queue_packet(find_tap_id(KAFKA_EXPORT_TAP), pinfo, copy);
 }

@@ -1,5 +1,5 @@
 /* exported.c
- * Collects the values of records for File → Export Objects
+ * Collects records for File → Export Objects and for -z kafka,records
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -11,14 +11,28 @@
 
 #define VALUES_KEY UINT32_C(0xfffffffd) /* key of the packet data */
 
+static bool is_listing;
+
+void
+kafka_list_records(void)
+{
+    is_listing = true;
+}
+
 bool
-kafka_are_values_exported(void)
+kafka_has_export_listener(void)
 {
     static int tap;
 
     if (tap == 0)
         tap = find_tap_id(KAFKA_EXPORT_TAP);
     return have_tap_listener(tap);
+}
+
+bool
+kafka_are_values_exported(void)
+{
+    return is_listing || kafka_has_export_listener();
 }
 
 void
@@ -28,7 +42,7 @@ kafka_begin_export(packet_info *pinfo)
         return;
     p_remove_proto_data(pinfo->pool, pinfo, proto_kafkashark, VALUES_KEY);
     p_add_proto_data(pinfo->pool, pinfo, proto_kafkashark, VALUES_KEY,
-                     wmem_array_new(pinfo->pool, sizeof(kafka_exported_value)));
+                     wmem_array_new(pinfo->pool, sizeof(kafka_exported_record)));
 }
 
 wmem_array_t *
@@ -37,13 +51,48 @@ kafka_exported_values(packet_info *pinfo)
     return (wmem_array_t *)p_get_proto_data(pinfo->pool, pinfo, proto_kafkashark, VALUES_KEY);
 }
 
-void
-kafka_export_value(wmem_array_t *values, const kafka_reader *r, const kafka_value *value, int64_t offset)
+static kafka_exported_value
+bytes_of(const kafka_reader *r, const kafka_value *value)
 {
-    if (!values || value->length < 0)
-        return;
-    kafka_exported_value exported = { offset, NULL, (uint32_t)value->length };
-    if (value->length > 0)
-        exported.bytes = tvb_get_ptr(r->tvb, (int)value->offset, value->length);
-    wmem_array_append_one(values, exported);
+    if (value->length <= 0)
+        return (kafka_exported_value){ .bytes = value->length < 0 ? NULL : (const uint8_t *)"" };
+    return (kafka_exported_value){ kafka_bytes_at(r, value->offset, value->length), (uint32_t)value->length, NULL };
+}
+
+static void
+add_header_field(kafka_exported_record *record, const kafka_reader *r, kafka_role role, const kafka_value *value)
+{
+    if (!record->headers)
+        record->headers = wmem_array_new(r->pinfo->pool, sizeof(kafka_exported_header));
+
+    unsigned count = wmem_array_get_count(record->headers);
+    if (role == KAFKA_RECORD_HEADER_KEY)
+        wmem_array_append(record->headers, &(kafka_exported_header){ .key = bytes_of(r, value) }, 1);
+    else if (count > 0)
+        ((kafka_exported_header *)wmem_array_index(record->headers, count - 1))->value = bytes_of(r, value);
+}
+
+void
+kafka_export_field(kafka_exported_record *record, kafka_reader *r, kafka_role role, const kafka_value *value)
+{
+    if (role == KAFKA_RECORD_KEY || role == KAFKA_RECORD_VALUE) {
+        kafka_exported_value *part = role == KAFKA_RECORD_KEY ? &record->key : &record->value;
+        if (role == KAFKA_RECORD_KEY)
+            record->key_field = *value;
+        *part = bytes_of(r, value);
+        if (is_listing)
+            part->decoded = kafka_decode_part(r, role, value, record->key.bytes ? &record->key_field : NULL,
+                                              record->is_control ? &record->control_type : NULL);
+    } else if (is_listing && (role == KAFKA_RECORD_HEADER_KEY || role == KAFKA_RECORD_HEADER_VALUE)) {
+        add_header_field(record, r, role, value);
+    }
+}
+
+void
+kafka_export_gap(packet_info *pinfo)
+{
+    wmem_array_t *records = kafka_exported_values(pinfo);
+
+    if (records)
+        wmem_array_append(records, &(kafka_exported_record){ .is_gap = true }, 1);
 }

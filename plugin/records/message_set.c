@@ -32,6 +32,7 @@ typedef struct {
     kafka_value key;
     kafka_value value;
     kafka_value set;                    /* a compressed message set */
+    kafka_exported_record *record;      /* NULL: nobody exports it */
 } entry;
 
 bool
@@ -51,6 +52,8 @@ handle_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_valu
 {
     entry *e = (entry *)r->context;
 
+    if (G_UNLIKELY(e->record))
+        kafka_export_field(e->record, r, role, value);
     switch (role) {
     case KAFKA_MESSAGE_OFFSET:
         e->offset = value->number;
@@ -140,8 +143,12 @@ show_position(kafka_reader *r, proto_tree *tree, proto_item *item, const entry *
     bool of_wrapper = wrapper && wrapper->log_append_time && r->version > 0;
 
     kafka_show_record_position(r, tree, offset, of_wrapper ? wrapper->timestamp : e->timestamp);
-    if (e->opens_records && r->failure == KAFKA_FINE)
-        kafka_export_value(kafka_exported_values(r->pinfo), r, &e->value, offset);
+    if (e->record) {
+        e->record->offset = offset;
+        e->record->timestamp = of_wrapper ? wrapper->timestamp : e->timestamp;
+        e->record->is_gap = r->failure != KAFKA_FINE;
+        wmem_array_append(kafka_exported_values(r->pinfo), e->record, 1);
+    }
     if (is_visible(tree)) {
         kafka_line line;
         kafka_begin_line(&line, kafka_name_of(*kafka_message_set_entry.hf));
@@ -160,7 +167,12 @@ kafka_show_message(const kafka_reader *outer, proto_tree *tree, bool opens_recor
     entry e = { .opens_records = opens_records, .timestamp = KAFKA_NO_TIMESTAMP };
     kafka_reader r = kafka_reader_inside(outer, outer->tvb, outer->offset, outer->end, handle_role, &e);
     open_item open = { .start = r.offset, .tree = tree };
+    kafka_exported_record record;
 
+    if (opens_records && codec == KAFKA_UNCOMPRESSED && kafka_exported_values(r.pinfo)) {
+        record = (kafka_exported_record){ .producer_id = -1, .offset_delta = -1 };
+        e.record = &record;
+    }
     if (codec != KAFKA_UNCOMPRESSED || proto_field_is_referenced(tree, *message->hf))
         open = kafka_open_struct(&r, tree, *message->hf, *message->ett);
     set->is_compressed = codec != KAFKA_UNCOMPRESSED;

@@ -41,7 +41,9 @@ typedef struct {
     bool is_control;
     bool is_cut;                        /* the records were not captured or decompressed completely */
     unsigned errors;                    /* number of records with errors */
-    wmem_array_t *exported;             /* values of the records; NULL: nobody exports them */
+    wmem_array_t *exported;             /* kafka_exported_record; NULL: nobody exports them */
+    int64_t producer_id;
+    bool is_transactional;
     /* The current record. */
     int64_t timestamp_delta;
     int32_t offset_delta;
@@ -52,6 +54,7 @@ typedef struct {
     const char *key_line;               /* what they are by their schema; NULL: not known */
     const char *value_line;
     int32_t control_type;
+    kafka_exported_record *record;      /* NULL: nobody exports it */
 } batch;
 
 static void
@@ -59,6 +62,8 @@ handle_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_valu
 {
     batch *b = (batch *)r->context;
 
+    if (G_UNLIKELY(b->record))
+        kafka_export_field(b->record, r, role, value);
     switch (role) {
     case KAFKA_BATCH_BASE_OFFSET:
         b->base_offset = r->is_produced ? r->assigned_offset : value->number;
@@ -75,6 +80,12 @@ handle_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_valu
         break;
     case KAFKA_BATCH_CONTROL:
         b->is_control = value->number != 0;
+        break;
+    case KAFKA_BATCH_TRANSACTIONAL:
+        b->is_transactional = value->number != 0;
+        break;
+    case KAFKA_PRODUCER_ID:
+        b->producer_id = value->number;
         break;
     case KAFKA_BATCH_LAST_OFFSET_DELTA:
         b->last_offset_delta = (int32_t)value->number;
@@ -163,6 +174,22 @@ show_position(kafka_reader *r, proto_tree *tree, const batch *b)
                         b->last_offset_delta);
 }
 
+static void
+read_and_export(kafka_reader *r, proto_tree *tree, batch *b)
+{
+    kafka_exported_record record = { .producer_id = b->producer_id, .control_type = KAFKA_NO_CONTROL_TYPE,
+                                     .is_control = b->is_control, .is_transactional = b->is_transactional };
+
+    b->record = &record;
+    kafka_read_fields(r, tree, &kafka_batch_record);
+    b->record = NULL;
+    record.offset = offset_of(b);
+    record.offset_delta = b->offset_delta;
+    record.timestamp = timestamp_of(b);
+    if (r->failure == KAFKA_FINE)
+        wmem_array_append_one(b->exported, record);
+}
+
 /* The fields of a record that extends to the reader's end. */
 static void
 show_fields(kafka_reader *r, proto_tree *tree, batch *b)
@@ -172,7 +199,10 @@ show_fields(kafka_reader *r, proto_tree *tree, batch *b)
     b->has_offset = false;
     b->key.length = b->value.length = -1;
     b->key_line = b->value_line = NULL;
-    kafka_read_fields(r, tree, &kafka_batch_record);
+    if (b->exported)
+        read_and_export(r, tree, b);
+    else
+        kafka_read_fields(r, tree, &kafka_batch_record);
     if (r->failure != KAFKA_FINE) {
         kafka_show_record_data(r, tree, r->failure_offset, end);
         b->errors++;
@@ -182,8 +212,6 @@ show_fields(kafka_reader *r, proto_tree *tree, batch *b)
         kafka_show_record_data(r, tree, r->offset, end);
         b->errors++;
     }
-    if (r->failure == KAFKA_FINE && !b->is_control)
-        kafka_export_value(b->exported, r, &b->value, offset_of(b));
     r->failure = KAFKA_FINE;
     if (b->has_offset) {
         r->offset = start;

@@ -79,6 +79,7 @@ show_batch(kafka_reader *r, proto_tree *tree, bool opens_records, const kafka_wr
         kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_BAD_BATCH_LENGTH,
                               "Invalid length %d of a batch or message of format %d (minimum: %d)", length, magic,
                               smallest);
+        kafka_export_gap(r->pinfo);
         return false;
     }
     if ((uint32_t)length > kafka_wire_length(r->tvb, r->offset, end) - KAFKA_BATCH_OVERHEAD) {
@@ -97,6 +98,7 @@ show_batch(kafka_reader *r, proto_tree *tree, bool opens_records, const kafka_wr
     else {
         kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_UNKNOWN_MAGIC,
                               "Unexpected message format %d%s", magic, wrapper ? " inside a compressed message" : "");
+        kafka_export_gap(r->pinfo);
         kafka_show_record_data(r, tree, r->offset, r->end);
     }
     r->offset = r->end;
@@ -115,6 +117,7 @@ show_batches(kafka_reader *r, proto_tree *tree, bool opens_records, const kafka_
             kafka_warn_of_item_limit(r->pinfo);
             kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_TOO_MANY_ITEMS, KAFKA_NOT_SHOWN,
                                   "records");
+            kafka_export_gap(r->pinfo);
             break;
         }
         budget->records--;
@@ -122,10 +125,13 @@ show_batches(kafka_reader *r, proto_tree *tree, bool opens_records, const kafka_
         if (!show_batch(r, tree, opens_records, wrapper, &set))
             break;
         budget->messages += wrapper != NULL;
-        if (set.is_open) {
+        if (set.is_open)
             show_batches(&set.reader, set.tree, opens_records, &set.wrapper);
+        if (set.is_compressed && (!set.is_open || set.is_cut))
+            kafka_export_gap(r->pinfo);
+        if (set.is_open)
             r->assigned_offset = set.is_cut ? KAFKA_NO_OFFSET : set.reader.assigned_offset;
-        } else if (set.is_compressed)
+        else if (set.is_compressed)
             r->assigned_offset = KAFKA_NO_OFFSET;       /* nobody knows how many there are */
         else if (r->is_produced && r->assigned_offset >= 0 && r->assigned_offset < INT64_MAX)
             r->assigned_offset++;       /* that was a message; a request has one record batch a partition at most */
@@ -178,8 +184,8 @@ show_field(void *context)
     show_batches(field->reader, field->tree, field->opens_records, NULL);
 }
 
-void
-kafka_show_records(const kafka_reader *r, proto_tree *tree, uint32_t offset, uint32_t length)
+static void
+show_content(const kafka_reader *r, proto_tree *tree, uint32_t offset, uint32_t length)
 {
     bool opens_records;
 
@@ -187,9 +193,15 @@ kafka_show_records(const kafka_reader *r, proto_tree *tree, uint32_t offset, uin
         return;
     if (opens_records && r->topic)
         kafka_set_decode_as_topic(r->pinfo, r->topic);
-    kafka_begin_export(r->pinfo);
     kafka_reader inside = kafka_reader_inside(r, r->tvb, offset, offset + length, NULL, NULL);
     kafka_add_record_items(tree, show_field, &(records_field){ &inside, tree, opens_records });
+}
+
+void
+kafka_show_records(const kafka_reader *r, proto_tree *tree, uint32_t offset, uint32_t length)
+{
+    kafka_begin_export(r->pinfo);
+    show_content(r, tree, offset, length);
 }
 
 /* The length of a records field counts omitted bytes, too. */
@@ -243,10 +255,12 @@ records(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullabl
         if (kept < on_wire)
             proto_item_set_generated(proto_tree_add_uint(subtree, hf_omitted, r->tvb, (int)start, 0, on_wire - kept));
     }
+    if (length > 0 && !r->quiet)
+        kafka_begin_export(r->pinfo);   /* before the role is reported, which gives the list to the partition */
     if (role == KAFKA_RECORDS && whole > r->captured - start)
         report_records(r, NULL, role, &value);          /* the batches with a captured header count */
     if (kept > 0 && !r->quiet)
-        kafka_show_records(r, subtree, start + prefix, kept);
+        show_content(r, subtree, start + prefix, kept);
     take(r, whole);                     /* throws only now, so that batches are shown as far as they were captured */
     if (length == NULL_LENGTH)
         kafka_check_null(r, value.item, hf, nullable);

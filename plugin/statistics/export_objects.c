@@ -80,8 +80,9 @@ safe_topic(const char *topic)
 
 static void
 export_value(export_object_list_t *list, const packet_info *pinfo, const kafka_message_summary *message,
-             const kafka_partition_row *row, const kafka_exported_value *value, unsigned number)
+             const kafka_partition_row *row, const kafka_exported_record *record, unsigned number)
 {
+    const kafka_exported_value *value = &record->value;
     export_object_entry_t *entry = g_new0(export_object_entry_t, 1);
     const char *label = kafka_topic_label(pinfo->pool, row->topic, KAFKA_LONGEST_TOPIC);
     char *topic = safe_topic(label ? label : "(unknown topic)"),
@@ -94,7 +95,7 @@ export_value(export_object_list_t *list, const packet_info *pinfo, const kafka_m
     entry->filename =
         message->is_request
             ? g_strdup_printf("%s-%d-frame%u-%u.%s", topic, row->partition, pinfo->num, number, is.ending)
-            : g_strdup_printf("%s-%d-%" PRId64 ".%s", topic, row->partition, value->offset, is.ending);
+            : g_strdup_printf("%s-%d-%" PRId64 ".%s", topic, row->partition, record->offset, is.ending);
     entry->payload_len = value->length;
     entry->payload_data = (uint8_t *)g_memdup2(value->bytes, value->length);
     list->add_entry(list->gui_data, entry);
@@ -107,10 +108,13 @@ export_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const vo
 {
     const kafka_message_summary *message = (const kafka_message_summary *)tapped;
 
-    for (const kafka_partition_row *row = message->partitions; row; row = row->next)
-        for (unsigned i = 0; row->values && i < wmem_array_get_count(row->values); i++)
-            export_value((export_object_list_t *)data, pinfo, message, row,
-                         (const kafka_exported_value *)wmem_array_index(row->values, i), i);
+    for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
+        for (unsigned i = 0, number = 0; row->values && i < wmem_array_get_count(row->values); i++) {
+            const kafka_exported_record *record = (const kafka_exported_record *)wmem_array_index(row->values, i);
+            if (record->value.bytes && !record->is_control && !record->is_gap)
+                export_value((export_object_list_t *)data, pinfo, message, row, record, number++);
+        }
+    }
     return TAP_PACKET_REDRAW;
 }
 

@@ -27,6 +27,7 @@ typedef struct {
     kafka_cuts *cuts;
     GArray *streams; /* tcp_stream, by tcp.stream */
     uint64_t segments;
+    uint64_t messages;
     int64_t begin, end;
     int proto_tls;
     bool has_decrypted;
@@ -70,6 +71,7 @@ add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
 {
     listener *l = data;
 
+    l->messages++;
     l->has_decrypted = l->has_decrypted || has_tls(l, pinfo);
     kafka_cuts_add_message(l->cuts, tapped);
     return TAP_PACKET_DONT_REDRAW;
@@ -95,8 +97,8 @@ print_summary(void *data)
     listener *l = data;
 
     printf("{\"type\":\"capture\",\"segments\":%" PRIu64 ",\"begin_ns\":%" PRId64 ",\"end_ns\":%" PRId64
-           ",\"decrypted\":%s}\n",
-           l->segments, l->begin, l->end, l->has_decrypted ? "true" : "false");
+           ",\"decrypted\":%s,\"messages\":%" PRIu64 "}\n",
+           l->segments, l->begin, l->end, l->has_decrypted ? "true" : "false", l->messages);
     for (unsigned i = 0; i < l->streams->len; i++) {
         const tcp_stream *stream = &g_array_index(l->streams, tcp_stream, i);
         if (stream->is_tls && stream->is_reordered)

@@ -6,7 +6,6 @@
 
 #include "private_tree.h"
 
-#include <epan/epan_dissect.h>
 #include <epan/exceptions.h>
 #include <epan/strutil.h>
 #include <epan/to_str.h>
@@ -82,6 +81,19 @@ drop_index(proto_tree *tree)
 {
     if (PTREE_DATA(tree)->interesting_hfids)
         g_hash_table_foreach_steal(PTREE_DATA(tree)->interesting_hfids, free_items, NULL);
+}
+
+epan_dissect_t *
+kafka_new_private_tree(const packet_info *pinfo)
+{
+    return epan_dissect_new((epan_t *)pinfo->epan, true, true);
+}
+
+void
+kafka_free_private_tree(epan_dissect_t *dissection)
+{
+    drop_index(dissection->tree);
+    epan_dissect_free(dissection);
 }
 
 void

@@ -7,6 +7,7 @@
 #ifndef KAFKA_WIRESHARK_PRIVATE_TREE_H
 #define KAFKA_WIRESHARK_PRIVATE_TREE_H
 
+#include <epan/epan_dissect.h>
 #include <epan/packet.h>
 #include <stdbool.h>
 #include <stdint.h>
@@ -28,6 +29,11 @@ typedef void (*kafka_tree_reader)(const proto_node *tree, void *data);
  */
 void kafka_dissect_privately(packet_info *pinfo, const char *name, const uint8_t *bytes, uint32_t length,
                              kafka_tree_reader read, void *data);
+
+/** An empty, visible tree with a memory pool of its own, for the plugin's own functions to fill. */
+epan_dissect_t *kafka_new_private_tree(const packet_info *pinfo);
+
+void kafka_free_private_tree(epan_dissect_t *dissection);
 
 /** Addresses a zeroed `pinfo` to the conversation that those dissectors find, to which no frame belongs. */
 void kafka_use_private_conversation(packet_info *pinfo);

@@ -1,0 +1,90 @@
+/* decoded.c
+ * Keys and values as JSON, for those who list records without a tree
+ *
+ * Each one is dissected into a tree of its own, which is freed at once. Memory and Wireshark's limit on items thus
+ * apply to one value, and not to a whole Fetch response.
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "decoded.h"
+
+#include <epan/exceptions.h>
+
+#include "control_records.h"
+#include "embedded/internal_topics.h"
+#include "item_json.h"
+#include "values/registry.h"
+#include "wireshark/private_tree.h"
+
+static void
+dissect_part(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value, const kafka_value *key,
+             int32_t *control_type)
+{
+    if (control_type && role == KAFKA_RECORD_KEY)
+        *control_type = kafka_show_control_key(r, tree, value);
+    else if (control_type)
+        kafka_show_control_value(r, tree, *control_type, value);
+    else if (role == KAFKA_RECORD_KEY)
+        kafka_show_key(r, tree, r->topic, value);
+    else
+        kafka_show_value(r, tree, r->topic, key, value);
+}
+
+static const kafka_decoded *
+convert(wmem_allocator_t *pool, const proto_item *item, kafka_role role)
+{
+    const proto_item *whole =
+        kafka_find_child(item, role == KAFKA_RECORD_KEY ? "kafka.record.key.json" : "kafka.record.value.json");
+    const proto_item *protobuf = kafka_find_child(item, "protobuf"), *structure = kafka_find_structure(item);
+    const proto_item *schema = kafka_find_child(item, "kafka.registry.schema");
+
+    if (!whole && ((!protobuf && !structure) || kafka_has_faults(item)))
+        return NULL;
+
+    kafka_decoded *decoded = wmem_new0(pool, kafka_decoded);
+    decoded->schema = schema ? kafka_item_value(pool, schema) : NULL;
+    if (whole) {
+        decoded->json = g_strdelimit(kafka_item_value(pool, whole), "\r\n", ' ');
+        return decoded;
+    }
+
+    wmem_strbuf_t *json = wmem_strbuf_new(pool, "");
+    if (protobuf) {
+        kafka_append_protobuf(json, protobuf->first_child);
+    } else {
+        kafka_append_structure(json, structure);
+        decoded->schema = PITEM_FINFO(structure)->hfinfo->name;
+    }
+    decoded->json = wmem_strbuf_get_str(json);
+    return decoded;
+}
+
+const kafka_decoded *
+kafka_decode_part(kafka_reader *r, kafka_role role, const kafka_value *value, const kafka_value *key,
+                  int32_t *control_type)
+{
+    /* The records of a registry's topic are text, and dissecting them again would learn their schemas again. */
+    if (value->length <= 0 || kafka_has_schemas(r))
+        return NULL;
+
+    epan_dissect_t *scratch = kafka_new_private_tree(r->pinfo);
+    const kafka_decoded *volatile decoded = NULL;
+    TRY
+    {
+        kafka_value shown = *value;
+        shown.item = proto_tree_add_item(scratch->tree, value->hf, r->tvb, (int)value->offset, value->length, ENC_NA);
+        dissect_part(r, scratch->tree, role, &shown, key, control_type);
+        decoded = convert(r->pinfo->pool, shown.item, role);
+    }
+    CATCH_NONFATAL_ERRORS
+    {
+        decoded = NULL; /* the record keeps its bytes */
+    }
+    FINALLY
+    {
+        kafka_free_private_tree(scratch);
+    }
+    ENDTRY;
+    return decoded;
+}

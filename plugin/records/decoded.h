@@ -1,0 +1,26 @@
+/* decoded.h
+ * Keys and values as JSON, for those who list records without a tree
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_RECORDS_DECODED_H
+#define KAFKA_RECORDS_DECODED_H
+
+#include "types/reader.h"
+
+/** A key or value that was decoded by a schema. In packet scope. */
+typedef struct {
+    const char *json;   /* on one line */
+    const char *schema; /* the name of its type; NULL: it has none */
+} kafka_decoded;
+
+/**
+ * Decodes the key or value that `r` has just read, in the same way as for the packet details: by the schema of a
+ * registry, by Kafka's own schemas, or as Protobuf. NULL if none of these applies or fits. `key` may be NULL.
+ * `control_type` is NULL unless it is a control record; the key sets it, and the value needs it.
+ */
+const kafka_decoded *kafka_decode_part(kafka_reader *r, kafka_role role, const kafka_value *value,
+                                       const kafka_value *key, int32_t *control_type);
+
+#endif

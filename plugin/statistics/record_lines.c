@@ -1,0 +1,311 @@
+/* record_lines.c
+ * tshark -z kafka,records: a JSON line for each record
+ *
+ * Fetched records are printed at once. Produced ones wait for the response, which has their offsets.
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "record_lines.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include <epan/packet.h>
+#include <epan/stat_tap_ui.h>
+#include <epan/tap.h>
+#include <wsutil/report_message.h>
+
+#include "record_json.h"
+
+#define NAME              "kafka,records"
+#define MAX_WAITING_BYTES (256u << 20) /* of lines; beyond it, the oldest are printed without offsets */
+#define NO_RESPONSE       "response not captured"
+
+typedef struct {
+    char *content;
+    int64_t position; /* among the records of its partition in the request; -1: unknown */
+} produced_record;
+
+typedef struct {
+    char *key; /* see key_of() */
+    char *origin;
+    GArray *records; /* produced_record */
+} produced_partition;
+
+typedef struct {
+    const kafka_exchange *exchange;
+    GArray *partitions; /* produced_partition */
+    size_t size;        /* of its lines, in bytes */
+} request;
+
+typedef struct {
+    GQueue waiting;     /* request, the oldest first */
+    GHashTable *links;  /* kafka_exchange -> link of `waiting` */
+    size_t size;        /* of all waiting lines */
+    unsigned gaps;      /* messages with records that could not be read */
+    uint32_t first_gap; /* frame */
+    bool has_filter;
+    bool matches; /* does the filter match the current message? */
+} listener;
+
+static GSList *listeners;
+
+/* ----------------------------------------------------------------------------------------------------------- output */
+
+/* `note` is the name of a member that says why there is no offset, or NULL. */
+static void
+print_line(const char *origin, int64_t offset, bool has_offset, const char *note, const char *reason,
+           const char *content)
+{
+    fputs(origin, stdout);
+    if (has_offset)
+        printf(",\"offset\":%" PRId64, offset);
+    else
+        fputs(",\"offset\":null", stdout);
+    if (note)
+        printf(",\"%s\":\"%s\"", note, reason);
+    puts(content);
+}
+
+/* Identifies a partition in a request and in its response. Both have the topic's ID, or both its name. */
+static char *
+key_of(const kafka_partition_row *row)
+{
+    const kafka_topic_row *topic = row->topic;
+    char *encoded = topic->id ? g_base64_encode(topic->id, GUID_LEN)
+                              : g_base64_encode((const uint8_t *)topic->name.bytes, topic->name.length);
+    char *key = g_strdup_printf("%s %d", encoded, row->partition);
+
+    g_free(encoded);
+    return key;
+}
+
+/* `answer` is the partition in `response`. If it is NULL, `unpaired` says why. */
+static void
+print_partition(produced_partition *partition, const kafka_message_summary *response, const kafka_partition_row *answer,
+                const char *unpaired)
+{
+    const char *note = answer ? NULL : "unpaired", *reason = unpaired;
+    int64_t base = answer ? answer->offset : KAFKA_ABSENT;
+    char code[sizeof "-32768"];
+
+    if (answer && answer->error != 0) {
+        snprintf(code, sizeof code, "%d", answer->error);
+        note = "error";
+        reason = kafka_error_name(response, answer->error) ? kafka_error_name(response, answer->error) : code;
+    }
+    for (unsigned i = 0; i < partition->records->len; i++) {
+        produced_record *record = &g_array_index(partition->records, produced_record, i);
+        bool has_offset = base >= 0 && record->position >= 0 && base <= INT64_MAX - record->position;
+        print_line(partition->origin, has_offset ? base + record->position : 0, has_offset, note, reason,
+                   record->content);
+        wmem_free(NULL, record->content);
+    }
+    g_array_unref(partition->records);
+    wmem_free(NULL, partition->origin);
+    g_free(partition->key);
+}
+
+/* Prints and frees a waiting request. If `response` is NULL, `unpaired` says why. */
+static void
+finish_request(listener *self, GList *link, const kafka_message_summary *response, const char *unpaired)
+{
+    request *waiting = link->data;
+    GHashTable *answers = g_hash_table_new_full(wmem_str_hash, g_str_equal, g_free, NULL);
+
+    for (kafka_partition_row *row = response ? response->partitions : NULL; row; row = row->next)
+        g_hash_table_insert(answers, key_of(row), row);
+    for (unsigned i = 0; i < waiting->partitions->len; i++) {
+        produced_partition *partition = &g_array_index(waiting->partitions, produced_partition, i);
+        print_partition(partition, response, g_hash_table_lookup(answers, partition->key), unpaired);
+    }
+    g_hash_table_destroy(answers);
+    g_hash_table_remove(self->links, waiting->exchange);
+    g_queue_delete_link(&self->waiting, link);
+    self->size -= waiting->size;
+    g_array_unref(waiting->partitions);
+    g_free(waiting);
+}
+
+/* --------------------------------------------------------------------------------------------------------- messages */
+
+static unsigned
+count_of(const kafka_partition_row *row)
+{
+    return row->values ? wmem_array_get_count(row->values) : 0;
+}
+
+static void
+print_fetched(const packet_info *pinfo, const kafka_message_summary *message, const kafka_partition_row *row)
+{
+    const char *origin = kafka_format_record_origin(pinfo->pool, pinfo, message, row);
+
+    for (unsigned i = 0; i < count_of(row); i++) {
+        const kafka_exported_record *record = wmem_array_index(row->values, i);
+        if (!record->is_gap) {
+            char *content = kafka_format_record_content(NULL, record);
+            print_line(origin, record->offset, record->offset != KAFKA_NO_OFFSET, NULL, NULL, content);
+            wmem_free(NULL, content);
+        }
+    }
+}
+
+static void
+keep_produced(request *waiting, const packet_info *pinfo, const kafka_message_summary *message,
+              const kafka_partition_row *row)
+{
+    produced_partition partition = { key_of(row), kafka_format_record_origin(NULL, pinfo, message, row),
+                                     g_array_sized_new(false, false, sizeof(produced_record), count_of(row)) };
+    bool follows_gap = false;
+
+    for (unsigned i = 0; i < count_of(row); i++) {
+        const kafka_exported_record *record = wmem_array_index(row->values, i);
+        follows_gap |= record->is_gap;
+        if (record->is_gap)
+            continue;
+        int64_t counted = follows_gap ? -1 : (int64_t)i;
+        produced_record kept = { kafka_format_record_content(NULL, record),
+                                 record->offset_delta >= 0 ? record->offset_delta : counted };
+        g_array_append_val(partition.records, kept);
+        waiting->size += sizeof kept + strlen(kept.content);
+    }
+    waiting->size += sizeof partition + strlen(partition.origin);
+    g_array_append_val(waiting->partitions, partition);
+}
+
+static void
+add_request(listener *self, const packet_info *pinfo, const kafka_message_summary *message)
+{
+    request *waiting = NULL;
+
+    for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
+        if (count_of(row) == 0)
+            continue;
+        if (!waiting) {
+            waiting = g_new0(request, 1);
+            waiting->exchange = message->exchange;
+            waiting->partitions = g_array_new(false, false, sizeof(produced_partition));
+        }
+        keep_produced(waiting, pinfo, message, row);
+    }
+    if (!waiting)
+        return;
+    g_queue_push_tail(&self->waiting, waiting);
+    g_hash_table_insert(self->links, (void *)waiting->exchange, self->waiting.tail);
+    self->size += waiting->size;
+    if (message->exchange && message->exchange->no_response)
+        finish_request(self, self->waiting.tail, NULL, "no response expected");
+    while (self->size > MAX_WAITING_BYTES)
+        finish_request(self, self->waiting.head, NULL, "response not awaited");
+}
+
+/* Does the message hold records that are not in its lists? */
+static bool
+has_gap(const kafka_message_summary *message)
+{
+    const kafka_message *body = !message->api         ? NULL
+                                : message->is_request ? message->api->request
+                                                      : message->api->response;
+
+    if (message->incomplete == KAFKA_INCOMPLETE_CLOSED) /* the rest was never sent */
+        return false;
+    if (body && body->has_records && (message->is_partial || message->incomplete))
+        return true;
+    for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
+        if (row->records && (row->records->count > count_of(row) || (row->records->is_count_partial && !count_of(row))))
+            return true;
+        for (unsigned i = 0; i < count_of(row); i++)
+            if (((const kafka_exported_record *)wmem_array_index(row->values, i))->is_gap)
+                return true;
+    }
+    return false;
+}
+
+/* A second listener has the filter, so that add_message() also receives responses that do not match. */
+static tap_packet_status
+note_match(void *matches, packet_info *pinfo _U_, epan_dissect_t *edt _U_, const void *tapped _U_,
+           tap_flags_t flags _U_)
+{
+    *(bool *)matches = true;
+    return TAP_PACKET_DONT_REDRAW;
+}
+
+static tap_packet_status
+add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
+{
+    listener *self = data;
+    const kafka_message_summary *message = tapped;
+    GList *answered =
+        !message->is_request && message->exchange ? g_hash_table_lookup(self->links, message->exchange) : NULL;
+    bool is_selected = !self->has_filter || self->matches;
+
+    self->matches = false;
+    if (answered)
+        finish_request(self, answered, message, NO_RESPONSE);
+    if (!is_selected)
+        return TAP_PACKET_REDRAW;
+    if (has_gap(message) && self->gaps++ == 0)
+        self->first_gap = message->last_segment.frame ? message->last_segment.frame : pinfo->num;
+    if (message->is_request)
+        add_request(self, pinfo, message);
+    for (const kafka_partition_row *row = message->is_request ? NULL : message->partitions; row; row = row->next)
+        if (count_of(row) > 0)
+            print_fetched(pinfo, message, row);
+    return TAP_PACKET_REDRAW;
+}
+
+/* --------------------------------------------------------------------------------------------------------- listener */
+
+static void
+finish(void *data)
+{
+    listener *self = data;
+
+    while (self->waiting.head)
+        finish_request(self, self->waiting.head, NULL, NO_RESPONSE);
+    fflush(stdout);
+    if (self->gaps > 0)
+        report_warning("Records are missing from %u message%s, first in frame %u: they are not captured in full, are "
+                       "damaged, exceed a limit, or are skipped by a preference",
+                       self->gaps, self->gaps == 1 ? "" : "s", self->first_gap);
+    self->gaps = 0;
+}
+
+/* The exchanges are freed with the file, and with tshark -M several times before that. */
+static void
+end_file(void)
+{
+    for (GSList *at = listeners; at; at = at->next)
+        finish(at->data);
+}
+
+static kafka_statistic_result
+start(const char *argument, void *data _U_)
+{
+    const char *filter = strchr(argument + strlen(NAME), ',');
+    listener *self = g_new0(listener, 1);
+
+    self->links = g_hash_table_new(NULL, NULL);
+    self->has_filter = filter != NULL;
+    GString *error = register_tap_listener("kafka", self, NULL, TL_REQUIRES_NOTHING, NULL, add_message, finish, NULL);
+    if (!error && filter) /* Wireshark calls the newest listener first */
+        error = register_tap_listener("kafka", &self->matches, filter + 1, TL_REQUIRES_NOTHING, NULL, note_match, NULL,
+                                      NULL);
+    if (error) {
+        report_failure("Couldn't register the statistic %s: %s", argument, error->str);
+        exit(1);
+    }
+    kafka_list_records();
+    listeners = g_slist_append(listeners, self);
+    return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
+}
+
+void
+kafka_register_record_lines(void)
+{
+    static stat_tap_ui records = { REGISTER_STAT_GROUP_GENERIC, NULL, NAME, start, 0, NULL };
+
+    register_stat_tap_ui(&records, NULL);
+    register_cleanup_routine(end_file);
+}
