@@ -12,6 +12,7 @@ ring buffer may have any number of files.
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import abc
 import bisect
 import contextlib
 import heapq
@@ -40,7 +41,9 @@ Opener = Callable[[str], contextlib.AbstractContextManager[IO[bytes]]]
 CHUNK_SIZE = 1 << 16  # a pipe's capacity on Linux
 MAX_TIME = (1 << 64) - 1
 PACKET_HEADER = struct.Struct('<IIIIIII')
-PACKET_TRAILERS = [struct.Struct(f'<{padding}xI') for padding in range(4)]
+BLOCK_SIZE = struct.Struct('<I')
+PADDINGS = [bytes(count) for count in range(4)]
+COMMENT = 1  # an option of a block
 
 
 def open_local(path: str) -> IO[bytes]:
@@ -61,18 +64,18 @@ class Part:
         self._opener = opener
         self._file: IO[bytes] | None = None
         self._bytes_read = 0
-        self._is_seekable = False
+        self.is_pipe = False
         packets = self._read()
         first = next(packets, None)
         self.start = first[1] if first else None  # nanoseconds since 1970
-        self._pipe = (first, packets) if first and not self._is_seekable else None
+        self._pipe = (first, packets) if first and self.is_pipe else None
         if not self._pipe:
             packets.close()
         self._bytes_read = 0
 
     def _read(self) -> Generator[Packet, None, None]:
         with self._opener(self.path) as file:
-            self._is_seekable = file.seekable()
+            self.is_pipe = not file.seekable()
             self._file = file
             try:
                 yield from read_packets(file, self.secrets.append)
@@ -104,7 +107,7 @@ class Part:
 
 def block(kind: int, body: bytes) -> bytes:
     body += bytes(-len(body) % 4)
-    size = struct.pack('<I', len(body) + 12)
+    size = BLOCK_SIZE.pack(len(body) + 12)
     return struct.pack('<I', kind) + size + body + size
 
 
@@ -113,13 +116,69 @@ def interface_block(link_type: int) -> bytes:
     return block(INTERFACE, struct.pack('<HxxIHHB3xI', link_type, 0, TIME_RESOLUTION, 1, 9, 0))
 
 
-class MergedCapture:
+def origin_comment(path: str, frame: int) -> bytes:
+    """Return the options of a packet that begins a run of frames. plugin/statistics/origins.c reads the comment."""
+    text = f'Frame {frame} of {path}'.encode(errors='replace')[:0xFFFF]
+    return struct.pack('<HH', COMMENT, len(text)) + text + PADDINGS[-len(text) % 4] + bytes(4)
+
+
+class Feed(abc.ABC):
+    """A capture as a stream of bytes for tshark."""
+
+    def __init__(self) -> None:
+        self.is_stopping = False
+
+    @property
+    @abc.abstractmethod
+    def bytes_read(self) -> int:
+        """How much of the input has been read. Any thread may ask."""
+
+    @abc.abstractmethod
+    def chunks(self) -> Iterator[bytes | bytearray]:
+        """Yield the stream from its beginning."""
+
+    def stop(self) -> None:
+        """End the stream early. Any thread or signal handler may call this."""
+        self.is_stopping = True
+
+    def write(self, output: IO[bytes]) -> None:
+        """Write the stream to a file or pipe, and leave that open."""
+        for chunk in self.chunks():
+            output.write(chunk)
+            output.flush()
+
+    @contextlib.contextmanager
+    def feeding(self, pipe: IO[bytes]) -> Iterator[None]:
+        """Write the stream to tshark's standard input in a thread, and close it.
+
+        Within the block, read tshark's output to the end, or end tshark: leaving it waits for the thread.
+        """
+        failures: list[Exception] = []
+
+        def feed() -> None:
+            try:
+                with pipe:
+                    self.write(pipe)
+            except BrokenPipeError:
+                pass  # tshark has ended, and its exit status tells why
+            except Exception as error:
+                failures.append(error)
+
+        thread = threading.Thread(target=feed, daemon=True)
+        thread.start()
+        yield
+        thread.join()
+        if failures:
+            raise failures[0]
+
+
+class MergedCapture(Feed):
     """Several files as one pcapng stream. It can be written more than once, unless a part is a pipe."""
 
     def __init__(self, parts: Iterable[Part]) -> None:
         """Parts that begin at the same time keep the given order."""
+        super().__init__()
         self.parts = sorted(parts, key=lambda part: math.inf if part.start is None else part.start)
-        self._is_stopping = False
         self._reset()
 
     def _reset(self) -> None:
@@ -141,10 +200,6 @@ class MergedCapture:
     def runs(self) -> Iterator[tuple[int, int, int]]:
         """Yield for each run of frames: its first merged frame, an index into `parts`, and its first frame there."""
         return zip(self._run_starts, self._run_parts, self._run_frames, strict=True)
-
-    def stop(self) -> None:
-        """End the stream after the next packet. Any thread or signal handler may call this."""
-        self._is_stopping = True
 
     def _packets(self) -> Generator[tuple[int, Packet], None, None]:
         """Yield the packets of all parts by time, each with the index of its part."""
@@ -193,55 +248,27 @@ class MergedCapture:
                 output += interface_block(link_type)
             if len(part.secrets) > known[index]:
                 add_secrets(index)
+            options = b''
             if index != previous or frame != part.frames + 1:
                 self._run_parts.append(index)
                 self._run_frames.append(frame)
                 self._run_starts.append(self.frames + 1)  # last, because locate() may be running
                 previous = index
+                options = origin_comment(part.path, frame)
             part.frames = frame
             self.frames += 1
 
             time = time if 0 <= time <= MAX_TIME else 0
             padding = -len(data) % 4
-            size = PACKET_HEADER.size + len(data) + padding + 4
+            size = PACKET_HEADER.size + len(data) + padding + len(options) + 4
             output += PACKET_HEADER.pack(
                 ENHANCED_PACKET, size, interfaces[link_type], time >> 32, time & 0xFFFFFFFF, len(data), length
             )
             output += data
-            output += PACKET_TRAILERS[padding].pack(size)
-            if self._is_stopping:
+            output += PADDINGS[padding] + options + BLOCK_SIZE.pack(size)
+            if self.is_stopping:
                 break
-            if len(output) >= CHUNK_SIZE:
+            if len(output) >= CHUNK_SIZE or part.is_pipe:
                 yield output
                 output = bytearray()
         yield output
-
-    def write(self, output: IO[bytes]) -> None:
-        """Write the pcapng stream to a file or pipe, and leave that open."""
-        for chunk in self.chunks():
-            output.write(chunk)
-        output.flush()
-
-    @contextlib.contextmanager
-    def feeding(self, pipe: IO[bytes]) -> Iterator[None]:
-        """Write the stream to tshark's standard input in a thread, and close it.
-
-        Within the block, read tshark's output to the end, or end tshark: leaving it waits for the thread.
-        """
-        failures: list[Exception] = []
-
-        def feed() -> None:
-            try:
-                with pipe:
-                    self.write(pipe)
-            except BrokenPipeError:
-                pass  # tshark has ended, and its exit status tells why
-            except Exception as error:
-                failures.append(error)
-
-        thread = threading.Thread(target=feed, daemon=True)
-        thread.start()
-        yield
-        thread.join()
-        if failures:
-            raise failures[0]

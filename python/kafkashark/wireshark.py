@@ -11,8 +11,17 @@ from pathlib import Path
 
 from . import __version__
 
-INSTALL_PLUGIN = 'Install the wireshark-kafkashark package, or run scripts/install-personal in a built checkout'
+# What a wheel has besides Python: the plugin and bin/tshark, which loads it. The platform wheel also has Wireshark.
+NATIVE = Path(__file__).with_name('native')
+IS_BUNDLED = (NATIVE / 'runtime').is_dir()
+INSTALL_PLUGIN = (
+    "Install Kafkashark's platform wheel, which includes tshark, or the wireshark-kafkashark package, "
+    'or run scripts/install-personal in a built checkout'
+)
 NOISE = re.compile(r'^(Running as user|$)|will continue anyway')
+
+if IS_BUNDLED:  # editcap and Wireshark's other programs are run by name
+    os.environ['PATH'] = os.pathsep.join([str(NATIVE / 'bin'), *os.get_exec_path()])
 
 
 class SetupError(Exception):
@@ -20,20 +29,29 @@ class SetupError(Exception):
 
 
 def find_tshark() -> str:
-    """Return the tshark named by KAFKASHARK_SCAN_TSHARK, else the one next to this program, else the one on PATH."""
+    """Return the tshark named by KAFKASHARK_SCAN_TSHARK, else the wheel's, the one next to this program, or PATH's."""
     if configured := os.environ.get('KAFKASHARK_SCAN_TSHARK'):
         return configured
+    if (NATIVE / 'bin/tshark').is_file() and shutil.which('tshark'):
+        return str(NATIVE / 'bin/tshark')
     program = Path(sys.argv[0]).resolve()
     found = (program.is_file() and shutil.which(str(program.with_name('tshark')))) or shutil.which('tshark')
     if not found:
-        raise SetupError('tshark is not installed (on Debian and Ubuntu: apt install tshark)')
+        raise SetupError(
+            "tshark is not installed (on Debian and Ubuntu: apt install tshark). Kafkashark's platform wheel has it"
+        )
     return found
 
 
 def missing_plugin_message() -> str:
     """Return the error message for a tshark that runs without the plugin."""
+    if find_tshark() == str(NATIVE / 'bin/tshark'):
+        remedy = '' if IS_BUNDLED else ' If Wireshark was upgraded, install Kafkashark again to rebuild it.'
+        return f'tshark does not load the Kafkashark plugin in {NATIVE}.{remedy}'
+    reason = NATIVE / 'not-built.txt'
+    not_built = f'. pip did not build it: {reason.read_text().strip()}' if reason.is_file() else ''
     as_root = ' (as root, it ignores personal plugins)' if os.geteuid() == 0 else ''
-    return f'{find_tshark()} does not load the Kafkashark plugin {__version__}{as_root}. {INSTALL_PLUGIN}'
+    return f'{find_tshark()} does not load the Kafkashark plugin {__version__}{as_root}{not_built}. {INSTALL_PLUGIN}'
 
 
 def error_message(errors: str) -> str:

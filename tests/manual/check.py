@@ -108,6 +108,11 @@ def main():
             usage, render(program + '.1')))
         report.check(told == explained, '%s has %s, its man page %s' % (program, sorted(told), sorted(explained)))
 
+    usage = ''.join(subprocess.check_output([os.path.join(kafkatest.ROOT, 'scripts', 'kafkashark'), command, '--help'],
+                                            encoding='utf-8') for command in ('diagnose', 'records'))
+    told, explained = (set(re.findall(r'(?<![\w-])--[a-z][\w-]*', text)) for text in (usage, render('kafkashark.1')))
+    report.check(told == explained, 'kafkashark has %s, its man page %s' % (sorted(told), sorted(explained)))
+
     # The generator
     usage = subprocess.run([sys.argv[1], '--help'], check=True, stdout=subprocess.PIPE, encoding='utf-8').stdout
     usage = re.findall(r'^  (kafka-gen .*)$', usage, re.M) + ['kafka-gen --help']

@@ -23,7 +23,7 @@ CLASSIC = 'java44-consume-classic'      # 41 requests and 41 responses, a messag
 COMMANDS = {
     "scripts/demo  ": ('demo', r'^Kafka, |^1\. .*advertised_unreachable', 12 + 1),
     "scripts/demo FILE": (CLASSIC, r'^Kafka, |^Kafka diagnosis: \d+ frames', 82 + 1),
-    "tshark -q -r pcaps/incidents/": ('demo', r'^1\. .error.|Cannot connect to localhost:9097|Set advertised.listeners', 3),
+    "kafkashark pcaps/incidents/": ('demo', r'^1\. .error.|Cannot connect to localhost:9097|Set advertised.listeners', 3),
     "tshark -q -r FILE -z kafka,srt": (TROUBLE, r'^ +\d+  (Produce +155|Metadata +24) ', 2),
     "tshark -q -r FILE -z kafka,tree": (TROUBLE, r'^ +(java-greedy \(apache-kafka-java 4.4.0\)|PRODUCER_FENCED) ', 2),
     "tshark -r FILE -Y 'kafka.lag > 0'": (TROUBLE, r'^java-slow\torders-0(,orders-1)?\t[1-5]', 5),
@@ -38,7 +38,11 @@ COMMANDS = {
     "tshark -r FILE -Y 'kafka.topic_name == \"codecs\"'": (CLASSIC, '', 46),
     "tshark -r FILE -Y 'kafka.record.value.text matches": (CLASSIC, 'Fetch v18 Response', 2),
     "tshark -r FILE -d tcp.port==19092,kafka": (CLASSIC, '', 82),
-    "scripts/report ": (TROUBLE, r'^report\.html$', 1),
+    "kafkashark diagnose --fail-on": ('demo', r'"severity":"(warning|error)"', 0),
+    "kafkashark records --topic": ('java44-txn', r'"offset":0,.*"key":"k3"', 2),
+    "kafkashark FILE": (TROUBLE, r'^Kafka diagnosis: ', 1),
+    "kafkashark --keys": ('demo', r'^Kafka diagnosis: .* [1-9]\d* Kafka messages', 1),
+    "kafkashark report ": (TROUBLE, r'^report\.html$', 1),
     "tshark -G plugins": ('demo', '^kafkashark.so', 1),
     "tshark -r pcaps/tls/": ('demo', 'Produce v13 Request orders-0: 5 records client=with-agent', 1),
     "tshark -q -r FILE -z 'kafka,exchanges,": (TROUBLE, r'\tProduce\t', 6),
@@ -53,7 +57,7 @@ def commands():
     for page in PAGES:
         with open(os.path.join(kafkatest.ROOT, page), encoding='utf-8') as file:
             lines += ''.join(re.findall(r'^```\n(.*?)^```$', file.read(), re.M | re.S)).splitlines()
-    return [line for line in lines if line.startswith(('tshark ', 'scripts/demo ', 'scripts/report '))]
+    return [line for line in lines if line.startswith(('tshark ', 'scripts/demo ', 'kafkashark '))]
 
 
 def output(command, capture):
@@ -62,7 +66,8 @@ def output(command, capture):
         os.chmod(folder, 0o777)                 # tshark does not run as root
         command = command.replace('report.html', 'FOLDER/report.html')
         command = command.replace('FILE', '"$FILE"').replace('FOLDER', '"$FOLDER"')
-        run = subprocess.run(['bash', '-c', 'set -o pipefail; tshark() { "$TSHARK" "$@"; }\n' + command], check=False,
+        run = subprocess.run(['bash', '-c', 'set -o pipefail; tshark() { "$TSHARK" "$@"; }\n'
+                              'kafkashark() { scripts/kafkashark "$@"; }\n' + command], check=False,
                              cwd=kafkatest.ROOT, stdout=subprocess.PIPE, stderr=subprocess.PIPE, encoding='utf-8',
                              env=dict(os.environ, TSHARK=kafkatest.TSHARK, FILE=kafkatest.captures()[capture],
                                       FOLDER=folder))

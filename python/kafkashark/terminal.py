@@ -1,0 +1,77 @@
+"""Progress and colour on a terminal.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import contextlib
+import os
+import re
+import sys
+import threading
+from collections.abc import Callable, Iterator
+from typing import TextIO
+
+PROGRESS_SECONDS = 0.25
+BOLD, RESET = b'\x1b[1m', b'\x1b[0m'
+COLOURS = {b'error': b'\x1b[1;31m', b'warning': b'\x1b[1;33m', b'note': b'\x1b[1;36m'}
+# The first line of an entry on the page, or a line of --follow
+HEADING = re.compile(rb'(\S[^[]*)\[(error|warning|note)\](.*)')
+
+
+def is_terminal(stream: TextIO) -> bool:
+    return stream.isatty() and os.environ.get('TERM') != 'dumb'
+
+
+def colour(line: bytes) -> bytes:
+    """Return a line of the diagnosis, in colour if standard output is a terminal and NO_COLOR is not set."""
+    match = HEADING.match(line)
+    if not match or os.environ.get('NO_COLOR') or not is_terminal(sys.stdout):
+        return line
+    before, severity, after = match.groups()
+    return b'%s%s[%s]%s%s%s%s\n' % (before, COLOURS[severity], severity, RESET, BOLD, after, RESET)
+
+
+class Progress:
+    """A line on standard error that says how much has been read."""
+
+    def __init__(self, is_wanted: bool, total: int | None) -> None:
+        self._is_wanted = is_wanted and is_terminal(sys.stderr)
+        self._total = total
+        self._width = 0
+        self._lock = threading.Lock()
+
+    def _draw(self, text: str) -> None:
+        if text or self._width:
+            print(f'\r{text:{self._width}}\r', end='', file=sys.stderr, flush=True)
+        self._width = len(text)
+
+    def _text(self, verb: str, count: int) -> str:
+        if not self._total:
+            return f'{verb}: {count / 1e6:.1f} MB'
+        return f'{verb}: {min(100 * count // self._total, 100)}% of {self._total / 1e6:.1f} MB'
+
+    @contextlib.contextmanager
+    def showing(self, verb: str, count: Callable[[], int]) -> Iterator[None]:
+        done = threading.Event()
+
+        def update() -> None:
+            while self._is_wanted and not done.wait(PROGRESS_SECONDS):
+                with self._lock:
+                    self._draw(self._text(verb, count()))
+
+        thread = threading.Thread(target=update, daemon=True)
+        thread.start()
+        try:
+            yield
+        finally:
+            done.set()
+            thread.join()
+            self._draw('')
+
+    def write(self, output: bytes, flush: bool = False) -> None:
+        """Write to standard output, which may be the same terminal."""
+        with self._lock:
+            self._draw('')
+            sys.stdout.buffer.write(output)
+            if flush or self._is_wanted and sys.stdout.line_buffering:
+                sys.stdout.buffer.flush()

@@ -1,0 +1,46 @@
+"""Runs the command kafkashark of this checkout.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+import kafkatest
+
+
+class Command:
+    program = [sys.executable, '-m', 'kafkashark']
+    environment = dict(
+        kafkatest.ENVIRONMENT, PYTHONPATH=str(Path(kafkatest.ROOT, 'python')), KAFKASHARK_SCAN_TSHARK=kafkatest.TSHARK
+    )
+
+    def __call__(self, *arguments, status=0, stdin=b'', **variables):
+        """Return standard output and standard error."""
+        run = subprocess.run(
+            [*self.program, *map(str, arguments)], env=self.environment | variables, input=stdin, capture_output=True
+        )
+        assert run.returncode == status, os.fsdecode(run.stderr)
+        return run.stdout.decode(), run.stderr.decode()
+
+
+@pytest.fixture(scope='session')
+def kafkashark():
+    return Command()
+
+
+@pytest.fixture(scope='session')
+def split(require_tool):
+    """split(capture, folder, count) writes a capture as that many files, and returns their paths."""
+
+    def write(capture, folder, count):
+        listing = subprocess.check_output([require_tool('capinfos'), '-TrcM', capture], text=True)
+        frames = -(-int(listing.split()[-1]) // count)
+        subprocess.run([require_tool('editcap'), '-c', str(frames), capture, folder / 'ring.pcapng'], check=True)
+        return sorted(folder.glob('ring_*'))
+
+    return write

@@ -1,0 +1,185 @@
+"""kafkashark diagnose: inputs, exit status, signals and the terminal. tshark's own statistics are the reference.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import contextlib
+import csv
+import gzip
+import json
+import os
+import pty
+import re
+import signal
+import subprocess
+from pathlib import Path
+
+import pytest
+
+import kafkatest
+
+PCAPS = Path(kafkatest.ROOT, 'pcaps')
+INCIDENTS = PCAPS / 'incidents'
+ERROR = INCIDENTS / '01-advertised_unreachable.pcap.gz'
+WARNING = INCIDENTS / '13-no_batching.pcap.gz'
+TLS, KEYS = PCAPS / 'tls/java44-key-logs.pcap', PCAPS / 'tls/client.keys'
+with open(INCIDENTS / 'truth.tsv', encoding='utf-8') as table:
+    TRUTH = list(csv.DictReader(table, delimiter='\t'))
+# Each takes two runs of tshark, so only some are split by default.
+SPLIT = [
+    row
+    for row in TRUTH
+    if os.environ.get('KAFKASHARK_ALL_INCIDENTS') or row['file'][:2] in ['01', '08', '15', '20', '26']
+]
+
+
+def findings(output):
+    return [json.loads(line) for line in output.splitlines()]
+
+
+def messages(page):
+    return int(re.search(r'(\d+) Kafka messages', page)[1])
+
+
+def test_page_is_that_of_the_plugin(kafkashark):
+    expected = kafkatest.tshark('-q', '-r', ERROR, '-z', 'kafka,diagnosis')
+    assert '(advertised_unreachable)' in expected
+    assert kafkashark(ERROR) == (expected, '')
+    assert kafkashark('diagnose', '-', stdin=ERROR.read_bytes()) == (expected, '')
+
+
+@pytest.mark.parametrize('incident', SPLIT, ids=lambda row: row['file'])
+def test_ring_has_the_findings_of_the_whole_capture(kafkashark, split, tmp_path, incident):
+    path, options = INCIDENTS / incident['file'], incident['options'].split()
+    split(path, tmp_path, 4)
+    (tmp_path / 'notes.txt').write_text('This is no capture.\n')
+    whole = findings(kafkatest.tshark('-q', '-r', path, *options, '-z', 'kafka,findings'))
+    ring = findings(kafkashark('--json', tmp_path, '--', *options)[0])
+    keys = 'cause', 'severity', 'count', 'time', 'client_id'
+    assert [[one.get(key) for key in keys] for one in ring] == [[one.get(key) for key in keys] for one in whole]
+    assert incident['cause'] == 'none' or ring[0]['cause'] == incident['cause']
+
+
+@pytest.mark.parametrize(
+    ('capture', 'severity', 'status'), [(ERROR, 'warning', 4), (WARNING, 'warning', 4), (WARNING, 'error', 0)]
+)
+def test_fail_on(kafkashark, capture, severity, status):
+    assert findings(kafkashark(capture, '--json', '--fail-on', severity, status=status)[0])
+
+
+@pytest.mark.parametrize(
+    ('arguments', 'status', 'message'),
+    [
+        ([ERROR, 'missing'], 1, 'missing: No such file'),
+        ([ERROR, '--keys', 'missing'], 1, 'missing: No such file'),
+        ([ERROR, '--topic-names', 'folder'], 1, 'folder: not a regular file'),
+        (['folder'], 1, 'folder: the folder has no .pcap'),
+        (['text'], 1, "text: the file isn't a capture"),
+        (['empty'], 1, 'empty: there are no packets'),
+        (['-'], 1, 'standard input: no data arrived'),
+        ([ERROR, '--port', '70000'], 2, 'not a port number'),
+        ([ERROR, '--', '-w', 'out'], 2, 'unrecognized arguments: -w'),
+        ([ERROR, '--', '-o', 'kafka.nothing:1'], 2, 'kafka.nothing'),
+        ([], 2, 'usage: kafkashark'),
+    ],
+)
+def test_error_is_no_clean_bill_of_health(kafkashark, tmp_path, monkeypatch, arguments, status, message):
+    monkeypatch.chdir(tmp_path)
+    Path('folder').mkdir()
+    Path('text').write_text('This is no capture.\n')
+    Path('empty').touch()
+    output, errors = kafkashark(*arguments, status=status)
+    assert output == ''
+    assert message in errors
+
+
+def test_missing_plugin_is_named(kafkashark):
+    assert 'does not load the Kafkashark plugin' in kafkashark(ERROR, status=1, **kafkatest.BUILTIN)[1]
+
+
+@pytest.mark.parametrize(
+    ('tail', 'other', 'status', 'message'),
+    [
+        (b'\x01', None, 0, 'a: the file ends in the middle of a packet'),
+        (b'\xff' * 16, None, 3, 'a: the file appears to be damaged'),
+        (b'\xff' * 16, b'', 3, 'a: the file is damaged: it has a length of 4294967295 bytes, after frame 69'),
+        (b'', b'This is no capture.\n', 3, "b: the file isn't a capture"),
+    ],
+)
+def test_what_can_be_read_is_diagnosed(kafkashark, tmp_path, tail, other, status, message):
+    (tmp_path / 'a').write_bytes(gzip.decompress(ERROR.read_bytes()) + tail)
+    if other is not None:
+        (tmp_path / 'b').write_bytes(other)
+    output, errors = kafkashark(*tmp_path.iterdir(), status=status)
+    assert '(advertised_unreachable)' in output
+    assert message in errors
+
+
+def test_tls_is_decrypted_across_files(kafkashark, split, tmp_path):
+    expected = messages(kafkatest.tshark('-q', '-r', TLS, f'-otls.keylog_file:{KEYS}', '-zkafka,diagnosis'))
+    assert expected > 0
+    split(TLS, tmp_path, 4)
+    assert messages(kafkashark(tmp_path, '--keys', KEYS)[0]) == expected
+
+
+@pytest.mark.parametrize('fault', ['late', 'repeated'])
+def test_fast_options_cost_no_decryption(kafkashark, tmp_path, monkeypatch, fault):
+    monkeypatch.syspath_prepend(Path(kafkatest.ROOT, 'tests/connections'))
+    import test_encrypted
+    import wire
+
+    keys, capture = tmp_path / 'keys', kafkatest.Capture()
+    flights = test_encrypted.encrypted_flights(str(keys))
+    request = flights[test_encrypted.HANDSHAKE_FLIGHTS]
+    request.insert(5, request.pop(2) if fault == 'late' else request[2])
+    wire.send(capture, 40000, [segment for flight in flights for segment in flight])
+    capture.write(tmp_path / 'tls.pcap')
+    assert messages(kafkashark(tmp_path / 'tls.pcap', '--keys', keys)[0]) == len(test_encrypted.MESSAGES)
+
+    # The command cannot know of keys in the user's profile.
+    (tmp_path / 'wireshark').mkdir()
+    (tmp_path / 'wireshark/preferences').write_text(f'tls.keylog_file: {keys}\n')
+    page = kafkashark(tmp_path / 'tls.pcap', KAFKASHARK_HOME=str(tmp_path))[0]
+    assert messages(page) == len(test_encrypted.MESSAGES)
+
+
+@pytest.mark.parametrize('number', [signal.SIGINT, signal.SIGTERM])
+def test_signal_ends_an_open_pipe_with_the_page(kafkashark, number):
+    pipes = dict.fromkeys(['stdin', 'stdout', 'stderr'], subprocess.PIPE)
+    with subprocess.Popen([*kafkashark.program, '-'], env=kafkashark.environment, **pipes) as process:
+        # More than the pipes hold, so the capture has been read when this returns. The last packet is cut.
+        padding = bytes(8) + (60000).to_bytes(4, 'little') * 2 + bytes(60000)
+        process.stdin.write(gzip.decompress(ERROR.read_bytes()) + padding * 40 + padding[:100])
+        process.stdin.flush()
+        process.send_signal(number)
+        assert b'(advertised_unreachable)' in process.stdout.read()
+        assert (process.wait(), process.stderr.read()) == (0, b'')
+
+
+@pytest.mark.parametrize('no_color', ['', '1'])
+def test_terminal_has_progress_and_colour(kafkashark, no_color):
+    terminal, device = pty.openpty()
+    environment = kafkashark.environment | {'NO_COLOR': no_color, 'TERM': 'xterm'}
+    command = [*kafkashark.program, '-']
+    with subprocess.Popen(command, env=environment, stdin=subprocess.PIPE, stdout=device, stderr=device) as process:
+        os.close(device)
+        process.stdin.write(ERROR.read_bytes())
+        process.stdin.flush()
+        screen = b''
+        while b'Reading: 0.0 MB' not in screen:
+            screen += os.read(terminal, 4096)
+        process.stdin.close()
+        with contextlib.suppress(OSError):  # Linux reports the end of a terminal as an error
+            while data := os.read(terminal, 4096):
+                screen += data
+    os.close(terminal)
+    assert b' ' * len(b'Reading: 0.0 MB') + b'\r' in screen
+    assert b'(advertised_unreachable)' in screen
+    assert (b'\x1b[1;31m[error]\x1b[0m' in screen) == (b'\x1b' in screen) == (not no_color)
+
+
+def test_subcommands_are_the_programs(kafkashark):
+    for name in 'golden', 'fetch-schemas', 'scan', 'report':
+        assert kafkashark(name, '--version')[0].startswith(f'kafkashark-{name} ')
+    assert kafkashark('log', '--version', PATH=f'{kafkatest.BUILD}/log')[0].startswith('kafkashark-log ')
+    assert kafkashark('tshark', '--version')[0].startswith('TShark')
