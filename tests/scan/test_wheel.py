@@ -13,7 +13,8 @@ from kafkashark import __version__
 
 def test_installed_programs(tmp_path):
     pip = [sys.executable, '-m', 'pip', 'install', '-q', '--no-index', '--no-deps', '--no-build-isolation']
-    subprocess.run([*pip, '--target', tmp_path / 'site', kafkatest.ROOT], check=True)
+    pure = dict(os.environ, KAFKASHARK_NATIVE='none')  # tests/package/pip builds the plugin
+    subprocess.run([*pip, '--target', tmp_path / 'site', kafkatest.ROOT], check=True, env=pure)
 
     def run(program, *arguments, **variables):
         environment = dict(os.environ, PYTHONPATH=str(tmp_path / 'site'), KAFKASHARK_SCAN_TSHARK=kafkatest.TSHARK)

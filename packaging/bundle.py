@@ -1,0 +1,238 @@
+"""Makes the tarball and the platform wheel from a build and from the Debian packages that are installed here.
+
+    bundle.py BUILD_FOLDER
+
+scripts/package runs this. Both files carry Debian's own loader and libraries, and so work on any Linux of the same
+architecture. The tarball also carries Python.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import gzip
+import os
+import platform
+import re
+import shutil
+import subprocess
+import sys
+import tarfile
+import tempfile
+from pathlib import Path
+
+TOP = Path(__file__).resolve().parent.parent
+WIRESHARK_PROGRAMS = ['tshark', 'editcap', 'mergecap', 'capinfos']
+PYTHON_PROGRAMS = ['kafkashark', 'kafkashark-golden', 'kafkashark-fetch-schemas']
+UNUSED_PYTHON = [
+    '__pycache__',
+    'config-*',
+    'dist-packages',
+    'site-packages',
+    'sitecustomize.py',
+    'EXTERNALLY-MANAGED',
+    'test',
+    'idlelib',
+    'ensurepip',
+    'venv',
+    'lib2to3',
+    'distutils',
+    'pydoc_data',
+    'tkinter',
+    'turtledemo',
+    'sqlite3',
+    'curses',
+    'dbm',
+    '_test*',
+    '_xx*',
+    'xx*',
+    '_ctypes_test*',
+    '_sqlite3*',
+    '_curses*',
+    '_dbm*',
+    '_gdbm*',
+    '_tkinter*',
+    'readline*',
+    'nis*',
+    'ossaudiodev*',
+]
+# What builds the plugin and the programs. Captures and tests are large, and not needed for that.
+SOURCE_FILES = [
+    'CHANGELOG.md',
+    'CMakeLists.txt',
+    'COPYING',
+    'README.md',
+    'cmake',
+    'docs/man',
+    'generated',
+    'generator',
+    'log',
+    'packaging',
+    'plugin',
+    'profile',
+    'pyproject.toml',
+    'python',
+    'schemas',
+    'scripts',
+]
+FIRST_RELOCATABLE_WIRESHARK = (4, 4)
+SOURCES = """Kafkashark {version} for Linux on {machine}
+
+Kafkashark is free software under the GNU General Public License, version 2 or later: see kafkashark/COPYING. The source
+of this version, without its tests, is in kafkashark/source.tar.xz.
+
+All other files in ../runtime are unchanged copies from these packages of {system}.
+Their licences are in the folders of their names, and the licence texts that those refer to are in common-licenses.
+To get the source of one, open its address, or run `apt-get source SOURCE=VERSION` on that system.
+
+PACKAGE\tVERSION\tSOURCE=VERSION\tADDRESS
+"""
+
+
+def output(*command: str | Path) -> str:
+    return subprocess.check_output(command, text=True, env=dict(os.environ, LC_ALL='C'))
+
+
+def owners(files: set[Path]) -> set[str]:
+    """Return the packages of files. dpkg knows some by their paths from before /lib became /usr/lib."""
+    spellings = {str(spelling): file for file in files for spelling in (file, Path('/', *file.parts[2:]))}
+    listed: dict[Path, str] = {}
+    for listing in Path('/var/lib/dpkg/info').glob('*.list'):
+        for line in spellings.keys() & listing.read_text(errors='replace').splitlines():
+            listed[spellings[line]] = listing.stem
+    if unknown := files - listed.keys():
+        sys.exit(f'bundle.py: {min(unknown)} is not from a Debian package')
+    return set(listed.values())
+
+
+class Bundle:
+    def __init__(self, root: Path, build: Path) -> None:
+        self.root, self.build = root, build
+        self.runtime = root / 'runtime'
+        self.libraries = self.runtime / 'lib' / output('dpkg-architecture', '-qDEB_HOST_MULTIARCH').strip()
+        self.version = (build / 'VERSION').read_text().strip()
+        self.debian_files: set[Path] = set()
+
+    def copy(self, source: str | Path, target: str | Path) -> None:
+        """Copy a file of Debian's. Links are followed, because a wheel cannot hold any."""
+        Path(target).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy(source, target)
+        if Path(source).resolve().parts[1] == 'usr':
+            self.debian_files.add(Path(source).resolve())
+
+    def add_libraries(self, *binaries: Path) -> None:
+        listing = output('ldd', *binaries)
+        if 'not found' in listing:
+            sys.exit(f'bundle.py: a library is missing:\n{listing}')
+        for name, path in set(re.findall(r'^\t(\S+) => (/\S+)', listing, re.MULTILINE)):
+            self.copy(path, self.libraries / name)
+        for loader in set(re.findall(r'^\t(/\S+) \(', listing, re.MULTILINE)):
+            self.copy(loader, self.runtime / 'bin/ld.so')
+
+    def add_program(self, name: str) -> None:
+        self.copy(f'/usr/bin/{name}', self.runtime / 'bin' / name)
+        self.add_libraries(Path('/usr/bin', name))
+
+    def add_built(self, source: Path, target: Path) -> None:
+        target.parent.mkdir(parents=True, exist_ok=True)
+        subprocess.run(['strip', '-o', target, source], check=True)
+        self.add_libraries(source)
+
+    def add_launchers(self, *names: str) -> None:
+        (self.root / 'bin').mkdir(exist_ok=True)
+        for name in names:
+            shutil.copy(TOP / 'packaging/launcher', self.root / 'bin' / name)
+
+    def add_wireshark(self) -> None:
+        (plugin,) = self.build.glob('plugins/*/epan/kafkashark.so')
+        for name in WIRESHARK_PROGRAMS:
+            self.add_program(name)
+        if tuple(map(int, plugin.parts[-3].split('.'))) >= FIRST_RELOCATABLE_WIRESHARK:
+            (self.runtime / 'relocatable').write_text('Wireshark finds its folders relative to bin/ld.so.\n')
+        else:
+            self.add_program('setpriv')
+        self.add_built(plugin, self.libraries / 'wireshark' / plugin.relative_to(self.build))
+        self.add_built(self.build / 'log/kafkashark-log', self.runtime / 'bin/kafkashark-log')
+        self.debian_files.add(next(Path('/usr/lib', self.libraries.name).glob('libjson-c.a')))  # linked statically
+        for file in map(Path, output('dpkg-query', '-L', 'libwireshark-data').splitlines()):
+            if file.is_file() and file.is_relative_to('/usr/share/wireshark') and file.suffix != '.html':
+                self.copy(file, self.runtime / file.relative_to('/usr'))
+        shutil.copytree(TOP / 'profile/Kafka', self.runtime / 'share/wireshark/profiles/Kafka')
+        self.add_launchers(*WIRESHARK_PROGRAMS, 'kafkashark-log')
+
+    def add_python(self) -> None:
+        source = Path('/usr/lib', Path('/usr/bin/python3').resolve().name)
+        target = self.runtime / 'lib' / source.name
+        self.add_program('python3')
+        shutil.copytree(source, target, ignore=shutil.ignore_patterns(*UNUSED_PYTHON), copy_function=self.copy)
+        self.add_libraries(*target.glob('lib-dynload/*.so'))
+        for package in (TOP / 'python').glob('*/__init__.py'):
+            shutil.copytree(package.parent, target / package.parent.name, ignore=shutil.ignore_patterns('__pycache__'))
+        compile_all = ['-m', 'compileall', '-q', '--invalidation-mode', 'checked-hash', '-s', str(self.root)]
+        subprocess.run(['/usr/bin/python3', *compile_all, target], check=True)
+        self.add_launchers(*PYTHON_PROGRAMS)
+
+    def add_source(self, epoch: int) -> None:
+        folder = self.root / 'licenses/kafkashark'
+        folder.mkdir(parents=True)
+        shutil.copy(TOP / 'COPYING', folder)
+        with tarfile.open(folder / 'source.tar.xz', 'w:xz', preset=1) as archive:
+            for name in SOURCE_FILES:
+                archive.add(TOP / name, f'kafkashark/{name}', filter=lambda member: without_caches(member, epoch))
+
+    def add_licenses(self) -> None:
+        folder = self.root / 'licenses'
+        shutil.copytree('/usr/share/common-licenses', folder / 'common-licenses', dirs_exist_ok=True)
+        system = platform.freedesktop_os_release()['PRETTY_NAME']
+        text = SOURCES.format(version=self.version, machine=platform.machine(), system=system)
+        fields = '${Package} ${Version} ${source:Package} ${source:Version}\n'
+        for line in sorted(output('dpkg-query', '-W', '-f', fields, *owners(self.debian_files)).splitlines()):
+            package, version, source, source_version = line.split()
+            (folder / package).mkdir(exist_ok=True)
+            shutil.copy(f'/usr/share/doc/{package}/copyright', folder / package)
+            address = f'https://snapshot.debian.org/package/{source}/{source_version}/'
+            text += f'{package}\t{version}\t{source}={source_version}\t{address}\n'
+        (folder / 'SOURCES.txt').write_text(text)
+
+
+def normalized(member: tarfile.TarInfo, epoch: int) -> tarfile.TarInfo:
+    member.mtime, member.uid, member.gid, member.uname, member.gname = epoch, 0, 0, '', ''
+    member.mode = 0o755 if member.isdir() or member.mode & 0o100 else 0o644
+    return member
+
+
+def without_caches(member: tarfile.TarInfo, epoch: int) -> tarfile.TarInfo | None:
+    return None if member.name.endswith('__pycache__') else normalized(member, epoch)
+
+
+def write_wheel(bundle: Bundle) -> None:
+    environment = dict(os.environ, KAFKASHARK_NATIVE=str(bundle.root))
+    command = [sys.executable, '-m', 'hatchling', 'build', '-t', 'wheel', '-d', str(bundle.build)]
+    subprocess.run(command, cwd=TOP, env=environment, check=True, stdout=subprocess.DEVNULL)
+
+
+def write_tarball(bundle: Bundle, epoch: int) -> None:
+    name = f'kafkashark-{bundle.version}-linux-{platform.machine()}'
+    with (
+        gzip.GzipFile(bundle.build / f'{name}.tar.gz', 'wb', compresslevel=6, mtime=epoch) as file,
+        tarfile.open(fileobj=file, mode='w') as archive,
+    ):
+        archive.add(bundle.root, name, filter=lambda member: normalized(member, epoch))
+
+
+def main() -> None:
+    build = Path(sys.argv[1]).resolve()
+    epoch = int(os.environ.get('SOURCE_DATE_EPOCH') or (TOP / 'CHANGELOG.md').stat().st_mtime)
+    with tempfile.TemporaryDirectory(dir=build) as work:
+        bundle = Bundle(Path(work, 'bundle'), build)
+        bundle.add_wireshark()
+        bundle.add_source(epoch)
+        bundle.add_licenses()
+        write_wheel(bundle)
+        bundle.add_python()
+        bundle.add_licenses()
+        shutil.copy(TOP / 'README.md', bundle.root)
+        shutil.copytree(TOP / 'docs', bundle.root / 'docs')
+        write_tarball(bundle, epoch)
+
+
+if __name__ == '__main__':
+    main()

@@ -1,0 +1,88 @@
+"""The hatch hook that puts compiled parts into the wheel, as kafkashark/native.
+
+If Wireshark's headers are installed, it builds the plugin. KAFKASHARK_NATIVE overrides that: `none` makes a pure wheel,
+and a folder that packaging/bundle.py has filled makes the platform wheel.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import os
+import platform
+import shutil
+import subprocess
+import sysconfig
+import tempfile
+from pathlib import Path
+from typing import Any
+
+from hatchling.builders.hooks.plugin.interface import BuildHookInterface
+
+# pkg-config modules, and their Debian packages
+LIBRARIES = {
+    'wireshark >= 4.0': 'libwireshark-dev',
+    'glib-2.0': 'libglib2.0-dev',
+    'libgcrypt': 'libgcrypt20-dev',
+    'json-c >= 0.15': 'libjson-c-dev',
+    'zlib': 'zlib1g-dev',
+    'snappy': 'libsnappy-dev',
+    'liblz4': 'liblz4-dev',
+    'libzstd': 'libzstd-dev',
+}
+BUILD_TOOLS = {'cmake': 'cmake>=3.25', 'ninja': 'ninja'}
+
+
+def missing_packages() -> list[str]:
+    missing = [] if os.environ.get('CC') or shutil.which('cc') else ['gcc']
+    if not shutil.which('pkg-config'):
+        return [*missing, 'pkgconf', *LIBRARIES.values()]
+    return missing + [name for module, name in LIBRARIES.items() if subprocess.call(['pkg-config', '--exists', module])]
+
+
+def has_tool(name: str) -> bool:
+    if not shutil.which(name):
+        return False
+    if name != 'cmake':
+        return True
+    version = subprocess.check_output([name, '--version'], text=True).split()[2]
+    return tuple(map(int, version.split('.')[:2])) >= (3, 25)
+
+
+def build_plugin(source: Path, build: Path, native: Path) -> None:
+    options = [
+        '-GNinja',
+        '-DKAFKASHARK_PLUGIN_ONLY=ON',
+        '-DCMAKE_BUILD_TYPE=Release',
+        '-DCMAKE_C_FLAGS_RELEASE=-O2 -DNDEBUG',
+    ]
+    subprocess.run(['cmake', '-S', source, '-B', build, *options], check=True)
+    subprocess.run(['cmake', '--build', build], check=True)
+    shutil.copytree(build / 'plugins', native / 'plugins')
+    (native / 'bin').mkdir()
+    shutil.copy(source / 'packaging/launcher', native / 'bin/tshark')
+
+
+class NativeHook(BuildHookInterface[Any]):
+    def dependencies(self) -> list[str]:
+        if os.environ.get('KAFKASHARK_NATIVE') or missing_packages():
+            return []
+        return [requirement for name, requirement in BUILD_TOOLS.items() if not has_tool(name)]
+
+    def initialize(self, version: str, build_data: dict[str, Any]) -> None:
+        choice = os.environ.get('KAFKASHARK_NATIVE')
+        if choice == 'none' or version == 'editable':
+            return
+        self.work = tempfile.TemporaryDirectory()  # lives as long as the hook
+        native, tag = Path(self.work.name, 'native'), None
+        native.mkdir()
+        if choice:  # it has its own C library, so any Linux will do
+            native, tag = Path(choice), f'manylinux_2_17_{platform.machine()}.musllinux_1_1_{platform.machine()}'
+        elif missing := missing_packages():
+            (native / 'not-built.txt').write_text(
+                f'it needs these Debian packages or their equivalents: {" ".join(missing)}\n'
+            )
+        else:
+            build_plugin(Path(self.root), Path(self.work.name, 'build'), native)
+            tag = sysconfig.get_platform().replace('-', '_').replace('.', '_')
+        build_data['force_include'][str(native)] = 'kafkashark/native'
+        if tag:
+            build_data.update(pure_python=False, tag=f'py3-none-{tag}')
