@@ -72,11 +72,11 @@ kafka_format_record_origin(wmem_allocator_t *scope, const packet_info *pinfo, co
     wmem_strbuf_t *json = wmem_strbuf_new(scope, "{");
     kafka_moment moment = message->last_segment;
     nstime_t when = moment.frame ? kafka_nstime(moment.time) : pinfo->abs_ts;
-    GString *time = g_string_new("");
+    GString *text = g_string_new("");
 
-    kafka_put_time(time, &when, true);
-    add_string(json, "time", time->str);
-    g_string_free(time, true);
+    kafka_put_time(text, &when, true);
+    add_string(json, "time", text->str);
+    g_string_free(text, true);
     add_number(json, "frame", moment.frame ? moment.frame : pinfo->num, true);
     if (message->is_logged)
         add_string(json, "direction", "stored");

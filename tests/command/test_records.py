@@ -179,14 +179,7 @@ def test_filter_of_the_statistic_keeps_the_offsets(traffic):
 
 
 def test_listing_leaves_display_filters_intact():
-    options = [
-        '-r',
-        kafkatest.captures()['java44-internal-topics'],
-        '-Y',
-        'kafka.content.version',
-        '-Tfields',
-        '-eframe.number',
-    ]
+    options = ['-r', PCAPS / 'values/registry.pcap', '-Ykafka.registry.schema_id', '-Tfields', '-eframe.number']
     frames = kafkatest.tshark(*options).split()
     assert len(frames) > 1
     assert [line for line in kafkatest.tshark(*options, '-zkafka,records').splitlines() if line.isdigit()] == frames
