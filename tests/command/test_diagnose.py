@@ -93,6 +93,10 @@ def test_error_is_no_clean_bill_of_health(kafkashark, tmp_path, monkeypatch, arg
     assert message in errors
 
 
+def test_file_without_keys_is_named(kafkashark):
+    assert 'truth.tsv: no line has the form of a TLS key log' in kafkashark(TLS, '--keys', INCIDENTS / 'truth.tsv')[1]
+
+
 def test_missing_plugin_is_named(kafkashark):
     assert 'does not load the Kafkashark plugin' in kafkashark(ERROR, status=1, **kafkatest.BUILTIN)[1]
 
@@ -119,7 +123,8 @@ def test_tls_is_decrypted_across_files(kafkashark, split, tmp_path):
     expected = messages(kafkatest.tshark('-q', '-r', TLS, f'-otls.keylog_file:{KEYS}', '-zkafka,diagnosis'))
     assert expected > 0
     split(TLS, tmp_path, 4)
-    assert messages(kafkashark(tmp_path, '--keys', KEYS)[0]) == expected
+    (tmp_path / 'keys.txt').write_text(KEYS.read_text(), encoding='utf-16', newline='\r\n')  # as PowerShell saves it
+    assert messages(kafkashark(tmp_path, '--keys', tmp_path / 'keys.txt')[0]) == expected
 
 
 @pytest.mark.parametrize('fault', ['late', 'repeated'])
