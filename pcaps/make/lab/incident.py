@@ -44,6 +44,14 @@ class Workload:
     poison: int = -1  # the offset that the consumer fails on
     fault: str = ''  # commit_each, end_offsets or freeze_metadata
 
+    def command(self, lab: Lab, settings: Settings) -> tuple[list[str], dict[str, str]]:
+        """The command that runs the workload with these settings of its library, and its environment."""
+        if self.library == JAVA:
+            command, environment = lab.java_command('Workload', log='info', clients=['Workload']), {}
+        else:
+            command, environment = cache.program('node/workload' if self.library == KAFKAJS else 'python/workload')
+        return [*command, json.dumps(asdict(self)), json.dumps(settings)], environment
+
 
 @dataclass
 class Incident:
@@ -103,11 +111,7 @@ class Run:
             'group': f'{self.incident.word}-readers',
         }
         work = Workload(action=action, **defaults | workload)
-        if work.library == JAVA:
-            command, environment = self.lab.java_command('Workload', log='info', clients=['Workload']), {}
-        else:
-            command, environment = cache.program('node/workload' if work.library == KAFKAJS else 'python/workload')
-        command += [json.dumps(asdict(work)), json.dumps(settings or {})]
+        command, environment = work.command(self.lab, settings or {})
         service: Service = self.lab.service(command, None, 400, environment, self.incident.name)
         self.logs.append(service.log)
         return service

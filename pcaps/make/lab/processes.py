@@ -146,8 +146,10 @@ class Service:
         """For `with`: the program stands still meanwhile."""
         process = self.process
         process.send_signal(signal.SIGSTOP)
-        yield
-        process.send_signal(signal.SIGCONT)
+        try:
+            yield
+        finally:
+            process.send_signal(signal.SIGCONT)
 
     def __enter__(self):
         return self.start()

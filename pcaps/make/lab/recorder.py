@@ -1,4 +1,4 @@
-"""tcpdump on loopback.
+"""tcpdump on an interface.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -32,9 +32,10 @@ def complete(tcpdump, at_start):
 
 
 @contextlib.contextmanager
-def recording(path, packet_filter, log, bulk=False):
-    """Records what the filter lets through while the block runs. `bulk`: with a buffer for hundreds of MB."""
-    command = ['tcpdump', '-i', 'lo', '-s', '0', '-U', '-w', path]
+def recording(path, packet_filter, log, bulk=False, interface='lo', prefix=()):
+    """Records what the filter lets through while the block runs. `bulk`: with a buffer for hundreds of MB. `prefix` is
+    the command that enters the network namespace of the interface."""
+    command = [*prefix, 'tcpdump', '-i', interface, '-s', '0', '-U', '-w', path]
     command += ['-B', '524288'] if bulk else ['--immediate-mode', '-B', '32768']
     if os.geteuid() == 0:
         command += ['-Z', 'root']

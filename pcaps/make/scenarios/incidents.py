@@ -7,11 +7,11 @@ import os
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
-from pathlib import Path
 
 from lab import scenario
 from lab.bench import Lab
 from lab.incident import HOSTS, INCIDENTS, INTERNAL_PORT, Incident, Run, Settings
+from lab.network import replace_dns
 
 CONCURRENT_INCIDENTS = 6  # most of them wait most of the time
 JAAS = 'org.apache.kafka.common.security.plain.PlainLoginModule required user_alice="alice-secret";'
@@ -40,13 +40,9 @@ def broker_settings(node: int, chosen: list[Incident]) -> Settings:
 
 
 def set_up_network(lab: Lab) -> None:
-    """Ethernet-sized packets, names for the brokers, and no DNS. The mounts exist only in the scenario's namespace."""
+    """Ethernet-sized packets, names for the brokers, and no DNS."""
     lab.run(['ip', 'link', 'set', 'lo', 'mtu', '1500', 'gso_max_segs', '1'])
-    hosts = ''.join(f'{host} broker-{node}.harbor.test\n' for node, host in HOSTS.items())
-    hosts += f'127.0.0.1 localhost {os.uname().nodename}\n'
-    for name, text in (('hosts', hosts), ('nsswitch.conf', 'hosts: files\n')):
-        Path(lab.path(name)).write_text(text, encoding='utf-8')
-        lab.run(['mount', '--bind', lab.path(name), f'/etc/{name}'])
+    replace_dns(lab, ''.join(f'{host} broker-{node}.harbor.test\n' for node, host in HOSTS.items()))
 
 
 @contextmanager
