@@ -26,6 +26,7 @@ SECOND = 1_000_000_000
 MAX_BLOCK_SIZE = 1 << 28  # above Wireshark's limits for packets and blocks
 BUFFER_SIZE = 1 << 18
 TRUNCATED = 'the file ends in the middle of a packet'
+NO_CAPTURE = "the file isn't a capture file"
 
 GZIP_MAGIC = b'\x1f\x8b'
 DECOMPRESSORS = {b'\x28\xb5\x2f\xfd': 'zstd', b'\x04\x22\x4d\x18': 'lz4'}
@@ -195,7 +196,9 @@ def converted(file: IO[bytes], magic: bytes) -> Iterator[IO[bytes]]:
         yield process.stdout
         if process.wait():
             errors.seek(0)
-            raise CaptureError(wireshark.error_message(errors.read().decode(errors='replace')))
+            message = wireshark.error_message(errors.read().decode(errors='replace'))
+            # Wireshark also opens files that hold no packets, such as JSON and images.
+            raise CaptureError(NO_CAPTURE if "can't be written as" in message else message)
 
 
 def read_stream(file: IO[bytes], on_secrets: Callable[[Secrets], None], depth: int = 0) -> Iterator[Packet]:
@@ -208,7 +211,7 @@ def read_stream(file: IO[bytes], on_secrets: Callable[[Secrets], None], depth: i
     elif not magic:  # tcpdump has not yet flushed a new file
         return
     elif depth > 1:  # decompressed and converted already
-        raise CaptureError('the file is not a capture')
+        raise CaptureError(NO_CAPTURE)
     elif magic.startswith(GZIP_MAGIC):
         unpacked: Any = gzip.GzipFile(fileobj=stream)
         yield from read_stream(unpacked, on_secrets, depth + 1)
