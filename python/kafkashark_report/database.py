@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import glob
+import tempfile
 from typing import Any
 
 import duckdb
@@ -59,6 +60,17 @@ def interval_for(duration_ms: int, exchanges: int) -> int:
     return next((one for one in INTERVALS_MS if one >= shortest), (shortest // DAY_MS + 1) * DAY_MS)
 
 
+def local_files(dataset: Dataset, scratch: str) -> list[str]:
+    """Return the files of a dataset as globs for DuckDB. Remote ones are copied, because each section reads them."""
+    names = dataset.names()
+    if captures.is_local(dataset.filesystem):
+        return [glob.escape(dataset.name(name)) for name in names]
+    folder = tempfile.mkdtemp(dir=scratch)
+    for name in names:
+        dataset.filesystem.get_file(dataset.name(name), f'{folder}/{name}')
+    return [glob.escape(f'{folder}/{name}') for name in names]
+
+
 class Database:
     """Has the views `exchanges`, `topic_traffic` and `findings`."""
 
@@ -67,7 +79,7 @@ class Database:
             config={'temp_directory': scratch, 'memory_limit': f'{memory}B', 'autoinstall_known_extensions': False}
         )
         self.connection.execute('set enable_progress_bar = false')
-        files = [path for dataset in datasets for path in self.locate(dataset)]
+        files = [path for dataset in datasets for path in local_files(dataset, scratch)]
         self.connection.read_parquet(files, union_by_name=True, hive_partitioning=False).create_view('stored')
         self.connection.register('all_columns', rows.SCHEMA.empty_table())  # files in format 1 lack some
         self.connection.execute('create view scanned as from stored union all by name (from all_columns limit 0)')
@@ -78,15 +90,6 @@ class Database:
         self.interval_ms = interval_for(duration_ms, self.totals['exchanges'])
         percentile = 'approx_quantile' if self.totals['estimated'] else 'quantile_cont'
         self.connection.execute(VIEWS.format(percentile=percentile, interval_ms=self.interval_ms))
-
-    def locate(self, dataset: Dataset) -> list[str]:
-        """Return the files of a dataset as DuckDB takes them: as globs, and through fsspec if they are remote."""
-        paths = [glob.escape(dataset.name(name)) for name in dataset.names()]
-        if captures.is_local(dataset.filesystem):
-            return paths
-        if not self.connection.filesystem_is_registered(dataset.url.partition('://')[0]):
-            self.connection.register_filesystem(dataset.filesystem)
-        return list(map(dataset.filesystem.unstrip_protocol, paths))
 
     def query(self, sql: str) -> list[Row]:
         """Run a query. Text from a capture is never part of the SQL."""

@@ -8,9 +8,9 @@ import dataclasses
 import os
 from typing import Any
 
-from kafkashark_scan import captures, scan, upgrade, urls
+from kafkashark_scan import captures, findings, scan, upgrade, urls
 from kafkashark_scan.captures import Unusable
-from kafkashark_scan.output import Dataset
+from kafkashark_scan.output import FINDINGS, Dataset
 
 
 @dataclasses.dataclass
@@ -18,6 +18,13 @@ class Inputs:
     datasets: list[Dataset]
     captures: list[dict[str, Any]]  # the metadata of each capture that was read
     failed: list[str]  # the paths of the others
+
+    def diagnosed_alone(self) -> int:
+        """Count the captures that were not diagnosed together with other files."""
+        return sum(len(one.names(FINDINGS)) - len(findings.ring_origins(one)) for one in self.datasets)
+
+    def has_partial_ring(self) -> bool:
+        return any(not ring['is_whole'] for one in self.datasets for ring in findings.ring_origins(one).values())
 
     def short_path(self, path: str) -> str:
         """Return a path without the folders that all captures share."""
@@ -41,7 +48,7 @@ def load(options: argparse.Namespace, scratch: str) -> Inputs:
         dataset, _, failed = scan.update(argparse.Namespace(**vars(options) | settings))
         datasets[dataset.url] = dataset
     elif options.options:
-        raise Unusable('tshark options have no effect on a dataset; pass them to kafkashark-scan')
+        raise Unusable('--keys and tshark options have no effect on a dataset; pass them to kafkashark-scan')
     read = [origin for dataset in datasets.values() for origin in dataset.origins().values() if 'size' in origin]
     read = [dict(origin, path=urls.public(origin['path'])) for origin in read]  # earlier releases kept signatures
     if not read:

@@ -13,20 +13,21 @@ MAX_SLOWEST_PER_API = 10  # otherwise, long polls fill the table
 
 
 def findings(data: Database) -> list[Row]:
-    """A finding from several files is listed once, with the evidence of the file where it is most frequent.
+    """A finding from several captures is listed once, with the evidence of the one where it is most frequent.
 
-    The order is the plugin's, in which symptoms follow their cause. Files are interleaved by the severity of causes.
+    The order is the plugin's, in which symptoms follow their cause. Captures are interleaved by the severity of causes.
+    A ring buffer is one capture. The time is left out, because DuckDB 2.0.0 needs pytz to return it.
     """
     return data.query(f"""
         with merged as (
-            select *, count(distinct file) over subject as files,
+            select * exclude (time), coalesce(ring, file) as capture, count(distinct capture) over subject as captures,
                 max([list_position(['error', 'warning', 'note'], severity), rank]) filter (symptom_of is null)
-                    over (partition by file order by rank) as position
+                    over (partition by capture order by rank) as position
             from findings window subject as (partition by cause, severity, client, client_id, broker, topic, "group")
-            qualify file = first_value(file) over (subject order by count desc, file))
+            qualify capture = first_value(capture) over (subject order by count desc, capture))
         select *, count(*) over () as total from merged
-        qualify row_number() over (partition by cause order by position, file, rank) <= {MAX_FINDINGS_PER_CAUSE}
-        order by position, file, rank limit {MAX_FINDINGS}
+        qualify row_number() over (partition by cause order by position, capture, rank) <= {MAX_FINDINGS_PER_CAUSE}
+        order by position, capture, rank limit {MAX_FINDINGS}
     """)
 
 
@@ -70,7 +71,7 @@ def slowest(data: Database) -> list[Row]:
     return data.query(f"""
         select unnest(max_by(struct_pack(
             response_ms, send_ms, queue_ms, broker_ms, receive_ms, api, version, client, client_id, broker, errors,
-            incomplete, request_file, request_frame, response_file, response_frame, stream, correlation_id,
+            incomplete, request_file, request_frame, response_file, response_frame, stream, correlation_id, client_port,
             request_ms := milliseconds(request_time)), response_ms, {MAX_SLOWEST_PER_API}), recursive := true)
         from exchanges where response_ms is not null
         group by exchanges.api order by 1 desc limit {MAX_SLOWEST}

@@ -16,6 +16,7 @@ AFTER = """Arguments after -- are decoding options for tshark, such as: -- -d tc
 
 exit status: 0 on success, 1 if the scan failed, 2 for invalid options, 3 if some captures could not be read"""
 INSTALL = 'see `man kafkashark-scan` or docs/scan.md to install the Python dependencies and the dask and s3 extras'
+PREFERENCE = re.compile(r'(uat|[a-z][\w-]*(\.[\w-]+)+):(?!//)')
 UNITS = {'': 1, 'K': 10**3, 'M': 10**6, 'G': 10**9, 'T': 10**12}
 
 
@@ -32,8 +33,20 @@ def name(text):
     return text
 
 
+def output(text: str) -> str:
+    if PREFERENCE.match(name(text)):
+        raise argparse.ArgumentTypeError(
+            '%r looks like a preference of tshark, but -o names the output. Use --keys FILE for a TLS key log, and put '
+            'other preferences after --. For an output of this name, write ./ before it' % text.partition(':')[0])
+    return text
+
+
 def add_common_options(parser: argparse.ArgumentParser) -> None:
     """Add the options that kafkashark-report has, too."""
+    parser.add_argument('--keys', type=name, metavar='FILE', help='decrypt TLS with this key log')
+    parser.add_argument('--window', type=size, metavar='SIZE',
+                        help='diagnose the files of a ring buffer with at most this much of the earlier ones '
+                             '(default: all, or 250M while watching a folder)')
     parser.add_argument('-j', '--workers', type=int, default=os.cpu_count(), metavar='N',
                         help='number of captures to read in parallel (default: %(default)s)')
     parser.add_argument('--memory', type=size, metavar='SIZE',
@@ -50,7 +63,7 @@ def parse(parser: argparse.ArgumentParser) -> argparse.Namespace:
     chosen = parser.parse_args(words[:at])
     if chosen.workers < 1:
         parser.error('--workers must be at least 1')
-    chosen.options = words[at + 1:]
+    chosen.options = words[at + 1:] + (['-o', 'tls.keylog_file:' + chosen.keys] if chosen.keys else [])
     return chosen
 
 
@@ -59,7 +72,7 @@ def arguments():
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument('captures', nargs='*', type=name, metavar='CAPTURE',
                         help='a file, folder, glob or s3:// URL')
-    parser.add_argument('-o', '--output', required=True, type=name, metavar='FOLDER',
+    parser.add_argument('-o', '--output', required=True, type=output, metavar='FOLDER',
                         help='the dataset folder to create or update')
     add_common_options(parser)
     parser.add_argument('--scheduler', metavar='ADDRESS',

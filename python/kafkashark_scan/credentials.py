@@ -25,8 +25,7 @@ def public_rows(dataset: Dataset, name: str) -> list[pyarrow.Table]:
     tables = []
     for table in map(rows.with_all_columns, dataset.tables(name)):
         for column in 'request_file', 'response_file':
-            paths = rows.change(table[column].combine_chunks(), urls.public)
-            table = table.set_column(table.schema.get_field_index(column), column, paths)
+            table = rows.with_column(table, column, rows.change(table[column].combine_chunks(), urls.public))
         tables.append(table)
     return tables
 
@@ -62,8 +61,7 @@ def move_capture(dataset: Dataset, name: str, origin: Json) -> None:
         if key != old_key and dataset.filesystem.exists(frames := dataset.name(f'{OPEN}/{old_key}.pcapng')):
             dataset.move(frames, dataset.name(f'{OPEN}/{key}.pcapng'))
         if name in dataset.names(FINDINGS):
-            found = [one for table in dataset.tables(f'{FINDINGS}/{name}') for one in table.to_pylist()]
-            findings.write(dataset, key, public['path'], found)
+            findings.write(dataset, key, public['path'], findings.load(dataset, name))
         dataset.write(f'{key}.parquet', public_rows(dataset, name), public.copy)
     if key != old_key:
         dataset.forget(old_key)

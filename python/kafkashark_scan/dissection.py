@@ -17,6 +17,8 @@ from typing import IO, Any
 import pyarrow
 import pyarrow.compute as compute
 
+from kafkashark.merging import MergedCapture
+
 from . import rows, tshark
 from .captures import Fatal
 
@@ -35,7 +37,7 @@ TRUNCATED = 'the file ends in the middle of a packet; all packets before that on
 class Pass:
     """The results of one run of tshark."""
 
-    def __init__(self, path: str, job: Json, preferences: list[str], spool: IO[bytes]) -> None:
+    def __init__(self, path: str | MergedCapture, job: Json, preferences: list[str], spool: IO[bytes]) -> None:
         self.spool = spool
         self.complete: Counter[int] = Counter()  # complete exchanges by TCP stream
         self.warnings: list[str] = []
@@ -74,6 +76,7 @@ class Dissection:
         self.repaired = [stream for stream in first.reordered if second.complete[stream] > first.complete[stream]]
         self.findings = max(first, second, key=lambda one: one.complete.total()).findings
         self.capture, self.cuts, self.warnings = first.capture, first.cuts, first.warnings
+        self.is_decrypted = first.capture['decrypted'] or second.capture['decrypted']
 
     def tables(self) -> Iterator[pyarrow.Table]:
         if not self.repaired:
@@ -85,10 +88,11 @@ class Dissection:
 
 
 @contextlib.contextmanager
-def dissect(path: str, job: Json) -> Iterator[Dissection]:
+def dissect(path: str | MergedCapture, job: Json) -> Iterator[Dissection]:
     """Dissect a local capture. Raises Unusable if tshark cannot read it."""
     with tempfile.SpooledTemporaryFile(SPOOL_MEMORY) as spool, tempfile.SpooledTemporaryFile(SPOOL_MEMORY) as spare:
         first = second = Pass(path, job, STREAMING, spool)
-        if first.reordered and (job['keys'] or first.capture['decrypted'] or os.path.getsize(path) < SMALL_CAPTURE):
+        size = path.bytes_read if isinstance(path, MergedCapture) else os.path.getsize(path)
+        if first.reordered and (job['keys'] or first.capture['decrypted'] or size < SMALL_CAPTURE):
             second = Pass(path, job, REORDERING, spare)
         yield Dissection(first, second)

@@ -18,16 +18,17 @@ class Local:
     def __init__(self, workers):
         self.workers = workers
 
-    def run(self, scans, job):
+    def run(self, scans, job, function=task.scan):
         """Yields (capture, what became of it) as they end. What lacked memory is tried again alone, with all of it."""
         again = []
+        workers = self.workers if function is task.scan else min(self.workers, len(scans) or 1)   # windows are large
         with concurrent.futures.ThreadPoolExecutor(self.workers) as pool:
-            running = {pool.submit(task.run, one, dict(job, memory=job['memory'] // self.workers)): one
+            running = {pool.submit(task.run, one, dict(job, memory=job['memory'] // workers), function): one
                        for one in scans}
             try:
                 for future in concurrent.futures.as_completed(running):
                     result = future.result()
-                    if result.get('memory') and self.workers > 1:
+                    if result.get('memory') and workers > 1:
                         again.append(running[future])
                     else:
                         yield running[future], result
@@ -36,15 +37,16 @@ class Local:
                 tshark.stop()
                 raise
         for one in again:
-            yield one, task.run(one, job)
+            yield one, task.run(one, job, function)
 
 
-def run_on_worker(capture, job):
+def run_on_worker(capture, job, function):
     """The task of a cluster's worker. Its threads share the memory."""
     import distributed
     worker = distributed.get_worker()
     with tempfile.TemporaryDirectory() as scratch:
-        result = task.run(capture, dict(job, memory=job['memory'] // worker.state.nthreads, scratch=scratch))
+        share = job['memory'] // worker.state.nthreads
+        result = task.run(capture, dict(job, memory=share, scratch=scratch), function)
         files = {path.name: path.read_bytes() for path in pathlib.Path(scratch).iterdir()}
     return dict(result, worker=worker.address, scratch=files)
 
@@ -75,24 +77,24 @@ class Cluster:
                         archive.write(module, module.relative_to(top))
             self.client.upload_file(path)
 
-    def submit(self, capture, job, workers=None):
-        return self.client.submit(run_on_worker, capture, job, workers=workers, pure=False)
+    def submit(self, capture, job, function, workers=None):
+        return self.client.submit(run_on_worker, capture, job, function, workers=workers, pure=False)
 
     def others(self, worker):
         return [address for address in self.client.scheduler_info(n_workers=-1)['workers'] if address != worker]
 
-    def run(self, scans, job):
+    def run(self, scans, job, function=task.scan):
         """Yields (capture, what became of it) as they end. What fails is tried again by another worker."""
         try:
-            yield from self.results(scans, job)
+            yield from self.results(scans, job, function)
         except OSError as error:        # of the connection to the scheduler
             raise self.gone() from error
 
     def gone(self):
         return Unusable('the Dask scheduler at %s is gone; run it again to go on' % self.address)
 
-    def results(self, scans, job):
-        running = {self.submit(capture, job): (capture, 1) for capture in scans}
+    def results(self, scans, job, function):
+        running = {self.submit(capture, job, function): (capture, 1) for capture in scans}
         ended = self.dask.as_completed(list(running))
         for future in ended:
             capture, tries = running.pop(future)
@@ -103,7 +105,7 @@ class Cluster:
                 pathlib.Path(job['scratch'], name).write_bytes(content)
             others = self.others(result['worker']) if 'error' in result and 'worker' in result else []
             if others and tries < self.TRIES:
-                again = self.submit(capture, job, others)
+                again = self.submit(capture, job, function, others)
                 running[again] = capture, tries + 1
                 ended.add(again)
             else:

@@ -139,8 +139,8 @@ class Ring:
         self.dataset.write(self.name, [table], origin.copy)
 
 
-def join_all(dataset: Dataset, job: Json) -> None:
-    """Join the new files of all ring buffers, and delete the frames that are no longer needed."""
+def join_all(dataset: Dataset, job: Json) -> dict[str, list[Part]]:
+    """Join the new files of all ring buffers, and delete the frames that are no longer needed. Returns their files."""
     origins = dataset.origins()
     members = collections.defaultdict(list)
     for name in dataset.names(OPEN):
@@ -159,3 +159,4 @@ def join_all(dataset: Dataset, job: Json) -> None:
         dataset.remove(name)
     for path in Path(job['scratch']).iterdir():
         path.unlink()
+    return members

@@ -142,6 +142,13 @@ def with_all_columns(table: pyarrow.Table) -> pyarrow.Table:
                           pyarrow.nulls(len(table), field.type) for field in SCHEMA], SCHEMA)
 
 
+def with_column(table: pyarrow.Table, name: str, values: list | pyarrow.Array | pyarrow.ChunkedArray) -> pyarrow.Table:
+    """Replace the values of a column."""
+    field = table.schema.field(name)
+    column = pyarrow.array(values, field.type) if isinstance(values, list) else values
+    return table.set_column(table.schema.get_field_index(name), field, column)
+
+
 def is_unpaired(table: pyarrow.Table) -> pyarrow.ChunkedArray:
     return compute.is_in(table['unpaired'], pyarrow.array(LACKING))
 

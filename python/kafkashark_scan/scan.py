@@ -10,7 +10,7 @@ import threading
 
 import tqdm
 
-from . import captures, engines, findings, options, ports, rings, summary, task, topics, upgrade, urls, watching
+from . import captures, engines, findings, judging, options, ports, rings, summary, task, topics, upgrade, urls, watching
 from .captures import Unusable
 from .output import Dataset
 
@@ -73,9 +73,9 @@ def scan(found, dataset, runner, job, quiet):
     return failed
 
 
-def finish(dataset, job):
+def finish(dataset, runner, job):
     """What needs all captures."""
-    rings.join_all(dataset, job)
+    judging.judge_all(dataset, rings.join_all(dataset, job), runner, job)
     topics.name_all(dataset)
     findings.revise(dataset)
 
@@ -92,7 +92,8 @@ def update(chosen):
     decoding = options.parse(chosen.options)
     with tempfile.TemporaryDirectory(prefix='kafkashark-') as scratch:
         job = {'output': dataset.url, 'options': decoding, 'keys': options.keys(decoding), 'ports': {}, 'urls': {},
-               'memory': chosen.memory, 'watch': bool(chosen.watch), 'scratch': scratch}
+               'memory': chosen.memory, 'watch': bool(chosen.watch), 'scratch': scratch,
+               'window': getattr(chosen, 'window', None) or (judging.WATCH_WINDOW if chosen.watch else None)}
         return dataset, *update_with(job, dataset, chosen)
 
 
@@ -103,12 +104,13 @@ def update_with(job, dataset, chosen):
             raise Unusable('%s: no folder is there' % chosen.watch)
         runner = engine(chosen)
         found, failed = watching.watch(chosen.watch, lambda found: scan(found, dataset, runner, job, quiet=True),
-                                       lambda: finish(dataset, job))
+                                       lambda: finish(dataset, runner, job))
     else:
         found = captures.with_rings(captures.find(chosen.captures), list(dataset.origins().values()))
-        failed = scan(found, dataset, engine(chosen), job, chosen.quiet)
+        runner = engine(chosen)
+        failed = scan(found, dataset, runner, job, chosen.quiet)
         dataset.sweep()
-        finish(dataset, dict(job, urls={capture.path: capture.url for capture in found}))
+        finish(dataset, runner, dict(job, urls={capture.path: capture.url for capture in found}))
     return found, failed
 
 

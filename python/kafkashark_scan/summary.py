@@ -8,10 +8,10 @@ from collections import Counter
 import pyarrow
 
 from . import findings
+from .findings import SEVERITIES
 from .output import Dataset
 
 MAX_REASONS = 3
-SEVERITIES = ('error', 'warning', 'note')
 # Causes that can hide whole exchanges, which count neither as incomplete nor as unpaired.
 OMISSIONS = {'tls_not_decrypted': 'TLS that is not decrypted', 'dropped_packets': 'dropped packets'}
 

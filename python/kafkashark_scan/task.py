@@ -106,14 +106,18 @@ class Task:
         return self.count
 
 
-def run(capture, job):
+def scan(capture: captures.Capture, job: dict) -> dict:
+    task = Task(capture, job)
+    return {'rows': task.run(), 'warnings': task.warnings}
+
+
+def run(capture, job, function=scan):
     """
-    Scans a capture. Returns what became of it: `rows` and `warnings`, or `error` and whether more `memory` might help,
+    Scans a capture, or calls another `function`. Returns its result, or `error` and whether more `memory` might help,
     or whether it is `fatal` for the scan.
     """
     try:
-        task = Task(capture, job)
-        return {'rows': task.run(), 'warnings': task.warnings}
+        return function(capture, job)
     except tshark.Killed as error:
         return {'error': str(error), 'memory': True}
     except Fatal as error:

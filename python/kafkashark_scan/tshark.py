@@ -11,6 +11,7 @@ import tempfile
 import threading
 
 from kafkashark import wireshark
+from kafkashark.merging import MergedCapture
 
 from . import rows
 from .captures import Fatal, Unusable, is_local, locate, reading
@@ -69,19 +70,32 @@ def keep_first(kept, stream):
             kept.append(line.decode('utf-8', 'replace'))
 
 
+@contextlib.contextmanager
+def feeding(merged, process):
+    """Only the thread that writes to tshark closes its pipe. Its errors are those of the captures."""
+    pipe, process.stdin = process.stdin, None
+    with contextlib.ExitStack() as stack:
+        stack.enter_context(merged.feeding(pipe))
+        yield
+        with reading():
+            stack.close()
+
+
 def exchanges(path, job, is_part=False, objects=None):
     """
     The rows of a capture, in batches. Raises Unusable behind the last one if tshark has not read all of it. Of a part
     of a longer capture, there are also rows for what goes on in another: see rows.CUT. For `objects`, see
-    rows.read().
+    rows.read(). `path` may also be a MergedCapture.
     """
     limits = [word for wrapper in (('prlimit', '--data=%d' % job['memory']), ('stdbuf', '-o%d' % BUFFER))
               if shutil.which(wrapper[0]) for word in wrapper]      # macOS does not have them
-    command = [*limits, program(), '-q', '-n', '-r', path, *job['options'],
+    is_merged = isinstance(path, MergedCapture)
+    command = [*limits, program(), '-q', '-n', '-r', '-' if is_merged else path, *job['options'],
                '-z', 'kafka,parts' if is_part else 'kafka,exchanges']
     errors = []
-    with subprocess.Popen(command, env=environment(), stdout=subprocess.PIPE, stderr=subprocess.PIPE,
-                          start_new_session=True) as process:
+    with (subprocess.Popen(command, env=environment(), stdin=subprocess.PIPE if is_merged else None,
+                           stdout=subprocess.PIPE, stderr=subprocess.PIPE, start_new_session=True) as process,
+          feeding(path, process) if is_merged else contextlib.nullcontext()):
         running.add(process)
         listener = threading.Thread(target=keep_first, args=(errors, process.stderr))
         listener.start()

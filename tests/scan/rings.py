@@ -98,7 +98,7 @@ def check_upgrade(report, parts, joined):
 
 
 def check_tls(report, folder):
-    """A file whose TLS secrets are in front of all else. What is inside TLS is not continued in other files."""
+    """A file whose TLS secrets are in front of all else."""
     name = 'franz-go-tls13'
     ring, output = (os.path.join(folder, part) for part in ('tls_00001_20261130120000.pcapng', 'tls'))
     shutil.copy(kafkatest.captures()[name], ring)

@@ -122,7 +122,7 @@ LOGIN = [('ApiVersions', None), ('SaslAuthenticate', None), ('SaslHandshake', No
 def test_signed_urls(tmp_path, storage):
     for signature in planted.SECRET, planted.SECRET + '2':
         captures = [signed(name, signature) for name in ('k.pcap0', 'k.pcap1')]
-        scanning.scan(*captures, '-o', tmp_path / 'out', environment=storage)
+        assert scanning.scan(*captures, '-o', tmp_path / 'out', environment=storage) == ''
         assert apis(tmp_path / 'out') == LOGIN and planted.leaks(tmp_path) == []
     message = scanning.scan(signed('gone.pcap', planted.SECRET), '-o', tmp_path / 'out', environment=storage, code=1)
     assert 'http://storage.invalid/ring/gone.pcap: ' in message and planted.SECRET not in message
