@@ -14,6 +14,7 @@
 #include "analyzers/analyzers.h"
 #include "compression/budget.h"
 #include "conversation/api_versions.h"
+#include "conversation/connection_table.h"
 #include "conversation/apis.h"
 #include "conversation/topic_ids.h"
 #include "embedded/embedded.h"
@@ -118,6 +119,9 @@ register_preferences(void)
                                    "Maximum number of topics, of partitions, of clients and of groups with a row of "
                                    "their own in statistics; further ones are counted as \"others\"", 10,
                                    &kafka_most_rows);
+    prefs_register_uint_preference(module, "analysis_entries", "Maximum number of entries in a table of the diagnosis",
+                                   "If the diagnosis follows more partitions, producers or members at a time, the "
+                                   "least recently used ones give way, and a finding says so", 10, &kafka_max_entries);
 }
 
 /* Registered last, so that they are at the end of the Preferences dialog. */
@@ -187,6 +191,7 @@ register_statistics(void)
 static void
 register_kafka(void)
 {
+    register_cleanup_routine(kafka_forget_connections); /* the first one to be registered runs last */
     kafka_register_protocols();
     kafka_register_fields();
     kafka_register_expert();

@@ -9,7 +9,13 @@
 #include <epan/dissectors/packet-tcp.h>
 
 #include "conversation/apis.h"
-#include "lookup.h"
+#include "cluster/handshakes.h"
+#include "cluster/host_names.h"
+#include "conversation/connection_table.h"
+#include "totals.h"
+#include "wireshark/dns_answers.h"
+#include "wireshark/passes.h"
+#include "wireshark/tls_handshake.h"
 
 #define STATE_ALIGNMENT 8
 
@@ -35,11 +41,10 @@ static const kafka_analyzer *const *analyzers;
 static unsigned analyzer_count;
 static size_t state_size;
 static subscription **on_request, **on_response; /* by API key; the last one is for unknown APIs */
-static subscription *on_unreadable, *on_open, *on_segment, *on_end, *on_capture_end;
+static subscription *on_unreadable, *on_open, *on_segment, *on_end, *on_retired, *on_capture_end;
 
 unsigned kafka_slow_ms = 500;
 
-static kafka_moment latest;
 static bool has_ended;
 
 /* An analyzer without expert infos runs only for a statistic that lists findings. */
@@ -105,6 +110,7 @@ subscribe_analyzer(const kafka_analyzer *analyzer)
     subscribe(&on_open, analyzer->on_open);
     subscribe(&on_segment, analyzer->on_segment);
     subscribe(&on_end, analyzer->on_end);
+    subscribe(&on_retired, analyzer->on_retired);
     subscribe(&on_capture_end, analyzer->on_capture_end);
     state_size += (analyzer->state_size + STATE_ALIGNMENT - 1) / STATE_ALIGNMENT * STATE_ALIGNMENT;
 }
@@ -123,27 +129,47 @@ subscribe_all(void)
 /* ----------------------------------------------------------------------------------------------------------- events */
 
 static void
-raise_event(const subscription *first, kafka_event *event, kafka_connection *connection)
+call_handlers(const subscription *first, kafka_event *event, kafka_connection *connection)
 {
-    if (connection->is_second_leg)
-        return;
-    if (!connection->analyzer_state)
-        connection->analyzer_state = wmem_alloc0(wmem_file_scope(), state_size);
     event->connection = connection;
     for (const subscription *at = first; at; at = at->next) {
-        event->state = (char *)connection->analyzer_state + at->state_offset;
+        event->state = connection->analyzer_state ? (char *)connection->analyzer_state + at->state_offset : NULL;
         at->handler(event);
     }
 }
 
-void
-kafka_analyze_message(packet_info *pinfo, const kafka_message_summary *message)
+static void
+raise_event(const subscription *first, kafka_event *event, kafka_connection *connection)
 {
-    kafka_connection *connection = kafka_connection_of_message(pinfo, message);
-    kafka_request request;
-    kafka_event event = { .now = { pinfo->num, message->last_segment.time }, .message = message, .request = &request };
+    if (connection->is_second_leg || connection->is_foreign)
+        return;
+    if (!connection->analyzer_state)
+        connection->analyzer_state = g_malloc0(state_size);
+    call_handlers(first, event, connection);
+}
 
-    if (!connection || message->is_legacy || connection->is_second_leg)
+/* Messages that are shown late have the packet_info of their own frame. */
+static kafka_moment
+moment_of(const packet_info *pinfo, const kafka_message_summary *message)
+{
+    const kafka_moment *home = message->incomplete ? &message->first_segment : &message->last_segment;
+
+    return (kafka_moment){ pinfo->num, home->repeat, message->last_segment.ns };
+}
+
+void
+kafka_analyze_message(packet_info *pinfo, const kafka_message_summary *message, bool is_tapped)
+{
+    kafka_connection *connection = kafka_connection_of(message->conversation);
+    kafka_request request;
+    kafka_event event = { .now = moment_of(pinfo, message), .message = message, .request = &request };
+
+    kafka_identify_connection(connection);
+    connection->messages++;
+    connection->has_incomplete |= message->incomplete != KAFKA_COMPLETE;
+    connection->is_second_leg = message->is_second_leg;
+    connection->is_foreign = false;
+    if (message->is_legacy)
         return;
     if (!on_request)
         subscribe_all();
@@ -152,80 +178,153 @@ kafka_analyze_message(packet_info *pinfo, const kafka_message_summary *message)
             raise_event(on_unreadable, &(kafka_event){ .now = event.now, .message = message }, connection);
         return;
     }
+
+    unsigned api = message->api ? (unsigned)message->exchange->api_key : kafka_api_count;
+    if (api == KAFKA_API_FETCH)
+        kafka_update_fetch_session(connection, message, is_tapped);
+    if (connection->is_second_leg)
+        return;
     if (message->is_request) {
         kafka_add_request(connection, message, &request);
     } else {
         if (!kafka_take_request(connection, message, &request))
             event.request = NULL;
-        kafka_update_brokers(connection->broker, message);
+        kafka_update_brokers(connection, message);
     }
     event.group = kafka_update_group(connection, message, event.request);
-    if (!kafka_analysis_is_active())
-        return;
-
-    unsigned api = message->api ? (unsigned)message->exchange->api_key : kafka_api_count;
-    if (api == KAFKA_API_FETCH)
-        kafka_update_fetch_session(&connection->session, message);
-    raise_event(message->is_request ? on_request[api] : on_response[api], &event, connection);
+    if (kafka_analysis_is_active())
+        raise_event(message->is_request ? on_request[api] : on_response[api], &event, connection);
 }
 
+/* Heuristics may claim any bytes in the middle of a connection, so they count only at its start, or for HTTP. */
 static void
-end_connection(kafka_connection *connection)
+look_for_other_protocol(const packet_info *pinfo, const kafka_direction *direction, uint32_t new_bytes)
 {
-    raise_event(on_end, &(kafka_event){ .now = latest }, connection);
-    wmem_free(wmem_file_scope(), connection->analyzer_state);
-    connection->analyzer_state = NULL;
-    if (connection->closed_by != KAFKA_NOBODY) { /* else more frames may follow: see kafka_end_analysis() */
-        connection->has_ended = true;
-        kafka_drop_requests(connection);
-    }
+    kafka_connection *connection = direction->connection;
+    const char *other = direction->content == KAFKA_CONTENT_KAFKA ? NULL : kafka_other_protocol(pinfo);
+    bool is_start = connection->opened.frame != 0 && kafka_is_from_client(direction) &&
+                    kafka_bytes_sent(direction) == new_bytes && !connection->is_dissected;
+
+    if (other && (is_start || g_str_has_prefix(other, "http") || direction->content == KAFKA_CONTENT_TEXT))
+        connection->is_foreign = connection->broker->is_foreign = true;
 }
 
 void
-kafka_analyze_segment(packet_info *pinfo, const kafka_tcp_segment *segment)
+kafka_analyze_segment(packet_info *pinfo, kafka_direction *direction, const kafka_tcp_segment *segment)
 {
-    kafka_connection *connection = kafka_connection_of_segment(pinfo, segment);
-
-    has_ended = false;
-    latest = (kafka_moment){ pinfo->num, kafka_nanoseconds(&pinfo->abs_ts) };
-    if (!connection || connection->has_ended)
-        return;
-
-    kafka_event event = { .now = latest,
+    kafka_connection *connection = direction->connection;
+    kafka_event event = { .now = kafka_moment_of(kafka_arrival_of(pinfo)),
                           .segment = segment,
-                          .is_from_client = kafka_is_from_client(connection, pinfo) };
+                          .is_from_client = kafka_is_from_client(direction),
+                          .new_bytes = kafka_new_bytes() };
+
     if (!on_request)
         subscribe_all();
-    event.new_bytes = kafka_update_connection(connection, segment, event.is_from_client, latest);
-    if (connection->opened.frame == pinfo->num)
+    kafka_identify_connection(connection);
+    if (event.new_bytes > 0 && connection->messages == 0 && !connection->is_foreign)
+        look_for_other_protocol(pinfo, direction, event.new_bytes);
+    if (event.new_bytes > 0)
+        kafka_update_handshake(pinfo, direction, segment);
+    kafka_update_connection(direction, segment, event.new_bytes);
+    if (segment->flags & TH_SYN && direction->segments + direction->peer->segments == 1)
         raise_event(on_open, &event, connection);
     raise_event(on_segment, &event, connection);
-    if (connection->has_ended)
-        end_connection(connection);
+}
+
+void
+kafka_analyze_frame(packet_info *pinfo)
+{
+    kafka_dns_answer answer;
+
+    if (kafka_read_dns_answer(pinfo, &answer))
+        for (unsigned i = 0; i < answer.count; i++)
+            kafka_add_address(answer.name, answer.addresses[i]);
+}
+
+static void
+raise_end(kafka_connection *connection)
+{
+    if (connection->is_concluded || !connection->analyzer_state)
+        return;
+    kafka_save_for_trial(connection->analyzer_state, state_size);
+    raise_event(on_end, &(kafka_event){ .now = kafka_now }, connection);
+}
+
+static void
+raise_retirement(kafka_connection *connection)
+{
+    if (!connection->broker || connection->is_foreign || !kafka_analysis_is_active())
+        return;
+    kafka_add_to_totals(connection);
+    call_handlers(on_retired, &(kafka_event){ .now = kafka_now }, connection);
+}
+
+void
+kafka_forget_connection(kafka_connection *connection)
+{
+    g_clear_pointer(&connection->analyzer_state, g_free);
+    kafka_drop_requests(connection);
+}
+
+void
+kafka_conclude_connection(kafka_connection *connection)
+{
+    raise_end(connection);
+    connection->is_concluded = true;
+    if (connection->client)
+        connection->client->last_gap = MAX(connection->client->last_gap, connection->last_gap);
+    kafka_release_owned(&connection->owner);
+    kafka_forget_connection(connection);
+}
+
+void
+kafka_retire_connection(kafka_connection *connection)
+{
+    kafka_conclude_connection(connection);
+    raise_retirement(connection);
+}
+
+static void
+conclude_all(void)
+{
+    GPtrArray *connections = kafka_list_connections();
+
+    if (!on_request)
+        subscribe_all();
+    for (unsigned i = 0; i < connections->len; i++)
+        raise_end(connections->pdata[i]);
+    for (unsigned i = 0; i < connections->len; i++)
+        raise_retirement(connections->pdata[i]);
+    g_ptr_array_unref(connections);
+    for (const subscription *at = on_capture_end; at; at = at->next)
+        at->handler(&(kafka_event){ .now = kafka_now });
+}
+
+void
+kafka_try_end_of_analysis(void)
+{
+    if (has_ended || kafka_is_in_trial() || !kafka_analysis_is_active())
+        return;
+    kafka_begin_trial();
+    conclude_all();
 }
 
 void
 kafka_end_analysis(void)
 {
-    if (has_ended || !kafka_analysis_is_active())
-        return;
-    has_ended = true;
-    if (!on_request)
-        subscribe_all();
-    for (kafka_connection *at = kafka_first_connection(); at; at = kafka_table_next(at))
-        if (!at->has_ended && at->analyzer_state)
-            end_connection(at);
-    for (const subscription *at = on_capture_end; at; at = at->next)
-        at->handler(&(kafka_event){ .now = latest });
+    if (kafka_is_only_pass && !has_ended && !kafka_is_in_trial() && kafka_analysis_is_active()) {
+        has_ended = true; /* no frame can follow, so there is nothing to take back */
+        conclude_all();
+    }
+    kafka_try_end_of_analysis();
 }
 
 static void
 begin_capture(void)
 {
     has_ended = false;
-    latest = (kafka_moment){ 0 };
-    kafka_reset_lookup();
     kafka_forget_names();
+    kafka_forget_annotations();
 }
 
 void
@@ -234,7 +333,8 @@ kafka_register_analysis(const kafka_analyzer *const *all, unsigned count)
     analyzers = all;
     analyzer_count = count;
     kafka_register_annotations();
-    kafka_register_demand();
+    kafka_register_tls_handshake();
+    kafka_register_demand(kafka_cause_fields_are_referenced);
     for (unsigned i = 0, rank = 0; i < count; i++) {
         for (kafka_cause *const *cause = all[i]->causes; cause && *cause; cause++) {
             (*cause)->rank = rank++;

@@ -8,7 +8,6 @@
 #define KAFKA_ANALYSIS_ANALYZER_H
 
 #include "cluster/groups.h"
-#include "cluster/table.h"
 #include "error_codes.h"
 #include "findings.h"
 #include "messages.h"
@@ -19,6 +18,10 @@
  *
  * A capture may lack any packet, and a message may be partial or arrive after later frames. That something was not seen
  * is evidence only if the connection shows that nothing is missing.
+ *
+ * State lives in `event->state` and in tables (state/table.h), never in static variables: the end of the capture is
+ * judged as a trial, and taken back if more frames follow. Connections and exchanges are freed, so state keeps a
+ * kafka_connection_ref or a number instead of a pointer to them.
  */
 
 /** The preference: a wait of more than this many milliseconds is slow. */
@@ -54,7 +57,8 @@ typedef struct {
     kafka_handler on_open;       /* the first SYN of a connection */
     kafka_handler on_segment;
     kafka_handler on_end;         /* once for each connection: when it or the capture ends */
-    kafka_handler on_capture_end; /* after all on_end; both recur if a live capture continues */
+    kafka_handler on_retired;     /* later, when its faults are final; also for second legs, and without `state` */
+    kafka_handler on_capture_end; /* after all of these */
 } kafka_analyzer;
 
 #define KAFKA_CAUSES(...) ((kafka_cause *const[]){ __VA_ARGS__, NULL })
@@ -71,7 +75,7 @@ kafka_occurrence_at(const kafka_event *event, kafka_cause *cause)
     return (kafka_occurrence){
         .cause = cause,
         .subject.client = event->connection->client,
-        .connection = event->connection,
+        .connection = kafka_ref(event->connection),
         .when = event->now,
         .ordinal = event->message ? event->message->ordinal : 0,
     };

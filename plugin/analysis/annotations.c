@@ -145,9 +145,7 @@ kafka_show_frame_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
         pinfo->current_proto = "Kafka"; /* in the list of expert infos */
         show(annotation, tvb, pinfo, layer, NULL);
         pinfo->current_proto = protocol;
-        if (annotation->finding) {
-            show_paragraph(layer, hf_evidence, tvb, pinfo, annotation->finding->evidence);
-            show_paragraph(layer, hf_advice, tvb, pinfo, annotation->finding->advice);
-        }
+        show_paragraph(layer, hf_evidence, tvb, pinfo, annotation->finding->evidence);
+        show_paragraph(layer, hf_advice, tvb, pinfo, annotation->finding->advice);
     }
 }

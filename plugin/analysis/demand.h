@@ -18,6 +18,9 @@
 /** Use kafka_analysis_is_active(). */
 extern bool kafka_analysis_is_unused;
 
+/** Is this the only pass, and does nothing show expert infos or the fields of findings? */
+extern bool kafka_annotations_are_unused;
+
 static inline bool
 kafka_analysis_is_active(void)
 {
@@ -30,10 +33,7 @@ void kafka_require_findings(void);
 /** Was that called? */
 bool kafka_findings_are_required(void);
 
-/** Removes the tap listener that looked at the first frame, once it has. Must not be called from a tap listener. */
-void kafka_settle_demand(void);
-
-/** Called once. */
-void kafka_register_demand(void);
+/** Called once, with a function that tells whether a filter or column refers to the field of any cause. */
+void kafka_register_demand(bool (*are_fields_referenced)(void));
 
 #endif

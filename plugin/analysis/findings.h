@@ -51,14 +51,14 @@ typedef struct {
     const kafka_broker *broker;
     const kafka_topic *topic;
     const char *group;
-    const void *variant; /* keeps findings apart that have the same subject otherwise */
+    const void *variant; /* something lasting that keeps findings apart that have the same subject otherwise */
 } kafka_subject;
 
 /** One occurrence of a cause. Only `cause` and `when` are required. */
 typedef struct {
     kafka_cause *cause;
     kafka_subject subject;
-    const kafka_connection *connection;
+    kafka_connection_ref connection;
     kafka_moment when;
     unsigned ordinal; /* of the message in the frame, for KAFKA_ON_MESSAGE and KAFKA_ON_FIELD */
     uint32_t at;
@@ -67,7 +67,7 @@ typedef struct {
 
     uint64_t total; /* if not 0, it sums up a series of this many, which began as follows */
     kafka_moment since;
-    const kafka_connection *first_connection;
+    kafka_connection_ref first_connection;
 } kafka_occurrence;
 
 /** In file scope. */
@@ -76,15 +76,15 @@ typedef struct kafka_finding {
     kafka_subject subject;
     kafka_severity severity; /* initially that of the cause; an analyzer may change it */
     const char *advice;      /* the same */
-    const char *summary;
+    char *summary;
     char *evidence;
     int64_t weight;
     uint64_t count;
     kafka_moment first, last;
-    uint32_t frames[KAFKA_FINDING_FRAMES]; /* the last one is replaced by that of a weightier occurrence */
+    kafka_moment frames[KAFKA_FINDING_FRAMES]; /* the last one is replaced by that of a weightier occurrence */
     uint32_t streams[KAFKA_FINDING_STREAMS];
     unsigned frame_count, stream_count;
-    const kafka_connection *first_connection;
+    const kafka_broker *first_broker; /* of the first connection; NULL: none */
     bool has_several_brokers;
     bool has_other_streams; /* than those in `streams` */
     bool has_incomplete;    /* some frames may show their message only on the second pass */
@@ -96,12 +96,13 @@ typedef struct kafka_finding {
 
 /** An expert info that is kept for later passes. */
 typedef struct kafka_annotation {
-    const struct kafka_annotation *next;
+    struct kafka_annotation *next;
     kafka_cause *cause;
-    const kafka_finding *finding; /* NULL: there are too many findings */
-    const char *text;
+    const kafka_finding *finding;
+    char *text;
     int64_t value;
     uint32_t at;
+    uint32_t repeat; /* of its frame: see kafka_moment */
     unsigned number; /* in the list, from 1 */
 } kafka_annotation;
 
@@ -118,10 +119,16 @@ void kafka_set_evidence(kafka_finding *finding, const char *format, ...) G_GNUC_
 void kafka_set_severity(kafka_finding *finding, kafka_severity severity);
 
 /** Adds an example frame to a finding; does nothing if `finding` is NULL or has enough. */
-void kafka_add_frame(kafka_finding *finding, const kafka_connection *connection, uint32_t frame);
+void kafka_add_frame(kafka_finding *finding, kafka_connection_ref connection, kafka_moment when);
 
 /** The first finding of the capture; kafka_table_next() finds the others. */
 kafka_finding *kafka_first_finding(void);
+
+/** Has any cause more subjects than findings? The others share one finding without a subject. */
+bool kafka_has_too_many_findings(void);
+
+/** To be called before each capture. */
+void kafka_forget_annotations(void);
 
 /** The annotations of a message, newest first; NULL if there are none. */
 const kafka_annotation *kafka_message_annotations(uint32_t frame, unsigned ordinal);

@@ -6,8 +6,6 @@
 
 #include "ranking.h"
 
-#include "cluster/table.h"
-
 #define MAX_EXPLAINING 500 /* only the weightiest findings are tried as causes, so that the cost stays linear */
 
 #define COMPARE(a, b) (((a) > (b)) - ((a) < (b)))
@@ -81,15 +79,40 @@ explains(const kafka_finding *cause, const kafka_finding *symptom)
            contains_word(cause->cause->symptoms, symptom->error_name ? symptom->error_name : symptom->cause->name);
 }
 
+static int
+compare_frames(const void *a, const void *b)
+{
+    return COMPARE(((const kafka_moment *)a)->frame, ((const kafka_moment *)b)->frame);
+}
+
+/* Sorts the example frames, without those that a read filter has removed. False if it has removed all. */
+static bool
+keep_frames(kafka_finding *finding, uint32_t frames)
+{
+    unsigned kept = 0;
+
+    for (unsigned i = 0; i < finding->frame_count; i++) {
+        kafka_moment example = finding->frames[i];
+        if (example.frame <= frames && !kafka_is_removed_frame(example.frame, example.repeat))
+            finding->frames[kept++] = example;
+    }
+    if (kept == 0 && finding->frame_count > 0 && finding->stream_count > 0)
+        return false;
+    finding->frame_count = kept;
+    qsort(finding->frames, kept, sizeof *finding->frames, compare_frames);
+    return true;
+}
+
 GPtrArray *
-kafka_rank_findings(void)
+kafka_rank_findings(uint32_t frames)
 {
     GPtrArray *all = g_ptr_array_new();
 
     for (kafka_finding *finding = kafka_first_finding(); finding; finding = kafka_table_next(finding)) {
         finding->symptom_of = NULL;
         finding->number = all->len;
-        g_ptr_array_add(all, finding);
+        if (keep_frames(finding, frames))
+            g_ptr_array_add(all, finding);
     }
     g_ptr_array_sort(all, compare_findings);
     for (unsigned i = 0; i < MIN(all->len, MAX_EXPLAINING); i++) {
@@ -119,7 +142,9 @@ kafka_finding_filter(wmem_allocator_t *scope, const kafka_finding *finding)
     bool has_both = finding->has_other_streams && finding->has_several_brokers;
     wmem_strbuf_append(filter, has_both ? "((" : "");
     if (finding->has_other_streams) {
-        const kafka_broker *broker = finding->first_connection->broker;
+        const kafka_broker *broker = finding->first_broker;
+        if (broker->alias && !g_hostname_is_ip_address(broker->host))
+            broker = broker->alias;
         wmem_strbuf_append_printf(filter, "%s.addr == %s && tcp.port == %u", strchr(broker->host, ':') ? "ipv6" : "ip",
                                   broker->host, broker->port);
     }

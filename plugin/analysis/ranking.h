@@ -9,8 +9,11 @@
 
 #include "findings.h"
 
-/** All findings of the capture, with `symptom_of` set. To be freed with g_ptr_array_unref(). */
-GPtrArray *kafka_rank_findings(void);
+/**
+ * All findings of a capture with this many frames, with `symptom_of` set; not those whose frames a read filter has
+ * removed. To be freed with g_ptr_array_unref().
+ */
+GPtrArray *kafka_rank_findings(uint32_t frames);
 
 /** A display filter that matches the example frames of a finding on any pass. It contains no text from the wire. */
 char *kafka_finding_filter(wmem_allocator_t *scope, const kafka_finding *finding);

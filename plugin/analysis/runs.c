@@ -11,31 +11,41 @@
 #define MIN_PAUSE       (2 * KAFKA_SECOND)
 
 void
+kafka_join_runs(kafka_run *run, const kafka_run *other)
+{
+    if (run->count == 0 || other->first.frame < run->first.frame) {
+        run->first = other->first;
+        run->first_connection = other->first_connection;
+    }
+    if (other->last.frame >= run->last.frame) {
+        run->last = other->last;
+        run->last_connection = other->last_connection;
+    }
+    run->count += other->count;
+    run->amount += other->amount;
+}
+
+void
 kafka_extend_run(kafka_run *run, const kafka_connection *connection, kafka_moment when)
 {
-    if (run->count++ == 0 || when.frame < run->first.frame) {
-        run->first = when;
-        run->first_connection = connection;
-    }
-    if (when.frame >= run->last.frame) {
-        run->last = when;
-        run->last_connection = connection;
-    }
+    kafka_connection_ref ref = kafka_ref(connection);
+
+    kafka_join_runs(run, &(kafka_run){ 1, 0, when, when, ref, ref });
 }
 
 bool
 kafka_add_to_run(kafka_runs *runs, const kafka_run_limit *limit, const kafka_event *event, uint64_t amount)
 {
     kafka_run *run = &runs->current;
-    int64_t latest = event->now.time + MAX(PAUSE_INTERVALS * limit->interval, MIN_PAUSE);
+    int64_t latest = event->now.ns + MAX(PAUSE_INTERVALS * limit->interval, MIN_PAUSE);
 
-    if (event->now.time > runs->deadline)
+    if (event->now.ns > runs->deadline)
         *run = (kafka_run){ 0 };
     runs->deadline = run->count == 0 ? latest : MIN(runs->deadline + limit->interval, latest);
     kafka_extend_run(run, event->connection, event->now);
     run->amount += amount;
     if (run->count < 2 || run->count < limit->count || run->count <= runs->longest.count ||
-        (run->last.time - run->first.time) / (int64_t)(run->count - 1) > limit->interval)
+        (run->last.ns - run->first.ns) / (int64_t)(run->count - 1) > limit->interval)
         return false;
 
     bool is_first = runs->longest.count == 0;
@@ -46,7 +56,7 @@ kafka_add_to_run(kafka_runs *runs, const kafka_run_limit *limit, const kafka_eve
 double
 kafka_run_seconds(const kafka_run *run)
 {
-    return kafka_seconds(MAX(run->last.time - run->first.time, KAFKA_MILLISECOND));
+    return kafka_seconds(MAX(run->last.ns - run->first.ns, KAFKA_MILLISECOND));
 }
 
 kafka_occurrence
@@ -54,7 +64,7 @@ kafka_occurrence_of_run(const kafka_run *run, kafka_cause *cause)
 {
     return (kafka_occurrence){
         .cause = cause,
-        .subject.client = run->last_connection->client,
+        .subject.client = run->last_connection.client,
         .connection = run->last_connection,
         .when = run->last,
         .weight = (int64_t)run->count,

@@ -19,7 +19,7 @@ typedef struct {
     uint64_t count;
     uint64_t amount; /* the sum of what the analyzer has counted with each event */
     kafka_moment first, last;
-    const kafka_connection *first_connection, *last_connection;
+    kafka_connection_ref first_connection, last_connection;
 } kafka_run;
 
 /** Initially zero. */
@@ -37,6 +37,9 @@ double kafka_run_seconds(const kafka_run *run);
 
 /** An occurrence that stands for a whole run, with the client as its subject. It supersedes those of shorter runs. */
 kafka_occurrence kafka_occurrence_of_run(const kafka_run *run, kafka_cause *cause);
+
+/** Adds another series to one. */
+void kafka_join_runs(kafka_run *run, const kafka_run *other);
 
 /** Extends a series without regard to its rate. */
 void kafka_extend_run(kafka_run *run, const kafka_connection *connection, kafka_moment when);

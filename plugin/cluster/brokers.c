@@ -7,10 +7,12 @@
 #include "brokers.h"
 
 #include "names.h"
-#include "table.h"
 
-static kafka_table brokers = KAFKA_TABLE_OF(kafka_broker);
-static kafka_table ports = KAFKA_TABLE_OF(bool);
+static kafka_table brokers = KAFKA_TABLE_OF(kafka_broker, "endpoints", .lifetime = KAFKA_LASTING);
+static kafka_table ports = KAFKA_TABLE_OF(bool, "ports", .lifetime = KAFKA_LASTING);
+static kafka_table clusters =
+    KAFKA_TABLE_OF(kafka_cluster, "clusters", .lifetime = KAFKA_LASTING); /* the first has no key */
+static kafka_table nodes = KAFKA_TABLE_OF(kafka_node, "nodes", .lifetime = KAFKA_LASTING);
 
 char *
 kafka_endpoint_label(wmem_allocator_t *scope, const char *host, uint32_t port)
@@ -19,15 +21,21 @@ kafka_endpoint_label(wmem_allocator_t *scope, const char *host, uint32_t port)
 }
 
 kafka_broker *
+kafka_find_broker(const char *host, uint16_t port)
+{
+    return kafka_table_find(&brokers, (kafka_key){ host, NULL, port });
+}
+
+kafka_broker *
 kafka_broker_at(const char *host, uint16_t port)
 {
-    kafka_broker *broker = (kafka_broker *)kafka_table_get(&brokers, (kafka_key){ host, NULL, port });
+    kafka_broker *broker = kafka_table_get(&brokers, (kafka_key){ host, NULL, port });
 
-    if (broker && !broker->host) {
+    if (!broker->host) {
         broker->host = host;
         broker->port = port;
         broker->label = kafka_endpoint_label(wmem_file_scope(), host, port);
-        kafka_table_get(&ports, (kafka_key){ .number = port });
+        kafka_table_add(&ports, (kafka_key){ .number = port });
     }
     return broker;
 }
@@ -40,16 +48,76 @@ kafka_advertised_broker(const kafka_broker_row *row)
     return kafka_broker_at(kafka_keep_name(row->host), (uint16_t)row->port);
 }
 
-void
-kafka_update_brokers(kafka_broker *source, const kafka_message_summary *response)
+static const kafka_cluster *
+cluster_with(const char *id)
 {
-    source->has_responded = true;
+    kafka_cluster *cluster = kafka_table_get(&clusters, (kafka_key){ 0 });
+
+    if (cluster->id && cluster->id != id)
+        cluster = kafka_table_get(&clusters, (kafka_key){ .first = id });
+    cluster->id = id;
+    return cluster;
+}
+
+const kafka_cluster *
+kafka_cluster_of(const kafka_broker *broker)
+{
+    if (broker->cluster)
+        return broker->cluster;
+    return broker->alias && broker->alias->cluster ? broker->alias->cluster
+                                                   : kafka_table_get(&clusters, (kafka_key){ 0 });
+}
+
+kafka_node *
+kafka_node_in(const kafka_cluster *cluster, int32_t id)
+{
+    kafka_node *node = kafka_table_get(&nodes, (kafka_key){ cluster, NULL, id });
+
+    node->cluster = cluster;
+    node->id = id;
+    return node;
+}
+
+/* An address that is not shared is the same node as its name. */
+static void
+identify_address(kafka_broker *name)
+{
+    kafka_broker *endpoint = name->alias;
+
+    if (!endpoint || !name->node || g_hostname_is_ip_address(name->host))
+        return;
+    endpoint->is_shared |= endpoint->alias && endpoint->alias->node != name->node && endpoint->alias->alias == endpoint;
+    endpoint->alias = name;
+    endpoint->node = endpoint->is_shared ? NULL : name->node;
+    name->node->address = endpoint;
+    if (!endpoint->cluster && !endpoint->is_shared)
+        endpoint->cluster = name->cluster;
+}
+
+void
+kafka_set_dialed(kafka_connection *connection, kafka_broker *dialed)
+{
+    connection->dialed = dialed;
+    if (dialed != connection->broker && !g_hostname_is_ip_address(dialed->host)) {
+        dialed->alias = connection->broker;
+        identify_address(dialed);
+    }
+}
+
+void
+kafka_update_brokers(kafka_connection *connection, const kafka_message_summary *response)
+{
+    kafka_broker *source = kafka_broker_of(connection);
+
+    connection->broker->has_responded = connection->dialed->has_responded = true;
+    if (kafka_node_of(connection))
+        kafka_node_of(connection)->address = connection->broker;
     if (!response->brokers || response->is_malformed)
         return;
 
-    const char *cluster = kafka_keep_name(kafka_string_in(response, KAFKA_CLUSTER_ID));
-    if (cluster)
-        source->cluster = cluster;
+    const char *id = kafka_keep_name(kafka_string_in(response, KAFKA_CLUSTER_ID));
+    if (id)
+        source->cluster = connection->dialed->cluster = cluster_with(id);
     for (const kafka_broker_row *row = response->brokers; row; row = row->next) {
         kafka_broker *broker = kafka_advertised_broker(row);
         if (!broker)
@@ -57,6 +125,11 @@ kafka_update_brokers(kafka_broker *source, const kafka_message_summary *response
         broker->is_advertised = true;
         if (!broker->cluster) /* what an endpoint says about itself takes precedence */
             broker->cluster = source->cluster;
+        if (row->node_id >= 0 && !kafka_clusters_differ(broker, source)) {
+            broker->node = kafka_node_in(kafka_cluster_of(source), row->node_id);
+            broker->node->advertised = broker;
+            identify_address(broker);
+        }
     }
 }
 

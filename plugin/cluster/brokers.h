@@ -9,13 +9,30 @@
 
 #include "summary/message_summary.h"
 
-/** A host and port that clients connect to, that a broker advertises, or both. In file scope; exists once. */
+/** A cluster. Like nodes and endpoints, it exists once and lasts as long as the capture. */
 typedef struct {
-    const char *host;    /* IP address or host name, from kafka_keep_text() */
-    const char *label;   /* "host:port" */
-    const char *cluster; /* the cluster ID, from kafka_keep_text(); NULL: unknown */
-    bool has_responded;  /* a Kafka response came from here */
+    const char *id; /* NULL: not known yet */
+} kafka_cluster;
+
+/** A broker or controller, whatever its addresses are. */
+typedef struct {
+    const kafka_cluster *cluster;
+    int32_t id;
+    struct kafka_broker *advertised; /* the endpoint that was last advertised for it; NULL: none */
+    struct kafka_broker *address;    /* the one at which a client has last reached it; NULL: none */
+} kafka_node;
+
+/** An endpoint: a host and port that clients connect to, that a broker advertises, or both. */
+typedef struct kafka_broker {
+    const char *host;             /* IP address or host name, from kafka_keep_text() */
+    const char *label;            /* "host:port" */
+    const kafka_cluster *cluster; /* NULL: the capture has not shown it; see kafka_cluster_of() */
+    kafka_node *node;             /* NULL: unknown */
+    struct kafka_broker *alias;   /* an address for a name, or the last name for an address; NULL: none is known */
+    bool has_responded;           /* a Kafka response came from here */
     bool is_advertised;
+    bool is_shared;  /* several advertised names lead to this address, as with SNI routing */
+    bool is_foreign; /* another protocol is spoken here */
     uint16_t port;
     uint32_t last_dialed; /* the last frame with a SYN to it */
     uint32_t last_active; /* the last frame in which it accepted a connection or sent data */
@@ -24,14 +41,44 @@ typedef struct {
 /** "host:port", with brackets around an IPv6 address. */
 char *kafka_endpoint_label(wmem_allocator_t *scope, const char *host, uint32_t port);
 
-/** `host` is from kafka_keep_text(). NULL if there are too many. */
+/** `host` is from kafka_keep_text(). */
 kafka_broker *kafka_broker_at(const char *host, uint16_t port);
 
-/** The endpoint in a row; NULL if it is not a valid one, or if there are too many. */
+/** The endpoint in a row; NULL if it is not a valid one. */
 kafka_broker *kafka_advertised_broker(const kafka_broker_row *row);
 
-/** Learns from a response of `source` which endpoints are advertised, and which cluster they are part of. */
-void kafka_update_brokers(kafka_broker *source, const kafka_message_summary *response);
+/** The endpoint with this host and port; NULL if there is none. */
+kafka_broker *kafka_find_broker(const char *host, uint16_t port);
+
+/** Learns from a response which endpoints are advertised, and which nodes and cluster they stand for. */
+void kafka_update_brokers(kafka_connection *connection, const kafka_message_summary *response);
+
+/**
+ * The cluster of an endpoint. Until the capture shows otherwise, this is the first cluster, so that state which is kept
+ * by cluster stays in one place when its ID becomes known.
+ */
+const kafka_cluster *kafka_cluster_of(const kafka_broker *broker);
+
+/** The node with this ID, created if necessary. */
+kafka_node *kafka_node_in(const kafka_cluster *cluster, int32_t id);
+
+/** The client of a connection has reached its address by this endpoint, as DNS, SNI or a node ID show. */
+void kafka_set_dialed(kafka_connection *connection, kafka_broker *dialed);
+
+/** The endpoint that tells the broker of a connection from others: its address, unless that is shared. */
+static inline kafka_broker *
+kafka_broker_of(const kafka_connection *connection)
+{
+    return connection->broker->is_shared ? connection->dialed : connection->broker;
+}
+
+/** The node at the other end of a connection; NULL if it is unknown. */
+static inline kafka_node *
+kafka_node_of(const kafka_connection *connection)
+{
+    return connection->dialed->node || connection->broker->is_shared ? connection->dialed->node
+                                                                     : connection->broker->node;
+}
 
 /** Does the capture show that two brokers belong to different clusters? */
 static inline bool

@@ -6,133 +6,63 @@
 
 #include "connections.h"
 
-#include <epan/dissectors/packet-tcp.h>
-#include <epan/to_str.h>
-
+#include "conversation/connection_table.h"
+#include "host_names.h"
 #include "messages.h"
-#include "table.h"
 
-#define MAX_TLS_CLOSE  100                /* bytes of the alerts with which a broker closes a TLS connection */
-#define MAX_COPY_DELAY KAFKA_MILLISECOND  /* between the interfaces of a host; a retransmission takes longer */
-#define MAX_REJECTION  (5 * KAFKA_SECOND) /* a broker rejects a request at once, even under load */
+#define MAX_TLS_CLOSE 100                /* bytes of the alerts with which a broker closes a TLS connection */
+#define MAX_REJECTION (5 * KAFKA_SECOND) /* a broker rejects a request at once, even under load */
 
-static kafka_table connections = KAFKA_TABLE_OF(kafka_connection);
-
-kafka_connection *
-kafka_find_connection(uint32_t stream)
+kafka_learned *
+kafka_new_learned(const kafka_exchange *exchange, unsigned topic_count)
 {
-    return kafka_table_find(&connections, (kafka_key){ .number = stream });
+    kafka_learned *learned = wmem_alloc0(wmem_file_scope(), sizeof *learned + topic_count * sizeof(int64_t));
+
+    learned->topic_count = topic_count;
+    return ((kafka_exchange *)exchange)->learned = learned;
 }
 
-kafka_connection *
-kafka_first_connection(void)
+void
+kafka_identify_connection(kafka_connection *connection)
 {
-    return kafka_table_first(&connections);
-}
-
-kafka_connection *
-kafka_add_connection(packet_info *pinfo, uint32_t stream, bool is_from_client)
-{
-    const address *client_address = is_from_client ? &pinfo->src : &pinfo->dst;
-    const address *broker_address = is_from_client ? &pinfo->dst : &pinfo->src;
-    kafka_client *client = kafka_client_of(kafka_keep_text(address_to_str(pinfo->pool, client_address)), NULL);
-    kafka_broker *broker = kafka_broker_at(kafka_keep_text(address_to_str(pinfo->pool, broker_address)),
-                                           (uint16_t)(is_from_client ? pinfo->destport : pinfo->srcport));
-    kafka_connection *connection =
-        client && broker ? kafka_table_get(&connections, (kafka_key){ .number = stream }) : NULL;
-
-    if (!connection || connection->broker == broker)
-        return connection;
-    connection->client = client;
+    if (connection->broker_side == connection->from_broker)
+        return;
+    connection->client = kafka_client_of(kafka_host_of(connection->from_client), NULL);
     connection->client_id = NULL;
-    connection->broker = broker;
-    connection->stream = stream;
-    connection->from_client = connection->from_broker = (kafka_sender){ 0 };
-    connection->client_port = is_from_client ? pinfo->srcport : pinfo->destport;
-    copy_address_wmem(wmem_file_scope(), &connection->client_address, client_address);
-    copy_address_wmem(wmem_file_scope(), &connection->broker_address, broker_address);
-    return connection;
+    connection->broker =
+        kafka_broker_at(kafka_host_of(connection->from_broker), (uint16_t)connection->from_broker->source_port);
+    connection->broker_side = connection->from_broker;
+    connection->is_foreign = connection->broker->is_foreign && !connection->broker->has_responded;
+    kafka_set_dialed(connection, kafka_name_of_address(connection->broker));
 }
 
-/* -------------------------------------------------------------------------------------------------------------- TCP */
-
-/* All bytes before `sequence` were sent. Returns how many of them were not known. */
-static uint32_t
-advance(kafka_sender *sender, uint32_t sequence)
+const kafka_connection *
+kafka_open_connection(kafka_connection_ref ref)
 {
-    if (!sender->has_sequence) {
-        sender->has_sequence = true;
-        sender->next = sender->acknowledged = sequence;
-    }
+    const kafka_connection *connection = kafka_connection_with_id(ref.id);
 
-    uint32_t ahead = sequence - sender->next;
-    if (ahead > INT32_MAX)
-        return 0;
-    sender->next = sequence;
-    sender->bytes += ahead;
-    return ahead;
+    return connection && connection->closed_by == KAFKA_NOBODY && !connection->is_concluded ? connection : NULL;
 }
 
-/* A broker may answer the client's close_notify with its FIN before the client has sent its own. */
-static bool
-has_sent_close_notify(const kafka_connection *connection, kafka_moment now)
+bool
+kafka_has_gap_after(kafka_connection_ref ref, uint32_t frame)
 {
-    return connection->tls.has_application_data && connection->ends_with_alert &&
-           now.time - connection->from_client.last_data.time <= MAX_REJECTION;
+    const kafka_connection *connection = kafka_connection_with_id(ref.id);
+
+    return (connection ? connection->last_gap : ref.client->last_gap) > frame;
 }
 
-uint32_t
-kafka_update_connection(kafka_connection *connection, const kafka_tcp_segment *segment, bool is_from_client,
-                        kafka_moment now)
+void
+kafka_update_connection(kafka_direction *direction, const kafka_tcp_segment *segment, uint32_t new_bytes)
 {
-    kafka_sender *sender = is_from_client ? &connection->from_client : &connection->from_broker;
-    kafka_sender *receiver = is_from_client ? &connection->from_broker : &connection->from_client;
-    uint32_t sequence = segment->sequence + ((segment->flags & TH_SYN) != 0), unseen = 0;
+    kafka_connection *connection = direction->connection;
 
-    sender->segments++;
-    if (segment->flags & TH_SYN && connection->opened.frame == 0)
-        connection->opened = now;
-    if (!(segment->flags & TH_RST) && (!is_from_client || segment->flags & TH_ACK))
-        connection->is_established = true;
-
-    uint32_t skipped = advance(sender, sequence), added = advance(sender, sequence + segment->length);
-    if (segment->flags & TH_ACK) {
-        unseen = advance(receiver, segment->acknowledgment);
-        if ((int32_t)(segment->acknowledgment - receiver->acknowledged) > 0) {
-            receiver->acknowledged = segment->acknowledgment;
-            receiver->last_acknowledgment = now.frame;
-        }
-    }
-    if ((is_from_client ? unseen : skipped) > 1) /* one byte may be a FIN */
-        connection->last_gap = now.frame;
-    if (added > 0) {
-        if (connection->responses == 0)
-            kafka_update_tls_state(&connection->tls, segment, is_from_client, sender->last_data.frame == 0, now);
-        if (is_from_client && connection->tls.is_used)
-            connection->ends_with_alert = kafka_is_tls_alert(segment);
-        sender->last_data = now;
-    } else if (segment->length > 0 && sequence + segment->length == sender->next &&
-               now.time - sender->last_data.time < MAX_COPY_DELAY) {
-        connection->copied_segments++;
-    }
-    if (is_from_client && segment->flags & TH_SYN)
-        connection->broker->last_dialed = now.frame;
-    else if (!is_from_client && (added > 0 || segment->flags & TH_SYN))
-        connection->broker->last_active = now.frame;
-    if (connection->last_response.frame == now.frame || !connection->outstanding)
-        connection->explained_bytes = connection->from_broker.bytes;
-
-    if (segment->flags & (TH_FIN | TH_RST)) {
-        if (connection->closed_by == KAFKA_NOBODY) {
-            connection->closed = now;
-            connection->closed_by =
-                is_from_client || has_sent_close_notify(connection, now) ? KAFKA_CLIENT : KAFKA_BROKER;
-            connection->is_reset = (segment->flags & TH_RST) != 0;
-        }
-        sender->has_finished = true;
-        connection->has_ended = receiver->has_finished || segment->flags & TH_RST;
-    }
-    return added;
+    if (kafka_is_from_client(direction) && segment->flags & TH_SYN)
+        connection->broker->last_dialed = connection->dialed->last_dialed = kafka_now.frame;
+    else if (!kafka_is_from_client(direction) && (new_bytes > 0 || segment->flags & TH_SYN))
+        connection->broker->last_active = connection->dialed->last_active = kafka_now.frame;
+    if (connection->last_response.frame == kafka_now.frame || !connection->outstanding)
+        connection->explained_bytes = kafka_bytes_sent(connection->from_broker);
 }
 
 /* --------------------------------------------------------------------------------------------------------- requests */
@@ -168,7 +98,8 @@ drop_oldest(kafka_connection *connection)
 
     connection->outstanding = oldest->next;
     connection->outstanding_count--;
-    wmem_free(wmem_file_scope(), oldest);
+    kafka_release_exchange(oldest->exchange);
+    g_free(oldest);
 }
 
 static void
@@ -183,6 +114,18 @@ read_membership(kafka_request *request, const kafka_message_summary *message)
     request->session_timeout_ms = (int32_t)kafka_number_in(message, KAFKA_SESSION_TIMEOUT, 0);
 }
 
+/* From ApiVersions v5 on, a client names the node that it expects (KIP-1242). */
+static void
+read_expected_node(kafka_connection *connection, const kafka_message_summary *message)
+{
+    int64_t id = kafka_number_in(message, KAFKA_BROKER_ID, KAFKA_ABSENT);
+    kafka_broker *advertised =
+        id >= 0 ? kafka_node_in(kafka_cluster_of(connection->broker), (int32_t)id)->advertised : NULL;
+
+    if (advertised && !connection->dialed->is_advertised)
+        kafka_set_dialed(connection, advertised);
+}
+
 void
 kafka_add_request(kafka_connection *connection, const kafka_message_summary *message, kafka_request *request)
 {
@@ -190,8 +133,7 @@ kafka_add_request(kafka_connection *connection, const kafka_message_summary *mes
 
     connection->requests++;
     if (parties->client_id && parties->client_id != connection->client_id) {
-        kafka_client *client = kafka_client_of(connection->client->host, parties->client_id);
-        connection->client = client ? client : connection->client;
+        connection->client = kafka_client_of(connection->client->host, parties->client_id);
         connection->client_id = parties->client_id;
     }
     *request = (kafka_request){
@@ -205,13 +147,16 @@ kafka_add_request(kafka_connection *connection, const kafka_message_summary *mes
     };
     if (parties->group_id)
         read_membership(request, message);
+    else if (message->exchange->api_key == KAFKA_API_API_VERSIONS)
+        read_expected_node(connection, message);
     if (message->exchange->no_response && !request->is_cut_by_close)
         return;
     if (connection->outstanding_count == KAFKA_MAX_OUTSTANDING)
         drop_oldest(connection);
 
-    kafka_request *kept = wmem_new(wmem_file_scope(), kafka_request);
+    kafka_request *kept = g_new(kafka_request, 1);
     *kept = *request;
+    kafka_hold_exchange(kept->exchange);
     *(connection->outstanding ? &connection->newest->next : &connection->outstanding) = kept;
     connection->newest = kept;
     connection->outstanding_count++;
@@ -248,7 +193,7 @@ const kafka_request *
 kafka_unanswered_request(const kafka_connection *connection)
 {
     const kafka_request *oldest = connection->outstanding;
-    uint64_t unexplained = connection->from_broker.bytes - connection->explained_bytes;
+    uint64_t unexplained = kafka_bytes_sent(connection->from_broker) - connection->explained_bytes;
 
     if (!oldest || connection->last_gap > MAX(oldest->began.frame, connection->last_response.frame))
         return NULL;
@@ -263,7 +208,7 @@ kafka_rejected_request(const kafka_connection *connection)
     const kafka_request *request = connection->closed_by == KAFKA_BROKER ? kafka_unanswered_request(connection) : NULL;
 
     return request && request->began.frame < connection->closed.frame &&
-                   connection->closed.time - request->sent.time <= MAX_REJECTION
+                   connection->closed.ns - request->sent.ns <= MAX_REJECTION
                ? request
                : NULL;
 }

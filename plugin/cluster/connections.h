@@ -8,8 +8,8 @@
 #define KAFKA_CLUSTER_CONNECTIONS_H
 
 #include "brokers.h"
-#include "fetch_sessions.h"
-#include "tls_state.h"
+#include "conversation/sequence.h"
+#include "names.h"
 
 /** Maximum number of outstanding requests that are kept for a connection; beyond it, the oldest ones are dropped. */
 #define KAFKA_MAX_OUTSTANDING 4096
@@ -17,10 +17,10 @@
 /** What is kept of a request until its response arrives. */
 typedef struct kafka_request {
     struct kafka_request *next;
-    const kafka_exchange *exchange;
-    const char *member; /* member ID, or instance ID of a static member; NULL: none */
-    kafka_moment began; /* its first segment */
-    kafka_moment sent;  /* its last segment */
+    const kafka_exchange *exchange; /* held while the request is outstanding */
+    const char *member;             /* member ID, or instance ID of a static member; NULL: none */
+    kafka_moment began;             /* its first segment */
+    kafka_moment sent;              /* its last segment */
     int32_t size;
     int32_t wait_ms;            /* how long the broker may hold it on purpose; KAFKA_ABSENT: unknown or unlimited */
     int32_t generation;         /* or member epoch; 0: none */
@@ -29,80 +29,49 @@ typedef struct kafka_request {
     bool is_cut_by_close; /* the connection or the capture ended before all of it was sent */
 } kafka_request;
 
-typedef enum {
-    KAFKA_NOBODY,
-    KAFKA_CLIENT,
-    KAFKA_BROKER
-} kafka_side;
-
-/** What one side has sent. */
+/** What may be kept of a connection beyond the current frame. Zero: none. */
 typedef struct {
-    bool has_sequence;            /* are `next` and `acknowledged` valid? */
-    uint32_t next;                /* the sequence number after the last byte known to be sent */
-    uint32_t acknowledged;        /* by the other side */
-    uint64_t bytes;               /* sent, each counted once, whether captured or not */
-    uint64_t segments;            /* captured, with or without payload */
-    kafka_moment last_data;       /* the last segment with new payload */
-    uint32_t last_acknowledgment; /* the last frame that acknowledged new bytes */
-    bool has_finished;            /* it has sent a FIN */
-} kafka_sender;
+    uint64_t id;
+    const kafka_client *client;
+    const kafka_broker *broker; /* see kafka_broker_of() */
+    uint32_t stream;
+    bool has_incomplete;
+} kafka_connection_ref;
 
-/** In file scope. It exists from the first segment on, so there may never be a Kafka message on it. */
-typedef struct kafka_connection {
-    kafka_conversation *conversation; /* NULL: nothing was passed to the Kafka dissector */
-    kafka_client *client;             /* of the last request */
-    const char *client_id;            /* the same, as in kafka_parties */
-    kafka_broker *broker;
-    address client_address, broker_address;
-    uint32_t client_port;
-    uint32_t stream; /* tcp.stream */
+/** What a response has changed in its group. */
+typedef struct {
+    unsigned members;   /* size of a new generation, in the first response that shows it; else 0 */
+    int64_t generation; /* whose rebalance this response completes; 0: none, or the group's first generation */
+} kafka_group_change;
 
-    kafka_moment opened; /* the first SYN, if it was captured */
-    kafka_moment closed; /* the first FIN or RST */
-    kafka_side closed_by;
-    bool is_established; /* the broker has sent something other than a reset */
-    bool is_reset;       /* it was closed with RST */
-    bool has_ended;      /* it was reset, or both sides have closed it */
-    bool has_incomplete; /* a message was not captured completely */
-    bool is_second_leg;  /* see kafka_transport */
-    kafka_sender from_client, from_broker;
-    uint64_t copied_segments; /* that repeat the previous one of their direction at once */
-    kafka_tls_state tls;
-    bool ends_with_alert; /* the client's last segment with payload is a TLS alert */
+/** What the model has learned from a response, for statistics on any pass. */
+typedef struct kafka_learned {
+    kafka_group_change change;
+    unsigned topic_count;
+    int64_t topic_lags[]; /* in the fetch session, by topic row; may be KAFKA_ABSENT */
+} kafka_learned;
 
-    uint64_t messages; /* including those that are not analyzed */
-    uint64_t requests, responses;
-    kafka_request *outstanding; /* the oldest one; NULL: none */
-    kafka_request *newest;
-    unsigned outstanding_count;
-    kafka_moment last_response;
-    uint64_t explained_bytes; /* from the broker, until it began to owe the oldest outstanding response */
-    uint32_t last_gap;        /* the last frame that showed bytes of the broker to be missing or unread; 0: none */
+/** Attaches an empty one to an exchange that has none. */
+kafka_learned *kafka_new_learned(const kafka_exchange *exchange, unsigned topic_count);
 
-    kafka_fetch_session session;
-    void *analyzer_state;
-} kafka_connection;
+/** Sets the client and the broker of a connection, and again if its sides have turned out to be the other way round. */
+void kafka_identify_connection(kafka_connection *connection);
 
-/** The connection with this tcp.stream; NULL if there is none. */
-kafka_connection *kafka_find_connection(uint32_t stream);
-
-/** Creates the connection of a packet, or corrects which side is the broker. NULL if there are too many. */
-kafka_connection *kafka_add_connection(packet_info *pinfo, uint32_t stream, bool is_from_client);
-
-/** The first connection of the capture; kafka_table_next() finds the others. */
-kafka_connection *kafka_first_connection(void);
-
-/** Has the client sent this packet? */
-static inline bool
-kafka_is_from_client(const kafka_connection *connection, const packet_info *pinfo)
+static inline kafka_connection_ref
+kafka_ref(const kafka_connection *connection)
 {
-    return pinfo->destport == connection->broker->port &&
-           (pinfo->srcport != pinfo->destport || addresses_equal(&pinfo->dst, &connection->broker_address));
+    return (kafka_connection_ref){ connection->id, connection->client, kafka_broker_of(connection), connection->stream,
+                                   connection->has_incomplete };
 }
 
-/** Applies a segment. Returns how many of its bytes follow all earlier ones. */
-uint32_t kafka_update_connection(kafka_connection *connection, const kafka_tcp_segment *segment, bool is_from_client,
-                                 kafka_moment now);
+/** The connection, unless it has been closed; else NULL. */
+const kafka_connection *kafka_open_connection(kafka_connection_ref ref);
+
+/** Could bytes from the broker be missing after this frame, on the connection or, once that is gone, of its client? */
+bool kafka_has_gap_after(kafka_connection_ref ref, uint32_t frame);
+
+/** Applies a segment, after conversation/sequence.h has. */
+void kafka_update_connection(kafka_direction *direction, const kafka_tcp_segment *segment, uint32_t new_bytes);
 
 /** Fills `request`, and keeps a copy if a response is expected. */
 void kafka_add_request(kafka_connection *connection, const kafka_message_summary *message, kafka_request *request);

@@ -6,55 +6,57 @@
 
 #include "fetch_sessions.h"
 
-#include "table.h"
+#define MAX_LAG (INT64_MAX / UINT32_MAX) /* so that sums cannot overflow */
 
-#define MAX_LAG (INT64_MAX / KAFKA_MAX_ENTRIES) /* so that sums cannot overflow */
-
-typedef struct kafka_topic_lag {
+typedef struct {
     int64_t sum;
     int count;
     unsigned generation;
-} kafka_topic_lag;
+} topic_lag;
 
-static kafka_table partitions = KAFKA_TABLE_OF(kafka_fetched_partition);
-static kafka_table topic_lags = KAFKA_TABLE_OF(kafka_topic_lag);
+static void forget_partition(void *entry);
+
+static kafka_table partitions =
+    KAFKA_TABLE_OF(kafka_fetched_partition, "fetched partitions", .has_owners = true, .conclude = forget_partition);
+static kafka_table topic_lags = KAFKA_TABLE_OF(topic_lag, "fetched topics", .has_owners = true);
 
 static kafka_fetched_partition *
-partition_of(kafka_fetch_session *session, const kafka_partition_row *row)
+partition_of(const kafka_connection *connection, const kafka_topic *topic, int32_t partition)
 {
-    const kafka_topic *topic = kafka_topic_of(row->topic);
-    kafka_fetched_partition *state =
-        topic ? kafka_table_get(&partitions, (kafka_key){ session, topic, row->partition }) : NULL;
+    kafka_fetched_partition *state = kafka_table_get(&partitions, (kafka_key){ &connection->owner, topic, partition });
 
-    if (state && !state->topic) {
+    if (!state->topic) {
         *state = (kafka_fetched_partition){
-            .next = session->partitions,
-            .topic_lag = kafka_table_get(&topic_lags, (kafka_key){ session, topic, 0 }), /* never the larger table */
             .topic = topic,
-            .partition = row->partition,
+            .partition = partition,
             .fetch_offset = KAFKA_ABSENT,
             .position = KAFKA_ABSENT,
             .high_watermark = KAFKA_ABSENT,
             .last_stable_offset = KAFKA_ABSENT,
             .lag = KAFKA_ABSENT,
         };
-        session->partitions = state;
     }
     return state;
 }
 
 /* Adds the lag of a partition to that of its topic (`sign` is 1), or subtracts it (-1). */
 static void
-count_lag(const kafka_fetch_session *session, const kafka_fetched_partition *state, int sign)
+count_lag(topic_lag *lag, const kafka_fetched_partition *state, int sign)
 {
-    kafka_topic_lag *lag = state->topic_lag;
-
-    if (lag->generation != session->generation)
-        *lag = (kafka_topic_lag){ .generation = session->generation };
-    if (kafka_is_in_session(session, state) && state->lag >= 0) {
+    if (state->generation == lag->generation && state->lag >= 0) {
         lag->sum += sign * state->lag;
         lag->count += sign;
     }
+}
+
+static void
+forget_partition(void *entry)
+{
+    const kafka_fetched_partition *state = entry;
+    topic_lag *lag = kafka_table_find(&topic_lags, (kafka_key){ kafka_key_of(entry)->first, state->topic, 0 });
+
+    if (lag)
+        count_lag(lag, state, -1);
 }
 
 static void
@@ -66,7 +68,7 @@ apply_response(kafka_fetched_partition *state, const kafka_partition_row *row, k
         return;
     }
     if (row->last_stable_offset != state->last_stable_offset || state->last_stable_offset >= state->high_watermark)
-        state->stable_since = now.time;
+        state->stable_since = now.ns;
     state->high_watermark = row->high_watermark;
     state->last_stable_offset = row->last_stable_offset;
     if (row->records && row->records->next_offset >= 0)
@@ -75,38 +77,83 @@ apply_response(kafka_fetched_partition *state, const kafka_partition_row *row, k
         state->position = row->last_stable_offset;
 }
 
-void
-kafka_update_fetch_session(kafka_fetch_session *session, const kafka_message_summary *message)
+/* Returns the lag of the topic in the session. */
+static int64_t
+apply_topic(const kafka_connection *connection, const kafka_message_summary *message, const kafka_topic_row *listed)
 {
-    if (message->is_request && kafka_number_in(message, KAFKA_FETCH_SESSION_EPOCH, 0) <= 0)
-        session->generation++;
-    for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
-        kafka_fetched_partition *state = partition_of(session, row);
-        if (!state)
-            continue;
-        count_lag(session, state, -1);
-        state->generation = session->generation - row->topic->is_forgotten;
+    const kafka_topic *topic = kafka_topic_of(listed);
+
+    if (!topic)
+        return KAFKA_ABSENT;
+
+    topic_lag *lag = kafka_table_get(&topic_lags, (kafka_key){ &connection->owner, topic, 0 });
+    if (lag->generation != connection->fetch_generation)
+        *lag = (topic_lag){ .generation = connection->fetch_generation };
+    for (const kafka_partition_row *row = listed->partitions; row && row->topic == listed; row = row->next) {
+        kafka_fetched_partition *state = partition_of(connection, topic, row->partition);
+        count_lag(lag, state, -1);
+        state->generation = connection->fetch_generation - listed->is_forgotten;
         if (!message->is_request)
             apply_response(state, row, message->last_segment);
-        else if (!row->topic->is_forgotten)
+        else if (!listed->is_forgotten)
             state->fetch_offset = state->position = row->offset;
         state->lag = KAFKA_ABSENT;
         if (state->position >= 0 && state->high_watermark >= 0)
             state->lag = CLAMP(state->high_watermark - state->position, 0, MAX_LAG);
-        count_lag(session, state, 1);
+        count_lag(lag, state, 1);
+    }
+    return lag->count > 0 ? lag->sum : KAFKA_ABSENT;
+}
+
+void
+kafka_update_fetch_session(kafka_connection *connection, const kafka_message_summary *message, bool keeps_lags)
+{
+    kafka_learned *learned = NULL;
+    unsigned count = 0;
+
+    if (message->is_request && kafka_number_in(message, KAFKA_FETCH_SESSION_EPOCH, 0) <= 0)
+        connection->fetch_generation++;
+    if (keeps_lags && !message->is_request && message->topics) {
+        for (const kafka_topic_row *topic = message->topics; topic; topic = topic->next)
+            count++;
+        learned = kafka_new_learned(message->exchange, count);
+    }
+    count = 0;
+    for (const kafka_topic_row *topic = message->topics; topic; topic = topic->next) {
+        int64_t lag = apply_topic(connection, message, topic);
+        if (learned)
+            learned->topic_lags[count++] = lag;
     }
 }
 
-const kafka_fetched_partition *
-kafka_fetched(const kafka_fetch_session *session, const kafka_partition_row *row)
+kafka_fetched_partition *
+kafka_find_fetched(const kafka_connection *connection, const kafka_topic *topic, int32_t partition)
 {
-    return kafka_table_find(&partitions, (kafka_key){ session, kafka_topic_of(row->topic), row->partition });
+    return kafka_table_find(&partitions, (kafka_key){ &connection->owner, topic, partition });
+}
+
+kafka_fetched_partition *
+kafka_fetched(const kafka_connection *connection, const kafka_partition_row *row)
+{
+    return kafka_find_fetched(connection, kafka_topic_of(row->topic), row->partition);
+}
+
+kafka_fetched_partition *
+kafka_first_fetched(const kafka_connection *connection)
+{
+    return kafka_first_owned(&partitions, &connection->owner);
+}
+
+kafka_fetched_partition *
+kafka_next_fetched(const kafka_fetched_partition *partition)
+{
+    return kafka_next_owned(partition);
 }
 
 int64_t
-kafka_session_lag(const kafka_fetch_session *session, const kafka_topic *topic)
+kafka_topic_lag_of(const kafka_exchange *exchange, unsigned number)
 {
-    const kafka_topic_lag *lag = kafka_table_find(&topic_lags, (kafka_key){ session, topic, 0 });
+    const kafka_learned *learned = exchange ? exchange->learned : NULL;
 
-    return lag && lag->generation == session->generation && lag->count > 0 ? lag->sum : KAFKA_ABSENT;
+    return learned && number < learned->topic_count ? learned->topic_lags[number] : KAFKA_ABSENT;
 }

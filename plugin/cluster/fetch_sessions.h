@@ -7,7 +7,7 @@
 #ifndef KAFKA_CLUSTER_FETCH_SESSIONS_H
 #define KAFKA_CLUSTER_FETCH_SESSIONS_H
 
-#include "names.h"
+#include "connections.h"
 
 /*
  * In an incremental fetch (KIP-227), a partition that a request or response omits is unchanged. It leaves the session
@@ -15,10 +15,8 @@
  * requests.
  */
 
-/** The last known state of a partition. Offsets may be KAFKA_ABSENT. */
-typedef struct kafka_fetched_partition {
-    struct kafka_fetched_partition *next;
-    struct kafka_topic_lag *topic_lag;
+/** The last known state of a partition: a table entry that ends with the connection. Offsets may be KAFKA_ABSENT. */
+typedef struct {
     const kafka_topic *topic;
     int32_t partition;
     unsigned generation; /* see kafka_is_in_session() */
@@ -31,25 +29,30 @@ typedef struct kafka_fetched_partition {
     int64_t lag;
 } kafka_fetched_partition;
 
-/** Initially zero. Its address must remain the same, and unique, while the capture is open. */
-typedef struct {
-    kafka_fetched_partition *partitions; /* including those that have left */
-    unsigned generation;                 /* counts full requests */
-} kafka_fetch_session;
-
 static inline bool
-kafka_is_in_session(const kafka_fetch_session *session, const kafka_fetched_partition *partition)
+kafka_is_in_session(const kafka_connection *connection, const kafka_fetched_partition *partition)
 {
-    return partition->generation == session->generation;
+    return partition->generation == connection->fetch_generation;
 }
 
-/** Applies a Fetch request or response. */
-void kafka_update_fetch_session(kafka_fetch_session *session, const kafka_message_summary *message);
+/** Applies a Fetch request or response. If `keeps_lags`, kafka_topic_lag_of() will know the response. */
+void kafka_update_fetch_session(kafka_connection *connection, const kafka_message_summary *message, bool keeps_lags);
 
 /** The state of the partition in a row; NULL if there is none. */
-const kafka_fetched_partition *kafka_fetched(const kafka_fetch_session *session, const kafka_partition_row *row);
+kafka_fetched_partition *kafka_fetched(const kafka_connection *connection, const kafka_partition_row *row);
 
-/** The sum of the known lags of a topic's partitions in the session; KAFKA_ABSENT if none is known. */
-int64_t kafka_session_lag(const kafka_fetch_session *session, const kafka_topic *topic);
+/** The same by topic and partition. */
+kafka_fetched_partition *kafka_find_fetched(const kafka_connection *connection, const kafka_topic *topic,
+                                            int32_t partition);
+
+/** Iterates over the partitions of a connection, including those that have left its session; NULL at the end. */
+kafka_fetched_partition *kafka_first_fetched(const kafka_connection *connection);
+kafka_fetched_partition *kafka_next_fetched(const kafka_fetched_partition *partition);
+
+/**
+ * The sum of the known lags in the session for a topic row of a Fetch response; KAFKA_ABSENT if none is known. Valid on
+ * every pass. `exchange` may be NULL.
+ */
+int64_t kafka_topic_lag_of(const kafka_exchange *exchange, unsigned number);
 
 #endif

@@ -7,7 +7,6 @@
 #include "groups.h"
 
 #include "messages.h"
-#include "table.h"
 
 /*
  * In the classic protocol, all members send JoinGroup and receive the new generation, then send SyncGroup and receive
@@ -17,8 +16,12 @@
  * In the newer protocols, each member receives a new epoch in the response to a heartbeat.
  */
 
-static kafka_table groups = KAFKA_TABLE_OF(kafka_group_state *); /* by group ID, with a broker or a cluster */
-static kafka_table changes = KAFKA_TABLE_OF(kafka_group_change);
+static void forget_member(void *entry);
+
+/* By group ID, with a broker or a cluster. */
+static kafka_table groups = KAFKA_TABLE_OF(kafka_group_state *, "groups", .lifetime = KAFKA_LASTING);
+/* By group and member: the number of the last list that has it. */
+static kafka_table members = KAFKA_TABLE_OF(unsigned, "group members", .conclude = forget_member);
 
 bool
 kafka_is_epoch_heartbeat(int16_t api_key)
@@ -33,8 +36,8 @@ group_of(const kafka_broker *broker, const char *id)
 {
     kafka_group_state **on_broker = kafka_table_get(&groups, (kafka_key){ id, broker, 0 });
 
-    if (!on_broker || (*on_broker && (*on_broker)->cluster == broker->cluster))
-        return on_broker ? *on_broker : NULL;
+    if (*on_broker && (*on_broker)->cluster == broker->cluster)
+        return *on_broker;
 
     kafka_group_state **in_cluster =
         broker->cluster ? kafka_table_get(&groups, (kafka_key){ id, broker->cluster, 0 }) : NULL;
@@ -54,26 +57,54 @@ group_of(const kafka_broker *broker, const char *id)
 static void
 add_member(kafka_group_state *group, const char *member)
 {
-    if (!group->members)
-        group->members = wmem_map_new(wmem_file_scope(), g_direct_hash, g_direct_equal);
-    wmem_map_insert(group->members, member, group);
+    unsigned *list = kafka_table_get(&members, (kafka_key){ group, member, 0 });
+
+    if (group->list == 0)
+        group->list = ++group->lists;
+    if (*list == group->list)
+        return;
+    group->newcomers += *list == 0 || *list < group->previous_list;
+    group->size++;
+    *list = group->list;
 }
 
 static void
-keep_change(const kafka_message_summary *response, unsigned members, int64_t generation)
+forget_member(void *entry)
 {
-    kafka_group_change *change = kafka_table_get(&changes, (kafka_key){ .first = response->exchange });
+    kafka_group_state *group = (kafka_group_state *)kafka_key_of(entry)->first;
 
-    if (change)
-        *change = (kafka_group_change){ members, generation };
+    group->size -= *(const unsigned *)entry == group->list;
+}
+
+static void
+remove_member(kafka_group_state *group, const char *member)
+{
+    unsigned *list = kafka_table_find(&members, (kafka_key){ group, member, 0 });
+
+    if (list) {
+        forget_member(list);
+        kafka_table_remove(list);
+    }
+}
+
+bool
+kafka_is_member(const kafka_group_state *group, const char *member)
+{
+    const unsigned *list = kafka_table_find(&members, (kafka_key){ group, member, 0 });
+
+    return list && *list == group->list;
+}
+
+static void
+keep_change(const kafka_message_summary *response, unsigned size, int64_t generation)
+{
+    kafka_new_learned(response->exchange, 0)->change = (kafka_group_change){ size, generation };
 }
 
 kafka_group_change
 kafka_group_change_of(const kafka_exchange *exchange)
 {
-    const kafka_group_change *change = kafka_table_find(&changes, (kafka_key){ .first = exchange });
-
-    return change ? *change : (kafka_group_change){ 0 };
+    return exchange && exchange->learned ? exchange->learned->change : (kafka_group_change){ 0 };
 }
 
 /* ------------------------------------------------------------------------------------------------- classic protocol */
@@ -88,7 +119,9 @@ begin_generation(kafka_group_state *group, int64_t generation, int64_t start, bo
         .previous_generation = group->generation,
         .rebalance_start = start,
         .is_stable = is_stable,
-        .previous_members = group->members,
+        .previous_size = group->size,
+        .previous_list = group->list,
+        .lists = group->lists,
     };
 }
 
@@ -99,23 +132,24 @@ apply_join(kafka_group_state *group, const kafka_message_summary *response, cons
     bool has_members = response->members && !response->is_partial;
 
     if (generation == 1 && group->generation > 1) /* the group was deleted in the meantime */
-        *group = (kafka_group_state){ .name = group->name, .cluster = group->cluster };
+        *group = (kafka_group_state){ .name = group->name, .cluster = group->cluster, .lists = group->lists };
     if (generation < group->generation)
         return;
     if (generation > group->generation)
-        begin_generation(group, generation, request->sent.time,
+        begin_generation(group, generation, request->sent.ns,
                          group->generation == 0 && generation > 1 && request->is_static_member);
     if (has_members) {
-        group->members = NULL;
+        group->list = ++group->lists;
+        group->size = group->newcomers = 0;
         for (const kafka_member_row *member = response->members; member; member = member->next)
             add_member(group, kafka_keep_name(member->id));
     }
     if (group->is_stable)
         return;
     if (has_members)
-        keep_change(response, wmem_map_size(group->members), 0);
+        keep_change(response, group->size, 0);
     group->joined++;
-    group->rebalance_start = MIN(group->rebalance_start, request->sent.time);
+    group->rebalance_start = MIN(group->rebalance_start, request->sent.ns);
 }
 
 static void
@@ -138,8 +172,8 @@ apply_epoch(kafka_group_state *group, const kafka_message_summary *message, cons
 
     if (member && epoch >= 0)
         add_member(group, member);
-    else if (member && group->members)
-        wmem_map_remove(group->members, member);
+    else if (member)
+        remove_member(group, member);
     if (message->is_request || epoch <= request->generation)
         return;
 
@@ -147,7 +181,7 @@ apply_epoch(kafka_group_state *group, const kafka_message_summary *message, cons
     if (epoch > group->generation || was_deleted) {
         bool is_first = request->generation == 0 && (group->generation == 0 || was_deleted);
         group->generation = epoch;
-        keep_change(message, group->members ? wmem_map_size(group->members) : 0, is_first ? 0 : epoch);
+        keep_change(message, group->size, is_first ? 0 : epoch);
     }
 }
 
@@ -155,17 +189,19 @@ const kafka_group_state *
 kafka_update_group(kafka_connection *connection, const kafka_message_summary *message, const kafka_request *request)
 {
     const char *id = kafka_parties_of(message->exchange)->group_id;
-    kafka_group_state *group = id && *id ? group_of(connection->broker, id) : NULL;
+    kafka_group_state *group = id && *id ? group_of(kafka_broker_of(connection), id) : NULL;
     int16_t api_key = message->exchange->api_key;
 
     if (!group || !request || message->errors)
         return group;
-    if (request->member)
+    if (request->member) {
         connection->client->group = group->name;
+        kafka_is_member(group, request->member); /* keeps it from expiring */
+    }
     if (kafka_is_epoch_heartbeat(api_key))
         apply_epoch(group, message, request);
     else if (api_key == KAFKA_API_HEARTBEAT && message->is_request && request->generation > group->generation)
-        begin_generation(group, request->generation, request->sent.time, true);
+        begin_generation(group, request->generation, request->sent.ns, true);
     else if (api_key == KAFKA_API_JOIN_GROUP && !message->is_request)
         apply_join(group, message, request);
     else if (api_key == KAFKA_API_SYNC_GROUP && !message->is_request)

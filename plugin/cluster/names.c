@@ -6,7 +6,8 @@
 
 #include "names.h"
 
-#include "table.h"
+#include <epan/to_str.h>
+
 #include "types/labels.h"
 #include "types/text.h"
 
@@ -14,8 +15,8 @@
 #define RECENT_BITS     9
 #define MAX_ID_IN_LABEL 100
 
-static kafka_table topics = KAFKA_TABLE_OF(kafka_topic *); /* by name, and by the text of the ID */
-static kafka_table clients = KAFKA_TABLE_OF(kafka_client);
+static kafka_table topics = KAFKA_TABLE_OF(kafka_topic *, "topics", .lifetime = KAFKA_LASTING); /* by name, and by ID */
+static kafka_table clients = KAFKA_TABLE_OF(kafka_client, "clients", .lifetime = KAFKA_LASTING);
 
 /* Printable names that were used recently: comparing one costs far less than its strong hash. */
 static kafka_span recent[1 << RECENT_BITS];
@@ -60,6 +61,18 @@ kafka_keep_name(kafka_span name)
     return kept;
 }
 
+const char *
+kafka_host_of(const kafka_direction *direction)
+{
+    const kafka_connection *connection = direction->connection;
+    char text[MAX_NAME_LENGTH];
+
+    if (connection->client && kafka_is_from_client(direction) && connection->broker_side == direction->peer)
+        return connection->client->host;
+    address_to_str_buf(&direction->source, text, sizeof text);
+    return kafka_keep_text(text);
+}
+
 static const char *
 keep_id(const uint8_t *id)
 {
@@ -77,14 +90,14 @@ find_topic(const kafka_topic_row *row)
     const char *name = has_name ? kafka_keep_name(row->name) : keep_id(row->id);
     kafka_topic **entry = (kafka_topic **)kafka_table_get(&topics, (kafka_key){ name, NULL, has_name });
 
-    if (entry && !*entry) {
+    if (!*entry) {
         kafka_topic **unnamed = NULL;
         if (has_name && row->id)
             unnamed = (kafka_topic **)kafka_table_find(&topics, (kafka_key){ keep_id(row->id), NULL, false });
         *entry = unnamed && !(*unnamed)->has_name ? *unnamed : wmem_new(wmem_file_scope(), kafka_topic);
         **entry = (kafka_topic){ name, has_name };
     }
-    return entry ? *entry : NULL;
+    return *entry;
 }
 
 const kafka_topic *
@@ -102,7 +115,7 @@ kafka_client_of(const char *host, const char *client_id)
         client_id = NULL;
 
     kafka_client *client = (kafka_client *)kafka_table_get(&clients, (kafka_key){ host, client_id, 0 });
-    if (!client || client->host)
+    if (client->host)
         return client;
     client->host = client->label = host;
     if (client_id) {

@@ -18,23 +18,27 @@ typedef struct {
 } kafka_topic;
 
 /** A client ID on a host. Several processes may share one. */
-typedef struct {
+typedef struct kafka_client {
     const char *host;  /* IP address */
     const char *id;    /* NULL: none, or no request yet */
     const char *label; /* both, for sentences: "billing (10.0.0.1)" */
     const char *group; /* the group that it last acted in as a member; NULL: none */
+    uint32_t last_gap; /* the latest of its connections that have ended: see kafka_connection */
 } kafka_client;
 
 /** A name from the wire, cut to a length that no real one has; NULL if it is empty. */
 const char *kafka_keep_name(kafka_span name);
 
+/** The IP address of the sender, from kafka_keep_text(). */
+const char *kafka_host_of(const kafka_direction *direction);
+
 /** To be called before each capture. */
 void kafka_forget_names(void);
 
-/** The topic of a row; NULL if it has neither name nor ID, or if there are too many. */
+/** The topic of a row; NULL if it has neither name nor ID. */
 const kafka_topic *kafka_topic_of(const kafka_topic_row *row);
 
-/** `host` and `client_id`, which may be NULL, are from kafka_keep_text(). NULL if there are too many clients. */
+/** `host` and `client_id`, which may be NULL, are from kafka_keep_text(). */
 kafka_client *kafka_client_of(const char *host, const char *client_id);
 
 #endif

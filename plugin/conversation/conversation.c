@@ -6,11 +6,10 @@
 
 #include "conversation.h"
 
-#include <epan/conversation.h>
 #include <epan/proto_data.h>
 
 #include "wireshark/builtin.h"
-#include "wireshark/tcp_preferences.h"
+#include "wireshark/passes.h"
 
 #define FIRST_RESERVED_ID 0x7ffffff0 /* the Java client uses correlation IDs from here on for SASL requests (KIP-368) */
 /* Frame data in file scope: the exchanges of its messages, those of requests under the next key. */
@@ -34,53 +33,76 @@ kafka_keep_text(const char *text)
     return kept;
 }
 
-/* Is the packet from or to the conversation's server? A frame of a wireless network may have packets of several. */
-static bool
-has_server(const kafka_conversation *conversation, const packet_info *pinfo)
+/* ------------------------------------------------------------------------------------------------------- lifetime */
+
+static GPtrArray *of_frame;             /* held for the current frame of a single pass */
+
+kafka_exchange *
+kafka_new_exchange(void)
 {
-    return kafka_to_server(conversation, pinfo) || (pinfo->srcport == conversation->server_port &&
-                                                    addresses_equal(&pinfo->src, &conversation->server));
-}
-
-kafka_conversation *
-kafka_conversation_of(packet_info *pinfo)
-{
-    if (PINFO_FD_VISITED(pinfo)) {      /* quicker to find */
-        const kafka_exchange *first = kafka_any_exchange_of(pinfo, 0);
-        if (first && first->conversation && has_server(first->conversation, pinfo))
-            return first->conversation;
-    }
-
-    conversation_t *of_wireshark = find_or_create_conversation(pinfo);
-    kafka_conversation *conversation =
-        (kafka_conversation *)conversation_get_proto_data(of_wireshark, proto_kafkashark);
-
-    if (!conversation) {
-        conversation = wmem_new0(wmem_file_scope(), kafka_conversation);
-        conversation->waiting = wmem_map_new(wmem_file_scope(), g_direct_hash, g_direct_equal);
-        conversation_add_proto_data(of_wireshark, proto_kafkashark, conversation);
-    }
-    return conversation;
-}
-
-bool
-kafka_to_server(const kafka_conversation *conversation, const packet_info *pinfo)
-{
-    return pinfo->destport == conversation->server_port && addresses_equal(&pinfo->dst, &conversation->server);
+    return wmem_new0(wmem_file_scope(), kafka_exchange);
 }
 
 void
-kafka_set_server(kafka_conversation *conversation, const packet_info *pinfo, bool receiver)
+kafka_hold_exchange(const kafka_exchange *exchange)
 {
-    conversation->server_port = receiver ? pinfo->destport : pinfo->srcport;
-    copy_address_wmem(wmem_file_scope(), &conversation->server, receiver ? &pinfo->dst : &pinfo->src);
+    if (exchange)
+        ((kafka_exchange *)exchange)->holders++;
 }
 
-unsigned
-kafka_direction_index(const packet_info *pinfo)
+void
+kafka_release_exchange(const kafka_exchange *exchange)
 {
-    return pinfo->srcport != pinfo->destport ? pinfo->srcport < pinfo->destport
-                                             : cmp_address(&pinfo->src, &pinfo->dst) < 0;
+    kafka_exchange *released = (kafka_exchange *)exchange;
+
+    if (!released || --released->holders > 0)
+        return;
+    if (released->response_frame != 0 && released->assigned_offsets)
+        wmem_destroy_array(released->assigned_offsets);
+    if (released->legacy_parts)
+        wmem_destroy_array(released->legacy_parts);
+    wmem_free(wmem_file_scope(), released->sasl);
+    wmem_free(wmem_file_scope(), released->inner);
+    wmem_free(wmem_file_scope(), released->learned);
+    wmem_free(wmem_file_scope(), released);
+}
+
+void
+kafka_release_frame_exchanges(void)
+{
+    for (; of_frame && of_frame->len > 0; of_frame->len--)
+        kafka_release_exchange((const kafka_exchange *)of_frame->pdata[of_frame->len - 1]);
+}
+
+static void
+release_ring(void *key _U_, void *value, void *data _U_)
+{
+    kafka_exchange *newest = (kafka_exchange *)value;
+
+    for (kafka_exchange *at = newest->next, *next; at != newest; at = next) {
+        next = at->next;
+        kafka_release_exchange(at);
+    }
+    kafka_release_exchange(newest);
+}
+
+static void
+release_token(void *exchange)
+{
+    kafka_release_exchange((const kafka_exchange *)exchange);
+}
+
+void
+kafka_clear_conversation(kafka_conversation *conversation)
+{
+    if (conversation->waiting)
+        g_hash_table_foreach(conversation->waiting, release_ring, NULL);
+    if (conversation->sasl.unanswered)
+        g_queue_free_full(conversation->sasl.unanswered, release_token);
+    g_clear_pointer(&conversation->waiting, g_hash_table_unref);
+    kafka_release_exchange(conversation->last_waiting);
+    conversation->last_waiting = NULL;
+    conversation->sasl.unanswered = NULL;
 }
 
 /* --------------------------------------------------------------------------------------- requests and responses */
@@ -91,17 +113,36 @@ key_of(int32_t correlation_id)
     return GINT_TO_POINTER(correlation_id);
 }
 
+static kafka_exchange *
+ring_of(const kafka_conversation *conversation, int32_t correlation_id)
+{
+    return conversation->waiting ? (kafka_exchange *)g_hash_table_lookup(conversation->waiting, key_of(correlation_id))
+                                 : NULL;
+}
+
+static unsigned
+hash_id(const void *key)
+{
+    static uint64_t factor;             /* random, so that a sender cannot choose IDs that collide */
+
+    if (factor == 0)
+        factor = (uint64_t)g_random_int() << 32 | g_random_int() | 1;
+    return (unsigned)(GPOINTER_TO_UINT(key) * factor >> 32);
+}
+
 /* Those with the same correlation ID are a ring: the oldest one is behind the newest, which the map has. */
 static void
 add_waiting(kafka_conversation *conversation, kafka_exchange *exchange)
 {
     gpointer key = key_of(exchange->correlation_id);
-    kafka_exchange *newest = (kafka_exchange *)wmem_map_lookup(conversation->waiting, key);
+    kafka_exchange *newest = ring_of(conversation, exchange->correlation_id);
 
+    if (!conversation->waiting)
+        conversation->waiting = g_hash_table_new(hash_id, NULL);
     exchange->next = newest ? newest->next : exchange;
     if (newest)
         newest->next = exchange;
-    wmem_map_insert(conversation->waiting, key, exchange);
+    g_hash_table_insert(conversation->waiting, key, exchange);
 }
 
 void
@@ -110,6 +151,7 @@ kafka_wait_for_response(kafka_conversation *conversation, kafka_exchange *exchan
     if (conversation->last_waiting)
         add_waiting(conversation, conversation->last_waiting);
     conversation->last_waiting = exchange;
+    kafka_hold_exchange(exchange);
 }
 
 /* Removes the exchange behind `before` from a ring. */
@@ -120,12 +162,12 @@ end_waiting(kafka_conversation *conversation, kafka_exchange *newest, kafka_exch
     gpointer key = key_of(exchange->correlation_id);
 
     if (exchange == before) {
-        wmem_map_remove(conversation->waiting, key);
+        g_hash_table_remove(conversation->waiting, key);
         return;
     }
     before->next = exchange->next;
     if (exchange == newest)
-        wmem_map_insert(conversation->waiting, key, before);
+        g_hash_table_insert(conversation->waiting, key, before);
 }
 
 /* The newest request that waits with this correlation ID, without old ones that a later one is a better match than. */
@@ -137,9 +179,12 @@ newest_waiting(kafka_conversation *conversation, int32_t correlation_id)
         conversation->last_waiting = NULL;
     }
 
-    kafka_exchange *newest = (kafka_exchange *)wmem_map_lookup(conversation->waiting, key_of(correlation_id));
-    while (newest && newest->next != newest && newest->next->number < conversation->answered)
-        newest->next = newest->next->next;
+    kafka_exchange *newest = ring_of(conversation, correlation_id);
+    while (newest && newest->next != newest && newest->next->number < conversation->answered) {
+        kafka_exchange *oldest = newest->next;
+        newest->next = oldest->next;
+        kafka_release_exchange(oldest);
+    }
     return newest;
 }
 
@@ -173,8 +218,7 @@ take_answered(kafka_conversation *conversation, int32_t correlation_id, kafka_ca
 {
     kafka_exchange *last = conversation->last_waiting;
 
-    if (last && last->correlation_id == correlation_id &&
-        !wmem_map_contains(conversation->waiting, key_of(correlation_id))) {
+    if (last && last->correlation_id == correlation_id && !ring_of(conversation, correlation_id)) {
         conversation->last_waiting = NULL;      /* most often, as most clients wait for each response */
         return last;
     }
@@ -233,6 +277,13 @@ kafka_any_exchange_of(packet_info *pinfo, unsigned ordinal)
 void
 kafka_keep_exchange(packet_info *pinfo, unsigned ordinal, bool is_request, kafka_exchange *exchange)
 {
+    kafka_hold_exchange(exchange);
+    if (kafka_is_only_pass) {
+        if (!of_frame)
+            of_frame = g_ptr_array_new();
+        g_ptr_array_add(of_frame, exchange);
+        return;
+    }
     if (ordinal == 0) {
         p_add_proto_data(wmem_file_scope(), pinfo, proto_kafkashark, FIRST_KEY + is_request, exchange);
         return;
@@ -258,7 +309,7 @@ kafka_request_seen(kafka_conversation *conversation, packet_info *pinfo, unsigne
 
     if (exchange)
         return exchange;
-    exchange = wmem_new0(wmem_file_scope(), kafka_exchange);
+    exchange = kafka_new_exchange();
     exchange->api_key = api_key;
     exchange->api_version = api_version;
     exchange->correlation_id = correlation_id;
@@ -268,7 +319,6 @@ kafka_request_seen(kafka_conversation *conversation, packet_info *pinfo, unsigne
     kafka_keep_exchange(pinfo, ordinal, true, exchange);
     if (PINFO_FD_VISITED(pinfo))        /* the message was taken for a response on the first pass */
         return exchange;
-    exchange->conversation = conversation;
     exchange->number = ++conversation->requests;
     exchange->broker_versions = conversation->broker_versions;
     exchange->first_of_api = is_first_of_api(conversation, api_key);
@@ -291,6 +341,7 @@ kafka_response_seen(kafka_conversation *conversation, packet_info *pinfo, unsign
     exchange->assigned_offsets = NULL;
     conversation->answered = MAX(conversation->answered, exchange->number);
     kafka_keep_exchange(pinfo, ordinal, false, exchange);
+    kafka_release_exchange(exchange);   /* it waits no longer */
     return exchange;
 }
 
@@ -298,7 +349,7 @@ kafka_exchange *
 kafka_response_guessed(packet_info *pinfo, unsigned ordinal, int16_t api_key, int16_t api_version,
                        int32_t correlation_id)
 {
-    kafka_exchange *exchange = wmem_new0(wmem_file_scope(), kafka_exchange);
+    kafka_exchange *exchange = kafka_new_exchange();
 
     exchange->api_key = api_key;
     exchange->api_version = api_version;
@@ -306,19 +357,6 @@ kafka_response_guessed(packet_info *pinfo, unsigned ordinal, int16_t api_key, in
     exchange->response_frame = pinfo->num;
     kafka_keep_exchange(pinfo, ordinal, false, exchange);
     return exchange;
-}
-
-const char *
-kafka_missing_request(const kafka_conversation *conversation)
-{
-    const kafka_capture_faults *faults = conversation->faults;
-
-    /* That preference stalls a direction at a segment that is missing for good. */
-    if (faults[0].late.bytes + faults[1].late.bytes == 0 || faults[0].missing.bytes + faults[1].missing.bytes > 0 ||
-        kafka_tcp_preferences.reassembles_out_of_order)
-        return "Request not captured";
-    return "Request not captured, or out of order: then the TCP preference \"Reassemble out-of-order segments\" "
-           "finds it";
 }
 
 static unsigned next_ordinal;

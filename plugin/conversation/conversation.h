@@ -14,7 +14,8 @@
 #include "types/reader.h"
 
 /*
- * All of this is in file scope. It is filled on the first pass, in which frames come in order. Later passes, which may
+ * A conversation is the part of a connection (connection.h) that pairs messages. It is filled on the first pass,
+ * in which frames come in order. Later passes, which may
  * come in any order, look up the exchange of a message by its frame and its number in the frame.
  */
 
@@ -44,7 +45,7 @@ typedef struct {
 
 /** A request and its response, either of which may be missing. */
 typedef struct kafka_exchange {
-    struct kafka_conversation *conversation;    /* of the request; NULL: that was not seen */
+    unsigned holders;                   /* see kafka_hold_exchange() */
     union {
         struct kafka_exchange *next;    /* while it waits: another one with its correlation ID, see conversation.c */
         wmem_array_t *assigned_offsets; /* once it has a response: of records in the request, see assigned_offsets.h */
@@ -69,6 +70,8 @@ typedef struct kafka_exchange {
     kafka_sasl_step *sasl;              /* NULL: no SASL token */
     struct kafka_exchange *inner;       /* the forwarded request in an Envelope; only API key and version are set */
     wmem_array_t *legacy_parts;         /* kafka_legacy_part: partitions in a request of Kafka 0.7, in order, or NULL */
+    struct kafka_group *group;          /* for responses without the group ID, see embedded/group_protocols.h */
+    struct kafka_learned *learned;      /* see cluster/connections.h; NULL: nothing */
 } kafka_exchange;
 
 /** Whom it is about; never NULL. */
@@ -92,13 +95,13 @@ typedef struct {
     const char *mechanism;
     const char *user;
     bool raw;                           /* tokens have no Kafka header, until the client sends a request */
-    wmem_queue_t *unanswered;           /* kafka_exchange of each such token without a response; NULL: none yet */
+    GQueue *unanswered;           /* kafka_exchange of each such token without a response; NULL: none yet */
 } kafka_sasl_state;
 
 typedef struct kafka_conversation {
     kafka_framing framing;
     kafka_exchange *last_waiting;       /* the last request, until it has a response or there is another; or NULL */
-    wmem_map_t *waiting;                /* others without a response: correlation ID -> the newest kafka_exchange */
+    GHashTable *waiting;                /* others without a response: correlation ID -> the newest one; or NULL */
     unsigned requests;                  /* number of requests */
     unsigned answered;                  /* highest number of a request with a response */
     int32_t last_correlation_id;        /* of the last request, except for SASL requests */
@@ -107,39 +110,34 @@ typedef struct kafka_conversation {
     const char *client_id;              /* of the last request; NULL: none */
     const char *software;               /* of the client, for statistics: "apache-kafka-java 4.4.0"; NULL: unknown */
     const kafka_parties *parties;       /* of the last message that named any */
-    struct kafka_connection *connection; /* in the cluster model; NULL: none yet */
     int64_t last_response_time;         /* in ns: see summary/time_parts.h */
     uint32_t last_response_id;          /* its correlation ID */
     kafka_sasl_state sasl;
-    struct kafka_direction *directions; /* two, by kafka_direction_index(): see stream/direction.h */
-    uint32_t held_since[2];             /* first pass: the frame where an unfinished message begins; 0: none */
-    kafka_capture_faults faults[2];     /* indexed like `directions` */
     bool sure_of_server;                /* is the server known? */
-    uint32_t server_port;
-    address server;
 } kafka_conversation;
 
-/** The state of the connection that a packet belongs to; created if necessary. */
-kafka_conversation *kafka_conversation_of(packet_info *pinfo);
+/** Ends the wait of all requests. */
+void kafka_clear_conversation(kafka_conversation *conversation);
 
-/** Does the packet go to the server? Undefined if no server is known. */
-bool kafka_to_server(const kafka_conversation *conversation, const packet_info *pinfo);
+/** An empty exchange. */
+kafka_exchange *kafka_new_exchange(void);
 
-/** Sets the server: the packet's destination if `receiver`, else its source. */
-void kafka_set_server(kafka_conversation *conversation, const packet_info *pinfo, bool receiver);
+/**
+ * Exchanges are in file scope. In a single pass, one is freed after the frame of its last message, unless it is held.
+ * `exchange` may be NULL in both functions.
+ */
+void kafka_hold_exchange(const kafka_exchange *exchange);
+void kafka_release_exchange(const kafka_exchange *exchange);
 
-/** The direction of the packet in its connection: 0 or 1. */
-unsigned kafka_direction_index(const packet_info *pinfo);
+/** Releases the exchanges of the previous frame, whose tap listeners have run by now. */
+void kafka_release_frame_exchanges(void);
 
 /**
  * Remembers a request that is message number `ordinal` of its frame (from 0). On later passes, returns the exchange of
- * the first one that took the message for a request. Never NULL; in file scope.
+ * the first one that took the message for a request. Never NULL.
  */
 kafka_exchange *kafka_request_seen(kafka_conversation *conversation, packet_info *pinfo, unsigned ordinal,
                                    int16_t api_key, int16_t api_version, int32_t correlation_id);
-
-/** Why a response has no request: that was not captured, or its segments came out of order. */
-const char *kafka_missing_request(const kafka_conversation *conversation);
 
 /** Can the response that `data` stands for answer this request? NULL in place of the function: any can. */
 typedef bool (*kafka_can_answer)(const kafka_exchange *exchange, void *data);
@@ -172,7 +170,7 @@ kafka_exchange *kafka_exchange_of(packet_info *pinfo, unsigned ordinal, bool is_
 /** The same, whether the message is a request or a response. */
 kafka_exchange *kafka_any_exchange_of(packet_info *pinfo, unsigned ordinal);
 
-/** Keeps the exchange for later passes. */
+/** Keeps the exchange for later passes, or else for the current frame. */
 void kafka_keep_exchange(packet_info *pinfo, unsigned ordinal, bool is_request, kafka_exchange *exchange);
 
 /** Remembers a response whose request was not captured, with the API and version that were determined from it. */

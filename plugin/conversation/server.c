@@ -6,8 +6,6 @@
 
 #include "server.h"
 
-#include <epan/dissectors/packet-tcp.h>
-
 #include "heuristics.h"
 
 /* Does a port tell which end is the server? */
@@ -17,17 +15,10 @@ port_decides(uint32_t port, const packet_info *pinfo)
     return port != 0 && (pinfo->destport == port) != (pinfo->srcport == port);
 }
 
-/* The port to which the client's SYN went; 0 if it was not seen. */
-static uint32_t
-port_of_syn(packet_info *pinfo)
-{
-    return pinfo->ptype == PT_TCP ? get_tcp_conversation_data(NULL, pinfo)->server_port : 0;
-}
-
 static void
 find_server(kafka_conversation *conversation, tvbuff_t *tvb, packet_info *pinfo, uint32_t offset)
 {
-    uint32_t syn = port_of_syn(pinfo);
+    uint32_t syn = kafka_connection_of(conversation)->syn_port;
     kafka_fit fit = kafka_fit_request(tvb, pinfo, offset);
     bool has_port = port_decides(syn, pinfo) || port_decides(pinfo->match_uint, pinfo);
     bool receiver = fit == KAFKA_FITS_SO_FAR || kafka_surely_request(tvb, pinfo, has_port);

@@ -9,7 +9,7 @@
 
 #include <epan/packet.h>
 
-#include "conversation.h"
+#include "connection.h"
 
 /**
  * Does the message that begins with its size at `offset` of `tvb` go to the

@@ -11,6 +11,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "state/clock.h"
+
 /** Why a message is incomplete. The numbers are the values of the field kafka.incomplete. */
 typedef enum {
     KAFKA_COMPLETE,
@@ -21,18 +23,6 @@ typedef enum {
     KAFKA_INCOMPLETE_UNREASSEMBLED, /* reassembly is turned off */
     KAFKA_INCOMPLETE_UNDECRYPTED    /* the rest is in TLS records that were not decrypted */
 } kafka_incomplete;
-
-/** A frame and its absolute time. */
-typedef struct {
-    uint32_t frame;
-    nstime_t time;
-} kafka_arrival;
-
-static inline kafka_arrival
-kafka_arrival_of(const packet_info *pinfo)
-{
-    return (kafka_arrival){ pinfo->num, pinfo->abs_ts };
-}
 
 /** How a message crossed the wire. */
 typedef struct {
@@ -45,8 +35,9 @@ typedef struct {
 
 /** One kind of fault in a direction of a connection. */
 typedef struct {
-    uint64_t bytes;       /* of TCP payload; 0: no such fault */
-    uint32_t first_frame; /* where it was first noticed */
+    uint64_t bytes;        /* of TCP payload; 0: no such fault */
+    uint32_t first_frame;  /* where it was first noticed */
+    uint32_t first_repeat; /* see kafka_arrival */
     uint32_t last_frame;
 } kafka_fault;
 

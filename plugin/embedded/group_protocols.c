@@ -18,7 +18,6 @@ struct kafka_group {
 };
 
 static wmem_map_t *groups;              /* group id -> kafka_group */
-static wmem_map_t *groups_of_exchanges; /* exchange -> kafka_group, for responses that do not contain the group ID */
 
 /* The structures that group members exchange, by protocol type. */
 static const struct {
@@ -53,8 +52,6 @@ void
 kafka_register_group_protocols(void)
 {
     groups = wmem_map_new_autoreset(wmem_epan_scope(), wmem_file_scope(), wmem_str_hash, g_str_equal);
-    groups_of_exchanges =
-        wmem_map_new_autoreset(wmem_epan_scope(), wmem_file_scope(), g_direct_hash, g_direct_equal);
 }
 
 /* ----------------------------------------------------------------------------------------------------------- groups */
@@ -66,9 +63,7 @@ group_of(kafka_group_protocol *p, const kafka_reader *r)
     if (!p->has_group) {
         const char *id = kafka_name_text(&p->group_id, r);
         p->has_group = true;
-        p->group = p->exchange && (!id || PINFO_FD_VISITED(r->pinfo))
-                       ? (kafka_group *)wmem_map_lookup(groups_of_exchanges, p->exchange)
-                       : NULL;
+        p->group = p->exchange && (!id || PINFO_FD_VISITED(r->pinfo)) ? p->exchange->group : NULL;
         if (!p->group && id)
             p->group = (kafka_group *)wmem_map_lookup(groups, id);
     }
@@ -93,7 +88,7 @@ set_group(kafka_group_protocol *p, const kafka_reader *r, const kafka_value *val
         p->group->id = wmem_strdup(wmem_file_scope(), kafka_name_text(&p->group_id, r));
         wmem_map_insert(groups, p->group->id, p->group);
     }
-    wmem_map_insert(groups_of_exchanges, p->exchange, p->group);
+    p->exchange->group = p->group;
 }
 
 /* The message says the protocol's type, or its name. Earlier ones are about the group as it was. */
@@ -110,7 +105,7 @@ remember(kafka_group_protocol *p, const kafka_reader *r, kafka_name *name)
         p->group = group = (kafka_group *)wmem_memdup(wmem_file_scope(), group, sizeof *group);
         wmem_map_insert(groups, group->id, group);
         if (p->exchange)
-            wmem_map_insert(groups_of_exchanges, p->exchange, group);
+            p->exchange->group = group;
     }
     *(name == &p->type ? &group->type : &group->name) = wmem_strdup(wmem_file_scope(), said);
 }

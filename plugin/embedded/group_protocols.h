@@ -22,7 +22,7 @@ typedef struct kafka_group kafka_group;
 
 /** Fields of a message that determine the format: initially zero, except for the exchange. */
 typedef struct {
-    const kafka_exchange *exchange;     /* NULL: in a record, or in a message of an unknown API */
+    kafka_exchange *exchange;           /* NULL: in a record, or in a message of an unknown API */
     bool is_request;
     bool has_group;                     /* is `group` valid? */
     kafka_group *group;                 /* NULL: unknown */

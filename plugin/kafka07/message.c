@@ -60,9 +60,10 @@ begin_part(message *m, const kafka_value *value)
     packet_info *pinfo = m->reader.pinfo;
 
     m->part = (kafka_legacy_part){ .offset = KAFKA_NO_OFFSET };
-    m->part.topic = (const char *)tvb_get_string_enc(m->remember ? wmem_file_scope() : pinfo->pool, m->reader.tvb,
-                                                     (int)value->offset, MAX(value->length, 0), ENC_UTF_8);
+    m->part.topic = (const char *)tvb_get_string_enc(pinfo->pool, m->reader.tvb, (int)value->offset,
+                                                     MAX(value->length, 0), ENC_UTF_8);
     if (m->remember) {
+        m->part.topic = kafka_keep_text(m->part.topic);
         if (!m->exchange->legacy_parts)
             m->exchange->legacy_parts = wmem_array_new(wmem_file_scope(), sizeof m->part);
         wmem_array_append_one(m->exchange->legacy_parts, m->part);
@@ -272,7 +273,7 @@ show_unmatched_response(message *m)
 
     if (r->failure == KAFKA_FINE)
         kafka_add_expert_info(m->tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_NO_REQUEST,
-                              "%s", kafka_missing_request(kafka_conversation_of(r->pinfo)));
+                              "%s", kafka_missing_request(m->builder.summary.conversation));
     if (api) {
         m->summary = label_of(api->response);
         read_fields(m, api->response);
@@ -401,7 +402,7 @@ kafka_legacy_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree
         show_summary(&m);
         kafka_show_transport(tvb, pinfo, m.tree, transport);
         if (!PINFO_FD_VISITED(pinfo) && kafka_analysis_is_active())
-            kafka_analyze_message(pinfo, &m.builder.summary);
+            kafka_analyze_message(pinfo, &m.builder.summary, false);
         if (kafka_is_tapped())
             kafka_tap(pinfo, &m.builder.summary);
     }

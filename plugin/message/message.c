@@ -398,7 +398,7 @@ end_message(kafka_dissection *m)
     kafka_show_parties(m->tree, r->tvb, summary);
     kafka_show_total_lag(m->tree, r->tvb, summary);
     if (m->is_analyzed)
-        kafka_analyze_message(r->pinfo, summary);
+        kafka_analyze_message(r->pinfo, summary, m->is_tapped);
     if (m->is_marked)
         kafka_show_message_findings(r->tvb, r->pinfo, m->tree, summary);
     if (m->is_tapped) {
@@ -423,7 +423,6 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
     m.reader.context = &m;
     m.ordinal = kafka_next_ordinal();
     m.is_request = kafka_goes_to_server(m.conversation, tvb, pinfo, 0);
-    kafka_settle_demand();
 
     /* Wherever there is a tree, it has the protocol: for frame.protocols and for Wireshark's protocol hierarchy. */
     proto_item *item =

@@ -92,6 +92,20 @@ are_equal(const kafka_parties *a, const kafka_parties *b)
            a->has_producer == b->has_producer && a->producer_id == b->producer_id;
 }
 
+/* The same parties exist once. */
+static const kafka_parties *
+keep_parties(const kafka_parties *parties)
+{
+    static kafka_table names = KAFKA_TABLE_OF(bool, "clients", .lifetime = KAFKA_LASTING);
+    static kafka_table all = KAFKA_TABLE_OF(kafka_parties, "producers", .lifetime = KAFKA_LASTING);
+    const void *who = kafka_table_get(&names, (kafka_key){ parties->client_id, parties->group_id, 0 });
+    kafka_parties *kept = (kafka_parties *)kafka_table_get(
+        &all, (kafka_key){ who, parties->transactional_id, parties->has_producer ? parties->producer_id : -1 });
+
+    *kept = *parties;
+    return kept;
+}
+
 void
 kafka_keep_parties(kafka_exchange *exchange, const kafka_message_summary *message, wmem_allocator_t *pool)
 {
@@ -109,7 +123,7 @@ kafka_keep_parties(kafka_exchange *exchange, const kafka_message_summary *messag
     if (are_equal(&all, kafka_parties_of(exchange)))
         return;
     if (!conversation->parties || !are_equal(&all, conversation->parties))
-        conversation->parties = (kafka_parties *)wmem_memdup(wmem_file_scope(), &all, sizeof all);
+        conversation->parties = keep_parties(&all);
     exchange->parties = conversation->parties;
 }
 
@@ -135,9 +149,12 @@ show_text(proto_tree *tree, int hf, tvbuff_t *tvb, const char *text)
 static const char *
 broker_label(wmem_allocator_t *pool, const kafka_conversation *conversation)
 {
-    if (conversation->connection)
-        return conversation->connection->broker->label;
-    return kafka_endpoint_label(pool, address_to_str(pool, &conversation->server), conversation->server_port);
+    const kafka_connection *connection = kafka_connection_of(conversation);
+
+    if (connection->broker)
+        return connection->broker->label;
+    return kafka_endpoint_label(pool, address_to_str(pool, &connection->from_broker->source),
+                                connection->from_broker->source_port);
 }
 
 void

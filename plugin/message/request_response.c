@@ -60,7 +60,14 @@ kafka_show_time(proto_tree *tree, tvbuff_t *tvb, const packet_info *pinfo, const
 {
     nstime_t delta;
 
+    if (kafka_clock_steps_between(exchange->request_frame, pinfo->num)) {
+        kafka_add_expert_info(tree, (packet_info *)pinfo, tvb, 0, 0, KAFKA_CLOCK_STEP,
+                              "The response time is unknown: the capture's clock steps between request and response");
+        return;
+    }
     nstime_delta(&delta, &pinfo->abs_ts, &exchange->request_time);
+    if (delta.secs < 0 || delta.nsecs < 0) /* frames of different interfaces may be slightly out of order */
+        nstime_set_zero(&delta);
     proto_item_set_generated(proto_tree_add_time(tree, hf_time, tvb, 0, 0, &delta));
 }
 

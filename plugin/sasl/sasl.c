@@ -103,10 +103,10 @@ expects_from_server(kafka_conversation *conversation, const uint8_t *bytes, uint
 {
     const kafka_sasl_state *sasl = &conversation->sasl;
 
-    if (!sasl->unanswered || wmem_queue_count(sasl->unanswered) == 0)
+    if (!sasl->unanswered || g_queue_is_empty(sasl->unanswered))
         return false;
 
-    const kafka_exchange *token = (const kafka_exchange *)wmem_queue_peek(sasl->unanswered);
+    const kafka_exchange *token = (const kafka_exchange *)g_queue_peek_head(sasl->unanswered);
     const kafka_exchange *request =
         length >= KAFKA_RESPONSE_FIXED ? kafka_waiting(conversation, (int32_t)pntoh32(bytes), NULL, NULL) : NULL;
     return !request || request->number > token->number;
@@ -138,20 +138,22 @@ kafka_sasl_token_seen(kafka_conversation *conversation, packet_info *pinfo, unsi
     if (exchange)
         return exchange;
     if (!to_server) {
-        exchange = (kafka_exchange *)wmem_queue_pop(sasl->unanswered);
+        exchange = (kafka_exchange *)g_queue_pop_head(sasl->unanswered);
         exchange->response_frame = pinfo->num;
         kafka_keep_exchange(pinfo, ordinal, false, exchange);
+        kafka_release_exchange(exchange);
         return exchange;
     }
-    exchange = wmem_new0(wmem_file_scope(), kafka_exchange);
+    exchange = kafka_new_exchange();
     exchange->number = ++conversation->requests;
     exchange->request_frame = pinfo->num;
     exchange->request_time = pinfo->abs_ts;
     exchange->sasl = new_step(conversation, true);
     kafka_keep_exchange(pinfo, ordinal, true, exchange);
     if (!sasl->unanswered)
-        sasl->unanswered = wmem_queue_new(wmem_file_scope());
-    wmem_queue_push(sasl->unanswered, exchange);
+        sasl->unanswered = g_queue_new();
+    g_queue_push_tail(sasl->unanswered, exchange);
+    kafka_hold_exchange(exchange);
     return exchange;
 }
 
@@ -164,7 +166,8 @@ kafka_sasl_handshake(kafka_conversation *conversation, kafka_exchange *exchange,
     conversation->sasl.mechanism =
         value->length > MAX_NAME_LENGTH
             ? NULL
-            : (const char *)tvb_get_string_enc(wmem_file_scope(), r->tvb, (int)value->offset, value->length, ENC_UTF_8);
+            : kafka_keep_text(
+                  (const char *)tvb_get_string_enc(r->pinfo->pool, r->tvb, (int)value->offset, value->length, ENC_UTF_8));
     conversation->sasl.user = NULL;
     conversation->sasl.raw = exchange->api_version == 0;
 }
@@ -235,7 +238,7 @@ remember(kafka_conversation *conversation, kafka_exchange *exchange, const kafka
     if (PINFO_FD_VISITED(token->pinfo) || !token->from_client)
         return;
     if (token->user && strlen(token->user) <= MAX_NAME_LENGTH)
-        conversation->sasl.user = wmem_strdup(wmem_file_scope(), token->user);
+        conversation->sasl.user = kafka_keep_text(token->user);
     exchange->sasl->user = conversation->sasl.user;
     exchange->sasl->is_delegation = token->is_delegation;
 }

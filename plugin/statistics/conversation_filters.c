@@ -8,10 +8,9 @@
 
 #include <epan/packet.h>
 #include <epan/conversation_filter.h>
-#include <epan/dissectors/packet-tcp.h>
 #include <wsutil/str_util.h>
 
-#include "conversation/conversation.h"
+#include "conversation/connection.h"
 #include "wireshark/compat.h"
 
 /* kafka.exchange.FIELD == "TEXT", to be freed; NULL if the message has no such text. */
@@ -29,9 +28,7 @@ filter_for(const char *field, const char *text)
 static char *
 by_connection(packet_info *pinfo, const kafka_exchange *message _U_)
 {
-    const struct tcp_analysis *tcp = get_tcp_conversation_data(NULL, pinfo);
-
-    return tcp ? g_strdup_printf("kafka && tcp.stream == %u", tcp->stream) : NULL;
+    return g_strdup_printf("kafka && tcp.stream == %u", kafka_tcp_conversation_of(pinfo).stream);
 }
 
 static char *

@@ -6,13 +6,12 @@
 
 #include "cuts.h"
 
-#include <epan/conversation.h>
 #include <epan/dissectors/packet-tcp.h>
 #include <epan/tap.h>
 #include <epan/to_str.h>
 #include <wsutil/ws_assert.h>
 
-#include "wireshark/builtin.h"
+#include "conversation/connection_table.h"
 
 #define MAX_SEGMENTS     200000 /* of one cut; half of it holds the largest request that a broker accepts by default */
 #define ONE_WAY_MESSAGES 32     /* this many without even an ACK from the peer: the other direction is not captured */
@@ -46,7 +45,7 @@ typedef struct {
 } connection;
 
 struct kafka_cuts {
-    GHashTable *connections; /* kafka_conversation -> connection */
+    GHashTable *connections; /* ID of the kafka_connection -> connection */
     int proto_tls;
 };
 
@@ -64,15 +63,14 @@ free_connection(void *data)
 }
 
 static connection *
-new_connection(packet_info *pinfo, const tcp_info_t *tcp, unsigned index)
+new_connection(const kafka_connection *shared, const tcp_info_t *tcp, unsigned index)
 {
-    const struct tcp_analysis *analysis = get_tcp_conversation_data(NULL, pinfo);
     connection *c = g_new0(connection, 1);
 
     c->stream = tcp->th_stream;
     c->directions[index] = (direction){ .address = address_to_str(NULL, &tcp->ip_src), .port = tcp->th_sport };
     c->directions[!index] = (direction){ .address = address_to_str(NULL, &tcp->ip_dst), .port = tcp->th_dport };
-    c->has_syn = analysis && analysis->server_port != 0;
+    c->has_syn = shared->opened.frame != 0;
     for (unsigned i = 0; i < G_N_ELEMENTS(c->directions); i++)
         c->directions[i].tail = g_array_new(FALSE, FALSE, sizeof(segment));
     return c;
@@ -121,7 +119,8 @@ add_paired(const connection *c, direction *d, uint32_t frame, bool is_incomplete
 void
 kafka_cuts_add_message(kafka_cuts *cuts, const kafka_message_summary *message)
 {
-    connection *c = (connection *)g_hash_table_lookup(cuts->connections, message->conversation);
+    connection *c = (connection *)g_hash_table_lookup(
+        cuts->connections, GSIZE_TO_POINTER(message->conversation ? kafka_connection_of(message->conversation)->id : 0));
     const kafka_exchange *exchange = message->exchange;
     uint32_t frame = message->last_segment.frame;
     bool is_incomplete = message->incomplete != KAFKA_COMPLETE;
@@ -154,22 +153,20 @@ add_segment(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
 {
     kafka_cuts *cuts = (kafka_cuts *)data;
     const tcp_info_t *tcp = (const tcp_info_t *)tapped;
-    const conversation_t *of_wireshark = find_conversation_pinfo(pinfo, 0);
-    kafka_conversation *conversation =
-        of_wireshark ? (kafka_conversation *)conversation_get_proto_data(of_wireshark, proto_kafkashark) : NULL;
+    const kafka_direction *shared = kafka_find_direction(pinfo);
 
-    if (!conversation || !tcp->th_have_seglen)
+    if (!shared || !shared->connection->is_dissected || !tcp->th_have_seglen)
         return TAP_PACKET_DONT_REDRAW;
 
     unsigned index = kafka_direction_index(pinfo);
-    connection *c = (connection *)g_hash_table_lookup(cuts->connections, conversation);
+    connection *c = (connection *)g_hash_table_lookup(cuts->connections, GSIZE_TO_POINTER(shared->connection->id));
     if (!c) {
-        c = new_connection(pinfo, tcp, index);
-        g_hash_table_insert(cuts->connections, conversation, c);
+        c = new_connection(shared->connection, tcp, index);
+        g_hash_table_insert(cuts->connections, GSIZE_TO_POINTER(shared->connection->id), c);
     }
 
     direction *d = &c->directions[index];
-    c->to_server = kafka_to_server(conversation, pinfo) ? index : !index;
+    c->to_server = kafka_is_from_client(shared) ? index : !index;
     d->has_packets = true;
     d->has_fin |= (tcp->th_flags & TH_FIN) != 0;
     c->is_reset |= (tcp->th_flags & TH_RST) != 0;
@@ -178,12 +175,12 @@ add_segment(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
         return TAP_PACKET_DONT_REDRAW;
 
     /* Without their originals, the copies of a finished exchange would look like another one. */
-    uint64_t repeated = conversation->faults[index].duplicated.bytes - d->repeated;
+    uint64_t repeated = shared->faults.duplicated.bytes - d->repeated;
     d->repeated += repeated;
     if (repeated > 0 && repeated >= tcp->th_seglen)
         return TAP_PACKET_DONT_REDRAW;
 
-    segment added = { pinfo->num, 0, conversation->held_since[index] == 0 };
+    segment added = { pinfo->num, 0, shared->held_since == 0 };
     g_array_append_val(d->tail, added);
     if (d->tail->len > MAX_SEGMENTS)
         finish(c, d, g_array_index(d->tail, segment, MAX_SEGMENTS / 2).frame);

@@ -15,8 +15,11 @@
 #include <wsutil/json_dumper.h>
 #include <wsutil/report_message.h>
 
+#include "exchanges.h"
 #include "analysis/analysis.h"
 #include "analysis/ranking.h"
+#include "analysis/totals.h"
+#include "wireshark/passes.h"
 
 #define TEXT_WIDTH    86 /* after the labels: lines have 100 columns */
 #define MAX_PER_CAUSE 5  /* findings on the page; the JSON lines have all */
@@ -32,24 +35,18 @@ static const char *const severities[] = { [KAFKA_NOTE] = "note", [KAFKA_WARNING]
 
 static GSList *listeners;
 
-static int
-compare_frames(const void *a, const void *b)
-{
-    return (*(const uint32_t *)a > *(const uint32_t *)b) - (*(const uint32_t *)a < *(const uint32_t *)b);
-}
-
 /* ISO 8601 in UTC, in file scope; NULL if the time is not known. */
 static const char *
-format_time(int64_t time)
+format_time(int64_t ns)
 {
-    GDateTime *utc = time > 0 ? g_date_time_new_from_unix_utc(time / KAFKA_SECOND) : NULL;
+    GDateTime *utc = ns > 0 ? g_date_time_new_from_unix_utc(ns / KAFKA_SECOND) : NULL;
 
     if (!utc)
         return NULL;
 
     char *seconds = g_date_time_format(utc, "%Y-%m-%dT%H:%M:%S");
     const char *text =
-        wmem_strdup_printf(wmem_file_scope(), "%s.%03dZ", seconds, (int)(time % KAFKA_SECOND / KAFKA_MILLISECOND));
+        wmem_strdup_printf(wmem_file_scope(), "%s.%03dZ", seconds, (int)(ns % KAFKA_SECOND / KAFKA_MILLISECOND));
     g_free(seconds);
     g_date_time_unref(utc);
     return text;
@@ -82,12 +79,12 @@ print_json(const listener *self _U_, const GPtrArray *findings)
         json_dumper_set_member_name(&dumper, "frames");
         json_dumper_begin_array(&dumper);
         for (unsigned j = 0; j < finding->frame_count; j++)
-            json_dumper_value_anyf(&dumper, "%u", finding->frames[j]);
+            json_dumper_value_anyf(&dumper, "%u", finding->frames[j].frame);
         json_dumper_end_array(&dumper);
         dump_string(&dumper, "filter", kafka_finding_filter(wmem_file_scope(), finding));
         json_dumper_set_member_name(&dumper, "count");
         json_dumper_value_anyf(&dumper, "%" PRIu64, finding->count);
-        dump_string(&dumper, "time", format_time(finding->first.time));
+        dump_string(&dumper, "time", format_time(finding->first.ns > 0 ? kafka_timestamp_of(finding->first) : 0));
         dump_string(&dumper, "client", subject->client ? subject->client->host : NULL);
         dump_string(&dumper, "client_id", subject->client ? subject->client->id : NULL);
         dump_string(&dumper, "broker", subject->broker ? subject->broker->label : NULL);
@@ -106,7 +103,7 @@ print_paragraph(const char *label, const char *text)
 {
     for (; text && *text; label = "") {
         kafka_span line = kafka_take_line(&text, TEXT_WIDTH);
-        printf("   %-10s %.*s\n", label, (int)line.length, line.bytes);
+        fprintf(stdout, "   %-10s %.*s\n", label, (int)line.length, line.bytes);
     }
 }
 
@@ -115,7 +112,8 @@ print_finding(const kafka_finding *finding, unsigned number)
 {
     const kafka_subject *subject = &finding->subject;
 
-    printf("\n%u. [%s] %s (%s)\n", number, severities[finding->severity], finding->cause->title, finding->cause->name);
+    fprintf(stdout, "\n%u. [%s] %s (%s)\n", number, severities[finding->severity], finding->cause->title,
+            finding->cause->name);
     print_paragraph("What:", finding->summary);
     print_paragraph("Client:", subject->client ? subject->client->label : NULL);
     print_paragraph("Broker:", subject->broker ? subject->broker->label : NULL);
@@ -125,14 +123,14 @@ print_finding(const kafka_finding *finding, unsigned number)
     print_paragraph("Advice:", finding->advice);
     if (finding->stream_count == 0)
         return;
-    print_paragraph("Since:", format_time(finding->first.time));
-    printf("   %-10s", "Frames:");
+    print_paragraph("Since:", format_time(finding->first.ns > 0 ? kafka_timestamp_of(finding->first) : 0));
+    fprintf(stdout, "   %-10s", "Frames:");
     for (unsigned i = 0; i < finding->frame_count; i++)
-        printf(i == 0 ? " %u" : ", %u", finding->frames[i]);
+        fprintf(stdout, i == 0 ? " %u" : ", %u", finding->frames[i].frame);
     if (finding->count > 1)
-        printf(" (%" PRIu64 " occurrences from frame %u to %u)", finding->count, finding->first.frame,
-               finding->last.frame);
-    printf("\n   %-10s %s\n", "Filter:", kafka_finding_filter(wmem_file_scope(), finding));
+        fprintf(stdout, " (%" PRIu64 " occurrences from frame %u to %u)", finding->count, finding->first.frame,
+                finding->last.frame);
+    fprintf(stdout, "\n   %-10s %s\n", "Filter:", kafka_finding_filter(wmem_file_scope(), finding));
 }
 
 static void
@@ -149,29 +147,25 @@ print_symptom(const kafka_finding *finding)
 static void
 print_overview(const listener *self, const GPtrArray *findings)
 {
-    uint64_t messages = 0;
-    unsigned connections = 0, counts[array_length(severities)] = { 0 };
-    GHashTable *brokers = g_hash_table_new(NULL, NULL);
+    kafka_totals all = kafka_capture_totals();
+    uint64_t messages = all.messages;
+    unsigned counts[array_length(severities)] = { 0 };
 
-    for (const kafka_connection *at = kafka_first_connection(); at; at = kafka_table_next(at)) {
-        connections++;
-        messages += at->messages;
-        g_hash_table_add(brokers, at->broker);
-    }
-    printf("Kafka diagnosis: %u frame%s in %.1f s, %" PRIu64 " Kafka message%s, %u connection%s to %u endpoint%s\n",
-           self->frames, KAFKA_PLURAL(self->frames), kafka_seconds(self->end - self->start), messages,
-           KAFKA_PLURAL(messages), connections, KAFKA_PLURAL(connections), g_hash_table_size(brokers),
-           KAFKA_PLURAL(g_hash_table_size(brokers)));
-    g_hash_table_destroy(brokers);
+    fprintf(stdout,
+            "Kafka diagnosis: %u frame%s in %.1f s, %" PRIu64 " Kafka message%s, %" PRIu64
+            " connection%s to %u endpoint%s\n",
+            self->frames, KAFKA_PLURAL(self->frames), kafka_seconds(self->end - self->start), messages,
+            KAFKA_PLURAL(messages), all.connections, KAFKA_PLURAL(all.connections), all.endpoints,
+            KAFKA_PLURAL(all.endpoints));
 
     for (unsigned i = 0; i < findings->len; i++) {
         const kafka_finding *finding = findings->pdata[i];
         counts[finding->severity] += !finding->symptom_of;
     }
     if (counts[KAFKA_ERROR] + counts[KAFKA_WARNING] > 0)
-        printf("%u error%s, %u warning%s, %u note%s\n", counts[KAFKA_ERROR], KAFKA_PLURAL(counts[KAFKA_ERROR]),
-               counts[KAFKA_WARNING], KAFKA_PLURAL(counts[KAFKA_WARNING]), counts[KAFKA_NOTE],
-               KAFKA_PLURAL(counts[KAFKA_NOTE]));
+        fprintf(stdout, "%u error%s, %u warning%s, %u note%s\n", counts[KAFKA_ERROR], KAFKA_PLURAL(counts[KAFKA_ERROR]),
+                counts[KAFKA_WARNING], KAFKA_PLURAL(counts[KAFKA_WARNING]), counts[KAFKA_NOTE],
+                KAFKA_PLURAL(counts[KAFKA_NOTE]));
     else if (messages == 0)
         puts("No Kafka message could be read, so requests and responses were not examined.");
     else
@@ -200,7 +194,7 @@ print_page(const listener *self, const GPtrArray *findings)
         symptoms++;
     }
     if (omitted > 0)
-        printf("\nNot shown: %u more of the same causes. -z kafka,findings lists all.\n", omitted);
+        fprintf(stdout, "\nNot shown: %u more of the same causes. -z kafka,findings lists all.\n", omitted);
 }
 
 /* --------------------------------------------------------------------------------------------------------- listener */
@@ -209,10 +203,10 @@ static tap_packet_status
 count_frame(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped _U_, tap_flags_t flags _U_)
 {
     listener *self = data;
-    int64_t time = kafka_nanoseconds(&pinfo->abs_ts);
+    int64_t ns = kafka_clock_time(pinfo->num, &pinfo->abs_ts);
 
-    self->start = self->frames == 0 ? time : MIN(self->start, time);
-    self->end = self->frames == 0 ? time : MAX(self->end, time);
+    self->start = self->frames == 0 ? ns : MIN(self->start, ns);
+    self->end = self->frames == 0 ? ns : MAX(self->end, ns);
     self->frames++;
     return TAP_PACKET_REDRAW;
 }
@@ -226,11 +220,7 @@ draw(void *data)
         return;
     kafka_end_analysis();
 
-    GPtrArray *findings = kafka_rank_findings();
-    for (unsigned i = 0; i < findings->len; i++) {
-        kafka_finding *finding = findings->pdata[i];
-        qsort(finding->frames, finding->frame_count, sizeof *finding->frames, compare_frames);
-    }
+    GPtrArray *findings = kafka_rank_findings(kafka_is_only_pass ? UINT32_MAX : self->frames);
     self->print(self, findings);
     fflush(stdout);
     g_ptr_array_unref(findings);
@@ -253,16 +243,12 @@ start(const char *argument, void *data)
     listener *self = g_new(listener, 1);
 
     *self = *(const listener *)data;
-    if (strchr(argument + strlen("kafka,"), ',')) {
-        report_failure("-z %s: this statistic takes no filter, because its rules need whole connections", argument);
-        exit(1);
-    }
+    if (strchr(argument + strlen("kafka,"), ','))
+        kafka_refuse_statistic(argument, "it takes no filter, because its rules need whole connections");
 
     GString *error = register_tap_listener("frame", self, NULL, TL_REQUIRES_NOTHING, NULL, count_frame, draw, NULL);
-    if (error) {
-        report_failure("Couldn't register the statistic %s: %s", argument, error->str);
-        exit(1);
-    }
+    if (error)
+        kafka_refuse_statistic(argument, error->str);
     kafka_require_findings();
     listeners = g_slist_append(listeners, self);
     return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */

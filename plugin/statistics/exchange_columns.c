@@ -39,9 +39,9 @@ parties_of(const kafka_exchange_row *row)
 }
 
 static const kafka_exchange_topic *
-topic_at(const kafka_exchange_row *row, unsigned index)
+topic_at(const kafka_exchange_row *row, unsigned number)
 {
-    return &g_array_index(row->topics, kafka_exchange_topic, index);
+    return &g_array_index(row->topics, kafka_exchange_topic, number);
 }
 
 static void
@@ -73,11 +73,11 @@ static void lag_of(GString *line, const kafka_exchange_topic *topic)     { kafka
 
 GETTER(request_time)     { kafka_put_time(line, &exchange_of(row)->request_time, has_request(row)); }
 GETTER(response_time)    { kafka_put_time(line, &row->response_time, row->response_frame != 0); }
-GETTER(stream)           { kafka_put_count(line, row->connection->stream); }
-GETTER(client)           { g_string_append(line, row->connection->client); }
-GETTER(client_port)      { kafka_put_count(line, row->connection->client_port); }
-GETTER(server)           { g_string_append(line, row->connection->server); }
-GETTER(server_port)      { kafka_put_count(line, row->connection->server_port); }
+GETTER(stream)           { kafka_put_count(line, row->connection.stream); }
+GETTER(client)           { g_string_append(line, row->connection.client); }
+GETTER(client_port)      { kafka_put_count(line, row->connection.client_port); }
+GETTER(server)           { g_string_append(line, row->connection.server); }
+GETTER(server_port)      { kafka_put_count(line, row->connection.server_port); }
 GETTER(version)          { kafka_put_number(line, exchange_of(row)->api_version, row->exchange != NULL); }
 GETTER(correlation_id)   { kafka_put_number(line, row->correlation_id, true); }
 GETTER(client_id)        { kafka_put_name(line, parties_of(row)->client_id, 0); }
@@ -106,7 +106,9 @@ GETTER(response_ms)
 {
     int64_t elapsed = kafka_nanoseconds(&row->response_time) - kafka_nanoseconds(&exchange_of(row)->request_time);
 
-    kafka_put_milliseconds(line, elapsed, has_request(row) && row->response_frame != 0);
+    kafka_put_milliseconds(line, MAX(elapsed, 0),
+                           has_request(row) && row->response_frame != 0 &&
+                               !kafka_clock_steps_between(row->exchange->request_frame, row->response_frame));
 }
 
 GETTER(api)
@@ -192,7 +194,7 @@ void
 kafka_print_exchange_header(void)
 {
     for (unsigned i = 0; i < array_length(columns); i++)
-        printf("%s%c", columns[i].name, i + 1 < array_length(columns) ? '\t' : '\n');
+        fprintf(stdout, "%s%c", columns[i].name, i + 1 < array_length(columns) ? '\t' : '\n');
 }
 
 void

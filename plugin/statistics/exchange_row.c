@@ -112,16 +112,14 @@ add_response(kafka_exchange_row *row, const packet_info *pinfo, const kafka_mess
 void
 kafka_add_to_exchange_row(kafka_exchange_row *row, packet_info *pinfo, const kafka_message_summary *message)
 {
-    bool is_fetch = message->exchange && message->exchange->api_key == KAFKA_API_FETCH;
+    unsigned listed = 0;
 
-    if (is_fetch)
-        kafka_update_fetch_session(&row->connection->session, message);
-    for (const kafka_topic_row *topic = message->topics; topic; topic = topic->next) {
+    for (const kafka_topic_row *topic = message->topics; topic; topic = topic->next, listed++) {
         unsigned number = add_topic(row, pinfo->pool, topic);
         if (!topic->is_forgotten)
             add_partitions(row, number, topic);
-        if (is_fetch && !message->is_request && number > 0)
-            topic_at(row, number)->lag = kafka_session_lag(&row->connection->session, kafka_topic_of(topic));
+        if (!message->is_request && number > 0)
+            topic_at(row, number)->lag = kafka_topic_lag_of(message->exchange, listed);
     }
     for (const kafka_error_row *at = message->errors; at && kafka_array_length(row->errors) < MAX_ERRORS; at = at->next)
         if (!at->is_forwarded)
@@ -139,13 +137,18 @@ kafka_add_to_exchange_row(kafka_exchange_row *row, packet_info *pinfo, const kaf
 }
 
 kafka_exchange_row *
-kafka_new_exchange_row(const kafka_exchange *exchange, kafka_exchange_connection *connection)
+kafka_new_exchange_row(const kafka_message_summary *message)
 {
+    const kafka_connection *connection = kafka_connection_of(message->conversation);
     kafka_exchange_row *row = g_new(kafka_exchange_row, 1);
 
+    kafka_hold_exchange(message->exchange);
+
     *row = (kafka_exchange_row){
-        .exchange = exchange,
-        .connection = connection,
+        .exchange = message->exchange,
+        .connection = { connection->stream, kafka_host_of(connection->from_client),
+                        kafka_host_of(connection->from_broker), connection->from_client->source_port,
+                        connection->from_broker->source_port },
         .request_bytes = KAFKA_ABSENT,
         .response_bytes = KAFKA_ABSENT,
         .times = { KAFKA_ABSENT, KAFKA_ABSENT, KAFKA_ABSENT, KAFKA_ABSENT },
@@ -166,5 +169,6 @@ kafka_free_exchange_row(void *data)
     g_clear_pointer(&row->topic_index, g_hash_table_unref);
     g_clear_pointer(&row->partitions, g_array_unref);
     g_clear_pointer(&row->errors, g_array_unref);
+    kafka_release_exchange(row->exchange);
     g_free(row);
 }

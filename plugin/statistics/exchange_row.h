@@ -23,18 +23,17 @@ typedef struct {
     int32_t partition;
 } kafka_exchange_partition;
 
-/** The columns that depend only on the connection, and its fetch session. In file scope. */
+/** The columns that depend only on the connection, which may end before the row is printed. */
 typedef struct {
     uint32_t stream;
     const char *client, *server;
     uint32_t client_port, server_port;
-    kafka_fetch_session session; /* of its own, because the model's is that of the end on a second pass */
 } kafka_exchange_connection;
 
 /** Numbers are KAFKA_ABSENT if they are unknown. Arrays are NULL while they are empty. */
 typedef struct {
-    const kafka_exchange *exchange; /* NULL: unknown */
-    kafka_exchange_connection *connection;
+    const kafka_exchange *exchange; /* held; NULL: unknown */
+    kafka_exchange_connection connection;
     const char *software;
     const char *unpaired;
     GArray *topics;          /* kafka_exchange_topic, each once */
@@ -53,7 +52,7 @@ typedef struct {
 } kafka_exchange_row;
 
 /** An empty row, to be freed with kafka_free_exchange_row(). */
-kafka_exchange_row *kafka_new_exchange_row(const kafka_exchange *exchange, kafka_exchange_connection *connection);
+kafka_exchange_row *kafka_new_exchange_row(const kafka_message_summary *message);
 
 /** Adds the request or the response. */
 void kafka_add_to_exchange_row(kafka_exchange_row *row, packet_info *pinfo, const kafka_message_summary *message);

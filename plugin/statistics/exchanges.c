@@ -8,7 +8,7 @@
 
 #include <stdio.h>
 
-#include <epan/dissectors/packet-tcp.h>
+#include <epan/packet.h>
 #include <epan/stat_tap_ui.h>
 #include <epan/tap.h>
 #include <epan/to_str.h>
@@ -20,31 +20,12 @@
 
 typedef struct {
     GHashTable *waiting;        /* exchange -> kafka_exchange_row */
-    GHashTable *connections;    /* conversation -> kafka_exchange_connection */
     bool has_filter;
     bool matches;               /* does the filter match the current message? */
     kafka_cuts *cuts;           /* NULL: nobody wants them */
 } listener;
 
 static GSList *listeners;       /* one for each -z */
-
-static kafka_exchange_connection *
-connection_of(listener *l, packet_info *pinfo, const kafka_message_summary *message)
-{
-    kafka_exchange_connection *connection = g_hash_table_lookup(l->connections, message->conversation);
-    bool is_request = message->is_request;
-
-    if (!connection) {
-        connection = wmem_new0(wmem_file_scope(), kafka_exchange_connection);
-        connection->stream = get_tcp_conversation_data(NULL, pinfo)->stream;
-        connection->client = address_to_str(wmem_file_scope(), is_request ? &pinfo->src : &pinfo->dst);
-        connection->server = address_to_str(wmem_file_scope(), is_request ? &pinfo->dst : &pinfo->src);
-        connection->client_port = is_request ? pinfo->srcport : pinfo->destport;
-        connection->server_port = is_request ? pinfo->destport : pinfo->srcport;
-        g_hash_table_insert(l->connections, message->conversation, connection);
-    }
-    return connection;
-}
 
 static void
 print_row(kafka_exchange_row *row, const char *unpaired)
@@ -87,7 +68,7 @@ add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
 
     if (!message->is_request && exchange)
         g_hash_table_steal_extended(l->waiting, exchange, &key, &found);
-    kafka_exchange_row *row = found ? found : kafka_new_exchange_row(exchange, connection_of(l, pinfo, message));
+    kafka_exchange_row *row = found ? found : kafka_new_exchange_row(message);
     kafka_add_to_exchange_row(row, pinfo, message);
     row->is_selected |= is_selected;
     if (message->is_request && !exchange->no_response) {
@@ -135,7 +116,6 @@ forget(void *data)
     listener *l = (listener *)data;
 
     g_hash_table_remove_all(l->waiting);
-    g_hash_table_remove_all(l->connections);
 }
 
 /* The listeners have pointers to memory that ends with the file, and with `tshark -M` several times before that. */
@@ -148,6 +128,13 @@ end_file(void)
     }
 }
 
+void
+kafka_refuse_statistic(const char *argument, const char *reason)
+{
+    report_failure("Couldn't register the statistic %s: %s", argument, reason);
+    exit(1);
+}
+
 /* `argument` is what stands behind -z: a filter may follow the name. `data` is NULL if nobody wants to know of cuts. */
 static kafka_statistic_result
 listen(const char *argument, void *data)
@@ -156,16 +143,13 @@ listen(const char *argument, void *data)
     listener *l = g_new0(listener, 1);
 
     l->waiting = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, kafka_free_exchange_row);
-    l->connections = g_hash_table_new(g_direct_hash, g_direct_equal);
     l->has_filter = filter != NULL;
     GString *error =
         register_tap_listener("kafka", l, NULL, TL_REQUIRES_NOTHING, forget, add_message, print_waiting, NULL);
     if (!error && filter)       /* Wireshark calls the newest listener first */
         error = register_tap_listener("kafka", &l->matches, filter + 1, TL_REQUIRES_NOTHING, NULL, note_match, NULL, NULL);
-    if (error) {
-        report_failure("Couldn't register the statistic %s: %s", argument, error->str);
-        exit(1);
-    }
+    if (error)
+        kafka_refuse_statistic(argument, error->str);
     listeners = g_slist_append(listeners, l);
     if (data)
         l->cuts = kafka_begin_cuts();

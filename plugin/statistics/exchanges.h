@@ -16,6 +16,9 @@
  * text is \e; where there is none, there is nothing between the tabs.
  */
 
+/** Ends tshark because of an invalid argument of -z, as its own statistics do. For all that print lines. */
+void kafka_refuse_statistic(const char *argument, const char *reason);
+
 /** Registers the statistic. */
 void kafka_register_exchanges(void);
 

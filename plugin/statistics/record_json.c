@@ -71,7 +71,7 @@ kafka_format_record_origin(wmem_allocator_t *scope, const packet_info *pinfo, co
 {
     wmem_strbuf_t *json = wmem_strbuf_new(scope, "{");
     kafka_moment moment = message->last_segment;
-    nstime_t when = moment.frame ? kafka_nstime(moment.time) : pinfo->abs_ts;
+    nstime_t when = moment.frame ? kafka_nstime(moment.ns) : pinfo->abs_ts;
     GString *text = g_string_new("");
 
     kafka_put_time(text, &when, true);

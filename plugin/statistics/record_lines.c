@@ -16,6 +16,7 @@
 #include <epan/tap.h>
 #include <wsutil/report_message.h>
 
+#include "exchanges.h"
 #include "record_json.h"
 
 #define NAME              "kafka,records"
@@ -60,11 +61,11 @@ print_line(const char *origin, int64_t offset, bool has_offset, const char *note
 {
     fputs(origin, stdout);
     if (has_offset)
-        printf(",\"offset\":%" PRId64, offset);
+        fprintf(stdout, ",\"offset\":%" PRId64, offset);
     else
         fputs(",\"offset\":null", stdout);
     if (note)
-        printf(",\"%s\":\"%s\"", note, reason);
+        fprintf(stdout, ",\"%s\":\"%s\"", note, reason);
     puts(content);
 }
 
@@ -292,10 +293,8 @@ start(const char *argument, void *data _U_)
     if (!error && filter) /* Wireshark calls the newest listener first */
         error = register_tap_listener("kafka", &self->matches, filter + 1, TL_REQUIRES_NOTHING, NULL, note_match, NULL,
                                       NULL);
-    if (error) {
-        report_failure("Couldn't register the statistic %s: %s", argument, error->str);
-        exit(1);
-    }
+    if (error)
+        kafka_refuse_statistic(argument, error->str);
     kafka_list_records();
     listeners = g_slist_append(listeners, self);
     return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */

@@ -131,13 +131,14 @@ add_message(void *tables, packet_info *pinfo, epan_dissect_t *edt _U_, const voi
     count_unanswered(data, message);
 
     const kafka_exchange *exchange = message->exchange;
-    if (message->is_request || message->is_malformed || exchange->request_frame == 0)
+    if (!message->has_times || message->is_malformed)
         return TAP_PACKET_REDRAW;
-    add_srt_table_data(overview(data->srt_array, ALL_APIS, message->is_legacy), exchange->api_key,
-                       &exchange->request_time, pinfo);
+
+    const nstime_t *sent =
+        nstime_cmp(&exchange->request_time, &pinfo->abs_ts) < 0 ? &exchange->request_time : &pinfo->abs_ts;
+    add_srt_table_data(overview(data->srt_array, ALL_APIS, message->is_legacy), exchange->api_key, sent, pinfo);
     if (!message->is_legacy && kafka_has_version(message->api->response, exchange->api_version))
-        add_srt_table_data(table_of(data->srt_array, message->api), exchange->api_version, &exchange->request_time,
-                           pinfo);
+        add_srt_table_data(table_of(data->srt_array, message->api), exchange->api_version, sent, pinfo);
     return TAP_PACKET_REDRAW;
 }
 

@@ -45,10 +45,10 @@ add_segment(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
 {
     listener *l = data;
     const tcp_info_t *tcp = tapped;
-    int64_t time = kafka_nanoseconds(&pinfo->abs_ts);
+    int64_t ns = kafka_nanoseconds(&pinfo->abs_ts);
 
-    l->begin = l->segments++ == 0 ? time : MIN(l->begin, time);
-    l->end = MAX(l->end, time);
+    l->begin = l->segments++ == 0 ? ns : MIN(l->begin, ns);
+    l->end = MAX(l->end, ns);
     if (!tcp->th_have_seglen || tcp->th_seglen == 0)
         return TAP_PACKET_DONT_REDRAW;
     if (tcp->th_stream >= l->streams->len)
@@ -80,15 +80,16 @@ add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
 static void
 print_cut(const kafka_cut *cut)
 {
-    printf("{\"type\":\"cut\",\"at\":\"%s\",\"stream\":%u,\"client\":\"%s\",\"client_port\":%u,\"server\":\"%s\","
-           "\"server_port\":%u,\"frames\":[[%u",
-           cut->is_at_end ? "end" : "start", cut->stream, cut->client, cut->client_port, cut->server, cut->server_port,
-           cut->frames[0]);
+    fprintf(stdout,
+            "{\"type\":\"cut\",\"at\":\"%s\",\"stream\":%u,\"client\":\"%s\",\"client_port\":%u,\"server\":\"%s\","
+            "\"server_port\":%u,\"frames\":[[%u",
+            cut->is_at_end ? "end" : "start", cut->stream, cut->client, cut->client_port, cut->server, cut->server_port,
+            cut->frames[0]);
     for (unsigned i = 1; i < cut->count; i++) {
         if (cut->frames[i] > cut->frames[i - 1] + 1)
-            printf(",%u],[%u", cut->frames[i - 1], cut->frames[i]);
+            fprintf(stdout, ",%u],[%u", cut->frames[i - 1], cut->frames[i]);
     }
-    printf(",%u]]}\n", cut->frames[cut->count - 1]);
+    fprintf(stdout, ",%u]]}\n", cut->frames[cut->count - 1]);
 }
 
 static void
@@ -96,13 +97,14 @@ print_summary(void *data)
 {
     listener *l = data;
 
-    printf("{\"type\":\"capture\",\"segments\":%" PRIu64 ",\"begin_ns\":%" PRId64 ",\"end_ns\":%" PRId64
-           ",\"decrypted\":%s,\"messages\":%" PRIu64 "}\n",
-           l->segments, l->begin, l->end, l->has_decrypted ? "true" : "false", l->messages);
+    fprintf(stdout,
+            "{\"type\":\"capture\",\"segments\":%" PRIu64 ",\"begin_ns\":%" PRId64 ",\"end_ns\":%" PRId64
+            ",\"decrypted\":%s,\"messages\":%" PRIu64 "}\n",
+            l->segments, l->begin, l->end, l->has_decrypted ? "true" : "false", l->messages);
     for (unsigned i = 0; i < l->streams->len; i++) {
         const tcp_stream *stream = &g_array_index(l->streams, tcp_stream, i);
         if (stream->is_tls && stream->is_reordered)
-            printf("{\"type\":\"reordered_tls\",\"stream\":%u}\n", i);
+            fprintf(stdout, "{\"type\":\"reordered_tls\",\"stream\":%u}\n", i);
     }
     kafka_report_cuts(l->cuts, print_cut);
 }

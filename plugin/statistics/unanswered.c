@@ -42,6 +42,8 @@ update(void *table, waiting *known, bool is_drawn)
         if (one.exchange->response_frame == 0) {
             wmem_array_append_one(others, one);
             left++;
+        } else {
+            kafka_release_exchange(one.exchange);
         }
     }
     wmem_destroy_array(known->requests);
@@ -122,6 +124,7 @@ kafka_note_request(void *table, const kafka_message_summary *message, kafka_chan
     request one = { exchange, message->api, !message->is_first_pass };
     if (one.is_counted)
         change(table, message->api, 1);
+    kafka_hold_exchange(exchange);
     wmem_array_append_one(known->requests, one);
     if (wmem_array_get_count(known->requests) >= known->limit)
         update(table, known, false);

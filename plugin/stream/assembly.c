@@ -8,6 +8,7 @@
 
 #include "conversation/apis.h"
 #include "records/common.h"
+#include "wireshark/passes.h"
 
 #define IDENTIFYING_LENGTH (KAFKA_SIZE_LENGTH + KAFKA_RESPONSE_FIXED) /* API key and version, or correlation ID */
 
@@ -34,21 +35,12 @@ kafka_assembly_free(kafka_assembly *assembly)
     g_free(assembly);
 }
 
-static bool
-is_from_server(const kafka_direction *direction)
-{
-    const kafka_conversation *conversation = direction->conversation;
-
-    return direction->source_port == conversation->server_port &&
-           addresses_equal(&direction->source, &conversation->server);
-}
-
 void
 kafka_await_request(kafka_call *call, kafka_direction *direction, const uint8_t *data, uint32_t captured)
 {
-    if (direction->conversation->sure_of_server && !is_from_server(direction))
+    if (direction->connection->conversation.sure_of_server && kafka_is_from_client(direction))
         return;
-    if (direction->conversation->framing == KAFKA_FRAMING_LEGACY)
+    if (direction->connection->conversation.framing == KAFKA_FRAMING_LEGACY)
         call->release_request(call, direction->peer, 0);
     else if (captured >= IDENTIFYING_LENGTH)
         call->release_request(call, direction->peer, (int32_t)pntoh32(data + KAFKA_SIZE_LENGTH));
@@ -57,11 +49,12 @@ kafka_await_request(kafka_call *call, kafka_direction *direction, const uint8_t 
 static kafka_layout
 find_layout(const kafka_direction *direction, const uint8_t *header)
 {
-    bool is_response = direction->conversation->sure_of_server && is_from_server(direction);
+    bool is_response = direction->connection->conversation.sure_of_server && !kafka_is_from_client(direction);
     int16_t key = (int16_t)pntoh16(header), version = (int16_t)pntoh16(header + 2);
 
     if (is_response) {
-        const kafka_exchange *request = kafka_waiting(direction->conversation, (int32_t)pntoh32(header), NULL, NULL);
+        const kafka_exchange *request =
+            kafka_waiting(&direction->connection->conversation, (int32_t)pntoh32(header), NULL, NULL);
         if (!request)
             return (kafka_layout){ .body = NULL };
         key = request->api_key;
@@ -80,7 +73,7 @@ static void
 ensure_layout(kafka_assembly *assembly, kafka_call *call)
 {
     kafka_skeleton *skeleton = &assembly->skeleton;
-    const kafka_conversation *conversation = assembly->direction->conversation;
+    const kafka_conversation *conversation = &assembly->direction->connection->conversation;
 
     if (skeleton->omissions || skeleton->state == KAFKA_SKELETON_CUT || skeleton->bytes->len < IDENTIFYING_LENGTH ||
         conversation->framing == KAFKA_FRAMING_LEGACY)
@@ -98,11 +91,12 @@ kafka_assembly_add(kafka_assembly *assembly, kafka_call *call, const uint8_t *da
     kafka_skeleton *skeleton = &assembly->skeleton;
     uint32_t head = skeleton->received < IDENTIFYING_LENGTH ? MIN(length, IDENTIFYING_LENGTH) : 0;
 
+    if (!kafka_is_only_pass)
+        g_array_append_val(assembly->frames, frame);
     if (!data || length <= kafka_skeleton_unneeded(skeleton)) {
         kafka_skeleton_skip(skeleton, length);
         return;
     }
-    g_array_append_val(assembly->frames, frame);
     kafka_skeleton_add(skeleton, call->pinfo, data, head);
     if (kafka_headers_only)
         ensure_layout(assembly, call);

@@ -15,7 +15,7 @@ typedef struct {
     uint64_t position;
     kafka_transport transport;
     kafka_skeleton skeleton;
-    GArray *frames; /* uint32_t: those that have supplied kept bytes */
+    GArray *frames; /* uint32_t: those that have supplied bytes, for later passes */
 } kafka_assembly;
 
 /** Begins a message of `size` bytes, with its size field. To be freed with kafka_assembly_free(). */

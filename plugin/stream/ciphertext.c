@@ -6,18 +6,10 @@
 
 #include "ciphertext.h"
 
-#include <epan/conversation.h>
-#include <epan/dissectors/packet-tls-utils.h>
-#include <wsutil/pint.h>
-
+#include "wireshark/tls_record.h"
 #include "wireshark/tcp_preferences.h"
 
-/* RFC 8446, 5.1 and 5.2 */
-#define RECORD_HEADER     5
-#define APPLICATION_DATA  23
-#define RECORD_VERSION    0x0303
-#define MAX_RECORD_LENGTH (16384 + 2048)
-#define MAX_ALERT_LENGTH  31 /* of a whole record with an AEAD cipher */
+#define MAX_ALERT_LENGTH 31 /* of a whole record with an AEAD cipher */
 
 #define MAX_SILENT_BYTES 65536 /* without plaintext: more than a handshake and a record */
 #define MAX_SILENT_TURNS 4     /* flights without plaintext: more than a handshake, session tickets and an alert */
@@ -28,8 +20,8 @@
 typedef struct kafka_ciphertext {
     uint64_t silent_bytes; /* since the last plaintext */
     unsigned silent_turns;
-    uint32_t silent_since; /* a frame, like the next two */
-    uint32_t last_plaintext;
+    kafka_moment silent_since;
+    uint32_t last_plaintext; /* a frame, like the next one */
     uint32_t last_ciphertext;
     uint32_t awaited;
     uint32_t next_record; /* sequence number where the probe expects one; 0: nowhere */
@@ -40,7 +32,7 @@ static kafka_ciphertext *
 state_of(kafka_direction *direction)
 {
     if (!direction->ciphertext)
-        direction->ciphertext = wmem_new0(wmem_file_scope(), kafka_ciphertext);
+        direction->ciphertext = g_new0(kafka_ciphertext, 1);
     return direction->ciphertext;
 }
 
@@ -53,27 +45,11 @@ kafka_set_encrypted(kafka_direction *direction)
     direction->has_syn = direction->peer->has_syn = false; /* the handshake may have passed unseen */
 }
 
-static bool
-is_data_record(const uint8_t *data, uint32_t captured)
-{
-    return captured >= RECORD_HEADER && data[0] == APPLICATION_DATA && pntoh16(data + 1) == RECORD_VERSION &&
-           pntoh16(data + 3) > 0 && pntoh16(data + 3) <= MAX_RECORD_LENGTH;
-}
-
-static bool
-has_keys(packet_info *pinfo)
-{
-    const SslDecryptSession *session = (const SslDecryptSession *)conversation_get_proto_data(
-        find_or_create_conversation(pinfo), proto_get_id_by_filter_name("tls"));
-
-    return session && (session->client || session->server);
-}
-
 /* Records are numbered implicitly, so Wireshark decrypts nothing after one that it has missed. */
 static bool
 has_missed_record(const kafka_direction *direction, const kafka_ciphertext *state)
 {
-    const kafka_capture_faults *faults = direction->faults;
+    const kafka_capture_faults *faults = &direction->faults;
 
     return faults->missing.bytes > 0 || faults->truncated.bytes > 0 ||
            (faults->late.last_frame > state->last_plaintext && !kafka_tcp_preferences.reassembles_out_of_order);
@@ -85,19 +61,22 @@ kafka_count_ciphertext(kafka_direction *direction, packet_info *pinfo, const uin
 {
     kafka_ciphertext *state = state_of(direction);
     bool is_new_turn = state_of(direction->peer)->last_ciphertext > state->last_ciphertext;
-    bool is_record = length > MAX_ALERT_LENGTH && is_data_record(data, captured);
+    bool is_record =
+        length > MAX_ALERT_LENGTH && kafka_tls_record_at(data, captured).type == KAFKA_TLS_APPLICATION_DATA;
 
     state->last_ciphertext = pinfo->num;
     if (state->last_plaintext == pinfo->num)
         return;
     if (state->silent_bytes == 0)
-        state->silent_since = pinfo->num;
+        state->silent_since = kafka_now;
     state->silent_bytes += length;
     state->silent_turns += is_new_turn && is_record && state->awaited == 0;
-    if (direction->faults->undecrypted.bytes > 0 || has_missed_record(direction, state) ||
+    if (direction->faults.undecrypted.bytes > 0 || has_missed_record(direction, state) ||
         state->silent_bytes > MAX_SILENT_BYTES + 2 * (uint64_t)state->awaited ||
-        state->silent_turns > MAX_SILENT_TURNS || (is_record && state->last_plaintext == 0 && !has_keys(pinfo)))
-        direction->faults->undecrypted = (kafka_fault){ state->silent_bytes, state->silent_since, pinfo->num };
+        state->silent_turns > MAX_SILENT_TURNS ||
+        (is_record && state->last_plaintext == 0 && !kafka_has_tls_keys(pinfo)))
+        direction->faults.undecrypted =
+            (kafka_fault){ state->silent_bytes, state->silent_since.frame, state->silent_since.repeat, pinfo->num };
 }
 
 void
@@ -105,37 +84,40 @@ kafka_count_plaintext(kafka_direction *direction, const packet_info *pinfo, uint
 {
     *state_of(direction) =
         (kafka_ciphertext){ .last_plaintext = pinfo->num, .last_ciphertext = pinfo->num, .awaited = awaited };
-    direction->faults->undecrypted = (kafka_fault){ 0 };
+    direction->faults.undecrypted = (kafka_fault){ 0 };
 }
 
 void
 kafka_probe_ciphertext(kafka_direction *direction, const packet_info *pinfo, uint32_t sequence, const uint8_t *data,
                        uint32_t captured)
 {
-    if (direction->conversation->framing != KAFKA_FRAMING_UNKNOWN) { /* any TLS was the content of a Kafka record */
-        direction->faults->undecrypted = direction->peer->faults->undecrypted = (kafka_fault){ 0 };
+    if (direction->connection->conversation.framing !=
+        KAFKA_FRAMING_UNKNOWN) { /* any TLS was the content of a Kafka record */
+        direction->faults.undecrypted = direction->peer->faults.undecrypted = (kafka_fault){ 0 };
         return;
     }
 
     kafka_ciphertext *state = state_of(direction);
     if (state->silent_bytes == 0)
-        state->silent_since = pinfo->num;
+        state->silent_since = kafka_now;
     state->silent_bytes += captured;
     for (uint32_t at = 0; at < captured && !state->has_chain; at++) {
-        if (!is_data_record(data + at, captured - at))
+        kafka_tls_record record = kafka_tls_record_at(data + at, captured - at);
+        if (record.type != KAFKA_TLS_APPLICATION_DATA)
             continue;
         state->has_chain = state->next_record != 0 && state->next_record == sequence + at;
-        state->next_record = sequence + at + RECORD_HEADER + pntoh16(data + at + 3);
+        state->next_record = sequence + at + record.length;
     }
     if (state->has_chain)
-        direction->faults->undecrypted = (kafka_fault){ state->silent_bytes, state->silent_since, pinfo->num };
+        direction->faults.undecrypted =
+            (kafka_fault){ state->silent_bytes, state->silent_since.frame, state->silent_since.repeat, pinfo->num };
 }
 
 bool
 kafka_is_encrypted(const kafka_direction *direction)
 {
-    return direction->content == KAFKA_CONTENT_TLS || direction->faults->undecrypted.bytes > 0 ||
-           direction->peer->faults->undecrypted.bytes > 0;
+    return direction->content == KAFKA_CONTENT_TLS || direction->faults.undecrypted.bytes > 0 ||
+           direction->peer->faults.undecrypted.bytes > 0;
 }
 
 bool

@@ -7,7 +7,7 @@
 #ifndef KAFKA_STREAM_CIPHERTEXT_H
 #define KAFKA_STREAM_CIPHERTEXT_H
 
-#include "direction.h"
+#include "conversation/connection.h"
 
 /** Both directions of the connection carry TLS. */
 void kafka_set_encrypted(kafka_direction *direction);

@@ -6,6 +6,7 @@
 
 #include "display.h"
 
+#include <epan/dissectors/packet-tcp.h>
 #include <epan/exceptions.h>
 
 #include "analysis/analysis.h"
@@ -35,7 +36,7 @@ show_continuation(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kaf
     int captured = (int)tvb_captured_length(tvb);
     proto_tree *subtree =
         proto_item_add_subtree(proto_tree_add_item(tree, proto_kafka, tvb, 0, captured, ENC_NA), ett_kafka);
-    bool may_be_tls = direction->conversation->framing == KAFKA_FRAMING_UNKNOWN && kafka_looks_random(tvb);
+    bool may_be_tls = direction->connection->conversation.framing == KAFKA_FRAMING_UNKNOWN && kafka_looks_random(tvb);
     const char *title = may_be_tls ? "Encrypted or compressed data" : "Continuation data";
 
     kafka_add_expert_info(subtree, pinfo, tvb, 0, 0, KAFKA_NO_BEGIN,
@@ -60,7 +61,7 @@ is_legacy(kafka_conversation *conversation, tvbuff_t *tvb, packet_info *pinfo)
 static void
 show_piece(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_piece *piece)
 {
-    kafka_conversation *conversation = piece->direction->conversation;
+    kafka_conversation *conversation = &piece->direction->connection->conversation;
 
     if (!piece->is_message) {
         show_continuation(tvb, pinfo, kafka_tree_is_full(tree) ? NULL : tree, piece->direction);
@@ -137,7 +138,7 @@ kafka_display_deferred(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafk
     own->fd = (frame_data *)wmem_memdup(pinfo->pool, pinfo->fd, sizeof *pinfo->fd);
     own->fd->pfd = *proto_data;
     own->num = own->fd->num = frame;
-    own->abs_ts = own->fd->abs_ts = piece->transport.last.time;
+    own->abs_ts = own->fd->abs_ts = piece->transport.last.timestamp;
     nstime_delta(&shift, &own->abs_ts, &pinfo->abs_ts);
     nstime_sum(&own->rel_ts, &pinfo->rel_ts, &shift);
     kafka_display(tvb, own, tree, piece);
@@ -148,6 +149,4 @@ kafka_display_deferred(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafk
     pinfo->frame_end_routines = own->frame_end_routines;
     pinfo->curr_layer_num = own->curr_layer_num;
     KAFKA_DEPENDENCIES(pinfo) = KAFKA_DEPENDENCIES(own);
-    if (piece->direction->tcp && pinfo->ptype == PT_TCP)
-        get_tcp_conversation_data(NULL, pinfo); /* each lookup turns TCP's `fwd` and `rev` to its own direction */
 }

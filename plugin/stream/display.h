@@ -7,7 +7,7 @@
 #ifndef KAFKA_STREAM_DISPLAY_H
 #define KAFKA_STREAM_DISPLAY_H
 
-#include "direction.h"
+#include "conversation/connection.h"
 
 /** What is shown. */
 typedef struct {

@@ -8,7 +8,6 @@
 
 static GByteArray *plain_frames;
 static wmem_map_t *frames; /* frame number -> kafka_frame_parts */
-static uint32_t newest_frame;
 
 bool
 kafka_is_plain_frame(uint32_t frame)
@@ -35,16 +34,15 @@ kafka_find_parts(uint32_t frame)
 }
 
 kafka_frame_parts *
-kafka_parts_of(kafka_arrival arrival)
+kafka_parts_of(uint32_t frame)
 {
-    kafka_frame_parts *parts = kafka_find_parts(arrival.frame);
+    kafka_frame_parts *parts = kafka_find_parts(frame);
 
     if (!parts) {
         if (!frames)
             frames = wmem_map_new(wmem_file_scope(), g_direct_hash, g_direct_equal);
         parts = wmem_new0(wmem_file_scope(), kafka_frame_parts);
-        parts->nanoseconds = arrival.time.nsecs;
-        wmem_map_insert(frames, GUINT_TO_POINTER(arrival.frame), parts);
+        wmem_map_insert(frames, GUINT_TO_POINTER(frame), parts);
     }
     return parts;
 }
@@ -66,14 +64,15 @@ kafka_insert_part(kafka_frame_parts *parts, const kafka_part *added)
 }
 
 void
-kafka_reset_frame(kafka_arrival arrival)
+kafka_reset_frame(uint32_t frame)
 {
-    kafka_frame_parts *parts = arrival.frame <= newest_frame ? kafka_find_parts(arrival.frame) : NULL;
+    kafka_frame_parts *parts = kafka_find_parts(frame);
 
-    if (parts)
-        *parts = (kafka_frame_parts){ .nanoseconds = arrival.time.nsecs, .proto_data = parts->proto_data };
-    kafka_set_plain_frame(arrival.frame, false);
-    newest_frame = arrival.frame;
+    if (parts) {
+        g_slist_free(parts->proto_data);
+        *parts = (kafka_frame_parts){ 0 };
+    }
+    kafka_set_plain_frame(frame, false);
 }
 
 static void
@@ -91,5 +90,4 @@ kafka_forget_frames(void)
         g_byte_array_free(plain_frames, true);
     frames = NULL;
     plain_frames = NULL;
-    newest_frame = 0;
 }

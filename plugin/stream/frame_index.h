@@ -7,7 +7,7 @@
 #ifndef KAFKA_STREAM_FRAME_INDEX_H
 #define KAFKA_STREAM_FRAME_INDEX_H
 
-#include "direction.h"
+#include "conversation/connection.h"
 
 /* Wireshark's own data of a frame can't be used here: the first pass adds parts to frames that it has left. */
 
@@ -34,7 +34,6 @@ typedef struct kafka_part {
 typedef struct {
     kafka_part *first, *last; /* by position */
     unsigned messages;
-    int nanoseconds;    /* of the frame's time: with a read filter, several frames have the same number */
     GSList *proto_data; /* frame_data.pfd of its deferred messages */
 } kafka_frame_parts;
 
@@ -50,13 +49,13 @@ void kafka_set_plain_frame(uint32_t frame, bool plain);
 kafka_frame_parts *kafka_find_parts(uint32_t frame);
 
 /** The same, created if necessary. In file scope. */
-kafka_frame_parts *kafka_parts_of(kafka_arrival arrival);
+kafka_frame_parts *kafka_parts_of(uint32_t frame);
 
 /** Adds a copy of a part. */
 void kafka_insert_part(kafka_frame_parts *parts, const kafka_part *added);
 
 /** First pass: forgets an earlier frame with the same number, which a read filter has dropped. */
-void kafka_reset_frame(kafka_arrival arrival);
+void kafka_reset_frame(uint32_t frame);
 
 /** Forgets all frames when a capture is closed. */
 void kafka_forget_frames(void);

@@ -107,8 +107,8 @@ find_message(window *w, uint32_t offset, kafka_search *search)
 
     if (!w->tvb)
         w->tvb = tvb_new_real_data(w->data, w->captured, (int)w->length);
-    return kafka_find_message(direction->conversation, w->tvb, kafka_view_from(direction, w->call->pinfo), offset,
-                              search);
+    return kafka_find_message(&direction->connection->conversation, w->tvb, kafka_view_from(direction, w->call->pinfo),
+                              offset, search);
 }
 
 static uint32_t
@@ -209,9 +209,9 @@ is_large_response(const window *w, uint32_t offset)
     const kafka_direction *direction = w->framer->direction;
 
     return w->captured - offset >= KAFKA_SIZE_LENGTH + KAFKA_RESPONSE_FIXED &&
-           direction->conversation->sure_of_server &&
-           !kafka_to_server(direction->conversation, kafka_view_from(direction, w->call->pinfo)) &&
-           kafka_waiting(direction->conversation, (int32_t)pntoh32(w->data + offset + KAFKA_SIZE_LENGTH), NULL, NULL);
+           direction->connection->conversation.sure_of_server && !kafka_is_from_client(direction) &&
+           kafka_waiting(&direction->connection->conversation, (int32_t)pntoh32(w->data + offset + KAFKA_SIZE_LENGTH),
+                         NULL, NULL);
 }
 
 /* A message with an impossible size extends to the next one that is found. */
@@ -278,7 +278,7 @@ seek(window *w, uint32_t offset)
         w->is_last && kafka_end_by_size(w->tvb, offset) > w->length &&
         (length < MIN_CUT_REQUEST || kafka_fit_request(w->tvb, w->call->pinfo, offset) == KAFKA_FITS_NOT);
     if (!framer->search.is_likely || is_hopeless ||
-        !(is_followed || kafka_has_credible_header(framer->direction->conversation, w->tvb, offset)))
+        !(is_followed || kafka_has_credible_header(&framer->direction->connection->conversation, w->tvb, offset)))
         return give_up(w, offset);
     realign(framer, KAFKA_TENTATIVE);
     return take_message(w, offset);
@@ -378,7 +378,7 @@ kafka_framer_holds_request(const kafka_framer *framer, int32_t correlation_id)
     const GByteArray *bytes = framer->open ? framer->open->skeleton.bytes : framer->pending;
     const unsigned end = KAFKA_SIZE_LENGTH + KAFKA_REQUEST_FIXED;
 
-    if (framer->direction->conversation->framing == KAFKA_FRAMING_LEGACY)
+    if (framer->direction->connection->conversation.framing == KAFKA_FRAMING_LEGACY)
         return framer->open != NULL;
     return bytes && bytes->len >= end && (int32_t)pntoh32(bytes->data + end - sizeof(int32_t)) == correlation_id;
 }

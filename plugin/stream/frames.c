@@ -7,6 +7,9 @@
 #include "frames.h"
 
 #include "analysis/analysis.h"
+#include "analysis/broker_ports.h"
+#include "conversation/connection_table.h"
+#include "conversation/sequence.h"
 #include "statistics/unanswered.h"
 #include "stream.h"
 #include "wireshark/builtin.h"
@@ -14,32 +17,65 @@
 #include "wireshark/tcp_preferences.h"
 
 static dissector_handle_t replay_handle;
-static kafka_direction *ending; /* whose connection is flushed at the end of the capture */
+static kafka_connection *ending;   /* whose streams are flushed at the end of the capture */
+static kafka_connection *replaced; /* by the connection of the current frame */
 
-/* A tunnel that is encrypted or fragmented puts the segment in another data source than the frame's. */
-static tvbuff_t *
-find_segment(const packet_info *pinfo, kafka_tcp_segment *segment)
+/* The analysis needs connections from their SYN on. The stream layer needs them once TCP may withhold segments. */
+static kafka_direction *
+find_direction(packet_info *pinfo, const kafka_tcp_segment *segment)
 {
-    for (const GSList *source = pinfo->data_src; source && pinfo->ptype == PT_TCP; source = source->next) {
-        tvbuff_t *tvb = get_data_source_tvb((const struct data_source *)source->data);
-        if (kafka_find_tcp_segment(tvb, pinfo, segment))
-            return tvb;
+    kafka_direction *direction = kafka_direction_of_segment(pinfo, segment, false);
+
+    if (direction || !kafka_plugin_is_chosen() || !(kafka_analysis_is_active() || kafka_has_connections()))
+        return direction;
+
+    bool is_from_client = segment->flags & TH_SYN ? !(segment->flags & TH_ACK) : kafka_may_be_broker(pinfo->destport);
+    if (!kafka_may_be_broker(is_from_client ? pinfo->destport : pinfo->srcport)) {
+        kafka_count_other_segment(pinfo);
+        return NULL;
     }
-    return NULL;
+    direction = kafka_direction_of_segment(pinfo, segment, true);
+    kafka_set_server(&direction->connection->conversation, pinfo, is_from_client);
+    return direction;
+}
+
+static void
+follow_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segment)
+{
+    call->direction = find_direction(call->pinfo, segment);
+    if (replaced) {
+        kafka_flush_connection(call, replaced, KAFKA_INCOMPLETE_LOST);
+        kafka_conclude_connection(g_steal_pointer(&replaced));
+    }
+    kafka_follow_segment(call, frame, segment);
+    if (!call->direction)
+        return;
+
+    kafka_connection *connection = call->direction->connection;
+    if (connection->has_ended)
+        return;
+    kafka_apply_flags(call->direction, segment, kafka_new_bytes(), kafka_moment_of(kafka_arrival_of(call->pinfo)));
+    if (kafka_analysis_is_active())
+        kafka_analyze_segment(call->pinfo, call->direction, segment);
+    if (connection->has_ended) {
+        kafka_end_connection(connection);
+        kafka_conclude_connection(connection);
+    }
 }
 
 static void
 follow_frame(kafka_call *call)
 {
     kafka_tcp_segment segment;
-    tvbuff_t *frame = find_segment(call->pinfo, &segment);
+    tvbuff_t *frame = kafka_find_tcp_segment(call->pinfo, &segment);
 
     if (frame)
-        kafka_follow_segment(call, frame, &segment);
-    if (kafka_all_directions())
+        follow_segment(call, frame, &segment);
+    replaced = NULL;
+    if (kafka_has_connections())
         kafka_expect_capture_end(call->pinfo);
-    if (frame && kafka_analysis_is_active())
-        kafka_analyze_segment(call->pinfo, &segment);
+    if (kafka_analysis_is_active() && !(frame && call->direction))
+        kafka_analyze_frame(call->pinfo);
 }
 
 /* Called through a handle, which adds Kafka to the frame's layers. */
@@ -48,7 +84,7 @@ replay_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree _U_, void *data
 {
     kafka_call *call = (kafka_call *)data;
     kafka_tcp_segment segment;
-    tvbuff_t *frame = find_segment(pinfo, &segment);
+    tvbuff_t *frame = kafka_find_tcp_segment(pinfo, &segment);
 
     call->direction = kafka_unshown_direction();
     if (frame)
@@ -58,11 +94,10 @@ replay_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree _U_, void *data
 }
 
 static void
-end_connection(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
+flush_ending(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
 {
-    kafka_date_empty_record(pinfo);
-
     kafka_call call = kafka_new_call(tvb, pinfo, tree, true);
+
     kafka_flush_connection(&call, ending, KAFKA_INCOMPLETE_CAPTURE_END);
     kafka_end_frame();
 }
@@ -71,7 +106,7 @@ static int
 dissect_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U_)
 {
     if (ending) {
-        end_connection(tvb, pinfo, tree);
+        kafka_use_empty_record(tvb, pinfo, tree, flush_ending);
         return 0;
     }
 
@@ -83,6 +118,7 @@ dissect_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U
     kafka_end_frame();
     if (kafka_analysis_is_active())
         kafka_show_frame_findings(tvb, pinfo, tree);
+    kafka_leave_frame();
     return 0;
 }
 
@@ -90,18 +126,45 @@ dissect_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U
 static void
 end_capture(void)
 {
-    for (wmem_list_frame_t *at = wmem_list_head(kafka_all_directions()); at; at = wmem_list_frame_next(at)) {
-        ending = (kafka_direction *)wmem_list_frame_data(at);
+    GPtrArray *connections = kafka_list_connections();
+
+    kafka_undo_trial();
+    for (unsigned i = 0; i < connections->len; i++) {
+        ending = connections->pdata[i];
         if (kafka_is_busy(ending))
             kafka_dissect_empty_record();
     }
     ending = NULL;
+    g_ptr_array_unref(connections);
     kafka_update_unanswered();
+}
+
+static void
+note_replaced(kafka_connection *connection)
+{
+    replaced = connection;
+}
+
+static void
+retire(kafka_connection *connection)
+{
+    kafka_retire_connection(connection);
+    kafka_retire_streams(connection);
+}
+
+static void
+free_state(kafka_connection *connection)
+{
+    kafka_forget_connection(connection);
+    kafka_free_streams(connection);
 }
 
 void
 kafka_register_frames(void)
 {
+    static const kafka_connection_hooks hooks = { kafka_is_busy, note_replaced, retire, free_state };
+
+    kafka_register_connections(&hooks);
     replay_handle = create_dissector_handle(replay_frame, proto_kafka);
     register_postdissector(create_dissector_handle(dissect_frame, proto_kafkashark));
     register_init_routine(kafka_read_tcp_preferences);

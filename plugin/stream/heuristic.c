@@ -10,7 +10,9 @@
 #include <epan/packet.h>
 
 #include "conversation/apis.h"
+#include "conversation/connection_table.h"
 #include "conversation/heuristics.h"
+#include "conversation/sequence.h"
 #include "tls.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
@@ -46,7 +48,7 @@ has_client_id(tvbuff_t *tvb)
 static void
 adopt(kafka_direction *direction, packet_info *pinfo, uint32_t sequence)
 {
-    if (sequence != direction->tcp->base_seq + 1)
+    if (sequence != kafka_first_sequence(direction))
         direction->has_syn = direction->peer->has_syn = false;          /* earlier bytes have passed unseen */
     direction->content = KAFKA_CONTENT_KAFKA;
     conversation_set_dissector_from_frame_number(find_or_create_conversation(pinfo), pinfo->num, kafka_handle());
@@ -65,20 +67,19 @@ is_unassigned(packet_info *pinfo)
            find_heur_dissector_by_unique_short_name("kafka_tcp")->enabled;
 }
 
-kafka_direction *
-kafka_recognize_segment(packet_info *pinfo, const kafka_tcp_segment *segment)
+void
+kafka_recognize_segment(packet_info *pinfo, const kafka_tcp_segment *segment, kafka_direction **direction)
 {
     if (segment->captured < KAFKA_SIZE_LENGTH + KAFKA_REQUEST_FIXED || segment->flags & (TH_SYN | TH_RST) ||
         !kafka_api_of((int16_t)pntoh16(segment->payload + KAFKA_SIZE_LENGTH)) || !kafka_plugin_is_chosen() ||
         !is_unassigned(pinfo))
-        return NULL;
+        return;
 
     tvbuff_t *tvb = tvb_new_real_data(segment->payload, segment->captured, (int)segment->length);
-    kafka_direction *direction = has_client_id(tvb) && are_requests(tvb, pinfo) ? kafka_direction_of(pinfo) : NULL;
+    bool is_request = has_client_id(tvb) && are_requests(tvb, pinfo);
     tvb_free(tvb);
-    if (direction && direction->tcp)
-        adopt(direction, pinfo, segment->sequence);
-    return direction;
+    if (is_request && (*direction = kafka_direction_of(pinfo))->tcp)
+        adopt(*direction, pinfo, segment->sequence);
 }
 
 /*
@@ -105,7 +106,7 @@ find_in_tcp(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
     if (!kafka_plugin_is_chosen() || pinfo->flags.in_error_pkt || !are_requests(tvb, pinfo))
         return false;
     if (!has_client_id(tvb) && pinfo->srcport != pinfo->destport &&
-        pinfo->srcport == get_tcp_conversation_data(NULL, pinfo)->server_port)
+        pinfo->srcport == kafka_tcp_conversation_of(pinfo).syn_port)
         return false;
     if (data && proto_is_frame_protocol(pinfo->layers, "proxy"))
         data = leave_proxy(tvb, pinfo, (const struct tcpinfo *)data);

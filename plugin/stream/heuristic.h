@@ -7,14 +7,14 @@
 #ifndef KAFKA_STREAM_HEURISTIC_H
 #define KAFKA_STREAM_HEURISTIC_H
 
-#include "direction.h"
+#include "conversation/connection.h"
 #include "wireshark/tcp_segment.h"
 
 /**
  * The heuristic kafka_tcp, for the postdissector. SMPP's heuristic takes many Kafka responses for its own, and then
- * gets the whole connection. Returns the segment's direction, or NULL if it is no request.
+ * gets the whole connection. Sets the segment's direction if it is a request.
  */
-kafka_direction *kafka_recognize_segment(packet_info *pinfo, const kafka_tcp_segment *segment);
+void kafka_recognize_segment(packet_info *pinfo, const kafka_tcp_segment *segment, kafka_direction **direction);
 
 /**
  * Registers the heuristics kafka_tcp and kafka_tls. A connection is Kafka's from

@@ -8,7 +8,9 @@
 
 #include <epan/exceptions.h>
 
+#include "analysis/analyzer.h"
 #include "conversation/apis.h"
+#include "conversation/connection_table.h"
 #include "conversation/server.h"
 #include "records/headers.h"
 #include "records/record_batch.h"
@@ -23,8 +25,8 @@
 
 typedef struct {
     uint64_t hash;
-    const kafka_direction *direction; /* NULL: none */
-    unsigned number;                  /* of the request in its connection */
+    uint64_t connection; /* its ID; 0: none */
+    unsigned number;     /* of the request in its connection */
     uint32_t sequence;
     double time_ms;
 } request;
@@ -34,8 +36,11 @@ typedef struct kafka_leg {
     uint32_t correlation_id;
     unsigned twins;
     unsigned nested;
-    bool is_proven;  /* by a request */
-    bool is_refuted; /* as a proxy: the first leg was once answered first */
+    unsigned last_twinned; /* the number of the last request with a twin */
+    unsigned working;      /* twins that are not among the requests with which every client starts */
+    bool is_adjacent;      /* it begins on the host where the connection of its twins ends */
+    bool is_proven;        /* by a request */
+    bool is_refuted;       /* as a proxy: the first leg was once answered first*/
 } kafka_leg;
 
 static request *recent; /* by hash; a new request displaces the oldest one of its slot */
@@ -93,55 +98,93 @@ hash_request(tvbuff_t *tvb, packet_info *pinfo, const uint8_t **batch)
 static bool
 is_unanswered(const request *earlier)
 {
-    return earlier->direction->conversation->answered < earlier->number;
+    const kafka_connection *connection = kafka_connection_with_id(earlier->connection);
+
+    return connection && connection->conversation.answered < earlier->number;
 }
 
 static bool
-is_twin(const request *earlier, const request *later)
+have_same_server(const kafka_connection *a, const kafka_connection *b)
 {
-    const kafka_direction *a = earlier->direction, *b = later->direction;
-
-    if (!a || earlier->hash != later->hash || ABS(later->time_ms - earlier->time_ms) > MAX_DELAY_MS)
-        return false;
-    return !a->is_closed && !a->peer->is_closed && is_unanswered(earlier) &&
-           !(addresses_equal(&a->source, &b->source) && addresses_equal(&a->peer->source, &b->peer->source) &&
-             a->peer->source_port == b->peer->source_port);
+    return a->from_broker->source_port == b->from_broker->source_port &&
+           addresses_equal(&a->from_broker->source, &b->from_broker->source);
 }
 
-/* An application that writes to two clusters sends equal batches too, but from one address and without a producer ID.
+static bool
+is_loopback(const address *host)
+{
+    static const uint8_t ipv6[16] = { [15] = 1 };
+
+    return host->type == AT_IPv4 ? *(const uint8_t *)host->data == 127
+                                 : host->type == AT_IPv6 && memcmp(host->data, ipv6, sizeof ipv6) == 0;
+}
+
+static bool
+have_same_client(const kafka_connection *a, const kafka_connection *b)
+{
+    return addresses_equal(&a->from_client->source, &b->from_client->source);
+}
+
+static bool
+is_twin(const request *earlier, const request *later, const kafka_connection *second)
+{
+    if (earlier->hash != later->hash || ABS(later->time_ms - earlier->time_ms) > MAX_DELAY_MS ||
+        !is_unanswered(earlier))
+        return false;
+
+    const kafka_connection *first = kafka_connection_with_id(earlier->connection);
+    return first->closed_by == KAFKA_NOBODY && !(have_same_client(first, second) && have_same_server(first, second));
+}
+
+/*
+ * Without a producer ID, equal batches also come from an application that writes to two clusters, and from instances of
+ * one application that write to the same broker.
  */
 static bool
-is_proof(const request *twin, const request *later, const uint8_t *batch)
+is_proof(const kafka_connection *first, const kafka_connection *second, bool has_same_sequence, const uint8_t *batch)
 {
-    if (twin->sequence == later->sequence && twin->direction->source_port == later->direction->source_port)
+    if (has_same_sequence && first->from_client->source_port == second->from_client->source_port)
         return true;
     return batch &&
-           (!addresses_equal(&twin->direction->source, &later->direction->source) ||
+           ((!have_same_client(first, second) && (has_same_sequence || !have_same_server(first, second))) ||
             (batch[KAFKA_MAGIC_OFFSET] == KAFKA_BATCH_FORMAT && (int8_t)batch[KAFKA_BATCH_PRODUCER_OFFSET] >= 0));
+}
+
+static void
+add_twin(kafka_connection *second, const request *twin, const request *later, const uint8_t *batch)
+{
+    const kafka_connection *first = kafka_connection_with_id(twin->connection);
+    kafka_leg *leg = second->leg ? second->leg : g_new0(kafka_leg, 1);
+
+    second->leg = leg;
+    leg->twin = *twin;
+    leg->twins++;
+    leg->last_twinned = later->number;
+    leg->is_adjacent = !have_same_server(first, second) &&
+                       (is_loopback(&first->from_broker->source) ||
+                        addresses_equal(&first->from_broker->source, &second->from_client->source));
+    leg->is_proven |= is_proof(first, second, twin->sequence == later->sequence, batch);
 }
 
 static void
 compare_request(kafka_direction *direction, tvbuff_t *tvb, packet_info *pinfo, uint64_t position)
 {
     const uint8_t *batch;
-    request later = { hash_request(tvb, pinfo, &batch), direction, direction->conversation->requests + 1,
-                      direction->inner && direction->tcp ? direction->tcp->base_seq : (uint32_t)position,
+    request later = { hash_request(tvb, pinfo, &batch), direction->connection->id,
+                      direction->connection->conversation.requests + 1,
+                      direction->inner && direction->tcp ? kafka_base_sequence(direction->tcp) : (uint32_t)position,
                       nstime_to_msec(&pinfo->abs_ts) };
 
     if (!recent)
         recent = g_new0(request, WAYS << RECENT_BITS);
 
     request *slot = &recent[WAYS * (later.hash >> (64 - RECENT_BITS))], *twin = slot;
-    while (twin < slot + WAYS && !is_twin(twin, &later))
+    while (twin < slot + WAYS && !is_twin(twin, &later, direction->connection))
         twin++;
     if (twin < slot + WAYS) {
-        if (!direction->leg)
-            direction->leg = direction->peer->leg = wmem_new0(wmem_file_scope(), kafka_leg);
-        direction->leg->twin = *twin;
-        direction->leg->correlation_id = tvb_get_ntohl(tvb, KEY_LENGTH - sizeof(uint32_t));
-        direction->leg->twins++;
-        if (is_proof(twin, &later, batch))
-            direction->leg->is_proven = true;
+        add_twin(direction->connection, twin, &later, batch);
+        direction->connection->leg->correlation_id = tvb_get_ntohl(tvb, KEY_LENGTH - sizeof(uint32_t));
+        direction->connection->leg->working += !kafka_is_bootstrap_api(tvb_get_ntohis(tvb, KAFKA_SIZE_LENGTH));
     }
     memmove(slot + 1, slot, (WAYS - 1) * sizeof *slot);
     *slot = later;
@@ -150,11 +193,11 @@ compare_request(kafka_direction *direction, tvbuff_t *tvb, packet_info *pinfo, u
 static void
 compare_response(kafka_leg *leg, tvbuff_t *tvb)
 {
-    if (!leg || !leg->twin.direction || tvb_get_ntohl(tvb, KAFKA_SIZE_LENGTH) != leg->correlation_id)
+    if (!leg || leg->twin.connection == 0 || tvb_get_ntohl(tvb, KAFKA_SIZE_LENGTH) != leg->correlation_id)
         return;
     leg->nested = is_unanswered(&leg->twin) ? leg->nested + 1 : 0;
     leg->is_refuted = leg->is_refuted || leg->nested == 0;
-    leg->twin.direction = NULL;
+    leg->twin.connection = 0;
 }
 
 void
@@ -162,19 +205,22 @@ kafka_compare_legs(kafka_direction *direction, tvbuff_t *tvb, packet_info *pinfo
 {
     if (tvb_captured_length(tvb) < KEY_LENGTH)
         return;
-    if (kafka_goes_to_server(direction->conversation, tvb, pinfo, 0))
+    if (kafka_goes_to_server(&direction->connection->conversation, tvb, pinfo, 0))
         compare_request(direction, tvb, pinfo, position);
     else
-        compare_response(direction->leg, tvb);
+        compare_response(direction->connection->leg, tvb);
 }
 
 bool
 kafka_is_second_leg(const kafka_direction *direction)
 {
-    const kafka_leg *leg = direction->leg;
+    const kafka_leg *leg = direction->connection->leg;
+    unsigned requests = direction->connection->conversation.requests;
 
-    return leg && (leg->is_proven || (leg->nested >= MIN_NESTED && !leg->is_refuted)) &&
-           leg->twins > direction->conversation->requests / 2;
+    if (!leg || leg->twins <= requests / 2)
+        return false;
+    return leg->is_proven || (leg->nested >= MIN_NESTED && !leg->is_refuted &&
+                              (leg->working >= MIN_NESTED || (leg->is_adjacent && leg->last_twinned == requests)));
 }
 
 void

@@ -7,14 +7,15 @@
 #ifndef KAFKA_STREAM_LEGS_H
 #define KAFKA_STREAM_LEGS_H
 
-#include "direction.h"
+#include "conversation/connection.h"
 
 /*
  * The twin of a request is an identical one on a connection with other endpoints, sent at most a second earlier and not
  * yet answered. Two clients with the same configuration also send twins, so a second leg needs one of these proofs:
  * - the twin has the same client port and TCP sequence number (NAT);
- * - it has the same record batch, from another address or with a producer ID;
- * - the later request was always answered first, at least twice (a proxy).
+ * - it has the same record batch, between other addresses or with a producer ID;
+ * - the later request was always answered first, at least twice (a proxy). Instances of one application start with the
+ *   same requests, so these count only if the later one comes from the host that the twin went to.
  */
 
 /** Compares the message that fills `tvb` with those of other connections. First pass, before it is dissected. */

@@ -7,12 +7,10 @@
 #include "order.h"
 
 #include "backlog.h"
+#include "conversation/sequence.h"
 #include "wireshark/tcp_preferences.h"
 
-#define SEQUENCE_SPACE (UINT64_C(1) << 32)
-#define MAX_WINDOW     (UINT64_C(1) << 30) /* RFC 7323; a segment that seems older follows a long gap */
-#define MAX_UNSEEN     (UINT64_C(1) << 26) /* an empty segment or an ACK further ahead of the data is ignored */
-#define MAX_RANGES     32
+#define MAX_RANGES 32
 
 /* How long a hole may stay open. Without ACKs nothing else tells that it is lost. */
 #define MAX_WAIT_MS         120000
@@ -38,10 +36,8 @@ typedef struct kafka_order {
     range *newest;
     uint64_t start;
     uint64_t captured_end; /* after the highest byte that was captured */
-    uint64_t sent_end;     /* the same, including what empty segments reveal */
-    uint64_t acknowledged; /* 0: no ACK was seen */
-    uint64_t fin;          /* 0: none was seen */
-    uint32_t last_frame;
+    uint64_t drained;      /* the ACK up to which holes have been given up */
+    kafka_arrival last;    /* the last frame with bytes or with a new ACK */
 } kafka_order;
 
 static range *
@@ -76,9 +72,10 @@ kafka_order_start(kafka_direction *direction, uint32_t sequence, bool is_aligned
                                 .alignment = is_aligned ? KAFKA_ALIGNED : KAFKA_SEEKING,
                                 .reassembles = reassembles };
 
-    order->start = order->captured_end = order->sent_end = SEQUENCE_SPACE + sequence;
+    order->start = order->captured_end = kafka_position_of(direction, sequence);
+    direction->start = MIN(direction->start, order->start);
     if (!is_aligned && direction->content != KAFKA_CONTENT_TLS)
-        insert_range(&order->newest, &like, order->start - MAX_WINDOW, order->start, RANGE_BEFORE_START);
+        insert_range(&order->newest, &like, order->start - KAFKA_MAX_WINDOW, order->start, RANGE_BEFORE_START);
     insert_range(&order->newest, &like, order->start, UINT64_MAX, RANGE_EXPECTED);
 }
 
@@ -88,14 +85,6 @@ kafka_order_free(kafka_direction *direction)
     while (direction->order && direction->order->newest)
         remove_range(&direction->order->newest);
     g_clear_pointer(&direction->order, g_free);
-}
-
-uint64_t
-kafka_order_position(const kafka_direction *direction, uint32_t sequence)
-{
-    uint64_t oldest = direction->order->newest->framer.position - MAX_WINDOW;
-
-    return oldest + (uint32_t)(sequence - (uint32_t)oldest);
 }
 
 /* ------------------------------------------------------------------------------------------------------------ holes */
@@ -119,7 +108,7 @@ pass_on(range *r, kafka_call *call, const kafka_chunk *chunk)
 }
 
 static void
-give_up_hole(range *r, kafka_call *call, uint64_t end, uint32_t frame)
+give_up_hole(range *r, kafka_call *call, uint64_t end, kafka_arrival where)
 {
     kafka_direction *direction = r->framer.direction;
     uint64_t start = r->framer.position;
@@ -130,7 +119,7 @@ give_up_hole(range *r, kafka_call *call, uint64_t end, uint32_t frame)
     if (r->framer.pending)
         lost->framer.alignment = KAFKA_SEEKING;
     if (r->kind == RANGE_EXPECTED && kind == RANGE_LOST)
-        kafka_count_fault(&direction->faults->missing, end - start, frame);
+        kafka_count_fault(&direction->faults.missing, end - start, where);
     kafka_framer_skip(&r->framer, call, end - start);
     lost->framer.message_end = r->framer.message_end;
 }
@@ -138,12 +127,12 @@ give_up_hole(range *r, kafka_call *call, uint64_t end, uint32_t frame)
 static bool
 is_overdue(const range *r, const kafka_call *call, const kafka_held *held)
 {
-    double waited = nstime_to_msec(&call->pinfo->abs_ts) - nstime_to_msec(&held->chunk.arrival.time);
+    double waited = nstime_to_msec(&call->pinfo->abs_ts) - nstime_to_msec(&held->chunk.arrival.timestamp);
     const kafka_order *order = r->framer.direction->order;
 
     if (r->kind != RANGE_EXPECTED || kafka_backlog_is_full(&r->backlog))
         return true;
-    if (order->acknowledged)
+    if (r->framer.direction->acknowledged)
         return waited > MAX_WAIT_MS;
     return waited > MAX_WAIT_WITHOUT_MS || order->captured_end > MAX(held->position, r->framer.message_end) + MAX_AHEAD;
 }
@@ -158,15 +147,15 @@ drain(range *r, kafka_call *call, uint64_t lost_end)
         if (held->position > r->framer.position) {
             if (held->position > lost_end && !is_overdue(r, call, held))
                 return;
-            give_up_hole(r, call, held->position, held->chunk.arrival.frame);
+            give_up_hole(r, call, held->position, held->chunk.arrival);
         }
         pass_on(r, call, &held->chunk);
         kafka_backlog_remove_first(&r->backlog);
     }
 
-    uint64_t end = r == order->newest ? order->fin : r->end;
+    uint64_t end = r == order->newest ? r->framer.direction->fin : r->end;
     if (r->kind == RANGE_EXPECTED && r->framer.position < end && end <= lost_end)
-        give_up_hole(r, call, end, order->last_frame);
+        give_up_hole(r, call, end, order->last);
     if (r->framer.position == end)
         kafka_framer_flush(&r->framer, call, r == order->newest ? KAFKA_INCOMPLETE_CLOSED : KAFKA_INCOMPLETE_LOST);
 }
@@ -214,7 +203,7 @@ can_overtake(const kafka_direction *direction, const kafka_call *call, uint64_t 
         return false;
 
     tvbuff_t *tvb = tvb_new_real_data(chunk.data, chunk.captured, (int)chunk.length);
-    bool can = kafka_begins_with_message(direction->conversation, tvb, call->pinfo);
+    bool can = kafka_begins_with_message(&direction->connection->conversation, tvb, call->pinfo);
     tvb_free(tvb);
     return can;
 }
@@ -235,9 +224,9 @@ add_to_range(range *r, kafka_call *call, uint64_t position, kafka_chunk chunk)
         added = kafka_backlog_add(&r->backlog, position, &chunk);
     }
     if (position < direction->order->captured_end)
-        kafka_count_fault(&direction->faults->late, added, chunk.arrival.frame);
+        kafka_count_fault(&direction->faults.late, added, chunk.arrival);
     if (r->kind == RANGE_LOST)
-        direction->faults->missing.bytes -= added;
+        direction->faults.missing.bytes -= added;
     return added;
 }
 
@@ -249,14 +238,13 @@ kafka_order_add(kafka_direction *direction, kafka_call *call, uint64_t position,
     range *list[MAX_RANGES];
     uint32_t added = 0;
 
-    order->last_frame = chunk->arrival.frame;
-    if (chunk->length > 0 || end < order->captured_end + MAX_UNSEEN)
-        order->sent_end = MAX(order->sent_end, end);
+    order->last = chunk->arrival;
     if (chunk->length == 0)
         return 0;
+    direction->sent_end = MAX(direction->sent_end, end);
 
     uint64_t boundary = MAX(position, order->newest->framer.message_end);
-    if (position > order->newest->framer.position && position > order->acknowledged && boundary < end &&
+    if (position > order->newest->framer.position && position > direction->acknowledged && boundary < end &&
         can_overtake(direction, call, boundary, kafka_slice(chunk, boundary - position, end - boundary))) {
         order->newest->end = boundary;
         insert_range(&order->newest, &order->newest->framer, boundary, UINT64_MAX, RANGE_EXPECTED);
@@ -268,43 +256,38 @@ kafka_order_add(kafka_direction *direction, kafka_call *call, uint64_t position,
         uint64_t from = MAX(position, list[i]->framer.position), to = MIN(end, list[i]->end);
         if (from < to)
             added += add_to_range(list[i], call, from, kafka_slice(chunk, from - position, to - from));
-        drain(list[i], call, can_wait ? order->acknowledged : MAX(order->acknowledged, position));
+        drain(list[i], call, can_wait ? direction->acknowledged : MAX(direction->acknowledged, position));
     }
     order->captured_end = MAX(order->captured_end, end);
     return added;
 }
 
 void
-kafka_order_acknowledge(kafka_direction *direction, kafka_call *call, uint32_t sequence)
+kafka_order_acknowledge(kafka_direction *direction, kafka_call *call)
 {
     kafka_order *order = direction->order;
-    uint64_t position = kafka_order_position(direction, sequence);
 
-    if (position <= order->acknowledged || position < order->start || position > order->captured_end + MAX_UNSEEN)
+    if (direction->acknowledged <= order->drained)
         return;
-    order->acknowledged = position;
-    order->last_frame = call->pinfo->num;
-    if (order->fin || kafka_order_has_hole(direction))
-        drain_all(order, call, position);
+    order->drained = direction->acknowledged;
+    order->last = kafka_arrival_of(call->pinfo);
+    if (direction->fin || kafka_order_has_hole(direction))
+        drain_all(order, call, direction->acknowledged);
 }
 
 void
-kafka_order_finish(kafka_direction *direction, kafka_call *call, uint64_t position)
+kafka_order_finish(kafka_direction *direction, kafka_call *call)
 {
-    kafka_order *order = direction->order;
-
-    if (position >= order->captured_end && position <= order->sent_end)
-        order->fin = position;
-    drain_all(order, call, order->acknowledged);
+    drain_all(direction->order, call, direction->acknowledged);
 }
 
 /* The end of the bytes that are known to have been sent. A single one may be a FIN that was not captured. */
 static uint64_t
-known_end(const kafka_order *order)
+known_end(const kafka_direction *direction)
 {
-    uint64_t end = MAX(order->sent_end, order->acknowledged), next = order->newest->framer.position;
+    uint64_t end = direction->start + kafka_bytes_sent(direction), next = direction->order->newest->framer.position;
 
-    return order->fin ? order->fin : end > next + 1 ? end : next;
+    return direction->fin ? direction->fin : end > next + 1 ? end : next;
 }
 
 void
@@ -313,8 +296,8 @@ kafka_order_flush(kafka_direction *direction, kafka_call *call, kafka_incomplete
     kafka_order *order = direction->order;
 
     drain_all(order, call, UINT64_MAX);
-    if (known_end(order) > order->newest->framer.position)
-        give_up_hole(order->newest, call, known_end(order), order->last_frame);
+    if (known_end(direction) > order->newest->framer.position)
+        give_up_hole(order->newest, call, known_end(direction), order->last);
     for (range *r = order->newest->earlier; r; r = r->earlier)
         kafka_framer_flush(&r->framer, call, KAFKA_INCOMPLETE_LOST);
     kafka_framer_flush(&order->newest->framer, call, reason);
@@ -326,12 +309,12 @@ kafka_order_release(kafka_direction *direction, kafka_call *call, int32_t correl
     kafka_order *order = direction->order;
 
     /* A response acknowledges its request, so with ACKs the holes that remain are in later requests. */
-    if (order->acknowledged <= order->start)
+    if (direction->acknowledged <= order->start)
         drain_all(order, call, UINT64_MAX);
     for (range *r = order->newest; r; r = r->earlier) {
         /* Some clients give all requests the ID 0. */
         if (!kafka_framer_holds_request(&r->framer, correlation_id) ||
-            (correlation_id == 0 && order->acknowledged < r->framer.message_end))
+            (correlation_id == 0 && direction->acknowledged < r->framer.message_end))
             continue;
         drain(r, call, r->framer.message_end);
         if (kafka_framer_holds_request(&r->framer, correlation_id))
@@ -353,7 +336,7 @@ kafka_order_is_busy(const kafka_direction *direction)
 {
     const kafka_order *order = direction->order;
 
-    if (known_end(order) > order->newest->framer.position)
+    if (known_end(direction) > order->newest->framer.position)
         return true;
     for (const range *r = order->newest; r; r = r->earlier)
         if (kafka_framer_is_busy(&r->framer))
@@ -380,5 +363,5 @@ kafka_order_framer(const kafka_direction *direction)
 bool
 kafka_order_has_wrapped(const kafka_direction *direction, uint64_t position)
 {
-    return position - direction->order->start >= SEQUENCE_SPACE - MAX_UNSEEN;
+    return position - direction->order->start >= KAFKA_SEQUENCE_SPACE - KAFKA_MAX_UNSEEN;
 }

@@ -18,17 +18,14 @@
 /** Starts a direction at a sequence number. A message begins there if `is_aligned`. */
 void kafka_order_start(kafka_direction *direction, uint32_t sequence, bool is_aligned, bool reassembles);
 
-/** The position of a sequence number on the wire. */
-uint64_t kafka_order_position(const kafka_direction *direction, uint32_t sequence);
-
 /** Receives a segment, which may be empty. Returns the number of bytes that were not seen before. */
 uint32_t kafka_order_add(kafka_direction *direction, kafka_call *call, uint64_t position, const kafka_chunk *chunk);
 
-/** The receiver has all bytes before `sequence`. */
-void kafka_order_acknowledge(kafka_direction *direction, kafka_call *call, uint32_t sequence);
+/** Gives up the holes that the receiver has acknowledged. */
+void kafka_order_acknowledge(kafka_direction *direction, kafka_call *call);
 
-/** The sender's FIN has this position. */
-void kafka_order_finish(kafka_direction *direction, kafka_call *call, uint64_t position);
+/** The sender has sent its FIN. */
+void kafka_order_finish(kafka_direction *direction, kafka_call *call);
 
 /** Gives up all holes, and emits all that is held. */
 void kafka_order_flush(kafka_direction *direction, kafka_call *call, kafka_incomplete reason);

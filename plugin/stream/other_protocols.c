@@ -10,7 +10,9 @@
 #include <epan/exceptions.h>
 
 #include "conversation/apis.h"
+#include "conversation/connection_table.h"
 #include "conversation/heuristics.h"
+#include "conversation/sequence.h"
 #include "order.h"
 #include "tls.h"
 #include "wireshark/compat.h"

@@ -7,7 +7,7 @@
 #ifndef KAFKA_STREAM_OTHER_PROTOCOLS_H
 #define KAFKA_STREAM_OTHER_PROTOCOLS_H
 
-#include "direction.h"
+#include "conversation/connection.h"
 
 /**
  * Is this direction of the connection a text protocol: HTTP, SSH, Redis? Decided by

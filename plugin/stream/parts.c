@@ -7,15 +7,19 @@
 #include "parts.h"
 
 #include "conversation/apis.h"
+#include "conversation/connection_table.h"
 #include "display.h"
 #include "frame_index.h"
+#include "wireshark/capture_end.h"
 #include "wireshark/compat.h"
+#include "wireshark/passes.h"
 
 /* A message that no source has in one piece. */
 typedef struct kafka_stored_message {
     kafka_transport transport;
     kafka_message_bytes bytes;
-    bool is_deferred; /* the first pass has shown it at a later frame */
+    bool is_deferred;    /* the first pass has shown it at a later frame */
+    GSList **proto_data; /* of that frame, for such a message; NULL: no later pass will show it */
 } stored_message;
 
 /* The frame that is being dissected. */
@@ -25,6 +29,7 @@ static struct {
     unsigned calls;
     kafka_part run;            /* first pass: all that it has shown, while it may be plain; unused if its length is 0 */
     unsigned messages;         /* in `run` */
+    unsigned unkept;           /* first pass: messages that it has shown, and that no later pass will */
     const kafka_part *unshown; /* later passes */
 } current;
 
@@ -40,7 +45,7 @@ static void
 spill_run(void)
 {
     if (current.run.length > 0) {
-        kafka_frame_parts *parts = kafka_parts_of(current.run.first);
+        kafka_frame_parts *parts = kafka_parts_of(current.number);
         kafka_insert_part(parts, &current.run);
         parts->messages = current.messages;
         kafka_set_plain_frame(current.number, false);
@@ -48,10 +53,21 @@ spill_run(void)
     current.run.length = 0;
 }
 
+static bool
+is_needed_later(kafka_arrival home)
+{
+    return !kafka_is_only_pass && !kafka_is_removed_frame(home.frame, home.repeat);
+}
+
 /* Keeps a part for later passes, and sets its ordinal. */
 static void
 keep(const kafka_call *call, kafka_arrival home, kafka_part *added)
 {
+    if (!is_needed_later(home)) {
+        added->ordinal = current.unkept;
+        current.unkept += added->kind == KAFKA_PART_MESSAGES;
+        return;
+    }
     if (added->is_run && current.calls == 1 && !call->is_postdissector && !call->is_disordered &&
         (added->offset == 0 || (current.run.length > 0 && continues(&current.run, added)))) {
         added->ordinal = current.messages++;
@@ -65,7 +81,7 @@ keep(const kafka_call *call, kafka_arrival home, kafka_part *added)
     if (home.frame == current.number)
         spill_run();
 
-    kafka_frame_parts *parts = kafka_parts_of(home);
+    kafka_frame_parts *parts = kafka_parts_of(home.frame);
     added->ordinal = parts->messages;
     parts->messages += added->kind == KAFKA_PART_MESSAGES;
     if (continues(parts->last, added))
@@ -79,14 +95,16 @@ kafka_begin_call(const kafka_call *call)
 {
     const packet_info *pinfo = call->pinfo;
 
+    if (!kafka_is_empty_record)
+        kafka_begin_frame(pinfo);
     if (current.number != pinfo->num) {
         kafka_end_frame();
         current.number = pinfo->num;
         if (PINFO_FD_VISITED(pinfo)) {
             const kafka_frame_parts *parts = kafka_find_parts(pinfo->num);
-            current.unshown = parts && parts->nanoseconds == pinfo->abs_ts.nsecs ? parts->first : NULL;
-        } else {
-            kafka_reset_frame(kafka_arrival_of(pinfo));
+            current.unshown = parts ? parts->first : NULL;
+        } else if (kafka_now.repeat > 0 && !kafka_is_empty_record) {
+            kafka_reset_frame(pinfo->num);
         }
     }
     if (!call->is_postdissector) {
@@ -136,10 +154,14 @@ show_stored(const kafka_call *call, const kafka_part *shown)
     add_new_data_source(call->pinfo, tvb, omitted > 0 ? "Kafka, records omitted" : "Reassembled Kafka");
     for (unsigned i = 0; home == call->pinfo->num && i < bytes->frame_count; i++)
         kafka_depend_on_frame(call->pinfo, bytes->frames[i]);
-    if (stored->is_deferred)
-        kafka_display_deferred(tvb, call->pinfo, call->tree, &piece, home, &kafka_find_parts(home)->proto_data);
-    else
+    if (stored->is_deferred) {
+        GSList *unkept = NULL;
+        kafka_display_deferred(tvb, call->pinfo, call->tree, &piece, home,
+                               stored->proto_data ? stored->proto_data : &unkept);
+        g_slist_free(unkept);
+    } else {
         kafka_display(tvb, call->pinfo, call->tree, &piece);
+    }
     kafka_set_omissions(outer);
 }
 
@@ -206,12 +228,15 @@ place_in_source(const kafka_call *call, kafka_part *placed)
 }
 
 static const stored_message *
-store(const kafka_transport *transport, const kafka_message_bytes *bytes, bool is_deferred)
+store(const kafka_call *call, const kafka_transport *transport, const kafka_message_bytes *bytes, bool is_deferred)
 {
-    wmem_allocator_t *scope = wmem_file_scope();
+    bool is_kept = is_needed_later(home_of(transport));
+    wmem_allocator_t *scope = is_kept ? wmem_file_scope() : call->pinfo->pool;
     stored_message *stored = wmem_new(scope, stored_message);
 
-    *stored = (stored_message){ *transport, *bytes, is_deferred };
+    *stored = (stored_message){ *transport, *bytes, is_deferred, NULL };
+    if (is_kept && is_deferred)
+        stored->proto_data = &kafka_parts_of(home_of(transport).frame)->proto_data;
     stored->bytes.data = (const uint8_t *)wmem_memdup(scope, bytes->data, bytes->captured);
     stored->bytes.omissions =
         (const kafka_omission *)wmem_memdup(scope, bytes->omissions, bytes->omission_count * sizeof(kafka_omission));
@@ -227,7 +252,7 @@ kafka_emit_message(kafka_call *call, kafka_direction *direction, uint64_t positi
         .direction = direction, .position = position, .first = transport->first, .length = transport->size
     };
     kafka_arrival home = home_of(transport);
-    bool is_here = home.frame == call->pinfo->num;
+    bool is_here = home.frame == call->pinfo->num && home.repeat == kafka_now.repeat;
     bool is_cut_here =
         transport->incomplete == KAFKA_INCOMPLETE_SNAPLEN || transport->incomplete == KAFKA_INCOMPLETE_UNREASSEMBLED;
 
@@ -236,7 +261,7 @@ kafka_emit_message(kafka_call *call, kafka_direction *direction, uint64_t positi
         added.is_run = transport->first.frame == home.frame && bytes->captured >= KAFKA_SIZE_LENGTH &&
                        pntoh32(bytes->data) == transport->size - KAFKA_SIZE_LENGTH;
     else
-        added.stored = store(transport, bytes, !is_here || direction != call->direction);
+        added.stored = store(call, transport, bytes, !is_here || direction != call->direction);
     keep(call, home, &added);
     show(call, &added, added.offset);
 }
@@ -248,7 +273,8 @@ kafka_emit_continuation(kafka_call *call, kafka_direction *direction, uint64_t p
     kafka_part added = {
         .kind = KAFKA_PART_CONTINUATION, .direction = direction, .position = position, .length = length
     };
-    bool is_here = arrival.frame == call->pinfo->num && place_in_source(call, &added);
+    bool is_here =
+        arrival.frame == call->pinfo->num && arrival.repeat == kafka_now.repeat && place_in_source(call, &added);
 
     if (is_here || !direction->inner)
         keep(call, arrival, &added);

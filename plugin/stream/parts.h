@@ -7,7 +7,7 @@
 #ifndef KAFKA_STREAM_PARTS_H
 #define KAFKA_STREAM_PARTS_H
 
-#include "direction.h"
+#include "conversation/connection.h"
 #include "types/omissions.h"
 
 /*

@@ -10,7 +10,7 @@
 #include <epan/packet.h>
 #include <epan/range.h>
 
-#include "conversation/conversation.h"
+#include "conversation/connection_table.h"
 #include "other_protocols.h"
 #include "tls.h"
 #include "wireshark/builtin.h"
@@ -80,7 +80,7 @@ dissect_port(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 static int
 dissect_legacy_port(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
-    kafka_conversation_of(pinfo)->framing = KAFKA_FRAMING_LEGACY;
+    kafka_direction_of(pinfo)->connection->conversation.framing = KAFKA_FRAMING_LEGACY;
     return dissect_port(tvb, pinfo, tree, data);
 }
 

@@ -193,7 +193,8 @@ fit_response(const stream *s, uint32_t offset, bool is_likely)
 
     int32_t id = tvb_get_ntohil(s->tvb, (int)offset + KAFKA_SIZE_LENGTH);
     const kafka_exchange *request = kafka_waiting(s->conversation, id, can_answer, &here);
-    if (request && !is_likely && here.fit == KAFKA_FITS_SO_FAR &&
+    bool is_telling = is_likely && s->captured - offset >= TELLING_LENGTH;  /* tiny segments begin anywhere */
+    if (request && !is_telling && here.fit == KAFKA_FITS_SO_FAR &&
         is_too_large(s, offset, kafka_api_of(request->api_key)->response))
         return KAFKA_FITS_TOO_SHORT;
     if (!request && is_likely) {

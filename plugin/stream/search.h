@@ -9,7 +9,7 @@
 
 #include <epan/packet.h>
 
-#include "conversation/conversation.h"
+#include "conversation/connection.h"
 #include "conversation/heuristics.h"
 
 /*

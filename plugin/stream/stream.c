@@ -8,6 +8,8 @@
 
 #include "backlog.h"
 #include "ciphertext.h"
+#include "conversation/connection_table.h"
+#include "conversation/sequence.h"
 #include "heuristic.h"
 #include "legs.h"
 #include "order.h"
@@ -33,18 +35,24 @@ kafka_set_desegment(bool is_on)
     desegment = is_on;
 }
 
-bool
-kafka_is_busy(const kafka_direction *direction)
+static bool
+is_busy(const kafka_direction *direction)
 {
     return (direction->inner && kafka_framer_is_busy(direction->inner)) ||
            (direction->order && kafka_order_is_busy(direction));
 }
 
+bool
+kafka_is_busy(const kafka_connection *connection)
+{
+    return is_busy(connection->from_client) || is_busy(connection->from_broker);
+}
+
 static void
 release_request(kafka_call *call, kafka_direction *requests, int32_t correlation_id)
 {
-    if (call->is_releasing || !kafka_is_busy(requests) ||
-        kafka_waiting(requests->conversation, correlation_id, NULL, NULL))
+    if (call->is_releasing || !is_busy(requests) ||
+        kafka_waiting(&requests->connection->conversation, correlation_id, NULL, NULL))
         return;
     call->is_releasing = true;
     if (requests->order)
@@ -68,14 +76,14 @@ flush_inner(kafka_call *call, kafka_direction *direction, kafka_incomplete reaso
 {
     if (direction->inner)
         kafka_framer_flush(direction->inner, call,
-                           direction->faults->undecrypted.bytes > 0 ? KAFKA_INCOMPLETE_UNDECRYPTED : reason);
+                           direction->faults.undecrypted.bytes > 0 ? KAFKA_INCOMPLETE_UNDECRYPTED : reason);
 }
 
 void
-kafka_flush_connection(kafka_call *call, kafka_direction *direction, kafka_incomplete reason)
+kafka_flush_connection(kafka_call *call, kafka_connection *connection, kafka_incomplete reason)
 {
-    if (direction->source_port == direction->conversation->server_port)
-        direction = direction->peer;
+    kafka_direction *direction = connection->from_client;
+
     for (unsigned i = 0; i < 2; i++, direction = direction->peer) {
         if (direction->order)
             kafka_order_flush(direction, call, reason);
@@ -92,9 +100,10 @@ ensure_started(kafka_direction *direction, uint32_t sequence)
     bool reassembles_tcp = kafka_headers_only || (desegment && kafka_tcp_preferences.reassembles);
     if (direction->after_proxy_header)
         kafka_order_start(direction, direction->after_proxy_header, true, reassembles_tcp);
+    else if (kafka_has_first_sequence(direction))
+        kafka_order_start(direction, kafka_first_sequence(direction), true, reassembles_tcp);
     else
-        kafka_order_start(direction, direction->has_syn ? direction->tcp->base_seq + 1 : sequence, direction->has_syn,
-                          reassembles_tcp);
+        kafka_order_start(direction, sequence, false, reassembles_tcp);
 }
 
 /* -------------------------------------------------------------------------------------------------------- dissector */
@@ -140,14 +149,6 @@ may_lack_head(const kafka_direction *direction, uint64_t position)
     return position > framer->position && (position <= framer->message_end || kafka_order_has_wrapped(direction, position));
 }
 
-static bool
-is_irregular(const kafka_direction *direction, packet_info *pinfo)
-{
-    const struct tcp_acked *analysis = get_tcp_conversation_data(NULL, pinfo)->ta;
-
-    return kafka_order_has_hole(direction) || (analysis && analysis->flags != 0);
-}
-
 static void
 receive_from_tcp(kafka_call *call, const struct tcpinfo *tcp)
 {
@@ -160,13 +161,15 @@ receive_from_tcp(kafka_call *call, const struct tcpinfo *tcp)
             direction->has_syn = direction->peer->has_syn = false;
     }
     ensure_started(direction, (uint32_t)call->position);
-    call->position = kafka_order_position(direction, (uint32_t)call->position);
+    call->position = kafka_position_of(direction, (uint32_t)call->position);
     if (direction->is_followed && may_lack_head(direction, call->position))
         return; /* the postdissector has the whole segment */
-    if (tcp->is_reassembled && is_irregular(direction, call->pinfo))
+    if (tcp->is_reassembled && (kafka_order_has_hole(direction) || kafka_is_flagged_by_tcp(call->pinfo)))
         call->source = NULL; /* TCP may not repeat this reassembly on a later pass */
-    if (direction->peer->order && tcp->flags & TH_ACK)
-        kafka_order_acknowledge(direction->peer, call, kafka_raw_sequence(direction->peer, tcp->lastackseq));
+    if (direction->segments == 0 && tcp->flags & TH_ACK) /* its TCP header was not found in the frame */
+        kafka_acknowledge(direction->peer, kafka_raw_sequence(direction->peer, tcp->lastackseq));
+    if (direction->peer->order)
+        kafka_order_acknowledge(direction->peer, call);
     if (direction->content == KAFKA_CONTENT_KAFKA)
         kafka_probe_ciphertext(direction, call->pinfo, (uint32_t)call->position, chunk.data, chunk.captured);
 
@@ -188,7 +191,7 @@ receive_in_order(kafka_call *call)
     const kafka_chunk chunk = chunk_of(call->source, call->pinfo);
 
     if (!direction->inner) {
-        direction->inner = wmem_new(wmem_file_scope(), kafka_framer);
+        direction->inner = g_new(kafka_framer, 1);
         kafka_framer_init(direction->inner, direction, 0, KAFKA_ALIGNED, false);
         if (direction->tcp && proto_is_frame_protocol(call->pinfo->layers, "tls"))
             kafka_set_encrypted(direction);
@@ -238,12 +241,6 @@ kafka_dissect_stream(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *
 
 /* ---------------------------------------------------------------------------------------------------- postdissector */
 
-static uint32_t
-payload_sequence(const kafka_tcp_segment *segment)
-{
-    return segment->sequence + (segment->flags & TH_SYN ? 1 : 0);
-}
-
 void
 kafka_set_source(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segment)
 {
@@ -251,7 +248,7 @@ kafka_set_source(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *seg
         return;
     call->source =
         tvb_new_subset_length(frame, (int)(segment->payload - tvb_get_ptr(frame, 0, 1)), (int)segment->length);
-    call->position = payload_sequence(segment);
+    call->position = kafka_payload_sequence(segment);
 }
 
 static void
@@ -259,7 +256,7 @@ receive_payload(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segm
 {
     kafka_direction *direction = call->direction;
     const kafka_chunk chunk = { segment->payload, segment->captured, segment->length, kafka_arrival_of(call->pinfo) };
-    uint64_t position = kafka_order_position(direction, payload_sequence(segment));
+    uint64_t position = kafka_position_of(direction, kafka_payload_sequence(segment));
     uint32_t new_bytes = passed.direction == direction ? passed.new_bytes : 0;
 
     if (passed.direction != direction || new_bytes != chunk.length || passed.end != (uint32_t)position + chunk.length) {
@@ -270,14 +267,13 @@ receive_payload(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segm
 
     bool has_proxy_header = direction->after_proxy_header - (uint32_t)position - 1 < chunk.length;
     if (new_bytes < chunk.length && chunk.length > 1 && !has_proxy_header) /* a keep-alive repeats one byte */
-        kafka_count_fault(&direction->faults->duplicated, chunk.length - new_bytes, call->pinfo->num);
+        kafka_count_fault(&direction->faults.duplicated, chunk.length - new_bytes, chunk.arrival);
     if (new_bytes > 0)
-        kafka_count_fault(&direction->faults->truncated, chunk.length - chunk.captured, call->pinfo->num);
+        kafka_count_fault(&direction->faults.truncated, chunk.length - chunk.captured, chunk.arrival);
     if (new_bytes > 0 && direction->content == KAFKA_CONTENT_TLS)
         kafka_count_ciphertext(direction, call->pinfo, chunk.data, chunk.captured, new_bytes);
     if (segment->flags & TH_FIN) {
-        direction->is_closed = true;
-        kafka_order_finish(direction, call, position + chunk.length);
+        kafka_order_finish(direction, call);
         if (!kafka_order_is_busy(direction))
             flush_inner(call, direction, KAFKA_INCOMPLETE_CLOSED);
     }
@@ -294,16 +290,15 @@ receive_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segm
         if (peer->has_syn)
             ensure_started(peer, segment->acknowledgment);
         if (peer->order)
-            kafka_order_acknowledge(peer, call, segment->acknowledgment);
+            kafka_order_acknowledge(peer, call);
     }
     if (!(segment->flags & TH_RST)) {
-        ensure_started(direction, payload_sequence(segment));
+        ensure_started(direction, kafka_payload_sequence(segment));
         direction->is_followed = true;
         receive_payload(call, frame, segment);
-        direction->conversation->held_since[kafka_direction_index(call->pinfo)] = kafka_order_held_since(direction);
-    } else if (!direction->is_closed || !peer->is_closed) {
-        direction->is_closed = peer->is_closed = true;
-        kafka_flush_connection(call, direction, KAFKA_INCOMPLETE_CLOSED);
+        direction->held_since = kafka_order_held_since(direction);
+    } else if (!direction->connection->has_ended) {
+        kafka_flush_connection(call, direction->connection, KAFKA_INCOMPLETE_CLOSED);
     }
 }
 
@@ -317,7 +312,7 @@ precedes_first_bytes(kafka_call *call, const kafka_tcp_segment *segment)
     call->pinfo->match_uint = call->pinfo->destport;
     call->direction = kafka_direction_of(call->pinfo);
     return call->direction->has_syn && !call->direction->after_proxy_header &&
-           payload_sequence(segment) != call->direction->tcp->base_seq + 1;
+           kafka_payload_sequence(segment) != kafka_first_sequence(call->direction);
 }
 
 void
@@ -325,36 +320,43 @@ kafka_follow_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment 
 {
     if (passed.frame != call->pinfo->num)
         passed.direction = NULL;
-    call->direction = kafka_find_direction(call->pinfo);
-    if (!call->direction)
-        call->direction = kafka_recognize_segment(call->pinfo, segment);
+    if (!call->direction || !call->direction->connection->is_dissected)
+        kafka_recognize_segment(call->pinfo, segment, &call->direction);
 
     const kafka_direction *direction = call->direction;
     bool has_content = direction && direction->tcp &&
         (direction->content != KAFKA_CONTENT_UNKNOWN || direction->peer->content != KAFKA_CONTENT_UNKNOWN);
     if (has_content || precedes_first_bytes(call, segment)) {
-        call->pinfo->match_uint = call->direction->matched_port;
+        call->pinfo->match_uint = call->direction->connection->matched_port;
         receive_segment(call, frame, segment);
     }
     passed.direction = NULL;
 }
 
-static void
-free_direction(void *item, void *data _U_)
+void
+kafka_retire_streams(kafka_connection *connection)
 {
-    kafka_direction *direction = (kafka_direction *)item;
+    for (unsigned i = 0; i < 2; i++) {
+        kafka_order_free(&connection->directions[i]);
+        if (connection->directions[i].inner)
+            kafka_framer_clear(connection->directions[i].inner);
+    }
+}
 
-    kafka_order_free(direction);
-    if (direction->inner)
-        kafka_framer_clear(direction->inner);
+void
+kafka_free_streams(kafka_connection *connection)
+{
+    kafka_retire_streams(connection);
+    for (unsigned i = 0; i < 2; i++) {
+        g_free(connection->directions[i].inner);
+        g_free(connection->directions[i].ciphertext);
+    }
+    g_free(connection->leg);
 }
 
 void
 kafka_forget_streams(void)
 {
-    if (kafka_all_directions())
-        wmem_list_foreach(kafka_all_directions(), free_direction, NULL);
-    kafka_forget_directions();
     kafka_forget_parts();
     kafka_forget_legs();
     passed.direction = NULL;

@@ -30,17 +30,23 @@ void kafka_set_desegment(bool is_on);
 /** A call without a source. */
 kafka_call kafka_new_call(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, bool is_postdissector);
 
-/** First pass: receives the frame's TCP segment from the postdissector. `frame` contains its payload. */
+/** First pass: receives the frame's TCP segment from the postdissector, with its direction, if any, in `call`. */
 void kafka_follow_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segment);
 
 /** Makes the payload of a segment the source of a call. */
 void kafka_set_source(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segment);
 
 /** First pass: emits all that both directions of a connection hold, requests first. */
-void kafka_flush_connection(kafka_call *call, kafka_direction *direction, kafka_incomplete reason);
+void kafka_flush_connection(kafka_call *call, kafka_connection *connection, kafka_incomplete reason);
 
-/** Would that emit or count anything in this direction? */
-bool kafka_is_busy(const kafka_direction *direction);
+/** Would that emit or count anything? */
+bool kafka_is_busy(const kafka_connection *connection);
+
+/** Frees what only the first pass needs of a connection. */
+void kafka_retire_streams(kafka_connection *connection);
+
+/** Frees the rest, too. */
+void kafka_free_streams(kafka_connection *connection);
 
 /** Frees the state of all streams when a capture is closed. */
 void kafka_forget_streams(void);

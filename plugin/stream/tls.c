@@ -9,17 +9,10 @@
 #include <epan/dissectors/packet-tls-utils.h>
 
 #include "ciphertext.h"
+#include "conversation/connection_table.h"
+#include "wireshark/tls_record.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
-
-/* The header of a record: RFC 8446, 5.1, and the earlier versions' RFCs. */
-#define RECORD_HEADER 5
-#define FIRST_TYPE 20                   /* change_cipher_spec; then alert, handshake, application_data */
-#define ALERT_TYPE 21
-#define LAST_TYPE 23
-#define MAJOR_VERSION 3
-#define LAST_MINOR_VERSION 4
-#define LONGEST_RECORD (16384 + 2048)
 
 static dissector_handle_t tls_handle;
 
@@ -46,14 +39,10 @@ kafka_is_over_tcp(const packet_info *pinfo)
     return false;
 }
 
-static bool
-is_record(tvbuff_t *tvb, int offset)
+static kafka_tls_record
+record_at(tvbuff_t *tvb, uint32_t offset)
 {
-    uint8_t type = tvb_get_uint8(tvb, offset);
-    uint16_t length = tvb_get_ntohs(tvb, offset + 3);
-
-    return type >= FIRST_TYPE && type <= LAST_TYPE && tvb_get_uint8(tvb, offset + 1) == MAJOR_VERSION &&
-           tvb_get_uint8(tvb, offset + 2) <= LAST_MINOR_VERSION && length > 0 && length <= LONGEST_RECORD;
+    return kafka_tls_record_at(tvb_get_ptr(tvb, (int)offset, KAFKA_TLS_HEADER_LENGTH), KAFKA_TLS_HEADER_LENGTH);
 }
 
 /* A few bytes within a record's value may look like the header of a TLS record, but not like one after the other. */
@@ -62,29 +51,22 @@ begins_with_record(tvbuff_t *tvb)
 {
     uint32_t captured = tvb_captured_length(tvb), offset = 0;
 
-    while (offset < captured && captured - offset >= RECORD_HEADER) {
-        if (!is_record(tvb, (int)offset))
+    while (offset < captured && captured - offset >= KAFKA_TLS_HEADER_LENGTH) {
+        kafka_tls_record record = record_at(tvb, offset);
+        if (record.type == KAFKA_TLS_NO_RECORD)
             return false;
-        offset += RECORD_HEADER + tvb_get_ntohs(tvb, (int)offset + 3);
+        offset += record.length;
     }
     return offset > 0;
-}
-
-static bool
-is_new(packet_info *pinfo)
-{
-    const kafka_conversation *conversation = kafka_conversation_of(pinfo);
-
-    return conversation->framing == KAFKA_FRAMING_UNKNOWN && conversation->requests == 0;
 }
 
 /* Is this how a server on a port for TLS answers a client that sent plaintext: with an alert and nothing else? */
 static bool
 is_answer_to_plaintext(const kafka_direction *direction, tvbuff_t *tvb)
 {
-    return tvb_get_uint8(tvb, 0) == ALERT_TYPE &&
+    return record_at(tvb, 0).type == KAFKA_TLS_ALERT &&
            (direction->content == KAFKA_CONTENT_UNKNOWN || direction->content == KAFKA_CONTENT_ALERT) &&
-           RECORD_HEADER + (uint32_t)tvb_get_ntohs(tvb, 3) == tvb_reported_length(tvb);
+           record_at(tvb, 0).length == tvb_reported_length(tvb);
 }
 
 int
@@ -98,7 +80,8 @@ kafka_dissect_tls(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *dat
         direction->content = KAFKA_CONTENT_ALERT;
         return call_dissector_only(tls_handle, tvb, pinfo, tree, data);
     }
-    if (!is_new(pinfo))
+    const kafka_conversation *conversation = &direction->connection->conversation;
+    if (conversation->framing != KAFKA_FRAMING_UNKNOWN || conversation->requests > 0)
         return 0;
     if (!PINFO_FD_VISITED(pinfo)) {
         ssl_starttls_post_ack(tls_handle, pinfo, inside);

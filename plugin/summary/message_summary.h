@@ -9,8 +9,7 @@
 
 #include <wsutil/str_util.h>
 
-#include "conversation/conversation.h"
-#include "conversation/transport.h"
+#include "conversation/connection.h"
 #include "records/headers.h"
 
 /*
@@ -19,16 +18,6 @@
  */
 
 #define KAFKA_ABSENT (-1) /* a partition, offset or node ID that the message does not contain */
-
-/* Times and durations are nanoseconds in an int64_t. */
-#define KAFKA_MILLISECOND INT64_C(1000000)
-#define KAFKA_SECOND      INT64_C(1000000000)
-
-/** A frame and its capture time. */
-typedef struct {
-    uint32_t frame; /* 0: none */
-    int64_t time;
-} kafka_moment;
 
 /** A string as it is on the wire: neither terminated nor validated. */
 typedef struct {
@@ -152,7 +141,7 @@ typedef struct {
     bool is_second_leg; /* see kafka_transport */
     bool is_request;
     bool is_legacy; /* Kafka 0.7, which has API keys and error codes of its own */
-    bool has_times; /* it is a response whose request was captured */
+    bool has_times; /* it is a response whose request was captured, and the clock does not step between them */
     bool is_logged;
     bool is_first_pass;
     bool is_malformed;
@@ -230,26 +219,5 @@ kafka_span kafka_take_line(const char **text, size_t width);
 
 /** A topic for display, allocated in `scope`: its name, or else its ID. NULL if it has neither. */
 char *kafka_topic_label(wmem_allocator_t *scope, const kafka_topic_row *topic, uint32_t limit);
-
-/** A capture time in nanoseconds, clamped so that differences and sums with timeouts cannot overflow. */
-static inline int64_t
-kafka_nanoseconds(const nstime_t *time)
-{
-    return CLAMP((int64_t)time->secs, 0, (int64_t)UINT32_MAX) * KAFKA_SECOND + time->nsecs;
-}
-
-/** A duration in seconds. */
-static inline double
-kafka_seconds(int64_t duration)
-{
-    return (double)duration / (double)KAFKA_SECOND;
-}
-
-/** A duration as the value of a field. */
-static inline nstime_t
-kafka_nstime(int64_t duration)
-{
-    return (nstime_t){ (time_t)(duration / KAFKA_SECOND), (int)(duration % KAFKA_SECOND) };
-}
 
 #endif

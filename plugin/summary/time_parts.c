@@ -10,7 +10,8 @@
 static int64_t
 queue_time(const kafka_conversation *conversation, const kafka_exchange *exchange, int64_t sent, int64_t waited)
 {
-    uint32_t last_loss = MAX(conversation->faults[0].missing.last_frame, conversation->faults[1].missing.last_frame);
+    const kafka_direction *both = kafka_connection_of(conversation)->directions;
+    uint32_t last_loss = MAX(both[0].faults.missing.last_frame, both[1].faults.missing.last_frame);
 
     /* Java clients number their requests across connections, so a jump matters only together with a loss. */
     if (last_loss >= exchange->request_frame &&
@@ -23,7 +24,7 @@ void
 kafka_set_exchange(kafka_message_summary *message, kafka_exchange *exchange, const kafka_api *api)
 {
     kafka_conversation *conversation = message->conversation;
-    int64_t transfer = MAX(message->last_segment.time - message->first_segment.time, 0);
+    int64_t transfer = MAX(message->last_segment.ns - message->first_segment.ns, 0);
 
     message->exchange = exchange;
     message->api = api;
@@ -33,17 +34,18 @@ kafka_set_exchange(kafka_message_summary *message, kafka_exchange *exchange, con
         return;
     }
     if (exchange && exchange->request_frame != 0) {
-        int64_t sent = kafka_nanoseconds(&exchange->request_time), waited = MAX(message->first_segment.time - sent, 0);
+        int64_t sent = kafka_clock_time(exchange->request_frame, &exchange->request_time);
+        int64_t waited = MAX(message->first_segment.ns - sent, 0);
         if (message->is_first_pass) {
             exchange->queue_time = queue_time(conversation, exchange, sent, waited);
             conversation->last_response_id = (uint32_t)exchange->correlation_id;
         }
-        message->has_times = true;
+        message->has_times = !kafka_clock_steps_between(exchange->request_frame, message->last_segment.frame);
         message->times[KAFKA_SEND_TIME] = exchange->send_time;
         message->times[KAFKA_QUEUE_TIME] = exchange->queue_time;
         message->times[KAFKA_BROKER_TIME] = exchange->queue_time < 0 ? KAFKA_ABSENT : waited - exchange->queue_time;
         message->times[KAFKA_RECEIVE_TIME] = transfer;
     }
     if (message->is_first_pass)
-        conversation->last_response_time = message->last_segment.time;
+        conversation->last_response_time = message->last_segment.ns;
 }

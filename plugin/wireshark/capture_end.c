@@ -11,8 +11,12 @@
 #include <epan/tap.h>
 #include <wiretap/wtap.h>
 
+#include "builtin.h"
 #include "compat.h"
 
+bool kafka_is_empty_record;
+
+static GArray *others; /* the enabled protocols other than Kafka, once an empty record needs them; NULL: not yet */
 static void (*end_callback)(void);
 static bool is_only_pass;
 
@@ -33,6 +37,7 @@ end_pass(void)
 {
     if (last.session)
         end_callback();
+    g_clear_pointer(&others, g_array_unref);
     forget_capture();
 }
 
@@ -70,6 +75,25 @@ kafka_expect_capture_end(const packet_info *pinfo)
     last.relative = pinfo->rel_ts;
 }
 
+/* Wireshark calls all postdissectors for a record, except those of disabled protocols. */
+static void
+set_others_enabled(bool is_enabled)
+{
+    void *cookie;
+
+    if (!others) {
+        others = g_array_new(false, false, sizeof(int));
+        for (int id = proto_get_first_protocol(&cookie); id != -1; id = proto_get_next_protocol(&cookie)) {
+            const protocol_t *protocol = find_protocol_by_id(id);
+            if (id != proto_kafka && !proto_is_pino(protocol) && proto_can_toggle_protocol(id) &&
+                proto_is_protocol_enabled(protocol))
+                g_array_append_val(others, id);
+        }
+    }
+    for (unsigned i = 0; i < others->len; i++)
+        proto_set_decoding(g_array_index(others, int, i), is_enabled);
+}
+
 void
 kafka_dissect_empty_record(void)
 {
@@ -80,20 +104,28 @@ kafka_dissect_empty_record(void)
     wtap_rec record = { .rec_type = REC_TYPE_PACKET };
 
     frame_data_init(&frame, last.number, &record, 0, 0);
+    kafka_is_empty_record = true;
+    set_others_enabled(false);
     if (is_only_pass)
         epan_dissect_file_run_with_taps(dissection, KAFKA_EMPTY_RECORD(&record), &frame, NULL);
     else
         epan_dissect_file_run(dissection, KAFKA_EMPTY_RECORD(&record), &frame, NULL);
+    set_others_enabled(true);
+    kafka_is_empty_record = false;
     epan_dissect_free(dissection);
     frame_data_destroy(&frame);
 }
 
 void
-kafka_date_empty_record(packet_info *pinfo)
+kafka_use_empty_record(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree,
+                       void (*dissect)(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree))
 {
     pinfo->num = last.number + 1;
     pinfo->abs_ts = last.absolute;
     pinfo->rel_ts = last.relative;
+    set_others_enabled(true);
+    dissect(tvb, pinfo, tree);
+    set_others_enabled(false);
 }
 
 void

@@ -23,12 +23,16 @@ void kafka_register_capture_end(void (*on_end)(void));
 void kafka_expect_capture_end(const packet_info *pinfo);
 
 /**
- * For `on_end`: has the postdissectors called for an empty record. It is a record of a file and not a frame, so no
- * statistic counts it. Tap listeners receive what is queued, unless a later pass will follow.
+ * For `on_end`: has our postdissector, and no other, called for an empty record. It is a record of a file and not a
+ * frame, so no statistic counts it. Tap listeners receive what is queued, unless a later pass will follow.
  */
 void kafka_dissect_empty_record(void);
 
-/** Gives that record the time of the last frame, and the next number. */
-void kafka_date_empty_record(packet_info *pinfo);
+/** Is such a record being dissected? */
+extern bool kafka_is_empty_record;
+
+/** For the postdissector: calls `dissect` with that record, which gets the last frame's time and the next number. */
+void kafka_use_empty_record(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree,
+                            void (*dissect)(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree));
 
 #endif

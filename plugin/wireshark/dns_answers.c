@@ -81,7 +81,7 @@ static bool
 find_in_stream(tvbuff_t *source, const packet_info *pinfo, dns_message *message)
 {
     kafka_tcp_segment segment;
-    bool is_segment = kafka_find_tcp_segment(source, pinfo, &segment);
+    bool is_segment = kafka_find_segment_in(source, pinfo, &segment);
     uint32_t captured = is_segment ? segment.captured : tvb_captured_length(source);
 
     if (captured < LENGTH_PREFIX + DNS_HEADER)

@@ -43,6 +43,8 @@ static ei_register_info expert_fields[] = {
       { "kafka.expert.unknown_version", PI_UNDECODED, PI_NOTE, "Unknown API version", EXPFILL } },
     { &experts[KAFKA_NO_REQUEST],
       { "kafka.expert.no_request", PI_SEQUENCE, PI_NOTE, "Response, request not captured", EXPFILL } },
+    { &experts[KAFKA_CLOCK_STEP],
+      { "kafka.expert.clock_step", PI_SEQUENCE, PI_NOTE, "Response time unknown, the clock steps", EXPFILL } },
     { &experts[KAFKA_NO_BEGIN],
       { "kafka.expert.no_begin", PI_SEQUENCE, PI_NOTE, "Continuation data, start of the message not captured",
         EXPFILL } },

@@ -30,6 +30,7 @@ typedef enum {
     KAFKA_UNKNOWN_API,
     KAFKA_UNKNOWN_VERSION,
     KAFKA_NO_REQUEST,
+    KAFKA_CLOCK_STEP,                   /* between a request and its response */
     KAFKA_NO_BEGIN,                     /* the start of the message was not captured */
     KAFKA_INCOMPLETE_MESSAGE,
     KAFKA_NOT_OFFERED,                  /* an API or version that the broker does not support */

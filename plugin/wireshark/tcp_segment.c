@@ -41,13 +41,13 @@ tcp_offset(const uint8_t *ip, uint32_t captured, bool is_ipv4)
 
 /* Wireshark keeps no offsets without a tree, so this looks for an IP header with the packet's address and ports. */
 bool
-kafka_find_tcp_segment(tvbuff_t *frame, const packet_info *pinfo, kafka_tcp_segment *segment)
+kafka_find_segment_in(tvbuff_t *frame, const packet_info *pinfo, kafka_tcp_segment *segment)
 {
     static uint32_t last_offset; /* most frames have the same encapsulation */
     bool is_ipv4 = pinfo->net_src.type == AT_IPv4;
     uint32_t captured = tvb_captured_length(frame);
 
-    if (pinfo->ptype != PT_TCP || (!is_ipv4 && pinfo->net_src.type != AT_IPv6))
+    if (!is_ipv4 && pinfo->net_src.type != AT_IPv6)
         return false;
 
     const uint8_t *bytes = tvb_get_ptr(frame, 0, (int)captured);
@@ -85,4 +85,16 @@ kafka_find_tcp_segment(tvbuff_t *frame, const packet_info *pinfo, kafka_tcp_segm
         return true;
     }
     return false;
+}
+
+/* A tunnel that is encrypted or fragmented puts the segment in another data source than the frame's. */
+tvbuff_t *
+kafka_find_tcp_segment(const packet_info *pinfo, kafka_tcp_segment *segment)
+{
+    for (const GSList *source = pinfo->data_src; source && pinfo->ptype == PT_TCP; source = source->next) {
+        tvbuff_t *tvb = get_data_source_tvb((const struct data_source *)source->data);
+        if (kafka_find_segment_in(tvb, pinfo, segment))
+            return tvb;
+    }
+    return NULL;
 }

@@ -23,6 +23,9 @@ typedef struct {
 } kafka_tcp_segment;
 
 /** Finds the segment with the packet's addresses and ports in `frame`. False if there is none. */
-bool kafka_find_tcp_segment(tvbuff_t *frame, const packet_info *pinfo, kafka_tcp_segment *segment);
+bool kafka_find_segment_in(tvbuff_t *frame, const packet_info *pinfo, kafka_tcp_segment *segment);
+
+/** The same in all data sources. Returns the data source that has it; NULL if none does. */
+tvbuff_t *kafka_find_tcp_segment(const packet_info *pinfo, kafka_tcp_segment *segment);
 
 #endif

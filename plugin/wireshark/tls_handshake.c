@@ -12,6 +12,7 @@
 
 #include "compat.h"
 #include "private_tree.h"
+#include "tls_record.h"
 
 /*
  * The dissector "tls" joins a message that spans records only by storing state for the whole capture. So the messages
@@ -20,7 +21,6 @@
 #define MESSAGE_DISSECTOR "tls13-handshake"
 
 /* RFC 8446, 5.1 and 4 */
-#define RECORD_HEADER  5
 #define MAJOR_VERSION  3
 #define MESSAGE_HEADER 4
 
@@ -148,22 +148,20 @@ join_records(const uint8_t *records, uint32_t length, uint8_t *messages, bool *i
 {
     uint32_t joined = 0;
 
-    for (uint32_t at = 0; at < length && (records[at] == SSL_ID_HANDSHAKE || records[at] == SSL_ID_ALERT);) {
-        const uint8_t *record = records + at;
-        if (length - at < RECORD_HEADER) {
-            *is_cut = true;
+    for (uint32_t at = 0; at < length;) {
+        kafka_tls_record record = kafka_tls_record_at(records + at, length - at);
+        if (record.type != KAFKA_TLS_HANDSHAKE && record.type != KAFKA_TLS_ALERT) {
+            *is_cut = length - at < KAFKA_TLS_HEADER_LENGTH;
             break;
         }
-        if (record[1] != MAJOR_VERSION)
-            break;
 
-        uint32_t size = pntoh16(record + 3), present = MIN(size, length - at - RECORD_HEADER);
-        if (record[0] == SSL_ID_HANDSHAKE) {
-            memcpy(messages + joined, record + RECORD_HEADER, present);
-            joined += present;
+        uint32_t present = MIN(record.length, length - at);
+        if (record.type == KAFKA_TLS_HANDSHAKE) {
+            memcpy(messages + joined, records + at + KAFKA_TLS_HEADER_LENGTH, present - KAFKA_TLS_HEADER_LENGTH);
+            joined += present - KAFKA_TLS_HEADER_LENGTH;
         }
-        *is_cut = present < size;
-        at += RECORD_HEADER + present;
+        *is_cut = present < record.length;
+        at += present;
     }
     return joined;
 }

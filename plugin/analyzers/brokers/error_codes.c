@@ -138,7 +138,7 @@ on_capture_end(const kafka_event *event _U_)
 {
     for (kafka_finding *finding = kafka_first_finding(); finding; finding = kafka_table_next(finding))
         if (finding->cause == &retriable && finding->count >= MIN_REPEATS &&
-            finding->last.time - finding->first.time >= MIN_DURATION)
+            finding->last.ns - finding->first.ns >= MIN_DURATION)
             finding->severity = KAFKA_WARNING;
 }
 

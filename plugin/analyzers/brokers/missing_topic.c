@@ -20,14 +20,15 @@ static kafka_cause missing_topic = {
     .placement = KAFKA_ON_MESSAGE,
 };
 
-static kafka_table counts = KAFKA_TABLE_OF(uint64_t); /* by connection and topic */
+static kafka_table counts =
+    KAFKA_TABLE_OF(uint64_t, "missing topics", .has_owners = true); /* by connection and topic */
 
 static void
 on_response(const kafka_event *event)
 {
     for (const kafka_topic_row *row = event->message->topics; row; row = row->next) {
         const kafka_topic *topic = row->error == KAFKA_CODE_UNKNOWN_TOPIC_OR_PARTITION ? kafka_topic_of(row) : NULL;
-        uint64_t *count = topic ? kafka_table_get(&counts, (kafka_key){ event->connection, topic, 0 }) : NULL;
+        uint64_t *count = topic ? kafka_table_get(&counts, (kafka_key){ &event->connection->owner, topic, 0 }) : NULL;
         if (!count || ++*count != MIN_REQUESTS)
             continue;
         kafka_occurrence found = kafka_occurrence_at(event, &missing_topic);

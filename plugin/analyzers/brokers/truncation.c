@@ -23,7 +23,7 @@ on_response(const kafka_event *event)
         if (field->value.number < 0)
             continue;
         kafka_occurrence found = kafka_occurrence_at(event, &truncation);
-        found.subject.broker = event->connection->broker;
+        found.subject.broker = kafka_broker_of(event->connection);
         found.at = field->value.offset;
         kafka_finding *finding =
             kafka_report(&found, "The log differs from the leader's: records from offset %" PRId64 " on are removed",

@@ -5,6 +5,7 @@
  */
 
 #include "analysis/runs.h"
+#include "analysis/totals.h"
 
 #define MIN_ONE_WAY_SEGMENTS  3  /* a connection at the very end of a capture may have fewer without an answer */
 #define MIN_DUPLICATE_PERCENT 10 /* of a connection's segments; retransmissions stay far below this */
@@ -88,6 +89,14 @@ typedef struct {
     bool may_lack_keys;
 } tls_reasons;
 
+typedef struct {
+    kafka_run totals[FAULT_KINDS];
+    tls_reasons reasons;
+    uint64_t bytes;
+} capture_state;
+
+static kafka_table captures = KAFKA_TABLE_OF(capture_state, "captures", .lifetime = KAFKA_LASTING);
+
 static void
 add_tls_reasons(tls_reasons *reasons, const kafka_connection *connection, bool is_damaged)
 {
@@ -106,7 +115,7 @@ tls_advice(const tls_reasons *reasons)
     static const char handshake[] = "Connections whose handshake is not in this file cannot be decrypted; if it is in "
                                     "an earlier file, join the files with mergecap. ";
 
-    return g_strchomp(wmem_strconcat(wmem_file_scope(), reasons->lacks_segments ? segments : "",
+    return g_strchomp(wmem_strconcat(kafka_text_scope(), reasons->lacks_segments ? segments : "",
                                      reasons->lacks_handshake ? handshake : "",
                                      reasons->may_lack_keys ? not_decrypted.advice : "", NULL));
 }
@@ -116,38 +125,45 @@ add(kafka_run *total, const kafka_connection *connection, kafka_fault fault)
 {
     if (fault.bytes == 0)
         return;
-    kafka_extend_run(total, connection, (kafka_moment){ fault.first_frame, 0 });
+    kafka_extend_run(total, connection, (kafka_moment){ fault.first_frame, fault.first_repeat, 0 });
     total->amount += fault.bytes;
 }
 
 static kafka_fault
 sum(kafka_fault a, kafka_fault b)
 {
-    return (kafka_fault){ .bytes = a.bytes + b.bytes, .first_frame = a.bytes > 0 ? a.first_frame : b.first_frame };
+    kafka_fault both = a.bytes > 0 ? a : b;
+
+    both.bytes = a.bytes + b.bytes;
+    return both;
 }
 
 static void
-add_connection(kafka_run *totals, tls_reasons *reasons, const kafka_connection *connection)
+on_retired(const kafka_event *event)
 {
-    static const kafka_capture_faults none[2];
-    const kafka_capture_faults *faults = connection->conversation ? connection->conversation->faults : none;
-    const kafka_sender *client = &connection->from_client, *broker = &connection->from_broker;
+    const kafka_connection *connection = event->connection;
+    const kafka_direction *client = connection->from_client, *broker = connection->from_broker;
+    const kafka_capture_faults faults[] = { client->faults, broker->faults };
+    capture_state *capture = kafka_table_get(&captures, (kafka_key){ 0 });
+    kafka_run *totals = capture->totals;
+    kafka_moment last = client->last_data.frame > broker->last_data.frame ? client->last_data : broker->last_data;
     const kafka_tls_state *tls = &connection->tls;
-    kafka_fault all = { client->bytes + broker->bytes, MAX(client->last_data.frame, broker->last_data.frame), 0 };
+    kafka_fault all = { kafka_bytes_sent(client) + kafka_bytes_sent(broker), last.frame, last.repeat, 0 };
     kafka_fault missing = sum(faults[0].missing, faults[1].missing);
     kafka_fault truncated = sum(faults[0].truncated, faults[1].truncated);
     kafka_fault encrypted = sum(faults[0].undecrypted, faults[1].undecrypted);
     kafka_fault copies = sum(faults[0].duplicated, faults[1].duplicated);
 
-    if (all.first_frame == 0 || (!connection->conversation && !tls->is_used))
+    capture->bytes += all.bytes;
+    if (all.first_frame == 0 || (!connection->is_dissected && !tls->is_used))
         return;
     if (client->segments > 0 && broker->segments > 0)
         add(&totals[DROPPED], connection, missing);
     else if (client->segments + broker->segments >= MIN_ONE_WAY_SEGMENTS &&
-             (MIN(client->bytes, broker->bytes) > 0 ||
+             (MIN(kafka_bytes_sent(client), kafka_bytes_sent(broker)) > 0 ||
               connection->opened.frame != 0)) /* the other side has sent something */
         add(&totals[ONE_WAY], connection,
-            (kafka_fault){ client->segments > 0 ? client->bytes : broker->bytes, all.first_frame, 0 });
+            (kafka_fault){ kafka_bytes_sent(client->segments > 0 ? client : broker), last.frame, last.repeat, 0 });
     add(&totals[TRUNCATED], connection, truncated);
 
     uint64_t encrypted_before = totals[ENCRYPTED].count;
@@ -157,7 +173,7 @@ add_connection(kafka_run *totals, tls_reasons *reasons, const kafka_connection *
     else if (!tls->has_client_hello || tls->has_application_data || tls->is_lost) /* else the handshake has failed */
         add(&totals[ENCRYPTED], connection, all);
     if (totals[ENCRYPTED].count > encrypted_before)
-        add_tls_reasons(reasons, connection, missing.bytes + truncated.bytes > 0);
+        add_tls_reasons(&capture->reasons, connection, missing.bytes + truncated.bytes > 0);
 
     if (connection->is_second_leg)
         add(&totals[DUPLICATED], connection, all);
@@ -169,17 +185,10 @@ add_connection(kafka_run *totals, tls_reasons *reasons, const kafka_connection *
 static void
 on_capture_end(const kafka_event *event _U_)
 {
-    kafka_run totals[FAULT_KINDS] = { { 0 } };
-    tls_reasons reasons = { 0 };
-    uint64_t bytes = 0;
-    unsigned connections = 0;
+    const capture_state *capture = kafka_table_get(&captures, (kafka_key){ 0 });
 
-    for (const kafka_connection *at = kafka_first_connection(); at; at = kafka_table_next(at), connections++) {
-        add_connection(totals, &reasons, at);
-        bytes += at->from_client.bytes + at->from_broker.bytes;
-    }
     for (unsigned kind = 0; kind < FAULT_KINDS; kind++) {
-        const kafka_run *total = &totals[kind];
+        const kafka_run *total = &capture->totals[kind];
         if (total->count == 0)
             continue;
         kafka_occurrence found = kafka_occurrence_of_run(total, kinds[kind].cause);
@@ -187,17 +196,18 @@ on_capture_end(const kafka_event *event _U_)
         found.total = 1; /* the run counts connections and their first faults, not occurrences */
         kafka_finding *finding = kafka_report(&found, "%s", kinds[kind].summary);
         kafka_set_evidence(finding,
-                           "%" PRIu64 " bytes %s, on %" PRIu64
-                           " of %u connections, first to %s. All connections carry %" PRIu64 " bytes.",
-                           total->amount, kinds[kind].state, total->count, connections,
-                           total->first_connection->broker->label, bytes);
+                           "%" PRIu64 " bytes %s, on %" PRIu64 " of %" PRIu64
+                           " connections, first to %s. All connections carry %" PRIu64 " bytes.",
+                           total->amount, kinds[kind].state, total->count, kafka_capture_totals().connections,
+                           total->first_connection.broker->label, capture->bytes);
         kafka_set_severity(finding, kinds[kind].severity);
         if (finding && kind == ENCRYPTED)
-            finding->advice = tls_advice(&reasons);
+            finding->advice = tls_advice(&capture->reasons);
     }
 }
 
 const kafka_analyzer kafka_capture_faults_analyzer = {
     .causes = KAFKA_CAUSES(&one_direction, &snaplen, &dropped_packets, &late_segments, &not_decrypted, &duplicates),
+    .on_retired = on_retired,
     .on_capture_end = on_capture_end,
 };

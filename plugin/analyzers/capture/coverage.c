@@ -5,7 +5,9 @@
  */
 
 #include "analysis/analyzer.h"
-#include "analysis/lookup.h"
+#include "analysis/broker_ports.h"
+#include "analysis/runs.h"
+#include "analysis/totals.h"
 
 /* None of these is an expert info: most captures that Wireshark opens have no Kafka, and that is no finding there. */
 
@@ -53,13 +55,19 @@ typedef struct {
     const kafka_broker *first;
 } broker_list;
 
-static kafka_table longest_list = KAFKA_TABLE_OF(broker_list);
-static kafka_table responding = KAFKA_TABLE_OF(bool);
+typedef struct {
+    broker_list longest;
+    unsigned endpoints; /* that respond */
+    kafka_run late;     /* connections without their SYN */
+} coverage;
+
+static kafka_table captures = KAFKA_TABLE_OF(coverage, "captures", .lifetime = KAFKA_LASTING);
+static kafka_table responding = KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING);
 
 static void
 count_brokers(const kafka_event *event)
 {
-    broker_list *longest = kafka_table_get(&longest_list, (kafka_key){ 0 });
+    broker_list *longest = &((coverage *)kafka_table_get(&captures, (kafka_key){ 0 }))->longest;
     unsigned count = 0;
 
     for (const kafka_broker_row *row = event->message->brokers; row; row = row->next)
@@ -72,31 +80,28 @@ count_brokers(const kafka_event *event)
 static void
 report_partial_view(void)
 {
-    const broker_list *longest = kafka_table_first(&longest_list);
-    const kafka_connection *late = NULL;
-    unsigned endpoints = 0, late_count = 0;
+    const coverage *known = kafka_table_get(&captures, (kafka_key){ 0 });
+    const broker_list *longest = &known->longest;
+    unsigned endpoints = known->endpoints;
 
-    for (const kafka_connection *at = kafka_first_connection(); at; at = kafka_table_next(at)) {
-        endpoints += at->broker->has_responded && kafka_table_add(&responding, (kafka_key){ .first = at->broker });
-        if (at->requests > 0 && at->opened.frame == 0 && late_count++ == 0)
-            late = at;
-    }
-    if (longest && longest->first &&
-        (longest->brokers > endpoints ||
-         (longest->brokers == 1 && !longest->first->has_responded && g_hostname_is_ip_address(longest->first->host)))) {
+    if (longest->first && (longest->brokers > endpoints || (longest->brokers == 1 && !longest->first->has_responded &&
+                                                            g_hostname_is_ip_address(longest->first->host)))) {
         kafka_occurrence found = longest->where;
         found.subject = (kafka_subject){ .variant = longest };
         kafka_set_evidence(kafka_report(&found, "Not all advertised endpoints respond in this capture"),
                            "In frame %u, %s advertises %u, first %s. The capture has responses from %u.",
-                           found.when.frame, found.connection->broker->label, longest->brokers, longest->first->label,
+                           found.when.frame, found.connection.broker->label, longest->brokers, longest->first->label,
                            endpoints);
     }
-    if (late) {
-        kafka_moment example = { .frame = late->from_client.last_data.frame }; /* no time: nothing began there */
-        kafka_occurrence found = { .cause = &partial_view, .connection = late, .when = example };
+    if (known->late.count > 0) {
+        kafka_occurrence found = { .cause = &partial_view,
+                                   .connection = known->late.first_connection,
+                                   .when = known->late.first };
+        found.when.ns = 0; /* nothing began there */
         kafka_set_evidence(
             kafka_report(&found, "Logins, assignments and timeouts from before the capture are not known"),
-            "The SYN of %u connection%s is not in the capture.", late_count, KAFKA_PLURAL(late_count));
+            "The SYN of %" PRIu64 " connection%s is not in the capture.", known->late.count,
+            KAFKA_PLURAL(known->late.count));
     }
 }
 
@@ -106,7 +111,7 @@ report_no_kafka(const kafka_event *event)
     kafka_occurrence found = { .cause = &no_kafka, .when = event->now };
     kafka_finding *finding = kafka_report(&found, "No Kafka request or response was recognized");
 
-    if (kafka_first_connection())
+    if (kafka_capture_totals().connections > 0)
         kafka_set_evidence(finding, "There are connections on Kafka's ports, but no message begins in them.");
     else if (kafka_busiest_other_port() != 0)
         kafka_set_evidence(finding,
@@ -126,7 +131,7 @@ on_message(const kafka_event *event)
 
     const kafka_exchange *exchange = event->message->exchange;
     kafka_occurrence found = kafka_occurrence_at(event, &malformed);
-    found.subject.broker = event->connection->broker;
+    found.subject.broker = kafka_broker_of(event->connection);
     kafka_finding *finding =
         kafka_report(&found, "%s v%d %s does not match its schema", kafka_api_name(exchange->api_key),
                      exchange->api_version, event->message->is_request ? "request" : "response");
@@ -138,36 +143,83 @@ on_unreadable(const kafka_event *event)
 {
     kafka_occurrence found = kafka_occurrence_at(event, &malformed);
 
-    found.subject.broker = event->connection->broker;
+    found.subject.broker = kafka_broker_of(event->connection);
     kafka_set_evidence(kafka_report(&found, "A message with the size %d is not decoded", event->message->size),
                        "The size in frame %u is too small for a header, or above kafka.max_message_size.",
                        event->now.frame);
 }
 
 static void
-on_capture_end(const kafka_event *event)
+on_retired(const kafka_event *event)
 {
-    bool has_kafka = kafka_first_finding() != NULL;
+    const kafka_connection *connection = event->connection;
+    const kafka_broker *broker = kafka_broker_of(connection);
+    coverage *known = kafka_table_get(&captures, (kafka_key){ 0 });
 
-    for (const kafka_connection *at = kafka_first_connection(); at; at = kafka_table_next(at)) {
-        has_kafka |= at->messages > 0;
-        if (at->conversation && at->conversation->framing == KAFKA_FRAMING_LEGACY) {
-            kafka_occurrence found = { .cause = &not_analyzed, .connection = at, .when = at->from_client.last_data };
-            kafka_set_evidence(kafka_report(&found, "Messages of Kafka 0.7 are not analyzed"),
-                               "The connection to %s uses that protocol.", at->broker->label);
-        }
+    known->endpoints += broker->has_responded && kafka_table_add(&responding, (kafka_key){ .first = broker });
+    if (connection->requests > 0 && connection->opened.frame == 0)
+        kafka_extend_run(&known->late, connection, connection->from_client->last_data);
+    if (connection->conversation.framing == KAFKA_FRAMING_LEGACY) {
+        kafka_occurrence found = { .cause = &not_analyzed,
+                                   .connection = kafka_ref(connection),
+                                   .when = connection->from_client->last_data };
+        kafka_set_evidence(kafka_report(&found, "Messages of Kafka 0.7 are not analyzed"),
+                           "The connection to %s uses that protocol.", broker->label);
     }
-    if (!has_kafka)
-        report_no_kafka(event);
-    report_partial_view();
-    if (kafka_tables_overflowed()) {
-        kafka_occurrence found = { .cause = &not_analyzed, .subject.variant = &not_analyzed, .when = event->now };
-        kafka_finding *finding =
-            kafka_report(&found, "The analysis has reached its size limit, so findings may be missing");
-        kafka_set_evidence(finding, "There are more than %d connections, clients, partitions or marked frames.",
-                           KAFKA_MAX_ENTRIES);
+}
+
+static kafka_finding *
+report_omission(const kafka_event *event, const void *variant, const char *summary, const char *advice)
+{
+    kafka_occurrence found = { .cause = &not_analyzed, .subject.variant = variant, .when = event->now };
+    kafka_finding *finding = kafka_report(&found, "%s", summary);
+
+    if (finding)
+        finding->advice = advice;
+    return finding;
+}
+
+static void
+report_limits(const kafka_event *event)
+{
+    static const char advice[] = "Raise the preference kafka.analysis_entries, or split the capture with editcap.";
+    kafka_finding *finding;
+
+    for (const kafka_table *table = kafka_next_overflowed(NULL); table; table = kafka_next_overflowed(table)) {
+        finding = report_omission(event, table, "The analysis has reached its size limit, so findings may be missing",
+                                  advice);
+        kafka_set_evidence(finding,
+                           "It follows at most %u %s at a time, and has dropped %" PRIu64 " that were still in use.",
+                           kafka_max_entries, table->content, table->evicted);
         kafka_set_severity(finding, KAFKA_WARNING);
     }
+    if (kafka_has_too_many_findings()) {
+        finding = report_omission(event, advice, "A cause has too many findings to list their subjects", advice);
+        kafka_set_evidence(finding, "The further ones are counted in one finding without a subject.");
+    }
+    if (kafka_next_clock_step(0) != 0) {
+        finding = report_omission(event, "clock", "The capture's clock steps, so some durations are unknown",
+                                  "Join captures with mergecap without -a, and do not set the clock while capturing.");
+        kafka_set_evidence(
+            finding, "Timestamps go back by more than a second at frame %u. No time is counted across such a step.",
+            kafka_next_clock_step(0));
+    }
+    if (kafka_removed_frames() > 0) {
+        finding = report_omission(event, "filter", "A read filter removes frames, so findings on them are left out",
+                                  "Leave out -R to see all findings.");
+        kafka_set_evidence(finding,
+                           "It removes at least %" PRIu64 " frames. Evidence that rests on one names the next frame.",
+                           kafka_removed_frames());
+    }
+}
+
+static void
+on_capture_end(const kafka_event *event)
+{
+    if (!kafka_first_finding() && kafka_capture_totals().messages == 0)
+        report_no_kafka(event);
+    report_partial_view();
+    report_limits(event);
 }
 
 const kafka_analyzer kafka_coverage_analyzer = {
@@ -175,5 +227,6 @@ const kafka_analyzer kafka_coverage_analyzer = {
     .on_request = on_message,
     .on_response = on_message,
     .on_unreadable = on_unreadable,
+    .on_retired = on_retired,
     .on_capture_end = on_capture_end,
 };

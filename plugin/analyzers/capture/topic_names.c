@@ -17,12 +17,11 @@ static kafka_cause unnamed_topics = {
 
 typedef struct {
     const kafka_topic *topic;
-    const kafka_connection *connection;
-    kafka_moment first;
+    kafka_run first;
     uint8_t id[GUID_LEN];
 } unnamed;
 
-static kafka_table topics = KAFKA_TABLE_OF(unnamed);
+static kafka_table topics = KAFKA_TABLE_OF(unnamed, "topics", .lifetime = KAFKA_LASTING);
 
 static void
 on_message(const kafka_event *event)
@@ -31,7 +30,8 @@ on_message(const kafka_event *event)
         const kafka_topic *topic = row->id && row->name.length == 0 ? kafka_topic_of(row) : NULL;
         unnamed *known = topic ? kafka_table_get(&topics, (kafka_key){ .first = topic }) : NULL;
         if (known && !known->topic) {
-            *known = (unnamed){ topic, event->connection, event->now, { 0 } };
+            *known = (unnamed){ .topic = topic };
+            kafka_extend_run(&known->first, event->connection, event->now);
             memcpy(known->id, row->id, GUID_LEN);
         }
     }
@@ -45,7 +45,7 @@ on_capture_end(const kafka_event *event _U_)
 
     for (const unnamed *known = kafka_table_first(&topics); known; known = kafka_table_next(known)) {
         if (!kafka_topic_name(known->id)) {
-            kafka_extend_run(&run, known->connection, known->first);
+            kafka_join_runs(&run, &known->first);
             example = known->topic;
         }
     }

@@ -5,7 +5,9 @@
  */
 
 #include "analysis/runs.h"
+#include "cluster/host_names.h"
 
+#define MAX_NAMES    1000         /* with one port that are compared with an address */
 #define MIN_SYN_WAIT KAFKA_SECOND /* TCP's first retransmission timeout; a younger SYN may still be answered */
 
 /* A client that cannot reach a leader refreshes its metadata every second or two; a healthy one every five minutes. */
@@ -44,15 +46,16 @@ static kafka_cause connection_failed = {
 };
 
 /* The first response that advertised an endpoint. */
-typedef struct {
+typedef struct advertisement {
+    const struct advertisement *next; /* with a name and the same port */
     const kafka_broker *endpoint;
-    const kafka_connection *connection;
-    uint32_t frame;
+    kafka_connection_ref connection;
+    kafka_moment when;
 } advertisement;
 
-/* Which address a host name stands for is not on the wire, so names are matched by their port. */
+/* Where neither DNS, SNI nor a node ID shows which address a host name stands for, names are matched by their port. */
 typedef struct {
-    const advertisement *first_name;
+    advertisement *first_name, *last_name;
     unsigned names;
     unsigned working; /* endpoints that have served more than bootstrap requests */
     bool accepts[2];  /* over IPv4, over IPv6 */
@@ -70,17 +73,25 @@ typedef struct {
     bool has_worked;
 } connection_state;
 
-static kafka_table advertisements = KAFKA_TABLE_OF(advertisement); /* by endpoint */
-static kafka_table ports = KAFKA_TABLE_OF(port_state);
-static kafka_table clients = KAFKA_TABLE_OF(client_state);
-static kafka_table failures = KAFKA_TABLE_OF(kafka_run); /* by client host and endpoint; `amount` counts resets */
-static kafka_table working = KAFKA_TABLE_OF(bool);       /* by endpoint, and by client host with port */
-static kafka_table reached = KAFKA_TABLE_OF(bool);       /* by client host, with an endpoint or with a port */
+static void judge_lookups(void *entry);
+static void judge_failures(void *entry);
+
+static kafka_table advertisements =
+    KAFKA_TABLE_OF(advertisement, "endpoints", .lifetime = KAFKA_LASTING); /* by endpoint */
+static kafka_table ports = KAFKA_TABLE_OF(port_state, "ports", .lifetime = KAFKA_LASTING);
+static kafka_table clients = KAFKA_TABLE_OF(client_state, "clients", .conclude = judge_lookups);
+static kafka_table failures =
+    KAFKA_TABLE_OF(kafka_run, "failed endpoints",
+                   .conclude = judge_failures); /* by client host and endpoint; `amount` counts resets */
+static kafka_table working =
+    KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING); /* by endpoint, and by client host with port */
+static kafka_table reached =
+    KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING); /* by client host, with an endpoint or with a port */
 
 static port_state *
 port_of(const kafka_broker *endpoint)
 {
-    return kafka_table_get(&ports, (kafka_key){ .number = endpoint->port }); /* never full: there are 65,536 ports */
+    return kafka_table_get(&ports, (kafka_key){ .number = endpoint->port });
 }
 
 static bool
@@ -102,10 +113,9 @@ on_request(const kafka_event *event)
         return;
     state->has_worked = true;
 
-    client_state *client = kafka_table_get(&clients, (kafka_key){ .first = connection->client });
-    if (client)
-        client->has_worked = true;
-    port_of(connection->broker)->working += kafka_table_add(&working, (kafka_key){ .first = connection->broker });
+    ((client_state *)kafka_table_get(&clients, (kafka_key){ .first = connection->client }))->has_worked = true;
+    port_of(connection->broker)->working +=
+        kafka_table_add(&working, (kafka_key){ .first = kafka_broker_of(connection) });
     kafka_table_add(&working, (kafka_key){ connection->client->host, NULL, connection->broker->port });
 }
 
@@ -114,11 +124,18 @@ keep_advertisement(const kafka_event *event, const kafka_broker *endpoint)
 {
     advertisement *known = kafka_table_get(&advertisements, (kafka_key){ .first = endpoint });
 
-    if (!known || known->endpoint)
+    if (known->endpoint)
         return;
-    *known = (advertisement){ endpoint, event->connection, event->now.frame };
-    if (!g_hostname_is_ip_address(endpoint->host) && port_of(endpoint)->names++ == 0)
-        port_of(endpoint)->first_name = known;
+    *known = (advertisement){ NULL, endpoint, kafka_ref(event->connection), event->now };
+    if (g_hostname_is_ip_address(endpoint->host))
+        return;
+
+    port_state *port = port_of(endpoint);
+    if (port->names++ == 0)
+        port->first_name = known;
+    else
+        port->last_name->next = known;
+    port->last_name = known;
 }
 
 static void
@@ -143,7 +160,7 @@ on_response(const kafka_event *event)
     client_state *client = wanted && !message->errors && !state->has_worked
                                ? kafka_table_get(&clients, (kafka_key){ .first = event->connection->client })
                                : NULL;
-    if (client && event->now.time - client->lookups.current.last.time >= SAME_LOOKUP) {
+    if (client && event->now.ns - client->lookups.current.last.ns >= SAME_LOOKUP) {
         client->wanted = wanted;
         kafka_add_to_run(&client->lookups, &refreshing, event, 0);
     }
@@ -160,13 +177,10 @@ on_end(const kafka_event *event)
         port_of(connection->broker)->accepts[is_ipv6(connection->broker)] = true;
         kafka_table_add(&reached, key);
         kafka_table_add(&reached, (kafka_key){ connection->client->host, NULL, connection->broker->port });
-    } else if (connection->opened.frame != 0 &&
-               (is_refused || event->now.time - connection->opened.time >= MIN_SYN_WAIT)) {
+    } else if (connection->opened.frame != 0 && (is_refused || event->now.ns - connection->opened.ns >= MIN_SYN_WAIT)) {
         kafka_run *attempts = kafka_table_get(&failures, key);
-        if (attempts) {
-            kafka_extend_run(attempts, connection, connection->opened);
-            attempts->amount += is_refused;
-        }
+        kafka_extend_run(attempts, connection, connection->opened);
+        attempts->amount += is_refused;
     }
 }
 
@@ -174,45 +188,52 @@ on_end(const kafka_event *event)
 static const advertisement *
 origin_of(const kafka_run *attempts)
 {
-    const kafka_broker *endpoint = attempts->last_connection->broker;
+    const kafka_broker *endpoint = attempts->last_connection.broker;
     const port_state *port = port_of(endpoint);
     const advertisement *origin = kafka_table_find(&advertisements, (kafka_key){ .first = endpoint });
 
-    if (!origin && port->working < port->names)
+    if (!origin && endpoint->alias)
+        origin = kafka_table_find(&advertisements, (kafka_key){ .first = endpoint->alias });
+    if (!origin && port->working < port->names) {
         origin = port->first_name;
-    return origin && origin->frame < attempts->last.frame ? origin : NULL;
+        for (unsigned i = 0; origin && i < MAX_NAMES && kafka_is_elsewhere(origin->endpoint, endpoint); i++)
+            origin = origin->next;
+    }
+    return origin && origin->when.frame < attempts->last.frame ? origin : NULL;
 }
 
 static void
 report_unreachable(const kafka_run *attempts, const advertisement *origin)
 {
-    const kafka_broker *endpoint = attempts->last_connection->broker;
+    const kafka_broker *endpoint = attempts->last_connection.broker;
     kafka_occurrence found = kafka_occurrence_of_run(attempts, &unreachable);
-    bool is_ambiguous = origin->endpoint != endpoint && port_of(endpoint)->names > 1;
+    bool is_ambiguous =
+        origin->endpoint != endpoint && origin->endpoint != endpoint->alias && port_of(endpoint)->names > 1;
 
     port_of(endpoint)->has_failures = true;
     found.subject.broker = is_ambiguous ? endpoint : origin->endpoint;
-    if (origin->connection->client->host == found.subject.client->host || kafka_is_loopback(endpoint))
-        found.subject.client = origin->connection->client;
+    if (origin->connection.client->host == found.subject.client->host || kafka_is_loopback(endpoint))
+        found.subject.client = origin->connection.client;
     kafka_finding *finding =
         kafka_report(&found, "Cannot connect to %s, %s", found.subject.broker->label,
                      is_ambiguous ? "probably one of the advertised brokers" : "which the cluster advertises");
     kafka_set_evidence(finding,
                        "%s advertises %s%s in frame %u. Attempts to connect to %s: %" PRIu64 " refused, %" PRIu64
                        " without an answer.",
-                       origin->connection->broker->label, origin->endpoint->label,
-                       is_ambiguous ? " and other names with this port" : "", origin->frame, endpoint->label,
+                       origin->connection.broker->label, origin->endpoint->label,
+                       is_ambiguous ? " and other names with this port" : "", origin->when.frame, endpoint->label,
                        attempts->amount, attempts->count - attempts->amount);
-    kafka_add_frame(finding, origin->connection, origin->frame);
+    kafka_add_frame(finding, origin->connection, origin->when);
 }
 
 static void
-judge_failures(const kafka_run *attempts)
+judge_failures(void *entry)
 {
-    const kafka_connection *connection = attempts->last_connection;
-    const kafka_broker *endpoint = connection->broker;
+    const kafka_run *attempts = entry;
+    const kafka_broker *endpoint = attempts->last_connection.broker;
     const port_state *port = port_of(endpoint);
-    bool was_reached = kafka_table_find(&reached, (kafka_key){ connection->client->host, endpoint, 0 }) != NULL;
+    bool was_reached =
+        kafka_table_find(&reached, (kafka_key){ attempts->last_connection.client->host, endpoint, 0 }) != NULL;
     const advertisement *origin = was_reached ? NULL : origin_of(attempts);
 
     if (!endpoint->is_advertised && !port->accepts[is_ipv6(endpoint)] && port->accepts[!is_ipv6(endpoint)])
@@ -240,7 +261,7 @@ judge_failures(const kafka_run *attempts)
 static bool
 may_have_reached(const kafka_run *lookups, const kafka_broker *wanted)
 {
-    const kafka_connection *connection = lookups->last_connection;
+    const kafka_connection_ref *connection = &lookups->last_connection;
     kafka_key by_port = { connection->client->host, NULL, wanted->port };
 
     if (kafka_table_find(&working, by_port))
@@ -248,16 +269,17 @@ may_have_reached(const kafka_run *lookups, const kafka_broker *wanted)
     if (wanted->port != connection->broker->port)
         return kafka_table_find(&reached, by_port) != NULL;
     return wanted->has_responded || (strcmp(wanted->host, "localhost") == 0 && kafka_is_loopback(connection->broker)) ||
-           (lookups->last.time - lookups->first.time) / (int64_t)lookups->count < MIN_BACKOFF;
+           (lookups->last.ns - lookups->first.ns) / (int64_t)lookups->count < MIN_BACKOFF;
 }
 
 static void
-judge_lookups(const client_state *client)
+judge_lookups(void *entry)
 {
+    const client_state *client = entry;
     const kafka_run *lookups = &client->lookups.longest;
     const kafka_broker *wanted = client->wanted;
 
-    if (client->has_worked || lookups->count == 0 || lookups->last.time - lookups->first.time < MIN_REFRESHING ||
+    if (client->has_worked || lookups->count == 0 || lookups->last.ns - lookups->first.ns < MIN_REFRESHING ||
         port_of(wanted)->has_failures || may_have_reached(lookups, wanted))
         return;
 
@@ -271,16 +293,14 @@ judge_lookups(const client_state *client)
         "In %.1f s, %s refers the client to %s %" PRIu64 " times, but the client never produces, fetches "
         "or joins a group. Its connections to that address could also be outside this capture, or it "
         "could be a tool that only polls metadata.",
-        kafka_run_seconds(lookups), lookups->last_connection->broker->label, wanted->label, lookups->count);
+        kafka_run_seconds(lookups), lookups->last_connection.broker->label, wanted->label, lookups->count);
 }
 
 static void
 on_capture_end(const kafka_event *event _U_)
 {
-    for (const kafka_run *attempts = kafka_table_first(&failures); attempts; attempts = kafka_table_next(attempts))
-        judge_failures(attempts);
-    for (const client_state *client = kafka_table_first(&clients); client; client = kafka_table_next(client))
-        judge_lookups(client);
+    kafka_table_conclude(&failures);
+    kafka_table_conclude(&clients);
 }
 
 const kafka_analyzer kafka_advertised_analyzer = {

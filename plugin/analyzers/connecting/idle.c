@@ -38,10 +38,13 @@ typedef struct {
     int64_t idle;
     int64_t last_attempt;
     unsigned retransmissions;
-    const kafka_connection *connection; /* in `suspects` */
+    kafka_connection_ref connection; /* in `suspects`, like the next one */
+    kafka_moment closed;
 } connection_state;
 
-static kafka_table suspects = KAFKA_TABLE_OF(connection_state);
+static void judge(void *entry);
+
+static kafka_table suspects = KAFKA_TABLE_OF(connection_state, "idle connections", .conclude = judge);
 
 static void
 on_segment(const kafka_event *event)
@@ -52,17 +55,17 @@ on_segment(const kafka_event *event)
         if (!(event->segment->flags & TH_RST))
             state->resumed.frame = 0;
     } else if (state->resumed.frame != 0) {
-        if (event->segment->length > event->new_bytes && event->now.time - state->last_attempt >= MIN_TIMEOUT) {
+        if (event->segment->length > event->new_bytes && event->now.ns - state->last_attempt >= MIN_TIMEOUT) {
             state->retransmissions++;
-            state->last_attempt = event->now.time;
+            state->last_attempt = event->now.ns;
         }
-    } else if (event->new_bytes > 0 && state->last_data != 0 && event->now.time - state->last_data >= MIN_IDLE) {
+    } else if (event->new_bytes > 0 && state->last_data != 0 && event->now.ns - state->last_data >= MIN_IDLE) {
         *state = (connection_state){ .resumed = event->now,
-                                     .idle = event->now.time - state->last_data,
-                                     .last_attempt = event->now.time };
+                                     .idle = event->now.ns - state->last_data,
+                                     .last_attempt = event->now.ns };
     }
     if (event->new_bytes > 0)
-        state->last_data = event->now.time;
+        state->last_data = event->now.ns;
 }
 
 static void
@@ -71,22 +74,21 @@ on_end(const kafka_event *event)
     const connection_state *state = event->state;
     const kafka_connection *connection = event->connection;
 
-    if (state->resumed.frame == 0 || connection->from_broker.last_data.frame == 0 ||
+    if (state->resumed.frame == 0 || connection->from_broker->last_data.frame == 0 ||
         connection->last_gap > state->resumed.frame ||
         (state->retransmissions < MIN_RETRANSMISSIONS && connection->closed_by != KAFKA_BROKER))
         return;
 
-    connection_state *suspect = kafka_table_get(&suspects, (kafka_key){ .first = connection });
-    if (suspect) {
-        *suspect = *state;
-        suspect->connection = connection;
-    }
+    connection_state *suspect = kafka_table_get(&suspects, (kafka_key){ .number = (int64_t)connection->id });
+    *suspect = *state;
+    suspect->connection = kafka_ref(connection);
+    suspect->closed = connection->closed;
 }
 
 static void
 report(const connection_state *suspect)
 {
-    const kafka_connection *connection = suspect->connection;
+    const kafka_connection_ref *connection = &suspect->connection;
     bool is_dropped = suspect->retransmissions >= MIN_RETRANSMISSIONS;
     const char *afterwards =
         connection->broker->last_active > suspect->resumed.frame
@@ -95,7 +97,7 @@ report(const connection_state *suspect)
     kafka_occurrence found = {
         .cause = is_dropped ? &dropped : &reset,
         .subject = { connection->client, connection->broker, NULL, NULL, NULL },
-        .connection = connection,
+        .connection = *connection,
         .when = suspect->resumed,
         .weight = -suspect->idle, /* the shortest pause is closest to the timeout */
     };
@@ -105,20 +107,27 @@ report(const connection_state *suspect)
     if (is_dropped) {
         kafka_set_evidence(finding, "Frame %u is retransmitted %u times in %.1f s and never acknowledged. %s",
                            found.when.frame, suspect->retransmissions,
-                           kafka_seconds(suspect->last_attempt - found.when.time), afterwards);
+                           kafka_seconds(suspect->last_attempt - found.when.ns), afterwards);
     } else {
         kafka_set_evidence(finding, "Frame %u is answered with RST in frame %u, without a FIN before. %s",
-                           found.when.frame, connection->closed.frame, afterwards);
-        kafka_add_frame(finding, connection, connection->closed.frame);
+                           found.when.frame, suspect->closed.frame, afterwards);
+        kafka_add_frame(finding, *connection, suspect->closed);
     }
+}
+
+static void
+judge(void *entry)
+{
+    const connection_state *suspect = entry;
+
+    if (!kafka_went_down(suspect->connection.broker, suspect->resumed.frame))
+        report(suspect);
 }
 
 static void
 on_capture_end(const kafka_event *event _U_)
 {
-    for (const connection_state *suspect = kafka_table_first(&suspects); suspect; suspect = kafka_table_next(suspect))
-        if (!kafka_went_down(suspect->connection->broker, suspect->resumed.frame))
-            report(suspect);
+    kafka_table_conclude(&suspects);
 }
 
 const kafka_analyzer kafka_idle_analyzer = {

@@ -32,11 +32,15 @@ static const int8_t oldest_versions[] = {
 
 typedef struct {
     kafka_run closes;
-    const kafka_exchange *example;
+    kafka_exchange example; /* only API, version and the broker's versions */
 } rejection;
 
-static kafka_table rejections = KAFKA_TABLE_OF(rejection); /* by client, broker and API */
-static kafka_table old_brokers = KAFKA_TABLE_OF(bool);     /* those that have answered such a version */
+static void judge(void *entry);
+
+static kafka_table rejections =
+    KAFKA_TABLE_OF(rejection, "rejected clients", .conclude = judge); /* by client, broker and API */
+static kafka_table old_brokers =
+    KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING); /* those that have answered such a version */
 
 /* The oldest version that the broker accepts, or that Kafka 4 accepts if the broker's versions are unknown. */
 static int
@@ -56,7 +60,7 @@ static void
 on_response(const kafka_event *event)
 {
     if (event->request && event->message->exchange->api_version < oldest_version(event->message->exchange))
-        kafka_table_add(&old_brokers, (kafka_key){ .first = event->connection->broker });
+        kafka_table_add(&old_brokers, (kafka_key){ .first = kafka_broker_of(event->connection) });
 }
 
 static void
@@ -70,36 +74,41 @@ on_end(const kafka_event *event)
 
     rejection *known =
         kafka_table_get(&rejections, (kafka_key){ connection->client, connection->broker, request->exchange->api_key });
-    if (known) {
-        kafka_extend_run(&known->closes, connection, request->sent);
-        known->example = request->exchange;
-    }
+    kafka_extend_run(&known->closes, connection, request->sent);
+    known->example = (kafka_exchange){ .api_key = request->exchange->api_key,
+                                       .api_version = request->exchange->api_version,
+                                       .broker_versions = request->exchange->broker_versions };
+}
+
+static void
+judge(void *entry)
+{
+    const rejection *known = entry;
+
+    const kafka_broker *broker = known->closes.last_connection.broker;
+    const kafka_exchange *example = &known->example;
+    bool is_certain = example->broker_versions != NULL;
+    if (kafka_table_find(&old_brokers, (kafka_key){ .first = broker }) ||
+        (!is_certain && known->closes.count < MIN_CLOSES))
+        return;
+    const char *api = kafka_api_name(example->api_key);
+    kafka_occurrence found = kafka_occurrence_of_run(&known->closes, &removed_version);
+    found.subject.broker = broker;
+    found.subject.variant = api;
+    kafka_finding *finding = kafka_report(&found, "%s v%d is %stoo old for %s", api, example->api_version,
+                                          is_certain ? "" : "probably ", broker->label);
+    kafka_set_evidence(finding,
+                       "The broker closes %" PRIu64 " connection%s at this request, and never answers it. %s "
+                       "accepts %s from v%d on.%s",
+                       known->closes.count, KAFKA_PLURAL(known->closes.count), is_certain ? "It" : "Kafka 4", api,
+                       oldest_version(example),
+                       is_certain ? "" : " The broker's release is unknown; an older one would have another reason.");
 }
 
 static void
 on_capture_end(const kafka_event *event _U_)
 {
-    for (const rejection *known = kafka_table_first(&rejections); known; known = kafka_table_next(known)) {
-        const kafka_broker *broker = known->closes.last_connection->broker;
-        const kafka_exchange *example = known->example;
-        bool is_certain = example->broker_versions != NULL;
-        if (kafka_table_find(&old_brokers, (kafka_key){ .first = broker }) ||
-            (!is_certain && known->closes.count < MIN_CLOSES))
-            continue;
-        const char *api = kafka_api_name(example->api_key);
-        kafka_occurrence found = kafka_occurrence_of_run(&known->closes, &removed_version);
-        found.subject.broker = broker;
-        found.subject.variant = api;
-        kafka_finding *finding = kafka_report(&found, "%s v%d is %stoo old for %s", api, example->api_version,
-                                              is_certain ? "" : "probably ", broker->label);
-        kafka_set_evidence(finding,
-                           "The broker closes %" PRIu64 " connection%s at this request, and never answers it. %s "
-                           "accepts %s from v%d on.%s",
-                           known->closes.count, KAFKA_PLURAL(known->closes.count), is_certain ? "It" : "Kafka 4", api,
-                           oldest_version(example),
-                           is_certain ? ""
-                                      : " The broker's release is unknown; an older one would have another reason.");
-    }
+    kafka_table_conclude(&rejections);
 }
 
 const kafka_analyzer kafka_removed_version_analyzer = {

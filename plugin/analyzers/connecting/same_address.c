@@ -17,20 +17,21 @@ static kafka_cause same_address = {
 };
 
 typedef struct {
-    const kafka_exchange *listed_in;
+    uint64_t connection; /* and the number of the request: the response that has listed it last */
+    unsigned number;
     int32_t node_id;
 } endpoint_state;
 
 /* What a client has received. A proxy that routes by request may share an address, so it takes an error, too. */
 typedef struct {
     const kafka_broker *endpoint;
-    const kafka_connection *connection;
-    uint32_t frame;
+    kafka_connection_ref connection;
+    kafka_moment when;
     int32_t node_ids[2];
 } collision;
 
-static kafka_table endpoints = KAFKA_TABLE_OF(endpoint_state);
-static kafka_table collisions = KAFKA_TABLE_OF(collision); /* by client */
+static kafka_table endpoints = KAFKA_TABLE_OF(endpoint_state, "endpoints", .lifetime = KAFKA_LASTING);
+static kafka_table collisions = KAFKA_TABLE_OF(collision, "clients"); /* by client */
 
 static void
 find_collision(const kafka_event *event)
@@ -40,15 +41,15 @@ find_collision(const kafka_event *event)
         endpoint_state *known = endpoint ? kafka_table_get(&endpoints, (kafka_key){ .first = endpoint }) : NULL;
         if (!known)
             continue;
-        if (known->listed_in == event->message->exchange && known->node_id != row->node_id) {
+        if (known->connection == event->connection->id && known->number == event->message->exchange->number &&
+            known->node_id != row->node_id) {
             collision *found = kafka_table_get(&collisions, (kafka_key){ .first = event->connection->client });
-            if (found)
-                *found = (collision){ endpoint,
-                                      event->connection,
-                                      event->now.frame,
-                                      { MIN(known->node_id, row->node_id), MAX(known->node_id, row->node_id) } };
+            *found = (collision){ endpoint,
+                                  kafka_ref(event->connection),
+                                  event->now,
+                                  { MIN(known->node_id, row->node_id), MAX(known->node_id, row->node_id) } };
         }
-        *known = (endpoint_state){ event->message->exchange, row->node_id };
+        *known = (endpoint_state){ event->connection->id, event->message->exchange->number, row->node_id };
     }
 }
 
@@ -70,14 +71,14 @@ on_response(const kafka_event *event)
         return;
 
     kafka_occurrence found = kafka_occurrence_at(event, &same_address);
-    found.subject.broker = event->connection->broker;
+    found.subject.broker = kafka_broker_of(event->connection);
     kafka_finding *finding =
         kafka_report(&found, "Brokers %d and %d both advertise %s, so requests reach the wrong one",
                      shared->node_ids[0], shared->node_ids[1], shared->endpoint->label);
     kafka_set_evidence(finding, "The Metadata response in frame %u lists both. The %s response in frame %u has %s.",
-                       shared->frame, kafka_api_name(event->message->exchange->api_key), event->now.frame,
+                       shared->when.frame, kafka_api_name(event->message->exchange->api_key), event->now.frame,
                        kafka_error_name(event->message, code));
-    kafka_add_frame(finding, shared->connection, shared->frame);
+    kafka_add_frame(finding, shared->connection, shared->when);
 }
 
 const kafka_analyzer kafka_same_address_analyzer = {

@@ -47,8 +47,11 @@ typedef struct {
     bool serves_without_sasl;
 } listener_state;
 
-static kafka_table listeners = KAFKA_TABLE_OF(listener_state);
-static kafka_table closes = KAFKA_TABLE_OF(kafka_run); /* by client and broker; `amount` is the last API key */
+static void judge(void *entry);
+
+static kafka_table listeners = KAFKA_TABLE_OF(listener_state, "endpoints", .lifetime = KAFKA_LASTING);
+static kafka_table closes = KAFKA_TABLE_OF(kafka_run, "rejected clients",
+                                           .conclude = judge); /* by client and broker; `amount` is the last API key */
 
 static void
 on_request(const kafka_event *event)
@@ -78,7 +81,7 @@ report_mechanism(const kafka_event *event, const char *mechanism)
             break;
         snprintf(offered + length, sizeof offered - length, length > 0 ? ", %s" : "%s", name);
     }
-    found.subject.broker = event->connection->broker;
+    found.subject.broker = kafka_broker_of(event->connection);
     kafka_finding *finding = kafka_report(&found, "%s is not enabled on %s, which offers %s", mechanism,
                                           found.subject.broker->label, *offered ? offered : "no mechanism");
     kafka_set_evidence(finding, "The SaslHandshake response in frame %u has UNSUPPORTED_SASL_MECHANISM.",
@@ -89,7 +92,7 @@ static void
 on_response(const kafka_event *event)
 {
     connection_state *state = event->state;
-    const kafka_broker *broker = event->connection->broker;
+    const kafka_broker *broker = kafka_broker_of(event->connection);
 
     if (state->is_served || event->message->exchange->api_key == KAFKA_API_API_VERSIONS)
         return;
@@ -97,10 +100,8 @@ on_response(const kafka_event *event)
 
     int16_t error = kafka_first_error(event->message);
     listener_state *listener = kafka_table_get(&listeners, (kafka_key){ .first = broker });
-    if (listener) {
-        listener->requires_sasl |= state->mechanism && error == 0;
-        listener->serves_without_sasl |= !state->mechanism && state->has_start && event->connection->last_gap == 0;
-    }
+    listener->requires_sasl |= state->mechanism && error == 0;
+    listener->serves_without_sasl |= !state->mechanism && state->has_start && event->connection->last_gap == 0;
     if (state->mechanism && error == KAFKA_CODE_UNSUPPORTED_SASL_MECHANISM) {
         report_mechanism(event, state->mechanism);
     } else if (state->mechanism && error == KAFKA_CODE_ILLEGAL_SASL_STATE && state->has_start) {
@@ -125,33 +126,37 @@ on_end(const kafka_event *event)
         return;
 
     kafka_run *run = kafka_table_get(&closes, (kafka_key){ connection->client, connection->broker, 0 });
-    if (run) {
-        kafka_extend_run(run, connection, connection->closed);
-        run->amount = (uint16_t)request->exchange->api_key;
-    }
+    kafka_extend_run(run, connection, connection->closed);
+    run->amount = (uint16_t)request->exchange->api_key;
+}
+
+static void
+judge(void *entry)
+{
+    const kafka_run *run = entry;
+
+    const kafka_broker *broker = run->last_connection.broker;
+    const listener_state *listener = kafka_table_find(&listeners, (kafka_key){ .first = broker });
+    bool is_certain = listener && listener->requires_sasl;
+    if ((listener && listener->serves_without_sasl) ||
+        (!is_certain && (run->count < MIN_CLOSES || !kafka_is_bootstrap_api((int16_t)run->amount))))
+        return;
+    kafka_occurrence found = kafka_occurrence_of_run(run, &missing);
+    found.subject.broker = broker;
+    kafka_finding *finding = kafka_report(&found, "SASL is %srequired on %s, but the client does not authenticate",
+                                          is_certain ? "" : "probably ", broker->label);
+    kafka_set_evidence(finding,
+                       "The broker closes %" PRIu64
+                       " connection%s at a request, such as %s, that no SaslHandshake precedes. %s",
+                       run->count, KAFKA_PLURAL(run->count), kafka_api_name((int16_t)run->amount),
+                       is_certain ? "Other connections authenticate on this listener."
+                                  : "A controller's listener, or a proxy without a backend, would do the same.");
 }
 
 static void
 on_capture_end(const kafka_event *event _U_)
 {
-    for (const kafka_run *run = kafka_table_first(&closes); run; run = kafka_table_next(run)) {
-        const kafka_broker *broker = run->last_connection->broker;
-        const listener_state *listener = kafka_table_find(&listeners, (kafka_key){ .first = broker });
-        bool is_certain = listener && listener->requires_sasl;
-        if ((listener && listener->serves_without_sasl) ||
-            (!is_certain && (run->count < MIN_CLOSES || !kafka_is_bootstrap_api((int16_t)run->amount))))
-            continue;
-        kafka_occurrence found = kafka_occurrence_of_run(run, &missing);
-        found.subject.broker = broker;
-        kafka_finding *finding = kafka_report(&found, "SASL is %srequired on %s, but the client does not authenticate",
-                                              is_certain ? "" : "probably ", broker->label);
-        kafka_set_evidence(finding,
-                           "The broker closes %" PRIu64
-                           " connection%s at a request, such as %s, that no SaslHandshake precedes. %s",
-                           run->count, KAFKA_PLURAL(run->count), kafka_api_name((int16_t)run->amount),
-                           is_certain ? "Other connections authenticate on this listener."
-                                      : "A controller's listener, or a proxy without a backend, would do the same.");
-    }
+    kafka_table_conclude(&closes);
 }
 
 const kafka_analyzer kafka_sasl_analyzer = {

@@ -51,8 +51,10 @@ typedef struct {
     bool has_succeeded;
 } attempts;
 
-static kafka_table handshakes = KAFKA_TABLE_OF(attempts);
-static kafka_table tls_listeners = KAFKA_TABLE_OF(bool);
+static void judge(void *entry);
+
+static kafka_table handshakes = KAFKA_TABLE_OF(attempts, "TLS clients", .conclude = judge);
+static kafka_table tls_listeners = KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING);
 
 static void
 report_alert(const kafka_event *event, const char *name)
@@ -60,7 +62,7 @@ report_alert(const kafka_event *event, const char *name)
     const kafka_connection *connection = event->connection;
     kafka_occurrence found = kafka_occurrence_at(event, &untrusted);
 
-    found.subject.broker = connection->broker;
+    found.subject.broker = kafka_broker_of(connection);
     found.when = connection->tls.client_alert;
     kafka_finding *finding = kafka_report(&found, "Certificate of %s is %srejected by the client",
                                           connection->broker->label, name ? "" : "probably ");
@@ -85,7 +87,8 @@ end_handshake(const kafka_event *event, attempts *known)
     if (tls->has_application_data) {
         known->has_succeeded = true;
     } else if (!tls->has_server_hello) {
-        if (connection->closed_by == KAFKA_BROKER && connection->from_broker.bytes <= 1) /* a FIN counts as one */
+        if (connection->closed_by == KAFKA_BROKER &&
+            kafka_bytes_sent(connection->from_broker) <= 1) /* a FIN counts as one */
             kafka_extend_run(&known->unanswered, connection, connection->closed);
     } else if (tls->client_alert.frame != 0) {
         if (alert || tls->client_alert_code == KAFKA_ABSENT)
@@ -103,14 +106,13 @@ on_end(const kafka_event *event)
     const kafka_tls_state *tls = &connection->tls;
 
     if (tls->has_server_hello)
-        kafka_table_add(&tls_listeners, (kafka_key){ .first = connection->broker });
+        kafka_table_add(&tls_listeners, (kafka_key){ .first = kafka_broker_of(connection) });
     if (tls->has_client_hello) {
         attempts *known = kafka_table_get(&handshakes, (kafka_key){ connection->client->host, connection->broker, 0 });
-        if (known)
-            end_handshake(event, known);
+        end_handshake(event, known);
     } else if (tls->broker_alert.frame != 0 && tls->begins_with_size) {
         kafka_occurrence found = kafka_occurrence_at(event, &plaintext_on_tls);
-        found.subject.broker = connection->broker;
+        found.subject.broker = kafka_broker_of(connection);
         found.when = tls->broker_alert;
         kafka_set_evidence(
             kafka_report(&found, "TLS is required on %s, but the client sends plaintext", connection->broker->label),
@@ -121,7 +123,7 @@ on_end(const kafka_event *event)
 static void
 judge_unanswered(const kafka_run *run)
 {
-    const kafka_broker *broker = run->last_connection->broker;
+    const kafka_broker *broker = run->last_connection.broker;
 
     if (kafka_table_find(&tls_listeners, (kafka_key){ .first = broker }) || kafka_went_down(broker, run->last.frame))
         return;
@@ -143,7 +145,7 @@ judge_aborted(const kafka_run *run)
 {
     kafka_occurrence found = kafka_occurrence_of_run(run, &untrusted);
 
-    found.subject.broker = run->last_connection->broker;
+    found.subject.broker = run->last_connection.broker;
     found.weight = -1; /* an alert is better evidence */
     kafka_finding *finding =
         kafka_report(&found, "Certificate of %s is probably rejected by the client", found.subject.broker->label);
@@ -156,14 +158,20 @@ judge_aborted(const kafka_run *run)
 }
 
 static void
+judge(void *entry)
+{
+    const attempts *known = entry;
+
+    if (known->unanswered.count > 0)
+        judge_unanswered(&known->unanswered);
+    if (known->aborted.count >= MIN_ATTEMPTS && !known->has_succeeded)
+        judge_aborted(&known->aborted);
+}
+
+static void
 on_capture_end(const kafka_event *event _U_)
 {
-    for (const attempts *known = kafka_table_first(&handshakes); known; known = kafka_table_next(known)) {
-        if (known->unanswered.count > 0)
-            judge_unanswered(&known->unanswered);
-        if (known->aborted.count >= MIN_ATTEMPTS && !known->has_succeeded)
-            judge_aborted(&known->aborted);
-    }
+    kafka_table_conclude(&handshakes);
 }
 
 const kafka_analyzer kafka_tls_analyzer = {

@@ -24,9 +24,13 @@ typedef struct {
     const char *group;
 } consumer;
 
-static kafka_table offsets = KAFKA_TABLE_OF(uint64_t);   /* by group, topic and partition */
-static kafka_table consumers = KAFKA_TABLE_OF(consumer); /* by connection and group */
-static kafka_table trickles = KAFKA_TABLE_OF(uint64_t);  /* by client: fetched records that came alone, without lag */
+static void judge(void *entry);
+
+static kafka_table offsets = KAFKA_TABLE_OF(uint64_t, "committed partitions"); /* by group, topic and partition */
+static kafka_table consumers =
+    KAFKA_TABLE_OF(consumer, "committing connections", .conclude = judge); /* by group and connection */
+static kafka_table trickles =
+    KAFKA_TABLE_OF(uint64_t, "clients"); /* by client: fetched records that came alone, without lag */
 
 static void
 report(const consumer *client)
@@ -64,14 +68,15 @@ on_request(const kafka_event *event)
     for (const kafka_partition_row *row = event->message->partitions; row && event->group; row = row->next) {
         uint64_t *committed =
             kafka_table_get(&offsets, (kafka_key){ event->group, kafka_topic_of(row->topic), row->partition });
-        if (committed && row->offset >= 0) {
+        if (row->offset >= 0) {
             advance += (uint64_t)row->offset - *committed;
             *committed = (uint64_t)row->offset;
         }
     }
 
     consumer *client =
-        advance == 1 ? kafka_table_get(&consumers, (kafka_key){ event->connection, event->group, 0 }) : NULL;
+        advance == 1 ? kafka_table_get(&consumers, (kafka_key){ event->group, NULL, (int64_t)event->connection->id })
+                     : NULL;
     if (client && kafka_add_to_run(&client->singles, &committing, event, 0)) {
         client->group = event->group->name;
         report(client);
@@ -79,11 +84,18 @@ on_request(const kafka_event *event)
 }
 
 static void
+judge(void *entry)
+{
+    const consumer *client = entry;
+
+    if (client->singles.longest.count > 0)
+        report(client);
+}
+
+static void
 on_capture_end(const kafka_event *event _U_)
 {
-    for (const consumer *client = kafka_table_first(&consumers); client; client = kafka_table_next(client))
-        if (client->singles.longest.count > 0)
-            report(client);
+    kafka_table_conclude(&consumers);
 }
 
 const kafka_analyzer kafka_commit_per_record_analyzer = {

@@ -45,7 +45,10 @@ typedef struct {
     bool is_worst_committed;
 } consumer;
 
-static kafka_table consumers = KAFKA_TABLE_OF(consumer); /* by client, topic and partition */
+static void judge(void *entry);
+
+static kafka_table consumers =
+    KAFKA_TABLE_OF(consumer, "consumed partitions", .conclude = judge); /* by client, topic and partition */
 
 /* A consumer that hangs receives no more high watermarks, but it sends heartbeats, and producers learn the offsets. */
 typedef struct {
@@ -53,8 +56,8 @@ typedef struct {
     int32_t generation;
 } membership;
 
-static kafka_table memberships = KAFKA_TABLE_OF(membership); /* by client */
-static kafka_table log_ends = KAFKA_TABLE_OF(int64_t);       /* by broker, topic and partition */
+static kafka_table memberships = KAFKA_TABLE_OF(membership, "clients");      /* by client */
+static kafka_table log_ends = KAFKA_TABLE_OF(int64_t, "written partitions"); /* by broker, topic and partition */
 
 static void
 add_sample(const kafka_event *event, consumer *reader, bool is_committed, int64_t lag)
@@ -65,9 +68,10 @@ add_sample(const kafka_event *event, consumer *reader, bool is_committed, int64_
     if (reader->is_worst_committed == is_committed && lag - reader->worst.first.lag < MIN_GROWTH)
         reader->worst.samples.count = 0;
     if (series->samples.count > 0 && lag > series->first.lag &&
-        event->now.time - series->samples.last.time < SAMPLE_INTERVAL)
+        event->now.ns - series->samples.last.ns < SAMPLE_INTERVAL)
         return;
-    if (series->samples.count == 0 || lag <= series->last.lag || series->samples.last_connection != event->connection)
+    if (series->samples.count == 0 || lag <= series->last.lag ||
+        series->samples.last_connection.id != event->connection->id)
         *series = (trend){ .first = now };
     series->last = now;
     kafka_extend_run(&series->samples, event->connection, event->now);
@@ -75,7 +79,7 @@ add_sample(const kafka_event *event, consumer *reader, bool is_committed, int64_
     int64_t growth = lag - series->first.lag, produced = now.high_watermark - series->first.high_watermark;
     if (series->samples.count >= MAX(MIN_SAMPLES, reader->worst.samples.count) && growth >= MIN_GROWTH &&
         growth <= produced && growth >= produced / 100 * MIN_SHORTFALL &&
-        event->now.time - series->samples.first.time >= MIN_DURATION) {
+        event->now.ns - series->samples.first.ns >= MIN_DURATION) {
         reader->worst = *series;
         reader->is_worst_committed = is_committed;
     }
@@ -108,10 +112,9 @@ on_request(const kafka_event *event)
         add_offsets(event, true);
     } else if (event->group) {
         membership *member = kafka_table_get(&memberships, (kafka_key){ .first = event->connection->client });
-        if (member && member->generation != event->request->generation)
-            *member = (membership){ member->generation > 0 ? event->now.time : 0, 0, event->request->generation };
-        if (member)
-            member->last = event->now.time;
+        if (member->generation != event->request->generation)
+            *member = (membership){ member->generation > 0 ? event->now.ns : 0, 0, event->request->generation };
+        member->last = event->now.ns;
     }
 }
 
@@ -126,29 +129,30 @@ on_response(const kafka_event *event)
         return;
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
         int64_t *end = kafka_table_get(
-            &log_ends, (kafka_key){ event->connection->broker, kafka_topic_of(row->topic), row->partition });
-        if (end)
-            *end = MAX(*end, row->offset);
+            &log_ends, (kafka_key){ kafka_broker_of(event->connection), kafka_topic_of(row->topic), row->partition });
+        *end = MAX(*end, row->offset);
     }
 }
 
 static void
 check_stall(const consumer *reader, int64_t capture_end)
 {
-    const kafka_connection *connection = reader->fetches.last_connection;
+    const kafka_connection_ref *connection = &reader->fetches.last_connection;
+    const kafka_connection *still_open = kafka_open_connection(*connection);
     kafka_moment fetched = reader->fetches.last;
     const membership *member = kafka_table_find(&memberships, (kafka_key){ .first = connection->client });
     const int64_t *end =
         kafka_table_find(&log_ends, (kafka_key){ connection->broker, reader->topic, reader->partition });
 
-    if (!member || !end || member->since > fetched.time || member->last - fetched.time < MIN_STALL ||
-        capture_end - member->last >= MIN_STALL || member->last - connection->last_response.time < MIN_STALL ||
-        connection->last_gap > fetched.frame || *end - reader->high_watermark < MIN_GROWTH)
+    if (!member || !end || member->since > fetched.ns || member->last - fetched.ns < MIN_STALL ||
+        capture_end - member->last >= MIN_STALL ||
+        (still_open && member->last - still_open->last_response.ns < MIN_STALL) ||
+        kafka_has_gap_after(*connection, fetched.frame) || *end - reader->high_watermark < MIN_GROWTH)
         return;
 
     kafka_occurrence found = {
         .cause = &growing_lag,
-        .connection = connection,
+        .connection = *connection,
         .when = fetched,
         .weight = *end - reader->position,
         .subject = { .client = connection->client, .topic = reader->topic, .group = connection->client->group }
@@ -161,38 +165,43 @@ check_stall(const consumer *reader, int64_t capture_end)
         "Its last records end at offset %" PRId64
         " in frame %u. It sends heartbeats for %.0f s more, while producers reach offset %" PRId64
         ". The application probably hangs; it could also have paused, or read from a replica outside the capture.",
-        reader->position, fetched.frame, kafka_seconds(member->last - fetched.time), *end);
+        reader->position, fetched.frame, kafka_seconds(member->last - fetched.ns), *end);
     if (finding)
         finding->advice =
             "Take a thread dump of the consumer. It keeps its partitions until max.poll.interval.ms has passed.";
 }
 
 static void
-on_capture_end(const kafka_event *event)
+judge(void *entry)
 {
-    for (const consumer *reader = kafka_table_first(&consumers); reader; reader = kafka_table_next(reader)) {
-        const trend *worst = &reader->worst;
-        if (reader->fetches.count > 0)
-            check_stall(reader, event->now.time);
-        if (worst->samples.count == 0)
-            continue;
-        double seconds = kafka_run_seconds(&worst->samples);
-        int64_t produced = worst->last.high_watermark - worst->first.high_watermark;
-        kafka_occurrence found = kafka_occurrence_of_run(&worst->samples, &growing_lag);
-        found.subject.topic = reader->topic;
-        found.subject.group = found.subject.client->group;
-        found.weight = worst->last.lag - worst->first.lag;
-        found.total = 0; /* the count is that of partitions */
-        kafka_finding *finding =
-            kafka_report(&found, "Lag grows from %" PRId64 " to %" PRId64 " records in %s-%d", worst->first.lag,
-                         worst->last.lag, reader->topic->name, reader->partition);
-        kafka_set_evidence(
-            finding,
-            "Over %.0f s, the partition receives %.0f records a second and the %s offset advances by %.0f. It "
-            "does not catch up within the capture.",
-            seconds, (double)produced / seconds, reader->is_worst_committed ? "committed" : "fetch",
-            (double)(produced - found.weight) / seconds);
-    }
+    const consumer *reader = entry;
+
+    const trend *worst = &reader->worst;
+    if (reader->fetches.count > 0)
+        check_stall(reader, kafka_now.ns);
+    if (worst->samples.count == 0)
+        return;
+    double seconds = kafka_run_seconds(&worst->samples);
+    int64_t produced = worst->last.high_watermark - worst->first.high_watermark;
+    kafka_occurrence found = kafka_occurrence_of_run(&worst->samples, &growing_lag);
+    found.subject.topic = reader->topic;
+    found.subject.group = found.subject.client->group;
+    found.weight = worst->last.lag - worst->first.lag;
+    found.total = 0; /* the count is that of partitions */
+    kafka_finding *finding = kafka_report(&found, "Lag grows from %" PRId64 " to %" PRId64 " records in %s-%d",
+                                          worst->first.lag, worst->last.lag, reader->topic->name, reader->partition);
+    kafka_set_evidence(
+        finding,
+        "Over %.0f s, the partition receives %.0f records a second and the %s offset advances by %.0f. It "
+        "does not catch up within the capture.",
+        seconds, (double)produced / seconds, reader->is_worst_committed ? "committed" : "fetch",
+        (double)(produced - found.weight) / seconds);
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    kafka_table_conclude(&consumers);
 }
 
 const kafka_analyzer kafka_growing_lag_analyzer = {

@@ -26,11 +26,11 @@ static kafka_cause idle_consumers = {
 typedef struct {
     kafka_moment emptied; /* when it received an empty assignment; none if it has partitions */
     int32_t generation;
-    const kafka_connection *connection;
+    kafka_connection_ref connection;
 } member;
 
-static kafka_table members = KAFKA_TABLE_OF(member);       /* by group and member */
-static kafka_table idle_counts = KAFKA_TABLE_OF(unsigned); /* by group and generation */
+static kafka_table members = KAFKA_TABLE_OF(member, "group members");     /* by group and member */
+static kafka_table idle_counts = KAFKA_TABLE_OF(unsigned, "generations"); /* by group and generation */
 
 /* Connect and other protocols have assignments without partitions. */
 static bool
@@ -57,22 +57,19 @@ report(const kafka_event *event, const member *idle)
     unsigned *count = kafka_table_get(&idle_counts, (kafka_key){ group, NULL, group->generation });
     char size[40] = "";
 
-    if (!count)
-        return;
-
     kafka_occurrence found = kafka_occurrence_at(event, &idle_consumers);
     found.subject = (kafka_subject){ .group = group->name, .variant = group };
     found.weight = ++*count;
-    if (group->members && wmem_map_size(group->members) > *count)
-        snprintf(size, sizeof size, " of %u", wmem_map_size(group->members));
+    if (group->size > *count)
+        snprintf(size, sizeof size, " of %u", group->size);
     kafka_finding *finding = kafka_report(&found, "No partitions for %u%s member%s of the group %s", *count, size,
                                           *size ? "s" : KAFKA_PLURAL(*count), group->name);
     kafka_set_evidence(
         finding,
         "%s receives an empty assignment in frame %u, and keeps it for at least %.0f s. The group probably "
         "has more members than partitions; a subscription that matches no topic would look the same.",
-        event->connection->client->label, idle->emptied.frame, kafka_seconds(event->now.time - idle->emptied.time));
-    kafka_add_frame(finding, idle->connection, idle->emptied.frame);
+        event->connection->client->label, idle->emptied.frame, kafka_seconds(event->now.ns - idle->emptied.ns));
+    kafka_add_frame(finding, idle->connection, idle->emptied);
 }
 
 static void
@@ -91,12 +88,12 @@ on_response(const kafka_event *event)
         return;
     if (has_assignment(message)) {
         *known = (member){ has_partitions(message) ? (kafka_moment){ 0 } : event->now, event->request->generation,
-                           event->connection };
+                           kafka_ref(event->connection) };
     } else if (is_classic ? event->request->generation != known->generation
                           : event->connection->last_gap > known->emptied.frame) {
         known->emptied.frame = 0; /* the capture may lack a newer assignment */
     } else if (known->emptied.frame != 0 &&
-               event->now.time - known->emptied.time >= (is_classic ? MIN_IDLE_CLASSIC : MIN_IDLE_EPOCHS)) {
+               event->now.ns - known->emptied.ns >= (is_classic ? MIN_IDLE_CLASSIC : MIN_IDLE_EPOCHS)) {
         report(event, known);
         known->emptied.frame = 0;
     }

@@ -17,14 +17,14 @@ static kafka_cause offset_reset = {
     .symptoms = "OFFSET_OUT_OF_RANGE",
 };
 
-#define BACKWARD_ADVICE                                                                                               \
-    "The offset was beyond the end of the log: the topic was recreated, or truncated by an unclean leader election. " \
-    "auto.offset.reset decides where the consumer continues."
+static const char backward_advice[] =
+    "The offset was beyond the end of the log: the topic was recreated, or truncated by an unclean leader election. "
+    "auto.offset.reset decides where the consumer continues.";
 
 typedef struct {
-    const kafka_connection *connection; /* NULL: the consumer has moved on */
+    kafka_connection_ref connection;
     int64_t offset;
-    uint32_t frame;
+    kafka_moment when;
 } refusal;
 
 typedef struct {
@@ -32,8 +32,8 @@ typedef struct {
     unsigned resets;
 } total;
 
-static kafka_table refusals = KAFKA_TABLE_OF(refusal); /* by client, topic and partition */
-static kafka_table totals = KAFKA_TABLE_OF(total);     /* by client, topic and direction */
+static kafka_table refusals = KAFKA_TABLE_OF(refusal, "refused partitions"); /* by client, topic and partition */
+static kafka_table totals = KAFKA_TABLE_OF(total, "clients");                /* by client, topic and direction */
 
 static void
 on_response(const kafka_event *event)
@@ -42,14 +42,14 @@ on_response(const kafka_event *event)
         return;
     for (const kafka_error_row *error = event->message->errors; error; error = error->next) {
         const kafka_fetched_partition *partition = error->code == KAFKA_CODE_OFFSET_OUT_OF_RANGE && error->partition
-                                                       ? kafka_fetched(&event->connection->session, error->partition)
+                                                       ? kafka_fetched(event->connection, error->partition)
                                                        : NULL;
         refusal *refused = partition && partition->fetch_offset >= 0
                                ? kafka_table_get(&refusals, (kafka_key){ event->connection->client, partition->topic,
                                                                          partition->partition })
                                : NULL;
         if (refused)
-            *refused = (refusal){ event->connection, partition->fetch_offset, event->now.frame };
+            *refused = (refusal){ kafka_ref(event->connection), partition->fetch_offset, event->now };
     }
 }
 
@@ -60,12 +60,11 @@ report(const kafka_event *event, const kafka_partition_row *row, const refusal *
     bool is_forward = row->offset > refused->offset;
     total *all = kafka_table_get(&totals, (kafka_key){ event->connection->client, topic, is_forward });
 
-    if (!all)
-        return;
     all->records += (uint64_t)ABS(row->offset - refused->offset);
 
     kafka_occurrence found = kafka_occurrence_at(event, &offset_reset);
-    found.subject = (kafka_subject){ event->connection->client, NULL, topic, event->connection->client->group, all };
+    found.subject = (kafka_subject){ event->connection->client, NULL, topic, event->connection->client->group,
+                                     is_forward ? NULL : backward_advice };
     found.weight = ++all->resets;
     kafka_finding *finding = kafka_report(&found, "Offset reset %s %" PRIu64 " records of %s",
                                           is_forward ? "skips" : "goes back by", all->records, topic->name);
@@ -74,10 +73,10 @@ report(const kafka_event *event, const kafka_partition_row *row, const refusal *
                        "and the next one is at %" PRId64
                        ". Compaction and transaction markers make the number an upper bound.",
                        all->resets > 1 ? "This is the sum of several resets. " : "", topic->name, row->partition,
-                       refused->offset, refused->frame, row->offset);
-    kafka_add_frame(finding, refused->connection, refused->frame);
+                       refused->offset, refused->when.frame, row->offset);
+    kafka_add_frame(finding, refused->connection, refused->when);
     if (finding && !is_forward)
-        finding->advice = BACKWARD_ADVICE;
+        finding->advice = backward_advice;
 }
 
 static void
@@ -88,14 +87,14 @@ on_request(const kafka_event *event)
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
         refusal *refused = kafka_table_find(
             &refusals, (kafka_key){ event->connection->client, kafka_topic_of(row->topic), row->partition });
-        if (!refused || !refused->connection || row->offset < 0)
+        if (!refused || row->offset < 0)
             continue;
         if (row->offset != refused->offset) {
-            if (refused->connection != event->connection && refused->connection->closed_by == KAFKA_NOBODY)
+            if (refused->connection.id != event->connection->id && kafka_open_connection(refused->connection))
                 continue; /* another consumer with the same client ID */
             report(event, row, refused);
         }
-        refused->connection = NULL;
+        kafka_table_remove(refused);
     }
 }
 

@@ -69,7 +69,7 @@ check_rejoin(const kafka_event *event, connection_state *state)
     }
     *state =
         (connection_state){ .timeout = kafka_number_in(event->message, KAFKA_REBALANCE_TIMEOUT, 0) * KAFKA_MILLISECOND,
-                            .last_progress = event->now.time };
+                            .last_progress = event->now.ns };
 }
 
 static void
@@ -80,7 +80,7 @@ check_commit(const kafka_event *event, connection_state *state)
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next)
         sum += (uint64_t)row->offset;
     if (sum != state->committed)
-        state->last_progress = MAX(state->last_progress, event->now.time - COMMIT_INTERVAL);
+        state->last_progress = MAX(state->last_progress, event->now.ns - COMMIT_INTERVAL);
     state->committed = sum;
 }
 
@@ -96,10 +96,10 @@ on_request(const kafka_event *event)
         check_commit(event, state);
     } else if (event->group && api == KAFKA_API_JOIN_GROUP) {
         check_rejoin(event, state);
-    } else if (event->group && state->timeout > 0 && event->now.time - state->last_progress >= state->timeout) {
+    } else if (event->group && state->timeout > 0 && event->now.ns - state->last_progress >= state->timeout) {
         state->leave = kafka_occurrence_at(event, &poll_timeout);
         state->leave.subject.group = event->group->name;
-        state->leave.value = event->now.time - state->last_progress;
+        state->leave.value = event->now.ns - state->last_progress;
     }
 }
 

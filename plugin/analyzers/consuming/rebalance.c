@@ -6,10 +6,10 @@
 
 #include "analysis/analyzer.h"
 
-static int hf_time = -1;
+static int time_id = -1; /* analysis/annotations.c adds the items */
 
 static hf_register_info time_field = {
-    &hf_time,
+    &time_id,
     { "Time of the rebalance", "kafka.rebalance.time", FT_RELATIVE_TIME, BASE_NONE, NULL, 0,
       "Time from the first JoinGroup request to the last SyncGroup response of the generation", HFILL },
 };
@@ -24,42 +24,18 @@ static kafka_cause rebalance = {
     .field = &time_field,
 };
 
-typedef struct {
-    wmem_map_t *others;
-    unsigned missing;
-} comparison;
-
-static void
-count_missing(void *member, void *value _U_, void *data)
-{
-    comparison *compared = (comparison *)data;
-
-    compared->missing += !wmem_map_contains(compared->others, member);
-}
-
-/* The number of members that are not among the others. */
-static unsigned
-difference(wmem_map_t *members, wmem_map_t *others)
-{
-    comparison compared = { others, 0 };
-
-    wmem_map_foreach(members, count_missing, &compared);
-    return compared.missing;
-}
-
 static void
 report_generation(const kafka_event *event, kafka_occurrence *found)
 {
     const kafka_group_state *group = event->group;
     char members[80] = "";
 
-    if (group->members && group->previous_members)
-        snprintf(members, sizeof members, ", members: %u (%u joined, %u left)", wmem_map_size(group->members),
-                 difference(group->members, group->previous_members),
-                 difference(group->previous_members, group->members));
-    else if (group->members)
-        snprintf(members, sizeof members, ", members: %u", wmem_map_size(group->members));
-    found->value = found->weight = MAX(event->now.time - group->rebalance_start, 0);
+    if (group->list && group->previous_list)
+        snprintf(members, sizeof members, ", members: %u (%u joined, %u left)", group->size, group->newcomers,
+                 group->previous_size + group->newcomers - MIN(group->size, group->previous_size + group->newcomers));
+    else if (group->list)
+        snprintf(members, sizeof members, ", members: %u", group->size);
+    found->value = found->weight = MAX(event->now.ns - group->rebalance_start, 0);
 
     kafka_finding *finding =
         kafka_report(found, "Group %s rebalanced from generation %" PRId64 " to %" PRId64 " in %.3f s%s", group->name,

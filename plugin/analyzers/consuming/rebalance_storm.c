@@ -29,7 +29,7 @@ typedef struct {
     kafka_run leaves;
 } history;
 
-static kafka_table groups = KAFKA_TABLE_OF(history);
+static kafka_table groups = KAFKA_TABLE_OF(history, "groups");
 
 /* Scaling up or down goes in one direction, and a cooperative assignor follows each step with a second rebalance. */
 static bool
@@ -56,12 +56,12 @@ on_response(const kafka_event *event)
         return;
 
     history *known = kafka_table_get(&groups, (kafka_key){ .first = group });
-    if (known && is_leaving)
+    if (is_leaving) {
         kafka_extend_run(&known->leaves, event->connection, event->now);
-    if (!known || is_leaving)
         return;
+    }
     known->rebalances++;
-    if (is_scaling(known, group->members ? wmem_map_size(group->members) : group->joined))
+    if (is_scaling(known, group->list ? group->size : group->joined))
         return;
     kafka_add_to_run(&known->unsettled, &storming, event, 0);
 
@@ -76,8 +76,8 @@ on_response(const kafka_event *event)
                        "Members leave and return, or rejoin, %" PRIu64 " times in %.0f s. The last member to "
                        "leave: %s. A rolling restart, or scaling outside the capture, would look the same.",
                        run->count, kafka_run_seconds(run),
-                       known->leaves.count > 0 ? known->leaves.last_connection->client->label : "none in the capture");
-    kafka_add_frame(finding, known->leaves.last_connection, known->leaves.last.frame);
+                       known->leaves.count > 0 ? known->leaves.last_connection.client->label : "none in the capture");
+    kafka_add_frame(finding, known->leaves.last_connection, known->leaves.last);
 }
 
 const kafka_analyzer kafka_rebalance_storm_analyzer = {

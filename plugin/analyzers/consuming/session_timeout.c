@@ -8,6 +8,7 @@
 
 /* The default of group.min.session.timeout.ms, for members whose own timeout is not in the capture. */
 #define MIN_TIMEOUT (6 * KAFKA_SECOND)
+#define MAX_SESSION (30 * KAFKA_MINUTE) /* the default of group.max.session.timeout.ms */
 
 static kafka_cause session_timeout = {
     .name = "session_timeout",
@@ -19,28 +20,34 @@ static kafka_cause session_timeout = {
     .symptoms = "UNKNOWN_MEMBER_ID ILLEGAL_GENERATION FENCED_MEMBER_EPOCH rebalance_storm slow_reader growing_lag",
 };
 
-typedef struct member {
-    struct member *next;                /* among those that were heard from since the last member list */
-    const char *id;                     /* NULL: it is not among them */
-    const kafka_connection *connection; /* of the last contact; NULL: it has left, or was reported */
+typedef struct {
+    kafka_connection_ref connection; /* of the last contact */
     kafka_moment contact;
     int32_t timeout_ms; /* 0: unknown */
+    bool is_accepted;   /* it was heard from, without an error, since the last member list */
 } member;
 
-static kafka_table members = KAFKA_TABLE_OF(member);          /* by group and member */
-static kafka_table recent_members = KAFKA_TABLE_OF(member *); /* by group */
+static kafka_table groups = KAFKA_TABLE_OF(bool, "groups");
+static kafka_table members =
+    KAFKA_TABLE_OF(member, "group members", .has_owners = true, .lifetime = KAFKA_DEFAULT_LIFETIME);
+
+static kafka_key
+key_of(const kafka_event *event, const char *id)
+{
+    return (kafka_key){ kafka_owner_of(kafka_table_get(&groups, (kafka_key){ .first = event->group })), id, 0 };
+}
 
 /* `how` completes a sentence about the frame of the event. */
 static void
 check_removed(const kafka_event *event, const char *id, int64_t until, const char *how)
 {
-    member *known = kafka_table_find(&members, (kafka_key){ event->group, id, 0 });
+    member *known = kafka_table_find(&members, key_of(event, id));
 
-    if (!known || !known->connection || known->connection->last_gap > known->contact.frame)
+    if (!known || kafka_has_gap_after(known->connection, known->contact.frame))
         return;
 
     /* The coordinator's timer starts shortly before its response. */
-    int64_t silence = until - known->contact.time;
+    int64_t silence = until - known->contact.ns;
     if (silence < (known->timeout_ms > 0 ? known->timeout_ms * KAFKA_MILLISECOND : MIN_TIMEOUT) / 100 * 98)
         return;
 
@@ -48,25 +55,30 @@ check_removed(const kafka_event *event, const char *id, int64_t until, const cha
     if (known->timeout_ms > 0)
         snprintf(timeout, sizeof timeout, "Its session timeout is %d ms.", known->timeout_ms);
     kafka_occurrence found = kafka_occurrence_at(event, &session_timeout);
-    found.subject = (kafka_subject){ .client = known->connection->client, .group = event->group->name };
+    found.subject = (kafka_subject){ .client = known->connection.client, .group = event->group->name };
     kafka_finding *finding =
         kafka_report(&found, "%s: the group %s has removed the member %s",
                      known->timeout_ms > 0 ? "Session timeout" : "Probably a session timeout", event->group->name, id);
     kafka_set_evidence(
         finding, "After frame %u, the member neither sends a heartbeat nor leaves for %.1f s, and frame %u %s. %s",
         known->contact.frame, kafka_seconds(silence), event->now.frame, how, timeout);
-    kafka_add_frame(finding, known->connection, known->contact.frame);
-    known->connection = NULL;
+    kafka_add_frame(finding, known->connection, known->contact);
+    kafka_table_remove(known);
 }
 
 /* The leader's JoinGroup response lists all members. */
 static void
-check_member_list(const kafka_event *event, member **recent)
+check_member_list(const kafka_event *event)
 {
-    for (; *recent; *recent = (*recent)->next) {
-        if (!wmem_map_contains(event->group->members, (*recent)->id))
-            check_removed(event, (*recent)->id, event->group->rebalance_start, "lists the members without it");
-        (*recent)->id = NULL;
+    for (member *known = kafka_first_owned(&members, key_of(event, NULL).first), *next; known; known = next) {
+        const char *id = kafka_key_of(known)->second;
+        bool was_accepted = known->is_accepted;
+        next = kafka_next_owned(known);
+        known->is_accepted = false;
+        if (was_accepted && !kafka_is_member(event->group, id))
+            check_removed(event, id, event->group->rebalance_start, "lists the members without it");
+        else if (!kafka_is_member(event->group, id) && event->now.ns - known->contact.ns > MAX_SESSION)
+            kafka_table_remove(known);
     }
 }
 
@@ -81,9 +93,9 @@ on_request(const kafka_event *event)
         if (field->role != KAFKA_MEMBER_ID && field->role != KAFKA_GROUP_INSTANCE_ID)
             continue;
         const char *id = kafka_keep_name(kafka_span_of(event->message, field));
-        member *known = kafka_table_find(&members, (kafka_key){ event->group, id, 0 });
+        member *known = kafka_table_find(&members, key_of(event, id));
         if (known)
-            known->connection = NULL;
+            kafka_table_remove(known);
     }
 }
 
@@ -99,28 +111,23 @@ on_response(const kafka_event *event)
     const char *id =
         request->member ? request->member : kafka_keep_name(kafka_string_in(event->message, KAFKA_MEMBER_ID));
     if (error == KAFKA_CODE_UNKNOWN_MEMBER_ID) {
-        check_removed(event, id, request->sent.time, "answers it with UNKNOWN_MEMBER_ID");
+        check_removed(event, id, request->sent.ns, "answers it with UNKNOWN_MEMBER_ID");
         return;
     }
 
-    member *known =
-        id && api != KAFKA_API_OFFSET_COMMIT ? kafka_table_get(&members, (kafka_key){ event->group, id, 0 }) : NULL;
-    member **recent = known && (!known->id || api == KAFKA_API_JOIN_GROUP)
-                          ? kafka_table_get(&recent_members, (kafka_key){ .first = event->group })
-                          : NULL;
-    if (!known)
+    if (!id || api == KAFKA_API_OFFSET_COMMIT)
         return;
-    known->connection = event->connection;
+
+    member *known = kafka_table_get(&members, key_of(event, id));
+    known->connection = kafka_ref(event->connection);
     known->contact = event->now;
     if (request->session_timeout_ms > 0)
         known->timeout_ms = request->session_timeout_ms;
-    if (recent && api == KAFKA_API_JOIN_GROUP && kafka_group_change_of(event->message->exchange).members > 0)
-        check_member_list(event, recent);
-    if (recent && !known->id && error == 0) {
-        known->id = id;
-        known->next = *recent;
-        *recent = known;
+    if (api == KAFKA_API_JOIN_GROUP && kafka_group_change_of(event->message->exchange).members > 0) {
+        known->is_accepted = false;
+        check_member_list(event);
     }
+    known->is_accepted |= error == 0;
 }
 
 const kafka_analyzer kafka_session_timeout_analyzer = {

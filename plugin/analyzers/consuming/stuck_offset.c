@@ -24,29 +24,47 @@ typedef struct {
     int64_t delivered_end; /* the offset after the last records */
     int64_t offset;        /* to which the consumer returns */
     kafka_run returns;
+    const kafka_client *client;
 } progress;
 
 typedef struct {
-    const kafka_connection *connection;
+    kafka_connection_ref connection;
     const char *group;
-    const progress *state;
+    progress state; /* once the connection has ended */
 } last_reader;
 
-static kafka_table readers = KAFKA_TABLE_OF(progress);         /* by partition of a fetch session */
-static kafka_table last_readers = KAFKA_TABLE_OF(last_reader); /* by client, topic and partition */
+static void keep_progress(void *entry);
+
+static kafka_table readers = KAFKA_TABLE_OF(progress, "fetched partitions", .has_owners = true,
+                                            .conclude = keep_progress); /* by connection, topic and partition */
+static kafka_table last_readers =
+    KAFKA_TABLE_OF(last_reader, "fetched partitions"); /* by client, topic and partition */
+
+static void
+keep_progress(void *entry)
+{
+    const progress *state = entry;
+    const kafka_key *key = kafka_key_of(entry);
+    last_reader *last = kafka_table_find(&last_readers, (kafka_key){ state->client, key->second, key->number });
+
+    if (last)
+        last->state = *state;
+}
 
 /* A member that crashes on a record comes back on a new connection. Other readers may start over on purpose. */
 static void
 inherit(const kafka_connection *connection, const kafka_fetched_partition *partition, progress *state)
 {
-    last_reader *last =
-        kafka_table_get(&last_readers, (kafka_key){ connection->client, partition->topic, partition->partition });
+    const kafka_client *client = connection->client;
 
-    if (!last)
-        return;
-    if (last->group && last->group == connection->client->group && last->connection->closed_by != KAFKA_NOBODY)
-        *state = *last->state;
-    *last = (last_reader){ connection, connection->client->group, state };
+    if (client->group) {
+        last_reader *last =
+            kafka_table_get(&last_readers, (kafka_key){ client, partition->topic, partition->partition });
+        if (last->group == client->group && !kafka_open_connection(last->connection))
+            *state = last->state;
+        *last = (last_reader){ .connection = kafka_ref(connection), .group = client->group };
+    }
+    state->client = client;
 }
 
 static void
@@ -75,9 +93,10 @@ on_response(const kafka_event *event)
         return;
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
         const kafka_fetched_partition *partition =
-            row->records && row->records->next_offset > 0 ? kafka_fetched(&event->connection->session, row) : NULL;
+            row->records && row->records->next_offset > 0 ? kafka_fetched(event->connection, row) : NULL;
         progress *state = partition && partition->fetch_offset >= 0
-                              ? kafka_table_get(&readers, (kafka_key){ .first = partition })
+                              ? kafka_table_get(&readers, (kafka_key){ &event->connection->owner, partition->topic,
+                                                                       partition->partition })
                               : NULL;
         if (!state)
             continue;
@@ -87,7 +106,7 @@ on_response(const kafka_event *event)
             MAX(partition->fetch_offset, row->records->first_offset); /* the former is stale after a loss */
         if (offset < state->delivered_end) {
             if (offset != state->offset)
-                *state = (progress){ .offset = offset };
+                *state = (progress){ .offset = offset, .client = state->client };
             kafka_extend_run(&state->returns, event->connection, event->now);
             if (state->returns.count >= MIN_RETURNS)
                 report(event, partition, state);

@@ -32,7 +32,9 @@ typedef struct {
     uint64_t connections; /* including those for bootstrapping */
 } application;
 
-static kafka_table applications = KAFKA_TABLE_OF(application);
+static void judge(void *entry);
+
+static kafka_table applications = KAFKA_TABLE_OF(application, "applications", .conclude = judge);
 
 static void
 on_message(const kafka_event *event)
@@ -60,7 +62,7 @@ report(const application *app)
     const kafka_run *run = &app->producing.longest;
     kafka_occurrence found = kafka_occurrence_of_run(run, &churn);
 
-    found.subject.client = run->first_connection->client;
+    found.subject.client = run->first_connection.client;
     kafka_finding *finding = kafka_report(&found,
                                           "%" PRIu64 " short-lived connections for %" PRIu64
                                           " records: the application probably creates a producer for each send",
@@ -84,7 +86,7 @@ on_end(const kafka_event *event)
         return;
     app->connections++;
     if (state->requests == 0 || state->requests > MAX_REQUESTS || state->has_error ||
-        connection->closed_by != KAFKA_CLIENT || connection->closed.time - connection->opened.time > MAX_LIFETIME)
+        connection->closed_by != KAFKA_CLIENT || connection->closed.ns - connection->opened.ns > MAX_LIFETIME)
         return;
     if (connection->opened.frame < app->producing.current.first.frame)
         return; /* producers that run side by side, or one that writes to many brokers */
@@ -94,11 +96,18 @@ on_end(const kafka_event *event)
 }
 
 static void
+judge(void *entry)
+{
+    const application *app = entry;
+
+    if (app->producing.longest.count > 0)
+        report(app);
+}
+
+static void
 on_capture_end(const kafka_event *event _U_)
 {
-    for (const application *app = kafka_table_first(&applications); app; app = kafka_table_next(app))
-        if (app->producing.longest.count > 0)
-            report(app);
+    kafka_table_conclude(&applications);
 }
 
 const kafka_analyzer kafka_connection_churn_analyzer = {

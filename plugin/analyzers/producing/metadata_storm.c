@@ -25,7 +25,9 @@ typedef struct {
     unsigned count;
 } connection_state;
 
-static kafka_table clients = KAFKA_TABLE_OF(kafka_runs); /* `amount` counts bytes */
+static void judge(void *entry);
+
+static kafka_table clients = KAFKA_TABLE_OF(kafka_runs, "clients", .conclude = judge); /* `amount` counts bytes */
 
 /* Independent of the order of topics and partitions, which brokers vary. */
 static uint32_t
@@ -67,16 +69,23 @@ on_response(const kafka_event *event)
         return;
 
     kafka_runs *runs = kafka_table_get(&clients, (kafka_key){ .first = event->connection->client });
-    if (runs && kafka_add_to_run(runs, &storming, event, (uint64_t)event->message->size))
+    if (kafka_add_to_run(runs, &storming, event, (uint64_t)event->message->size))
+        report(&runs->longest);
+}
+
+static void
+judge(void *entry)
+{
+    const kafka_runs *runs = entry;
+
+    if (runs->longest.count > 0)
         report(&runs->longest);
 }
 
 static void
 on_capture_end(const kafka_event *event _U_)
 {
-    for (const kafka_runs *runs = kafka_table_first(&clients); runs; runs = kafka_table_next(runs))
-        if (runs->longest.count > 0)
-            report(&runs->longest);
+    kafka_table_conclude(&clients);
 }
 
 const kafka_analyzer kafka_metadata_storm_analyzer = {

@@ -31,11 +31,14 @@ typedef struct {
     int64_t last_response;
 } producer;
 
-static kafka_table producers = KAFKA_TABLE_OF(producer); /* by client */
+static void judge(void *entry);
+
+static kafka_table producers = KAFKA_TABLE_OF(producer, "clients", .conclude = judge); /* by client */
 
 static void
-judge(const producer *client)
+judge(void *entry)
 {
+    const producer *client = entry;
     const kafka_run *run = &client->singles.longest;
     double rate = (double)run->count / kafka_run_seconds(run);
     bool is_synchronous = run->amount * 2 > run->count;
@@ -58,10 +61,10 @@ on_message(const kafka_event *event)
     const kafka_message_summary *message = event->message;
     producer *client = kafka_table_get(&producers, (kafka_key){ .first = event->connection->client });
 
-    if (!client || message->is_partial)
+    if (message->is_partial)
         return;
     if (!message->is_request) {
-        client->last_response = event->now.time;
+        client->last_response = event->now.ns;
         if (message->errors) /* retries are not new records */
             client->singles.current = (kafka_run){ 0 };
         return;
@@ -72,14 +75,13 @@ on_message(const kafka_event *event)
     client->single_requests++;
     kafka_add_to_run(&client->singles, &unbatched, event,
                      event->connection->outstanding_count == 1 &&
-                         message->first_segment.time - client->last_response <= MAX_PAUSE);
+                         message->first_segment.ns - client->last_response <= MAX_PAUSE);
 }
 
 static void
 on_capture_end(const kafka_event *event _U_)
 {
-    for (const producer *client = kafka_table_first(&producers); client; client = kafka_table_next(client))
-        judge(client);
+    kafka_table_conclude(&producers);
 }
 
 const kafka_analyzer kafka_no_batching_analyzer = {

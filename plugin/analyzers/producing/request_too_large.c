@@ -21,6 +21,7 @@ static kafka_cause too_large = {
 typedef struct {
     kafka_run closes; /* `amount` counts requests that were not sent completely */
     int32_t size;     /* of the largest one */
+    kafka_moment first_close;
 } rejection;
 
 typedef struct {
@@ -28,8 +29,12 @@ typedef struct {
     kafka_request oversized; /* above kafka.max_message_size, so that only its size was read */
 } connection_state;
 
-static kafka_table rejections = KAFKA_TABLE_OF(rejection); /* by client and broker */
-static kafka_table accepted = KAFKA_TABLE_OF(int32_t);     /* the largest request, by broker */
+static void judge(void *entry);
+
+static kafka_table rejections =
+    KAFKA_TABLE_OF(rejection, "rejected clients", .conclude = judge); /* by client and broker */
+static kafka_table accepted =
+    KAFKA_TABLE_OF(int32_t, "endpoints", .lifetime = KAFKA_LASTING); /* the largest request, by broker */
 
 static void
 on_response(const kafka_event *event)
@@ -57,20 +62,20 @@ on_end(const kafka_event *event)
     const kafka_connection *connection = event->connection;
     const connection_state *state = event->state;
     const kafka_request *request = kafka_rejected_request(connection);
-    int32_t *largest = kafka_table_get(&accepted, (kafka_key){ .first = connection->broker });
+    int32_t *largest = kafka_table_get(&accepted, (kafka_key){ .first = kafka_broker_of(connection) });
 
-    if (!largest)
-        return;
     *largest = MAX(*largest, state->largest);
     if (state->oversized.began.frame > connection->last_response.frame && connection->closed_by == KAFKA_BROKER)
         request = &state->oversized;
 
     /* The broker cannot have read the size unless its host has acknowledged it. */
     rejection *known = request && request->size > MAX(MIN_SIZE, *largest) &&
-                               connection->from_client.last_acknowledgment >= request->began.frame
+                               connection->from_client->last_acknowledgment >= request->began.frame
                            ? kafka_table_get(&rejections, (kafka_key){ connection->client, connection->broker, 0 })
                            : NULL;
     if (known) {
+        if (known->closes.count == 0)
+            known->first_close = connection->closed;
         kafka_extend_run(&known->closes, connection, request->began);
         known->closes.amount += request->is_cut_by_close;
         known->size = MAX(known->size, request->size);
@@ -78,29 +83,35 @@ on_end(const kafka_event *event)
 }
 
 static void
+judge(void *entry)
+{
+    const rejection *known = entry;
+
+    const kafka_run *closes = &known->closes;
+    const kafka_broker *broker = closes->last_connection.broker;
+    int32_t largest = *(const int32_t *)kafka_table_find(&accepted, (kafka_key){ .first = broker });
+    uint32_t closed = known->first_close.frame;
+    /* Batches that are filled to the same limit differ by a few percent. */
+    if (known->size - largest <= (closes->count > 1 ? 0 : largest / 10) || kafka_went_down(broker, closed) ||
+        (closes->amount == 0 && broker->last_active < closed))
+        return;
+    kafka_occurrence found = kafka_occurrence_of_run(closes, &too_large);
+    found.subject.broker = broker;
+    kafka_finding *finding =
+        kafka_report(&found, "Request of %d bytes is probably too large for %s", known->size, broker->label);
+    kafka_set_evidence(
+        finding,
+        "The broker closes %" PRIu64 " connection%s %s, first in frame %u. It answers smaller requests, here up to "
+        "%d bytes. A proxy's limit, or a restart at that moment, would look the same.",
+        closes->count, KAFKA_PLURAL(closes->count),
+        closes->amount > 0 ? "before the announced size has arrived" : "without a response", closed, largest);
+    kafka_add_frame(finding, closes->first_connection, known->first_close);
+}
+
+static void
 on_capture_end(const kafka_event *event _U_)
 {
-    for (const rejection *known = kafka_table_first(&rejections); known; known = kafka_table_next(known)) {
-        const kafka_run *closes = &known->closes;
-        const kafka_broker *broker = closes->last_connection->broker;
-        int32_t largest = *(const int32_t *)kafka_table_find(&accepted, (kafka_key){ .first = broker });
-        uint32_t closed = closes->first_connection->closed.frame;
-        /* Batches that are filled to the same limit differ by a few percent. */
-        if (known->size - largest <= (closes->count > 1 ? 0 : largest / 10) || kafka_went_down(broker, closed) ||
-            (closes->amount == 0 && broker->last_active < closed))
-            continue;
-        kafka_occurrence found = kafka_occurrence_of_run(closes, &too_large);
-        found.subject.broker = broker;
-        kafka_finding *finding =
-            kafka_report(&found, "Request of %d bytes is probably too large for %s", known->size, broker->label);
-        kafka_set_evidence(
-            finding,
-            "The broker closes %" PRIu64 " connection%s %s, first in frame %u. It answers smaller requests, here up to "
-            "%d bytes. A proxy's limit, or a restart at that moment, would look the same.",
-            closes->count, KAFKA_PLURAL(closes->count),
-            closes->amount > 0 ? "before the announced size has arrived" : "without a response", closed, largest);
-        kafka_add_frame(finding, closes->first_connection, closed);
-    }
+    kafka_table_conclude(&rejections);
 }
 
 const kafka_analyzer kafka_request_too_large_analyzer = {

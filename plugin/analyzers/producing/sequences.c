@@ -16,14 +16,14 @@
 #define MAX_IN_FLIGHT 5          /* batches per partition that an idempotent producer may have outstanding */
 #define MAX_CLUSTERS  16         /* in which the same producer ID writes to the same partition */
 
-static int hf_retry = -1;
-static int hf_gap = -1;
+static int retry_id = -1;
+static int gap_id = -1;
 
 static hf_register_info fields[] = {
-    { &hf_retry,
+    { &retry_id,
       { "Repeated sequence number", "kafka.producer.retry", FT_INT32, BASE_DEC, NULL, 0,
         "The idempotent producer sends records again that it has sent before, from this sequence number on", HFILL } },
-    { &hf_gap,
+    { &gap_id,
       { "Missing sequence numbers", "kafka.producer.gap", FT_INT32, BASE_DEC, NULL, 0,
         "How many sequence numbers the idempotent producer has skipped", HFILL } },
 };
@@ -55,11 +55,12 @@ typedef struct {
     uint32_t frame;
 } sent_batch;
 
-/* What one epoch of a producer sends to a partition. */
+/* What the current epoch of a producer sends to a partition. */
 typedef struct {
     const kafka_broker *broker;
     uint32_t expected;
     unsigned count;
+    int16_t epoch;
     sent_batch recent[MAX_IN_FLIGHT];
 } batch_history;
 
@@ -68,22 +69,34 @@ typedef struct {
     uint32_t expected;
 } suspected_gap;
 
-static kafka_table producers = KAFKA_TABLE_OF(bool);
-static kafka_table histories = KAFKA_TABLE_OF(batch_history);
-static kafka_table gaps = KAFKA_TABLE_OF(suspected_gap); /* by exchange, topic and partition */
+/* A broker forgets a producer only after a day, but retries end after delivery.timeout.ms: two minutes by default. */
+static kafka_table producers = KAFKA_TABLE_OF(bool, "idempotent producers");
+static kafka_table histories = KAFKA_TABLE_OF(batch_history, "partitions of idempotent producers", .has_owners = true,
+                                              .lifetime = KAFKA_DEFAULT_LIFETIME);
+/* By connection, topic, and the number of the request with the partition. */
+static kafka_table gaps = KAFKA_TABLE_OF(suspected_gap, "batches", .has_owners = true, .lifetime = 10 * KAFKA_MINUTE);
+
+static kafka_key
+gap_key(const kafka_event *event, const kafka_topic *topic, int32_t partition)
+{
+    return (kafka_key){ &event->connection->owner, topic,
+                        (int64_t)((uint64_t)event->message->exchange->number << 32 | (uint32_t)partition) };
+}
 
 static batch_history *
 history_of(const kafka_broker *broker, const kafka_producer *producer, const kafka_topic *topic, int32_t partition)
 {
-    const void *id = kafka_table_get(&producers, (kafka_key){ .number = producer->id });
+    const kafka_owner *id = kafka_owner_of(kafka_table_get(&producers, (kafka_key){ .number = producer->id }));
 
-    for (int64_t cluster = 0; id && cluster < MAX_CLUSTERS; cluster++) {
-        int64_t number = cluster << 48 | (int64_t)(uint16_t)producer->epoch << 32 | (uint32_t)partition;
+    for (int64_t cluster = 0; cluster < MAX_CLUSTERS; cluster++) {
+        int64_t number = cluster << 32 | (uint32_t)partition;
         batch_history *history = kafka_table_get(&histories, (kafka_key){ id, topic, number });
-        if (history && !history->broker)
-            *history = (batch_history){ .broker = broker, .expected = (uint32_t)producer->sequence };
-        if (!history || !kafka_clusters_differ(history->broker, broker))
-            return history;
+        if (history->broker && kafka_clusters_differ(history->broker, broker))
+            continue;
+        if (!history->broker || history->epoch != producer->epoch)
+            *history =
+                (batch_history){ .broker = broker, .epoch = producer->epoch, .expected = (uint32_t)producer->sequence };
+        return history;
     }
     return NULL;
 }
@@ -108,7 +121,8 @@ check_batch(const kafka_event *event, const kafka_partition_row *row)
 {
     const kafka_producer *producer = &row->records->producer;
     const kafka_topic *topic = kafka_topic_of(row->topic);
-    batch_history *history = topic ? history_of(event->connection->broker, producer, topic, row->partition) : NULL;
+    batch_history *history =
+        topic ? history_of(kafka_broker_of(event->connection), producer, topic, row->partition) : NULL;
 
     if (!history)
         return;
@@ -121,10 +135,8 @@ check_batch(const kafka_event *event, const kafka_partition_row *row)
 
     uint32_t ahead = ((uint32_t)producer->sequence - history->expected) & SEQUENCE_MASK;
     if (ahead > 0 && ahead <= SEQUENCE_MASK / 2) {
-        suspected_gap *suspected =
-            kafka_table_get(&gaps, (kafka_key){ event->message->exchange, topic, row->partition });
-        if (suspected)
-            *suspected = (suspected_gap){ *producer, history->expected };
+        suspected_gap *suspected = kafka_table_get(&gaps, gap_key(event, topic, row->partition));
+        *suspected = (suspected_gap){ *producer, history->expected };
     }
     history->recent[history->count++ % MAX_IN_FLIGHT] =
         (sent_batch){ producer->sequence, row->records->crc, event->now.frame };
@@ -146,8 +158,7 @@ on_response(const kafka_event *event)
         if (error->code != KAFKA_CODE_OUT_OF_ORDER_SEQUENCE_NUMBER || !error->partition)
             continue;
         const kafka_topic *topic = kafka_topic_of(error->partition->topic);
-        const suspected_gap *suspected =
-            kafka_table_find(&gaps, (kafka_key){ event->message->exchange, topic, error->partition->partition });
+        const suspected_gap *suspected = kafka_table_find(&gaps, gap_key(event, topic, error->partition->partition));
         if (!suspected)
             continue;
         kafka_occurrence found = kafka_occurrence_at(event, &gap);

@@ -22,17 +22,17 @@ static kafka_cause stale_leader = {
     .symptoms = "NOT_LEADER_OR_FOLLOWER producer_retry metadata_storm",
 };
 
-static kafka_table rejections = KAFKA_TABLE_OF(kafka_run); /* by client, topic and partition */
+static kafka_table rejections = KAFKA_TABLE_OF(kafka_run, "refused partitions"); /* by client, topic and partition */
 
 static void
 reject(const kafka_event *event, kafka_run *run, const kafka_topic *topic, int32_t partition)
 {
-    const kafka_broker *broker = event->connection->broker;
+    const kafka_broker *broker = kafka_broker_of(event->connection);
 
-    if (run->count > 0 && (run->last_connection->broker != broker || event->now.time - run->last.time > MAX_PAUSE))
+    if (run->count > 0 && (run->last_connection.broker != broker || event->now.ns - run->last.ns > MAX_PAUSE))
         *run = (kafka_run){ 0 };
     kafka_extend_run(run, event->connection, event->now);
-    if (run->count < MIN_REJECTIONS || run->last.time - run->first.time < MIN_DURATION)
+    if (run->count < MIN_REJECTIONS || run->last.ns - run->first.ns < MIN_DURATION)
         return;
 
     kafka_occurrence found = kafka_occurrence_of_run(run, &stale_leader);
@@ -55,10 +55,10 @@ on_response(const kafka_event *event)
         kafka_key key = { event->connection->client, topic, row->partition };
         bool is_rejected = topic && row->error == KAFKA_CODE_NOT_LEADER_OR_FOLLOWER;
         kafka_run *run = is_rejected ? kafka_table_get(&rejections, key) : kafka_table_find(&rejections, key);
-        if (run && is_rejected)
+        if (is_rejected)
             reject(event, run, topic, row->partition);
         else if (run)
-            *run = (kafka_run){ 0 };
+            kafka_table_remove(run);
     }
 }
 

@@ -22,27 +22,27 @@ static kafka_cause hanging = {
 };
 
 typedef struct {
-    const kafka_fetched_partition *next_scanned;
+    const kafka_topic *next_topic; /* the partition that is scanned next; NULL: the first */
+    int32_t next_partition;
     const char *refused_id; /* the transactional ID whose previous transaction has not ended */
     int64_t first_refusal, last_refusal;
     bool is_refusal_reported;
 } connection_state;
 
-static kafka_table reported = KAFKA_TABLE_OF(bool); /* by partition of a session and last stable offset */
+static kafka_table reported = KAFKA_TABLE_OF(bool, "fetched partitions",
+                                             .has_owners = true); /* by partition of a session and last stable offset */
 
 static void
 check_partition(const kafka_event *event, const kafka_fetched_partition *partition)
 {
-    int64_t stable = partition->last_stable_offset, open_for = event->now.time - partition->stable_since;
+    int64_t stable = partition->last_stable_offset, open_for = event->now.ns - partition->stable_since;
 
     if (stable < 0 || stable >= partition->high_watermark || partition->position < stable || open_for < MAX_OPEN ||
-        !kafka_is_in_session(&event->connection->session, partition))
+        !kafka_is_in_session(event->connection, partition))
         return;
 
-    bool *is_reported = kafka_table_get(&reported, (kafka_key){ partition, NULL, stable });
-    if (!is_reported || *is_reported)
+    if (!kafka_table_add(&reported, (kafka_key){ kafka_owner_of(partition), NULL, stable }))
         return;
-    *is_reported = true;
 
     kafka_occurrence found = kafka_occurrence_at(event, &hanging);
     found.subject.topic = partition->topic;
@@ -60,13 +60,16 @@ check_partition(const kafka_event *event, const kafka_fetched_partition *partiti
 static void
 check_session(const kafka_event *event, connection_state *state)
 {
-    const kafka_fetched_partition *at =
-        state->next_scanned ? state->next_scanned : event->connection->session.partitions;
+    const kafka_fetched_partition *at = kafka_find_fetched(event->connection, state->next_topic, state->next_partition);
 
-    for (unsigned i = 0; at && i < SCAN_RATE; i++, at = at->next)
+    if (!at)
+        at = kafka_first_fetched(event->connection);
+
+    for (unsigned i = 0; at && i < SCAN_RATE; i++, at = kafka_next_fetched(at))
         if (at->updated >= event->connection->last_gap) /* else the end of the transaction may be in the gap */
             check_partition(event, at);
-    state->next_scanned = at;
+    state->next_topic = at ? at->topic : NULL;
+    state->next_partition = at ? at->partition : 0;
 }
 
 /* While a transaction ends, the coordinator refuses the next one with CONCURRENT_TRANSACTIONS. */
@@ -79,21 +82,21 @@ check_refusal(const kafka_event *event, connection_state *state, const char *id)
         return;
     }
 
-    bool is_retry = state->refused_id == id && event->now.time - state->last_refusal < MAX_PAUSE;
-    state->last_refusal = event->now.time;
+    bool is_retry = state->refused_id == id && event->now.ns - state->last_refusal < MAX_PAUSE;
+    state->last_refusal = event->now.ns;
     if (!is_retry) {
         state->refused_id = id;
-        state->first_refusal = event->request->sent.time;
+        state->first_refusal = event->request->sent.ns;
         state->is_refusal_reported = false;
     }
-    if (!is_retry || state->is_refusal_reported || event->now.time - state->first_refusal < MAX_ENDING)
+    if (!is_retry || state->is_refusal_reported || event->now.ns - state->first_refusal < MAX_ENDING)
         return;
     state->is_refusal_reported = true;
 
     kafka_occurrence found = kafka_occurrence_at(event, &hanging);
     kafka_finding *finding = kafka_report(
         &found, "The last transaction of %s has not ended for %.0f s: the coordinator refuses the next one",
-        kafka_keep_name(kafka_span_from(id)), kafka_seconds(event->now.time - state->first_refusal));
+        kafka_keep_name(kafka_span_from(id)), kafka_seconds(event->now.ns - state->first_refusal));
     kafka_set_evidence(finding, "Each retry until frame %u was answered with CONCURRENT_TRANSACTIONS.",
                        event->now.frame);
     kafka_set_severity(finding, KAFKA_WARNING);

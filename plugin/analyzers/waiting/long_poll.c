@@ -42,9 +42,8 @@ report(const kafka_event *event, const connection_state *state)
                        "The request in frame %u follows the Fetch in frame %u (MaxWaitMs %d) on the same connection, "
                        "and is answered %.0f ms after it. %" PRIu64 " such wait%s cost %.1f s.",
                        event->message->exchange->request_frame, state->fetch_frame, state->wait_ms,
-                       1000 * kafka_seconds(event->message->first_segment.time - state->released.time),
-                       state->waits.count, KAFKA_PLURAL(state->waits.count),
-                       kafka_seconds((int64_t)state->waits.amount));
+                       1000 * kafka_seconds(event->message->first_segment.ns - state->released.ns), state->waits.count,
+                       KAFKA_PLURAL(state->waits.count), kafka_seconds((int64_t)state->waits.amount));
 }
 
 static void
@@ -68,7 +67,7 @@ on_response(const kafka_event *event)
 
     /* Clients refresh metadata in the background, where a short wait hurts nobody. */
     bool is_background = kafka_is_bootstrap_api(api);
-    int64_t waited = state->released.time - event->request->sent.time;
+    int64_t waited = state->released.ns - event->request->sent.ns;
     if (waited < (is_background ? LONG_WAIT : MIN_WAIT) || message->times[KAFKA_BROKER_TIME] > waited ||
         state->counted == state->released.frame)
         return;

@@ -57,12 +57,13 @@ on_open(const kafka_event *event)
 static void
 on_broker_segment(const kafka_event *event, connection_state *state)
 {
-    int64_t waited = MAX(event->now.time - state->unacknowledged.time, 0), delay = waited - state->round_trip;
+    int64_t waited = MAX(event->now.ns - state->unacknowledged.ns, 0), delay = waited - state->round_trip;
     bool is_bare = event->segment->length == 0 && event->segment->window > 0;
 
     if (!is_bare)
         state->delayed_ack.frame = 0;
-    if (state->unacknowledged.frame == 0 || event->segment->acknowledgment != event->connection->from_client.next)
+    if (state->unacknowledged.frame == 0 ||
+        event->segment->acknowledgment != (uint32_t)event->connection->from_client->sent_end)
         return;
     if (is_bare && state->may_hold && state->round_trip > 0 && delay >= MIN_ACK_DELAY && delay <= MAX_ACK_DELAY &&
         state->request_end < state->unacknowledged.frame) {
@@ -79,18 +80,18 @@ static void
 on_segment(const kafka_event *event)
 {
     connection_state *state = event->state;
-    const kafka_sender *client = &event->connection->from_client;
+    const kafka_direction *client = event->connection->from_client;
 
     if (!event->is_from_client) {
         on_broker_segment(event, state);
     } else if (event->new_bytes > 0) {
-        if (state->delayed_ack.frame != 0 && event->now.time - state->delayed_ack.time <= MAX_REACTION) {
+        if (state->delayed_ack.frame != 0 && event->now.ns - state->delayed_ack.ns <= MAX_REACTION) {
             kafka_extend_run(&state->stalls, event->connection, event->now);
             state->stalls.amount += (uint64_t)state->delay;
         }
         state->delayed_ack.frame = 0;
         state->may_hold = (event->segment->length < MIN_MSS || (state->may_hold && state->unacknowledged.frame != 0)) &&
-                          client->next - client->acknowledged <= MAX_IN_FLIGHT;
+                          kafka_bytes_in_flight(client) <= MAX_IN_FLIGHT;
         state->unacknowledged = event->now;
     }
 }

@@ -60,7 +60,7 @@ is_delayed_for_quota(const kafka_exchange *exchange, int64_t elapsed, int64_t th
 static int64_t
 allowed_time(const connection_state *state, const kafka_request *request)
 {
-    return request->wait_ms * KAFKA_MILLISECOND + MAX(state->busy_until - request->sent.time, 0);
+    return request->wait_ms * KAFKA_MILLISECOND + MAX(state->busy_until - request->sent.ns, 0);
 }
 
 static bool
@@ -96,7 +96,7 @@ check_time(const kafka_event *event, int64_t elapsed, int64_t allowed)
             snprintf(waiting, sizeof waiting, ", of which up to %.3f s may be a long poll, queue or throttle",
                      kafka_seconds(allowed));
     }
-    found.subject.broker = event->connection->broker;
+    found.subject.broker = kafka_broker_of(event->connection);
     found.subject.variant = names[part];
     found.weight = excess;
 
@@ -120,25 +120,26 @@ on_response(const kafka_event *event)
     int64_t throttle = MAX(kafka_number_in(event->message, KAFKA_THROTTLE_TIME, 0), 0) * KAFKA_MILLISECOND;
 
     if (event->request) {
-        int64_t elapsed = event->now.time - event->request->sent.time, allowed = allowed_time(state, event->request);
+        int64_t elapsed = event->now.ns - event->request->sent.ns, allowed = allowed_time(state, event->request);
         if (throttle > 0 && is_delayed_for_quota(event->message->exchange, elapsed, throttle)) {
             allowed += throttle;
             throttle = 0;
         }
         check_time(event, elapsed, allowed);
     }
-    state->busy_until = event->now.time + throttle;
+    state->busy_until = event->now.ns + throttle;
 }
 
 static void
 report_unanswered(const kafka_event *event, const kafka_request *request)
 {
     const kafka_connection *connection = event->connection;
-    double waited = kafka_seconds(connection->closed.time - request->sent.time);
+    double waited = kafka_seconds(connection->closed.ns - request->sent.ns);
     kafka_occurrence found = kafka_occurrence_at(event, &unanswered);
 
-    found.subject.broker = connection->broker;
-    found.when = (kafka_moment){ request->exchange->request_frame, request->sent.time };
+    found.subject.broker = kafka_broker_of(connection);
+    found.when = request->exchange->request_frame == request->sent.frame ? request->sent : request->began;
+    found.when.ns = request->sent.ns;
     found.ordinal = request->exchange->request_ordinal;
     kafka_finding *finding =
         connection->closed_by == KAFKA_BROKER
@@ -159,7 +160,7 @@ on_end(const kafka_event *event)
         for (const kafka_request *request = oldest; request; request = request->next)
             report_unanswered(event, request);
     } else if (oldest && connection->closed_by == KAFKA_CLIENT && !oldest->is_cut_by_close &&
-               is_slow(oldest, connection->closed.time - oldest->sent.time, allowed_time(event->state, oldest))) {
+               is_slow(oldest, connection->closed.ns - oldest->sent.ns, allowed_time(event->state, oldest))) {
         report_unanswered(event, oldest);
     }
 }

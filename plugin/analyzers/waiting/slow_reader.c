@@ -33,11 +33,11 @@ end_stall(const kafka_event *event, connection_state *state, int64_t end)
     kafka_moment closed = state->closed;
 
     state->closed.frame = 0;
-    if (end - closed.time < MIN_STALL)
+    if (end - closed.ns < MIN_STALL)
         return;
     kafka_extend_run(&state->stalls, event->connection, closed);
-    state->stalls.amount += (uint64_t)(end - closed.time);
-    state->longest = MAX(state->longest, end - closed.time);
+    state->stalls.amount += (uint64_t)(end - closed.ns);
+    state->longest = MAX(state->longest, end - closed.ns);
     if (state->stalls.amount <= kafka_slow_ms * (uint64_t)KAFKA_MILLISECOND)
         return;
 
@@ -61,9 +61,9 @@ on_segment(const kafka_event *event)
     if (event->segment->window == 0 && !(event->segment->flags & (TH_SYN | TH_FIN | TH_RST))) {
         if (state->closed.frame == 0)
             state->closed = event->now;
-        state->confirmed = event->now.time;
+        state->confirmed = event->now.ns;
     } else if (state->closed.frame != 0) {
-        end_stall(event, state, event->connection->last_gap == event->now.frame ? state->confirmed : event->now.time);
+        end_stall(event, state, event->connection->last_gap == event->now.frame ? state->confirmed : event->now.ns);
     }
 }
 

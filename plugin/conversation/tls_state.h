@@ -4,10 +4,10 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#ifndef KAFKA_CLUSTER_TLS_STATE_H
-#define KAFKA_CLUSTER_TLS_STATE_H
+#ifndef KAFKA_CONVERSATION_TLS_STATE_H
+#define KAFKA_CONVERSATION_TLS_STATE_H
 
-#include "summary/message_summary.h"
+#include "state/clock.h"
 #include "wireshark/tcp_segment.h"
 
 /** Initially zero. Wireshark's TLS dissector offers these facts only in its tree. */
@@ -20,7 +20,7 @@ typedef struct {
     bool is_finished;          /* the client has sent its part of the handshake */
     bool has_application_data; /* the client has sent more */
     bool is_lost;              /* a record header of the client's handshake was not captured */
-    int16_t client_alert_code; /* KAFKA_ABSENT: encrypted */
+    int16_t client_alert_code; /* -1: encrypted */
     uint32_t next_record;      /* sequence number of the client's next record */
     kafka_moment client_alert; /* sent instead of finishing */
     kafka_moment broker_alert; /* the broker's very first bytes */

@@ -1,0 +1,166 @@
+/* connection.h
+ * A TCP connection, as the stream layer, the analysis and the statistics share it
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_CONVERSATION_CONNECTION_H
+#define KAFKA_CONVERSATION_CONNECTION_H
+
+#include "conversation.h"
+#include "state/table.h"
+#include "tls_state.h"
+#include "transport.h"
+#include "wireshark/tcp_state.h"
+
+/*
+ * A "position" numbers a byte of a stream. It has 64 bits and never wraps. In TCP its low half is the sequence number
+ * on the wire; inside TLS it counts decrypted bytes.
+ */
+
+/** What TCP carries in a direction. */
+typedef enum {
+    KAFKA_CONTENT_UNKNOWN,
+    KAFKA_CONTENT_KAFKA,
+    KAFKA_CONTENT_TLS,
+    KAFKA_CONTENT_TEXT, /* see stream/other_protocols.h */
+    KAFKA_CONTENT_ALERT /* the TLS alert with which a broker answers plaintext */
+} kafka_content;
+
+typedef enum {
+    KAFKA_NOBODY,
+    KAFKA_CLIENT,
+    KAFKA_BROKER
+} kafka_side;
+
+/** What one side sends. */
+typedef struct kafka_direction {
+    struct kafka_connection *connection;
+    struct kafka_direction *peer;
+    address source;
+    uint32_t source_port;
+    const kafka_tcp_flow *tcp; /* NULL: there is no TCP, as in exported PDUs */
+
+    /* Positions: see sequence.h */
+    uint64_t start;               /* of the first byte that is known; 0: none is */
+    uint64_t sent_end;            /* after the last byte that is known to have been sent, whether captured or not */
+    uint64_t acknowledged;        /* by the peer; 0: no ACK was seen */
+    uint64_t fin;                 /* 0: none was seen */
+    uint64_t segments;            /* captured, with or without payload */
+    kafka_moment last_data;       /* the last segment with new payload */
+    uint32_t last_acknowledgment; /* the last frame that acknowledged new bytes */
+    bool is_closed;               /* by a FIN of its sender, or by a RST */
+
+    /* Of the stream layer */
+    kafka_content content;
+    bool has_syn;                /* the stream is read from its first byte */
+    bool is_followed;            /* the postdissector finds its segments */
+    uint32_t after_proxy_header; /* sequence number after a header of the PROXY protocol; 0: there is none */
+    uint32_t held_since;         /* first pass: the frame where an unfinished message begins; 0: none */
+    uint32_t inner_repeated;     /* bytes that TLS will pass again, because it is reassembling their message */
+    struct kafka_order *order;   /* of its TCP segments; NULL: none was seen, or the connection is retired */
+    struct kafka_framer *inner;  /* for bytes that TLS or another protocol delivers in order; NULL: none */
+    struct kafka_ciphertext *ciphertext;
+    kafka_capture_faults faults;
+} kafka_direction;
+
+/**
+ * It exists from the first segment on, so there may never be a Kafka message on it. In a single pass it is freed after
+ * it has ended: state that outlives a frame refers to it by its ID. See connection_table.h.
+ */
+typedef struct kafka_connection {
+    kafka_conversation conversation;            /* must be first: see kafka_connection_of() */
+    kafka_direction directions[2];              /* by kafka_direction_index() */
+    kafka_direction *from_client, *from_broker; /* a guess unless conversation.sure_of_server is set */
+    kafka_owner owner;                          /* of table entries that end with the connection */
+    uint64_t id;                                /* unique in the capture, from 1 */
+    uint32_t stream;                            /* tcp.stream */
+    uint32_t syn_port;                          /* to which the SYN went; 0: unknown */
+    uint32_t matched_port;                      /* that led to the dissector: pinfo->match_uint */
+    bool is_dissected;                          /* Kafka's dissector has received bytes of it */
+
+    /* Of TCP: see sequence.h */
+    kafka_moment opened; /* the first SYN, if it was captured */
+    kafka_moment closed; /* the first FIN or RST */
+    kafka_side closed_by;
+    bool is_established;      /* the broker has sent something other than a reset */
+    bool is_reset;            /* it was closed with RST */
+    bool has_ended;           /* it was reset, or both sides have closed it */
+    bool ends_with_alert;     /* the client's last segment with payload is a TLS alert */
+    uint32_t last_gap;        /* the last frame that showed bytes of the broker to be missing or unread; 0: none */
+    uint64_t copied_segments; /* that repeat the previous one of their direction at once */
+    kafka_tls_state tls;
+    struct kafka_leg *leg; /* see stream/legs.h */
+
+    /* Of the cluster model: see cluster/connections.h */
+    struct kafka_client *client;        /* of the last request; NULL: the model has not seen the connection */
+    struct kafka_broker *broker;        /* the address and port that the client has connected to */
+    struct kafka_broker *dialed;        /* the same, or the host name that the client has asked for with SNI */
+    const kafka_direction *broker_side; /* `from_broker` when these were set */
+    const char *client_id;              /* as in kafka_parties */
+    bool has_incomplete;                /* a message was not captured completely */
+    bool is_second_leg;                 /* see kafka_transport */
+    bool is_foreign;                    /* it carries another protocol */
+    bool is_concluded;                  /* analyzers have seen its end */
+    uint64_t messages;                  /* including those that are not analyzed */
+    uint64_t requests, responses;
+    struct kafka_request *outstanding; /* the oldest one; NULL: none */
+    struct kafka_request *newest;
+    unsigned outstanding_count;
+    unsigned fetch_generation; /* counts full Fetch requests: see cluster/fetch_sessions.h */
+    kafka_moment last_response;
+    uint64_t explained_bytes; /* from the broker, until it began to owe the oldest outstanding response */
+    void *analyzer_state;
+
+    /* Private to connection_table.c */
+    struct kafka_connection *earlier, *later; /* with the same addresses and ports */
+    GList link;
+    GQueue *queue; /* that has the link; NULL: it is retired */
+    kafka_moment first_seen, last_seen;
+    uint8_t addresses[];
+} kafka_connection;
+
+/** The connection that has a conversation. */
+static inline kafka_connection *
+kafka_connection_of(const kafka_conversation *conversation)
+{
+    return (kafka_connection *)conversation;
+}
+
+/** The direction of the packet in its connection: 0 or 1. */
+static inline unsigned
+kafka_direction_index(const packet_info *pinfo)
+{
+    return pinfo->srcport != pinfo->destport ? pinfo->srcport < pinfo->destport
+                                             : cmp_address(&pinfo->src, &pinfo->dst) < 0;
+}
+
+static inline bool
+kafka_is_from_client(const kafka_direction *direction)
+{
+    return direction == direction->connection->from_client;
+}
+
+/** Does a packet of the conversation go to the server? */
+static inline bool
+kafka_to_server(const kafka_conversation *conversation, const packet_info *pinfo)
+{
+    return kafka_is_from_client(&kafka_connection_of(conversation)->directions[kafka_direction_index(pinfo)]);
+}
+
+/** Sets the server: the packet's destination if `receiver`, else its source. */
+void kafka_set_server(kafka_conversation *conversation, const packet_info *pinfo, bool receiver);
+
+/** Does the packet have the addresses and ports of this direction? */
+bool kafka_is_in_direction(const kafka_direction *direction, const packet_info *pinfo);
+
+/** `pinfo` if it has the addresses and ports of `direction`, or else a copy in its pool that has them. */
+packet_info *kafka_view_from(const kafka_direction *direction, packet_info *pinfo);
+
+/** Adds bytes to a fault of the capture. */
+void kafka_count_fault(kafka_fault *fault, uint64_t bytes, kafka_arrival where);
+
+/** Why a response has no request: that was not captured, or its segments came out of order. */
+const char *kafka_missing_request(const kafka_conversation *conversation);
+
+#endif

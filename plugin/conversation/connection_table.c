@@ -1,0 +1,413 @@
+/* connection_table.c
+ * Where connections begin and end, and which one a packet belongs to
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "connection_table.h"
+
+#include "sequence.h"
+#include "wireshark/passes.h"
+
+#define LINGER   KAFKA_MINUTE /* TIME_WAIT on Linux */
+#define MAX_IDLE (24 * KAFKA_HOUR)
+
+/* What is left of the connection of a tcp.stream, for one that TCP takes for its continuation. */
+typedef struct {
+    uint8_t has_ended : 1;
+    uint8_t broker_index : 1;
+    uint8_t content : 3;
+} remains;
+
+/* The key of the table. A connection has it at the start of its member `addresses`. */
+typedef struct {
+    address source, destination; /* of the direction with the index 0 */
+    uint32_t ports[2];
+} endpoints;
+
+static const kafka_connection_hooks *hooks;
+static GHashTable *by_endpoints; /* -> the connection that was used last; NULL: there are none */
+static GHashTable *by_id;
+static GArray *streams;              /* remains, by tcp.stream */
+static GQueue open_ones, ended_ones; /* by the time of their last packet */
+static uint64_t last_id, seed;
+static kafka_direction *current; /* of the last packet of the first pass */
+static uint32_t new_bytes;
+
+/* -------------------------------------------------------------------------------------------------------- the table */
+
+static uint64_t
+mix(uint64_t hash, const address *host)
+{
+    const uint8_t *bytes = host->data;
+
+    for (int at = 0; at + (int)sizeof(uint32_t) <= host->len; at += (int)sizeof(uint32_t)) {
+        uint32_t word;
+        memcpy(&word, bytes + at, sizeof word);
+        hash = (hash ^ hash >> 32 ^ word) * seed;
+    }
+    return hash;
+}
+
+static unsigned
+hash_endpoints(const void *data)
+{
+    const endpoints *key = data;
+
+    return (
+        unsigned)(mix(mix(((uint64_t)key->ports[0] << 16 ^ key->ports[1]) * seed, &key->source), &key->destination) >>
+                  32);
+}
+
+static gboolean
+equal_endpoints(const void *first, const void *second)
+{
+    const endpoints *a = first, *b = second;
+
+    return a->ports[0] == b->ports[0] && a->ports[1] == b->ports[1] && addresses_equal(&a->source, &b->source) &&
+           addresses_equal(&a->destination, &b->destination);
+}
+
+static endpoints
+endpoints_of(const packet_info *pinfo)
+{
+    return kafka_direction_index(pinfo) == 0
+               ? (endpoints){ pinfo->src, pinfo->dst, { pinfo->srcport, pinfo->destport } }
+               : (endpoints){ pinfo->dst, pinfo->src, { pinfo->destport, pinfo->srcport } };
+}
+
+/* The connection that was the newest with the packet's endpoints at its frame. */
+static kafka_connection *
+look_up(const packet_info *pinfo)
+{
+    const endpoints key = endpoints_of(pinfo);
+    kafka_connection *last = by_endpoints ? g_hash_table_lookup(by_endpoints, &key) : NULL, *found = last;
+
+    while (found && found->later && found->later->first_seen.frame <= pinfo->num)
+        found = found->later;
+    while (found && found->earlier && found->first_seen.frame > pinfo->num)
+        found = found->earlier;
+    if (found != last)
+        g_hash_table_replace(by_endpoints, found->addresses, found);
+    return found;
+}
+
+static void
+enqueue(kafka_connection *connection, GQueue *queue)
+{
+    if (connection->queue)
+        g_queue_unlink(connection->queue, &connection->link);
+    connection->queue = queue;
+    if (queue)
+        g_queue_push_tail_link(queue, &connection->link);
+}
+
+/* -------------------------------------------------------------------------------------------------------- beginning */
+
+static remains *
+remains_of(uint32_t stream)
+{
+    if (stream >= streams->len)
+        g_array_set_size(streams, stream + 1);
+    return &g_array_index(streams, remains, stream);
+}
+
+/* Takes over what TCP knows. Its SYN is that of an earlier connection if TCP has not noticed this one begin. */
+static void
+bind_to_tcp(kafka_direction *direction, packet_info *pinfo)
+{
+    kafka_connection *connection = direction->connection;
+    kafka_tcp_conversation tcp = kafka_tcp_conversation_of(pinfo);
+
+    connection->stream = tcp.stream;
+    connection->syn_port = tcp.syn_port;
+    direction->tcp = tcp.forward;
+    direction->peer->tcp = tcp.reverse;
+    direction->has_syn = direction->peer->has_syn =
+        tcp.forward && tcp.syn_port != 0 && (connection->opened.frame != 0 || !remains_of(tcp.stream)->has_ended);
+    if (direction->has_syn && connection->opened.frame == 0) /* its SYN came before the port was known */
+        connection->opened = (kafka_moment){ tcp.first_frame, 0, kafka_now.ns };
+}
+
+/* TCP may withhold all segments of a connection that it takes for retransmissions of an earlier one. */
+static void
+continue_stream(kafka_connection *connection, const remains *earlier)
+{
+    connection->from_broker = &connection->directions[earlier->broker_index];
+    connection->from_client = connection->from_broker->peer;
+    connection->from_client->content = connection->from_broker->content = earlier->content;
+    connection->matched_port = connection->from_broker->source_port;
+    connection->is_dissected = earlier->content != KAFKA_CONTENT_UNKNOWN;
+}
+
+static kafka_connection *
+allocate(const packet_info *pinfo)
+{
+    const endpoints key = endpoints_of(pinfo);
+    kafka_connection *connection =
+        g_malloc0(sizeof *connection + sizeof key + (size_t)key.source.len + (size_t)key.destination.len);
+    endpoints *kept = memcpy(connection->addresses, &key, sizeof key);
+    uint8_t *bytes = (uint8_t *)(kept + 1);
+
+    for (unsigned i = 0; i < 2; i++) {
+        address *host = i == 0 ? &kept->source : &kept->destination;
+        set_address(host, host->type, host->len, host->len > 0 ? memcpy(bytes, host->data, (size_t)host->len) : NULL);
+        bytes += host->len;
+        connection->directions[i] = (kafka_direction){
+            .connection = connection, .peer = &connection->directions[!i], .source = *host, .source_port = key.ports[i]
+        };
+    }
+    return connection;
+}
+
+static kafka_connection *
+begin_connection(packet_info *pinfo, const kafka_tcp_segment *segment, kafka_connection *earlier)
+{
+    kafka_connection *connection = allocate(pinfo);
+    bool is_syn = segment && segment->flags & TH_SYN;
+
+    if (!by_endpoints) {
+        seed = (uint64_t)g_random_int() << 32 | g_random_int() | 1;
+        by_endpoints = g_hash_table_new(hash_endpoints, equal_endpoints);
+        by_id = g_hash_table_new(NULL, NULL);
+        streams = g_array_new(false, true, sizeof(remains));
+    }
+    if (earlier && earlier->queue == &open_ones) {
+        kafka_end_connection(earlier);
+        hooks->on_replaced(earlier);
+    }
+    connection->id = ++last_id;
+    connection->first_seen = (kafka_moment){ pinfo->num, kafka_now.repeat, kafka_now.ns };
+    connection->link.data = connection;
+    connection->earlier = earlier;
+    if (earlier)
+        earlier->later = connection;
+    if (is_syn)
+        connection->opened = kafka_moment_of(kafka_arrival_of(pinfo));
+    g_hash_table_replace(by_endpoints, connection->addresses, connection);
+    g_hash_table_insert(by_id, GSIZE_TO_POINTER(connection->id), connection);
+    enqueue(connection, &open_ones);
+
+    bind_to_tcp(&connection->directions[kafka_direction_index(pinfo)], pinfo);
+    kafka_set_server(&connection->conversation, pinfo,
+                     is_syn                 ? !(segment->flags & TH_ACK)
+                     : connection->syn_port ? pinfo->destport == connection->syn_port
+                                            : pinfo->destport <= pinfo->srcport);
+    if (segment && !is_syn && remains_of(connection->stream)->has_ended)
+        continue_stream(connection, remains_of(connection->stream));
+    return connection;
+}
+
+/* ---------------------------------------------------------------------------------------------------------- packets */
+
+static bool
+is_current(const packet_info *pinfo)
+{
+    return current && current->connection->last_seen.frame == pinfo->num && !PINFO_FD_VISITED(pinfo) &&
+           kafka_is_in_direction(current, pinfo);
+}
+
+kafka_direction *
+kafka_find_direction(packet_info *pinfo)
+{
+    if (is_current(pinfo))
+        return current;
+
+    kafka_connection *connection = look_up(pinfo);
+    return connection ? &connection->directions[kafka_direction_index(pinfo)] : NULL;
+}
+
+kafka_direction *
+kafka_direction_of_segment(packet_info *pinfo, const kafka_tcp_segment *segment, bool may_begin)
+{
+    if (is_current(pinfo))
+        return current;
+
+    kafka_connection *connection = look_up(pinfo);
+    unsigned side = kafka_direction_index(pinfo);
+    bool is_usable = connection && connection->queue;
+
+    if (!is_usable && !may_begin)
+        return NULL;
+    if (!is_usable || (segment && kafka_is_of_later_connection(&connection->directions[side], segment)))
+        connection = begin_connection(pinfo, segment, connection);
+    if (kafka_now.ns / KAFKA_SECOND != connection->last_seen.ns / KAFKA_SECOND)
+        enqueue(connection, connection->queue);
+    connection->last_seen = kafka_now;
+    current = &connection->directions[side];
+    new_bytes = segment ? kafka_apply_numbers(current, segment) : 0;
+    return current;
+}
+
+kafka_direction *
+kafka_direction_of(packet_info *pinfo)
+{
+    kafka_direction *direction = PINFO_FD_VISITED(pinfo) ? kafka_find_direction(pinfo) : NULL;
+    kafka_tcp_segment segment;
+
+    kafka_begin_frame(pinfo);
+    if (!direction && is_current(pinfo))
+        direction = current;
+    if (!direction)
+        direction = kafka_direction_of_segment(pinfo, kafka_find_tcp_segment(pinfo, &segment) ? &segment : NULL, true);
+
+    kafka_connection *connection = direction->connection;
+    if (!connection->is_dissected) {
+        connection->is_dissected = true;
+        connection->matched_port = pinfo->match_uint;
+        if (connection->first_seen.frame != pinfo->num) /* TCP may have begun another conversation at the SYN-ACK */
+            bind_to_tcp(direction, pinfo);
+    }
+    return direction;
+}
+
+uint32_t
+kafka_new_bytes(void)
+{
+    return new_bytes;
+}
+
+kafka_connection *
+kafka_connection_with_id(uint64_t id)
+{
+    return by_id ? g_hash_table_lookup(by_id, GSIZE_TO_POINTER(id)) : NULL;
+}
+
+static int
+compare_ids(const void *first, const void *second)
+{
+    uint64_t a = (*(const kafka_connection *const *)first)->id, b = (*(const kafka_connection *const *)second)->id;
+
+    return (a > b) - (a < b);
+}
+
+GPtrArray *
+kafka_list_connections(void)
+{
+    GPtrArray *all = g_ptr_array_sized_new(open_ones.length + ended_ones.length);
+
+    for (const GList *link = open_ones.head; link; link = link->next)
+        g_ptr_array_add(all, link->data);
+    for (const GList *link = ended_ones.head; link; link = link->next)
+        g_ptr_array_add(all, link->data);
+    g_ptr_array_sort(all, compare_ids);
+    return all;
+}
+
+bool
+kafka_has_connections(void)
+{
+    return last_id > 0;
+}
+
+/* ----------------------------------------------------------------------------------------------------------- ending */
+
+void
+kafka_end_connection(kafka_connection *connection)
+{
+    kafka_content content = connection->from_client->content;
+
+    if (connection->queue != &open_ones)
+        return;
+    enqueue(connection, &ended_ones);
+    *remains_of(connection->stream) =
+        (remains){ true, connection->from_broker == &connection->directions[1],
+                   content == KAFKA_CONTENT_KAFKA || content == KAFKA_CONTENT_TLS ? content : KAFKA_CONTENT_UNKNOWN };
+}
+
+static void
+free_connection(kafka_connection *connection)
+{
+    hooks->on_freed(connection);
+    kafka_clear_conversation(&connection->conversation);
+    g_free(connection);
+}
+
+static void
+retire(kafka_connection *connection)
+{
+    kafka_end_connection(connection);
+    hooks->on_retired(connection);
+    kafka_release_owned(&connection->owner);
+    kafka_clear_conversation(&connection->conversation);
+    enqueue(connection, NULL);
+    g_hash_table_remove(by_id, GSIZE_TO_POINTER(connection->id));
+    if (!kafka_is_only_pass)
+        return;
+
+    kafka_connection *other = connection->later ? connection->later : connection->earlier;
+    if (connection->earlier)
+        connection->earlier->later = connection->later;
+    if (connection->later)
+        connection->later->earlier = connection->earlier;
+    if (other)
+        g_hash_table_replace(by_endpoints, other->addresses, other);
+    else
+        g_hash_table_remove(by_endpoints, connection->addresses);
+    free_connection(connection);
+}
+
+static void
+retire_idle(GQueue *queue, int64_t idle)
+{
+    for (kafka_connection *oldest; (oldest = g_queue_peek_head(queue)) && kafka_now.ns - oldest->last_seen.ns > idle;) {
+        if (hooks->is_busy(oldest)) { /* the end of the capture will show its bytes */
+            oldest->last_seen.ns = kafka_now.ns;
+            enqueue(oldest, queue);
+        } else {
+            retire(oldest);
+        }
+    }
+}
+
+void
+kafka_begin_frame(const packet_info *pinfo)
+{
+    if (!kafka_enter_frame(pinfo))
+        return;
+    current = NULL;
+    kafka_settle_passes();
+    kafka_undo_trial();
+    kafka_release_frame_exchanges();
+    retire_idle(&ended_ones, LINGER);
+    retire_idle(&open_ones, MAX_IDLE);
+    kafka_expire_entries();
+}
+
+static gboolean
+free_all_with(void *key _U_, void *value, void *data _U_)
+{
+    kafka_connection *connection = value;
+
+    while (connection->earlier)
+        connection = connection->earlier;
+    for (kafka_connection *later; connection; connection = later) {
+        later = connection->later;
+        free_connection(connection);
+    }
+    return true;
+}
+
+void
+kafka_forget_connections(void)
+{
+    kafka_undo_trial();
+    kafka_release_frame_exchanges();
+    if (by_endpoints)
+        g_hash_table_foreach_steal(by_endpoints, free_all_with, NULL);
+    g_clear_pointer(&by_endpoints, g_hash_table_unref);
+    g_clear_pointer(&by_id, g_hash_table_unref);
+    g_clear_pointer(&streams, g_array_unref);
+    g_queue_init(&open_ones);
+    g_queue_init(&ended_ones);
+    current = NULL;
+    last_id = 0;
+    kafka_reset_tables();
+    kafka_reset_clock();
+}
+
+void
+kafka_register_connections(const kafka_connection_hooks *all)
+{
+    hooks = all;
+}

@@ -1,0 +1,182 @@
+/* sequence.c
+ * The sequence numbers, acknowledgments and flags of a connection
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "sequence.h"
+
+#include "wireshark/tcp_preferences.h"
+
+#define MAX_COPY_DELAY  KAFKA_MILLISECOND         /* between the interfaces of a host; a retransmission takes longer */
+#define MIN_SYN_RETRY   (100 * KAFKA_MILLISECOND) /* Windows repeats a refused SYN after 500 ms */
+#define MAX_ALERT_DELAY (5 * KAFKA_SECOND)        /* from a close_notify to the FIN that answers it */
+
+/* Counts from the last ACK where there is one, so that a single stray segment does not move the window. */
+static uint64_t
+position_of(const kafka_direction *direction, uint32_t sequence)
+{
+    uint64_t anchor = direction->acknowledged ? MAX(direction->acknowledged, direction->sent_end - 2 * KAFKA_MAX_WINDOW)
+                                              : direction->sent_end;
+    uint64_t oldest = anchor - KAFKA_MAX_WINDOW;
+
+    return oldest + (uint32_t)(sequence - (uint32_t)oldest);
+}
+
+uint64_t
+kafka_position_of(kafka_direction *direction, uint32_t sequence)
+{
+    if (direction->start == 0)
+        direction->start = direction->sent_end = KAFKA_SEQUENCE_SPACE + sequence;
+    return position_of(direction, sequence);
+}
+
+uint32_t
+kafka_raw_sequence(const kafka_direction *direction, uint32_t sequence)
+{
+    return kafka_tcp_preferences.has_relative_numbers ? sequence + kafka_base_sequence(direction->tcp) : sequence;
+}
+
+bool
+kafka_has_first_sequence(const kafka_direction *direction)
+{
+    return direction->has_syn && kafka_has_base_sequence(direction->tcp);
+}
+
+uint32_t
+kafka_first_sequence(const kafka_direction *direction)
+{
+    return kafka_base_sequence(direction->tcp) + 1;
+}
+
+bool
+kafka_follows_syn(const kafka_direction *direction, uint32_t sequence)
+{
+    return direction->has_syn && kafka_raw_sequence(direction, sequence) == kafka_first_sequence(direction);
+}
+
+/* Bytes of a direction were sent, and not captured. One byte may be a FIN. */
+static void
+note_unseen(kafka_direction *direction, uint64_t position)
+{
+    if (position > direction->start + kafka_bytes_sent(direction) + 1 && !kafka_is_from_client(direction))
+        direction->connection->last_gap = kafka_now.frame;
+}
+
+void
+kafka_acknowledge(kafka_direction *direction, uint32_t sequence)
+{
+    uint64_t position = kafka_position_of(direction, sequence);
+
+    note_unseen(direction, position);
+    if (position <= direction->acknowledged || position < direction->start ||
+        position > direction->sent_end + KAFKA_MAX_UNSEEN)
+        return;
+    if (position > direction->start)
+        direction->last_acknowledgment = kafka_now.frame;
+    direction->acknowledged = position;
+}
+
+uint32_t
+kafka_apply_numbers(kafka_direction *direction, const kafka_tcp_segment *segment)
+{
+    direction->segments++;
+    if (segment->flags & TH_ACK)
+        kafka_acknowledge(direction->peer, segment->acknowledgment);
+    if (segment->flags & TH_RST && !direction->start) /* that of a refusal means nothing */
+        return 0;
+
+    uint64_t position = kafka_position_of(direction, kafka_payload_sequence(segment)), end = position + segment->length;
+    uint64_t known = direction->sent_end;
+
+    note_unseen(direction, position);
+    if (segment->flags & TH_RST || (segment->length == 0 && end >= known + KAFKA_MAX_UNSEEN))
+        return 0;
+    direction->sent_end = MAX(known, end);
+    if (segment->flags & TH_FIN && end + 1 >= known)
+        direction->fin = end;
+    if (end == known && segment->length > 0 && kafka_now.ns - direction->last_data.ns < MAX_COPY_DELAY)
+        direction->connection->copied_segments++;
+    return end > known ? (uint32_t)(end - MAX(position, known)) : 0;
+}
+
+/* A broker may answer the client's close_notify with its FIN before the client has sent its own. */
+static bool
+has_sent_close_notify(const kafka_connection *connection, kafka_moment now)
+{
+    return connection->tls.has_application_data && connection->ends_with_alert &&
+           now.ns - connection->from_client->last_data.ns <= MAX_ALERT_DELAY;
+}
+
+void
+kafka_apply_flags(kafka_direction *direction, const kafka_tcp_segment *segment, uint32_t new_bytes, kafka_moment now)
+{
+    kafka_connection *connection = direction->connection;
+    bool is_from_client = kafka_is_from_client(direction), is_reset = (segment->flags & TH_RST) != 0;
+
+    if (segment->flags & TH_SYN && connection->opened.frame == 0)
+        connection->opened = now;
+    if (!is_reset && (!is_from_client || segment->flags & TH_ACK))
+        connection->is_established = true;
+    if (new_bytes > 0) {
+        if (connection->conversation.answered == 0)
+            kafka_update_tls_state(&connection->tls, segment, is_from_client, direction->last_data.frame == 0, now);
+        if (is_from_client && connection->tls.is_used)
+            connection->ends_with_alert = kafka_is_tls_alert(segment);
+        direction->last_data = now;
+    }
+    if (!(segment->flags & (TH_FIN | TH_RST)))
+        return;
+    if (connection->closed_by == KAFKA_NOBODY) {
+        connection->closed = now;
+        connection->closed_by = is_from_client || has_sent_close_notify(connection, now) ? KAFKA_CLIENT : KAFKA_BROKER;
+        connection->is_reset = is_reset;
+    }
+    direction->is_closed = true;
+    direction->peer->is_closed |= is_reset;
+    connection->has_ended = direction->peer->is_closed;
+}
+
+/* ----------------------------------------------------------------------------------------------------- reused ports */
+
+static bool
+is_far(const kafka_direction *direction, uint32_t sequence)
+{
+    uint64_t position = position_of(direction, sequence);
+
+    return direction->start != 0 &&
+           (position > direction->sent_end + KAFKA_MAX_UNSEEN || position + KAFKA_MAX_UNSEEN < direction->sent_end);
+}
+
+static bool
+is_later_syn(const kafka_direction *direction, const kafka_tcp_segment *segment)
+{
+    const kafka_connection *connection = direction->connection;
+
+    if (connection->has_ended && !connection->is_established &&
+        (segment->flags & TH_ACK || kafka_now.ns - connection->closed.ns >= MIN_SYN_RETRY))
+        return true;
+    return direction->start != 0 && kafka_payload_sequence(segment) != (uint32_t)direction->start;
+}
+
+/*
+ * A long gap in the capture moves one direction far ahead, but Kafka's other direction carries little. Once the
+ * connection has ended, any payload outside of its bytes is proof enough.
+ */
+bool
+kafka_is_of_later_connection(const kafka_direction *direction, const kafka_tcp_segment *segment)
+{
+    const kafka_connection *connection = direction->connection;
+
+    if (segment->flags & TH_SYN)
+        return is_later_syn(direction, segment);
+    if (segment->flags & TH_RST || !(segment->flags & TH_ACK))
+        return false;
+    if (!connection->has_ended)
+        return is_far(direction, segment->sequence) && is_far(direction->peer, segment->acknowledgment);
+
+    uint64_t position = position_of(direction, segment->sequence);
+    return !connection->is_established || is_far(direction, segment->sequence) ||
+           (segment->length > 1 && ((direction->fin && position > direction->fin) ||
+                                    (connection->opened.frame != 0 && position < direction->start)));
+}

@@ -1,0 +1,69 @@
+/* sequence.h
+ * The sequence numbers, acknowledgments and flags of a connection
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_CONVERSATION_SEQUENCE_H
+#define KAFKA_CONVERSATION_SEQUENCE_H
+
+#include <epan/dissectors/packet-tcp.h>
+
+#include "connection.h"
+
+/* This needs nothing of TCP's own analysis. Functions that change a connection are for the first pass. */
+
+#define KAFKA_SEQUENCE_SPACE (UINT64_C(1) << 32)
+#define KAFKA_MAX_WINDOW     (UINT64_C(1) << 30) /* RFC 7323; a segment that seems older follows a long gap */
+#define KAFKA_MAX_UNSEEN     (UINT64_C(1) << 26) /* an empty segment or an ACK further ahead of the data is ignored */
+
+/** The position of a sequence number on the wire. The first one that a direction is asked for becomes its start. */
+uint64_t kafka_position_of(kafka_direction *direction, uint32_t sequence);
+
+/** The number of bytes that are known to have been sent, whether captured or not. A FIN may count as one. */
+static inline uint64_t
+kafka_bytes_sent(const kafka_direction *direction)
+{
+    return MAX(direction->sent_end, direction->acknowledged) - direction->start;
+}
+
+/** The number of bytes that have been sent and not acknowledged; 0 if no ACK was seen. */
+static inline uint64_t
+kafka_bytes_in_flight(const kafka_direction *direction)
+{
+    return direction->acknowledged ? direction->sent_end - MIN(direction->acknowledged, direction->sent_end) : 0;
+}
+
+/** The sequence number of a segment's first byte of payload. */
+static inline uint32_t
+kafka_payload_sequence(const kafka_tcp_segment *segment)
+{
+    return segment->sequence + (segment->flags & TH_SYN ? 1 : 0);
+}
+
+/** The wire's sequence number for one that TCP passes to dissectors, which may be relative. */
+uint32_t kafka_raw_sequence(const kafka_direction *direction, uint32_t sequence);
+
+/** Is the stream read from its first byte, and does TCP know the sequence number of that byte? */
+bool kafka_has_first_sequence(const kafka_direction *direction);
+
+/** That sequence number, as it is on the wire. */
+uint32_t kafka_first_sequence(const kafka_direction *direction);
+
+/** Does this sequence number, as TCP passes it, follow the SYN? */
+bool kafka_follows_syn(const kafka_direction *direction, uint32_t sequence);
+
+/** The receiver has all bytes of a direction before `sequence`. */
+void kafka_acknowledge(kafka_direction *direction, uint32_t sequence);
+
+/** Applies the numbers of a segment, before its payload is read. Returns how many bytes follow all earlier ones. */
+uint32_t kafka_apply_numbers(kafka_direction *direction, const kafka_tcp_segment *segment);
+
+/** Applies its flags, after the messages that end in it. `new_bytes` is the result of kafka_apply_numbers(). */
+void kafka_apply_flags(kafka_direction *direction, const kafka_tcp_segment *segment, uint32_t new_bytes,
+                       kafka_moment now);
+
+/** Do the flags and numbers of a segment show that it is from a later connection with the same ports? */
+bool kafka_is_of_later_connection(const kafka_direction *direction, const kafka_tcp_segment *segment);
+
+#endif

@@ -1,0 +1,136 @@
+/* clock.c
+ * The capture's clock, and the frames of the first pass
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "clock.h"
+
+#define MAX_JITTER KAFKA_SECOND /* frames of several queues or interfaces are written out of order by less */
+#define MAX_TIME   (INT64_C(1) << 62)
+
+/* From this frame on, the clock is ahead of the timestamps by `offset`. */
+typedef struct {
+    uint32_t frame;
+    int64_t offset;
+} step;
+
+kafka_moment kafka_now;
+
+static bool is_in_frame;
+static GArray *steps;       /* NULL: none */
+static GHashTable *repeats; /* frame number -> how many frames with it were removed; NULL: none */
+static uint64_t removed;
+static int64_t offset, last_timestamp, highest_timestamp;
+
+/* The index of the first step after a frame. */
+static unsigned
+first_step_after(uint32_t frame)
+{
+    unsigned low = 0, high = steps->len;
+
+    while (low < high) {
+        unsigned middle = low + (high - low) / 2;
+        if (g_array_index(steps, step, middle).frame <= frame)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+static int64_t
+offset_at(uint32_t frame)
+{
+    unsigned next = steps ? first_step_after(frame) : 0;
+
+    return next > 0 ? g_array_index(steps, step, next - 1).offset : 0;
+}
+
+/* A jump forward that returns to where timestamps were before they stepped back is no idle time either. */
+static void
+follow_timestamp(uint32_t frame, int64_t timestamp)
+{
+    int64_t elapsed = timestamp + offset - kafka_now.ns;
+    bool returns = elapsed > MAX_JITTER && last_timestamp < highest_timestamp - MAX_JITTER &&
+                   timestamp >= highest_timestamp - MAX_JITTER;
+
+    if (elapsed < -MAX_JITTER || returns) {
+        offset = MIN(kafka_now.ns + MAX(timestamp - highest_timestamp, 0), MAX_TIME) - timestamp;
+        if (!steps)
+            steps = g_array_new(false, false, sizeof(step));
+        g_array_append_vals(steps, &(step){ frame, offset }, 1);
+    }
+    last_timestamp = timestamp;
+    highest_timestamp = MAX(highest_timestamp, timestamp);
+    kafka_now.ns = MAX(kafka_now.ns, timestamp + offset);
+}
+
+bool
+kafka_enter_frame(const packet_info *pinfo)
+{
+    if ((is_in_frame && pinfo->num == kafka_now.frame) || PINFO_FD_VISITED(pinfo))
+        return false;
+
+    is_in_frame = true;
+    kafka_now.repeat = pinfo->num == kafka_now.frame ? kafka_now.repeat + 1 : 0;
+    kafka_now.frame = pinfo->num;
+    if (kafka_now.repeat > 0) {
+        if (!repeats)
+            repeats = g_hash_table_new(NULL, NULL);
+        g_hash_table_insert(repeats, GUINT_TO_POINTER(pinfo->num), GUINT_TO_POINTER(kafka_now.repeat));
+        removed++;
+    }
+    if (pinfo->presence_flags & PINFO_HAS_TS)
+        follow_timestamp(pinfo->num, kafka_nanoseconds(&pinfo->abs_ts));
+    return true;
+}
+
+void
+kafka_leave_frame(void)
+{
+    is_in_frame = false;
+}
+
+int64_t
+kafka_clock_time(uint32_t frame, const nstime_t *timestamp)
+{
+    return kafka_nanoseconds(timestamp) + offset_at(frame);
+}
+
+int64_t
+kafka_timestamp_of(kafka_moment moment)
+{
+    return moment.ns - offset_at(moment.frame);
+}
+
+uint32_t
+kafka_next_clock_step(uint32_t frame)
+{
+    unsigned next = steps ? first_step_after(frame) : 0;
+
+    return steps && next < steps->len ? g_array_index(steps, step, next).frame : 0;
+}
+
+bool
+kafka_is_removed_frame(uint32_t frame, uint32_t repeat)
+{
+    return repeats && repeat < GPOINTER_TO_UINT(g_hash_table_lookup(repeats, GUINT_TO_POINTER(frame)));
+}
+
+uint64_t
+kafka_removed_frames(void)
+{
+    return removed;
+}
+
+void
+kafka_reset_clock(void)
+{
+    g_clear_pointer(&steps, g_array_unref);
+    g_clear_pointer(&repeats, g_hash_table_unref);
+    kafka_now = (kafka_moment){ 0 };
+    offset = last_timestamp = highest_timestamp = 0;
+    removed = 0;
+    is_in_frame = false;
+}

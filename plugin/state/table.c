@@ -1,0 +1,367 @@
+/* table.c
+ * Hash tables whose entries end, for the state of the cluster model and of analyzers
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "table.h"
+
+#include <epan/wmem_scopes.h>
+
+#define FIRST_BITS 4
+#define RESOLUTION KAFKA_SECOND /* of the time of use: moving an entry to the end of the list costs cache misses */
+
+/* The entry follows its node. */
+typedef struct kafka_table_node {
+    kafka_key key;
+    struct kafka_table_node *next_in_bucket;
+    struct kafka_table_node *older, *newer;
+    struct kafka_table_node *sibling, **link; /* in the list of its owner; `link` points to it */
+    kafka_owner owned;
+    kafka_table *table;
+    int64_t used;
+    uint64_t trial; /* the last one that has saved it */
+} node;
+
+/* What a trial has changed. Without a copy, it has created the entry at `memory`. */
+typedef struct change {
+    struct change *earlier;
+    void *memory, *copy;
+    size_t size;
+} change;
+
+unsigned kafka_max_entries = 1000000;
+
+static kafka_table *tables; /* those with buckets */
+static uint64_t factors[4];
+static int64_t last_expiry;
+static bool is_any_full;
+static uint64_t trials;
+static wmem_allocator_t *trial_pool; /* NULL: there is no trial */
+static change *changes;
+
+static node *
+node_of(const void *entry)
+{
+    return (node *)entry - 1;
+}
+
+/* ----------------------------------------------------------------------------------------------------------- trials */
+
+static void
+note_change(void *memory, void *copy, size_t size)
+{
+    changes = wmem_memdup(trial_pool, &(change){ changes, memory, copy, size }, sizeof *changes);
+}
+
+void
+kafka_save_for_trial(void *memory, size_t size)
+{
+    if (trial_pool && size > 0)
+        note_change(memory, wmem_memdup(trial_pool, memory, size), size);
+}
+
+/* The entry of a node, which may be NULL, for a caller that may change it. */
+static void *
+hand_out(node *found)
+{
+    if (!found)
+        return NULL;
+    if (trial_pool && found->trial != trials) {
+        found->trial = trials;
+        kafka_save_for_trial(found + 1, found->table->entry_size);
+    }
+    return found + 1;
+}
+
+void
+kafka_begin_trial(void)
+{
+    trials++;
+    trial_pool = wmem_allocator_new(WMEM_ALLOCATOR_BLOCK_FAST);
+}
+
+bool
+kafka_is_in_trial(void)
+{
+    return trial_pool != NULL;
+}
+
+wmem_allocator_t *
+kafka_text_scope(void)
+{
+    return trial_pool ? trial_pool : wmem_file_scope();
+}
+
+void
+kafka_undo_trial(void)
+{
+    for (; changes; changes = changes->earlier) {
+        if (changes->copy)
+            memcpy(changes->memory, changes->copy, changes->size);
+        else
+            kafka_table_remove(changes->memory);
+    }
+    g_clear_pointer(&trial_pool, wmem_destroy_allocator);
+}
+
+/* ---------------------------------------------------------------------------------------------------------- entries */
+
+/* Multiply-shift with random factors, so that a sender cannot choose numbers that collide. */
+static node **
+bucket_of(const kafka_table *table, const kafka_key *key)
+{
+    uint64_t number = (uint64_t)key->number;
+    uint64_t hash = (uintptr_t)key->first * factors[0] + (uintptr_t)key->second * factors[1] +
+                    (number & UINT32_MAX) * factors[2] + (number >> 32) * factors[3];
+
+    return &table->buckets[hash >> (64 - table->bits)];
+}
+
+static void
+add_to_bucket(node *added)
+{
+    node **bucket = bucket_of(added->table, &added->key);
+
+    added->next_in_bucket = *bucket;
+    *bucket = added;
+}
+
+static void
+grow(kafka_table *table)
+{
+    for (unsigned i = 0; !tables && i < G_N_ELEMENTS(factors); i++)
+        factors[i] = (uint64_t)g_random_int() << 32 | g_random_int() | 1;
+    if (!table->buckets) {
+        table->next = tables;
+        tables = table;
+    }
+    table->bits = MAX(table->bits + 1, FIRST_BITS);
+    g_free((void *)table->buckets);
+    table->buckets = g_new0(node *, (size_t)1 << table->bits);
+    for (node *at = table->oldest; at; at = at->newer)
+        add_to_bucket(at);
+}
+
+static void
+unlist(node *removed)
+{
+    *(removed->older ? &removed->older->newer : &removed->table->oldest) = removed->newer;
+    *(removed->newer ? &removed->newer->older : &removed->table->newest) = removed->older;
+}
+
+static void
+list_as_newest(node *added)
+{
+    kafka_table *table = added->table;
+
+    added->used = kafka_now.ns;
+    added->older = table->newest;
+    added->newer = NULL;
+    *(table->newest ? &table->newest->newer : &table->oldest) = added;
+    table->newest = added;
+}
+
+static bool
+is_full(const kafka_table *table)
+{
+    return table->count > kafka_max_entries && table->lifetime != KAFKA_LASTING;
+}
+
+void *
+kafka_table_find(kafka_table *table, kafka_key key)
+{
+    node *at = table->count > 0 ? *bucket_of(table, &key) : NULL;
+
+    while (at && (at->key.first != key.first || at->key.second != key.second || at->key.number != key.number))
+        at = at->next_in_bucket;
+    if (at && !trial_pool && table->lifetime != KAFKA_LASTING &&
+        (kafka_now.ns - at->used >= RESOLUTION || table->count >= kafka_max_entries)) {
+        unlist(at);
+        list_as_newest(at);
+    }
+    return hand_out(at);
+}
+
+void *
+kafka_table_get(kafka_table *table, kafka_key key)
+{
+    void *entry = kafka_table_find(table, key);
+
+    if (entry)
+        return entry;
+    if (!table->buckets || table->count >> table->bits > 0)
+        grow(table);
+
+    node *added = g_malloc0(sizeof *added + table->entry_size);
+    added->key = key;
+    added->table = table;
+    added->trial = trials;
+    add_to_bucket(added);
+    list_as_newest(added);
+    if (table->has_owners) {
+        added->link = &((kafka_owner *)key.first)->first;
+        added->sibling = *added->link;
+        if (added->sibling)
+            added->sibling->link = &added->sibling;
+        *added->link = added;
+    }
+    table->count++;
+    is_any_full |= is_full(table);
+    if (trial_pool)
+        note_change(added + 1, NULL, 0);
+    return added + 1;
+}
+
+bool
+kafka_table_add(kafka_table *table, kafka_key key)
+{
+    unsigned count = table->count;
+
+    kafka_table_get(table, key);
+    return table->count > count;
+}
+
+void
+kafka_table_remove(void *entry)
+{
+    node *removed = node_of(entry);
+
+    kafka_release_owned(&removed->owned);
+
+    node **link = bucket_of(removed->table, &removed->key);
+    while (*link != removed)
+        link = &(*link)->next_in_bucket;
+    *link = removed->next_in_bucket;
+    unlist(removed);
+    if (removed->link) {
+        *removed->link = removed->sibling;
+        if (removed->sibling)
+            removed->sibling->link = removed->link;
+    }
+    removed->table->count--;
+    g_free(removed);
+}
+
+static void
+end_entry(node *ending)
+{
+    if (ending->table->conclude)
+        ending->table->conclude(ending + 1);
+    kafka_table_remove(ending + 1);
+}
+
+void
+kafka_release_owned(kafka_owner *owner)
+{
+    while (owner->first)
+        end_entry(owner->first); /* NOLINT(clang-analyzer-unix.Malloc): it unlinks itself */
+}
+
+const kafka_key *
+kafka_key_of(const void *entry)
+{
+    return &node_of(entry)->key;
+}
+
+kafka_owner *
+kafka_owner_of(const void *entry)
+{
+    return &node_of(entry)->owned;
+}
+
+/* -------------------------------------------------------------------------------------------------------- iteration */
+
+void *
+kafka_table_first(const kafka_table *table)
+{
+    return hand_out(table->oldest);
+}
+
+void *
+kafka_table_next(const void *entry)
+{
+    return hand_out(node_of(entry)->newer);
+}
+
+static void *
+first_sibling(const kafka_table *table, node *at)
+{
+    while (at && at->table != table)
+        at = at->sibling;
+    return hand_out(at);
+}
+
+void *
+kafka_first_owned(const kafka_table *table, const kafka_owner *owner)
+{
+    return first_sibling(table, owner->first);
+}
+
+void *
+kafka_next_owned(const void *entry)
+{
+    return first_sibling(node_of(entry)->table, node_of(entry)->sibling);
+}
+
+void
+kafka_table_conclude(kafka_table *table)
+{
+    for (void *entry = kafka_table_first(table); entry; entry = kafka_table_next(entry))
+        table->conclude(entry);
+}
+
+/* ----------------------------------------------------------------------------------------------------------- expiry */
+
+static bool
+has_expired(const node *entry)
+{
+    const kafka_table *table = entry->table;
+
+    if (table->lifetime == 0 && table->has_owners)
+        return false;
+    return kafka_now.ns - entry->used > (table->lifetime ? table->lifetime : KAFKA_DEFAULT_LIFETIME);
+}
+
+void
+kafka_expire_entries(void)
+{
+    if (!is_any_full && kafka_now.ns - last_expiry < RESOLUTION)
+        return;
+    is_any_full = false;
+    last_expiry = kafka_now.ns;
+    for (kafka_table *table = tables; table; table = table->next) {
+        while (table->oldest && (has_expired(table->oldest) || is_full(table))) {
+            table->evicted += !has_expired(table->oldest);
+            end_entry(table->oldest); /* NOLINT(clang-analyzer-unix.Malloc): it unlinks itself */
+        }
+    }
+}
+
+const kafka_table *
+kafka_next_overflowed(const kafka_table *previous)
+{
+    const kafka_table *table = previous ? previous->next : tables;
+
+    while (table && table->evicted == 0)
+        table = table->next;
+    return table;
+}
+
+void
+kafka_reset_tables(void)
+{
+    changes = NULL;
+    g_clear_pointer(&trial_pool, wmem_destroy_allocator);
+    for (; tables; tables = tables->next) {
+        for (node *at = tables->oldest, *next; at; at = next) {
+            next = at->newer;
+            g_free(at);
+        }
+        g_free((void *)tables->buckets);
+        tables->buckets = NULL;
+        tables->oldest = tables->newest = NULL;
+        tables->evicted = tables->bits = tables->count = 0;
+    }
+    last_expiry = 0;
+}

@@ -1,0 +1,116 @@
+/* table.h
+ * Hash tables whose entries end, for the state of the cluster model and of analyzers
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_STATE_TABLE_H
+#define KAFKA_STATE_TABLE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "clock.h"
+
+/*
+ * An entry ends with its owner, when it has not been used for its lifetime, or when it is the least recently used one
+ * of a table that is above its limit. The last two happen only between frames, so a pointer to an entry is valid for
+ * the current frame. Beyond that, keys and entries may point only to their owners and to what lasts as long as the
+ * capture: interned names, and entries of lasting tables such as clients, brokers, topics and groups.
+ */
+
+#define KAFKA_DEFAULT_LIFETIME KAFKA_HOUR /* far above the intervals of clients: the longest default is ten minutes */
+#define KAFKA_LASTING          INT64_MAX  /* as a lifetime: entries neither expire nor give way */
+
+/** The preference: the maximum number of entries in a table. */
+extern unsigned kafka_max_entries;
+
+/** Something that entries belong to: a connection, or an entry. Initially zero. */
+typedef struct {
+    struct kafka_table_node *first;
+} kafka_owner;
+
+/** Pointers are compared by address. Unused members are zero. */
+typedef struct {
+    const void *first; /* the kafka_owner, if the table has owners */
+    const void *second;
+    int64_t number;
+} kafka_key;
+
+/** A table of fixed-size entries. Define it statically, with KAFKA_TABLE_OF(). */
+typedef struct kafka_table {
+    size_t entry_size;
+    const char *content; /* what the entries are, in the plural, for the finding that some had to give way */
+    int64_t lifetime;    /* 0: KAFKA_DEFAULT_LIFETIME, or that of the owner */
+    bool has_owners;
+    void (*conclude)(void *entry); /* called before an entry ends, unless the capture is closed; may be NULL */
+
+    /* Private */
+    struct kafka_table *next;
+    struct kafka_table_node **buckets, *oldest, *newest;
+    unsigned bits, count;
+    uint64_t evicted;
+} kafka_table;
+
+/** KAFKA_TABLE_OF(type, content, ...): further arguments are designated initializers. */
+#define KAFKA_TABLE_OF(type, ...) { .entry_size = sizeof(type), .content = __VA_ARGS__ }
+
+/** The entry with this key; NULL if there is none. It counts as used. */
+void *kafka_table_find(kafka_table *table, kafka_key key);
+
+/** The same, created as zero if necessary. Never NULL. */
+void *kafka_table_get(kafka_table *table, kafka_key key);
+
+/** Uses a table as a set. True if the key is new. */
+bool kafka_table_add(kafka_table *table, kafka_key key);
+
+/** Ends an entry and those that it owns, without concluding it. */
+void kafka_table_remove(void *entry);
+
+/** Iterates from the least recently used entry on; NULL at the end. The table must not be searched meanwhile. */
+void *kafka_table_first(const kafka_table *table);
+void *kafka_table_next(const void *entry);
+
+/** Iterates over the entries of a table that have this owner, newest first; NULL at the end. */
+void *kafka_first_owned(const kafka_table *table, const kafka_owner *owner);
+void *kafka_next_owned(const void *entry);
+
+const kafka_key *kafka_key_of(const void *entry);
+
+/** An entry as the owner of others. */
+kafka_owner *kafka_owner_of(const void *entry);
+
+/** Concludes and ends the entries of an owner. */
+void kafka_release_owned(kafka_owner *owner);
+
+/** Concludes all entries of a table, and keeps them: the capture ends. */
+void kafka_table_conclude(kafka_table *table);
+
+/** Between frames: ends the entries that have expired, or that have to give way. */
+void kafka_expire_entries(void);
+
+/** Iterates over the tables in which entries had to give way before they expired; `previous` is NULL at first. */
+const kafka_table *kafka_next_overflowed(const kafka_table *previous);
+
+/**
+ * Begins a trial: kafka_undo_trial() takes back all changes to entries from here on. No entry may end meanwhile. The
+ * analysis judges the end of a capture as a trial, because more frames may follow.
+ */
+void kafka_begin_trial(void);
+
+/** Includes other memory in the current trial, if there is one. To be called before the memory is changed. */
+void kafka_save_for_trial(void *memory, size_t size);
+
+/** The allocator for text that entries point to and that is never freed by itself. A trial has its own. */
+wmem_allocator_t *kafka_text_scope(void);
+
+bool kafka_is_in_trial(void);
+
+/** Does nothing if there is no trial. */
+void kafka_undo_trial(void);
+
+/** Frees all entries when a capture is closed. Owners outside of tables must be gone, or not be used again. */
+void kafka_reset_tables(void);
+
+#endif

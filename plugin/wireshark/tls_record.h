@@ -1,0 +1,44 @@
+/* tls_record.h
+ * The header of a TLS record: RFC 8446, 5.1
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_WIRESHARK_TLS_RECORD_H
+#define KAFKA_WIRESHARK_TLS_RECORD_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include <wsutil/pint.h>
+
+#include "compat.h"
+
+#define KAFKA_TLS_HEADER_LENGTH 5
+#define KAFKA_TLS_MAX_LENGTH    (16384 + 2048)
+
+typedef enum {
+    KAFKA_TLS_NO_RECORD,
+    KAFKA_TLS_CHANGE_CIPHER_SPEC = 20,
+    KAFKA_TLS_ALERT,
+    KAFKA_TLS_HANDSHAKE,
+    KAFKA_TLS_APPLICATION_DATA
+} kafka_tls_type;
+
+typedef struct {
+    kafka_tls_type type;
+    uint32_t length; /* with the header */
+} kafka_tls_record;
+
+/** The record that begins at `bytes`, if any. As the size of a Kafka message, its header would be above 300 MB. */
+static inline kafka_tls_record
+kafka_tls_record_at(const uint8_t *bytes, uint32_t captured)
+{
+    if (captured < KAFKA_TLS_HEADER_LENGTH || bytes[0] < KAFKA_TLS_CHANGE_CIPHER_SPEC ||
+        bytes[0] > KAFKA_TLS_APPLICATION_DATA || bytes[1] != 3 || bytes[2] > 4 || pntoh16(bytes + 3) == 0 ||
+        pntoh16(bytes + 3) > KAFKA_TLS_MAX_LENGTH)
+        return (kafka_tls_record){ KAFKA_TLS_NO_RECORD, 0 };
+    return (kafka_tls_record){ (kafka_tls_type)bytes[0], KAFKA_TLS_HEADER_LENGTH + (uint32_t)pntoh16(bytes + 3) };
+}
+
+#endif
