@@ -132,6 +132,7 @@ kafkashark_test(heuristic heuristic/check.py)
 kafkashark_test(bounds bounds/abuse.py)
 kafkashark_test(bounds-growth bounds/growth.py rpc --only JoinGroup --only SyncGroup)
 
+add_subdirectory(diagnosis)
 add_subdirectory(connections)
 if(TARGET order)
     kafkashark_test(order connections/order.py $<TARGET_FILE:order>)

@@ -10,6 +10,7 @@ import pathlib
 import pytest
 
 import kafkatest
+import replaying
 
 FOLDER = pathlib.Path(kafkatest.ROOT, 'pcaps', 'incidents')
 INCIDENTS = list(csv.DictReader((FOLDER / 'truth.tsv').read_text(encoding='utf-8').splitlines(), delimiter='\t'))
@@ -27,7 +28,7 @@ def findings_in(text):
 
 @pytest.mark.parametrize('incident', INCIDENTS, ids=lambda incident: incident['file'])
 def test_the_cause_comes_first(incident):
-    findings = findings_in(tshark(incident['file'], '-qzkafka,findings'))
+    findings = replaying.findings(FOLDER / incident['file'], *incident['options'].replace(' ', '').split())
     if incident['cause'] == 'none':
         assert [finding for finding in findings if finding['severity'] != 'note'] == []
         return

@@ -13,6 +13,7 @@ import struct
 import pytest
 
 import kafkatest
+import replaying
 from kafkatraffic import ACK, RST, Traffic, batch
 
 SCENARIOS = []
@@ -472,8 +473,8 @@ def partial_view(net, faulty):
 
 def findings(build, faulty, folder):
     net = Traffic()
-    length = build(net, faulty) or 262144
-    return [json.loads(line) for line in net.run(folder, '-qzkafka,findings', snaplen=length).splitlines()]
+    net.write(folder / 'traffic.pcap', build(net, faulty) or 262144)
+    return replaying.findings(folder / 'traffic.pcap')
 
 
 @pytest.mark.parametrize(('build', 'phrases'), SCENARIOS)

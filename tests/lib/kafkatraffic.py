@@ -90,6 +90,16 @@ class Traffic(kafkatest.Capture):
         client.control(True, SYN)
         client.control(False, RST | ACK)
 
+    def resolve(self, name, address=None):
+        """A DNS response to the client: an IPv4 address, or NXDOMAIN."""
+        question = b''.join(bytes([len(label)]) + label for label in name.encode().split(b'.')) + b'\0\0\1\0\1'
+        dns = struct.pack('>6H', 1, 0x8180 if address else 0x8183, 1, bool(address), 0, 0) + question
+        if address:
+            dns += struct.pack('>HHHIH', 0xC00C, 1, 1, 60, 4) + ipaddress.ip_address(address).packed
+        udp = struct.pack('>4H', 53, 40000, 8 + len(dns), 0) + dns
+        ip = struct.pack('>BxH4xBB2x4B', 0x45, 20 + len(udp), 64, 17, 10, 0, 0, 53) + self.CLIENT
+        self.frames.append(bytes(12) + b'\x08\0' + ip + udp)
+
     def run(self, folder, *options, snaplen=262144):
         path = str(folder / 'traffic.pcap')
         self.write(path, snaplen)
@@ -117,6 +127,12 @@ class Client(kafkatest.Connection):
     def close(self, by_client=True):
         self.control(by_client, FIN | ACK)
         self.control(not by_client, FIN | ACK)
+
+    def client_hello(self, server_name):
+        names = struct.pack('>HxH', len(server_name) + 3, len(server_name)) + server_name.encode()
+        hello = b'\3\3' + bytes(33) + b'\0\2\x13\1\1\0' + struct.pack('>HHH', len(names) + 4, 0, len(names)) + names
+        self.send(True, struct.pack('>BHHBxH', 22, 0x0301, len(hello) + 4, 1, len(hello)) + hello)
+        return self
 
     def request_bytes(self, api, version, **fields):
         encoder = Encoder(api + 'Request', version)

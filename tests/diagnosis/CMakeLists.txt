@@ -1,0 +1,11 @@
+# The diagnosis of many captures in one program
+#
+# SPDX-License-Identifier: GPL-2.0-or-later
+
+if(NOT TARGET kafka-written OR WIN32)
+    return()
+endif()
+
+add_executable(replay replay.c ${PROJECT_SOURCE_DIR}/tests/lib/wireshark_start.c)
+target_include_directories(replay PRIVATE ${PROJECT_SOURCE_DIR}/tests/lib)
+target_link_libraries(replay PRIVATE kafka-written kafka-generated wiretap)
