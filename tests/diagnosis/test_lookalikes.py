@@ -1,6 +1,4 @@
-"""Each cause in a small capture, and a harmless capture that differs from it in one respect.
-
-A scenario has the name of its cause, and builds the lookalike if `faulty` is false.
+"""Each cause in a small capture, and a harmless capture that differs from it in one respect: see scenarios.py.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -13,15 +11,8 @@ import struct
 import pytest
 
 import kafkatest
-import replaying
 from kafkatraffic import ACK, RST, Traffic, batch
-
-SCENARIOS = []
-
-
-def scenario(*phrases):
-    """Registers a scenario, with phrases that its summary or evidence must contain."""
-    return lambda build: SCENARIOS.append(pytest.param(build, phrases, id=build.__name__))
+from scenarios import scenario
 
 
 def tls_record(kind, content):
@@ -471,22 +462,6 @@ def partial_view(net, faulty):
         net.connect(broker='10.0.0.3').produce(batch())
 
 
-def findings(build, faulty, folder):
-    net = Traffic()
-    net.write(folder / 'traffic.pcap', build(net, faulty) or 262144)
-    return replaying.findings(folder / 'traffic.pcap')
-
-
-@pytest.mark.parametrize(('build', 'phrases'), SCENARIOS)
-def test_cause_comes_first_and_lookalike_is_not_blamed(build, phrases, tmp_path):
-    first = findings(build, True, tmp_path)[0]
-    assert first['cause'] == build.__name__
-    assert first['advice']
-    for phrase in phrases:
-        assert phrase in first['summary'] + first['evidence']
-    assert build.__name__ not in [finding['cause'] for finding in findings(build, False, tmp_path)]
-
-
 def test_a_full_window_is_not_nagle(tmp_path):
     net = Traffic()
     client = net.connect()
@@ -538,5 +513,7 @@ def test_each_cause_has_a_scenario_and_a_row_in_the_manual():
     root = pathlib.Path(kafkatest.ROOT)
     source = ''.join(path.read_text(encoding='utf-8') for path in (root / 'plugin/analyzers').rglob('*.c'))
     causes = set(re.findall(r'(?:\.name = |ERROR_CAUSE\(\s*)"(\w+)"', source))
-    assert causes - {'late_segments'} == {case.id for case in SCENARIOS}  # see connections/test_encrypted.py
+    tests = ''.join(path.read_text(encoding='utf-8') for path in (root / 'tests/diagnosis').glob('test_*.py'))
+    scenarios = set(re.findall(r'^def (\w+)\(net, faulty\)', tests, re.M))
+    assert causes - scenarios == {'late_segments'}  # see connections/test_encrypted.py
     assert causes <= set(re.findall(r'^\| `(\w+)`', (root / 'docs/diagnosis.md').read_text(encoding='utf-8'), re.M))

@@ -1,0 +1,33 @@
+"""A small capture for each cause, and a harmless capture that differs from it in one respect.
+
+A scenario has the name of its cause, and builds the lookalike if `faulty` is false. It may return a snapshot length.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import replaying
+from kafkatraffic import Traffic
+
+
+def findings(build, faulty, folder, *options):
+    net = Traffic()
+    net.write(folder / 'traffic.pcap', build(net, faulty) or 262144)
+    return replaying.findings(folder / 'traffic.pcap', *options)
+
+
+def scenario(*phrases):
+    """Turns a scenario into a test, with phrases that the summary or evidence of its finding must contain."""
+
+    def register(build):
+        def test(tmp_path):
+            first = findings(build, True, tmp_path)[0]
+            assert first['cause'] == build.__name__
+            assert first['advice']
+            for phrase in phrases:
+                assert phrase in first['summary'] + first['evidence']
+            assert build.__name__ not in [finding['cause'] for finding in findings(build, False, tmp_path)]
+
+        build.__globals__['test_' + build.__name__] = test
+        return build
+
+    return register
