@@ -35,9 +35,9 @@ typedef struct {
 } produced_partition;
 
 typedef struct {
-    const kafka_exchange *exchange;
-    GArray *partitions; /* produced_partition */
-    size_t size;        /* of its lines, in bytes */
+    const kafka_exchange *exchange; /* held, so that no other one gets its address */
+    GArray *partitions;             /* produced_partition */
+    size_t size;                    /* of its lines, in bytes */
 } request;
 
 typedef struct {
@@ -123,6 +123,7 @@ finish_request(listener *self, GList *link, const kafka_message_summary *respons
     }
     g_hash_table_destroy(answers);
     g_hash_table_remove(self->links, waiting->exchange);
+    kafka_release_exchange(waiting->exchange);
     g_queue_delete_link(&self->waiting, link);
     self->size -= waiting->size;
     g_array_unref(waiting->partitions);
@@ -192,6 +193,7 @@ add_request(listener *self, const packet_info *pinfo, const kafka_message_summar
     }
     if (!waiting)
         return;
+    kafka_hold_exchange(waiting->exchange);
     g_queue_push_tail(&self->waiting, waiting);
     g_hash_table_insert(self->links, (void *)waiting->exchange, self->waiting.tail);
     self->size += waiting->size;

@@ -200,3 +200,17 @@ def test_closed_connections_leave_room_for_the_lag(tmp_path, passes):
     text = net.run(tmp_path, *passes, '-okafka.analysis_entries:4', '-qzkafka,exchanges', '-zkafka,findings')
     header, *rows = [line.split('\t') for line in text.splitlines()]
     assert [row[header.index('topic_lag')] for row in rows] == ['5'] * 30
+
+
+def test_records_without_a_response_get_none_from_a_later_connection(tmp_path):
+    net = Traffic()
+    client = net.connect().metadata()
+    for _ in range(20):
+        client.send(True, client.produce_bytes(batch()))
+    client.close()
+    net.pause(120_000)
+    later = net.connect()
+    for _ in range(40):
+        later.fetch(0, ErrorCode=6)
+    lines = map(json.loads, net.run(tmp_path, '-qzkafka,records').splitlines())
+    assert [(line.get('unpaired'), line.get('error')) for line in lines] == [('response not captured', None)] * 20
