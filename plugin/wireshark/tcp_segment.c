@@ -39,6 +39,29 @@ tcp_offset(const uint8_t *ip, uint32_t captured, bool is_ipv4)
     return 0;
 }
 
+bool
+kafka_read_segment(const uint8_t *ip, uint32_t offset, uint32_t captured, uint32_t end, kafka_tcp_segment *segment)
+{
+    const uint8_t *tcp = ip + offset;
+    bool is_ipv4 = ip[0] >> 4 == 4;
+    uint32_t header = (tcp[12] >> 4) * 4U, start = offset + header, length = pntoh16(ip + (is_ipv4 ? 2 : 4));
+
+    if (length > 0) /* it is 0 with segmentation offload */
+        end = MIN(end, (is_ipv4 ? 0 : IPV6_LENGTH) + length);
+    if (header < TCP_LENGTH || start > end)
+        return false;
+    *segment = (kafka_tcp_segment){
+        .sequence = pntoh32(tcp + 4),
+        .acknowledgment = pntoh32(tcp + 8),
+        .flags = tcp[13],
+        .window = pntoh16(tcp + 14),
+        .length = end - start,
+        .captured = MIN(end, captured) - MIN(start, captured),
+        .payload = ip + MIN(start, captured),
+    };
+    return true;
+}
+
 /* Wireshark keeps no offsets without a tree, so this looks for an IP header with the packet's address and ports. */
 bool
 kafka_find_segment_in(tvbuff_t *frame, const packet_info *pinfo, kafka_tcp_segment *segment)
@@ -66,23 +89,8 @@ kafka_find_segment_in(tvbuff_t *frame, const packet_info *pinfo, kafka_tcp_segme
         if (offset == 0 || pntoh16(tcp) != pinfo->srcport || pntoh16(tcp + 2) != pinfo->destport)
             continue;
 
-        uint32_t header = (tcp[12] >> 4) * 4U, start = at + offset + header;
-        uint32_t length = pntoh16(ip + (is_ipv4 ? 2 : 4)), end = tvb_reported_length(frame);
-        if (length > 0) /* it is 0 with segmentation offload */
-            end = MIN(end, at + (is_ipv4 ? 0 : IPV6_LENGTH) + length);
-        if (header < TCP_LENGTH || start > end)
-            return false;
         last_offset = at;
-        *segment = (kafka_tcp_segment){
-            .sequence = pntoh32(tcp + 4),
-            .acknowledgment = pntoh32(tcp + 8),
-            .flags = tcp[13],
-            .window = pntoh16(tcp + 14),
-            .length = end - start,
-            .captured = MIN(end, captured) - MIN(start, captured),
-            .payload = bytes + MIN(start, captured),
-        };
-        return true;
+        return kafka_read_segment(ip, offset, captured - at, tvb_reported_length(frame) - at, segment);
     }
     return false;
 }

@@ -22,6 +22,13 @@ typedef struct {
     const uint8_t *payload;
 } kafka_tcp_segment;
 
+/**
+ * Reads the segment whose header is at `offset` of an IP packet; its first 20 bytes must be captured. `captured` and
+ * `end` are the bytes from `ip` on in the capture and on the wire. False if the lengths contradict each other.
+ */
+bool kafka_read_segment(const uint8_t *ip, uint32_t offset, uint32_t captured, uint32_t end,
+                        kafka_tcp_segment *segment);
+
 /** Finds the segment with the packet's addresses and ports in `frame`. False if there is none. */
 bool kafka_find_segment_in(tvbuff_t *frame, const packet_info *pinfo, kafka_tcp_segment *segment);
 
