@@ -223,8 +223,7 @@ kafka_analyze_segment(packet_info *pinfo, kafka_direction *direction, const kafk
     kafka_identify_connection(connection);
     if (event.new_bytes > 0 && connection->messages == 0 && !connection->is_foreign)
         look_for_other_protocol(pinfo, direction, event.new_bytes);
-    if (event.new_bytes > 0)
-        kafka_update_handshake(pinfo, direction, segment);
+    kafka_update_handshake(pinfo, direction, segment);
     kafka_update_connection(direction, segment, event.new_bytes);
     if (segment->flags & TH_SYN && direction->segments + direction->peer->segments == 1)
         raise_event(on_open, &event, connection);

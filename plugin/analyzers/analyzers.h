@@ -12,6 +12,9 @@
 /* Findings of equal severity are listed in this order. X(name) refers to kafka_NAME_analyzer, in NAME.c. */
 #define KAFKA_ANALYZERS(X) \
     X(tls)                 \
+    X(certificates)        \
+    X(tls_failure)         \
+    X(sasl_session)        \
     X(sasl)                \
     X(removed_version)     \
     X(same_address)        \

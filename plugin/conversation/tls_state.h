@@ -10,6 +10,16 @@
 #include "state/clock.h"
 #include "wireshark/tcp_segment.h"
 
+#define KAFKA_ENCRYPTED_ALERT (-1)
+
+/** What one side has sent during the handshake. */
+typedef struct {
+    kafka_moment alert;   /* with which it has ended the handshake */
+    int16_t alert_code;   /* RFC 8446, 6; or KAFKA_ENCRYPTED_ALERT, which may also be a close_notify */
+    bool is_lost;         /* a record header was not captured */
+    uint32_t next_record; /* sequence number */
+} kafka_tls_side;
+
 /** Initially zero. Wireshark's TLS dissector offers these facts only in its tree. */
 typedef struct {
     bool is_used;
@@ -17,13 +27,12 @@ typedef struct {
     bool has_client_hello;
     bool has_server_hello;
     bool has_changed_cipher;
-    bool is_finished;          /* the client has sent its part of the handshake */
-    bool has_application_data; /* the client has sent more */
-    bool is_lost;              /* a record header of the client's handshake was not captured */
-    int16_t client_alert_code; /* -1: encrypted */
-    uint32_t next_record;      /* sequence number of the client's next record */
-    kafka_moment client_alert; /* sent instead of finishing */
-    kafka_moment broker_alert; /* the broker's very first bytes */
+    bool is_finished;          /* the client has begun the encrypted part of its handshake */
+    bool has_application_data; /* the client has sent more; in TLS 1.3, that may still belong to the handshake */
+    bool is_accepted;          /* the broker has then sent something other than an alert */
+    bool is_left;              /* before the broker's reaction, the client has sent an alert such as close_notify */
+    uint16_t first_encrypted;  /* length of the client's first encrypted record */
+    kafka_tls_side client, broker;
 } kafka_tls_state;
 
 /** Does the segment begin with an alert, or with an encrypted record of that size? */

@@ -79,9 +79,10 @@ def sasl_on_plaintext(net, faulty):
 
 @scenario('Probably no TLS')
 def tls_on_plaintext(net, faulty):
-    client = net.connect()
-    client.send(True, tls_record(22, b'\1' + bytes(99)))
-    client.close(by_client=False)
+    for _ in range(2):
+        client = net.connect()
+        client.send(True, tls_record(22, b'\1' + bytes(99)))
+        client.close(by_client=False)
     if not faulty:
         handshake(net)
 

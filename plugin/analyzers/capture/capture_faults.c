@@ -170,7 +170,7 @@ on_retired(const kafka_event *event)
     bool is_late = connection->messages > 0 && missing.bytes == 0 && faults[0].late.bytes + faults[1].late.bytes > 0;
     if (connection->messages > 0 || !tls->is_used)
         add(&totals[is_late ? LATE : ENCRYPTED], connection, encrypted);
-    else if (!tls->has_client_hello || tls->has_application_data || tls->is_lost) /* else the handshake has failed */
+    else if (!tls->has_client_hello || tls->has_application_data || tls->client.is_lost) /* else it has failed */
         add(&totals[ENCRYPTED], connection, all);
     if (totals[ENCRYPTED].count > encrypted_before)
         add_tls_reasons(&capture->reasons, connection, missing.bytes + truncated.bytes > 0);

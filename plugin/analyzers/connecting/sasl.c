@@ -12,8 +12,9 @@ static kafka_cause missing = {
     .name = "sasl_missing",
     .title = "Client without SASL on a SASL listener",
     .severity = KAFKA_ERROR,
-    .advice = "Set security.protocol to SASL_PLAINTEXT or SASL_SSL, with sasl.mechanism and sasl.jaas.config "
-              "(librdkafka: sasl.username and sasl.password), or use the port of a listener without SASL.",
+    .advice = "Set security.protocol to SASL_SSL or SASL_PLAINTEXT, with sasl.mechanism and sasl.jaas.config "
+              "(librdkafka: sasl.username and sasl.password). SASL_PLAINTEXT exposes PLAIN passwords and tokens to "
+              "the network.",
     .symptoms = "unanswered",
 };
 
@@ -31,7 +32,8 @@ static kafka_cause on_plaintext = {
     .name = "sasl_on_plaintext",
     .title = "SASL client on a listener without SASL",
     .severity = KAFKA_ERROR,
-    .advice = "Use the port of the SASL listener in bootstrap.servers, or set security.protocol to PLAINTEXT or SSL.",
+    .advice = "Use the port of the SASL listener in bootstrap.servers. This port needs security.protocol PLAINTEXT or "
+              "SSL, with which the client does not log in as its SASL user.",
     .filter = "kafka.api_key == 17",
     .symptoms = "ILLEGAL_SASL_STATE unanswered",
 };
