@@ -79,6 +79,8 @@ kafka_mark_analyzed_roles(int16_t api_key, uint16_t *listeners, uint16_t listene
     mark_roles(model_roles, listeners, listener);
     if (api_key == KAFKA_API_FETCH)
         mark_roles(fetch_roles, listeners, listener);
+    if (api_key == KAFKA_API_PRODUCE)
+        mark_roles(KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS), listeners, listener);
     if (api_key == KAFKA_API_METADATA)
         mark_roles(KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_LEADER_ID), listeners, listener);
     for (unsigned i = 0; i < analyzer_count; i++)

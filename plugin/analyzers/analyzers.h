@@ -21,6 +21,9 @@
     X(advertised)          \
     X(idle)                \
     X(request_too_large)   \
+    X(acks0_loss)          \
+    X(timestamps)          \
+    X(duplicates)          \
     X(message_too_large)   \
     X(stale_leader)        \
     X(offset_reset)        \

@@ -11,6 +11,9 @@
 #include "record_batch.h"
 #include "types/omissions.h"
 
+#define BATCH_TIMESTAMPS_OFFSET  27 /* of the first timestamp, which the maximum follows */
+#define MESSAGE_TIMESTAMP_OFFSET 18
+
 uint32_t
 kafka_batch_header_length(int8_t magic)
 {
@@ -44,7 +47,12 @@ kafka_next_batch(const kafka_reader *r, uint32_t *offset, uint32_t end, kafka_ba
         header->records = MAX((int32_t)pntoh32(batch + KAFKA_BATCH_COUNT_OFFSET), 0);
         header->last_offset =
             (int64_t)((uint64_t)header->base_offset + pntoh32(batch + KAFKA_BATCH_LAST_DELTA_OFFSET));
+        header->first_timestamp = (int64_t)pntoh64(batch + BATCH_TIMESTAMPS_OFFSET);
+        header->max_timestamp = (int64_t)pntoh64(batch + BATCH_TIMESTAMPS_OFFSET + sizeof(int64_t));
     } else {
+        batch = kafka_bytes_at(r, start, KAFKA_BATCH_OVERHEAD + KAFKA_MESSAGE_MIN_LENGTH);
+        header->first_timestamp = magic == 1 ? (int64_t)pntoh64(batch + MESSAGE_TIMESTAMP_OFFSET) : KAFKA_NO_TIMESTAMP;
+        header->max_timestamp = header->first_timestamp;
         header->last_offset = header->base_offset;
         header->is_compressed = kafka_is_compressed_message(r, start);
         header->records = header->is_compressed ? -1 : 1;
@@ -67,7 +75,9 @@ kafka_producer_of(const kafka_reader *r, const kafka_batch_header *header)
 uint32_t
 kafka_crc_of(const kafka_reader *r, const kafka_batch_header *header)
 {
-    return tvb_get_ntohl(r->tvb, (int)header->offset + KAFKA_BATCH_CRC_OFFSET);
+    int at = header->magic == KAFKA_BATCH_FORMAT ? KAFKA_BATCH_CRC_OFFSET : KAFKA_BATCH_OVERHEAD;
+
+    return tvb_get_ntohl(r->tvb, (int)header->offset + at);
 }
 
 int64_t

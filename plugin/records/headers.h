@@ -18,6 +18,7 @@ typedef struct {
     int64_t base_offset; /* of the first record; of a compressed message of format 0 or 1, the last */
     int64_t last_offset;
     int64_t records; /* -1: a compressed message of format 0 or 1 does not say */
+    int64_t first_timestamp, max_timestamp; /* milliseconds since 1970; -1: none, as in format 0 */
 } kafka_batch_header;
 
 /** Who produced a batch; negative: a producer that is not idempotent, or an older format. */
@@ -30,7 +31,7 @@ typedef struct {
 /** -1 for the older formats. Throws if the capture does not hold the header. */
 kafka_producer kafka_producer_of(const kafka_reader *r, const kafka_batch_header *header);
 
-/** The checksum in the header of a batch of format 2. */
+/** The checksum in the header of a batch or message. */
 uint32_t kafka_crc_of(const kafka_reader *r, const kafka_batch_header *header);
 
 /** The number of bytes at the start of a batch or message of this format that kafka_next_batch() needs. */

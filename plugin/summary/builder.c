@@ -211,12 +211,16 @@ count_records(kafka_summary_builder *builder, const kafka_reader *r, const kafka
         .bytes = (uint32_t)MAX(value->number, value->length), /* the former if records are omitted */
         .at = value->offset,
         .producer = { KAFKA_ABSENT, KAFKA_ABSENT, KAFKA_ABSENT },
+        .first_timestamp = KAFKA_ABSENT,
+        .max_timestamp = KAFKA_ABSENT,
     };
     while (kafka_next_batch(r, &offset, end, &header)) {
         if (builder->summary.is_request && header.offset == value->offset) {
             records->producer = kafka_producer_of(r, &header);
-            records->crc = records->producer.id >= 0 ? kafka_crc_of(r, &header) : 0;
+            records->crc = kafka_crc_of(r, &header);
+            records->first_timestamp = header.first_timestamp;
         }
+        records->max_timestamp = MAX(records->max_timestamp, header.max_timestamp);
         if (records->count == 0)
             records->first_offset = header.base_offset;
         records->next_offset = (int64_t)((uint64_t)header.last_offset + 1);

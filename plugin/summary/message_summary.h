@@ -69,6 +69,8 @@ typedef struct {
     double ratio;              /* compression ratio; 0: not decompressed */
     kafka_producer producer;   /* of the first batch in a request; Kafka allows no second one */
     uint32_t crc;              /* of that batch */
+    int64_t first_timestamp;   /* of that batch, in milliseconds; negative: none */
+    int64_t max_timestamp;     /* of all records; negative: none */
 } kafka_record_counts;
 
 /** A partition. */
