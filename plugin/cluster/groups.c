@@ -30,6 +30,27 @@ kafka_is_epoch_heartbeat(int16_t api_key)
            api_key == KAFKA_API_STREAMS_GROUP_HEARTBEAT;
 }
 
+static kafka_group_type
+protocol_of(int16_t api_key, kafka_group_type known)
+{
+    switch (api_key) {
+    case KAFKA_API_JOIN_GROUP:
+    case KAFKA_API_SYNC_GROUP:
+    case KAFKA_API_HEARTBEAT:
+        return KAFKA_CLASSIC_GROUP;
+    case KAFKA_API_CONSUMER_GROUP_HEARTBEAT:
+        return KAFKA_CONSUMER_GROUP;
+    case KAFKA_API_SHARE_GROUP_HEARTBEAT:
+    case KAFKA_API_SHARE_FETCH:
+    case KAFKA_API_SHARE_ACKNOWLEDGE:
+        return KAFKA_SHARE_GROUP;
+    case KAFKA_API_STREAMS_GROUP_HEARTBEAT:
+        return KAFKA_STREAMS_GROUP;
+    default:
+        return known;
+    }
+}
+
 /* Within a known cluster, a group keeps its state when it moves to another coordinator. */
 static kafka_group_state *
 group_of(const kafka_broker *broker, const char *id)
@@ -115,6 +136,7 @@ begin_generation(kafka_group_state *group, int64_t generation, int64_t start, bo
     *group = (kafka_group_state){
         .name = group->name,
         .cluster = group->cluster,
+        .protocol = group->protocol,
         .generation = generation,
         .previous_generation = group->generation,
         .rebalance_start = start,
@@ -132,7 +154,9 @@ apply_join(kafka_group_state *group, const kafka_message_summary *response, cons
     bool has_members = response->members && !response->is_partial;
 
     if (generation == 1 && group->generation > 1) /* the group was deleted in the meantime */
-        *group = (kafka_group_state){ .name = group->name, .cluster = group->cluster, .lists = group->lists };
+        *group = (kafka_group_state){
+            .name = group->name, .cluster = group->cluster, .protocol = group->protocol, .lists = group->lists
+        };
     if (generation < group->generation)
         return;
     if (generation > group->generation)
@@ -192,6 +216,8 @@ kafka_update_group(kafka_connection *connection, const kafka_message_summary *me
     kafka_group_state *group = id && *id ? group_of(kafka_broker_of(connection), id) : NULL;
     int16_t api_key = message->exchange->api_key;
 
+    if (group)
+        group->protocol = protocol_of(api_key, group->protocol);
     if (!group || !request || message->errors)
         return group;
     if (request->member) {

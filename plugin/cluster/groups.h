@@ -9,10 +9,21 @@
 
 #include "fetch_sessions.h"
 
+/** The protocols differ in the settings that clients accept. */
+typedef enum {
+    KAFKA_UNKNOWN_GROUP,
+    KAFKA_CLASSIC_GROUP,
+    KAFKA_CONSUMER_GROUP, /* KIP-848 */
+    KAFKA_SHARE_GROUP,    /* KIP-932 */
+    KAFKA_STREAMS_GROUP,  /* KIP-1071 */
+    KAFKA_GROUP_TYPES
+} kafka_group_type;
+
 /** A group in one cluster, or on one broker if the capture does not show its cluster. It lasts. */
 typedef struct {
     const char *name;
     const kafka_cluster *cluster;
+    kafka_group_type protocol;    /* of the last message that shows it: members differ during a migration */
     int64_t generation;           /* the newest one, or the newest member epoch; 0: unknown */
     int64_t previous_generation;  /* 0: unknown */
     int64_t rebalance_start;      /* time of the first JoinGroup request that was answered with the generation */

@@ -8,25 +8,32 @@
 
 /*
  * A new member has no partitions until others have given them up. In the classic protocol, the next rebalance begins
- * within a heartbeat interval (3 s). With KIP-848, it takes a heartbeat of each side (5 s each).
+ * within a heartbeat interval (3 s). With KIP-848, it takes a heartbeat of each side, at an
+ * interval that the broker sets.
  */
 #define MIN_IDLE_CLASSIC (5 * KAFKA_SECOND)
 #define MIN_IDLE_EPOCHS  (12 * KAFKA_SECOND)
+#define REVOCATION_TIME  (2 * KAFKA_SECOND) /* in addition to these two intervals */
+
+#define ADVICE(setting)                                                                                             \
+    "Unless they are meant as standbys, run fewer members. With several topics, " setting                           \
+    " spreads partitions better "                                                                                   \
+    "than range. More partitions (kafka-topics.sh --alter) also help, but keys then move to other partitions, and " \
+    "consumers with auto.offset.reset=latest can skip the first records of the new ones."
 
 static kafka_cause idle_consumers = {
     .name = "idle_consumers",
     .title = "Consumers without partitions",
     .severity = KAFKA_WARNING,
-    .advice =
-        "Unless they are meant as standbys, run fewer members, or add partitions with kafka-topics.sh --alter. With "
-        "several topics, use a round-robin or sticky partition.assignment.strategy instead of range (with "
-        "group.protocol=consumer: group.remote.assignor=uniform).",
+    .advice = ADVICE("a round-robin or sticky partition.assignment.strategy"),
 };
 
 typedef struct {
     kafka_moment emptied; /* when it received an empty assignment; none if it has partitions */
     int32_t generation;
     kafka_connection_ref connection;
+    int64_t last_heartbeat;
+    int64_t interval; /* the longest between heartbeats since then */
 } member;
 
 static kafka_table members = KAFKA_TABLE_OF(member, "group members");     /* by group and member */
@@ -70,6 +77,8 @@ report(const kafka_event *event, const member *idle)
         "has more members than partitions; a subscription that matches no topic would look the same.",
         event->connection->client->label, idle->emptied.frame, kafka_seconds(event->now.ns - idle->emptied.ns));
     kafka_add_frame(finding, idle->connection, idle->emptied);
+    if (finding && group->protocol == KAFKA_CONSUMER_GROUP)
+        finding->advice = ADVICE("group.remote.assignor=uniform");
 }
 
 static void
@@ -86,14 +95,17 @@ on_response(const kafka_event *event)
     member *known = id ? kafka_table_get(&members, (kafka_key){ event->group, id, 0 }) : NULL;
     if (!known)
         return;
+    known->interval = MAX(known->interval, event->now.ns - known->last_heartbeat);
+    known->last_heartbeat = event->now.ns;
+
+    int64_t min_idle = is_classic ? MIN_IDLE_CLASSIC : MAX(MIN_IDLE_EPOCHS, 2 * known->interval + REVOCATION_TIME);
     if (has_assignment(message)) {
         *known = (member){ has_partitions(message) ? (kafka_moment){ 0 } : event->now, event->request->generation,
-                           kafka_ref(event->connection) };
+                           kafka_ref(event->connection), event->now.ns, 0 };
     } else if (is_classic ? event->request->generation != known->generation
                           : event->connection->last_gap > known->emptied.frame) {
         known->emptied.frame = 0; /* the capture may lack a newer assignment */
-    } else if (known->emptied.frame != 0 &&
-               event->now.ns - known->emptied.ns >= (is_classic ? MIN_IDLE_CLASSIC : MIN_IDLE_EPOCHS)) {
+    } else if (known->emptied.frame != 0 && event->now.ns - known->emptied.ns >= min_idle) {
         report(event, known);
         known->emptied.frame = 0;
     }

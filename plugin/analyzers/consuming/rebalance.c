@@ -14,12 +14,13 @@ static hf_register_info time_field = {
       "Time from the first JoinGroup request to the last SyncGroup response of the generation", HFILL },
 };
 
+#define IF_INTENDED "Nothing to do if members were started or stopped on purpose."
+
 static kafka_cause rebalance = {
     .name = "rebalance",
     .title = "Group rebalanced",
     .severity = KAFKA_NOTE,
-    .advice = "Nothing to do if members were started or stopped on purpose. With group.instance.id, a restart needs "
-              "no rebalance.",
+    .advice = IF_INTENDED " With group.instance.id, a restart needs no rebalance.",
     .placement = KAFKA_ON_MESSAGE,
     .field = &time_field,
 };
@@ -61,6 +62,8 @@ on_response(const kafka_event *event)
         kafka_finding *finding = kafka_report(&found, "Group %s rebalances: member epoch %d becomes %" PRId64,
                                               event->group->name, event->request->generation, epoch);
         kafka_set_evidence(finding, "The heartbeat response in frame %u has a new member epoch.", event->now.frame);
+        if (finding && event->group->protocol != KAFKA_CONSUMER_GROUP)
+            finding->advice = IF_INTENDED;
     }
 }
 

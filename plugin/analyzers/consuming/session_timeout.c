@@ -10,19 +10,35 @@
 #define MIN_TIMEOUT (6 * KAFKA_SECOND)
 #define MAX_SESSION (30 * KAFKA_MINUTE) /* the default of group.max.session.timeout.ms */
 
+#define FIND_SILENCE                                                                                                 \
+    "Find out why the process was silent: a crash, garbage collection, CPU throttling, a blocked event loop or the " \
+    "network. "
+#define ON_BROKERS(type)                                                                                          \
+    FIND_SILENCE "The brokers set the timeout: group." type ".session.timeout.ms. Above 60000, raise group." type \
+                 ".max.session.timeout.ms first, or their configuration is invalid."
+
 static kafka_cause session_timeout = {
     .name = "session_timeout",
     .title = "Member was removed after its session timeout",
     .severity = KAFKA_WARNING,
-    .advice =
-        "Find out why the process was silent: a crash, garbage collection, CPU throttling, a blocked event loop or "
-        "the network. Raise session.timeout.ms, or group.consumer.session.timeout.ms with group.protocol=consumer.",
+    .advice = FIND_SILENCE "To tolerate longer pauses, raise session.timeout.ms of the consumer.",
     .symptoms = "UNKNOWN_MEMBER_ID ILLEGAL_GENERATION FENCED_MEMBER_EPOCH rebalance_storm slow_reader growing_lag",
 };
+
+static const char *const advice[KAFKA_GROUP_TYPES] = {
+    [KAFKA_CONSUMER_GROUP] = ON_BROKERS("consumer"),
+    [KAFKA_SHARE_GROUP] = ON_BROKERS("share"),
+    [KAFKA_STREAMS_GROUP] = ON_BROKERS("streams"),
+};
+
+static const char static_advice[] =
+    FIND_SILENCE "A static member also falls silent, without leaving, when it exceeds max.poll.interval.ms: then take "
+                 "fewer records in one poll, or raise that setting. Otherwise raise session.timeout.ms.";
 
 typedef struct {
     kafka_connection_ref connection; /* of the last contact */
     kafka_moment contact;
+    const char *advice; /* for its protocol; NULL: that of the cause */
     int32_t timeout_ms; /* 0: unknown */
     bool is_accepted;   /* it was heard from, without an error, since the last member list */
 } member;
@@ -56,13 +72,16 @@ check_removed(const kafka_event *event, const char *id, int64_t until, const cha
         snprintf(timeout, sizeof timeout, "Its session timeout is %d ms.", known->timeout_ms);
     kafka_occurrence found = kafka_occurrence_at(event, &session_timeout);
     found.subject = (kafka_subject){ .client = known->connection.client, .group = event->group->name };
+    found.since = known->contact;
+    found.first_connection = known->connection;
     kafka_finding *finding =
         kafka_report(&found, "%s: the group %s has removed the member %s",
                      known->timeout_ms > 0 ? "Session timeout" : "Probably a session timeout", event->group->name, id);
     kafka_set_evidence(
         finding, "After frame %u, the member neither sends a heartbeat nor leaves for %.1f s, and frame %u %s. %s",
         known->contact.frame, kafka_seconds(silence), event->now.frame, how, timeout);
-    kafka_add_frame(finding, known->connection, known->contact);
+    if (finding && known->advice)
+        finding->advice = known->advice;
     kafka_table_remove(known);
 }
 
@@ -121,6 +140,8 @@ on_response(const kafka_event *event)
     member *known = kafka_table_get(&members, key_of(event, id));
     known->connection = kafka_ref(event->connection);
     known->contact = event->now;
+    known->advice =
+        request->is_static_member && !kafka_is_epoch_heartbeat(api) ? static_advice : advice[event->group->protocol];
     if (request->session_timeout_ms > 0)
         known->timeout_ms = request->session_timeout_ms;
     if (api == KAFKA_API_JOIN_GROUP && kafka_group_change_of(event->message->exchange).members > 0) {

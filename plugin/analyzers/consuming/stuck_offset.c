@@ -8,14 +8,17 @@
 
 #define MIN_RETURNS 4 /* a seek, a rebalance or a retry of the application explain one or two */
 
+#define ADVICE(group, partition, offset)                                                                              \
+    "Look at this record (kafka.record.offset) and at the consumer's log. Handle the error, or send the record to a " \
+    "dead letter topic and seek past it. To skip it, which loses it for this group, stop the group and run "          \
+    "kafka-consumer-groups.sh --group " group " --reset-offsets --topic " partition " --to-offset " offset            \
+    ", check the plan, and repeat with --execute. Without the partition after the topic, all partitions would move."
+
 static kafka_cause stuck_offset = {
     .name = "stuck_offset",
     .title = "Consumer is stuck at one offset",
     .severity = KAFKA_ERROR,
-    .advice =
-        "Look at this record (kafka.record.offset) and at the consumer's log. Handle the error, or send the record "
-        "to a dead letter topic and seek past it. To skip it once, stop the group and run kafka-consumer-groups.sh "
-        "--reset-offsets --to-offset with the next offset.",
+    .advice = ADVICE("GROUP", "TOPIC:PARTITION", "NEXT_OFFSET"),
     .filter = "kafka.api_key == 1",
     .symptoms = "growing_lag rebalance_storm rebalance",
 };
@@ -25,6 +28,7 @@ typedef struct {
     int64_t offset;        /* to which the consumer returns */
     kafka_run returns;
     const kafka_client *client;
+    const char *advice; /* for this offset; NULL: not needed yet */
 } progress;
 
 typedef struct {
@@ -67,8 +71,25 @@ inherit(const kafka_connection *connection, const kafka_fetched_partition *parti
     state->client = client;
 }
 
+/* A name from the wire becomes part of a command only if neither a shell nor the tool can misread it. */
+static const char *
+argument(const char *name, const char *placeholder)
+{
+    bool is_plain = name && *name != '-' && name[strspn(name, G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "._-")] == '\0';
+
+    return is_plain ? name : placeholder;
+}
+
+static const char *
+advice_for(const kafka_subject *subject, int32_t partition, int64_t offset)
+{
+    return wmem_strdup_printf(kafka_text_scope(), ADVICE("%s", "%s:%d", "%" PRIu64), argument(subject->group, "GROUP"),
+                              argument(subject->topic->has_name ? subject->topic->name : NULL, "TOPIC"), partition,
+                              (uint64_t)offset + 1);
+}
+
 static void
-report(const kafka_event *event, const kafka_fetched_partition *partition, const progress *state)
+report(const kafka_event *event, const kafka_fetched_partition *partition, progress *state)
 {
     kafka_occurrence found = kafka_occurrence_of_run(&state->returns, &stuck_offset);
 
@@ -84,6 +105,10 @@ report(const kafka_event *event, const kafka_fetched_partition *partition, const
         ". The application probably fails on this record; one that rereads on purpose would look the same.",
         state->returns.count, kafka_run_seconds(&state->returns), partition->high_watermark,
         MAX(partition->high_watermark, state->offset) - state->offset);
+    if (finding && !state->advice)
+        state->advice = advice_for(&found.subject, partition->partition, state->offset);
+    if (finding)
+        finding->advice = state->advice;
 }
 
 static void

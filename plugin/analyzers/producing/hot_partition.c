@@ -27,7 +27,8 @@ static kafka_cause hot_partition = {
     .title = "One partition receives most records",
     .severity = KAFKA_WARNING,
     .advice = "Look at kafka.record.key in these requests: one key probably dominates, or the application chooses the "
-              "partition. Use a key with more values or none, or another partitioner.class (librdkafka: partitioner).",
+              "partition. Use a key with more values, or another partitioner.class (librdkafka: partitioner). Either "
+              "gives up the order of a key's records, as sending no key does, which compacted topics reject.",
     .filter = "kafka.api_key == 0",
 };
 
