@@ -21,6 +21,7 @@ static kafka_cause busy_loop = {
 typedef struct {
     kafka_runs empty;
     int32_t wait_ms, min_bytes; /* of the last request */
+    bool acknowledges;          /* the same: a share consumer does not wait when it only acknowledges or renews locks */
 } connection_state;
 
 static void
@@ -46,6 +47,8 @@ on_request(const kafka_event *event)
 
     state->wait_ms = event->request->wait_ms;
     state->min_bytes = (int32_t)kafka_number_in(event->message, KAFKA_MIN_BYTES, 1);
+    state->acknowledges = kafka_find_field(event->message->fields, KAFKA_FIRST_OFFSET) ||
+                          (event->message->is_partial && event->message->exchange->api_key == KAFKA_API_SHARE_FETCH);
 }
 
 static void
@@ -55,7 +58,8 @@ on_response(const kafka_event *event)
     const kafka_message_summary *message = event->message;
 
     if (!event->request || message->errors || message->is_partial || message->exchange->is_of_follower ||
-        state->wait_ms < 0 || (state->wait_ms * KAFKA_MILLISECOND > spinning.interval && state->min_bytes > 0))
+        state->acknowledges || state->wait_ms < 0 ||
+        (state->wait_ms * KAFKA_MILLISECOND > spinning.interval && state->min_bytes > 0))
         return;
     for (const kafka_partition_row *row = message->partitions; row; row = row->next)
         if (row->records)
@@ -67,7 +71,7 @@ on_response(const kafka_event *event)
 const kafka_analyzer kafka_fetch_busy_loop_analyzer = {
     .causes = KAFKA_CAUSES(&busy_loop),
     .apis = KAFKA_APIS(KAFKA_API_FETCH, KAFKA_API_SHARE_FETCH),
-    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS, KAFKA_MIN_BYTES),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS, KAFKA_MIN_BYTES, KAFKA_FIRST_OFFSET),
     .state_size = sizeof(connection_state),
     .on_request = on_request,
     .on_response = on_response,

@@ -37,8 +37,8 @@ typedef struct {
 typedef struct {
     const kafka_topic *topic;
     int32_t partition;
-    int64_t high_watermark;
-    int64_t position; /* after the last fetched records */
+    int64_t high_watermark; /* with read_committed, the last stable offset: the consumer cannot pass it */
+    int64_t position;       /* after the last fetched records */
     kafka_run fetches;
     trend fetched, committed;
     trend worst; /* the longest one from which the consumer has not recovered */
@@ -97,11 +97,13 @@ add_offsets(const kafka_event *event, bool is_commit)
         reader->topic = topic;
         reader->partition = row->partition;
         if (!is_commit) {
-            reader->high_watermark = row->high_watermark;
+            bool is_limited = event->message->exchange->is_read_committed && row->last_stable_offset >= 0;
+            reader->high_watermark = is_limited ? row->last_stable_offset : row->high_watermark;
             reader->position = row->high_watermark - row->lag;
             kafka_extend_run(&reader->fetches, event->connection, event->now);
         }
-        add_sample(event, reader, is_commit, is_commit ? MAX(reader->high_watermark - row->offset, 0) : row->lag);
+        add_sample(event, reader, is_commit,
+                   MAX(reader->high_watermark - (is_commit ? row->offset : reader->position), 0));
     }
 }
 

@@ -21,12 +21,12 @@ static kafka_cause poll_timeout = {
 };
 
 /*
- * Other clients give no reason. They send max.poll.interval.ms as their rebalance timeout, leave after that time
- * without a poll, and rejoin on the same connection at the next one.
+ * Other clients, and all in the newer protocols, give no reason. They send max.poll.interval.ms as their rebalance
+ * timeout, leave after that time without a poll, and rejoin on the same connection at the next one.
  */
 typedef struct {
     int64_t timeout;
-    int64_t last_progress;  /* the last JoinGroup request, or commit of new offsets */
+    int64_t last_progress;  /* the last request to join, or commit of new offsets */
     uint64_t committed;     /* the sum of these offsets */
     kafka_occurrence leave; /* a suspicious one; `value` is the time without progress */
 } connection_state;
@@ -89,12 +89,16 @@ on_request(const kafka_event *event)
 {
     connection_state *state = event->state;
     int16_t api = event->message->exchange->api_key;
+    bool is_heartbeat = kafka_is_epoch_heartbeat(api);
 
+    if (is_heartbeat &&
+        (event->request->generation > 0 || !kafka_find_field(event->message->fields, KAFKA_MEMBER_EPOCH)))
+        return;
     if (kafka_string_in(event->message, KAFKA_LEAVE_REASON).length > 0) {
         check_reasons(event);
     } else if (api == KAFKA_API_OFFSET_COMMIT) {
         check_commit(event, state);
-    } else if (event->group && api == KAFKA_API_JOIN_GROUP) {
+    } else if (event->group && (is_heartbeat ? event->request->generation == 0 : api == KAFKA_API_JOIN_GROUP)) {
         check_rejoin(event, state);
     } else if (event->group && state->timeout > 0 && event->now.ns - state->last_progress >= state->timeout) {
         state->leave = kafka_occurrence_at(event, &poll_timeout);
@@ -105,7 +109,8 @@ on_request(const kafka_event *event)
 
 const kafka_analyzer kafka_poll_timeout_analyzer = {
     .causes = KAFKA_CAUSES(&poll_timeout),
-    .apis = KAFKA_APIS(KAFKA_API_LEAVE_GROUP, KAFKA_API_JOIN_GROUP, KAFKA_API_OFFSET_COMMIT),
+    .apis = KAFKA_APIS(KAFKA_API_LEAVE_GROUP, KAFKA_API_JOIN_GROUP, KAFKA_API_OFFSET_COMMIT,
+                       KAFKA_API_CONSUMER_GROUP_HEARTBEAT, KAFKA_API_STREAMS_GROUP_HEARTBEAT),
     .roles = KAFKA_ROLES(KAFKA_LEAVE_REASON, KAFKA_PARTITION_ROLES, KAFKA_OFFSET),
     .state_size = sizeof(connection_state),
     .on_request = on_request,

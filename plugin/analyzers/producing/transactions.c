@@ -15,8 +15,11 @@ static kafka_cause hanging = {
     .name = "hanging_transaction",
     .title = "Transaction takes long to end",
     .severity = KAFKA_NOTE,
-    .advice = "Find the producer with kafka-transactions.sh describe-producers or find-hanging. If it is alive, let it "
-              "commit sooner or lower its transaction.timeout.ms; otherwise abort the transaction with the same tool.",
+    .advice =
+        "Find the producer with kafka-transactions.sh describe-producers, and let it commit sooner, or restart it. "
+        "Flink commits at each checkpoint, also after a restart, so an abort or a shorter timeout can lose its "
+        "records. Only a transaction that kafka-transactions.sh find-hanging lists is safe to abort; that "
+        "acts on one partition at a time.",
     .symptoms = "growing_lag",
     .placement = KAFKA_ON_MESSAGE,
 };
@@ -29,8 +32,63 @@ typedef struct {
     bool is_refusal_reported;
 } connection_state;
 
+static const char intended_advice[] =
+    "Nothing to do if the delay is acceptable. Otherwise let the producer commit more often; for Flink, shorten the "
+    "checkpoint interval. Leave the transaction and its timeout alone: ending it early can lose records.";
+
+typedef struct {
+    const char *id;
+    int64_t timeout; /* from InitProducerId; 0: unknown */
+} producer;
+
+static void forget_start(void *entry);
+
+static kafka_table producers = KAFKA_TABLE_OF(producer, "transactional producers"); /* by ID and cluster */
+/* By producer, topic and partition: the first offset of its open transaction. */
+static kafka_table starts =
+    KAFKA_TABLE_OF(int64_t, "partitions in transactions", .has_owners = true, .conclude = forget_start);
+static kafka_table writers = KAFKA_TABLE_OF(producer, "partitions in transactions"); /* see writer_key() */
 static kafka_table reported = KAFKA_TABLE_OF(bool, "fetched partitions",
                                              .has_owners = true); /* by partition of a session and last stable offset */
+
+static kafka_key
+writer_key(const void *topic, int64_t partition, int64_t first_offset)
+{
+    return (kafka_key){ topic, GINT_TO_POINTER((int)partition), first_offset };
+}
+
+static void
+forget_start(void *entry)
+{
+    const kafka_key *key = kafka_key_of(entry);
+    producer *writer = kafka_table_find(&writers, writer_key(key->second, key->number, *(const int64_t *)entry));
+
+    if (writer)
+        kafka_table_remove(writer);
+}
+
+static producer *
+producer_of(const kafka_event *event, const char *id)
+{
+    producer *known =
+        kafka_table_get(&producers, (kafka_key){ id, kafka_cluster_of(kafka_broker_of(event->connection)), 0 });
+
+    known->id = id;
+    return known;
+}
+
+/* The last stable offset is the first offset of the oldest open transaction, so that offset identifies the producer. */
+static void
+add_writes(const kafka_event *event, const producer *writer)
+{
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
+        kafka_key key = { kafka_owner_of(writer), kafka_topic_of(row->topic), row->partition };
+        if (row->error != 0 || row->offset < 0 || kafka_table_find(&starts, key))
+            continue;
+        *(int64_t *)kafka_table_get(&starts, key) = row->offset;
+        *(producer *)kafka_table_get(&writers, writer_key(key.second, row->partition, row->offset)) = *writer;
+    }
+}
 
 static void
 check_partition(const kafka_event *event, const kafka_fetched_partition *partition)
@@ -41,19 +99,29 @@ check_partition(const kafka_event *event, const kafka_fetched_partition *partiti
         !kafka_is_in_session(event->connection, partition))
         return;
 
-    if (!kafka_table_add(&reported, (kafka_key){ kafka_owner_of(partition), NULL, stable }))
+    const producer *writer = kafka_table_find(&writers, writer_key(partition->topic, partition->partition, stable));
+    bool is_intended = writer && open_for < writer->timeout;
+    if (!kafka_table_add(&reported,
+                         (kafka_key){ kafka_owner_of(partition), is_intended ? intended_advice : NULL, stable }))
         return;
 
+    char timeout[80] = "Its timeout is not known; it may be longer on purpose.";
+    if (writer && writer->timeout > 0)
+        snprintf(timeout, sizeof timeout, "Its timeout is %.0f s.", kafka_seconds(writer->timeout));
     kafka_occurrence found = kafka_occurrence_at(event, &hanging);
     found.subject.topic = partition->topic;
+    found.subject.variant = is_intended ? intended_advice : NULL;
     kafka_finding *finding =
         kafka_report(&found, "A transaction has been open in %s-%d for %.0f s: the consumer stays at offset %" PRId64,
                      partition->topic->name, partition->partition, kafka_seconds(open_for), stable);
     kafka_set_evidence(finding,
                        "The last stable offset has stayed at %" PRId64 " while the high watermark is %" PRId64
-                       ", and the consumer uses read_committed.",
-                       stable, partition->high_watermark);
-    kafka_set_severity(finding, KAFKA_WARNING);
+                       ", and the consumer uses read_committed. The transactional ID is %s. %s",
+                       stable, partition->high_watermark,
+                       writer ? kafka_keep_name(kafka_span_from(writer->id)) : "not known", timeout);
+    kafka_set_severity(finding, is_intended ? KAFKA_NOTE : KAFKA_WARNING);
+    if (finding && is_intended)
+        finding->advice = intended_advice;
 }
 
 /* Incremental responses omit a quiet partition, so this reads the session instead of the response. */
@@ -103,11 +171,28 @@ check_refusal(const kafka_event *event, connection_state *state, const char *id)
 }
 
 static void
+on_request(const kafka_event *event)
+{
+    const kafka_exchange *exchange = event->message->exchange;
+    const char *id = kafka_parties_of(exchange)->transactional_id;
+
+    if (!id || !*id || (exchange->api_key != KAFKA_API_INIT_PRODUCER_ID && exchange->api_key != KAFKA_API_END_TXN))
+        return;
+
+    producer *known = producer_of(event, id);
+    if (exchange->api_key == KAFKA_API_INIT_PRODUCER_ID)
+        known->timeout = kafka_number_in(event->message, KAFKA_TRANSACTION_TIMEOUT, 0) * KAFKA_MILLISECOND;
+    kafka_release_owned(kafka_owner_of(known));
+}
+
+static void
 on_response(const kafka_event *event)
 {
     const kafka_exchange *exchange = event->message->exchange;
     const char *id = kafka_parties_of(exchange)->transactional_id;
 
+    if (id && *id && exchange->api_key == KAFKA_API_PRODUCE)
+        add_writes(event, producer_of(event, id));
     if (id && *id && event->request)
         check_refusal(event, event->state, id);
     else if (exchange->is_read_committed && exchange->api_key == KAFKA_API_FETCH)
@@ -116,6 +201,10 @@ on_response(const kafka_event *event)
 
 const kafka_analyzer kafka_transactions_analyzer = {
     .causes = KAFKA_CAUSES(&hanging),
+    .apis = KAFKA_APIS(KAFKA_API_FETCH, KAFKA_API_PRODUCE, KAFKA_API_INIT_PRODUCER_ID, KAFKA_API_ADD_PARTITIONS_TO_TXN,
+                       KAFKA_API_ADD_OFFSETS_TO_TXN, KAFKA_API_TXN_OFFSET_COMMIT, KAFKA_API_END_TXN),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_OFFSET, KAFKA_TRANSACTION_TIMEOUT),
     .state_size = sizeof(connection_state),
+    .on_request = on_request,
     .on_response = on_response,
 };
