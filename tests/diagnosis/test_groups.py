@@ -1,0 +1,169 @@
+"""Groups: deploys and storms, the newer protocols, and advice that fits them.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import pytest
+
+import replaying
+from kafkatraffic import Traffic, batch
+from scenarios import scenario
+
+TOPIC_ID = b'x' * 16
+READ_COMMITTED = {'IsolationLevel': 1}
+
+
+@pytest.fixture
+def net():
+    return Traffic()
+
+
+@pytest.fixture
+def found(net, tmp_path):
+    """Returns the findings of a cause in the traffic so far."""
+
+    def select(cause):
+        net.write(tmp_path / 'traffic.pcap', 262144)
+        return [finding for finding in replaying.findings(tmp_path / 'traffic.pcap') if finding['cause'] == cause]
+
+    return select
+
+
+def beat(client, epoch, new_epoch=None, partitions=None, member='m', **request):
+    """A heartbeat of KIP-848."""
+    client.ask('ConsumerGroupHeartbeat', 1, GroupId='billing', MemberId=member, MemberEpoch=epoch, **request)
+    topics = [{'TopicId': TOPIC_ID, 'Partitions': partitions}] if partitions else []
+    assignment = None if partitions is None else {'TopicPartitions': topics}
+    return client.answer(MemberId=member, MemberEpoch=new_epoch or epoch, Assignment=assignment)
+
+
+@scenario('3 members of billing are replaced', '6 rebalances', 'Within 25 s')
+def rolling_deploy(net, faulty):
+    client = net.connect()
+    lists = 'abcd abcdx acdx acdxy adxy adxyz axyz' if faulty else 'abcd abcdx abcd abcdy abcd abcdz abcd abcdw'
+    for generation, members in enumerate(lists.split(), 1):  # else each newcomer fails
+        client.join(generation, members)
+        net.pause(5000)
+
+
+@pytest.mark.parametrize(('leavers', 'cause'), [('bcde', 'rolling_deploy'), ('bwxy', 'rebalance_storm')])
+def test_who_leaves_tells_a_deploy_from_a_storm(net, found, leavers, cause):
+    members = {name: beat(net.connect(), 5, member=name) for name in 'bcde'}
+    for step, (old, new) in enumerate(zip(leavers, 'wxyz', strict=True)):
+        beat(members[old], -1, member=old).close()
+        members[new] = beat(net.connect(), 0, 6 + 2 * step, [0], member=new)
+        beat(members[new], 6 + 2 * step, 7 + 2 * step, member=new)
+        net.pause(5000)
+    assert [name for name in ('rolling_deploy', 'rebalance_storm') if found(name)] == [cause]
+
+
+@pytest.mark.parametrize(
+    ('members', 'rebalances', 'phrase'), [('a', 6, 'same members'), ('', 12, 'not in the capture')]
+)
+def test_rebalances_without_a_visible_reason_are_a_storm(net, found, members, rebalances, phrase):
+    client = net.connect()
+    for generation in range(1, rebalances + 1):
+        assert generation != rebalances - 2 or not found('rebalance_storm')
+        client.join(generation, members)
+    assert phrase in found('rebalance_storm')[0]['evidence']
+
+
+@pytest.mark.parametrize('revokes', [False, True])
+def test_new_epochs_are_a_storm_only_if_partitions_are_revoked(net, found, revokes):
+    client = net.connect()
+    for epoch in range(1, 16):
+        beat(client, epoch, epoch + 1, list(range(1 + epoch % 2 if revokes else epoch)))
+    assert bool(found('rebalance_storm')) == revokes
+
+
+@pytest.mark.parametrize(('seconds', 'count'), [(4, 0), (11, 1)])
+def test_a_poll_timeout_by_heartbeat(net, found, seconds, count):
+    client = beat(net.connect(), 0, 1, [0], RebalanceTimeoutMs=10000)
+    net.pause(seconds * 1000)
+    beat(beat(client, -1), 0, 3, [0], RebalanceTimeoutMs=10000)
+    assert len(found('poll_timeout')) == count
+
+
+def test_idleness_is_measured_in_heartbeat_intervals(net, found):
+    client = beat(net.connect(), 0, 1, [])
+    for _ in range(3):
+        assert not found('idle_consumers')
+        net.pause(15000)
+        beat(client, 1)
+    advice = found('idle_consumers')[0]['advice']
+    assert 'group.remote.assignor' in advice
+    assert 'partition.assignment.strategy' not in advice
+    assert 'auto.offset.reset=latest can skip' in advice
+
+
+@pytest.mark.parametrize(('kind', 'version'), [('Consumer', 1), ('Share', 1), ('Streams', 0)])
+def test_the_session_timeout_is_that_of_the_protocol(net, found, kind, version):
+    client = net.connect()
+    for error in 0, 25:
+        client.ask(kind + 'GroupHeartbeat', version, GroupId='billing', MemberId='m', MemberEpoch=1)
+        client.answer(ErrorCode=error, MemberEpoch=1)
+        net.pause(50000)
+    advice = found('session_timeout')[0]['advice']
+    assert f'raise group.{kind.lower()}.max.session.timeout.ms' in advice
+    assert ' session.timeout.ms' not in advice
+
+
+def test_a_silent_static_member_may_have_stopped_polling(net, found):
+    client = net.connect()
+    for error in 0, 25:
+        client.ask('Heartbeat', 3, GroupId='billing', GenerationId=1, GroupInstanceId='pod-1').answer(ErrorCode=error)
+        net.pause(50000)
+    assert 'max.poll.interval.ms' in found('session_timeout')[0]['advice']
+
+
+@pytest.mark.parametrize('acknowledges', [False, True])
+def test_acknowledging_without_a_wait_is_no_busy_loop(net, found, acknowledges):
+    client = net.connect()
+    partition = {'AcknowledgementBatches': [{'FirstOffset': 3}] * acknowledges}
+    for _ in range(60):
+        client.ask('ShareFetch', 1, Topics=[{'TopicId': TOPIC_ID, 'Partitions': [partition]}]).answer()
+    assert bool(found('fetch_busy_loop')) != acknowledges
+
+
+def test_internal_topics_that_stay_missing(net, found):
+    client = net.connect()
+    for _ in range(3):
+        assert not found('streams_not_ready')
+        client.ask('StreamsGroupHeartbeat', 0, GroupId='billing').answer(Status=[{'StatusCode': 3}])
+        net.pause(20000)
+    assert 'permission' in found('streams_not_ready')[0]['advice']
+
+
+@pytest.mark.parametrize('is_held', [False, True])
+def test_lag_ends_at_the_last_stable_offset(net, found, is_held):
+    client = net.connect()
+    for i in range(6):
+        end = 500 * (i + 1)
+        stable = 10 * (i + 1) if is_held else end
+        client.fetch(10 * i, 500, READ_COMMITTED, HighWatermark=end, LastStableOffset=stable, Records=batch(10, 10 * i))
+        net.pause(3000)
+    assert bool(found('growing_lag')) != is_held
+
+
+@pytest.mark.parametrize(('group', 'argument'), [('billing', 'billing'), ('a; reboot', 'GROUP')])
+def test_the_reset_command_moves_one_partition(net, found, group, argument):
+    client = net.connect().ask('Heartbeat', 2, GroupId=group, GenerationId=1, MemberId='a').answer()
+    for _ in range(6):
+        client.fetch(7, PartitionIndex=3, HighWatermark=20, Records=batch(20))
+    assert f'--group {argument} --reset-offsets --topic orders:3 --to-offset 8,' in found('stuck_offset')[0]['advice']
+
+
+@pytest.mark.parametrize(('timeout', 'severity'), [(900, 'note'), (30, 'warning')])
+def test_a_transaction_is_judged_by_its_own_timeout(net, found, timeout, severity):
+    sink = net.connect('sink').ask('InitProducerId', 1, TransactionalId='flink-1', TransactionTimeoutMs=timeout * 1000)
+    data = [{'Name': 'orders', 'PartitionData': [{'Records': batch(5)}]}]
+    sink.answer().ask('Produce', 7, TransactionalId='flink-1', Acks=-1, TopicData=data)
+    sink.answer(Responses=[{'Name': 'orders', 'PartitionResponses': [{'BaseOffset': 4}]}])
+    client = net.connect()
+    for _ in range(2):
+        client.fetch(4, request=READ_COMMITTED, HighWatermark=9, LastStableOffset=4)
+        net.pause(70000)
+    [finding] = found('hanging_transaction')
+    assert finding['severity'] == severity
+    assert f'flink-1. Its timeout is {timeout} s' in finding['evidence']
+    assert 'can lose' in finding['advice']
