@@ -28,9 +28,12 @@
     X(stale_leader)        \
     X(offset_reset)        \
     X(stuck_offset)        \
+    X(assignors)           \
     X(poll_timeout)        \
     X(session_timeout)     \
     X(rebalance_storm)     \
+    X(slow_rebalance)      \
+    X(resumption)          \
     X(streams_status)      \
     X(transactions)        \
     X(truncation)          \
@@ -45,6 +48,7 @@
     X(metadata_storm)      \
     X(commit_per_record)   \
     X(fetch_busy_loop)     \
+    X(fetch_min_bytes)     \
     X(long_poll)           \
     X(growing_lag)         \
     X(idle_consumers)      \

@@ -221,6 +221,7 @@ kafka_update_group(kafka_connection *connection, const kafka_message_summary *me
     if (!group || !request || message->errors)
         return group;
     if (request->member) {
+        connection->client->has_several_groups |= connection->client->group && connection->client->group != group->name;
         connection->client->group = group->name;
         kafka_is_member(group, request->member); /* keeps it from expiring */
     }

@@ -23,6 +23,7 @@ typedef struct kafka_client {
     const char *id;    /* NULL: none, or no request yet */
     const char *label; /* both, for sentences: "billing (10.0.0.1)" */
     const char *group; /* the group that it last acted in as a member; NULL: none */
+    bool has_several_groups;
     uint32_t last_gap; /* the latest of its connections that have ended: see kafka_connection */
 } kafka_client;
 

@@ -1,4 +1,4 @@
-"""Groups: deploys and storms, the newer protocols, and advice that fits them.
+"""Groups: rebalances, where they resume reading, the newer protocols, and advice that fits them.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -167,3 +167,147 @@ def test_a_transaction_is_judged_by_its_own_timeout(net, found, timeout, severit
     assert finding['severity'] == severity
     assert f'flink-1. Its timeout is {timeout} s' in finding['evidence']
     assert 'can lose' in finding['advice']
+
+
+def ask_to_join(client, member='', kind='consumer', assignors=('range',)):
+    protocols = [{'Name': name} for name in assignors]
+    return client.ask(
+        'JoinGroup',
+        4,
+        GroupId='billing',
+        SessionTimeoutMs=45000,
+        MemberId=member,
+        ProtocolType=kind,
+        Protocols=protocols,
+    )
+
+
+@scenario('busy (10.0.0.1) holds up', 'for 12.0 s')
+def slow_rebalance(net, faulty):
+    busy = net.connect('busy').join(1)
+    new = ask_to_join(net.connect('new'))
+    for _ in range(4):
+        busy.heartbeat(error=27 * faulty)
+        net.pause(3000 if faulty else 500)
+    busy.join(2, 'ab')
+    new.answer(GenerationId=2, MemberId='b')
+
+
+@pytest.mark.parametrize(
+    ('seconds', 'is_captured', 'client'), [(20, True, ['silent']), (20, False, [None]), (4, True, [])]
+)
+def test_a_silent_member_shows_in_the_wait_of_the_others(net, found, seconds, is_captured, client):
+    waiting, silent = net.connect('waiting').join(1, 'ab'), net.connect('silent')
+    silent.ask('Heartbeat', 2, GroupId='billing', GenerationId=1, MemberId='b').answer()
+    net.pause(3000)
+    ask_to_join(waiting.heartbeat(), 'a')
+    net.pause(seconds * 1000)
+    if is_captured:
+        ask_to_join(silent, 'b').answer(GenerationId=2, MemberId='b')
+    waiting.answer(GenerationId=2, MemberId='a')
+    assert [finding.get('client_id') for finding in found('slow_rebalance')] == client
+
+
+def test_the_initial_delay_is_no_slow_rebalance(net, found):
+    client = ask_to_join(net.connect())
+    net.pause(25000)
+    client.answer(GenerationId=7, MemberId='a')
+    assert not found('slow_rebalance')
+
+
+@pytest.mark.parametrize('is_slow', [False, True])
+def test_a_member_keeps_revoked_partitions(net, found, is_slow):
+    client = beat(beat(net.connect(), 0, 1, [0, 1]), 1, 1, [0])
+    for _ in range(2):
+        net.pause(5000)
+        beat(client, 1, 1 if is_slow else 2)
+    assert ['give up partitions' in finding['evidence'] for finding in found('slow_rebalance')] == [True] * is_slow
+
+
+@scenario('offers cooperative-sticky cannot join', 'offers range, roundrobin, and the group uses range')
+def inconsistent_assignors(net, faulty):
+    ask_to_join(net.connect('old'), assignors=('range', 'roundrobin')).answer(GenerationId=1, ProtocolName='range')
+    new = ask_to_join(net.connect('new'), assignors=['cooperative-sticky'] + ['range'] * (not faulty))
+    new.answer(ErrorCode=23 * faulty)
+
+
+def test_connect_and_a_consumer_share_a_group_id(net, found):
+    ask_to_join(net.connect('worker'), kind='connect', assignors=['sessioned']).answer(GenerationId=1)
+    ask_to_join(net.connect()).answer(ErrorCode=23)
+    [finding] = found('inconsistent_assignors')
+    assert 'type consumer cannot join the group billing, which has the type connect' in finding['summary']
+    assert 'partition.assignment.strategy' not in finding['advice']
+
+
+@scenario('12 records wait up to 5.0 s', 'MinBytes 100000', '4 of 4')
+def fetch_min_bytes(net, faulty):
+    client = net.connect()
+    for i in range(4):  # else they are empty long polls
+        client.ask('Fetch', 11, MaxWaitMs=5000, MinBytes=100000)
+        net.pause(5000)
+        client.answer(Responses=[{'Topic': 'orders', 'Partitions': [{'Records': batch(3, 3 * i) * faulty}]}])
+
+
+def resume(client, committed, partition=0, timestamp=-2, listed=0):
+    """OffsetFetch for the partitions from 0 on, and ListOffsets for one of them if it has no offset."""
+    offsets = [{'PartitionIndex': i, 'CommittedOffset': offset} for i, offset in enumerate(committed)]
+    client.ask('OffsetFetch', 5, GroupId='billing').answer(Topics=[{'Name': 'orders', 'Partitions': offsets}])
+    if committed[partition] < 0:
+        client.ask(
+            'ListOffsets',
+            2,
+            Topics=[{'Name': 'orders', 'Partitions': [{'PartitionIndex': partition, 'Timestamp': timestamp}]}],
+        )
+        client.answer(Topics=[{'Name': 'orders', 'Partitions': [{'PartitionIndex': partition, 'Offset': listed}]}])
+    return client
+
+
+def read(net, client, seconds=7):
+    for offset in 0, 50, 100:
+        client.fetch(offset, HighWatermark=offset + 50, Records=batch(50, offset))
+        net.pause(seconds * 1000)
+    return client
+
+
+@scenario('reads 150 records of orders again', 'fetches it from 0')
+def reprocessing(net, faulty):
+    client = read(net, resume(net.connect().join(1), [-1]))
+    if not faulty:  # the rest was only fetched ahead
+        client.commit(20)
+    resume(client.join(2), [-1 if faulty else 20]).fetch(0 if faulty else 20)
+
+
+def test_a_seek_of_the_application_is_no_reprocessing(net, found):
+    client = read(net, resume(net.connect().join(1), [-1]))
+    resume(client.join(2), [-1]).fetch(30).join(3).fetch(10)
+    assert not found('reprocessing')
+
+
+def test_a_refused_commit_shows_what_was_processed(net, found):
+    client = read(net, resume(net.connect().join(1), [0]), seconds=1)
+    client.ask(
+        'OffsetCommit', 7, GroupId='billing', Topics=[{'Name': 'orders', 'Partitions': [{'CommittedOffset': 120}]}]
+    )
+    client.answer(Topics=[{'Name': 'orders', 'Partitions': [{'ErrorCode': 22}]}])
+    resume(net.connect('other').join(2), [0]).fetch(0)
+    assert 'reads 120 records of orders again: their commit has failed' in found('reprocessing')[0]['summary']
+
+
+@scenario('skips 151 records of orders', 'was added')
+def skipped_to_latest(net, faulty):
+    client = net.connect().metadata().join(1).metadata(leaders=(1, 1))
+    resume(client, [340 if faulty else -1, -1], 1, timestamp=-1, listed=151)  # else the group is new
+    client.fetch(151, PartitionIndex=1)
+
+
+def test_a_quiet_partition_without_an_offset_is_only_a_note(net, found):
+    client = net.connect().metadata(leaders=(1, 1)).join(1)
+    resume(client, [340, -1], 1, timestamp=-1, listed=151).fetch(151, PartitionIndex=1)
+    assert [finding['severity'] for finding in found('skipped_to_latest')] == ['note']
+
+
+@pytest.mark.parametrize(('latest', 'summaries'), [(150, 0), (170, 1)])
+def test_records_that_arrive_during_a_rebalance_are_skipped(net, found, latest, summaries):
+    client = read(net, resume(net.connect().join(1), [-1, 9], timestamp=-1), seconds=1)
+    resume(client.join(2), [-1, 9], timestamp=-1, listed=latest).fetch(latest)
+    assert ['skips 20 records' in finding['summary'] for finding in found('skipped_to_latest')] == [True] * summaries

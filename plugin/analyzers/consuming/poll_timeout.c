@@ -16,7 +16,8 @@ static kafka_cause poll_timeout = {
     .advice =
         "Processing the records of one poll takes too long. Take fewer at once (max.poll.records in Java), or raise "
         "max.poll.interval.ms.",
-    .symptoms = "rebalance rebalance_storm UNKNOWN_MEMBER_ID ILLEGAL_GENERATION slow_reader stuck_offset growing_lag",
+    .symptoms = "rebalance rebalance_storm UNKNOWN_MEMBER_ID ILLEGAL_GENERATION slow_reader stuck_offset growing_lag "
+                "slow_rebalance reprocessing",
     .placement = KAFKA_ON_FIELD,
 };
 

@@ -25,7 +25,7 @@ static kafka_cause storm = {
     .title = "Group rebalances again and again",
     .severity = KAFKA_WARNING,
     .advice = FIND_MEMBER ", and set group.instance.id so that a restart needs no rebalance.",
-    .symptoms = "rebalance rolling_deploy UNKNOWN_MEMBER_ID ILLEGAL_GENERATION growing_lag",
+    .symptoms = "rebalance rolling_deploy UNKNOWN_MEMBER_ID ILLEGAL_GENERATION growing_lag reprocessing",
 };
 
 static kafka_cause deploy = {

@@ -20,7 +20,7 @@ static kafka_cause stuck_offset = {
     .severity = KAFKA_ERROR,
     .advice = ADVICE("GROUP", "TOPIC:PARTITION", "NEXT_OFFSET"),
     .filter = "kafka.api_key == 1",
-    .symptoms = "growing_lag rebalance_storm rebalance",
+    .symptoms = "growing_lag rebalance_storm rebalance reprocessing",
 };
 
 typedef struct {
