@@ -129,14 +129,17 @@ def test_a_first_response_in_tiny_segments_costs_no_later_one(tmp_path):
     assert len(numbers(net, tmp_path, '-2', '-Ykafka.api_key == 0 && kafka.time')) == 20 * 12
 
 
-def test_an_export_with_headers_only_keeps_whole_messages(tmp_path):
+def test_an_export_with_headers_only_keeps_the_same_frames(tmp_path):
+    """tshark 4.0 adds the earlier frames of a message. 4.4 and 4.6 do not, for any protocol."""
     net = Traffic()
     client = net.connect()
     client.SEGMENT = 400
     client.produce(batch(size=2000))
     tmp_path.chmod(0o777)
-    net.run(tmp_path, '-2', *wire.HEADERS_ONLY, '-Ykafka', '-w', str(tmp_path / 'part.pcap'))
-    assert len(kafkatest.tshark('-r', str(tmp_path / 'part.pcap')).splitlines()) == len(net.frames) - 3
+    net.run(tmp_path, '-2', '-Ykafka', '-Fpcap', '-w', str(tmp_path / 'default.pcap'))
+    net.run(tmp_path, '-2', *wire.HEADERS_ONLY, '-Ykafka', '-Fpcap', '-w', str(tmp_path / 'part.pcap'))
+    assert (tmp_path / 'part.pcap').read_bytes() == (tmp_path / 'default.pcap').read_bytes()
+    assert client.produce_bytes(batch(size=2000))[-20:] in (tmp_path / 'part.pcap').read_bytes()
 
 
 def test_http_on_a_customary_port_gets_no_finding(tmp_path):
