@@ -83,6 +83,7 @@ typedef struct kafka_connection {
     kafka_moment opened; /* the first SYN, if it was captured */
     kafka_moment closed; /* the first FIN or RST */
     kafka_side closed_by;
+    bool begins_with_syn;     /* the first segment that the table has seen of it is a SYN or a SYN-ACK */
     bool is_established;      /* the broker has sent something other than a reset */
     bool is_reset;            /* it was closed with RST */
     bool has_ended;           /* it was reset, or both sides have closed it */

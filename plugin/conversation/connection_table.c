@@ -182,6 +182,7 @@ begin_connection(packet_info *pinfo, const kafka_tcp_segment *segment, kafka_con
     connection->earlier = earlier;
     if (earlier)
         earlier->later = connection;
+    connection->begins_with_syn = is_syn;
     if (is_syn)
         connection->opened = kafka_moment_of(kafka_arrival_of(pinfo));
     g_hash_table_replace(by_endpoints, connection->addresses, connection);
@@ -193,7 +194,7 @@ begin_connection(packet_info *pinfo, const kafka_tcp_segment *segment, kafka_con
                      is_syn                 ? !(segment->flags & TH_ACK)
                      : connection->syn_port ? pinfo->destport == connection->syn_port
                                             : pinfo->destport <= pinfo->srcport);
-    if (segment && !is_syn && remains_of(connection->stream)->has_ended)
+    if (segment && remains_of(connection->stream)->has_ended)
         continue_stream(connection, remains_of(connection->stream));
     return connection;
 }
@@ -217,6 +218,27 @@ kafka_find_direction(packet_info *pinfo)
     return connection ? &connection->directions[kafka_direction_index(pinfo)] : NULL;
 }
 
+/* On a reused port, TCP begins another stream with a SYN even if a later segment has overtaken it. */
+static bool
+begins_another(const kafka_direction *direction, packet_info *pinfo, const kafka_tcp_segment *segment)
+{
+    return kafka_is_of_later_connection(direction, segment) ||
+           (segment->flags & TH_SYN && direction->connection->opened.frame == 0 &&
+            kafka_tcp_conversation_of(pinfo).stream != direction->connection->stream);
+}
+
+static kafka_direction *
+add_packet(kafka_direction *direction, const kafka_tcp_segment *segment)
+{
+    kafka_connection *connection = direction->connection;
+
+    if (kafka_now.ns / KAFKA_SECOND != connection->last_seen.ns / KAFKA_SECOND)
+        enqueue(connection, connection->queue);
+    connection->last_seen = kafka_now;
+    new_bytes = segment ? kafka_apply_numbers(direction, segment) : 0;
+    return current = direction;
+}
+
 kafka_direction *
 kafka_direction_of_segment(packet_info *pinfo, const kafka_tcp_segment *segment, bool may_begin)
 {
@@ -229,14 +251,9 @@ kafka_direction_of_segment(packet_info *pinfo, const kafka_tcp_segment *segment,
 
     if (!is_usable && !may_begin)
         return NULL;
-    if (!is_usable || (segment && kafka_is_of_later_connection(&connection->directions[side], segment)))
+    if (!is_usable || (segment && begins_another(&connection->directions[side], pinfo, segment)))
         connection = begin_connection(pinfo, segment, connection);
-    if (kafka_now.ns / KAFKA_SECOND != connection->last_seen.ns / KAFKA_SECOND)
-        enqueue(connection, connection->queue);
-    connection->last_seen = kafka_now;
-    current = &connection->directions[side];
-    new_bytes = segment ? kafka_apply_numbers(current, segment) : 0;
-    return current;
+    return add_packet(&connection->directions[side], segment);
 }
 
 kafka_direction *

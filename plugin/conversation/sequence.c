@@ -37,6 +37,13 @@ kafka_raw_sequence(const kafka_direction *direction, uint32_t sequence)
     return kafka_tcp_preferences.has_relative_numbers ? sequence + kafka_base_sequence(direction->tcp) : sequence;
 }
 
+/* On a reused port, TCP keeps the client's base of the previous connection if only the SYN-ACK is captured. */
+static bool
+has_own_start(const kafka_direction *direction)
+{
+    return direction->connection->begins_with_syn && direction->start != 0;
+}
+
 bool
 kafka_has_first_sequence(const kafka_direction *direction)
 {
@@ -46,7 +53,7 @@ kafka_has_first_sequence(const kafka_direction *direction)
 uint32_t
 kafka_first_sequence(const kafka_direction *direction)
 {
-    return kafka_base_sequence(direction->tcp) + 1;
+    return has_own_start(direction) ? (uint32_t)direction->start : kafka_base_sequence(direction->tcp) + 1;
 }
 
 bool

@@ -77,6 +77,33 @@ def test_a_reused_port_without_its_syn_is_another_connection(tmp_path, options):
     assert 'dropped_packets' not in lines
 
 
+@pytest.mark.parametrize('options', [(), wire.NO_ANALYSIS], ids=['analysis', 'no analysis'])
+def test_a_reused_port_with_only_its_syn_ack_has_no_hole(tmp_path, options):
+    net = Traffic()
+    for sequence in 900_000_000, 3_900_000_000:
+        client = net.connect().produce(batch())
+        client.close()
+        later = reopen(net, client, sequence, sequence - 5000)
+        later.control(False, SYN | ACK)
+        later.next[False] += 1
+        later.produce(batch()).produce(batch())
+    lines = net.run(tmp_path, *options, '-Ykafka.time', '-Tfields', '-ekafka.exchange.client_id', '-zkafka,findings')
+    assert lines.split() == ['app', 'later', 'later'] * 2
+
+
+def test_a_reused_port_whose_syn_is_overtaken_has_no_hole(tmp_path):
+    net = Traffic()
+    client = net.connect().produce(batch())
+    client.close()
+    later = reopen(net, client, 3_900_000_001, 3_800_000_001)
+    later.control(True)
+    net.add(True, later.ports, 3_900_000_000, 0, SYN)
+    net.add(False, later.ports, 3_800_000_000, 3_900_000_001, SYN | ACK)
+    later.produce(batch()).produce(batch())
+    lines = net.run(tmp_path, '-Ykafka.time', '-Tfields', '-ekafka.exchange.client_id', '-zkafka,findings')
+    assert lines.split() == ['app', 'later', 'later']
+
+
 def test_a_refused_syn_that_is_repeated_and_accepted_is_no_alarm(tmp_path):
     net = Traffic()
     net.connect(port=9093).metadata()
