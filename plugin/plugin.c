@@ -42,6 +42,7 @@
 #include "statistics/transport_summary.h"
 #include "statistics/tree_rows.h"
 #include "statistics/unanswered.h"
+#include "stream/fast_path.h"
 #include "stream/frames.h"
 #include "stream/heuristic.h"
 #include "stream/ports.h"
@@ -100,6 +101,7 @@ register_preferences(void)
                                    "are skipped. Counts, lag, errors and response times stay the same; keys and values "
                                    "are not shown, and CRCs are not validated",
                                    &kafka_headers_only);
+    kafka_register_fast_path(module);
     prefs_register_uint_preference(module, "max_message_size", "Maximum request size (bytes)",
                                    "A larger size in front of a request is treated as malformed. Set this to the "
                                    "broker's socket.request.max.bytes, or above", 10, &kafka_max_size);

@@ -257,6 +257,18 @@ kafka_direction_of_segment(packet_info *pinfo, const kafka_tcp_segment *segment,
 }
 
 kafka_direction *
+kafka_continue_connection(packet_info *pinfo, const kafka_tcp_segment *segment, kafka_segment_test test)
+{
+    kafka_begin_frame(pinfo);
+
+    kafka_direction *direction = kafka_find_direction(pinfo);
+    if (!direction || !direction->connection->queue || !test(direction, segment) ||
+        kafka_is_of_later_connection(direction, segment))
+        return NULL;
+    return add_packet(direction, segment);
+}
+
+kafka_direction *
 kafka_direction_of(packet_info *pinfo)
 {
     kafka_direction *direction = PINFO_FD_VISITED(pinfo) ? kafka_find_direction(pinfo) : NULL;

@@ -24,6 +24,12 @@ kafka_direction *kafka_direction_of_segment(packet_info *pinfo, const kafka_tcp_
 /** The same for a packet that has reached Kafka's dissector. Never NULL. */
 kafka_direction *kafka_direction_of(packet_info *pinfo);
 
+typedef bool (*kafka_segment_test)(const kafka_direction *direction, const kafka_tcp_segment *segment);
+
+/** The same for a segment that continues a connection and passes `test`. NULL for any other, which is not applied. */
+kafka_direction *kafka_continue_connection(packet_info *pinfo, const kafka_tcp_segment *segment,
+                                           kafka_segment_test test);
+
 /** How many bytes of the current frame's segment follow all earlier ones of its direction. */
 uint32_t kafka_new_bytes(void);
 
@@ -47,8 +53,8 @@ typedef struct {
     void (*on_freed)(kafka_connection *connection); /* also for all others when the capture is closed */
 } kafka_connection_hooks;
 
-/** Called once; `hooks` is kept. */
-void kafka_register_connections(const kafka_connection_hooks *hooks);
+/** Called once; `all` is kept. */
+void kafka_register_connections(const kafka_connection_hooks *all);
 
 /** First pass: begins a frame, unless that was done. Frees what has ended since the previous frame. */
 void kafka_begin_frame(const packet_info *pinfo);

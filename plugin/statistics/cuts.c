@@ -7,11 +7,10 @@
 #include "cuts.h"
 
 #include <epan/dissectors/packet-tcp.h>
-#include <epan/tap.h>
 #include <epan/to_str.h>
-#include <wsutil/ws_assert.h>
 
 #include "conversation/connection_table.h"
+#include "wireshark/listeners.h"
 
 #define MAX_SEGMENTS     200000 /* of one cut; half of it holds the largest request that a broker accepts by default */
 #define ONE_WAY_MESSAGES 32     /* this many without even an ACK from the peer: the other direction is not captured */
@@ -201,8 +200,7 @@ kafka_begin_cuts(void)
 
     cuts->connections = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, free_connection);
     cuts->proto_tls = proto_get_id_by_filter_name("tls");
-    GString *error = register_tap_listener("tcp", cuts, NULL, TL_REQUIRES_NOTHING, forget, add_segment, NULL, NULL);
-    ws_assert(!error);          /* only a filter could be wrong */
+    kafka_listen_to_tcp(cuts, forget, add_segment);
     return cuts;
 }
 

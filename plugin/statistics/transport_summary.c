@@ -15,6 +15,7 @@
 
 #include "cuts.h"
 #include "wireshark/compat.h"
+#include "wireshark/listeners.h"
 
 typedef struct {
     uint32_t next_sequence[2]; /* by kafka_direction_index() */
@@ -117,9 +118,9 @@ start(const char *argument _U_, void *data _U_)
     l->cuts = kafka_begin_cuts();
     l->streams = g_array_new(FALSE, TRUE, sizeof(tcp_stream));
     l->proto_tls = proto_get_id_by_filter_name("tls");
-    /* Only a filter could make these fail. */
-    if (register_tap_listener("tcp", l, NULL, TL_REQUIRES_NOTHING, NULL, add_segment, NULL, NULL) ||
-        register_tap_listener("kafka", l, NULL, TL_REQUIRES_NOTHING, NULL, add_message, print_summary, NULL))
+    kafka_listen_to_tcp(l, NULL, add_segment);
+    /* Only a filter could make this fail. */
+    if (register_tap_listener("kafka", l, NULL, TL_REQUIRES_NOTHING, NULL, add_message, print_summary, NULL))
         ws_assert_not_reached();
     return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): empty before Wireshark 4.6 */
 }

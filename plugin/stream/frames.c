@@ -10,6 +10,7 @@
 #include "analysis/broker_ports.h"
 #include "conversation/connection_table.h"
 #include "conversation/sequence.h"
+#include "fast_path.h"
 #include "statistics/unanswered.h"
 #include "stream.h"
 #include "wireshark/builtin.h"
@@ -67,10 +68,13 @@ static void
 follow_frame(kafka_call *call)
 {
     kafka_tcp_segment segment;
-    tvbuff_t *frame = kafka_find_tcp_segment(call->pinfo, &segment);
+    const kafka_tcp_segment *fast = kafka_take_fast_segment();
+    tvbuff_t *frame = fast ? call->frame : kafka_find_tcp_segment(call->pinfo, &segment);
 
     if (frame)
-        follow_segment(call, frame, &segment);
+        follow_segment(call, frame, fast ? fast : &segment);
+    if (!fast)
+        kafka_consider_fast_path(call->pinfo, call->tree);
     replaced = NULL;
     if (kafka_has_connections())
         kafka_expect_capture_end(call->pinfo);

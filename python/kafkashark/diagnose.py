@@ -22,7 +22,7 @@ FOUND = 4
 SEVERITIES = ['note', 'warning', 'error']
 
 # With these, memory does not grow with the size of the records, and the findings are the same.
-FAST = ['-okafka.headers_only:TRUE', '-otcp.calculate_timestamps:FALSE']
+FAST = ['-okafka.headers_only:TRUE', '-okafka.fast_path:TRUE', '-otcp.calculate_timestamps:FALSE']
 # How TCP hands segments to TLS. STREAMING is fastest, but decryption ends at a repeated or late segment. ANALYZING
 # survives repeated ones. REORDERING also survives late ones, but stalls at a missing one.
 STREAMING = ['-otcp.analyze_sequence_numbers:FALSE', '-otcp.reassemble_out_of_order:FALSE']

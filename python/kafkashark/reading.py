@@ -18,7 +18,7 @@ from .inputs import Inputs
 from .options import INVALID, Failure, warn
 from .terminal import Progress
 
-MISSING_PLUGIN = re.compile(r'Invalid -z argument|kafka\.(headers_only|topic_names).*unknown preference')
+MISSING_PLUGIN = re.compile(r'Invalid -z argument|kafka\.(headers_only|fast_path|topic_names).*unknown preference')
 CUT_SHORT = 'cut short in the middle of a packet'
 INPUT_FAULT = re.compile(r'^tshark: (The (standard input|file "-")|An error occurred while reading)', re.MULTILINE)
 MAX_ERROR_BYTES = 1 << 16

@@ -24,7 +24,7 @@ from .captures import Fatal
 
 Json = dict[str, Any]
 
-HEADERS_ONLY = ['-okafka.headers_only:TRUE', '-otcp.calculate_timestamps:FALSE']
+HEADERS_ONLY = ['-okafka.headers_only:TRUE', '-okafka.fast_path:TRUE', '-otcp.calculate_timestamps:FALSE']
 STREAMING = ['-otcp.analyze_sequence_numbers:FALSE', '-otcp.reassemble_out_of_order:FALSE']
 REORDERING = ['-otcp.analyze_sequence_numbers:TRUE', '-otcp.reassemble_out_of_order:TRUE']
 STATISTICS = ['-zkafka,findings', '-zkafka,transport']

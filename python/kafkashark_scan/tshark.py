@@ -18,7 +18,7 @@ from .captures import Fatal, Unusable, is_local, locate, reading
 
 NOISE = re.compile(r'^(Running as user|$)|will continue anyway')
 CUT_SHORT = 'cut short in the middle of a packet'
-MISSING_PLUGIN = re.compile(r'Invalid -z argument|kafka\.headers_only.*unknown preference')
+MISSING_PLUGIN = re.compile(r'Invalid -z argument|kafka\.(headers_only|fast_path).*unknown preference')
 MOST_LINES = 20
 MOST_FILES = 500                        # that are open at a time: a process may often have 1024
 BUFFER = 65536                          # bytes that tshark writes at a time: with 4096, pipes cost 3% of the time

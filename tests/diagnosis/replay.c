@@ -6,6 +6,7 @@
  *
  *    -oNAME:VALUE, -zSTATISTIC, -dtcp.port==PORT,kafka     as for tshark
  *    --only-pass       behaves like tshark without -2, which frees state; otherwise like Wireshark's window
+ *    --log             prints the log from the level "info" on
  *    --trials=SEED     judges the end of the capture at random frames, as a live capture may
  *    --pauses=SEED     inserts pauses of up to two days at random frames
  *    PATH              reads a capture and prints the statistics; a further one is a reload
@@ -28,6 +29,7 @@
 #include <epan/stat_tap_ui.h>
 #include <epan/tap.h>
 #include <wiretap/wtap.h>
+#include <wsutil/wslog.h>
 
 #include "analysis/analysis.h"
 #include "wireshark/compat.h"
@@ -115,6 +117,7 @@ read_capture(const char *path)
     if (!funnel_get_funnel_ops())
         postseq_cleanup_all_protocols();
     draw_tap_listeners(true);
+    fflush(stdout);
     epan_dissect_free(dissection);
     epan_free(session);
     wtap_close(file);
@@ -145,6 +148,9 @@ apply(char *word)
                               find_dissector("kafkashark"));
     } else if (strcmp(word, "--only-pass") == 0) {
         funnel_set_funnel_ops(&like_tshark);
+    } else if (strcmp(word, "--log") == 0) {
+        ws_log_set_level(LOG_LEVEL_INFO);
+        dup2(STDOUT_FILENO, STDERR_FILENO);
     } else if (g_str_has_prefix(word, "--trials=")) {
         trials = seeded(word);
     } else if (g_str_has_prefix(word, "--pauses=")) {

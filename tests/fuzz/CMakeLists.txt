@@ -30,6 +30,13 @@ if(KAFKASHARK_LIBFUZZER)
         target_link_options(fuzz-${part} PRIVATE -fsanitize=fuzzer)
     endforeach()
 
+    add_executable(fuzz-headers headers.c
+        ${PROJECT_SOURCE_DIR}/plugin/wireshark/frame_headers.c ${PROJECT_SOURCE_DIR}/plugin/wireshark/tcp_segment.c)
+    target_include_directories(fuzz-headers PRIVATE ${PROJECT_SOURCE_DIR}/plugin)
+    target_compile_options(fuzz-headers PRIVATE -fsanitize=fuzzer)
+    target_link_libraries(fuzz-headers PRIVATE epan)
+    target_link_options(fuzz-headers PRIVATE -fsanitize=fuzzer)
+
     pkg_check_modules(DECOMPRESS REQUIRED IMPORTED_TARGET glib-2.0 zlib snappy liblz4 libzstd)
     foreach(codec gzip snappy lz4 zstd zlib)
         string(TOUPPER KAFKA_${codec} constant)

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Writes the first inputs for libFuzzer of a part by itself to files in FOLDER.
 
-    parts.py PART FOLDER        schemas, jar, gzip, snappy, lz4, zstd or zlib
+    parts.py PART FOLDER        schemas, jar, headers, gzip, snappy, lz4, zstd or zlib
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -17,6 +17,7 @@ HERE = os.path.dirname(os.path.realpath(__file__))
 sys.path[:0] = [os.path.join(HERE, '..', 'lib'), os.path.join(HERE, '..', '..', 'bench')]
 import captures
 import kafkarecords as k
+import kafkatest
 
 NAMES = 'names.json', 'aliases.json', 'glossary.json'
 PLAIN = [b'', b'a', bytes(300), b''.join(k.record(n, b'key %d' % n, b'value' * n) for n in range(20))]
@@ -62,10 +63,17 @@ def jars():
             yield made.getvalue()
 
 
+def headers():
+    """A segment in Ethernet and IPv4, after the prefix that headers.c expects."""
+    capture = kafkatest.Capture()
+    capture.add(True, (50000, 9092), 1, 1, capture.ACK, b'payload')
+    return [bytes(3) + frame for frame in capture.frames]
+
+
 def main():
     part, folder = sys.argv[1:]
     os.makedirs(folder, exist_ok=True)
-    inputs = schemas() if part == 'schemas' else jars() if part == 'jar' else compressed(part)
+    inputs = compressed(part) if part in COMPRESSORS else {'schemas': schemas, 'jar': jars, 'headers': headers}[part]()
     for number, octets in enumerate(inputs):
         with open(os.path.join(folder, 'first-%03d' % number), 'wb') as file:
             file.write(octets)

@@ -1,0 +1,188 @@
+"""kafka.fast_path changes no result, takes the frames that it should, and stays closed where other layers are seen.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import os
+import pathlib
+import random
+import re
+import struct
+import subprocess
+
+import pytest
+
+import kafkatest
+import replaying
+import wire
+from kafkatraffic import ACK, FIN, Traffic, batch
+
+SEED = int(os.environ.get('SEED', 1))
+FAST = '-okafka.fast_path:TRUE'
+STATISTICS = '-zkafka,findings', '-zkafka,transport', '-zkafka,parts'
+HEADERS_ONLY, NO_ANALYSIS, OUT_OF_ORDER = map(''.join, (wire.HEADERS_ONLY, wire.NO_ANALYSIS, wire.OUT_OF_ORDER))
+TAKEN = re.compile(r'^.*?(\d+) frames took the fast path\n', re.M)
+ENHANCED_PACKET = 6
+ETHERNET, SLL, SLL2 = 1, 113, 276
+
+
+def compare(path, *options):
+    """The results, which must be the same with the fast path, and the number of frames that have taken it."""
+    slow = replaying.run('--only-pass', *options, *STATISTICS, path)
+    fast = replaying.run('--only-pass', '--log', FAST, *options, *STATISTICS, path)
+    assert TAKEN.sub('', fast).splitlines() == slow.splitlines()
+    return slow, int(TAKEN.search(fast)[1])
+
+
+# ------------------------------------------------------------------------------------------------ recorded captures
+
+
+@pytest.fixture(scope='module')
+def blocks():
+    """All captures of the project, one after another, as the blocks of a pcapng file."""
+    paths = sorted(pathlib.Path(kafkatest.ROOT, 'pcaps').glob('**/*.pcap*'))
+    content = subprocess.run(['mergecap', '-aw-', *paths], capture_output=True, check=True).stdout
+    found, at = [], 0
+    while at < len(content):
+        found.append(content[at : (at := at + struct.unpack_from('=I', content, at + 4)[0])])
+    return found
+
+
+def is_packet(block):
+    return struct.unpack_from('=I', block)[0] == ENHANCED_PACKET
+
+
+def truncated(block, length):
+    length = min(length, struct.unpack_from('=I', block, 20)[0])
+    padded = block[28 : 28 + length] + bytes(-length % 4)
+    size = struct.pack('=I', 32 + len(padded))
+    return block[:4] + size + block[8:20] + struct.pack('=I', length) + block[24:28] + padded + size
+
+
+def damaged(blocks, faults):
+    """Each fault hits one packet in 30."""
+    chance, found = random.Random(f'{SEED} {faults}'), []
+    for block in blocks:
+        hits = {fault for fault in faults if is_packet(block) and chance.randrange(30) == 0}
+        copies = [truncated(block, chance.randint(50, 200)) if 'truncated' in hits else block]
+        copies *= 0 if 'lost' in hits else 2 if 'duplicated' in hits else 1
+        early = chance.randint(1, 3) if 'reordered' in hits and all(map(is_packet, found[-3:])) else 0
+        found[len(found) - early : len(found) - early] = copies
+    return b''.join(found)
+
+
+@pytest.mark.parametrize(
+    ('faults', 'options'),
+    [
+        ((), (HEADERS_ONLY, NO_ANALYSIS)),
+        (('lost', 'reordered', 'duplicated', 'truncated'), (HEADERS_ONLY, NO_ANALYSIS)),
+        (('lost', 'reordered', 'duplicated'), (OUT_OF_ORDER,)),
+    ],
+    ids=lambda words: ' '.join(words) or 'none',
+)
+def test_all_captures_give_the_same_results(blocks, tmp_path, faults, options):
+    (tmp_path / 'all.pcapng').write_bytes(damaged(blocks, faults))
+    text, taken = compare(tmp_path / 'all.pcapng', *options)
+    assert text.count('"cause"') > 50
+    assert taken > len(blocks) / 2
+
+
+# ---------------------------------------------------------------------------------------------------- forms of frames
+
+
+def traffic():
+    """Of its 18 frames, the handshake, the first exchange and the FINs need TCP."""
+    net = Traffic()
+    client = net.connect().metadata()
+    client.SEGMENT = 1000
+    client.produce(batch(size=2500)).produce(batch(), error=29)
+    client.control(True)
+    client.produce(batch(size=1500))
+    client.send(True, client.produce_bytes(batch())[:30])
+    client.control(True, FIN | ACK)
+    client.control(False, FIN | ACK)
+    return net
+
+
+def ipv6(frame, extension=b''):
+    addresses = b''.join(b'\xfd' + bytes(11) + frame[at : at + 4] for at in (26, 30))
+    header = struct.pack('>IHBB', 6 << 28, len(extension) + len(frame) - 34, 0 if extension else 6, 64)
+    return frame[:12] + b'\x86\xdd' + header + addresses + extension + frame[34:]
+
+
+def tagged(frame, *types):
+    return frame[:12] + b''.join(struct.pack('>HH', kind, 7) for kind in types) + frame[12:]
+
+
+def with_ip_option(frame):
+    return frame[:14] + struct.pack('>BxH', 0x46, len(frame) - 10) + frame[18:34] + b'\1\1\1\0' + frame[34:]
+
+
+def in_vxlan(frame):
+    ip = struct.pack('>BxH4xBB2x8B', 0x45, 36 + len(frame), 64, 17, 192, 0, 2, 1, 192, 0, 2, 2)
+    return frame[:12] + b'\x08\0' + ip + struct.pack('>4HII', 50000, 4789, 16 + len(frame), 0, 8 << 24, 256) + frame
+
+
+def sll(frame):
+    return struct.pack('>HHH8x', 0, 1, 6) + frame[12:]
+
+
+FORMS = {
+    'Ethernet': (ETHERNET, lambda frame: frame, True),
+    'padding': (ETHERNET, lambda frame: frame + bytes(6), True),
+    'VLAN': (ETHERNET, lambda frame: tagged(frame, 0x8100), True),
+    'two VLAN tags, IPv6': (ETHERNET, lambda frame: tagged(ipv6(frame), 0x88A8, 0x8100), True),
+    'IPv6': (ETHERNET, ipv6, True),
+    'SLL': (SLL, sll, True),
+    'SLL, VLAN': (SLL, lambda frame: sll(tagged(frame, 0x8100)), True),
+    'SLL2, IPv6': (SLL2, lambda frame: struct.pack('>H2xIHBB8x', 0x86DD, 2, 1, 0, 6) + ipv6(frame)[14:], True),
+    'IP option': (ETHERNET, with_ip_option, False),
+    'IPv6 extension': (ETHERNET, lambda frame: ipv6(frame, b'\6\0\1\4\0\0\0\0'), False),
+    'segmentation offload': (ETHERNET, lambda frame: frame[:16] + bytes(2) + frame[18:], False),
+    'VXLAN': (ETHERNET, in_vxlan, False),
+}
+
+
+@pytest.mark.parametrize('form', FORMS)
+def test_ordinary_frames_take_it_and_others_do_not(tmp_path, form):
+    link, convert, is_ordinary = FORMS[form]
+    net, path = traffic(), tmp_path / 'traffic.pcap'
+    net.frames = list(map(convert, net.frames))
+    net.write(path)
+    path.write_bytes(path.read_bytes()[:20] + struct.pack('<I', link) + path.read_bytes()[24:])
+    text, taken = compare(path)
+    assert (text.count('\tProduce\t'), text.count('"cause":"access_denied"')) == (4, 1)
+    assert taken == (len(net.frames) - 7 if is_ordinary else 0)
+
+
+@pytest.mark.parametrize('period', [2, 3, 5])
+def test_a_connection_may_alternate_between_both_paths(tmp_path, period):
+    net = traffic()
+    net.frames = [frame if number % period else with_ip_option(frame) for number, frame in enumerate(net.frames)]
+    net.write(tmp_path / 'traffic.pcap')
+    text, taken = compare(tmp_path / 'traffic.pcap')
+    assert text.count('\tProduce\t') == 4
+    assert 0 < taken < len(net.frames) - 7
+
+
+# ------------------------------------------------------------------------------------------------------------- tshark
+
+
+@pytest.mark.parametrize(
+    ('options', 'is_open'),
+    [
+        (('-qzkafka,srt', '-zkafka,tree', '-zkafka,records', '-zkafka,exchanges'), True),
+        ((), False),
+        (('-qzkafka,exchanges,tcp.len > 500',), False),
+        (('-qzkafka,transport', '-zconv,tcp'), False),
+        (('-qzkafka,findings', '-zexpert'), False),
+        (('-2', '-qzkafka,exchanges'), False),
+    ],
+    ids=str,
+)
+def test_it_has_no_effect_where_other_layers_are_seen(tmp_path, options, is_open):
+    net = traffic()
+    expected = net.run(tmp_path, *options)
+    text, log = kafkatest.tshark('-r', str(tmp_path / 'traffic.pcap'), FAST, '--log-level=info', *options, stderr=True)
+    assert text == expected
+    assert int(TAKEN.search(log)[1]) == (len(net.frames) - 7 if is_open else 0)
