@@ -22,6 +22,10 @@ static void forget_member(void *entry);
 static kafka_table groups = KAFKA_TABLE_OF(kafka_group_state *, "groups", .lifetime = KAFKA_LASTING);
 /* By group and member: the number of the last list that has it. */
 static kafka_table members = KAFKA_TABLE_OF(unsigned, "group members", .conclude = forget_member);
+/* The same for the last member list of a classic group. Members outside the capture are silent, so it does not expire.
+ */
+static kafka_table rosters = KAFKA_TABLE_OF(bool, "groups", .lifetime = KAFKA_LASTING);
+static kafka_table listed = KAFKA_TABLE_OF(unsigned, "group members", .has_owners = true);
 
 bool
 kafka_is_epoch_heartbeat(int16_t api_key)
@@ -75,11 +79,16 @@ group_of(const kafka_broker *broker, const char *id)
     return *on_broker = group;
 }
 
-static void
-add_member(kafka_group_state *group, const char *member)
+static kafka_owner *
+roster_of(const kafka_group_state *group)
 {
-    unsigned *list = kafka_table_get(&members, (kafka_key){ group, member, 0 });
+    return kafka_owner_of(kafka_table_get(&rosters, (kafka_key){ .first = group }));
+}
 
+/* `list` is the member's entry. */
+static void
+add_member(kafka_group_state *group, unsigned *list)
+{
     if (group->list == 0)
         group->list = ++group->lists;
     if (*list == group->list)
@@ -113,6 +122,8 @@ kafka_is_member(const kafka_group_state *group, const char *member)
 {
     const unsigned *list = kafka_table_find(&members, (kafka_key){ group, member, 0 });
 
+    if (!list || *list != group->list)
+        list = kafka_table_find(&listed, (kafka_key){ roster_of(group), member, 0 });
     return list && *list == group->list;
 }
 
@@ -148,6 +159,22 @@ begin_generation(kafka_group_state *group, int64_t generation, int64_t start, bo
 }
 
 static void
+replace_members(kafka_group_state *group, const kafka_member_row *first)
+{
+    kafka_owner *roster = roster_of(group);
+
+    group->list = ++group->lists;
+    group->size = group->newcomers = 0;
+    for (const kafka_member_row *member = first; member; member = member->next)
+        add_member(group, kafka_table_get(&listed, (kafka_key){ roster, kafka_keep_name(member->id), 0 }));
+    for (unsigned *list = kafka_first_owned(&listed, roster), *next; list; list = next) {
+        next = kafka_next_owned(list);
+        if (*list != group->list)
+            kafka_table_remove(list);
+    }
+}
+
+static void
 apply_join(kafka_group_state *group, const kafka_message_summary *response, const kafka_request *request)
 {
     int64_t generation = kafka_number_in(response, KAFKA_GENERATION_ID, 0);
@@ -162,12 +189,8 @@ apply_join(kafka_group_state *group, const kafka_message_summary *response, cons
     if (generation > group->generation)
         begin_generation(group, generation, request->sent.ns,
                          group->generation == 0 && generation > 1 && request->is_static_member);
-    if (has_members) {
-        group->list = ++group->lists;
-        group->size = group->newcomers = 0;
-        for (const kafka_member_row *member = response->members; member; member = member->next)
-            add_member(group, kafka_keep_name(member->id));
-    }
+    if (has_members)
+        replace_members(group, response->members);
     if (group->is_stable)
         return;
     if (has_members)
@@ -195,7 +218,7 @@ apply_epoch(kafka_group_state *group, const kafka_message_summary *message, cons
     int64_t epoch = kafka_number_in(message, KAFKA_MEMBER_EPOCH, 0); /* 0 to join, negative to leave */
 
     if (member && epoch >= 0)
-        add_member(group, member);
+        add_member(group, kafka_table_get(&members, (kafka_key){ group, member, 0 }));
     else if (member)
         remove_member(group, member);
     if (message->is_request || epoch <= request->generation)
@@ -223,7 +246,7 @@ kafka_update_group(kafka_connection *connection, const kafka_message_summary *me
     if (request->member) {
         connection->client->has_several_groups |= connection->client->group && connection->client->group != group->name;
         connection->client->group = group->name;
-        kafka_is_member(group, request->member); /* keeps it from expiring */
+        kafka_table_find(&members, (kafka_key){ group, request->member, 0 }); /* keeps it from expiring */
     }
     if (kafka_is_epoch_heartbeat(api_key))
         apply_epoch(group, message, request);
