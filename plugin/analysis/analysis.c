@@ -11,6 +11,7 @@
 #include "conversation/apis.h"
 #include "cluster/handshakes.h"
 #include "cluster/host_names.h"
+#include "cluster/nodes.h"
 #include "conversation/connection_table.h"
 #include "totals.h"
 #include "wireshark/dns_answers.h"
@@ -83,6 +84,7 @@ kafka_mark_analyzed_roles(int16_t api_key, uint16_t *listeners, uint16_t listene
         mark_roles(KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS), listeners, listener);
     if (api_key == KAFKA_API_METADATA)
         mark_roles(KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_LEADER_ID), listeners, listener);
+    mark_roles(kafka_node_roles(api_key), listeners, listener);
     for (unsigned i = 0; i < analyzer_count; i++)
         if (is_needed(analyzers[i]) && wants_api(analyzers[i], api_key))
             mark_roles(analyzers[i]->roles, listeners, listener);
@@ -195,6 +197,8 @@ kafka_analyze_message(packet_info *pinfo, const kafka_message_summary *message, 
     }
     event.group = kafka_update_group(connection, message, event.request);
     if (kafka_analysis_is_active())
+        kafka_update_nodes(connection, message, event.request);
+    if (kafka_analysis_is_active())
         raise_event(message->is_request ? on_request[api] : on_response[api], &event, connection);
 }
 
@@ -227,6 +231,7 @@ kafka_analyze_segment(packet_info *pinfo, kafka_direction *direction, const kafk
         look_for_other_protocol(pinfo, direction, event.new_bytes);
     kafka_update_handshake(pinfo, direction, segment);
     kafka_update_connection(direction, segment, event.new_bytes);
+    kafka_update_liveness(direction, segment, event.new_bytes);
     if (segment->flags & TH_SYN && direction->segments + direction->peer->segments == 1)
         raise_event(on_open, &event, connection);
     raise_event(on_segment, &event, connection);

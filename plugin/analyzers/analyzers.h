@@ -19,6 +19,14 @@
     X(removed_version)     \
     X(same_address)        \
     X(advertised)          \
+    X(elections)           \
+    X(broker_down)         \
+    X(broker_pause)        \
+    X(broker_fenced)       \
+    X(slow_follower)       \
+    X(unavailable)         \
+    X(no_coordinator)      \
+    X(topic_recreated)     \
     X(idle)                \
     X(request_too_large)   \
     X(acks0_loss)          \
@@ -36,6 +44,7 @@
     X(resumption)          \
     X(streams_status)      \
     X(transactions)        \
+    X(leader_change)       \
     X(truncation)          \
     X(missing_topic)       \
     X(sequences)           \
@@ -55,6 +64,7 @@
     X(no_batching)         \
     X(response_time)       \
     X(capture_faults)      \
+    X(leader_imbalance)    \
     X(replicas)            \
     X(rebalance)           \
     X(topic_names)         \

@@ -105,6 +105,46 @@ kafka_set_dialed(kafka_connection *connection, kafka_broker *dialed)
 }
 
 void
+kafka_bind_to_node(kafka_connection *connection, kafka_node *node)
+{
+    kafka_broker *endpoint = connection->broker, *name = node->advertised;
+
+    if (kafka_node_of(connection) || endpoint->is_shared || (node->address && node->address->host != endpoint->host))
+        return;
+    if (name && !name->alias && name->port == endpoint->port && connection->dialed == endpoint &&
+        !g_hostname_is_ip_address(name->host))
+        kafka_set_dialed(connection, name);
+    endpoint->node = node;
+    node->address = endpoint;
+}
+
+static kafka_label
+label_of(const kafka_node *node, const kafka_broker *endpoint)
+{
+    kafka_label label;
+
+    if (node && endpoint)
+        snprintf(label.text, sizeof label.text, "%d (%s)", node->id, endpoint->label);
+    else if (node)
+        snprintf(label.text, sizeof label.text, "%d", node->id);
+    else
+        g_strlcpy(label.text, endpoint->label, sizeof label.text);
+    return label;
+}
+
+kafka_label
+kafka_node_label(const kafka_node *node)
+{
+    return label_of(node, node->address ? node->address : node->advertised);
+}
+
+kafka_label
+kafka_broker_label(const kafka_broker *broker)
+{
+    return label_of(broker->node, broker);
+}
+
+void
 kafka_update_brokers(kafka_connection *connection, const kafka_message_summary *response)
 {
     kafka_broker *source = kafka_broker_of(connection);

@@ -20,6 +20,12 @@ typedef struct {
     int32_t id;
     struct kafka_broker *advertised; /* the endpoint that was last advertised for it; NULL: none */
     struct kafka_broker *address;    /* the one at which a client has last reached it; NULL: none */
+
+    /* See partitions.h */
+    kafka_moment listed;       /* the last Metadata response that has it among the brokers */
+    kafka_moment unlisted;     /* the first one since then that has it only as a replica; else zero */
+    kafka_moment named_leader; /* the last one that has it as the leader of a partition */
+    kafka_moment replaced;     /* the last response that has shown another leader for a partition that it led */
 } kafka_node;
 
 /** An endpoint: a host and port that clients connect to, that a broker advertises, or both. */
@@ -36,6 +42,8 @@ typedef struct kafka_broker {
     uint16_t port;
     uint32_t last_dialed; /* the last frame with a SYN to it */
     uint32_t last_active; /* the last frame in which it accepted a connection or sent data */
+
+    struct kafka_liveness *liveness; /* see liveness.h; NULL: it has never sent data */
 } kafka_broker;
 
 /** "host:port", with brackets around an IPv6 address. */
@@ -65,6 +73,9 @@ kafka_node *kafka_node_in(const kafka_cluster *cluster, int32_t id);
 /** The client of a connection has reached its address by this endpoint, as DNS, SNI or a node ID show. */
 void kafka_set_dialed(kafka_connection *connection, kafka_broker *dialed);
 
+/** The broker of a connection has acted as this node. No effect if its node is known. */
+void kafka_bind_to_node(kafka_connection *connection, kafka_node *node);
+
 /** The endpoint that tells the broker of a connection from others: its address, unless that is shared. */
 static inline kafka_broker *
 kafka_broker_of(const kafka_connection *connection)
@@ -93,6 +104,17 @@ kafka_went_down(const kafka_broker *broker, uint32_t frame)
 {
     return broker->last_dialed > frame && broker->last_active < frame;
 }
+
+/** Text that is returned by value, for use within one expression. */
+typedef struct {
+    char text[512];
+} kafka_label;
+
+/** For sentences: "3 (10.0.0.3:9092)", or only the ID if no endpoint of the node is known. */
+kafka_label kafka_node_label(const kafka_node *node);
+
+/** The same for an endpoint, or only its label if its node is unknown. */
+kafka_label kafka_broker_label(const kafka_broker *broker);
 
 /** Is its host "localhost" or a loopback address? */
 bool kafka_is_loopback(const kafka_broker *broker);

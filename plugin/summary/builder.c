@@ -145,6 +145,7 @@ begin_partition(kafka_summary_builder *builder, int32_t partition, uint32_t elem
         .topic = builder->topic,
         .partition = partition,
         .leader = KAFKA_ABSENT,
+        .leader_epoch = KAFKA_ABSENT,
         .offset = KAFKA_ABSENT,
         .high_watermark = KAFKA_ABSENT,
         .last_stable_offset = KAFKA_ABSENT,
@@ -304,6 +305,8 @@ add_field(kafka_summary_builder *builder, const kafka_reader *r, kafka_role role
     kafka_field *field = NEW_ROW(builder, kafka_field);
     *field = (kafka_field){ NULL, *value, role, (uint16_t)r->decided_role, builder->origin == KAFKA_IN_ENVELOPE };
     APPEND(builder->summary.fields, builder->last_field, field);
+    if (role == KAFKA_DIVERGING_OFFSET && builder->partition)
+        builder->partition->diverging = field;
     if (value->length <= 0 && role != KAFKA_MEMBER_METADATA && role != KAFKA_HOST)
         return;
     switch (role) {
@@ -336,6 +339,27 @@ add_field(kafka_summary_builder *builder, const kafka_reader *r, kafka_role role
     }
 }
 
+/* In Metadata, the replicas precede the lists of those that are in sync or offline. */
+static G_GNUC_NO_INLINE void
+add_replica(kafka_summary_builder *builder, kafka_partition_row *row, kafka_role role, int32_t id)
+{
+    if (!row->replicas) {
+        row->replicas = NEW_ROW(builder, kafka_replicas);
+        *row->replicas = (kafka_replicas){ 0 };
+    }
+
+    kafka_replicas *replicas = row->replicas;
+    unsigned at = 0;
+    while (at < replicas->count && replicas->ids[at] != id)
+        at++;
+    if (at == KAFKA_MAX_REPLICAS)
+        return;
+    if (at == replicas->count)
+        replicas->ids[replicas->count++] = id;
+    if (role != KAFKA_REPLICA_ID)
+        *(role == KAFKA_ISR_ID ? &replicas->in_sync : &replicas->offline) |= (uint16_t)(1U << at);
+}
+
 /* False if the role is not a column of the row. */
 static inline bool
 set_column(kafka_summary_builder *builder, kafka_partition_row *row, const kafka_reader *r, kafka_role role,
@@ -355,14 +379,13 @@ set_column(kafka_summary_builder *builder, kafka_partition_row *row, const kafka
     case KAFKA_LEADER_ID:
         row->leader = (int32_t)value->number;
         break;
+    case KAFKA_LEADER_EPOCH:
+        row->leader_epoch = (int32_t)value->number;
+        break;
     case KAFKA_REPLICA_ID:
-        row->replicas_out_of_sync++;
-        break;
     case KAFKA_ISR_ID:
-        row->replicas_out_of_sync--;
-        break;
     case KAFKA_OFFLINE_REPLICA_ID:
-        row->has_offline_replica = true;
+        add_replica(builder, row, role, (int32_t)value->number);
         break;
     case KAFKA_PREFERRED_REPLICA_ID:
         builder->may_be_behind |= value->number >= 0;

@@ -73,21 +73,31 @@ typedef struct {
     int64_t max_timestamp;     /* of all records; negative: none */
 } kafka_record_counts;
 
+#define KAFKA_MAX_REPLICAS 12 /* of a partition; further ones are left out */
+
+/** The replicas of a partition, the preferred leader first. */
+typedef struct {
+    int32_t ids[KAFKA_MAX_REPLICAS];
+    uint16_t count;
+    uint16_t in_sync, offline; /* a bit for each index in `ids` */
+} kafka_replicas;
+
 /** A partition. */
 typedef struct kafka_partition_row {
     struct kafka_partition_row *next; /* continues with the partitions of the next topic */
     const kafka_topic_row *topic;
     kafka_record_counts *records; /* NULL: none */
     wmem_array_t *values;         /* kafka_exported_value; NULL unless objects are being exported */
+    kafka_replicas *replicas;     /* NULL: none */
+    const kafka_field *diverging; /* the offset from which the fetcher's log differs; NULL: none */
     int64_t offset;               /* requested, committed, assigned or listed */
     int64_t high_watermark;
     int64_t last_stable_offset;
     int64_t lag; /* in a Fetch response, or KAFKA_ABSENT */
     int32_t partition;
     int32_t leader;
+    int32_t leader_epoch;
     int16_t error;
-    int16_t replicas_out_of_sync;
-    bool has_offline_replica;
     bool has_records_field;
     bool is_held;     /* a read_committed consumer has reached an open transaction */
     bool is_snapshot; /* the message transfers a snapshot of the partition */

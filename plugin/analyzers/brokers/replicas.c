@@ -5,6 +5,7 @@
  */
 
 #include "analysis/analyzer.h"
+#include "cluster/partitions.h"
 
 static kafka_cause under_replicated = {
     .name = "under_replicated",
@@ -26,7 +27,7 @@ on_response(const kafka_event *event)
 
     for (const kafka_partition_row *row = event->message->partitions; row && !*is_reported; row = row->next, all++) {
         bool may_lack_fields = event->message->is_partial && !row->next;
-        if ((row->replicas_out_of_sync > 0 || row->has_offline_replica) && !may_lack_fields && count++ == 0)
+        if (row->replicas && kafka_missing_replicas(row->replicas) != 0 && !may_lack_fields && count++ == 0)
             example = row;
     }
     if (!example)
@@ -47,7 +48,6 @@ on_response(const kafka_event *event)
 const kafka_analyzer kafka_replicas_analyzer = {
     .causes = KAFKA_CAUSES(&under_replicated),
     .apis = KAFKA_APIS(KAFKA_API_METADATA),
-    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_REPLICA_ID, KAFKA_ISR_ID, KAFKA_OFFLINE_REPLICA_ID),
     .state_size = sizeof(bool),
     .on_response = on_response,
 };

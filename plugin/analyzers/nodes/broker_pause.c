@@ -1,0 +1,209 @@
+/* broker_pause.c
+ * The process of a broker stands still, while its host goes on
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "span.h"
+
+/*
+ * An endpoint sends nothing although requests are due on several connections, and then answers them together. At least
+ * one of them must not depend on other brokers: a healthy leader is silent too while all writes wait for a follower.
+ */
+#define MIN_OVERDUE KAFKA_SECOND
+#define TOGETHER    (500 * KAFKA_MILLISECOND)
+#define MIN_HANG    (5 * KAFKA_SECOND) /* for a pause whose end is not seen */
+
+/*
+ * In TLS without keys, a long poll on a quiet topic and a producer with acks=0 also wait. But the former sends nothing
+ * while it waits, and the latter is not usually answered at once.
+ */
+#define MIN_QUICK_ANSWERS 3
+#define NEXT_REQUEST      (50 * KAFKA_MILLISECOND) /* segments that are closer may belong to one request */
+
+static kafka_cause broker_pause = {
+    .name = "broker_pause",
+    .title = "Broker pauses",
+    .severity = KAFKA_WARNING,
+    .advice = "Look at that broker at this time: its GC log, swapping, CPU throttling of its container, or a stalled "
+              "disk that blocks all request handlers. Writes with acks=all at other brokers wait for it too.",
+    .symptoms = "slow unanswered producer_retry slow_follower broker_fenced",
+};
+
+typedef struct {
+    int64_t busy_until; /* the end of the last response, and of its throttle time */
+    bool waits_for_followers;
+    uint32_t counted; /* the frame that began the last pause in which it was counted */
+
+    /* In TLS without keys */
+    int64_t first_sent; /* since the broker's last payload; 0: nothing */
+    bool has_sent_again;
+    uint64_t quick_answers, late_answers;
+} connection_state;
+
+typedef struct {
+    uint32_t began; /* frame */
+    unsigned connections;
+    int64_t longest_wait;
+    bool has_proof, is_counted;
+    uint64_t pauses;
+} endpoint_state;
+
+static kafka_table endpoints = KAFKA_TABLE_OF(endpoint_state, "paused brokers");
+
+static void
+report(const kafka_event *event, const kafka_silence *silence, const endpoint_state *pause, kafka_sighting last)
+{
+    const kafka_broker *endpoint = kafka_broker_of(event->connection);
+    kafka_occurrence found = kafka_occurrence_between(&broker_pause, silence->began, last);
+    bool has_ended = silence->ended.frame != 0, is_opaque = kafka_is_opaque(event->connection);
+    double length = kafka_seconds((has_ended ? silence->ended.ns : last.when.ns) - silence->began.when.ns);
+
+    found.subject.broker = endpoint;
+    found.total = pause->pauses;
+    kafka_finding *finding =
+        kafka_report(&found, "Broker %s %s for %s%.1f s", kafka_broker_label(endpoint).text,
+                     is_opaque ? "probably pauses" : "pauses", has_ended ? "" : "at least ", length);
+    kafka_set_evidence(finding,
+                       "After frame %u it sends no data, and TCP retransmits nothing. Requests on %u connections are "
+                       "overdue by up to %.1f s, and %s.%s",
+                       silence->began.when.frame, pause->connections, kafka_seconds(pause->longest_wait),
+                       has_ended ? "are then answered together" : "get no answer although its host acknowledges them",
+                       is_opaque ? " TLS hides whether they wait for one of its followers instead." : "");
+}
+
+static void
+count_wait(const kafka_event *event, const kafka_silence *silence, int64_t wait, bool is_proof, kafka_sighting last)
+{
+    connection_state *state = event->state;
+    uint32_t began = silence->began.when.frame;
+
+    if (wait < MAX(MIN_OVERDUE, kafka_slow_ms * KAFKA_MILLISECOND) || silence->has_retransmissions ||
+        silence->is_of_capture || state->counted == began)
+        return;
+    state->counted = began;
+
+    endpoint_state *pause = kafka_table_get(&endpoints, (kafka_key){ .first = kafka_broker_of(event->connection) });
+    if (pause->began != began)
+        *pause = (endpoint_state){ .began = began, .pauses = pause->pauses };
+    pause->connections++;
+    pause->longest_wait = MAX(pause->longest_wait, wait);
+    pause->has_proof |= is_proof;
+    if (pause->connections < 2 || !pause->has_proof)
+        return;
+    pause->pauses += !pause->is_counted;
+    pause->is_counted = true;
+    report(event, silence, pause, last);
+}
+
+/* The silence that has just ended; NULL if there is none. */
+static const kafka_silence *
+silence_before(const kafka_connection *connection, int64_t now)
+{
+    const kafka_liveness *life = kafka_broker_of(connection)->liveness;
+
+    return life && life->previous.ended.frame != 0 && now >= life->previous.ended.ns &&
+                   now - life->previous.ended.ns <= TOGETHER
+               ? &life->previous
+               : NULL;
+}
+
+static bool
+needs_no_other_broker(const connection_state *state, int16_t api)
+{
+    return api == KAFKA_API_FETCH || api == KAFKA_API_METADATA || api == KAFKA_API_API_VERSIONS ||
+           api == KAFKA_API_HEARTBEAT || api == KAFKA_API_FIND_COORDINATOR ||
+           (api == KAFKA_API_PRODUCE && !state->waits_for_followers);
+}
+
+/* How long a request was overdue in a silence, until `now`. */
+static int64_t
+overdue(const connection_state *state, const kafka_request *request, const kafka_silence *silence, int64_t now)
+{
+    int64_t due = MAX(request->sent.ns, state->busy_until) + request->wait_ms * KAFKA_MILLISECOND;
+
+    return request->wait_ms == KAFKA_ABSENT ? 0 : now - MAX(due, silence->began.when.ns);
+}
+
+static void
+on_request(const kafka_event *event)
+{
+    connection_state *state = event->state;
+
+    if (event->message->exchange->api_key == KAFKA_API_PRODUCE)
+        state->waits_for_followers = kafka_number_in(event->message, KAFKA_ACKS, -1) < 0;
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    const kafka_message_summary *message = event->message;
+    const kafka_silence *silence = silence_before(event->connection, message->first_segment.ns);
+    connection_state *state = event->state;
+
+    if (silence && event->request && event->connection->last_gap < silence->began.when.frame)
+        count_wait(event, silence, overdue(state, event->request, silence, silence->ended.ns),
+                   needs_no_other_broker(state, message->exchange->api_key), kafka_sighting_at(event));
+    state->busy_until = event->now.ns + MAX(kafka_number_in(message, KAFKA_THROTTLE_TIME, 0), 0) * KAFKA_MILLISECOND;
+}
+
+static void
+on_encrypted_answer(const kafka_event *event, connection_state *state)
+{
+    const kafka_connection *connection = event->connection;
+    const kafka_silence *silence = silence_before(connection, event->now.ns);
+    bool is_usually_quick = state->quick_answers >= MIN_QUICK_ANSWERS * (state->late_answers + 1);
+
+    if (silence && is_usually_quick && connection->last_gap < silence->began.when.frame &&
+        kafka_broker_of(connection)->liveness->capture->last_failed_syn < silence->began.when.ns &&
+        !kafka_is_tls_alert(event->segment))
+        count_wait(event, silence, silence->ended.ns - MAX(state->first_sent, silence->began.when.ns),
+                   state->has_sent_again, kafka_sighting_at(event));
+    ++*(event->now.ns - state->first_sent < MIN_OVERDUE ? &state->quick_answers : &state->late_answers);
+    state->first_sent = 0;
+    state->has_sent_again = false;
+}
+
+static void
+on_segment(const kafka_event *event)
+{
+    connection_state *state = event->state;
+
+    if (event->new_bytes == 0 || !kafka_is_opaque(event->connection))
+        return;
+    if (event->is_from_client) {
+        state->has_sent_again |= state->first_sent != 0 && event->now.ns - state->first_sent >= NEXT_REQUEST;
+        state->first_sent = state->first_sent ? state->first_sent : event->now.ns;
+    } else if (state->first_sent != 0) {
+        on_encrypted_answer(event, state);
+    }
+}
+
+static void
+on_end(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    const kafka_liveness *life = kafka_broker_of(connection)->liveness;
+    const kafka_request *request = kafka_unanswered_request(connection);
+
+    if (!life || !request || request->is_cut_by_close || connection->closed_by == KAFKA_BROKER ||
+        life->current.last_acknowledged - life->current.began.when.ns < MIN_OVERDUE)
+        return;
+
+    int64_t end = connection->closed_by == KAFKA_CLIENT ? connection->closed.ns : event->now.ns;
+    int64_t wait = overdue(event->state, request, &life->current, end);
+    kafka_sighting last = life->last_segment;
+    last.when.ns = MAX(last.when.ns, end);
+    if (wait >= MIN_HANG)
+        count_wait(event, &life->current, wait, needs_no_other_broker(event->state, request->exchange->api_key), last);
+}
+
+const kafka_analyzer kafka_broker_pause_analyzer = {
+    .causes = KAFKA_CAUSES(&broker_pause),
+    .roles = KAFKA_ROLES(KAFKA_THROTTLE_TIME, KAFKA_ACKS),
+    .state_size = sizeof(connection_state),
+    .on_request = on_request,
+    .on_response = on_response,
+    .on_segment = on_segment,
+    .on_end = on_end,
+};

@@ -1,0 +1,116 @@
+/* elections.c
+ * The KRaft quorum elects a new leader, once or again and again
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "span.h"
+
+/*
+ * A controller that shuts down resigns with EndQuorumEpoch. Only voters receive that, so at a broker a rolling restart
+ * of three controllers looks like up to three other elections.
+ */
+#define MIN_ELECTIONS           3
+#define MIN_ELECTIONS_AT_BROKER 4
+#define MAX_INTERVAL            (5 * KAFKA_MINUTE)
+
+static kafka_cause controller_elections = {
+    .name = "controller_elections",
+    .title = "Controller quorum keeps electing a leader",
+    .severity = KAFKA_WARNING,
+    .advice = "Without an active controller, no leader can fail over and no topic can change. Check the network "
+              "between the voters, their GC logs and the disks of their metadata logs. A voter calls an election if "
+              "it cannot fetch from the leader within controller.quorum.fetch.timeout.ms.",
+    .symptoms = "slow unanswered connection_failed truncation controller_change NOT_CONTROLLER",
+};
+
+static kafka_cause controller_change = {
+    .name = "controller_change",
+    .title = "New active controller",
+    .severity = KAFKA_NOTE,
+    .advice = "This is normal when the active controller restarts. Otherwise read the log of the former one.",
+};
+
+typedef struct {
+    unsigned seen; /* of the quorum's elections */
+    unsigned count;
+    kafka_sighting first, last;
+    char leaders[80];
+} series;
+
+static kafka_table quorums = KAFKA_TABLE_OF(series, "clusters", .lifetime = KAFKA_LASTING);
+
+/* The endpoint of the new leader; NULL if the message does not name it. */
+static const kafka_broker *
+leader_in(const kafka_event *event, const kafka_quorum *quorum)
+{
+    for (const kafka_broker_row *row = event->message->brokers; row; row = row->next)
+        if (row->node_id == quorum->leader || event->message->is_request)
+            return kafka_advertised_broker(row);
+    return NULL;
+}
+
+static void
+report_change(const kafka_event *event, const kafka_quorum *quorum)
+{
+    kafka_sighting now = kafka_sighting_at(event);
+    kafka_occurrence found = kafka_occurrence_between(&controller_change, now, now);
+
+    found.subject = (kafka_subject){ .broker = leader_in(event, quorum), .variant = kafka_variant_of(now) };
+    kafka_finding *finding = kafka_report(&found, "Controller %d is active after controller %d%s", quorum->leader,
+                                          quorum->former_leader, quorum->follows_resignation ? ", which resigned" : "");
+    kafka_set_evidence(finding, "Frame %u is the first with the leader of epoch %d.", event->now.frame, quorum->epoch);
+}
+
+static void
+report_series(const kafka_event *event, const kafka_quorum *quorum, const series *elections)
+{
+    kafka_occurrence found = kafka_occurrence_between(&controller_elections, elections->first, elections->last);
+    const kafka_broker *leader = leader_in(event, quorum);
+
+    found.subject.variant = quorum;
+    found.total = elections->count;
+    kafka_finding *finding = kafka_report(&found, "The controller quorum elects a leader %u times in %.0f s",
+                                          elections->count, kafka_seconds_between(elections->first, elections->last));
+    kafka_set_evidence(finding, "Up to epoch %d, the leaders are %s%s. %s %s.", quorum->epoch, elections->leaders,
+                       quorum->has_voters ? ", and none of them resigns" : "",
+                       leader ? "The last one is at" : "This is seen at",
+                       (leader ? leader : kafka_broker_of(event->connection))->label);
+}
+
+static void
+on_message(const kafka_event *event)
+{
+    if (!kafka_is_of_quorum(event->message))
+        return;
+
+    const kafka_quorum *quorum = kafka_quorum_of(event->connection);
+    series *elections = kafka_table_get(&quorums, (kafka_key){ .first = quorum });
+    if (elections->seen == quorum->elections)
+        return;
+    elections->seen = quorum->elections;
+    report_change(event, quorum);
+    if (quorum->follows_resignation)
+        return;
+    if (elections->count == 0 || event->now.ns - elections->last.when.ns > MAX_INTERVAL) {
+        *elections = (series){ .seen = elections->seen, .first = kafka_sighting_at(event) };
+        snprintf(elections->leaders, sizeof elections->leaders, "%d", quorum->former_leader);
+    }
+    elections->count++;
+    elections->last = kafka_sighting_at(event);
+
+    size_t length = strlen(elections->leaders);
+    if (length + sizeof ", -2147483648, ..." <= sizeof elections->leaders)
+        snprintf(elections->leaders + length, sizeof elections->leaders - length, ", %d", quorum->leader);
+    else if (!g_str_has_suffix(elections->leaders, "..."))
+        g_strlcat(elections->leaders, ", ...", sizeof elections->leaders);
+    if (elections->count >= (quorum->has_voters ? MIN_ELECTIONS : MIN_ELECTIONS_AT_BROKER))
+        report_series(event, quorum, elections);
+}
+
+const kafka_analyzer kafka_elections_analyzer = {
+    .causes = KAFKA_CAUSES(&controller_elections, &controller_change),
+    .apis = KAFKA_APIS(KAFKA_API_FETCH, KAFKA_API_BEGIN_QUORUM_EPOCH, KAFKA_API_END_QUORUM_EPOCH),
+    .on_request = on_message,
+    .on_response = on_message,
+};

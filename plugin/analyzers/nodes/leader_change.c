@@ -1,0 +1,167 @@
+/* leader_change.c
+ * Partitions get other leaders or replicas, and what that costs producers
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "span.h"
+
+#define SAME_EVENT (5 * KAFKA_SECOND)  /* clients learn of the changes of one election within this */
+#define MAX_DELAY  (30 * KAFKA_SECOND) /* a write that is accepted later has another problem: see stale_leader.c */
+
+static kafka_cause leader_change = {
+    .name = "leader_change",
+    .title = "Partitions get a new leader",
+    .severity = KAFKA_NOTE,
+    .advice = "This is normal in a restart, a reassignment or a preferred election. Otherwise the controller's log "
+              "has the reason.",
+};
+
+static kafka_cause reassignment = {
+    .name = "reassignment",
+    .title = "Partitions get other replicas",
+    .severity = KAFKA_NOTE,
+    .advice = "kafka-reassign-partitions.sh --list shows what is still being moved. If copying slows down clients, "
+              "limit it with --throttle.",
+};
+
+/* Changes that follow each other closely. */
+typedef struct {
+    kafka_sighting first, last;
+    unsigned partitions;
+    const kafka_topic *topic; /* the first partition */
+    int32_t number;
+    const kafka_node *from, *to;
+    kafka_replicas replicas;
+    uint64_t retries; /* of writes that were accepted in the end */
+    int64_t longest_delay;
+    int64_t reports;
+} change;
+
+typedef struct {
+    int64_t since;
+    uint64_t count;
+} rejection;
+
+static kafka_table changes = KAFKA_TABLE_OF(change, "clusters"); /* by cluster and cause */
+static kafka_table rejections =
+    KAFKA_TABLE_OF(rejection, "refused partitions", .lifetime = MAX_DELAY); /* by client, topic and partition */
+
+static kafka_occurrence
+occurrence_of(change *moved, kafka_cause *cause)
+{
+    kafka_occurrence found = kafka_occurrence_between(cause, moved->first, moved->last);
+
+    found.subject.variant = kafka_variant_of(moved->first);
+    found.weight = ++moved->reports;
+    return found;
+}
+
+static void
+report_leaders(change *moved)
+{
+    kafka_occurrence found = occurrence_of(moved, &leader_change);
+    char cost[120] = "no write is seen to be retried";
+
+    if (moved->retries > 0)
+        snprintf(cost, sizeof cost, "%" PRIu64 " write%s retried, with a delay of up to %.3f s", moved->retries,
+                 moved->retries == 1 ? " is" : "s are", kafka_seconds(moved->longest_delay));
+    kafka_finding *finding =
+        kafka_report(&found, "%u leader change%s; %s", moved->partitions, KAFKA_PLURAL(moved->partitions), cost);
+    kafka_set_evidence(finding, "In frame %u, %s-%d has moved from broker %s to broker %s.", moved->first.when.frame,
+                       moved->topic->name, moved->number, kafka_node_label(moved->from).text,
+                       kafka_node_label(moved->to).text);
+}
+
+static void
+report_replicas(change *moved, const kafka_cluster *cluster)
+{
+    kafka_occurrence found = occurrence_of(moved, &reassignment);
+    kafka_finding *finding =
+        kafka_report(&found, "Reassignment: %u change%s of replicas, the first for %s-%d", moved->partitions,
+                     KAFKA_PLURAL(moved->partitions), moved->topic->name, moved->number);
+
+    kafka_set_evidence(finding, "In frame %u, its replicas are on the brokers %s.", moved->first.when.frame,
+                       kafka_replica_labels(cluster, &moved->replicas, UINT_MAX).text);
+}
+
+static change *
+add_change(const kafka_event *event, const kafka_cluster *cluster, const kafka_cause *cause,
+           const kafka_partition *partition)
+{
+    change *moved = kafka_table_get(&changes, (kafka_key){ cluster, cause, 0 });
+
+    if (moved->partitions == 0 || event->now.ns - moved->last.when.ns > SAME_EVENT)
+        *moved = (change){ .first = kafka_sighting_at(event),
+                           .topic = partition->topic,
+                           .number = partition->number,
+                           .from = partition->former_leader,
+                           .to = partition->leader,
+                           .replicas = partition->replicas };
+    moved->last = kafka_sighting_at(event);
+    moved->partitions++;
+    return moved;
+}
+
+/* Returns the change that has delayed a write which is now accepted; NULL if there is none. */
+static change *
+follow_write(const kafka_event *event, const kafka_cluster *cluster, const kafka_partition_row *row)
+{
+    kafka_key key = { event->connection->client, kafka_topic_of(row->topic), row->partition };
+
+    if (row->error == KAFKA_CODE_NOT_LEADER_OR_FOLLOWER) {
+        rejection *rejected = kafka_table_get(&rejections, key);
+        if (rejected->count++ == 0)
+            rejected->since = event->request ? event->request->sent.ns : event->now.ns;
+        return NULL;
+    }
+
+    rejection *rejected = row->error == 0 ? kafka_table_find(&rejections, key) : NULL;
+    if (!rejected)
+        return NULL;
+
+    rejection ended = *rejected;
+    change *moved = kafka_table_find(&changes, (kafka_key){ cluster, &leader_change, 0 });
+    kafka_table_remove(rejected);
+    if (!moved || ended.since - moved->last.when.ns > SAME_EVENT || event->now.ns - ended.since > MAX_DELAY)
+        return NULL;
+    moved->retries += ended.count;
+    moved->longest_delay = MAX(moved->longest_delay, event->now.ns - ended.since);
+    moved->last = kafka_sighting_at(event);
+    return moved;
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    const kafka_message_summary *message = event->message;
+    bool may_be_retry = message->exchange->api_key == KAFKA_API_PRODUCE && !message->is_partial &&
+                        (message->errors || kafka_table_first(&rejections));
+    change *leaders = NULL, *replicas = NULL;
+
+    if (!may_be_retry && !kafka_changed_partitions())
+        return;
+
+    const kafka_cluster *cluster = kafka_cluster_of(kafka_broker_of(event->connection));
+    for (const kafka_partition *partition = kafka_changed_partitions(); partition;
+         partition = partition->next_changed) {
+        if (partition->former_leader && partition->leader)
+            leaders = add_change(event, cluster, &leader_change, partition);
+        if (partition->is_reassigned)
+            replicas = add_change(event, cluster, &reassignment, partition);
+    }
+    for (const kafka_partition_row *row = message->partitions; row && may_be_retry; row = row->next) {
+        change *moved = follow_write(event, cluster, row);
+        leaders = moved ? moved : leaders;
+    }
+    if (leaders)
+        report_leaders(leaders);
+    if (replicas)
+        report_replicas(replicas, cluster);
+}
+
+const kafka_analyzer kafka_leader_change_analyzer = {
+    .causes = KAFKA_CAUSES(&reassignment, &leader_change),
+    .apis = KAFKA_APIS(KAFKA_API_METADATA, KAFKA_API_PRODUCE, KAFKA_API_FETCH),
+    .on_response = on_response,
+};

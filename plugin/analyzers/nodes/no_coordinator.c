@@ -1,0 +1,78 @@
+/* no_coordinator.c
+ * No broker can be the coordinator of a group or a transactional producer
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "span.h"
+
+/* The first FindCoordinator of a cluster creates the internal topic, which takes a few seconds. */
+#define MIN_FAILURES     5
+#define MIN_DURATION     (10 * KAFKA_SECOND)
+#define MIN_IF_TOO_SMALL (5 * KAFKA_SECOND)
+#define DEFAULT_REPLICAS 3 /* of the internal topics */
+
+static kafka_cause no_coordinator = {
+    .name = "no_coordinator",
+    .title = "No coordinator is available",
+    .severity = KAFKA_ERROR,
+    .advice =
+        "Describe __consumer_offsets or __transaction_state with kafka-topics.sh. If it does not exist, there are "
+        "fewer brokers than offsets.topic.replication.factor or transaction.state.log.replication.factor: add "
+        "brokers, or lower it, in which case one failure can lose offsets. If it does, bring back the brokers of "
+        "its partitions without a leader.",
+    .filter = "kafka.api_key == 10",
+    .symptoms = "COORDINATOR_NOT_AVAILABLE metadata_storm",
+};
+
+static kafka_table failures = KAFKA_TABLE_OF(kafka_run, "coordinator lookups"); /* by client and key */
+
+static void
+report(const kafka_event *event, const kafka_run *run, const char *group, const char *key)
+{
+    unsigned brokers = kafka_broker_count(kafka_cluster_of(kafka_broker_of(event->connection)));
+    bool is_too_small = brokers > 0 && brokers < DEFAULT_REPLICAS;
+
+    if (run->count < MIN_FAILURES || run->last.ns - run->first.ns < (is_too_small ? MIN_IF_TOO_SMALL : MIN_DURATION))
+        return;
+
+    kafka_occurrence found = kafka_occurrence_of_run(run, &no_coordinator);
+    char size[120] = "";
+    found.subject.group = group;
+    if (is_too_small)
+        snprintf(size, sizeof size, " Metadata lists only %u broker%s, and the internal topics need %d by default.",
+                 brokers, KAFKA_PLURAL(brokers), DEFAULT_REPLICAS);
+    kafka_finding *finding =
+        kafka_report(&found, "No coordinator for %s %s", group ? "group" : "transactional ID", key);
+    kafka_set_evidence(finding,
+                       "%" PRIu64 " FindCoordinator responses in a row have COORDINATOR_NOT_AVAILABLE, over %.1f s.%s",
+                       run->count, kafka_run_seconds(run), size);
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    const kafka_message_summary *message = event->message;
+    const kafka_parties *parties = kafka_parties_of(message->exchange);
+    const char *name = parties->group_id ? parties->group_id : parties->transactional_id;
+
+    if (!name || message->is_partial)
+        return;
+
+    const char *kept = kafka_keep_name(kafka_span_from(name));
+    kafka_key key = { event->connection->client, kept, 0 };
+    bool has_failed = kept && kafka_first_error(message) == KAFKA_CODE_COORDINATOR_NOT_AVAILABLE;
+    kafka_run *run = has_failed ? kafka_table_get(&failures, key) : kafka_table_find(&failures, key);
+    if (has_failed) {
+        kafka_extend_run(run, event->connection, event->now);
+        report(event, run, parties->group_id ? kept : NULL, kept);
+    } else if (run) {
+        kafka_table_remove(run);
+    }
+}
+
+const kafka_analyzer kafka_no_coordinator_analyzer = {
+    .causes = KAFKA_CAUSES(&no_coordinator),
+    .apis = KAFKA_APIS(KAFKA_API_FIND_COORDINATOR),
+    .on_response = on_response,
+};

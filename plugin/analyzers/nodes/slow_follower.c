@@ -1,0 +1,119 @@
+/* slow_follower.c
+ * Writes with acks=all wait for one follower
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "span.h"
+
+/*
+ * Some follower is always the last one. It is to blame if it took long from the leader's response to its next request,
+ * and a write that has waited is answered right after that request. A follower outside the ISR releases no write.
+ */
+#define MIN_WAIT    (kafka_slow_ms * KAFKA_MILLISECOND / 2)
+#define MAX_RELEASE (25 * KAFKA_MILLISECOND)
+#define MIN_WRITES  5
+#define LONG_WAIT   (2 * KAFKA_SECOND) /* one such write is enough */
+#define MAX_PAUSE   KAFKA_MINUTE       /* between the writes of a series */
+
+static kafka_cause slow_follower = {
+    .name = "slow_follower",
+    .title = "Writes wait for a slow follower",
+    .severity = KAFKA_WARNING,
+    .advice = "Check the disk, the GC log and the network link of the follower; the leader is not at fault. More "
+              "num.replica.fetchers help if it fetches many partitions. It stays in sync, and keeps delaying writes, "
+              "as long as it catches up within replica.lag.time.max.ms.",
+    .symptoms = "slow REQUEST_TIMED_OUT producer_retry",
+};
+
+/* The last request of a follower that was late. */
+typedef struct {
+    kafka_sighting request;
+    int32_t id;
+    int64_t offset, away;
+} late_fetch;
+
+typedef struct {
+    kafka_sighting first;
+    int64_t last, longest;
+    uint64_t writes;
+} delays;
+
+static kafka_table late_fetches =
+    KAFKA_TABLE_OF(late_fetch, "replicated partitions", .lifetime = KAFKA_MINUTE); /* by leader and partition */
+static kafka_table followers = KAFKA_TABLE_OF(delays, "followers");                /* by leader and ID */
+
+static kafka_key
+key_of(const kafka_event *event, const kafka_partition_row *row)
+{
+    /* Followers may use another listener than producers. */
+    return (kafka_key){ event->connection->broker->host, kafka_topic_of(row->topic), row->partition };
+}
+
+static void
+on_request(const kafka_event *event)
+{
+    const kafka_follower *follower =
+        event->message->exchange->is_of_follower ? kafka_follower_on(event->connection) : NULL;
+
+    if (!follower || follower->away <= MIN_WAIT)
+        return;
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next)
+        *(late_fetch *)kafka_table_get(&late_fetches, key_of(event, row)) =
+            (late_fetch){ kafka_sighting_at(event), follower->id, row->offset, follower->away };
+}
+
+static void
+count_delay(const kafka_event *event, const kafka_partition_row *row, const late_fetch *fetch, int64_t wait)
+{
+    const kafka_broker *leader = kafka_broker_of(event->connection);
+    const kafka_client *follower = fetch->request.connection.client;
+    delays *series = kafka_table_get(&followers, (kafka_key){ leader, NULL, fetch->id });
+
+    if (series->writes == 0 || event->now.ns - series->last > MAX_PAUSE)
+        *series = (delays){ .first = kafka_sighting_of(event->connection, event->request->sent) };
+    series->writes++;
+    series->last = event->now.ns;
+    series->longest = MAX(series->longest, wait);
+    if (series->writes < MIN_WRITES && series->longest < LONG_WAIT)
+        return;
+
+    kafka_occurrence found = kafka_occurrence_between(&slow_follower, series->first, kafka_sighting_at(event));
+    found.subject = (kafka_subject){ .broker = leader, .variant = follower->host };
+    found.total = series->writes;
+    kafka_finding *finding = kafka_report(&found, "Follower %d (%s) delays writes with acks=all by up to %.3f s",
+                                          fetch->id, follower->host, kafka_seconds(series->longest));
+    kafka_set_evidence(finding,
+                       "The leader %s answers %" PRIu64 " slow write%s right after a Fetch request of this follower. "
+                       "For %s-%d, that is frame %u, which comes %.3f s after the leader's previous response.",
+                       leader->label, series->writes, KAFKA_PLURAL(series->writes), kafka_topic_of(row->topic)->name,
+                       row->partition, fetch->request.when.frame, kafka_seconds(fetch->away));
+    kafka_add_frame(finding, fetch->request.connection, fetch->request.when);
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    const kafka_message_summary *message = event->message;
+
+    if (message->exchange->api_key != KAFKA_API_PRODUCE || !event->request || !message->has_times ||
+        message->times[KAFKA_BROKER_TIME] <= MIN_WAIT)
+        return;
+    for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
+        const late_fetch *fetch =
+            kafka_topic_of(row->topic) ? kafka_table_find(&late_fetches, key_of(event, row)) : NULL;
+        if (fetch && row->error == 0 && fetch->offset > row->offset &&
+            message->first_segment.ns - fetch->request.when.ns <= MAX_RELEASE) {
+            count_delay(event, row, fetch, message->times[KAFKA_BROKER_TIME]);
+            return;
+        }
+    }
+}
+
+const kafka_analyzer kafka_slow_follower_analyzer = {
+    .causes = KAFKA_CAUSES(&slow_follower),
+    .apis = KAFKA_APIS(KAFKA_API_PRODUCE, KAFKA_API_FETCH),
+    .roles = KAFKA_ROLES(KAFKA_OFFSET),
+    .on_request = on_request,
+    .on_response = on_response,
+};

@@ -1,0 +1,123 @@
+/* topic_recreated.c
+ * A topic is deleted and created again: its name gets another ID (KIP-516)
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "span.h"
+#include "types/labels.h"
+
+#define ID_LENGTH 16
+#define MAX_PAUSE KAFKA_MINUTE /* between the errors of a series */
+
+static kafka_cause topic_recreated = {
+    .name = "topic_recreated",
+    .title = "Topic was deleted and created again",
+    .severity = KAFKA_WARNING,
+    .advice = "The records and committed offsets of the former topic are gone, and offsets start at 0 again. Restart "
+              "the consumers that kept running: at their old positions they can skip records. If nobody meant this, "
+              "find out who deleted the topic; auto.create.topics.enable brings it back at once.",
+    .symptoms = "UNKNOWN_TOPIC_ID INCONSISTENT_TOPIC_ID UNKNOWN_TOPIC_OR_PARTITION missing_topic offset_reset "
+                "metadata_storm fetch_busy_loop",
+};
+
+typedef struct {
+    uint8_t id[ID_LENGTH], former_id[ID_LENGTH];
+    bool has_id;
+    kafka_sighting recreated;
+    kafka_sighting deleted; /* the first of a series of responses that do not find the topic */
+    uint64_t errors;
+    int64_t last_error;
+} topic_state;
+
+/* By cluster and topic. Only for brokers that have shown their cluster: two clusters may have the same name. */
+static kafka_table topics = KAFKA_TABLE_OF(topic_state, "topic IDs");
+
+static void
+report(const kafka_event *event, const kafka_topic *topic, const topic_state *state)
+{
+    kafka_sighting first = state->errors > 0 ? state->deleted : state->recreated;
+    kafka_occurrence found = kafka_occurrence_between(&topic_recreated, first, kafka_sighting_at(event));
+    char former[KAFKA_UUID_TEXT], current[KAFKA_UUID_TEXT];
+
+    kafka_format_uuid(former, state->former_id);
+    kafka_format_uuid(current, state->id);
+    found.subject.topic = topic;
+    found.weight = (int64_t)state->errors;
+    kafka_finding *finding = kafka_report(&found, "Topic %s was deleted and created again%s", topic->name,
+                                          state->errors > 0 ? ", while clients were using it" : "");
+    kafka_set_evidence(finding,
+                       "Metadata in frame %u gives it the ID %s in place of %s. %" PRIu64
+                       " Produce or Fetch response%s did not find the former topic.",
+                       state->recreated.when.frame, current, former, state->errors, KAFKA_PLURAL(state->errors));
+    kafka_add_frame(finding, state->recreated.connection, state->recreated.when);
+    kafka_set_severity(finding, state->errors > 0 ? KAFKA_WARNING : KAFKA_NOTE);
+}
+
+static void
+on_metadata(const kafka_event *event, const kafka_cluster *cluster)
+{
+    for (const kafka_topic_row *row = event->message->topics; row; row = row->next) {
+        if (!row->id || row->name.length == 0 || row->error != 0)
+            continue;
+
+        const kafka_topic *topic = kafka_topic_of(row);
+        topic_state *state = kafka_table_get(&topics, (kafka_key){ cluster, topic, 0 });
+        if (memcmp(row->id, state->id, ID_LENGTH) == 0 || memcmp(row->id, state->former_id, ID_LENGTH) == 0)
+            continue; /* the latter is from a broker that is behind */
+        memcpy(state->former_id, state->id, ID_LENGTH);
+        memcpy(state->id, row->id, ID_LENGTH);
+        if (state->has_id) {
+            state->recreated = kafka_sighting_at(event);
+            report(event, topic, state);
+        }
+        state->has_id = true;
+    }
+}
+
+static void
+on_error(const kafka_event *event, const kafka_topic_row *row)
+{
+    const kafka_topic *topic = kafka_topic_of(row);
+    topic_state *state =
+        kafka_table_find(&topics, (kafka_key){ kafka_cluster_of(kafka_broker_of(event->connection)), topic, 0 });
+
+    if (!state)
+        return;
+
+    bool is_former = state->recreated.when.frame != 0 && row->id && memcmp(row->id, state->former_id, ID_LENGTH) == 0;
+    if (state->errors == 0 || (!is_former && event->now.ns - state->last_error > MAX_PAUSE)) {
+        state->errors = 0;
+        state->deleted = kafka_sighting_at(event);
+    }
+    state->errors++;
+    state->last_error = event->now.ns;
+    if (is_former)
+        report(event, topic, state);
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    const kafka_message_summary *message = event->message;
+    const kafka_topic_row *previous = NULL;
+
+    if (message->is_malformed || message->exchange->is_of_follower)
+        return;
+    if (message->exchange->api_key == KAFKA_API_METADATA) {
+        if (kafka_broker_of(event->connection)->cluster)
+            on_metadata(event, kafka_broker_of(event->connection)->cluster);
+        return;
+    }
+    for (const kafka_error_row *error = message->errors; error; error = error->next)
+        if (error->topic && error->topic != previous &&
+            (error->code == KAFKA_CODE_UNKNOWN_TOPIC_ID || error->code == KAFKA_CODE_INCONSISTENT_TOPIC_ID ||
+             error->code == KAFKA_CODE_UNKNOWN_TOPIC_OR_PARTITION))
+            on_error(event, previous = error->topic);
+}
+
+const kafka_analyzer kafka_topic_recreated_analyzer = {
+    .causes = KAFKA_CAUSES(&topic_recreated),
+    .apis = KAFKA_APIS(KAFKA_API_METADATA, KAFKA_API_PRODUCE, KAFKA_API_FETCH),
+    .on_response = on_response,
+};

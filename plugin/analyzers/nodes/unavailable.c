@@ -1,0 +1,136 @@
+/* unavailable.c
+ * Partitions that have no leader, or too few replicas in sync
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include <wsutil/bits_count_ones.h>
+
+#include "span.h"
+
+#define MIN_REJECTIONS 3                  /* in a row; the ISR may be too small for a moment while a leader moves */
+#define MIN_OFFLINE    (3 * KAFKA_SECOND) /* an election among replicas that are in sync takes less */
+
+static kafka_cause offline_partition = {
+    .name = "offline_partition",
+    .title = "Partition without a leader",
+    .severity = KAFKA_WARNING,
+    .advice = "Start the brokers that have its replicas, or repair their log directories, and use a replication factor "
+              "of 3. An unclean election (kafka-leader-election.sh) makes another replica the leader, if there is one, "
+              "but loses the records that this replica lacks.",
+    .filter = "kafka.api_key == 3",
+    .symptoms = "LEADER_NOT_AVAILABLE NOT_LEADER_OR_FOLLOWER metadata_storm under_replicated",
+};
+
+static kafka_cause not_enough_replicas = {
+    .name = "not_enough_replicas",
+    .title = "Too few replicas in sync for acks=all",
+    .severity = KAFKA_WARNING,
+    .advice = "Bring the missing replicas back, and keep the replication factor above min.insync.replicas so that one "
+              "broker may fail. Lowering that setting, or acks=1, lets writes through but can lose acknowledged "
+              "records.",
+    .filter = "kafka.api_key == 0",
+    .symptoms = "NOT_ENOUGH_REPLICAS NOT_ENOUGH_REPLICAS_AFTER_APPEND producer_retry metadata_storm under_replicated",
+};
+
+/* By cluster, topic and partition */
+static kafka_table leaderless = KAFKA_TABLE_OF(kafka_run, "offline partitions");
+static kafka_table rejections = KAFKA_TABLE_OF(kafka_run, "refused partitions");
+
+/* Extends the series of a partition and returns it, or ends it and returns NULL. */
+static const kafka_run *
+count(kafka_table *table, const kafka_event *event, const kafka_partition_row *row, bool has_failed)
+{
+    if ((!has_failed && !kafka_table_first(table)) || !kafka_topic_of(row->topic))
+        return NULL;
+
+    kafka_key key = { kafka_cluster_of(kafka_broker_of(event->connection)), kafka_topic_of(row->topic),
+                      row->partition };
+    kafka_run *run = has_failed ? kafka_table_get(table, key) : kafka_table_find(table, key);
+    if (has_failed)
+        kafka_extend_run(run, event->connection, event->now);
+    else if (run && row->error == 0)
+        kafka_table_remove(run);
+    return has_failed ? run : NULL;
+}
+
+static kafka_occurrence
+occurrence_of(const kafka_run *run, kafka_cause *cause, const kafka_partition_row *row)
+{
+    kafka_occurrence found = kafka_occurrence_of_run(run, cause);
+
+    found.subject = (kafka_subject){ .topic = kafka_topic_of(row->topic) };
+    return found;
+}
+
+/* A new topic has no leader for a moment either, but none of its replicas is offline. */
+static void
+check_leader(const kafka_event *event, const kafka_partition_row *row)
+{
+    bool is_offline = row->leader < 0 && row->error == KAFKA_CODE_LEADER_NOT_AVAILABLE;
+    const kafka_run *run = count(&leaderless, event, row, is_offline);
+    unsigned offline = run && row->replicas ? row->replicas->offline : 0;
+
+    if (!run || (offline == 0 && run->last.ns - run->first.ns < 2 * MIN_OFFLINE))
+        return;
+
+    kafka_occurrence found = occurrence_of(run, &offline_partition, row);
+    const kafka_cluster *cluster = kafka_cluster_of(kafka_broker_of(event->connection));
+    kafka_finding *finding =
+        offline ? kafka_report(&found, "Partition %s-%d has no leader; offline: broker %s", found.subject.topic->name,
+                               row->partition, kafka_replica_labels(cluster, row->replicas, offline).text)
+                : kafka_report(&found, "Partition %s-%d has no leader", found.subject.topic->name, row->partition);
+    kafka_set_evidence(finding, "%" PRIu64 " Metadata response%s in %.1f s: leader -1 and LEADER_NOT_AVAILABLE.",
+                       run->count, KAFKA_PLURAL(run->count), kafka_run_seconds(run));
+    kafka_set_severity(finding, run->last.ns - run->first.ns < MIN_OFFLINE ? KAFKA_NOTE : KAFKA_WARNING);
+}
+
+/* In a transaction, the error also stands for transient errors of the coordinator (KIP-890). */
+static void
+check_write(const kafka_event *event, const kafka_partition_row *row)
+{
+    bool is_rejected =
+        row->error == KAFKA_CODE_NOT_ENOUGH_REPLICAS || row->error == KAFKA_CODE_NOT_ENOUGH_REPLICAS_AFTER_APPEND;
+    const kafka_run *run = count(&rejections, event, row, is_rejected);
+
+    if (!run || run->count < MIN_REJECTIONS)
+        return;
+
+    const kafka_partition *partition = kafka_partition_of(event->connection, row);
+    const kafka_replicas *replicas = partition && partition->replicas.count > 0 ? &partition->replicas : NULL;
+    unsigned missing = replicas ? kafka_missing_replicas(replicas) : 0;
+    if (missing == 0 && kafka_parties_of(event->message->exchange)->transactional_id)
+        return;
+
+    const kafka_broker *leader = kafka_broker_of(event->connection);
+    kafka_occurrence found = occurrence_of(run, &not_enough_replicas, row);
+    char known[120] = "No Metadata in the capture shows its replicas.";
+    if (replicas)
+        snprintf(known, sizeof known, "In the last Metadata, %d of %u replicas are in sync%s.",
+                 replicas->count - ws_count_ones(missing), replicas->count,
+                 missing ? "" : ": min.insync.replicas may exceed the replication factor");
+    kafka_label names = { "" };
+    if (missing)
+        names = kafka_replica_labels(kafka_cluster_of(leader), replicas, missing);
+    kafka_finding *finding =
+        kafka_report(&found, "Partition %s-%d refuses writes with acks=all: too few replicas are in sync%s%s",
+                     found.subject.topic->name, row->partition, missing ? "; missing: broker " : "", names.text);
+    kafka_set_evidence(finding, "%s returns %s %" PRIu64 " times in a row, over %.1f s. %s", leader->label,
+                       kafka_error_name(event->message, row->error), run->count, kafka_run_seconds(run), known);
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    const kafka_message_summary *message = event->message;
+
+    for (const kafka_partition_row *row = message->partitions; row && (row->next || !message->is_partial);
+         row = row->next)
+        (message->exchange->api_key == KAFKA_API_METADATA ? check_leader : check_write)(event, row);
+}
+
+const kafka_analyzer kafka_unavailable_analyzer = {
+    .causes = KAFKA_CAUSES(&offline_partition, &not_enough_replicas),
+    .apis = KAFKA_APIS(KAFKA_API_METADATA, KAFKA_API_PRODUCE),
+    .on_response = on_response,
+};

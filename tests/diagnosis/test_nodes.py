@@ -1,0 +1,294 @@
+"""Causes in the nodes of a cluster, each with a harmless lookalike: see scenarios.py.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import struct
+
+import pytest
+
+from kafkatraffic import ACK, FIN, SYN, batch
+from scenarios import findings, scenario
+
+HOSTS = {1: '10.0.0.11', 2: '10.0.0.12', 3: '10.0.0.13'}
+NOT_LEADER = 6
+
+
+def metadata(client, leaders=(3,), brokers=HOSTS, topic_id=b'a' * 16, cluster='east', **partition):
+    """The topic "orders", with replicas on all brokers unless `partition` says otherwise."""
+    partitions = [
+        {'PartitionIndex': i, 'LeaderId': leader, 'ReplicaNodes': [3, 1, 2], 'IsrNodes': list(brokers), **partition}
+        for i, leader in enumerate(leaders)
+    ]
+    return client.ask('Metadata', 10).answer(
+        Brokers=[{'NodeId': node, 'Host': host, 'Port': 9092} for node, host in brokers.items()],
+        ClusterId=cluster,
+        Topics=[{'Name': 'orders', 'TopicId': topic_id, 'Partitions': partitions}],
+    )
+
+
+def without(node):
+    return {other: host for other, host in HOSTS.items() if other != node}
+
+
+def connect(net, node, client_id='app', port=9092):
+    return net.connect(client_id, HOSTS[node], port)
+
+
+def send_write(client):
+    client.stream(True, client.produce_bytes(batch()))
+    return client
+
+
+def accept_write(client, offset=0):
+    client.answer(Responses=[{'Name': 'orders', 'PartitionResponses': [{'BaseOffset': offset}]}])
+
+
+def encrypted(client, from_client, size=60):
+    client.send(from_client, struct.pack('>BHH', 23, 0x0303, size) + bytes(size))
+
+
+def found(build, faulty, folder, cause):
+    return [finding for finding in findings(build, faulty, folder) if finding['cause'] == cause]
+
+
+def stop_broker(net, is_graceful, brokers=HOSTS):
+    other, leader = metadata(connect(net, 1), brokers=brokers), connect(net, 3).produce(batch())
+    if is_graceful:
+        leader.produce(batch(), error=NOT_LEADER)
+        metadata(other, [1], brokers).produce(batch())
+    leader.close(by_client=False)
+    for _ in range(4):
+        net.pause(2000)
+        net.refuse(HOSTS[3])
+        metadata(other, [1 if is_graceful else 3], brokers)
+    net.pause(1000)
+    metadata(other, [1], {node: brokers[node] for node in (1, 2)}).produce(batch())
+
+
+@scenario('Broker 3 (10.0.0.13:9092) is down, without a controlled shutdown', 'failover takes 9.', 'refuses 4')
+def broker_down(net, faulty):
+    stop_broker(net, not faulty)
+
+
+def test_leadership_binds_an_address_to_its_node(tmp_path):
+    names = {node: f'kafka-{node}.test' for node in HOSTS}
+    [down] = found(lambda net, _: stop_broker(net, False, names), True, tmp_path, 'broker_down')
+    assert 'Broker 3 (10.0.0.13:9092)' in down['summary']
+    assert 'failover takes 9.' in down['summary']
+
+
+@pytest.mark.parametrize('others_respond', [True, False])
+def test_a_silent_broker_is_down_unless_all_are_silent(tmp_path, others_respond):
+    def build(net, _):
+        other = metadata(connect(net, 1))
+        connect(net, 3).produce(batch())
+        dialing = net.connect(None, HOSTS[3], late=True)
+        for wait in (0, 1000, 2000, 4000, 8000):
+            net.pause(wait)
+            if others_respond:
+                metadata(other)
+            dialing.control(True, SYN)
+
+    summaries = [finding['summary'] for finding in found(build, True, tmp_path, 'broker_down')]
+    assert summaries == ['Broker 3 (10.0.0.13:9092) is down or cut off from the network'] * others_respond
+
+
+@pytest.mark.parametrize(('notifies', 'cause'), [(False, 'broker_down'), (True, 'broker_restart')])
+def test_close_notify_tells_a_shutdown_from_a_crash_in_tls(tmp_path, notifies, cause):
+    def build(net, _):
+        client = net.connect(broker=HOSTS[3], late=True)
+        for _ in range(3):
+            encrypted(client, True)
+            encrypted(client, False)
+        if notifies:
+            encrypted(client, False, 19)
+        client.control(False, FIN | ACK)
+        for _ in range(3):
+            net.pause(2000)
+            net.refuse(HOSTS[3])
+
+    assert {'broker_down', 'broker_restart'} & {f['cause'] for f in findings(build, True, tmp_path)} == {cause}
+
+
+@scenario('Broker 3 (10.0.0.13:9092) restarts gracefully', 'within 20.')
+def broker_restart(net, faulty):
+    other, leader = metadata(connect(net, 1), [1], IsrNodes=[1, 2, 3]), connect(net, 3)
+    metadata(leader, [1]).close(by_client=False)  # without what follows, an idle connection
+    other.ask('Metadata', 4).answer(
+        Brokers=[{'NodeId': i, 'Host': host, 'Port': 9092} for i, host in (without(3) if faulty else HOSTS).items()]
+    )
+    net.pause(20000)
+    metadata(connect(net, 3), [1])
+
+
+@scenario('Broker 3 (10.0.0.13:9092) pauses for 4.', '2 connections')
+def broker_pause(net, faulty):
+    producer, second = metadata(connect(net, 3)), connect(net, 3, 'second')
+    if faulty:
+        second.ask('Fetch', 11, MaxWaitMs=500)
+    else:  # both wait for a follower
+        send_write(second)
+    net.pause(1000)
+    send_write(producer).control(False)
+    net.pause(3000)
+    second.answer()
+    accept_write(producer)
+
+
+@pytest.mark.parametrize('sends_again', [True, False])
+def test_a_pause_in_tls_is_told_from_a_quiet_topic(tmp_path, sends_again):
+    def build(net, _):
+        clients = [net.connect(broker=HOSTS[3]) for _ in range(2)]
+        for client in clients * 4:
+            encrypted(client, True)
+            encrypted(client, False)
+        for client in clients:
+            encrypted(client, True)
+        net.pause(1000)
+        if sends_again:
+            encrypted(clients[0], True)
+        clients[0].control(False)
+        net.pause(3000)
+        for client in clients:
+            encrypted(client, False)
+
+    assert len(found(build, True, tmp_path, 'broker_pause')) == sends_again
+
+
+def test_a_broker_that_never_resumes_has_paused(tmp_path):
+    def build(net, _):
+        clients = [metadata(connect(net, 3, name)) for name in 'ab']
+        for client in clients:
+            net.pause(2000)
+            client.ask('Metadata', 4).control(False)
+        net.pause(30000)
+        for client in clients:
+            client.control(True, FIN | ACK)
+
+    [pause] = found(build, True, tmp_path, 'broker_pause')
+    assert 'pauses for at least 34.' in pause['summary']
+
+
+def replicate(follower, offset):
+    topics = [{'Topic': 'orders', 'Partitions': [{'FetchOffset': offset}]}]
+    return follower.ask('Fetch', 12, ReplicaId=3, MaxWaitMs=500, Topics=topics)
+
+
+@scenario('Follower 3 (10.0.0.1)', '6 slow writes')
+def slow_follower(net, faulty):
+    producer, follower = metadata(connect(net, 1), [1]), replicate(connect(net, 1, 'broker-3-fetcher-0'), 0)
+    for offset in range(6):
+        send_write(producer)
+        net.pause(0 if faulty else 700)  # the leader's own disk
+        follower.answer(Responses=[{'Topic': 'orders', 'Partitions': [{'Records': batch(offset=offset)}]}])
+        net.pause(700 if faulty else 0)
+        replicate(follower, offset + 1)
+        accept_write(producer, offset)
+
+
+@scenario('Broker 3 (10.0.0.1) is fenced', 'for 14.', 'same broker epoch')
+def broker_fenced(net, faulty):
+    steady, interrupted = connect(net, 1, '2', 9093), connect(net, 1, '3', 9093)
+    for beat in range(10):
+        steady.ask('BrokerHeartbeat', 0, BrokerId=2, BrokerEpoch=5).answer()
+        if not 1 < beat < 8:  # with another epoch, it has restarted
+            interrupted.ask('BrokerHeartbeat', 0, BrokerId=3, BrokerEpoch=6 if faulty or beat < 8 else 9).answer()
+        net.pause(2000)
+
+
+def test_a_client_sees_a_fenced_broker_in_metadata(tmp_path):
+    def build(net, _):
+        other, fenced = metadata(connect(net, 1)), connect(net, 3).fetch(0)
+        metadata(other, [1], without(3))
+        net.pause(12000)
+        fenced.fetch(0)
+
+    [fenced] = found(build, True, tmp_path, 'broker_fenced')
+    assert fenced['broker'] == '10.0.0.13:9092'
+
+
+def elect(net, leaders, resigns):
+    voter = connect(net, 1, 'raft-client-2', 9093)
+    for epoch, leader in enumerate(leaders, 1):
+        topics = [{'TopicName': '__cluster_metadata', 'Partitions': [{'LeaderId': leader, 'LeaderEpoch': epoch}]}]
+        for api in ['BeginQuorumEpoch'] * 2 + ['EndQuorumEpoch'] * resigns:
+            voter.ask(api, 0, Topics=topics).answer()
+        net.pause(10000)
+
+
+@scenario('3 times in 20 s', 'leaders are 2, 3, 2, 3', ':9093')
+def controller_elections(net, faulty):
+    elect(net, [2, 3, 2, 3], not faulty)
+
+
+@scenario('Controller 3 is active after controller 2, which resigned')
+def controller_change(net, faulty):
+    elect(net, [2, 3] if faulty else [2], True)
+
+
+@scenario('orders-0 has no leader', 'broker 3', '3 Metadata responses')
+def offline_partition(net, faulty):
+    client = connect(net, 1)
+    for _ in range(3):  # without offline replicas, the topic is being created
+        metadata(client, [-1], without(3), ErrorCode=5, ReplicaNodes=[3], IsrNodes=[3], OfflineReplicas=[3] * faulty)
+        net.pause(2000)
+
+
+@scenario('orders-0 refuses', 'missing: broker 3 (10.0.0.13:9092)', '1 of 2 replicas')
+def not_enough_replicas(net, faulty):
+    client = metadata(connect(net, 1), [1], ReplicaNodes=[1, 3], IsrNodes=[1])
+    for i in range(4):
+        client.produce(batch(), error=19 * (faulty or i == 0))
+        net.pause(2000)
+
+
+@scenario('group billing', 'only 1 broker')
+def no_coordinator(net, faulty):
+    client = metadata(connect(net, 1), [1], {1: HOSTS[1]}, ReplicaNodes=[1])
+    for i in range(30):
+        client.ask('FindCoordinator', 2, Key='billing').answer(ErrorCode=15 * (faulty or i < 6))
+        net.pause(400)
+
+
+@scenario('Topic orders', 'while clients were using it')
+def topic_recreated(net, faulty):
+    client = metadata(connect(net, 3)).fetch(5, ErrorCode=3)
+    if faulty:
+        metadata(client, topic_id=b'b' * 16)
+    else:
+        metadata(net.connect(), brokers={3: '10.0.0.2'}, topic_id=b'b' * 16, cluster='west')
+
+
+@scenario('Broker 1 (10.0.0.11:9092) leads 6 of 6 partitions, 6 of them')
+def leader_imbalance(net, faulty):
+    metadata(connect(net, 1), [1] * 6, IsrNodes=[1, 2, 3] if faulty else [1, 2])
+
+
+@scenario('1 write is retried, with a delay of up to 0.2', 'from broker 3 (10.0.0.13:9092) to broker 1')
+def leader_change(net, faulty):
+    client = metadata(connect(net, 3), LeaderEpoch=5).produce(batch(sequence=0), error=NOT_LEADER)
+    other = metadata(connect(net, 1), [1], LeaderEpoch=6 if faulty else 4)  # else its metadata is outdated
+    net.pause(200)
+    (other if faulty else client).produce(batch(sequence=0))
+
+
+@scenario('orders-0', 'brokers 3 (10.0.0.13:9092), 2')
+def reassignment(net, faulty):
+    client = metadata(connect(net, 3), ReplicaNodes=[3, 1], IsrNodes=[3, 1])
+    replicas = [3, 2] if faulty else [1, 3]
+    metadata(client, ReplicaNodes=replicas, IsrNodes=replicas)
+
+
+@pytest.mark.parametrize(
+    ('fetch_offset', 'acknowledged', 'severities'), [(17, 16, []), (18, 16, ['note']), (18, 17, ['warning'])]
+)
+def test_truncation_is_a_warning_only_for_acknowledged_records(tmp_path, fetch_offset, acknowledged, severities):
+    def build(net, _):
+        accept_write(send_write(metadata(connect(net, 3))), acknowledged)
+        follower = replicate(connect(net, 1, 'broker-3-fetcher-0'), fetch_offset)
+        response = follower.response_bytes(Responses=[{'Topic': 'orders', 'Partitions': [{}]}])
+        diverging_epoch = b'\1\0\x0d' + struct.pack('>iqx', 2, 17)
+        follower.response(response[4:-3] + diverging_epoch + response[-2:])
+
+    assert [finding['severity'] for finding in found(build, True, tmp_path, 'truncation')] == severities
