@@ -755,6 +755,9 @@ kafka_expert_of_error(int64_t code)
     switch (code) {
     case 14: /* COORDINATOR_LOAD_IN_PROGRESS */
     case 27: /* REBALANCE_IN_PROGRESS */
+    case 46: /* DUPLICATE_SEQUENCE_NUMBER */
+    case 109: /* OFFSET_MOVED_TO_TIERED_STORAGE */
+    case 117: /* UNKNOWN_SUBSCRIPTION_ID */
     case 51: /* CONCURRENT_TRANSACTIONS */
     case 55: /* OPERATION_NOT_ATTEMPTED */
     case 70: /* FETCH_SESSION_ID_NOT_FOUND */
@@ -789,6 +792,11 @@ kafka_expert_of_error(int64_t code)
     case 100: /* UNKNOWN_TOPIC_ID */
     case 103: /* INCONSISTENT_TOPIC_ID */
     case 133: /* SHARE_SESSION_LIMIT_REACHED */
+    case 45: /* OUT_OF_ORDER_SEQUENCE_NUMBER */
+    case 56: /* KAFKA_STORAGE_ERROR */
+    case 59: /* UNKNOWN_PRODUCER_ID */
+    case 8: /* BROKER_NOT_AVAILABLE */
+    case 129: /* REBOOTSTRAP_REQUIRED */
         return KAFKA_RETRIABLE_ERROR;
     case 29: /* TOPIC_AUTHORIZATION_FAILED */
     case 30: /* GROUP_AUTHORIZATION_FAILED */
@@ -815,12 +823,10 @@ kafka_expert_of_error(int64_t code)
     case 110: /* FENCED_MEMBER_EPOCH */
     case 124: /* FENCED_STATE_EPOCH */
     case 132: /* STREAMS_TOPOLOGY_FENCED */
+    case 111: /* UNRELEASED_INSTANCE_ID */
         return KAFKA_FENCED;
     case 1: /* OFFSET_OUT_OF_RANGE */
     case 2: /* CORRUPT_MESSAGE */
-    case 45: /* OUT_OF_ORDER_SEQUENCE_NUMBER */
-    case 56: /* KAFKA_STORAGE_ERROR */
-    case 59: /* UNKNOWN_PRODUCER_ID */
         return KAFKA_DATA_LOSS;
     default:
         return KAFKA_ERROR_IN_RESPONSE;

@@ -10,6 +10,7 @@
 #include <epan/prefs.h>
 #include <gmodule.h>
 
+#include "analysis/analysis.h"
 #include "analysis/annotations.h"
 #include "analyzers/analyzers.h"
 #include "compression/budget.h"
@@ -17,6 +18,8 @@
 #include "conversation/connection_table.h"
 #include "conversation/apis.h"
 #include "conversation/topic_ids.h"
+#include "diagnosis/diagnosis.h"
+#include "diagnosis/follow.h"
 #include "embedded/embedded.h"
 #include "embedded/group_protocols.h"
 #include "embedded/internal_topics.h"
@@ -34,7 +37,6 @@
 #include "sasl/sasl.h"
 #include "statistics/conversation_filters.h"
 #include "statistics/counts.h"
-#include "statistics/diagnosis.h"
 #include "statistics/exchanges.h"
 #include "statistics/export_objects.h"
 #include "statistics/record_lines.h"
@@ -121,6 +123,9 @@ register_preferences(void)
                                    "Maximum number of topics, of partitions, of clients and of groups with a row of "
                                    "their own in statistics; further ones are counted as \"others\"", 10,
                                    &kafka_most_rows);
+    prefs_register_bool_preference(module, "find_causes", "Look for causes",
+                                   "Whether the diagnosis looks for causes. Without, it reports only who made no "
+                                   "progress, and the faults of the capture", &kafka_finds_causes);
     prefs_register_uint_preference(module, "analysis_entries", "Maximum number of entries in a table of the diagnosis",
                                    "If the diagnosis follows more partitions, producers or members at a time, the "
                                    "least recently used ones give way, and a finding says so", 10, &kafka_max_entries);
@@ -184,6 +189,7 @@ register_statistics(void)
     kafka_register_counts();
     kafka_register_exchanges();
     kafka_register_diagnosis();
+    kafka_register_follow();
     kafka_register_transport_summary();
     kafka_register_record_lines();
     kafka_register_export_objects();

@@ -25,7 +25,7 @@
 static const kafka_role *const model_roles =
     KAFKA_ROLES(KAFKA_ERROR_CODE, KAFKA_CLUSTER_ID, KAFKA_BROKER_ID, KAFKA_HOST, KAFKA_PORT, KAFKA_MAX_WAIT_TIME,
                 KAFKA_SESSION_TIMEOUT, KAFKA_REBALANCE_TIMEOUT, KAFKA_GENERATION_ID, KAFKA_MEMBER_EPOCH,
-                KAFKA_MEMBER_ID, KAFKA_GROUP_INSTANCE_ID, KAFKA_MEMBER_METADATA);
+                KAFKA_MEMBER_ID, KAFKA_GROUP_INSTANCE_ID, KAFKA_MEMBER_METADATA, KAFKA_THROTTLE_TIME);
 static const kafka_role *const fetch_roles =
     KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_FORGOTTEN_TOPIC_NAME, KAFKA_FORGOTTEN_TOPIC_ID, KAFKA_FORGOTTEN_PARTITION,
                 KAFKA_FETCH_SESSION_EPOCH, KAFKA_OFFSET, KAFKA_HIGH_WATERMARK, KAFKA_LAST_STABLE_OFFSET,
@@ -42,20 +42,24 @@ static const kafka_analyzer *const *analyzers;
 static unsigned analyzer_count;
 static size_t state_size;
 static subscription **on_request, **on_response; /* by API key; the last one is for unknown APIs */
-static subscription *on_unreadable, *on_open, *on_segment, *on_end, *on_retired, *on_capture_end;
+static subscription *on_unreadable, *on_open, *on_segment, *on_end, *on_retired, *on_capture_end, *on_verdict;
 
 unsigned kafka_slow_ms = 500;
+kafka_pref_bool kafka_finds_causes = true;
+static bool subscribed_with_causes;
 
 static bool has_ended;
 
-/* An analyzer without expert infos runs only for a statistic that lists findings. */
+/* An analyzer that neither has expert infos nor explains harm runs only for a statistic that lists findings. */
 static bool
 is_needed(const kafka_analyzer *analyzer)
 {
+    if (!kafka_finds_causes && !analyzer->is_no_explanation)
+        return false;
     for (kafka_cause *const *cause = analyzer->causes; cause && *cause; cause++)
-        if ((*cause)->placement != KAFKA_ELSEWHERE)
+        if ((*cause)->placement != KAFKA_ELSEWHERE || (*cause)->explains)
             return true;
-    return kafka_findings_are_required();
+    return !analyzer->causes || kafka_findings_are_required();
 }
 
 static bool
@@ -86,7 +90,7 @@ kafka_mark_analyzed_roles(int16_t api_key, uint16_t *listeners, uint16_t listene
         mark_roles(KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_LEADER_ID), listeners, listener);
     mark_roles(kafka_node_roles(api_key), listeners, listener);
     for (unsigned i = 0; i < analyzer_count; i++)
-        if (is_needed(analyzers[i]) && wants_api(analyzers[i], api_key))
+        if (wants_api(analyzers[i], api_key))
             mark_roles(analyzers[i]->roles, listeners, listener);
 }
 
@@ -116,6 +120,7 @@ subscribe_analyzer(const kafka_analyzer *analyzer)
     subscribe(&on_end, analyzer->on_end);
     subscribe(&on_retired, analyzer->on_retired);
     subscribe(&on_capture_end, analyzer->on_capture_end);
+    subscribe(&on_verdict, analyzer->on_verdict);
     state_size += (analyzer->state_size + STATE_ALIGNMENT - 1) / STATE_ALIGNMENT * STATE_ALIGNMENT;
 }
 
@@ -123,6 +128,9 @@ subscribe_analyzer(const kafka_analyzer *analyzer)
 static void
 subscribe_all(void)
 {
+    subscribed_with_causes = kafka_finds_causes;
+    on_unreadable = on_open = on_segment = on_end = on_retired = on_capture_end = on_verdict = NULL;
+    state_size = 0;
     on_request = wmem_alloc0_array(wmem_epan_scope(), subscription *, kafka_api_count + 1);
     on_response = wmem_alloc0_array(wmem_epan_scope(), subscription *, kafka_api_count + 1);
     for (unsigned i = 0; i < analyzer_count; i++)
@@ -304,6 +312,8 @@ conclude_all(void)
     g_ptr_array_unref(connections);
     for (const subscription *at = on_capture_end; at; at = at->next)
         at->handler(&(kafka_event){ .now = kafka_now });
+    for (const subscription *at = on_verdict; at; at = at->next)
+        at->handler(&(kafka_event){ .now = kafka_now });
 }
 
 void
@@ -329,6 +339,8 @@ static void
 begin_capture(void)
 {
     has_ended = false;
+    if (subscribed_with_causes != kafka_finds_causes)
+        on_request = NULL;
     kafka_forget_names();
     kafka_forget_annotations();
 }

@@ -10,6 +10,10 @@
 #include "analyzer.h"
 #include "annotations.h"
 #include "demand.h"
+#include "wireshark/compat.h"
+
+/** The preference: do the analyzers of causes run? Harm and the faults of the capture are found without them. */
+extern kafka_pref_bool kafka_finds_causes;
 
 /** Registers analyzers and their causes. Called once; the array is kept. */
 void kafka_register_analysis(const kafka_analyzer *const *all, unsigned count);

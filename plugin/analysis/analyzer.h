@@ -8,7 +8,7 @@
 #define KAFKA_ANALYSIS_ANALYZER_H
 
 #include "cluster/groups.h"
-#include "error_codes.h"
+#include "cluster/error_codes.h"
 #include "findings.h"
 #include "messages.h"
 
@@ -50,6 +50,7 @@ typedef struct {
     const int16_t *apis;        /* KAFKA_APIS(): whose messages it receives; NULL: all */
     const kafka_role *roles;    /* KAFKA_ROLES(): what their summaries must have beyond `model_roles` in analysis.c */
     size_t state_size;
+    bool is_no_explanation; /* it measures harm or examines the capture, so it runs without kafka.find_causes too */
 
     kafka_handler on_request;
     kafka_handler on_response;
@@ -59,6 +60,7 @@ typedef struct {
     kafka_handler on_end;         /* once for each connection: when it or the capture ends */
     kafka_handler on_retired;     /* later, when its faults are final; also for second legs, and without `state` */
     kafka_handler on_capture_end; /* after all of these */
+    kafka_handler on_verdict;     /* last, when all causes have been reported */
 } kafka_analyzer;
 
 #define KAFKA_CAUSES(...) ((kafka_cause *const[]){ __VA_ARGS__, NULL })

@@ -113,8 +113,8 @@ finding_key(const kafka_cause *cause, const kafka_subject *subject, void *(*look
     };
 }
 
-static kafka_finding *
-finding_of(const kafka_occurrence *occurrence)
+kafka_finding *
+kafka_finding_of(const kafka_occurrence *occurrence)
 {
     const kafka_cause *cause = occurrence->cause;
     kafka_subject subject = occurrence->subject;
@@ -129,11 +129,17 @@ finding_of(const kafka_occurrence *occurrence)
     if (!finding->cause) {
         finding->cause = cause;
         finding->subject = subject;
-        finding->severity = cause->severity;
+        finding->severity = cause->is_by_outcome ? KAFKA_NOTE : cause->severity;
         finding->advice = cause->advice;
         finding->first = finding->last = occurrence->when;
     }
     return finding;
+}
+
+unsigned
+kafka_finding_count(void)
+{
+    return findings.count;
 }
 
 bool
@@ -197,7 +203,7 @@ kafka_add_frame(kafka_finding *finding, kafka_connection_ref connection, kafka_m
 kafka_finding *
 kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
 {
-    kafka_finding *finding = finding_of(occurrence);
+    kafka_finding *finding = kafka_finding_of(occurrence);
     kafka_annotation *annotation = add_annotation(occurrence, finding);
     bool represents = finding->count == 0 || occurrence->weight > finding->weight;
 

@@ -9,16 +9,10 @@
 
 #include <epan/expert.h>
 
-#include "cluster/connections.h"
+#include "episodes.h"
 
 #define KAFKA_FINDING_FRAMES  5  /* example frames of a finding */
 #define KAFKA_FINDING_STREAMS 20 /* connections in its display filter */
-
-typedef enum {
-    KAFKA_NOTE,    /* worth knowing, and part of normal operation */
-    KAFKA_WARNING, /* costs latency, throughput or availability */
-    KAFKA_ERROR    /* something does not work, or records are lost */
-} kafka_severity;
 
 /** Where the expert info of a cause appears. */
 typedef enum {
@@ -36,7 +30,11 @@ typedef struct {
     const char *advice;
     const char *filter; /* narrows the display filter, and must match each reported frame; NULL: whole connections */
     const char
-        *symptoms; /* names of the causes and error codes that this one explains, separated by spaces; NULL: none */
+        *symptoms;     /* names of the causes and error codes that this one explains, separated by spaces; NULL: none */
+    unsigned explains; /* the kafka_setback bits of the harm that it accounts for: see harm.h */
+    bool is_by_outcome;   /* a finding is a note unless it explains harm; `severity` is only that of the expert info */
+    bool limits_verdict;  /* it is about what the capture lacks */
+    bool is_cluster_wide; /* it explains the harm and the symptoms of any subject */
     kafka_placement placement;
     int expert_group;        /* 0: PI_SEQUENCE */
     hf_register_info *field; /* an FT_INT32 or FT_RELATIVE_TIME that shows an occurrence's `value`; NULL: none */
@@ -44,15 +42,6 @@ typedef struct {
     expert_field expert; /* set at registration */
     unsigned rank;       /* the same: the order among causes of equal severity */
 } kafka_cause;
-
-/** Whom a finding is about. Occurrences with the same cause and subject are one finding. Any member may be NULL. */
-typedef struct {
-    const kafka_client *client;
-    const kafka_broker *broker;
-    const kafka_topic *topic;
-    const char *group;
-    const void *variant; /* something lasting that keeps findings apart that have the same subject otherwise */
-} kafka_subject;
 
 /** One occurrence of a cause. Only `cause` and `when` are required. */
 typedef struct {
@@ -90,6 +79,7 @@ typedef struct kafka_finding {
     bool has_incomplete;    /* some frames may show their message only on the second pass */
     const char *error_name; /* if the finding is about one error code */
 
+    const kafka_episode *harm;              /* the worst that it explains, once the capture has ended; NULL: none */
     const struct kafka_finding *symptom_of; /* set by kafka_rank_findings() */
     unsigned number;                        /* the same */
 } kafka_finding;
@@ -112,6 +102,9 @@ typedef struct kafka_annotation {
  */
 kafka_finding *kafka_report(const kafka_occurrence *occurrence, const char *format, ...) G_GNUC_PRINTF(2, 3);
 
+/** The finding of an occurrence that has been reported. */
+kafka_finding *kafka_finding_of(const kafka_occurrence *occurrence);
+
 /** Replaces the evidence of a finding; does nothing if `finding` is NULL. */
 void kafka_set_evidence(kafka_finding *finding, const char *format, ...) G_GNUC_PRINTF(2, 3);
 
@@ -123,6 +116,9 @@ void kafka_add_frame(kafka_finding *finding, kafka_connection_ref connection, ka
 
 /** The first finding of the capture; kafka_table_next() finds the others. */
 kafka_finding *kafka_first_finding(void);
+
+/** The number of findings so far. */
+unsigned kafka_finding_count(void);
 
 /** Has any cause more subjects than findings? The others share one finding without a subject. */
 bool kafka_has_too_many_findings(void);

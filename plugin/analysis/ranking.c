@@ -6,7 +6,7 @@
 
 #include "ranking.h"
 
-#define MAX_EXPLAINING 500 /* only the weightiest findings are tried as causes, so that the cost stays linear */
+#include "harm.h"
 
 #define COMPARE(a, b) (((a) > (b)) - ((a) < (b)))
 
@@ -45,38 +45,31 @@ compare_findings(const void *first, const void *second)
 static bool
 contains_word(const char *words, const char *word)
 {
-    while (*words)
-        if (kafka_spans_equal(kafka_take_line(&words, 0), kafka_span_from(word)))
+    size_t length = strlen(word);
+
+    for (const char *at = words; (at = strstr(at, word)); at += length)
+        if ((at == words || at[-1] == ' ') && (at[length] == ' ' || at[length] == '\0'))
             return true;
     return false;
 }
 
-/* They have something in common, and differ in nothing that both name. */
-static bool
-subjects_match(const kafka_subject *a, const kafka_subject *b)
+/* A symptom that is weightier because of its harm passes that on; any other weightier one stays by itself. */
+static void
+try_symptom(void *item, void *data)
 {
-    bool by_host = a->client && b->client && (!a->client->id || !b->client->id);
-    const void *pairs[][2] = {
-        { by_host ? (const void *)a->client->host : a->client, by_host ? (const void *)b->client->host : b->client },
-        { a->broker, b->broker },
-        { a->topic, b->topic },
-        { a->group, b->group },
-    };
-    bool is_shared = false;
+    kafka_finding *symptom = item, *cause = data;
+    bool passes_harm = symptom->harm && symptom->harm->severity == symptom->severity && cause->severity != KAFKA_NOTE &&
+                       !cause->symptom_of;
 
-    for (unsigned i = 0; i < array_length(pairs); i++) {
-        if (pairs[i][0] && pairs[i][1] && pairs[i][0] != pairs[i][1])
-            return false;
-        is_shared |= pairs[i][0] && pairs[i][1];
-    }
-    return is_shared;
-}
-
-static bool
-explains(const kafka_finding *cause, const kafka_finding *symptom)
-{
-    return subjects_match(&cause->subject, &symptom->subject) && root_of(cause) != symptom &&
-           contains_word(cause->cause->symptoms, symptom->error_name ? symptom->error_name : symptom->cause->name);
+    if (symptom->symptom_of || (symptom->severity > cause->severity && !passes_harm) || root_of(cause) == symptom ||
+        !contains_word(cause->cause->symptoms, symptom->error_name ? symptom->error_name : symptom->cause->name) ||
+        !kafka_periods_overlap(kafka_period_of(cause),
+                               symptom->harm ? kafka_period_of_episode(symptom->harm) : kafka_period_of(symptom)))
+        return;
+    symptom->symptom_of = cause;
+    cause->severity = MAX(cause->severity, symptom->severity);
+    if (symptom->harm && kafka_is_worse(symptom->harm, cause->harm))
+        cause->harm = symptom->harm;
 }
 
 static int
@@ -115,14 +108,16 @@ kafka_rank_findings(uint32_t frames)
             g_ptr_array_add(all, finding);
     }
     g_ptr_array_sort(all, compare_findings);
-    for (unsigned i = 0; i < MIN(all->len, MAX_EXPLAINING); i++) {
-        const kafka_finding *cause = all->pdata[i];
-        for (unsigned j = 0; j < all->len && cause->cause->symptoms && cause->severity != KAFKA_NOTE; j++) {
-            kafka_finding *symptom = all->pdata[j];
-            if (!symptom->symptom_of && explains(cause, symptom))
-                symptom->symptom_of = cause;
-        }
+
+    kafka_subject_index *symptoms = kafka_new_subject_index();
+    for (unsigned i = 0; i < all->len; i++)
+        kafka_add_to_index(symptoms, &((kafka_finding *)all->pdata[i])->subject, all->pdata[i]);
+    for (unsigned i = 0; i < all->len; i++) {
+        kafka_finding *cause = all->pdata[i];
+        if (cause->cause->symptoms)
+            kafka_visit_matches(symptoms, cause->cause->is_cluster_wide ? NULL : &cause->subject, try_symptom, cause);
     }
+    kafka_free_subject_index(symptoms);
     g_ptr_array_sort(all, compare_findings);
     for (unsigned i = 0; i < all->len; i++) {
         kafka_finding *finding = all->pdata[i];

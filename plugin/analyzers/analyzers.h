@@ -9,8 +9,15 @@
 
 #include "analysis/analyzer.h"
 
-/* Findings of equal severity are listed in this order. X(name) refers to kafka_NAME_analyzer, in NAME.c. */
+/*
+ * Findings of equal severity are listed in this order. X(name) refers to kafka_NAME_analyzer, in NAME.c. The first
+ * four, in outcomes/, have measured the harm of an event before the others see it.
+ */
 #define KAFKA_ANALYZERS(X) \
+    X(responses)           \
+    X(waits)               \
+    X(connecting)          \
+    X(idleness)            \
     X(tls)                 \
     X(certificates)        \
     X(tls_failure)         \
@@ -49,6 +56,7 @@
     X(missing_topic)       \
     X(sequences)           \
     X(error_codes)         \
+    X(no_progress)         \
     X(throttling)          \
     X(slow_reader)         \
     X(nagle)               \

@@ -145,6 +145,12 @@ kafka_add_request(kafka_connection *connection, const kafka_message_summary *mes
         .is_cut_by_close =
             message->incomplete == KAFKA_INCOMPLETE_CLOSED || message->incomplete == KAFKA_INCOMPLETE_CAPTURE_END,
     };
+    for (const kafka_partition_row *row = message->partitions; row && row->has_records_field; row = row->next)
+        request->records += row->records ? row->records->count : 0;
+    if (message->partitions && message->partitions->has_records_field) {
+        request->topic = kafka_topic_of(message->partitions->topic);
+        request->partition = message->partitions->partition;
+    }
     if (parties->group_id)
         read_membership(request, message);
     else if (message->exchange->api_key == KAFKA_API_API_VERSIONS)
@@ -162,15 +168,17 @@ kafka_add_request(kafka_connection *connection, const kafka_message_summary *mes
     connection->outstanding_count++;
 }
 
-bool
-kafka_take_request(kafka_connection *connection, const kafka_message_summary *response, kafka_request *request)
+int64_t
+kafka_allowed_time(const kafka_connection *connection, const kafka_request *request)
 {
-    connection->responses++;
-    connection->last_response = response->last_segment;
-    if (response->is_partial)
-        connection->last_gap = MAX(connection->last_gap, response->last_segment.frame);
+    return request->wait_ms * KAFKA_MILLISECOND + MAX(connection->busy_until - request->sent.ns, 0);
+}
 
+static bool
+take_oldest(kafka_connection *connection, const kafka_message_summary *response, kafka_request *request)
+{
     bool follows_lost_response = connection->outstanding && connection->outstanding->exchange != response->exchange;
+
     while (connection->outstanding && connection->outstanding->exchange->number < response->exchange->number)
         drop_oldest(connection);
     if (!connection->outstanding || connection->outstanding->exchange != response->exchange)
@@ -178,8 +186,32 @@ kafka_take_request(kafka_connection *connection, const kafka_message_summary *re
     *request = *connection->outstanding;
     if (follows_lost_response)
         request->wait_ms = KAFKA_ABSENT;
+    request->allowed = kafka_allowed_time(connection, request);
+
     drop_oldest(connection);
     return true;
+}
+
+bool
+kafka_take_request(kafka_connection *connection, const kafka_message_summary *response, kafka_request *request)
+{
+    int64_t throttle =
+        response->is_malformed ? 0 : MAX(kafka_number_in(response, KAFKA_THROTTLE_TIME, 0), 0) * KAFKA_MILLISECOND;
+    bool is_known = take_oldest(connection, response, request);
+
+    /* Before KIP-219, brokers delayed the response instead of muting the connection afterwards. Event Hubs does so in
+     * any version, so only the delay tells. */
+    if (is_known && response->last_segment.ns - request->sent.ns >= throttle) {
+        request->allowed += throttle;
+        throttle = 0;
+    }
+
+    connection->responses++;
+    connection->last_response = response->last_segment;
+    connection->busy_until = response->last_segment.ns + throttle;
+    if (response->is_partial)
+        connection->last_gap = MAX(connection->last_gap, response->last_segment.frame);
+    return is_known;
 }
 
 void

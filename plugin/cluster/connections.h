@@ -19,8 +19,12 @@ typedef struct kafka_request {
     struct kafka_request *next;
     const kafka_exchange *exchange; /* held while the request is outstanding */
     const char *member;             /* member ID, or instance ID of a static member; NULL: none */
-    kafka_moment began;             /* its first segment */
-    kafka_moment sent;              /* its last segment */
+    const kafka_topic *topic;       /* of its first partition; NULL: none */
+    int32_t partition;
+    int64_t records;
+    int64_t allowed; /* once it is answered: see kafka_allowed_time(); includes a throttle that delays the response */
+    kafka_moment began; /* its first segment */
+    kafka_moment sent;  /* its last segment */
     int32_t size;
     int32_t wait_ms;            /* how long the broker may hold it on purpose; KAFKA_ABSENT: unknown or unlimited */
     int32_t generation;         /* or member epoch; 0: none */
@@ -78,6 +82,12 @@ void kafka_add_request(kafka_connection *connection, const kafka_message_summary
 
 /** Removes the request of a response, and all older ones, since brokers respond in order. False if it is unknown. */
 bool kafka_take_request(kafka_connection *connection, const kafka_message_summary *response, kafka_request *request);
+
+/**
+ * How long the oldest outstanding request may wait by design: its own wait, and the time until the broker reads it. A
+ * broker handles the requests of a connection one by one, and reads none while the client is throttled (KIP-219).
+ */
+int64_t kafka_allowed_time(const kafka_connection *connection, const kafka_request *request);
 
 /** Frees the outstanding requests of a connection that has ended. */
 void kafka_drop_requests(kafka_connection *connection);

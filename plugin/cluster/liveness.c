@@ -6,7 +6,7 @@
 
 #include "liveness.h"
 
-#include "analysis/error_codes.h"
+#include "cluster/error_codes.h"
 #include "messages.h"
 
 #define MIN_TIMEOUT (150 * KAFKA_MILLISECOND) /* TCP's is at least 200 ms on Linux */

@@ -6,15 +6,13 @@
 
 #include "turnover.h"
 
-#include "analysis/error_codes.h"
+#include "error_codes.h"
 #include "messages.h"
 
 #define MAX_PAUSE    (15 * KAFKA_MINUTE) /* within a series: three times the default of max.poll.interval.ms */
 #define SHORT_STAY   (10 * KAFKA_MINUTE)
 #define MAX_OVERLAP  (2 * KAFKA_MINUTE) /* by which a new instance starts before the old one stops */
 #define STATIC_LEAVE (-2)               /* the member epoch of a static member that keeps its partitions */
-
-#define FENCED_MEMBER_EPOCH 110
 
 typedef struct {
     kafka_turnover counts;
@@ -256,7 +254,7 @@ kafka_update_turnover(const kafka_connection *connection, const kafka_message_su
         apply_join(connection, message, request, group);
     if (message->is_request)
         return NULL;
-    if (error == KAFKA_CODE_UNKNOWN_MEMBER_ID || error == FENCED_MEMBER_EPOCH ||
+    if (error == KAFKA_CODE_UNKNOWN_MEMBER_ID || error == KAFKA_CODE_FENCED_MEMBER_EPOCH ||
         (api == KAFKA_API_LEAVE_GROUP && error == 0))
         apply_leave(history_of(group), request->member, connection, request->sent);
     else if (kafka_is_epoch_heartbeat(api) && error == 0)

@@ -110,14 +110,16 @@ typedef struct kafka_connection {
     unsigned outstanding_count;
     unsigned fetch_generation; /* counts full Fetch requests: see cluster/fetch_sessions.h */
     kafka_moment last_response;
+    int64_t busy_until;       /* when the broker reads the next request */
     uint64_t explained_bytes; /* from the broker, until it began to owe the oldest outstanding response */
     void *analyzer_state;
+
+    kafka_moment first_seen, last_seen; /* its first and its last packet */
 
     /* Private to connection_table.c */
     struct kafka_connection *earlier, *later; /* with the same addresses and ports */
     GList link;
     GQueue *queue; /* that has the link; NULL: it is retired */
-    kafka_moment first_seen, last_seen;
     uint8_t addresses[];
 } kafka_connection;
 

@@ -338,6 +338,16 @@ kafka_expire_entries(void)
     }
 }
 
+uint64_t
+kafka_entry_count(void)
+{
+    uint64_t count = 0;
+
+    for (const kafka_table *table = tables; table; table = table->next)
+        count += table->count;
+    return count;
+}
+
 const kafka_table *
 kafka_next_overflowed(const kafka_table *previous)
 {

@@ -388,7 +388,8 @@ set_column(kafka_summary_builder *builder, kafka_partition_row *row, const kafka
         add_replica(builder, row, role, (int32_t)value->number);
         break;
     case KAFKA_PREFERRED_REPLICA_ID:
-        builder->may_be_behind |= value->number >= 0;
+        row->is_redirected = value->number >= 0;
+        builder->may_be_behind |= row->is_redirected;
         break;
     case KAFKA_RECORDS:
         add_records(builder, row, r, value);

@@ -99,8 +99,9 @@ typedef struct kafka_partition_row {
     int32_t leader_epoch;
     int16_t error;
     bool has_records_field;
-    bool is_held;     /* a read_committed consumer has reached an open transaction */
-    bool is_snapshot; /* the message transfers a snapshot of the partition */
+    bool is_held;       /* a read_committed consumer has reached an open transaction */
+    bool is_redirected; /* the response names a replica to fetch from (KIP-392) */
+    bool is_snapshot;   /* the message transfers a snapshot of the partition */
 } kafka_partition_row;
 
 /** An error code other than 0, and what it refers to. */

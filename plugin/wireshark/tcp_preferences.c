@@ -29,3 +29,11 @@ kafka_read_tcp_preferences(void)
         .has_relative_numbers = is_on("analyze_sequence_numbers") && is_on("relative_sequence_numbers"),
     };
 }
+
+const char *
+kafka_key_log_path(void)
+{
+    pref_t *preference = prefs_find_preference(prefs_find_module("tls"), "keylog_file");
+
+    return preference ? prefs_get_string_value(preference, pref_current) : NULL;
+}

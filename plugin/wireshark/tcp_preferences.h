@@ -18,6 +18,9 @@ typedef struct {
 /** As they take effect: some depend on others. The plugin never changes them. */
 extern kafka_tcp_settings kafka_tcp_preferences;
 
+/** The preference tls.keylog_file; NULL or empty if it is not set. */
+const char *kafka_key_log_path(void);
+
 /** Reads them. Called before each capture is dissected. */
 void kafka_read_tcp_preferences(void);
 

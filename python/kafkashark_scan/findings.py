@@ -28,6 +28,9 @@ SCHEMA = pyarrow.schema(
         ('time', TIME),
         ('ring', pyarrow.string()),
         ('locations', pyarrow.list_(pyarrow.struct([('file', pyarrow.string()), ('frame', pyarrow.int64())]))),
+        ('end_time', TIME),
+        *((name, pyarrow.string()) for name in ('harm', 'activity', 'outcome')),
+        ('harm_ms', pyarrow.int64()),
     ]
 )
 
@@ -38,7 +41,10 @@ def parse_time(time: str | datetime | None) -> datetime | None:
 
 def store(dataset: Dataset, name: str, found: list[Json], origin: Json | None = None) -> None:
     """Keys without a column are left out."""
-    rows = [dict(one, rank=rank, time=parse_time(one.get('time'))) for rank, one in enumerate(found, 1)]
+    rows = [
+        dict(one, rank=rank, time=parse_time(one.get('time')), end_time=parse_time(one.get('end_time')))
+        for rank, one in enumerate(found, 1)
+    ]
     table = pyarrow.Table.from_pylist(rows, SCHEMA.with_metadata({SOURCE: json.dumps(origin)} if origin else {}))
     with dataset.create(f'{FINDINGS}/{name}') as file:
         pyarrow.parquet.write_table(table, file, compression='zstd')

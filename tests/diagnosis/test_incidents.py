@@ -53,11 +53,13 @@ def test_the_page_puts_symptoms_below_their_cause():
 
 
 def test_a_healthy_page_says_what_was_examined():
-    overview, verdict = tshark('24-', '-qzkafka,diagnosis').splitlines()
+    overview, verdict, *activities = tshark('24-', '-qzkafka,diagnosis').splitlines()
     sizes = tshark('24-', '-Tfields', '-ekafka.len')
     assert f'{len(sizes.splitlines())} frames' in overview
     assert f'{len(sizes.replace(",", " ").split())} Kafka messages' in overview
     assert verdict.startswith('No problem found')
+    assert activities
+    assert all(line.endswith('without delay.') for line in activities)
 
 
 def test_encrypted_traffic_is_not_called_healthy():

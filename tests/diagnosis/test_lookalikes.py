@@ -377,7 +377,7 @@ def error_code(net, faulty):
 
 @scenario('COORDINATOR_NOT_AVAILABLE')
 def retriable_error(net, faulty):
-    net.connect().heartbeat(error=15 if faulty else 14)
+    net.connect().heartbeat(error=15 if faulty else 27)
 
 
 @scenario('100 bytes were sent')
@@ -512,7 +512,10 @@ def test_a_request_above_the_default_limit_is_too_large(tmp_path):
 
 def test_each_cause_has_a_scenario_and_a_row_in_the_manual():
     root = pathlib.Path(kafkatest.ROOT)
-    source = ''.join(path.read_text(encoding='utf-8') for path in (root / 'plugin/analyzers').rglob('*.c'))
+    source = ''.join(
+        path.read_text(encoding='utf-8')
+        for path in [*root.glob('plugin/analyzers/*/*.c'), *root.glob('plugin/outcomes/*.c')]
+    )
     causes = set(re.findall(r'(?:\.name = |ERROR_CAUSE\(\s*)"(\w+)"', source))
     tests = ''.join(path.read_text(encoding='utf-8') for path in (root / 'tests/diagnosis').glob('test_*.py'))
     scenarios = set(re.findall(r'^def (\w+)\(net, faulty\)', tests, re.M))

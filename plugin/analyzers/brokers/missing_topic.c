@@ -18,6 +18,8 @@ static kafka_cause missing_topic = {
     .filter = "kafka.api_key == 3",
     .symptoms = "UNKNOWN_TOPIC_OR_PARTITION metadata_storm",
     .placement = KAFKA_ON_MESSAGE,
+    .explains = KAFKA_REJECTED,
+    .is_by_outcome = true,
 };
 
 static kafka_table counts =

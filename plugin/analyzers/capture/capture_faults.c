@@ -4,9 +4,13 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include <glib/gstdio.h>
+
 #include "analysis/runs.h"
 #include "analysis/totals.h"
+#include "wireshark/tcp_preferences.h"
 
+#define MOSTLY                90 /* percent of the bytes: with so many encrypted, there is no verdict */
 #define MIN_ONE_WAY_SEGMENTS  3  /* a connection at the very end of a capture may have fewer without an answer */
 #define MIN_DUPLICATE_PERCENT 10 /* of a connection's segments; retransmissions stay far below this */
 
@@ -16,18 +20,21 @@ static kafka_cause dropped_packets = {
     .advice =
         "Capture with a larger buffer (tcpdump -B 262144), a narrower filter and a fast disk: see docs/capturing.md. "
         "With kafka.headers_only, bytes that are missing inside records do not affect the counts.",
+    .limits_verdict = true,
 };
 
 static kafka_cause snaplen = {
     .name = "snaplen",
     .title = "Packets are truncated",
     .advice = "Capture whole packets (tcpdump -s 0).",
+    .limits_verdict = true,
 };
 
 static kafka_cause one_direction = {
     .name = "one_direction",
     .title = "Only one direction was captured",
     .advice = "Filter with \"port\", not \"src port\" or \"dst port\", and capture where both directions pass.",
+    .limits_verdict = true,
 };
 
 static kafka_cause not_decrypted = {
@@ -35,12 +42,14 @@ static kafka_cause not_decrypted = {
     .title = "TLS is not decrypted",
     .advice = "Capture from the start of the connections, and pass the key log of the client or broker with "
               "-o tls.keylog_file:FILE. docs/tls.md explains how to get one.",
+    .limits_verdict = true,
 };
 
 static kafka_cause late_segments = {
     .name = "late_segments",
     .title = "Segments inside TLS are out of order",
     .advice = "Read the capture with -o tcp.reassemble_out_of_order:TRUE.",
+    .limits_verdict = true,
 };
 
 static kafka_cause duplicates = {
@@ -105,6 +114,22 @@ add_tls_reasons(tls_reasons *reasons, const kafka_connection *connection, bool i
     reasons->lacks_segments |= is_damaged;
     reasons->lacks_handshake |= !has_keys && connection->opened.frame == 0 && !connection->tls.has_client_hello;
     reasons->may_lack_keys |= !has_keys || !is_damaged;
+}
+
+/* A sentence about the key log that the user has given, if any. */
+static const char *
+key_log_problem(void)
+{
+    const char *path = kafka_key_log_path();
+    GStatBuf status;
+
+    if (!path || !*path)
+        return "";
+    if (g_stat(path, &status) != 0)
+        return " The key log in tls.keylog_file does not exist.";
+    return status.st_size == 0
+               ? " The key log in tls.keylog_file is empty."
+               : " The key log in tls.keylog_file matches none of these connections, or cannot be read.";
 }
 
 static const char *
@@ -197,10 +222,13 @@ on_capture_end(const kafka_event *event _U_)
         kafka_finding *finding = kafka_report(&found, "%s", kinds[kind].summary);
         kafka_set_evidence(finding,
                            "%" PRIu64 " bytes %s, on %" PRIu64 " of %" PRIu64
-                           " connections, first to %s. All connections carry %" PRIu64 " bytes.",
+                           " connections, first to %s. All connections carry %" PRIu64 " bytes.%s",
                            total->amount, kinds[kind].state, total->count, kafka_capture_totals().connections,
-                           total->first_connection.broker->label, capture->bytes);
-        kafka_set_severity(finding, kinds[kind].severity);
+                           total->first_connection.broker->label, capture->bytes,
+                           kind == ENCRYPTED && capture->reasons.may_lack_keys ? key_log_problem() : "");
+        kafka_set_severity(finding, kind == ENCRYPTED && total->amount >= capture->bytes * MOSTLY / 100
+                                        ? KAFKA_WARNING
+                                        : kinds[kind].severity);
         if (finding && kind == ENCRYPTED)
             finding->advice = tls_advice(&capture->reasons);
     }
@@ -208,6 +236,7 @@ on_capture_end(const kafka_event *event _U_)
 
 const kafka_analyzer kafka_capture_faults_analyzer = {
     .causes = KAFKA_CAUSES(&one_direction, &snaplen, &dropped_packets, &late_segments, &not_decrypted, &duplicates),
+    .is_no_explanation = true,
     .on_retired = on_retired,
     .on_capture_end = on_capture_end,
 };

@@ -17,7 +17,9 @@ static kafka_cause no_kafka = {
     .severity = KAFKA_WARNING,
     .advice =
         "Check the interface and the capture filter; -z conv,tcp lists the connections. Name other broker ports with "
-        "-d tcp.port==PORT,kafka, whether they have TLS or not.",
+        "-d tcp.port==PORT,kafka, whether they have TLS or not. Traffic in an overlay network needs its tunnel "
+        "decoded: "
+        "Linux, and so Flannel and Cilium, use VXLAN on a port that needs -d udp.port==8472,vxlan.",
     .placement = KAFKA_ELSEWHERE,
 };
 
@@ -38,6 +40,7 @@ static kafka_cause not_analyzed = {
     .advice = "Use -z kafka,tree and -z expert for this part. Split a very large capture with editcap, or use "
               "kafkashark-scan.",
     .placement = KAFKA_ELSEWHERE,
+    .limits_verdict = true,
 };
 
 static kafka_cause partial_view = {
@@ -46,6 +49,7 @@ static kafka_cause partial_view = {
     .advice =
         "If the problem is not listed, capture on the client's host, for all brokers, from before the client starts.",
     .placement = KAFKA_ELSEWHERE,
+    .limits_verdict = true,
 };
 
 /* The Metadata response with the most brokers. */
@@ -214,7 +218,7 @@ report_limits(const kafka_event *event)
 }
 
 static void
-on_capture_end(const kafka_event *event)
+on_verdict(const kafka_event *event)
 {
     if (!kafka_first_finding() && kafka_capture_totals().messages == 0)
         report_no_kafka(event);
@@ -224,9 +228,10 @@ on_capture_end(const kafka_event *event)
 
 const kafka_analyzer kafka_coverage_analyzer = {
     .causes = KAFKA_CAUSES(&malformed, &no_kafka, &not_analyzed, &partial_view),
+    .is_no_explanation = true,
     .on_request = on_message,
     .on_response = on_message,
     .on_unreadable = on_unreadable,
     .on_retired = on_retired,
-    .on_capture_end = on_capture_end,
+    .on_verdict = on_verdict,
 };

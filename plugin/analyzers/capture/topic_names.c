@@ -63,6 +63,7 @@ on_capture_end(const kafka_event *event _U_)
 
 const kafka_analyzer kafka_topic_names_analyzer = {
     .causes = KAFKA_CAUSES(&unnamed_topics),
+    .is_no_explanation = true,
     .apis = KAFKA_APIS(KAFKA_API_PRODUCE, KAFKA_API_FETCH, KAFKA_API_SHARE_FETCH),
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES),
     .on_request = on_message,

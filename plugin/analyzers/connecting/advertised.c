@@ -26,6 +26,7 @@ static kafka_cause unreachable = {
     .severity = KAFKA_ERROR,
     .advice = LISTENER_ADVICE "If the address is right, that broker is down, or a firewall blocks it.",
     .symptoms = "metadata_storm",
+    .explains = KAFKA_NO_SERVICE | KAFKA_IDLE,
 };
 
 static kafka_cause unresolvable = {
@@ -34,6 +35,7 @@ static kafka_cause unresolvable = {
     .severity = KAFKA_ERROR,
     .advice = LISTENER_ADVICE "Check the name with getent hosts where the client runs.",
     .symptoms = "metadata_storm",
+    .explains = KAFKA_IDLE,
 };
 
 static kafka_cause connection_failed = {
@@ -43,6 +45,7 @@ static kafka_cause connection_failed = {
     .advice = "Check that the broker runs, that its listeners include this address, and bootstrap.servers. If SYNs get "
               "no answer at all, check routes and firewalls.",
     .symptoms = "unanswered metadata_storm",
+    .explains = KAFKA_UNREACHABLE,
 };
 
 /* The first response that advertised an endpoint. */
@@ -253,8 +256,6 @@ judge_failures(void *entry)
         has_recovered             ? " It accepts connections afterwards."
         : endpoint->has_responded ? ""
                                   : " Only its port suggests that this is a broker.");
-    if (!has_recovered && attempts->count > 1)
-        kafka_set_severity(finding, KAFKA_WARNING);
 }
 
 /* Could the wanted endpoint be one that the client has reached? */

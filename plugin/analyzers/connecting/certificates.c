@@ -22,6 +22,7 @@ static kafka_cause expired = {
               "new key store without a restart if listener.name.NAME.ssl.keystore.location is set with "
               "kafka-configs.sh.",
     .symptoms = "untrusted_certificate tls_handshake_failed",
+    .explains = KAFKA_UNREACHABLE,
 };
 
 static kafka_cause name_mismatch = {
@@ -32,6 +33,7 @@ static kafka_cause name_mismatch = {
               "bootstrap.servers and advertised.listeners. Turning off ssl.endpoint.identification.algorithm would "
               "let anyone with a certificate from a trusted CA pose as the broker.",
     .symptoms = "untrusted_certificate",
+    .explains = KAFKA_UNREACHABLE,
 };
 
 static kafka_cause missing = {
@@ -41,6 +43,7 @@ static kafka_cause missing = {
     .advice = "Set ssl.keystore.location of the client (librdkafka: ssl.certificate.location and ssl.key.location). "
               "If it is set, check the issuer: Java sends no certificate from a CA that the broker does not list.",
     .symptoms = "tls_handshake_failed",
+    .explains = KAFKA_UNREACHABLE,
 };
 
 static kafka_cause untrusted = {
@@ -50,6 +53,7 @@ static kafka_cause untrusted = {
     .advice =
         "Add the broker's CA to ssl.truststore.location (librdkafka: ssl.ca.location). Check that the certificate "
         "has not expired, and that its subject alternative names include the host that the client connects to.",
+    .explains = KAFKA_UNREACHABLE,
 };
 
 /* The end of a handshake, which may stand for several. */

@@ -22,6 +22,7 @@ static kafka_cause dropped = {
     .severity = KAFKA_WARNING,
     .advice = ADVICE,
     .symptoms = "unanswered producer_retry",
+    .explains = KAFKA_NO_RESPONSE,
 };
 
 static kafka_cause reset = {
@@ -30,6 +31,7 @@ static kafka_cause reset = {
     .severity = KAFKA_WARNING,
     .advice = ADVICE,
     .symptoms = "unanswered producer_retry request_too_large",
+    .explains = KAFKA_UNANSWERED,
 };
 
 typedef struct {

@@ -21,6 +21,7 @@ static kafka_cause expired = {
               "from 2.2 on. The lifetime is the listener's connections.max.reauth.ms, or that of the token. A longer "
               "one also keeps revoked credentials working for longer.",
     .symptoms = "unanswered producer_retry connection_churn",
+    .explains = KAFKA_UNANSWERED,
 };
 
 typedef struct {

@@ -16,6 +16,7 @@ static kafka_cause tls_on_plaintext = {
     .advice = "Check that bootstrap.servers has the port of the TLS listener; on a plaintext one, the broker logs an "
               "InvalidReceiveException with a size of about 369 million. If the port is right, check the limits of "
               "connections, and connect by host name: routers and hosted services need it for SNI.",
+    .explains = KAFKA_NO_SERVICE,
 };
 
 static const char known_plaintext_advice[] =
@@ -28,6 +29,7 @@ static kafka_cause plaintext_on_tls = {
     .severity = KAFKA_ERROR,
     .advice = "Set security.protocol to SSL or SASL_SSL.",
     .symptoms = "unanswered",
+    .explains = KAFKA_NO_SERVICE,
 };
 
 static void judge(void *entry);

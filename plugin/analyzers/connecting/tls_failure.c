@@ -18,6 +18,7 @@ static kafka_cause failed = {
     .severity = KAFKA_ERROR,
     .advice = "The broker logs the reason with \"Failed authentication\". Compare ssl.enabled.protocols and "
               "ssl.cipher.suites of both sides, and check that the listener's key store has a private key.",
+    .explains = KAFKA_UNREACHABLE,
 };
 
 static const char version_advice[] =

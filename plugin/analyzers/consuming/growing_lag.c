@@ -22,6 +22,7 @@ static kafka_cause growing_lag = {
         "Process faster, or add consumers, up to the number of partitions. If each Fetch response is full and the next "
         "request follows at once, raise max.partition.fetch.bytes and fetch.max.bytes.",
     .filter = "kafka.api_key in {1, 8}",
+    .explains = KAFKA_IDLE,
 };
 
 typedef struct {

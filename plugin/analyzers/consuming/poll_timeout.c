@@ -19,6 +19,7 @@ static kafka_cause poll_timeout = {
     .symptoms = "rebalance rebalance_storm UNKNOWN_MEMBER_ID ILLEGAL_GENERATION slow_reader stuck_offset growing_lag "
                 "slow_rebalance reprocessing",
     .placement = KAFKA_ON_FIELD,
+    .explains = KAFKA_IDLE,
 };
 
 /*

@@ -26,6 +26,7 @@ static kafka_cause storm = {
     .severity = KAFKA_WARNING,
     .advice = FIND_MEMBER ", and set group.instance.id so that a restart needs no rebalance.",
     .symptoms = "rebalance rolling_deploy UNKNOWN_MEMBER_ID ILLEGAL_GENERATION growing_lag reprocessing",
+    .explains = KAFKA_REJECTED,
 };
 
 static kafka_cause deploy = {

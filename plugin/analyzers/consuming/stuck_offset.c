@@ -21,6 +21,7 @@ static kafka_cause stuck_offset = {
     .advice = ADVICE("GROUP", "TOPIC:PARTITION", "NEXT_OFFSET"),
     .filter = "kafka.api_key == 1",
     .symptoms = "growing_lag rebalance_storm rebalance reprocessing",
+    .explains = KAFKA_IDLE,
 };
 
 typedef struct {

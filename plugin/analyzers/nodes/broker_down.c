@@ -28,6 +28,7 @@ static kafka_cause broker_down = {
               "it after broker.session.timeout.ms. Stop brokers with SIGTERM, and give them time to hand over.",
     .symptoms = "connection_failed advertised_unreachable unanswered slow producer_retry metadata_storm "
                 "under_replicated leader_change idle_reset idle_dropped broker_fenced",
+    .explains = KAFKA_NO_RESPONSE | KAFKA_UNREACHABLE,
 };
 
 static kafka_cause broker_restart = {

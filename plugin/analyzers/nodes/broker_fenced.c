@@ -22,6 +22,8 @@ static kafka_cause broker_fenced = {
               "and the controller listener, and its GC log. Raising broker.session.timeout.ms tolerates longer "
               "interruptions, but delays the failover when a broker dies.",
     .symptoms = "connection_failed unanswered slow under_replicated leader_change stale_leader",
+    .explains = KAFKA_NO_RESPONSE | KAFKA_UNREACHABLE,
+    .is_cluster_wide = true,
 };
 
 typedef struct {

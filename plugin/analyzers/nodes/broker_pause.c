@@ -28,6 +28,7 @@ static kafka_cause broker_pause = {
     .advice = "Look at that broker at this time: its GC log, swapping, CPU throttling of its container, or a stalled "
               "disk that blocks all request handlers. Writes with acks=all at other brokers wait for it too.",
     .symptoms = "slow unanswered producer_retry slow_follower broker_fenced",
+    .explains = KAFKA_NO_RESPONSE,
 };
 
 typedef struct {

@@ -22,6 +22,7 @@ static kafka_cause controller_elections = {
               "between the voters, their GC logs and the disks of their metadata logs. A voter calls an election if "
               "it cannot fetch from the leader within controller.quorum.fetch.timeout.ms.",
     .symptoms = "slow unanswered connection_failed truncation controller_change NOT_CONTROLLER",
+    .explains = KAFKA_NO_RESPONSE,
 };
 
 static kafka_cause controller_change = {

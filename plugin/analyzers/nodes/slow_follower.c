@@ -24,6 +24,7 @@ static kafka_cause slow_follower = {
               "num.replica.fetchers help if it fetches many partitions. It stays in sync, and keeps delaying writes, "
               "as long as it catches up within replica.lag.time.max.ms.",
     .symptoms = "slow REQUEST_TIMED_OUT producer_retry",
+    .explains = KAFKA_LATE | KAFKA_WAITING,
 };
 
 /* The last request of a follower that was late. */

@@ -31,6 +31,8 @@ static kafka_cause not_enough_replicas = {
               "records.",
     .filter = "kafka.api_key == 0",
     .symptoms = "NOT_ENOUGH_REPLICAS NOT_ENOUGH_REPLICAS_AFTER_APPEND producer_retry metadata_storm under_replicated",
+    .explains = KAFKA_REJECTED,
+    .is_by_outcome = true,
 };
 
 /* By cluster, topic and partition */

@@ -26,6 +26,7 @@ static kafka_cause loss = {
               "batch above max.message.bytes, a missing ACL or a leader that has moved. With acks=1 or acks=all, "
               "the producer learns of errors and can retry.",
     .symptoms = "unanswered connection_churn",
+    .explains = KAFKA_UNANSWERED,
 };
 
 /* A request with acks=0, and what has followed it. */

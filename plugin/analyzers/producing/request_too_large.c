@@ -16,6 +16,7 @@ static kafka_cause too_large = {
         "Lower max.request.size of the producer (librdkafka: message.max.bytes), or raise socket.request.max.bytes "
         "of the broker, whose log has an InvalidReceiveException with the limit.",
     .symptoms = "unanswered producer_retry malformed",
+    .explains = KAFKA_UNANSWERED,
 };
 
 typedef struct {

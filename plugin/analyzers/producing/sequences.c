@@ -5,6 +5,7 @@
  */
 
 #include "analysis/analyzer.h"
+#include "outcomes/responses.h"
 
 /*
  * A capture may lack some batches, or contain clusters with the same producer IDs and topics that it does not tell
@@ -159,7 +160,7 @@ on_response(const kafka_event *event)
             continue;
         const kafka_topic *topic = kafka_topic_of(error->partition->topic);
         const suspected_gap *suspected = kafka_table_find(&gaps, gap_key(event, topic, error->partition->partition));
-        if (!suspected)
+        if (!suspected || kafka_was_failing(event, error->partition))
             continue;
         kafka_occurrence found = kafka_occurrence_at(event, &gap);
         found.subject.topic = topic;
@@ -169,6 +170,7 @@ on_response(const kafka_event *event)
             &found, "Producer %" PRId64 " has skipped %" PRId64 " sequence numbers for %s-%d: %d came instead of %u",
             suspected->producer.id, found.value, topic->name, error->partition->partition, suspected->producer.sequence,
             suspected->expected);
+        kafka_set_severity(finding, KAFKA_ERROR);
         kafka_set_evidence(finding, "The broker rejects the batch of frame %u with OUT_OF_ORDER_SEQUENCE_NUMBER.",
                            event->message->exchange->request_frame);
     }

@@ -20,6 +20,7 @@ static kafka_cause stale_leader = {
               "advertised.listeners and any proxy lead to the right broker.",
     .filter = "kafka.error == 6",
     .symptoms = "NOT_LEADER_OR_FOLLOWER producer_retry metadata_storm",
+    .explains = KAFKA_REJECTED,
 };
 
 static kafka_table rejections = KAFKA_TABLE_OF(kafka_run, "refused partitions"); /* by client, topic and partition */

@@ -22,6 +22,7 @@ static kafka_cause hanging = {
         "acts on one partition at a time.",
     .symptoms = "growing_lag",
     .placement = KAFKA_ON_MESSAGE,
+    .explains = KAFKA_REJECTED,
 };
 
 typedef struct {

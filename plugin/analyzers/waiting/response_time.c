@@ -6,14 +6,8 @@
 
 #include "analysis/analyzer.h"
 
-/*
- * A broker may take its time on purpose: a Fetch waits for records, a JoinGroup for the other members. It handles the
- * requests of a connection one by one, and reads none while the client is throttled (KIP-219). None of this is slow.
- */
-
-/* A single slow response is normal, for example while a coordinator loads. Many, or a very slow one, are a warning. */
+/* A single slow response is normal, for example while a coordinator loads. Many are a warning, whoever gets them. */
 #define MIN_REPEATS 10
-#define VERY_SLOW   10 /* times kafka.slow_ms */
 
 #define TRANSFER_ADVICE                                                                                        \
     "Look for retransmissions and zero windows (tcp.analysis.flags). On a link with a long round trip, raise " \
@@ -27,6 +21,7 @@ static kafka_cause slow = {
               "num.io.threads, the disk and the followers.",
     .filter = "kafka.expert.slow",
     .placement = KAFKA_ON_MESSAGE,
+    .explains = KAFKA_LATE,
 };
 
 static kafka_cause unanswered = {
@@ -37,31 +32,9 @@ static kafka_cause unanswered = {
               "could also be responsible. Clients give up after request.timeout.ms (librdkafka: socket.timeout.ms).",
     .symptoms = "producer_retry",
     .placement = KAFKA_ON_MESSAGE,
+    .explains = KAFKA_UNANSWERED,
+    .is_by_outcome = true,
 };
-
-typedef struct {
-    int64_t busy_until; /* when the broker reads the next request */
-} connection_state;
-
-/*
- * Before KIP-219, brokers delayed the response by the throttle time. These are the first versions with KIP-219 by API
- * key, as in Kafka's shouldClientThrottle(). An old version does not tell how old the broker is, but the delay does.
- */
-static bool
-is_delayed_for_quota(const kafka_exchange *exchange, int64_t elapsed, int64_t throttle)
-{
-    static const uint8_t versions[] = { 6, 8, 3, 6, 0, 0, 0, 0, 4, 4, 2, 3, 2, 2, 2, 2, 2, 0, 2, 3, 2, 1,
-                                        1, 0, 1, 1, 1, 0, 1, 1, 1, 1, 2, 1, 1, 1, 0, 1, 1, 1, 1, 1, 1 };
-
-    return exchange->api_key >= 0 && exchange->api_key < (int)array_length(versions) &&
-           exchange->api_version < versions[exchange->api_key] && elapsed >= throttle;
-}
-
-static int64_t
-allowed_time(const connection_state *state, const kafka_request *request)
-{
-    return request->wait_ms * KAFKA_MILLISECOND + MAX(state->busy_until - request->sent.ns, 0);
-}
 
 static bool
 is_slow(const kafka_request *request, int64_t elapsed, int64_t allowed)
@@ -116,18 +89,8 @@ check_time(const kafka_event *event, int64_t elapsed, int64_t allowed)
 static void
 on_response(const kafka_event *event)
 {
-    connection_state *state = event->state;
-    int64_t throttle = MAX(kafka_number_in(event->message, KAFKA_THROTTLE_TIME, 0), 0) * KAFKA_MILLISECOND;
-
-    if (event->request) {
-        int64_t elapsed = event->now.ns - event->request->sent.ns, allowed = allowed_time(state, event->request);
-        if (throttle > 0 && is_delayed_for_quota(event->message->exchange, elapsed, throttle)) {
-            allowed += throttle;
-            throttle = 0;
-        }
-        check_time(event, elapsed, allowed);
-    }
-    state->busy_until = event->now.ns + throttle;
+    if (event->request && event->message->has_times)
+        check_time(event, event->now.ns - event->request->sent.ns, event->request->allowed);
 }
 
 static void
@@ -160,7 +123,7 @@ on_end(const kafka_event *event)
         for (const kafka_request *request = oldest; request; request = request->next)
             report_unanswered(event, request);
     } else if (oldest && connection->closed_by == KAFKA_CLIENT && !oldest->is_cut_by_close &&
-               is_slow(oldest, connection->closed.ns - oldest->sent.ns, allowed_time(event->state, oldest))) {
+               is_slow(oldest, connection->closed.ns - oldest->sent.ns, kafka_allowed_time(connection, oldest))) {
         report_unanswered(event, oldest);
     }
 }
@@ -169,15 +132,12 @@ static void
 on_capture_end(const kafka_event *event _U_)
 {
     for (kafka_finding *finding = kafka_first_finding(); finding; finding = kafka_table_next(finding))
-        if (finding->cause == &slow &&
-            (finding->count >= MIN_REPEATS || finding->weight / VERY_SLOW >= kafka_slow_ms * KAFKA_MILLISECOND))
+        if (finding->cause == &slow && finding->count >= MIN_REPEATS)
             finding->severity = KAFKA_WARNING;
 }
 
 const kafka_analyzer kafka_response_time_analyzer = {
     .causes = KAFKA_CAUSES(&unanswered, &slow),
-    .roles = KAFKA_ROLES(KAFKA_THROTTLE_TIME),
-    .state_size = sizeof(connection_state),
     .on_response = on_response,
     .on_end = on_end,
     .on_capture_end = on_capture_end,

@@ -18,6 +18,7 @@ static kafka_cause slow_reader = {
     .advice = "The client is busy or paused; the Java consumer reads only during poll(). Poll more often, with a lower "
               "max.poll.records, or raise receive.buffer.bytes (librdkafka: socket.receive.buffer.bytes).",
     .symptoms = "slow growing_lag",
+    .explains = KAFKA_UNDELIVERED,
 };
 
 typedef struct {

@@ -23,7 +23,11 @@ on_response(const kafka_event *event)
 {
     const kafka_field *field = kafka_find_field(event->message->fields, KAFKA_THROTTLE_TIME);
 
-    if (!field || field->value.number <= 0)
+    if (!field || field->value.number <= 0 || event->message->is_malformed)
+        return;
+
+    /* Implementations differ in the version of a rejected ApiVersions response, so this may be another field. */
+    if (event->message->errors && event->message->exchange->api_key == KAFKA_API_API_VERSIONS)
         return;
 
     kafka_occurrence found = kafka_occurrence_at(event, &throttled);

@@ -1,0 +1,241 @@
+/* episodes.c
+ * What clients try to do, and how long they fail
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "episodes.h"
+
+/* Between two setbacks a client backs off for a second or so. Of a longer pause, it is unknown whether it was failing.
+ */
+#define MAX_BACKOFF (5 * KAFKA_SECOND)
+#define MAX_RETRY   (2 * KAFKA_SECOND) /* the same between the last setback and the success */
+#define MAX_PAUSE   KAFKA_MINUTE       /* after which setbacks are another incident */
+
+#define MIN_ATTEMPTS 3                   /* before the time between them counts: two may be unrelated */
+#define MIN_REPEATS  10                  /* short episodes that add up */
+#define MIN_FAILURE  (10 * KAFKA_SECOND) /* without success: longer than the failover after a broker dies */
+
+typedef struct {
+    kafka_goal goal;
+    kafka_episode current; /* `count` is 0 if there is none */
+    kafka_episode past;
+    int64_t waited, paused; /* parts of the current one's duration */
+} history;
+
+static void conclude_history(void *entry);
+
+static kafka_table histories =
+    KAFKA_TABLE_OF(history, "failing attempts", .lifetime = 10 * KAFKA_MINUTE, .conclude = conclude_history);
+static kafka_table episodes = KAFKA_TABLE_OF(kafka_episode, "episodes", .lifetime = KAFKA_LASTING - 1);
+static kafka_table counters = KAFKA_TABLE_OF(int64_t, "counters", .lifetime = KAFKA_LASTING);
+static kafka_table clients = KAFKA_TABLE_OF(kafka_progress, "clients", .lifetime = KAFKA_LASTING);
+static kafka_table hosts = KAFKA_TABLE_OF(int64_t, "hosts", .lifetime = KAFKA_LASTING); /* times of progress */
+
+/* --------------------------------------------------------------------------------------------------------- progress */
+
+kafka_progress *
+kafka_progress_of(const kafka_client *client)
+{
+    kafka_progress *progress = kafka_table_get(&clients, (kafka_key){ .first = client });
+
+    progress->client = client;
+    return progress;
+}
+
+const kafka_progress *
+kafka_first_progress(void)
+{
+    return kafka_table_first(&clients);
+}
+
+/* The loopback addresses of both families are one host. */
+static kafka_key
+host_key(const kafka_client *client)
+{
+    const char *host = client->host;
+
+    return (kafka_key){ .first = (host[0] == ':' && strcmp(host, "::1") == 0) || strncmp(host, "127.", 4) == 0 ? NULL
+                                                                                                               : host };
+}
+
+void
+kafka_keep_busy(const kafka_client *client, kafka_moment when)
+{
+    *(int64_t *)kafka_table_get(&hosts, host_key(client)) = when.ns;
+}
+
+void
+kafka_make_progress(kafka_progress *progress, kafka_activity activity, kafka_moment when)
+{
+    progress->attempted |= 1U << activity;
+    progress->succeeded |= 1U << activity;
+    if (activity != KAFKA_CONNECT)
+        kafka_keep_busy(progress->client, when);
+}
+
+bool
+kafka_is_busy_since(const kafka_client *client, int64_t since)
+{
+    const int64_t *last = kafka_table_find(&hosts, host_key(client));
+
+    return last && *last >= since;
+}
+
+/* ---------------------------------------------------------------------------------------------------------- judging */
+
+static kafka_severity
+severity_of(const kafka_episode *episode, bool has_recovered)
+{
+    int64_t patience = episode->last.patience;
+
+    if (episode->gravity == KAFKA_LOSSY)
+        return KAFKA_ERROR;
+    if (!has_recovered && (episode->last.gravity != KAFKA_RETRIED || episode->longest >= MAX(patience, MIN_FAILURE)))
+        return KAFKA_ERROR;
+    if (!has_recovered && episode->last.kind == KAFKA_UNANSWERED && episode->attempts > 1)
+        return KAFKA_WARNING; /* a broker that shuts down accepts no second connection */
+    if (episode->gravity == KAFKA_FATAL || (episode->gravity == KAFKA_SUPERSEDED && episode->count > 1))
+        return KAFKA_WARNING;
+    return episode->longest >= patience || (episode->count >= MIN_REPEATS && episode->duration >= patience)
+               ? KAFKA_WARNING
+               : KAFKA_NOTE;
+}
+
+static void
+archive(const kafka_episode *episode, bool has_recovered)
+{
+    if (episode->count == 0)
+        return;
+
+    const kafka_failure *last = &episode->last;
+    int64_t *count = kafka_table_get(&counters, (kafka_key){ 0 });
+    kafka_episode *kept = kafka_table_get(&episodes, (kafka_key){ .number = ++*count });
+
+    *kept = *episode;
+    kept->severity = severity_of(episode, has_recovered);
+    if (last->has_ceiling)
+        kept->severity = MIN(kept->severity, last->ceiling);
+    if (last->is_optional &&
+        kafka_is_busy_since(last->subject.client, episode->began.ns + MIN(episode->longest / 2, MAX_BACKOFF)))
+        kept->severity = MIN(kept->severity, last->if_busy);
+    kept->outcome = kept->severity == KAFKA_ERROR ? KAFKA_FAILED : has_recovered ? KAFKA_RECOVERED : KAFKA_UNKNOWN_END;
+}
+
+static void
+count_open(const history *known, int change)
+{
+    if (known->goal.client)
+        kafka_progress_of(known->goal.client)->open_episodes += (unsigned)change;
+}
+
+static void
+conclude_history(void *entry)
+{
+    history *known = entry;
+
+    archive(&known->past, true);
+    archive(&known->current, false);
+    if (known->current.count > 0)
+        count_open(known, -1);
+    known->past.count = known->current.count = 0;
+}
+
+void
+kafka_conclude_episodes(void)
+{
+    kafka_table_conclude(&histories);
+}
+
+kafka_episode *
+kafka_first_episode(void)
+{
+    return kafka_table_first(&episodes);
+}
+
+/* --------------------------------------------------------------------------------------------------------- attempts */
+
+static kafka_key
+key_of(kafka_goal goal)
+{
+    return (kafka_key){ goal.client, goal.object, (int64_t)goal.activity << 32 | (uint32_t)goal.number };
+}
+
+/* If not, the client may have succeeded in between, at a broker that is out of view. */
+static bool
+is_repetition(const kafka_failure *a, const kafka_failure *b)
+{
+    return a->kind == b->kind && a->error_name == b->error_name && a->subject.broker == b->subject.broker;
+}
+
+void
+kafka_fail_at(kafka_goal goal, const kafka_failure *failure)
+{
+    history *known = kafka_table_get(&histories, key_of(goal));
+    kafka_episode *episode = &known->current;
+    kafka_moment since = failure->since.frame != 0 ? failure->since : failure->when;
+
+    if (since.ns - MAX(episode->ended.ns, known->past.ended.ns) > MAX_PAUSE)
+        conclude_history(known);
+    if (episode->count == 0) {
+        *episode = (kafka_episode){ .activity = goal.activity,
+                                    .began = since,
+                                    .ended = since,
+                                    .first_connection = failure->connection,
+                                    .count = 1 };
+        known->goal = goal;
+        known->waited = known->paused = 0;
+        count_open(known, 1);
+        kafka_progress_of(failure->subject.client)->attempted |= 1U << goal.activity;
+    }
+    if (since.ns - episode->ended.ns <= MAX_BACKOFF || is_repetition(failure, &episode->last))
+        known->paused += CLAMP(since.ns - episode->ended.ns, 0, MAX_BACKOFF);
+    known->waited += MAX(failure->when.ns - MAX(since.ns, episode->ended.ns), 0);
+    if (failure->when.ns >= episode->ended.ns) {
+        episode->ended = failure->when;
+        episode->last = *failure;
+    } else if (episode->attempts == 0) {
+        episode->last = *failure;
+    }
+    episode->gravity = MAX(episode->gravity, failure->gravity);
+    episode->attempts++;
+    episode->duration = episode->longest = known->waited + (episode->attempts >= MIN_ATTEMPTS ? known->paused : 0);
+}
+
+kafka_episode *
+kafka_open_episode(kafka_goal goal)
+{
+    history *known = kafka_table_find(&histories, key_of(goal));
+
+    return known && known->current.count > 0 ? &known->current : NULL;
+}
+
+void
+kafka_succeed_at(kafka_goal goal, kafka_moment when)
+{
+    history *known = kafka_table_find(&histories, key_of(goal));
+
+    if (!known || known->current.count == 0)
+        return;
+
+    kafka_episode *ending = &known->current, *past = &known->past;
+    int64_t retry = when.ns - ending->ended.ns;
+    if (retry >= 0 && retry <= MAX_RETRY) {
+        ending->duration = ending->longest += retry;
+        ending->ended = when;
+    }
+    if (past->count == 0) {
+        *past = *ending;
+    } else {
+        if (ending->gravity > past->gravity || (ending->gravity == past->gravity && ending->longest > past->longest))
+            past->last = ending->last;
+        past->ended = ending->ended;
+        past->duration += ending->duration;
+        past->longest = MAX(past->longest, ending->longest);
+        past->gravity = MAX(past->gravity, ending->gravity);
+        past->attempts += ending->attempts;
+        past->count++;
+    }
+    ending->count = 0;
+    count_open(known, -1);
+}

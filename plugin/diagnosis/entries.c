@@ -1,0 +1,142 @@
+/* entries.c
+ * Findings as people read them: one entry for one incident, however many clients it affects
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "entries.h"
+
+#define MAX_LISTED 3  /* names */
+#define MAX_TRIED  64 /* earlier entries that a finding is compared with; those of its cause are the last ones */
+
+kafka_moment
+kafka_end_of(const kafka_finding *finding)
+{
+    return finding->harm && finding->harm->ended.ns > finding->last.ns ? finding->harm->ended : finding->last;
+}
+
+char *
+kafka_format_moment(kafka_moment moment)
+{
+    int64_t ns = moment.ns > 0 ? kafka_timestamp_of(moment) : 0;
+    GDateTime *utc = ns > 0 ? g_date_time_new_from_unix_utc(ns / KAFKA_SECOND) : NULL;
+
+    if (!utc)
+        return NULL;
+
+    char *seconds = g_date_time_format(utc, "%Y-%m-%dT%H:%M:%S");
+    char *text = g_strdup_printf("%s.%03dZ", seconds, (int)(ns % KAFKA_SECOND / KAFKA_MILLISECOND));
+    g_free(seconds);
+    g_date_time_unref(utc);
+    return text;
+}
+
+static void
+free_entry(void *data)
+{
+    kafka_entry *entry = data;
+
+    g_ptr_array_unref(entry->findings);
+    g_clear_pointer(&entry->symptoms, g_ptr_array_unref);
+    g_free(entry);
+}
+
+static bool
+belongs_to(const kafka_finding *finding, const kafka_entry *entry)
+{
+    const kafka_finding *lead = entry->lead;
+
+    if (lead->cause != finding->cause || lead->error_name != finding->error_name)
+        return false;
+    if (finding->symptom_of)
+        return true;
+    return lead->severity == finding->severity && lead->subject.broker == finding->subject.broker &&
+           lead->subject.variant == finding->subject.variant && lead->advice == finding->advice &&
+           kafka_periods_overlap(kafka_period_of(finding), (kafka_period){ entry->first.ns, entry->last.ns });
+}
+
+static kafka_entry *
+add_finding(GPtrArray *entries, const kafka_finding *finding)
+{
+    kafka_entry *entry = NULL;
+
+    for (unsigned i = 1; i <= MIN(entries->len, MAX_TRIED) && !entry; i++)
+        if (belongs_to(finding, entries->pdata[entries->len - i]))
+            entry = entries->pdata[entries->len - i];
+    if (!entry) {
+        entry = g_new(kafka_entry, 1);
+        *entry = (kafka_entry){ .lead = finding,
+                                .findings = g_ptr_array_new(),
+                                .first = finding->first,
+                                .last = finding->last,
+                                .symptoms = finding->symptom_of ? NULL : g_ptr_array_new_with_free_func(free_entry) };
+        g_ptr_array_add(entries, entry);
+    }
+    g_ptr_array_add(entry->findings, (void *)finding);
+    entry->count += finding->count;
+    if (finding->first.frame < entry->first.frame)
+        entry->first = finding->first;
+    if (kafka_end_of(finding).ns > entry->last.ns)
+        entry->last = kafka_end_of(finding);
+    if (finding->harm && kafka_is_worse(finding->harm, entry->harm))
+        entry->harm = finding->harm;
+    return entry;
+}
+
+GPtrArray *
+kafka_group_findings(const GPtrArray *findings)
+{
+    GPtrArray *entries = g_ptr_array_new_with_free_func(free_entry);
+    kafka_entry *root = NULL;
+
+    for (unsigned i = 0; i < findings->len; i++) {
+        const kafka_finding *finding = findings->pdata[i];
+        if (!finding->symptom_of)
+            root = add_finding(entries, finding);
+        else if (root)
+            add_finding(root->symptoms, finding);
+    }
+    return entries;
+}
+
+static const char *
+name_in(const kafka_subject *subject, kafka_subject_part part)
+{
+    switch (part) {
+    case KAFKA_CLIENTS:
+        return subject->client ? subject->client->label : NULL;
+    case KAFKA_BROKERS:
+        return subject->broker ? subject->broker->label : NULL;
+    case KAFKA_TOPICS:
+        return subject->topic ? subject->topic->name : NULL;
+    default:
+        return subject->group;
+    }
+}
+
+static void
+list_names(const kafka_entry *entry, kafka_subject_part part, GHashTable *seen, GString *list)
+{
+    for (unsigned i = 0; i < entry->findings->len; i++) {
+        const char *name = name_in(&((const kafka_finding *)entry->findings->pdata[i])->subject, part);
+        if (name && g_hash_table_add(seen, (void *)name) && g_hash_table_size(seen) <= MAX_LISTED)
+            g_string_append_printf(list, list->len > 0 ? ", %s" : "%s", name);
+    }
+}
+
+char *
+kafka_list_subjects(const kafka_entry *entry, kafka_subject_part part, unsigned *count)
+{
+    GHashTable *seen = g_hash_table_new(NULL, NULL);
+    GString *list = g_string_new(NULL);
+
+    list_names(entry, part, seen, list);
+    if (list->len == 0 && part != KAFKA_BROKERS && entry->symptoms) /* who is affected by the fault of a broker */
+        for (unsigned i = 0; i < entry->symptoms->len; i++)
+            list_names(entry->symptoms->pdata[i], part, seen, list);
+    *count = g_hash_table_size(seen);
+    if (*count > MAX_LISTED)
+        g_string_append_printf(list, " and %u more", *count - MAX_LISTED);
+    g_hash_table_unref(seen);
+    return g_string_free(list, *count == 0);
+}

@@ -1,0 +1,21 @@
+/* page.h
+ * The diagnosis as a page of text
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_DIAGNOSIS_PAGE_H
+#define KAFKA_DIAGNOSIS_PAGE_H
+
+#include "entries.h"
+
+/** What the first line says about the capture, besides its connections. */
+typedef struct {
+    uint32_t frames;
+    int64_t duration;
+} kafka_capture_size;
+
+/** The verdict and the entries, in lines of up to 100 columns. To be freed with g_free(). */
+char *kafka_format_page(kafka_capture_size size, const GPtrArray *entries);
+
+#endif

@@ -1,0 +1,123 @@
+/* verdict.c
+ * What worked, what did not, and what could not be judged
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "verdict.h"
+
+#include "analysis/analyzer.h"
+#include "analysis/totals.h"
+
+#define MIN_DELAY KAFKA_SECOND /* of a harmless episode that is worth a word */
+
+typedef struct {
+    unsigned clients, succeeded; /* the latter without the harmed ones */
+    unsigned harmed;
+    const kafka_episode *worst;
+} tally;
+
+/* Connecting and other requests are mentioned only if they fail, or if nothing else was done. */
+static const struct {
+    const char *who, *did;
+} words[] = {
+    [KAFKA_CONNECT] = { "client", "connected" },      [KAFKA_WRITE] = { "producer", "wrote" },
+    [KAFKA_READ] = { "consumer", "fetched" },         [KAFKA_JOIN] = { "group member", "took part" },
+    [KAFKA_COMMIT] = { "consumer", "committed" },     [KAFKA_TRANSACT] = { "producer", "ended transactions" },
+    [KAFKA_REPLICATE] = { "follower", "replicated" }, [KAFKA_ADMINISTER] = { "client", "completed other requests" },
+};
+
+static void
+count_clients(tally tallies[KAFKA_ACTIVITIES])
+{
+    GHashTable *harmed = g_hash_table_new(NULL, NULL); /* client -> a bit for each activity */
+
+    for (const kafka_episode *episode = kafka_first_episode(); episode; episode = kafka_table_next(episode)) {
+        void *client = (void *)episode->last.subject.client;
+        if (kafka_is_worse(episode, tallies[episode->activity].worst))
+            tallies[episode->activity].worst = episode;
+        if (episode->severity != KAFKA_NOTE)
+            g_hash_table_insert(
+                harmed, client,
+                GUINT_TO_POINTER(GPOINTER_TO_UINT(g_hash_table_lookup(harmed, client)) | 1U << episode->activity));
+    }
+    for (const kafka_progress *progress = kafka_first_progress(); progress; progress = kafka_table_next(progress)) {
+        unsigned harm = GPOINTER_TO_UINT(g_hash_table_lookup(harmed, progress->client));
+        for (unsigned i = 0; i < KAFKA_ACTIVITIES; i++) {
+            tallies[i].clients += ((progress->client->id ? progress->attempted : progress->succeeded) | harm) >> i & 1;
+            tallies[i].succeeded += (progress->succeeded & ~harm) >> i & 1;
+            tallies[i].harmed += harm >> i & 1;
+        }
+    }
+    g_hash_table_unref(harmed);
+}
+
+static char *
+describe_activity(kafka_activity activity, const tally *counts)
+{
+    GString *line = g_string_new(NULL);
+    const kafka_episode *worst = counts->worst;
+    unsigned unknown = counts->clients - counts->succeeded - counts->harmed;
+
+    if (counts->succeeded < counts->clients)
+        g_string_append_printf(line, "%u of ", counts->succeeded);
+    g_string_append_printf(line, "%u %s%s %s", counts->clients, words[activity].who, KAFKA_PLURAL(counts->clients),
+                           words[activity].did);
+    if (counts->harmed > 0) {
+        char *harm = kafka_describe_harm(NULL, worst);
+        g_string_append_printf(line, counts->harmed > 1 ? " unharmed; worst of %u: " : " unharmed; ", counts->harmed);
+        g_string_append(line, harm);
+        wmem_free(NULL, harm);
+    } else if (worst && worst->longest >= MIN_DELAY) {
+        g_string_append_printf(line, ", with delays of up to %.1f s", kafka_seconds(worst->longest));
+    } else if (counts->succeeded > 0) {
+        g_string_append(line, " without delay");
+    }
+    g_string_append_c(line, '.');
+    if (unknown > 0)
+        g_string_append_printf(line, " The capture does not show whether %u succeeded.", unknown);
+    return g_string_free(line, false);
+}
+
+static char *
+headline(const GPtrArray *entries, bool has_progress)
+{
+    unsigned counts[KAFKA_ERROR + 1] = { 0 };
+
+    for (unsigned i = 0; i < entries->len; i++)
+        counts[((const kafka_entry *)entries->pdata[i])->lead->severity]++;
+    if (counts[KAFKA_ERROR] + counts[KAFKA_WARNING] > 0)
+        return g_strdup_printf("%u error%s, %u warning%s, %u note%s", counts[KAFKA_ERROR],
+                               KAFKA_PLURAL(counts[KAFKA_ERROR]), counts[KAFKA_WARNING],
+                               KAFKA_PLURAL(counts[KAFKA_WARNING]), counts[KAFKA_NOTE],
+                               KAFKA_PLURAL(counts[KAFKA_NOTE]));
+    if (kafka_capture_totals().messages == 0)
+        return g_strdup("No verdict: no Kafka message could be read.");
+    return g_strdup(has_progress ? "No problem found."
+                                 : "No verdict: no client was seen to write, read or complete any other work.");
+}
+
+GPtrArray *
+kafka_verdict(const GPtrArray *entries)
+{
+    GPtrArray *lines = g_ptr_array_new_with_free_func(g_free);
+    tally tallies[KAFKA_ACTIVITIES] = { { 0 } };
+    bool has_work = false, has_progress = false;
+
+    count_clients(tallies);
+    for (unsigned i = KAFKA_CONNECT + 1; i < KAFKA_ACTIVITIES; i++) {
+        has_work |= i != KAFKA_ADMINISTER && tallies[i].clients > 0;
+        has_progress |= tallies[i].succeeded > 0;
+    }
+    g_ptr_array_add(lines, headline(entries, has_progress));
+    for (unsigned i = 0; i < KAFKA_ACTIVITIES; i++)
+        if (tallies[i].harmed > 0 ||
+            (tallies[i].clients > 0 && !(has_work && (i == KAFKA_CONNECT || i == KAFKA_ADMINISTER))))
+            g_ptr_array_add(lines, describe_activity((kafka_activity)i, &tallies[i]));
+    for (unsigned i = 0; i < entries->len; i++) {
+        const kafka_finding *finding = ((const kafka_entry *)entries->pdata[i])->lead;
+        if (finding->cause->limits_verdict)
+            g_ptr_array_add(lines, g_strdup_printf("Not judged in full: %s.", finding->summary));
+    }
+    return lines;
+}

@@ -1,0 +1,137 @@
+/* connecting.c
+ * Connections that never get as far as a response
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "goals.h"
+
+#define MIN_SYN_WAIT  KAFKA_SECOND       /* TCP's first retransmission timeout; a younger SYN may still be answered */
+#define MAX_REJECTION (5 * KAFKA_SECOND) /* from the SYN to a close that rejects the client */
+#define MIN_FAILING   (2 * KAFKA_SECOND) /* with an endpoint that has never served anybody */
+#define MAX_RESTART   KAFKA_MINUTE       /* of one broker of several, while the others serve its clients */
+#define MIN_TURNS     4                  /* in which the broker sends application data: more than a handshake has */
+
+typedef struct {
+    unsigned turns;
+    bool has_client_spoken, is_served;
+} connection_state;
+
+static kafka_table endpoints = KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING);
+static kafka_table families = KAFKA_TABLE_OF(bool, "ports", .lifetime = KAFKA_LASTING); /* with a port that serves */
+static kafka_table lone_brokers = KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING);
+
+/* A SYN has no client ID, so these are the goals of a host. */
+static kafka_goal
+goal_of(const kafka_connection *connection)
+{
+    return (kafka_goal){ KAFKA_CONNECT, kafka_client_of(connection->client->host, NULL), connection->broker, 1 };
+}
+
+static kafka_key
+family_key(const kafka_broker *endpoint, bool is_other)
+{
+    return (kafka_key){ .number = 2 * endpoint->port + ((strchr(endpoint->host, ':') != NULL) != is_other) };
+}
+
+static void
+note_service(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+
+    ((connection_state *)event->state)->is_served = true;
+    kafka_table_add(&endpoints, (kafka_key){ .first = connection->broker });
+    kafka_table_add(&families, family_key(connection->broker, false));
+    kafka_succeed_at(goal_of(connection), event->now);
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    const kafka_broker_row *brokers = event->message->brokers;
+
+    if (!((const connection_state *)event->state)->is_served)
+        note_service(event);
+    if (brokers && event->message->exchange->api_key == KAFKA_API_METADATA && !event->message->is_partial) {
+        bool *is_alone = kafka_table_find(&lone_brokers, (kafka_key){ .first = event->connection->broker });
+        if (!is_alone || brokers->next)
+            *(bool *)kafka_table_get(&lone_brokers, (kafka_key){ .first = event->connection->broker }) = !brokers->next;
+    }
+}
+
+/* Inside TLS, a dialog is all that shows progress. */
+static void
+on_segment(const kafka_event *event)
+{
+    connection_state *state = event->state;
+    const kafka_connection *connection = event->connection;
+
+    if (event->new_bytes == 0 || connection->messages > 0 || connection->tls.begins_with_size ||
+        connection->tls.broker.alert.frame != 0)
+        return;
+    state->turns += !event->is_from_client && state->has_client_spoken;
+    state->has_client_spoken = event->is_from_client;
+    if (event->is_from_client || state->turns < (connection->tls.has_client_hello ? MIN_TURNS : 1) ||
+        !connection->tls.is_used)
+        return;
+    if (!state->is_served)
+        note_service(event);
+    kafka_keep_busy(connection->client, event->now);
+}
+
+/* NULL if the connection has not failed, such as that of a health check. */
+static const char *
+how_it_failed(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+
+    if (connection->opened.frame == 0 || connection->responses > 0 ||
+        ((const connection_state *)event->state)->is_served)
+        return NULL;
+    if (!connection->is_established && connection->closed_by == KAFKA_BROKER)
+        return "is a SYN that is refused";
+    if (!connection->is_established)
+        return event->now.ns - connection->opened.ns >= MIN_SYN_WAIT && connection->from_client->segments > 1
+                   ? "is a SYN that gets no answer"
+                   : NULL;
+    if (connection->tls.client.alert.frame != 0)
+        return "opens a connection whose TLS handshake the client aborts";
+    if (connection->tls.broker.alert.frame != 0)
+        return "opens a connection that the broker answers with a TLS alert";
+    if (connection->closed_by == KAFKA_BROKER && connection->requests == 0 && connection->last_gap == 0 &&
+        connection->closed.ns - connection->opened.ns <= MAX_REJECTION)
+        return "opens a connection that the broker closes without a response";
+    return NULL;
+}
+
+static void
+on_end(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    const kafka_broker *broker = connection->broker;
+    kafka_failure failure = kafka_failure_of(event, NULL, KAFKA_UNREACHABLE);
+
+    failure.detail = how_it_failed(event);
+    if (!failure.detail)
+        return;
+
+    bool has_served = kafka_table_find(&endpoints, (kafka_key){ .first = broker }) != NULL;
+    const bool *is_alone = kafka_table_find(&lone_brokers, (kafka_key){ .first = broker });
+    failure.since = failure.when = connection->opened;
+    if (!connection->is_established && connection->closed_by == KAFKA_NOBODY)
+        failure.when.ns = connection->last_seen.ns;
+    failure.patience = !has_served ? MIN_FAILING : is_alone && *is_alone ? KAFKA_RETRY_PATIENCE : MAX_RESTART;
+    failure.is_optional = true; /* a client that works has other brokers, or another address of this name */
+    failure.if_busy = has_served || broker->is_advertised || kafka_table_find(&families, family_key(broker, true))
+                          ? KAFKA_NOTE
+                          : KAFKA_WARNING;
+    kafka_fail_at(goal_of(connection), &failure);
+}
+
+const kafka_analyzer kafka_connecting_analyzer = {
+    .state_size = sizeof(connection_state),
+    .is_no_explanation = true,
+    .on_response = on_response,
+    .on_segment = on_segment,
+    .on_end = on_end,
+};

@@ -1,0 +1,226 @@
+/* responses.c
+ * Whether a response is a success
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "responses.h"
+
+#include "goals.h"
+#include "wireshark/expert.h"
+
+/* These errors are steps of the protocol. A rebalance, for one, may wait for a session timeout of 45 s. */
+#define ROUTINE_PATIENCE KAFKA_MINUTE
+
+typedef struct {
+    bool names_topics; /* the last Metadata request */
+} connection_state;
+
+bool
+kafka_is_expected_error(const kafka_exchange *exchange, int16_t code)
+{
+    if (exchange->is_of_follower)
+        return code == KAFKA_CODE_OFFSET_OUT_OF_RANGE || code == KAFKA_CODE_OFFSET_MOVED_TO_TIERED_STORAGE;
+    return code == 0 || code == KAFKA_CODE_DUPLICATE_SEQUENCE_NUMBER ||
+           (code == KAFKA_CODE_UNSUPPORTED_VERSION && exchange->api_key == KAFKA_API_API_VERSIONS);
+}
+
+static bool
+is_by_partition(kafka_activity activity)
+{
+    return activity == KAFKA_WRITE || activity == KAFKA_READ || activity == KAFKA_REPLICATE;
+}
+
+static kafka_goal
+goal_of_partition(kafka_goal whole, const kafka_partition_row *row)
+{
+    return (kafka_goal){ whole.activity, whole.client, kafka_topic_of(row->topic), row->partition };
+}
+
+bool
+kafka_was_failing(const kafka_event *event, const kafka_partition_row *row)
+{
+    const kafka_episode *episode =
+        kafka_open_episode(goal_of_partition(kafka_goal_of(event->connection, event->message->exchange), row));
+
+    return episode && episode->attempts > 1;
+}
+
+/* --------------------------------------------------------------------------------------------------------- failures */
+
+/* What clients do after an error: Sender and TransactionManager in Kafka's producer, and the consumer's coordinators.
+ */
+static kafka_gravity
+gravity_of(const kafka_event *event, kafka_activity activity, int16_t code)
+{
+    if (activity == KAFKA_REPLICATE)
+        return KAFKA_RETRIED;
+    switch (kafka_expert_of_error(code)) {
+    case KAFKA_FENCED:
+        return code == KAFKA_CODE_UNKNOWN_MEMBER_ID || code == KAFKA_CODE_ILLEGAL_GENERATION ||
+                       code == KAFKA_CODE_FENCED_MEMBER_EPOCH || activity == KAFKA_ADMINISTER
+                   ? KAFKA_RETRIED
+                   : KAFKA_SUPERSEDED;
+    case KAFKA_ERROR_IN_RESPONSE:
+        if (activity == KAFKA_ADMINISTER) /* tools provoke errors all the time */
+            return KAFKA_RETRIED;
+        if (code == KAFKA_CODE_MESSAGE_TOO_LARGE && (!event->request || event->request->records > 1))
+            return KAFKA_SUPERSEDED; /* Java splits the batch; other clients give up */
+        /* FALLTHROUGH */
+    case KAFKA_ACCESS_DENIED:
+        return event->message->exchange->api_key == KAFKA_API_PRODUCE ? KAFKA_LOSSY : KAFKA_FATAL;
+    default:
+        return KAFKA_RETRIED;
+    }
+}
+
+/* Metadata of all topics, and partitions without a leader, harm only a client that needs them. */
+static bool
+is_needed_topic(const kafka_event *event, const kafka_error_row *error)
+{
+    const connection_state *state = event->state;
+    unsigned working = 1U << KAFKA_WRITE | 1U << KAFKA_READ | 1U << KAFKA_JOIN;
+
+    return state->names_topics &&
+           (!error->partition ||
+            (error->partition->leader < 0 && kafka_progress_of(event->connection->client)->attempted & working));
+}
+
+static void
+note_rejection(const kafka_event *event, kafka_goal goal, const kafka_error_row *error)
+{
+    const kafka_exchange *exchange = event->message->exchange;
+    const char *transaction = kafka_parties_of(exchange)->transactional_id;
+    kafka_failure failure = kafka_failure_of(event, exchange, KAFKA_REJECTED);
+    kafka_expert kind = kafka_expert_of_error(error->code);
+
+    failure.error_name = kafka_error_name(event->message, error->code);
+    failure.gravity = gravity_of(event, goal.activity, error->code);
+    if (error->topic && goal.activity != KAFKA_COMMIT && goal.activity != KAFKA_TRANSACT)
+        failure.subject.topic = kafka_topic_of(error->topic);
+    if (kind == KAFKA_ROUTINE_ERROR && error->code != KAFKA_CODE_COORDINATOR_LOAD_IN_PROGRESS)
+        failure.patience = ROUTINE_PATIENCE;
+    if (goal.activity == KAFKA_ADMINISTER && kind == KAFKA_ERROR_IN_RESPONSE)
+        failure.ceiling = KAFKA_NOTE;
+
+    if (kind == KAFKA_FENCED && transaction && goal.activity == KAFKA_WRITE) {
+        goal = (kafka_goal){ KAFKA_TRANSACT, NULL, transaction, 0 };
+        failure.name = kafka_keep_name(kafka_span_from(transaction));
+        failure.subject.topic = NULL;
+    } else if (error->partition && is_by_partition(goal.activity)) {
+        const kafka_fetched_partition *fetched = kafka_fetched(event->connection, error->partition);
+        goal = goal_of_partition(goal, error->partition);
+        failure.offset = fetched ? fetched->fetch_offset : KAFKA_ABSENT;
+    } else if (failure.subject.topic && goal.activity == KAFKA_CONNECT) {
+        if (!is_needed_topic(event, error))
+            return;
+        goal.object = failure.subject.topic;
+    }
+
+    const kafka_episode *open = kafka_open_episode(goal);
+    if (!open || open->last.when.frame != event->now.frame || open->last.when.ns != event->now.ns || error->partition)
+        kafka_fail_at(goal, &failure);
+}
+
+/* -------------------------------------------------------------------------------------------------------- successes */
+
+/* After OFFSET_OUT_OF_RANGE, the same offset may be served by the leader (KIP-392); another one follows a reset. */
+static void
+succeed_in_partition(const kafka_event *event, kafka_goal goal, const kafka_partition_row *row)
+{
+    kafka_episode *open = kafka_open_episode(goal);
+
+    if (!open || open->last.kind == KAFKA_IDLE)
+        return;
+    if (goal.activity == KAFKA_READ && open->last.offset >= 0 &&
+        open->last.error_name == kafka_error_name(event->message, KAFKA_CODE_OFFSET_OUT_OF_RANGE)) {
+        const kafka_fetched_partition *fetched = kafka_fetched(event->connection, row);
+        if (fetched && fetched->fetch_offset >= 0 && fetched->fetch_offset != open->last.offset)
+            open->gravity = KAFKA_LOSSY;
+    }
+    kafka_succeed_at(goal, event->now);
+}
+
+/* Returns whether any partition has succeeded. */
+static bool
+note_partitions(const kafka_event *event, kafka_goal whole, bool has_open_episodes)
+{
+    bool has_success = false;
+
+    for (const kafka_partition_row *row = event->message->partitions; row && (has_open_episodes || !has_success);
+         row = row->next) {
+        if (!kafka_is_expected_error(event->message->exchange, row->error) || row->topic->error != 0)
+            continue;
+        has_success = true;
+        if (has_open_episodes)
+            succeed_in_partition(event, goal_of_partition(whole, row), row);
+    }
+    return has_success;
+}
+
+static void
+note_found_topics(const kafka_event *event)
+{
+    for (const kafka_topic_row *topic = event->message->topics; topic; topic = topic->next) {
+        kafka_goal goal = { KAFKA_CONNECT, event->connection->client, kafka_topic_of(topic), 0 };
+        const kafka_episode *open = kafka_open_episode(goal);
+        if (open && open->last.when.frame != event->now.frame && topic->error == 0 && !event->message->is_partial)
+            kafka_succeed_at(goal, event->now);
+    }
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    const kafka_message_summary *message = event->message;
+    const kafka_exchange *exchange = message->exchange;
+    bool has_failed = false;
+
+    if (message->is_malformed || message->incomplete == KAFKA_INCOMPLETE_CLOSED ||
+        message->incomplete == KAFKA_INCOMPLETE_CAPTURE_END)
+        return;
+
+    kafka_goal goal = kafka_goal_of(event->connection, exchange);
+    kafka_progress *progress = kafka_progress_of(event->connection->client);
+    for (const kafka_error_row *error = message->errors; error; error = error->next) {
+        if (error->is_forwarded || kafka_is_expected_error(exchange, error->code))
+            continue;
+        has_failed |= goal.activity != KAFKA_CONNECT || !error->topic;
+        note_rejection(event, goal, error);
+    }
+    if (progress->open_episodes > 0 && exchange->api_key == KAFKA_API_METADATA)
+        note_found_topics(event);
+    if (is_by_partition(goal.activity) && note_partitions(event, goal, progress->open_episodes > 0))
+        has_failed = false;
+    if (has_failed)
+        return;
+    if (kafka_achieves_goal(exchange))
+        kafka_make_progress(progress, goal.activity, event->now);
+
+    const kafka_episode *open = progress->open_episodes > 0 || !goal.client ? kafka_open_episode(goal) : NULL;
+    /* A login has several steps, of which only the last may fail. */
+    if (open && (kafka_achieves_goal(exchange) ||
+                 (open->last.api_key == exchange->api_key && !exchange->sasl && goal.activity != KAFKA_CONNECT)))
+        kafka_succeed_at(goal, event->now);
+    if (progress->open_episodes > 0 && kafka_achieves_goal(exchange))
+        kafka_succeed_at((kafka_goal){ KAFKA_CONNECT, goal.client, kafka_broker_of(event->connection), 0 }, event->now);
+}
+
+static void
+on_request(const kafka_event *event)
+{
+    const kafka_exchange *exchange = event->message->exchange;
+
+    if (exchange->api_key == KAFKA_API_METADATA)
+        ((connection_state *)event->state)->names_topics = event->message->topics != NULL;
+    else if (exchange->no_response && !event->request->is_cut_by_close)
+        kafka_make_progress(kafka_progress_of(event->connection->client), KAFKA_WRITE, event->now);
+}
+
+const kafka_analyzer kafka_responses_analyzer = {
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS),
+    .state_size = sizeof(connection_state),
+    .is_no_explanation = true,
+    .on_request = on_request,
+    .on_response = on_response,
+};

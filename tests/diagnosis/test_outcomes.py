@@ -1,0 +1,236 @@
+"""Severity and the verdict follow from what became of a client's attempts, with or without a known cause.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import csv
+import json
+import pathlib
+
+import pytest
+
+import kafkatest
+import replaying
+from kafkatraffic import Traffic, batch
+from scenarios import scenario
+
+FOLDER = pathlib.Path(kafkatest.ROOT, 'pcaps', 'incidents')
+INCIDENTS = list(csv.DictReader((FOLDER / 'truth.tsv').read_text(encoding='utf-8').splitlines(), delimiter='\t'))
+WITHOUT_CAUSES = '-okafka.find_causes:FALSE'
+
+# With these causes, a client fails or stalls. The others waste resources, or concern the capture.
+HARMFUL = {
+    'access_denied', 'advertised_unreachable', 'connection_failed', 'idle_dropped', 'message_too_large',
+    'offset_reset', 'plaintext_on_tls', 'removed_version', 'request_too_large', 'sasl_missing', 'sasl_on_plaintext',
+    'sasl_wrong_mechanism', 'slow_reader', 'stuck_offset', 'tls_on_plaintext', 'untrusted_certificate',
+}  # fmt: skip
+
+ONE_ATTEMPT = '10-', '43-'  # the client's only connection is closed, and it may have gone on elsewhere
+
+NOT_LEADER, STORAGE_ERROR, INVALID_RECORD = 6, 56, 87
+
+
+def alarms(findings):
+    return [finding for finding in findings if finding['severity'] != 'note']
+
+
+def written(net, folder):
+    net.write(folder / 'traffic.pcap', 262144)
+    return folder / 'traffic.pcap'
+
+
+def fail_for(net, client, seconds, error=STORAGE_ERROR):
+    for _ in range(seconds):
+        client.produce(batch(), error=error)
+        net.pause(1000)
+
+
+@pytest.mark.parametrize(
+    'incident', [one for one in INCIDENTS if one['cause'] in {'none', *HARMFUL}], ids=lambda one: one['file']
+)
+def test_harm_is_noticed_without_any_analyzer_of_causes(incident):
+    options = incident['options'].replace(' ', '').split()
+    found = replaying.findings(FOLDER / incident['file'], WITHOUT_CAUSES, *options)
+    causes = {finding['cause'] for finding in alarms(found)}
+    if incident['cause'] == 'none':
+        assert not causes
+    elif incident['file'].startswith(ONE_ATTEMPT):
+        assert 'No problem found' not in replaying.page(FOLDER / incident['file'], WITHOUT_CAUSES, *options)
+    else:
+        assert causes == {'no_progress'}
+
+
+@scenario('app (10.0.0.1) could not write to orders for 20 s', 'no response when the capture ends')
+def no_progress(net, faulty):
+    client = net.connect().produce(batch())
+    client.stream(True, client.produce_bytes(batch()))
+    client.control(False)
+    if not faulty:
+        client.answer()
+    other = net.connect('other')
+    for _ in range(20):
+        net.pause(1000)
+        other.produce(batch())
+
+
+@pytest.mark.parametrize(
+    ('seconds', 'recovers', 'severity', 'outcome'),
+    [(3, True, 'note', 'recovered'), (15, True, 'warning', 'recovered'), (15, False, 'error', 'failed')],
+)
+def test_one_error_code_has_the_severity_of_its_outcome(tmp_path, seconds, recovers, severity, outcome):
+    net = Traffic()
+    fail_for(net, net.connect(), seconds)
+    if recovers:  # at another broker
+        net.connect(broker='10.0.0.3').produce(batch())
+    [finding] = [one for one in replaying.findings(written(net, tmp_path)) if one['cause'] == 'retriable_error']
+    assert finding['severity'] == severity
+    assert (finding['activity'], finding['outcome']) == ('write', outcome)
+    assert round(finding['harm_ms'] / 1000) == (seconds if recovers else seconds - 1)
+    assert finding['end_time'] > finding['time']
+
+
+def test_success_in_another_partition_is_no_recovery(tmp_path):
+    net = Traffic()
+    client = net.connect()
+    for _ in range(15):
+        client.produce(batch(), error=STORAGE_ERROR).produce(batch(), partition=1)
+        net.pause(1000)
+    assert replaying.findings(written(net, tmp_path))[0]['severity'] == 'error'
+
+
+def test_rejected_records_are_an_error_although_later_ones_are_written(tmp_path):
+    net = Traffic()
+    net.connect().produce(batch(), error=INVALID_RECORD).produce(batch())
+    finding = replaying.findings(written(net, tmp_path))[0]
+    assert finding['severity'] == 'error'
+    assert finding['harm'].endswith('these records are not written')
+
+
+def test_a_cause_does_not_explain_harm_at_another_time(tmp_path):
+    net = Traffic()
+    client = net.connect()
+    fail_for(net, client, 8, NOT_LEADER)
+    client.produce(batch())
+    net.pause(600000)
+    client.stream(True, client.produce_bytes(batch()))
+    client.control(False)
+    net.pause(20000)
+    client.control(True)
+    found = {finding['cause']: finding for finding in replaying.findings(written(net, tmp_path))}
+    assert 'stale_leader' in found
+    assert 'symptom_of' not in found['no_progress']
+
+
+def test_the_verdict_counts_who_was_harmed(tmp_path):
+    net = Traffic()
+    for name in 'abc':
+        net.connect(name).produce(batch())
+    fail_for(net, net.connect('d'), 24)
+    page = ' '.join(replaying.page(written(net, tmp_path)).split())
+    assert '3 of 4 producers wrote unharmed; d (10.0.0.1) could not write to orders for 23 s' in page
+    assert page.index('3 of 4 producers') < page.index('[error]')
+
+
+def test_no_problem_needs_progress(tmp_path):
+    net = Traffic()
+    client = net.connect().metadata()
+    assert replaying.page(written(net, tmp_path)).splitlines()[1].startswith('No verdict')
+    client.produce(batch())
+    assert replaying.page(written(net, tmp_path)).splitlines()[1] == 'No problem found.'
+
+
+def test_one_outage_is_one_entry(tmp_path):
+    net = Traffic()
+    clients = [net.connect(f'app-{i}') for i in range(40)]
+    for _ in range(15):
+        for client in clients:
+            client.produce(batch(), error=STORAGE_ERROR)
+        net.pause(1000)
+    page = replaying.page(written(net, tmp_path))
+    assert page.splitlines()[1] == '1 error, 0 warnings, 0 notes'
+    assert 'Clients:   40: ' in page
+    assert len(replaying.findings(tmp_path / 'traffic.pcap')) == 40
+
+
+def test_outcomes_list_the_verdict_and_each_episode(tmp_path):
+    net = Traffic()
+    client = net.connect()
+    fail_for(net, client, 3)
+    client.produce(batch())
+    text = replaying.run('--only-pass', '-zkafka,outcomes', written(net, tmp_path))
+    headline, verdict, episode = map(json.loads, text.splitlines())
+    assert (headline['text'], verdict['text']) == ('No problem found.', '1 producer wrote, with delays of up to 3.0 s.')
+    assert (episode['error'], episode['topic'], episode['outcome']) == ('KAFKA_STORAGE_ERROR', 'orders', 'recovered')
+
+
+@pytest.mark.parametrize(
+    ('key_log', 'phrase'),
+    [(None, ''), ('missing.keys', 'does not exist'), ('other.keys', 'matches none')],
+)
+def test_encrypted_traffic_is_a_warning_that_says_why(tmp_path, key_log, phrase):
+    (tmp_path / 'other.keys').write_text(f'CLIENT_RANDOM {"ab" * 32} {"cd" * 48}\n', encoding='ascii')
+    options = [f'-otls.keylog_file:{tmp_path / key_log}'] if key_log else []
+    [incident] = [one for one in INCIDENTS if one['file'].startswith('55-')]
+    text = kafkatest.tshark(
+        '-r', str(FOLDER / incident['file']), *incident['options'].split(), *options, '-qzkafka,findings'
+    )
+    first = json.loads(text.splitlines()[0])
+    assert (first['cause'], first['severity']) == ('tls_not_decrypted', 'warning')
+    assert phrase in first['evidence'] if key_log else 'key log' not in first['evidence']
+
+
+def test_findings_name_the_user_and_quote_the_broker(tmp_path):
+    net = Traffic()
+    client = net.connect().ask('SaslHandshake', 1, Mechanism='PLAIN').answer()
+    client.ask('SaslAuthenticate', 1, AuthBytes=b'\0mallory\0hunter2').answer(
+        ErrorCode=58, ErrorMessage='Invalid login'
+    )
+    finding = replaying.findings(written(net, tmp_path))[0]
+    assert 'the user mallory' in finding['evidence']
+    assert '"Invalid login"' in finding['evidence']
+    assert 'hunter2' not in json.dumps(finding)
+
+
+def test_findings_name_the_transactional_id(tmp_path):
+    net = Traffic()
+    net.connect().ask('EndTxn', 2, TransactionalId='payments-7').answer(ErrorCode=90)
+    finding = replaying.findings(written(net, tmp_path))[0]
+    assert (finding['cause'], finding['severity']) == ('fenced', 'error')
+    assert 'transactional ID payments-7' in finding['evidence']
+
+
+def test_a_message_about_configs_is_not_quoted(tmp_path):
+    net = Traffic()
+    net.connect().ask('AlterConfigs', 1).answer(Responses=[{'ErrorCode': 40, 'ErrorMessage': 'Invalid value hunter2'}])
+    finding = replaying.findings(written(net, tmp_path))[0]
+    assert finding['summary'].startswith('INVALID_CONFIG')
+    assert 'hunter2' not in json.dumps(finding)
+
+
+def outage_and_recovery(folder):
+    net = Traffic()
+    client = net.connect().produce(batch())
+    fail_for(net, client, 30)
+    for _ in range(20):
+        client.produce(batch())
+        net.pause(1000)
+    return written(net, folder)
+
+
+def test_follow_prints_a_finding_when_it_begins_and_when_it_ends(tmp_path):
+    text = replaying.run('--only-pass', '-zkafka,follow,json', outage_and_recovery(tmp_path))
+    began, ended = map(json.loads, text.splitlines())
+    assert (began['event'], began['cause'], ended['event']) == ('began', 'retriable_error', 'ended')
+    assert 10000 <= began['harm_ms'] < 13000
+    assert (round(ended['harm_ms'] / 1000), ended['outcome']) == (30, 'recovered')
+
+
+@pytest.mark.parametrize('incident', INCIDENTS[::4], ids=lambda one: one['file'])
+def test_follow_does_not_change_the_result(incident):
+    path, options = FOLDER / incident['file'], incident['options'].replace(' ', '').split()
+    lines = replaying.findings(path, *options, '-zkafka,follow,json')
+    final = [line for line in lines if 'event' not in line]
+    assert final == replaying.findings(path, *options)
+    announced = {line['cause'] for line in lines if line.get('event') == 'began'}
+    assert {finding['cause'] for finding in alarms(final) if 'symptom_of' not in finding} <= announced
+    assert incident['cause'] != 'none' or not announced
