@@ -292,3 +292,13 @@ def test_truncation_is_a_warning_only_for_acknowledged_records(tmp_path, fetch_o
         follower.response(response[4:-3] + diverging_epoch + response[-2:])
 
     assert [finding['severity'] for finding in found(build, True, tmp_path, 'truncation')] == severities
+
+
+def test_a_wait_at_a_healthy_leader_is_a_symptom_of_the_dead_broker(tmp_path):
+    def build(net, _):
+        waiting = send_write(connect(net, 2, 'writer'))
+        stop_broker(net, False)
+        accept_write(waiting)
+
+    [slow] = found(build, True, tmp_path, 'slow')
+    assert (slow['broker'], slow['symptom_of']) == ('10.0.0.12:9092', 'broker_down')

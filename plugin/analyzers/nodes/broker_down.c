@@ -27,8 +27,9 @@ static kafka_cause broker_down = {
               "network. Its partitions, and writes with acks=all that it replicates, wait until the controller fences "
               "it after broker.session.timeout.ms. Stop brokers with SIGTERM, and give them time to hand over.",
     .symptoms = "connection_failed advertised_unreachable unanswered slow producer_retry metadata_storm "
-                "under_replicated leader_change idle_reset idle_dropped broker_fenced",
+                "under_replicated leader_change idle_reset idle_dropped broker_fenced NOT_LEADER_OR_FOLLOWER",
     .explains = KAFKA_NO_RESPONSE | KAFKA_UNREACHABLE,
+    .is_cluster_wide = true,
 };
 
 static kafka_cause broker_restart = {

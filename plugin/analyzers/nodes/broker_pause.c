@@ -29,6 +29,7 @@ static kafka_cause broker_pause = {
               "disk that blocks all request handlers. Writes with acks=all at other brokers wait for it too.",
     .symptoms = "slow unanswered producer_retry slow_follower broker_fenced",
     .explains = KAFKA_NO_RESPONSE,
+    .is_cluster_wide = true,
 };
 
 typedef struct {

@@ -23,6 +23,7 @@ static kafka_cause controller_elections = {
               "it cannot fetch from the leader within controller.quorum.fetch.timeout.ms.",
     .symptoms = "slow unanswered connection_failed truncation controller_change NOT_CONTROLLER",
     .explains = KAFKA_NO_RESPONSE,
+    .is_cluster_wide = true,
 };
 
 static kafka_cause controller_change = {
