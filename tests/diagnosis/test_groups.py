@@ -208,6 +208,15 @@ def test_a_silent_member_shows_in_the_wait_of_the_others(net, found, seconds, is
     assert [finding.get('client_id') for finding in found('slow_rebalance')] == client
 
 
+def test_a_dead_member_explains_the_slow_rebalance(net, found):
+    net.connect('dead').ask('Heartbeat', 2, GroupId='billing', GenerationId=1, MemberId='b').answer()
+    waiting = ask_to_join(net.connect().heartbeat(), 'a')
+    net.pause(45000)
+    waiting.answer(GenerationId=2, MemberId='a', Members=[{'MemberId': 'a'}])
+    assert found('session_timeout')[0]['client_id'] == 'dead'
+    assert found('slow_rebalance')[0]['symptom_of'] == 'session_timeout'
+
+
 def test_the_initial_delay_is_no_slow_rebalance(net, found):
     client = ask_to_join(net.connect())
     net.pause(25000)

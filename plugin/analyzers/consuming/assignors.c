@@ -19,6 +19,7 @@ static kafka_cause inconsistent = {
         "belongs to another kind of application, choose another group.id.",
     .filter = "kafka.api_key == 11",
     .symptoms = "INCONSISTENT_GROUP_PROTOCOL",
+    .explains = KAFKA_REJECTED,
 };
 
 static const char type_advice[] =

@@ -86,7 +86,7 @@ check_removed(const kafka_event *event, const char *id, int64_t until, const cha
     kafka_table_remove(known);
 }
 
-/* The leader's JoinGroup response lists all members. */
+/* The leader's JoinGroup response lists all members. A rebalance that has begun waits for a silent one to expire. */
 static void
 check_member_list(const kafka_event *event)
 {
@@ -96,7 +96,7 @@ check_member_list(const kafka_event *event)
         next = kafka_next_owned(known);
         known->is_accepted = false;
         if (was_accepted && !kafka_is_member(event->group, id))
-            check_removed(event, id, event->group->rebalance_start, "lists the members without it");
+            check_removed(event, id, event->now.ns, "lists the members without it");
         else if (!kafka_is_member(event->group, id) && event->now.ns - known->contact.ns > MAX_SESSION)
             kafka_table_remove(known);
     }

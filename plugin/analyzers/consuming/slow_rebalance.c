@@ -26,7 +26,7 @@ static kafka_cause slow_rebalance = {
     .severity = KAFKA_WARNING,
     .advice = FIND_DELAY "With a cooperative assignor or group.protocol=consumer, the others keep reading meanwhile.",
     .symptoms = "rebalance REBALANCE_IN_PROGRESS",
-    .explains = KAFKA_REJECTED,
+    .explains = KAFKA_REJECTED | KAFKA_WAITING,
 };
 
 typedef struct {
