@@ -15,6 +15,7 @@ import os
 import re
 import subprocess
 import sys
+import textwrap
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), '..', 'lib'))
 import builtin
@@ -53,6 +54,10 @@ Scripts that do not select fields by name may need changes:
 | Name | Meaning | Preferred name | Wrong in the built-in dissector |
 | --- | --- | --- | --- |
 '''
+UNCHANGED = '''
+The other names remain the preferred ones, and have no further differences. `tshark -G fields` describes them.
+
+'''
 
 
 def load(name):
@@ -81,6 +86,7 @@ def fields_by_role():
 def document():
     text, fields, own = INTRODUCTION, registered(), fields_by_role()
     aliases, meanings, differences = load('aliases.json'), load('names.json')['roles'], builtin.differences()
+    unchanged = []
     for name in builtin.names():
         meaning = fields[name][1]
         roles = aliases.get(name, {}).get('roles', [])
@@ -92,11 +98,14 @@ def document():
             meaning = fields[better[0]][0]
         if name in better:
             better = []
+        wrong = ' '.join(dict.fromkeys(line.reason for line in differences if name in line.names))
+        if not better and not wrong:
+            unchanged.append('`%s`' % name)
+            continue
         text += '| `%s` | %s | %s%s | %s |\n' % (
             name, meaning.rstrip('.'), 'the field of a message, such as ' if len(better) > 2 else '',
-            ', '.join('`%s`' % field for field in better[:2 if len(better) == 2 else 1]),
-            ' '.join(dict.fromkeys(line.reason for line in differences if name in line.names)))
-    return text
+            ', '.join('`%s`' % field for field in better[:2 if len(better) == 2 else 1]), wrong)
+    return text + UNCHANGED + textwrap.fill(', '.join(unchanged), 120) + '\n'
 
 
 def main():
