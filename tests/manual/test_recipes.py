@@ -1,0 +1,49 @@
+"""Recipes of the manual whose result depends on traffic or options that the other tests of its examples do not have.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import re
+import shlex
+import subprocess
+from pathlib import Path
+
+import duckdb
+
+import kafkatest
+from kafkatraffic import Traffic, batch
+
+ROOT = Path(kafkatest.ROOT)
+
+
+def first_example(page, heading):
+    text = (ROOT / 'docs' / page).read_text(encoding='utf-8')
+    return re.search(rf'^## {re.escape(heading)}\n.*?^```\w*\n(.*?)^```', text, re.MULTILINE | re.DOTALL)[1]
+
+
+def test_producer_query_counts_requests_with_several_topics(tmp_path, monkeypatch):
+    traffic = Traffic()
+    client = traffic.connect('till')
+    for counts in ({'orders': 2, 'refunds': 3}, {'orders': 5}):
+        topics = [{'Name': name, 'PartitionData': [{'Records': batch(count)}]} for name, count in counts.items()]
+        client.ask('Produce', 7, Acks=-1, TopicData=topics)
+        client.answer(Responses=[{'Name': name, 'PartitionResponses': [{}]} for name in counts])
+    monkeypatch.chdir(tmp_path)
+    traffic.write('traffic.pcap')
+    subprocess.run([ROOT / 'scripts' / 'scan', '-q', 'traffic.pcap', '-o', 'requests'], check=True)
+
+    assert duckdb.sql(first_example('scripts.md', 'Who produces to which topic?')).fetchall() == [
+        ('orders', 'till', 7, len(batch(2)) + len(batch(5))),
+        ('refunds', 'till', 3, len(batch(3))),
+    ]
+
+
+def test_live_command_diagnoses_without_tcp_keeping_data_for_each_segment():
+    words = shlex.split(first_example('capturing.md', 'Live captures').replace('\\\n', ''))
+    options = words[words.index('-q') :]
+    capture = ROOT / 'pcaps' / 'incidents' / '01-advertised_unreachable.pcap.gz'
+
+    output = kafkatest.tshark('-r', str(capture), *options, '-P', '-Y', 'tcp.analysis || tcp.time_delta')
+
+    assert 'advertised_unreachable' in output
+    assert '→' not in output  # no packet line
