@@ -26,10 +26,10 @@
     X(removed_version)     \
     X(same_address)        \
     X(advertised)          \
-    X(elections)           \
     X(broker_down)         \
     X(broker_pause)        \
     X(broker_fenced)       \
+    X(elections)           \
     X(slow_follower)       \
     X(unavailable)         \
     X(no_coordinator)      \

@@ -68,7 +68,7 @@ report_gap(const session *broker, kafka_sighting until, bool is_served, bool has
                      kafka_seconds_between(broker->last, until));
     kafka_set_evidence(finding, "%s accepts none after frame %u, %s. The default session timeout is 9 s.%s",
                        controller->label, broker->last.when.frame,
-                       is_served ? "while it answers other brokers" : "and the broker gives up waiting for a response",
+                       is_served ? "while it answers other brokers" : "and the broker gives up on that connection",
                        has_resumed ? " They resume with the same broker epoch, so it has not restarted." : "");
 }
 
@@ -99,6 +99,16 @@ on_request(const kafka_event *event)
     state->has_heartbeats = true;
 }
 
+/* It has just connected again, and the end of its former connection has not arrived. */
+static bool
+has_abandoned(const kafka_event *event, const session *broker)
+{
+    const kafka_connection *connection = event->connection;
+
+    return connection->opened.frame > broker->last.when.frame &&
+           event->now.ns - connection->opened.ns <= MAX_INTERVAL && kafka_open_connection(broker->last.connection);
+}
+
 static void
 accept_heartbeat(const kafka_event *event)
 {
@@ -115,8 +125,8 @@ accept_heartbeat(const kafka_event *event)
     if (broker->last.connection.broker == endpoint && broker->epoch == state->epoch &&
         (broker->quorum_epoch == quorum_epoch || broker->quorum_epoch == 0) &&
         event->now.ns - broker->last.when.ns > SESSION_TIMEOUT &&
-        event->connection->last_gap <= broker->last.when.frame &&
-        (has_served_since(controller, broker) || broker->has_timed_out))
+        !kafka_has_gap_after(broker->last.connection, broker->last.when.frame) &&
+        (has_served_since(controller, broker) || broker->has_timed_out || has_abandoned(event, broker)))
         report_gap(broker, now, has_served_since(controller, broker), true);
     *broker = (session){ .last = now, .epoch = state->epoch, .id = (int32_t)state->id, .quorum_epoch = quorum_epoch };
 }

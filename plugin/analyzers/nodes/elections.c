@@ -10,7 +10,7 @@
  * A controller that shuts down resigns with EndQuorumEpoch. Only voters receive that, so at a broker a rolling restart
  * of three controllers looks like up to three other elections.
  */
-#define MIN_ELECTIONS           3
+#define MIN_ELECTIONS           3 /* fewer are a note, unless they do harm */
 #define MIN_ELECTIONS_AT_BROKER 4
 #define MAX_INTERVAL            (5 * KAFKA_MINUTE)
 
@@ -72,8 +72,12 @@ report_series(const kafka_event *event, const kafka_quorum *quorum, const series
 
     found.subject.variant = quorum;
     found.total = elections->count;
-    kafka_finding *finding = kafka_report(&found, "The controller quorum elects a leader %u times in %.0f s",
-                                          elections->count, kafka_seconds_between(elections->first, elections->last));
+    kafka_finding *finding =
+        elections->count == 1
+            ? kafka_report(&found, "The controller quorum loses its leader, and elects one")
+            : kafka_report(&found, "The controller quorum elects a leader %u times in %.0f s", elections->count,
+                           kafka_seconds_between(elections->first, elections->last));
+    kafka_set_severity(finding, elections->count < MIN_ELECTIONS ? KAFKA_NOTE : KAFKA_WARNING);
     kafka_set_evidence(finding, "Up to epoch %d, the leaders are %s%s. %s %s.", quorum->epoch, elections->leaders,
                        quorum->has_voters ? ", and none of them resigns" : "",
                        leader ? "The last one is at" : "This is seen at",
@@ -106,7 +110,7 @@ on_message(const kafka_event *event)
         snprintf(elections->leaders + length, sizeof elections->leaders - length, ", %d", quorum->leader);
     else if (!g_str_has_suffix(elections->leaders, "..."))
         g_strlcat(elections->leaders, ", ...", sizeof elections->leaders);
-    if (elections->count >= (quorum->has_voters ? MIN_ELECTIONS : MIN_ELECTIONS_AT_BROKER))
+    if (quorum->has_voters || elections->count >= MIN_ELECTIONS_AT_BROKER)
         report_series(event, quorum, elections);
 }
 
