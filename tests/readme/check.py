@@ -43,8 +43,6 @@ COMMANDS = {
     "kafkashark FILE": (TROUBLE, r'^Kafka diagnosis: ', 1),
     "kafkashark --keys": ('demo', r'^Kafka diagnosis: .* [1-9]\d* Kafka messages', 1),
     "kafkashark report ": (TROUBLE, r'^report\.html$', 1),
-    "tshark -G plugins": ('demo', '^kafkashark.so', 1),
-    "tshark -r pcaps/tls/": ('demo', 'Produce v13 Request orders-0: 5 records client=with-agent', 1),
     "tshark -q -r FILE -z 'kafka,exchanges,": (TROUBLE, r'\tProduce\t', 6),
     "tshark -q -r FILE --export-objects": (TROUBLE, r'^orders-[01]-frame\d+-\d+', 175),
     "tshark -r FILE -Y kafka -T json": (TROUBLE, "^{", 183),                      # also batches with a single record

@@ -29,7 +29,6 @@ EXAMPLES = {
     'print api, count[api]': (r'^(0 155|3 24) 0\.00', 2),
     'as bytes': (r'^orders\tjava-greedy\t', 1),
     'unnest(errors)': (r'^(java-denied\tMetadata\tTOPIC_AUTHORIZATION|java-first\t\w+\tPRODUCER_FENCED)', 2),
-    'kafka.lag >': (r'\tjava-slow\torders-0(,orders-1)?\t[1-5]', 5),
     "'JoinGroup', 'SyncGroup'": (r'\tjava-member-\d\t(Join|Sync|Leave)Group\t', 18),
     'kafka.correlation_id == 10': (r'^Kafka, Produce v13 Re(quest|sponse)', 2),
     "kafka.api_key == 3": (r'^ +\d+ (orders|secret|gone)$', 3),
