@@ -8,6 +8,7 @@
 #define KAFKA_CONVERSATION_CONNECTION_H
 
 #include "conversation.h"
+#include "path_state.h"
 #include "state/table.h"
 #include "tls_state.h"
 #include "transport.h"
@@ -50,6 +51,7 @@ typedef struct kafka_direction {
     kafka_moment last_data;       /* the last segment with new payload */
     uint32_t last_acknowledgment; /* the last frame that acknowledged new bytes */
     bool is_closed;               /* by a FIN of its sender, or by a RST */
+    kafka_path path;
 
     /* Of the stream layer */
     kafka_content content;

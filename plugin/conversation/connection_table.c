@@ -349,6 +349,8 @@ free_connection(kafka_connection *connection)
 {
     hooks->on_freed(connection);
     kafka_clear_conversation(&connection->conversation);
+    kafka_free_path(&connection->from_client->path);
+    kafka_free_path(&connection->from_broker->path);
     g_free(connection);
 }
 

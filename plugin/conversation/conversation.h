@@ -67,6 +67,8 @@ typedef struct kafka_exchange {
     const kafka_broker_versions *broker_versions; /* known before the request; NULL: unknown */
     const kafka_parties *parties;       /* NULL: none; see kafka_parties_of() */
     int64_t send_time, queue_time;      /* in ns: see summary/time_parts.h */
+    int64_t retransmit_time;            /* the same */
+    uint64_t request_end;               /* the position in TCP after the request: see connection.h */
     kafka_sasl_step *sasl;              /* NULL: no SASL token */
     struct kafka_exchange *inner;       /* the forwarded request in an Envelope; only API key and version are set */
     wmem_array_t *legacy_parts;         /* kafka_legacy_part: partitions in a request of Kafka 0.7, in order, or NULL */

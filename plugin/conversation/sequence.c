@@ -88,8 +88,11 @@ uint32_t
 kafka_apply_numbers(kafka_direction *direction, const kafka_tcp_segment *segment)
 {
     direction->segments++;
-    if (segment->flags & TH_ACK)
+    if (segment->flags & TH_ACK) {
+        uint64_t before = direction->peer->acknowledged;
         kafka_acknowledge(direction->peer, segment->acknowledgment);
+        kafka_path_acknowledge(direction->peer, segment, before);
+    }
     if (segment->flags & TH_RST && !direction->start) /* that of a refusal means nothing */
         return 0;
 
@@ -99,6 +102,7 @@ kafka_apply_numbers(kafka_direction *direction, const kafka_tcp_segment *segment
     note_unseen(direction, position);
     if (segment->flags & TH_RST || (segment->length == 0 && end >= known + KAFKA_MAX_UNSEEN))
         return 0;
+    kafka_path_send(direction, segment, position);
     direction->sent_end = MAX(known, end);
     if (segment->flags & TH_FIN && end + 1 >= known)
         direction->fin = end;

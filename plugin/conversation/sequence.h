@@ -9,7 +9,7 @@
 
 #include <epan/dissectors/packet-tcp.h>
 
-#include "connection.h"
+#include "path.h"
 
 /* This needs nothing of TCP's own analysis. Functions that change a connection are for the first pass. */
 

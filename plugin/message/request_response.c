@@ -13,7 +13,7 @@ int hf_kafka_request_frame = -1;
 int hf_kafka_response_frame = -1;
 int hf_kafka_no_response = -1;
 static int hf_time = -1;
-static int hf_parts[KAFKA_TIME_PARTS] = { -1, -1, -1, -1 };
+static int hf_parts[KAFKA_TIME_PARTS] = { -1, -1, -1, -1, -1 };
 
 static hf_register_info fields[] = {
     { &hf_kafka_request_frame,
@@ -37,6 +37,9 @@ static hf_register_info fields[] = {
     { &hf_parts[KAFKA_RECEIVE_TIME],
       { "Time to receive the response", "kafka.time.receive", FT_RELATIVE_TIME, BASE_NONE, NULL, 0,
         "Time from the first to the last segment of the response", HFILL } },
+    { &hf_parts[KAFKA_RETRANSMIT_TIME],
+      { "Time lost to retransmissions", "kafka.time.retransmit", FT_RELATIVE_TIME, BASE_NONE, NULL, 0,
+        "How much of the other times the exchange waited for TCP to repeat lost segments", HFILL } },
     { &hf_kafka_no_response,
       { "No response expected", "kafka.no_response", FT_BOOLEAN, BASE_NONE, NULL, 0,
         "The client expects no response to this request (acks=0)", HFILL } },
@@ -83,7 +86,7 @@ kafka_show_time_parts(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summa
         nstime_t duration = kafka_nstime(times[part]);
         proto_item *item = proto_tree_add_time(tree, hf_parts[part], tvb, 0, 0, &duration);
         proto_item_set_generated(item);
-        if (!is_split)
+        if (part == KAFKA_RETRANSMIT_TIME ? times[part] == 0 : !is_split)
             proto_item_set_hidden(item);
     }
 }

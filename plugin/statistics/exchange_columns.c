@@ -96,6 +96,7 @@ GETTER(send_ms)          { put_part(line, row, KAFKA_SEND_TIME); }
 GETTER(queue_ms)         { put_part(line, row, KAFKA_QUEUE_TIME); }
 GETTER(broker_ms)        { put_part(line, row, KAFKA_BROKER_TIME); }
 GETTER(receive_ms)       { put_part(line, row, KAFKA_RECEIVE_TIME); }
+GETTER(retransmit_ms)    { put_part(line, row, KAFKA_RETRANSMIT_TIME); }
 GETTER(client_software)  { kafka_put_name(line, row->software, 0); }
 GETTER(topic_records)    { put_for_topics(line, row, records_of); }
 GETTER(topic_bytes)      { put_for_topics(line, row, bytes_of); }
@@ -188,6 +189,7 @@ static const struct {
     COLUMN(unpaired),      COLUMN(send_ms),          COLUMN(queue_ms),       COLUMN(broker_ms),
     COLUMN(receive_ms),    COLUMN(client_software),  COLUMN(topic_records),  COLUMN(topic_bytes),
     COLUMN(topic_lag),     COLUMN(rebalance),        COLUMN(second_leg),     COLUMN(incomplete),
+    COLUMN(retransmit_ms),
 };
 
 void

@@ -151,7 +151,7 @@ kafka_new_exchange_row(const kafka_message_summary *message)
                         connection->from_broker->source_port },
         .request_bytes = KAFKA_ABSENT,
         .response_bytes = KAFKA_ABSENT,
-        .times = { KAFKA_ABSENT, KAFKA_ABSENT, KAFKA_ABSENT, KAFKA_ABSENT },
+        .times = { KAFKA_ABSENT, KAFKA_ABSENT, KAFKA_ABSENT, KAFKA_ABSENT, KAFKA_ABSENT },
     };
     return row;
 }

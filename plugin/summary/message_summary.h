@@ -129,12 +129,13 @@ typedef struct kafka_member_row {
     kafka_span id; /* the instance ID of a static member (KIP-345) */
 } kafka_member_row;
 
-/** The parts of the time of an exchange. The last three add up to kafka.time. */
+/** The parts of the time of an exchange. Those from the queue to receiving add up to kafka.time. */
 enum {
-    KAFKA_SEND_TIME,    /* from the first to the last segment of the request */
-    KAFKA_QUEUE_TIME,   /* until the previous response of the connection has been sent */
-    KAFKA_BROKER_TIME,  /* until the first segment of the response */
-    KAFKA_RECEIVE_TIME, /* until its last segment */
+    KAFKA_SEND_TIME,       /* from the first to the last segment of the request */
+    KAFKA_QUEUE_TIME,      /* until the previous response of the connection has been sent */
+    KAFKA_BROKER_TIME,     /* until the first segment of the response */
+    KAFKA_RECEIVE_TIME,    /* until its last segment */
+    KAFKA_RETRANSMIT_TIME, /* how much of all these a lost segment has held up the exchange */
     KAFKA_TIME_PARTS
 };
 
@@ -147,6 +148,7 @@ typedef struct {
     kafka_moment first_segment;
     kafka_moment last_segment;
     int64_t times[KAFKA_TIME_PARTS]; /* if `has_times`; any may be KAFKA_ABSENT */
+    int64_t retransmit_wait;         /* first pass: how much of the broker's time is KAFKA_RETRANSMIT_TIME */
     unsigned ordinal;                /* number of the message in its frame, from 0 */
     int32_t size;                    /* value of the size field */
     int32_t correlation_id;

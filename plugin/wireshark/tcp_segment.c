@@ -17,6 +17,9 @@
 #define TCP_LENGTH    20
 #define MAX_IP_OFFSET 512
 #define FRAGMENT_BITS 0x3fff
+#define OPTION_END    0
+#define OPTION_NOP    1
+#define OPTION_HEADER 2 /* kind and length */
 
 /* The offset of the TCP header in an IP packet; 0 if it has none, or is a fragment. */
 static uint32_t
@@ -58,6 +61,9 @@ kafka_read_segment(const uint8_t *ip, uint32_t offset, uint32_t captured, uint32
         .length = end - start,
         .captured = MIN(end, captured) - MIN(start, captured),
         .payload = ip + MIN(start, captured),
+        .options = tcp + TCP_LENGTH,
+        .options_length = (uint8_t)(MIN(header, captured - offset) - TCP_LENGTH),
+        .has_all_options = start <= captured,
     };
     return true;
 }
@@ -93,6 +99,24 @@ kafka_find_segment_in(tvbuff_t *frame, const packet_info *pinfo, kafka_tcp_segme
         return kafka_read_segment(ip, offset, captured - at, tvb_reported_length(frame) - at, segment);
     }
     return false;
+}
+
+const uint8_t *
+kafka_tcp_option(const kafka_tcp_segment *segment, uint8_t kind, unsigned *length)
+{
+    const uint8_t *options = segment->options;
+
+    for (unsigned at = 0, size; at + OPTION_HEADER <= segment->options_length && options[at] != OPTION_END;
+         at += size) {
+        size = options[at] == OPTION_NOP ? 1 : options[at + 1];
+        if (options[at] != OPTION_NOP && (size < OPTION_HEADER || at + size > segment->options_length))
+            break;
+        if (options[at] == kind) {
+            *length = size - OPTION_HEADER;
+            return options + at + OPTION_HEADER;
+        }
+    }
+    return NULL;
 }
 
 /* A tunnel that is encrypted or fragmented puts the segment in another data source than the frame's. */

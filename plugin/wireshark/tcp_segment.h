@@ -20,7 +20,13 @@ typedef struct {
     uint32_t length;   /* of the payload on the wire */
     uint32_t captured; /* bytes at `payload` */
     const uint8_t *payload;
+    const uint8_t *options;
+    uint8_t options_length; /* as far as they were captured */
+    bool has_all_options;
 } kafka_tcp_segment;
+
+/** The content of the first option of this kind, and its length; NULL if there is none. */
+const uint8_t *kafka_tcp_option(const kafka_tcp_segment *segment, uint8_t kind, unsigned *length);
 
 /**
  * Reads the segment whose header is at `offset` of an IP packet; its first 20 bytes must be captured. `captured` and

@@ -62,5 +62,6 @@ NEWER_LINES = (
     '    [Time behind earlier requests: ',
     '    [Time at the broker: ',
     '    [Time to receive the response: ',
+    '    [Time lost to retransmissions: ',
     '    [Second leg: ',
 )

@@ -15,7 +15,7 @@ from fsspec import AbstractFileSystem
 from . import rows
 from .captures import OPEN, Fatal, locate, visible
 
-FORMAT = 2                              # raise it when columns are added: see upgrade.py
+FORMAT = 3                              # raise it when columns are added: see upgrade.py
 FINDINGS = '_findings'                  # a folder with the second table
 SOURCE = b'kafkashark-scan'             # the key of what a file's metadata says of its origin
 OURS = re.compile(r'.+-[0-9a-f]{12}\.parquet')       # Capture.key, or a ring buffer's

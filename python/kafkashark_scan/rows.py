@@ -32,7 +32,9 @@ SCHEMA = pyarrow.schema([
     ('send_ms', pyarrow.float64()), ('queue_ms', pyarrow.float64()), ('broker_ms', pyarrow.float64()),
     ('receive_ms', pyarrow.float64()), ('client_software', TEXT),
     ('topic_records', NUMBERS), ('topic_bytes', NUMBERS), ('topic_lag', NUMBERS), ('rebalance', pyarrow.int64()),
-    ('second_leg', pyarrow.bool_()), ('incomplete', TEXT)])
+    ('second_leg', pyarrow.bool_()), ('incomplete', TEXT),
+    # Since format 3
+    ('retransmit_ms', pyarrow.float64())])
 PER_TOPIC = 'topic_records', 'topic_bytes', 'topic_lag'         # lists that are parallel to `topics`
 
 COLUMNS = [field for field in SCHEMA if not field.name.endswith('_file')]      # those that tshark writes

@@ -1,0 +1,219 @@
+/* path.c
+ * What the network does to the segments of a direction: round trip, window and retransmissions
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "path.h"
+
+#include <epan/dissectors/packet-tcp.h>
+#include <wsutil/pint.h>
+
+/* Without a SACK, a segment that repeats sooner may be a copy. Linux waits at least 200 ms for an ACK. */
+#define MIN_TIMEOUT   (100 * KAFKA_MILLISECOND)
+#define MAX_ACK_DELAY KAFKA_SECOND /* twice what RFC 9293, 3.8.6.3 allows */
+#define MAX_STALLS    512          /* that are kept for a direction */
+
+/* RFC 7323, 2.2 and 2.3; RFC 2018, 3 */
+#define OPTION_WINDOW_SCALE 3
+#define OPTION_SACK         5
+#define MAX_WINDOW_SHIFT    14
+#define SACK_BLOCK          8
+
+static void
+wait_from_now(kafka_direction *direction)
+{
+    direction->path.oldest = (kafka_stall){ .position = direction->acknowledged, .since = kafka_now };
+    direction->path.is_lacking = direction->path.may_be_lacking = false;
+}
+
+/* -------------------------------------------------------------------------------------------------- acknowledgments */
+
+static void
+keep_repaired(kafka_path *path)
+{
+    if (!path->stalls)
+        path->stalls = g_array_new(false, false, sizeof(kafka_stall));
+    if (path->stalls->len == MAX_STALLS)
+        g_array_remove_range(path->stalls, 0, MAX_STALLS / 4);
+    path->oldest.repaired = kafka_now.frame;
+    g_array_append_val(path->stalls, path->oldest);
+}
+
+static void
+read_window(kafka_direction *direction, const kafka_tcp_segment *segment)
+{
+    kafka_path *path = &direction->path;
+    const kafka_path *receiver = &direction->peer->path;
+
+    if (path->is_window_closed && path->oldest.attempts == 0) /* the sender has waited for the reader until now */
+        wait_from_now(direction);
+    path->is_window_closed = segment->window == 0;
+    if (path->has_syn && receiver->has_syn && !(segment->flags & TH_SYN))
+        path->largest_window =
+            MAX(path->largest_window, (uint32_t)segment->window << (path->offers_scaling ? receiver->window_shift : 0));
+}
+
+/* A block below the ACK reports a duplicate (RFC 2883), not a hole; its position here is beyond all bytes. */
+static void
+read_sack(kafka_direction *direction, const kafka_tcp_segment *segment)
+{
+    kafka_path *path = &direction->path;
+    unsigned length;
+    const uint8_t *blocks = kafka_tcp_option(segment, OPTION_SACK, &length);
+
+    for (unsigned at = 0; blocks && at + SACK_BLOCK <= length; at += SACK_BLOCK) {
+        uint64_t start = direction->acknowledged + (uint32_t)(pntoh32(blocks + at) - segment->acknowledgment);
+        uint64_t end = start + (uint32_t)(pntoh32(blocks + at + 4) - pntoh32(blocks + at));
+        if (start <= direction->acknowledged || end <= start || end > direction->sent_end + 1)
+            continue;
+        path->sacked_end = MAX(path->sacked_end, end);
+        path->is_lacking = true;
+        if (path->oldest.overtaking == 0)
+            path->oldest.overtaking = (uint32_t)(end - start);
+    }
+}
+
+void
+kafka_path_acknowledge(kafka_direction *acknowledged, const kafka_tcp_segment *segment, uint64_t before)
+{
+    kafka_path *path = &acknowledged->path;
+
+    if (segment->flags & TH_RST || segment->acknowledgment != (uint32_t)acknowledged->acknowledged)
+        return;
+    read_window(acknowledged, segment);
+    path->last_ack = kafka_now.ns;
+    if (acknowledged->acknowledged > before) {
+        if (path->timed_end != 0 && acknowledged->acknowledged >= path->timed_end) {
+            int64_t sample = MAX(kafka_now.ns - path->timed_at, 1);
+            path->round_trip = path->round_trip == 0 ? sample : MIN(path->round_trip, sample);
+            path->timed_end = 0;
+        }
+        if (path->oldest.attempts > 0)
+            keep_repaired(path);
+        wait_from_now(acknowledged);
+    } else if (path->unseen_end > before && path->unseen_end - path->unseen_length <= before) {
+        path->is_lacking = true;
+    }
+    if (acknowledged->acknowledged < acknowledged->sent_end)
+        read_sack(acknowledged, segment);
+}
+
+/* --------------------------------------------------------------------------------------------------------- segments */
+
+static void
+read_syn(kafka_path *path, const kafka_tcp_segment *segment)
+{
+    unsigned length;
+    const uint8_t *shift = kafka_tcp_option(segment, OPTION_WINDOW_SCALE, &length);
+
+    path->has_syn = segment->has_all_options;
+    path->offers_scaling = shift && length == 1;
+    path->window_shift = path->offers_scaling ? MIN(*shift, MAX_WINDOW_SHIFT) : 0;
+}
+
+/* The segment has bytes that were sent before and are not acknowledged: a retransmission, or a copy. */
+static void
+repeat(kafka_direction *direction, uint64_t position, uint32_t length)
+{
+    kafka_path *path = &direction->path;
+    kafka_stall *stall = &path->oldest;
+    bool is_oldest = position <= direction->acknowledged;
+    bool is_requested = position < path->sacked_end && position >= path->resent_end;
+    int64_t waited = kafka_now.ns - (stall->attempts > 0 ? stall->last : stall->since).ns;
+
+    if (!is_requested && !(is_oldest && waited >= MIN_TIMEOUT))
+        return;
+    path->retransmissions++;
+    path->resent_end = MAX(path->resent_end, position + length);
+    path->timed_end = 0; /* Karn's algorithm */
+    if (!is_oldest)
+        return;
+    if (stall->attempts++ == 0) {
+        stall->first = kafka_now;
+        stall->first_length = length;
+    }
+    stall->last = kafka_now;
+    stall->last_length = length;
+}
+
+void
+kafka_path_send(kafka_direction *direction, const kafka_tcp_segment *segment, uint64_t position)
+{
+    kafka_path *path = &direction->path;
+    uint64_t known = MAX(direction->sent_end, direction->acknowledged), end = position + segment->length;
+    bool is_first_syn = segment->flags & TH_SYN && direction->segments == 1;
+
+    if (segment->flags & TH_SYN)
+        read_syn(path, segment);
+    if (end > known && direction->acknowledged == known)
+        wait_from_now(direction);
+    if (position > known + 1 && path->unseen_end <= direction->acknowledged) { /* one byte may be a FIN */
+        path->unseen_end = position;
+        path->unseen_length = (uint32_t)(position - known);
+        path->may_be_lacking = segment->length == 0 && known == direction->acknowledged &&
+                               kafka_now.ns - path->last_ack <= kafka_round_trip(direction) + MIN_TIMEOUT;
+    }
+    if (position < known && segment->length > 1) { /* keep-alives and window probes repeat one byte */
+        if (direction->acknowledged != 0 && end > direction->acknowledged)
+            repeat(direction, position, segment->length);
+    } else if (path->timed_end == 0 && (is_first_syn || (end > known && segment->length > 0))) {
+        path->timed_end = end;
+        path->timed_at = kafka_now.ns;
+    }
+}
+
+/* ---------------------------------------------------------------------------------------------------------- results */
+
+int64_t
+kafka_round_trip(const kafka_direction *direction)
+{
+    int64_t there = direction->path.round_trip, back = direction->peer->path.round_trip;
+
+    return there > 0 && back > 0 ? there + back : 0;
+}
+
+const kafka_stall *
+kafka_repaired_stall(const kafka_direction *direction)
+{
+    const GArray *stalls = direction->path.stalls;
+    const kafka_stall *latest = stalls ? &g_array_index(stalls, kafka_stall, stalls->len - 1) : NULL;
+
+    return latest && latest->repaired == kafka_now.frame && direction->path.oldest.since.ns == kafka_now.ns ? latest
+                                                                                                            : NULL;
+}
+
+static int64_t
+overlap(const kafka_stall *stall, uint64_t end, int64_t from, int64_t until)
+{
+    if (stall->attempts == 0 || stall->position >= end)
+        return 0;
+    return MAX(MIN(stall->last.ns, until) - MAX(stall->since.ns, from), 0);
+}
+
+int64_t
+kafka_stalled_time(const kafka_direction *direction, uint64_t end, int64_t from, int64_t until)
+{
+    const GArray *stalls = direction->path.stalls;
+    int64_t total = overlap(&direction->path.oldest, end, from, until);
+
+    for (unsigned i = stalls ? stalls->len : 0; i > 0 && g_array_index(stalls, kafka_stall, i - 1).last.ns > from; i--)
+        total += overlap(&g_array_index(stalls, kafka_stall, i - 1), end, from, until);
+    return total;
+}
+
+uint64_t
+kafka_bytes_lost_in_network(const kafka_direction *direction)
+{
+    const kafka_path *path = &direction->path;
+    int64_t end = direction->connection->has_ended ? direction->connection->closed.ns : kafka_now.ns;
+    bool is_lacking = path->is_lacking || (path->may_be_lacking && end - path->oldest.since.ns >= MAX_ACK_DELAY);
+
+    return is_lacking && path->unseen_end > direction->acknowledged ? direction->sent_end - direction->acknowledged : 0;
+}
+
+void
+kafka_free_path(kafka_path *path)
+{
+    g_clear_pointer(&path->stalls, g_array_unref);
+}

@@ -1,0 +1,40 @@
+/* path.h
+ * What the network does to the segments of a direction: round trip, window and retransmissions
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_CONVERSATION_PATH_H
+#define KAFKA_CONVERSATION_PATH_H
+
+#include "connection.h"
+
+/*
+ * This needs neither TCP's own analysis nor any payload, and holds at either end of a connection. A segment counts as
+ * lost in the network only if the receiver lacks it. Bytes that are acknowledged without having been captured are a
+ * fault of the capture, and so are copies of a segment.
+ *
+ * A segment that is lost before it reaches the point of capture shows only if a later one overtakes it.
+ */
+
+/** Applies the ACK of a segment to the opposite direction, `acknowledged`, which was at `before` until now. */
+void kafka_path_acknowledge(kafka_direction *acknowledged, const kafka_tcp_segment *segment, uint64_t before);
+
+/** Applies a segment at `position`, before it has moved the direction's `sent_end`. */
+void kafka_path_send(kafka_direction *direction, const kafka_tcp_segment *segment, uint64_t position);
+
+/** The round trip between the two ends; 0 if it is unknown. */
+int64_t kafka_round_trip(const kafka_direction *direction);
+
+/** The stall that the current frame has ended; NULL if there is none. */
+const kafka_stall *kafka_repaired_stall(const kafka_direction *direction);
+
+/** For how long, between two times, have bytes before the position `end` waited for their retransmission? */
+int64_t kafka_stalled_time(const kafka_direction *direction, uint64_t end, int64_t from, int64_t until);
+
+/** Of the bytes that were not captured, those that the receiver has not got either; an upper bound. */
+uint64_t kafka_bytes_lost_in_network(const kafka_direction *direction);
+
+void kafka_free_path(kafka_path *path);
+
+#endif

@@ -1,0 +1,43 @@
+/* path_state.h
+ * What a direction of a connection keeps for path.h
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_CONVERSATION_PATH_STATE_H
+#define KAFKA_CONVERSATION_PATH_STATE_H
+
+#include "state/clock.h"
+
+/** The receiver waits for a byte that has to be sent again. */
+typedef struct {
+    uint64_t position;
+    kafka_moment since;       /* when it became the oldest unacknowledged byte */
+    kafka_moment first, last; /* its retransmissions */
+    unsigned attempts;        /* their number */
+    uint32_t first_length, last_length;
+    uint32_t overtaking; /* bytes that the receiver first reported beyond it with SACK; 0: none */
+    uint32_t repaired;   /* the frame that acknowledges it; 0: none yet */
+} kafka_stall;
+
+/** Initially zero. */
+typedef struct {
+    int64_t round_trip;       /* the shortest, from the point of capture to the receiver and back; 0: unknown */
+    uint64_t retransmissions; /* segments that the receiver lacked */
+    kafka_stall oldest;       /* the oldest byte in flight, which has stalled if `attempts` or `is_lacking` is set */
+    bool is_lacking;          /* the receiver has reported a hole at that byte */
+    uint64_t unseen_end;      /* after the last bytes that were skipped on the way to the point of capture */
+    uint32_t unseen_length;   /* their number */
+    uint32_t largest_window;  /* that the receiver has offered, in bytes; 0: unknown, because a SYN is missing */
+    bool is_window_closed;
+
+    /* Private */
+    bool has_syn, offers_scaling;
+    uint8_t window_shift; /* of the windows that this direction's sender offers */
+    uint64_t timed_end, sacked_end, resent_end;
+    int64_t timed_at, last_ack;
+    bool may_be_lacking; /* the skipped bytes were probably sent before the receiver's last ACK */
+    GArray *stalls;      /* the latest kafka_stall that were repaired, oldest first; NULL: none */
+} kafka_path;
+
+#endif
