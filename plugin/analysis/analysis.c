@@ -251,8 +251,7 @@ kafka_analyze_frame(packet_info *pinfo)
     kafka_dns_answer answer;
 
     if (kafka_read_dns_answer(pinfo, &answer))
-        for (unsigned i = 0; i < answer.count; i++)
-            kafka_add_address(answer.name, answer.addresses[i]);
+        kafka_add_dns_answer(&answer);
 }
 
 static void

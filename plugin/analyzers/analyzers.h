@@ -25,7 +25,10 @@
     X(sasl)                \
     X(removed_version)     \
     X(same_address)        \
+    X(wrong_broker)        \
     X(advertised)          \
+    X(connection_limit)    \
+    X(mtu_black_hole)      \
     X(broker_down)         \
     X(broker_pause)        \
     X(broker_fenced)       \
@@ -58,7 +61,9 @@
     X(error_codes)         \
     X(no_progress)         \
     X(throttling)          \
+    X(packet_loss)         \
     X(slow_reader)         \
+    X(small_window)        \
     X(nagle)               \
     X(connection_churn)    \
     X(hot_partition)       \

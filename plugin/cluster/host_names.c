@@ -10,18 +10,92 @@
 
 #define MAX_NAMES 256 /* of an address that are tried; a router in front of many brokers has no single one anyway */
 
+#define SAME_LOOKUP (500 * KAFKA_MILLISECOND) /* a resolver tries its search domains one after another */
+
+/* FNV-1a */
+#define HASH_BASIS UINT64_C(14695981039346656037)
+#define HASH_PRIME UINT64_C(1099511628211)
+
 static kafka_table addresses = KAFKA_TABLE_OF(bool, "IP addresses");
 static kafka_table names = KAFKA_TABLE_OF(bool, "host names", .has_owners = true); /* by address and name */
 static kafka_table resolved = KAFKA_TABLE_OF(bool, "host names");
 
-void
-kafka_add_address(const char *name, const char *ip_address)
+/* By the hash of the name in lower case, so that the names of other failed lookups need not be kept. */
+static kafka_table watched = KAFKA_TABLE_OF(kafka_lookups, "host names", .lifetime = KAFKA_LASTING);
+
+static void
+add_address(const char *name, const char *ip_address)
 {
     const char *kept = kafka_keep_name(kafka_span_from(name));
     const void *host = kafka_table_get(&addresses, (kafka_key){ .first = kafka_keep_text(ip_address) });
 
     kafka_table_add(&names, (kafka_key){ kafka_owner_of(host), kept, 0 });
     kafka_table_add(&resolved, (kafka_key){ .first = kept });
+}
+
+static uint64_t
+extend_hash(uint64_t hash, char letter)
+{
+    return (hash ^ (uint8_t)g_ascii_tolower(letter)) * HASH_PRIME;
+}
+
+const kafka_lookups *
+kafka_lookups_of(const kafka_broker *endpoint)
+{
+    uint64_t hash = HASH_BASIS;
+
+    for (const char *at = endpoint->host; *at && strcmp(at, ".") != 0; at++)
+        hash = extend_hash(hash, *at);
+
+    kafka_lookups *lookups = kafka_table_get(&watched, (kafka_key){ .number = (int64_t)hash });
+    lookups->endpoint = endpoint;
+    return lookups;
+}
+
+static void
+add_success(kafka_lookups *lookups)
+{
+    if (lookups->current.lookups > lookups->longest.lookups)
+        lookups->longest = lookups->current;
+    lookups->current = (kafka_dns_failures){ 0 };
+    lookups->has_resolved = true;
+}
+
+static void
+add_failure(kafka_lookups *lookups, uint8_t code, bool is_exact)
+{
+    kafka_dns_failures *failures = &lookups->current;
+
+    if (failures->lookups > 0 && lookups->endpoint->last_dialed > failures->last.frame) /* the answer is missing */
+        add_success(lookups);
+    if (failures->lookups == 0)
+        failures->first = kafka_now;
+    failures->lookups += failures->lookups == 0 || kafka_now.ns - failures->last.ns >= SAME_LOOKUP;
+    failures->last = kafka_now;
+    failures->code = code;
+    failures->is_exact |= is_exact;
+}
+
+/* Any run of labels at the start may be a watched name with a search domain. Most names have no AAAA record. */
+void
+kafka_add_dns_answer(const kafka_dns_answer *answer)
+{
+    uint64_t hash = HASH_BASIS;
+
+    for (unsigned i = 0; i < answer->count; i++)
+        add_address(answer->name, answer->addresses[i]);
+    if (answer->count == 0 && answer->type != KAFKA_DNS_A)
+        return;
+    for (const char *at = answer->name; *at; at++) {
+        hash = extend_hash(hash, *at);
+
+        kafka_lookups *lookups =
+            at[1] == '.' || !at[1] ? kafka_table_find(&watched, (kafka_key){ .number = (int64_t)hash }) : NULL;
+        if (lookups && answer->count > 0)
+            add_success(lookups);
+        else if (lookups)
+            add_failure(lookups, answer->code, !at[1]);
+    }
 }
 
 kafka_broker *

@@ -8,9 +8,29 @@
 #define KAFKA_CLUSTER_HOST_NAMES_H
 
 #include "brokers.h"
+#include "wireshark/dns_answers.h"
 
-/** `name` has this address. Both are terminated strings from the wire. */
-void kafka_add_address(const char *name, const char *ip_address);
+/** Lookups of a name that fail, with no success between them. */
+typedef struct {
+    kafka_moment first, last;
+    unsigned lookups; /* the answers for the search domains of one lookup count once */
+    uint8_t code;     /* RCODE of the last one */
+    bool is_exact;    /* the name itself was asked for, not only with a search domain */
+} kafka_dns_failures;
+
+/** What DNS has answered for a name since it is watched. It lasts as long as the capture. */
+typedef struct {
+    const kafka_broker *endpoint;
+    kafka_dns_failures current;
+    kafka_dns_failures longest; /* of those that a success has ended */
+    bool has_resolved;
+} kafka_lookups;
+
+/** Applies a DNS response in the current frame. */
+void kafka_add_dns_answer(const kafka_dns_answer *answer);
+
+/** The lookups of an endpoint's host name, which is watched from the first call on. */
+const kafka_lookups *kafka_lookups_of(const kafka_broker *endpoint);
 
 /** The only advertised endpoint whose name has this address and which has its port; or else the address itself. */
 kafka_broker *kafka_name_of_address(kafka_broker *endpoint);

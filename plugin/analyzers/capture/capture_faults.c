@@ -163,6 +163,16 @@ sum(kafka_fault a, kafka_fault b)
     return both;
 }
 
+/* What the receiver lacks as well was dropped by the network, and no better capture would have it. */
+static kafka_fault
+missing_in_capture(const kafka_direction *direction)
+{
+    kafka_fault missing = direction->faults.missing;
+
+    missing.bytes -= MIN(missing.bytes, kafka_bytes_lost_in_network(direction));
+    return missing;
+}
+
 static void
 on_retired(const kafka_event *event)
 {
@@ -174,7 +184,7 @@ on_retired(const kafka_event *event)
     kafka_moment last = client->last_data.frame > broker->last_data.frame ? client->last_data : broker->last_data;
     const kafka_tls_state *tls = &connection->tls;
     kafka_fault all = { kafka_bytes_sent(client) + kafka_bytes_sent(broker), last.frame, last.repeat, 0 };
-    kafka_fault missing = sum(faults[0].missing, faults[1].missing);
+    kafka_fault missing = sum(missing_in_capture(client), missing_in_capture(broker));
     kafka_fault truncated = sum(faults[0].truncated, faults[1].truncated);
     kafka_fault encrypted = sum(faults[0].undecrypted, faults[1].undecrypted);
     kafka_fault copies = sum(faults[0].duplicated, faults[1].duplicated);

@@ -6,8 +6,10 @@
 
 #include "analysis/runs.h"
 #include "cluster/host_names.h"
+#include "unresolved.h"
 
 #define MAX_NAMES    1000         /* with one port that are compared with an address */
+#define HTTPS_PORT   443          /* of brokers behind a router for SNI, and of any web server */
 #define MIN_SYN_WAIT KAFKA_SECOND /* TCP's first retransmission timeout; a younger SYN may still be answered */
 
 /* A client that cannot reach a leader refreshes its metadata every second or two; a healthy one every five minutes. */
@@ -31,7 +33,7 @@ static kafka_cause unreachable = {
 
 static kafka_cause unresolvable = {
     .name = "advertised_unresolvable",
-    .title = "Advertised host name probably does not resolve",
+    .title = "Advertised host name does not resolve",
     .severity = KAFKA_ERROR,
     .advice = LISTENER_ADVICE "Check the name with getent hosts where the client runs.",
     .symptoms = "metadata_storm",
@@ -159,6 +161,7 @@ on_response(const kafka_event *event)
             (state->names_topics && message->partitions && message->partitions->leader == row->node_id))
             wanted = endpoint;
     }
+    kafka_note_needed_names(event);
 
     client_state *client = wanted && !message->errors && !state->has_worked
                                ? kafka_table_get(&clients, (kafka_key){ .first = event->connection->client })
@@ -185,6 +188,14 @@ on_end(const kafka_event *event)
         kafka_extend_run(attempts, connection, connection->opened);
         attempts->amount += is_refused;
     }
+}
+
+/* Then an unknown address is a web server, for all that the capture shows. */
+static bool
+is_shared_with_web(const kafka_broker *endpoint)
+{
+    return endpoint->port == HTTPS_PORT && port_of(endpoint)->working > 0 && !endpoint->is_advertised &&
+           !endpoint->has_responded && !endpoint->alias;
 }
 
 /* The advertisement that made a client try an endpoint; NULL if there is none. */
@@ -241,6 +252,8 @@ judge_failures(void *entry)
 
     if (!endpoint->is_advertised && !port->accepts[is_ipv6(endpoint)] && port->accepts[!is_ipv6(endpoint)])
         return; /* a name has addresses of both families, and the other one works */
+    if (is_shared_with_web(endpoint))
+        return;
     if (origin) {
         report_unreachable(attempts, origin);
         return;
@@ -284,7 +297,8 @@ judge_lookups(void *entry)
         port_of(wanted)->has_failures || may_have_reached(lookups, wanted))
         return;
 
-    bool is_name = !g_hostname_is_ip_address(wanted->host) && !kafka_is_loopback(wanted);
+    bool is_name = !g_hostname_is_ip_address(wanted->host) && !kafka_is_loopback(wanted) &&
+                   !kafka_lookups_of(wanted)->has_resolved;
     kafka_occurrence found = kafka_occurrence_of_run(lookups, is_name ? &unresolvable : &unreachable);
     found.subject.broker = wanted;
     kafka_finding *finding = kafka_report(&found, "Probably cannot %s %s, which the cluster advertises",
@@ -302,6 +316,7 @@ on_capture_end(const kafka_event *event _U_)
 {
     kafka_table_conclude(&failures);
     kafka_table_conclude(&clients);
+    kafka_report_unresolved(&unresolvable);
 }
 
 const kafka_analyzer kafka_advertised_analyzer = {

@@ -14,7 +14,8 @@
 
 #define ADVICE                                                                                                        \
     "Set connections.max.idle.ms and metadata.max.age.ms of the client below the idle timeout of the load balancer, " \
-    "NAT or firewall on the path. With librdkafka, also set socket.keepalive.enable=true."
+    "NAT or firewall on the path. librdkafka's socket.keepalive.enable=true helps only if the system's keep-alive "   \
+    "time is below that timeout too (Linux: net.ipv4.tcp_keepalive_time, two hours by default)."
 
 static kafka_cause dropped = {
     .name = "idle_dropped",
@@ -70,6 +71,14 @@ on_segment(const kafka_event *event)
         state->last_data = event->now.ns;
 }
 
+/* A client may write to a connection that the broker has closed. If the FIN was not captured, its ACK shows it. */
+static bool
+was_closed_before(const kafka_connection *connection, kafka_moment resumed)
+{
+    return (connection->closed_by != KAFKA_NOBODY && connection->closed.frame < resumed.frame) ||
+           connection->from_broker->acknowledged == connection->from_broker->sent_end + 1;
+}
+
 static void
 on_end(const kafka_event *event)
 {
@@ -77,7 +86,7 @@ on_end(const kafka_event *event)
     const kafka_connection *connection = event->connection;
 
     if (state->resumed.frame == 0 || connection->from_broker->last_data.frame == 0 ||
-        connection->last_gap > state->resumed.frame ||
+        connection->last_gap > state->resumed.frame || was_closed_before(connection, state->resumed) ||
         (state->retransmissions < MIN_RETRANSMISSIONS && connection->closed_by != KAFKA_BROKER))
         return;
 

@@ -13,7 +13,7 @@ static kafka_cause same_address = {
     .advice = "Give each broker its own host or port in advertised.listeners. A shared load balancer works only for "
               "bootstrap.servers.",
     .symptoms = "stale_leader NOT_LEADER_OR_FOLLOWER NOT_COORDINATOR UNKNOWN_TOPIC_OR_PARTITION producer_retry "
-                "metadata_storm",
+                "metadata_storm wrong_broker REBOOTSTRAP_REQUIRED",
 };
 
 typedef struct {
@@ -64,7 +64,7 @@ on_response(const kafka_event *event)
 
     int16_t code = event->message->errors ? event->message->errors->code : 0;
     if (code != KAFKA_CODE_NOT_LEADER_OR_FOLLOWER && code != KAFKA_CODE_NOT_COORDINATOR &&
-        code != KAFKA_CODE_UNKNOWN_TOPIC_OR_PARTITION)
+        code != KAFKA_CODE_UNKNOWN_TOPIC_OR_PARTITION && code != KAFKA_CODE_REBOOTSTRAP_REQUIRED)
         return;
     const collision *shared = kafka_table_find(&collisions, (kafka_key){ .first = event->connection->client });
     if (!shared)

@@ -15,8 +15,10 @@ static kafka_cause slow_reader = {
     .name = "slow_reader",
     .title = "Client does not read its socket",
     .severity = KAFKA_WARNING,
-    .advice = "The client is busy or paused; the Java consumer reads only during poll(). Poll more often, with a lower "
-              "max.poll.records, or raise receive.buffer.bytes (librdkafka: socket.receive.buffer.bytes).",
+    .advice = "The client is busy or paused: look for garbage collection and CPU throttling. With "
+              "group.protocol=classic, the Java consumer reads only during poll(), so poll more often, with a lower "
+              "max.poll.records. With group.protocol=consumer and in librdkafka, a background thread reads. A larger "
+              "receive.buffer.bytes (librdkafka: socket.receive.buffer.bytes) bridges short pauses.",
     .symptoms = "slow growing_lag",
     .explains = KAFKA_UNDELIVERED,
 };

@@ -1,0 +1,333 @@
+"""Causes on the path between client and broker, and the time that retransmissions cost.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import csv
+import struct
+
+import pytest
+
+import replaying
+from kafkatraffic import ACK, FIN, RST, SYN, Traffic, batch
+from scenarios import findings, scenario
+
+MSS = 1400
+TCP = 34  # offset in a frame
+TWO_PORTS = ('10.0.0.2', 9092), ('10.0.0.2', 9093)
+
+
+def add_options(net, options):
+    """Adds TCP options to the last frame."""
+    frame = bytearray(net.frames[-1])
+    frame[TCP + 20 : TCP + 20] = options
+    frame[TCP + 12] = (20 + len(options)) << 2
+    struct.pack_into('>H', frame, 16, len(frame) - 14)
+    net.frames[-1] = bytes(frame)
+
+
+def acknowledge(client, from_client, number, sack=None):
+    client.capture.add(from_client, client.ports, client.next[from_client], number, ACK)
+    if sack:
+        add_options(client.capture, struct.pack('>4BII', 1, 1, 5, 10, *sack))
+
+
+def send_segments(client, from_client, octets):
+    """Returns the sequence number of the first byte, and the frames."""
+    start, count = client.next[from_client], len(client.capture.frames)
+    for at in range(0, len(octets), MSS):
+        client.send(from_client, octets[at : at + MSS])
+    return start, client.capture.frames[count:]
+
+
+def repeat(net, frame, *timeouts):
+    for timeout in timeouts:
+        net.pause(timeout)
+        net.frames.append(frame)
+
+
+def found(build, tmp_path, *options):
+    """The findings of a capture, by cause."""
+    return {f['cause']: f for f in findings(lambda net, _: build(net) and None, True, tmp_path, *options)}
+
+
+# ---------------------------------------------------------------------------------------------------------- packet loss
+
+
+@scenario('between 10.0.0.1 and 10.0.0.2:9092', '12 of them by the client', 'wait 2.4 s')
+def packet_loss(net, faulty):
+    client = net.connect()
+    for _ in range(12):
+        client.ask('Metadata', 4)
+        repeat(net, net.frames[-1], 200 if faulty else 0)  # else a copy from another interface
+        client.answer()
+        net.pause(1000)
+
+
+@pytest.mark.parametrize('is_in_network', [True, False])
+def test_loss_is_seen_at_the_receiver_and_told_from_drops_of_the_capture(tmp_path, is_in_network):
+    def build(net):
+        client = net.connect()
+        for _ in range(12):
+            start, (first, _) = send_segments(client, True, client.produce_bytes(batch(size=2000)))
+            del net.frames[-2]
+            if is_in_network:
+                acknowledge(client, False, start, (start + MSS, client.next[True]))
+                repeat(net, first, 60)
+            client.answer()
+
+    causes = found(build, tmp_path, '-otcp.analyze_sequence_numbers:FALSE')
+    assert ('packet_loss' in causes, 'dropped_packets' in causes) == (is_in_network, not is_in_network)
+
+
+def test_loss_with_many_hosts_is_at_the_broker(tmp_path):
+    def build(net):
+        for host in range(12):
+            net.CLIENT = bytes((10, 0, 1, host))
+            client = net.connect().ask('Metadata', 4)
+            repeat(net, net.frames[-1], 200)
+            client.answer()
+
+    finding = found(build, tmp_path)['packet_loss']
+    assert (finding.get('client'), finding['broker']) == (None, '10.0.0.2:9092')
+
+
+def test_a_link_that_is_cut_once_is_not_a_rate_of_loss(tmp_path):
+    def build(net):
+        clients = [net.connect() for _ in range(12)]
+        requests = [client.ask('Metadata', 4) and net.frames[-1] for client in clients]
+        net.pause(400)
+        for client, request in zip(clients, requests, strict=True):
+            net.frames.append(request)
+            client.answer()
+
+    assert 'packet_loss' not in found(build, tmp_path)
+
+
+@pytest.mark.parametrize('is_acknowledged_again', [True, False])
+def test_bytes_that_a_firewall_drops_are_no_fault_of_the_capture(tmp_path, is_acknowledged_again):
+    def build(net):
+        client = net.connect().metadata()
+        start = client.next[True]
+        client.ask('Metadata', 4)
+        net.frames.pop()
+        client.control(True, FIN | ACK)
+        if is_acknowledged_again:
+            acknowledge(client, False, start)
+        net.pause(2000)
+        net.connect().metadata()
+
+    causes = found(build, tmp_path)
+    assert 'dropped_packets' not in causes
+    assert 'firewall' in causes['packet_loss']['evidence']
+
+
+def retransmitted_request(net):
+    """Frames are 1 ms apart. Of two pipelined requests, the second is lost, and both responses are late."""
+    client = net.connect().metadata().ask('Metadata', 4)
+    client.control(False)
+    client.ask('Metadata', 4)
+    repeat(net, net.frames[-1], 199, 399, 799, 1599)
+    client.control(False)
+    client.answer()
+    client.answer()
+
+
+def test_only_the_exchange_that_was_lost_has_retransmit_time(tmp_path):
+    net = Traffic()
+    retransmitted_request(net)
+    net.write(tmp_path / 'lost.pcap')
+    for passes in ['--only-pass'], []:
+        text = replaying.run(*passes, '-zkafka,exchanges', tmp_path / 'lost.pcap')
+        rows = list(csv.DictReader(text.splitlines(), delimiter='\t'))
+        assert [float(row['retransmit_ms']) for row in rows] == [0, 0, 3000]
+        assert list(rows[0])[-1] == 'retransmit_ms'
+
+
+def test_time_spent_retransmitting_is_not_the_brokers(tmp_path):
+    def build(net):
+        client = net.connect().ask('Metadata', 4)
+        repeat(net, net.frames[-1], 199, 399, 799, 1599)
+        client.answer()
+
+    assert found(build, tmp_path)['slow']['summary'] == 'Slow response: 3.000 s waiting for retransmissions'
+    net = Traffic()
+    build(net)
+    fields = net.run(tmp_path, '-Ykafka.time', '-Tfields', '-ekafka.time.broker', '-ekafka.time.retransmit')
+    assert fields.split() == ['3.001000000', '3.000000000']
+
+
+# ------------------------------------------------------------------------------------------------------------------ MTU
+
+
+@scenario('from 10.0.0.1 to 10.0.0.2 are dropped', '1400 bytes is sent again 3 times')
+def mtu_black_hole(net, faulty):
+    client = net.connect().metadata()
+    start, (first, _) = send_segments(client, True, client.produce_bytes(batch(size=1500)))
+    if faulty:  # else the link is cut
+        acknowledge(client, False, start, (start + MSS, client.next[True]))
+    repeat(net, first, 200, 400, 800)
+
+
+def test_black_hole_at_the_receiver(tmp_path):
+    def build(net):
+        client = net.connect().metadata()
+        start, _ = send_segments(client, True, client.produce_bytes(batch(size=1500)))
+        del net.frames[-2]
+        acknowledge(client, False, start, (start + MSS, client.next[True]))
+        net.pause(30000)
+        client.control(True, RST)
+
+    causes = found(build, tmp_path)
+    assert 'lacks 1400 bytes for 30.0 s' in causes['mtu_black_hole']['evidence']
+    assert 'dropped_packets' not in causes
+
+
+def test_black_hole_without_sack_recurs_on_a_new_connection(tmp_path):
+    def build(net):
+        for _ in range(2):
+            client = net.connect().metadata()
+            _, frames = send_segments(client, True, client.produce_bytes(batch(size=5000)))
+            repeat(net, frames[0], 200, 400, 800)
+            client.control(True, RST)
+
+    assert 'probably' in found(build, tmp_path)['mtu_black_hole']['summary']
+
+
+# --------------------------------------------------------------------------------------------------------------- window
+
+
+def long_transfer(net, bursts, has_syn=True):
+    """An encrypted response over a link with a round trip of 100 ms, seen at the client, which offers 32768 bytes."""
+    client = net.connect(late=True)
+    if has_syn:
+        for from_client, flags in (True, SYN), (False, SYN | ACK):
+            net.add(from_client, client.ports, client.next[from_client] - 1, client.next[not from_client], flags)
+            add_options(net, bytes((1, 3, 3, 2)))
+            net.pause(99 * from_client)
+        client.control(True, window=8192)
+    client.send(True, struct.pack('>BHH', 23, 0x0303, 99) + bytes(99))
+    net.frames[-1] = net.frames[-1][:48] + struct.pack('>H', 8192) + net.frames[-1][50:]
+    for size in bursts:
+        net.pause(98)
+        client.send(False, struct.pack('>BHH', 23, 0x0303, 16000) + bytes(size - 5))
+        client.control(True, window=8192)
+
+
+def test_small_window_is_found_without_keys(tmp_path):
+    finding = found(lambda net: long_transfer(net, [32000] * 12), tmp_path)['small_window']
+    assert 'receive window limits responses from 10.0.0.2:9092 to 320 kB/s' in finding['summary']
+    assert 'at most 33 kB' in finding['evidence']
+
+
+@scenario('probably limits responses', 'each one carries 32 kB')
+def small_window(net, faulty):
+    long_transfer(net, [32000 if faulty else 20000 + 3000 * i for i in range(12)], has_syn=False)  # else it grows
+
+
+# ----------------------------------------------------------------------------------------------------- connection limit
+
+
+@scenario('10.0.0.1', 'accepts 6 connections', 'serves older ones')
+def connection_limit(net, faulty):
+    old = net.connect().metadata()
+    if not faulty:  # the broker behind a proxy is down
+        old.close(by_client=False)
+    for _ in range(6):
+        net.pause(1000)
+        net.connect().ask('ApiVersions', 0).control(False, RST | ACK)
+        if faulty:
+            old.produce(batch())
+
+
+@pytest.mark.parametrize('has_request', [True, False])
+def test_a_full_broker_ignores_connections_unlike_health_checks(tmp_path, has_request):
+    def build(net):
+        old = net.connect().metadata()
+        for _ in range(2):
+            new = net.connect()
+            if has_request:
+                new.ask('ApiVersions', 0).control(False)
+            net.pause(10000)
+            old.produce(batch())
+            new.control(True, RST | ACK)
+
+    assert ('connection_limit' in found(build, tmp_path)) == has_request
+
+
+# --------------------------------------------------------------------------------------------------------- wrong broker
+
+
+@scenario('10.0.0.2:9092 probably leads', 'orders-0', 'fresh metadata')
+def wrong_broker(net, faulty):
+    client = net.connect().metadata(TWO_PORTS)
+    for _ in range(5):
+        client.produce(batch(), error=6).metadata(TWO_PORTS, leaders=(1 if faulty else 2,))  # else the client is stale
+        net.pause(1000)
+
+
+@pytest.mark.parametrize('attempts', [1, 5])
+def test_rebootstrap_is_routine_only_if_it_helps(tmp_path, attempts):
+    def build(net):
+        net.connect().metadata(TWO_PORTS)
+        for _ in range(attempts):
+            net.connect().ask('ApiVersions', 5, NodeId=1).answer(ErrorCode=129).close()
+            net.pause(1000)
+
+    assert ('wrong_broker' in found(build, tmp_path)) == (attempts > 1)
+
+
+def test_rebootstrap_shows_a_shared_address(tmp_path):
+    def build(net):
+        net.connect().metadata([('10.0.0.2', 9092)] * 2)
+        net.connect().ask('ApiVersions', 5, NodeId=2).answer(ErrorCode=129).close()
+
+    assert 'REBOOTSTRAP_REQUIRED' in found(build, tmp_path)['same_advertised_address']['evidence']
+
+
+# ----------------------------------------------------------------------------------------------------- names, idleness
+
+
+@pytest.mark.parametrize(
+    ('answers', 'leaders', 'severity'),
+    [
+        ({'b2.test': None}, (1, 2), 'error'),
+        ({'b2.test.corp.test': None}, (1, 2), 'error'),
+        ({'b2.test': None}, (1, 1), 'note'),
+        ({'b2.test': None, 'b2.test.corp.test': '10.0.0.3'}, (1, 2), None),
+        ({'b2.testing': None}, (1, 2), None),
+    ],
+)
+def test_dns_shows_that_one_of_several_names_does_not_resolve(tmp_path, answers, leaders, severity):
+    def build(net):
+        client = net.connect()
+        for _ in range(3):
+            client.metadata([('b1.test', 9092), ('B2.test', 9092)], leaders).produce(batch())
+            for name, address in answers.items():
+                net.resolve(name, address)
+            net.pause(10000)
+
+    assert found(build, tmp_path).get('advertised_unresolvable', {}).get('severity') == severity
+
+
+def test_a_web_server_is_no_broker(tmp_path):
+    def build(net):
+        net.connect(port=443).metadata([('b1.test', 443), ('b2.test', 443)]).produce(batch())
+        net.refuse('10.0.0.99', 443)
+
+    assert not {'advertised_unreachable', 'connection_failed'} & found(build, tmp_path, '-dtcp.port==443,kafka').keys()
+
+
+@pytest.mark.parametrize('is_fin_captured', [True, False])
+def test_a_write_to_a_closed_connection_is_no_idle_reset(tmp_path, is_fin_captured):
+    def build(net):
+        client = net.connect().metadata()
+        if is_fin_captured:
+            client.control(False, FIN | ACK)
+        client.next[False] += 1
+        client.control(True)
+        net.pause(300000)
+        client.ask('Metadata', 4).control(False, RST)
+        net.connect().metadata()
+
+    assert 'idle_reset' not in found(build, tmp_path)
