@@ -28,9 +28,9 @@ static const value_string codes[] = {
 
 typedef struct {
     const kafka_lookups *lookups;
-    kafka_run advertised;         /* the last response before the failures, and those during them */
-    uint64_t referrals;           /* how many of the latter name it as a leader or coordinator */
-    bool is_needed;               /* according to the last response */
+    kafka_run advertised; /* the last response before the failures, and those during them */
+    uint64_t referrals;   /* how many of the latter name it as a leader or coordinator */
+    bool is_needed;       /* according to the last response */
 } name_state;
 
 static kafka_table names = KAFKA_TABLE_OF(name_state, "endpoints", .lifetime = KAFKA_LASTING); /* by endpoint */

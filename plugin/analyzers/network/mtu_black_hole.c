@@ -19,6 +19,7 @@ static kafka_cause black_hole = {
               "the MSS at the tunnel or router. Let ICMP \"fragmentation needed\" and \"packet too big\" through the "
               "firewalls. On Linux, net.ipv4.tcp_mtu_probing=1 is a workaround.",
     .symptoms = "unanswered slow producer_retry packet_loss growing_lag session_timeout",
+    .explains = KAFKA_NO_RESPONSE,
 };
 
 /* One direction between two hosts. */

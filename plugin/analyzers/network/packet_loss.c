@@ -22,6 +22,7 @@ static kafka_cause packet_loss = {
               "for a saturated link or a cloud instance's network allowance, and for a full connection tracking table. "
               "Captures at both ends show where the packets disappear. No setting of Kafka mends this.",
     .symptoms = "slow unanswered producer_retry growing_lag",
+    .explains = KAFKA_NO_RESPONSE,
 };
 
 /* A series of losses of a client host, or of a broker. */

@@ -35,6 +35,7 @@ static kafka_cause small_window = {
     .severity = KAFKA_WARNING,
     .advice = RESPONSE_ADVICE,
     .symptoms = "slow growing_lag",
+    .explains = KAFKA_LATE,
 };
 
 typedef struct {

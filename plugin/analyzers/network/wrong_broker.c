@@ -22,6 +22,7 @@ static kafka_cause wrong_broker = {
         "be balanced.",
     .symptoms = "stale_leader NOT_LEADER_OR_FOLLOWER NOT_COORDINATOR UNKNOWN_TOPIC_OR_PARTITION REBOOTSTRAP_REQUIRED "
                 "producer_retry metadata_storm advertised_unresolvable connection_churn",
+    .explains = KAFKA_REJECTED | KAFKA_IDLE,
 };
 
 /* An endpoint refuses a client something, without ever granting it. */

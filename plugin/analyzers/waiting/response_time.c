@@ -13,6 +13,10 @@
     "Look for retransmissions and zero windows (tcp.analysis.flags). On a link with a long round trip, raise " \
     "send.buffer.bytes and receive.buffer.bytes, and the broker's socket.*.buffer.bytes."
 
+#define LOSS_ADVICE                                                                                                   \
+    "The network has lost packets: check the links and firewalls between the two hosts. kafka.time.retransmit shows " \
+    "the exchanges that have waited."
+
 static kafka_cause slow = {
     .name = "slow",
     .title = "Slow response",
@@ -48,7 +52,8 @@ check_time(const kafka_event *event, int64_t elapsed, int64_t allowed)
 {
     static const char *const names[] = { [KAFKA_SEND_TIME] = "sending the request",
                                          [KAFKA_BROKER_TIME] = "at the broker",
-                                         [KAFKA_RECEIVE_TIME] = "receiving it" };
+                                         [KAFKA_RECEIVE_TIME] = "receiving it",
+                                         [KAFKA_RETRANSMIT_TIME] = "waiting for retransmissions" };
     const int64_t *times = event->message->times;
     unsigned part = times[KAFKA_SEND_TIME] > times[KAFKA_RECEIVE_TIME] ? KAFKA_SEND_TIME : KAFKA_RECEIVE_TIME;
     int64_t excess = times[part], until_first_byte = elapsed - times[KAFKA_RECEIVE_TIME];
@@ -61,9 +66,14 @@ check_time(const kafka_event *event, int64_t elapsed, int64_t allowed)
 
     kafka_occurrence found = kafka_occurrence_at(event, &slow);
     char waiting[100] = "";
-    if (is_queue_known && until_first_byte - allowed >= excess) {
+    int64_t lost = times[KAFKA_RETRANSMIT_TIME], at_broker = until_first_byte - event->message->retransmit_wait;
+    if (lost > 0 && lost >= excess - (lost - event->message->retransmit_wait)) {
+        part = KAFKA_RETRANSMIT_TIME;
+        excess = lost;
+    }
+    if (is_queue_known && at_broker - allowed >= excess) {
         part = KAFKA_BROKER_TIME;
-        excess = until_first_byte - allowed;
+        excess = at_broker - allowed;
         found.subject.client = NULL;
         if (allowed >= KAFKA_MILLISECOND)
             snprintf(waiting, sizeof waiting, ", of which up to %.3f s may be a long poll, queue or throttle",
@@ -75,7 +85,7 @@ check_time(const kafka_event *event, int64_t elapsed, int64_t allowed)
 
     kafka_finding *finding =
         kafka_report(&found, "Slow response: %.3f s %s%s",
-                     kafka_seconds(part == KAFKA_BROKER_TIME ? until_first_byte : excess), names[part], waiting);
+                     kafka_seconds(part == KAFKA_BROKER_TIME ? at_broker : excess), names[part], waiting);
     kafka_set_evidence(finding,
                        "The slowest is %s of %s in frame %u: %.3f s to send the request, %.3f s until the response "
                        "begins, which includes the network's round trip, and %.3f s to receive it.",
@@ -83,7 +93,7 @@ check_time(const kafka_event *event, int64_t elapsed, int64_t allowed)
                        event->now.frame, kafka_seconds(times[KAFKA_SEND_TIME]), kafka_seconds(until_first_byte),
                        kafka_seconds(times[KAFKA_RECEIVE_TIME]));
     if (finding && part != KAFKA_BROKER_TIME)
-        finding->advice = TRANSFER_ADVICE;
+        finding->advice = part == KAFKA_RETRANSMIT_TIME ? LOSS_ADVICE : TRANSFER_ADVICE;
 }
 
 static void
