@@ -28,7 +28,7 @@ static kafka_cause connection_limit = {
         "behind NAT share one limit. If all are needed, raise max.connections.per.ip or its overrides (the broker "
         "logs \"Rejected connection from\"), the connection_creation_rate quota, or max.connections.",
     .symptoms = "unanswered connection_churn metadata_storm tls_on_plaintext tls_handshake_failed",
-    .explains = KAFKA_NO_SERVICE | KAFKA_IDLE,
+    .explains = KAFKA_NO_SERVICE | KAFKA_WAITING | KAFKA_IDLE,
 };
 
 typedef struct {
