@@ -12,6 +12,7 @@
 
 #include "analysis/analysis.h"
 #include "analysis/annotations.h"
+#include "analysis/origins.h"
 #include "analyzers/analyzers.h"
 #include "compression/budget.h"
 #include "conversation/api_versions.h"
@@ -20,6 +21,7 @@
 #include "conversation/topic_ids.h"
 #include "diagnosis/diagnosis.h"
 #include "diagnosis/follow.h"
+#include "diagnosis/selection.h"
 #include "embedded/embedded.h"
 #include "embedded/group_protocols.h"
 #include "embedded/internal_topics.h"
@@ -190,6 +192,8 @@ register_statistics(void)
     kafka_register_exchanges();
     kafka_register_diagnosis();
     kafka_register_follow();
+    kafka_register_selection();
+    kafka_register_origins();
     kafka_register_transport_summary();
     kafka_register_record_lines();
     kafka_register_export_objects();

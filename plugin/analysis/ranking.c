@@ -7,6 +7,7 @@
 #include "ranking.h"
 
 #include "harm.h"
+#include "origins.h"
 
 #define COMPARE(a, b) (((a) > (b)) - ((a) < (b)))
 
@@ -144,12 +145,8 @@ kafka_finding_filter(wmem_allocator_t *scope, const kafka_finding *finding)
                                   broker->host, broker->port);
     }
     wmem_strbuf_append(filter, has_both ? ") || " : "");
-    if (has_both || !finding->has_other_streams) {
-        wmem_strbuf_append(filter, finding->stream_count == 1 ? "tcp.stream == " : "tcp.stream in {");
-        for (unsigned i = 0; i < finding->stream_count; i++)
-            wmem_strbuf_append_printf(filter, i == 0 ? "%u" : ", %u", finding->streams[i]);
-        wmem_strbuf_append(filter, finding->stream_count == 1 ? "" : "}");
-    }
+    if (has_both || !finding->has_other_streams)
+        kafka_append_stream_filter(filter, finding->streams, finding->stream_count);
     wmem_strbuf_append(filter, has_both ? ")" : "");
     if (finding->cause->filter && !finding->has_incomplete)
         wmem_strbuf_append_printf(filter, " && %s", finding->cause->filter);

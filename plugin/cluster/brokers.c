@@ -20,6 +20,12 @@ kafka_endpoint_label(wmem_allocator_t *scope, const char *host, uint32_t port)
     return wmem_strdup_printf(scope, strchr(host, ':') ? "[%s]:%u" : "%s:%u", host, port);
 }
 
+const kafka_broker *
+kafka_first_broker(void)
+{
+    return kafka_table_first(&brokers);
+}
+
 kafka_broker *
 kafka_find_broker(const char *host, uint16_t port)
 {

@@ -55,6 +55,9 @@ kafka_broker *kafka_broker_at(const char *host, uint16_t port);
 /** The endpoint in a row; NULL if it is not a valid one. */
 kafka_broker *kafka_advertised_broker(const kafka_broker_row *row);
 
+/** The first endpoint of the capture; kafka_table_next() finds the others. */
+const kafka_broker *kafka_first_broker(void);
+
 /** The endpoint with this host and port; NULL if there is none. */
 kafka_broker *kafka_find_broker(const char *host, uint16_t port);
 

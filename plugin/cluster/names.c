@@ -126,3 +126,9 @@ kafka_client_of(const char *host, const char *client_id)
     }
     return client;
 }
+
+const kafka_client *
+kafka_first_client(void)
+{
+    return kafka_table_first(&clients);
+}

@@ -42,4 +42,7 @@ const kafka_topic *kafka_topic_of(const kafka_topic_row *row);
 /** `host` and `client_id`, which may be NULL, are from kafka_keep_text(). */
 kafka_client *kafka_client_of(const char *host, const char *client_id);
 
+/** The first client of the capture; kafka_table_next() finds the others. */
+const kafka_client *kafka_first_client(void);
+
 #endif

@@ -16,6 +16,7 @@
 #include "analysis/ranking.h"
 #include "json_lines.h"
 #include "page.h"
+#include "selection.h"
 #include "statistics/exchanges.h"
 #include "wireshark/passes.h"
 
@@ -77,6 +78,8 @@ draw(void *data)
     kafka_end_analysis();
 
     GPtrArray *findings = kafka_rank_findings(kafka_is_only_pass ? UINT32_MAX : self->frames);
+    kafka_select_findings(findings);
+    kafka_check_selectors();
     self->print(self, findings);
     fflush(stdout);
     g_ptr_array_unref(findings);

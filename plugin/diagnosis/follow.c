@@ -15,6 +15,7 @@
 #include "analysis/analysis.h"
 #include "analysis/ranking.h"
 #include "json_lines.h"
+#include "selection.h"
 #include "statistics/exchanges.h"
 
 /*
@@ -161,6 +162,7 @@ print_changes(listener *self)
 {
     GPtrArray *findings = kafka_rank_findings(UINT32_MAX);
 
+    kafka_select_findings(findings);
     self->round++;
     self->last_cause = NULL;
     for (unsigned i = 0; i < findings->len; i++)

@@ -10,6 +10,7 @@
 
 #include <wsutil/json_dumper.h>
 
+#include "analysis/origins.h"
 #include "analysis/ranking.h"
 #include "verdict.h"
 
@@ -60,6 +61,35 @@ dump_harm(json_dumper *dumper, const kafka_episode *episode)
     wmem_free(NULL, text);
 }
 
+/* In a merged capture, `frames` has those of one file, and `locations` has all. */
+static void
+dump_frames(json_dumper *dumper, const kafka_finding *finding)
+{
+    const char *path = finding->frame_count > 0 ? kafka_origin_of(finding->frames[0].frame).path : NULL;
+
+    json_dumper_set_member_name(dumper, "frames");
+    json_dumper_begin_array(dumper);
+    for (unsigned i = 0; i < finding->frame_count; i++) {
+        kafka_frame_origin origin = kafka_origin_of(finding->frames[i].frame);
+        if (origin.path == path)
+            json_dumper_value_anyf(dumper, "%u", origin.frame);
+    }
+    json_dumper_end_array(dumper);
+    if (!path)
+        return;
+    dump_string(dumper, "file", path);
+    json_dumper_set_member_name(dumper, "locations");
+    json_dumper_begin_array(dumper);
+    for (unsigned i = 0; i < finding->frame_count; i++) {
+        kafka_frame_origin origin = kafka_origin_of(finding->frames[i].frame);
+        json_dumper_begin_object(dumper);
+        dump_string(dumper, "file", origin.path);
+        dump_number(dumper, "frame", origin.frame);
+        json_dumper_end_object(dumper);
+    }
+    json_dumper_end_array(dumper);
+}
+
 static void
 end_line(json_dumper *dumper)
 {
@@ -72,19 +102,16 @@ kafka_print_finding(const kafka_finding *finding, const char *event)
 {
     json_dumper dumper = { .output_file = stdout };
     char *filter = kafka_finding_filter(NULL, finding);
+    char *evidence = kafka_cite_frames(finding->evidence);
 
     json_dumper_begin_object(&dumper);
     dump_string(&dumper, "event", event);
     dump_string(&dumper, "cause", finding->cause->name);
     dump_string(&dumper, "severity", kafka_severity_name(finding->severity));
     dump_string(&dumper, "summary", finding->summary);
-    dump_string(&dumper, "evidence", finding->evidence);
+    dump_string(&dumper, "evidence", evidence);
     dump_string(&dumper, "advice", finding->advice);
-    json_dumper_set_member_name(&dumper, "frames");
-    json_dumper_begin_array(&dumper);
-    for (unsigned i = 0; i < finding->frame_count; i++)
-        json_dumper_value_anyf(&dumper, "%u", finding->frames[i].frame);
-    json_dumper_end_array(&dumper);
+    dump_frames(&dumper, finding);
     dump_string(&dumper, "filter", filter);
     dump_number(&dumper, "count", finding->count);
     dump_moment(&dumper, "time", finding->first);
@@ -95,6 +122,7 @@ kafka_print_finding(const kafka_finding *finding, const char *event)
         dump_harm(&dumper, finding->harm);
     end_line(&dumper);
     wmem_free(NULL, filter);
+    g_free(evidence);
 }
 
 void
@@ -117,7 +145,8 @@ kafka_print_outcomes(const GPtrArray *entries)
         dump_string(&dumper, "severity", kafka_severity_name(episode->severity));
         dump_moment(&dumper, "time", episode->began);
         dump_moment(&dumper, "end_time", episode->ended);
-        dump_number(&dumper, "frame", episode->began.frame);
+        dump_number(&dumper, "frame", kafka_origin_of(episode->began.frame).frame);
+        dump_string(&dumper, "file", kafka_origin_of(episode->began.frame).path);
         dump_number(&dumper, "count", episode->count);
         dump_subject(&dumper, &episode->last.subject);
         dump_harm(&dumper, episode);

@@ -7,6 +7,7 @@
 #include "page.h"
 
 #include "analysis/analyzer.h"
+#include "analysis/origins.h"
 #include "analysis/ranking.h"
 #include "analysis/totals.h"
 #include "verdict.h"
@@ -15,6 +16,7 @@
 #define TEXT_WIDTH    86 /* after the labels */
 #define MAX_PER_CAUSE 5  /* entries; the JSON lines have all findings */
 #define MAX_SYMPTOMS  6
+#define MAX_TAIL      70 /* of a note; one with a longer file name exceeds the width */
 
 static void
 append_paragraph(GString *page, const char *label, const char *text)
@@ -31,6 +33,15 @@ take_paragraph(GString *page, const char *label, char *text)
 {
     append_paragraph(page, label, text);
     g_free(text);
+}
+
+static void
+append_frame(GString *text, const char *before, uint32_t frame)
+{
+    char *label = kafka_frame_label(frame);
+
+    g_string_append_printf(text, "%s%s", before, label);
+    g_free(label);
 }
 
 static void
@@ -63,12 +74,16 @@ append_places(GString *page, const kafka_entry *entry)
     take_paragraph(page, "Since:", kafka_format_moment(entry->first));
     if (entry->last.ns - entry->first.ns >= KAFKA_SECOND)
         take_paragraph(page, "Until:", kafka_format_moment(entry->last));
-    g_string_append_printf(page, "   %-10s", "Frames:");
+    GString *frames = g_string_new(NULL);
     for (unsigned i = 0; i < lead->frame_count; i++)
-        g_string_append_printf(page, i == 0 ? " %u" : ", %u", lead->frames[i].frame);
-    if (entry->count > 1)
-        g_string_append_printf(page, " (%" PRIu64 " occurrences from frame %u on)", entry->count, entry->first.frame);
-    g_string_append_printf(page, "\n   %-10s %s\n", "Filter:", filter);
+        append_frame(frames, i == 0 ? "" : ", ", lead->frames[i].frame);
+    if (entry->count > 1) {
+        g_string_append_printf(frames, " (%" PRIu64 " occurrences", entry->count);
+        append_frame(frames, " from frame ", entry->first.frame);
+        g_string_append(frames, " on)");
+    }
+    take_paragraph(page, "Frames:", g_string_free(frames, false));
+    g_string_append_printf(page, "   %-10s %s\n", "Filter:", filter);
     wmem_free(NULL, filter);
 }
 
@@ -85,16 +100,18 @@ append_entry(GString *page, const kafka_entry *entry, unsigned number)
         append_paragraph(page, "Harm:", harm);
     wmem_free(NULL, harm);
     append_subjects(page, entry);
-    append_paragraph(page, "Evidence:", lead->evidence);
+    take_paragraph(page, "Evidence:", kafka_cite_frames(lead->evidence));
     append_paragraph(page, "Advice:", lead->advice);
     if (lead->stream_count > 0)
         append_places(page, entry);
     for (unsigned i = 0; i < MIN(entry->symptoms->len, MAX_SYMPTOMS); i++) {
         const kafka_entry *symptom = entry->symptoms->pdata[i];
-        take_paragraph(page, "Symptom:",
-                       g_strdup_printf("%s (%s, %" PRIu64 " time%s, first in frame %u)", symptom->lead->summary,
-                                       symptom->lead->cause->name, symptom->count, KAFKA_PLURAL(symptom->count),
-                                       symptom->first.frame));
+        GString *text = g_string_new(NULL);
+        g_string_printf(text, "%s (%s, %" PRIu64 " time%s", symptom->lead->summary, symptom->lead->cause->name,
+                        symptom->count, KAFKA_PLURAL(symptom->count));
+        append_frame(text, ", first in frame ", symptom->first.frame);
+        g_string_append_c(text, ')');
+        take_paragraph(page, "Symptom:", g_string_free(text, false));
     }
     if (entry->symptoms->len > MAX_SYMPTOMS)
         take_paragraph(page, "Symptom:", g_strdup_printf("%u more", entry->symptoms->len - MAX_SYMPTOMS));
@@ -113,11 +130,11 @@ append_note(GString *page, const kafka_entry *entry)
     if (entry->harm && entry->harm->longest >= KAFKA_SECOND)
         g_string_append_printf(tail, ", cost %.1f s", kafka_seconds(entry->harm->longest));
     if (lead->stream_count > 0)
-        g_string_append_printf(tail, ", frame %u", entry->first.frame);
+        append_frame(tail, ", frame ", entry->first.frame);
     g_string_append_c(tail, ')');
 
     const char *rest = lead->summary;
-    size_t room = PAGE_WIDTH - strlen("- [note] ") - tail->len;
+    size_t room = PAGE_WIDTH - strlen("- [note] ") - MIN(tail->len, MAX_TAIL);
     kafka_span line = kafka_take_line(&rest, strlen(rest) > room ? room - strlen(" ...") : room);
     g_string_append_printf(page, "- [note] %.*s%s%s\n", (int)line.length, line.bytes, *rest ? " ..." : "", tail->str);
     g_string_free(tail, true);

@@ -8,6 +8,7 @@
 
 #include "analysis/analyzer.h"
 #include "analysis/totals.h"
+#include "selection.h"
 
 #define MIN_DELAY KAFKA_SECOND /* of a harmless episode that is worth a word */
 
@@ -34,6 +35,8 @@ count_clients(tally tallies[KAFKA_ACTIVITIES])
 
     for (const kafka_episode *episode = kafka_first_episode(); episode; episode = kafka_table_next(episode)) {
         void *client = (void *)episode->last.subject.client;
+        if (!kafka_is_client_selected(client))
+            continue;
         if (kafka_is_worse(episode, tallies[episode->activity].worst))
             tallies[episode->activity].worst = episode;
         if (episode->severity != KAFKA_NOTE)
@@ -42,6 +45,8 @@ count_clients(tally tallies[KAFKA_ACTIVITIES])
                 GUINT_TO_POINTER(GPOINTER_TO_UINT(g_hash_table_lookup(harmed, client)) | 1U << episode->activity));
     }
     for (const kafka_progress *progress = kafka_first_progress(); progress; progress = kafka_table_next(progress)) {
+        if (!kafka_is_client_selected(progress->client))
+            continue;
         unsigned harm = GPOINTER_TO_UINT(g_hash_table_lookup(harmed, progress->client));
         for (unsigned i = 0; i < KAFKA_ACTIVITIES; i++) {
             tallies[i].clients += ((progress->client->id ? progress->attempted : progress->succeeded) | harm) >> i & 1;
@@ -80,7 +85,7 @@ describe_activity(kafka_activity activity, const tally *counts)
 }
 
 static char *
-headline(const GPtrArray *entries, bool has_progress)
+headline(const GPtrArray *entries, bool has_progress, bool is_selection)
 {
     unsigned counts[KAFKA_ERROR + 1] = { 0 };
 
@@ -93,6 +98,8 @@ headline(const GPtrArray *entries, bool has_progress)
                                KAFKA_PLURAL(counts[KAFKA_NOTE]));
     if (kafka_capture_totals().messages == 0)
         return g_strdup("No verdict: no Kafka message could be read.");
+    if (has_progress && is_selection)
+        return g_strdup("No problem among the selected findings.");
     return g_strdup(has_progress ? "No problem found."
                                  : "No verdict: no client was seen to write, read or complete any other work.");
 }
@@ -102,6 +109,7 @@ kafka_verdict(const GPtrArray *entries)
 {
     GPtrArray *lines = g_ptr_array_new_with_free_func(g_free);
     tally tallies[KAFKA_ACTIVITIES] = { { 0 } };
+    char *left_out = kafka_describe_left_out();
     bool has_work = false, has_progress = false;
 
     count_clients(tallies);
@@ -109,7 +117,9 @@ kafka_verdict(const GPtrArray *entries)
         has_work |= i != KAFKA_ADMINISTER && tallies[i].clients > 0;
         has_progress |= tallies[i].succeeded > 0;
     }
-    g_ptr_array_add(lines, headline(entries, has_progress));
+    g_ptr_array_add(lines, headline(entries, has_progress, left_out != NULL));
+    if (left_out)
+        g_ptr_array_add(lines, left_out);
     for (unsigned i = 0; i < KAFKA_ACTIVITIES; i++)
         if (tallies[i].harmed > 0 ||
             (tallies[i].clients > 0 && !(has_work && (i == KAFKA_CONNECT || i == KAFKA_ADMINISTER))))

@@ -10,8 +10,8 @@
 #include "entries.h"
 
 /**
- * Sentences about the entries of a capture that has ended: the headline, one for each activity, and those that begin
- * with "Not judged". To be freed with g_ptr_array_unref().
+ * Sentences about the entries of a capture that has ended: the headline, what a selection has left out,
+ * one for each activity, and those that begin with "Not judged". To be freed with g_ptr_array_unref().
  */
 GPtrArray *kafka_verdict(const GPtrArray *entries);
 

@@ -8,6 +8,7 @@
 
 #include "analysis/analysis.h"
 #include "analysis/broker_ports.h"
+#include "analysis/origins.h"
 #include "conversation/connection_table.h"
 #include "conversation/sequence.h"
 #include "fast_path.h"
@@ -115,6 +116,7 @@ dissect_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U
     }
 
     kafka_call call = kafka_new_call(tvb, pinfo, tree, true);
+    kafka_note_origin(pinfo);
     if (!PINFO_FD_VISITED(pinfo))
         follow_frame(&call);
     else if (kafka_unshown_direction())

@@ -20,6 +20,12 @@ STATUSES = """exit status: 0 on success, 1 if there is no diagnosis, 2 for inval
 3 if some captures could not be read, 4 if --fail-on applies"""
 FOUND = 4
 SEVERITIES = ['note', 'warning', 'error']
+SELECTORS = {
+    'client': 'a client ID or address',
+    'topic': 'a topic',
+    'group': 'a group ID',
+    'broker': 'HOST, HOST:PORT or a node ID',
+}
 
 # With these, memory does not grow with the size of the records, and the findings are the same.
 FAST = ['-okafka.headers_only:TRUE', '-okafka.fast_path:TRUE', '-otcp.calculate_timestamps:FALSE']
@@ -43,6 +49,12 @@ class Diagnosis:
         self.page: list[bytes] = []
         self._progress = progress
         statistics = ['-zkafka,diagnosis', '-zkafka,findings', '-zkafka,transport']
+        if arguments.follow:
+            statistics.append('-zkafka,follow,json' if arguments.json else '-zkafka,follow')
+        for kind in *SELECTORS, 'ignore':
+            statistics += [f'-zkafka,select,{kind}={value}' for value in getattr(arguments, kind)]
+        if len(inputs.names) > 1:
+            statistics.append('-zkafka,origins')
         self.run = Run(inputs, [*FAST, *tcp, *arguments.decoding, *statistics])
 
     def add(self, line: bytes) -> None:
@@ -69,7 +81,7 @@ def read(arguments: argparse.Namespace, inputs: Inputs, progress: Progress) -> D
     has_keys = arguments.has_keys or inputs.may_have_secrets
     best = Diagnosis(arguments, inputs, progress, ANALYZING if has_keys else STREAMING)
     best.run.read(best.add, progress)
-    if not best.has_reordered_tls or inputs.size is None or best.run.is_interrupted:
+    if not best.has_reordered_tls or inputs.size is None or arguments.follow or best.run.is_interrupted:
         return best
     if has_keys or best.capture['decrypted'] or inputs.size < SMALL_CAPTURE:
         for tcp in [REORDERING] if has_keys else [ANALYZING, REORDERING]:
@@ -85,7 +97,11 @@ def read(arguments: argparse.Namespace, inputs: Inputs, progress: Progress) -> D
 def parse_arguments() -> argparse.Namespace:
     parser = options.create_parser('diagnose', DESCRIPTION, STATUSES)
     add = parser.add_argument
+    add('--follow', action='store_true', help='print findings as they happen, and the page at the end or on Ctrl-C')
     add('--json', action='store_true', help='print a JSON line for each finding')
+    for kind, text in SELECTORS.items():
+        add(f'--{kind}', action='append', default=[], type=options.name, help=f'only findings about {text}')
+    add('--ignore', action='append', default=[], type=options.name, metavar='CAUSE', help='leave out this cause')
     add('--fail-on', choices=SEVERITIES[1:], help='exit with status 4 if a finding is at least this severe')
     return options.parse(parser)
 

@@ -15,12 +15,13 @@ from collections.abc import Callable, Iterator
 from . import wireshark
 from .capture_file import TRUNCATED
 from .inputs import Inputs
-from .options import INVALID, Failure, warn
+from .options import FAILED, INVALID, Failure, warn
 from .terminal import Progress
 
 MISSING_PLUGIN = re.compile(r'Invalid -z argument|kafka\.(headers_only|fast_path|topic_names).*unknown preference')
 CUT_SHORT = 'cut short in the middle of a packet'
 INPUT_FAULT = re.compile(r'^tshark: (The (standard input|file "-")|An error occurred while reading)', re.MULTILINE)
+REFUSED_SELECTOR = re.compile(r'kafka,select: ((the capture has no)?.*)')
 MAX_ERROR_BYTES = 1 << 16
 PIPE_SIZE = 1 << 20
 TSHARK_INVALID_OPTION = 1
@@ -90,6 +91,8 @@ class Run:
             raise wireshark.SetupError(wireshark.missing_plugin_message())
         if self.status < 0 or self.status > 128:
             raise Failure('tshark has crashed, or was killed for lack of memory')
+        if refusal := REFUSED_SELECTOR.search(self.errors):
+            raise Failure(refusal[1], FAILED if refusal[2] else INVALID)
         if self.status == TSHARK_INVALID_OPTION:
             raise Failure(wireshark.error_message(self.errors), INVALID)
 

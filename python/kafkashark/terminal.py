@@ -14,7 +14,7 @@ from typing import TextIO
 PROGRESS_SECONDS = 0.25
 BOLD, RESET = b'\x1b[1m', b'\x1b[0m'
 COLOURS = {b'error': b'\x1b[1;31m', b'warning': b'\x1b[1;33m', b'note': b'\x1b[1;36m'}
-# The first line of an entry on the page, or a line of --follow
+# The first line of an entry or a note on the page, or a line of --follow
 HEADING = re.compile(rb'(\S[^[]*)\[(error|warning|note)\](.*)')
 
 

@@ -38,9 +38,10 @@ def split(require_tool):
     """split(capture, folder, count) writes a capture as that many files, and returns their paths."""
 
     def write(capture, folder, count):
-        listing = subprocess.check_output([require_tool('capinfos'), '-TrcM', capture], text=True)
-        frames = -(-int(listing.split()[-1]) // count)
-        subprocess.run([require_tool('editcap'), '-c', str(frames), capture, folder / 'ring.pcapng'], check=True)
+        listing = subprocess.check_output([require_tool('capinfos'), '-TrcEM', capture], text=True)
+        *_, link_type, total = listing.split()
+        options = ['-c', str(-(-int(total) // count)), '-T', link_type]  # editcap needs the type if secrets come first
+        subprocess.run([require_tool('editcap'), *options, capture, folder / 'ring.pcapng'], check=True)
         return sorted(folder.glob('ring_*'))
 
     return write

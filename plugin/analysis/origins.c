@@ -1,0 +1,197 @@
+/* origins.c
+ * -z kafka,origins: the files that the frames of a merged capture come from
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "origins.h"
+
+#include <epan/dissectors/packet-tcp.h>
+#include <epan/stat_tap_ui.h>
+#include <epan/tap.h>
+#include <wiretap/wtap.h>
+
+#include "summary/message_summary.h"
+
+#define MAX_LABEL 4096 /* bytes of a path */
+
+/* Consecutive frames of one file. */
+typedef struct {
+    uint32_t start; /* in the merged capture */
+    uint32_t frame; /* in the file */
+    const char *path;
+} run;
+
+typedef struct {
+    uint16_t ports[2];
+} stream_ports;
+
+static GArray *runs;      /* NULL: nobody has asked for origins */
+static GArray *ports;     /* stream_ports, by tcp.stream */
+static GHashTable *paths; /* a set, so that each path exists once */
+static GHashTable *names; /* the last component of a path -> how many paths have it */
+
+static const char *
+name_of(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+
+    return slash ? slash + 1 : path;
+}
+
+static const char *
+keep_path(const char *text)
+{
+    char *path = g_hash_table_lookup(paths, text);
+
+    if (!path) {
+        path = g_strdup(text);
+        g_hash_table_add(paths, path);
+        unsigned count = GPOINTER_TO_UINT(g_hash_table_lookup(names, name_of(path)));
+        g_hash_table_insert(names, (void *)name_of(path), GUINT_TO_POINTER(count + 1));
+    }
+    return path;
+}
+
+void
+kafka_note_origin(const packet_info *pinfo)
+{
+    char *comment, *rest;
+
+    if (!runs || !pinfo->rec->block ||
+        wtap_block_get_nth_string_option_value(pinfo->rec->block, OPT_COMMENT, 0, &comment) != WTAP_OPTTYPE_SUCCESS ||
+        !g_str_has_prefix(comment, "Frame ") || !g_utf8_validate(comment, -1, NULL))
+        return;
+
+    uint64_t frame = g_ascii_strtoull(comment + strlen("Frame "), &rest, 10);
+    bool is_next = runs->len == 0 || g_array_index(runs, run, runs->len - 1).start < pinfo->num;
+    if (is_next && frame > 0 && frame <= UINT32_MAX && g_str_has_prefix(rest, " of ")) {
+        run next = { pinfo->num, (uint32_t)frame, keep_path(rest + strlen(" of ")) };
+        g_array_append_val(runs, next);
+    }
+}
+
+static tap_packet_status
+add_segment(void *data _U_, packet_info *pinfo _U_, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
+{
+    const tcp_info_t *tcp = tapped;
+
+    if (tcp->th_stream >= ports->len)
+        g_array_set_size(ports, tcp->th_stream + 1);
+    g_array_index(ports, stream_ports, tcp->th_stream) =
+        (stream_ports){ { MIN(tcp->th_sport, tcp->th_dport), MAX(tcp->th_sport, tcp->th_dport) } };
+    return TAP_PACKET_DONT_REDRAW;
+}
+
+static bool
+is_merged(void)
+{
+    return runs && runs->len > 0;
+}
+
+kafka_frame_origin
+kafka_origin_of(uint32_t frame)
+{
+    unsigned low = 0, high = runs ? runs->len : 0;
+
+    while (low < high) {
+        unsigned middle = low + (high - low) / 2;
+        if (g_array_index(runs, run, middle).start <= frame)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    if (low == 0)
+        return (kafka_frame_origin){ NULL, frame };
+
+    const run *found = &g_array_index(runs, run, low - 1);
+    return (kafka_frame_origin){ found->path, found->frame + (frame - found->start) };
+}
+
+char *
+kafka_frame_label(uint32_t frame)
+{
+    kafka_frame_origin origin = kafka_origin_of(frame);
+
+    if (!origin.path)
+        return g_strdup_printf("%u", frame);
+
+    const char *name = name_of(origin.path);
+    bool is_unique = GPOINTER_TO_UINT(g_hash_table_lookup(names, name)) == 1;
+    char *file = kafka_span_label(NULL, kafka_span_from(is_unique ? name : origin.path), MAX_LABEL);
+    char *label = g_strdup_printf("%u of %s", origin.frame, file);
+    wmem_free(NULL, file);
+    return label;
+}
+
+static gboolean
+cite_frame(const GMatchInfo *match, GString *result, void *data _U_)
+{
+    char *number = g_match_info_fetch(match, 0);
+    char *label = kafka_frame_label((uint32_t)g_ascii_strtoull(number, NULL, 10));
+
+    g_string_append(result, label);
+    g_free(label);
+    g_free(number);
+    return false;
+}
+
+char *
+kafka_cite_frames(const char *text)
+{
+    static GRegex *number;
+
+    if (!text || !is_merged())
+        return g_strdup(text);
+    if (!number) /* what is in quotes comes from the wire */
+        number = g_regex_new("\"[^\"]*\"(*SKIP)(*FAIL)|(?<=\\b[Ff]rame )[0-9]{1,9}\\b", G_REGEX_RAW, 0, NULL);
+
+    char *cited = g_regex_replace_eval(number, text, -1, 0, 0, cite_frame, NULL, NULL);
+    return cited ? cited : g_strdup(text);
+}
+
+void
+kafka_append_stream_filter(wmem_strbuf_t *filter, const uint32_t *streams, unsigned count)
+{
+    bool names_ports = is_merged();
+
+    for (unsigned i = 0; i < count; i++)
+        names_ports = names_ports && streams[i] < ports->len;
+    if (!names_ports) {
+        wmem_strbuf_append(filter, count == 1 ? "tcp.stream == " : "tcp.stream in {");
+        for (unsigned i = 0; i < count; i++)
+            wmem_strbuf_append_printf(filter, i == 0 ? "%u" : ", %u", streams[i]);
+        wmem_strbuf_append(filter, count == 1 ? "" : "}");
+        return;
+    }
+    wmem_strbuf_append(filter, count == 1 ? "" : "(");
+    for (unsigned i = 0; i < count; i++) {
+        const uint16_t *pair = g_array_index(ports, stream_ports, streams[i]).ports;
+        wmem_strbuf_append_printf(filter, "%s(tcp.port == %u && tcp.port == %u)", i == 0 ? "" : " || ", pair[0],
+                                  pair[1]);
+    }
+    wmem_strbuf_append(filter, count == 1 ? "" : ")");
+}
+
+static kafka_statistic_result
+start(const char *argument _U_, void *data _U_)
+{
+    if (!runs) {
+        runs = g_array_new(false, false, sizeof(run));
+        ports = g_array_new(false, true, sizeof(stream_ports));
+        paths = g_hash_table_new(wmem_str_hash, g_str_equal);
+        names = g_hash_table_new(wmem_str_hash, g_str_equal);
+        /* Only a filter could make it fail. */
+        if (register_tap_listener("tcp", &ports, NULL, TL_REQUIRES_NOTHING, NULL, add_segment, NULL, NULL))
+            ws_assert_not_reached();
+    }
+    return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
+}
+
+void
+kafka_register_origins(void)
+{
+    static stat_tap_ui origins = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,origins", start, 0, NULL };
+
+    register_stat_tap_ui(&origins, NULL);
+}

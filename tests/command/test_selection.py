@@ -1,0 +1,112 @@
+"""kafkashark diagnose: selectors, the names of files in evidence, and --follow.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import gzip
+import json
+import re
+import subprocess
+from pathlib import Path
+
+import pytest
+
+import kafkatest
+from kafkatraffic import Traffic, batch
+
+UNREACHABLE = Path(kafkatest.ROOT, 'pcaps/incidents/01-advertised_unreachable.pcap.gz')
+MESSAGE_TOO_LARGE, GROUP_AUTHORIZATION_FAILED = 10, 30
+
+
+def findings(output):
+    return [json.loads(line) for line in output.splitlines()]
+
+
+@pytest.fixture(scope='module')
+def capture(tmp_path_factory):
+    """Each of two brokers rejects a client, and a third client is healthy."""
+    traffic = Traffic()
+    traffic.connect('till', '10.0.0.2').produce(batch(), error=MESSAGE_TOO_LARGE)
+    traffic.connect('ledger, "old"', '10.0.0.3').heartbeat(error=GROUP_AUTHORIZATION_FAILED)
+    traffic.connect('idle', '10.0.0.4').ask('Metadata', 4, Topics=[{'Name': 'audit'}]).answer(
+        Brokers=[{'NodeId': 7, 'Host': '10.0.0.4', 'Port': 9092}], Topics=[{'Name': 'audit'}]
+    )
+    path = tmp_path_factory.mktemp('selection') / 'traffic.pcap'
+    traffic.write(path)
+    return path
+
+
+@pytest.mark.parametrize(
+    ('options', 'clients'),
+    [
+        (['--client', 'till'], {'till'}),
+        (['--client', 'idle', '--client', 'ledger, "old"'], {'ledger'}),
+        (['--client', '10.0.0.1'], {'till', 'ledger'}),
+        (['--topic', 'orders'], {'till'}),
+        (['--group', 'billing'], {'ledger'}),
+        (['--broker', '10.0.0.3:9092'], {'ledger'}),
+        (['--ignore', 'message_too_large'], {'ledger'}),
+        (['--topic', 'audit', '--broker', '7'], set()),
+        (['--client', 'till', '--group', 'billing'], set()),
+    ],
+)
+def test_selectors(kafkashark, capture, options, clients):
+    output = kafkashark(capture, '--json', '--fail-on', 'warning', *options, status=4 if clients else 0)[0]
+    assert {one['client_id'].split(',')[0] for one in findings(output) if 'client_id' in one} == clients
+
+
+def test_page_says_what_is_left_out(kafkashark, capture):
+    page = kafkashark(capture, '--client', 'idle', '--ignore', 'message_too_large')[0]
+    assert 'Left out: 1 ignored finding, and 1 unselected finding (the worst: error).' in page
+    assert 'No problem found' not in page
+    assert 'till' not in page and 'ledger' not in page
+
+
+def test_selector_that_matches_nothing_is_an_error(kafkashark, capture):
+    options = [word for kind in ('client', 'topic', 'group', 'broker') for word in (f'--{kind}', 'typo')]
+    output, errors = kafkashark(capture, '--client', 'till', *options, status=1)
+    assert output == ''
+    assert re.findall(r'no (\w+) "(\w+)"', errors) == [
+        (kind, 'typo') for kind in ('client', 'topic', 'group', 'broker')
+    ]
+
+
+def test_unknown_cause_is_an_error(kafkashark, capture):
+    assert 'no cause "no_bathing"' in kafkashark(capture, '--ignore', 'no_bathing', status=2)[1]
+
+
+def test_evidence_names_the_file_and_its_frame(kafkashark, split, tmp_path):
+    files = split(UNREACHABLE, tmp_path, 12)  # of 6 frames each
+
+    def place(frame):
+        return {'file': str(files[(frame - 1) // 6]), 'frame': (frame - 1) % 6 + 1}
+
+    whole, ring = (findings(kafkashark('--json', source)[0])[0] for source in (UNREACHABLE, tmp_path))
+    assert 'in frame 9.' in whole['evidence']
+    assert ring['evidence'] == whole['evidence'].replace('frame 9', f'frame 3 of {files[1].name}')
+    assert ring['locations'] == list(map(place, whole['frames']))
+    assert ring['frames'] == [one['frame'] for one in ring['locations'] if one['file'] == ring['file']]
+    for one in ring['locations']:
+        matched = kafkatest.tshark('-r', one['file'], '-Y', ring['filter'], '-Tfields', '-eframe.number').split()
+        assert str(one['frame']) in matched
+    page = ' '.join(kafkashark(tmp_path)[0].split())
+    assert all(f'{one["frame"]} of {Path(one["file"]).name}' in page for one in ring['locations'])
+
+
+@pytest.mark.parametrize('options', [[], ['--json']])
+def test_follow_prints_a_finding_while_the_pipe_is_open(kafkashark, options):
+    command = [*kafkashark.program, 'diagnose', '--follow', *options, '-']
+    with subprocess.Popen(
+        command, env=kafkashark.environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE
+    ) as process:
+        process.stdin.write(gzip.decompress(UNREACHABLE.read_bytes()))
+        process.stdin.flush()
+        line = next(line for line in process.stdout if b'advertised_unreachable' in line)
+        process.stdin.close()
+        rest = process.stdout.read().decode()
+    assert process.returncode == 0
+    if options:
+        assert 'event' in json.loads(line)
+        assert [one['cause'] for one in findings(rest) if 'event' not in one][0] == 'advertised_unreachable'
+    else:
+        assert 'Advice:' in rest
