@@ -26,11 +26,9 @@ else()
     add_library(epan ALIAS PkgConfig::WIRESHARK)
     # gmodule's --export-dynamic, which is for programs that load plugins
     set_property(TARGET PkgConfig::WIRESHARK PROPERTY INTERFACE_LINK_OPTIONS)
-    if(NOT KAFKASHARK_PLUGIN_ONLY)
-        find_library(WIRETAP wiretap HINTS ${WIRESHARK_LIBRARY_DIRS} REQUIRED)  # wireshark.pc leaves it out
-        add_library(wiretap UNKNOWN IMPORTED)
-        set_target_properties(wiretap PROPERTIES IMPORTED_LOCATION ${WIRETAP})
-    endif()
+    find_library(WIRETAP wiretap HINTS ${WIRESHARK_LIBRARY_DIRS} REQUIRED)      # wireshark.pc leaves it out
+    add_library(wiretap UNKNOWN IMPORTED)
+    set_target_properties(wiretap PROPERTIES IMPORTED_LOCATION ${WIRETAP})
     set(wireshark_version ${WIRESHARK_VERSION})
     pkg_get_variable(wireshark_prefix wireshark prefix)
     pkg_get_variable(wireshark_plugins wireshark plugindir)

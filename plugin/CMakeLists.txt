@@ -36,7 +36,7 @@ set_target_properties(kafka-written PROPERTIES
     C_EXTENSIONS OFF)                   # so that what only POSIX has is not declared …
 target_compile_options(kafka-written PRIVATE    # … and can't be called
     $<$<C_COMPILER_ID:GNU,Clang,AppleClang>:-Werror=implicit-function-declaration>)
-target_link_libraries(kafka-written PUBLIC kafka-generated PkgConfig::CODECS ${KAFKASHARK_JSON_C})
+target_link_libraries(kafka-written PUBLIC kafka-generated wiretap PkgConfig::CODECS ${KAFKASHARK_JSON_C})
 target_include_directories(kafka-written SYSTEM PRIVATE ${JSON_C_INCLUDE_DIRS})
 
 if(PROJECT_IS_TOP_LEVEL)
