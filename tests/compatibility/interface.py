@@ -4,6 +4,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import json
 import os
 import re
 import subprocess
@@ -21,6 +22,7 @@ RELEASED = Path(__file__).resolve().parent / 'released'
 DEMO = str(ROOT / 'pcaps' / 'demo.pcap')
 PROGRAMS = {
     'kafka-gen': BUILD / 'generator' / 'kafka-gen',
+    'kafkashark': ROOT / 'scripts' / 'kafkashark',
     'kafkashark-log': BUILD / 'log' / 'kafkashark-log',
     'kafkashark-fetch-schemas': ROOT / 'scripts' / 'fetch-schemas',
     'kafkashark-golden': ROOT / 'scripts' / 'golden',
@@ -73,11 +75,29 @@ def parquet():
         run('kafkashark-scan', '-qj1', '-o', folder, DEMO)
         for i, column in enumerate(read_dataset(folder).schema, 1):
             yield f'{i:02} {column.name} {column.type}'
+        for i, column in enumerate(read_dataset(Path(folder, '_findings')).schema, 1):
+            yield f'findings {i:02} {column.name} {column.type}'
+
+
+def causes():
+    source = ''.join(path.read_text(encoding='utf-8') for path in (ROOT / 'plugin').rglob('*.c'))
+    return re.findall(r'kafka_cause \w+ =\s*(?:\{\s*\.name = |ERROR_CAUSE\(\s*)"(\w+)"', source)
+
+
+def keys():
+    """The keys of JSON lines, with the types of their values."""
+    capture = str(ROOT / 'pcaps' / 'java44-trouble.pcap')
+    for name in 'kafka,findings', 'kafka,outcomes', 'kafka,follow,json', 'kafka,records':
+        for line in kafkatest.tshark('-qr', capture, '-z', name).splitlines():
+            values = json.loads(line).items()
+            yield from (f'{name} {key} {type(value).__name__}' for key, value in values if value is not None)
 
 
 def options():
-    for program in PROGRAMS:
-        usage = run(program, '--help')
+    commands = re.findall(r'^  ([a-z-]+)  +[a-z]', run('kafkashark', '--help'), re.M)
+    yield from (f'kafkashark {command}' for command in commands)
+    for program in [*PROGRAMS, 'kafkashark diagnose', 'kafkashark records']:
+        usage = run(*program.split(), '--help')
         words = re.findall(r'(?:^ {2,6}|, |\[)(--?[a-zA-Z][\w-]*)', usage, re.M)
         yield from (f'{program} {word}' for word in words + re.findall(r'^  kafka-gen (\S+)', usage, re.M))
     for option in re.findall(r'call=(.*?)\}', run('kafkashark-log', '--extcap-config')):
@@ -89,7 +109,7 @@ def modules():
         yield str(path.relative_to(ROOT / 'python').with_suffix('')).replace(os.sep, '.').removesuffix('.__init__')
 
 
-PARTS = fields, preferences, statistics, parquet, options, modules
+PARTS = fields, preferences, statistics, causes, keys, parquet, options, modules
 
 
 def released(part):

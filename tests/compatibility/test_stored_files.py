@@ -1,4 +1,4 @@
-"""Files that release 0.1.0 wrote must keep opening. Never regenerate them; see docs/compatibility.md.
+"""Files that earlier releases wrote must keep opening. Never regenerate them; see docs/compatibility.md.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -15,6 +15,7 @@ import kafkatest
 from interface import DEMO, read_dataset, run
 
 STORED = Path(__file__).resolve().parent / 'stored' / '0.1.0'
+RELEASES = pytest.mark.parametrize('stored', sorted(STORED.parent.iterdir()), ids=lambda folder: folder.name)
 
 
 def write_values(folder, topic, values):
@@ -25,15 +26,23 @@ def write_values(folder, topic, values):
     return path
 
 
-def test_log_capture():
-    """log.pcapng has every kind of broker file and a torn batch; log.tsv is what 0.1.0 read from it."""
-    expected = (STORED / 'log.tsv').read_text()
+@RELEASES
+def test_log_capture(stored):
+    """log.tsv is what the release read from log.pcapng. That of 0.1.0 has every kind of file and a torn batch."""
+    expected = (stored / 'log.tsv').read_text()
     fields = [f'-e{name}' for name in expected.partition('\n')[0].split('\t')]
-    assert kafkatest.tshark('-r', str(STORED / 'log.pcapng'), '-Tfields', '-Eheader=y', *fields) == expected
+    assert kafkatest.tshark('-r', str(stored / 'log.pcapng'), '-Tfields', '-Eheader=y', *fields) == expected
 
 
 def test_golden_text():
     run('kafkashark-golden', DEMO, '--check', STORED / 'demo.golden.txt')
+
+
+def test_exact_golden_text_with_findings():
+    causes = 'missing_topic', 'throttled', 'producer_retry', 'rebalance', 'unanswered'
+    options = ['--exact', '-Y', ' || '.join(f'kafka.expert.{cause}' for cause in causes)]
+    capture = Path(DEMO).with_name('java44-trouble.pcap')
+    run('kafkashark-golden', capture, *options, '--check', STORED.with_name('0.2.0') / 'findings.golden.txt')
 
 
 def test_schema_folder(tmp_path):
@@ -47,9 +56,11 @@ def test_schema_folder(tmp_path):
     assert (avro[0], protobuf, json) == ('{"amount":{"cents":1250}}', ['destination', 'city'], ['hello'])
 
 
-def test_profile(tmp_path):
+@RELEASES
+def test_profile(tmp_path, stored):
     """The shipped profile, with a row in the table of dissectors for topics."""
-    profile = shutil.copytree(STORED / 'profile', tmp_path / 'wireshark' / 'profiles' / 'Old')
+    profile = shutil.copytree(stored / 'profile', tmp_path / 'wireshark' / 'profiles' / 'Old')
+    shutil.copyfile(STORED / 'profile' / 'kafka_topics', profile / 'kafka_topics')
     buttons = re.findall(r'^"TRUE",".*?","(.*?)",', (profile / 'dfilter_buttons').read_text(), re.M)
     condition = f'json.value.number == 7 && ({" || ".join(f"({button})" for button in buttons)})'
     options = ['-COld', '--color', '-r', write_values(tmp_path, b'plain-1', [b'[7]']), '-Y', condition]
