@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "cluster/handshakes.h"
 #include "goals.h"
 
 #define MIN_SYN_WAIT  KAFKA_SECOND       /* TCP's first retransmission timeout; a younger SYN may still be answered */
@@ -91,13 +92,15 @@ how_it_failed(const kafka_event *event)
     if (!connection->is_established && connection->closed_by == KAFKA_BROKER)
         return "is a SYN that is refused";
     if (!connection->is_established)
-        return event->now.ns - connection->opened.ns >= MIN_SYN_WAIT && connection->from_client->segments > 1
-                   ? "is a SYN that gets no answer"
-                   : NULL;
-    if (connection->tls.client.alert.frame != 0)
+        return event->now.ns - connection->opened.ns >= MIN_SYN_WAIT ? "is a SYN that gets no answer" : NULL;
+
+    kafka_handshake_end end = kafka_end_of_handshake(connection);
+    if (end == KAFKA_HANDSHAKE_REJECTED)
         return "opens a connection whose TLS handshake the client aborts";
-    if (connection->tls.broker.alert.frame != 0)
+    if (end == KAFKA_HANDSHAKE_REFUSED || (connection->tls.begins_with_size && connection->tls.broker.alert.frame != 0))
         return "opens a connection that the broker answers with a TLS alert";
+    if (end == KAFKA_HANDSHAKE_SUCCEEDED || connection->tls.is_left)
+        return NULL;
     if (connection->closed_by == KAFKA_BROKER && connection->requests == 0 && connection->last_gap == 0 &&
         connection->closed.ns - connection->opened.ns <= MAX_REJECTION)
         return "opens a connection that the broker closes without a response";
