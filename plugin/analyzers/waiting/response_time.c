@@ -25,7 +25,7 @@ static kafka_cause slow = {
               "num.io.threads, the disk and the followers.",
     .filter = "kafka.expert.slow",
     .placement = KAFKA_ON_MESSAGE,
-    .explains = KAFKA_LATE,
+    .explains = KAFKA_LATE | KAFKA_UNDELIVERED,
 };
 
 static kafka_cause unanswered = {
@@ -36,7 +36,7 @@ static kafka_cause unanswered = {
               "could also be responsible. Clients give up after request.timeout.ms (librdkafka: socket.timeout.ms).",
     .symptoms = "producer_retry",
     .placement = KAFKA_ON_MESSAGE,
-    .explains = KAFKA_UNANSWERED,
+    .explains = KAFKA_NO_SERVICE | KAFKA_UNDELIVERED,
     .is_by_outcome = true,
 };
 
