@@ -9,7 +9,6 @@
 #include "unresolved.h"
 
 #define MAX_NAMES    1000         /* with one port that are compared with an address */
-#define MIN_SILENT   3            /* attempts without an answer; the capture will not have dropped all answers */
 #define HTTPS_PORT   443          /* of brokers behind a router for SNI, and of any web server */
 #define MIN_SYN_WAIT KAFKA_SECOND /* TCP's first retransmission timeout; a younger SYN may still be answered */
 
@@ -270,8 +269,6 @@ judge_failures(void *entry)
         has_recovered             ? " It accepts connections afterwards."
         : endpoint->has_responded ? ""
                                   : " Only its port suggests that this is a broker.");
-    if (attempts->count >= MIN_SILENT && attempts->amount == 0 && endpoint->last_active == 0)
-        kafka_set_severity(finding, KAFKA_WARNING);
 }
 
 /* Could the wanted endpoint be one that the client has reached? */
