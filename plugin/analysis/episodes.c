@@ -191,12 +191,10 @@ kafka_fail_at(kafka_goal goal, const kafka_failure *failure)
     if (since.ns - episode->ended.ns <= MAX_BACKOFF || is_repetition(failure, &episode->last))
         known->paused += CLAMP(since.ns - episode->ended.ns, 0, MAX_BACKOFF);
     known->waited += MAX(failure->when.ns - MAX(since.ns, episode->ended.ns), 0);
-    if (failure->when.ns >= episode->ended.ns) {
+    if (episode->attempts == 0 || (failure->when.ns >= episode->ended.ns && failure->gravity >= episode->gravity))
+        episode->last = *failure;
+    if (failure->when.ns >= episode->ended.ns)
         episode->ended = failure->when;
-        episode->last = *failure;
-    } else if (episode->attempts == 0) {
-        episode->last = *failure;
-    }
     episode->gravity = MAX(episode->gravity, failure->gravity);
     episode->attempts++;
     episode->duration = episode->longest = known->waited + (episode->attempts >= MIN_ATTEMPTS ? known->paused : 0);

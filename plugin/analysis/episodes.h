@@ -41,6 +41,7 @@ typedef enum {
     KAFKA_UNDELIVERED = 1 << 4, /* TCP retransmits in vain, or the receive window stays closed */
     KAFKA_UNREACHABLE = 1 << 5, /* a connection is refused, not answered, or closed before it serves anything */
     KAFKA_IDLE = 1 << 6,        /* the client does not do what is due, or does the same again and again */
+    KAFKA_THROTTLED = 1 << 7,   /* the broker reads no request for a while, because of a quota */
 
     KAFKA_NO_RESPONSE = KAFKA_LATE | KAFKA_UNANSWERED | KAFKA_WAITING | KAFKA_UNDELIVERED,
     KAFKA_NO_SERVICE = KAFKA_UNANSWERED | KAFKA_UNREACHABLE
@@ -89,7 +90,7 @@ typedef enum {
 /** One episode, or several of a goal that ended in success and follow each other closely. */
 typedef struct {
     kafka_activity activity;
-    kafka_failure last; /* of the longest one */
+    kafka_failure last; /* of the gravest setbacks, in the longest one */
     kafka_moment began, ended;
     kafka_connection_ref first_connection;
     int64_t duration, longest; /* of failing: in all, and in one episode */

@@ -113,7 +113,7 @@ kafka_describe_harm(wmem_allocator_t *scope, const kafka_episode *episode)
 {
     wmem_strbuf_t *text = wmem_strbuf_new(scope, episode->last.subject.client->label);
     double seconds = kafka_seconds(episode->duration);
-    bool is_delay = episode->last.kind == KAFKA_LATE;
+    bool is_delay = episode->last.kind & (KAFKA_LATE | KAFKA_THROTTLED);
 
     wmem_strbuf_append(text, is_delay ? " waited to " : " could not ");
     append_goal(text, episode);

@@ -192,16 +192,24 @@ take_oldest(kafka_connection *connection, const kafka_message_summary *response,
     return true;
 }
 
+/* Implementations differ in the version of a rejected ApiVersions response, so there it may be another field. */
+int64_t
+kafka_throttle_time(const kafka_message_summary *response)
+{
+    if (response->is_malformed || (response->errors && response->exchange->api_key == KAFKA_API_API_VERSIONS))
+        return 0;
+    return MAX(kafka_number_in(response, KAFKA_THROTTLE_TIME, 0), 0) * KAFKA_MILLISECOND;
+}
+
 bool
 kafka_take_request(kafka_connection *connection, const kafka_message_summary *response, kafka_request *request)
 {
-    int64_t throttle =
-        response->is_malformed ? 0 : MAX(kafka_number_in(response, KAFKA_THROTTLE_TIME, 0), 0) * KAFKA_MILLISECOND;
+    int64_t throttle = kafka_throttle_time(response);
     bool is_known = take_oldest(connection, response, request);
 
     /* Before KIP-219, brokers delayed the response instead of muting the connection afterwards. Event Hubs does so in
      * any version, so only the delay tells. */
-    if (is_known && response->last_segment.ns - request->sent.ns >= throttle) {
+    if (is_known && response->last_segment.ns - MAX(request->sent.ns, connection->busy_until) >= throttle) {
         request->allowed += throttle;
         throttle = 0;
     }

@@ -89,6 +89,9 @@ bool kafka_take_request(kafka_connection *connection, const kafka_message_summar
  */
 int64_t kafka_allowed_time(const kafka_connection *connection, const kafka_request *request);
 
+/** In nanoseconds; 0 if there is none. */
+int64_t kafka_throttle_time(const kafka_message_summary *response);
+
 /** Frees the outstanding requests of a connection that has ended. */
 void kafka_drop_requests(kafka_connection *connection);
 

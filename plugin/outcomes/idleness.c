@@ -28,7 +28,13 @@ typedef struct {
     kafka_moment active; /* its last assignment, fetch, or commit of new offsets */
     uint64_t committed;  /* the sum of the offsets */
     int32_t generation;
+    bool has_fetched;
 } member;
+
+typedef struct {
+    int64_t last_write;
+    bool was_fetched;
+} partition_use;
 
 typedef struct {
     kafka_runs lookups;
@@ -37,8 +43,8 @@ typedef struct {
 
 static void judge_lookups(void *entry);
 
-static kafka_table members = KAFKA_TABLE_OF(member, "group members");        /* by client */
-static kafka_table written = KAFKA_TABLE_OF(int64_t, "assigned partitions"); /* the time of the last write */
+static kafka_table members = KAFKA_TABLE_OF(member, "group members"); /* by client */
+static kafka_table uses = KAFKA_TABLE_OF(partition_use, "assigned partitions");
 static kafka_table repeats = KAFKA_TABLE_OF(unsigned, "fetched partitions", .has_owners = true); /* returns so far */
 static kafka_table seekers = KAFKA_TABLE_OF(seeker, "clients", .conclude = judge_lookups);
 
@@ -59,7 +65,7 @@ note_activity(const kafka_event *event, member *known)
 }
 
 static void
-watch(member *known, const kafka_partition_row *row)
+watch(member *known, const kafka_partition_row *row, bool is_fetched)
 {
     sample seen = { kafka_topic_of(row->topic), row->partition, row->lag > 0 };
     unsigned at = 0;
@@ -69,19 +75,22 @@ watch(member *known, const kafka_partition_row *row)
         at++;
     if (at == SAMPLES || !seen.topic)
         return;
-    if (at == known->count)
-        kafka_table_add(&written, (kafka_key){ seen.topic, NULL, seen.partition });
+    ((partition_use *)kafka_table_get(&uses, (kafka_key){ seen.topic, NULL, seen.partition }))->was_fetched |=
+        is_fetched;
+    known->has_fetched |= is_fetched;
     known->partitions[at] = seen;
     known->count = MAX(known->count, at + 1);
 }
 
-/* A partition with records that wait. An accepted write also shows that its leader is in view. */
+/* A partition with records that wait, or that was read until this member got it. Both show that its leader is in view.
+ */
 static const sample *
 find_due(const member *known)
 {
     for (const sample *at = known->partitions; at < known->partitions + known->count; at++) {
-        const int64_t *last_write = kafka_table_find(&written, (kafka_key){ at->topic, NULL, at->partition });
-        if (at->has_lag || (last_write && *last_write > known->active.ns && kafka_now.ns - *last_write < MIN_STALL))
+        const partition_use *use = kafka_table_find(&uses, (kafka_key){ at->topic, NULL, at->partition });
+        if (at->has_lag || (use && use->was_fetched && !known->has_fetched) ||
+            (use && use->last_write > known->active.ns && kafka_now.ns - use->last_write < MIN_STALL))
             return at;
     }
     return NULL;
@@ -102,7 +111,7 @@ on_membership(const kafka_event *event)
             known->count = 0;
         for (const kafka_partition_row *row = message->partitions; row; row = row->next)
             if (row->topic->origin != KAFKA_IN_SUBSCRIPTION)
-                watch(known, row);
+                watch(known, row, false);
         known->generation = event->request->generation;
         known->active = event->now;
         return;
@@ -118,13 +127,24 @@ on_membership(const kafka_event *event)
     failure.since = event->now;
     failure.since.ns = known->active.ns;
     failure.detail =
-        "answers its heartbeat, but it neither fetches nor commits although records wait; it hangs or has paused";
+        known->has_fetched
+            ? "answers its heartbeat, but it neither fetches nor commits although records wait; it hangs or has paused"
+            : "answers its heartbeat, but it has never fetched what was assigned to it; it hangs, has paused, or "
+              "subscribes to other topics";
     failure.has_ceiling = true; /* applications also pause on purpose */
     failure.ceiling = KAFKA_WARNING;
     kafka_fail_at(goal_of_member(event), &failure);
 }
 
 /* ------------------------------------------------------------------------------------- fetches that get nowhere */
+
+static bool
+is_held(const kafka_event *event, const kafka_fetched_partition *fetched, bool has_records)
+{
+    return event->message->exchange->is_read_committed && !has_records && fetched->last_stable_offset >= 0 &&
+           fetched->fetch_offset >= fetched->last_stable_offset &&
+           fetched->last_stable_offset < fetched->high_watermark;
+}
 
 static void
 check_partition(const kafka_event *event, const kafka_partition_row *row, bool may_lack_records)
@@ -141,6 +161,15 @@ check_partition(const kafka_event *event, const kafka_partition_row *row, bool m
                             ? kafka_table_get(&repeats, (kafka_key){ .first = kafka_owner_of(fetched) })
                             : NULL;
 
+    if (is_held(event, fetched, has_records)) {
+        kafka_failure failure = kafka_failure_of(event, event->message->exchange, KAFKA_IDLE);
+        failure.subject.topic = fetched->topic;
+        failure.detail = "has no records, because a transaction is open";
+        failure.has_ceiling = true;
+        failure.ceiling = KAFKA_NOTE; /* Flink's stay open from one checkpoint to the next */
+        kafka_fail_at(goal, &failure);
+        return;
+    }
     if (is_withheld || (returns && *returns != fetched->returns)) {
         kafka_failure failure = kafka_failure_of(event, event->message->exchange, KAFKA_IDLE);
         failure.subject.topic = fetched->topic;
@@ -178,7 +207,7 @@ on_fetch(const kafka_event *event)
     for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
         check_partition(event, row, may_lack_records || is_redirected);
         if (known)
-            watch(known, row);
+            watch(known, row, true);
     }
     if (known) {
         note_activity(event, known);
@@ -254,12 +283,11 @@ on_request(const kafka_event *event)
 static void
 on_write(const kafka_event *event)
 {
-    for (const kafka_partition_row *row = event->message->partitions; row && kafka_table_first(&written);
+    for (const kafka_partition_row *row = event->message->partitions; row && kafka_table_first(&uses);
          row = row->next) {
-        int64_t *last_write =
-            kafka_table_find(&written, (kafka_key){ kafka_topic_of(row->topic), NULL, row->partition });
-        if (last_write && row->error == 0)
-            *last_write = event->now.ns;
+        partition_use *use = kafka_table_find(&uses, (kafka_key){ kafka_topic_of(row->topic), NULL, row->partition });
+        if (use && row->error == 0)
+            use->last_write = event->now.ns;
     }
 }
 

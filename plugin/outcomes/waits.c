@@ -67,10 +67,39 @@ on_request(const kafka_event *event)
 }
 
 static void
+note_wait(const kafka_event *event, kafka_failure *failure)
+{
+    kafka_activity activity = kafka_goal_of(event->connection, event->message->exchange).activity;
+    kafka_goal goal = goal_of_wait(event->connection, activity, failure->kind);
+
+    failure->subject.topic = event->request ? event->request->topic : NULL;
+    kafka_fail_at(goal, failure);
+    kafka_succeed_at(goal, event->now);
+}
+
+static void
+check_throttle(const kafka_event *event)
+{
+    int64_t throttle = kafka_throttle_time(event->message);
+
+    if (throttle <= kafka_slow_ms * KAFKA_MILLISECOND)
+        return;
+
+    kafka_failure failure = kafka_failure_of(event, event->message->exchange, KAFKA_THROTTLED);
+    failure.since = failure.when;
+    failure.when.ns += throttle;
+    failure.patience = KAFKA_WAIT_PATIENCE;
+    failure.detail = "has a throttle time";
+    note_wait(event, &failure);
+}
+
+static void
 on_response(const kafka_event *event)
 {
     const kafka_request *request = event->request;
     const kafka_message_summary *message = event->message;
+
+    check_throttle(event);
 
     if (!request || request->wait_ms == KAFKA_ABSENT || !message->has_times ||
         message->times[KAFKA_QUEUE_TIME] == KAFKA_ABSENT)
@@ -80,39 +109,39 @@ on_response(const kafka_event *event)
     if (event->now.ns - request->sent.ns <= allowed + kafka_slow_ms * KAFKA_MILLISECOND)
         return;
 
-    kafka_goal goal =
-        goal_of_wait(event->connection, kafka_goal_of(event->connection, message->exchange).activity, KAFKA_LATE);
     kafka_failure failure = kafka_failure_of(event, message->exchange, KAFKA_LATE);
     failure.since = due_time(request, allowed);
-    failure.subject.topic = request->topic;
     failure.detail = "is answered late";
-    kafka_fail_at(goal, &failure);
-    kafka_succeed_at(goal, event->now);
+    note_wait(event, &failure);
 }
 
 /* -------------------------------------------------------------------------------------------------------------- TCP */
 
 static void
+report_stall(const kafka_event *event, stall *bytes, const char *detail)
+{
+    const connection_state *state = event->state;
+    kafka_failure failure = kafka_failure_of(event, NULL, KAFKA_UNDELIVERED);
+
+    failure.since = bytes->since;
+    failure.detail = detail;
+    failure.patience = MIN(failure.patience, MAX_STALL);
+    failure.api_key = (int16_t)(state->has_request ? state->api_key : KAFKA_ABSENT);
+    bytes->is_reported = true;
+    kafka_fail_at(goal_of_wait(event->connection, state->last_work, KAFKA_UNDELIVERED), &failure);
+}
+
+static void
 probe(const kafka_event *event, bool is_from_client, const char *detail)
 {
-    connection_state *state = event->state;
-    stall *bytes = &state->stalls[is_from_client];
+    stall *bytes = &((connection_state *)event->state)->stalls[is_from_client];
 
     if (event->now.ns - bytes->last_probe < MIN_TIMEOUT)
         return;
     bytes->last_probe = event->now.ns;
-    if (++bytes->probes < MIN_PROBES || event->now.ns - bytes->since.ns < MIN_STALL ||
-        event->connection->closed_by != KAFKA_NOBODY)
-        return;
-
-    kafka_failure failure = kafka_failure_of(event, NULL, KAFKA_UNDELIVERED);
-    failure.since = bytes->since;
-    failure.detail = detail;
-    failure.patience = MIN(failure.patience, MAX_STALL);
-
-    failure.api_key = (int16_t)(state->has_request ? state->api_key : KAFKA_ABSENT);
-    bytes->is_reported = true;
-    kafka_fail_at(goal_of_wait(event->connection, state->last_work, KAFKA_UNDELIVERED), &failure);
+    if (++bytes->probes >= MIN_PROBES && event->now.ns - bytes->since.ns >= MIN_STALL &&
+        event->connection->closed_by == KAFKA_NOBODY)
+        report_stall(event, bytes, detail);
 }
 
 static void
@@ -129,6 +158,11 @@ watch_delivery(const kafka_event *event)
         *received = (stall){ .acknowledged = own->peer->acknowledged, .last_probe = event->now.ns };
         if (kafka_bytes_in_flight(own->peer) > 0)
             received->since = event->now;
+    } else if (!received->is_reported && received->since.frame != 0 &&
+               event->now.ns - received->since.ns >= MIN_OPEN_WAIT &&
+               (event->segment->flags & (TH_ACK | TH_RST)) == TH_ACK && kafka_bytes_in_flight(own->peer) > 1) {
+        report_stall(event, received,
+                     "still does not acknowledge bytes that were sent then"); /* seen at the receiver */
     }
     if (event->segment->window == 0 && !(event->segment->flags & (TH_SYN | TH_FIN | TH_RST))) {
         if (received->since.frame == 0)

@@ -121,6 +121,75 @@ def test_a_cause_does_not_explain_harm_at_another_time(tmp_path):
     assert 'symptom_of' not in found['no_progress']
 
 
+def test_the_gravest_error_explains_an_episode(tmp_path):
+    net = Traffic()
+    client = net.connect()
+    for _ in range(2):  # two instances fence each other
+        client.ask('EndTxn', 2, TransactionalId='t').answer(ErrorCode=90)
+        client.ask('InitProducerId', 1, TransactionalId='t').answer(ErrorCode=51)
+        client.ask('InitProducerId', 1, TransactionalId='t').answer().ask('EndTxn', 2, TransactionalId='t').answer()
+    assert [finding['cause'] for finding in alarms(replaying.findings(written(net, tmp_path)))] == ['fenced']
+
+
+def test_a_throttle_is_harm_and_makes_no_queued_request_slow(tmp_path):
+    net = Traffic()
+    client = net.connect()
+    for _ in range(3):
+        client.stream(True, client.produce_bytes(batch()))
+    for throttle in 6000, 5000, 0:
+        client.answer(ThrottleTimeMs=throttle)
+        net.pause(throttle)
+    [finding] = replaying.findings(written(net, tmp_path))
+    assert (finding['cause'], finding['harm_ms']) == ('throttled', 11000)
+
+
+@pytest.mark.parametrize('arrives', [False, True])
+def test_a_response_with_a_hole_is_harm_if_the_receiver_lacks_it(tmp_path, arrives):
+    net = Traffic()
+    client = net.connect().fetch(0).ask('Fetch', 11)
+    start = client.next[False]
+    response = client.response_bytes(Responses=[{'Partitions': [{'Records': batch(size=3000)}]}])
+    client.send(False, response[:2000])
+    net.frames.pop()
+    client.send(False, response[2000:])
+    net.pause(20000)
+    if not arrives:
+        client.next[False] = start
+    client.control(True)
+    found = replaying.findings(written(net, tmp_path), WITHOUT_CAUSES)
+    assert ('no_progress' in [finding['cause'] for finding in found]) != arrives
+
+
+@pytest.mark.parametrize('fetches', [False, True])
+def test_a_member_that_never_fetches_its_partition(tmp_path, fetches):
+    net = Traffic()
+    net.connect('old').join(1).fetch(0)
+    new = net.connect('new').join(2)
+    for _ in range(8):
+        net.pause(3000)
+        (new.fetch(0) if fetches else new).heartbeat(2)
+    found = alarms(replaying.findings(written(net, tmp_path)))
+    assert [(one['cause'], one['client_id']) for one in found] == ([] if fetches else [('no_progress', 'new')])
+
+
+def held_by_a_transaction(folder):
+    net = Traffic()
+    client = net.connect()
+    for i in range(25):
+        client.fetch(4, request={'IsolationLevel': 1}, HighWatermark=9 + i, LastStableOffset=4)
+        net.pause(1000)
+    return written(net, folder)
+
+
+def test_the_verdict_has_the_wait_for_a_transaction(tmp_path):
+    assert '1 consumer fetched, with delays of up to 24.0 s.' in replaying.page(held_by_a_transaction(tmp_path))
+
+
+@pytest.mark.xfail(strict=True, reason='within a minute, a dead producer looks like one that commits at checkpoints')
+def test_a_dead_producer_is_noticed_at_the_consumer_within_a_minute(tmp_path):
+    assert alarms(replaying.findings(held_by_a_transaction(tmp_path)))
+
+
 def test_the_verdict_counts_who_was_harmed(tmp_path):
     net = Traffic()
     for name in 'abc':

@@ -25,7 +25,7 @@ static kafka_cause slow = {
               "num.io.threads, the disk and the followers.",
     .filter = "kafka.expert.slow",
     .placement = KAFKA_ON_MESSAGE,
-    .explains = KAFKA_LATE | KAFKA_UNDELIVERED,
+    .explains = KAFKA_LATE,
 };
 
 static kafka_cause unanswered = {

@@ -14,6 +14,7 @@ static kafka_cause throttled = {
               "producer_byte_rate, consumer_byte_rate, request_percentage or controller_mutation_rate.",
     .filter = "kafka.throttle_time > 0",
     .symptoms = "growing_lag",
+    .explains = KAFKA_THROTTLED,
     .placement = KAFKA_ON_FIELD,
     .expert_group = PI_RESPONSE_CODE,
 };
@@ -23,11 +24,7 @@ on_response(const kafka_event *event)
 {
     const kafka_field *field = kafka_find_field(event->message->fields, KAFKA_THROTTLE_TIME);
 
-    if (!field || field->value.number <= 0 || event->message->is_malformed)
-        return;
-
-    /* Implementations differ in the version of a rejected ApiVersions response, so this may be another field. */
-    if (event->message->errors && event->message->exchange->api_key == KAFKA_API_API_VERSIONS)
+    if (!field || kafka_throttle_time(event->message) == 0)
         return;
 
     kafka_occurrence found = kafka_occurrence_at(event, &throttled);
