@@ -463,6 +463,18 @@ def partial_view(net, faulty):
         net.connect(broker='10.0.0.3').produce(batch())
 
 
+@pytest.mark.parametrize(('pause', 'expected'), [(0, ['no_batching']), (200, [])])
+def test_a_synchronous_producer_is_limited_by_a_long_round_trip(tmp_path, pause, expected):
+    net = Traffic()
+    client = net.connect()
+    for _ in range(50):
+        client.stream(True, client.produce_bytes(batch()))
+        net.pause(280)
+        client.answer()
+        net.pause(pause)
+    assert [json.loads(line)['cause'] for line in net.run(tmp_path, '-qzkafka,findings').splitlines()] == expected
+
+
 def test_a_full_window_is_not_nagle(tmp_path):
     net = Traffic()
     client = net.connect()

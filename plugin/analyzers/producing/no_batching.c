@@ -13,8 +13,10 @@
 /* A slower producer is limited by its round trips if it sends this soon after each response (linger.ms is 5). */
 #define MAX_PAUSE (10 * KAFKA_MILLISECOND)
 
-/* Below ten requests a second, batching gains nothing. */
+/* Below ten requests a second, batching gains nothing, unless a long round trip is what limits the producer. */
 static const kafka_run_limit unbatched = { 100, KAFKA_SECOND / 10 };
+static const kafka_run_limit saturated = { 30, KAFKA_SECOND };
+#define MIN_SATURATION 10 /* seconds */
 
 static kafka_cause no_batching = {
     .name = "no_batching",
@@ -27,6 +29,7 @@ static kafka_cause no_batching = {
 
 typedef struct {
     kafka_runs singles; /* `amount` counts those that directly follow the previous response */
+    kafka_runs chained; /* only such ones, without interruption */
     uint64_t requests, single_requests;
     int64_t last_response;
 } producer;
@@ -39,7 +42,10 @@ static void
 judge(void *entry)
 {
     const producer *client = entry;
-    const kafka_run *run = &client->singles.longest;
+    bool is_saturated =
+        client->singles.longest.count == 0 && kafka_run_seconds(&client->chained.longest) >= MIN_SATURATION;
+    const kafka_run *run = is_saturated ? &client->chained.longest : &client->singles.longest;
+
     double rate = (double)run->count / kafka_run_seconds(run);
     bool is_synchronous = run->amount * 2 > run->count;
 
@@ -66,16 +72,21 @@ on_message(const kafka_event *event)
     if (!message->is_request) {
         client->last_response = event->now.ns;
         if (message->errors) /* retries are not new records */
-            client->singles.current = (kafka_run){ 0 };
+            client->singles.current = client->chained.current = (kafka_run){ 0 };
         return;
     }
     client->requests++;
-    if (message->size > MAX_SIZE || kafka_record_count(message) != 1)
-        return;
-    client->single_requests++;
-    kafka_add_to_run(&client->singles, &unbatched, event,
-                     event->connection->outstanding_count == 1 &&
-                         message->first_segment.ns - client->last_response <= MAX_PAUSE);
+
+    bool is_single = message->size <= MAX_SIZE && kafka_record_count(message) == 1;
+    bool is_chained =
+        event->connection->outstanding_count == 1 && message->first_segment.ns - client->last_response <= MAX_PAUSE;
+    if (is_single && is_chained)
+        kafka_add_to_run(&client->chained, &saturated, event, 1);
+    else
+        client->chained.current = (kafka_run){ 0 };
+    client->single_requests += is_single;
+    if (is_single)
+        kafka_add_to_run(&client->singles, &unbatched, event, is_chained);
 }
 
 static void
