@@ -81,6 +81,8 @@
     X(replicas)            \
     X(rebalance)           \
     X(topic_names)         \
+    X(peers)               \
+    X(leader_moves)        \
     X(coverage)
 
 #define KAFKA_DECLARE_ANALYZER(name) extern const kafka_analyzer kafka_##name##_analyzer;

@@ -12,6 +12,8 @@
 
 #include "analysis/origins.h"
 #include "analysis/ranking.h"
+#include "outcomes/leader_moves.h"
+#include "outcomes/peers.h"
 #include "verdict.h"
 
 static void
@@ -125,6 +127,90 @@ kafka_print_finding(const kafka_finding *finding, const char *event)
     g_free(evidence);
 }
 
+static void
+begin_line(json_dumper *dumper, const char *type, kafka_moment first, kafka_moment last)
+{
+    *dumper = (json_dumper){ .output_file = stdout };
+    json_dumper_begin_object(dumper);
+    dump_string(dumper, "type", type);
+    dump_moment(dumper, "time", first);
+    dump_moment(dumper, "end_time", last);
+}
+
+static void
+print_problems(const GPtrArray *entries)
+{
+    static const char *const keys[] = {
+        [KAFKA_CLIENTS] = "clients", [KAFKA_BROKERS] = "brokers", [KAFKA_TOPICS] = "topics", [KAFKA_GROUPS] = "groups"
+    };
+    json_dumper dumper;
+
+    for (unsigned i = 0; i < entries->len; i++) {
+        const kafka_entry *entry = entries->pdata[i];
+        if (entry->lead->severity == KAFKA_NOTE)
+            continue;
+        begin_line(&dumper, "problem", entry->first, entry->last);
+        dump_string(&dumper, "severity", kafka_severity_name(entry->lead->severity));
+        dump_string(&dumper, "cause", entry->lead->cause->name);
+        dump_string(&dumper, "text", entry->lead->summary);
+        for (unsigned part = 0, count; part < array_length(keys); part++) {
+            char *names = kafka_list_subjects(entry, (kafka_subject_part)part, &count);
+            dump_string(&dumper, keys[part], names);
+            g_free(names);
+        }
+        if (entry->harm && entry->harm->severity != KAFKA_NOTE)
+            dump_subject(&dumper, &entry->harm->last.subject);
+        end_line(&dumper);
+    }
+}
+
+/* By the endpoint that episodes and peers have for it, if a client has reached it. */
+static void
+dump_node(json_dumper *dumper, const char *name, const kafka_node *node)
+{
+    const kafka_broker *broker = node->address && !node->address->is_shared ? node->address : node->advertised;
+
+    dump_string(dumper, name, broker ? broker->label : kafka_node_label(node).text);
+}
+
+static void
+print_leader_moves(void)
+{
+    json_dumper dumper;
+
+    for (const kafka_leader_move *move = kafka_first_leader_move(); move; move = kafka_table_next(move)) {
+        begin_line(&dumper, "leader_change", move->first, move->last);
+        dump_node(&dumper, "broker", move->to);
+        dump_node(&dumper, "former_broker", move->from);
+        dump_number(&dumper, "count", move->partitions);
+        end_line(&dumper);
+    }
+}
+
+static void
+print_peers(void)
+{
+    GPtrArray *peers = kafka_list_peers();
+    json_dumper dumper;
+
+    for (unsigned i = 0; i < peers->len; i++) {
+        const kafka_peer *peer = peers->pdata[i];
+        begin_line(&dumper, "peer", peer->first, peer->last);
+        dump_string(&dumper, "client", peer->host);
+        dump_string(&dumper, "broker", peer->broker->label);
+        dump_number(&dumper, "connections", peer->connections);
+        dump_number(&dumper, "failed_connections", peer->failed_connections);
+        dump_number(&dumper, "bytes_to_broker", peer->to_broker);
+        dump_number(&dumper, "bytes_from_broker", peer->from_broker);
+        dump_number(&dumper, "undecrypted_bytes", peer->undecrypted);
+        dump_number(&dumper, "retransmissions", peer->retransmissions);
+        json_dumper_set_member_name(&dumper, "encrypted");
+        json_dumper_value_anyf(&dumper, "%s", peer->is_encrypted ? "true" : "false");
+        end_line(&dumper);
+    }
+    g_ptr_array_unref(peers);
+}
+
 void
 kafka_print_outcomes(const GPtrArray *entries)
 {
@@ -138,6 +224,7 @@ kafka_print_outcomes(const GPtrArray *entries)
         end_line(&dumper);
     }
     g_ptr_array_unref(verdict);
+    print_problems(entries);
     for (const kafka_episode *episode = kafka_first_episode(); episode; episode = kafka_table_next(episode)) {
         json_dumper dumper = { .output_file = stdout };
         json_dumper_begin_object(&dumper);
@@ -153,4 +240,6 @@ kafka_print_outcomes(const GPtrArray *entries)
         dump_string(&dumper, "error", episode->last.error_name);
         end_line(&dumper);
     }
+    print_leader_moves();
+    print_peers();
 }

@@ -10,6 +10,7 @@
 #include "analysis/origins.h"
 #include "analysis/ranking.h"
 #include "analysis/totals.h"
+#include "outcomes/peers.h"
 #include "verdict.h"
 
 #define PAGE_WIDTH    100
@@ -187,5 +188,6 @@ kafka_format_page(kafka_capture_size size, const GPtrArray *entries)
     if (omitted > 0)
         g_string_append_printf(page, "\nNot shown: %u more of the same causes. -z kafka,findings lists all.\n",
                                omitted);
+    kafka_append_encrypted_peers(page);
     return g_string_free(page, false);
 }

@@ -227,7 +227,7 @@ def test_outcomes_list_the_verdict_and_each_episode(tmp_path):
     fail_for(net, client, 3)
     client.produce(batch())
     text = replaying.run('--only-pass', '-zkafka,outcomes', written(net, tmp_path))
-    headline, verdict, episode = map(json.loads, text.splitlines())
+    headline, verdict, episode, _peer = map(json.loads, text.splitlines())
     assert (headline['text'], verdict['text']) == ('No problem found.', '1 producer wrote, with delays of up to 3.0 s.')
     assert (episode['error'], episode['topic'], episode['outcome']) == ('KAFKA_STORAGE_ERROR', 'orders', 'recovered')
 
