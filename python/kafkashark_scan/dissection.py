@@ -19,7 +19,7 @@ import pyarrow.compute as compute
 
 from kafkashark.merging import MergedCapture
 
-from . import rows, tshark
+from . import outcomes, rows, tshark
 from .captures import Fatal
 
 Json = dict[str, Any]
@@ -27,7 +27,7 @@ Json = dict[str, Any]
 HEADERS_ONLY = ['-okafka.headers_only:TRUE', '-okafka.fast_path:TRUE', '-otcp.calculate_timestamps:FALSE']
 STREAMING = ['-otcp.analyze_sequence_numbers:FALSE', '-otcp.reassemble_out_of_order:FALSE']
 REORDERING = ['-otcp.analyze_sequence_numbers:TRUE', '-otcp.reassemble_out_of_order:TRUE']
-STATISTICS = ['-zkafka,findings', '-zkafka,transport']
+STATISTICS = ['-zkafka,findings', '-zkafka,outcomes', '-zkafka,transport']
 SPOOL_MEMORY = 1 << 20  # more compressed rows than this go to a temporary file
 # A late handshake segment hides that a file has embedded TLS keys. Up to this size, a second pass is cheap to try.
 SMALL_CAPTURE = 100_000_000
@@ -49,10 +49,11 @@ class Pass:
             self.warnings.append(TRUNCATED)
         except OSError as error:
             raise Fatal(f'{error.filename or tempfile.gettempdir()}: {error.strerror or error}') from error
-        self.findings = [one for one in objects if 'cause' in one]
+        self.findings = [one for one in objects if 'type' not in one and 'cause' in one]
         self.cuts = [one for one in objects if one.get('type') == 'cut']
         self.reordered = [one['stream'] for one in objects if one.get('type') == 'reordered_tls']
         self.capture = next(one for one in objects if one.get('type') == 'capture')
+        self.outcomes = outcomes.select(objects, self.capture)
 
     def store(self, tables: Iterator[pyarrow.Table]) -> None:
         options = pyarrow.ipc.IpcWriteOptions(compression='lz4', use_threads=False)
@@ -74,7 +75,8 @@ class Dissection:
     def __init__(self, first: Pass, second: Pass) -> None:
         self.first, self.second = first, second
         self.repaired = [stream for stream in first.reordered if second.complete[stream] > first.complete[stream]]
-        self.findings = max(first, second, key=lambda one: one.complete.total()).findings
+        best = max(first, second, key=lambda one: one.complete.total())
+        self.findings, self.outcomes = best.findings, best.outcomes
         self.capture, self.cuts, self.warnings = first.capture, first.cuts, first.warnings
         self.is_decrypted = first.capture['decrypted'] or second.capture['decrypted']
 

@@ -13,7 +13,7 @@ import sys
 from collections.abc import Iterator
 from typing import Any
 
-from . import captures, findings, options, parts, rings, tls_rows, windows
+from . import captures, findings, options, outcomes, parts, rings, tls_rows, windows
 from .captures import Capture
 from .dissection import Json
 from .joining import MAX_WAIT_NS
@@ -93,6 +93,7 @@ def read_all(planned: list[Window], runner: Any, job: Json) -> dict[Window, list
 
 def apply(dataset: Dataset, ring: RingFindings, window: Window, result: Json) -> None:
     ring.add(window, result['findings'])
+    outcomes.write_window(dataset, ring.pattern, [ring.members[id].source for id in window.ids], result['outcomes'])
     if not result['staged']:
         return
     # Plaintext that continues in another file is complete already, with the rows that were joined.
@@ -120,3 +121,4 @@ def judge_all(dataset: Dataset, members: dict[str, list[Part]], runner: Any, job
         ring.write()
     for name in findings.ring_origins(dataset).keys() - {name_of(ring.pattern) for ring in all_rings}:
         dataset.remove(f'{FINDINGS}/{name}')
+    outcomes.prune(dataset)

@@ -17,6 +17,7 @@ from .captures import OPEN, Fatal, locate, visible
 
 FORMAT = 3                              # raise it when columns are added: see upgrade.py
 FINDINGS = '_findings'                  # a folder with the second table
+OUTCOMES = f'{FINDINGS}/_outcomes'      # and one with the third; readers of FINDINGS skip names with an underscore
 SOURCE = b'kafkashark-scan'             # the key of what a file's metadata says of its origin
 OURS = re.compile(r'.+-[0-9a-f]{12}\.parquet')       # Capture.key, or a ring buffer's
 MADE = re.compile(r'.+-[0-9a-f]{12}\.(parquet|pcapng)')        # the same, and the frames that are kept in OPEN
@@ -27,7 +28,8 @@ ASCENDING = ['request_time', 'response_time', 'request_frame', 'response_frame',
 
 def files_of(key: str) -> list[str]:
     """Return the files that are made from a capture. The last one marks it as scanned."""
-    return [f'{OPEN}/{key}.pcapng', f'{OPEN}/{key}.parquet', f'{FINDINGS}/{key}.parquet', f'{key}.parquet']
+    return [f'{OPEN}/{key}.pcapng', f'{OPEN}/{key}.parquet', f'{FINDINGS}/{key}.parquet',
+            f'{OUTCOMES}/{key}.parquet', f'{key}.parquet']
 
 
 class Dataset:
@@ -138,7 +140,7 @@ class Dataset:
 
     def sweep(self):
         """Removes what workers have left that were killed. To be called while none is running."""
-        for folder in '', OPEN, FINDINGS:
+        for folder in '', OPEN, FINDINGS, OUTCOMES:
             for name in self.listed(folder):
                 if name.startswith(TEMPORARY):
                     self.filesystem.rm_file(self.name(posixpath.join(folder, name)))

@@ -7,7 +7,7 @@ import os
 import pyarrow
 import pyarrow.compute as compute
 
-from . import captures, dissection, findings, frames, options, parts, ports, ring_names, rows, topics, tshark
+from . import captures, dissection, findings, frames, options, outcomes, parts, ports, ring_names, rows, topics, tshark
 from .captures import OPEN, Fatal, Unusable
 from .output import Dataset
 
@@ -62,6 +62,7 @@ class Task:
         else:
             self.dataset.remove('%s/%s' % (OPEN, self.name))       # it may have been in a ring under another name
         findings.write(self.dataset, self.capture.key, self.capture.path, result.findings)
+        outcomes.write_capture(self.dataset, self.name, self.origin(result), result.outcomes)
 
     def origin(self, result):
         return {'path': self.capture.path, 'size': self.capture.size, 'version': self.capture.version,

@@ -94,6 +94,15 @@ class Reading:
             found.append(one | changed | {'file': file, 'frames': frames, 'locations': locations})
         return found
 
+    def outcomes(self) -> list[Json]:
+        found = []
+        for one in self.result.outcomes:
+            is_located = 1 <= one.get('frame', 0) <= self.merged.frames
+            file, frame = self.locate(one['frame']) if is_located else (next(iter(self.paths.values())), None)
+            texts = {key: self.text(one[key], file) for key in ('text', 'harm') if one.get(key)}
+            found.append(one | texts | {'file': file, 'frame': frame})
+        return found
+
     def tables(self) -> dict[str, list[pyarrow.Table]]:
         """Return the rows by the file of their first message."""
         found: dict[str, list[pyarrow.Table]] = {path: [] for path in self.paths.values()}
@@ -124,7 +133,7 @@ def portable_filter(text: str, endpoints: dict[int, tuple[str, int]], frames: li
 
 
 def read(window: Window, job: Json) -> Json:
-    """The task for a window. Returns its `findings`. With TLS, `staged` names a temporary table for each file."""
+    """The task for a window. Returns `findings` and `outcomes`. With TLS, `staged` names a table for each file."""
     dataset = Dataset(job['output'])
     with captures.reading():
         merged = merging.MergedCapture([merging.Part(file.url, open_capture) for file in window.files])
@@ -139,4 +148,4 @@ def read(window: Window, job: Json) -> Json:
         for path, tables in reading.tables().items() if result.is_decrypted else ():
             staged[path] = f'{OPEN}/{TEMPORARY}{uuid.uuid4().hex}'
             dataset.write(staged[path], tables, dict)
-        return {'findings': reading.findings(), 'staged': staged}
+        return {'findings': reading.findings(), 'outcomes': reading.outcomes(), 'staged': staged}

@@ -17,7 +17,7 @@ import kafkatest
 import pcapfiles
 import scanning
 from kafkashark_scan import findings, judging
-from kafkashark_scan.output import Dataset
+from kafkashark_scan.output import OUTCOMES, Dataset
 from scanning import scan
 
 PCAPS = Path(kafkatest.ROOT, 'pcaps')
@@ -151,10 +151,12 @@ case "$*" in *"-r - "*) [ -e {tmp_path}/killed ] || {{ touch {tmp_path}/killed; 
 def test_stored_dataset_gets_the_findings_of_its_ring(tmp_path):
     """Release 0.2.0 scanned the first three files of 68-session_timeout, and diagnosed each on its own."""
     dataset = shutil.copytree(STORED / 'timeout', tmp_path / 'out')
-    before = {path: path.stat().st_ino for path in dataset.glob('b.pcap*')}
+    before = {path.name for path in dataset.glob('b.pcap*')}
     assert len(before) == 3 and 'session_timeout' not in alarms(dataset)
     scan('zip://timeout', '-o', dataset, environment={'FSSPEC_ZIP_FO': str(STORED / 'timeout.zip')})
-    assert alarms(dataset)[:1] == ['session_timeout'] and {path: path.stat().st_ino for path in before} == before
+    assert alarms(dataset)[:1] == ['session_timeout']
+    judged = set(Dataset(str(dataset)).names(OUTCOMES))
+    assert judged and not judged & before, 'the old files were scanned again'
     scan(incident(tmp_path, '68-session_timeout')[0], '-o', tmp_path / 'whole')
     assert pcapfiles.exchanges(dataset) == pcapfiles.exchanges(tmp_path / 'whole')
 

@@ -1,0 +1,134 @@
+"""The third table of a dataset: the output of `tshark -z kafka,outcomes` for each capture, and for each window.
+
+The windows of a ring buffer may overlap, and counts cannot be subtracted. So the captures keep their own outcomes,
+and read() chooses among the files.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import collections
+import dataclasses
+import json
+from datetime import UTC, datetime, timedelta
+
+import pyarrow
+import pyarrow.compute
+import pyarrow.parquet
+
+from .findings import Json, parse_time
+from .output import OUTCOMES, SOURCE, Dataset
+from .parts import digest
+from .rows import TIME
+
+TYPES = 'headline', 'verdict', 'problem', 'episode', 'leader_change', 'peer'
+TEXT_COLUMNS = """type file ring text severity cause clients brokers topics groups client client_id broker former_broker
+    topic group harm activity outcome error"""
+NUMBER_COLUMNS = """frame count harm_ms connections failed_connections bytes_to_broker bytes_from_broker
+    undecrypted_bytes retransmissions"""
+SCHEMA = pyarrow.schema(
+    [
+        *((name, pyarrow.string()) for name in TEXT_COLUMNS.split()),
+        *((name, pyarrow.int64()) for name in NUMBER_COLUMNS.split()),
+        ('time', TIME),
+        ('end_time', TIME),
+        ('encrypted', pyarrow.bool_()),
+    ]
+)
+EPOCH = datetime.fromtimestamp(0, UTC)
+
+
+@dataclasses.dataclass(frozen=True)
+class Diagnosis:
+    """One file of the table. `captures` has the capture_id() of those that tshark read together."""
+
+    name: str
+    captures: frozenset[str]
+
+
+def capture_id(origin: Json) -> str:
+    """Identify a capture and how it was decoded, from the metadata of its exchanges."""
+    return digest(*map(origin.get, ('path', 'version', 'keys', 'options')))
+
+
+def select(objects: list[Json], capture: Json) -> list[Json]:
+    """Pick the outcomes from tshark's JSON lines. The headline gets the times of the first and the last segment."""
+    found = [one for one in objects if one.get('type') in TYPES]
+    keys = {'time': 'begin_ns', 'end_time': 'end_ns'} if capture['segments'] else {}
+    times = {key: (EPOCH + timedelta(microseconds=capture[ns] // 1000)).isoformat() for key, ns in keys.items()}
+    return [one | times if one['type'] == 'headline' else one for one in found]
+
+
+def store(dataset: Dataset, name: str, origins: list[Json], found: list[Json]) -> None:
+    rows = [dict(one, time=parse_time(one.get('time')), end_time=parse_time(one.get('end_time'))) for one in found]
+    schema = SCHEMA.with_metadata({SOURCE: json.dumps({'captures': list(map(capture_id, origins))})})
+    with dataset.create(f'{OUTCOMES}/{name}') as file:
+        pyarrow.parquet.write_table(pyarrow.Table.from_pylist(rows, schema), file, compression='zstd')
+
+
+def write_capture(dataset: Dataset, name: str, origin: Json, found: list[Json]) -> None:
+    store(dataset, name, [origin], [dict(one, file=origin['path']) for one in found])
+
+
+def write_window(dataset: Dataset, ring: str, origins: list[Json], found: list[Json]) -> None:
+    name = f'joined-{digest(*map(capture_id, origins))}.parquet'
+    store(dataset, name, origins, [dict(one, ring=ring) for one in found])
+
+
+def stored(dataset: Dataset) -> list[Diagnosis]:
+    origins = {name: dataset.origin(f'{OUTCOMES}/{name}') for name in dataset.names(OUTCOMES)}
+    return [Diagnosis(name, frozenset(origin['captures'])) for name, origin in origins.items() if origin]
+
+
+def current(dataset: Dataset, diagnoses: list[Diagnosis]) -> list[Diagnosis]:
+    """Return those whose captures are unchanged, the widest first."""
+    known = set(map(capture_id, dataset.origins().values()))
+    return sorted((one for one in diagnoses if one.captures <= known), key=lambda one: -len(one.captures))
+
+
+def widest(diagnoses: list[Diagnosis]) -> list[Diagnosis]:
+    """Leave out those that an earlier one contains."""
+    found: list[Diagnosis] = []
+    containing: dict[str, list[Diagnosis]] = collections.defaultdict(list)
+    for one in diagnoses:
+        if not any(one.captures <= other.captures for other in containing[min(one.captures)]):
+            found.append(one)
+            for capture in one.captures:
+                containing[capture].append(one)
+    return found
+
+
+def disjoint(diagnoses: list[Diagnosis]) -> list[Diagnosis]:
+    """Leave out those that share a capture with an earlier one."""
+    found: list[Diagnosis] = []
+    seen: set[str] = set()
+    for one in diagnoses:
+        if seen.isdisjoint(one.captures):
+            found.append(one)
+            seen |= one.captures
+    return found
+
+
+def prune(dataset: Dataset) -> None:
+    """Remove the windows whose captures have changed, and those that a larger one contains."""
+    windows = [one for one in stored(dataset) if len(one.captures) > 1]
+    for one in set(windows) - set(widest(current(dataset, windows))):
+        dataset.remove(f'{OUTCOMES}/{one.name}')
+
+
+def read(dataset: Dataset) -> tuple[list[pyarrow.Table], set[str]]:
+    """Return a table for each diagnosis that counts, and the capture_id() of the captures that these cover.
+
+    Peers and leader changes count each packet once. The other rows are from the widest windows, which may overlap.
+    """
+    diagnoses = current(dataset, stored(dataset))
+    judged, counted = set(widest(diagnoses)), set(disjoint(diagnoses))
+    is_count = pyarrow.compute.field('type').isin(['peer', 'leader_change'])
+    tables = []
+    for one in diagnoses:
+        if one in judged or one in counted:
+            with dataset.filesystem.open(dataset.name(f'{OUTCOMES}/{one.name}'), 'rb') as file:
+                table = pyarrow.parquet.ParquetFile(file).read(use_threads=False)
+            if (one in judged) != (one in counted):
+                table = table.filter(is_count if one in counted else ~is_count)
+            tables.append(table)
+    return tables, {capture for one in judged for capture in one.captures}
