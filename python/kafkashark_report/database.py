@@ -10,54 +10,74 @@ from typing import Any
 import duckdb
 import pyarrow
 
-from kafkashark_scan import captures, findings, rows
+from kafkashark_scan import captures, findings, outcomes, rows
 from kafkashark_scan.output import Dataset
+
+from . import axis
 
 Row = dict[str, Any]
 
-MAX_INTERVALS = 150  # a bar is still three pixels wide
-MIN_INTERVALS = 20
-EXCHANGES_PER_INTERVAL = 5  # with fewer on average, single requests look like bursts
-SECONDS = 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 3 * 3600, 6 * 3600, 12 * 3600
-INTERVALS_MS = [1, 2, 5, 10, 20, 50, 100, 200, 500, *(1000 * seconds for seconds in SECONDS)]
-DAY_MS = 86_400_000
 MAX_EXACT_ROWS = 20_000_000  # exact percentiles hold every value in memory
 
 TOTALS = """
     create macro milliseconds(moment) as epoch_ms(moment::timestamptz);
 
+    create macro client_label(id, host) as if(id is null, host, id || ' (' || host || ')');
+
+    -- DuckDB needs pytz to return a time.
+    create view findings as
+    select * exclude (time, end_time), milliseconds(time) as begin_ms, milliseconds(end_time) as end_ms
+    from stored_findings;
+    create view outcomes as
+    select * exclude (time, end_time), milliseconds(time) as begin_ms, milliseconds(end_time) as end_ms
+    from stored_outcomes;
+
     select count(*) as exchanges, coalesce(sum(records), 0) as records,
         coalesce(sum(request_bytes), 0) + coalesce(sum(response_bytes), 0) as bytes,
         count(*) filter (len(errors) > 0) as errors, count(incomplete) as incomplete,
-        count(*) filter (unpaired like '%not captured') as unpaired, count(second_leg) as second_legs,
-        milliseconds(min(least(request_time, response_time))) as begin_ms,
-        milliseconds(max(greatest(request_time, response_time))) as end_ms
+        count(*) filter (unpaired like '%not captured') as unpaired, count(second_leg) as second_legs
     from scanned
+"""
+
+# The time of each file, and the times at which something is known to have happened
+SPANS = """
+    with minutes as materialized (
+        select file, min(ms) as begin_ms, max(ms) as end_ms
+        from (
+            select request_file as file, milliseconds(request_time) as ms from scanned
+            union all select response_file, milliseconds(response_time) from scanned)
+        group by file, ms // 60000),
+    spans(is_file, begin_ms, end_ms) as (
+        select true, min(begin_ms), max(end_ms) from minutes group by file
+        union all select true, begin_ms, end_ms from outcomes where type = 'headline' and ring is null
+        union all select false, begin_ms, end_ms from minutes
+        union all select false, begin_ms, end_ms from outcomes
+            where (type = 'episode' and severity != 'note') or undecrypted_bytes > 0
+        union all select false, unnest([begin_ms, end_ms]), unnest([begin_ms, end_ms]) from outcomes
+            where type in ('peer', 'problem'))
+    select distinct is_file, begin_ms, greatest(begin_ms, end_ms) + 1 as end_ms from spans where begin_ms is not null
 """
 
 VIEWS = """
     create macro percentile(value, share) as {percentile}(value, share);
+    create macro slot_of(ms) as {slot};
 
     create view exchanges as
     select * replace (coalesce(api, '(unknown API)') as api),
-        milliseconds(coalesce(response_time, request_time)) // {interval_ms} * {interval_ms}
-            + {interval_ms} // 2 as time_ms,
+        slot_of(milliseconds(coalesce(response_time, request_time))) as slot,
         concat(if(contains(server, ':'), '[' || server || ']', server), ':', server_port) as broker
     from scanned where second_leg is null;
 
     -- Rows of dataset format 1 have only one count for all their topics.
     create view topic_traffic as
-    select time_ms, client, client_id, broker, if(api = 'Produce', 'produced', 'fetched') as direction,
+    select slot, client, client_id, broker, if(api = 'Produce', 'produced', 'fetched') as direction,
         unnest(if(topic_records is null and records > 0 and len(topics) > 1, ['(several topics)'], topics)) as topic,
         unnest(coalesce(topic_records, [records])) as records, unnest(topic_bytes) as bytes, unnest(topic_lag) as lag
     from exchanges where records > 0 or list_sum(topic_bytes) > 0 or list_count(topic_lag) > 0;
+
+    create view rebalances as
+    select min(slot) as slot, "group" from exchanges where rebalance is not null group by broker, "group", rebalance;
 """
-
-
-def interval_for(duration_ms: int, exchanges: int) -> int:
-    """Return the shortest round interval that divides a duration into at most MAX_INTERVALS."""
-    shortest = duration_ms // min(max(exchanges // EXCHANGES_PER_INTERVAL, MIN_INTERVALS), MAX_INTERVALS) + 1
-    return next((one for one in INTERVALS_MS if one >= shortest), (shortest // DAY_MS + 1) * DAY_MS)
 
 
 def local_files(dataset: Dataset, scratch: str) -> list[str]:
@@ -71,8 +91,18 @@ def local_files(dataset: Dataset, scratch: str) -> list[str]:
     return [glob.escape(f'{folder}/{name}') for name in names]
 
 
+def numbered(tables: list[pyarrow.Table]) -> pyarrow.Table:
+    """Join the outcomes, with the columns `diagnosis` and `line`."""
+    return pyarrow.concat_tables(
+        table.append_column('diagnosis', pyarrow.array([number] * len(table), pyarrow.int64())).append_column(
+            'line', pyarrow.array(range(len(table)), pyarrow.int64())
+        )
+        for number, table in enumerate([outcomes.SCHEMA.empty_table(), *tables])
+    )
+
+
 class Database:
-    """Has the views `exchanges`, `topic_traffic` and `findings`."""
+    """Has the views `exchanges`, `topic_traffic`, `rebalances`, `findings` and `outcomes`."""
 
     def __init__(self, datasets: list[Dataset], scratch: str, memory: int) -> None:
         self.connection = duckdb.connect(
@@ -83,16 +113,21 @@ class Database:
         self.connection.read_parquet(files, union_by_name=True, hive_partitioning=False).create_view('stored')
         self.connection.register('all_columns', rows.SCHEMA.empty_table())  # files in format 1 lack some
         self.connection.execute('create view scanned as from stored union all by name (from all_columns limit 0)')
-        self.connection.register('findings', pyarrow.concat_tables(map(findings.read, datasets)))
+        self.connection.register('stored_findings', pyarrow.concat_tables(map(findings.read, datasets)))
+        judged = list(map(outcomes.read, datasets))
+        self.judged = {capture for _, ids in judged for capture in ids}  # see outcomes.capture_id()
+        self.connection.register('stored_outcomes', numbered([table for tables, _ in judged for table in tables]))
         self.totals = self.query(TOTALS)[0]
         self.totals['estimated'] = self.totals['exchanges'] > MAX_EXACT_ROWS
-        duration_ms = (self.totals['end_ms'] or 0) - (self.totals['begin_ms'] or 0)
-        self.interval_ms = interval_for(duration_ms, self.totals['exchanges'])
+        spans: dict[bool, list[axis.Span]] = {True: [], False: []}
+        for span in self.query(SPANS):
+            spans[span['is_file']].append((span['begin_ms'], span['end_ms']))
+        self.axis = axis.TimeAxis(axis.captured(spans[True], spans[False]), self.totals['exchanges'])
         percentile = 'approx_quantile' if self.totals['estimated'] else 'quantile_cont'
-        self.connection.execute(VIEWS.format(percentile=percentile, interval_ms=self.interval_ms))
+        self.connection.execute(VIEWS.format(percentile=percentile, slot=self.axis.slot_sql()))
 
-    def query(self, sql: str) -> list[Row]:
-        """Run a query. Text from a capture is never part of the SQL."""
-        result = self.connection.execute(sql)
+    def query(self, sql: str, parameters: Row | None = None) -> list[Row]:
+        """Run a query. Text from a capture is passed as a parameter, and is never part of the SQL."""
+        result = self.connection.execute(sql, parameters or None)
         names = [column[0] for column in result.description]
         return [dict(zip(names, row, strict=True)) for row in result.fetchall()]

@@ -17,10 +17,19 @@ from kafkashark_scan import captures, summary, urls
 from kafkashark_scan.captures import Unusable
 from kafkashark_scan.output import Dataset
 
-from . import charts, database, page, sources, tables
+from . import charts, database, finding_charts, page, sources, tables, timeline, verdict
+
+
+def findings(data: database.Database) -> list[database.Row]:
+    found = tables.findings(data)
+    finding_charts.add_charts(data, found)
+    return found
+
 
 STEPS = (
-    tables.findings,
+    verdict.verdict,
+    timeline.timeline,
+    findings,
     charts.throughput,
     charts.latency,
     charts.lag,
@@ -29,6 +38,7 @@ STEPS = (
     tables.response_times,
     tables.clients,
     tables.topic_clients,
+    tables.peers,
     tables.slowest,
 )
 
@@ -50,7 +60,8 @@ def write(options: argparse.Namespace, scratch: str) -> int:
     with tqdm.tqdm(STEPS, desc='aggregating', unit='section', disable=options.quiet or None) as steps:
         data = database.Database(inputs.datasets, scratch, options.memory)
         sections = {step.__name__: step(data) for step in steps}
-    text = page.render(inputs=inputs, totals=data.totals, interval_ms=data.interval_ms, **sections)
+    unjudged = sum(capture['id'] not in data.judged for capture in inputs.captures)
+    text = page.render(inputs=inputs, totals=data.totals, axis=data.axis, unjudged=unjudged, **sections)
     with Dataset(str(output.parent)).create(output.name) as file:
         file.write(text.encode('utf-8', 'replace'))
     if not options.quiet:

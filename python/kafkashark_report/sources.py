@@ -8,7 +8,7 @@ import dataclasses
 import os
 from typing import Any
 
-from kafkashark_scan import captures, findings, scan, upgrade, urls
+from kafkashark_scan import captures, findings, outcomes, scan, upgrade, urls
 from kafkashark_scan.captures import Unusable
 from kafkashark_scan.output import FINDINGS, Dataset
 
@@ -50,6 +50,7 @@ def load(options: argparse.Namespace, scratch: str) -> Inputs:
     elif options.options:
         raise Unusable('--keys and tshark options have no effect on a dataset; pass them to kafkashark-scan')
     read = [origin for dataset in datasets.values() for origin in dataset.origins().values() if 'size' in origin]
+    read = [dict(origin, id=outcomes.capture_id(origin)) for origin in read]
     read = [dict(origin, path=urls.public(origin['path'])) for origin in read]  # earlier releases kept signatures
     if not read:
         raise Unusable('no capture could be read')

@@ -16,16 +16,18 @@ def findings(data: Database) -> list[Row]:
     """A finding from several captures is listed once, with the evidence of the one where it is most frequent.
 
     The order is the plugin's, in which symptoms follow their cause. Captures are interleaved by the severity of causes.
-    A ring buffer is one capture. The time is left out, because DuckDB 2.0.0 needs pytz to return it.
+    A ring buffer is one capture.
     """
     return data.query(f"""
         with merged as (
-            select * exclude (time), coalesce(ring, file) as capture, count(distinct capture) over subject as captures,
+            select *, coalesce(ring, file) as capture, count(distinct capture) over subject as captures,
                 max([list_position(['error', 'warning', 'note'], severity), rank]) filter (symptom_of is null)
                     over (partition by capture order by rank) as position
             from findings window subject as (partition by cause, severity, client, client_id, broker, topic, "group")
             qualify capture = first_value(capture) over (subject order by count desc, capture))
-        select *, count(*) over () as total from merged
+        select *, count(*) over () as total,
+            row_number() over (partition by cause, symptom_of is null order by position, capture, rank) = 1 as is_first
+        from merged
         qualify row_number() over (partition by cause order by position, capture, rank) <= {MAX_FINDINGS_PER_CAUSE}
         order by position, capture, rank limit {MAX_FINDINGS}
     """)
@@ -64,6 +66,24 @@ def topic_clients(data: Database) -> list[Row]:
             from topic_traffic group by topic, direction, client, client_id
             order by bytes desc, records desc, topic, client, client_id limit {MAX_ROWS})
         order by topic, direction desc, bytes desc, client, client_id
+    """)
+
+
+def peers(data: Database) -> list[Row]:
+    """The columns that begin with all_ include the rows beyond the limit."""
+    return data.query(f"""
+        select *, count(*) over () as total, sum(connections) over () as all_connections,
+            sum(failed) over () as all_failed, sum(to_broker) over () as all_to_broker,
+            sum(from_broker) over () as all_from_broker, sum(retransmissions) over () as all_retransmissions,
+            sum(undecrypted) over () as all_undecrypted
+        from (
+            select client, broker, sum(connections) as connections, sum(failed_connections) as failed,
+                sum(bytes_to_broker) as to_broker, sum(bytes_from_broker) as from_broker,
+                to_broker + from_broker as bytes, sum(undecrypted_bytes) as undecrypted,
+                sum(retransmissions) as retransmissions, bool_or(encrypted) as encrypted, min(begin_ms) as begin_ms,
+                max(end_ms) as end_ms, count(*) as parts
+            from outcomes where type = 'peer' group by client, broker)
+        order by bytes desc, client, broker limit {MAX_ROWS}
     """)
 
 

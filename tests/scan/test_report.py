@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import csv
 import json
+import re
 import shutil
 import struct
 import subprocess
@@ -21,6 +22,7 @@ from kafkashark_scan.output import Dataset
 
 CLIENT_ID = '</script><img src=x onerror=alert(1)>'
 TOPIC = """="'<a href="x">&amp;%{x}</a>"""
+TOPIC_AUTHORIZATION_FAILED = 29
 
 
 def report(*arguments):
@@ -57,9 +59,10 @@ def open_report(browser, tmp_path):
 
 def test_incident(open_report):
     capture = kafkatest.captures()['java44-trouble']
-    lines = kafkatest.tshark('-qr', capture, '-zkafka,exchanges', '-zkafka,findings').splitlines()
+    lines = kafkatest.tshark('-qr', capture, '-zkafka,exchanges', '-zkafka,findings', '-zkafka,outcomes').splitlines()
     table = list(csv.DictReader((line for line in lines if not line.startswith('{')), delimiter='\t'))
-    causes = [json.loads(line)['cause'] for line in lines if line.startswith('{')]
+    objects = [json.loads(line) for line in lines if line.startswith('{')]
+    causes = [one['cause'] for one in objects if 'type' not in one]
     page = open_report(capture)
 
     totals = {
@@ -71,6 +74,7 @@ def test_incident(open_report):
     assert {name: int(page.inner_text(f'#total-{name}').replace(',', '')) for name in totals} == totals
     assert causes and page.locator('.finding').evaluate_all('all => all.map(one => one.dataset.cause)') == causes
 
+    assert page.inner_text('#verdict h2') == next(one['text'] for one in objects if one.get('type') == 'headline')
     for section in 'throughput', 'latency', 'lag', 'errors', 'rebalances':
         marks = page.locator(f'#{section} .chart').evaluate_all(
             'all => all.map(chart => chart.querySelectorAll(".cartesianlayer .point").length)'
@@ -85,19 +89,46 @@ def test_incident(open_report):
     assert matches == [[[slowest['request_frame']]], [[slowest['response_frame']]]]
 
 
+def test_first_screen_of_a_growing_lag(open_report):
+    page = open_report(f'{kafkatest.ROOT}/pcaps/incidents/61-growing_lag.pcap.gz')
+    page.set_viewport_size({'width': 1366, 'height': 900})
+    what, when, whom = page.locator('.problems tbody td').all_inner_texts()[1:]
+    assert what.startswith('Lag grows') and when == '04:37:02 to 04:37:35' and 'gangway-app' in whom
+    chart = page.locator('[data-cause=growing_lag] figure:has-text("Highest lag") .chart')
+    box = chart.bounding_box()
+    assert box['y'] + box['height'] < 900
+    (span,) = chart.evaluate('chart => chart.layout.shapes')
+    assert (span['x0'][11:19], span['x1'][11:19]) == ('04:37:02', '04:37:35')
+
+    fills = page.locator('.point, .point path').evaluate_all('all => all.map(one => getComputedStyle(one).fill)')
+    colors = [[int(part) for part in re.findall(r'\d+', fill)[:3]] for fill in set(fills) if fill.startswith('rgb')]
+    assert len(colors) > 5 and not [(red, green, blue) for red, green, blue in colors if red > max(green, blue)]
+    assert 'MEMBER_ID_REQUIRED' in page.inner_text('#errors .single') and not page.locator('#errors .chart').count()
+
+
 def test_names_stay_text_and_secrets_stay_out(open_report, tmp_path, monkeypatch):
     for name, text in ('CLIENT', CLIENT_ID), ('TOPIC', TOPIC):
         monkeypatch.setattr(busy, name, struct.pack('>h', len(text)) + text.encode())
     capture = kafkatest.Capture()
     connection = capture.connection()
-    request, response = busy.fetch(1, kafkarecords.batch([kafkarecords.record(0, b'secret-key', b'secret-value')]))
+    for number in 1, 2:
+        batch = kafkarecords.batch([kafkarecords.record(0, b'secret-key', b'secret-value')])
+        request, response = busy.fetch(number, batch)
+        connection.request(request)
+        connection.response(response)
+        capture.pause(5000)
+    request, response = busy.produce(3, batch)
     connection.request(request)
-    connection.response(response)
+    connection.response(response[:-30] + struct.pack('>h', TOPIC_AUTHORIZATION_FAILED) + response[-28:])
     capture.write(path := tmp_path / "<img src=x>'.pcap")
     login = 'java44-sasl-plain-scram'
     page = open_report(path, kafkatest.captures()[login], '--', *kafkatest.options(login))
 
-    assert CLIENT_ID in page.inner_text('#clients')
+    for section in 'verdict', 'findings', 'clients':
+        assert CLIENT_ID in page.inner_text(f'#{section}')
+    assert CLIENT_ID in page.locator('#timeline .name:has-text("client")').first.get_attribute('title')
+    assert TOPIC in page.locator('#timeline .track .mark.error').first.get_attribute('title')
+    assert TOPIC in ''.join(page.locator('#findings .single').all_text_contents())
     assert page.text_content('#lag .legendtext').startswith(CLIENT_ID)
     assert TOPIC in page.locator('#throughput .legendtext').all_text_contents()
     assert page.locator('img, section a').count() == 0
