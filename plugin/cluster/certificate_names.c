@@ -12,13 +12,13 @@
 
 /* The DNS names, or else the common name, and then the addresses; NULL after the last one. */
 static const char *
-name_at(const kafka_certificate *certificate, unsigned index)
+name_at(const kafka_certificate *certificate, unsigned position)
 {
     unsigned names = certificate->dns_name_count > 0 ? certificate->dns_name_count : certificate->common_name != NULL;
 
-    if (index < names)
-        return certificate->dns_name_count > 0 ? certificate->dns_names[index] : certificate->common_name;
-    return index - names < certificate->address_count ? certificate->addresses[index - names] : NULL;
+    if (position < names)
+        return certificate->dns_name_count > 0 ? certificate->dns_names[position] : certificate->common_name;
+    return position - names < certificate->address_count ? certificate->addresses[position - names] : NULL;
 }
 
 static size_t

@@ -183,9 +183,9 @@ check_partition(const kafka_event *event, const kafka_partition_row *row, bool m
     }
 
     /* A consumer that is stuck also prefetches later records in between. */
-    const kafka_episode *open =
+    const kafka_episode *episode =
         has_records && kafka_progress_of(goal.client)->open_episodes > 0 ? kafka_open_episode(goal) : NULL;
-    if (open && (!returns || event->now.ns - open->ended.ns > KAFKA_RETRY_PATIENCE))
+    if (episode && (!returns || event->now.ns - episode->ended.ns > KAFKA_RETRY_PATIENCE))
         kafka_succeed_at(goal, event->now);
 }
 

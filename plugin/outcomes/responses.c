@@ -117,8 +117,9 @@ note_rejection(const kafka_event *event, kafka_goal goal, const kafka_error_row 
         goal.object = failure.subject.topic;
     }
 
-    const kafka_episode *open = kafka_open_episode(goal);
-    if (!open || open->last.when.frame != event->now.frame || open->last.when.ns != event->now.ns || error->partition)
+    const kafka_episode *episode = kafka_open_episode(goal);
+    if (!episode || episode->last.when.frame != event->now.frame || episode->last.when.ns != event->now.ns ||
+        error->partition)
         kafka_fail_at(goal, &failure);
 }
 
@@ -128,15 +129,15 @@ note_rejection(const kafka_event *event, kafka_goal goal, const kafka_error_row 
 static void
 succeed_in_partition(const kafka_event *event, kafka_goal goal, const kafka_partition_row *row)
 {
-    kafka_episode *open = kafka_open_episode(goal);
+    kafka_episode *episode = kafka_open_episode(goal);
 
-    if (!open || open->last.kind == KAFKA_IDLE)
+    if (!episode || episode->last.kind == KAFKA_IDLE)
         return;
-    if (goal.activity == KAFKA_READ && open->last.offset >= 0 &&
-        open->last.error_name == kafka_error_name(event->message, KAFKA_CODE_OFFSET_OUT_OF_RANGE)) {
+    if (goal.activity == KAFKA_READ && episode->last.offset >= 0 &&
+        episode->last.error_name == kafka_error_name(event->message, KAFKA_CODE_OFFSET_OUT_OF_RANGE)) {
         const kafka_fetched_partition *fetched = kafka_fetched(event->connection, row);
-        if (fetched && fetched->fetch_offset >= 0 && fetched->fetch_offset != open->last.offset)
-            open->gravity = KAFKA_LOSSY;
+        if (fetched && fetched->fetch_offset >= 0 && fetched->fetch_offset != episode->last.offset)
+            episode->gravity = KAFKA_LOSSY;
     }
     kafka_succeed_at(goal, event->now);
 }
@@ -163,8 +164,8 @@ note_found_topics(const kafka_event *event)
 {
     for (const kafka_topic_row *topic = event->message->topics; topic; topic = topic->next) {
         kafka_goal goal = { KAFKA_CONNECT, event->connection->client, kafka_topic_of(topic), 0 };
-        const kafka_episode *open = kafka_open_episode(goal);
-        if (open && open->last.when.frame != event->now.frame && topic->error == 0 && !event->message->is_partial)
+        const kafka_episode *episode = kafka_open_episode(goal);
+        if (episode && episode->last.when.frame != event->now.frame && topic->error == 0 && !event->message->is_partial)
             kafka_succeed_at(goal, event->now);
     }
 }
@@ -197,10 +198,10 @@ on_response(const kafka_event *event)
     if (kafka_achieves_goal(exchange))
         kafka_make_progress(progress, goal.activity, event->now);
 
-    const kafka_episode *open = progress->open_episodes > 0 || !goal.client ? kafka_open_episode(goal) : NULL;
+    const kafka_episode *episode = progress->open_episodes > 0 || !goal.client ? kafka_open_episode(goal) : NULL;
     /* A login has several steps, of which only the last may fail. */
-    if (open && (kafka_achieves_goal(exchange) ||
-                 (open->last.api_key == exchange->api_key && !exchange->sasl && goal.activity != KAFKA_CONNECT)))
+    if (episode && (kafka_achieves_goal(exchange) ||
+                    (episode->last.api_key == exchange->api_key && !exchange->sasl && goal.activity != KAFKA_CONNECT)))
         kafka_succeed_at(goal, event->now);
     if (progress->open_episodes > 0 && kafka_achieves_goal(exchange))
         kafka_succeed_at((kafka_goal){ KAFKA_CONNECT, goal.client, kafka_broker_of(event->connection), 0 }, event->now);

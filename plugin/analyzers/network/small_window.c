@@ -48,7 +48,7 @@ typedef struct {
     uint64_t burst;  /* the size of the limited rounds, if the window does not explain them */
     uint32_t window; /* the largest that was offered before the first of them */
     uint64_t rounds, bytes;
-    int64_t time;
+    int64_t waited;
     kafka_moment first, last;
 } direction_state;
 
@@ -64,7 +64,7 @@ state_of(const kafka_direction *direction, void *(*look_up)(kafka_table *, kafka
 static bool
 is_harmful(const direction_state *state)
 {
-    return state->rounds >= MIN_ROUNDS && state->time > kafka_slow_ms * KAFKA_MILLISECOND;
+    return state->rounds >= MIN_ROUNDS && state->waited > kafka_slow_ms * KAFKA_MILLISECOND;
 }
 
 static void
@@ -73,7 +73,7 @@ start_over(direction_state *state, uint64_t burst, uint32_t window)
     state->burst = burst;
     state->window = window;
     state->rounds = state->bytes = 0;
-    state->time = 0;
+    state->waited = 0;
 }
 
 static void
@@ -100,7 +100,7 @@ end_round(const kafka_event *event, const kafka_direction *direction, direction_
         state->first = state->began;
     state->last = event->now;
     state->bytes += bytes;
-    state->time += duration;
+    state->waited += duration;
 }
 
 static void
@@ -143,7 +143,7 @@ report(const kafka_direction *direction, const direction_state *state)
 {
     const kafka_connection *connection = direction->connection;
     bool is_from_client = kafka_is_from_client(direction);
-    double rate = (double)state->bytes / kafka_seconds(state->time);
+    double rate = (double)state->bytes / kafka_seconds(state->waited);
     double round_trip = kafka_seconds(kafka_round_trip(direction));
     kafka_occurrence found = {
         .cause = &small_window,
@@ -152,7 +152,7 @@ report(const kafka_direction *direction, const direction_state *state)
         .first_connection = kafka_ref(connection),
         .since = state->first,
         .when = state->last,
-        .weight = state->time,
+        .weight = state->waited,
     };
     kafka_finding *finding = kafka_report(
         &found, "%s limits %s %s to %.0f kB/s", state->burst ? "A socket buffer probably" : "The TCP receive window",
@@ -165,7 +165,7 @@ report(const kafka_direction *direction, const direction_state *state)
     kafka_set_evidence(finding,
                        "The round trip takes %.0f ms. For %.1f s, each one carries %.0f kB, without a retransmission "
                        "or a zero window. %s",
-                       1000 * round_trip, kafka_seconds(state->time), rate * round_trip / 1000, limit);
+                       1000 * round_trip, kafka_seconds(state->waited), rate * round_trip / 1000, limit);
     if (finding && is_from_client)
         finding->advice = REQUEST_ADVICE;
 }
