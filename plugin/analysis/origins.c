@@ -12,6 +12,7 @@
 #include <wiretap/wtap.h>
 
 #include "summary/message_summary.h"
+#include "wireshark/listeners.h"
 
 #define MAX_LABEL 4096 /* bytes of a path */
 
@@ -181,9 +182,7 @@ start(const char *argument _U_, void *data _U_)
         ports = g_array_new(false, true, sizeof(stream_ports));
         paths = g_hash_table_new(wmem_str_hash, g_str_equal);
         names = g_hash_table_new(wmem_str_hash, g_str_equal);
-        /* Only a filter could make it fail. */
-        if (register_tap_listener("tcp", &ports, NULL, TL_REQUIRES_NOTHING, NULL, add_segment, NULL, NULL))
-            ws_assert_not_reached();
+        kafka_listen_to_tcp(NULL, NULL, add_segment);
     }
     return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
 }

@@ -172,6 +172,7 @@ def test_a_connection_may_alternate_between_both_paths(tmp_path, period):
     ('options', 'is_open'),
     [
         (('-qzkafka,srt', '-zkafka,tree', '-zkafka,records', '-zkafka,exchanges'), True),
+        (('-qzkafka,diagnosis', '-zkafka,select,topic=orders', '-zkafka,follow', '-zkafka,origins'), True),
         ((), False),
         (('-qzkafka,exchanges,tcp.len > 500',), False),
         (('-qzkafka,transport', '-zconv,tcp'), False),
