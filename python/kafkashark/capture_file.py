@@ -24,6 +24,7 @@ Packet = tuple[int, int, int, int, bytes]
 
 SECOND = 1_000_000_000
 MAX_BLOCK_SIZE = 1 << 28  # above Wireshark's limits for packets and blocks
+MAX_PACKET_SIZE = 1 << 18  # Wireshark's limit for the link types that carry IP
 BUFFER_SIZE = 1 << 18
 TRUNCATED = 'the file ends in the middle of a packet'
 NO_CAPTURE = "the file isn't a capture file"
@@ -64,8 +65,8 @@ class Interface(NamedTuple):
     offset: int  # nanoseconds
 
 
-def read_exactly(stream: IO[bytes], size: int) -> bytes:
-    if not 0 <= size <= MAX_BLOCK_SIZE:
+def read_exactly(stream: IO[bytes], size: int, limit: int = MAX_BLOCK_SIZE) -> bytes:
+    if not 0 <= size <= limit:
         raise CaptureError(f'the file is damaged: it has a length of {size} bytes')
     # In pieces, so that a wrong length allocates no more than the file holds.
     data = stream.read(min(size, BUFFER_SIZE))
@@ -89,7 +90,8 @@ def read_pcap(stream: IO[bytes]) -> Iterator[Packet]:
             raise CaptureError(TRUNCATED)
         seconds, fraction, captured, length = unpack(header)
         frame += 1
-        yield frame, seconds * SECOND + fraction * unit, link_type, length, read_exactly(stream, captured)
+        data = read_exactly(stream, captured, MAX_PACKET_SIZE)
+        yield frame, seconds * SECOND + fraction * unit, link_type, length, data
 
 
 def parse_interface(body: bytes, order: str) -> Interface:

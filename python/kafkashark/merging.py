@@ -30,6 +30,7 @@ from .capture_file import (
     SECRETS,
     SECTION,
     TIME_RESOLUTION,
+    TRUNCATED,
     CaptureError,
     Packet,
     Secrets,
@@ -66,7 +67,12 @@ class Part:
         self._bytes_read = 0
         self.is_pipe = False
         packets = self._read()
-        first = next(packets, None)
+        try:
+            first = next(packets, None)
+        except CaptureError as error:
+            if str(error) != TRUNCATED:
+                raise
+            first, self.error = None, TRUNCATED  # the newest file of a ring buffer has only just begun
         self.start = first[1] if first else None  # nanoseconds since 1970
         self._pipe = (first, packets) if first and self.is_pipe else None
         if not self._pipe:

@@ -128,12 +128,20 @@ def test_pcapng_frames_have_wiresharks_numbers_and_times(tmp_path, order):
         (pcap([(1, 0), (2, 0)])[:-20], TRUNCATED),
         (gzip.compress(pcap([(1, 0)]))[:-4], TRUNCATED),
         (pcap([(1, 0)]) + b'\xff' * 16, 'the file is damaged: it has a length of 4294967295 bytes'),
+        (pcap([(1, 0)]) + b'\0\0\x08\0' * 4, 'the file is damaged: it has a length of 524288 bytes'),
     ],
 )
 def test_damaged_file_is_reported_and_costs_no_other(tmp_path, content, error):
     capture = merged(tmp_path, {'a': content, 'b': pcap([(3, 0)])})
     assert origins(capture) == [('a', 1), ('b', 1)]
     assert [part.error for part in capture.parts] == [error, None]
+
+
+@pytest.mark.parametrize('size', [10, 30, 50])
+def test_file_that_ends_before_its_first_packet_is_a_part(tmp_path, size):
+    capture = merged(tmp_path, {'a': pcap([(1, 0)]), 'b': pcap([(2, 0)])[:size]})
+    assert origins(capture) == [('a', 1)]
+    assert [part.error for part in capture.parts] == [None, TRUNCATED]
 
 
 def test_other_file_is_refused(tmp_path):

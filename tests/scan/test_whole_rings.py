@@ -78,6 +78,14 @@ def test_evidence_names_the_other_file_and_outlasts_the_captures(tmp_path):
     assert 'b.pcap1, frame 5; b.pcap2, frames 2, ' in page and 'diagnosed in parts' in page
 
 
+def test_last_file_may_end_within_its_first_packet(tmp_path):
+    header, packets = pcapfiles.read(incident(tmp_path, '01-advertised_unreachable')[0])
+    parts = [header + b''.join(part) for part in (packets[:9], packets[9:], [packets[-1][:20]])]
+    pcapfiles.write(tmp_path / 'ring', NAMES[:3], parts)
+    assert 'on its own' not in scan(tmp_path / 'ring', '-o', tmp_path / 'out')
+    assert 'frame 9.' in found(tmp_path / 'out')[0]['evidence']
+
+
 def test_tls_is_decrypted_across_files(tmp_path):
     parts = pcapfiles.split(TLS, 4)
     scan(TLS, *KEYS, '-o', tmp_path / 'whole')
