@@ -70,6 +70,6 @@ def main() -> None:
             del sys.argv[1]
         else:
             name = 'diagnose'
-        # argparse names a program after this, and find_tshark() looks beside it.
-        sys.argv[0] = str(Path(sys.argv[0]).resolve().with_name(f'kafkashark-{name}'))
+        if name not in ('diagnose', 'records'):  # argparse names the other programs after this
+            sys.argv[0] = str(Path(sys.argv[0]).resolve().with_name(f'kafkashark-{name}'))
         importlib.import_module(COMMANDS[name][0]).main()

@@ -18,13 +18,17 @@ from .capture_file import GZIP_MAGIC, PCAP_MAGICS, PCAPNG_MAGIC, TRUNCATED, Capt
 from .merging import Feed, MergedCapture, Part
 from .options import Failure, warn
 
-CAPTURE_NAME = re.compile(r'[^.].*\.p?cap(ng)?\d*(\.(gz|zst|lz4))?', re.IGNORECASE)
+CAPTURE_NAME = re.compile(r'[^.].*\.p?cap(ng)?[-_.\d]*(\.(gz|zst|lz4))?', re.IGNORECASE)
 CHUNK_SIZE = 1 << 18
 POLL_SECONDS = 0.2  # how long a silent pipe delays stop()
 
 
 def open_input(path: str) -> IO[bytes]:
-    return open(sys.stdin.fileno(), 'rb', closefd=False) if path == '-' else open(path, 'rb')
+    if path != '-':
+        return open(path, 'rb')
+    with contextlib.suppress(OSError):  # a redirected file is opened more than once; a pipe is not
+        os.lseek(sys.stdin.fileno(), 0, os.SEEK_SET)
+    return open(sys.stdin.fileno(), 'rb', closefd=False)
 
 
 class Unchanged(Feed):

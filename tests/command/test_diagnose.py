@@ -119,6 +119,25 @@ def test_what_can_be_read_is_diagnosed(kafkashark, tmp_path, tail, other, status
     assert message in errors
 
 
+def test_folder_and_redirected_file_are_one_capture(kafkashark, split, tmp_path):
+    *files, last = split(ERROR, tmp_path, 4)
+    for file, name in zip(files, ['-a b.pcap', 'a.pcap.1', 'a.pcap-2'], strict=True):
+        file.rename(tmp_path / name)
+    with last.rename(tmp_path / 'last').open('rb') as file:
+        page = subprocess.check_output([*kafkashark.program, tmp_path, '-'], env=kafkashark.environment, stdin=file)
+    assert b'(advertised_unreachable)' in page
+    assert b'69 frames' in page
+
+
+def test_tshark_beside_the_program_is_used(kafkashark, tmp_path):
+    (tmp_path / 'kafkashark').write_text('from kafkashark.command import main\nmain()\n')
+    (tmp_path / 'tshark').write_text('#!/bin/sh\necho "tshark: the one beside" >&2\nexit 2\n')
+    (tmp_path / 'tshark').chmod(0o755)
+    command = [kafkashark.program[0], tmp_path / 'kafkashark', ERROR]
+    run = subprocess.run(command, env=kafkashark.environment | {'KAFKASHARK_SCAN_TSHARK': ''}, capture_output=True)
+    assert (run.returncode, run.stderr) == (1, b'kafkashark: the one beside\n')
+
+
 def test_tls_is_decrypted_across_files(kafkashark, split, tmp_path):
     expected = messages(kafkatest.tshark('-q', '-r', TLS, f'-otls.keylog_file:{KEYS}', '-zkafka,diagnosis'))
     assert expected > 0
