@@ -22,6 +22,7 @@ MISSING_PLUGIN = re.compile(r'Invalid -z argument|kafka\.(headers_only|fast_path
 CUT_SHORT = 'cut short in the middle of a packet'
 INPUT_FAULT = re.compile(r'^tshark: (The (standard input|file "-")|An error occurred while reading)', re.MULTILINE)
 REFUSED_SELECTOR = re.compile(r'kafka,select: ((the capture has no)?.*)')
+FRAME = re.compile(r'(?<=\b[Ff]rame )\d+\b')
 MAX_ERROR_BYTES = 1 << 16
 PIPE_SIZE = 1 << 20
 TSHARK_INVALID_OPTION = 1
@@ -101,13 +102,20 @@ class Run:
         prefix = f'{self.inputs.label}: ' if INPUT_FAULT.search(self.errors) else ''
         return Failure(prefix + wireshark.error_message(self.errors))
 
+    def _cite(self, frame: re.Match[str]) -> str:
+        merged = self.inputs.merged
+        if not merged or not 1 <= int(frame[0]) <= merged.frames:
+            return frame[0]
+        path, number = merged.locate(int(frame[0]))
+        return f'{number} of {path}'
+
     def report(self) -> None:
         """Print the warnings of a run that has a result, and note in the inputs whether all was read."""
         inputs = self.inputs
         fault = INPUT_FAULT.search(self.errors)
         for line in self.errors[: fault.start() if fault else None].splitlines():
             if not wireshark.NOISE.search(line):
-                warn(line.removeprefix('tshark: ').strip())
+                warn(FRAME.sub(self._cite, line.removeprefix('tshark: ').strip()))
         inputs.report_parts()
         if self.is_interrupted:
             if not inputs.has_pipe:

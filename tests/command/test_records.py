@@ -6,6 +6,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import base64
 import json
 import lzma
+import re
 import shutil
 import struct
 import sys
@@ -156,6 +157,12 @@ def test_what_became_of_each_record(kafkashark, traffic):
     ]
     assert '\x1b' not in output
     assert 'Records are missing from 1 message, first in frame' in errors
+
+
+def test_warning_names_the_file_and_its_frame(kafkashark, split, traffic, tmp_path):
+    frame = int(re.search(r'first in frame (\d+):', kafkashark('records', traffic)[1])[1])
+    files = split(traffic, tmp_path, 1000)  # of one frame each
+    assert f'first in frame 1 of {files[frame - 1]}:' in kafkashark('records', tmp_path)[1]
 
 
 def test_selection(kafkashark, traffic):
