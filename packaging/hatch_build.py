@@ -81,8 +81,11 @@ class NativeHook(BuildHookInterface[Any]):
                 f'it needs these Debian packages or their equivalents: {" ".join(missing)}\n'
             )
         else:
-            build_plugin(Path(self.root), Path(self.work.name, 'build'), native)
-            tag = sysconfig.get_platform().replace('-', '_').replace('.', '_')
+            try:
+                build_plugin(Path(self.root), Path(self.work.name, 'build'), native)
+                tag = sysconfig.get_platform().replace('-', '_').replace('.', '_')
+            except subprocess.CalledProcessError:  # the programs also work with a plugin from elsewhere
+                (native / 'not-built.txt').write_text('the build failed; `pip install -v` shows why\n')
         build_data['force_include'][str(native)] = 'kafkashark/native'
         if tag:
             build_data.update(pure_python=False, tag=f'py3-none-{tag}')

@@ -1,0 +1,22 @@
+"""The hook that builds the plugin for pip.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import os
+import subprocess
+import sys
+import zipfile
+
+import kafkatest
+
+
+def test_failed_build_costs_only_the_plugin(tmp_path):
+    for name, status in ('cmake', 1), ('pkg-config', 0):
+        (tmp_path / name).write_text(f'#!/bin/sh\nexit {status}\n')
+        (tmp_path / name).chmod(0o755)
+    environment = dict(os.environ, PATH=f'{tmp_path}:{os.environ["PATH"]}', CC='cc', KAFKASHARK_NATIVE='')
+    command = [sys.executable, '-B', '-m', 'hatchling', 'build', '-t', 'wheel', '-d', tmp_path]
+    subprocess.run(command, cwd=kafkatest.ROOT, env=environment, check=True)
+    with zipfile.ZipFile(*tmp_path.glob('*-py3-none-any.whl')) as wheel:
+        assert b'the build failed' in wheel.read('kafkashark/native/not-built.txt')
