@@ -19,6 +19,7 @@ import pcapfiles
 import planted
 import scanning
 from kafkashark_scan import urls
+from kafkashark_scan.output import OUTCOMES
 
 STORED = Path(kafkatest.ROOT, 'tests/compatibility/stored/0.2.0')
 PSK = '--', '-o', 'tls.psk:' + planted.MARK.hex()
@@ -143,13 +144,13 @@ def test_stored_dataset_with_a_signature_and_a_key(tmp_path, storage):
 
 def test_stored_dataset_with_a_password(tmp_path):
     dataset = shutil.copytree(STORED / 'dataset', tmp_path / 'out')
-    scanned = next(dataset.glob('k.pcap0*')).stat().st_ino
     environment = {'FSSPEC_ZIP_FO': str(STORED / 'ring.zip')}
     assert planted.leaks(dataset)
     scanning.scan('zip://ring/k.pcap0', '-o', dataset, environment=environment)
     assert planted.leaks(dataset) == []
     scanning.scan('zip://ring', '-o', dataset, environment=environment)
-    assert apis(dataset) == LOGIN and next(dataset.glob('k.pcap0*')).stat().st_ino == scanned
+    assert apis(dataset) == LOGIN
+    assert not list(dataset.glob(f'{OUTCOMES}/k.pcap0*')), 'the old file was scanned again'
 
 
 @pytest.mark.parametrize(
