@@ -49,7 +49,7 @@ kafka_has_gap_after(kafka_connection_ref ref, uint32_t frame)
 {
     const kafka_connection *connection = kafka_connection_with_id(ref.id);
 
-    return (connection ? connection->last_gap : ref.client->last_gap) > frame;
+    return ref.id != 0 && (connection ? connection->last_gap : ref.client->last_gap) > frame;
 }
 
 void
