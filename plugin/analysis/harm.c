@@ -41,6 +41,24 @@ kafka_is_worse(const kafka_episode *a, const kafka_episode *b)
     return !b || (a->severity != b->severity ? a->severity > b->severity : a->duration > b->duration);
 }
 
+bool
+kafka_has_symptom(const kafka_cause *cause, const char *name)
+{
+    size_t length = strlen(name);
+
+    for (const char *at = cause->symptoms; at && (at = strstr(at, name)); at += length)
+        if ((at == cause->symptoms || at[-1] == ' ') && (at[length] == ' ' || at[length] == '\0'))
+            return true;
+    return false;
+}
+
+static bool
+explains_error(const kafka_finding *finding, const char *error_name)
+{
+    return finding->cause->symptoms ? error_name && kafka_has_symptom(finding->cause, error_name)
+                                    : finding->error_name == error_name;
+}
+
 static void
 try_episode(void *item, void *data)
 {
@@ -50,7 +68,7 @@ try_episode(void *item, void *data)
 
     if (!(finding->cause->explains & episode->last.kind) ||
         !kafka_periods_overlap(with->period, kafka_period_of_episode(episode)) ||
-        (finding->error_name && finding->error_name != episode->last.error_name))
+        (episode->last.kind == KAFKA_REJECTED && !explains_error(finding, episode->last.error_name)))
         return;
     g_hash_table_add(with->explained, item);
     finding->severity = MAX(finding->severity, episode->severity);

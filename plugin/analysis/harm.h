@@ -11,7 +11,8 @@
 
 /*
  * A finding explains an episode if their subjects match, their times overlap, and the last setback is of a kind that
- * its cause `explains`. The finding then is at least as severe as the episode.
+ * its cause `explains`. A rejection must also have the finding's error code, or one among the `symptoms` of its cause.
+ * The finding then is at least as severe as the episode.
  */
 
 /** A span of time on the capture's clock. */
@@ -33,6 +34,9 @@ bool kafka_periods_overlap(kafka_period a, kafka_period b);
 
 /** Is the first one worse? The second may be NULL. */
 bool kafka_is_worse(const kafka_episode *a, const kafka_episode *b);
+
+/** Is this name of a cause or an error code among the `symptoms` of a cause? */
+bool kafka_has_symptom(const kafka_cause *cause, const char *name);
 
 /** Once all causes are reported: sets `harm` in the findings, and calls `on_unexplained` for the other episodes. */
 void kafka_explain_harm(void (*on_unexplained)(const kafka_episode *episode));

@@ -43,17 +43,6 @@ compare_findings(const void *first, const void *second)
     return compare_weights(a, b);
 }
 
-static bool
-contains_word(const char *words, const char *word)
-{
-    size_t length = strlen(word);
-
-    for (const char *at = words; (at = strstr(at, word)); at += length)
-        if ((at == words || at[-1] == ' ') && (at[length] == ' ' || at[length] == '\0'))
-            return true;
-    return false;
-}
-
 /* A symptom that is weightier because of its harm passes that on; any other weightier one stays by itself. */
 static void
 try_symptom(void *item, void *data)
@@ -63,7 +52,7 @@ try_symptom(void *item, void *data)
                        !cause->symptom_of;
 
     if (symptom->symptom_of || (symptom->severity > cause->severity && !passes_harm) || root_of(cause) == symptom ||
-        !contains_word(cause->cause->symptoms, symptom->error_name ? symptom->error_name : symptom->cause->name) ||
+        !kafka_has_symptom(cause->cause, symptom->error_name ? symptom->error_name : symptom->cause->name) ||
         !kafka_periods_overlap(kafka_period_of(cause),
                                symptom->harm ? kafka_period_of_episode(symptom->harm) : kafka_period_of(symptom)))
         return;

@@ -25,7 +25,8 @@ static kafka_cause storm = {
     .title = "Group rebalances again and again",
     .severity = KAFKA_WARNING,
     .advice = FIND_MEMBER ", and set group.instance.id so that a restart needs no rebalance.",
-    .symptoms = "rebalance rolling_deploy UNKNOWN_MEMBER_ID ILLEGAL_GENERATION growing_lag reprocessing",
+    .symptoms = "rebalance rolling_deploy UNKNOWN_MEMBER_ID ILLEGAL_GENERATION REBALANCE_IN_PROGRESS "
+                "MEMBER_ID_REQUIRED FENCED_MEMBER_EPOCH growing_lag reprocessing",
     .explains = KAFKA_REJECTED,
 };
 

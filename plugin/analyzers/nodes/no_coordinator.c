@@ -15,7 +15,7 @@
 static kafka_cause no_coordinator = {
     .name = "no_coordinator",
     .title = "No coordinator is available",
-    .severity = KAFKA_ERROR,
+    .severity = KAFKA_WARNING,
     .advice =
         "Describe __consumer_offsets or __transaction_state with kafka-topics.sh. If it does not exist, there are "
         "fewer brokers than offsets.topic.replication.factor or transaction.state.log.replication.factor: add "
@@ -23,6 +23,7 @@ static kafka_cause no_coordinator = {
         "its partitions without a leader.",
     .filter = "kafka.api_key == 10",
     .symptoms = "COORDINATOR_NOT_AVAILABLE metadata_storm",
+    .explains = KAFKA_REJECTED,
 };
 
 static kafka_table failures = KAFKA_TABLE_OF(kafka_run, "coordinator lookups"); /* by client and key */

@@ -20,7 +20,7 @@ static kafka_cause hanging = {
         "Flink commits at each checkpoint, also after a restart, so an abort or a shorter timeout can lose its "
         "records. Only a transaction that kafka-transactions.sh find-hanging lists is safe to abort; that "
         "acts on one partition at a time.",
-    .symptoms = "growing_lag",
+    .symptoms = "growing_lag CONCURRENT_TRANSACTIONS",
     .placement = KAFKA_ON_MESSAGE,
     .explains = KAFKA_REJECTED,
 };
