@@ -226,10 +226,15 @@ def test_harmless_ends(tmp_path, build):
     assert not alarms(lambda net: [build(net) for _ in range(3)], tmp_path)
 
 
-def test_restart_ends_handshakes_together(tmp_path):
+@pytest.mark.parametrize('restarts', [1, 2])
+def test_restart_ends_handshakes_together(tmp_path, restarts):
     def build(net):
-        for client in [tls13(net, 69) for _ in range(3)]:
-            end(client, BROKER, encrypted(35))
+        for _ in range(restarts):
+            for client in [tls13(net, 69) for _ in range(3)]:
+                end(client, BROKER, encrypted(35))
+            net.pause(20000)
+            succeed(tls12(net))
+            net.pause(600000)
 
     assert not alarms(build, tmp_path)
 

@@ -7,7 +7,8 @@
 #include "analysis/runs.h"
 #include "cluster/handshakes.h"
 
-#define MIN_ATTEMPTS    2      /* without a readable alert, one close could be a restart */
+#define MIN_ATTEMPTS    2            /* without a readable alert, one close could be a restart */
+#define MAX_BACKOFF     KAFKA_MINUTE /* a later close could be another restart */
 #define MIN_CERTIFICATE 200    /* bytes of a record with a certificate; with an empty list and Finished, it has 98 */
 #define SSL_3           0x0300 /* offered by HAProxy's ssl-hello-chk, which takes an alert for health */
 #define TLS_1_3         0x0304
@@ -100,6 +101,12 @@ hint_for(const kafka_connection *connection)
     return "The client's part is long enough for a certificate, which the listener probably does not accept.";
 }
 
+static bool
+has_failed(const attempts *known)
+{
+    return known->closes.count - known->closes.amount >= MIN_ATTEMPTS;
+}
+
 static void
 on_end(const kafka_event *event)
 {
@@ -114,6 +121,8 @@ on_end(const kafka_event *event)
             report_alert(event, false);
     } else if (end == KAFKA_HANDSHAKE_DROPPED) {
         attempts *known = kafka_table_get(&dropped, (kafka_key){ connection->client->host, connection->broker, 0 });
+        if (!has_failed(known) && connection->closed.ns - known->closes.last.ns > MAX_BACKOFF)
+            *known = (attempts){ 0 };
         /* A restart ends the handshakes that are under way; a failure also ends the next one. */
         if (known->closes.count > 0 && connection->opened.frame != 0 &&
             connection->opened.frame < known->closes.last.frame)
@@ -130,7 +139,7 @@ judge(void *entry)
     const attempts *known = entry;
     const kafka_run *run = &known->closes;
 
-    if (run->count - run->amount < MIN_ATTEMPTS)
+    if (!has_failed(known))
         return;
 
     kafka_occurrence found = kafka_occurrence_of_run(run, &failed);

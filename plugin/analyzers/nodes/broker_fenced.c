@@ -150,6 +150,7 @@ check_listing(const kafka_event *event)
     kafka_sighting since = state->before_unlisted;
     kafka_occurrence found = kafka_occurrence_between(&broker_fenced, since, kafka_sighting_at(event));
     found.subject.broker = kafka_broker_of(event->connection);
+    found.subject.variant = GUINT_TO_POINTER(node->unlisted.frame);
     kafka_finding *finding =
         kafka_report(&found, "Broker %s is fenced, although it still runs", kafka_node_label(node).text);
     kafka_set_evidence(finding,

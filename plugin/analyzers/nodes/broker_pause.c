@@ -12,6 +12,7 @@
  */
 #define MIN_OVERDUE KAFKA_SECOND
 #define TOGETHER    (500 * KAFKA_MILLISECOND)
+#define MAX_BETWEEN KAFKA_MINUTE       /* pauses that are one finding, which explains all waits in its time */
 #define MIN_HANG    (5 * KAFKA_SECOND) /* for a pause whose end is not seen */
 
 /*
@@ -48,7 +49,9 @@ typedef struct {
     unsigned connections;
     int64_t longest_wait;
     bool has_proof, is_counted;
-    uint64_t pauses;
+    uint64_t pauses; /* of the current series */
+    const void *series;
+    int64_t last_end;
 } endpoint_state;
 
 static kafka_table endpoints = KAFKA_TABLE_OF(endpoint_state, "paused brokers");
@@ -62,6 +65,7 @@ report(const kafka_event *event, const kafka_silence *silence, const endpoint_st
     double length = kafka_seconds((has_ended ? silence->ended.ns : last.when.ns) - silence->began.when.ns);
 
     found.subject.broker = endpoint;
+    found.subject.variant = pause->series;
     found.total = pause->pauses;
     kafka_finding *finding =
         kafka_report(&found, "Broker %s %s for %s%.1f s", kafka_broker_label(endpoint).text,
@@ -86,8 +90,14 @@ count_wait(const kafka_event *event, const kafka_silence *silence, int64_t wait,
     state->counted = began;
 
     endpoint_state *pause = kafka_table_get(&endpoints, (kafka_key){ .first = kafka_broker_of(event->connection) });
+    if (pause->pauses == 0 || silence->began.when.ns - pause->last_end > MAX_BETWEEN) {
+        pause->pauses = 0;
+        pause->series = kafka_variant_of(silence->began);
+    }
     if (pause->began != began)
-        *pause = (endpoint_state){ .began = began, .pauses = pause->pauses };
+        *pause = (endpoint_state){
+            .began = began, .pauses = pause->pauses, .series = pause->series, .last_end = pause->last_end
+        };
     pause->connections++;
     pause->longest_wait = MAX(pause->longest_wait, wait);
     pause->has_proof |= is_proof;
@@ -95,6 +105,7 @@ count_wait(const kafka_event *event, const kafka_silence *silence, int64_t wait,
         return;
     pause->pauses += !pause->is_counted;
     pause->is_counted = true;
+    pause->last_end = last.when.ns;
     report(event, silence, pause, last);
 }
 

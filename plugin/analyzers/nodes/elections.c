@@ -70,7 +70,7 @@ report_series(const kafka_event *event, const kafka_quorum *quorum, const series
     kafka_occurrence found = kafka_occurrence_between(&controller_elections, elections->first, elections->last);
     const kafka_broker *leader = leader_in(event, quorum);
 
-    found.subject.variant = quorum;
+    found.subject.variant = kafka_variant_of(elections->first);
     found.total = elections->count;
     kafka_finding *finding =
         elections->count == 1
