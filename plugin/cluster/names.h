@@ -27,8 +27,22 @@ typedef struct kafka_client {
     uint32_t last_gap; /* the latest of its connections that have ended: see kafka_connection */
 } kafka_client;
 
+/** The group that a client's fetches belong to; NULL if there is none, or if processes of several share its ID. */
+static inline const char *
+kafka_only_group(const kafka_client *client)
+{
+    return client->has_several_groups ? NULL : client->group;
+}
+
 /** A name from the wire, cut to a length that no real one has; NULL if it is empty. */
 const char *kafka_keep_name(kafka_span name);
+
+/** The same for a string, which may be NULL. */
+static inline const char *
+kafka_keep_string(const char *text)
+{
+    return text ? kafka_keep_name(kafka_span_from(text)) : NULL;
+}
 
 /** The IP address of the sender, from kafka_keep_text(). */
 const char *kafka_host_of(const kafka_direction *direction);

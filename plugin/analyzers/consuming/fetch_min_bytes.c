@@ -77,7 +77,7 @@ judge(void *entry)
         return;
 
     kafka_occurrence found = kafka_occurrence_of_run(&client->delayed, &min_bytes);
-    found.subject.group = found.subject.client->group;
+    found.subject.group = kafka_only_group(found.subject.client);
     kafka_set_evidence(kafka_report(&found,
                                     "%" PRIu64
                                     " records wait up to %.1f s at the broker, because they do not fill MinBytes %d",

@@ -153,13 +153,13 @@ check_stall(const consumer *reader, int64_t capture_end)
         kafka_has_gap_after(*connection, fetched.frame) || *end - reader->high_watermark < MIN_GROWTH)
         return;
 
-    kafka_occurrence found = {
-        .cause = &growing_lag,
-        .connection = *connection,
-        .when = fetched,
-        .weight = *end - reader->position,
-        .subject = { .client = connection->client, .topic = reader->topic, .group = connection->client->group }
-    };
+    kafka_occurrence found = { .cause = &growing_lag,
+                               .connection = *connection,
+                               .when = fetched,
+                               .weight = *end - reader->position,
+                               .subject = { .client = connection->client,
+                                            .topic = reader->topic,
+                                            .group = kafka_only_group(connection->client) } };
     kafka_finding *finding =
         kafka_report(&found, "Lag grows to %" PRId64 " records in %s-%d: the consumer has stopped fetching",
                      found.weight, reader->topic->name, reader->partition);
@@ -188,7 +188,7 @@ judge(void *entry)
     int64_t produced = worst->last.high_watermark - worst->first.high_watermark;
     kafka_occurrence found = kafka_occurrence_of_run(&worst->samples, &growing_lag);
     found.subject.topic = reader->topic;
-    found.subject.group = found.subject.client->group;
+    found.subject.group = kafka_only_group(found.subject.client);
     found.weight = worst->last.lag - worst->first.lag;
     found.total = 0; /* the count is that of partitions */
     kafka_finding *finding = kafka_report(&found, "Lag grows from %" PRId64 " to %" PRId64 " records in %s-%d",

@@ -63,8 +63,8 @@ report(const kafka_event *event, const kafka_partition_row *row, const refusal *
     all->records += (uint64_t)ABS(row->offset - refused->offset);
 
     kafka_occurrence found = kafka_occurrence_at(event, &offset_reset);
-    found.subject = (kafka_subject){ event->connection->client, NULL, topic, event->connection->client->group,
-                                     is_forward ? NULL : backward_advice };
+    found.subject = (kafka_subject){ event->connection->client, NULL, topic,
+                                     kafka_only_group(event->connection->client), is_forward ? NULL : backward_advice };
     found.weight = ++all->resets;
     kafka_finding *finding = kafka_report(&found, "Offset reset %s %" PRIu64 " records of %s",
                                           is_forward ? "skips" : "goes back by", all->records, topic->name);

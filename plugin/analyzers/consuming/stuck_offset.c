@@ -95,7 +95,7 @@ report(const kafka_event *event, const kafka_fetched_partition *partition, progr
     kafka_occurrence found = kafka_occurrence_of_run(&state->returns, &stuck_offset);
 
     found.subject.topic = partition->topic;
-    found.subject.group = event->connection->client->group;
+    found.subject.group = kafka_only_group(event->connection->client);
     kafka_finding *finding =
         kafka_report(&found, "Stuck at offset %" PRId64 " of %s-%d: the consumer fetches it again and again",
                      state->offset, partition->topic->name, partition->partition);
