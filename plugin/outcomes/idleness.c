@@ -29,6 +29,7 @@ typedef struct {
     uint64_t committed;  /* the sum of the offsets */
     int32_t generation;
     bool has_fetched;
+    kafka_connection_ref fetching; /* of its last Fetch request */
 } member;
 
 typedef struct {
@@ -116,6 +117,10 @@ on_membership(const kafka_event *event)
         known->active = event->now;
         return;
     }
+
+    const kafka_connection *fetching = kafka_open_connection(known->fetching);
+    if (fetching && fetching->outstanding) /* it waits for the broker */
+        note_activity(event, known);
 
     const sample *due = event->now.ns - known->active.ns >= MIN_STALL ? find_due(known) : NULL;
     if (!due)
@@ -267,11 +272,16 @@ on_lookup(const kafka_event *event)
 static void
 on_request(const kafka_event *event)
 {
-    member *known = event->message->exchange->api_key == KAFKA_API_OFFSET_COMMIT
+    int16_t api = event->message->exchange->api_key;
+    member *known = api == KAFKA_API_OFFSET_COMMIT || api == KAFKA_API_FETCH
                         ? kafka_table_find(&members, (kafka_key){ .first = event->connection->client })
                         : NULL;
     uint64_t sum = 0;
 
+    if (known && api == KAFKA_API_FETCH) {
+        known->fetching = kafka_ref(event->connection);
+        return;
+    }
     for (const kafka_partition_row *row = event->message->partitions; known && row; row = row->next)
         sum += (uint64_t)row->offset;
     if (known && sum != known->committed) {

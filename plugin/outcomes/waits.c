@@ -23,6 +23,7 @@ typedef struct {
     int64_t last_probe;
     unsigned probes; /* retransmissions, or zero windows */
     bool is_reported;
+    kafka_goal goal; /* if so */
 } stall;
 
 typedef struct {
@@ -127,8 +128,10 @@ report_stall(const kafka_event *event, stall *bytes, const char *detail)
     failure.detail = detail;
     failure.patience = MIN(failure.patience, MAX_STALL);
     failure.api_key = (int16_t)(state->has_request ? state->api_key : KAFKA_ABSENT);
+    if (!bytes->is_reported)
+        bytes->goal = goal_of_wait(event->connection, state->last_work, KAFKA_UNDELIVERED);
     bytes->is_reported = true;
-    kafka_fail_at(goal_of_wait(event->connection, state->last_work, KAFKA_UNDELIVERED), &failure);
+    kafka_fail_at(bytes->goal, &failure);
 }
 
 static void
@@ -154,7 +157,7 @@ watch_delivery(const kafka_event *event)
 
     if (own->peer->acknowledged != received->acknowledged) {
         if (received->is_reported)
-            kafka_succeed_at(goal_of_wait(connection, state->last_work, KAFKA_UNDELIVERED), event->now);
+            kafka_succeed_at(received->goal, event->now);
         *received = (stall){ .acknowledged = own->peer->acknowledged, .last_probe = event->now.ns };
         if (kafka_bytes_in_flight(own->peer) > 0)
             received->since = event->now;
@@ -225,6 +228,28 @@ is_still_waiting(const kafka_event *event, const kafka_request *request)
            event->now.ns - state->last_segment < MAX_SILENCE + request->wait_ms * KAFKA_MILLISECOND;
 }
 
+/* These bytes will never arrive, but the client can send others on a new connection. */
+static void
+abandon(const stall *bytes)
+{
+    kafka_episode *open = bytes->is_reported ? kafka_open_episode(bytes->goal) : NULL;
+
+    if (open) {
+        open->last.is_optional = true;
+        open->last.if_busy = KAFKA_WARNING;
+    }
+}
+
+/* A broker that shuts down closes the connections of all processes with one client ID. That is one setback. */
+static bool
+is_closed_with_another(const kafka_connection *connection, const kafka_request *request)
+{
+    const kafka_episode *open = kafka_open_episode(goal_of_request(connection, request));
+
+    return open && open->last.kind == KAFKA_UNANSWERED && connection->opened.frame < open->last.when.frame &&
+           connection->closed.ns - open->last.when.ns < MIN_CLOSING;
+}
+
 static void
 on_end(const kafka_event *event)
 {
@@ -232,6 +257,8 @@ on_end(const kafka_event *event)
     const kafka_request *request = kafka_unanswered_request(connection);
     bool is_closed = connection->closed_by != KAFKA_NOBODY;
 
+    for (unsigned i = 0; is_closed && i < 2; i++)
+        abandon(&((const connection_state *)event->state)->stalls[i]);
     if (!request || connection->from_broker->segments == 0)
         return;
 
@@ -254,7 +281,8 @@ on_end(const kafka_event *event)
         failure.patience = MAX(failure.patience, MIN_OPEN_WAIT);
         failure.when = (kafka_moment){ request->sent.frame, request->sent.repeat, event->now.ns };
     }
-    if (is_closed && (is_overdue || connection->closed_by == KAFKA_BROKER))
+    if (is_closed &&
+        (is_overdue || (connection->closed_by == KAFKA_BROKER && !is_closed_with_another(connection, request))))
         kafka_fail_at(goal_of_request(connection, request), &failure);
     else if (!is_closed && is_overdue && is_still_waiting(event, request))
         kafka_fail_at(goal_of_wait(connection, kafka_goal_of(connection, request->exchange).activity, KAFKA_WAITING),
