@@ -86,6 +86,13 @@ kafka_broker_of(const kafka_connection *connection)
     return connection->broker->is_shared ? connection->dialed : connection->broker;
 }
 
+/** The cluster at the other end of a connection. */
+static inline const kafka_cluster *
+kafka_cluster_at(const kafka_connection *connection)
+{
+    return kafka_cluster_of(kafka_broker_of(connection));
+}
+
 /** The node at the other end of a connection; NULL if it is unknown. */
 static inline kafka_node *
 kafka_node_of(const kafka_connection *connection)

@@ -73,7 +73,7 @@ kafka_list_certificate_names(const kafka_certificate *certificate)
     if (count > MAX_LISTED)
         g_string_append_printf(list, " and %u more", count - MAX_LISTED);
 
-    const char *kept = kafka_keep_name(kafka_span_from(list->str));
+    const char *kept = kafka_keep_string(list->str);
     g_string_free(list, true);
     return kept;
 }

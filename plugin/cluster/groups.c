@@ -71,7 +71,7 @@ group_of(const kafka_broker *broker, const char *id)
         group = *in_cluster;
     if (!group) {
         group = wmem_new0(wmem_file_scope(), kafka_group_state);
-        group->name = kafka_keep_name(kafka_span_from(id));
+        group->name = kafka_keep_string(id);
     }
     group->cluster = broker->cluster;
     if (in_cluster)

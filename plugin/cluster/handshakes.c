@@ -70,7 +70,7 @@ kafka_alert_name(int16_t code)
     char number[sizeof "-32768"];
 
     snprintf(number, sizeof number, "%d", code);
-    return name ? name : kafka_keep_name(kafka_span_from(number));
+    return name ? name : kafka_keep_string(number);
 }
 
 /* ---------------------------------------------------------------------------------------------------------- content */
@@ -117,7 +117,7 @@ read_hello(packet_info *pinfo, kafka_connection *connection, handshake *known)
 
     known->has_hello = facts.has_client_hello;
     known->content.offered_version = facts.offered_version;
-    known->content.server_name = facts.server_name ? kafka_keep_name(kafka_span_from(facts.server_name)) : NULL;
+    known->content.server_name = kafka_keep_string(facts.server_name);
     if (known->content.server_name)
         kafka_set_dialed(connection, kafka_broker_at(known->content.server_name, connection->broker->port));
 }

@@ -26,7 +26,7 @@ static kafka_table watched = KAFKA_TABLE_OF(kafka_lookups, "host names", .lifeti
 static void
 add_address(const char *name, const char *ip_address)
 {
-    const char *kept = kafka_keep_name(kafka_span_from(name));
+    const char *kept = kafka_keep_string(name);
     const void *host = kafka_table_get(&addresses, (kafka_key){ .first = kafka_keep_text(ip_address) });
 
     kafka_table_add(&names, (kafka_key){ kafka_owner_of(host), kept, 0 });

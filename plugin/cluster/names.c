@@ -120,7 +120,7 @@ kafka_client_of(const char *host, const char *client_id)
     client->host = client->label = host;
     if (client_id) {
         char *short_id = kafka_span_label(NULL, kafka_span_from(client_id), MAX_ID_IN_LABEL);
-        client->id = kafka_keep_name(kafka_span_from(client_id));
+        client->id = kafka_keep_string(client_id);
         client->label = wmem_strconcat(wmem_file_scope(), short_id, " (", host, ")", NULL);
         wmem_free(NULL, short_id);
     }

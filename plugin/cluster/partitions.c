@@ -38,8 +38,8 @@ kafka_replica_labels(const kafka_cluster *cluster, const kafka_replicas *replica
 const kafka_partition *
 kafka_partition_of(const kafka_connection *connection, const kafka_partition_row *row)
 {
-    return kafka_table_find(&partitions, (kafka_key){ kafka_cluster_of(kafka_broker_of(connection)),
-                                                      kafka_topic_of(row->topic), row->partition });
+    return kafka_table_find(&partitions,
+                            (kafka_key){ kafka_cluster_at(connection), kafka_topic_of(row->topic), row->partition });
 }
 
 unsigned
@@ -158,7 +158,7 @@ note_unlisted(const kafka_cluster *cluster, const kafka_replicas *replicas)
 static void
 apply_metadata(const kafka_connection *connection, const kafka_message_summary *response)
 {
-    const kafka_cluster *cluster = kafka_cluster_of(kafka_broker_of(connection));
+    const kafka_cluster *cluster = kafka_cluster_at(connection);
     const kafka_node *source = kafka_node_of(connection);
     unsigned count = 0;
 
@@ -210,7 +210,7 @@ apply_response(kafka_connection *connection, const kafka_message_summary *respon
         identify_leader(connection, response);
     for (const kafka_error_row *error = response->errors; error; error = error->next)
         if (error->partition && error->partition->leader >= 0)
-            apply_row(kafka_cluster_of(kafka_broker_of(connection)), error->partition);
+            apply_row(kafka_cluster_at(connection), error->partition);
 }
 
 void

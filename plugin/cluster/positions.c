@@ -39,12 +39,6 @@ static kafka_table readers = KAFKA_TABLE_OF(const char *, "fetched partitions",
                                             .has_owners = true);    /* the group, by connection, topic and partition */
 static kafka_table first_sizes = KAFKA_TABLE_OF(int64_t, "topics"); /* partitions, by topic and cluster */
 
-static const kafka_cluster *
-cluster_of(const kafka_connection *connection)
-{
-    return kafka_cluster_of(kafka_broker_of(connection));
-}
-
 static kafka_key
 key_of(const void *first, const kafka_partition_row *row)
 {
@@ -56,10 +50,10 @@ position_of(const kafka_connection *connection, const char *group, const kafka_p
 {
     position *known = kafka_table_get(&positions, key_of(group, row));
 
-    if (known->cluster != cluster_of(connection))
+    if (known->cluster != kafka_cluster_at(connection))
         *known = (position){ { .resumed_from = KAFKA_ABSENT, .refused = KAFKA_ABSENT },
                              KAFKA_ABSENT,
-                             cluster_of(connection) };
+                             kafka_cluster_at(connection) };
     return known;
 }
 
@@ -75,7 +69,7 @@ apply_metadata(const kafka_connection *connection, const kafka_message_summary *
     for (const kafka_topic_row *topic = response->topics; topic; topic = topic->next) {
         int64_t *size =
             topic->partitions
-                ? kafka_table_get(&first_sizes, (kafka_key){ kafka_topic_of(topic), cluster_of(connection), 0 })
+                ? kafka_table_get(&first_sizes, (kafka_key){ kafka_topic_of(topic), kafka_cluster_at(connection), 0 })
                 : NULL;
         if (!size || *size > 0)
             continue;
@@ -204,7 +198,7 @@ kafka_resume_position(const kafka_connection *connection, const kafka_partition_
         return false;
 
     const kafka_topic *topic = kafka_topic_of(row->topic);
-    const int64_t *first_size = kafka_table_find(&first_sizes, (kafka_key){ topic, cluster_of(connection), 0 });
+    const int64_t *first_size = kafka_table_find(&first_sizes, (kafka_key){ topic, kafka_cluster_at(connection), 0 });
     const group_topic *usage = group_topic_of(claimed->group, row);
     kafka_position *state = &position_of(connection, claimed->group, row)->state;
     *resumption = (kafka_resumption){

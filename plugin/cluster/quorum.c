@@ -13,7 +13,7 @@ static kafka_table quorums = KAFKA_TABLE_OF(kafka_quorum, "clusters", .lifetime 
 static kafka_quorum *
 quorum_of(const kafka_connection *connection)
 {
-    return kafka_table_get(&quorums, (kafka_key){ .first = kafka_cluster_of(kafka_broker_of(connection)) });
+    return kafka_table_get(&quorums, (kafka_key){ .first = kafka_cluster_at(connection) });
 }
 
 const kafka_quorum *

@@ -8,12 +8,6 @@
 
 #define FIRST_BROKER_VERSION 4 /* of AddPartitionsToTxn: from here on, only brokers send it (KIP-890) */
 
-static const char *
-name_of(const char *id)
-{
-    return id ? kafka_keep_name(kafka_span_from(id)) : NULL;
-}
-
 static kafka_activity
 activity_of(const kafka_exchange *exchange)
 {
@@ -113,11 +107,11 @@ kafka_failure_of(const kafka_event *event, const kafka_exchange *exchange, kafka
         return failure;
 
     kafka_activity activity = activity_of(exchange);
-    failure.subject.group = name_of(kafka_parties_of(exchange)->group_id);
+    failure.subject.group = kafka_keep_string(kafka_parties_of(exchange)->group_id);
     if (activity == KAFKA_TRANSACT)
-        failure.name = name_of(kafka_parties_of(exchange)->transactional_id);
+        failure.name = kafka_keep_string(kafka_parties_of(exchange)->transactional_id);
     else if (exchange->sasl)
-        failure.name = name_of(exchange->sasl->user);
+        failure.name = kafka_keep_string(exchange->sasl->user);
     failure.has_ceiling = activity == KAFKA_ADMINISTER; /* what the application needs it for is unknown */
     failure.ceiling = KAFKA_WARNING;
     return failure;

@@ -105,7 +105,7 @@ note_rejection(const kafka_event *event, kafka_goal goal, const kafka_error_row 
 
     if (kind == KAFKA_FENCED && transaction && goal.activity == KAFKA_WRITE) {
         goal = (kafka_goal){ KAFKA_TRANSACT, NULL, transaction, 0 };
-        failure.name = kafka_keep_name(kafka_span_from(transaction));
+        failure.name = kafka_keep_string(transaction);
         failure.subject.topic = NULL;
     } else if (error->partition && is_by_partition(goal.activity)) {
         const kafka_fetched_partition *fetched = kafka_fetched(event->connection, error->partition);

@@ -160,9 +160,8 @@ describe(const kafka_event *event, const kafka_error_row *error, kafka_finding *
 {
     const kafka_sasl_state *sasl = &event->connection->conversation.sasl;
     const char *transaction = kafka_parties_of(event->message->exchange)->transactional_id;
-    const char *user =
-        finding->cause == &access_denied && sasl->user ? kafka_keep_name(kafka_span_from(sasl->user)) : NULL;
-    const char *id = transaction ? kafka_keep_name(kafka_span_from(transaction)) : NULL;
+    const char *user = finding->cause == &access_denied ? kafka_keep_string(sasl->user) : NULL;
+    const char *id = kafka_keep_string(transaction);
     char *quote = kafka_span_label(NULL, message_of(event->message, error), MAX_MESSAGE);
 
     kafka_set_evidence(finding, "%s returns the error code %d in frame %u%s%s%s%s%s%s%s.",

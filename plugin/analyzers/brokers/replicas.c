@@ -36,7 +36,7 @@ on_response(const kafka_event *event)
 
     const kafka_topic *topic = kafka_topic_of(example->topic);
     kafka_occurrence found = kafka_occurrence_at(event, &under_replicated);
-    found.subject = (kafka_subject){ .variant = kafka_cluster_of(kafka_broker_of(event->connection)) };
+    found.subject = (kafka_subject){ .variant = kafka_cluster_at(event->connection) };
     found.weight = count;
     kafka_finding *finding =
         kafka_report(&found, "%u partition%s with replicas that are offline or not in sync, such as %s-%d", count,

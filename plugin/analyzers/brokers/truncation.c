@@ -42,8 +42,7 @@ is_same_node(const kafka_broker *a, const kafka_broker *b)
 static kafka_key
 key_of(const kafka_event *event, const kafka_partition_row *row)
 {
-    return (kafka_key){ kafka_cluster_of(kafka_broker_of(event->connection)), kafka_topic_of(row->topic),
-                        row->partition };
+    return (kafka_key){ kafka_cluster_at(event->connection), kafka_topic_of(row->topic), row->partition };
 }
 
 static void

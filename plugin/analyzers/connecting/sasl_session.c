@@ -34,16 +34,10 @@ typedef struct {
 /* The lifetime that was last granted, by endpoint and mechanism. */
 static kafka_table lifetimes = KAFKA_TABLE_OF(int64_t, "SASL listeners");
 
-static const char *
-kept(const char *text)
-{
-    return text ? kafka_keep_name(kafka_span_from(text)) : NULL;
-}
-
 static kafka_key
 listener_key(const kafka_connection *connection)
 {
-    return (kafka_key){ kafka_broker_of(connection), kept(connection->conversation.sasl.mechanism), 0 };
+    return (kafka_key){ kafka_broker_of(connection), kafka_keep_string(connection->conversation.sasl.mechanism), 0 };
 }
 
 static void
@@ -110,7 +104,7 @@ on_end(const kafka_event *event)
     if (read - state->asked.ns < *lifetime || state->served.ns - state->granted.ns > *lifetime)
         return;
 
-    const char *user = kept(connection->conversation.sasl.user);
+    const char *user = kafka_keep_string(connection->conversation.sasl.user);
     kafka_occurrence found = kafka_occurrence_at(event, &expired);
     found.when = connection->closed;
     found.since = sent;

@@ -142,7 +142,7 @@ on_response(const kafka_event *event)
     if (!may_be_retry && !kafka_changed_partitions())
         return;
 
-    const kafka_cluster *cluster = kafka_cluster_of(kafka_broker_of(event->connection));
+    const kafka_cluster *cluster = kafka_cluster_at(event->connection);
     for (const kafka_partition *partition = kafka_changed_partitions(); partition;
          partition = partition->next_changed) {
         if (partition->former_leader && partition->leader)

@@ -63,7 +63,7 @@ report(const kafka_event *event, const kafka_node *node, node_state *state, unsi
 static void
 on_response(const kafka_event *event)
 {
-    const kafka_cluster *cluster = kafka_cluster_of(kafka_broker_of(event->connection));
+    const kafka_cluster *cluster = kafka_cluster_at(event->connection);
     const kafka_node *busiest = NULL;
     node_state *most = NULL;
     unsigned all = 0;

@@ -31,7 +31,7 @@ static kafka_table failures = KAFKA_TABLE_OF(kafka_run, "coordinator lookups"); 
 static void
 report(const kafka_event *event, const kafka_run *run, const char *group, const char *key)
 {
-    unsigned brokers = kafka_broker_count(kafka_cluster_of(kafka_broker_of(event->connection)));
+    unsigned brokers = kafka_broker_count(kafka_cluster_at(event->connection));
     bool is_too_small = brokers > 0 && brokers < DEFAULT_REPLICAS;
 
     if (run->count < MIN_FAILURES || run->last.ns - run->first.ns < (is_too_small ? MIN_IF_TOO_SMALL : MIN_DURATION))
@@ -60,7 +60,7 @@ on_response(const kafka_event *event)
     if (!name || message->is_partial)
         return;
 
-    const char *kept = kafka_keep_name(kafka_span_from(name));
+    const char *kept = kafka_keep_string(name);
     kafka_key key = { event->connection->client, kept, 0 };
     bool has_failed = kept && kafka_first_error(message) == KAFKA_CODE_COORDINATOR_NOT_AVAILABLE;
     kafka_run *run = has_failed ? kafka_table_get(&failures, key) : kafka_table_find(&failures, key);

@@ -79,8 +79,7 @@ static void
 on_error(const kafka_event *event, const kafka_topic_row *row)
 {
     const kafka_topic *topic = kafka_topic_of(row);
-    topic_state *state =
-        kafka_table_find(&topics, (kafka_key){ kafka_cluster_of(kafka_broker_of(event->connection)), topic, 0 });
+    topic_state *state = kafka_table_find(&topics, (kafka_key){ kafka_cluster_at(event->connection), topic, 0 });
 
     if (!state)
         return;

@@ -46,8 +46,7 @@ count(kafka_table *table, const kafka_event *event, const kafka_partition_row *r
     if ((!has_failed && !kafka_table_first(table)) || !kafka_topic_of(row->topic))
         return NULL;
 
-    kafka_key key = { kafka_cluster_of(kafka_broker_of(event->connection)), kafka_topic_of(row->topic),
-                      row->partition };
+    kafka_key key = { kafka_cluster_at(event->connection), kafka_topic_of(row->topic), row->partition };
     kafka_run *run = has_failed ? kafka_table_get(table, key) : kafka_table_find(table, key);
     if (has_failed)
         kafka_extend_run(run, event->connection, event->now);
@@ -77,7 +76,7 @@ check_leader(const kafka_event *event, const kafka_partition_row *row)
         return;
 
     kafka_occurrence found = occurrence_of(run, &offline_partition, row);
-    const kafka_cluster *cluster = kafka_cluster_of(kafka_broker_of(event->connection));
+    const kafka_cluster *cluster = kafka_cluster_at(event->connection);
     kafka_finding *finding =
         offline ? kafka_report(&found, "Partition %s-%d has no leader; offline: broker %s", found.subject.topic->name,
                                row->partition, kafka_replica_labels(cluster, row->replicas, offline).text)

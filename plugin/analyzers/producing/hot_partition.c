@@ -61,7 +61,7 @@ on_response(const kafka_event *event)
     if (event->message->exchange->api_key != KAFKA_API_METADATA)
         return;
 
-    const kafka_cluster *cluster = kafka_cluster_of(kafka_broker_of(event->connection));
+    const kafka_cluster *cluster = kafka_cluster_at(event->connection);
     for (const kafka_topic_row *listed = event->message->topics; listed; listed = listed->next) {
         const kafka_topic *topic = listed->partitions ? kafka_topic_of(listed) : NULL;
         const kafka_owner *owner =

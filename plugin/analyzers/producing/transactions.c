@@ -71,8 +71,7 @@ forget_start(void *entry)
 static producer *
 producer_of(const kafka_event *event, const char *id)
 {
-    producer *known =
-        kafka_table_get(&producers, (kafka_key){ id, kafka_cluster_of(kafka_broker_of(event->connection)), 0 });
+    producer *known = kafka_table_get(&producers, (kafka_key){ id, kafka_cluster_at(event->connection), 0 });
 
     known->id = id;
     return known;
@@ -118,8 +117,8 @@ check_partition(const kafka_event *event, const kafka_fetched_partition *partiti
     kafka_set_evidence(finding,
                        "The last stable offset has stayed at %" PRId64 " while the high watermark is %" PRId64
                        ", and the consumer uses read_committed. The transactional ID is %s. %s",
-                       stable, partition->high_watermark,
-                       writer ? kafka_keep_name(kafka_span_from(writer->id)) : "not known", timeout);
+                       stable, partition->high_watermark, writer ? kafka_keep_string(writer->id) : "not known",
+                       timeout);
     kafka_set_severity(finding, is_intended ? KAFKA_NOTE : KAFKA_WARNING);
     if (finding && is_intended)
         finding->advice = intended_advice;
@@ -165,7 +164,7 @@ check_refusal(const kafka_event *event, connection_state *state, const char *id)
     kafka_occurrence found = kafka_occurrence_at(event, &hanging);
     kafka_finding *finding = kafka_report(
         &found, "The last transaction of %s has not ended for %.0f s: the coordinator refuses the next one",
-        kafka_keep_name(kafka_span_from(id)), kafka_seconds(event->now.ns - state->first_refusal));
+        kafka_keep_string(id), kafka_seconds(event->now.ns - state->first_refusal));
     kafka_set_evidence(finding, "Each retry until frame %u was answered with CONCURRENT_TRANSACTIONS.",
                        event->now.frame);
     kafka_set_severity(finding, KAFKA_WARNING);
