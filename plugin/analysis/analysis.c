@@ -50,18 +50,6 @@ static bool subscribed_with_causes;
 
 static bool has_ended;
 
-/* An analyzer that neither has expert infos nor explains harm runs only for a statistic that lists findings. */
-static bool
-is_needed(const kafka_analyzer *analyzer)
-{
-    if (!kafka_finds_causes && !analyzer->is_no_explanation)
-        return false;
-    for (kafka_cause *const *cause = analyzer->causes; cause && *cause; cause++)
-        if ((*cause)->placement != KAFKA_ELSEWHERE || (*cause)->explains)
-            return true;
-    return !analyzer->causes || kafka_findings_are_required();
-}
-
 static bool
 wants_api(const kafka_analyzer *analyzer, int api_key)
 {
@@ -124,7 +112,7 @@ subscribe_analyzer(const kafka_analyzer *analyzer)
     state_size += (analyzer->state_size + STATE_ALIGNMENT - 1) / STATE_ALIGNMENT * STATE_ALIGNMENT;
 }
 
-/* Before the first event, when the statistics of the command line are known. */
+/* Before the first event, when the preferences are known. */
 static void
 subscribe_all(void)
 {
@@ -134,7 +122,7 @@ subscribe_all(void)
     on_request = wmem_alloc0_array(wmem_epan_scope(), subscription *, kafka_api_count + 1);
     on_response = wmem_alloc0_array(wmem_epan_scope(), subscription *, kafka_api_count + 1);
     for (unsigned i = 0; i < analyzer_count; i++)
-        if (is_needed(analyzers[i]))
+        if (kafka_finds_causes || analyzers[i]->is_no_explanation)
             subscribe_analyzer(analyzers[i]);
 }
 
@@ -313,6 +301,8 @@ conclude_all(void)
         at->handler(&(kafka_event){ .now = kafka_now });
     for (const subscription *at = on_verdict; at; at = at->next)
         at->handler(&(kafka_event){ .now = kafka_now });
+    if (!kafka_is_only_pass)
+        kafka_complete_annotations();
 }
 
 void

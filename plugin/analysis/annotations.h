@@ -9,7 +9,7 @@
 
 #include "findings.h"
 
-/** Registers the expert info and the field of a cause. */
+/** Registers the expert infos and the field of a cause. */
 void kafka_register_cause(kafka_cause *cause);
 
 /** Registers the fields that all findings share. */
@@ -20,6 +20,9 @@ void kafka_expand_findings(void);
 
 /** Does a filter, a column or -T fields refer to the field of any cause? */
 bool kafka_cause_fields_are_referenced(void);
+
+/** Once the capture is judged: settles the severities, and lets all example frames show their finding. */
+void kafka_complete_annotations(void);
 
 /** Adds the expert infos of a message. `tree` may be NULL. */
 void kafka_show_message_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree,

@@ -27,7 +27,7 @@ kafka_analysis_is_active(void)
     return !kafka_analysis_is_unused;
 }
 
-/** A statistic will list all findings, including those without an expert info. To be called before the first frame. */
+/** A statistic or the diagnosis window will list the findings. To be called before the first frame. */
 void kafka_require_findings(void);
 
 /** Was that called? */

@@ -11,6 +11,7 @@
 
 #define MAX_ANNOTATIONS 10 /* of a message or frame, which could otherwise have thousands */
 #define WHOLE_FRAME     UINT32_MAX
+#define REFERENCES      (UINT32_MAX - 1)
 #define MAX_OF_CAUSE    MAX(kafka_max_entries / 4, 1) /* findings */
 
 static void free_annotations(void *entry);
@@ -71,34 +72,74 @@ kafka_frame_annotations(uint32_t frame)
     return kafka_message_annotations(frame, WHOLE_FRAME);
 }
 
-/* NULL if the occurrence gets none. */
-static kafka_annotation *
-add_annotation(const kafka_occurrence *occurrence, const kafka_finding *finding)
+const kafka_annotation *
+kafka_frame_references(uint32_t frame)
 {
-    kafka_cause *cause = occurrence->cause;
-    kafka_moment when = occurrence->when;
+    return kafka_message_annotations(frame, REFERENCES);
+}
 
-    if (cause->placement == KAFKA_ELSEWHERE || kafka_annotations_are_unused ||
-        kafka_is_removed_frame(when.frame, when.repeat) || (kafka_is_only_pass && kafka_is_in_trial()))
+static bool
+is_listed(const kafka_finding *finding, const kafka_annotation *list)
+{
+    while (list && list->finding != finding)
+        list = list->next;
+    return list != NULL;
+}
+
+/* NULL if there is no room or no use for it. */
+static kafka_annotation *
+add_to_list(const kafka_finding *finding, kafka_moment when, unsigned ordinal)
+{
+    if (kafka_annotations_are_unused || kafka_is_removed_frame(when.frame, when.repeat) ||
+        (kafka_is_only_pass && kafka_is_in_trial()))
         return NULL;
     if (kafka_is_only_pass && annotated_at != kafka_now.frame)
         kafka_release_owned(&annotated);
     annotated_at = kafka_now.frame;
 
-    unsigned ordinal = cause->placement == KAFKA_ON_FRAME ? WHOLE_FRAME : occurrence->ordinal;
     kafka_annotation *earlier = (kafka_annotation *)kafka_message_annotations(when.frame, ordinal);
-    if (earlier && (earlier->number == MAX_ANNOTATIONS || (ordinal == WHOLE_FRAME && earlier->finding == finding)))
+    if (earlier && (earlier->number == MAX_ANNOTATIONS || (ordinal >= REFERENCES && is_listed(finding, earlier))))
         return NULL;
 
     kafka_annotation *added = wmem_new(kafka_text_scope(), kafka_annotation);
-    *added = (kafka_annotation){ .next = earlier,
-                                 .cause = cause,
-                                 .finding = finding,
-                                 .value = occurrence->value,
-                                 .at = occurrence->at,
-                                 .repeat = when.repeat,
-                                 .number = earlier ? earlier->number + 1 : 1 };
+    *added = (kafka_annotation){
+        .next = earlier, .finding = finding, .repeat = when.repeat, .number = earlier ? earlier->number + 1 : 1
+    };
     return *(kafka_annotation **)kafka_table_get(&annotations, annotation_key(when.frame, ordinal)) = added;
+}
+
+/* NULL if the occurrence gets none with a text. A finding about the whole capture is not about any frame. */
+static kafka_annotation *
+add_annotation(const kafka_occurrence *occurrence, const kafka_finding *finding)
+{
+    kafka_placement placement = occurrence->cause->placement;
+
+    if (placement == KAFKA_ELSEWHERE) {
+        if (occurrence->connection.id != 0)
+            add_to_list(finding, occurrence->when, REFERENCES);
+        return NULL;
+    }
+
+    kafka_annotation *added =
+        add_to_list(finding, occurrence->when, placement == KAFKA_ON_FRAME ? WHOLE_FRAME : occurrence->ordinal);
+    if (!added)
+        return NULL;
+    added->value = occurrence->value;
+    added->at = occurrence->at;
+
+    kafka_annotation *reference =
+        placement == KAFKA_ON_FRAME ? NULL : add_to_list(finding, occurrence->when, REFERENCES);
+    if (reference)
+        reference->is_in_message = true;
+    return added;
+}
+
+void
+kafka_refer_examples(const kafka_finding *finding)
+{
+    for (unsigned i = 0; i < finding->frame_count && finding->stream_count > 0; i++)
+        if (!is_listed(finding, kafka_frame_annotations(finding->frames[i].frame)))
+            add_to_list(finding, finding->frames[i], REFERENCES);
 }
 
 /* --------------------------------------------------------------------------------------------------------- findings */

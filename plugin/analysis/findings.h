@@ -19,7 +19,7 @@ typedef enum {
     KAFKA_ON_FRAME,   /* in the layer "Kafka diagnosis"; the frame need not have a message */
     KAFKA_ON_MESSAGE, /* in the message, at the byte offset `at` */
     KAFKA_ON_FIELD,   /* on the field of the summary that is at `at` */
-    KAFKA_ELSEWHERE   /* the dissector marks these frames by itself */
+    KAFKA_ELSEWHERE   /* the dissector marks these frames by itself, or they have no fault of their own */
 } kafka_placement;
 
 /** A kind of finding. Analyzers define theirs statically. */
@@ -39,8 +39,9 @@ typedef struct {
     int expert_group;        /* 0: PI_SEQUENCE */
     hf_register_info *field; /* an FT_INT32 or FT_RELATIVE_TIME that shows an occurrence's `value`; NULL: none */
 
-    expert_field expert; /* set at registration */
-    unsigned rank;       /* the same: the order among causes of equal severity */
+    ei_register_info *expert;       /* set at registration; NULL for KAFKA_ELSEWHERE */
+    ei_register_info *layer_expert; /* the same: the one for the layer "Kafka diagnosis" */
+    unsigned rank;                  /* the same: the order among causes of equal severity */
 } kafka_cause;
 
 /** One occurrence of a cause. Only `cause` and `when` are required. */
@@ -82,18 +83,21 @@ typedef struct kafka_finding {
     const kafka_episode *harm;              /* the worst that it explains, once the capture has ended; NULL: none */
     const struct kafka_finding *symptom_of; /* set by kafka_rank_findings() */
     unsigned number;                        /* the same */
+    bool is_ranked;                         /* the same: `severity` is final */
+    kafka_severity own_severity;            /* the same: before symptoms have passed theirs on */
+    const kafka_episode *own_harm;
 } kafka_finding;
 
 /** An expert info that is kept for later passes. */
 typedef struct kafka_annotation {
     struct kafka_annotation *next;
-    kafka_cause *cause;
     const kafka_finding *finding;
     char *text;
     int64_t value;
     uint32_t at;
-    uint32_t repeat; /* of its frame: see kafka_moment */
-    unsigned number; /* in the list, from 1 */
+    uint32_t repeat;    /* of its frame: see kafka_moment */
+    unsigned number;    /* in the list, from 1 */
+    bool is_in_message; /* of a reference: a message in the frame has the expert info */
 } kafka_annotation;
 
 /**
@@ -108,7 +112,7 @@ kafka_finding *kafka_finding_of(const kafka_occurrence *occurrence);
 /** Replaces the evidence of a finding; does nothing if `finding` is NULL. */
 void kafka_set_evidence(kafka_finding *finding, const char *format, ...) G_GNUC_PRINTF(2, 3);
 
-/** Changes the severity of a finding, but not of its expert info; does nothing if `finding` is NULL. */
+/** Changes the severity of a finding; does nothing if `finding` is NULL. */
 void kafka_set_severity(kafka_finding *finding, kafka_severity severity);
 
 /** Adds an example frame to a finding; does nothing if `finding` is NULL or has enough. */
@@ -131,5 +135,11 @@ const kafka_annotation *kafka_message_annotations(uint32_t frame, unsigned ordin
 
 /** The same for those with the placement KAFKA_ON_FRAME. */
 const kafka_annotation *kafka_frame_annotations(uint32_t frame);
+
+/** References to the other findings that concern a frame: one for each, without a text. */
+const kafka_annotation *kafka_frame_references(uint32_t frame);
+
+/** Adds a reference to each example frame of a finding that has none and no annotation. */
+void kafka_refer_examples(const kafka_finding *finding);
 
 #endif

@@ -92,6 +92,13 @@ kafka_rank_findings(uint32_t frames)
     GPtrArray *all = g_ptr_array_new();
 
     for (kafka_finding *finding = kafka_first_finding(); finding; finding = kafka_table_next(finding)) {
+        if (!finding->is_ranked) {
+            finding->own_severity = finding->severity;
+            finding->own_harm = finding->harm;
+            finding->is_ranked = true;
+        }
+        finding->severity = finding->own_severity;
+        finding->harm = finding->own_harm;
         finding->symptom_of = NULL;
         finding->number = all->len;
         if (keep_frames(finding, frames))

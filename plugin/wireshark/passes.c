@@ -21,6 +21,14 @@ static enum {
     SETTLED
 } probe;
 
+bool
+kafka_has_gui(void)
+{
+    const funnel_ops_t *ui = funnel_get_funnel_ops();
+
+    return ui && ui->retap_packets;
+}
+
 static void
 end_first_pass(void)
 {

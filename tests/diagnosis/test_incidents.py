@@ -78,7 +78,7 @@ def test_a_finding_is_an_expert_info_on_a_frame_without_a_message():
         '-etcp.dstport',
         '-etcp.len',
     )
-    assert text.split() == ['advertised_unreachable', '9097', '0']
+    assert set(text.splitlines()) == {'advertised_unreachable\t9097\t0'}
 
 
 @pytest.mark.parametrize('prefix', ['10-', '20-', '23-'])
