@@ -69,11 +69,16 @@ def test_lag_column_sums_the_partitions_without_overflow(tshark, tmp_path):
 
 
 @pytest.mark.parametrize('capture', [TROUBLE, UNREACHABLE], ids=lambda path: path.name)
-def test_findings_button_shows_every_finding_with_a_text(tshark, capture):
+def test_findings_button_shows_every_finding(tshark, capture):
     findings = [json.loads(line) for line in tshark(capture, '-q', '-z', 'kafka,findings').splitlines()]
-    shown = {int(row['No.']) for row in packet_list(tshark, capture, BUTTONS['Findings']) if row['Expert info']}
+    shown = {int(row['No.']) for row in packet_list(tshark, capture, BUTTONS['Findings'])}
     assert findings
-    assert [finding['cause'] for finding in findings if shown.isdisjoint(finding['frames'])] == []
+    assert [finding['cause'] for finding in findings if not shown.issuperset(finding['frames'])] == []
+
+
+def test_only_the_expert_info_follows_the_info_column(tshark):
+    (row,) = packet_list(tshark, TROUBLE, 'frame.number == 109')
+    assert list(row)[-2:] == ['Info', 'Expert info']
 
 
 def test_finding_takes_the_place_of_its_error_code(tshark):
