@@ -22,6 +22,7 @@
 #include "diagnosis/diagnosis.h"
 #include "diagnosis/follow.h"
 #include "diagnosis/selection.h"
+#include "diagnosis/window.h"
 #include "embedded/embedded.h"
 #include "embedded/group_protocols.h"
 #include "embedded/internal_topics.h"
@@ -212,6 +213,7 @@ register_kafka(void)
     kafka_register_topics();
     kafka_register_sasl();
     kafka_register_request_response();
+    kafka_register_window();
     kafka_register_analyzers();
     kafka_register_message();
     kafka_register_envelope();

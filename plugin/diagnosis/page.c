@@ -118,6 +118,15 @@ append_entry(GString *page, const kafka_entry *entry, unsigned number)
         take_paragraph(page, "Symptom:", g_strdup_printf("%u more", entry->symptoms->len - MAX_SYMPTOMS));
 }
 
+char *
+kafka_format_entry(const kafka_entry *entry, unsigned number)
+{
+    GString *text = g_string_new(NULL);
+
+    append_entry(text, entry, number);
+    return g_string_free(text, false);
+}
+
 /* One line: the summary gives way if necessary. */
 static void
 append_note(GString *page, const kafka_entry *entry)

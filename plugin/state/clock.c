@@ -16,6 +16,7 @@ typedef struct {
 } step;
 
 kafka_moment kafka_now;
+int64_t kafka_clock_start;
 
 static bool is_in_frame;
 static GArray *steps;       /* NULL: none */
@@ -63,6 +64,7 @@ follow_timestamp(uint32_t frame, int64_t timestamp)
     }
     last_timestamp = timestamp;
     highest_timestamp = MAX(highest_timestamp, timestamp);
+    kafka_clock_start = frame == 1 ? timestamp + offset : MIN(kafka_clock_start, timestamp + offset);
     kafka_now.ns = MAX(kafka_now.ns, timestamp + offset);
 }
 

@@ -41,6 +41,9 @@ typedef struct {
 /** The newest frame of the first pass. Read only. */
 extern kafka_moment kafka_now;
 
+/** The earliest time of a frame. Read only. */
+extern int64_t kafka_clock_start;
+
 /** First pass: advances the clock, once for each frame. Returns true if this is the first call for the frame. */
 bool kafka_enter_frame(const packet_info *pinfo);
 

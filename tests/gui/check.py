@@ -7,6 +7,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 import argparse
 import os
+import shutil
 
 from desktop import LOG, Desktop, plain, require_programs
 import kafkalogs
@@ -14,13 +15,14 @@ import kafkatest
 
 TROUBLE = 'java44-trouble'
 TREE = '780x390+0+485'                  # where the tree is: two columns of text are read as one
+STATUS_BAR = '800x24+800+876'
 
 
 def packets(desktop):
     """The packet list with the profile's columns, buttons and colours."""
     desktop.open(TROUBLE)
     desktop.click('Findings')
-    return 'root', ['Response time', 'Expert info', 'Findings', 'Throttled for 209 ms: the client exceeds a quota',
+    return 'root', ['Response time', 'Findings', '[Client throttled because of a quota] Produce',
                     'throttled 2047ms', 'java-greedy 127.0.0.1:9092', 'Profile: Kafka']
 
 
@@ -31,11 +33,50 @@ def lag(desktop):
     return 'root', ['321', '326', '4 Fetch v18 Response', '3 Fetch v18 Response']
 
 
+def open_diagnosis(desktop):
+    """Statistics → Kafka Diagnosis, the tenth entry of the menu; moves it over the packet bytes."""
+    desktop.keys('alt+s', *['Down'] * 9, 'Return')
+    window = desktop.window('Kafka Diagnosis')
+    desktop.xdotool('windowmove', window, 750, 405)
+    desktop.settle()
+    return window
+
+
+def diagnosis_window(desktop):
+    """The verdict and the first finding"""
+    desktop.open(TROUBLE)
+    window = open_diagnosis(desktop)
+    desktop.xdotool('windowmove', window, 0, 0, 'windowsize', window, 870, 800)
+    return window, ['1201 frames in 41.4 s', '2 errors', '1. [error] Authentication or authorization failed',
+                    'java-denied', 'kafka-acls.sh']
+
+
 def finding(desktop):
-    """A finding on a frame without a Kafka message, with its evidence and advice."""
-    desktop.open(os.path.join(kafkatest.ROOT, 'pcaps', 'incidents', '01-advertised_unreachable.pcap.gz'))
-    desktop.click('Findings')
-    return 'root', ['Cannot connect to localhost:9097, which the cluster advertises', 'Set advertised.listeners']
+    """From the first finding to its packet, which shows the evidence and advice"""
+    desktop.open(TROUBLE)
+    window = open_diagnosis(desktop)
+    desktop.click_word(window, 'Next')
+    desktop.expect(window, 'Finding 1 of')
+    desktop.expect('root', 'Displayed: 1 (0.1%)', STATUS_BAR)
+    return 'root', ['Frame 109', 'Kafka diagnosis: Authentication', 'returns the error code 29', 'kafka-acls.sh'], TREE
+
+
+def diagnosis_updates(desktop):
+    """The window follows a reload and a changed preference."""
+    path = shutil.copy(kafkatest.captures()[TROUBLE], os.path.join(desktop.folder, 'changing.pcap'))
+    main_window = desktop.open(path)
+    window = open_diagnosis(desktop)
+    shutil.copy(os.path.join(kafkatest.ROOT, 'pcaps', 'incidents', '01-advertised_unreachable.pcap.gz'), path)
+    desktop.focus(main_window)
+    desktop.keys('ctrl+r')
+    desktop.focus(window)
+    desktop.expect(window, 'Cannot connect to localhost:9097')
+    desktop.focus(main_window)
+    desktop.click_word(open_preferences(desktop), 'causes')
+    desktop.keys('Return')
+    desktop.focus(window)
+    desktop.expect(window, 'Client makes no progress')
+    return window, ['69 frames']
 
 
 def tree(desktop):
@@ -65,15 +106,22 @@ def export_objects(desktop):
     return desktop.window('Export · Kafka'), ['Content Type', 'text/plain', 'orders-0-frame49-0.txt']
 
 
-def preferences(desktop):
-    """Edit → Preferences → Protocols → Kafka, with the button for the table of topics"""
-    desktop.open(TROUBLE)
+def open_preferences(desktop):
+    """Edit → Preferences → Protocols → Kafka"""
     desktop.keys('ctrl+shift+p')
     desktop.write('Protocols')
     desktop.keys('Right')
     desktop.write('Kafka')
-    return desktop.tall_window('Preferences'), ['Dissectors for record keys and values', 'Response time of slow responses',
-                                                'Maximum number of rows in statistics']
+    window = desktop.tall_window('Preferences')
+    desktop.settle()
+    return window
+
+
+def preferences(desktop):
+    """The preferences, with the button for the table of topics"""
+    desktop.open(TROUBLE)
+    return open_preferences(desktop), ['Dissectors for record keys and values', 'Response time of slow responses',
+                                       'Maximum number of rows in statistics']
 
 
 def colours(desktop):
@@ -103,7 +151,8 @@ def logs(desktop):
 
 WINDOWS = {'packets': packets, 'tree': tree, 'response-times': response_times, 'counts': counts,
            'export-objects': export_objects, 'preferences': preferences, 'colours': colours, 'tls': encrypted,
-           'interfaces': interfaces, 'logs': logs, 'lag': lag, 'finding': finding}
+           'interfaces': interfaces, 'logs': logs, 'lag': lag, 'finding': finding,
+           'diagnosis-window': diagnosis_window, 'diagnosis-updates': diagnosis_updates}
 
 
 def main():

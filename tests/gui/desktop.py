@@ -94,6 +94,8 @@ class Desktop:
         if self.wireshark:
             self.wireshark.terminate()
             self.wireshark.wait()
+        shutil.copyfile(os.path.join(kafkatest.ROOT, 'profile', 'Kafka', 'preferences'),    # undoes any change
+                        os.path.join(self.folder, 'wireshark', 'profiles', 'Kafka', 'preferences'))
         path = kafkatest.captures().get(capture, capture)
         file = ['-r', path, *kafkatest.options(capture)] if path else []
         self.wireshark = subprocess.Popen([kafkatest.TSHARK, '-C', 'Kafka', *file, *options], env=self.environment,
@@ -144,6 +146,22 @@ class Desktop:
     def text(self, window='root', part='100%x100%+0+0'):
         """What can be read in a window: letters and digits alone, since the others are misread too often."""
         return plain(self.recognize(window, part))
+
+    def expect(self, window, text, *part):
+        """Waits until a text can be read."""
+        wait_until(lambda: plain(text) in self.text(window, *part), 'the text "%s"' % text)
+
+    def focus(self, window):
+        self.xdotool('windowactivate', '--sync', window)
+
+    def click_word(self, window, label):
+        """Clicks a word in a dialog."""
+        table = self.recognize(window, '100%x100%+0+0', 'tsv').splitlines()
+        words = csv.DictReader(table, delimiter='\t', quoting=csv.QUOTE_NONE)
+        word = next(word for word in words if plain(word['text']) == plain(label))
+        x, y = ((int(word[start]) + int(word[size]) // 2) // MAGNIFICATION
+                for start, size in (('left', 'width'), ('top', 'height')))
+        self.xdotool('mousemove', '--window', window, x, y, 'click', 1, 'mousemove', 0, 0)
 
     def click(self, label):
         """Clicks a filter button."""
