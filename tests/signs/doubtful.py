@@ -22,7 +22,7 @@ def found(capture, *options, snaplen=262144):
     """The texts of all signs."""
     with written(capture) as path:
         capture.write(path, snaplen)
-        rows = kafkatest.fields(path, ['_ws.expert.message'], *options, '-Y', ' || '.join(
+        rows = kafkatest.fields(path, ['kafka.expert_message'], *options, '-Y', ' || '.join(
             'kafka.expert.' + name for name in ('slow', 'unanswered', 'rebalance', 'producer_retry', 'producer_gap',
                                                 'hanging_transaction', 'under_replicated')))
         return [message for row in rows for message in row[0]]
