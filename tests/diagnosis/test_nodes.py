@@ -7,7 +7,8 @@ import struct
 
 import pytest
 
-from kafkatraffic import ACK, FIN, SYN, batch
+import replaying
+from kafkatraffic import ACK, FIN, RST, SYN, Traffic, batch
 from scenarios import findings, scenario
 
 HOSTS = {1: '10.0.0.11', 2: '10.0.0.12', 3: '10.0.0.13'}
@@ -109,6 +110,26 @@ def test_close_notify_tells_a_shutdown_from_a_crash_in_tls(tmp_path, notifies, c
             net.refuse(HOSTS[3])
 
     assert {'broker_down', 'broker_restart'} & {f['cause'] for f in findings(build, True, tmp_path)} == {cause}
+
+
+@pytest.mark.parametrize('serves', [False, True])
+def test_a_killed_broker_may_accept_connections_for_a_moment(tmp_path, serves):
+    def build(net, _):
+        client = net.connect(broker=HOSTS[3], late=True)
+        for _ in range(3):
+            encrypted(client, True)
+            encrypted(client, False)
+        client.control(False, FIN | ACK)
+        again = connect(net, 3)
+        encrypted(again, True)
+        if serves:  # then the first close has nothing to do with what follows
+            encrypted(again, False)
+        again.control(False, RST | ACK)
+        for _ in range(3):
+            net.pause(2000)
+            net.refuse(HOSTS[3])
+
+    assert len(found(build, True, tmp_path, 'broker_down')) == (not serves)
 
 
 @scenario('Broker 3 (10.0.0.13:9092) restarts gracefully', 'within 20.')

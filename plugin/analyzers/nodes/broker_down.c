@@ -13,6 +13,7 @@
 #define METADATA_DELAY KAFKA_SECOND       /* until all brokers know of a new leader */
 #define MIN_FAILOVER   (3 * KAFKA_SECOND) /* nothing that is over sooner has waited for a session to expire */
 #define LAST_WORK      (2 * KAFKA_SECOND) /* it was a leader when it closed, if it served records this recently */
+#define TEARDOWN       KAFKA_SECOND       /* the kernel may close a dead process's listening socket last */
 #define MIN_SILENCE    (5 * KAFKA_SECOND)
 #define MIN_TIMEOUTS   3
 #define MIN_CLOSED     3            /* connections, if nothing else shows that it has stopped */
@@ -282,7 +283,8 @@ on_segment(const kafka_event *event)
             (connection->tls.is_used || kafka_is_opaque(connection)) && kafka_is_tls_alert(event->segment);
 
     outage *stop = kafka_table_first(&outages) ? kafka_table_find(&outages, (kafka_key){ .first = endpoint }) : NULL;
-    bool works = flags & TH_SYN || (event->new_bytes > 0 && !state->ends_with_alert);
+    bool accepts = flags & TH_SYN && !(stop && stop->refused == 0 && event->now.ns - stop->began.when.ns < TEARDOWN);
+    bool works = accepts || (event->new_bytes > 0 && !state->ends_with_alert);
     if (stop && (works || (stop->closed + stop->refused == 0 && !(flags & TH_RST))))
         end_outage(stop, event);
     if (flags & (TH_FIN | TH_RST) && connection->closed_by == KAFKA_BROKER &&
