@@ -115,13 +115,46 @@ name_in(const kafka_subject *subject, kafka_subject_part part)
 }
 
 static void
+list_name(const char *name, GHashTable *seen, GString *list)
+{
+    if (name && g_hash_table_add(seen, (void *)name) && g_hash_table_size(seen) <= MAX_LISTED)
+        g_string_append_printf(list, list->len > 0 ? ", %s" : "%s", name);
+}
+
+static void
 list_names(const kafka_entry *entry, kafka_subject_part part, GHashTable *seen, GString *list)
 {
-    for (unsigned i = 0; i < entry->findings->len; i++) {
-        const char *name = name_in(&((const kafka_finding *)entry->findings->pdata[i])->subject, part);
-        if (name && g_hash_table_add(seen, (void *)name) && g_hash_table_size(seen) <= MAX_LISTED)
-            g_string_append_printf(list, list->len > 0 ? ", %s" : "%s", name);
+    for (unsigned i = 0; i < entry->findings->len; i++)
+        list_name(name_in(&((const kafka_finding *)entry->findings->pdata[i])->subject, part), seen, list);
+}
+
+/* The most harmed client comes first. A failed connection has no client ID, so its host counts only if none is known.
+ */
+static void
+list_affected_clients(const kafka_entry *entry, GHashTable *seen, GString *list)
+{
+    GPtrArray *clients = g_ptr_array_new();
+    GHashTable *named_hosts = g_hash_table_new(NULL, NULL);
+
+    if (entry->harm)
+        g_ptr_array_add(clients, (void *)entry->harm->last.subject.client);
+    for (unsigned i = 0; i < entry->symptoms->len; i++) {
+        const GPtrArray *findings = ((const kafka_entry *)entry->symptoms->pdata[i])->findings;
+        for (unsigned j = 0; j < findings->len; j++)
+            g_ptr_array_add(clients, (void *)((const kafka_finding *)findings->pdata[j])->subject.client);
     }
+    for (unsigned i = 0; i < clients->len; i++) {
+        const kafka_client *client = clients->pdata[i];
+        if (client && client->id)
+            g_hash_table_add(named_hosts, (void *)client->host);
+    }
+    for (unsigned i = 0; i < clients->len; i++) {
+        const kafka_client *client = clients->pdata[i];
+        if (client && (client->id || !g_hash_table_contains(named_hosts, client->host)))
+            list_name(client->label, seen, list);
+    }
+    g_hash_table_unref(named_hosts);
+    g_ptr_array_unref(clients);
 }
 
 char *
@@ -131,9 +164,13 @@ kafka_list_subjects(const kafka_entry *entry, kafka_subject_part part, unsigned 
     GString *list = g_string_new(NULL);
 
     list_names(entry, part, seen, list);
-    if (list->len == 0 && part != KAFKA_BROKERS && entry->symptoms) /* who is affected by the fault of a broker */
-        for (unsigned i = 0; i < entry->symptoms->len; i++)
-            list_names(entry->symptoms->pdata[i], part, seen, list);
+    if (list->len == 0 && entry->symptoms && entry->symptoms->len > 0) { /* who is affected by the fault of a broker */
+        if (part == KAFKA_CLIENTS)
+            list_affected_clients(entry, seen, list);
+        else if (part != KAFKA_BROKERS)
+            for (unsigned i = 0; i < entry->symptoms->len; i++)
+                list_names(entry->symptoms->pdata[i], part, seen, list);
+    }
     *count = g_hash_table_size(seen);
     if (*count > MAX_LISTED)
         g_string_append_printf(list, " and %u more", *count - MAX_LISTED);

@@ -132,6 +132,29 @@ def test_a_killed_broker_may_accept_connections_for_a_moment(tmp_path, serves):
     assert len(found(build, True, tmp_path, 'broker_down')) == (not serves)
 
 
+def wait_for_failover(net):
+    """A write at broker 1 waits for its follower, broker 3, which is killed."""
+    other, reader = metadata(connect(net, 1), [3, 1]), metadata(connect(net, 3, 'reader'), [3, 1])
+    writer = send_write(connect(net, 1, 'writer'))
+    writer.control(False)
+    reader.ask('Fetch', 11, MaxWaitMs=500).close(by_client=False)
+    for _ in range(4):
+        net.pause(2000)
+        net.refuse(HOSTS[3])
+        metadata(other, [3, 1])
+    accept_write(writer)
+    for _ in range(8):
+        metadata(other, [1, 1], without(3))
+        net.pause(1100)
+
+
+def test_an_outage_lists_its_clients_by_name(tmp_path):
+    net = Traffic()
+    wait_for_failover(net)
+    net.write(tmp_path / 'traffic.pcap')
+    assert 'Clients:   2: writer (10.0.0.1), reader (10.0.0.1)\n' in replaying.page(tmp_path / 'traffic.pcap')
+
+
 @scenario('Broker 3 (10.0.0.13:9092) restarts gracefully', 'within 20.')
 def broker_restart(net, faulty):
     other, leader = metadata(connect(net, 1), [1], IsrNodes=[1, 2, 3]), connect(net, 3)
