@@ -93,11 +93,14 @@ print_event(listener *self, const kafka_finding *finding, const char *event)
 
     char *now = kafka_format_moment(kafka_now);
     const char *who = subject->client ? subject->client->label : subject->broker ? subject->broker->label : NULL;
+    /* The harm has ended, whereas a broker may still be down. */
+    bool has_recovered = strcmp(event, "ended") == 0 && finding->harm && finding->harm->outcome == KAFKA_RECOVERED;
     fprintf(stdout, "%s %s [%s] ", now ? now : "-", event, kafka_severity_name(finding->severity));
     if (self->lines > MAX_LINES)
         fprintf(stdout, "More of the same (%s)\n", finding->cause->name);
     else
-        fprintf(stdout, "%s (%s%s%s)\n", finding->summary, finding->cause->name, who ? ", " : "", who ? who : "");
+        fprintf(stdout, "%s%s (%s%s%s)\n", has_recovered ? "Clients have recovered from: " : "", finding->summary,
+                finding->cause->name, who ? ", " : "", who ? who : "");
     g_free(now);
 }
 
