@@ -268,6 +268,14 @@ def test_findings_name_the_transactional_id(tmp_path):
     assert 'transactional ID payments-7' in finding['evidence']
 
 
+def test_findings_name_the_static_member(tmp_path):
+    net = Traffic()
+    net.connect().ask('Heartbeat', 3, GroupId='billing', MemberId='m', GroupInstanceId='pod-0').answer(ErrorCode=82)
+    finding = replaying.findings(written(net, tmp_path))[0]
+    assert finding['cause'] == 'fenced'
+    assert 'for the group.instance.id pod-0.' in finding['evidence']
+
+
 def test_a_message_about_configs_is_not_quoted(tmp_path):
     net = Traffic()
     net.connect().ask('AlterConfigs', 1).answer(Responses=[{'ErrorCode': 40, 'ErrorMessage': 'Invalid value hunter2'}])

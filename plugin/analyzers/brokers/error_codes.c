@@ -162,12 +162,17 @@ describe(const kafka_event *event, const kafka_error_row *error, kafka_finding *
     const char *transaction = kafka_parties_of(event->message->exchange)->transactional_id;
     const char *user = finding->cause == &access_denied ? kafka_keep_string(sasl->user) : NULL;
     const char *id = kafka_keep_string(transaction);
+    const char *instance = event->request && event->request->is_static_member ? event->request->member : NULL;
+    const char *party = id ? " for the transactional ID " : instance ? " for the group.instance.id " : "";
     char *quote = kafka_span_label(NULL, message_of(event->message, error), MAX_MESSAGE);
 
     kafka_set_evidence(finding, "%s returns the error code %d in frame %u%s%s%s%s%s%s%s.",
                        kafka_broker_of(event->connection)->label, error->code, event->now.frame,
-                       user ? " to the user " : "", user ? user : "", id ? " for the transactional ID " : "",
-                       id ? id : "", *quote ? ", with the message \"" : "", quote, *quote ? "\"" : "");
+                       user ? " to the user " : "", user ? user : "", party,
+                       id         ? id
+                       : instance ? instance
+                                  : "",
+                       *quote ? ", with the message \"" : "", quote, *quote ? "\"" : "");
     wmem_free(NULL, quote);
     if (finding->cause == &access_denied && sasl->mechanism && strcmp(sasl->mechanism, "AWS_MSK_IAM") == 0)
         finding->advice = IAM_ADVICE;
