@@ -126,6 +126,15 @@ append_goal(wmem_strbuf_t *text, const kafka_episode *episode)
         wmem_strbuf_append_printf(text, " as %s", last->name);
 }
 
+/* Rejections are counted for each partition, so the topic may have had more. */
+static bool
+is_of_partition(const kafka_episode *episode)
+{
+    return episode->last.kind == KAFKA_REJECTED && episode->last.subject.topic &&
+           (episode->activity == KAFKA_WRITE || episode->activity == KAFKA_READ ||
+            episode->activity == KAFKA_REPLICATE);
+}
+
 char *
 kafka_describe_harm(wmem_allocator_t *scope, const kafka_episode *episode)
 {
@@ -136,7 +145,8 @@ kafka_describe_harm(wmem_allocator_t *scope, const kafka_episode *episode)
     wmem_strbuf_append(text, is_delay ? " waited to " : " could not ");
     append_goal(text, episode);
     if (episode->count > 1)
-        wmem_strbuf_append_printf(text, " %u times,", episode->count);
+        wmem_strbuf_append_printf(text, " %u times%s,", episode->count,
+                                  is_of_partition(episode) ? " in one partition" : "");
     if (episode->duration >= KAFKA_MILLISECOND || episode->count > 1)
         wmem_strbuf_append_printf(text, " for %.*f s%s",
                                   seconds < 1    ? 3

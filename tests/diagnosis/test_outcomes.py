@@ -276,6 +276,16 @@ def test_findings_name_the_static_member(tmp_path):
     assert 'for the group.instance.id pod-0.' in finding['evidence']
 
 
+def test_harm_says_that_it_counts_one_partition(tmp_path):
+    net = Traffic()
+    client = net.connect()
+    for partition in (0, 0, 0, 1, 1):
+        client.produce(batch(), partition, INVALID_RECORD).produce(batch(), partition)
+    finding = replaying.findings(written(net, tmp_path))[0]
+    assert finding['count'] == 5
+    assert 'could not write to orders 3 times in one partition,' in finding['harm']
+
+
 def test_a_message_about_configs_is_not_quoted(tmp_path):
     net = Traffic()
     net.connect().ask('AlterConfigs', 1).answer(Responses=[{'ErrorCode': 40, 'ErrorMessage': 'Invalid value hunter2'}])
