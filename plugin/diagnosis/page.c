@@ -17,7 +17,7 @@
 #define TEXT_WIDTH    86 /* after the labels */
 #define MAX_PER_CAUSE 5  /* entries; the JSON lines have all findings */
 #define MAX_SYMPTOMS  6
-#define MAX_TAIL      70 /* of a note; one with a longer file name exceeds the width */
+#define MAX_TAIL      70 /* of a note */
 
 static void
 append_paragraph(GString *page, const char *label, const char *text)
@@ -127,7 +127,7 @@ kafka_format_entry(const kafka_entry *entry, unsigned number)
     return g_string_free(text, false);
 }
 
-/* One line: the summary gives way if necessary. */
+/* One line: the summary gives way if necessary, but not to the name of a file, which may exceed the width. */
 static void
 append_note(GString *page, const kafka_entry *entry)
 {
@@ -139,12 +139,16 @@ append_note(GString *page, const kafka_entry *entry)
         g_string_append_printf(tail, ", %" PRIu64 "x", entry->count);
     if (entry->harm && entry->harm->longest >= KAFKA_SECOND)
         g_string_append_printf(tail, ", cost %.1f s", kafka_seconds(entry->harm->longest));
-    if (lead->stream_count > 0)
+
+    size_t counted = tail->len + strlen(")");
+    if (lead->stream_count > 0) {
+        counted += (size_t)snprintf(NULL, 0, ", frame %u", kafka_origin_of(entry->first.frame).frame);
         append_frame(tail, ", frame ", entry->first.frame);
+    }
     g_string_append_c(tail, ')');
 
     const char *rest = lead->summary;
-    size_t room = PAGE_WIDTH - strlen("- [note] ") - MIN(tail->len, MAX_TAIL);
+    size_t room = PAGE_WIDTH - strlen("- [note] ") - MIN(counted, MAX_TAIL);
     kafka_span line = kafka_take_line(&rest, strlen(rest) > room ? room - strlen(" ...") : room);
     g_string_append_printf(page, "- [note] %.*s%s%s\n", (int)line.length, line.bytes, *rest ? " ..." : "", tail->str);
     g_string_free(tail, true);

@@ -15,7 +15,7 @@ import kafkatest
 from kafkatraffic import Traffic, batch
 
 UNREACHABLE = Path(kafkatest.ROOT, 'pcaps/incidents/01-advertised_unreachable.pcap.gz')
-MESSAGE_TOO_LARGE, GROUP_AUTHORIZATION_FAILED = 10, 30
+NOT_LEADER, MESSAGE_TOO_LARGE, GROUP_AUTHORIZATION_FAILED = 6, 10, 30
 
 
 def findings(output):
@@ -91,6 +91,16 @@ def test_evidence_names_the_file_and_its_frame(kafkashark, split, tmp_path):
         assert str(one['frame']) in matched
     page = ' '.join(kafkashark(tmp_path)[0].split())
     assert all(f'{one["frame"]} of {Path(one["file"]).name}' in page for one in ring['locations'])
+
+
+def test_a_file_name_does_not_shorten_a_note(kafkashark, split, tmp_path):
+    traffic = Traffic()
+    traffic.connect().produce(batch(), error=NOT_LEADER).produce(batch())
+    traffic.write(tmp_path / 'traffic.pcap')
+    (tmp_path / 'ring').mkdir()
+    split(tmp_path / 'traffic.pcap', tmp_path / 'ring', 2)
+    page = kafkashark(tmp_path / 'ring')[0]
+    assert re.search(r'\[note] NOT_LEADER_OR_FOLLOWER in response to Produce \(retriable_error, frame \d+ of ', page)
 
 
 @pytest.mark.parametrize('options', [[], ['--json']])
