@@ -132,6 +132,17 @@ def test_a_killed_broker_may_accept_connections_for_a_moment(tmp_path, serves):
     assert len(found(build, True, tmp_path, 'broker_down')) == (not serves)
 
 
+def test_advice_for_encrypted_traffic_names_the_option_of_each_program(tmp_path):
+    def build(net, _):
+        client = net.connect(broker=HOSTS[3], late=True)
+        for _ in range(3):
+            encrypted(client, True)
+            encrypted(client, False)
+
+    [finding] = found(build, True, tmp_path, 'tls_not_decrypted')
+    assert '--keys FILE (tshark: -o tls.keylog_file:FILE)' in finding['advice']
+
+
 def wait_for_failover(net):
     """A write at broker 1 waits for its follower, broker 3, which is killed."""
     other, reader = metadata(connect(net, 1), [3, 1]), metadata(connect(net, 3, 'reader'), [3, 1])

@@ -41,7 +41,7 @@ static kafka_cause not_decrypted = {
     .name = "tls_not_decrypted",
     .title = "TLS is not decrypted",
     .advice = "Capture from the start of the connections, and pass the key log of the client or broker with "
-              "-o tls.keylog_file:FILE. docs/tls.md explains how to get one.",
+              "--keys FILE (tshark: -o tls.keylog_file:FILE). docs/tls.md explains how to get one.",
     .limits_verdict = true,
 };
 
@@ -137,8 +137,8 @@ tls_advice(const tls_reasons *reasons)
 {
     static const char segments[] = "Even with the keys, decryption ends at a missing or truncated segment: capture "
                                    "whole packets, without drops (docs/capturing.md). ";
-    static const char handshake[] = "Connections whose handshake is not in this file cannot be decrypted; if it is in "
-                                    "an earlier file, join the files with mergecap. ";
+    static const char handshake[] = "Connections whose handshake is not captured cannot be decrypted; if it is in an "
+                                    "earlier file, give kafkashark all files, or join them with mergecap. ";
 
     return g_strchomp(wmem_strconcat(kafka_text_scope(), reasons->lacks_segments ? segments : "",
                                      reasons->lacks_handshake ? handshake : "",
