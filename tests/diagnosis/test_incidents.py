@@ -77,8 +77,11 @@ def test_a_finding_is_an_expert_info_on_a_frame_without_a_message():
         '-ekafka.finding',
         '-etcp.dstport',
         '-etcp.len',
+        '-ekafka.api_key',
     )
-    assert set(text.splitlines()) == {'advertised_unreachable\t9097\t0'}
+    advertisement, *attempts = (line.split() for line in text.splitlines())
+    assert (advertisement[0], advertisement[-1]) == ('advertised_unreachable', '3')  # Metadata
+    assert set(map(tuple, attempts)) == {('advertised_unreachable', '9097', '0')}
 
 
 @pytest.mark.parametrize('prefix', ['10-', '20-', '23-'])
