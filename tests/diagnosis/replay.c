@@ -178,7 +178,7 @@ main(int argc _U_, char **argv)
         }
         if (job < 0 || waitpid(job, &status, 0) < 0)
             fail(line, "cannot be run");
-        printf("status %d\n", status);
+        printf("%sstatus %d\n", WIFSIGNALED(status) ? "\n" : "", status); /* a crash may end within a line */
         fflush(stdout);
     }
     return 0;
