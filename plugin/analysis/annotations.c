@@ -55,7 +55,7 @@ kafka_expand_findings(void)
 }
 
 static ei_register_info *
-register_expert(const kafka_cause *cause, const char *prefix)
+register_expert(const kafka_cause *cause, const char *prefix, const char *description)
 {
     expert_field *ids = wmem_new(wmem_epan_scope(), expert_field);
     ei_register_info *info = wmem_new(wmem_epan_scope(), ei_register_info);
@@ -66,6 +66,7 @@ register_expert(const kafka_cause *cause, const char *prefix)
         { wmem_strconcat(wmem_epan_scope(), prefix, cause->name, NULL),
           cause->expert_group ? cause->expert_group : PI_SEQUENCE, severities[cause->severity], cause->title, EXPFILL },
     };
+    info->eiinfo.hf_info.hfinfo.blurb = description;
     expert_register_field_array(expert_register_protocol(proto_kafka_expert), info, 1);
     return info;
 }
@@ -74,8 +75,11 @@ void
 kafka_register_cause(kafka_cause *cause)
 {
     if (cause->placement != KAFKA_ELSEWHERE)
-        cause->expert = register_expert(cause, "kafka.expert.");
-    cause->layer_expert = cause->placement == KAFKA_ON_FRAME ? cause->expert : register_expert(cause, "kafka.finding.");
+        cause->expert = register_expert(cause, "kafka.expert.", NULL);
+    if (cause->placement == KAFKA_ON_FRAME)
+        cause->layer_expert = cause->expert;
+    else
+        cause->layer_expert = register_expert(cause, "kafka.finding.", "A finding of this cause, with its severity");
     if (cause->field) {
         kafka_adopt_fields(proto_kafka, cause->field, 1);
         wmem_list_append(cause_fields, cause->field);
