@@ -97,7 +97,8 @@ severity_of(const kafka_episode *episode, bool has_recovered)
         return KAFKA_WARNING; /* a broker that shuts down accepts no second connection */
     if (episode->gravity == KAFKA_FATAL || (episode->gravity == KAFKA_SUPERSEDED && episode->count > 1))
         return KAFKA_WARNING;
-    return episode->longest >= patience || (episode->count >= MIN_REPEATS && episode->duration >= patience)
+    return episode->longest >= patience ||
+                   (episode->count >= MIN_REPEATS && episode->duration >= MAX(patience, MIN_FAILURE))
                ? KAFKA_WARNING
                : KAFKA_NOTE;
 }

@@ -128,6 +128,10 @@ on_end(const kafka_event *event)
     failure.if_busy = has_served || broker->is_advertised || kafka_table_find(&families, family_key(broker, true))
                           ? KAFKA_NOTE
                           : KAFKA_WARNING;
+    if (connection->tls.client.alert.frame != 0 || connection->tls.broker.alert.frame != 0) { /* no restart does that */
+        failure.patience = MIN_FAILING;
+        failure.is_optional = false;
+    }
     kafka_fail_at(goal_of(connection), &failure);
 }
 

@@ -14,7 +14,7 @@
 #define MIN_BACKOFF (50 * KAFKA_MILLISECOND) /* lookups that follow sooner belong to one attempt */
 
 /* A client that cannot use the answer refreshes its metadata every second or two; a healthy one every five minutes. */
-static const kafka_run_limit refreshing = { 8, 2100 * KAFKA_MILLISECOND };
+static const kafka_run_limit refreshing = { 5, 2100 * KAFKA_MILLISECOND };
 
 typedef struct {
     const kafka_topic *topic;

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "analysis/origins.h"
 #include "goals.h"
 
 #define MIN_OPEN_WAIT (5 * KAFKA_SECOND) /* a shorter one at the end of a capture may be any passing pause */
@@ -15,6 +16,7 @@
 #define MIN_STALL    KAFKA_SECOND
 #define MAX_STALL    (2 * KAFKA_SECOND) /* three retransmissions of one segment; no ordinary loss takes so many */
 #define MIN_BLACKOUT KAFKA_SECOND
+#define MIN_INTERVAL (10 * KAFKA_SECOND) /* between two merged files that are separate captures */
 
 /* Bytes of one direction that do not arrive. */
 typedef struct {
@@ -37,6 +39,7 @@ typedef struct {
 /* A capture that was suspended lacks the responses and the closes of that time. */
 typedef struct {
     int64_t last_segment;
+    uint32_t last_frame;
     uint32_t last_blackout; /* the frame that shows it */
 } capture_state;
 
@@ -198,6 +201,10 @@ on_segment(const kafka_event *event)
                                  : !(event->segment->flags & TH_SYN) && capture->last_segment != 0 &&
                                        event->now.ns - capture->last_segment >= MIN_BLACKOUT)
         capture->last_blackout = event->now.frame;
+    if (capture->last_segment != 0 && event->now.ns - capture->last_segment >= MIN_INTERVAL &&
+        kafka_origin_of(event->now.frame).path != kafka_origin_of(capture->last_frame).path)
+        capture->last_blackout = event->now.frame;
+    capture->last_frame = event->now.frame;
     capture->last_segment = state->last_segment = event->now.ns;
     watch_delivery(event);
 }

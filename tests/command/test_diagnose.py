@@ -17,6 +17,7 @@ from pathlib import Path
 import pytest
 
 import kafkatest
+from kafkatraffic import Traffic, batch
 
 PCAPS = Path(kafkatest.ROOT, 'pcaps')
 INCIDENTS = PCAPS / 'incidents'
@@ -207,3 +208,17 @@ def test_subcommands_are_the_programs(kafkashark):
         assert kafkashark(name, '--version')[0].startswith(f'kafkashark-{name} ')
     assert kafkashark('log', '--version', PATH=f'{kafkatest.BUILD}/log')[0].startswith('kafkashark-log ')
     assert kafkashark('tshark', '--version')[0].startswith('TShark')
+
+
+def test_a_wait_ends_with_its_capture(kafkashark, tmp_path):
+    """A long poll is open when one capture ends, and the next one begins 40 s later."""
+    net = Traffic()
+    net.connect('reader').fetch(0).ask('Fetch', 11, MaxWaitMs=500).control(False)
+    first = len(net.frames)
+    net.pause(40000)
+    net.connect('writer').produce(batch())
+    net.write(tmp_path / 'both.pcap', 262144)
+    for name, frames in ('a.pcap', f'1-{first}'), ('b.pcap', f'{first + 1}-{len(net.frames)}'):
+        subprocess.run(['editcap', '-r', tmp_path / 'both.pcap', tmp_path / name, frames], check=True)
+    assert 'no_progress' in kafkashark(tmp_path / 'both.pcap')[0]
+    assert 'No problem found' in kafkashark(tmp_path / 'a.pcap', tmp_path / 'b.pcap')[0]

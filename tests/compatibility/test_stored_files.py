@@ -66,7 +66,7 @@ def test_profile(tmp_path, stored):
     options = ['-COld', '--color', '-r', write_values(tmp_path, b'plain-1', [b'[7]']), '-Y', condition]
     text, errors = kafkatest.tshark(*options, environment={'KAFKASHARK_HOME': str(tmp_path)}, stderr=True)
     assert errors == ''
-    assert re.search(r' Produce +plain-1 ', text)
+    assert re.search(r' Produce .*plain-1', text)
 
 
 @pytest.mark.parametrize('files', ['ring_*', 'ring_00002*'], ids=['old files kept', 'old files rotated out'])

@@ -42,9 +42,9 @@ static kafka_cause retriable =
 #define REPLICA_ADVICE                                                                                              \
     "Fewer replicas are in sync than min.insync.replicas requires. Bring the missing brokers back, and check that " \
     "the replication factor is above that setting."
-#define PRODUCER_ADVICE                                                                             \
-    "Give each instance its own transactional.id. If it has one, its transaction took longer than " \
-    "transaction.timeout.ms."
+#define PRODUCER_ADVICE                                                                                  \
+    "Either the transaction took longer than transaction.timeout.ms, or another instance uses the same " \
+    "transactional.id. The coordinator logs the first as a rollback due to timeout."
 #define INSTANCE_ADVICE "Give each instance its own group.instance.id, and stop the old one before the new one starts."
 #define IAM_ADVICE                                                                                             \
     "With AWS_MSK_IAM, Kafka's ACLs have no effect: allow the kafka-cluster actions in the IAM policy of the " \

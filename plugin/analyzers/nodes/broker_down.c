@@ -39,6 +39,10 @@ static kafka_cause broker_restart = {
     .severity = KAFKA_NOTE,
     .advice = "This is normal in a rolling restart. Wait until no partition is under-replicated before you stop the "
               "next broker.",
+    .symptoms =
+        "connection_failed unanswered under_replicated producer_retry NOT_LEADER_OR_FOLLOWER FENCED_LEADER_EPOCH "
+        "UNKNOWN_LEADER_EPOCH NOT_COORDINATOR COORDINATOR_NOT_AVAILABLE COORDINATOR_LOAD_IN_PROGRESS",
+    .is_cluster_wide = true,
 };
 
 /* From the first sign that an endpoint has stopped, until it works again. */
