@@ -36,8 +36,7 @@ Values can differ:
 
 - Null strings are empty here (`kafka.rack == ""`), and `[ Null ]` in the built-in dissector.
 - If a client reuses a correlation ID, the built-in dissector pairs every response with the first request.
-- The last column below lists its other wrong values. It omits versions that the built-in dissector does not know, and
-  messages that it marks as malformed or partly undecoded, such as old versions of JoinGroup and SyncGroup.
+- [Its other wrong values](#wrong-values-of-the-built-in-dissector) are listed below.
 
 Scripts that do not select fields by name may need changes:
 
@@ -51,12 +50,23 @@ Scripts that do not select fields by name may need changes:
 - HTTP bodies with a schema registry's content type are dissected as JSON instead of `media`.
 - `tshark -D` has one more interface, Kafka log directory. Choose interfaces by name, as numbers can change.
 
-| Name | Meaning | Preferred name | Wrong in the built-in dissector |
-| --- | --- | --- | --- |
+## Preferred names
+
+| Name | Meaning | Preferred name |
+| --- | --- | --- |
 '''
 UNCHANGED = '''
-The other names remain the preferred ones, and have no further differences. `tshark -G fields` describes them.
+The other names remain the preferred ones; `tshark -G fields` describes them:
 
+'''
+WRONG = '''
+## Wrong values of the built-in dissector
+
+This omits versions that it does not know, and messages that it marks as malformed or partly undecoded, such as old
+versions of JoinGroup and SyncGroup.
+
+| Fault | Names |
+| --- | --- |
 '''
 
 
@@ -86,7 +96,7 @@ def fields_by_role():
 def document():
     text, fields, own = INTRODUCTION, registered(), fields_by_role()
     aliases, meanings, differences = load('aliases.json'), load('names.json')['roles'], builtin.differences()
-    unchanged = []
+    unchanged, faults = [], collections.defaultdict(list)
     for name in builtin.names():
         meaning = fields[name][1]
         roles = aliases.get(name, {}).get('roles', [])
@@ -98,14 +108,16 @@ def document():
             meaning = fields[better[0]][0]
         if name in better:
             better = []
-        wrong = ' '.join(dict.fromkeys(line.reason for line in differences if name in line.names))
-        if not better and not wrong:
+        for reason in dict.fromkeys(line.reason for line in differences if name in line.names):
+            faults[reason].append('`%s`' % name)
+        if not better:
             unchanged.append('`%s`' % name)
             continue
-        text += '| `%s` | %s | %s%s | %s |\n' % (
+        text += '| `%s` | %s | %s%s |\n' % (
             name, meaning.rstrip('.'), 'the field of a message, such as ' if len(better) > 2 else '',
-            ', '.join('`%s`' % field for field in better[:2 if len(better) == 2 else 1]), wrong)
-    return text + UNCHANGED + textwrap.fill(', '.join(unchanged), 120) + '\n'
+            ', '.join('`%s`' % field for field in better[:2 if len(better) == 2 else 1]))
+    text += UNCHANGED + textwrap.fill(', '.join(unchanged), 120) + '\n' + WRONG
+    return text + ''.join('| %s | %s |\n' % (reason, ', '.join(names)) for reason, names in faults.items())
 
 
 def main():
