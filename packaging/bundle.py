@@ -218,6 +218,12 @@ def write_tarball(bundle: Bundle, epoch: int) -> None:
         archive.add(bundle.root, name, filter=lambda member: normalized(member, epoch))
 
 
+def readme() -> str:
+    """Return the README without its links to those files of the source tree that the tarball lacks."""
+    text = (TOP / 'README.md').read_text(encoding='utf-8')
+    return re.sub(r'\[([^]]*)\]\((?!docs/|#|\w+:)[^)]*\)', r'\1', text)
+
+
 def main() -> None:
     build = Path(sys.argv[1]).resolve()
     epoch = int(os.environ.get('SOURCE_DATE_EPOCH') or (TOP / 'CHANGELOG.md').stat().st_mtime)
@@ -229,7 +235,7 @@ def main() -> None:
         write_wheel(bundle)
         bundle.add_python()
         bundle.add_licenses()
-        shutil.copy(TOP / 'README.md', bundle.root)
+        (bundle.root / 'README.md').write_text(readme(), encoding='utf-8')
         shutil.copytree(TOP / 'docs', bundle.root / 'docs')
         write_tarball(bundle, epoch)
 
