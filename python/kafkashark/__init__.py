@@ -3,4 +3,4 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-__version__ = '0.2.0'
+__version__ = '0.3.0'
