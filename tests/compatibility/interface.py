@@ -62,7 +62,8 @@ def statistics():
     """The names for -z, the positions of the columns of tables, and the sections of the tree."""
     for name in re.findall(r'^ +(kafka\S*)$', kafkatest.tshark('-z', 'help', stderr=True)[1], re.M):
         yield name
-        text = kafkatest.tshark('-qr', str(ROOT / 'pcaps' / 'java44-txn.pcap'), '-z', name)
+        argument = f'{name},topic=orders' if name == 'kafka,select' else name
+        text = kafkatest.tshark('-qr', str(ROOT / 'pcaps' / 'java44-txn.pcap'), '-z', argument)
         if name == 'kafka,tree':
             yield from (f'{name} section {row}' for row in re.findall(r'^(\w.*?)  +\d', text, re.M))
         elif '\t' in (header := text.partition('\n')[0]):
