@@ -31,8 +31,11 @@ static GHashTable *by_id;
 static GArray *streams;              /* remains, by tcp.stream */
 static GQueue open_ones, ended_ones; /* by the time of their last packet */
 static uint64_t last_id, seed;
-static kafka_direction *current; /* of the last packet of the first pass */
+static kafka_direction *current;  /* of the last packet of the first pass */
+static kafka_direction *previous; /* the same, also from an earlier frame: packets often follow their own kind */
 static uint32_t new_bytes;
+static kafka_tcp_segment current_segment;
+static tvbuff_t *current_source; /* of that segment; NULL: it has not been looked for, or was not found */
 
 /* -------------------------------------------------------------------------------------------------------- the table */
 
@@ -80,6 +83,10 @@ endpoints_of(const packet_info *pinfo)
 static kafka_connection *
 look_up(const packet_info *pinfo)
 {
+    if (previous && !previous->connection->later && previous->connection->first_seen.frame <= pinfo->num &&
+        kafka_is_in_direction(&previous->connection->directions[kafka_direction_index(pinfo)], pinfo))
+        return previous->connection;
+
     const endpoints key = endpoints_of(pinfo);
     kafka_connection *last = by_endpoints ? g_hash_table_lookup(by_endpoints, &key) : NULL, *found = last;
 
@@ -236,7 +243,8 @@ add_packet(kafka_direction *direction, const kafka_tcp_segment *segment)
         enqueue(connection, connection->queue);
     connection->last_seen = kafka_now;
     new_bytes = segment ? kafka_apply_numbers(direction, segment) : 0;
-    return current = direction;
+    current_source = NULL;
+    return current = previous = direction;
 }
 
 kafka_direction *
@@ -257,7 +265,8 @@ kafka_direction_of_segment(packet_info *pinfo, const kafka_tcp_segment *segment,
 }
 
 kafka_direction *
-kafka_continue_connection(packet_info *pinfo, const kafka_tcp_segment *segment, kafka_segment_test test)
+kafka_continue_connection(packet_info *pinfo, tvbuff_t *frame, const kafka_tcp_segment *segment,
+                          kafka_segment_test test)
 {
     kafka_begin_frame(pinfo);
 
@@ -265,20 +274,34 @@ kafka_continue_connection(packet_info *pinfo, const kafka_tcp_segment *segment, 
     if (!direction || !direction->connection->queue || !test(direction, segment) ||
         kafka_is_of_later_connection(direction, segment))
         return NULL;
-    return add_packet(direction, segment);
+    add_packet(direction, segment);
+    current_segment = *segment;
+    current_source = frame;
+    return direction;
+}
+
+tvbuff_t *
+kafka_segment_of(const packet_info *pinfo, kafka_tcp_segment *segment)
+{
+    if (!current_source || !is_current(pinfo))
+        return kafka_find_tcp_segment(pinfo, segment);
+    *segment = current_segment;
+    return current_source;
 }
 
 kafka_direction *
 kafka_direction_of(packet_info *pinfo)
 {
     kafka_direction *direction = PINFO_FD_VISITED(pinfo) ? kafka_find_direction(pinfo) : NULL;
-    kafka_tcp_segment segment;
 
     kafka_begin_frame(pinfo);
     if (!direction && is_current(pinfo))
         direction = current;
-    if (!direction)
-        direction = kafka_direction_of_segment(pinfo, kafka_find_tcp_segment(pinfo, &segment) ? &segment : NULL, true);
+    if (!direction) {
+        tvbuff_t *source = kafka_find_tcp_segment(pinfo, &current_segment);
+        direction = kafka_direction_of_segment(pinfo, source ? &current_segment : NULL, true);
+        current_source = source;
+    }
 
     kafka_connection *connection = direction->connection;
     if (!connection->is_dissected) {
@@ -347,6 +370,7 @@ kafka_end_connection(kafka_connection *connection)
 static void
 free_connection(kafka_connection *connection)
 {
+    previous = NULL;
     hooks->on_freed(connection);
     kafka_clear_conversation(&connection->conversation);
     kafka_free_path(&connection->from_client->path);

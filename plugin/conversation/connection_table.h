@@ -27,8 +27,11 @@ kafka_direction *kafka_direction_of(packet_info *pinfo);
 typedef bool (*kafka_segment_test)(const kafka_direction *direction, const kafka_tcp_segment *segment);
 
 /** The same for a segment that continues a connection and passes `test`. NULL for any other, which is not applied. */
-kafka_direction *kafka_continue_connection(packet_info *pinfo, const kafka_tcp_segment *segment,
+kafka_direction *kafka_continue_connection(packet_info *pinfo, tvbuff_t *frame, const kafka_tcp_segment *segment,
                                            kafka_segment_test test);
+
+/** Like kafka_find_tcp_segment(), without a second search if the packet has been applied to its connection. */
+tvbuff_t *kafka_segment_of(const packet_info *pinfo, kafka_tcp_segment *segment);
 
 /** How many bytes of the current frame's segment follow all earlier ones of its direction. */
 uint32_t kafka_new_bytes(void);

@@ -11,7 +11,9 @@
 
 #include "messages.h"
 #include "places.h"
+#include "types/ascii.h"
 #include "wireshark/compat.h"
+#include "wireshark/passes.h"
 
 #define LONGEST_VALUE 100               /* bytes of a value in it */
 
@@ -381,6 +383,14 @@ kafka_info_label(proto_item *item, const char *text)
 void
 kafka_info_show(packet_info *pinfo, const char *text)
 {
-    col_append_sep_fstr(pinfo->cinfo, COL_INFO, " | ", "%s", text);      /* col_append_sep_str() copies byte by byte */
+    const char *earlier = kafka_is_only_pass && col_get_writable(pinfo->cinfo, COL_INFO)
+                              ? col_get_text(pinfo->cinfo, COL_INFO) : NULL;
+    size_t length = strlen(text);
+
+    /* tshark prints a frame's columns before it frees its pool. col_append_sep_str() copies byte by byte. */
+    if (earlier && !*earlier && kafka_is_printable(text, length))
+        col_set_str(pinfo->cinfo, COL_INFO, kafka_copy_text(pinfo->pool, text, length));
+    else
+        col_append_sep_fstr(pinfo->cinfo, COL_INFO, " | ", "%s", text);
     col_set_fence(pinfo->cinfo, COL_INFO);
 }

@@ -53,6 +53,13 @@ show_aliases(kafka_dissection *m, int hf_key, int hf_version, uint32_t offset, u
                 &(kafka_value){ offset + length, (int32_t)length, m->exchange->api_version, NULL, hf_version });
 }
 
+static void
+show_generated(kafka_dissection *m, int hf, int16_t value)
+{
+    if (kafka_is_referenced(m->tree, hf))
+        proto_item_set_generated(proto_tree_add_int(m->tree, hf, m->reader.tvb, 0, 0, value));
+}
+
 void
 kafka_show_links(kafka_dissection *m)
 {
@@ -68,8 +75,8 @@ kafka_show_links(kafka_dissection *m)
             kafka_show_broker_versions(m->tree, r->tvb, exchange->broker_versions, exchange->api_key);
         return;
     }
-    proto_item_set_generated(proto_tree_add_int(m->tree, hf_api_key, r->tvb, 0, 0, exchange->api_key));
-    proto_item_set_generated(proto_tree_add_int(m->tree, hf_api_version, r->tvb, 0, 0, exchange->api_version));
+    show_generated(m, hf_api_key, exchange->api_key);
+    show_generated(m, hf_api_version, exchange->api_version);
     show_aliases(m, hf_response_key, hf_response_version, 0, 0);
     if (exchange->request_frame != 0) {
         kafka_show_frame_link(m->tree, m->reader.tvb, hf_kafka_request_frame, exchange->request_frame);

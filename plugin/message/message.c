@@ -31,6 +31,7 @@
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
 #include "wireshark/item_limit.h"
+#include "wireshark/passes.h"
 #include "wireshark/registrar.h"
 
 #define UNKNOWN_API_HEADER 1            /* of a request of an unknown API: all later versions begin in the same way */
@@ -389,7 +390,7 @@ end_message(kafka_dissection *m)
         kafka_show_links(m);
     if (m->is_new_request && !m->exchange->no_response)
         kafka_wait_for_response(m->conversation, m->exchange);
-    if (!m->is_request && r->listening & KAFKA_FOR_OFFSETS)
+    if (!m->is_request && r->listening & KAFKA_FOR_OFFSETS && !kafka_is_only_pass)
         kafka_keep_assigned_offsets(m);
     kafka_end_message_summary(&m->builder, r, m->tree);
     show_summary(m);

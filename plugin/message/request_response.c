@@ -54,7 +54,7 @@ kafka_register_request_response(void)
 void
 kafka_show_frame_link(proto_tree *tree, tvbuff_t *tvb, int hf, uint32_t frame)
 {
-    if (frame != 0)
+    if (frame != 0 && kafka_is_referenced(tree, hf))
         proto_item_set_generated(proto_tree_add_uint(tree, hf, tvb, 0, 0, frame));
 }
 
@@ -68,6 +68,8 @@ kafka_show_time(proto_tree *tree, tvbuff_t *tvb, const packet_info *pinfo, const
                               "The response time is unknown: the capture's clock steps between request and response");
         return;
     }
+    if (!kafka_is_referenced(tree, hf_time))
+        return;
     nstime_delta(&delta, &pinfo->abs_ts, &exchange->request_time);
     if (delta.secs < 0 || delta.nsecs < 0) /* frames of different interfaces may be slightly out of order */
         nstime_set_zero(&delta);

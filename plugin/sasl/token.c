@@ -6,6 +6,7 @@
 
 #include "token.h"
 
+#include "types/ascii.h"
 #include "wireshark/builtin.h"
 #include "wireshark/expert.h"
 #include "wireshark/registrar.h"
@@ -61,8 +62,10 @@ kafka_token_has_part(kafka_token *token, uint32_t at)
 char *
 kafka_part_text(const kafka_token *token, kafka_token_range part)
 {
-    return (char *)tvb_get_string_enc(token->pinfo->pool, token->tvb, (int)part.start, (int)(part.end - part.start),
-                                      ENC_UTF_8);
+    int32_t length = (int32_t)(part.end - part.start);
+
+    return length > 0 ? (char *)kafka_text_at(token->pinfo->pool, token->tvb, part.start, length)
+                      : wmem_strdup(token->pinfo->pool, "");
 }
 
 proto_item *

@@ -102,6 +102,11 @@ kafka_probe_ciphertext(kafka_direction *direction, const packet_info *pinfo, uin
         state->silent_since = kafka_now;
     state->silent_bytes += captured;
     for (uint32_t at = 0; at < captured && !state->has_chain; at++) {
+        const uint8_t *type = memchr(data + at, KAFKA_TLS_APPLICATION_DATA, captured - at);
+        if (!type)
+            break;
+        at = (uint32_t)(type - data);
+
         kafka_tls_record record = kafka_tls_record_at(data + at, captured - at);
         if (record.type != KAFKA_TLS_APPLICATION_DATA)
             continue;

@@ -28,8 +28,6 @@ static enum {
     CLOSED
 } state;
 static dissector_handle_t originals[KAFKA_LINK_COUNT];
-static kafka_frame_headers headers;
-static bool has_segment; /* the current frame has taken the fast path */
 static uint64_t taken;
 
 /* Is there nothing left that only the dissector decides: the protocol, the server, where the stream begins? */
@@ -59,6 +57,7 @@ take_frame(kafka_link link, tvbuff_t *tvb, packet_info *pinfo)
 {
     static const kafka_frame_headers none;
     uint32_t captured = tvb_captured_length(tvb);
+    kafka_frame_headers headers;
 
     if (wmem_list_count(pinfo->layers) != 1 || /* another link layer carries this one */
         !kafka_read_frame_headers(link, tvb_get_ptr(tvb, 0, (int)captured), captured, tvb_reported_length(tvb),
@@ -67,7 +66,7 @@ take_frame(kafka_link link, tvbuff_t *tvb, packet_info *pinfo)
         return false;
     set_endpoints(pinfo, &headers, PT_TCP);
 
-    const kafka_direction *direction = kafka_continue_connection(pinfo, &headers.segment, is_established);
+    const kafka_direction *direction = kafka_continue_connection(pinfo, tvb, &headers.segment, is_established);
     if (!direction) {
         set_endpoints(pinfo, &none, PT_NONE);
         return false;
@@ -80,8 +79,9 @@ take_frame(kafka_link link, tvbuff_t *tvb, packet_info *pinfo)
 static int
 dissect_link(kafka_link link, tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
-    has_segment = take_frame(link, tvb, pinfo);
-    return has_segment ? (int)tvb_captured_length(tvb) : call_dissector_only(originals[link], tvb, pinfo, tree, data);
+    if (take_frame(link, tvb, pinfo))
+        return (int)tvb_captured_length(tvb);
+    return call_dissector_only(originals[link], tvb, pinfo, tree, data);
 }
 
 static int
@@ -111,15 +111,6 @@ static struct {
     [KAFKA_LINK_SLL] = { WTAP_ENCAP_SLL, dissect_sll, NULL },
     [KAFKA_LINK_SLL2] = { WTAP_ENCAP_SLL2, dissect_sll2, NULL },
 };
-
-const kafka_tcp_segment *
-kafka_take_fast_segment(void)
-{
-    if (!has_segment)
-        return NULL;
-    has_segment = false;
-    return &headers.segment;
-}
 
 /* In a single pass, tshark gives all frames a tree and columns, or none. A filter needs a tree. */
 void

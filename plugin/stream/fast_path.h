@@ -7,9 +7,8 @@
 #ifndef KAFKA_STREAM_FAST_PATH_H
 #define KAFKA_STREAM_FAST_PATH_H
 
+#include <epan/packet.h>
 #include <epan/prefs.h>
-
-#include "wireshark/tcp_segment.h"
 
 /*
  * The fast path only reads a frame's headers. The postdissector (frames.h) then follows its segment like one that TCP
@@ -22,8 +21,5 @@ void kafka_register_fast_path(module_t *module);
 
 /** To be called by the postdissector on the first pass. Opens the fast path once it is known that it can be used. */
 void kafka_consider_fast_path(const packet_info *pinfo, const proto_tree *tree);
-
-/** The segment of the current frame if that has taken the fast path, or else NULL. Answers once for each frame. */
-const kafka_tcp_segment *kafka_take_fast_segment(void);
 
 #endif

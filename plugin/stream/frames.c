@@ -69,13 +69,11 @@ static void
 follow_frame(kafka_call *call)
 {
     kafka_tcp_segment segment;
-    const kafka_tcp_segment *fast = kafka_take_fast_segment();
-    tvbuff_t *frame = fast ? call->frame : kafka_find_tcp_segment(call->pinfo, &segment);
+    tvbuff_t *frame = kafka_segment_of(call->pinfo, &segment);
 
     if (frame)
-        follow_segment(call, frame, fast ? fast : &segment);
-    if (!fast)
-        kafka_consider_fast_path(call->pinfo, call->tree);
+        follow_segment(call, frame, &segment);
+    kafka_consider_fast_path(call->pinfo, call->tree);
     replaced = NULL;
     if (kafka_has_connections())
         kafka_expect_capture_end(call->pinfo);

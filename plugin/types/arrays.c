@@ -68,8 +68,9 @@ kafka_tree_of_element(kafka_reader *r, open_item *open)
     return open->tree;
 }
 
-static void
-array(kafka_reader *r, proto_tree *tree, int hf, bool nullable, kafka_element element, int hf_element, kafka_role role)
+static G_GNUC_NO_INLINE void
+any_array(kafka_reader *r, proto_tree *tree, int hf, bool nullable, kafka_element element, int hf_element,
+          kafka_role role)
 {
     open_item open;
     int32_t count = open_array(r, tree, hf, nullable, usual_length(r), &open);
@@ -80,6 +81,21 @@ array(kafka_reader *r, proto_tree *tree, int hf, bool nullable, kafka_element el
         element(r, kafka_tree_of_element(r, &open), hf_element, role);
     r->summary = summary;
     kafka_close_item(r, &open);
+}
+
+/* A Metadata response has three arrays for each partition, so those that nobody sees take a short way. */
+static inline void
+array(kafka_reader *r, proto_tree *tree, int hf, bool nullable, kafka_element element, int hf_element, kafka_role role)
+{
+    int32_t count;
+    uint32_t prefix;
+
+    if (tree || r->summary || !peek_short_length(r, usual_length(r), &count, &prefix)) {
+        any_array(r, tree, hf, nullable, element, hf_element, role);
+        return;
+    }
+    for (r->offset += prefix; count > 0 && r->failure == KAFKA_FINE; count--)
+        element(r, NULL, hf_element, role);
 }
 
 /* "ApiVersion[3]: Produce 0-13" */

@@ -30,7 +30,10 @@ kafka_is_printable(const char *text, size_t length)
         if (!are_printable(eight))
             return false;
     }
-    memcpy(&last, text + i, length - i);
+    if (i > 0)
+        memcpy(&last, text + length - sizeof last, sizeof last);
+    else
+        memcpy(&last, text, length);
     return are_printable(last);
 }
 

@@ -96,11 +96,24 @@ kafka_int8(kafka_reader *r, proto_tree *tree, int hf, kafka_role role)
         signed_integer(r, tree, hf, role, 1, (int8_t)*kafka_next_bytes(r, 1));
 }
 
+/* Not inlined, so that a field without a tree does not pay for its stack frame. */
+static G_GNUC_NO_INLINE void
+checked_integer(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, uint32_t length)
+{
+    if (!has_bytes(r, tree, hf, length))
+        return;
+
+    const uint8_t *bytes = kafka_next_bytes(r, length);
+    signed_integer(r, tree, hf, role, length, length == 2 ? (int16_t)pntoh16(bytes) : (int32_t)pntoh32(bytes));
+}
+
 void
 kafka_read_int16(kafka_reader *r, proto_tree *tree, int hf, kafka_role role)
 {
-    if (has_bytes(r, tree, hf, 2))
-        signed_integer(r, tree, hf, role, 2, (int16_t)pntoh16(kafka_next_bytes(r, 2)));
+    if (!tree && !r->summary && kafka_holds(r, 2))
+        take_number(r, hf, role, 2, (int16_t)pntoh16(r->data + r->offset));
+    else
+        checked_integer(r, tree, hf, role, 2);
 }
 
 void
@@ -113,8 +126,10 @@ kafka_uint16(kafka_reader *r, proto_tree *tree, int hf, kafka_role role)
 void
 kafka_read_int32(kafka_reader *r, proto_tree *tree, int hf, kafka_role role)
 {
-    if (has_bytes(r, tree, hf, 4))
-        signed_integer(r, tree, hf, role, 4, (int32_t)pntoh32(kafka_next_bytes(r, 4)));
+    if (!tree && !r->summary && kafka_holds(r, 4))
+        take_number(r, hf, role, 4, (int32_t)pntoh32(r->data + r->offset));
+    else
+        checked_integer(r, tree, hf, role, 4);
 }
 
 void

@@ -10,6 +10,7 @@
 #include "role_fields.h"
 #include "wireshark/compat.h"
 #include "wireshark/expert.h"
+#include "wireshark/passes.h"
 
 #define MOST_COMMON_FIELDS 20
 
@@ -19,6 +20,7 @@ struct kafka_marks {
     mark *marks;                        /* of each field and of its names across messages, field by field */
     unsigned *begin;                    /* where those of a field begin; one more, for the end of the last one */
     bool has_qualified_names;           /* they were registered when the marks were looked up */
+    bool is_final;                      /* see add_mark() */
 };
 
 static const hf_register_info *common_fields[MOST_COMMON_FIELDS];
@@ -54,39 +56,53 @@ kafka_add_companion(kafka_role role, kafka_role companion)
     companions[role] = (uint8_t)companion;
 }
 
-bool
-kafka_find_references(kafka_references *references, const proto_tree *tree)
+static bool
+is_all_needed(const proto_tree *tree)
 {
     static mark marks[MOST_COMMON_FIELDS];
 
-    if (!tree || PTREE_DATA(tree)->visible || kafka_expert_infos_are_wanted(tree))
-        return false;
     for (unsigned i = 0; i < common_count; i++) {
         if (!marks[i])
             marks[i] = mark_of(common_fields[i]);
         if (*marks[i] != HF_REF_TYPE_NONE)
-            return false;
+            return true;
     }
+    return kafka_expert_infos_are_wanted(tree);
+}
+
+bool
+kafka_find_references(kafka_references *references, const proto_tree *tree)
+{
+    static bool needs_all, is_final;    /* see add_mark() */
+
+    if (!tree || PTREE_DATA(tree)->visible)
+        return false;
+    if (!is_final)
+        needs_all = is_all_needed(tree);
+    is_final = kafka_is_only_pass;
     *references = (kafka_references){ .shows_records = false };
-    return true;
+    return !needs_all;
+}
+
+/* tshark's only pass marks the same fields for each frame, so the others need not be looked at again. */
+static void
+add_mark(wmem_array_t *marks, mark added)
+{
+    if (!kafka_is_only_pass || !added || *added != HF_REF_TYPE_NONE)
+        wmem_array_append_one(marks, added);
 }
 
 static void
 add_marks_of_role(wmem_array_t *marks, kafka_role role)
 {
     static const hf_ref_type always = HF_REF_TYPE_DIRECT;
-    mark one;
 
     if (role == KAFKA_NO_ROLE)
         return;
-    if (is_container[role] || role == KAFKA_RECORDS) {
-        one = is_container[role] ? &always : NULL;
-        wmem_array_append_one(marks, one);
-    }
-    for (const header_field_info *const *field = kafka_fields_of_role(role); *field; field++) {
-        one = &(*field)->ref_type;
-        wmem_array_append_one(marks, one);
-    }
+    if (is_container[role] || role == KAFKA_RECORDS)
+        add_mark(marks, is_container[role] ? &always : NULL);
+    for (const header_field_info *const *field = kafka_fields_of_role(role); *field; field++)
+        add_mark(marks, &(*field)->ref_type);
     add_marks_of_role(marks, (kafka_role)companions[role]);
 }
 
@@ -95,10 +111,8 @@ add_mark_of_qualified_name(wmem_array_t *marks, const kafka_message *message, co
 {
     const header_field_info *field = kafka_qualified_field(message, hf);
 
-    if (field) {
-        mark one = &field->ref_type;
-        wmem_array_append_one(marks, one);
-    }
+    if (field)
+        add_mark(marks, &field->ref_type);
 }
 
 /* The marks of a message's fields, looked up once, and again after the qualified names are registered. */
@@ -111,17 +125,17 @@ marks_of(const kafka_message *message)
         found = wmem_map_new(wmem_epan_scope(), g_direct_hash, g_direct_equal);
 
     kafka_marks *all = (kafka_marks *)wmem_map_lookup(found, message);
-    if (all && all->has_qualified_names == kafka_have_qualified_names)
+    if (all && all->has_qualified_names == kafka_have_qualified_names && all->is_final == kafka_is_only_pass)
         return all;
 
     wmem_array_t *marks = wmem_array_new(wmem_epan_scope(), sizeof(mark));
     all = wmem_new(wmem_epan_scope(), kafka_marks);
     all->has_qualified_names = kafka_have_qualified_names;
+    all->is_final = kafka_is_only_pass;
     all->begin = wmem_alloc_array(wmem_epan_scope(), unsigned, message->field_count + 1);
     for (unsigned i = 0; i < message->field_count; i++) {
-        mark own = mark_of(&message->fields[i]);
         all->begin[i] = wmem_array_get_count(marks);
-        wmem_array_append_one(marks, own);
+        add_mark(marks, mark_of(&message->fields[i]));
         add_mark_of_qualified_name(marks, message, message->fields[i].p_id);
         add_marks_of_role(marks, (kafka_role)message->roles[i]);
     }
