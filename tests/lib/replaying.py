@@ -24,7 +24,7 @@ def run(*words, program=PROGRAM):
     """The output of a job."""
     process, lines = started(program), []
     print(*words, sep='\t', file=process.stdin, flush=True)
-    while not re.fullmatch(r'status \d+\n|', line := process.stdout.readline()):
+    while not re.search(r'status \d+\n|\A\Z', line := process.stdout.readline()):  # a crash may cut a line
         lines.append(line)
     assert line == 'status 0\n', (words, line, lines[-5:])
     return ''.join(lines)
