@@ -81,15 +81,13 @@ static void
 add_step(const kafka_entry *entry)
 {
     const kafka_finding *lead = entry->lead;
-    char *filter = lead->stream_count > 0 ? kafka_finding_filter(NULL, lead) : NULL;
     step added = { .text = kafka_format_entry(entry, window.steps->len + 1),
-                   .filter = g_strdup(filter),
+                   .filter = lead->stream_count > 0 ? kafka_finding_filter(NULL, lead) : NULL,
                    .frame = lead->frame_count > 0 ? lead->frames[0].frame : 0,
                    .cause = lead->cause,
                    .since = entry->first.frame };
 
     g_array_append_val(window.steps, added);
-    wmem_free(NULL, filter);
 }
 
 /* Returns the page. */
@@ -149,7 +147,7 @@ go_to(unsigned position)
 
     char *filter = current_step() ? g_strdup(current_step()->filter) : NULL;
     uint32_t frame = filter ? current_step()->frame : 0;
-    if (filter || was_filtered)
+    if (filter || was_filtered || position == 0) /* a reload resets the position, but not the filter */
         plugin_if_apply_filter(filter ? filter : "", false);
     if (frame != 0)
         plugin_if_goto_frame(frame);

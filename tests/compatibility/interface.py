@@ -78,6 +78,8 @@ def parquet():
             yield f'{i:02} {column.name} {column.type}'
         for i, column in enumerate(read_dataset(Path(folder, '_findings')).schema, 1):
             yield f'findings {i:02} {column.name} {column.type}'
+        for i, column in enumerate(read_dataset(Path(folder, '_findings', '_outcomes')).schema, 1):
+            yield f'outcomes {i:02} {column.name} {column.type}'
 
 
 def causes():
