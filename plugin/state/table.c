@@ -331,9 +331,10 @@ kafka_expire_entries(void)
     is_any_full = false;
     last_expiry = kafka_now.ns;
     for (kafka_table *table = tables; table; table = table->next) {
+        /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): an entry unlinks itself when it ends */
         while (table->oldest && (has_expired(table->oldest) || is_full(table))) {
             table->evicted += !has_expired(table->oldest);
-            end_entry(table->oldest); /* NOLINT(clang-analyzer-unix.Malloc): it unlinks itself */
+            end_entry(table->oldest);
         }
     }
 }
