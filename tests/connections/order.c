@@ -219,7 +219,8 @@ print_filters(const frame *one)
     char **lines = g_strsplit(one->text, "\n", -1);
 
     for (unsigned i = 0; lines[i]; i++)
-        if (g_str_has_prefix(lines[i], "Kafka ") && strstr(lines[i], ": "))
+        if (g_str_has_prefix(lines[i], "Kafka ") && strstr(lines[i], ": ") &&
+            !g_str_has_prefix(lines[i], "Kafka diagnosis: "))
             printf("%u %s\n", one->data.num, lines[i]);
     g_strfreev(lines);
 }
