@@ -51,7 +51,7 @@ def layers(path, *options):
     for frame in text.split('\n\n'):
         number = re.search(r'^Frame (\d+): ', frame, re.M)
         if number:
-            found[int(number[1])] = re.findall(r'^Kafka(?! diagnosis).*\n(?: .*\n?)*', frame, re.M)
+            found[int(number[1])] = re.findall(r'^Kafka(?! diagnosis).*\n(?: .*\n?)*', frame + '\n', re.M)
     return found
 
 
