@@ -206,8 +206,11 @@ static void
 show_reference(const kafka_annotation *reference, const place *where)
 {
     const kafka_finding *finding = reference->finding;
+    bool is_remark = finding->severity == KAFKA_NOTE && finding->cause->placement == KAFKA_ELSEWHERE &&
+                     !finding->cause->is_by_outcome; /* about the capture: no frame is at fault */
 
-    if (finding->is_ranked && !(reference->is_in_message && severity_in_message(finding) == finding->severity))
+    if (finding->is_ranked && !is_remark &&
+        !(reference->is_in_message && severity_in_message(finding) == finding->severity))
         add_expert(where, finding->cause->layer_expert, finding->severity, finding->summary);
     if (!reference->is_in_message)
         add_cause(where, finding->cause);

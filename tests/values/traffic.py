@@ -67,7 +67,5 @@ class Traffic(kafkatest.Capture):
         shown = {}
         for packet in json.loads(output):
             number, value, experts, names = (packet['_source']['layers'].get(name, []) for name in FIELDS)
-            # Identical requests of several hosts look like copies before and after NAT.
-            experts = [text for text in experts if text != 'The capture has the same traffic more than once']
             shown[int(number[0])] = Shown(json.loads(value[0]) if value else None, '\n'.join(experts), names)
         return shown, warnings
