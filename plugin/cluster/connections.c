@@ -174,6 +174,12 @@ kafka_allowed_time(const kafka_connection *connection, const kafka_request *requ
     return request->wait_ms * KAFKA_MILLISECOND + MAX(connection->busy_until - request->sent.ns, 0);
 }
 
+int64_t
+kafka_allowed_with_queue(const kafka_request *request, const kafka_message_summary *response)
+{
+    return MAX(request->allowed, request->wait_ms * KAFKA_MILLISECOND + response->times[KAFKA_QUEUE_TIME]);
+}
+
 static bool
 take_oldest(kafka_connection *connection, const kafka_message_summary *response, kafka_request *request)
 {

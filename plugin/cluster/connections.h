@@ -89,6 +89,9 @@ bool kafka_take_request(kafka_connection *connection, const kafka_message_summar
  */
 int64_t kafka_allowed_time(const kafka_connection *connection, const kafka_request *request);
 
+/** The same for an answered request whose queue time is known: the queue may hold a response to an unknown request. */
+int64_t kafka_allowed_with_queue(const kafka_request *request, const kafka_message_summary *response);
+
 /** In nanoseconds; 0 if there is none. */
 int64_t kafka_throttle_time(const kafka_message_summary *response);
 

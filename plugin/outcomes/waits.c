@@ -109,7 +109,7 @@ on_response(const kafka_event *event)
         message->times[KAFKA_QUEUE_TIME] == KAFKA_ABSENT)
         return;
 
-    int64_t allowed = MAX(request->allowed, request->wait_ms * KAFKA_MILLISECOND + message->times[KAFKA_QUEUE_TIME]);
+    int64_t allowed = kafka_allowed_with_queue(request, message);
     if (event->now.ns - request->sent.ns <= allowed + kafka_slow_ms * KAFKA_MILLISECOND)
         return;
 
@@ -239,11 +239,11 @@ is_still_waiting(const kafka_event *event, const kafka_request *request)
 static void
 abandon(const stall *bytes)
 {
-    kafka_episode *open = bytes->is_reported ? kafka_open_episode(bytes->goal) : NULL;
+    kafka_episode *episode = bytes->is_reported ? kafka_open_episode(bytes->goal) : NULL;
 
-    if (open) {
-        open->last.is_optional = true;
-        open->last.if_busy = KAFKA_WARNING;
+    if (episode) {
+        episode->last.is_optional = true;
+        episode->last.if_busy = KAFKA_WARNING;
     }
 }
 
@@ -251,10 +251,10 @@ abandon(const stall *bytes)
 static bool
 is_closed_with_another(const kafka_connection *connection, const kafka_request *request)
 {
-    const kafka_episode *open = kafka_open_episode(goal_of_request(connection, request));
+    const kafka_episode *episode = kafka_open_episode(goal_of_request(connection, request));
 
-    return open && open->last.kind == KAFKA_UNANSWERED && connection->opened.frame < open->last.when.frame &&
-           connection->closed.ns - open->last.when.ns < MIN_CLOSING;
+    return episode && episode->last.kind == KAFKA_UNANSWERED && connection->opened.frame < episode->last.when.frame &&
+           connection->closed.ns - episode->last.when.ns < MIN_CLOSING;
 }
 
 static void

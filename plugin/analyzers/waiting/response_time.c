@@ -48,7 +48,7 @@ is_slow(const kafka_request *request, int64_t elapsed, int64_t allowed)
 
 /* Blames the part with the longest time that was not spent on purpose. */
 static void
-check_time(const kafka_event *event, int64_t elapsed, int64_t allowed)
+check_time(const kafka_event *event, int64_t elapsed)
 {
     static const char *const names[] = { [KAFKA_SEND_TIME] = "sending the request",
                                          [KAFKA_BROKER_TIME] = "at the broker",
@@ -58,9 +58,9 @@ check_time(const kafka_event *event, int64_t elapsed, int64_t allowed)
     unsigned part = times[KAFKA_SEND_TIME] > times[KAFKA_RECEIVE_TIME] ? KAFKA_SEND_TIME : KAFKA_RECEIVE_TIME;
     int64_t excess = times[part], until_first_byte = elapsed - times[KAFKA_RECEIVE_TIME];
     bool is_queue_known = times[KAFKA_QUEUE_TIME] != KAFKA_ABSENT && event->request->wait_ms != KAFKA_ABSENT;
+    int64_t allowed =
+        is_queue_known ? kafka_allowed_with_queue(event->request, event->message) : event->request->allowed;
 
-    if (is_queue_known) /* it may include a response whose request is unknown */
-        allowed = MAX(allowed, event->request->wait_ms * KAFKA_MILLISECOND + times[KAFKA_QUEUE_TIME]);
     if (!(is_queue_known && is_slow(event->request, elapsed, allowed)) && excess <= kafka_slow_ms * KAFKA_MILLISECOND)
         return;
 
@@ -100,7 +100,7 @@ static void
 on_response(const kafka_event *event)
 {
     if (event->request && event->message->has_times)
-        check_time(event, event->now.ns - event->request->sent.ns, event->request->allowed);
+        check_time(event, event->now.ns - event->request->sent.ns);
 }
 
 static void
