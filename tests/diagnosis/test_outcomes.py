@@ -89,6 +89,19 @@ def test_one_error_code_has_the_severity_of_its_outcome(tmp_path, seconds, recov
     assert finding['end_time'] > finding['time']
 
 
+@pytest.mark.parametrize(
+    ('recovers', 'severity', 'outcome'), [(True, 'warning', 'recovered'), (False, 'error', 'failed')]
+)
+def test_a_follower_recovers_like_a_consumer(tmp_path, recovers, severity, outcome):
+    net = Traffic()
+    follower = net.connect('broker-2-fetcher-0')
+    for error in [STORAGE_ERROR] * 15 + [0] * recovers:
+        follower.fetch(0, request={'ReplicaId': 2}, ErrorCode=error)
+        net.pause(1000)
+    [finding] = alarms(replaying.findings(written(net, tmp_path)))
+    assert (finding['activity'], finding['severity'], finding['outcome']) == ('replicate', severity, outcome)
+
+
 def test_success_in_another_partition_is_no_recovery(tmp_path):
     net = Traffic()
     client = net.connect()
