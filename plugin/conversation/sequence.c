@@ -8,9 +8,9 @@
 
 #include "wireshark/tcp_preferences.h"
 
-#define MAX_COPY_DELAY  KAFKA_MILLISECOND         /* between the interfaces of a host; a retransmission takes longer */
-#define MIN_SYN_RETRY   (100 * KAFKA_MILLISECOND) /* Windows repeats a refused SYN after 500 ms */
-#define MAX_ALERT_DELAY (5 * KAFKA_SECOND)        /* from a close_notify to the FIN that answers it */
+#define MAX_COPY_DELAY  KAFKA_MILLISECOND  /* between the interfaces of a host; a retransmission takes longer */
+#define MAX_SYN_REPEAT  (5 * KAFKA_SECOND) /* Windows repeats a refused SYN for 2 s, and merged files copy it */
+#define MAX_ALERT_DELAY (5 * KAFKA_SECOND) /* from a close_notify to the FIN that answers it */
 
 /* Counts from the last ACK where there is one, so that a single stray segment does not move the window. */
 static uint64_t
@@ -165,7 +165,7 @@ is_later_syn(const kafka_direction *direction, const kafka_tcp_segment *segment)
     const kafka_connection *connection = direction->connection;
 
     if (connection->has_ended && !connection->is_established &&
-        (segment->flags & TH_ACK || kafka_now.ns - connection->closed.ns >= MIN_SYN_RETRY))
+        (segment->flags & TH_ACK || kafka_now.ns - connection->closed.ns > MAX_SYN_REPEAT))
         return true;
     return direction->start != 0 && kafka_payload_sequence(segment) != (uint32_t)direction->start;
 }

@@ -17,6 +17,8 @@
 #define KAFKA_MAX_WINDOW     (UINT64_C(1) << 30) /* RFC 7323; a segment that seems older follows a long gap */
 #define KAFKA_MAX_UNSEEN     (UINT64_C(1) << 26) /* an empty segment or an ACK further ahead of the data is ignored */
 
+#define KAFKA_MIN_SYN_WAIT KAFKA_SECOND /* TCP's first retransmission timeout; a younger SYN may still be answered */
+
 /** The position of a sequence number on the wire. The first one that a direction is asked for becomes its start. */
 uint64_t kafka_position_of(kafka_direction *direction, uint32_t sequence);
 

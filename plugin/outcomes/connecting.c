@@ -7,7 +7,6 @@
 #include "cluster/handshakes.h"
 #include "goals.h"
 
-#define MIN_SYN_WAIT  KAFKA_SECOND       /* TCP's first retransmission timeout; a younger SYN may still be answered */
 #define MAX_REJECTION (5 * KAFKA_SECOND) /* from the SYN to a close that rejects the client */
 #define MIN_FAILING   (2 * KAFKA_SECOND) /* with an endpoint that has never served anybody */
 #define MAX_RESTART   KAFKA_MINUTE       /* of one broker of several, while the others serve its clients */
@@ -92,7 +91,7 @@ how_it_failed(const kafka_event *event)
     if (!connection->is_established && connection->closed_by == KAFKA_BROKER)
         return "is a SYN that is refused";
     if (!connection->is_established)
-        return event->now.ns - connection->opened.ns >= MIN_SYN_WAIT ? "is a SYN that gets no answer" : NULL;
+        return event->now.ns - connection->opened.ns >= KAFKA_MIN_SYN_WAIT ? "is a SYN that gets no answer" : NULL;
 
     kafka_handshake_end end = kafka_end_of_handshake(connection);
     if (end == KAFKA_HANDSHAKE_REJECTED)

@@ -11,7 +11,7 @@ import pytest
 
 import kafkatest
 import replaying
-from kafkatraffic import Traffic, batch
+from kafkatraffic import ACK, RST, SYN, Traffic, batch
 from scenarios import scenario
 
 FOLDER = pathlib.Path(kafkatest.ROOT, 'pcaps', 'incidents')
@@ -334,3 +334,16 @@ def test_follow_does_not_change_the_result(incident):
     announced = {line['cause'] for line in lines if line.get('event') == 'began'}
     assert {finding['cause'] for finding in alarms(final) if 'symptom_of' not in finding} <= announced
     assert incident['cause'] != 'none' or not announced
+
+
+@pytest.mark.parametrize(('next_sequence', 'attempts'), [(0, 1), (64000, 2)])
+def test_a_refused_syn_that_repeats_is_one_attempt(tmp_path, next_sequence, attempts):
+    net = Traffic()
+    client = net.connect(None, late=True)
+    for step in (0, next_sequence):
+        client.next[True] += step
+        client.control(True, SYN)
+        client.control(False, RST | ACK)
+        net.pause(2000)
+    [finding] = [one for one in replaying.findings(written(net, tmp_path)) if one['cause'] == 'connection_failed']
+    assert finding['count'] == attempts

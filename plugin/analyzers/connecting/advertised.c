@@ -8,9 +8,8 @@
 #include "cluster/host_names.h"
 #include "unresolved.h"
 
-#define MAX_NAMES    1000         /* with one port that are compared with an address */
-#define HTTPS_PORT   443          /* of brokers behind a router for SNI, and of any web server */
-#define MIN_SYN_WAIT KAFKA_SECOND /* TCP's first retransmission timeout; a younger SYN may still be answered */
+#define MAX_NAMES  1000 /* with one port that are compared with an address */
+#define HTTPS_PORT 443  /* of brokers behind a router for SNI, and of any web server */
 
 /* A client that cannot reach a leader refreshes its metadata every second or two; a healthy one every five minutes. */
 static const kafka_run_limit refreshing = { 5, 2100 * KAFKA_MILLISECOND };
@@ -183,7 +182,8 @@ on_end(const kafka_event *event)
         port_of(connection->broker)->accepts[is_ipv6(connection->broker)] = true;
         kafka_table_add(&reached, key);
         kafka_table_add(&reached, (kafka_key){ connection->client->host, NULL, connection->broker->port });
-    } else if (connection->opened.frame != 0 && (is_refused || event->now.ns - connection->opened.ns >= MIN_SYN_WAIT)) {
+    } else if (connection->opened.frame != 0 &&
+               (is_refused || event->now.ns - connection->opened.ns >= KAFKA_MIN_SYN_WAIT)) {
         kafka_run *attempts = kafka_table_get(&failures, key);
         kafka_extend_run(attempts, connection, connection->opened);
         attempts->amount += is_refused;
