@@ -34,7 +34,7 @@ typedef struct {
     unsigned explains; /* the kafka_setback bits of the harm that it accounts for: see harm.h */
     bool is_by_outcome;   /* a finding is a note unless it explains harm; `severity` is only that of the expert info */
     bool limits_verdict;  /* it is about what the capture lacks */
-    bool is_cluster_wide; /* it explains the harm and the symptoms of any subject */
+    bool is_cluster_wide; /* it explains the harm and the symptoms of any subject in its cluster */
     kafka_placement placement;
     int expert_group;        /* 0: PI_SEQUENCE */
     hf_register_info *field; /* an FT_INT32 or FT_RELATIVE_TIME that shows an occurrence's `value`; NULL: none */
@@ -79,6 +79,7 @@ typedef struct kafka_finding {
     bool has_other_streams; /* than those in `streams` */
     bool has_incomplete;    /* some frames may show their message only on the second pass */
     const char *error_name; /* if the finding is about one error code */
+    kafka_moment settled;   /* if cluster-wide: later harm is not its doing, unless the subjects match; zero: never */
 
     const kafka_episode *harm;              /* the worst that it explains, once the capture has ended; NULL: none */
     const struct kafka_finding *symptom_of; /* set by kafka_rank_findings() */

@@ -36,6 +36,19 @@ kafka_periods_overlap(kafka_period a, kafka_period b)
 }
 
 bool
+kafka_reaches(const kafka_finding *finding, const kafka_subject *subject, const kafka_episode *harm)
+{
+    const kafka_broker *origin = finding->subject.broker ? finding->subject.broker : finding->first_broker;
+
+    if (kafka_subjects_match(&finding->subject, subject))
+        return true;
+    if (!finding->cause->is_cluster_wide ||
+        (origin && subject->broker && kafka_clusters_differ(origin, subject->broker)))
+        return false;
+    return !harm || finding->settled.frame == 0 || harm->began.ns <= finding->settled.ns;
+}
+
+bool
 kafka_is_worse(const kafka_episode *a, const kafka_episode *b)
 {
     return !b || (a->severity != b->severity ? a->severity > b->severity : a->duration > b->duration);
@@ -66,7 +79,7 @@ try_episode(void *item, void *data)
     const search *with = data;
     kafka_finding *finding = with->finding;
 
-    if (!(finding->cause->explains & episode->last.kind) ||
+    if (!(finding->cause->explains & episode->last.kind) || !kafka_reaches(finding, &episode->last.subject, episode) ||
         !kafka_periods_overlap(with->period, kafka_period_of_episode(episode)) ||
         (episode->last.kind == KAFKA_REJECTED && !explains_error(finding, episode->last.error_name)))
         return;

@@ -32,6 +32,9 @@ kafka_period_of_episode(const kafka_episode *episode)
 /** Do they overlap, or follow each other as closely as cause and effect do? */
 bool kafka_periods_overlap(kafka_period a, kafka_period b);
 
+/** Can a finding have affected this subject? `harm` is what that has suffered, or NULL. */
+bool kafka_reaches(const kafka_finding *finding, const kafka_subject *subject, const kafka_episode *harm);
+
 /** Is the first one worse? The second may be NULL. */
 bool kafka_is_worse(const kafka_episode *a, const kafka_episode *b);
 

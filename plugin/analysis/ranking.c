@@ -53,6 +53,7 @@ try_symptom(void *item, void *data)
 
     if (symptom->symptom_of || (symptom->severity > cause->severity && !passes_harm) || root_of(cause) == symptom ||
         !kafka_has_symptom(cause->cause, symptom->error_name ? symptom->error_name : symptom->cause->name) ||
+        !kafka_reaches(cause, &symptom->subject, symptom->harm) ||
         !kafka_periods_overlap(kafka_period_of(cause),
                                symptom->harm ? kafka_period_of_episode(symptom->harm) : kafka_period_of(symptom)))
         return;

@@ -72,6 +72,32 @@ def broker_down(net, faulty):
     stop_broker(net, not faulty)
 
 
+def wait_for_write(net, client):
+    send_write(client).control(False)
+    net.pause(8000)
+    accept_write(client)
+
+
+@pytest.mark.parametrize(
+    ('seconds_later', 'cluster', 'is_symptom'), [(2, 'east', True), (120, 'east', False), (2, 'west', False)]
+)
+def test_a_dead_broker_explains_waits_only_in_its_cluster_and_during_the_failover(
+    tmp_path, seconds_later, cluster, is_symptom
+):
+    def build(net, _):
+        brokers = without(3) if cluster == 'east' else {1: '10.0.1.11'}
+        stop_broker(net, False)
+        client = metadata(net.connect('other', brokers[1]), [1], brokers, cluster=cluster)
+        for _ in range(seconds_later // 2):
+            net.pause(2000)
+            net.refuse(HOSTS[3])
+        wait_for_write(net, client)
+        net.refuse(HOSTS[3])
+
+    [slow] = found(build, True, tmp_path, 'slow')
+    assert slow.get('symptom_of') == ('broker_down' if is_symptom else None)
+
+
 def test_leadership_binds_an_address_to_its_node(tmp_path):
     names = {node: f'kafka-{node}.test' for node in HOSTS}
     [down] = found(lambda net, _: stop_broker(net, False, names), True, tmp_path, 'broker_down')

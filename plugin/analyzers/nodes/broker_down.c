@@ -18,7 +18,8 @@
 #define MIN_TIMEOUTS   3
 #define MIN_CLOSED     3            /* connections, if nothing else shows that it has stopped */
 #define MAX_QUIET      KAFKA_MINUTE /* a close without a consequence for this long was that of an idle connection */
-#define MAX_OUTAGES    100          /* that a Metadata response is compared with */
+#define MAX_AFTERMATH  (30 * KAFKA_SECOND) /* request.timeout.ms: until the last client has noticed a failover */
+#define MAX_OUTAGES    100                 /* that a Metadata response is compared with */
 
 static kafka_cause broker_down = {
     .name = "broker_down",
@@ -145,6 +146,10 @@ report_down(const outage *stop)
     kafka_add_frame(finding, stop->last_failure.connection, stop->last_failure.when);
     kafka_add_frame(finding, stop->still_leader.connection, stop->still_leader.when);
     kafka_add_frame(finding, stop->failover.connection, stop->failover.when);
+
+    /* Once it is fenced, it leads nothing and is in no ISR, however long clients go on dialing it. */
+    kafka_moment fenced = stop->unlisted.when.frame != 0 ? stop->unlisted.when : stop->failover.when;
+    kafka_finding_of(&found)->settled = (kafka_moment){ fenced.frame, fenced.repeat, fenced.ns + MAX_AFTERMATH };
 }
 
 static void
