@@ -102,6 +102,16 @@ def test_a_follower_recovers_like_a_consumer(tmp_path, recovers, severity, outco
     assert (finding['activity'], finding['severity'], finding['outcome']) == ('replicate', severity, outcome)
 
 
+@pytest.mark.parametrize(('recovers', 'severity'), [(True, 'warning'), (False, 'error')])
+def test_a_stale_leader_is_an_error_only_while_it_lasts(tmp_path, recovers, severity):
+    net = Traffic()
+    fail_for(net, net.connect(), 15, NOT_LEADER)
+    if recovers:
+        net.connect(broker='10.0.0.3').produce(batch())
+    finding = replaying.findings(written(net, tmp_path))[0]
+    assert (finding['cause'], finding['severity']) == ('stale_leader', severity)
+
+
 def test_success_in_another_partition_is_no_recovery(tmp_path):
     net = Traffic()
     client = net.connect()

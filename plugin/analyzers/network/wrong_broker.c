@@ -74,10 +74,11 @@ report(const kafka_event *event, const refusals *known, bool is_certain, char *e
     if (others->endpoints[0] != endpoint)
         *others = (suspects){ { endpoint, others->endpoints[0] } };
     found.subject.broker = endpoint;
-    kafka_set_evidence(kafka_report(&found, "%s %sleads to another broker than the one that is advertised there",
-                                    endpoint->label, is_certain ? "" : "probably "),
-                       "%" PRIu64 " times in %.1f s, %s.%s%s%s", known->run.count, kafka_run_seconds(&known->run),
-                       evidence, others->endpoints[1] ? " The same happens at " : "",
+    kafka_finding *finding = kafka_report(&found, "%s %sleads to another broker than the one that is advertised there",
+                                          endpoint->label, is_certain ? "" : "probably ");
+    kafka_set_severity(finding, KAFKA_WARNING); /* an error if the client does not recover */
+    kafka_set_evidence(finding, "%" PRIu64 " times in %.1f s, %s.%s%s%s", known->run.count,
+                       kafka_run_seconds(&known->run), evidence, others->endpoints[1] ? " The same happens at " : "",
                        others->endpoints[1] ? others->endpoints[1]->label : "", others->endpoints[1] ? "." : "");
     g_free(evidence);
 }

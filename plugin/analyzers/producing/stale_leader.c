@@ -44,6 +44,7 @@ reject(const kafka_event *event, kafka_run *run, const kafka_topic *topic, int32
     kafka_set_evidence(finding,
                        "%" PRIu64 " Produce requests in a row are answered with NOT_LEADER_OR_FOLLOWER, over %.1f s.",
                        run->count, kafka_run_seconds(run));
+    kafka_set_severity(finding, KAFKA_WARNING); /* an error if the client does not recover */
 }
 
 static void
