@@ -105,6 +105,7 @@ typedef struct {
     const kafka_client *client;
     unsigned attempted, succeeded;
     unsigned open_episodes;
+    bool is_unconfirmed; /* it writes with acks=0 */
 } kafka_progress;
 
 /** Created if necessary; valid for the current frame. */

@@ -14,7 +14,7 @@
 
 typedef struct {
     unsigned clients, succeeded; /* the latter without the harmed ones */
-    unsigned harmed;
+    unsigned harmed, unconfirmed;
     const kafka_episode *worst;
 } tally;
 
@@ -53,6 +53,7 @@ count_clients(tally tallies[KAFKA_ACTIVITIES])
             tallies[i].succeeded += (progress->succeeded & ~harm) >> i & 1;
             tallies[i].harmed += harm >> i & 1;
         }
+        tallies[KAFKA_WRITE].unconfirmed += progress->is_unconfirmed;
     }
     g_hash_table_unref(harmed);
 }
@@ -75,10 +76,12 @@ describe_activity(kafka_activity activity, const tally *counts)
         wmem_free(NULL, harm);
     } else if (worst && worst->longest >= MIN_DELAY) {
         g_string_append_printf(line, ", with delays of up to %.1f s", kafka_seconds(worst->longest));
-    } else if (counts->succeeded > 0) {
+    } else if (counts->succeeded > counts->unconfirmed) {
         g_string_append(line, " without delay");
     }
     g_string_append_c(line, '.');
+    if (counts->unconfirmed > 0)
+        g_string_append_printf(line, " No response confirms the records of %u with acks=0.", counts->unconfirmed);
     if (unknown > 0)
         g_string_append_printf(line, " The capture does not show whether %u succeeded.", unknown);
     return g_string_free(line, false);

@@ -214,10 +214,13 @@ on_request(const kafka_event *event)
 {
     const kafka_exchange *exchange = event->message->exchange;
 
-    if (exchange->api_key == KAFKA_API_METADATA)
+    if (exchange->api_key == KAFKA_API_METADATA) {
         ((connection_state *)event->state)->names_topics = event->message->topics != NULL;
-    else if (exchange->no_response && !event->request->is_cut_by_close)
-        kafka_make_progress(kafka_progress_of(event->connection->client), KAFKA_WRITE, event->now);
+    } else if (exchange->no_response && !event->request->is_cut_by_close) {
+        kafka_progress *progress = kafka_progress_of(event->connection->client);
+        kafka_make_progress(progress, KAFKA_WRITE, event->now);
+        progress->is_unconfirmed = true;
+    }
 }
 
 const kafka_analyzer kafka_responses_analyzer = {

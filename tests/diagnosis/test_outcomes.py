@@ -231,6 +231,14 @@ def test_no_problem_needs_progress(tmp_path):
     assert replaying.page(written(net, tmp_path)).splitlines()[1] == 'No problem found.'
 
 
+def test_the_verdict_does_not_vouch_for_writes_without_responses(tmp_path):
+    net = Traffic()
+    data = [{'Name': 'orders', 'PartitionData': [{'Records': batch()}]}]
+    net.connect().ask('Produce', 7, Acks=0, TopicData=data)
+    page = replaying.page(written(net, tmp_path))
+    assert '1 producer wrote. No response confirms the records of 1 with acks=0.' in page
+
+
 def test_one_outage_is_one_entry(tmp_path):
     net = Traffic()
     clients = [net.connect(f'app-{i}') for i in range(40)]
