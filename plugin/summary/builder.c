@@ -6,10 +6,9 @@
 
 #include "builder.h"
 
-#include "compression/budget.h"
 #include "conversation/apis.h"
 #include "conversation/topic_ids.h"
-#include "types/omissions.h"
+#include "record_counts.h"
 #include "types/text.h"
 
 #define APPEND(first, last, row) (*((last) ? &(last)->next : &(first)) = (row), (last) = (row))
@@ -187,57 +186,6 @@ kafka_select_partition(kafka_summary_builder *builder, kafka_partition_row *row)
 
 /* ---------------------------------------------------------------------------------------------------------- records */
 
-/* Takes what was decompressed since the previous records field. */
-static void
-add_decompressed(kafka_record_counts *records, packet_info *pinfo)
-{
-    kafka_budget *budget = kafka_budget_of(pinfo);
-
-    records->ratio = budget->compressed > 0 ? (double)budget->decompressed / (double)budget->compressed : 0;
-    records->unpacked_count = budget->messages;
-    budget->compressed = budget->decompressed = 0;
-    budget->messages = 0;
-}
-
-static kafka_record_counts *
-count_records(kafka_summary_builder *builder, const kafka_reader *r, const kafka_value *value)
-{
-    kafka_record_counts *records = NEW_ROW(builder, kafka_record_counts);
-    uint32_t offset = value->offset, end = offset + (uint32_t)value->length;
-    kafka_batch_header header;
-
-    *records = (kafka_record_counts){
-        .first_offset = KAFKA_ABSENT,
-        .next_offset = KAFKA_ABSENT,
-        .bytes = (uint32_t)MAX(value->number, value->length), /* the former if records are omitted */
-        .at = value->offset,
-        .producer = { KAFKA_ABSENT, KAFKA_ABSENT, KAFKA_ABSENT },
-        .first_timestamp = KAFKA_ABSENT,
-        .max_timestamp = KAFKA_ABSENT,
-    };
-    while (kafka_next_batch(r, &offset, end, &header)) {
-        if (builder->summary.is_request && header.offset == value->offset) {
-            records->producer = kafka_producer_of(r, &header);
-            records->crc = kafka_crc_of(r, &header);
-            records->first_timestamp = header.first_timestamp;
-        }
-        records->max_timestamp = MAX(records->max_timestamp, header.max_timestamp);
-        if (records->count == 0)
-            records->first_offset = header.base_offset;
-        records->next_offset = (int64_t)((uint64_t)header.last_offset + 1);
-        records->count += MAX(header.records, 0);
-        records->is_count_partial |= header.records < 0;
-        records->compressed_bytes += header.is_compressed ? header.length : 0;
-    }
-    if (kafka_hides_batches(r->tvb, end)) {
-        records->next_offset = KAFKA_ABSENT;
-        builder->summary.is_partial = true;
-    }
-    if (records->compressed_bytes > 0)
-        add_decompressed(records, r->pinfo);
-    return records;
-}
-
 /* The lag counts from the end of the records, or from the open transaction that holds the consumer. */
 static G_GNUC_NO_INLINE void
 add_records(kafka_summary_builder *builder, kafka_partition_row *row, const kafka_reader *r, const kafka_value *value)
@@ -247,7 +195,8 @@ add_records(kafka_summary_builder *builder, kafka_partition_row *row, const kafk
 
     row->has_records_field = true;
     if (value->number > 0) {
-        row->records = count_records(builder, r, value);
+        row->records = NEW_ROW(builder, kafka_record_counts);
+        kafka_fill_record_counts(row->records, &builder->summary, r, value);
         position = row->records->next_offset;
         builder->may_be_behind = true;
     } else if (exchange && exchange->is_read_committed && !builder->may_be_behind && row->last_stable_offset >= 0 &&
@@ -257,16 +206,6 @@ add_records(kafka_summary_builder *builder, kafka_partition_row *row, const kafk
     }
     if (row->high_watermark > 0 && position >= 0)
         row->lag = MAX(row->high_watermark - position, 0);
-}
-
-static void
-add_acquired(kafka_record_counts *records, int64_t first, int64_t last)
-{
-    if (!records || records->count == 0 || first < 0 || last < first)
-        return;
-    if (records->acquired == 0)
-        records->first_offset = first;
-    records->acquired = MIN(records->acquired + MIN(last - first, records->count - 1) + 1, records->count);
 }
 
 /* ----------------------------------------------------------------------------------------------------- other fields */
@@ -398,7 +337,7 @@ set_column(kafka_summary_builder *builder, kafka_partition_row *row, const kafka
         builder->first_acquired = value->number;
         break;
     case KAFKA_ACQUIRED_LAST_OFFSET:
-        add_acquired(row->records, builder->first_acquired, value->number);
+        kafka_count_acquired(row->records, builder->first_acquired, value->number);
         break;
     default:
         return false;

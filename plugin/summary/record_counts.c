@@ -1,0 +1,70 @@
+/* record_counts.c
+ * Counts the records of a partition from their batch headers
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "record_counts.h"
+
+#include "compression/budget.h"
+#include "types/omissions.h"
+
+/* Takes what was decompressed since the previous records field. */
+static void
+add_decompressed(kafka_record_counts *records, packet_info *pinfo)
+{
+    kafka_budget *budget = kafka_budget_of(pinfo);
+
+    records->ratio = budget->compressed > 0 ? (double)budget->decompressed / (double)budget->compressed : 0;
+    records->unpacked_count = budget->messages;
+    budget->compressed = budget->decompressed = 0;
+    budget->messages = 0;
+}
+
+void
+kafka_fill_record_counts(kafka_record_counts *records, kafka_message_summary *summary, const kafka_reader *r,
+                         const kafka_value *value)
+{
+    uint32_t offset = value->offset, end = offset + (uint32_t)value->length;
+    kafka_batch_header header;
+
+    *records = (kafka_record_counts){
+        .first_offset = KAFKA_ABSENT,
+        .next_offset = KAFKA_ABSENT,
+        .bytes = (uint32_t)MAX(value->number, value->length), /* the former if records are omitted */
+        .at = value->offset,
+        .producer = { KAFKA_ABSENT, KAFKA_ABSENT, KAFKA_ABSENT },
+        .first_timestamp = KAFKA_ABSENT,
+        .max_timestamp = KAFKA_ABSENT,
+    };
+    while (kafka_next_batch(r, &offset, end, &header)) {
+        if (summary->is_request && header.offset == value->offset) {
+            records->producer = kafka_producer_of(r, &header);
+            records->crc = kafka_crc_of(r, &header);
+            records->first_timestamp = header.first_timestamp;
+        }
+        records->max_timestamp = MAX(records->max_timestamp, header.max_timestamp);
+        if (records->count == 0)
+            records->first_offset = header.base_offset;
+        records->next_offset = (int64_t)((uint64_t)header.last_offset + 1);
+        records->count += MAX(header.records, 0);
+        records->is_count_partial |= header.records < 0;
+        records->compressed_bytes += header.is_compressed ? header.length : 0;
+    }
+    if (kafka_hides_batches(r->tvb, end)) {
+        records->next_offset = KAFKA_ABSENT;
+        summary->is_partial = true;
+    }
+    if (records->compressed_bytes > 0)
+        add_decompressed(records, r->pinfo);
+}
+
+void
+kafka_count_acquired(kafka_record_counts *records, int64_t first, int64_t last)
+{
+    if (!records || records->count == 0 || first < 0 || last < first)
+        return;
+    if (records->acquired == 0)
+        records->first_offset = first;
+    records->acquired = MIN(records->acquired + MIN(last - first, records->count - 1) + 1, records->count);
+}

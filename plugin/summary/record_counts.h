@@ -1,0 +1,19 @@
+/* record_counts.h
+ * Counts the records of a partition from their batch headers
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_SUMMARY_RECORD_COUNTS_H
+#define KAFKA_SUMMARY_RECORD_COUNTS_H
+
+#include "message_summary.h"
+
+/** Fills `records` from a records field, and marks the summary as partial if batches are hidden. */
+void kafka_fill_record_counts(kafka_record_counts *records, kafka_message_summary *summary, const kafka_reader *r,
+                              const kafka_value *value);
+
+/** Adds a range of offsets that a share consumer has acquired. `records` may be NULL. */
+void kafka_count_acquired(kafka_record_counts *records, int64_t first, int64_t last);
+
+#endif
