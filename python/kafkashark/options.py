@@ -4,18 +4,15 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import argparse
-import codecs
-import contextlib
 import os
 import re
 import signal
 import stat
 import sys
-import tempfile
 from collections.abc import Callable
 from typing import NoReturn
 
-from . import __version__, wireshark
+from . import __version__, key_logs, wireshark
 
 FAILED, INVALID, INCOMPLETE = 1, 2, 3
 DECODING = [
@@ -32,11 +29,6 @@ DECODING = [
 # tshark goes on without a word if one of these files is missing.
 FILE_PREFERENCE = re.compile(r'((?:tls|ssl)\.keylog_file|kafka\.topic_names): *(.+)')
 KEY_OPTION = re.compile(r'keylog_file|rsa_keys|ssl_keys|keys_list|\.psk')
-KEY_LOG_LINE = re.compile(rb'^[A-Z][\w :-]{1,200}[ :][0-9A-Fa-f]{32,}\r?$', re.MULTILINE)
-KEY_LOG_HEAD = 1 << 16  # bytes that are searched for such a line
-BYTE_ORDER_MARKS = {codecs.BOM_UTF8: 'utf-8-sig', codecs.BOM_UTF16_LE: 'utf-16', codecs.BOM_UTF16_BE: 'utf-16'}
-
-temporary_files = contextlib.ExitStack()
 
 
 class Failure(Exception):
@@ -100,21 +92,6 @@ def readable(path: str) -> str:
     return os.path.abspath(path)
 
 
-def plain_key_log(path: str) -> str:
-    """Return the path of a key log, or of a copy without the encoding of a Windows editor, which tshark ignores."""
-    with open(readable(path), 'rb') as file:
-        head = file.read(KEY_LOG_HEAD)
-        encoding = next((name for mark, name in BYTE_ORDER_MARKS.items() if head.startswith(mark)), None)
-        if not encoding:
-            if not KEY_LOG_LINE.search(head):  # no error, because a client may be about to write one
-                warn(f'{path}: no line has the form of a TLS key log')
-            return path
-        copy = temporary_files.enter_context(tempfile.NamedTemporaryFile(suffix='.keys'))  # noqa: SIM115
-        copy.write((head + file.read()).decode(encoding, 'replace').encode())
-    copy.flush()
-    return copy.name
-
-
 def decoding_options(program: str, words: list[str]) -> list[str]:
     """Check the arguments after --, which may change how tshark decodes but not what it prints."""
     usage = f'%(prog)s ... -- [options of tshark: {", ".join(DECODING)}]'
@@ -135,10 +112,12 @@ def parse(parser: argparse.ArgumentParser) -> argparse.Namespace:
     end = words.index('--') if '--' in words else len(words)
     arguments = parser.parse_intermixed_args(words[:end])
     own = [f'-dtcp.port=={number},kafka' for number in arguments.port]
-    own += [f'-otls.keylog_file:{plain_key_log(arguments.keys)}'] if arguments.keys else []
+    own += [f'-otls.keylog_file:{arguments.keys}'] if arguments.keys else []
     own += [f'-okafka.topic_names:{arguments.topic_names}'] if arguments.topic_names else []
     arguments.decoding = decoding_options(parser.prog, own + words[end + 1 :])
     arguments.has_keys = any(map(KEY_OPTION.search, arguments.decoding))
+    for message in key_logs.warnings(arguments.decoding):
+        warn(message)
     return arguments
 
 
@@ -149,8 +128,7 @@ def warn(message: str) -> None:
 def run(command: Callable[[], int]) -> NoReturn:
     """Call a command, report its failure, and exit."""
     try:
-        with temporary_files:
-            status = command()
+        status = command()
         sys.stdout.flush()
     except Failure as error:
         warn(str(error))

@@ -12,7 +12,7 @@ import subprocess
 import tempfile
 from collections.abc import Callable, Iterator
 
-from . import wireshark
+from . import key_logs, wireshark
 from .capture_file import TRUNCATED
 from .inputs import Inputs
 from .options import FAILED, INVALID, Failure, warn
@@ -60,11 +60,12 @@ class Run:
         feed = self.inputs.feed
         with (
             tempfile.TemporaryFile() as errors,
+            key_logs.converted(self.options) as options,
             self._ending_on_signals(),
             progress.showing(verb, lambda: feed.bytes_read),
         ):
             process = subprocess.Popen(
-                [wireshark.find_tshark(), '-q', '-n', '-r', '-', *self.options],
+                [wireshark.find_tshark(), '-q', '-n', '-r', '-', *options],
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 stderr=errors,

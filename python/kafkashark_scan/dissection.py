@@ -17,6 +17,7 @@ from typing import IO, Any
 import pyarrow
 import pyarrow.compute as compute
 
+from kafkashark import key_logs
 from kafkashark.merging import MergedCapture
 
 from . import outcomes, rows, tshark
@@ -42,9 +43,9 @@ class Pass:
         self.complete: Counter[int] = Counter()  # complete exchanges by TCP stream
         self.warnings: list[str] = []
         objects: list[Json] = []
-        options = [*HEADERS_ONLY, *preferences, *job['options'], *STATISTICS]
         try:
-            self.store(tshark.exchanges(path, dict(job, options=options), objects=objects))
+            with key_logs.converted([*HEADERS_ONLY, *preferences, *job['options'], *STATISTICS]) as options:
+                self.store(tshark.exchanges(path, dict(job, options=options), objects=objects))
         except tshark.Truncated:
             self.warnings.append(TRUNCATED)
         except OSError as error:

@@ -10,6 +10,8 @@ import threading
 
 import tqdm
 
+from kafkashark import key_logs
+
 from . import captures, engines, findings, judging, options, ports, rings, summary, task, topics, upgrade, urls, watching
 from .captures import Unusable
 from .output import Dataset
@@ -94,6 +96,8 @@ def update(chosen):
         job = {'output': dataset.url, 'options': decoding, 'keys': options.keys(decoding), 'ports': {}, 'urls': {},
                'memory': chosen.memory, 'watch': bool(chosen.watch), 'scratch': scratch,
                'window': getattr(chosen, 'window', None) or (judging.WATCH_WINDOW if chosen.watch else None)}
+        for message in key_logs.warnings(decoding):
+            print('warning: %s' % message, file=sys.stderr)
         return dataset, *update_with(job, dataset, chosen)
 
 

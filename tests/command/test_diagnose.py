@@ -17,6 +17,7 @@ from pathlib import Path
 import pytest
 
 import kafkatest
+from kafkashark import key_logs
 from kafkatraffic import Traffic, batch
 
 PCAPS = Path(kafkatest.ROOT, 'pcaps')
@@ -92,6 +93,22 @@ def test_error_is_no_clean_bill_of_health(kafkashark, tmp_path, monkeypatch, arg
     output, errors = kafkashark(*arguments, status=status)
     assert output == ''
     assert message in errors
+
+
+@pytest.mark.parametrize('encoding', ['utf-8', 'utf-16-le', 'utf-16-be'])
+def test_concatenated_key_logs_with_byte_order_marks(tmp_path, encoding):
+    lines = KEYS.read_text().splitlines()
+    (tmp_path / 'keys').write_bytes(''.join(f'\ufeff{line}\r\n' for line in lines).encode(encoding))
+    options = ['-o', f'tls.keylog_file:{tmp_path}/keys']
+    assert list(key_logs.warnings(options)) == []
+    with key_logs.converted(options) as (_, option):
+        copy = Path(option.removeprefix('tls.keylog_file:'))
+        assert copy.read_bytes().decode().split('\n') == [*lines, '']
+        assert copy.stat().st_mode & 0o077 == 0
+    assert not copy.exists()
+    (tmp_path / 'keys').unlink()
+    with key_logs.converted(options) as unchanged:
+        assert unchanged == options
 
 
 def test_file_without_keys_is_named(kafkashark):

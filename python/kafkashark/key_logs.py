@@ -1,0 +1,48 @@
+"""TLS key logs among tshark's options. tshark ignores what it cannot parse, such as the encodings of Windows editors.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import codecs
+import contextlib
+import re
+import tempfile
+from collections.abc import Iterator
+
+OPTION = re.compile(r'((?:tls|ssl)\.keylog_file:)(.+)')  # the word after -o
+LINE = re.compile(r'^[A-Z][\w :-]{1,200}[ :][0-9A-Fa-f]{32,}\r?$', re.MULTILINE)
+HEAD = 1 << 16  # characters that are searched for such a line
+BYTE_ORDER_MARKS = {codecs.BOM_UTF8: 'utf-8-sig', codecs.BOM_UTF16_LE: 'utf-16', codecs.BOM_UTF16_BE: 'utf-16'}
+
+
+def marked_encoding(path: str) -> str | None:
+    head = b''
+    with contextlib.suppress(OSError), open(path, 'rb') as file:  # a dataset may name a key log that is gone
+        head = file.read(len(codecs.BOM_UTF8))
+    return next((name for mark, name in BYTE_ORDER_MARKS.items() if head.startswith(mark)), None)
+
+
+def warnings(options: list[str]) -> Iterator[str]:
+    """Name the files without keys. That is no error, because a client may be about to write one."""
+    for path in (match[2] for match in map(OPTION.fullmatch, options) if match):
+        with open(path, encoding=marked_encoding(path) or 'ascii', errors='replace', newline='') as file:
+            if not LINE.search(file.read(HEAD)):
+                yield f'{path}: no line has the form of a TLS key log'
+
+
+@contextlib.contextmanager
+def converted(options: list[str]) -> Iterator[list[str]]:
+    """Yield the options with a private, plain copy in place of each key log that has a byte order mark."""
+    with contextlib.ExitStack() as copies:
+
+        def convert(word: str) -> str:
+            match = OPTION.fullmatch(word)
+            if not match or not (encoding := marked_encoding(match[2])):
+                return word
+            copy = copies.enter_context(tempfile.NamedTemporaryFile('w', encoding='utf-8', suffix='.keys'))
+            with open(match[2], encoding=encoding, errors='replace') as file:
+                copy.writelines(line.lstrip('\ufeff') for line in file)  # concatenated files have a mark each
+            copy.flush()
+            return match[1] + copy.name
+
+        yield list(map(convert, options))
