@@ -5,8 +5,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import contextlib
 import dataclasses
-import posixpath
-import re
 import uuid
 from collections.abc import Iterator
 from typing import IO
@@ -20,10 +18,6 @@ from . import captures, dissection, rows
 from .captures import OPEN, Capture, Unusable
 from .dissection import Json
 from .output import TEMPORARY, Dataset
-
-FRAMES_IN_TEXT = re.compile(r'(?<=\b[Ff]rame )\d+\b|(?<=\b[Ff]rames )\d+(?:(?:, | and | to )\d+)+\b')
-STREAMS_IN_FILTER = re.compile(r'tcp\.stream (?:== \d+|in \{[\d, ]+\})')
-NUMBER = re.compile(r'\d+')
 
 
 @dataclasses.dataclass(frozen=True)
@@ -48,104 +42,40 @@ def open_capture(url: str) -> Iterator[IO[bytes]]:
         yield file
 
 
-class Reading:
-    """One window after tshark has read it."""
-
-    def __init__(self, window: Window, merged: merging.MergedCapture, result: dissection.Dissection) -> None:
-        self.merged, self.result = merged, result
-        self.paths = {file.url: file.path for file in window.files}
-
-    def locate(self, frame: int) -> tuple[str, int]:
-        url, number = self.merged.locate(frame)
-        return self.paths[url], number
-
-    def text(self, text: str, file: str) -> str:
-        """Replace the frame numbers in a text. Those of other files than the finding's get the file's name."""
-
-        def frame(match: re.Match[str]) -> str:
-            if not 1 <= int(match[0]) <= self.merged.frames:
-                return match[0]
-            path, number = self.locate(int(match[0]))
-            return str(number) if path == file else f'{number} of {posixpath.basename(path)}'
-
-        return FRAMES_IN_TEXT.sub(lambda match: NUMBER.sub(frame, match[0]), text)
-
-    def client_endpoints(self) -> dict[int, tuple[str, int]]:
-        """Return the client's address and port for the TCP streams that filters name, if they have exchanges."""
-        terms = [term for one in self.result.findings for term in STREAMS_IN_FILTER.findall(one.get('filter') or '')]
-        wanted = pyarrow.array({int(stream) for term in terms for stream in NUMBER.findall(term)}, pyarrow.int64())
-        columns, found = ['stream', 'client', 'client_port'], {}
-        for table in self.result.tables() if terms else ():
-            named = table.select(columns).filter(compute.is_in(table['stream'], wanted))
-            for row in named.group_by(columns, use_threads=False).aggregate([]).to_pylist():
-                found[row['stream']] = row['client'], row['client_port']
-        return found
-
-    def findings(self) -> list[Json]:
-        endpoints, found = self.client_endpoints(), []
-        for one in self.result.findings:
-            places = [self.locate(frame) for frame in one.get('frames') or () if 1 <= frame <= self.merged.frames]
-            file = places[0][0] if places else next(reversed(self.paths.values()))
-            frames = [frame for path, frame in places if path == file]
-            changed = {key: self.text(one[key], file) for key in ('summary', 'evidence', 'advice') if one.get(key)}
-            if one.get('filter'):
-                changed['filter'] = portable_filter(one['filter'], endpoints, frames)
-            locations = [{'file': path, 'frame': frame} for path, frame in places]
-            found.append(one | changed | {'file': file, 'frames': frames, 'locations': locations})
-        return found
-
-    def outcomes(self) -> list[Json]:
-        found = []
-        for one in self.result.outcomes:
-            is_located = 1 <= one.get('frame', 0) <= self.merged.frames
-            file, frame = self.locate(one['frame']) if is_located else (next(iter(self.paths.values())), None)
-            texts = {key: self.text(one[key], file) for key in ('text', 'harm') if one.get(key)}
-            found.append(one | texts | {'file': file, 'frame': frame})
-        return found
-
-    def tables(self) -> dict[str, list[pyarrow.Table]]:
-        """Return the rows by the file of their first message."""
-        found: dict[str, list[pyarrow.Table]] = {path: [] for path in self.paths.values()}
-        for table in self.result.tables():
-            table = rows.add_files(table, '')
-            for side in 'request', 'response':
-                places = [self.locate(one) if one else (None, None) for one in table[f'{side}_frame'].to_pylist()]
-                for index, column in enumerate((f'{side}_file', f'{side}_frame')):
-                    table = rows.with_column(table, column, [place[index] for place in places])
-            files = compute.coalesce(table['request_file'], table['response_file'])
-            for file in files.unique().to_pylist():
-                found[file].append(table.filter(compute.equal(files, file)))
-        return found
-
-
-def portable_filter(text: str, endpoints: dict[int, tuple[str, int]], frames: list[int]) -> str:
-    """Each file numbers its TCP streams anew. Name them by their clients, or else select the finding's frames."""
-
-    def clients(match: re.Match[str]) -> str:
-        known = dict.fromkeys(endpoints[int(stream)] for stream in NUMBER.findall(match[0]))
-        terms = [f'({"ipv6" if ":" in host else "ip"}.addr == {host} && tcp.port == {port})' for host, port in known]
-        return f'({" || ".join(terms)})' if terms[1:] else terms[0]
-
-    try:
-        return STREAMS_IN_FILTER.sub(clients, text)
-    except KeyError:
-        return f'frame.number in {{{", ".join(map(str, frames))}}}' if frames else 'frame'
+def tables_by_file(merged: merging.MergedCapture, result: dissection.Dissection) -> dict[str, list[pyarrow.Table]]:
+    """Return the rows by the file of their first message."""
+    found: dict[str, list[pyarrow.Table]] = {part.path: [] for part in merged.parts}
+    for table in result.tables():
+        table = rows.add_files(table, '')
+        for side in 'request', 'response':
+            places = [merged.locate(one) if one else (None, None) for one in table[f'{side}_frame'].to_pylist()]
+            for index, column in enumerate((f'{side}_file', f'{side}_frame')):
+                table = rows.with_column(table, column, [place[index] for place in places])
+        files = compute.coalesce(table['request_file'], table['response_file'])
+        for file in files.unique().to_pylist():
+            found[file].append(table.filter(compute.equal(files, file)))
+    return found
 
 
 def read(window: Window, job: Json) -> Json:
     """The task for a window. Returns `findings` and `outcomes`. With TLS, `staged` names a table for each file."""
     dataset = Dataset(job['output'])
+    urls = {file.path: file.url for file in window.files}  # the plugin cites the paths, which have no credentials
     with captures.reading():
-        merged = merging.MergedCapture([merging.Part(file.url, open_capture) for file in window.files])
-    with dissection.dissect(merged, dict(job, options=list(window.options))) as result:
+        merged = merging.MergedCapture([merging.Part(path, lambda path: open_capture(urls[path])) for path in urls])
+    with dissection.dissect(merged, dict(job, options=[*window.options, '-zkafka,origins'])) as result:
         with captures.reading():
             if any(captures.at(file.url) != file for file in window.files):
                 raise Unusable('a file has changed while it was read')
         for part in merged.parts:
             if part.error not in (None, capture_file.TRUNCATED):
                 raise Unusable(part.error)
-        reading, staged = Reading(window, merged, result), {}
-        for path, tables in reading.tables().items() if result.is_decrypted else ():
+        staged = {}
+        for path, tables in tables_by_file(merged, result).items() if result.is_decrypted else ():
             staged[path] = f'{OPEN}/{TEMPORARY}{uuid.uuid4().hex}'
             dataset.write(staged[path], tables, dict)
-        return {'findings': reading.findings(), 'outcomes': reading.outcomes(), 'staged': staged}
+        return {
+            'findings': [{'file': window.files[-1].path, 'locations': [], **one} for one in result.findings],
+            'outcomes': [{'file': window.files[0].path, **one} for one in result.outcomes],
+            'staged': staged,
+        }

@@ -67,7 +67,8 @@ def test_evidence_names_the_other_file_and_outlasts_the_captures(tmp_path):
     scan(ring, '-o', tmp_path / 'out')
     first = found(tmp_path / 'out')[0]
     assert (first['cause'], first['file'], first['frames']) == ('advertised_unreachable', f'{ring}/b.pcap1', [5])
-    assert 'frame 5.' in first['evidence'] and {'file': f'{ring}/b.pcap2', 'frame': 2} in first['locations']
+    assert 'frame 5 of b.pcap1.' in first['evidence']
+    assert {'file': f'{ring}/b.pcap2', 'frame': 2} in first['locations']
     for name in NAMES[:2]:
         (ring / name).unlink()
     pcapfiles.write(ring, NAMES[3:], [header + packets[-1]])
@@ -83,22 +84,24 @@ def test_last_file_may_end_within_its_first_packet(tmp_path):
     parts = [header + b''.join(part) for part in (packets[:9], packets[9:], [packets[-1][:20]])]
     pcapfiles.write(tmp_path / 'ring', NAMES[:3], parts)
     assert 'on its own' not in scan(tmp_path / 'ring', '-o', tmp_path / 'out')
-    assert 'frame 9.' in found(tmp_path / 'out')[0]['evidence']
+    assert 'frame 9 of b.pcap0.' in found(tmp_path / 'out')[0]['evidence']
 
 
 def test_tls_is_decrypted_across_files(tmp_path):
     parts = pcapfiles.split(TLS, 4)
     scan(TLS, *KEYS, '-o', tmp_path / 'whole')
     expected = pcapfiles.exchanges(tmp_path / 'whole')
+    keys = '--keys', tmp_path / 'keys.txt'
+    keys[1].write_text(KEYS[1].read_text(), encoding='utf-16', newline='\r\n')  # as PowerShell saves it
     for count in 2, 4:
         pcapfiles.write(tmp_path / 'ring', NAMES[count - 2 : count], parts[count - 2 : count])
-        scan(tmp_path / 'ring', *KEYS, '-o', tmp_path / 'out')
+        scan(tmp_path / 'ring', *keys, '-o', tmp_path / 'out')
     assert expected.total() > 10 and pcapfiles.exchanges(tmp_path / 'out') == expected
     assert [one['cause'] for one in found(tmp_path / 'out')] == [one['cause'] for one in found(tmp_path / 'whole')]
     continued = [row for row in pcapfiles.table(tmp_path / 'out') if row['stream'] is None]
     assert continued, 'no connection spans files'
     subprocess.run(['gzip', tmp_path / 'ring/b.pcap2'], check=True)
-    scan(tmp_path / 'ring', *KEYS, '-o', tmp_path / 'out')
+    scan(tmp_path / 'ring', *keys, '-o', tmp_path / 'out')
     assert pcapfiles.exchanges(tmp_path / 'out') == expected
     assert all(Path(row['response_file']).exists() for row in pcapfiles.table(tmp_path / 'out') if row['response_file'])
 
