@@ -62,6 +62,15 @@ def test_page_says_what_is_left_out(kafkashark, capture):
     assert 'till' not in page and 'ledger' not in page
 
 
+def test_ignoring_a_cause_accepts_its_symptoms_but_not_the_reverse(kafkashark, capture):
+    command = capture, '--client', 'till', '--fail-on', 'error'
+    cause, symptom = findings(kafkashark(*command, '--json', status=4)[0])[:2]
+    assert (symptom['symptom_of'], symptom['severity']) == ('message_too_large', 'error')
+    page = kafkashark(*command, '--ignore', 'message_too_large')[0]
+    assert cause['harm'] in ' '.join(page.split())
+    kafkashark(*command, '--ignore', symptom['cause'], status=4)
+
+
 def test_selector_that_matches_nothing_is_an_error(kafkashark, capture):
     options = [word for kind in ('client', 'topic', 'group', 'broker') for word in (f'--{kind}', 'typo')]
     output, errors = kafkashark(capture, '--client', 'till', *options, status=1)
