@@ -56,12 +56,22 @@ has_known_beginning(tvbuff_t *tvb)
     return false;
 }
 
+/* If only the other side's SYN is captured, the first segment that is seen need not be the first that was sent. */
+static bool
+is_at_start(const kafka_direction *direction, uint32_t sequence)
+{
+    bool is_start_guessed =
+        direction->connection->begins_with_syn && direction->segments == 1 && direction->acknowledged == 0;
+
+    return !is_start_guessed && kafka_follows_syn(direction, sequence);
+}
+
 bool
 kafka_is_text_protocol(kafka_direction *direction, tvbuff_t *tvb, packet_info *pinfo, uint32_t sequence)
 {
     if (!PINFO_FD_VISITED(pinfo) && direction->content == KAFKA_CONTENT_UNKNOWN &&
         tvb_captured_length(tvb) >= KAFKA_SIZE_LENGTH && is_text(tvb) && kafka_impossible_size(tvb_get_ntohil(tvb, 0)) &&
-        (has_known_beginning(tvb) || kafka_follows_syn(direction, sequence)))
+        (has_known_beginning(tvb) || is_at_start(direction, sequence)))
         direction->content = KAFKA_CONTENT_TEXT;
     return direction->content == KAFKA_CONTENT_TEXT;
 }
