@@ -42,6 +42,20 @@ mark_own_field(int hf)
     g_array_index(own_fields, bool, index) = true;
 }
 
+/* Eight bytes at a time: g_str_hash() would be a seventh of the plugin's startup. */
+static uint64_t
+hash_name(const char *name)
+{
+    size_t length = strlen(name);
+    uint64_t hash = length, word;
+
+    for (size_t at = 0; length >= sizeof word && at < length; at += sizeof word) {
+        memcpy(&word, name + MIN(at, length - sizeof word), sizeof word);
+        hash = (hash ^ hash >> 32 ^ word) * UINT64_C(0x9e3779b97f4a7c15);
+    }
+    return hash;
+}
+
 /*
  * Records a filter name, and returns false if it is certainly new. Most names are, and Wireshark's lookup of an unknown
  * name costs almost as much as its registration. A collision only costs that lookup, so the hash needs no seed.
@@ -49,7 +63,7 @@ mark_own_field(int hf)
 static bool
 use_name(const char *abbrev)
 {
-    bool *used = &used_name_hashes[g_str_hash(abbrev) % NAME_HASHES], was_used = *used;
+    bool *used = &used_name_hashes[hash_name(abbrev) % NAME_HASHES], was_used = *used;
 
     *used = true;
     return was_used;
@@ -192,9 +206,11 @@ static bool
 has_value_name(const value_string *names, const char *name)
 {
     char lower = g_ascii_tolower(*name), upper = g_ascii_toupper(*name);
+    size_t length = strlen(name);
 
     for (; names && names->strptr; names++)
-        if ((*names->strptr == lower || *names->strptr == upper) && g_ascii_strcasecmp(names->strptr, name) == 0)
+        if ((*names->strptr == lower || *names->strptr == upper) && strlen(names->strptr) == length &&
+            g_ascii_strcasecmp(names->strptr, name) == 0)
             return true;
     return false;
 }
