@@ -99,6 +99,9 @@ def main():
             if not report.check(len(found) == 1, 'docs/scripts.md has an example that no test knows: %s' % text):
                 continue
             expression, count = unused.pop(found[0])
+            if 'import pyshark' in text and sys.version_info >= (3, 14):
+                kafkatest.skip_part("pyshark 0.6 needs asyncio's child watchers, which Python 3.14 has removed")
+                continue
             lines, error = run(language, text.replace('FILE', capture), environment)
             report.check(not error, '%s: %s' % (found[0], error))
             matching = [line for line in lines if re.search(expression, line)]
