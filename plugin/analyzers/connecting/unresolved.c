@@ -96,7 +96,7 @@ judge(const name_state *name, kafka_cause *cause)
     found.total = failures->lookups;
 
     kafka_finding *finding = kafka_report(&found, "Cannot resolve %s, which the cluster advertises", endpoint->label);
-    kafka_set_evidence(finding, "DNS answers %u lookup%s of the name%s with %s, from frame %u to %u. %s%s",
+    kafka_set_evidence(finding, "DNS answers %u lookup%s of the name%s with %s, from frame %u to frame %u. %s%s",
                        failures->lookups, KAFKA_PLURAL(failures->lookups),
                        failures->is_exact ? "" : " in its search domains",
                        val_to_str_const(failures->code, codes, "an error"), failures->first.frame, failures->last.frame,
