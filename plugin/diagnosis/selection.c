@@ -37,13 +37,12 @@ typedef struct {
 
 /* Symptoms do not count. */
 typedef struct {
-    unsigned ignored;
-    unsigned others;      /* findings about other subjects */
-    kafka_severity worst; /* of `others` */
+    unsigned count;
+    kafka_severity worst;
 } omissions;
 
 static GSList *selectors[KINDS];
-static omissions left_out;
+static omissions ignored_ones, unselected_ones;
 
 /* Is one of the names selected? Any may be NULL. Marks all selectors that match. */
 static bool
@@ -139,7 +138,7 @@ kafka_select_findings(GPtrArray *findings)
 {
     unsigned kept = 0;
 
-    left_out = (omissions){ 0, 0, KAFKA_NOTE };
+    ignored_ones = unselected_ones = (omissions){ 0, KAFKA_NOTE };
     for (unsigned first = 0, end = 0; first < findings->len; first = end) {
         const kafka_finding *cause = findings->pdata[first];
         bool is_selected = false;
@@ -150,11 +149,10 @@ kafka_select_findings(GPtrArray *findings)
             is_selected |= is_about_selected(finding) && !is_ignored(finding);
         }
 
-        if (is_ignored(cause)) {
-            left_out.ignored++;
-        } else if (!is_selected) {
-            left_out.others++;
-            left_out.worst = MAX(left_out.worst, cause->severity);
+        if (is_ignored(cause) || !is_selected) {
+            omissions *left_out = is_ignored(cause) ? &ignored_ones : &unselected_ones;
+            left_out->count++;
+            left_out->worst = MAX(left_out->worst, cause->severity);
         } else {
             for (unsigned i = first; i < end; i++)
                 if (!is_ignored(findings->pdata[i]))
@@ -164,18 +162,24 @@ kafka_select_findings(GPtrArray *findings)
     g_ptr_array_set_size(findings, (int)kept);
 }
 
+static void
+append_omissions(GString *text, const omissions *left_out, const char *reason)
+{
+    if (left_out->count > 0)
+        g_string_append_printf(text, "%s %u %s finding%s (the worst: %s)",
+                               text->len > 0 ? ", and" : "Left out:", left_out->count, reason,
+                               KAFKA_PLURAL(left_out->count), kafka_severity_name(left_out->worst));
+}
+
 char *
 kafka_describe_left_out(void)
 {
-    GString *text = g_string_new("Left out: ");
+    GString *text = g_string_new(NULL);
 
-    if (left_out.ignored > 0)
-        g_string_append_printf(text, "%u ignored finding%s%s", left_out.ignored, KAFKA_PLURAL(left_out.ignored),
-                               left_out.others > 0 ? ", and " : ".");
-    if (left_out.others > 0)
-        g_string_append_printf(text, "%u unselected finding%s (the worst: %s).", left_out.others,
-                               KAFKA_PLURAL(left_out.others), kafka_severity_name(left_out.worst));
-    return g_string_free(text, left_out.ignored + left_out.others == 0);
+    append_omissions(text, &ignored_ones, "ignored");
+    append_omissions(text, &unselected_ones, "unselected");
+    g_string_append_c(text, '.');
+    return g_string_free(text, ignored_ones.count + unselected_ones.count == 0);
 }
 
 /* ------------------------------------------------------------------------------------------ what the capture holds */

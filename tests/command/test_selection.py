@@ -57,7 +57,9 @@ def test_selectors(kafkashark, capture, options, clients):
 
 def test_page_says_what_is_left_out(kafkashark, capture):
     page = kafkashark(capture, '--client', 'idle', '--ignore', 'message_too_large')[0]
-    assert 'Left out: 1 ignored finding, and 1 unselected finding (the worst: error).' in page
+    assert 'Left out: 1 ignored finding (the worst: error), and 1 unselected finding (the worst: error).' in ' '.join(
+        page.split()
+    )
     assert 'No problem found' not in page
     assert 'till' not in page and 'ledger' not in page
 
