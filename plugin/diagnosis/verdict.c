@@ -28,20 +28,37 @@ static const struct {
     [KAFKA_REPLICATE] = { "follower", "replicated" }, [KAFKA_ADMINISTER] = { "client", "completed other requests" },
 };
 
+/* By host: its client with an ID, or NULL if it has several. */
+static GHashTable *
+find_only_clients(void)
+{
+    GHashTable *only = g_hash_table_new(NULL, NULL);
+
+    for (const kafka_progress *progress = kafka_first_progress(); progress; progress = kafka_table_next(progress)) {
+        void *host = (void *)progress->client->host;
+        if (progress->client->id)
+            g_hash_table_insert(only, host, g_hash_table_contains(only, host) ? NULL : (void *)progress->client);
+    }
+    return only;
+}
+
 static void
 count_clients(tally tallies[KAFKA_ACTIVITIES])
 {
     GHashTable *harmed = g_hash_table_new(NULL, NULL); /* client -> a bit for each activity */
+    GHashTable *only_clients = find_only_clients();
 
     for (const kafka_episode *episode = kafka_first_episode(); episode; episode = kafka_table_next(episode)) {
-        void *client = (void *)episode->last.subject.client;
+        const kafka_client *client = episode->last.subject.client;
+        if (!client->id && episode->last.kind == KAFKA_UNREACHABLE && g_hash_table_lookup(only_clients, client->host))
+            client = g_hash_table_lookup(only_clients, client->host); /* a SYN has no client ID */
         if (!kafka_is_client_selected(client))
             continue;
         if (kafka_is_worse(episode, tallies[episode->activity].worst))
             tallies[episode->activity].worst = episode;
         if (episode->severity != KAFKA_NOTE)
             g_hash_table_insert(
-                harmed, client,
+                harmed, (void *)client,
                 GUINT_TO_POINTER(GPOINTER_TO_UINT(g_hash_table_lookup(harmed, client)) | 1U << episode->activity));
     }
     for (const kafka_progress *progress = kafka_first_progress(); progress; progress = kafka_table_next(progress)) {
@@ -56,6 +73,7 @@ count_clients(tally tallies[KAFKA_ACTIVITIES])
         tallies[KAFKA_WRITE].unconfirmed += progress->is_unconfirmed;
     }
     g_hash_table_unref(harmed);
+    g_hash_table_unref(only_clients);
 }
 
 static char *

@@ -223,6 +223,15 @@ def test_the_verdict_counts_who_was_harmed(tmp_path):
     assert page.index('3 of 4 producers') < page.index('[error]')
 
 
+def test_the_verdict_does_not_count_refused_syns_as_another_client(tmp_path):
+    net = Traffic()
+    net.connect().metadata([('10.0.0.9', 9092)])
+    for _ in range(15):
+        net.refuse('10.0.0.9')
+        net.pause(1000)
+    assert '0 of 1 client connected unharmed' in replaying.page(written(net, tmp_path))
+
+
 def test_no_problem_needs_progress(tmp_path):
     net = Traffic()
     client = net.connect().metadata()
