@@ -90,8 +90,13 @@ def causes():
 def keys():
     """The keys of JSON lines, with the types of their values."""
     capture = str(ROOT / 'pcaps' / 'java44-trouble.pcap')
-    for name in 'kafka,findings', 'kafka,outcomes', 'kafka,follow,json', 'kafka,records':
-        for line in kafkatest.tshark('-qr', capture, '-z', name).splitlines():
+    names = 'kafka,findings', 'kafka,outcomes', 'kafka,follow,json', 'kafka,records'
+    outputs = {name: kafkatest.tshark('-qr', capture, '-z', name) for name in names}
+    outputs['kafkashark'] = run(
+        'kafkashark', '--json', capture, str(ROOT / 'pcaps' / 'incidents' / '01-advertised_unreachable.pcap.gz')
+    )
+    for name, output in outputs.items():
+        for line in output.splitlines():
             values = json.loads(line).items()
             yield from (f'{name} {key} {type(value).__name__}' for key, value in values if value is not None)
 
