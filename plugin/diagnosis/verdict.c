@@ -15,6 +15,7 @@
 typedef struct {
     unsigned clients, succeeded; /* the latter without the harmed ones */
     unsigned harmed, unconfirmed;
+    unsigned concerned; /* by an alarm whose harm no episode measures, such as a growing lag */
     const kafka_episode *worst;
 } tally;
 
@@ -42,11 +43,30 @@ find_only_clients(void)
     return only;
 }
 
+/* A set of clients, and of hosts where a finding has no client ID. */
+static GHashTable *
+find_concerned(const GPtrArray *entries)
+{
+    GHashTable *concerned = g_hash_table_new(NULL, NULL);
+
+    for (unsigned i = 0; i < entries->len; i++) {
+        const GPtrArray *findings = ((const kafka_entry *)entries->pdata[i])->findings;
+        for (unsigned j = 0; j < findings->len; j++) {
+            const kafka_finding *finding = findings->pdata[j];
+            const kafka_client *client = finding->subject.client;
+            if (client && finding->severity != KAFKA_NOTE && !finding->cause->limits_verdict &&
+                (!finding->harm || finding->harm->severity == KAFKA_NOTE))
+                g_hash_table_add(concerned, client->id ? (void *)client : (void *)client->host);
+        }
+    }
+    return concerned;
+}
+
 static void
-count_clients(tally tallies[KAFKA_ACTIVITIES])
+count_clients(tally tallies[KAFKA_ACTIVITIES], const GPtrArray *entries)
 {
     GHashTable *harmed = g_hash_table_new(NULL, NULL); /* client -> a bit for each activity */
-    GHashTable *only_clients = find_only_clients();
+    GHashTable *only_clients = find_only_clients(), *concerned = find_concerned(entries);
 
     for (const kafka_episode *episode = kafka_first_episode(); episode; episode = kafka_table_next(episode)) {
         const kafka_client *client = episode->last.subject.client;
@@ -65,15 +85,19 @@ count_clients(tally tallies[KAFKA_ACTIVITIES])
         if (!kafka_is_client_selected(progress->client))
             continue;
         unsigned harm = GPOINTER_TO_UINT(g_hash_table_lookup(harmed, progress->client));
+        bool is_concerned = g_hash_table_contains(concerned, progress->client) ||
+                            g_hash_table_contains(concerned, progress->client->host);
         for (unsigned i = 0; i < KAFKA_ACTIVITIES; i++) {
             tallies[i].clients += ((progress->client->id ? progress->attempted : progress->succeeded) | harm) >> i & 1;
             tallies[i].succeeded += (progress->succeeded & ~harm) >> i & 1;
             tallies[i].harmed += harm >> i & 1;
+            tallies[i].concerned += is_concerned && (progress->succeeded >> i & 1);
         }
         tallies[KAFKA_WRITE].unconfirmed += progress->is_unconfirmed;
     }
     g_hash_table_unref(harmed);
     g_hash_table_unref(only_clients);
+    g_hash_table_unref(concerned);
 }
 
 static char *
@@ -93,10 +117,13 @@ describe_activity(kafka_activity activity, const tally *counts)
         g_string_append(line, harm);
         wmem_free(NULL, harm);
     } else if (worst && worst->longest >= MIN_DELAY) {
-        g_string_append_printf(line, ", with delays of up to %.1f s", kafka_seconds(worst->longest));
-    } else if (counts->succeeded > counts->unconfirmed) {
+        g_string_append_printf(line, ", with delays of %s %.1f s",
+                               worst->outcome == KAFKA_RECOVERED ? "up to" : "at least", kafka_seconds(worst->longest));
+    } else if (counts->succeeded > counts->unconfirmed && counts->concerned == 0) {
         g_string_append(line, " without delay");
     }
+    if (counts->harmed == 0 && counts->concerned > 0)
+        g_string_append_printf(line, "; see the findings for %u", counts->concerned);
     g_string_append_c(line, '.');
     if (counts->unconfirmed > 0)
         g_string_append_printf(line, " No response confirms the records of %u with acks=0.", counts->unconfirmed);
@@ -133,7 +160,7 @@ kafka_verdict(const GPtrArray *entries)
     char *left_out = kafka_describe_left_out();
     bool has_work = false, has_progress = false;
 
-    count_clients(tallies);
+    count_clients(tallies, entries);
     for (unsigned i = KAFKA_CONNECT + 1; i < KAFKA_ACTIVITIES; i++) {
         has_work |= i != KAFKA_ADMINISTER && tallies[i].clients > 0;
         has_progress |= tallies[i].succeeded > 0;

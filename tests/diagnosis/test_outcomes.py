@@ -205,7 +205,7 @@ def held_by_a_transaction(folder):
 
 
 def test_the_verdict_has_the_wait_for_a_transaction(tmp_path):
-    assert '1 consumer fetched, with delays of up to 24.0 s.' in replaying.page(held_by_a_transaction(tmp_path))
+    assert '1 consumer fetched, with delays of at least 24.0 s.' in replaying.page(held_by_a_transaction(tmp_path))
 
 
 @pytest.mark.xfail(strict=True, reason='within a minute, a dead producer looks like one that commits at checkpoints')
@@ -230,6 +230,19 @@ def test_the_verdict_does_not_count_refused_syns_as_another_client(tmp_path):
         net.refuse('10.0.0.9')
         net.pause(1000)
     assert '0 of 1 client connected unharmed' in replaying.page(written(net, tmp_path))
+
+
+def test_the_verdict_does_not_clear_a_client_that_has_an_alarm(tmp_path):
+    net = Traffic()
+    net.connect('current').produce(batch())
+    behind = net.connect('behind')
+    for second in range(40):
+        behind.fetch(second, HighWatermark=1000 * (second + 1), Records=batch(offset=second))
+        net.pause(1000)
+    page = replaying.page(written(net, tmp_path))
+    assert '(growing_lag)' in page
+    assert '1 producer wrote without delay.' in page
+    assert '1 consumer fetched; see the findings for 1.' in page
 
 
 def test_no_problem_needs_progress(tmp_path):
