@@ -200,7 +200,8 @@ apply_preferences(void)
         wanted.current.legacy = wanted.deprecated.legacy = no_ports;
     kafka_choose_plugin(true); /* takes the built-in's ports, also those that it was given back */
     bind_ports(&wanted);
-    kafka_choose_plugin(use_plugin);
+    if (!use_plugin)
+        kafka_choose_plugin(false);
     kafka_return_fields(!use_plugin);
 }
 

@@ -9,8 +9,9 @@
 #include "builtin.h"
 
 #define NAME_HASHES 65521               /* a prime, some 20 times the number of fields */
+#define HASH_FACTOR UINT64_C(0x9e3779b97f4a7c15)
 
-static GArray *own_fields;              /* of bool, by field ID from proto_kafka on: did we register or take it over? */
+static GArray *own_fields;              /* of uint8_t, a bit for each ID from proto_kafka on: did we register or take it over? */
 static bool used_name_hashes[NAME_HASHES];
 static wmem_map_t *builtin_names;       /* filter name -> value_string, of the fields that we took over */
 static wmem_array_t *taken_fields;      /* of taken_field */
@@ -29,7 +30,7 @@ is_own_field(int hf)
 {
     unsigned index = (unsigned)(hf - proto_kafka);
 
-    return index < own_fields->len && g_array_index(own_fields, bool, index);
+    return index / 8 < own_fields->len && g_array_index(own_fields, uint8_t, index / 8) >> index % 8 & 1;
 }
 
 static void
@@ -37,23 +38,23 @@ mark_own_field(int hf)
 {
     unsigned index = (unsigned)(hf - proto_kafka);
 
-    if (index >= own_fields->len)
-        g_array_set_size(own_fields, index + 1024);
-    g_array_index(own_fields, bool, index) = true;
+    if (index / 8 >= own_fields->len)
+        g_array_set_size(own_fields, index / 8 + 1024);
+    g_array_index(own_fields, uint8_t, index / 8) |= (uint8_t)(1U << index % 8);
 }
 
-/* Eight bytes at a time: g_str_hash() would be a seventh of the plugin's startup. */
-static uint64_t
+/* Of the length, the API and the end of a name only: g_str_hash() would be a seventh of the plugin's startup. */
+static uint32_t
 hash_name(const char *name)
 {
     size_t length = strlen(name);
-    uint64_t hash = length, word;
+    uint64_t start, end[2];
 
-    for (size_t at = 0; length >= sizeof word && at < length; at += sizeof word) {
-        memcpy(&word, name + MIN(at, length - sizeof word), sizeof word);
-        hash = (hash ^ hash >> 32 ^ word) * UINT64_C(0x9e3779b97f4a7c15);
-    }
-    return hash;
+    if (length < sizeof end)
+        return g_str_hash(name);
+    memcpy(&start, name + strlen("kafka."), sizeof start);
+    memcpy(end, name + length - sizeof end, sizeof end);
+    return (uint32_t)((((start + length) * HASH_FACTOR + end[0]) * HASH_FACTOR + end[1]) * HASH_FACTOR >> 32);
 }
 
 /*
@@ -133,7 +134,7 @@ void
 kafka_adopt_fields(int proto, hf_register_info *fields, unsigned count)
 {
     if (!own_fields) {
-        own_fields = g_array_new(FALSE, TRUE, sizeof(bool));
+        own_fields = g_array_new(FALSE, TRUE, sizeof(uint8_t));
         builtin_names = wmem_map_new(wmem_epan_scope(), wmem_str_hash, g_str_equal);
         taken_fields = wmem_array_new(wmem_epan_scope(), sizeof(taken_field));
         use_builtin_names();
@@ -206,11 +207,9 @@ static bool
 has_value_name(const value_string *names, const char *name)
 {
     char lower = g_ascii_tolower(*name), upper = g_ascii_toupper(*name);
-    size_t length = strlen(name);
 
     for (; names && names->strptr; names++)
-        if ((*names->strptr == lower || *names->strptr == upper) && strlen(names->strptr) == length &&
-            g_ascii_strcasecmp(names->strptr, name) == 0)
+        if ((*names->strptr == lower || *names->strptr == upper) && g_ascii_strcasecmp(names->strptr, name) == 0)
             return true;
     return false;
 }
