@@ -44,11 +44,15 @@ end_pass(void)
     is_end_due = false;
 }
 
-/* 0 while a file is being opened or a capture runs. */
+/* 0 while a file is being opened or a capture runs. Frames that the user ignores reach no tap. */
 static void *
-count_read_frames(capture_file *file, void *data _U_)
+find_last_tapped_frame(capture_file *file, void *data _U_)
 {
-    return GUINT_TO_POINTER(file && file->state == FILE_READ_DONE ? file->count : 0);
+    uint32_t number = file && file->state == FILE_READ_DONE ? file->count : 0;
+
+    while (number > 0 && frame_data_sequence_find(file->provider.frames, number)->ignored)
+        number--;
+    return GUINT_TO_POINTER(number);
 }
 
 static void
@@ -58,7 +62,7 @@ begin_pass(void)
 
     if (!kafka_has_gui())
         return;
-    last_frame = GPOINTER_TO_UINT(plugin_if_get_capture_file(count_read_frames, NULL));
+    last_frame = GPOINTER_TO_UINT(plugin_if_get_capture_file(find_last_tapped_frame, NULL));
     if (last_frame == 0 || is_listening)
         return;
 
