@@ -176,21 +176,33 @@ append_verdict(GString *page, kafka_capture_size size, const GPtrArray *entries)
     g_ptr_array_unref(verdict);
 }
 
+bool
+kafka_is_on_page(const GPtrArray *entries, unsigned index)
+{
+    const kafka_finding *lead = ((const kafka_entry *)entries->pdata[index])->lead;
+
+    for (unsigned back = 1; back <= MIN(index, MAX_PER_CAUSE); back++) {
+        const kafka_finding *earlier = ((const kafka_entry *)entries->pdata[index - back])->lead;
+        if (earlier->cause != lead->cause || earlier->severity != lead->severity)
+            return true;
+    }
+    return index < MAX_PER_CAUSE;
+}
+
 char *
 kafka_format_page(kafka_capture_size size, const GPtrArray *entries)
 {
     GString *page = g_string_new(NULL);
     const kafka_finding *previous = NULL;
-    unsigned number = 0, alike = 0, omitted = 0;
+    unsigned number = 0, omitted = 0;
 
     append_verdict(page, size, entries);
     for (unsigned i = 0; i < entries->len; i++) {
         const kafka_entry *entry = entries->pdata[i];
         const kafka_finding *lead = entry->lead;
-        alike = previous && previous->cause == lead->cause && previous->severity == lead->severity ? alike + 1 : 0;
         if (lead->severity == KAFKA_NOTE && (!previous || previous->severity != KAFKA_NOTE))
             g_string_append_c(page, '\n');
-        if (alike >= MAX_PER_CAUSE)
+        if (!kafka_is_on_page(entries, i))
             omitted++;
         else if (lead->severity == KAFKA_NOTE)
             append_note(page, entry);

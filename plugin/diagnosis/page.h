@@ -18,6 +18,9 @@ typedef struct {
 /** The verdict and the entries, in lines of up to 100 columns. To be freed with g_free(). */
 char *kafka_format_page(kafka_capture_size size, const GPtrArray *entries);
 
+/** False for an entry that the page leaves out, because it shows enough of that cause. */
+bool kafka_is_on_page(const GPtrArray *entries, unsigned index);
+
 /** One entry in full, even a note, after an empty line. To be freed with g_free(). */
 char *kafka_format_entry(const kafka_entry *entry, unsigned number);
 

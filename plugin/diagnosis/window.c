@@ -106,7 +106,11 @@ diagnose(void)
     char *page = kafka_format_page(size, entries);
 
     for (unsigned i = 0; i < entries->len; i++)
-        add_step(entries->pdata[i]);
+        if (kafka_is_on_page(entries, i))
+            add_step(entries->pdata[i]);
+    for (unsigned i = 0; i < entries->len; i++) /* last, so that the others have the numbers of the page */
+        if (!kafka_is_on_page(entries, i))
+            add_step(entries->pdata[i]);
     g_ptr_array_unref(entries);
     g_ptr_array_unref(findings);
     return page;
