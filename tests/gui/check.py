@@ -8,14 +8,20 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import argparse
 import os
 import shutil
+import time
 
 from desktop import LOG, Desktop, plain, require_programs
 import kafkalogs
 import kafkatest
+from kafkatraffic import Traffic, batch
 
 TROUBLE = 'java44-trouble'
 TREE = '780x390+0+485'                  # where the tree is: two columns of text are read as one
+LIST = '1600x480+0+0'
+HEAD = '870x70+0+0'                     # three lines of the diagnosis window
 STATUS_BAR = '800x24+800+876'
+SECOND_LOOK = 10                        # seconds
+MESSAGE_TOO_LARGE, TOPIC_AUTHORIZATION_FAILED = 10, 29
 
 
 def packets(desktop):
@@ -23,14 +29,14 @@ def packets(desktop):
     desktop.open(TROUBLE)
     desktop.click('Findings')
     return 'root', ['Response time', 'Findings', '[Client throttled because of a quota] Produce',
-                    'throttled 2047ms', 'java-greedy 127.0.0.1:9092', 'Profile: Kafka']
+                    'throttled 2047ms', 'java-greedy 127.0.0.1:9092', 'Profile: Kafka'], LIST, STATUS_BAR
 
 
 def lag(desktop):
     """The Lag button: frame numbers are whole, and no expert info stands between the lag and the Info column."""
     desktop.open(TROUBLE)
     desktop.click('Lag')
-    return 'root', ['321', '326', '4 Fetch v18 Response', '3 Fetch v18 Response']
+    return 'root', ['321', '326', '4 Fetch v18 Response', '3 Fetch v18 Response'], LIST
 
 
 def open_diagnosis(desktop):
@@ -48,15 +54,15 @@ def diagnosis_window(desktop):
     window = open_diagnosis(desktop)
     desktop.xdotool('windowmove', window, 0, 0, 'windowsize', window, 870, 800)
     return window, ['1201 frames in 41.4 s', '2 errors', '1. [error] Authentication or authorization failed',
-                    'java-denied', 'kafka-acls.sh']
+                    'java-denied', 'kafka-acls.sh'], '870x330+0+0'
 
 
 def finding(desktop):
     """From the first finding to its packet, which shows the evidence and advice"""
     desktop.open(TROUBLE)
     window = open_diagnosis(desktop)
-    desktop.click_word(window, 'Next')
-    desktop.expect(window, 'Finding 1 of')
+    desktop.press(window, 'Next')
+    desktop.expect(window, 'Finding 1 of', HEAD)
     desktop.expect('root', 'Displayed: 1 (0.1%)', STATUS_BAR)
     return 'root', ['Frame 109', 'Harm: java-denied', 'returns the error code 29', 'kafka-acls.sh'], TREE
 
@@ -76,7 +82,43 @@ def diagnosis_updates(desktop):
     desktop.keys('Return')
     desktop.focus(window)
     desktop.expect(window, 'Client makes no progress')
-    return window, ['69 frames']
+    return window, ['69 frames'], HEAD
+
+
+def open_rejections(desktop):
+    """Seven incidents of one cause, of which the page shows five, and then one of another cause in frame 40"""
+    net = Traffic()
+    for number in range(7):
+        net.connect('large-%d' % number).produce(batch(), error=MESSAGE_TOO_LARGE)
+        net.pause(60000)
+    net.connect('denied').produce(batch(), error=TOPIC_AUTHORIZATION_FAILED).control(True)
+    path = os.path.join(desktop.folder, 'rejections.pcap')
+    net.write(path)
+    desktop.open(path)
+
+
+def go_to_frame(desktop, number):
+    desktop.keys('ctrl+g')
+    desktop.write(number)
+    desktop.keys('Return')
+
+
+def ignored_frame(desktop):
+    """The end of the capture is judged although its last frame is ignored."""
+    open_rejections(desktop)
+    go_to_frame(desktop, 41)
+    desktop.keys('ctrl+d')
+    desktop.expect('root', 'Ignored: 1', STATUS_BAR)
+    go_to_frame(desktop, 40)
+    return 'root', ['Frame 40', 'Harm: denied', 'these records are not written'], TREE
+
+
+def diagnosis_numbers(desktop):
+    """A finding has the number that it has on the page, and those that the page leaves out come last."""
+    open_rejections(desktop)
+    window = open_diagnosis(desktop)
+    desktop.press(window, 'Previous', times=3)
+    return window, ['Finding 6 of 8', '6. [error] Authentication or authorization failed'], HEAD
 
 
 def tree(desktop):
@@ -109,11 +151,12 @@ def export_objects(desktop):
 def open_preferences(desktop):
     """Edit → Preferences → Protocols → Kafka"""
     desktop.keys('ctrl+shift+p')
+    window = desktop.tall_window('Preferences')
+    desktop.focus(window)
     desktop.write('Protocols')
+    desktop.expect(window, 'Display hidden', '800x100+0+0')     # without a pause, the next word would continue this one
     desktop.keys('Right')
     desktop.write('Kafka')
-    window = desktop.tall_window('Preferences')
-    desktop.settle()
     return window
 
 
@@ -134,7 +177,7 @@ def colours(desktop):
 def encrypted(desktop):
     """Kafka over TLS, with the keys that are in the capture."""
     desktop.open('franz-go-tls13', '-Y', 'kafka')
-    return 'root', ['ApiVersions v5 Request', 'Decrypted TLS']
+    return 'root', ['ApiVersions v5 Request', 'Decrypted TLS'], '1600x80+0+110', '800x36+800+838'
 
 
 def interfaces(desktop):
@@ -146,13 +189,15 @@ def interfaces(desktop):
 def logs(desktop):
     """What a client sends, beside what its broker writes"""
     desktop.open(kafkalogs.beside_capture(LOG, desktop.folder), '-Y', 'kafka.record_batch')
-    return 'root', ['Produce v13 Request', 'Log txn-t-0: 6 records from 7']
+    return 'root', ['Produce v13 Request', 'Log txn-t-0: 6 records from 7'], LIST
 
 
-WINDOWS = {'packets': packets, 'tree': tree, 'response-times': response_times, 'counts': counts,
-           'export-objects': export_objects, 'preferences': preferences, 'colours': colours, 'tls': encrypted,
-           'interfaces': interfaces, 'logs': logs, 'lag': lag, 'finding': finding,
-           'diagnosis-window': diagnosis_window, 'diagnosis-updates': diagnosis_updates}
+# Neighbors with the same capture share a start of Wireshark.
+WINDOWS = {'packets': packets, 'lag': lag, 'finding': finding, 'diagnosis-window': diagnosis_window, 'counts': counts,
+           'export-objects': export_objects, 'preferences': preferences, 'colours': colours,
+           'diagnosis-numbers': diagnosis_numbers, 'ignored-frame': ignored_frame,
+           'diagnosis-updates': diagnosis_updates, 'tree': tree, 'response-times': response_times, 'tls': encrypted,
+           'interfaces': interfaces, 'logs': logs}
 
 
 def main():
@@ -165,12 +210,17 @@ def main():
     kafkatest.require_plugin()
     with Desktop() as desktop:
         for name in chosen.windows or WINDOWS:
-            window, texts, *part = WINDOWS[name](desktop)
+            window, texts, *parts = WINDOWS[name](desktop)
             desktop.settle()
             if chosen.pictures:
                 with open(os.path.join(chosen.pictures, name + '.png'), 'wb') as file:
                     file.write(desktop.picture(window))
-            found = desktop.text(window, *part)
+            found = desktop.text(window, *parts)
+            if not all(plain(text) in found for text in texts):     # Wireshark may have waited for another program
+                time.sleep(SECOND_LOOK)
+                found = desktop.text(window, *parts)
+            if chosen.pictures:
+                desktop.close()                                     # the next picture shows no traces of this one
             for text in texts:
                 report.check(plain(text) in found, '%s: "%s" can\'t be read there: %s' % (name, text, found))
     report.end()

@@ -2,6 +2,7 @@
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+import contextlib
 import csv
 import os
 import re
@@ -10,6 +11,7 @@ import subprocess
 import sys
 import tempfile
 import time
+import zlib
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), '..', 'lib'))
 import kafkatest
@@ -18,8 +20,10 @@ PROGRAMS = {'wireshark': 'wireshark', 'Xvfb': 'xvfb', 'openbox': 'openbox', 'xdo
             'import': 'imagemagick', 'tesseract': 'tesseract-ocr'}
 SIZE = (1600, 880)
 FILTER_BAR = (78, 32)                   # its top and its height
+BUTTON_ROW = 42                         # its height
 MAGNIFICATION = 3                       # for OCR
 PATIENCE = 60                           # seconds for a window to open
+CALM = 0.4                              # seconds without a change, after which Wireshark has done what it was told
 NOBODY = 65534
 LOG = os.path.join(os.environ.get('KAFKASHARK_BUILD') or os.path.join(kafkatest.ROOT, 'build'), 'log', 'kafkashark-log')
 
@@ -42,7 +46,7 @@ def wait_until(condition, what):
         value = condition()
         if value:
             return value
-        time.sleep(0.2)
+        time.sleep(0.1)
     sys.exit('not within %d seconds: %s' % (PATIENCE, what))
 
 
@@ -60,17 +64,18 @@ class Desktop:
                 for name in ['.', *files]:
                     os.chown(os.path.join(path, name), NOBODY, NOBODY)
         reader, writer = os.pipe()
-        self.screen = subprocess.Popen(['Xvfb', '-displayfd', str(writer), '-screen', '0', '%dx%dx24' % (SIZE[0], SIZE[1] + 20)],
+        self.screen = subprocess.Popen(['Xvfb', '-displayfd', str(writer), '-fbdir', self.folder,
+                                        '-screen', '0', '%dx%dx24' % (SIZE[0], SIZE[1] + 20)],
                                        pass_fds=[writer], stderr=subprocess.DEVNULL)
         os.close(writer)
         with os.fdopen(reader) as file:
             display = ':' + file.readline().strip()
         self.environment = dict(kafkatest.ENVIRONMENT, DISPLAY=display, QT_QPA_PLATFORM='xcb', QT_FONT_DPI='96',
                                 XDG_RUNTIME_DIR=self.folder, KAFKASHARK_TSHARK='wireshark',
-                                KAFKASHARK_HOME=self.folder)
+                                KAFKASHARK_HOME=self.folder, OMP_THREAD_LIMIT='1')
         self.manager = subprocess.Popen(['openbox'], env=dict(self.environment, HOME=self.folder),
                                         stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        self.wireshark = None
+        self.wireshark = self.arguments = self.main_window = None
         return self
 
     def __exit__(self, kind, error, trace):
@@ -89,13 +94,36 @@ class Desktop:
         return wait_until(lambda: self.xdotool('search', '--onlyvisible', '--name', title).split()[-1:],
                           'a window "%s"' % title)[0]
 
-    def open(self, capture, *options):
-        """Opens a capture of pcaps/, any other file or none (None) in a new Wireshark, over the whole screen."""
+    def close(self):
+        """Ends Wireshark."""
         if self.wireshark:
             self.wireshark.terminate()
             self.wireshark.wait()
-        shutil.copyfile(os.path.join(kafkatest.ROOT, 'profile', 'Kafka', 'preferences'),    # undoes any change
-                        os.path.join(self.folder, 'wireshark', 'profiles', 'Kafka', 'preferences'))
+        self.wireshark = self.arguments = None
+
+    def tidy(self):
+        """Closes Wireshark's dialogs, and clears the display filter."""
+        def windows():
+            return self.xdotool('search', '--onlyvisible', '--class', 'wireshark').split()
+        for window in set(windows()) - {self.main_window}:
+            self.focus(window)
+            self.keys('Escape')
+        wait_until(lambda: windows() == [self.main_window], 'the end of all dialogs')
+        self.focus(self.main_window)
+        self.keys('ctrl+slash', 'ctrl+a', 'BackSpace', 'Return')
+
+    def open(self, capture, *options):
+        """Opens a capture of pcaps/, any other file or none (None) over the whole screen. With the same arguments as
+        before, Wireshark is not started again."""
+        if self.arguments == (capture, options):
+            self.tidy()
+            return self.main_window
+        self.close()
+        for name in 'preferences', 'recent':            # undoes any change, also of the panes' sizes
+            shutil.copyfile(os.path.join(kafkatest.ROOT, 'profile', 'Kafka', name),
+                            os.path.join(self.folder, 'wireshark', 'profiles', 'Kafka', name))
+        with contextlib.suppress(FileNotFoundError):    # recent files would displace the list of interfaces
+            os.remove(os.path.join(self.folder, 'wireshark', 'recent_common'))
         path = kafkatest.captures().get(capture, capture)
         file = ['-r', path, *kafkatest.options(capture)] if path else []
         self.wireshark = subprocess.Popen([kafkatest.TSHARK, '-C', 'Kafka', *file, *options], env=self.environment,
@@ -103,6 +131,7 @@ class Desktop:
         window = self.window('^%s$' % re.escape(os.path.basename(path)) if path else 'The Wireshark Network Analyzer')
         self.xdotool('windowsize', window, *SIZE, 'windowmove', window, 0, 0)
         self.settle()
+        self.arguments, self.main_window = (capture, options), window
         return window
 
     def tall_window(self, title):
@@ -113,39 +142,51 @@ class Desktop:
 
     def keys(self, *keys):
         """Presses keys, one after the other."""
-        self.xdotool('key', '--delay', 300, *keys)
+        self.xdotool('key', '--delay', 50, *keys)
         self.settle()
 
     def write(self, text):
         self.xdotool('type', text)
         self.settle()
 
-    def picture(self, window='root'):
-        return subprocess.run(['import', '-window', str(window), 'png:-'], env=self.environment, stdout=subprocess.PIPE,
-                              check=True).stdout
+    def picture(self, window='root', kind='png'):
+        return subprocess.run(['import', '-depth', '8', '-window', str(window), kind + ':-'], env=self.environment,
+                              stdout=subprocess.PIPE, check=True).stdout
+
+    def is_busy(self):
+        """Whether one of the programs runs, or waits for a processor or the disk."""
+        for process in (self.wireshark, self.manager, self.screen):
+            with open('/proc/%d/stat' % process.pid) as file:
+                if file.read().rpartition(')')[2].split()[0] in 'RD':
+                    return True
+        return False
 
     def settle(self):
-        """Waits until the screen stays the same for a while."""
-        last = [None]
+        """Waits until the programs rest and the screen shows nothing new for a while. A cursor may blink."""
+        seen, changed = set(), [0]
 
         def is_still():
-            time.sleep(0.5)
-            before, last[0] = last[0], self.picture()
-            return before == last[0]
+            with open(os.path.join(self.folder, 'Xvfb_screen0'), 'rb') as file:
+                screen = zlib.crc32(file.read())
+            if screen not in seen or self.is_busy():
+                changed[0] = time.monotonic()
+            seen.add(screen)
+            return time.monotonic() - changed[0] >= CALM
         wait_until(is_still, 'a screen on which nothing moves')
 
     def recognize(self, window, part, *options):
         """The output of tesseract for a part of a window."""
-        large = subprocess.run(['convert', 'png:-', '-crop', part, '-colorspace', 'Gray', '-resize',
-                                '%d%%' % (100 * MAGNIFICATION), 'pgm:-'],
-                               input=self.picture(window), stdout=subprocess.PIPE, check=True).stdout
-        return subprocess.run(['tesseract', '-', '-', '--psm', '6', *options], input=large, stdout=subprocess.PIPE,
-                              stderr=subprocess.DEVNULL, env=dict(os.environ, OMP_THREAD_LIMIT='1'),
-                              check=True).stdout.decode('utf-8', 'replace')
+        def run(*command, source=None):
+            return subprocess.run(command, input=source, env=self.environment, stdout=subprocess.PIPE,
+                                  stderr=subprocess.DEVNULL, check=True).stdout
+        large = run('convert', 'ppm:-', '-crop', part, '-colorspace', 'Gray', '-resize', '%d%%' % (100 * MAGNIFICATION),
+                    'pgm:-', source=self.picture(window, 'ppm'))
+        return run('tesseract', '-', '-', '--psm', '6', *options, source=large).decode('utf-8', 'replace')
 
-    def text(self, window='root', part='100%x100%+0+0'):
-        """What can be read in a window: letters and digits alone, since the others are misread too often."""
-        return plain(self.recognize(window, part))
+    def text(self, window='root', *parts):
+        """What can be read in a window, or in parts of it, which is faster: letters and digits alone, since the others
+        are misread too often."""
+        return ' '.join(plain(self.recognize(window, part)) for part in parts or ['100%x100%+0+0'])
 
     def expect(self, window, text, *part):
         """Waits until a text can be read."""
@@ -154,14 +195,21 @@ class Desktop:
     def focus(self, window):
         self.xdotool('windowactivate', '--sync', window)
 
-    def click_word(self, window, label):
-        """Clicks a word in a dialog."""
-        table = self.recognize(window, '100%x100%+0+0', 'tsv').splitlines()
+    def click_word(self, window, label, top=0, times=1):
+        """Clicks a word in a dialog, below the height `top`."""
+        table = self.recognize(window, '%dx%d+0+%d' % (*SIZE, top), 'tsv').splitlines()
         words = csv.DictReader(table, delimiter='\t', quoting=csv.QUOTE_NONE)
         word = next(word for word in words if plain(word['text']) == plain(label))
         x, y = ((int(word[start]) + int(word[size]) // 2) // MAGNIFICATION
                 for start, size in (('left', 'width'), ('top', 'height')))
-        self.xdotool('mousemove', '--window', window, x, y, 'click', 1, 'mousemove', 0, 0)
+        for _ in range(times):
+            self.xdotool('mousemove', '--window', window, x, top + y, 'click', 1, 'mousemove', 0, 0)
+            self.settle()
+
+    def press(self, window, label, times=1):
+        """Clicks a button at the bottom of a dialog."""
+        height = int(re.search(r'HEIGHT=(\d+)', self.xdotool('getwindowgeometry', '--shell', window))[1])
+        self.click_word(window, label, height - BUTTON_ROW, times)
 
     def click(self, label):
         """Clicks a filter button."""
