@@ -1,4 +1,4 @@
-"""The timeline: a row for each affected broker and client, with harm, findings, rebalances and leader changes.
+"""The timeline: a row for each affected broker, client and group, with harm, findings, rebalances and leader changes.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -17,6 +17,7 @@ MIN_NOTE_MS = 1000  # shorter setbacks are part of normal operation
 KINDS = 'error', 'found-error', 'warning', 'found-warning', 'setback', 'leader', 'rebalance', 'setbacks'
 
 # Harm is not drawn for the broker at which a client met it, because the fault may be that of another.
+# A rebalance is recorded in the exchange of one member, but concerns all of them.
 MARKS = f"""
     with causes as (from findings where severity != 'note' and symptom_of is null),
     moves as (
@@ -40,7 +41,7 @@ MARKS = f"""
         union all
         select 'broker', unnest([former_broker, broker]), 'leader', begin_ms, end_ms, description from moves
         union all
-        select 'client', client_label(client_id, client), 'rebalance', milliseconds(response_time), null,
+        select 'group', "group", 'rebalance', milliseconds(response_time), null,
             concat('Rebalance of ', "group", ', generation ', rebalance)
         from exchanges where rebalance is not null)
     select role, name, kind, min(begin_ms) as begin_ms, max(coalesce(end_ms, begin_ms)) as end_ms,

@@ -77,6 +77,17 @@ def test_timeline_and_rates_of_captures_a_day_apart(tmp_path):
     assert len(rates) > 20 and rates == pytest.approx([30] * len(rates), rel=0.25)
 
 
+def test_rebalances_are_drawn_for_the_group_and_not_for_its_leader(tmp_path):
+    net = Traffic()
+    for generation, leader in enumerate(['old', 'old', 'new'], 1):
+        net.connect(leader).join(generation, members='abc'[:generation])
+        net.pause(10_000)
+    net.write(tmp_path / 'deploy.pcap')
+    text = report(tmp_path, tmp_path / 'deploy.pcap')
+    assert lanes(text) == {'billing': {'rebalance'}}
+    assert re.findall(r'Rebalance of billing, generation (\d)', text) == ['2', '3']
+
+
 @pytest.mark.parametrize('window', [[], ['--window', '1M']])
 def test_ring_counts_each_byte_once(tmp_path, window):
     """No file shows the whole episode. With a limit, the windows overlap."""
