@@ -67,7 +67,12 @@ def stop_broker(net, is_graceful, brokers=HOSTS):
     metadata(other, [1], {node: brokers[node] for node in (1, 2)}).produce(batch())
 
 
-@scenario('Broker 3 (10.0.0.13:9092) is down, without a controlled shutdown', 'failover takes 9.', 'refuses 4')
+@scenario(
+    'Broker 3 (10.0.0.13:9092) is down, without a controlled shutdown',
+    'failover takes 9.',
+    'is not seen again',
+    'refuses 4',
+)
 def broker_down(net, faulty):
     stop_broker(net, not faulty)
 
@@ -166,7 +171,7 @@ def test_advice_for_encrypted_traffic_names_the_option_of_each_program(tmp_path)
             encrypted(client, False)
 
     [finding] = found(build, True, tmp_path, 'tls_not_decrypted')
-    assert '--keys FILE (tshark: -o tls.keylog_file:FILE)' in finding['advice']
+    assert '--keys FILE (tshark: -o tls.keylog_file:FILE; Wireshark: the preferences of TLS)' in finding['advice']
 
 
 def wait_for_failover(net):

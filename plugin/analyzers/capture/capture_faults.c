@@ -41,7 +41,8 @@ static kafka_cause not_decrypted = {
     .name = "tls_not_decrypted",
     .title = "TLS is not decrypted",
     .advice = "Capture from the start of the connections, and pass the key log of the client or broker with "
-              "--keys FILE (tshark: -o tls.keylog_file:FILE). docs/tls.md explains how to get one.",
+              "--keys FILE (tshark: -o tls.keylog_file:FILE; Wireshark: the preferences of TLS). docs/tls.md explains "
+              "how to get one.",
     .limits_verdict = true,
 };
 

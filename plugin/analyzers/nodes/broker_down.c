@@ -119,8 +119,8 @@ report_down(const outage *stop)
     char failover[80] = "", signs[200], leader[100] = "", end[60] = "It is not seen to return.";
 
     if (stop->failover.when.frame != 0)
-        snprintf(failover, sizeof failover, "; the failover takes %.1f s",
-                 kafka_seconds_between(stop->began, stop->failover));
+        snprintf(failover, sizeof failover, "; the failover takes %.1f s%s",
+                 kafka_seconds_between(stop->began, stop->failover), stop->is_back ? "" : ", and it is not seen again");
     if (stop->still_leader.when.frame != 0)
         snprintf(leader, sizeof leader, " Metadata in frame %u still names it as a leader.",
                  stop->still_leader.when.frame);
