@@ -14,8 +14,9 @@
 #include "verdict.h"
 
 #define PAGE_WIDTH    100
-#define TEXT_WIDTH    86 /* after the labels */
-#define MAX_PER_CAUSE 5  /* entries; the JSON lines have all findings */
+#define NOTE_WIDTH    160 /* wider than the page: what an event has cost is at the end of its summary */
+#define TEXT_WIDTH    86  /* after the labels */
+#define MAX_PER_CAUSE 5   /* entries; the JSON lines have all findings */
 #define MAX_SYMPTOMS  6
 #define MAX_TAIL      70 /* of a note */
 
@@ -148,7 +149,7 @@ append_note(GString *page, const kafka_entry *entry)
     g_string_append_c(tail, ')');
 
     const char *rest = lead->summary;
-    size_t room = PAGE_WIDTH - strlen("- [note] ") - MIN(counted, MAX_TAIL);
+    size_t room = NOTE_WIDTH - strlen("- [note] ") - MIN(counted, MAX_TAIL);
     kafka_span line = kafka_take_line(&rest, strlen(rest) > room ? room - strlen(" ...") : room);
     g_string_append_printf(page, "- [note] %.*s%s%s\n", (int)line.length, line.bytes, *rest ? " ..." : "", tail->str);
     g_string_free(tail, true);

@@ -46,6 +46,19 @@ def rolling_deploy(net, faulty):
         net.pause(5000)
 
 
+def test_a_deploy_shows_its_cost_and_its_filter_only_the_group(net, tmp_path):
+    net.connect().produce(batch())
+    rolling_deploy(net, True)
+    net.write(tmp_path / 'deploy.pcap')
+    [note] = [line for line in replaying.page(tmp_path / 'deploy.pcap').splitlines() if 'rolling_deploy' in line]
+    assert 'rebalances take' in note
+    assert '...' not in note
+    [deploy] = [one for one in replaying.findings(tmp_path / 'deploy.pcap') if one['cause'] == 'rolling_deploy']
+    shown = net.run(tmp_path, '-Y', deploy['filter'], '-Tfields', '-eframe.number', '-ekafka.api_key').split()
+    assert set(deploy['frames']) <= set(map(int, shown[::2]))
+    assert set(shown[1::2]) == {'11', '14'}
+
+
 @pytest.mark.parametrize(('leavers', 'cause'), [('bcde', 'rolling_deploy'), ('bwxy', 'rebalance_storm')])
 def test_who_leaves_tells_a_deploy_from_a_storm(net, found, leavers, cause):
     members = {name: beat(net.connect(), 5, member=name) for name in 'bcde'}

@@ -20,11 +20,14 @@ static const kafka_run_limit storming = { 5, 300 * KAFKA_SECOND };
     "Find the member that keeps leaving or rejoining. If it is slow, raise max.poll.interval.ms or lower " \
     "max.poll.records. If it restarts, fix that"
 
+#define MEMBERSHIP "kafka.api_key in {11..14, 68, 76, 88}" /* JoinGroup to SyncGroup, and the newer heartbeats */
+
 static kafka_cause storm = {
     .name = "rebalance_storm",
     .title = "Group rebalances again and again",
     .severity = KAFKA_WARNING,
     .advice = FIND_MEMBER ", and set group.instance.id so that a restart needs no rebalance.",
+    .filter = MEMBERSHIP,
     .symptoms = "rebalance rolling_deploy UNKNOWN_MEMBER_ID ILLEGAL_GENERATION REBALANCE_IN_PROGRESS "
                 "MEMBER_ID_REQUIRED FENCED_MEMBER_EPOCH growing_lag reprocessing",
     .explains = KAFKA_REJECTED,
@@ -35,6 +38,7 @@ static kafka_cause deploy = {
     .title = "Members of a group were replaced",
     .severity = KAFKA_NOTE,
     .advice = "Nothing to do if this was a deploy.",
+    .filter = MEMBERSHIP,
     .symptoms = "rebalance",
 };
 
