@@ -50,6 +50,7 @@ typedef struct kafka_direction {
     uint64_t segments;            /* captured, with or without payload */
     kafka_moment last_data;       /* the last segment with new payload */
     uint32_t last_acknowledgment; /* the last frame that acknowledged new bytes */
+    bool has_sent_syn;            /* in this capture */
     bool is_closed;               /* by a FIN of its sender, or by a RST */
     kafka_path path;
 

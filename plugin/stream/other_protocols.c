@@ -60,10 +60,8 @@ has_known_beginning(tvbuff_t *tvb)
 static bool
 is_at_start(const kafka_direction *direction, uint32_t sequence)
 {
-    bool is_start_guessed =
-        direction->connection->begins_with_syn && direction->segments == 1 && direction->acknowledged == 0;
-
-    return !is_start_guessed && kafka_follows_syn(direction, sequence);
+    return (direction->has_sent_syn || !direction->connection->begins_with_syn) &&
+           kafka_follows_syn(direction, sequence);
 }
 
 bool

@@ -182,15 +182,18 @@ def test_http_on_a_customary_port_gets_no_finding(tmp_path):
     assert [found['cause'] for found in findings(net, tmp_path)] == ['no_kafka']
 
 
-def test_text_after_a_lost_syn_ack_is_no_other_protocol(tmp_path):
+@pytest.mark.parametrize('acknowledgments', [(), (True,), (False,)])
+def test_text_after_a_lost_syn_ack_is_no_other_protocol(tmp_path, acknowledgments):
     net = Traffic()
     client = net.connect(late=True)
     client.next[True] -= 1
     client.control(True, SYN)
     client.next[True] += 1
+    for from_client in acknowledgments:
+        client.control(from_client)
     client.send(False, b'leader.replicas.version')  # the end of a response
     client.metadata()
-    assert numbers(net, tmp_path, '-Ykafka.request_frame') == [4]
+    assert numbers(net, tmp_path, '-Ykafka.request_frame') == [4 + len(acknowledgments)]
 
 
 def test_no_finding_while_the_plugin_is_turned_off(tmp_path):
