@@ -15,8 +15,9 @@
 typedef struct {
     unsigned clients, succeeded; /* the latter without the harmed ones */
     unsigned harmed, unconfirmed;
-    unsigned concerned; /* by an alarm whose harm no episode measures, such as a growing lag */
-    const kafka_episode *worst;
+    unsigned concerned;   /* by an alarm whose harm no episode measures, such as a growing lag */
+    bool has_group_alarm; /* the same, without a client */
+    const kafka_episode *worst, *longest;
 } tally;
 
 /* Connecting and other requests are mentioned only if they fail, or if nothing else was done. */
@@ -43,30 +44,30 @@ find_only_clients(void)
     return only;
 }
 
-/* A set of clients, and of hosts where a finding has no client ID. */
+/* A set of clients, and of hosts where a finding has no client ID. Findings that are left out count too. */
 static GHashTable *
-find_concerned(const GPtrArray *entries)
+find_concerned(tally tallies[KAFKA_ACTIVITIES])
 {
     GHashTable *concerned = g_hash_table_new(NULL, NULL);
 
-    for (unsigned i = 0; i < entries->len; i++) {
-        const GPtrArray *findings = ((const kafka_entry *)entries->pdata[i])->findings;
-        for (unsigned j = 0; j < findings->len; j++) {
-            const kafka_finding *finding = findings->pdata[j];
-            const kafka_client *client = finding->subject.client;
-            if (client && finding->severity != KAFKA_NOTE && !finding->cause->limits_verdict &&
-                (!finding->harm || finding->harm->severity == KAFKA_NOTE))
-                g_hash_table_add(concerned, client->id ? (void *)client : (void *)client->host);
-        }
+    for (const kafka_finding *finding = kafka_first_finding(); finding; finding = kafka_table_next(finding)) {
+        const kafka_client *client = finding->subject.client;
+        if (finding->severity == KAFKA_NOTE || finding->cause->limits_verdict ||
+            (finding->harm && finding->harm->severity != KAFKA_NOTE))
+            continue;
+        if (client)
+            g_hash_table_add(concerned, client->id ? (void *)client : (void *)client->host);
+        else if (finding->subject.group)
+            tallies[KAFKA_JOIN].has_group_alarm = tallies[KAFKA_READ].has_group_alarm = true;
     }
     return concerned;
 }
 
 static void
-count_clients(tally tallies[KAFKA_ACTIVITIES], const GPtrArray *entries)
+count_clients(tally tallies[KAFKA_ACTIVITIES])
 {
     GHashTable *harmed = g_hash_table_new(NULL, NULL); /* client -> a bit for each activity */
-    GHashTable *only_clients = find_only_clients(), *concerned = find_concerned(entries);
+    GHashTable *only_clients = find_only_clients(), *concerned = find_concerned(tallies);
 
     for (const kafka_episode *episode = kafka_first_episode(); episode; episode = kafka_table_next(episode)) {
         const kafka_client *client = episode->last.subject.client;
@@ -74,8 +75,11 @@ count_clients(tally tallies[KAFKA_ACTIVITIES], const GPtrArray *entries)
             client = g_hash_table_lookup(only_clients, client->host); /* a SYN has no client ID */
         if (!kafka_is_client_selected(client))
             continue;
-        if (kafka_is_worse(episode, tallies[episode->activity].worst))
-            tallies[episode->activity].worst = episode;
+        tally *counts = &tallies[episode->activity];
+        if (kafka_is_worse(episode, counts->worst))
+            counts->worst = episode;
+        if (!counts->longest || episode->longest > counts->longest->longest)
+            counts->longest = episode;
         if (episode->severity != KAFKA_NOTE)
             g_hash_table_insert(
                 harmed, (void *)client,
@@ -104,7 +108,7 @@ static char *
 describe_activity(kafka_activity activity, const tally *counts)
 {
     GString *line = g_string_new(NULL);
-    const kafka_episode *worst = counts->worst;
+    const kafka_episode *longest = counts->longest;
     unsigned unknown = counts->clients - counts->succeeded - counts->harmed;
 
     if (counts->succeeded < counts->clients)
@@ -112,18 +116,21 @@ describe_activity(kafka_activity activity, const tally *counts)
     g_string_append_printf(line, "%u %s%s %s", counts->clients, words[activity].who, KAFKA_PLURAL(counts->clients),
                            words[activity].did);
     if (counts->harmed > 0) {
-        char *harm = kafka_describe_harm(NULL, worst);
+        char *harm = kafka_describe_harm(NULL, counts->worst);
         g_string_append_printf(line, counts->harmed > 1 ? " unharmed; worst of %u: " : " unharmed; ", counts->harmed);
         g_string_append(line, harm);
         wmem_free(NULL, harm);
-    } else if (worst && worst->longest >= MIN_DELAY) {
+    } else if (longest && longest->longest >= MIN_DELAY) {
         g_string_append_printf(line, ", with delays of %s %.1f s",
-                               worst->outcome == KAFKA_RECOVERED ? "up to" : "at least", kafka_seconds(worst->longest));
-    } else if (counts->succeeded > counts->unconfirmed && counts->concerned == 0) {
+                               longest->outcome == KAFKA_RECOVERED ? "up to" : "at least",
+                               kafka_seconds(longest->longest));
+    } else if (counts->succeeded > counts->unconfirmed && counts->concerned == 0 && !counts->has_group_alarm) {
         g_string_append(line, " without delay");
     }
-    if (counts->harmed == 0 && counts->concerned > 0)
-        g_string_append_printf(line, "; see the findings for %u", counts->concerned);
+    if (counts->harmed == 0 && counts->concerned > 0 && counts->clients == 1)
+        g_string_append(line, "; a finding concerns it");
+    else if (counts->harmed == 0 && counts->concerned > 0)
+        g_string_append_printf(line, "; a finding concerns %u of them", counts->concerned);
     g_string_append_c(line, '.');
     if (counts->unconfirmed > 0)
         g_string_append_printf(line, " No response confirms the records of %u with acks=0.", counts->unconfirmed);
@@ -160,7 +167,7 @@ kafka_verdict(const GPtrArray *entries)
     char *left_out = kafka_describe_left_out();
     bool has_work = false, has_progress = false;
 
-    count_clients(tallies, entries);
+    count_clients(tallies);
     for (unsigned i = KAFKA_CONNECT + 1; i < KAFKA_ACTIVITIES; i++) {
         has_work |= i != KAFKA_ADMINISTER && tallies[i].clients > 0;
         has_progress |= tallies[i].succeeded > 0;

@@ -242,7 +242,20 @@ def test_the_verdict_does_not_clear_a_client_that_has_an_alarm(tmp_path):
     page = replaying.page(written(net, tmp_path))
     assert '(growing_lag)' in page
     assert '1 producer wrote without delay.' in page
-    assert '1 consumer fetched; see the findings for 1.' in page
+    assert '1 consumer fetched; a finding concerns it.' in page
+    ignoring = net.run(tmp_path, '-qzkafka,diagnosis', '-zkafka,select,ignore=growing_lag')
+    assert '(growing_lag)' not in ignoring
+    assert '1 consumer fetched; a finding concerns it.' in ignoring
+
+
+def test_the_verdict_does_not_clear_the_members_of_a_group_that_has_an_alarm(tmp_path):
+    net = Traffic()
+    client = net.connect()
+    for generation in range(1, 10):
+        client.join(generation, 'ab'[: 1 + generation % 2])
+    page = replaying.page(written(net, tmp_path))
+    assert '(rebalance_storm)' in page
+    assert '1 group member took part.' in page
 
 
 def test_no_problem_needs_progress(tmp_path):
