@@ -148,7 +148,7 @@ report_down(const outage *stop)
     kafka_add_frame(finding, stop->failover.connection, stop->failover.when);
 
     /* Once it is fenced, it leads nothing and is in no ISR, however long clients go on dialing it. */
-    kafka_moment fenced = stop->unlisted.when.frame != 0 ? stop->unlisted.when : stop->failover.when;
+    kafka_moment fenced = stop->failover.when.frame != 0 ? stop->failover.when : stop->unlisted.when;
     kafka_finding_of(&found)->settled = (kafka_moment){ fenced.frame, fenced.repeat, fenced.ns + MAX_AFTERMATH };
 }
 
