@@ -8,11 +8,11 @@ if(NOT Python3_EXECUTABLE AND EXISTS /etc/debian_version AND EXISTS /usr/bin/pyt
 endif()
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
-# Wireshark's data folder without the tables of vendor and service names. Wireshark 4.0 parses them at every start.
+# Wireshark's data folder without vendor and service names and the DTDs. Wireshark 4.0 parses them at every start.
 set(data_folder ${CMAKE_CURRENT_BINARY_DIR}/wireshark-data)
 if(wireshark_series STREQUAL "4.0" AND EXISTS ${wireshark_prefix}/share/wireshark/manuf)
     file(GLOB data_files RELATIVE ${wireshark_prefix}/share/wireshark ${wireshark_prefix}/share/wireshark/*)
-    list(REMOVE_ITEM data_files manuf enterprises.tsv services)
+    list(REMOVE_ITEM data_files manuf wka enterprises.tsv services dtds)
     file(MAKE_DIRECTORY ${data_folder})
     foreach(file ${data_files})
         if(NOT IS_SYMLINK ${data_folder}/${file})

@@ -68,6 +68,8 @@ def require_lua():
 class Item:
     """An item of a packet's tree, as PDML has it. `start` counts from the layer's first byte."""
 
+    __slots__ = 'name', 'show', 'label', 'hidden', 'start', 'size', '_element', '_base', '_items'
+
     def __init__(self, element, base):
         self.name = element.get('name') or ''
         self.show = element.get('show') or ''
@@ -75,7 +77,14 @@ class Item:
         self.hidden = element.get('hide') == 'yes'
         self.start = int(element.get('pos') or 0) - base
         self.size = int(element.get('size') or 0)
-        self.items = [Item(child, base) for child in element if child.tag in ('field', 'proto')]
+        self._element, self._base, self._items = element, base, None
+
+    @property
+    def items(self):
+        """Made on demand: most tests never look into the layers below Kafka."""
+        if self._items is None:
+            self._items = [Item(child, self._base) for child in self._element if child.tag in ('field', 'proto')]
+        return self._items
 
     @property
     def end(self):
