@@ -12,7 +12,7 @@ import math
 from collections.abc import Iterable
 from typing import Any
 
-from . import captures, frames, ring_names, rows, tshark
+from . import captures, copies, frames, ring_names, rows
 from .captures import OPEN, Unusable
 from .output import Dataset
 
@@ -98,7 +98,7 @@ class Part:
         if not capture:
             return False
         try:
-            with tshark.local_copy(capture) as local, open(target, 'wb') as file:
+            with copies.local_copy(capture) as local, open(target, 'wb') as file:
                 frames.extract(local, ranges, file)
         except Unusable:
             if captures.unchanged(self.source, job['urls']):

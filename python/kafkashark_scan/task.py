@@ -7,7 +7,8 @@ import os
 import pyarrow
 import pyarrow.compute as compute
 
-from . import captures, dissection, findings, frames, options, outcomes, parts, ports, ring_names, rows, topics, tshark
+from . import captures, copies, dissection, findings, frames, options, outcomes, parts, ports, ring_names, rows, topics
+from . import tshark
 from .captures import OPEN, Fatal, Unusable
 from .output import Dataset
 
@@ -99,7 +100,7 @@ class Task:
         if self.capture.size == 0:
             raise Unusable('the file is empty')
         options.keys(self.job['options'])       # are they here, too?
-        with tshark.local_copy(self.capture) as local, dissection.dissect(local, self.job) as result:
+        with copies.local_copy(self.capture) as local, dissection.dissect(local, self.job) as result:
             self.check_unchanged()
             self.warnings = result.warnings + self.shadowed_files()
             self.archive_overwritten(result)

@@ -7,14 +7,13 @@ import os
 import re
 import shutil
 import subprocess
-import tempfile
 import threading
 
 from kafkashark import wireshark
 from kafkashark.merging import MergedCapture
 
 from . import rows
-from .captures import Fatal, Unusable, is_local, locate, reading
+from .captures import Fatal, Unusable, reading
 
 NOISE = re.compile(r'^(Running as user|$)|will continue anyway')
 CUT_SHORT = 'cut short in the middle of a packet'
@@ -149,17 +148,3 @@ def append(parts, target):
         os.replace(names[0], target)
     else:
         run('mergecap', '-a', '-w', target, *names)
-
-
-@contextlib.contextmanager
-def local_copy(capture):
-    """The path of a capture that Wireshark can read: its own, or that of a temporary copy."""
-    filesystem, path = locate(capture.url)
-    if is_local(filesystem):
-        yield path
-        return
-    with tempfile.TemporaryDirectory() as folder:
-        copy = os.path.join(folder, os.path.basename(capture.path.partition('::')[0]) or 'capture')
-        with reading():
-            filesystem.get_file(path, copy)
-        yield copy
