@@ -124,7 +124,8 @@ kafka_append_encrypted_peers(GString *page)
         for (unsigned i = 0; i < MIN(all->len, MAX_ON_PAGE); i++)
             append_peer(page, all->pdata[i]);
         if (all->len > MAX_ON_PAGE)
-            g_string_append_printf(page, "   And %u more. -z kafka,outcomes lists all.\n", all->len - MAX_ON_PAGE);
+            g_string_append_printf(page, "   And %u more, which tshark -qz kafka,outcomes lists.\n",
+                                   all->len - MAX_ON_PAGE);
     }
     g_ptr_array_unref(all);
 }

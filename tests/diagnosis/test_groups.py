@@ -158,12 +158,32 @@ def test_lag_ends_at_the_last_stable_offset(net, found, is_held):
     assert bool(found('growing_lag')) != is_held
 
 
-@pytest.mark.parametrize(('group', 'argument'), [('billing', 'billing'), ('a; reboot', 'GROUP')])
+@pytest.mark.parametrize(('group', 'argument'), [('billing', 'billing'), ('a; reboot', 'GROUP'), ('--all', 'GROUP')])
 def test_the_reset_command_moves_one_partition(net, found, group, argument):
     client = net.connect().ask('Heartbeat', 2, GroupId=group, GenerationId=1, MemberId='a').answer()
     for _ in range(6):
         client.fetch(7, PartitionIndex=3, HighWatermark=20, Records=batch(20))
-    assert f'--group {argument} --reset-offsets --topic orders:3 --to-offset 8,' in found('stuck_offset')[0]['advice']
+    assert f'--group {argument} --reset-offsets --topic orders:3 --to-offset 8 ' in found('stuck_offset')[0]['advice']
+
+
+@pytest.mark.parametrize(
+    ('reason', 'records', 'offset'),
+    [('seek', 40, '101'), ('crash', 40, 'NEXT_OFFSET'), ('rebalance', 40, 'NEXT_OFFSET'), ('crash', 1, '101')],
+)
+def test_the_reset_command_has_an_offset_only_if_the_record_is_known(net, found, reason, records, offset):
+    coordinator, client = net.connect().join(1), net.connect()
+    coordinator.ask('OffsetFetch', 5, GroupId='billing').answer()
+    for _ in range(6):
+        client.fetch(100, HighWatermark=200, Records=batch(records, 100))
+        if reason == 'crash':
+            client.close()
+            client = net.connect()
+        elif reason == 'rebalance':
+            coordinator.ask('OffsetFetch', 5, GroupId='billing').answer()
+    [finding] = found('stuck_offset')
+    assert f'--topic orders:0 --to-offset {offset} --dry-run' in finding['advice']
+    assert 'The group then loses that record' in finding['advice']
+    assert ('from 100 to 139' in finding['advice']) == ('a later one' in finding['evidence']) == (offset != '101')
 
 
 @pytest.mark.parametrize(('timeout', 'severity'), [(900, 'note'), (30, 'warning')])

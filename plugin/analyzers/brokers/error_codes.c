@@ -24,8 +24,8 @@ static kafka_cause data_loss = ERROR_CAUSE(
     "Check the broker's log and disks, the retention of the topic, and whether there was an unclean leader election.");
 static kafka_cause access_denied =
     ERROR_CAUSE("access_denied", "Authentication or authorization failed", "kafka.expert.access_denied",
-                "Compare the client's principal with the output of kafka-acls.sh "
-                "--list. The broker's authorizer log names the denied operation.");
+                "Compare the client's principal with the output of kafka-acls.sh --bootstrap-server HOST:PORT --list. "
+                "The broker's authorizer log names the denied operation.");
 static kafka_cause fenced = ERROR_CAUSE(
     "fenced", "Client was fenced", "kafka.expert.fenced",
     "The coordinator has removed the member, or gone on without it. Look in the client's log for a pause or a poll "
@@ -35,9 +35,8 @@ static kafka_cause other_error = ERROR_CAUSE(
     "Most clients do not retry this. Read ErrorMessage in the response, if it has one, and the broker's log.");
 static kafka_cause retriable =
     ERROR_CAUSE("retriable_error", "Retriable error", "(kafka.expert.retriable_error || kafka.error == 14)",
-                "Clients retry this, and it is normal for a moment after a leader change or "
-                "for a new topic. If it lasts, check the "
-                "topic with kafka-topics.sh --describe.");
+                "Clients retry this, and it is normal for a moment after a leader change or for a new topic. If it "
+                "lasts, check the topic with kafka-topics.sh --bootstrap-server HOST:PORT --describe --topic TOPIC.");
 
 #define REPLICA_ADVICE                                                                                              \
     "Fewer replicas are in sync than min.insync.replicas requires. Bring the missing brokers back, and check that " \
@@ -65,15 +64,17 @@ static const string_string advice_by_error[] = {
       "large: check that the log cleaner runs." },
     { "KAFKA_STORAGE_ERROR",
       "Clients retry this at the next leader. If it lasts, check the broker's log directories." },
-    { "OFFSET_OUT_OF_RANGE", "The log does not contain this offset. Check the retention of the topic, and "
-                             "auto.offset.reset of the consumer. A follower that lags returns this too." },
+    { "OFFSET_OUT_OF_RANGE",
+      "The log does not contain this offset. Check the retention of the topic, and auto.offset.reset of the consumer: "
+      "latest, the default, skips all records that the log still has. A follower that lags returns this too." },
     { "INVALID_RECORD",
       "Read the error messages in the response. A compacted topic, for example, rejects records without a key." },
     { "INVALID_RECORD_STATE",
       "The acknowledgement came after the lock had expired, so the records are delivered again. Process them sooner, "
       "or raise share.record.lock.duration.ms of the group." },
     { "INVALID_PRODUCER_ID_MAPPING",
-      "The transactional ID has expired (transactional.id.expiration.ms). Close the producer and create a new one." },
+      "The transactional ID has expired (transactional.id.expiration.ms). Close the producer, create a new one, and "
+      "send the records of the failed transaction again." },
     { "INVALID_SESSION_TIMEOUT",
       "Set session.timeout.ms between the broker's group.min.session.timeout.ms and group.max.session.timeout.ms." },
     { "INCONSISTENT_GROUP_PROTOCOL", "All members of a group need a common partition.assignment.strategy, and the same "

@@ -12,7 +12,7 @@ static kafka_cause under_replicated = {
     .title = "Replicas are offline or not in sync",
     .severity = KAFKA_NOTE,
     .advice = "This is expected during a restart or a reassignment. Otherwise find the missing broker with "
-              "kafka-topics.sh --describe --under-replicated-partitions.",
+              "kafka-topics.sh --bootstrap-server HOST:PORT --describe --under-replicated-partitions.",
     .filter = "kafka.api_key == 3",
     .placement = KAFKA_ON_MESSAGE,
 };

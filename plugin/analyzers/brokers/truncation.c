@@ -16,8 +16,9 @@ static kafka_cause truncation = {
     .name = "truncation",
     .title = "Records are removed: they differ from the leader's",
     .severity = KAFKA_WARNING,
-    .advice = "This follows a leader change. Acknowledged records are lost only with acks=1 or an unclean election: "
-              "use acks=all, min.insync.replicas=2 and unclean.leader.election.enable=false.",
+    .advice = "This follows a leader change. Acknowledged records can be lost with acks=1, in an unclean election, or "
+              "with acks=all if the only replica in sync fails. Use acks=all, a replication factor of 3, "
+              "min.insync.replicas=2 and unclean.leader.election.enable=false.",
     .placement = KAFKA_ON_FIELD,
 };
 

@@ -34,7 +34,7 @@ static kafka_cause unresolvable = {
     .name = "advertised_unresolvable",
     .title = "Advertised host name does not resolve",
     .severity = KAFKA_ERROR,
-    .advice = LISTENER_ADVICE "Check the name with getent hosts where the client runs.",
+    .advice = LISTENER_ADVICE "Check the name with getent hosts NAME where the client runs.",
     .symptoms = "metadata_storm",
     .explains = KAFKA_IDLE,
 };

@@ -19,8 +19,9 @@ static kafka_cause expired = {
     .title = "Certificate is outside its period of validity",
     .severity = KAFKA_ERROR,
     .advice = "Renew the certificate, and check the dates of its CAs and the clocks of both hosts. A broker loads a "
-              "new key store without a restart if listener.name.NAME.ssl.keystore.location is set with "
-              "kafka-configs.sh.",
+              "new key store without a restart after kafka-configs.sh --bootstrap-server HOST:PORT --alter "
+              "--entity-type brokers --entity-name BROKER_ID --add-config "
+              "listener.name.LISTENER.ssl.keystore.location=FILE (the listener's name in lower case).",
     .symptoms = "untrusted_certificate tls_handshake_failed",
     .explains = KAFKA_UNREACHABLE,
 };

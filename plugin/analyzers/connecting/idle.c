@@ -12,10 +12,11 @@
 #define MIN_RETRANSMISSIONS 3                   /* fewer are ordinary packet loss */
 #define MIN_TIMEOUT         (100 * KAFKA_MILLISECOND) /* a segment that repeats sooner is a copy, not a retransmission */
 
-#define ADVICE                                                                                                        \
-    "Set connections.max.idle.ms and metadata.max.age.ms of the client below the idle timeout of the load balancer, " \
-    "NAT or firewall on the path. librdkafka's socket.keepalive.enable=true helps only if the system's keep-alive "   \
-    "time is below that timeout too (Linux: net.ipv4.tcp_keepalive_time, two hours by default)."
+#define ADVICE                                                                                                     \
+    "Set connections.max.idle.ms and metadata.max.age.ms (librdkafka: topic.metadata.refresh.interval.ms) of the " \
+    "client below the idle timeout of the load balancer, NAT or firewall on the path. librdkafka's "               \
+    "socket.keepalive.enable=true helps only if the system's keep-alive time is below that timeout too (Linux: "   \
+    "net.ipv4.tcp_keepalive_time, two hours by default)."
 
 static kafka_cause dropped = {
     .name = "idle_dropped",

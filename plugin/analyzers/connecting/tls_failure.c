@@ -17,14 +17,15 @@ static kafka_cause failed = {
     .name = "tls_handshake_failed",
     .title = "TLS handshake fails",
     .severity = KAFKA_ERROR,
-    .advice = "The broker logs the reason with \"Failed authentication\". Compare ssl.enabled.protocols and "
-              "ssl.cipher.suites of both sides, and check that the listener's key store has a private key.",
+    .advice = "The broker logs the reason with \"Failed authentication\". Compare the TLS versions "
+              "(ssl.enabled.protocols; librdkafka: OpenSSL's configuration) and ssl.cipher.suites of both sides, and "
+              "check that the listener's key store has a private key.",
     .explains = KAFKA_UNREACHABLE,
 };
 
 static const char version_advice[] =
-    "Compare ssl.enabled.protocols of both sides, and upgrade the one with the older version. Versions before TLS 1.2 "
-    "are insecure.";
+    "Compare the TLS versions of both sides (ssl.enabled.protocols; librdkafka: OpenSSL's configuration), and upgrade "
+    "the one with the older version. Versions before TLS 1.2 are insecure.";
 static const char name_advice[] =
     "Connect by a host name that the listener, or the router in front of it, serves: it selects by the name in SNI.";
 static const char certificate_advice[] =

@@ -8,6 +8,10 @@
 
 #define MAX_LIST 200 /* bytes of a list of assignors in a sentence */
 
+#define NEW_GROUP                                                                                       \
+    "Under a new group.id, a consumer has no committed offsets, and skips all existing records unless " \
+    "auto.offset.reset is earliest."
+
 static kafka_cause inconsistent = {
     .name = "inconsistent_assignors",
     .title = "Member's assignors or protocol type do not fit its group",
@@ -16,7 +20,7 @@ static kafka_cause inconsistent = {
         "All members need one assignor in common (partition.assignment.strategy), and libraries differ in their "
         "defaults. To change it, first roll out both the new and the old one, then remove the old one. librdkafka "
         "cannot offer eager and cooperative assignors together: stop all members for that change. If the group "
-        "belongs to another kind of application, choose another group.id.",
+        "belongs to another kind of application, choose another group.id. " NEW_GROUP,
     .filter = "kafka.api_key == 11",
     .symptoms = "INCONSISTENT_GROUP_PROTOCOL",
     .explains = KAFKA_REJECTED,
@@ -24,7 +28,7 @@ static kafka_cause inconsistent = {
 
 static const char type_advice[] =
     "Different kinds of application, such as Kafka Connect workers and consumers, use the same group.id. Give one of "
-    "them another. A consumer then has no committed offsets, and starts where auto.offset.reset says.";
+    "them another. " NEW_GROUP;
 
 /* Strings are NULL if they are unknown. */
 typedef struct {
@@ -90,9 +94,9 @@ report(const kafka_event *event, const offer *refused, const group_state *group)
                            group->chosen ? group->chosen : "one of them");
     else
         kafka_set_evidence(finding,
-                           "JoinGroup with the protocol type %s is refused with INCONSISTENT_GROUP_PROTOCOL in "
-                           "frame %u. The capture does not show what the members offer; kafka-consumer-groups.sh "
-                           "--describe --state shows their assignor.",
+                           "JoinGroup with the protocol type %s is refused with INCONSISTENT_GROUP_PROTOCOL in frame "
+                           "%u. The capture does not show what the members offer; kafka-consumer-groups.sh "
+                           "--bootstrap-server HOST:PORT --group GROUP --describe --state shows their assignor.",
                            refused->type ? refused->type : "(unknown)", event->now.frame);
 }
 

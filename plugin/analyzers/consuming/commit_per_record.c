@@ -5,6 +5,7 @@
  */
 
 #include "analysis/runs.h"
+#include "auto_commit.h"
 
 /* Automatic commits come every five seconds. A short burst, or a few commits a second, cost little. */
 static const kafka_run_limit committing = { 50, KAFKA_SECOND / 5 };
@@ -13,8 +14,8 @@ static kafka_cause commit_per_record = {
     .name = "commit_per_record",
     .title = "One offset commit per record",
     .severity = KAFKA_WARNING,
-    .advice = "Each commit is a round trip and a replicated write. Commit once per poll or on a timer, or use "
-              "enable.auto.commit (librdkafka: with enable.auto.offset.store=false, storing offsets after processing).",
+    .advice = "Each commit is a round trip and a replicated write. Commit processed records once per poll or on a "
+              "timer; a crash then repeats more of them. " KAFKA_AUTO_COMMIT_ADVICE,
     .filter = "kafka.api_key == 8",
     .symptoms = "growing_lag",
 };

@@ -15,11 +15,11 @@
 #define MIN_IDLE_EPOCHS  (12 * KAFKA_SECOND)
 #define REVOCATION_TIME  (2 * KAFKA_SECOND) /* in addition to these two intervals */
 
-#define ADVICE(setting)                                                                                             \
-    "Unless they are meant as standbys, run fewer members. With several topics, " setting                           \
-    " spreads partitions better "                                                                                   \
-    "than range. More partitions (kafka-topics.sh --alter) also help, but keys then move to other partitions, and " \
-    "consumers with auto.offset.reset=latest can skip the first records of the new ones."
+#define ADVICE(setting)                                                                                              \
+    "Unless they are meant as standbys, run fewer members. With several topics, " setting                            \
+    " spreads partitions better than range. More partitions (kafka-topics.sh --bootstrap-server HOST:PORT --alter "  \
+    "--topic TOPIC --partitions COUNT) also help, but cannot be removed again. Keys then move to other partitions, " \
+    "and consumers with auto.offset.reset=latest can skip the first records of the new ones."
 
 static kafka_cause idle_consumers = {
     .name = "idle_consumers",

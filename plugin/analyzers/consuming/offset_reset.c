@@ -19,7 +19,8 @@ static kafka_cause offset_reset = {
 
 static const char backward_advice[] =
     "The offset was beyond the end of the log: the topic was recreated, or truncated by an unclean leader election. "
-    "auto.offset.reset decides where the consumer continues.";
+    "auto.offset.reset decides what follows: earliest reads the log from its start, latest (the default) skips all "
+    "records in it, and none (librdkafka: error) stops.";
 
 typedef struct {
     kafka_connection_ref connection;

@@ -16,9 +16,9 @@ static const kafka_run_limit storming = { 5, 300 * KAFKA_SECOND };
 #define MIN_UNSEEN   10 /* more than a member sees of the deploy of a small group */
 #define MIN_REPLACED 2  /* one is a restart */
 
-#define FIND_MEMBER                                                                                        \
-    "Find the member that keeps leaving or rejoining. If it is slow, raise max.poll.interval.ms or lower " \
-    "max.poll.records. If it restarts, fix that"
+#define FIND_MEMBER                                                                                             \
+    "Find the member that keeps leaving or rejoining. If it is slow, raise max.poll.interval.ms or take fewer " \
+    "records in one poll (max.poll.records in Java). If it restarts, fix that"
 
 #define MEMBERSHIP "kafka.api_key in {11..14, 68, 76, 88}" /* JoinGroup to SyncGroup, and the newer heartbeats */
 

@@ -6,6 +6,7 @@
 
 #include "analysis/analyzer.h"
 #include "cluster/positions.h"
+#include "auto_commit.h"
 
 /*
  * Clients fetch ahead, so records that are delivered twice were not always processed twice. They were if the member
@@ -18,8 +19,8 @@ static kafka_cause reprocessing = {
     .name = "reprocessing",
     .title = "Group reads records again",
     .severity = KAFKA_WARNING,
-    .advice = "Unless the group is meant to start over, commit its offsets: set enable.auto.commit, or commit after "
-              "processing and when partitions are revoked.",
+    .advice = "Unless the group is meant to start over, commit its offsets after processing and when partitions are "
+              "revoked. " KAFKA_AUTO_COMMIT_ADVICE,
     .filter = "kafka.api_key == 1",
 };
 

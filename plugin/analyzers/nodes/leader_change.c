@@ -21,8 +21,12 @@ static kafka_cause reassignment = {
     .name = "reassignment",
     .title = "Partitions get other replicas",
     .severity = KAFKA_NOTE,
-    .advice = "kafka-reassign-partitions.sh --list shows what is still being moved. If copying slows down clients, "
-              "limit it with --throttle.",
+    .advice = "kafka-reassign-partitions.sh --bootstrap-server HOST:PORT --list shows what is still being moved. If "
+              "copying slows down clients, run kafka-reassign-partitions.sh --bootstrap-server HOST:PORT --execute "
+              "--additional --reassignment-json-file PLAN --throttle BYTES_PER_SECOND with the same plan. Choose more "
+              "than producers write to these partitions, or the move never ends. The throttle stays until you run "
+              "kafka-reassign-partitions.sh --bootstrap-server HOST:PORT --verify --reassignment-json-file PLAN after "
+              "the move.",
 };
 
 /* Changes that follow each other closely. */

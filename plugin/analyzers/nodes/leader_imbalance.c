@@ -16,8 +16,8 @@ static kafka_cause leader_imbalance = {
     .title = "Leaders are not the preferred replicas",
     .severity = KAFKA_NOTE,
     .advice = "After a restart, the controller corrects this within leader.imbalance.check.interval.seconds, unless "
-              "auto.leader.rebalance.enable is false. kafka-leader-election.sh --election-type preferred "
-              "--all-topic-partitions does it at once.",
+              "auto.leader.rebalance.enable is false. kafka-leader-election.sh --bootstrap-server HOST:PORT "
+              "--election-type preferred --all-topic-partitions does it at once.",
     .filter = "kafka.api_key == 3",
     .symptoms = "hot_partition",
 };

@@ -16,11 +16,11 @@ static kafka_cause no_coordinator = {
     .name = "no_coordinator",
     .title = "No coordinator is available",
     .severity = KAFKA_WARNING,
-    .advice =
-        "Describe __consumer_offsets or __transaction_state with kafka-topics.sh. If it does not exist, there are "
-        "fewer brokers than offsets.topic.replication.factor or transaction.state.log.replication.factor: add "
-        "brokers, or lower it, in which case one failure can lose offsets. If it does, bring back the brokers of "
-        "its partitions without a leader.",
+    .advice = "Run kafka-topics.sh --bootstrap-server HOST:PORT --describe --topic TOPIC for __consumer_offsets or "
+              "__transaction_state. If the topic does not exist, there are fewer brokers than "
+              "offsets.topic.replication.factor or transaction.state.log.replication.factor: add brokers, or lower it, "
+              "in which case one failure can lose offsets. If it does, bring back the brokers of its partitions "
+              "without a leader.",
     .filter = "kafka.api_key == 10",
     .symptoms = "COORDINATOR_NOT_AVAILABLE metadata_storm",
     .explains = KAFKA_REJECTED,

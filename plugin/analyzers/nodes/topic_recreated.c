@@ -14,9 +14,12 @@ static kafka_cause topic_recreated = {
     .name = "topic_recreated",
     .title = "Topic was deleted and created again",
     .severity = KAFKA_WARNING,
-    .advice = "The records and committed offsets of the former topic are gone, and offsets start at 0 again. Restart "
-              "the consumers that kept running: at their old positions they can skip records. If nobody meant this, "
-              "find out who deleted the topic; auto.create.topics.enable brings it back at once.",
+    .advice = "The records and committed offsets of the former topic are gone, and offsets start at 0 again. Consumers "
+              "can skip records of the new topic: at their old positions if they keep running, and with "
+              "auto.offset.reset=latest (the default) if they are only restarted. Stop each group, run "
+              "kafka-consumer-groups.sh --bootstrap-server HOST:PORT --group GROUP --reset-offsets --topic TOPIC "
+              "--to-earliest --execute and start it again. It then repeats what it has already read of the new topic. "
+              "If nobody meant this, find out who deleted the topic; auto.create.topics.enable brings it back at once.",
     .symptoms = "UNKNOWN_TOPIC_ID INCONSISTENT_TOPIC_ID UNKNOWN_TOPIC_OR_PARTITION missing_topic offset_reset "
                 "metadata_storm fetch_busy_loop",
 };

@@ -16,8 +16,9 @@ static kafka_cause offline_partition = {
     .title = "Partition without a leader",
     .severity = KAFKA_WARNING,
     .advice = "Start the brokers that have its replicas, or repair their log directories, and use a replication factor "
-              "of 3. An unclean election (kafka-leader-election.sh) makes another replica the leader, if there is one, "
-              "but loses the records that this replica lacks.",
+              "of 3. An unclean election makes another replica the leader, if there is one, but loses the records that "
+              "this replica lacks. As a last resort, run kafka-leader-election.sh --bootstrap-server HOST:PORT "
+              "--election-type unclean --topic TOPIC --partition PARTITION.",
     .filter = "kafka.api_key == 3",
     .symptoms = "LEADER_NOT_AVAILABLE NOT_LEADER_OR_FOLLOWER metadata_storm under_replicated",
 };
@@ -105,11 +106,13 @@ check_write(const kafka_event *event, const kafka_partition_row *row)
 
     const kafka_broker *leader = kafka_broker_of(event->connection);
     kafka_occurrence found = occurrence_of(run, &not_enough_replicas, row);
-    char known[120] = "No Metadata in the capture shows its replicas.";
+    char known[240] = "No Metadata in the capture shows its replicas.";
     if (replicas)
         snprintf(known, sizeof known, "In the last Metadata, %d of %u replicas are in sync%s.",
                  replicas->count - ws_count_ones(missing), replicas->count,
-                 missing ? "" : ": min.insync.replicas may exceed the replication factor");
+                 missing ? ""
+                         : ", so it is probably out of date. Only brokers before Kafka 3.7 also refuse writes if "
+                           "min.insync.replicas exceeds the replication factor");
     kafka_label names = { "" };
     if (missing)
         names = kafka_replica_labels(kafka_cluster_of(leader), replicas, missing);

@@ -12,8 +12,8 @@ static kafka_cause too_large = {
     .severity = KAFKA_ERROR,
     .explains = KAFKA_REJECTED,
     .is_by_outcome = true,
-    .advice = "Raise max.message.bytes of the topic (message.max.bytes of the broker is its default), or send less: "
-              "smaller records, a lower batch.size, or compression.type.",
+    .advice = "Raise max.message.bytes of the topic (message.max.bytes of the broker is its default), or send smaller "
+              "records, lower batch.size, or turn on compression (compression.type).",
     .filter = "kafka.error == 10",
     .symptoms = "MESSAGE_TOO_LARGE OUT_OF_ORDER_SEQUENCE_NUMBER producer_retry",
 };

@@ -22,7 +22,8 @@ static kafka_cause no_batching = {
     .name = "no_batching",
     .title = "One record per Produce request",
     .severity = KAFKA_WARNING,
-    .advice = "Do not wait for each record with get() or flush(); handle results in a callback. Set linger.ms to 10 or "
+    .advice = "Do not wait for each record with get() or flush(); handle results in a callback, and flush before the "
+              "application exits or treats its input as done, or buffered records can be lost. Set linger.ms to 10 or "
               "more, and check batch.size (librdkafka: also batch.num.messages).",
     .filter = "kafka.api_key == 0",
 };

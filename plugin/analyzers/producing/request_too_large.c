@@ -12,9 +12,9 @@ static kafka_cause too_large = {
     .name = "request_too_large",
     .title = "Request exceeds the broker's size limit",
     .severity = KAFKA_ERROR,
-    .advice =
-        "Lower max.request.size of the producer (librdkafka: message.max.bytes), or raise socket.request.max.bytes "
-        "of the broker, whose log has an InvalidReceiveException with the limit.",
+    .advice = "Raise socket.request.max.bytes of the broker, whose log has an InvalidReceiveException with the limit. "
+              "Or lower max.request.size of the producer (librdkafka: message.max.bytes), which then refuses any "
+              "single record above that size.",
     .symptoms = "unanswered producer_retry malformed",
     .explains = KAFKA_UNANSWERED,
 };

@@ -34,7 +34,7 @@ static kafka_cause retry = {
     .title = "Idempotent producer repeats records",
     .severity = KAFKA_NOTE,
     .advice = "The broker discards duplicates. If retries are frequent, look at the first attempt: it received an "
-              "error, lost its connection, or exceeded request.timeout.ms.",
+              "error, lost its connection, or exceeded request.timeout.ms (librdkafka: also socket.timeout.ms).",
     .placement = KAFKA_ON_MESSAGE,
     .field = &fields[0],
 };

@@ -16,8 +16,9 @@ static kafka_cause stale_leader = {
     .title = "Producer keeps writing to a former leader",
     .severity = KAFKA_ERROR,
     .advice = "The client must refresh its metadata after NOT_LEADER_OR_FOLLOWER: upgrade or restart it, and lower "
-              "metadata.max.age.ms (librdkafka: topic.metadata.refresh.interval.ms). If it does refresh, check that "
-              "advertised.listeners and any proxy lead to the right broker.",
+              "metadata.max.age.ms (librdkafka: topic.metadata.refresh.interval.ms). A restart loses the records that "
+              "wait in its buffer, unless the application sends them again. If the client does refresh, check "
+              "that advertised.listeners and any proxy lead to the right broker.",
     .filter = "kafka.error == 6",
     .symptoms = "NOT_LEADER_OR_FOLLOWER producer_retry metadata_storm",
     .explains = KAFKA_REJECTED,

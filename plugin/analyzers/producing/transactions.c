@@ -15,11 +15,12 @@ static kafka_cause hanging = {
     .name = "hanging_transaction",
     .title = "Transaction takes long to end",
     .severity = KAFKA_NOTE,
-    .advice =
-        "Find the producer with kafka-transactions.sh describe-producers, and let it commit sooner, or restart it. "
-        "Flink commits at each checkpoint, also after a restart, so an abort or a shorter timeout can lose its "
-        "records. Only a transaction that kafka-transactions.sh find-hanging lists is safe to abort; that "
-        "acts on one partition at a time.",
+    .advice = "Find the producer with kafka-transactions.sh --bootstrap-server HOST:PORT describe-producers --topic "
+              "TOPIC --partition PARTITION and let it commit sooner. Restarting it aborts the transaction, and the "
+              "application must send those records again. Flink commits at each checkpoint, also after a restart, so "
+              "an abort or a shorter timeout can lose its records. Only a transaction that kafka-transactions.sh "
+              "--bootstrap-server HOST:PORT find-hanging --topic TOPIC lists should be aborted by hand; that discards "
+              "its records in one partition at a time.",
     .symptoms = "growing_lag CONCURRENT_TRANSACTIONS",
     .placement = KAFKA_ON_MESSAGE,
     .explains = KAFKA_REJECTED,

@@ -11,7 +11,8 @@
 
 #define TRANSFER_ADVICE                                                                                        \
     "Look for retransmissions and zero windows (tcp.analysis.flags). On a link with a long round trip, raise " \
-    "send.buffer.bytes and receive.buffer.bytes, and the broker's socket.*.buffer.bytes."
+    "the client's send.buffer.bytes and receive.buffer.bytes (librdkafka: socket.send.buffer.bytes and "       \
+    "socket.receive.buffer.bytes), and the broker's socket.*.buffer.bytes."
 
 #define LOSS_ADVICE                                                                                                   \
     "The network has lost packets: check the links and firewalls between the two hosts. kafka.time.retransmit shows " \

@@ -10,8 +10,10 @@ static kafka_cause throttled = {
     .name = "throttled",
     .title = "Client throttled because of a quota",
     .severity = KAFKA_NOTE,
-    .advice = "Send or fetch less, or raise the quota of this user or client ID with kafka-configs.sh: "
-              "producer_byte_rate, consumer_byte_rate, request_percentage or controller_mutation_rate.",
+    .advice = "Send or fetch less, or raise the quota with kafka-configs.sh --bootstrap-server HOST:PORT --alter "
+              "--entity-type users --entity-name NAME --add-config QUOTA=VALUE (for a client ID, the entity type is "
+              "clients). The quotas are producer_byte_rate, consumer_byte_rate, request_percentage and "
+              "controller_mutation_rate.",
     .filter = "kafka.throttle_time > 0",
     .symptoms = "growing_lag",
     .explains = KAFKA_THROTTLED,
