@@ -73,10 +73,9 @@ add_custom_target(regenerate
     VERBATIM)
 
 install(PROGRAMS scripts/kafkashark TYPE BIN)
-install(PROGRAMS scripts/golden TYPE BIN RENAME kafkashark-golden)
-install(PROGRAMS scripts/scan TYPE BIN RENAME kafkashark-scan)
-install(PROGRAMS scripts/scan TYPE BIN RENAME kafkashark-report)
-install(PROGRAMS scripts/fetch-schemas TYPE BIN RENAME kafkashark-fetch-schemas)
+foreach(command fetch-schemas golden report scan)
+    install(PROGRAMS scripts/kafkashark TYPE BIN RENAME kafkashark-${command})
+endforeach()
 install(DIRECTORY python DESTINATION ${CMAKE_INSTALL_DATADIR}/kafkashark PATTERN __pycache__ EXCLUDE)
 install(DIRECTORY docs/ DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/wireshark-kafkashark PATTERN man EXCLUDE)
 install(FILES docs/man/kafkashark.1 docs/man/kafkashark-fetch-schemas.1 docs/man/kafkashark-golden.1 docs/man/kafkashark-scan.1

@@ -159,7 +159,8 @@ kafkashark_test(speed ../bench/run --captures traffic --messages 6000 --modes pl
 set(quick_tests
     lint layout regenerate generator-run plugin fields spec cases truncate golden info-column captures
     oracle-smallest oracle-random-2 data records-random-2 records-damage internal-topics values-captures values-cut
-    legacy heuristic streams snaplen tls credentials signs statistics-limits scan-rings logs manual install-personal)
+    legacy heuristic streams snaplen tls credentials signs statistics-limits scan-rings logs manual install-personal
+    command-diagnose command-runner diagnosis-lookalikes diagnosis-outcomes)
 set_property(TEST ${quick_tests} APPEND PROPERTY LABELS quick)
 
 # Long tests start first, so that none of them runs alone at the end.

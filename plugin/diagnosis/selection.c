@@ -237,16 +237,22 @@ kafka_check_selectors(void)
 
 #define ADDRESS_OF(name) &kafka_##name##_analyzer,
 
-static bool
-is_cause(const char *name)
+/* Refuses an unknown cause with a list of all causes, in which the command looks for the nearest one. */
+static void
+check_cause(const char *name)
 {
     static const kafka_analyzer *const analyzers[] = { KAFKA_ANALYZERS(ADDRESS_OF) };
+    wmem_strbuf_t *reason = wmem_strbuf_new(wmem_epan_scope(), "");
 
-    for (unsigned i = 0; i < array_length(analyzers); i++)
-        for (kafka_cause *const *cause = analyzers[i]->causes; cause && *cause; cause++)
+    wmem_strbuf_append_printf(reason, "there is no cause \"%s\"\nThe causes are:", name);
+    for (unsigned i = 0; i < array_length(analyzers); i++) {
+        for (kafka_cause *const *cause = analyzers[i]->causes; cause && *cause; cause++) {
             if (strcmp((*cause)->name, name) == 0)
-                return true;
-    return false;
+                return;
+            wmem_strbuf_append_printf(reason, " %s", (*cause)->name);
+        }
+    }
+    kafka_refuse_statistic(NAME, wmem_strbuf_get_str(reason));
 }
 
 static kafka_statistic_result
@@ -260,8 +266,8 @@ start(const char *argument, void *data _U_)
         kind++;
     if (kind == KINDS || !words[1] || !*words[1])
         kafka_refuse_statistic(argument, "expected client=, topic=, group=, broker= or ignore=, and a name");
-    else if (kind == IGNORE && !is_cause(words[1]))
-        kafka_refuse_statistic(NAME, wmem_strdup_printf(wmem_epan_scope(), "there is no cause \"%s\"", words[1]));
+    else if (kind == IGNORE)
+        check_cause(words[1]);
 
     selector *one = g_new0(selector, 1);
     one->given = g_strdup(words[1]);

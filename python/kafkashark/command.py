@@ -4,13 +4,14 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import importlib
+import importlib.util
 import os
 import shutil
 import signal
 import sys
 from pathlib import Path
 
-from . import __version__, wireshark
+from . import __version__, mistakes, program, wireshark
 
 # Modules are imported on demand, because scan and report need large packages.
 COMMANDS = {
@@ -33,20 +34,28 @@ Read captures of Apache Kafka's traffic.
 commands:
 {}
 
+examples:
+  sudo tcpdump -i any -w capture.pcap port 9092     take a capture; Ctrl-C ends it
+  kafkashark capture.pcap                           what is wrong?
+  kafkashark records capture.pcap --key order-17    where did this record go?
+
 `kafkashark COMMAND --help` lists the options of a command."""
+NEED_PACKAGES = 'report', 'scan'
 
 
 def usage() -> str:
-    return USAGE.format('\n'.join(f'  {name:15}{text}' for name, (_, text) in (COMMANDS | PROGRAMS).items()))
+    has_packages = importlib.util.find_spec('pyarrow')
+    lines = (
+        f'  {name:15}{text}' + (' (not in this installation)' if name in NEED_PACKAGES and not has_packages else '')
+        for name, (_, text) in (COMMANDS | PROGRAMS).items()
+    )
+    return USAGE.format('\n'.join(lines))
 
 
-def execute(program: str, arguments: list[str]) -> None:
-    try:
-        path = wireshark.find_tshark() if program == 'tshark' else find_log_program()
-        signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # Python ignores it, and the program would inherit that
-        os.execvp(path, [path, *arguments])
-    except (wireshark.SetupError, OSError) as error:
-        sys.exit(f'kafkashark: {error}')
+def execute(name: str, arguments: list[str]) -> None:
+    path = wireshark.find_tshark() if name == 'tshark' else find_log_program()
+    signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # Python ignores it, and the program would inherit that
+    os.execvp(path, [path, *arguments])
 
 
 def find_log_program() -> str:
@@ -56,20 +65,27 @@ def find_log_program() -> str:
     raise wireshark.SetupError('kafkashark-log is not installed; the .deb, the tarball and the platform wheel have it')
 
 
-def main() -> None:
-    name = sys.argv[1] if len(sys.argv) > 1 else None
-    if name is None:
-        print(usage(), file=sys.stderr)
-        sys.exit(2)
+def dispatch(words: list[str]) -> None:
+    if words[0] == 'help' and not os.path.exists('help'):
+        words = [*words[1:2], '--help']
+    name = words[0]
     if name in ('-h', '--help', '--version'):
         print(f'kafkashark {__version__}' if name == '--version' else usage())
     elif name in PROGRAMS:
-        execute(PROGRAMS[name][0], sys.argv[2:])
+        execute(PROGRAMS[name][0], words[1:])
+    elif name in COMMANDS:
+        sys.argv[1:] = words[1:]
+        sys.exit(importlib.import_module(COMMANDS[name][0]).main())
     else:
-        if name in COMMANDS:
-            del sys.argv[1]
-        else:
-            name = 'diagnose'
-        if name not in ('diagnose', 'records'):  # argparse names the other programs after this
-            sys.argv[0] = str(Path(sys.argv[0]).resolve().with_name(f'kafkashark-{name}'))
-        importlib.import_module(COMMANDS[name][0]).main()
+        mistakes.check_command(name, COMMANDS | PROGRAMS)
+        dispatch(['diagnose', *words])
+
+
+def main() -> None:
+    if len(sys.argv) == 1:
+        print(usage(), file=sys.stderr)
+        sys.exit(program.INVALID)
+    try:
+        dispatch(sys.argv[1:])
+    except (program.Failure, OSError) as error:
+        sys.exit(f'kafkashark: {error}')

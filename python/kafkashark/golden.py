@@ -10,34 +10,37 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 import argparse
 import collections
+import contextlib
 import decimal
 import difflib
-import os
 import re
-import signal
-import subprocess
 import sys
+import tempfile
 import xml.etree.ElementTree as ElementTree
+from collections.abc import Iterator
 
-from . import __version__, golden_format, golden_secrets, wireshark
+from . import golden_format, golden_secrets, options as common_options, program, reading, runner
+from .inputs import Inputs
+from .program import Failure
+from .terminal import Progress
 
-# The same text for everyone, whatever their language, time zone and preferences.
-ENVIRONMENT = dict(os.environ, LC_ALL='C.UTF-8', LANGUAGE='', TZ='UTC', WIRESHARK_CONFIG_DIR='/nonexistent')
+DESCRIPTION = 'Print the Kafka messages of a capture as text that is stable across test runs.'
+EXAMPLES = """examples:
+  kafkashark golden test.pcap >expected.txt
+  kafkashark golden test.pcap --check expected.txt"""
+STATUSES = 'exit status: 0 on success, 1 if --check finds a difference, 2 if an input could not be read'
+# The same text for everyone, whatever their time zone and preferences.
+VARIABLES = {'TZ': 'UTC', 'WIRESHARK_CONFIG_DIR': '/nonexistent'}
 
 
-class Failure(Exception):
-    """Why there is no text."""
-
-
-def tshark(*arguments):
-    """What tshark prints."""
-    run = subprocess.run([wireshark.find_tshark(), *arguments], env=ENVIRONMENT, stdin=subprocess.DEVNULL,
-                         capture_output=True, check=False)
-    if run.returncode:
-        lines = [line for line in run.stderr.decode('utf-8', 'replace').splitlines()
-                 if line and not line.startswith('Running as user')]        # a list of all that is valid may follow
-        raise Failure(lines[0] if lines else 'tshark exits with %d' % run.returncode)
-    return run.stdout.decode('utf-8', 'replace')
+def dissect(capture: str, *options: str) -> str:
+    """Return what tshark prints in two passes. Naming a preference of the plugin makes it fail without the plugin."""
+    run = runner.Tshark(capture, ['-2', '-okafka.headers_only:FALSE', *options], variables=VARIABLES)
+    with run.output() as output:
+        text = output.read()
+    if run.status:
+        raise Failure(run.message)
+    return text.decode('utf-8', 'replace')
 
 
 # ------------------------------------------------------------------------------------------------------- as it is shown
@@ -78,8 +81,7 @@ def layers(lines):
 
 def frames(capture, options):
     """For each frame a line with its number and the Info column, and its layers, as Wireshark shows them."""
-    text = tshark('-2', '-r', capture, *options, '-P', '-O', 'kafka',
-                  '-o', 'gui.column.format:"No.","%m","Info","%i"')
+    text = dissect(capture, *options, '-P', '-O', 'kafka', '-o', 'gui.column.format:"No.","%m","Info","%i"')
     for frame in text.split('\n\n'):
         summary, *rest = frame.strip('\n').split('\n')
         if summary:
@@ -195,7 +197,7 @@ def exchanges(connection):
 
 def packets(capture: str, options: list[str]) -> ElementTree.Element:
     """Return the dissection of a capture as PDML."""
-    text = tshark('-2', '-r', capture, *options, '-T', 'pdml', '-J', 'tcp kafka')
+    text = dissect(capture, *options, '-T', 'pdml', '-J', 'tcp kafka')
     text = re.sub('[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]', '\ufffd', text)
     return ElementTree.fromstring(text.encode('utf-8'))
 
@@ -254,27 +256,30 @@ def difference(expected, lines, name):
 
 
 def warn(text: str) -> None:
-    print('kafkashark-golden: warning: ' + text, file=sys.stderr)
+    program.warn('warning: ' + text)
 
 
 def read(path: str) -> list[str]:
-    with open(path, 'rb') as file:
-        lines = golden_format.decode(file.read()).split('\n')
+    try:
+        with open(path, 'rb') as file:
+            lines = golden_format.decode(file.read()).split('\n')
+    except UnicodeDecodeError as error:
+        raise Failure('%s: not a text in UTF-8 or UTF-16' % path) from error
     while len(lines) > 1 and not lines[-1].strip():         # editors add blank lines at the end
         lines.pop()
     return lines
 
 
-def texts(a: argparse.Namespace, options: list[str]) -> tuple[list[str], list[str] | None]:
+def texts(a: argparse.Namespace, capture: str, options: list[str]) -> tuple[list[str], list[str] | None]:
     """Return the text of the capture, and the one to compare it with, if any."""
     if a.exact:
-        lines, expected = exact(a.capture, options), read(a.check) if a.check else None
-        if lines != expected and conceal(packets(a.capture, options)):
+        lines, expected = exact(capture, options), read(a.check) if a.check else None
+        if lines != expected and conceal(packets(capture, options)):
             warn('--exact shows passwords, keys and tokens, and this capture may have some; do not share the output')
         return lines, expected
     if not a.check:
-        return alike(a.capture, options), None
-    pdml = packets(a.capture, options)
+        return alike(capture, options), None
+    pdml = packets(capture, options)
     revealing = normalized(pdml)
     lines = normalized(pdml) if conceal(pdml) else revealing
     stored = read(a.check)
@@ -284,15 +289,23 @@ def texts(a: argparse.Namespace, options: list[str]) -> tuple[list[str], list[st
     return lines, expected
 
 
-def main():
-    for number in signal.SIGPIPE, signal.SIGINT:
-        signal.signal(number, signal.SIG_DFL)
-    sys.stdout.reconfigure(encoding='utf-8')
-    parser = argparse.ArgumentParser(
-        description='Print the Kafka messages of a capture as text that is stable across test runs.',
-        epilog='exit status: 0 on success, 1 if --check finds a difference, 2 if an input could not be read')
-    parser.add_argument('capture', metavar='CAPTURE', help='a pcap or pcapng file')
-    parser.add_argument('--version', action='version', version='kafkashark-golden ' + __version__)
+@contextlib.contextmanager
+def as_one_file(inputs: Inputs) -> Iterator[str]:
+    """Yield the path of a plain copy of all inputs, because tshark makes two passes only over a file."""
+    with tempfile.NamedTemporaryFile(prefix='kafkashark-') as copy:
+        inputs.feed.write(copy)
+        inputs.report_parts()
+        if not inputs.is_complete or inputs.merged and any(part.error for part in inputs.merged.parts):
+            raise Failure('the text would be incomplete')
+        try:
+            yield copy.name
+        except Failure as failure:
+            raise Failure(str(failure).replace(copy.name, inputs.label)) from failure
+
+
+def compare() -> int:
+    parser = common_options.create_parser('kafkashark-golden', 'FILE...', DESCRIPTION, EXAMPLES, STATUSES)
+    common_options.add_files(parser)
     parser.add_argument('--check', metavar='FILE', help='compare with the text in FILE and print a diff')
     parser.add_argument('--exact', action='store_true',
                         help='print the full dissection, including secrets and values that vary between runs')
@@ -301,25 +314,22 @@ def main():
                         help='Decode As rule for tshark, such as tcp.port==19092,kafka')
     parser.add_argument('-o', metavar='PREFERENCE', action='append', default=[],
                         help='set a tshark preference, as NAME:VALUE')
-    a = parser.parse_args()
-    options = ['-Y', 'kafka && (%s)' % a.Y]
-    for option, values in ('-d', a.d), ('-o', a.o):
-        options += [word for value in values for word in (option, value)]
-    try:
-        if 'kafkashark.so' not in tshark('-G', 'plugins'):
-            raise Failure(wireshark.missing_plugin_message())
-        lines, expected = texts(a, options)
-        if not lines:
-            raise Failure('%s: no Kafka messages' % a.capture)
-        if not a.check:
-            print('\n'.join(lines))
-            return 0
-    except (Failure, wireshark.SetupError, OSError, UnicodeDecodeError) as failure:
-        print('%s: %s' % (parser.prog, failure), file=sys.stderr)
-        return 2
-    for line in difference(expected, lines, a.check):
+    a = common_options.parse(parser)
+    inputs = Inputs(a.files)
+    with as_one_file(inputs) as capture:
+        whole = Inputs([capture])
+        tcp = reading.choose_tcp(whole, a.decoding, Progress(not a.quiet, whole.size)) or []
+        lines, expected = texts(a, capture, [*tcp, *a.decoding, '-Y', 'kafka && (%s)' % a.Y])
+    if not lines:
+        raise Failure('%s: no Kafka messages' % inputs.label)
+    sys.stdout.reconfigure(encoding='utf-8')
+    for line in difference(expected, lines, a.check) if a.check else lines:
         print(line)
-    return int(lines != expected)
+    return int(bool(a.check) and lines != expected)
+
+
+def main():
+    return program.call(compare, 'kafkashark-golden', failed=2, interrupted=None)
 
 
 if __name__ == '__main__':

@@ -16,7 +16,7 @@ from typing import IO
 
 from .capture_file import GZIP_MAGIC, PCAP_MAGICS, PCAPNG_MAGIC, TRUNCATED, CaptureError
 from .merging import Feed, MergedCapture, Part
-from .options import Failure, warn
+from .program import Failure, warn
 
 CAPTURE_NAME = re.compile(r'[^.].*\.p?cap(ng)?[-_.\d]*(\.(gz|zst|lz4))?', re.IGNORECASE)
 CHUNK_SIZE = 1 << 18

@@ -22,12 +22,10 @@ def marked_encoding(path: str) -> str | None:
     return next((name for mark, name in BYTE_ORDER_MARKS.items() if head.startswith(mark)), None)
 
 
-def warnings(options: list[str]) -> Iterator[str]:
-    """Name the files without keys. That is no error, because a client may be about to write one."""
-    for path in (match[2] for match in map(OPTION.fullmatch, options) if match):
-        with open(path, encoding=marked_encoding(path) or 'ascii', errors='replace', newline='') as file:
-            if not LINE.search(file.read(HEAD)):
-                yield f'{path}: no line has the form of a TLS key log'
+def has_keys(path: str) -> bool:
+    """A file without keys is no error, because a client may be about to write one."""
+    with open(path, encoding=marked_encoding(path) or 'ascii', errors='replace', newline='') as file:
+        return bool(LINE.search(file.read(HEAD)))
 
 
 @contextlib.contextmanager

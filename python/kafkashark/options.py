@@ -1,4 +1,4 @@
-"""The options that `kafkashark diagnose` and `kafkashark records` share, and their exit status.
+"""The options that all commands have which read captures: they say how tshark decodes.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -6,15 +6,12 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import argparse
 import os
 import re
-import signal
 import stat
 import sys
-from collections.abc import Callable
-from typing import NoReturn
 
-from . import __version__, key_logs, wireshark
+from . import __version__, key_logs, mistakes
+from .program import Failure, warn
 
-FAILED, INVALID, INCOMPLETE = 1, 2, 3
 DECODING = [
     '-d',
     '-o',
@@ -29,14 +26,12 @@ DECODING = [
 # tshark goes on without a word if one of these files is missing.
 FILE_PREFERENCE = re.compile(r'((?:tls|ssl)\.keylog_file|kafka\.topic_names): *(.+)')
 KEY_OPTION = re.compile(r'keylog_file|rsa_keys|ssl_keys|keys_list|\.psk')
+EPILOG = """{}
 
+To take a capture: sudo tcpdump -i any -w FILE port 9092
+Arguments after -- are decoding options for tshark, such as: -- -o kafka.slow_ms:200
 
-class Failure(Exception):
-    """The command ends without a result."""
-
-    def __init__(self, message: str, status: int = FAILED) -> None:
-        super().__init__(message)
-        self.status = status
+{}"""
 
 
 def port(text: str) -> int:
@@ -66,34 +61,33 @@ class Once(argparse.Action):
         setattr(namespace, self.dest, values)
 
 
-def create_parser(command: str, description: str, statuses: str) -> argparse.ArgumentParser:
+def create_parser(command: str, usage: str, description: str, examples: str, statuses: str) -> argparse.ArgumentParser:
+    """Return a parser with the options for decoding. The caller adds the captures, as `files`."""
     parser = argparse.ArgumentParser(
-        f'kafkashark {command}',
-        usage='%(prog)s [OPTION]... FILE... [-- TSHARK_OPTION...]',
+        command,
+        usage=f'%(prog)s [OPTION]... {usage} [-- TSHARK_OPTION...]',
         description=description,
-        epilog=f'Arguments after -- are decoding options for tshark, such as: -- -o kafka.slow_ms:200\n\n{statuses}',
+        epilog=EPILOG.format(examples, statuses),
         formatter_class=argparse.RawDescriptionHelpFormatter,
-        allow_abbrev=False,
+        allow_abbrev=' ' not in command,  # the separate programs have always accepted abbreviations
     )
     add = parser.add_argument
-    add('files', nargs='+', type=name, metavar='FILE', help='a capture, a folder of captures, or - for a pipe')
     add('--keys', action=Once, type=name, metavar='FILE', help='a TLS key log')
-    add('--topic-names', action=Once, type=name, metavar='FILE', help='names for topic IDs: kafka-topics.sh --describe')
+    add('--topic-names', action=Once, type=name, metavar='FILE', help='names for topic IDs, from kafka-topics.sh')
     add('--port', action='extend', type=ports, default=[], help='a port of the brokers, if it is not detected')
-    add('-q', '--quiet', action='store_true', help='show no progress')
-    add('--version', action='version', version=f'kafkashark {__version__}')
+    add('--version', action='version', version=f'{command.split()[0]} {__version__}')
     return parser
 
 
-def readable(path: str) -> str:
-    if not stat.S_ISREG(os.stat(path).st_mode):
-        raise Failure(f'{path}: not a regular file')
-    open(path, 'rb').close()
-    return os.path.abspath(path)
+def add_files(parser: argparse.ArgumentParser) -> None:
+    """Add the arguments of a command that reads its files as one capture."""
+    add = parser.add_argument
+    add('files', nargs='+', type=name, metavar='FILE', help='a capture, an archive, a folder, or - for a pipe')
+    add('-q', '--quiet', action='store_true', help='show no progress')
 
 
 def decoding_options(program: str, words: list[str]) -> list[str]:
-    """Check the arguments after --, which may change how tshark decodes but not what it prints."""
+    """Check options for tshark, which may change how it decodes but not what it prints. Paths become absolute."""
     usage = f'%(prog)s ... -- [options of tshark: {", ".join(DECODING)}]'
     parser = argparse.ArgumentParser(program, usage=usage, add_help=False, allow_abbrev=False)
     for option in DECODING:
@@ -102,46 +96,45 @@ def decoding_options(program: str, words: list[str]) -> list[str]:
     for option, values in vars(parser.parse_args(words)).items():
         for value in values:
             match = FILE_PREFERENCE.fullmatch(value)
-            options += [option, f'{match[1]}:{readable(match[2])}' if match else value]
+            options += [option, f'{match[1]}:{os.path.abspath(match[2])}' if match else value]
     return options
 
 
+def has_keys(decoding: list[str]) -> bool:
+    return any(map(KEY_OPTION.search, decoding))
+
+
+def check_files(decoding: list[str], is_live: bool) -> None:
+    """tshark looks for its key log at each handshake, so in a live capture the client may create it later."""
+    for match in filter(None, map(FILE_PREFERENCE.fullmatch, decoding)):
+        path, is_key_log = match[2], 'keylog' in match[1]
+        if is_key_log and is_live and not os.path.exists(path):
+            warn(f'{path}: waiting for this key log to be created; until then, TLS is not decrypted')
+            continue
+        if not stat.S_ISREG(os.stat(path).st_mode):
+            raise Failure(f'{path}: not a regular file')
+        open(path, 'rb').close()
+        if is_key_log and not key_logs.has_keys(path):
+            warn(f'{path}: no line has the form of a TLS key log')
+
+
 def parse(parser: argparse.ArgumentParser) -> argparse.Namespace:
-    """Parse the command line. `decoding` becomes the options for tshark, and `has_keys` whether they name TLS keys."""
-    words = sys.argv[1:]
-    end = words.index('--') if '--' in words else len(words)
-    arguments = parser.parse_intermixed_args(words[:end])
+    """Parse the command line. `decoding` becomes the options for tshark, each followed by its value."""
+    words, passed = sys.argv[1:], []
+    if '--' in words:
+        end = words.index('--')
+        passed = words[end + 1 :]
+        words = words[:end]
+        if passed and (not passed[0].startswith('-') or os.path.exists(passed[0])):  # the usual meaning of --
+            words, passed = words + [os.path.join('.', one) if one[:1] == '-' else one for one in passed], []
+    mistakes.check_interface_option(words)
+    arguments = parser.parse_intermixed_args(words)
+    mistakes.check_captures(arguments.files)
+    # Of two rules for one port, tshark takes the later. Only golden has -d and -o as options of its own.
     own = [f'-dtcp.port=={number},kafka' for number in arguments.port]
-    own += [f'-otls.keylog_file:{arguments.keys}'] if arguments.keys else []
-    own += [f'-okafka.topic_names:{arguments.topic_names}'] if arguments.topic_names else []
-    arguments.decoding = decoding_options(parser.prog, own + words[end + 1 :])
-    arguments.has_keys = any(map(KEY_OPTION.search, arguments.decoding))
-    for message in key_logs.warnings(arguments.decoding):
-        warn(message)
+    own += [word for option in ('d', 'o') for value in getattr(arguments, option, []) for word in (f'-{option}', value)]
+    passed += [f'-otls.keylog_file:{arguments.keys}'] if arguments.keys else []
+    passed += [f'-okafka.topic_names:{arguments.topic_names}'] if arguments.topic_names else []
+    arguments.decoding = decoding_options(parser.prog, own + passed)
+    check_files(arguments.decoding, bool(getattr(arguments, 'follow', False)))
     return arguments
-
-
-def warn(message: str) -> None:
-    print(f'kafkashark: {message}', file=sys.stderr, flush=True)
-
-
-def run(command: Callable[[], int]) -> NoReturn:
-    """Call a command, report its failure, and exit."""
-    try:
-        status = command()
-        sys.stdout.flush()
-    except Failure as error:
-        warn(str(error))
-        status = error.status
-    except BrokenPipeError:  # as with `| head`
-        status = 128 + signal.SIGPIPE
-    except OSError as error:
-        warn(f'{error.filename}: {error.strerror}' if error.filename else error.strerror or str(error))
-        status = FAILED
-    except wireshark.SetupError as error:
-        warn(str(error))
-        status = FAILED
-    except KeyboardInterrupt:
-        warn('interrupted')
-        status = FAILED
-    os._exit(status)  # a thread may still wait for a pipe, and standard output may be broken

@@ -1,42 +1,41 @@
-"""Runs tshark on the inputs of a command, and turns its complaints into the command's.
+"""Reads the inputs of a command with tshark: progress, Ctrl-C, passes for TLS, and tshark's warnings.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import contextlib
-import fcntl
-import os
+import difflib
+import json
 import re
 import signal
-import subprocess
-import tempfile
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Generator, Iterator
+from typing import TypeVar
 
-from . import key_logs, wireshark
+from . import options, tls_passes, wireshark
 from .capture_file import TRUNCATED
 from .inputs import Inputs
-from .options import FAILED, INVALID, Failure, warn
+from .program import FAILED, INVALID, Failure, counted, warn
+from .runner import HEADERS_ONLY, Crashed, Tshark
 from .terminal import Progress
 
-MISSING_PLUGIN = re.compile(r'Invalid -z argument|kafka\.(headers_only|fast_path|topic_names).*unknown preference')
-CUT_SHORT = 'cut short in the middle of a packet'
 INPUT_FAULT = re.compile(r'^tshark: (The (standard input|file "-")|An error occurred while reading)', re.MULTILINE)
 REFUSED_SELECTOR = re.compile(r'kafka,select: ((the capture has no)?.*)')
-FRAME = re.compile(r'(?<=\b[Ff]rame )\d+\b')
-MAX_ERROR_BYTES = 1 << 16
-PIPE_SIZE = 1 << 20
-TSHARK_INVALID_OPTION = 1
+UNKNOWN_CAUSE = re.compile(r'there is no cause "(.*)"\nThe causes are: (.*)')
+FRAME = re.compile(r'(?<=first in frame )\d+\b|(?<=in packet )\d+\b')
 
 
 class Run:
-    """One pass of tshark over the inputs."""
+    """One pass of tshark over the inputs, with the preferences `tcp` of tls_passes. Subclasses take its lines."""
 
-    def __init__(self, inputs: Inputs, options: list[str]) -> None:
+    def __init__(self, inputs: Inputs, tcp: list[str], options: list[str]) -> None:
         self.inputs = inputs
-        self.options = options
+        self.transport = tls_passes.Transport(tcp)
+        # tshark prints the newest statistic first.
+        self.tshark = Tshark(inputs.feed, ['-q', '-n', *tcp, *options, tls_passes.STATISTIC])
         self.is_interrupted = False
-        self.status = 0
-        self.errors = ''
+
+    def add(self, line: bytes) -> None:
+        """Take a line of any statistic but kafka,transport."""
 
     @contextlib.contextmanager
     def _ending_on_signals(self) -> Iterator[None]:
@@ -55,53 +54,46 @@ class Run:
             for number, handler in previous.items():
                 signal.signal(number, handler)
 
-    def read(self, on_line: Callable[[bytes], None], progress: Progress, verb: str = 'Reading') -> None:
-        """Pass each line of tshark's output to `on_line`. Raises Failure or SetupError if tshark did not start."""
-        feed = self.inputs.feed
-        with (
-            tempfile.TemporaryFile() as errors,
-            key_logs.converted(self.options) as options,
-            self._ending_on_signals(),
-            progress.showing(verb, lambda: feed.bytes_read),
-        ):
-            process = subprocess.Popen(
-                [wireshark.find_tshark(), '-q', '-n', '-r', '-', *options],
-                stdin=subprocess.PIPE,
-                stdout=subprocess.PIPE,
-                stderr=errors,
-                env=dict(os.environ, LC_ALL='C.UTF-8', LANGUAGE=''),
-                start_new_session=True,
-            )
-            assert process.stdin and process.stdout
-            with contextlib.suppress(AttributeError, OSError):  # only Linux has this, and within a limit
-                fcntl.fcntl(process.stdin, fcntl.F_SETPIPE_SZ, PIPE_SIZE)
-            try:
-                with feed.feeding(process.stdin):
-                    for line in process.stdout:
-                        on_line(line)
-                    self.status = process.wait()
-                    if self.inputs.has_pipe:  # it may be silent for long
-                        feed.stop()
-            finally:
-                process.kill()
-            errors.seek(0)
-            self.errors = errors.read(MAX_ERROR_BYTES).decode(errors='replace')
-        self._check()
+    def lines(self) -> Generator[bytes, None, None]:
+        """Yield the lines for add(). Raises Failure if tshark did not start, or has crashed."""
+        try:
+            with self.tshark.output() as output:
+                for line in output:
+                    if not line.endswith(b'\n'):  # tshark has died within a line
+                        break
+                    if tls_passes.LINE.match(line):
+                        self.transport.add(json.loads(line))
+                    else:
+                        yield line
+                if self.inputs.has_pipe:  # it may be silent for long
+                    self.inputs.feed.stop()
+        except Failure as failure:
+            if not isinstance(failure, Crashed):
+                self._check_selectors()
+            raise
+        self._check_selectors()
 
-    def _check(self) -> None:
-        if MISSING_PLUGIN.search(self.errors):
-            raise wireshark.SetupError(wireshark.missing_plugin_message())
-        if self.status < 0 or self.status > 128:
-            raise Failure('tshark has crashed, or was killed for lack of memory')
-        if refusal := REFUSED_SELECTOR.search(self.errors):
+    def read(self, progress: Progress, verb: str = 'Reading') -> None:
+        with (
+            self._ending_on_signals(),
+            progress.showing(verb, lambda: self.inputs.feed.bytes_read),
+            contextlib.closing(self.lines()) as lines,
+        ):
+            for line in lines:
+                self.add(line)
+
+    def _check_selectors(self) -> None:
+        if unknown := UNKNOWN_CAUSE.search(self.tshark.errors):
+            nearest = difflib.get_close_matches(unknown[1], unknown[2].split(), 1)
+            hint = f'Did you mean {nearest[0]}?' if nearest else f'The causes are: {unknown[2]}'
+            raise Failure(f'there is no cause "{unknown[1]}". {hint}', INVALID)
+        if refusal := REFUSED_SELECTOR.search(self.tshark.errors):
             raise Failure(refusal[1], FAILED if refusal[2] else INVALID)
-        if self.status == TSHARK_INVALID_OPTION:
-            raise Failure(wireshark.error_message(self.errors), INVALID)
 
     def failure(self) -> Failure:
         """Return why tshark has printed no result."""
-        prefix = f'{self.inputs.label}: ' if INPUT_FAULT.search(self.errors) else ''
-        return Failure(prefix + wireshark.error_message(self.errors))
+        prefix = f'{self.inputs.label}: ' if INPUT_FAULT.search(self.tshark.errors) else ''
+        return Failure(prefix + self.tshark.message)
 
     def _cite(self, frame: re.Match[str]) -> str:
         merged = self.inputs.merged
@@ -112,15 +104,64 @@ class Run:
 
     def report(self) -> None:
         """Print the warnings of a run that has a result, and note in the inputs whether all was read."""
-        inputs = self.inputs
-        fault = INPUT_FAULT.search(self.errors)
-        for line in self.errors[: fault.start() if fault else None].splitlines():
+        inputs, errors = self.inputs, self.tshark.errors
+        fault = INPUT_FAULT.search(errors)
+        for line in errors[: fault.start() if fault else None].splitlines():
             if not wireshark.NOISE.search(line):
                 warn(FRAME.sub(self._cite, line.removeprefix('tshark: ').strip()))
         inputs.report_parts()
         if self.is_interrupted:
             if not inputs.has_pipe:
                 inputs.report(inputs.label, 'interrupted; the rest was not read')
-        elif self.status:
-            message = wireshark.error_message(self.errors[fault.start() if fault else 0 :])
-            inputs.report(inputs.label, TRUNCATED if CUT_SHORT in message else message)
+        elif self.tshark.status:
+            message = wireshark.error_message(errors[fault.start() if fault else 0 :])
+            inputs.report(inputs.label, TRUNCATED if self.tshark.is_truncated else message)
+
+
+R = TypeVar('R', bound=Run)
+
+
+def may_have_keys(inputs: Inputs, decoding: list[str]) -> bool:
+    return inputs.may_have_secrets or options.has_keys(decoding)
+
+
+def read_best(
+    create: Callable[[list[str]], R], inputs: Inputs, decoding: list[str], progress: Progress, is_live: bool = False
+) -> R:
+    """Return the run that has read the most messages. `create` makes a run with the given TCP preferences."""
+    runs: list[R] = []
+
+    def read(tcp: list[str]) -> R:
+        runs.append(create(tcp))
+        runs[-1].read(progress, 'Reading again, for TLS' if len(runs) > 1 else 'Reading')
+        return runs[-1]
+
+    def size() -> int | None:
+        return None if is_live or runs[-1].is_interrupted else inputs.size
+
+    return tls_passes.best(tls_passes.read_all(read, may_have_keys(inputs, decoding), size))
+
+
+def choose_tcp(inputs: Inputs, decoding: list[str], progress: Progress) -> list[str] | None:
+    """Return TCP's preferences for a command that prints as it reads, and so cannot take a pass back.
+
+    Files with TLS keys are tried with passes that print nothing. None means that nothing was tried.
+    """
+    if inputs.has_pipe or not may_have_keys(inputs, decoding):
+        return None
+    best = read_best(lambda tcp: Run(inputs, tcp, [*HEADERS_ONLY, *decoding]), inputs, decoding, progress)
+    if inputs.feed.is_stopping:
+        raise KeyboardInterrupt
+    return best.transport.tcp
+
+
+def warn_of_late_tls(run: Run, decoding: list[str]) -> None:
+    """Say that messages may be missing from a run for which no other TCP preferences were tried."""
+    transport = run.transport
+    is_ordered = any(word.lower() == 'tcp.reassemble_out_of_order:true' for word in decoding)
+    if transport.reordered and not is_ordered and (transport.is_decrypted or options.has_keys(decoding)):
+        remedy = 'Read the capture from a file' if run.inputs.has_pipe else 'Name the key log with --keys'
+        warn(
+            f'segments are late or repeated in {counted(len(transport.reordered), "TLS connection")}, and decryption '
+            f'ends at a late one. {remedy}, or add: -- -o tcp.reassemble_out_of_order:TRUE'
+        )

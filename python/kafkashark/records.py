@@ -10,14 +10,16 @@ import os
 import re
 from typing import Any
 
-from . import options
+from . import options, program, reading, tls_passes
 from .inputs import Inputs
-from .options import Failure, warn
-from .reading import Run
+from .program import Failure, counted, warn
 from .terminal import Progress
 
 DESCRIPTION = """Print a JSON line for each record that was produced or fetched, with its topic, partition, offset, key,
 headers and decoded value. Several files are read as one capture."""
+EXAMPLES = """examples:
+  kafkashark records capture.pcap --topic orders --key order-17
+  kafkashark records --keys keys.log /var/captures | jq .value"""
 STATUSES = """exit status: 0 on success, 1 if no record was printed, 2 for invalid options, 3 if some captures could not
 be read"""
 # The limit on items also bounds the Protobuf data of a packet, and no tree is kept here.
@@ -25,10 +27,12 @@ PREFERENCES = ['-okafka.headers_only:FALSE', '-otcp.calculate_timestamps:FALSE',
 FRAME = re.compile(rb'"frame":(\d+)')
 
 
-class Printer:
+class Printer(reading.Run):
     """Prints the selected lines."""
 
-    def __init__(self, arguments: argparse.Namespace, inputs: Inputs, progress: Progress) -> None:
+    def __init__(self, arguments: argparse.Namespace, inputs: Inputs, progress: Progress, tcp: list[str]) -> None:
+        schemas = schema_options(arguments.schemas) if arguments.schemas else []
+        super().__init__(inputs, tcp, [*PREFERENCES, *schemas, *arguments.decoding, '-zkafka,records'])
         self.keys: list[str] = arguments.key
         self.key_bytes = set(map(os.fsencode, self.keys))
         self.topics: list[str] = arguments.topic
@@ -79,30 +83,32 @@ def schema_options(folder: str) -> list[str]:
 
 
 def list_records() -> int:
-    parser = options.create_parser('records', DESCRIPTION, STATUSES)
+    parser = options.create_parser('kafkashark records', 'FILE...', DESCRIPTION, EXAMPLES, STATUSES)
+    options.add_files(parser)
     add = parser.add_argument
     add('--key', action='append', default=[], help='only records with this key: its text, decoded JSON, or base64')
     add('--topic', action='append', default=[], type=options.name, help='only records of this topic, by name or ID')
     add('--schemas', type=options.name, metavar='FOLDER', help='the schemas that kafkashark fetch-schemas has saved')
     arguments = options.parse(parser)
-    schemas = schema_options(arguments.schemas) if arguments.schemas else []
-
     inputs = Inputs(arguments.files)
     progress = Progress(not arguments.quiet, inputs.size)
-    printer = Printer(arguments, inputs, progress)
-    run = Run(inputs, [*PREFERENCES, *schemas, *arguments.decoding, '-zkafka,records'])
-    run.read(printer.add, progress)
-    if run.status and not printer.total:
-        raise run.failure()
-    run.report()
+    tcp = reading.choose_tcp(inputs, arguments.decoding, progress)
+    printer = Printer(arguments, inputs, progress, tcp or tls_passes.ANALYZING)
+    printer.read(progress)
+    if printer.tshark.status and not printer.total:
+        raise printer.failure()
+    printer.report()
+    if not tcp:
+        reading.warn_of_late_tls(printer, arguments.decoding)
     if printer.unnamed:
-        warn(f'left out: {printer.unnamed} records of topics whose names were not known; --topic-names supplies them')
+        unnamed = counted(printer.unnamed, 'record')
+        warn(f'left out: {unnamed} of topics whose names were not known; --topic-names supplies them')
     if not printer.total:
         raise Failure('no records were found; `kafkashark diagnose` tells whether the traffic could be read')
     if not printer.printed:
         raise Failure(f'none of the {printer.total} records matches')
-    return 0 if inputs.is_complete else options.INCOMPLETE
+    return 0 if inputs.is_complete else program.INCOMPLETE
 
 
 def main() -> None:
-    options.run(list_records)
+    program.end(program.call(list_records))

@@ -10,6 +10,7 @@ import sys
 from pathlib import Path
 
 from . import __version__
+from .program import Failure
 
 # What a wheel has besides Python: the plugin and bin/tshark, which loads it. The platform wheel also has Wireshark.
 NATIVE = Path(__file__).with_name('native')
@@ -24,7 +25,7 @@ if IS_BUNDLED:  # editcap and Wireshark's other programs are run by name
     os.environ['PATH'] = os.pathsep.join([str(NATIVE / 'bin'), *os.get_exec_path()])
 
 
-class SetupError(Exception):
+class SetupError(Failure):
     """Wireshark is not installed properly. The message includes the remedy."""
 
 
@@ -55,8 +56,9 @@ def missing_plugin_message() -> str:
 
 
 def error_message(errors: str) -> str:
-    """Return the first line of tshark's standard error that reports a fault, without the program's name."""
+    """Return the first fault in the standard error of a Wireshark program, without the program's name."""
     lines = [line.strip() for line in errors.splitlines() if not NOISE.search(line)]
     if not lines:
         return 'tshark failed without a message'
-    return re.sub(r'^The (file "-"|standard input)', 'the file', lines[0].removeprefix('tshark: ')).rstrip('.')
+    line = re.sub(r'^(tshark|editcap|mergecap|capinfos): ', '', lines[0])
+    return re.sub(r'^The (file "-"|standard input)', 'the file', line).rstrip('.')

@@ -34,7 +34,7 @@ class Inputs:
 
 def load(options: argparse.Namespace, scratch: str) -> Inputs:
     datasets, unscanned, failed = {}, [], []
-    for argument in options.inputs:
+    for argument in options.files:
         with captures.looking_at(argument):
             dataset = Dataset(argument)
             is_dataset = bool(dataset.names())
@@ -44,11 +44,11 @@ def load(options: argparse.Namespace, scratch: str) -> Inputs:
         else:
             unscanned.append(argument)
     if unscanned:
-        settings = {'captures': unscanned, 'output': f'{scratch}/dataset', 'watch': None, 'scheduler': None}
+        settings = {'files': unscanned, 'output': f'{scratch}/dataset', 'watch': None, 'scheduler': None}
         dataset, _, failed = scan.update(argparse.Namespace(**vars(options) | settings))
         datasets[dataset.url] = dataset
-    elif options.options:
-        raise Unusable('--keys and tshark options have no effect on a dataset; pass them to kafkashark-scan')
+    elif options.decoding:
+        raise Unusable('--keys and other decoding options have no effect on a dataset; pass them to kafkashark scan')
     read = [origin for dataset in datasets.values() for origin in dataset.origins().values() if 'size' in origin]
     read = [dict(origin, id=outcomes.capture_id(origin)) for origin in read]
     read = [dict(origin, path=urls.public(origin['path'])) for origin in read]  # earlier releases kept signatures

@@ -6,16 +6,17 @@ import argparse
 import importlib
 import os
 import re
-import sys
 
-from kafkashark import __version__
+from kafkashark import options, program
 
 DESCRIPTION = """Write one row per Kafka request and its response to a folder of Parquet files.
 Run it again to resume an interrupted scan or to add captures. Files that were already scanned are skipped."""
-AFTER = """Arguments after -- are decoding options for tshark, such as: -- -d tcp.port==19092,kafka
-
-exit status: 0 on success, 1 if the scan failed, 2 for invalid options, 3 if some captures could not be read"""
-INSTALL = 'see `man kafkashark-scan` or docs/scan.md to install the Python dependencies and the dask and s3 extras'
+EXAMPLES = """examples:
+  kafkashark scan /var/captures -o dataset
+  kafkashark scan --watch /var/captures -o dataset"""
+STATUSES = 'exit status: 0 on success, 1 if the scan failed, 2 for invalid options, 3 if some captures could not be read'
+INSTALL = ("%s. Scans and reports need Python packages that the tarball and the .deb do not have. Install the wheel: "
+           "pipx install kafkashark-*.whl. For Dask and S3, append [dask,s3] to the name of the wheel")
 PREFERENCE = re.compile(r'(uat|[a-z][\w-]*(\.[\w-]+)+):(?!//)')
 UNITS = {'': 1, 'K': 10**3, 'M': 10**6, 'G': 10**9, 'T': 10**12}
 
@@ -27,14 +28,8 @@ def size(text):
     return int(match[1]) * UNITS[match[2]]
 
 
-def name(text):
-    if not text:
-        raise argparse.ArgumentTypeError('a name is empty')
-    return text
-
-
 def output(text: str) -> str:
-    if PREFERENCE.match(name(text)):
+    if PREFERENCE.match(options.name(text)):
         raise argparse.ArgumentTypeError(
             '%r looks like a preference of tshark, but -o names the output. Use --keys FILE for a TLS key log, and put '
             'other preferences after --. For an output of this name, write ./ before it' % text.partition(':')[0])
@@ -43,7 +38,6 @@ def output(text: str) -> str:
 
 def add_common_options(parser: argparse.ArgumentParser) -> None:
     """Add the options that kafkashark-report has, too."""
-    parser.add_argument('--keys', type=name, metavar='FILE', help='decrypt TLS with this key log')
     parser.add_argument('--window', type=size, metavar='SIZE',
                         help='diagnose the files of a ring buffer with at most this much of the earlier ones '
                              '(default: all, or 250M while watching a folder)')
@@ -53,56 +47,45 @@ def add_common_options(parser: argparse.ArgumentParser) -> None:
                         default=os.sysconf('SC_PAGE_SIZE') * os.sysconf('SC_PHYS_PAGES') * 3 // 4,
                         help='total memory limit per machine, such as 8G (default: 75%% of RAM)')
     parser.add_argument('-q', '--quiet', action='store_true', help='print only warnings and errors')
-    parser.add_argument('--version', action='version', version='%(prog)s ' + __version__)
 
 
 def parse(parser: argparse.ArgumentParser) -> argparse.Namespace:
-    """Parse the command line. The words after -- become `options`."""
-    words = sys.argv[1:]
-    at = words.index('--') if '--' in words else len(words)
-    chosen = parser.parse_args(words[:at])
+    chosen = options.parse(parser)
     if chosen.workers < 1:
         parser.error('--workers must be at least 1')
-    chosen.options = words[at + 1:] + (['-o', 'tls.keylog_file:' + chosen.keys] if chosen.keys else [])
     return chosen
 
 
 def arguments():
-    parser = argparse.ArgumentParser(prog='kafkashark-scan', description=DESCRIPTION, epilog=AFTER,
-                                     formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument('captures', nargs='*', type=name, metavar='CAPTURE',
+    parser = options.create_parser('kafkashark-scan', 'CAPTURE... -o FOLDER', DESCRIPTION, EXAMPLES, STATUSES)
+    parser.add_argument('files', nargs='*', type=options.name, metavar='CAPTURE',
                         help='a file, folder, glob or s3:// URL')
     parser.add_argument('-o', '--output', required=True, type=output, metavar='FOLDER',
                         help='the dataset folder to create or update')
     add_common_options(parser)
     parser.add_argument('--scheduler', metavar='ADDRESS',
                         help='run on a Dask cluster, such as tcp://host:8786')
-    parser.add_argument('--watch', type=name, metavar='FOLDER',
+    parser.add_argument('--watch', type=options.name, metavar='FOLDER',
                         help='scan the files of a ring buffer as they are closed, until interrupted')
     chosen = parse(parser)
-    if bool(chosen.captures) == bool(chosen.watch):
+    if bool(chosen.files) == bool(chosen.watch):
         parser.error('name captures, or a folder to --watch')
     if chosen.watch and '://' in chosen.watch:
         parser.error('--watch needs a local folder')
     return chosen
 
 
-def execute(program: str, module: str, chosen: argparse.Namespace, interrupted: str) -> None:
-    """Call run() of a module and exit. The import is late, so that --help works without the dependencies."""
-    code = 1
+def execute(module: str, chosen: argparse.Namespace) -> int:
+    """Call run() of a module. The import is late, so that --help works without the dependencies."""
     try:
-        code = importlib.import_module(module).run(chosen)
+        return importlib.import_module(module).run(chosen)
     except ImportError as missing:
-        print('%s: %s; %s' % (program, missing, INSTALL), file=sys.stderr)
-    except KeyboardInterrupt:
-        print('%s: %s' % (program, interrupted), file=sys.stderr)
-    sys.stdout.flush()
-    sys.stderr.flush()
-    os._exit(code)                          # threads of Arrow may still run, and abort a Python that ends around them
+        raise program.Failure(INSTALL % missing) from missing
 
 
 def main():
-    execute('kafkashark-scan', 'kafkashark_scan.scan', arguments(), 'interrupted; run it again to go on')
+    program.end(program.call(lambda: execute('kafkashark_scan.scan', arguments()), 'kafkashark-scan',
+                             interrupted='interrupted; run it again to go on'))
 
 
 if __name__ == '__main__':

@@ -8,7 +8,9 @@ import pathlib
 import tempfile
 import zipfile
 
-from . import task, tshark
+from kafkashark import runner
+
+from . import task
 from .captures import Unusable
 
 
@@ -34,7 +36,7 @@ class Local:
                         yield running[future], result
             except BaseException:
                 pool.shutdown(wait=False, cancel_futures=True)
-                tshark.stop()
+                runner.stop_all()
                 raise
         for one in again:
             yield one, task.run(one, job, function)

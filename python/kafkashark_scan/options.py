@@ -1,30 +1,18 @@
-"""The options for tshark on the command line. They say how it decodes, and what it prints is ours to say.
+"""The options for tshark as a dataset stores them.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
-import argparse
 import hashlib
 import os
 import re
 
+from kafkashark.options import FILE_PREFERENCE
+
 from .captures import Fatal
 
-DECODING = ('-d', '-o', '-C', '-K', '-X', '--enable-protocol', '--disable-protocol', '--enable-heuristic',
-            '--disable-heuristic')
-KEYS = re.compile(r'((?:tls|ssl)\.keylog_file:|kafka\.topic_names:)(.+)')
 # Preferences with keys or passwords in their values, such as tls.psk, uat:ssl_keys and uat:esp_sa
 SECRET = re.compile(r'((?:uat:)?(?!kafka)\w*\.?\w*(?:psk|passw|keys|secret|esp_sa|ikev|users)\w*:)(?!\*\w{4}$).+', re.S)
 CONCEALED = re.compile(r'.*:\*\w{4}')
-
-
-def parse(words):
-    """The same options in words of their own. Paths of TLS keys are absolute: workers may run in other folders."""
-    parser = argparse.ArgumentParser(prog='kafkashark-scan', add_help=False, allow_abbrev=False,
-                                     usage='%%(prog)s … -- [options of tshark: %s]' % ', '.join(DECODING))
-    for option in DECODING:
-        parser.add_argument(option, dest=option, action='append', default=[])
-    return [word for option, values in vars(parser.parse_args(words)).items() for value in values
-            for word in (option, KEYS.sub(lambda match: match[1] + os.path.abspath(match[2]), value))]
 
 
 def stored(options: list[str]) -> list[str]:
@@ -43,7 +31,7 @@ def restored(options: list[str], given: list[str]) -> list[str]:
 def keys(options):
     """The files of TLS keys and topic names, with their sizes and times: other contents may give other rows."""
     found = []
-    for path in (match[2] for match in map(KEYS.fullmatch, options) if match):
+    for path in (match[2] for match in map(FILE_PREFERENCE.fullmatch, options) if match):
         try:
             with open(path, 'rb') as file:
                 state = os.fstat(file.fileno())

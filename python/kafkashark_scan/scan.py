@@ -10,8 +10,6 @@ import threading
 
 import tqdm
 
-from kafkashark import key_logs
-
 from . import captures, engines, findings, judging, options, ports, rings, summary, task, topics, upgrade, urls, watching
 from .captures import Unusable
 from .output import Dataset
@@ -91,13 +89,11 @@ def update(chosen):
             dataset.rename_hidden()
     if foreign:
         raise Unusable('%s: exists, and is not from kafkashark-scan' % foreign[0])
-    decoding = options.parse(chosen.options)
+    decoding = chosen.decoding
     with tempfile.TemporaryDirectory(prefix='kafkashark-') as scratch:
         job = {'output': dataset.url, 'options': decoding, 'keys': options.keys(decoding), 'ports': {}, 'urls': {},
                'memory': chosen.memory, 'watch': bool(chosen.watch), 'scratch': scratch,
                'window': getattr(chosen, 'window', None) or (judging.WATCH_WINDOW if chosen.watch else None)}
-        for message in key_logs.warnings(decoding):
-            print('warning: %s' % message, file=sys.stderr)
         return dataset, *update_with(job, dataset, chosen)
 
 
@@ -110,7 +106,7 @@ def update_with(job, dataset, chosen):
         found, failed = watching.watch(chosen.watch, lambda found: scan(found, dataset, runner, job, quiet=True),
                                        lambda: finish(dataset, runner, job))
     else:
-        found = captures.with_rings(captures.find(chosen.captures), list(dataset.origins().values()))
+        found = captures.with_rings(captures.find(chosen.files), list(dataset.origins().values()))
         runner = engine(chosen)
         failed = scan(found, dataset, runner, job, chosen.quiet)
         dataset.sweep()

@@ -100,7 +100,7 @@ def test_concatenated_key_logs_with_byte_order_marks(tmp_path, encoding):
     lines = KEYS.read_text().splitlines()
     (tmp_path / 'keys').write_bytes(''.join(f'\ufeff{line}\r\n' for line in lines).encode(encoding))
     options = ['-o', f'tls.keylog_file:{tmp_path}/keys']
-    assert list(key_logs.warnings(options)) == []
+    assert key_logs.has_keys(tmp_path / 'keys')
     with key_logs.converted(options) as (_, option):
         copy = Path(option.removeprefix('tls.keylog_file:'))
         assert copy.read_bytes().decode().split('\n') == [*lines, '']

@@ -5,7 +5,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import json
-import os
 import re
 import subprocess
 import sys
@@ -113,8 +112,11 @@ def options():
 
 
 def modules():
+    """The packages, and the modules that are released already. Newer modules are private."""
     for path in (ROOT / 'python').glob('kafkashark*/**/*.py'):
-        yield str(path.relative_to(ROOT / 'python').with_suffix('')).replace(os.sep, '.').removesuffix('.__init__')
+        name = '.'.join(path.relative_to(ROOT / 'python').with_suffix('').parts).removesuffix('.__init__')
+        if '.' not in name or name in released(modules):
+            yield name
 
 
 PARTS = fields, preferences, statistics, causes, keys, parquet, options, modules

@@ -104,13 +104,13 @@ def check_failures(report, expected, folder):
     cut = os.path.join(folder, 'cut.pcap')
     with open(RUNS[0], 'rb') as whole, open(cut, 'wb') as part:
         part.write(whole.read(20000))
-    for reason, arguments in (('no Kafka messages', [empty]), ('cut short', [cut]), ("doesn't exist", [cut + '.none']),
+    for reason, arguments in (('no packets', [empty]), ('no Kafka messages', [RUNS[0], '-Y', 'udp']), ('cut short', [cut]), ('No such file', [cut + '.none']),
                               ('no-text', [RUNS[0], '--check', os.path.join(folder, 'no-text')]),
                               ('usage:', []), ("isn't a capture file", [expected])):
         code, text, complaint = run(*arguments)
         report.check((code, text) == (2, '') and reason in complaint, '%s: %d %s%s' % (reason, code, text, complaint))
     complaint = run(RUNS[0], '-d', 'x==1,kafka')[2]
-    report.check(complaint == 'golden: tshark: Unknown layer type -- x\n', 'a wrong -d: %s' % complaint)
+    report.check(complaint == 'kafkashark-golden: Unknown layer type -- x\n', 'a wrong -d: %s' % complaint)
 
 
 def check_ctrl_c(report, folder):

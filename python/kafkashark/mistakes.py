@@ -1,0 +1,42 @@
+"""Recognizes common mistakes on the command line, and says what to type instead.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import difflib
+import os
+import re
+import shlex
+import socket
+from collections.abc import Iterable
+
+from .program import INVALID, Failure
+
+INTERFACE = re.compile(r'any|lo0?|(eth|en|wlan|wl|bond|br|docker|veth)[a-z]?\d\w*')
+BROKERS = re.compile(r'(?:\w+://)?(?:[\w.-]+|\[[\da-fA-F:]+\]):(\d{2,5})(?:,.*)?')
+LIVE = """{}. Kafkashark reads captures, and tcpdump takes them. To watch live traffic:
+    sudo tcpdump -i {} -U -w - port {} | kafkashark diagnose --follow -"""
+
+
+def check_command(word: str, commands: Iterable[str]) -> None:
+    """Raise Failure if the first word is no file, and resembles a command."""
+    if re.fullmatch(r'[a-zA-Z][a-zA-Z_-]+', word) and not os.path.lexists(word):
+        for nearest in difflib.get_close_matches(word.lower(), commands, 1, 0.7):
+            raise Failure(f'there is no command or file {word!r}. Did you mean {nearest}?')
+
+
+def check_interface_option(words: list[str]) -> None:
+    """Raise Failure for tshark's and tcpdump's option -i."""
+    for word, following in zip(words, [*words[1:], 'any'], strict=False):
+        if option := re.fullmatch(r'(?:-i|--interface=?)(\w[\w.-]*)?', word):
+            interface = shlex.quote(option[1] or following)
+            raise Failure(LIVE.format('there is no option -i', interface, 9092), INVALID)
+
+
+def check_captures(paths: list[str]) -> None:
+    """Raise Failure for a network interface or a broker's address in the place of a capture."""
+    for path in (path for path in paths if not os.path.lexists(path)):
+        if INTERFACE.fullmatch(path) or path in (name for _, name in socket.if_nameindex()):
+            raise Failure(LIVE.format(f'{path} is a network interface, not a file', path, 9092))
+        if (address := BROKERS.fullmatch(path)) and not path.startswith(('http', 's3')):
+            raise Failure(LIVE.format(f"{path} is a broker's address, not a file", 'any', address[1]))

@@ -1,0 +1,96 @@
+"""How a command reports failures and ends: its messages, its exit status, and the signals that end it.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import contextlib
+import errno
+import os
+import signal
+import sys
+from collections.abc import Callable
+from typing import NoReturn
+
+FAILED, INVALID, INCOMPLETE = 1, 2, 3
+BROKEN_PIPE = 141  # as a shell reports SIGPIPE
+
+name = 'kafkashark'  # begins each message
+
+
+class Failure(Exception):
+    """The command ends without a result."""
+
+    def __init__(self, message: str, status: int = FAILED) -> None:
+        super().__init__(message)
+        self.status = status
+
+
+class Terminated(BaseException):
+    """A signal ends the command. Raising this first lets it stop tshark and delete its temporary files."""
+
+
+def terminate(number: int, _frame: object) -> None:
+    raise Terminated(number)
+
+
+def warn(message: str) -> None:
+    print(f'{name}: {message}', file=sys.stderr, flush=True)
+
+
+def counted(count: int, noun: str) -> str:
+    return f'{count} {noun}' + 's' * (count != 1)
+
+
+def describe(error: OSError) -> str:
+    if error.errno == errno.EBADF:
+        return 'standard output is closed'
+    return f'{error.filename}: {error.strerror}' if error.filename else error.strerror or str(error)
+
+
+def open_closed_streams() -> None:
+    """Python has None for a stream that the shell has closed. Writing to a closed standard output must still fail."""
+    for stream, flags, mode in ('stdin', os.O_RDONLY, 'r'), ('stdout', os.O_RDONLY, 'w'), ('stderr', os.O_WRONLY, 'w'):
+        if getattr(sys, stream) is None:
+            setattr(sys, stream, os.fdopen(os.open(os.devnull, flags), mode))
+
+
+def call(
+    command: Callable[[], int], program: str = name, failed: int | None = None, interrupted: str | None = 'interrupted'
+) -> int:
+    """Call a command, report its failure, and return its exit status.
+
+    `failed` replaces the status of any failure. `interrupted` is the message for Ctrl-C; with None, the signal ends
+    the process.
+    """
+    global name
+    name = program
+    open_closed_streams()
+    for number in signal.SIGHUP, signal.SIGTERM, *([] if interrupted else [signal.SIGINT]):
+        if signal.getsignal(number) != signal.SIG_IGN:  # nohup ignores SIGHUP
+            signal.signal(number, terminate)
+    try:
+        status = command()
+        sys.stdout.flush()
+        return status
+    except Failure as error:
+        warn(str(error))
+        return failed or error.status
+    except OSError as error:
+        if error.errno in (errno.EPIPE, errno.EBADF):  # Python would fail again, when it flushes at its exit
+            os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+        if error.errno == errno.EPIPE:  # as with `| head`
+            return BROKEN_PIPE
+        warn(describe(error))
+    except KeyboardInterrupt:
+        warn(interrupted or 'interrupted')
+    except Terminated as ending:
+        signal.signal(ending.args[0], signal.SIG_DFL)
+        signal.raise_signal(ending.args[0])
+    return failed or FAILED
+
+
+def end(status: int) -> NoReturn:
+    """Exit without waiting for threads, which may still read a pipe or run in Arrow."""
+    with contextlib.suppress(OSError):
+        sys.stdout.flush()
+    os._exit(status)

@@ -1,0 +1,147 @@
+"""Runs tshark for all commands, and interprets how it has ended.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import contextlib
+import fcntl
+import io
+import os
+import re
+import subprocess
+import tempfile
+from collections.abc import Iterator, Mapping, Sequence
+from typing import IO
+
+from . import key_logs, wireshark
+from .merging import Feed
+from .program import INVALID, Failure
+
+# Linux sends BIG TCP over IPv6 with a payload length of 0. tshark accepts that in IPv4, but in IPv6 only on request.
+COMMON_OPTIONS = ['-oipv6.tso_support:TRUE']
+# With these, memory does not grow with the size of the records, and the findings are the same.
+HEADERS_ONLY = ['-okafka.headers_only:TRUE', '-okafka.fast_path:TRUE', '-otcp.calculate_timestamps:FALSE']
+MISSING_PLUGIN = re.compile(r'Invalid -z argument|kafka\.(headers_only|fast_path|topic_names).*unknown preference')
+NO_MEMORY_TO_START = re.compile(r'error while loading shared libraries.*map')
+CUT_SHORT = 'cut short in the middle of a packet'
+INVALID_OPTION, CANNOT_EXECUTE = 1, (126, 127)  # exit statuses; that for a bad capture is 2
+MAX_ERROR_BYTES = 1 << 16
+PIPE_SIZE = 1 << 20
+
+# Each has a session of its own, so that Ctrl-C does not reach it: an interrupted tshark prints no statistics.
+running: set[subprocess.Popen[bytes]] = set()
+
+
+class Crashed(Failure):
+    """A signal has ended tshark. Mostly it has run out of memory, at which GLib aborts."""
+
+
+class FeedFailure(Failure):
+    """The capture could not be passed to tshark. The cause is the error of its storage."""
+
+
+def environment() -> dict[str, str]:
+    """Return an environment in which Wireshark's programs write English in UTF-8."""
+    return dict(os.environ, LC_ALL='C.UTF-8', LANGUAGE='')
+
+
+def stop_all() -> None:
+    for process in list(running):
+        process.kill()
+
+
+def read_errors(file: IO[bytes]) -> str:
+    """Return the beginning and the end of standard error, because the fault may follow any number of warnings."""
+    size = file.seek(0, os.SEEK_END)
+    file.seek(0)
+    head = file.read(MAX_ERROR_BYTES) + file.readline()
+    if size - file.tell() > MAX_ERROR_BYTES:
+        file.seek(size - MAX_ERROR_BYTES)
+        file.readline()
+    return (head + file.read()).decode(errors='replace')
+
+
+class Tshark:
+    """One run of tshark on a file or a feed. `wrappers` is a command that runs tshark, such as prlimit."""
+
+    def __init__(
+        self,
+        source: str | Feed,
+        options: Sequence[str],
+        wrappers: Sequence[str] = (),
+        variables: Mapping[str, str] | None = None,
+    ) -> None:
+        self._feed = source if isinstance(source, Feed) else None
+        self._command = [*wrappers, wireshark.find_tshark(), '-r', '-' if isinstance(source, Feed) else source]
+        self._options = [*COMMON_OPTIONS, *options]
+        self._environment = environment() | dict(variables or {})
+        self.status = 0
+        self.errors = ''
+
+    @property
+    def is_truncated(self) -> bool:
+        """Whether the capture ends in the middle of a packet. All packets before that one were dissected."""
+        return CUT_SHORT in self.errors
+
+    @property
+    def message(self) -> str:
+        return wireshark.error_message(self.errors)
+
+    def _start(self, options: list[str], errors: IO[bytes]) -> subprocess.Popen[bytes]:
+        try:
+            return subprocess.Popen(
+                [*self._command, *options],
+                stdin=subprocess.PIPE if self._feed else subprocess.DEVNULL,
+                stdout=subprocess.PIPE,
+                stderr=errors,
+                env=self._environment,
+                start_new_session=True,
+            )
+        except OSError as error:
+            raise wireshark.SetupError(f'{self._command[0]}: {error.strerror}') from error
+
+    @contextlib.contextmanager
+    def _feeding(self, process: subprocess.Popen[bytes]) -> Iterator[None]:
+        with contextlib.ExitStack() as stack:
+            if self._feed and process.stdin:
+                with contextlib.suppress(AttributeError, OSError):  # only Linux has this, and within a limit
+                    fcntl.fcntl(process.stdin, fcntl.F_SETPIPE_SZ, PIPE_SIZE)
+                stack.enter_context(self._feed.feeding(process.stdin))
+            yield
+            try:
+                stack.close()
+            except Exception as error:  # each kind of storage has its own
+                raise FeedFailure(getattr(error, 'strerror', None) or str(error)) from error
+
+    @contextlib.contextmanager
+    def output(self) -> Iterator[io.BufferedReader]:
+        """Yield standard output, which the caller reads to its end.
+
+        Afterwards, raises Crashed, SetupError, or a Failure for an invalid option. A fault of the capture only sets
+        `status` and `errors`, because there may be a result all the same.
+        """
+        with tempfile.TemporaryFile() as errors, key_logs.converted(self._options) as options:
+            process = self._start(options, errors)
+            running.add(process)
+            try:
+                with self._feeding(process):
+                    assert isinstance(process.stdout, io.BufferedReader)
+                    with process.stdout:
+                        yield process.stdout
+                    self.status = process.wait()
+            finally:
+                process.kill()
+                process.wait()
+                running.discard(process)
+            self.errors = read_errors(errors)
+        self._check()
+
+    def _check(self) -> None:
+        if self.status < 0 or self.status > 128 or NO_MEMORY_TO_START.search(self.errors):
+            raise Crashed('tshark has crashed, or was killed for lack of memory')
+        if MISSING_PLUGIN.search(self.errors):
+            raise wireshark.SetupError(wireshark.missing_plugin_message())
+        if self.status in CANNOT_EXECUTE:
+            raise wireshark.SetupError(self.message)
+        if self.status == INVALID_OPTION:
+            raise Failure(self.message, INVALID)

@@ -1,0 +1,68 @@
+"""Chooses TCP's preferences so that as much TLS as possible is decrypted.
+
+Wireshark decrypts only what TCP passes on in order, and no setting suits every capture. If `-z kafka,transport` reports
+TLS with late or repeated segments, the capture is therefore read with other settings, and the results are compared.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import dataclasses
+import re
+from collections.abc import Callable
+from typing import Any, Protocol, TypeVar
+
+# Fastest, but decryption ends at a repeated or late segment.
+STREAMING = ['-otcp.analyze_sequence_numbers:FALSE', '-otcp.reassemble_out_of_order:FALSE']
+# Survives repeated segments.
+ANALYZING = ['-otcp.analyze_sequence_numbers:TRUE', '-otcp.reassemble_out_of_order:FALSE']
+# Also survives late segments, but stalls at a missing one.
+REORDERING = ['-otcp.analyze_sequence_numbers:TRUE', '-otcp.reassemble_out_of_order:TRUE']
+# A late handshake segment hides that the file or a profile has keys. Up to this size, another pass is cheap to try.
+SMALL_CAPTURE = 100_000_000
+STATISTIC = '-zkafka,transport'
+LINE = re.compile(rb'\{"type":"(capture|reordered_tls|cut)"')  # of that statistic
+
+
+@dataclasses.dataclass
+class Transport:
+    """What `-z kafka,transport` has printed in a pass with the preferences `tcp`."""
+
+    tcp: list[str]
+    capture: dict[str, Any] = dataclasses.field(default_factory=dict)  # empty if tshark has read nothing
+    reordered: list[int] = dataclasses.field(default_factory=list)  # TCP streams with TLS
+
+    def add(self, line: dict[str, Any]) -> None:
+        if line.get('type') == 'capture':
+            self.capture = line
+        elif line.get('type') == 'reordered_tls':
+            self.reordered.append(line['stream'])
+
+    @property
+    def is_decrypted(self) -> bool:
+        return bool(self.capture.get('decrypted'))
+
+
+class Pass(Protocol):
+    transport: Transport
+
+
+P = TypeVar('P', bound=Pass)
+
+
+def read_all(read: Callable[[list[str]], P], has_keys: bool, size: Callable[[], int | None]) -> list[P]:
+    """Return the passes that are worth making. Among equal results, the earlier pass is to be preferred.
+
+    `read` makes a pass with the given preferences. `size` returns that of the capture in bytes, or None if it cannot be
+    read again.
+    """
+    passes = [read(ANALYZING if has_keys else STREAMING)]
+    first, total = passes[0].transport, size()
+    if first.reordered and total is not None and (has_keys or first.is_decrypted or total < SMALL_CAPTURE):
+        passes.append(read(REORDERING))
+        if not has_keys and any(one.transport.is_decrypted for one in passes) and size() is not None:
+            passes.insert(1, read(ANALYZING))
+    return passes
+
+
+def best(passes: list[P]) -> P:
+    return max(passes, key=lambda one: one.transport.capture.get('messages', 0))
