@@ -57,6 +57,7 @@ makes_sense(kafka_reader *r, kafka_role role, const kafka_value *value)
 typedef struct {
     bool client;
     bool topic;
+    bool unknown_tag;                   /* a tagged field of a vendor or of a newer release */
 } names;
 
 static const uint16_t checked_roles[KAFKA_ROLE_COUNT] = {
@@ -120,7 +121,6 @@ begin_trial(kafka_reader *r, tvbuff_t *tvb, packet_info *pinfo, uint32_t offset,
     r->end = r->offset + kafka_kept_length(tvb, r->offset, size);
     r->captured = MIN(r->captured, r->end);
     r->quiet = true;
-    r->knows_all_tags = true;
     r->on_role = check_role;
     r->listeners = checked_roles;
     r->listening = 1;
@@ -156,9 +156,17 @@ try_message(kafka_reader *r, const kafka_message *header, const kafka_message *b
     }
     if (r->failure != KAFKA_FINE)
         return KAFKA_FITS_NOT;
+    named->unknown_tag = r->unknown_tag_end != 0;
     if (cut)
         return KAFKA_FITS_SO_FAR;
     return r->offset == r->end ? KAFKA_FITS : KAFKA_FITS_NOT;
+}
+
+/* Any bytes fit into an unknown tagged field, so a trial that ends inside one needs a topic as evidence. */
+static kafka_fit
+discount_unknown_tag(const kafka_reader *r, kafka_fit fit, const names *named)
+{
+    return fit == KAFKA_FITS_SO_FAR && r->unknown_tag_end > r->captured && !named->topic ? KAFKA_FITS_TOO_SHORT : fit;
 }
 
 /* Is the length of the client id there, and not credible? The id itself may not be there yet. */
@@ -188,7 +196,8 @@ try_request(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, names *named)
         return fit;
     if (names_long_client(&r, kafka_header_of(api->request, version)))
         return KAFKA_FITS_NOT;
-    return try_message(&r, &kafka_request_header, api->request, version, named);
+    fit = try_message(&r, &kafka_request_header, api->request, version, named);
+    return named->unknown_tag && !named->client && !named->topic ? KAFKA_FITS_NOT : discount_unknown_tag(&r, fit, named);
 }
 
 kafka_fit
@@ -232,22 +241,21 @@ kafka_fit_newer_response(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, int
         return fit;
     if (!api || !kafka_has_version(api->response, api_version))
         return KAFKA_FITS_SO_FAR;
-    r.knows_all_tags = false;
     r.listening = 0;
     return try_message(&r, &kafka_response_header, api->response, api_version, &named);
 }
 
 static kafka_fit
-try_response(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, const kafka_message *response, int16_t version)
+try_response(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, const kafka_message *response, int16_t version,
+             names *named)
 {
     kafka_reader r;
-    names named;
 
     kafka_fit fit = begin_trial(&r, tvb, pinfo, offset, KAFKA_RESPONSE_FIXED);
 
     if (fit != KAFKA_FITS)
         return fit;
-    return try_message(&r, &kafka_response_header, response, version, &named);
+    return discount_unknown_tag(&r, try_message(&r, &kafka_response_header, response, version, named), named);
 }
 
 kafka_fit
@@ -255,34 +263,39 @@ kafka_fit_response(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, int16_t a
 {
     const kafka_api *api = kafka_api_of(api_key);
     kafka_fit fit = KAFKA_FITS_NOT;
+    names named;
 
     if (!api)
         return fit;
     if (kafka_has_version(api->response, api_version))
-        fit = try_response(tvb, pinfo, offset, api->response, api_version);
+        fit = try_response(tvb, pinfo, offset, api->response, api_version, &named);
     if (fit == KAFKA_FITS_NOT && api->response->fallback >= 0)
-        fit = try_response(tvb, pinfo, offset, api->response, api->response->fallback);
+        fit = try_response(tvb, pinfo, offset, api->response, api->response->fallback, &named);
     return fit;
 }
 
 /*
  * How many responses, of an API in a version, this could be, of which at least
- * `wanted` is known; counts no further than `most`. Gives the first one.
+ * `wanted` is known; counts no further than `most`. Gives the first one. Those
+ * with unknown tagged fields count only if no other fits, and if they name a
+ * topic, or are whole where a beginning would do.
  */
 static unsigned
 count_responses(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, kafka_fit wanted, unsigned most, int16_t *api_key,
                 int16_t *api_version)
 {
-    unsigned found = 0;
+    unsigned found = 0, extended = 0;
 
     for (unsigned key = 0; key < kafka_api_count; key++) {
         const kafka_api *api = kafka_api_of((int16_t)key);
         if (!api)
             continue;
         for (int16_t version = api->response->versions.first; version <= api->response->versions.last; version++) {
-            if (try_response(tvb, pinfo, offset, api->response, version) < wanted)
+            names named;
+            kafka_fit fit = try_response(tvb, pinfo, offset, api->response, version, &named);
+            if (fit < wanted || (named.unknown_tag && (found > 0 || (!named.topic && fit == wanted))))
                 continue;
-            if (found++ == 0) {
+            if ((named.unknown_tag ? extended++ : found++) == 0) {
                 *api_key = (int16_t)key;
                 *api_version = version;
             }
@@ -290,7 +303,7 @@ count_responses(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, kafka_fit wa
                 return found;
         }
     }
-    return found;
+    return found > 0 ? found : MIN(extended, most);
 }
 
 static bool

@@ -16,7 +16,8 @@
  * They show nothing and never throw. They are stricter than the reader, since
  * they look at bytes of which nothing is known: besides having all its lengths
  * right up to the last byte, a message must have legal topic names, error
- * codes that exist, and a client id that is text.
+ * codes that exist, and a client id that is text. A request with tagged
+ * fields that the schemas do not have must name its client or a topic.
  */
 
 #define KAFKA_MAX_GUESSED_SIZE 65536    /* of a response whose API is determined without its request */
@@ -46,7 +47,7 @@ bool kafka_surely_begins_request(tvbuff_t *tvb, packet_info *pinfo);
 
 /**
  * Like kafka_fit_response(), for bytes with the correlation ID of that request, from a broker that may be newer than the
- * schemas: unknown error codes and tagged fields are accepted, and any content if the API or the version is unknown.
+ * schemas: unknown error codes are accepted, and any content if the API or the version is unknown.
  */
 kafka_fit kafka_fit_newer_response(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, int16_t api_key,
                                    int16_t api_version);

@@ -57,7 +57,7 @@ struct kafka_reader {
     uint32_t element;                   /* where the struct begins that is read, the innermost of arrays; 0: in none */
     int16_t version;                    /* of the message */
     bool flexible;                      /* does the message's version have compact types and tagged fields? */
-    bool knows_all_tags;                /* a trial fails at tagged fields that the schema does not have */
+    uint32_t unknown_tag_end;           /* of the last tagged field that the schema does not have; 0: none */
     bool quiet;                         /* no expert infos: a trial (see kafka_fits) */
     kafka_expert failure;               /* KAFKA_FINE: none */
     uint32_t failure_offset;            /* of the first byte that was not understood */

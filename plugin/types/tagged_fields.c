@@ -40,8 +40,8 @@ tagged_field(kafka_reader *r, proto_tree *tree, kafka_dissect_tagged tagged, int
 
     r->end = r->offset + size;
     bool known = tagged && tagged(r, tree, tag);
-    if (!known && r->knows_all_tags)
-        kafka_fail(r, KAFKA_BAD_TAGGED_FIELD);
+    if (!known)
+        r->unknown_tag_end = r->end;
     if (r->failure != KAFKA_FINE)
         return;
     if (known && left(r) > 0)
