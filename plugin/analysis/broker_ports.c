@@ -10,6 +10,10 @@
 #include "demand.h"
 #include "wireshark/builtin.h"
 
+#define MIN_PAYLOAD 64 /* bytes of a request that usually include its client ID, which the heuristic needs */
+#define MAX_HEADERS 88 /* bytes of a Linux cooked header, two VLAN tags, IPv6, and TCP without options */
+
+static kafka_table cut_frames = KAFKA_TABLE_OF(uint64_t, "captures", .lifetime = KAFKA_LASTING);
 static kafka_table other_ports = KAFKA_TABLE_OF(uint64_t, "ports", .lifetime = KAFKA_LASTING); /* numbers of segments */
 
 void
@@ -28,6 +32,24 @@ kafka_busiest_other_port(void)
         if (*count > *busiest)
             busiest = count;
     return busiest ? (uint32_t)kafka_key_of(busiest)->number : 0;
+}
+
+void
+kafka_count_cut_frame(const packet_info *pinfo, const kafka_tcp_segment *segment)
+{
+    bool is_cut = segment ? segment->captured < MIN(segment->length, MIN_PAYLOAD)
+                          : pinfo->ptype != PT_UDP && pinfo->fd->cap_len < MIN(pinfo->fd->pkt_len, MAX_HEADERS);
+
+    if (is_cut && kafka_findings_are_required())
+        ++*(uint64_t *)kafka_table_get(&cut_frames, (kafka_key){ 0 });
+}
+
+uint64_t
+kafka_cut_frames(void)
+{
+    const uint64_t *count = kafka_table_first(&cut_frames);
+
+    return count ? *count : 0;
 }
 
 static bool

@@ -66,7 +66,18 @@ follow_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segme
 }
 
 static void
-follow_frame(kafka_call *call)
+count_skipped_segment(tvbuff_t *frame, const packet_info *pinfo)
+{
+    packet_info view;
+    uint32_t length = kafka_find_skipped_segment(frame, pinfo, &view);
+    kafka_direction *direction = length > 0 ? kafka_find_direction(&view) : NULL;
+
+    if (direction)
+        kafka_count_fault(&direction->faults.skipped, length, kafka_arrival_of(pinfo));
+}
+
+static void
+follow_frame(kafka_call *call, tvbuff_t *tvb)
 {
     kafka_tcp_segment segment;
     tvbuff_t *frame = kafka_segment_of(call->pinfo, &segment);
@@ -77,8 +88,12 @@ follow_frame(kafka_call *call)
     replaced = NULL;
     if (kafka_has_connections())
         kafka_expect_capture_end(call->pinfo);
-    if (kafka_analysis_is_active() && !(frame && call->direction))
-        kafka_analyze_frame(call->pinfo);
+    if (!kafka_analysis_is_active() || (frame && call->direction))
+        return;
+    if (!frame)
+        count_skipped_segment(tvb, call->pinfo);
+    kafka_count_cut_frame(call->pinfo, frame ? &segment : NULL);
+    kafka_analyze_frame(call->pinfo);
 }
 
 /* Called through a handle, which adds Kafka to the frame's layers. */
@@ -116,7 +131,7 @@ dissect_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U
     kafka_call call = kafka_new_call(tvb, pinfo, tree, true);
     kafka_note_origin(pinfo);
     if (!PINFO_FD_VISITED(pinfo))
-        follow_frame(&call);
+        follow_frame(&call, tvb);
     else if (kafka_unshown_direction())
         call_dissector_only(replay_handle, tvb, pinfo, tree, &call);
     kafka_end_frame();

@@ -329,6 +329,8 @@ kafka_follow_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment 
     if (has_content || precedes_first_bytes(call, segment)) {
         call->pinfo->match_uint = call->direction->connection->matched_port;
         receive_segment(call, frame, segment);
+    } else if (direction && segment->captured == 0 && kafka_new_bytes() > 0) {  /* no dissector gets such a payload */
+        kafka_count_fault(&call->direction->faults.truncated, kafka_new_bytes(), kafka_arrival_of(call->pinfo));
     }
     passed.direction = NULL;
 }

@@ -69,8 +69,8 @@ kafka_read_segment(const uint8_t *ip, uint32_t offset, uint32_t captured, uint32
 }
 
 /* Wireshark keeps no offsets without a tree, so this looks for an IP header with the packet's address and ports. */
-bool
-kafka_find_segment_in(tvbuff_t *frame, const packet_info *pinfo, kafka_tcp_segment *segment)
+static bool
+find_segment(tvbuff_t *frame, const packet_info *pinfo, bool is_skipped, kafka_tcp_segment *segment)
 {
     static uint32_t last_offset; /* most frames have the same encapsulation */
     bool is_ipv4 = pinfo->net_src.type == AT_IPv4;
@@ -92,13 +92,33 @@ kafka_find_segment_in(tvbuff_t *frame, const packet_info *pinfo, kafka_tcp_segme
 
         uint32_t offset = tcp_offset(ip, captured - at, is_ipv4);
         const uint8_t *tcp = ip + offset;
-        if (offset == 0 || pntoh16(tcp) != pinfo->srcport || pntoh16(tcp + 2) != pinfo->destport)
+        if (offset == 0 ||
+            (is_skipped ? pntoh16(ip + 4) != 0 : pntoh16(tcp) != pinfo->srcport || pntoh16(tcp + 2) != pinfo->destport))
             continue;
 
         last_offset = at;
         return kafka_read_segment(ip, offset, captured - at, tvb_reported_length(frame) - at, segment);
     }
     return false;
+}
+
+bool
+kafka_find_segment_in(tvbuff_t *frame, const packet_info *pinfo, kafka_tcp_segment *segment)
+{
+    return find_segment(frame, pinfo, false, segment);
+}
+
+uint32_t
+kafka_find_skipped_segment(tvbuff_t *frame, const packet_info *pinfo, packet_info *view)
+{
+    kafka_tcp_segment segment;
+
+    if (pinfo->ptype != PT_NONE || pinfo->net_src.type != AT_IPv6 || !find_segment(frame, pinfo, true, &segment))
+        return 0;
+    *view = *pinfo;
+    view->srcport = pntoh16(segment.options - TCP_LENGTH);
+    view->destport = pntoh16(segment.options - TCP_LENGTH + 2);
+    return segment.length;
 }
 
 const uint8_t *

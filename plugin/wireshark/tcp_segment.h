@@ -41,4 +41,10 @@ bool kafka_find_segment_in(tvbuff_t *frame, const packet_info *pinfo, kafka_tcp_
 /** The same in all data sources. Returns the data source that has it; NULL if none does. */
 tvbuff_t *kafka_find_tcp_segment(const packet_info *pinfo, kafka_tcp_segment *segment);
 
+/**
+ * Finds a segment of BIG TCP that Wireshark has not dissected: its IPv6 payload length is 0, and ipv6.tso_support is
+ * off. Returns the length of its payload, and sets `view` to the packet with its ports; 0 if there is none.
+ */
+uint32_t kafka_find_skipped_segment(tvbuff_t *frame, const packet_info *pinfo, packet_info *view);
+
 #endif

@@ -154,6 +154,24 @@ on_unreadable(const kafka_event *event)
 }
 
 static void
+report_skipped(const kafka_connection *connection, const kafka_fault *skipped)
+{
+    static const char advice[] = "Read the capture with -o ipv6.tso_support:TRUE. In Wireshark, choose the profile "
+                                 "Kafka, or turn on that preference of IPv6.";
+    kafka_occurrence found = { .cause = &not_analyzed,
+                               .subject.variant = advice,
+                               .connection = kafka_ref(connection),
+                               .when = { skipped->first_frame, skipped->first_repeat, 0 } };
+    kafka_finding *finding = kafka_report(&found, "Wireshark skips large IPv6 packets, so messages are missing");
+
+    kafka_set_evidence(finding, "Frame %u has the payload length 0, as with BIG TCP, and ipv6.tso_support is off.",
+                       skipped->first_frame);
+    kafka_set_severity(finding, KAFKA_WARNING);
+    if (finding)
+        finding->advice = advice;
+}
+
+static void
 on_retired(const kafka_event *event)
 {
     const kafka_connection *connection = event->connection;
@@ -164,6 +182,9 @@ on_retired(const kafka_event *event)
     known->endpoints += broker->has_responded && kafka_table_add(&responding, (kafka_key){ .first = broker });
     if (connection->requests > 0 && connection->opened.frame == 0)
         kafka_extend_run(&known->late, connection, connection->from_client->last_data);
+    for (unsigned i = 0; i < G_N_ELEMENTS(connection->directions); i++)
+        if (connection->directions[i].faults.skipped.bytes > 0)
+            report_skipped(connection, &connection->directions[i].faults.skipped);
     if (connection->conversation.framing == KAFKA_FRAMING_LEGACY) {
         kafka_occurrence found = { .cause = &not_analyzed,
                                    .connection = kafka_ref(connection),
