@@ -7,6 +7,7 @@
 #include "findings.h"
 
 #include "demand.h"
+#include "origins.h"
 #include "wireshark/passes.h"
 
 #define MAX_ANNOTATIONS 10 /* of a message or frame, which could otherwise have thousands */
@@ -284,6 +285,9 @@ kafka_set_evidence(kafka_finding *finding, const char *format, ...)
 
     if (!finding)
         return;
+    va_start(arguments, format);
+    replace_text(&finding->marked_evidence, kafka_mark_arguments(kafka_text_scope(), format, arguments));
+    va_end(arguments);
     va_start(arguments, format);
     replace_text(&finding->evidence, wmem_strdup_vprintf(kafka_text_scope(), format, arguments));
     va_end(arguments);

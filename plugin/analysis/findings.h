@@ -68,6 +68,7 @@ typedef struct kafka_finding {
     const char *advice;      /* the same */
     char *summary;
     char *evidence;
+    char *marked_evidence; /* for kafka_cite_frames(); NULL: the capture is not merged */
     int64_t weight;
     uint64_t count;
     kafka_moment first, last;

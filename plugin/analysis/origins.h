@@ -30,8 +30,15 @@ kafka_frame_origin kafka_origin_of(uint32_t frame);
 /** "9", or "9 of ring_1.pcap". To be freed with g_free(). */
 char *kafka_frame_label(uint32_t frame);
 
-/** A copy of a text, or NULL, with each "frame 9" as "frame 9 of ring_1.pcap". To be freed with g_free(). */
-char *kafka_cite_frames(const char *text);
+/** Formats a text for kafka_cite_frames(), with marks around each string argument. NULL if the capture is not merged.
+ */
+char *kafka_mark_arguments(wmem_allocator_t *scope, const char *format, va_list arguments) G_GNUC_PRINTF(2, 0);
+
+/**
+ * A copy of a text, or NULL, with each "frame 9" as "frame 9 of ring_1.pcap", except in text from the wire: an
+ * argument in quotes, or a kept name. `marked` is the same text from kafka_mark_arguments(). To be freed with g_free().
+ */
+char *kafka_cite_frames(const char *plain, const char *marked);
 
 /** Appends a display filter for TCP streams. In a merged capture it names their ports, so that it suits each file. */
 void kafka_append_stream_filter(wmem_strbuf_t *filter, const uint32_t *streams, unsigned count);

@@ -18,13 +18,15 @@
 static kafka_table topics = KAFKA_TABLE_OF(kafka_topic *, "topics", .lifetime = KAFKA_LASTING); /* by name, and by ID */
 static kafka_table clients = KAFKA_TABLE_OF(kafka_client, "clients", .lifetime = KAFKA_LASTING);
 
-/* Printable names that were used recently: comparing one costs far less than its strong hash. */
+/* Names that were used recently: comparing one costs far less than its strong hash. */
 static kafka_span recent[1 << RECENT_BITS];
+static GHashTable *with_frames; /* the kept names that may look like the citation of a frame; NULL: none */
 
 void
 kafka_forget_names(void)
 {
     memset(recent, 0, sizeof recent);
+    g_clear_pointer(&with_frames, g_hash_table_unref);
 }
 
 static kafka_span *
@@ -40,25 +42,36 @@ recent_slot(kafka_span name)
 const char *
 kafka_keep_name(kafka_span name)
 {
-    char text[MAX_NAME_LENGTH + 1];
-
     if (name.length == 0)
         return NULL;
 
     kafka_span *slot = recent_slot(name);
     if (kafka_spans_equal(*slot, name))
         return slot->bytes;
-    if (name.length <= MAX_NAME_LENGTH && kafka_is_printable(name.bytes, name.length)) {
-        memcpy(text, name.bytes, name.length);
-        text[name.length] = '\0';
-        *slot = (kafka_span){ kafka_keep_text(text), name.length, 0 };
-        return slot->bytes;
-    }
 
     char *label = kafka_span_label(NULL, name, MAX_NAME_LENGTH);
     const char *kept = kafka_keep_text(label);
     wmem_free(NULL, label);
+    if (kafka_spans_equal(kafka_span_from(kept), name))
+        *slot = kafka_span_from(kept);
+    if (strstr(kept, "rame ")) {
+        if (!with_frames)
+            with_frames = g_hash_table_new(NULL, NULL);
+        g_hash_table_add(with_frames, (void *)kept);
+    }
     return kept;
+}
+
+static gboolean
+contains(void *name, void *value _U_, void *text)
+{
+    return strstr(name, text) != NULL;
+}
+
+bool
+kafka_is_frame_in_name(const char *citation)
+{
+    return with_frames && g_hash_table_find(with_frames, contains, (void *)citation);
 }
 
 const char *

@@ -37,6 +37,9 @@ kafka_only_group(const kafka_client *client)
 /** A name from the wire, cut to a length that no real one has; NULL if it is empty. */
 const char *kafka_keep_name(kafka_span name);
 
+/** Does a name that kafka_keep_name() has returned contain this text, such as "frame 2"? */
+bool kafka_is_frame_in_name(const char *citation);
+
 /** The same for a string, which may be NULL. */
 static inline const char *
 kafka_keep_string(const char *text)

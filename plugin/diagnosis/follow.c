@@ -142,7 +142,7 @@ compare_finding(listener *self, const kafka_finding *finding)
     g_free(known->copy.summary);
     known->copy = *finding;
     known->copy.summary = g_strdup(finding->summary);
-    known->copy.evidence = NULL;
+    known->copy.evidence = known->copy.marked_evidence = NULL;
     known->copy.advice = NULL;
     known->copy.harm = NULL;
     known->copy.symptom_of = NULL;

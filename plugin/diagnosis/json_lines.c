@@ -104,7 +104,7 @@ kafka_print_finding(const kafka_finding *finding, const char *event)
 {
     json_dumper dumper = { .output_file = stdout };
     char *filter = kafka_finding_filter(NULL, finding);
-    char *evidence = kafka_cite_frames(finding->evidence);
+    char *evidence = kafka_cite_frames(finding->evidence, finding->marked_evidence);
 
     json_dumper_begin_object(&dumper);
     dump_string(&dumper, "event", event);

@@ -102,7 +102,7 @@ append_entry(GString *page, const kafka_entry *entry, unsigned number)
         append_paragraph(page, "Harm:", harm);
     wmem_free(NULL, harm);
     append_subjects(page, entry);
-    take_paragraph(page, "Evidence:", kafka_cite_frames(lead->evidence));
+    take_paragraph(page, "Evidence:", kafka_cite_frames(lead->evidence, lead->marked_evidence));
     append_paragraph(page, "Advice:", lead->advice);
     if (lead->stream_count > 0)
         append_places(page, entry);

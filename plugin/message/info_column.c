@@ -12,6 +12,7 @@
 #include "messages.h"
 #include "places.h"
 #include "types/ascii.h"
+#include "types/safe_text.h"
 #include "wireshark/compat.h"
 #include "wireshark/passes.h"
 
@@ -388,9 +389,11 @@ kafka_info_show(packet_info *pinfo, const char *text)
     size_t length = strlen(text);
 
     /* tshark prints a frame's columns before it frees its pool. col_append_sep_str() copies byte by byte. */
-    if (earlier && !*earlier && kafka_is_printable(text, length))
+    if (earlier && !*earlier && kafka_is_printable(text, length)) {
         col_set_str(pinfo->cinfo, COL_INFO, kafka_copy_text(pinfo->pool, text, length));
-    else
-        col_append_sep_fstr(pinfo->cinfo, COL_INFO, " | ", "%s", text);
+    } else {
+        const char *escaped = kafka_escape_separators(pinfo->pool, text);
+        col_append_sep_fstr(pinfo->cinfo, COL_INFO, " | ", "%s", escaped ? escaped : text);
+    }
     col_set_fence(pinfo->cinfo, COL_INFO);
 }

@@ -37,7 +37,7 @@ kafka_show_lag(const kafka_reader *r, proto_tree *tree, const kafka_partition_ro
     if (!kafka_is_referenced(tree, hf_partition))
         return;
 
-    const char *topic = kafka_topic_label(r->pinfo->pool, row->topic, KAFKA_LONGEST_TOPIC);
+    const char *topic = kafka_topic_in_tree(r->pinfo->pool, row->topic, KAFKA_LONGEST_TOPIC);
     const char *name = wmem_strdup_printf(r->pinfo->pool, "%s-%d", topic ? topic : "", row->partition);
     proto_item_set_hidden(proto_tree_add_string(tree, hf_partition, r->tvb, (int)at, 0, name));
 }

@@ -129,7 +129,7 @@ append_topic(kafka_line *line, const kafka_topic_row *topic, wmem_allocator_t *p
     if (name.length > 0 && name.length <= LONGEST_TOPIC && kafka_is_printable(name.bytes, name.length))
         kafka_append_bytes(line, name.bytes, name.length);
     else
-        kafka_append(line, kafka_topic_label(pool, topic, LONGEST_TOPIC));
+        kafka_append(line, kafka_topic_in_tree(pool, topic, LONGEST_TOPIC));
 }
 
 static void

@@ -11,14 +11,19 @@
 
 #include <wsutil/to_str.h>
 
+#include "types/safe_text.h"
+
 /* The length of the character at `at` if it has to be escaped, else 0. */
 static size_t
 unsafe_length(const uint8_t *at, char separator)
 {
     if (at[0] == 0xc2 && at[1] >= 0x80 && at[1] <= 0x9f) /* C1 controls */
         return 2;
-    if (at[0] == 0xe2 && at[1] == 0x80 && (at[2] == 0xa8 || at[2] == 0xa9)) /* line and paragraph separator */
-        return 3;
+    if (at[0] == 0xd8 || at[0] == 0xe2) { /* separators of lines and paragraphs, and Unicode's Bidi_Control */
+        gunichar c = g_utf8_get_char_validated((const char *)at, -1);
+        if (c == 0x061c || c == 0x200e || c == 0x200f || (c >= 0x2028 && c <= 0x202e) || (c >= 0x2066 && c <= 0x2069))
+            return (size_t)g_unichar_to_utf8(c, NULL);
+    }
     return at[0] < ' ' || at[0] == 0x7f || at[0] == '\\' || at[0] == (uint8_t)separator;
 }
 
@@ -30,6 +35,10 @@ kafka_put_name(GString *line, const char *name, char separator)
     if (!*name)
         g_string_append(line, "\\e");
 
+    char *concealed = kafka_conceal_secrets(NULL, name);
+    if (concealed)
+        name = concealed;
+
     const uint8_t *first = (const uint8_t *)name + strspn(name, " "); /* some readers skip leading spaces */
     for (const uint8_t *at = (const uint8_t *)name; *at;) {
         size_t length = at == first && strchr("\"=+-@", *at) ? 1 : unsafe_length(at, separator);
@@ -40,6 +49,7 @@ kafka_put_name(GString *line, const char *name, char separator)
         for (; length > 0; length--)
             g_string_append_printf(line, "\\x%02x", *at++);
     }
+    wmem_free(NULL, concealed);
 }
 
 void

@@ -12,6 +12,7 @@
 #include "cells.h"
 #include "messages.h"
 #include "records/item_json.h"
+#include "types/safe_text.h"
 #include "types/text.h"
 
 /* The name of the member is `name` followed by `suffix`. */
@@ -44,6 +45,18 @@ add_number(wmem_strbuf_t *json, const char *name, int64_t number, bool is_known)
         wmem_strbuf_append_printf(json, "%" PRId64, number);
     else
         wmem_strbuf_append(json, "null");
+}
+
+/* Some readers of JSON lines would end a line at a Unicode separator. */
+static char *
+finish(wmem_allocator_t *scope, wmem_strbuf_t *json)
+{
+    char *escaped = kafka_escape_separators(scope, wmem_strbuf_get_str(json));
+
+    if (!escaped)
+        return wmem_strbuf_finalize(json);
+    wmem_strbuf_destroy(json);
+    return escaped;
 }
 
 static void
@@ -90,7 +103,7 @@ kafka_format_record_origin(wmem_allocator_t *scope, const packet_info *pinfo, co
         add_string(json, "topic_id", kafka_topic_label(pinfo->pool, &unnamed, KAFKA_LONGEST_TOPIC));
     }
     add_number(json, "partition", row->partition, row->partition >= 0);
-    return wmem_strbuf_finalize(json);
+    return finish(scope, json);
 }
 
 /* Text stands alone. Anything else also has NAME_format, so that the bytes can be restored. */
@@ -150,5 +163,5 @@ kafka_format_record_content(wmem_allocator_t *scope, const kafka_exported_record
     add_headers(json, record->headers);
     add_part(json, "value", &record->value);
     wmem_strbuf_append_c(json, '}');
-    return wmem_strbuf_finalize(json);
+    return finish(scope, json);
 }

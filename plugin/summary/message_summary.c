@@ -14,6 +14,7 @@
 #include "messages.h"
 #include "types/ascii.h"
 #include "types/labels.h"
+#include "types/safe_text.h"
 
 int16_t
 kafka_first_error(const kafka_message_summary *message)
@@ -38,8 +39,18 @@ kafka_span_text(wmem_allocator_t *scope, kafka_span span)
     return (char *)get_utf_8_string(scope, (const uint8_t *)span.bytes, (int)span.length);
 }
 
-char *
-kafka_span_label(wmem_allocator_t *scope, kafka_span span, uint32_t limit)
+/* Frees `text` if there is a replacement. */
+static char *
+replace(wmem_allocator_t *scope, char *text, char *replacement)
+{
+    if (!replacement)
+        return text;
+    wmem_free(scope, text);
+    return replacement;
+}
+
+static char *
+make_label(wmem_allocator_t *scope, kafka_span span, uint32_t limit, bool is_for_tree)
 {
     uint32_t length = MIN(span.length, limit);
 
@@ -48,11 +59,18 @@ kafka_span_label(wmem_allocator_t *scope, kafka_span span, uint32_t limit)
 
     char *label = kafka_is_printable(span.bytes, length) ? kafka_copy_text(scope, span.bytes, length)
                                                          : format_text(scope, (const void *)span.bytes, length);
-    if (length == span.length)
-        return label;
-    char *cut = wmem_strconcat(scope, label, UTF8_HORIZONTAL_ELLIPSIS, NULL);
-    wmem_free(scope, label);
-    return cut;
+    if (!is_for_tree) {
+        label = replace(scope, label, kafka_escape_separators(scope, label));
+        label = replace(scope, label, kafka_conceal_secrets(scope, label));
+    }
+    return length == span.length ? label
+                                 : replace(scope, label, wmem_strconcat(scope, label, UTF8_HORIZONTAL_ELLIPSIS, NULL));
+}
+
+char *
+kafka_span_label(wmem_allocator_t *scope, kafka_span span, uint32_t limit)
+{
+    return make_label(scope, span, limit, false);
 }
 
 kafka_span
@@ -78,4 +96,11 @@ kafka_topic_label(wmem_allocator_t *scope, const kafka_topic_row *topic, uint32_
     char *label = (char *)wmem_alloc(scope, KAFKA_UUID_TEXT);
     kafka_format_uuid(label, topic->id);
     return label;
+}
+
+char *
+kafka_topic_in_tree(wmem_allocator_t *scope, const kafka_topic_row *topic, uint32_t limit)
+{
+    return topic->name.length > 0 ? make_label(scope, topic->name, limit, true)
+                                  : kafka_topic_label(scope, topic, limit);
 }

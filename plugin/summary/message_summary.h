@@ -226,7 +226,7 @@ const char *kafka_error_name(const kafka_message_summary *message, int16_t code)
 /** A string as valid UTF-8, allocated in `scope`. */
 char *kafka_span_text(wmem_allocator_t *scope, kafka_span span);
 
-/** A string for display, allocated in `scope`: escaped, and cut with an ellipsis after `limit` bytes. */
+/** A string for display, allocated in `scope`: escaped, without secrets, cut with an ellipsis after `limit` bytes. */
 char *kafka_span_label(wmem_allocator_t *scope, kafka_span span, uint32_t limit);
 
 /** Takes the next line from `*text` to wrap it at spaces. A word longer than `width` bytes is a line of its own. */
@@ -234,5 +234,8 @@ kafka_span kafka_take_line(const char **text, size_t width);
 
 /** A topic for display, allocated in `scope`: its name, or else its ID. NULL if it has neither. */
 char *kafka_topic_label(wmem_allocator_t *scope, const kafka_topic_row *topic, uint32_t limit);
+
+/** Like kafka_topic_label(), but escaped only as Wireshark escapes its labels, and with any secret. */
+char *kafka_topic_in_tree(wmem_allocator_t *scope, const kafka_topic_row *topic, uint32_t limit);
 
 #endif

@@ -1,0 +1,56 @@
+/* safe_text.c
+ * Makes text from the wire safe to print and to store
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "safe_text.h"
+
+#define LINE_SEPARATOR      "\xe2\x80\xa8"
+#define PARAGRAPH_SEPARATOR "\xe2\x80\xa9"
+#define SEPARATOR_LENGTH    (sizeof LINE_SEPARATOR - 1)
+
+/* A member ID is a client ID followed by a UUID, which must stay to tell the members apart. */
+#define BEFORE_UUID "-[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$"
+
+/* The same as IN_NAME in python/kafkashark/secret_apis.py, which explains it. */
+#define SECRET                                                                                             \
+    "(?i:(?:access|account|api|private|secret)[._-]?key|secret|passw(?:or)?d|pwd|token|signature|\\bsig)=" \
+    "(?:\"\\K[^\"]+|'\\K[^']+|\\K[^;&\\s\"']+?(?=" BEFORE_UUID "|[;&\\s\"']|$))"                           \
+    "|://[^/\\s:]*:\\K[^/\\s]+(?=@)"                                                                       \
+    "|\\b(?:eyJ(?=[\\w.-]{16})|cflt(?=[\\w+/]{60}))\\K[\\w.+/-]+?(?=" BEFORE_UUID "|[^\\w.+/-]|$)"
+
+char *
+kafka_escape_separators(wmem_allocator_t *scope, const char *text)
+{
+    if (!strstr(text, LINE_SEPARATOR) && !strstr(text, PARAGRAPH_SEPARATOR))
+        return NULL;
+
+    wmem_strbuf_t *escaped = wmem_strbuf_new(scope, "");
+    while (*text) {
+        if (strncmp(text, LINE_SEPARATOR, SEPARATOR_LENGTH) == 0 ||
+            strncmp(text, PARAGRAPH_SEPARATOR, SEPARATOR_LENGTH) == 0) {
+            wmem_strbuf_append_printf(escaped, "\\u%04X", g_utf8_get_char(text));
+            text += SEPARATOR_LENGTH;
+        } else {
+            wmem_strbuf_append_c(escaped, *text++);
+        }
+    }
+    return wmem_strbuf_finalize(escaped);
+}
+
+char *
+kafka_conceal_secrets(wmem_allocator_t *scope, const char *name)
+{
+    static GRegex *secret;
+
+    if (!strpbrk(name, "=@") && !strstr(name, "eyJ") && !strstr(name, "cflt")) /* most names */
+        return NULL;
+    if (!secret)
+        secret = g_regex_new(SECRET, G_REGEX_RAW, 0, NULL);
+
+    char *replaced = g_regex_replace_literal(secret, name, -1, 0, "*", 0, NULL);
+    char *concealed = g_strcmp0(replaced, name) == 0 ? NULL : wmem_strdup(scope, replaced ? replaced : "*");
+    g_free(replaced);
+    return concealed;
+}
