@@ -9,6 +9,8 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import codecs
 import difflib
 import io
+import re
+from collections.abc import Iterator
 from xml.etree.ElementTree import Element
 
 # Never extend this list: that would change the texts that users have committed.
@@ -24,12 +26,41 @@ VERSION_1_NAMES = """
 VERSION_1_EXPERTS = frozenset(f'kafka.expert.{name}' for name in VERSION_1_NAMES.split())
 # The values of kafka.incomplete for which a message is part of the text: absent, snaplen and not_reassembled.
 VERSION_1_INCOMPLETE = None, '2', '5'
+# Earlier releases did not escape these characters in the Info column, which --exact prints.
+INFO_COLUMN = re.compile(r'^frame \d+: .*', re.M)
+ESCAPED_IN_INFO = {0x2028: r'\u2028', 0x2029: r'\u2029'}
 
 
 def decode(stored: bytes) -> str:
     """Decode a stored text as editors and PowerShell save it: with or without a BOM, with any line ending."""
     is_utf16 = stored.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    return io.TextIOWrapper(io.BytesIO(stored), encoding='utf-16' if is_utf16 else 'utf-8-sig').read()
+    text = io.TextIOWrapper(io.BytesIO(stored), encoding='utf-16' if is_utf16 else 'utf-8-sig').read()
+    return INFO_COLUMN.sub(lambda line: line[0].translate(ESCAPED_IN_INFO), text)
+
+
+def items(lines: list[str]) -> list[list[str]]:
+    """Split lines into groups of one line and those that are indented below it."""
+    groups: list[list[str]] = []
+    indents = [len(line) - len(line.lstrip(' ')) for line in lines]
+    depth = 0
+    for line, indent in zip(lines, indents, strict=True):
+        if not groups or indent <= depth:
+            groups.append([])
+            depth = indent
+        groups[-1].append(line)
+    return groups
+
+
+def replacements(old: list[str], new: list[str]) -> Iterator[tuple[list[str], list[str]]]:
+    """Pair a block, and then its items: the release that wrote a text may have concealed only some of them."""
+    yield old, new
+    old_items, new_items = items(old), items(new)
+    if len(old_items) == len(new_items) > 1:
+        for pair in zip(old_items, new_items, strict=True):
+            yield from replacements(*pair)
+    elif len(old_items) == len(new_items) == 1 and len(old) > 1 and len(new) > 1:
+        yield old[:1], new[:1]
+        yield from replacements(old[1:], new[1:])
 
 
 def without_secrets(stored: list[str], revealing: list[str], concealed: list[str]) -> list[str]:
@@ -38,9 +69,10 @@ def without_secrets(stored: list[str], revealing: list[str], concealed: list[str
         return concealed
     text = '\n'.join(['', *stored, ''])
     for kind, start, end, new_start, new_end in difflib.SequenceMatcher(None, revealing, concealed).get_opcodes():
-        old, new = ('\n'.join(['', *lines, '']) for lines in (revealing[start:end], concealed[new_start:new_end]))
         if kind == 'replace':
-            text = text.replace(old, new)
+            for pair in replacements(revealing[start:end], concealed[new_start:new_end]):
+                old, new = ('\n'.join(['', *lines, '']) for lines in pair)
+                text = text.replace(old, new)
     return text.split('\n')[1:-1]
 
 

@@ -19,12 +19,13 @@ CREDENTIAL = re.compile(
 CONFIG_NAME = re.compile(r'kafka\.(config_key|config_record\.name|streams_.*\.(key_value|\w+_config)\.key)')
 CONFIG_VALUE = re.compile(r'kafka\.(config_value|config_record\.value|streams_.*\.(key_value|\w+_config)\.value)')
 SASL_TOKEN = re.compile(r'kafka\.(sasl\.token|sasl_authentication)')
+OF_KAFKA = re.compile(r'kafka\.(?!record\.|avro\.)')  # not the content of the user's own records
 HARMLESS_BYTES = re.compile(r'.*address')
 
 # Kafka's settings of type PASSWORD, and the usual names of such settings in plugins.
 SECRET_SETTING = re.compile(
     r'passw|passphrase|secret|credential|jaas|private.?key|user.?info|connection.?string'
-    r'|(key|token|pwd|pass|authorization|certificates|certificate\.chain)$',
+    r'|(key|token|pwd|pass|licen[cs]e|signature|[._-]sas|authorization|certificates|certificate\.chain)$',
     re.I,
 )
 SETTING_ABOUT_A_SECRET = re.compile(r'\.(algorithm|class|enabled?|iterations|length|location|ms|source|type)$')
@@ -50,6 +51,10 @@ def is_secret_setting(name: str) -> bool:
     return bool(SECRET_SETTING.search(name)) and not SETTING_ABOUT_A_SECRET.search(name)
 
 
+def is_secret_text(value: str) -> bool:
+    return bool(SECRET_TEXT.search(value) or secret_apis.IN_NAME.search(value))
+
+
 def config_values(parent: Element, is_marked: bool = False) -> Iterator[Element]:
     """Find the values of secret settings. A broker's mark also applies to the synonyms below it."""
     is_marked = is_marked or any((name_of(item), item.get('show')) in MARKS_AS_SECRET for item in parent)
@@ -59,7 +64,7 @@ def config_values(parent: Element, is_marked: bool = False) -> Iterator[Element]
             setting = item.get('show', '')
         elif not CONFIG_VALUE.fullmatch(name_of(item)):
             yield from config_values(item, is_marked)
-        elif is_marked or is_secret_setting(setting) or SECRET_TEXT.search(item.get('show', '')):
+        elif is_marked or is_secret_setting(setting) or is_secret_text(item.get('show', '')):
             yield item
 
 
@@ -105,6 +110,17 @@ def replace(item: Element, text: str) -> None:
     item.attrib.update(show=text, showname=f'{label}: {text}')
 
 
+def conceal_in_names(parent: Element) -> Iterator[Element]:
+    """Conceal the secrets within names and error messages, and return these items."""
+    for item in parent:
+        show = item.get('show', '')
+        if OF_KAFKA.match(name_of(item)) and (text := secret_apis.concealed(show)) != show:
+            replace(item, text)
+            yield item
+        else:
+            yield from conceal_in_names(item)
+
+
 def conceal(layers: list[Element]) -> int:
     """Change the messages of a capture in place. Return the number of values that were concealed."""
     found = [item for layer in layers for item in find(layer)]
@@ -122,4 +138,4 @@ def conceal(layers: list[Element]) -> int:
             if text != item.get('show', ''):
                 replace(item, text)
                 found.append(item)
-    return len(found)
+    return len(found) + sum(1 for layer in layers for _ in conceal_in_names(layer))

@@ -7,6 +7,7 @@ complete() and pair() make up for the missing bytes as far as possible.
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import bisect
 import collections
 import dataclasses
 import os
@@ -28,6 +29,7 @@ ENHANCED_PACKET = 6
 RESPONSE_HEADER = 8  # the size and the correlation ID
 REQUEST_HEADER = 14  # up to the length of the client ID
 SASL_AUTHENTICATE = 36
+MIN_SECRET = 4  # bytes; a shorter text would also match other fields
 # An INT32; in flexible versions, the header's empty tagged fields and a varint
 TOKEN_LENGTH = re.compile(rb'.{,4}', re.S), re.compile(rb'\0[\x80-\xff]{,4}[\0-\x7f]?')
 REQUEST_START = re.compile(rb'.{4}\0.\0[\0-\x1f]', re.S)  # the size, a plausible API key and version
@@ -91,6 +93,27 @@ def harmless_spans(segments: list[Segment], known: Signatures, is_request: bool)
             yield end, start + len(data)
 
 
+def secrets_in_client_ids(segments: list[Segment], spans: list[Span]) -> Iterator[bytes]:
+    """Each span begins with a message, or with a request that is cut within its header."""
+    parts = runs(segments)
+    for position, _ in spans:
+        start, data = parts[max(bisect.bisect_right(parts, position, key=lambda part: part[0]) - 1, 0)]
+        at = position - start
+        client_id = data[at + REQUEST_HEADER : at + request_header_size(data, at)].decode('latin-1')
+        yield from (secret.encode('latin-1') for secret in secret_apis.secrets_in(client_id))
+
+
+def overwrite(segments: list[Segment], secrets: set[bytes]) -> None:
+    """Member IDs repeat the client ID. Letters keep the messages valid, and the plugin conceals them in turn."""
+    parts = runs(segments)
+    for _, data in parts:
+        for secret in sorted(secrets, key=len, reverse=True):
+            data[:] = data.replace(secret, b'x' * len(secret))
+    for segment in segments:
+        start, data = parts[bisect.bisect_right(parts, segment.position, key=lambda part: part[0]) - 1]
+        segment.payload[:] = data[segment.position - start : segment.position - start + len(segment.payload)]
+
+
 def keep_only(segments: list[Segment], spans: list[Span]) -> None:
     """Set the other payload bytes to zero. Both lists are walked once."""
     remaining = collections.deque(sorted(spans))
@@ -147,10 +170,17 @@ def redact(files: list[str], found: list[Row], options: list[str]) -> list[bytea
     by_ports = collections.defaultdict(list)
     for row in found:
         by_ports[row['client_port'], row['server_port']].append(row)
-    for (_, source, destination), segments in directions(contents, lines).items():
+    streams = directions(contents, lines)
+    secrets: set[bytes] = set()
+    for (_, source, destination), segments in streams.items():
         requests = signatures(by_ports[source, destination], 'request')
         known = requests or signatures(by_ports[destination, source], 'response')
-        keep_only(segments, list(harmless_spans(segments, known, bool(requests))))
+        spans = list(harmless_spans(segments, known, bool(requests)))
+        secrets.update(secrets_in_client_ids(segments, spans))
+        keep_only(segments, spans)
+    if secrets := {secret for secret in secrets if len(secret) >= MIN_SECRET}:
+        for segments in streams.values():
+            overwrite(segments, secrets)
     return contents
 
 

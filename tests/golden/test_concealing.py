@@ -38,6 +38,7 @@ def test_secrets_are_concealed_and_other_values_stay(capture):
         'key store with *',
         'StoredKey: *',
         'User: alice',
+        *planted.NAMES.values(),
     ):
         assert text in result.stdout
 
@@ -59,6 +60,16 @@ def test_stored_text_with_secrets_passes_with_a_warning():
     result = golden(STORED / 'configs.pcap', '--check', STORED / 'configs.golden.txt')
     assert (result.returncode, result.stdout) == (0, '')
     assert 'configs.golden.txt may contain passwords' in result.stderr
+
+
+@pytest.mark.parametrize('options', [(), ('--exact',)])
+def test_texts_of_a_release_that_concealed_and_escaped_less(options):
+    folder = Path(__file__).with_name('0.3.0')
+    stored = folder / ('names.exact.txt' if options else 'names.golden.txt')
+    assert planted.SECRET in stored.read_text('utf-8')
+    result = golden(folder / 'names.pcap', '--check', stored, *options)
+    assert (result.returncode, result.stdout) == (0, '')
+    assert options or 'names.golden.txt may contain passwords' in result.stderr
 
 
 def test_difference_from_such_a_text_has_only_the_change(tmp_path):

@@ -22,7 +22,18 @@ SETTINGS = {
     'listener.name.sasl.plain.sasl.jaas.config': JAAS,
     'sasl.oauthbearer.client.credentials.client.secret': SECRET,
     'rsm.config.endpoint': f'https://user:{SECRET}@storage.example',
+    'confluent.license': SECRET,
+    'rsm.config.azure.account': f'AccountName=a;AccountKey={SECRET}',
     'delegation.token.max.lifetime.ms': '86400123',
+}
+# Secrets that were configured as a user name or a client ID, and what stays of these names
+NAMES = {
+    f'Endpoint=sb://farm.test/;SharedAccessKeyName=send;SharedAccessKey={SECRET}=': 'Name=send;SharedAccessKey=*',
+    f'PlainLoginModule required username="bob" password="{SECRET} 2";': 'username="bob" password="*";',
+    f'sv=1&sig={SECRET}&se=9': 'sv=1&sig=*&se=9',
+    f'amqps://bob:{SECRET}@farm.test': 'amqps://bob:*@farm.test',
+    f'eyJhbGciOiJIUzI1NiJ9.e30.{SECRET}': 'eyJ*',
+    f'cflt{MARK.decode():A<60}': 'cflt*',
 }
 CONFIGS = [{'Name': name, 'Value': value} for name, value in SETTINGS.items()]
 BROKER = {'ResourceType': 4, 'ResourceName': '1'}
@@ -90,6 +101,18 @@ def exchanges():
     ]
 
 
+def log_in_as(capture, name):
+    """Return a client that has used a name in all places, and waits for a response."""
+    refused = capture.connect()
+    refused.ask('SaslHandshake', 1, Mechanism='PLAIN').answer(Mechanisms=['PLAIN'])
+    refused.ask('SaslAuthenticate', 1, AuthBytes=f'{name}\0{name}\0password'.encode())
+    refused.answer(ErrorCode=58, ErrorMessage=f'Invalid user {name}')
+    client, member = capture.connect(name), f'{name}-12345678-1234-1234-1234-123456789abc'
+    client.ask('JoinGroup', 4, GroupId='billing').answer(MemberId=member, Members=[{'MemberId': member}])
+    client.ask('Heartbeat', 2, GroupId='billing', MemberId=member).answer(ErrorCode=30)
+    return client.ask('Heartbeat', 2, GroupId='billing', MemberId=member)
+
+
 def traffic():
     """Return a capture with each exchange on several connections, and the frame count at which all are unfinished."""
     capture, later = kafkatraffic.Traffic(), []
@@ -105,6 +128,8 @@ def traffic():
             for segment in segments[:sent]:
                 client.send(*segment)
             later += [(client, segment) for segment in segments[sent:]]
+    for client in (log_in_as(capture, name) for name in NAMES):
+        later.append((client, (False, client.response_bytes())))
     raw = capture.connect()
     raw.ask('SaslHandshake', 0, Mechanism='PLAIN').answer(Mechanisms=['PLAIN']).request(b'\0alice\0' + KEY)
     capture.connect(late=True).send(True, b'the end of a message: ' + KEY)

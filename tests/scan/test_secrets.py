@@ -77,6 +77,7 @@ def test_statistics_and_report(tmp_path, whole):
     names = 'findings', 'diagnosis', 'exchanges', 'tree', 'srt', 'transport'
     text = kafkatest.tshark('-qr', str(whole / 'whole.pcap'), *(f'-zkafka,{name}' for name in names))
     assert 'INVALID_CONFIG' in text and not planted.has_secret(text.encode())
+    assert [rest for rest in planted.NAMES.values() if rest not in text] == []
     subprocess.run([scanning.REPORT, '-q', whole / 'out', '-o', tmp_path / 'report.html'], check=True)
     assert planted.leaks(tmp_path) == planted.leaks(whole / 'out') == []
 
