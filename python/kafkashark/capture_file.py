@@ -1,23 +1,26 @@
 """Reads the packets and the decryption secrets of a capture file.
 
-pcap and pcapng are read here, also when compressed with gzip. Other formats and compressions are converted by another
-program first.
+pcap and pcapng are read here, also when they are compressed. Wireshark converts other formats first.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import contextlib
-import gzip
+import enum
 import io
+import os
 import shutil
 import struct
 import subprocess
 import tempfile
-import zlib
 from collections.abc import Callable, Iterator
-from typing import IO, Any, NamedTuple
+from typing import IO, NamedTuple
 
-from . import wireshark
+from . import compression, file_kinds, wireshark
+from .file_kinds import NO_CAPTURE, PCAP_MAGICS, PCAPNG_MAGIC
+from .streams import CHUNK_SIZE, Stream, chunks_of, write_limited
+from .streams import TRUNCATED as TRUNCATED
+from .streams import CaptureError as CaptureError
 
 # Frame number, time in nanoseconds since 1970, link type, length on the wire, captured bytes
 Packet = tuple[int, int, int, int, bytes]
@@ -26,19 +29,9 @@ SECOND = 1_000_000_000
 MAX_BLOCK_SIZE = 1 << 28  # above Wireshark's limits for packets and blocks
 MAX_PACKET_SIZE = 1 << 18  # Wireshark's limit for the link types that carry IP
 BUFFER_SIZE = 1 << 18
-TRUNCATED = 'the file ends in the middle of a packet'
-NO_CAPTURE = "the file isn't a capture file"
+NO_TIMES = 'the packets have no timestamps'
+UNTIMED = f'{NO_TIMES}, so nothing can be said about durations'
 
-GZIP_MAGIC = b'\x1f\x8b'
-DECOMPRESSORS = {b'\x28\xb5\x2f\xfd': 'zstd', b'\x04\x22\x4d\x18': 'lz4'}
-# The byte order, and the nanoseconds in a unit of time
-PCAP_MAGICS = {
-    b'\xd4\xc3\xb2\xa1': ('<', 1000),
-    b'\xa1\xb2\xc3\xd4': ('>', 1000),
-    b'\x4d\x3c\xb2\xa1': ('<', 1),
-    b'\xa1\xb2\x3c\x4d': ('>', 1),
-}
-PCAPNG_MAGIC = b'\x0a\x0d\x0d\x0a'
 BYTE_ORDERS = {b'\x4d\x3c\x2b\x1a': '<', b'\x1a\x2b\x3c\x4d': '>'}
 
 SECTION, INTERFACE, OBSOLETE_PACKET, SIMPLE_PACKET, ENHANCED_PACKET, SECRETS = 0x0A0D0D0A, 1, 2, 3, 6, 10
@@ -47,8 +40,13 @@ OTHER_FRAMES = {9, 0xBAD, 0x40000BAD, 0x204, 0x216, 0x221}
 TIME_RESOLUTION, TIME_OFFSET = 9, 14  # options of an interface
 
 
-class CaptureError(Exception):
-    """A capture cannot be read, or not to its end."""
+class Trait(enum.Enum):
+    """What reading has shown about a file."""
+
+    COMPRESSED = enum.auto()
+    CONVERTED = enum.auto()  # it is neither pcap nor pcapng
+    FINE_TIMES = enum.auto()  # its unit is less than a nanosecond, which Wireshark 4.0 misreads
+    NO_TIMES = enum.auto()  # it begins with Simple Packet Blocks
 
 
 class Secrets(NamedTuple):
@@ -132,7 +130,7 @@ def field(body: bytes, start: int, size: int) -> bytes:
     return body[start : start + size]
 
 
-def read_pcapng(stream: IO[bytes], on_secrets: Callable[[Secrets], None]) -> Iterator[Packet]:
+def read_pcapng(stream: IO[bytes], on_secrets: Callable[[Secrets], None], traits: set[Trait]) -> Iterator[Packet]:
     interfaces: list[Interface] = []
     frame = time = 0
     for kind, order, body in read_blocks(stream):
@@ -147,11 +145,15 @@ def read_pcapng(stream: IO[bytes], on_secrets: Callable[[Secrets], None]) -> Ite
             (length,) = struct.unpack_from(order + 'I', body)
             captured = min(length, interfaces[0].snap_length or length)
             frame += 1
+            if not time:
+                traits.add(Trait.NO_TIMES)
             yield frame, time, interfaces[0].link_type, length, field(body, 4, captured)
         elif kind == SECTION:
             interfaces = []
         elif kind == INTERFACE:
             interfaces.append(parse_interface(body, order))
+            if interfaces[-1].units_per_second > SECOND:
+                traits.add(Trait.FINE_TIMES)
         elif kind == SECRETS:
             secrets_type, size = struct.unpack_from(order + 'II', body)
             on_secrets(Secrets(secrets_type, field(body, 8, size)))
@@ -159,36 +161,18 @@ def read_pcapng(stream: IO[bytes], on_secrets: Callable[[Secrets], None]) -> Ite
             frame += 1
 
 
-class Rewound(io.RawIOBase):
-    """A stream whose first bytes were read to recognize it. Unlike seeking, this works for pipes."""
-
-    def __init__(self, head: bytes, rest: IO[bytes]) -> None:
-        self.head, self.rest = head, rest
-
-    def readable(self) -> bool:
-        return True
-
-    def readinto(self, buffer: Any) -> int:
-        data = self.head or getattr(self.rest, 'read1', self.rest.read)(len(buffer))
-        self.head = b''
-        buffer[: len(data)] = data
-        return len(data)
-
-
 @contextlib.contextmanager
-def converted(file: IO[bytes], magic: bytes) -> Iterator[IO[bytes]]:
-    """Run a program that decompresses the file or converts it to pcapng, and return its output."""
-    name = DECOMPRESSORS.get(magic)
-    decompressor = name and shutil.which(name)  # starts much faster than tshark
-    command = [decompressor, '-dc'] if decompressor else [wireshark.find_tshark(), '-r-', '-Fpcapng', '-w-']
-    with contextlib.ExitStack() as stack:
-        if isinstance(file, io.BufferedReader) and isinstance(file.raw, io.FileIO) and file.seekable():
-            source: IO[bytes] = file.raw
-        else:
-            source = stack.enter_context(tempfile.TemporaryFile())
-            source.write(magic)
-            shutil.copyfileobj(file, source)
+def converted(stream: Stream, head: bytes) -> Iterator[IO[bytes]]:
+    """Let Wireshark convert a capture to pcapng. editcap gets a file, because some formats need seeking."""
+    editcap = None if compression.is_left_to_wireshark(head) else shutil.which('editcap')
+    with tempfile.TemporaryDirectory(prefix='kafkashark-') as folder, contextlib.ExitStack() as stack:
+        path = os.path.join(folder, 'capture')
+        source = stack.enter_context(open(path, 'w+b'))
+        write_limited(stream.rest(), source)
         source.seek(0)
+        command = [editcap, '-Fpcapng', path, '-'] if editcap else [wireshark.find_tshark(), '-r-', '-Fpcapng', '-w-']
+        if editcap and head.startswith(file_kinds.K12_TEXT) and b'ETHER' in head:
+            command.insert(1, '-Tether')  # the format has no interfaces, and editcap adds one only for a given type
         errors = stack.enter_context(tempfile.TemporaryFile())
         process = stack.enter_context(
             subprocess.Popen(command, stdin=source, stdout=subprocess.PIPE, stderr=errors, start_new_session=True)
@@ -196,42 +180,57 @@ def converted(file: IO[bytes], magic: bytes) -> Iterator[IO[bytes]]:
         stack.callback(process.kill)
         assert process.stdout
         yield process.stdout
-        if process.wait():
-            errors.seek(0)
-            message = wireshark.error_message(errors.read().decode(errors='replace'))
-            # Wireshark also opens files that hold no packets, such as JSON and images.
-            raise CaptureError(NO_CAPTURE if "can't be written as" in message else message)
+        process.wait()
+        errors.seek(0)
+        complaint = errors.read().decode(errors='replace').replace(f'"{path}"', '"-"').replace('editcap: ', '')
+        # Wireshark also opens files that hold no packets, such as JSON and images.
+        if "can't be written as" in complaint or "isn't a capture file" in complaint:
+            raise CaptureError(file_kinds.refusal(head) or f'{NO_CAPTURE} in a format that Wireshark knows')
+        if process.returncode or 'The file "-"' in complaint:  # editcap succeeds even if it cannot read to the end
+            message = TRUNCATED if 'cut short' in complaint else wireshark.error_message(complaint)
+            raise CaptureError(file_kinds.refusal(head) or message)
 
 
-def read_stream(file: IO[bytes], on_secrets: Callable[[Secrets], None], depth: int = 0) -> Iterator[Packet]:
-    magic = file.read(4)
-    stream = io.BufferedReader(Rewound(magic, file), BUFFER_SIZE)
-    if magic in PCAP_MAGICS:
-        yield from read_pcap(stream)
-    elif magic == PCAPNG_MAGIC:
-        yield from read_pcapng(stream, on_secrets)
-    elif not magic:  # tcpdump has not yet flushed a new file
+def read_stream(source: Stream, on_secrets: Callable[[Secrets], None], traits: set[Trait]) -> Iterator[Packet]:
+    if compression.decoder_for(source.head(compression.MAGIC_SIZE)):
+        traits.add(Trait.COMPRESSED)
+    stream, head = file_kinds.content(source)
+    if not head:  # tcpdump has not yet flushed a new file
         return
-    elif depth > 1:  # decompressed and converted already
-        raise CaptureError(NO_CAPTURE)
-    elif magic.startswith(GZIP_MAGIC):
-        unpacked: Any = gzip.GzipFile(fileobj=stream)
-        yield from read_stream(unpacked, on_secrets, depth + 1)
+    if not file_kinds.is_native(head) or file_kinds.needs_seeking(head):
+        traits.add(Trait.CONVERTED)
+        if file_kinds.is_archive(head):
+            raise CaptureError(file_kinds.refusal(head))
+        count = 0
+        with converted(stream, head) as output:
+            for packet in read_pcapng(output, on_secrets, traits):
+                count += 1
+                yield packet
+        if not count and (refusal := file_kinds.refusal(head)):
+            raise CaptureError(refusal)
+    elif head.startswith(PCAPNG_MAGIC):
+        yield from read_pcapng(io.BufferedReader(stream, CHUNK_SIZE), on_secrets, traits)
     else:
-        with converted(file, magic) as output:
-            yield from read_stream(output, on_secrets, depth + 1)
+        yield from read_pcap(io.BufferedReader(stream, CHUNK_SIZE))
 
 
-def read_packets(file: IO[bytes], on_secrets: Callable[[Secrets], None]) -> Iterator[Packet]:
-    """Yield the packets of a file that was just opened, and pass its secrets to `on_secrets`.
+def read_packets(
+    file: IO[bytes], on_secrets: Callable[[Secrets], None], traits: set[Trait] | None = None
+) -> Iterator[Packet]:
+    """Yield the packets of a file that was just opened, pass its secrets to `on_secrets`, and add to `traits`.
 
     Raises CaptureError after the last packet that can be read, if that is not the end of the file.
     """
     try:
-        yield from read_stream(file, on_secrets)
-    except EOFError as error:
-        raise CaptureError(TRUNCATED) from error
+        yield from read_stream(Stream(chunks_of(file)), on_secrets, set() if traits is None else traits)
     except (struct.error, IndexError) as error:
         raise CaptureError('the file is damaged: a block is too short, or names no interface') from error
-    except (zlib.error, gzip.BadGzipFile) as error:
-        raise CaptureError(f'the file is damaged: {error}') from error
+
+
+def time_traits(head: bytes) -> set[Trait]:
+    """Return what the first bytes of a decompressed file show about its timestamps."""
+    traits: set[Trait] = set()
+    if head.startswith(PCAPNG_MAGIC):
+        with contextlib.suppress(CaptureError):
+            next(read_packets(io.BytesIO(head), lambda _: None, traits), None)
+    return traits

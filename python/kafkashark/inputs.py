@@ -1,96 +1,115 @@
-"""The files or the pipe on a command line, as one capture for tshark's standard input.
+"""The files, archives or the pipe on a command line, as one capture for tshark's standard input.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import contextlib
-import gzip
+import functools
+import io
 import os
 import re
 import select
 import stat
 import sys
-import zlib
 from collections.abc import Iterator
 from typing import IO
 
-from .capture_file import GZIP_MAGIC, PCAP_MAGICS, PCAPNG_MAGIC, TRUNCATED, CaptureError
+from . import archives, file_kinds, file_names
+from .archives import SEPARATOR, Archive, Member
+from .capture_file import NO_TIMES, UNTIMED, Trait, time_traits
+from .compression import decompressed
 from .merging import Feed, MergedCapture, Part
 from .program import Failure, warn
+from .streams import TRUNCATED, CaptureError, Spool, Stream, chunks_of, file_region, open_local, reason
 
-CAPTURE_NAME = re.compile(r'[^.].*\.p?cap(ng)?[-_.\d]*(\.(gz|zst|lz4))?', re.IGNORECASE)
 CHUNK_SIZE = 1 << 18
 POLL_SECONDS = 0.2  # how long a silent pipe delays stop()
+CUT_SHORT = 'the compressed file is cut short'
 
 
 def open_input(path: str) -> IO[bytes]:
     if path != '-':
-        return open(path, 'rb')
+        return open_local(path)
     with contextlib.suppress(OSError):  # a redirected file is opened more than once; a pipe is not
         os.lseek(sys.stdin.fileno(), 0, os.SEEK_SET)
     return open(sys.stdin.fileno(), 'rb', closefd=False)
 
 
 class Unchanged(Feed):
-    """A single file or pipe, which tshark reads as it is."""
+    """A single capture, which tshark reads as it is, apart from its compression."""
 
-    def __init__(self, path: str, is_pipe: bool) -> None:
+    def __init__(self) -> None:
         super().__init__()
-        self.is_pipe = is_pipe
-        self._file = sys.stdin.fileno() if path == '-' else os.open(path, os.O_RDONLY)
+        self.error: str | None = None  # why the rest could not be read
         self._count = 0
-        self.head = self._read() if is_pipe else b''
 
     @property
     def bytes_read(self) -> int:
         return self._count
 
+    def _pass_on(self, chunks: Iterator[bytes]) -> Iterator[bytes]:
+        try:
+            yield from chunks
+        except (CaptureError, OSError) as error:
+            self.error = None if self.is_stopping else reason(error)
+
+
+class SingleFile(Unchanged):
+    def __init__(self, member: Member) -> None:
+        super().__init__()
+        self._member = member
+
+    def _read(self) -> Iterator[bytes]:
+        self._count = 0
+        with self._member.open() as file:
+            for chunk in chunks_of(file):
+                self._count += len(chunk)
+                yield chunk
+
+    def _decompress(self) -> Iterator[bytes]:
+        for chunk in decompressed(Stream(self._read())).rest():
+            yield chunk
+            if self.is_stopping:
+                break
+
+    def chunks(self) -> Iterator[bytes]:
+        return self._pass_on(self._decompress())
+
+
+class Pipe(Unchanged):
+    """Raises CaptureError if not even the beginning can be decompressed."""
+
+    def __init__(self, path: str) -> None:
+        super().__init__()
+        self._file = sys.stdin.fileno() if path == '-' else os.open(path, os.O_RDONLY)
+        self.stream, self.head = file_kinds.content(Stream(iter(self._read, b'')))
+
     def _read(self) -> bytes:
         while not self.is_stopping:
             if select.select([self._file], [], [], POLL_SECONDS)[0]:
-                return os.read(self._file, CHUNK_SIZE)
+                chunk = os.read(self._file, CHUNK_SIZE)
+                self._count += len(chunk)
+                return chunk
         return b''
 
     def chunks(self) -> Iterator[bytes]:
-        if not self.is_pipe:
-            os.lseek(self._file, 0, os.SEEK_SET)
-        self._count = len(self.head)
-        yield self.head
-        while chunk := self._read():
-            self._count += len(chunk)
-            yield chunk
+        return self._pass_on(self.stream.rest())
 
 
 def natural_order(path: str) -> list[str]:
     return [piece.zfill(20) if piece.isdigit() else piece for piece in re.split(r'(\d+)', path)]
 
 
-def expand(paths: list[str]) -> dict[str, os.stat_result]:
-    """Replace folders with their captures, and drop files that are named twice."""
-    found: dict[tuple[int, int], tuple[str, os.stat_result]] = {}
-    for path in paths:
-        members = [path]
-        if path != '-' and os.path.isdir(path):
-            members = [os.path.join(path, name) for name in os.listdir(path) if CAPTURE_NAME.fullmatch(name)]
-            if not members:
-                raise Failure(f'{path}: the folder has no .pcap or .pcapng file')
-        for member in members:
-            if member == '-' and sys.stdin.isatty():
-                raise Failure('standard input is a terminal, not a capture')
-            status = os.fstat(sys.stdin.fileno()) if member == '-' else os.stat(member)
-            found.setdefault((status.st_dev, status.st_ino), (member, status))
-    return dict(sorted(found.values(), key=lambda item: natural_order(item[0])))
-
-
-def is_streamable(path: str) -> bool:
-    """Return whether tshark can read the file from a pipe."""
-    with open(path, 'rb') as file, contextlib.suppress(EOFError, zlib.error, gzip.BadGzipFile):
-        magic = file.read(4)
-        if magic.startswith(GZIP_MAGIC):
-            file.seek(0)
-            magic = gzip.GzipFile(fileobj=file).read(4)
-        return magic in PCAP_MAGICS or magic == PCAPNG_MAGIC
-    return False
+def in_folder(folder: str) -> list[str]:
+    paths = [os.path.join(folder, name) for name in os.listdir(folder)]
+    files = [path for path in paths if not os.path.isdir(path)]
+    # Looking into a named pipe would consume it, or wait forever.
+    found = file_names.select(files, lambda path: open_local(path) if os.path.isfile(path) else io.BytesIO())
+    if not found:
+        folders = [os.path.basename(path) for path in paths if os.path.isdir(path)]
+        hint = '. Subfolders are only read if they are named' if folders else ''
+        raise Failure(f'{folder}: the folder has no .pcap or .pcapng file; {file_names.holdings(files, folders)}{hint}')
+    return found
 
 
 class Inputs:
@@ -99,54 +118,180 @@ class Inputs:
     feed: Feed
 
     def __init__(self, paths: list[str]) -> None:
-        files = expand(paths)
-        self.names = list(files)
-        self.has_pipe = any(path == '-' or not stat.S_ISREG(status.st_mode) for path, status in files.items())
-        self.size = None if self.has_pipe else sum(status.st_size for status in files.values())
         self.is_complete = True
+        self.has_pipe = False
         self.merged: MergedCapture | None = None
-        first = self.names[0]
-        if len(files) == 1 and self.has_pipe:
-            self.feed = pipe = Unchanged(first, is_pipe=True)
-            if not pipe.head:
-                raise Failure(f'{self.label}: no data arrived')
-            self.may_have_secrets = pipe.head[:4] not in PCAP_MAGICS
-            return
+        self._files: dict[str, Member] = {}
+        self._faults: list[tuple[str, str]] = []  # of the inputs that are left out
+        self._reported: set[str] = set()
+        self._emptiness = ''  # what an archive without captures holds
+        self._spool = Spool()
+        self._paths = paths
+        found = self._expand()
+        for path, status in found.items():
+            if path != '-' and stat.S_ISREG(status.st_mode):
+                self._add_file(path, status.st_size)
+            elif len(found) > 1:
+                self.has_pipe = True
+                self._files[path] = Member(0, functools.partial(open_input, path))
+            elif self._open_pipe(path):
+                return
         parts = self._open_parts()
+        self.names = list(self._files)
+        self.size = None if self.has_pipe else sum(member.size for member in self._files.values())
         self.may_have_secrets = any(part.secrets for part in parts)
-        if len(files) == 1 and is_streamable(first):
-            self.feed = Unchanged(first, is_pipe=False)
+        if len(self.names) == 1 and not self.has_pipe and not parts[0].traits & {Trait.CONVERTED, Trait.FINE_TIMES}:
+            self.feed = SingleFile(self._files[parts[0].path])
         else:
             self.feed = self.merged = MergedCapture(parts)
 
     @property
     def label(self) -> str:
-        return 'the captures' if len(self.names) > 1 else 'standard input' if self.names == ['-'] else self.names[0]
+        return 'the captures' if len(self.names) > 1 else shown(self.names[0])
+
+    def _expand(self) -> dict[str, os.stat_result]:
+        """Replace folders with their captures, and drop files that are named twice."""
+        found: dict[tuple[int, int], tuple[str, os.stat_result]] = {}
+        for path in self._paths:
+            if path == '-' and sys.stdin.isatty():
+                raise Failure('standard input is a terminal, not a capture')
+            for member in in_folder(path) if path != '-' and os.path.isdir(path) else [path]:
+                try:
+                    status = os.fstat(sys.stdin.fileno()) if member == '-' else os.stat(member)
+                except OSError as error:  # a link to nothing, or the ring buffer has gone on
+                    if member == path:
+                        raise
+                    self._leave_out(member, reason(error))
+                else:
+                    found.setdefault((status.st_dev, status.st_ino), (member, status))
+        return dict(sorted(found.values(), key=lambda item: natural_order(item[0])))
+
+    def _leave_out(self, name: str, fault: str) -> None:
+        self._faults.append((name, fault))
+
+    def _add_file(self, path: str, size: int) -> None:
+        archive = None
+        with contextlib.suppress(OSError), open_local(path) as file:  # reading it as a capture reports the error
+            archive = archives.open_archive(file, self._spool, file_region(path))
+        if archive:
+            self._add_archive(path, archive)
+        else:
+            self._files[path] = Member(size, functools.partial(open_local, path))
+
+    def _add_archive(self, path: str, archive: Archive) -> None:
+        for name in sorted(archive.members, key=natural_order):
+            self._files[path + SEPARATOR + name if path != '-' else f'./{name}'] = archive.members[name]
+        for fault in archive.faults:
+            self._leave_out(path, fault)
+        if not archive.members and not archive.faults:
+            self._emptiness = f'{shown(path)}: {archive.emptiness}'
+            if path in self._paths or not file_names.is_optional(path):
+                self._leave_out(path, archive.emptiness)
+
+    def _open_pipe(self, path: str) -> bool:
+        """Make the only input the feed. Return False if it had to be stored, and is now among the files."""
+        try:
+            pipe = Pipe(path)
+            if not pipe.head:
+                raise CaptureError('no data arrived')
+            if file_kinds.is_archive(pipe.head):
+                self._add_archive(path, Archive(pipe.stream, self._spool))
+                return False
+            if file_kinds.needs_seeking(pipe.head):
+                region = self._spool.add(pipe.stream.rest())
+                self._files[path] = Member(region.size, region.open)
+                return False
+            if not file_kinds.is_native(pipe.head) and (refusal := file_kinds.refusal(pipe.head)):
+                raise CaptureError(refusal)
+            self.feed, self.names, self.size, self.has_pipe = pipe, [path], None, True
+            self.may_have_secrets = pipe.head[:4] not in file_kinds.PCAP_MAGICS
+            traits = time_traits(pipe.head)
+            if Trait.NO_TIMES in traits:
+                warn(f'{shown(path)}: {UNTIMED}')
+            if Trait.FINE_TIMES in traits:
+                self.feed = self.merged = Rewritten(path, pipe)
+        except CaptureError as error:
+            raise Failure(f'{shown(path)}: {error}') from error
+        return True
 
     def _open_parts(self) -> list[Part]:
         parts = []
-        for path in self.names:
+        for path in self._files:
             try:
-                parts.append(Part(path, open_input))
+                parts.append(Part(path, lambda name: self._files[name].open()))
             except (CaptureError, OSError) as error:
-                reason = (error.strerror if isinstance(error, OSError) else None) or str(error)
-                if len(self.names) == 1:
-                    raise Failure(f'{path}: {reason}') from error
-                self.report(path, reason)
+                self._leave_out(path, reason(error))
+        parts = self._with_usable_times(self._without_copies(parts))
+        if not parts and len(self._faults) < 2:
+            raise Failure(f'{shown(self._faults[0][0])}: {self._faults[0][1]}' if self._faults else self._emptiness)
+        for name, fault in self._faults:
+            self.report(shown(name), fault)
+        if not parts:
+            raise Failure('none of the files could be read')
         if all(part.start is None for part in parts):
-            raise Failure(f'{self.label}: there are no packets' if parts else 'none of the files could be read')
+            is_cut = parts[0].error and Trait.COMPRESSED in parts[0].traits
+            where = shown(parts[0].path) if len(parts) == 1 else 'the captures'
+            raise Failure(f'{where}: there are no packets' + (f'; {CUT_SHORT}' if is_cut else ''))
         return parts
+
+    def _without_copies(self, parts: list[Part]) -> list[Part]:
+        """Drop a compressed or archived file whose original is also there, as while tcpdump -z compresses it."""
+        plain = {
+            (name, part.fingerprint): part.path
+            for part in parts
+            if part.start is not None and SEPARATOR not in part.path
+            for name in (part.path, os.path.basename(part.path))
+        }
+        for part in parts:
+            name = os.path.basename(part.path) if SEPARATOR in part.path else file_names.uncompressed(part.path)
+            if name != part.path and (original := plain.get((name, part.fingerprint))):
+                warn(f'{part.path}: skipped, because it is a copy of {original}')
+                del self._files[part.path]
+        return [part for part in parts if part.path in self._files]
+
+    def _with_usable_times(self, parts: list[Part]) -> list[Part]:
+        untimed = [part for part in parts if Trait.NO_TIMES in part.traits]
+        if not any(part.start for part in parts):
+            for part in untimed[:1]:
+                warn(f'{shown(part.path)}: {UNTIMED}')
+            return parts
+        for part in untimed:
+            self._leave_out(part.path, f'{NO_TIMES}, so the file cannot be merged with others; read it alone')
+        return [part for part in parts if part not in untimed]
 
     def report(self, name: str, fault: str) -> None:
         """Warn of a file that was not read to its end. One that is still being written is not a failure."""
-        if fault == TRUNCATED:
-            warn(f'{name}: {fault}; all packets before that one were read')
-        else:
+        if fault != TRUNCATED:
             warn(f'{name}: {fault}')
             self.is_complete = False
+        elif name not in self._reported:
+            warn(f'{name}: {fault}; all packets before that one were read')
+        self._reported.add(name)
 
     def report_parts(self) -> None:
-        for part in self.merged.parts if self.merged else ():
-            if part.error:
-                where = '' if part.error == TRUNCATED else f', after frame {part.frames}'
-                self.report(part.path, part.error + where)
+        if isinstance(self.feed, Unchanged) and self.feed.error:
+            self.report(self.label, self.feed.error)
+        parts = self.merged.parts if self.merged else []
+        newest = max(parts, key=lambda part: part.start or 0, default=None)
+        for part in parts:
+            if part.error == TRUNCATED and (part is newest or Trait.COMPRESSED not in part.traits):
+                self.report(part.path, TRUNCATED)
+            elif part.error:
+                fault = CUT_SHORT if part.error == TRUNCATED else part.error
+                self.report(part.path, f'{fault}, after frame {part.frames}')
+
+
+class Rewritten(MergedCapture):
+    """A pipe whose times tshark would misread."""
+
+    def __init__(self, path: str, pipe: Pipe) -> None:
+        super().__init__([Part(path, lambda _: io.BufferedReader(pipe.stream))])
+        self._pipe = pipe
+
+    def stop(self) -> None:
+        super().stop()
+        self._pipe.stop()
+
+
+def shown(path: str) -> str:
+    return 'standard input' if path == '-' else path

@@ -6,8 +6,8 @@
             output = process.stdout.read()
     path, frame = capture.locate(number)
 
-Packets are merged by time, and those of each file keep their order. A file is open only while its packets are due, so a
-ring buffer may have any number of files.
+Packets are merged by time, and those of each file keep their order. A file is open only while its packets are due, and
+there may be any number of files, even if they overlap in time.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -21,7 +21,7 @@ import struct
 import threading
 from array import array
 from collections import deque
-from collections.abc import Callable, Generator, Iterable, Iterator
+from collections.abc import Generator, Iterable, Iterator
 from typing import IO
 
 from .capture_file import (
@@ -34,10 +34,11 @@ from .capture_file import (
     CaptureError,
     Packet,
     Secrets,
+    Trait,
     read_packets,
 )
-
-Opener = Callable[[str], contextlib.AbstractContextManager[IO[bytes]]]
+from .file_names import Opener
+from .streams import open_local
 
 CHUNK_SIZE = 1 << 16  # a pipe's capacity on Linux
 MAX_TIME = (1 << 64) - 1
@@ -45,10 +46,6 @@ PACKET_HEADER = struct.Struct('<IIIIIII')
 BLOCK_SIZE = struct.Struct('<I')
 PADDINGS = [bytes(count) for count in range(4)]
 COMMENT = 1  # an option of a block
-
-
-def open_local(path: str) -> IO[bytes]:
-    return open(path, 'rb')
 
 
 class Part:
@@ -62,6 +59,7 @@ class Part:
         self.frames = 0  # the number of the last frame that was merged
         self.error: str | None = None  # why the packets after that frame are missing
         self.secrets: list[Secrets] = []
+        self.traits: set[Trait] = set()
         self._opener = opener
         self._file: IO[bytes] | None = None
         self._bytes_read = 0
@@ -74,6 +72,7 @@ class Part:
                 raise
             first, self.error = None, TRUNCATED  # the newest file of a ring buffer has only just begun
         self.start = first[1] if first else None  # nanoseconds since 1970
+        self.fingerprint = hash(first)  # a copy of the file has the same
         self._pipe = (first, packets) if first and self.is_pipe else None
         if not self._pipe:
             packets.close()
@@ -84,7 +83,7 @@ class Part:
             self.is_pipe = not file.seekable()
             self._file = file
             try:
-                yield from read_packets(file, self.secrets.append)
+                yield from read_packets(file, self.secrets.append, self.traits)
             finally:
                 self._bytes_read, self._file = self.bytes_read, None
 

@@ -6,20 +6,21 @@ import collections
 import contextlib
 import dataclasses
 import hashlib
+import io
 import os
 import re
-import zlib
+from collections.abc import Iterator
+from typing import IO
 
 import fsspec
-from fsspec.implementations.local import LocalFileSystem
 
-from . import ring_names, urls
-from .ring_names import COMPRESSED
+from kafkashark import file_kinds, file_names
+from kafkashark.archives import SEPARATOR
 
-ENDING = re.compile(r'\.(pcap|pcapng|cap)\d*$', re.I)     # tcpdump -C appends numbers
-# Other names that tcpdump -w is given: without an extension, or ending in a time. The content decides for these.
-OTHER_NAME = re.compile(r'[^.]+|[^.].*(\d|\.(dump|dmp|tcpdump))')
-MAGIC = {bytes.fromhex(magic) for magic in ('a1b2c3d4', 'd4c3b2a1', 'a1b23c4d', '4d3cb2a1', '0a0d0d0a')}
+from . import ring_names, storage, urls
+from .storage import is_local as is_local
+from .storage import locate as locate
+
 CHAIN = re.compile(r'::(?![^\[]*\])')       # between the links of an fsspec URL, not in an IPv6 address
 OPEN = '_open'                          # a folder in each dataset: it has parts of captures
 
@@ -94,17 +95,6 @@ class Capture:
         return ring_names.number(self.path)
 
 
-def locate(url):
-    """The fsspec file system of a URL, and the path there. What has no :// is a local path, whatever else is in it."""
-    if '://' in url:
-        return fsspec.core.url_to_fs(url)
-    return fsspec.filesystem('file'), os.path.abspath(url)
-
-
-def is_local(filesystem):
-    return isinstance(filesystem, LocalFileSystem)
-
-
 def url_of(argument: str, path: str) -> str:
     """Return the URL of a path in the file system of an argument, with the host and the chain that fsspec strips."""
     filesystem, located = locate(argument)
@@ -124,14 +114,46 @@ def url_of(argument: str, path: str) -> str:
 
 
 def at(url: str) -> Capture:
-    """The capture at a local path or a URL."""
+    """The capture at a local path or a URL, or in an archive there."""
+    outer, member = storage.split(url)
+    if member is not None:
+        return in_archive(at(outer), member)
     filesystem, path = locate(url)
     info = filesystem.info(path)
     changed = info.get('mtime') or info.get('ETag') or info.get('LastModified') or ''
     name = urls.public(url)
-    identity = COMPRESSED.sub('', os.path.realpath(name) if is_local(filesystem) else name)
+    identity = file_names.uncompressed(os.path.realpath(name) if is_local(filesystem) else name)
     return Capture(name, info['size'], str(changed), identity,
                    ring_names.pattern(name) if ring_names.is_rotated(name) else None, url)
+
+
+def listing_of(archive: Capture) -> storage.Listing | None:
+    return storage.listing(archive.url, archive.size, archive.version)
+
+
+def in_archive(archive: Capture, member: str) -> Capture:
+    listing = listing_of(archive)
+    name = archive.path + SEPARATOR + member
+    if not listing or member not in listing.sizes:
+        raise FileNotFoundError(f'{name}: the archive has no such capture')
+    identity = archive.identity + SEPARATOR + file_names.uncompressed(member)
+    return Capture(name, listing.sizes[member], archive.version, identity,
+                   ring_names.pattern(name) if ring_names.is_rotated(name) else None, archive.url + SEPARATOR + member)
+
+
+@contextlib.contextmanager
+def open_capture(url: str) -> Iterator[IO[bytes]]:
+    outer, member = storage.split(url)
+    if member is None:
+        with storage.open_file(url) as file:
+            yield file
+        return
+    found = at(outer)
+    archive = storage.opened(outer, found.size, found.version)
+    if not archive or member not in archive.members:
+        raise FileNotFoundError('the archive has changed')
+    with archive.members[member].open() as file:
+        yield file
 
 
 def unchanged(origin: dict, known_urls: dict[str, str]) -> Capture | None:
@@ -171,18 +193,18 @@ def was_in_ring(origin: dict) -> bool:
     return bool(origin.get('ring')) or ring_names.is_dumpcap(origin['path'])
 
 
+def open_regular(path: str) -> IO[bytes]:
+    """Looking into a named pipe would consume it, or wait forever."""
+    return open(path, 'rb') if os.path.isfile(path) else io.BytesIO()
+
+
+def select(filesystem: fsspec.AbstractFileSystem, paths: list[str]) -> list[str]:
+    return file_names.select(paths, open_regular if is_local(filesystem) else None)
+
+
 def is_capture(filesystem: fsspec.AbstractFileSystem, path: str) -> bool:
-    """Return whether a file that was found in a folder is a capture."""
-    name = ring_names.uncompressed(os.path.basename(path))
-    if ENDING.search(name):
-        return True
-    if not (is_local(filesystem) and OTHER_NAME.fullmatch(name) and os.path.isfile(path)):
-        return False
-    try:
-        with filesystem.open(path, 'rb', compression='gzip' if path.endswith('.gz') else None) as file:
-            return file.read(4) in MAGIC
-    except (OSError, EOFError, zlib.error):
-        return False
+    """Return whether a file that was found in a folder is a capture or an archive."""
+    return bool(select(filesystem, [path]))
 
 
 def in_folder(filesystem, path):
@@ -193,7 +215,42 @@ def in_folder(filesystem, path):
                  os.walk(path, onerror=lambda error: closed.append(error.filename)) for name in names]
     else:
         found = filesystem.find(path)
-    return [one for one in found if is_capture(filesystem, one)] + closed
+    return select(filesystem, found) + closed
+
+
+def unpacked(capture: Capture, is_named: bool) -> list[Capture]:
+    """Replace an archive with its captures. If some may be missing it stays, too, and its task fails with the reason."""
+    filesystem, path = locate(storage.split(capture.url)[0])
+    is_candidate = file_names.is_archive_name(capture.path.partition('#')[0]) or file_names.is_archive_name(path)
+    if is_named and is_local(filesystem) and not is_candidate:
+        is_candidate = file_kinds.is_archive(file_names.head_of(path, open_regular) or b'')
+    listing = None
+    if is_candidate and storage.split(capture.url)[1] is None:
+        with contextlib.suppress(OSError):
+            listing = listing_of(capture)
+    if not listing:
+        return [capture]
+    is_faulty = listing.fault and (is_named or not listing.is_intact or not file_names.is_optional(path))
+    return [in_archive(capture, member) for member in listing.sizes] + ([capture] if is_faulty else [])
+
+
+def without_copies(found: list[Capture]) -> list[Capture]:
+    """Drop the members of archives that have also been unpacked: their name, size and first bytes are the same."""
+    plain = {(os.path.basename(one.path), one.size): one for one in found if SEPARATOR not in one.path}
+
+    def is_copy(member: Capture) -> bool:
+        other = plain.get((os.path.basename(member.path), member.size))
+        heads = [file_names.head_of(one.url, open_capture) for one in (member, other)] if other else [None, None]
+        return bool(heads[0] and heads[1] and heads[0][:file_kinds.HEAD_SIZE] == heads[1][:file_kinds.HEAD_SIZE])
+
+    return [one for one in found if SEPARATOR not in one.path or not is_copy(one)]
+
+
+def absence(argument: str) -> str:
+    """Say that an argument names no capture, and what a folder does hold."""
+    filesystem, path = locate(argument)
+    holdings = '; ' + file_names.holdings(filesystem.find(path)) if filesystem.isdir(path) else ''
+    return '%s: no capture is there%s' % (urls.in_message(argument), holdings)
 
 
 def named_by(argument):
@@ -207,7 +264,7 @@ def named_by(argument):
         paths = in_folder(filesystem, path)
     else:
         try:
-            return [at(url_of(argument, path))]
+            return unpacked(at(url_of(argument, path)), is_named=True)
         except FileNotFoundError:
             paths = [one for one in filesystem.glob(path) if filesystem.isfile(one)]
     found = []
@@ -215,7 +272,7 @@ def named_by(argument):
         if one.endswith('.parquet') or one.split('/')[-2:-1] == [OPEN]:
             continue                                        # a dataset is among the captures
         with contextlib.suppress(FileNotFoundError):        # a link to nothing, or a ring buffer went on
-            found.append(at(url_of(argument, one)))
+            found += unpacked(at(url_of(argument, one)), is_named=False)
     return found
 
 
@@ -228,10 +285,11 @@ def find(arguments):
     for argument in arguments:
         with looking_at(argument):
             captures = named_by(argument)
-        if not captures:
-            raise Unusable('%s: no capture is there' % urls.in_message(argument))
+            message = None if captures else absence(argument)
+        if message:
+            raise Unusable(message)
         named += captures
     found = {}
     for one in sorted(named, key=lambda one: (one.path != one.identity, os.path.islink(one.path), one.path)):
         found.setdefault(one.identity, one)
-    return sorted(found.values(), key=lambda one: one.path)
+    return sorted(without_copies(list(found.values())), key=lambda one: one.path)

@@ -6,20 +6,82 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import contextlib
 import os
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from typing import IO
 
-from .captures import Capture, is_local, locate, reading
+from kafkashark import capture_file, compression, file_kinds, file_names, merging, streams
+
+from . import captures, storage
+from .captures import Capture, Unusable, is_local, locate, reading
+
+TRUNCATED = f'{streams.TRUNCATED}; all packets before that one were read'
+READ_BY_WIRESHARK = (compression.GZIP, compression.ZSTANDARD, compression.LZ4)  # the latter two in their usual framing
+
+
+def fetch(capture: Capture, target: str) -> str:
+    """Return the path of a local file with the bytes of the capture: its own, or `target`."""
+    if storage.split(capture.url)[1] is not None:
+        with captures.open_capture(capture.url) as member, open(target, 'wb') as file:
+            streams.write_limited(streams.chunks_of(member), file)
+        return target
+    filesystem, path = locate(capture.url)
+    if is_local(filesystem):
+        return path
+    filesystem.get_file(path, target)
+    return target
+
+
+def unpack(file: IO[bytes], path: str, target: str, warn: Callable[[str], None]) -> str:
+    """Return the path of a file that Wireshark reads correctly: `path`, or `target`."""
+    source = streams.Stream(streams.chunks_of(file))
+    magic = source.head(compression.MAGIC_SIZE)
+    stream, head = file_kinds.content(source)
+    traits = capture_file.time_traits(head)
+    if capture_file.Trait.NO_TIMES in traits:
+        warn(capture_file.UNTIMED)
+    has_fine_times = capture_file.Trait.FINE_TIMES in traits
+    is_gzip = magic.startswith(compression.GZIP) and stream.layers == 1
+    if (stream is source or is_gzip) and not has_fine_times:
+        return path
+    with open(target, 'wb') as copy:
+        try:
+            if has_fine_times:
+                merged = merging.MergedCapture([merging.Part(path)])
+                streams.write_limited(map(bytes, merged.chunks()), copy)
+                if error := merged.parts[0].error:
+                    raise streams.CaptureError(error)
+            else:
+                streams.write_limited(stream.rest(), copy)
+        except streams.TooLargeError:
+            if has_fine_times or not magic.startswith(READ_BY_WIRESHARK):
+                raise
+            copy.truncate(0)
+            return path
+        except streams.CaptureError as error:
+            if str(error) != streams.TRUNCATED:
+                raise
+            warn(TRUNCATED)
+    return target
 
 
 @contextlib.contextmanager
-def local_copy(capture: Capture) -> Iterator[str]:
+def local_copy(capture: Capture, warn: Callable[[str], None] = lambda _: None) -> Iterator[str]:
     """Return the path of a capture that Wireshark can read: its own, or that of a temporary copy."""
-    filesystem, path = locate(capture.url)
-    if is_local(filesystem):
-        yield path
-        return
-    with tempfile.TemporaryDirectory() as folder:
-        copy = os.path.join(folder, os.path.basename(capture.path.partition('::')[0]) or 'capture')
+    with tempfile.TemporaryDirectory(prefix='kafkashark-') as folder:
         with reading():
-            filesystem.get_file(path, copy)
-        yield copy
+            path = fetch(capture, os.path.join(folder, 'fetched'))
+            head = file_names.head_of(path, captures.open_regular)
+            if file_kinds.is_archive(head or b''):
+                listing = captures.listing_of(capture) if storage.split(capture.url)[1] is None else None
+                unnamed = 'the file is an archive; give it a name that ends in .zip or .tar'
+                raise Unusable(listing.fault if listing and listing.fault else unnamed)
+            if os.path.isfile(path) and os.access(path, os.R_OK):  # otherwise tshark says what is wrong
+                with open(path, 'rb') as file:
+                    path = unpack(file, path, os.path.join(folder, 'unpacked'), warn)
+        try:
+            yield path
+        except Unusable as error:
+            if type(error) is not Unusable:
+                raise
+            refusal = None if file_kinds.is_native(head or b'') else file_kinds.refusal(head or b'')
+            raise Unusable(refusal or str(error).replace(f'"{path}" ', '')) from error

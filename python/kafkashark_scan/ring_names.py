@@ -6,7 +6,8 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import posixpath
 import re
 
-COMPRESSED = re.compile(r'\.(gz|zst|lz4)$', re.I)
+from kafkashark.file_names import uncompressed as uncompressed
+
 # dumpcap -b, editcap -c: NAME_00001_20261217165137.pcapng, or with the number last
 DUMPCAP = re.compile(r'(.*)_(?:(\d{5,})_\d{14}|\d{14}_(\d{5,}))(\.[^/]*)?$')
 # tcpdump -C and -W append a counter to the whole name: broker.pcap, broker.pcap1, or broker.pcap00
@@ -14,10 +15,6 @@ COUNTER = re.compile(r'\d+$')
 # tcpdump -G expands strftime fields. Short numbers that end a word, as in broker01, identify a host instead.
 TIME_FIELD = re.compile(r'\d{4,}|(?:(?<![A-Za-z\d])|(?<=\d[Thm]))\d\d(?!\d)')
 TIMESTAMP_DIGITS = 6  # as in %H%M%S
-
-
-def uncompressed(path: str) -> str:
-    return COMPRESSED.sub('', path)
 
 
 def is_dumpcap(path: str) -> bool:

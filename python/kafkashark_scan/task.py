@@ -7,6 +7,8 @@ import os
 import pyarrow
 import pyarrow.compute as compute
 
+from kafkashark import file_names
+
 from . import captures, copies, dissection, findings, frames, options, outcomes, parts, ports, ring_names, rows, topics
 from . import tshark
 from .captures import OPEN, Fatal, Unusable
@@ -79,11 +81,12 @@ class Task:
 
     def shadowed_files(self) -> list[str]:
         """After tcpdump -W -z gzip has wrapped around, NAME.gz is not a copy of NAME. Warn unless it was scanned."""
-        packed = self.capture.path + '.gz'
-        if not os.path.isfile(packed) or self.dataset.origin(self.name):
+        packed = {suffix: f'{self.capture.path}.{suffix}' for suffix in file_names.SUFFIXES}
+        older = [suffix for suffix, path in packed.items()
+                 if os.path.isfile(path) and os.path.getmtime(path) < float(self.capture.version) - 1]
+        if not older or self.dataset.origin(self.name):
             return []
-        is_older = os.path.getmtime(packed) < float(self.capture.version) - 1
-        return ['an older .gz file of the same name was skipped; rename it if it is not a copy'] if is_older else []
+        return [f'an older .{older[0]} file of the same name was skipped; rename it if it is not a copy']
 
     def archive_overwritten(self, result: dissection.Dissection) -> None:
         """Keep the rows of the file that had this name before, unless the new one has packets from the same time."""
@@ -100,9 +103,10 @@ class Task:
         if self.capture.size == 0:
             raise Unusable('the file is empty')
         options.keys(self.job['options'])       # are they here, too?
-        with copies.local_copy(self.capture) as local, dissection.dissect(local, self.job) as result:
+        with (copies.local_copy(self.capture, self.warnings.append) as local,
+              dissection.dissect(local, self.job) as result):
             self.check_unchanged()
-            self.warnings = result.warnings + self.shadowed_files()
+            self.warnings = list(dict.fromkeys(self.warnings + result.warnings + self.shadowed_files()))
             self.archive_overwritten(result)
             self.dataset.write(self.name, self.tables(result, local), lambda: self.origin(result))
         return self.count

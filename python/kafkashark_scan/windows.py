@@ -3,11 +3,8 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import contextlib
 import dataclasses
 import uuid
-from collections.abc import Iterator
-from typing import IO
 
 import pyarrow
 import pyarrow.compute as compute
@@ -15,7 +12,7 @@ import pyarrow.compute as compute
 from kafkashark import capture_file, merging
 
 from . import captures, dissection, rows
-from .captures import OPEN, Capture, Unusable
+from .captures import OPEN, Capture, Unusable, open_capture
 from .dissection import Json
 from .output import TEMPORARY, Dataset
 
@@ -31,15 +28,6 @@ class Window:
     def halves(self) -> list['Window']:
         middle = len(self.ids) // 2
         return [Window(self.ids[one], self.files[one], self.options) for one in (slice(middle), slice(middle, None))]
-
-
-@contextlib.contextmanager
-def open_capture(url: str) -> Iterator[IO[bytes]]:
-    """Also holds the file system, because that of an archive closes its files when it is collected."""
-    filesystem, path = captures.locate(url)
-    settings = {'block_size': 0} if 'http' in filesystem.protocol else {}  # not every web server accepts ranges
-    with open(path, 'rb') if captures.is_local(filesystem) else filesystem.open(path, 'rb', **settings) as file:
-        yield file
 
 
 def tables_by_file(merged: merging.MergedCapture, result: dissection.Dissection) -> dict[str, list[pyarrow.Table]]:

@@ -1,0 +1,115 @@
+"""Tells from its first bytes what a file is, and names it if it is no capture.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import re
+import struct
+
+from .compression import decompressed
+from .streams import Stream
+
+HEAD_SIZE = 512
+NO_CAPTURE = "the file isn't a capture file"
+
+# The byte order, and the nanoseconds in a unit of time
+PCAP_MAGICS = {
+    b'\xd4\xc3\xb2\xa1': ('<', 1000),
+    b'\xa1\xb2\xc3\xd4': ('>', 1000),
+    b'\x4d\x3c\xb2\xa1': ('<', 1),
+    b'\xa1\xb2\x3c\x4d': ('>', 1),
+}
+PCAPNG_MAGIC = b'\x0a\x0d\x0d\x0a'
+ZIP_MAGICS = (b'PK\x03\x04', b'PK\x05\x06')  # the second is that of an empty archive
+K12_TEXT = b'+---------+---------------+'
+NEEDS_SEEKING = (b'GMBU', b'RTSS', K12_TEXT)  # the first two are NetMon 2 and 1
+OLD_HEADER_SIZES = (20, 24)  # of a packet in the pcap files of Nokia and Red Hat 6.1
+
+HOW_TO_CAPTURE = 'Capture with tcpdump -w FILE'
+UNPACK = 'Unpack it first'
+BINARY_KINDS = {
+    rb'7z\xbc\xaf': f'a 7-Zip archive. {UNPACK}',
+    rb'Rar!\x1a': f'a RAR archive. {UNPACK}',
+    rb'PK\x07\x08': f'part of a split zip archive. {UNPACK}',
+    rb'PK\x03\x04|.{257}ustar': 'an archive, which a pipe can only deliver as the sole input',
+    rb'\x1f\x9d': f'compressed with compress. {UNPACK}',
+    rb'LZIP': f'compressed with lzip. {UNPACK}',
+    rb'\x89LZO': f'compressed with lzop. {UNPACK}',
+    rb'\x5d\0\0': f'compressed with lzma. {UNPACK}',
+    rb'\xff\x06\0\0sNaPpY': f'compressed with Snappy. {UNPACK}',
+    rb'Salted__|age-encryption|-----BEGIN PGP MESSAGE': 'encrypted. Decrypt it first',
+    rb'PAR1': 'a Parquet file. kafkashark report reads the folder that kafkashark scan has written',
+    rb'%PDF': 'a PDF document',
+    rb'\x89PNG|\xff\xd8\xff|GIF8': 'an image',
+    rb'\x7fELF': 'a program or a core dump',
+    rb'\0{8}.{8}\x02|\0{4}.{4}\0.{7}\x02': 'probably a Kafka log segment. kafkashark log turns it into a capture',
+    # PowerShell's > decodes a program's output as text, and writes it as UTF-16.
+    rb'\xff\xfe(.{8}\x02\0\0\0\x04\0|\r\0\n\0\r\0\n\0.{0,20}M\0<\0\+\0)': (
+        f'a capture that a redirection has damaged by writing it as UTF-16 text. {HOW_TO_CAPTURE}, not with >'
+    ),
+}
+TEXT_KINDS = {
+    r'^(CLIENT_RANDOM|\w+_TRAFFIC_SECRET\w*) [0-9a-fA-F]{64} ': 'a TLS key log. Pass it with --keys',
+    r'^tcpdump: |\d\d:\d\d:\d\d\.\d+ .*(IP6? \S+ > |IP6? \(|ethertype )': (
+        f'the text output of tcpdump, which lacks the packets. {HOW_TO_CAPTURE}'
+    ),
+    r'\A\+-{9}\+-{15}\+': 'K12 text, which is only read if it has Ethernet frames',
+    r'\Aversion https://git-lfs': 'a Git LFS pointer. Fetch the file with git lfs pull',
+    r'(?i)\A\s*<(!doctype html|html)': 'a web page',
+    r'': f'text. {HOW_TO_CAPTURE}',
+}
+
+
+def is_native(head: bytes) -> bool:
+    """Return whether a file begins like pcap or pcapng."""
+    return head[:4] in PCAP_MAGICS or head[:4] == PCAPNG_MAGIC
+
+
+def is_zip(head: bytes) -> bool:
+    return head.startswith(ZIP_MAGICS)
+
+
+def is_archive(head: bytes) -> bool:
+    return not is_native(head) and (is_zip(head) or head[257:262] == b'ustar')
+
+
+def content(source: Stream) -> tuple[Stream, bytes]:
+    """Return the decompressed stream, and enough of its beginning to recognize it. A live capture is not waited for."""
+    stream = decompressed(source)
+    head = stream.head(4)
+    return stream, head if is_native(head) else stream.head(HEAD_SIZE)
+
+
+def plausible_packets(head: bytes, header_size: int) -> int:
+    """Count the packets at the start of a pcap file if their headers have this size. Return 0 if one makes no sense."""
+    order, position = PCAP_MAGICS[head[:4]][0], 24
+    times: list[int] = []
+    while position + header_size <= len(head) and len(times) < 8:
+        seconds, _, captured, length = struct.unpack_from(order + 'IIII', head, position)
+        times.append(seconds)
+        if not 0 < captured <= length < 1 << 20 or abs(seconds - times[0]) > 86400:
+            return 0
+        position += header_size + captured
+    return len(times)
+
+
+def needs_seeking(head: bytes) -> bool:
+    """Return whether Wireshark reads this format only from a file. Two obsolete kinds of pcap have the usual magic."""
+    if head[:4] in PCAP_MAGICS:
+        return not plausible_packets(head, 16) and any(plausible_packets(head, size) > 1 for size in OLD_HEADER_SIZES)
+    return head.startswith(NEEDS_SEEKING)
+
+
+def as_text(head: bytes) -> str | None:
+    encoding = 'utf-16' if head.startswith((b'\xff\xfe', b'\xfe\xff')) else 'utf-8-sig'
+    text = head[: 8 * HEAD_SIZE].decode(encoding, errors='replace')
+    is_binary = re.search(r'[\0-\x06\x0e-\x1a]', text) or text.count('\ufffd') > len(text) // 10 + 1
+    return None if is_binary else text
+
+
+def refusal(head: bytes) -> str | None:
+    """Return the error message for a file of a known kind that is no capture."""
+    kind = next((kind for magic, kind in BINARY_KINDS.items() if re.match(magic, head, re.DOTALL)), None)
+    if not kind and (text := as_text(head)):
+        kind = next(kind for pattern, kind in TEXT_KINDS.items() if re.search(pattern, text, re.MULTILINE))
+    return kind and f'{NO_CAPTURE}: it is {kind}'

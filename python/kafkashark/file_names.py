@@ -1,0 +1,103 @@
+"""Decides which files of a folder or an archive are captures, for all commands.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import collections
+import contextlib
+import os
+import re
+from collections.abc import Callable, Iterable
+from typing import IO
+
+from . import file_kinds
+from .streams import CaptureError, Stream, chunks_of
+
+Opener = Callable[[str], contextlib.AbstractContextManager[IO[bytes]]]
+
+SUFFIXES = ['gz', 'bz2', 'xz', 'zst', 'zstd', 'lz4']
+COMPRESSED = re.compile(rf'\.({"|".join(SUFFIXES)})$', re.IGNORECASE)
+ARCHIVE = re.compile(r'\.(zip|tar|tgz|tbz2?|txz|tzst)$', re.IGNORECASE)
+CAPTURE = re.compile(r'\.p?cap(ng)?[-_.\d]*$', re.IGNORECASE)  # tcpdump -C and logrotate append numbers
+# Other names that tcpdump -w is given: without an extension, or ending in a time. The content decides for these.
+OTHER_NAME = re.compile(r'[^.]+|[^.].*(\d|\.(dump|dmp|tcpdump))|[^.].*\.p?cap(ng)?[-_]\d[^.]*')
+# What people and programs keep next to a capture, under its name
+COMPANION = re.compile(r'\.(bak|orig|old|te?mp|part|swp|idx|sig|png|jpe?g|pdf|xlsx|parquet)$', re.IGNORECASE)
+MAX_LISTED = 5
+
+
+def uncompressed(path: str) -> str:
+    return COMPRESSED.sub('', path)
+
+
+def base_name(path: str) -> str:
+    return uncompressed(os.path.basename(path))
+
+
+def is_archive_name(path: str) -> bool:
+    return bool(ARCHIVE.search(base_name(path))) and not base_name(path).startswith('.')
+
+
+def is_capture_name(path: str) -> bool:
+    """macOS keeps the attributes of NAME in ._NAME."""
+    return bool(CAPTURE.search(base_name(path))) and not base_name(path).startswith('._')
+
+
+def is_optional(path: str) -> bool:
+    """Return whether a file in a folder is an archive that may well hold other things than captures."""
+    return is_archive_name(path) and not is_capture_name(ARCHIVE.sub('', base_name(path)))
+
+
+def ring_of(path: str) -> tuple[str, str]:
+    return os.path.dirname(path), re.sub(r'\d+', '', base_name(path))
+
+
+def head_of(path: str, opener: Opener) -> bytes | None:
+    """Return the first bytes of the decompressed file, or None if it cannot be read."""
+    try:
+        with opener(path) as file:
+            return file_kinds.content(Stream(chunks_of(file)))[1]
+    except (OSError, CaptureError):
+        return None
+
+
+def select(paths: Iterable[str], opener: Opener | None) -> list[str]:
+    """Return the captures, the archives, and the files that look like part of a ring buffer but may be unreadable.
+
+    Without `opener`, only the names decide.
+    """
+    paths = list(paths)
+    chosen = {path for path in paths if is_capture_name(path) or is_archive_name(path)}
+    if opener:
+        others = [path for path in paths if path not in chosen and not base_name(path).startswith('.')]
+        unnamed = [path for path in others if OTHER_NAME.fullmatch(base_name(path))]
+        chosen.update(path for path in unnamed if file_kinds.is_native(head_of(path, opener) or b''))
+        rings = set(map(ring_of, chosen))
+        for path in others:
+            stem = os.path.splitext(path)[0]  # without the suffix of an unknown compression
+            is_in_ring = ring_of(path) in rings or ring_of(stem) in rings or is_capture_name(stem)
+            if is_in_ring and path not in chosen and not COMPANION.search(base_name(path)):
+                head = head_of(path, opener)
+                if head is None or file_kinds.as_text(head) is None:
+                    chosen.add(path)
+    return [path for path in paths if path in chosen]
+
+
+def listing(names: list[str]) -> str:
+    rest = f' and {len(names) - MAX_LISTED} more' if len(names) > MAX_LISTED else ''
+    return ', '.join(names[:MAX_LISTED]) + rest
+
+
+def printable(name: str) -> str:
+    return ''.join(character if character.isprintable() else '_' for character in name)
+
+
+def holdings(files: Iterable[str], folders: Iterable[str] = ()) -> str:
+    """Say what a folder or an archive without captures does hold."""
+    by_suffix = collections.defaultdict(list)
+    for name in sorted(map(os.path.basename, files)):
+        by_suffix[os.path.splitext(name)[1]].append(name)
+    names = [f'{name}/' for name in sorted(folders)]
+    for suffix, group in by_suffix.items():
+        names += [f'{len(group)} {suffix} files'] if suffix and len(group) > 2 else group
+    return f'it holds {printable(listing(names))}' if names else 'it is empty'

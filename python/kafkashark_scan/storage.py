@@ -1,0 +1,79 @@
+"""Opens files wherever fsspec reads, and archives. ARCHIVE!/NAME stands for a member of an archive.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import contextlib
+import functools
+import os
+import threading
+from collections.abc import Iterator
+from typing import IO, NamedTuple
+
+import fsspec
+from fsspec.implementations.local import LocalFileSystem
+
+from kafkashark import archives, streams
+from kafkashark.archives import SEPARATOR
+
+MAX_OPEN_ARCHIVES = 4  # each may have been unpacked into a temporary file
+
+_lock = threading.Lock()  # the tasks of a scan share one unpacked copy
+
+
+class Listing(NamedTuple):
+    sizes: dict[str, int]  # by the name of the member
+    fault: str  # why captures may be missing, or that there are none
+    is_intact: bool
+
+
+def locate(url: str) -> tuple[fsspec.AbstractFileSystem, str]:
+    """Return the file system of a URL, and the path there. What has no :// is a local path, whatever else is in it."""
+    filesystem, path = fsspec.core.url_to_fs(url) if '://' in url else (fsspec.filesystem('file'), os.path.abspath(url))
+    return filesystem, path
+
+
+def is_local(filesystem: fsspec.AbstractFileSystem) -> bool:
+    return isinstance(filesystem, LocalFileSystem)
+
+
+def split(url: str) -> tuple[str, str | None]:
+    """Return the URL of the file that holds a capture, and the name of the member if that file is an archive."""
+    steps = url.split(SEPARATOR)
+    for count in range(1, len(steps)):
+        filesystem, path = locate(outer := SEPARATOR.join(steps[:count]))
+        if filesystem.isfile(path):
+            return outer, SEPARATOR.join(steps[count:])
+    return url, None
+
+
+@contextlib.contextmanager
+def open_file(url: str) -> Iterator[IO[bytes]]:
+    """Also holds the file system, because that of an archive closes its files when it is collected."""
+    filesystem, path = locate(url)
+    settings = {'block_size': 0} if 'http' in filesystem.protocol else {}  # not every web server accepts ranges
+    with streams.open_local(path) if is_local(filesystem) else filesystem.open(path, 'rb', **settings) as file:
+        yield file
+
+
+@functools.lru_cache(MAX_OPEN_ARCHIVES)
+def _opened(url: str, size: int, version: str) -> archives.Archive | None:
+    filesystem, path = locate(url)
+    region = streams.file_region(path) if is_local(filesystem) else None
+    with open_file(url) as file:
+        return archives.open_archive(file, streams.Spool(), region)
+
+
+def opened(url: str, size: int, version: str) -> archives.Archive | None:
+    """Return the archive at a URL, if it is one. Its size and version tell whether it must be read again."""
+    with _lock:
+        return _opened(url, size, version)
+
+
+@functools.lru_cache(1 << 16)
+def listing(url: str, size: int, version: str) -> Listing | None:
+    archive = opened(url, size, version)
+    if not archive:
+        return None
+    sizes = {name: member.size for name, member in archive.members.items()}
+    return Listing(sizes, '; '.join(archive.faults) or ('' if sizes else archive.emptiness), not archive.faults)

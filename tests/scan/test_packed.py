@@ -1,0 +1,80 @@
+"""Scans and reports of compressed and archived ring buffers.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import bz2
+import io
+import lzma
+import subprocess
+import tarfile
+import zipfile
+
+import kafkatest
+import pcapfiles
+import scanning
+from kafkashark_scan import captures, watching
+
+EXCHANGES = 6  # in tests/golden/demo.txt
+PARTS = pcapfiles.split(kafkatest.captures()['demo'], 3)
+FILES = {'b.pcap0.bz2': bz2.compress(PARTS[0]), 'b.pcap1.xz': lzma.compress(PARTS[1]), 'b.pcap2': PARTS[2]}
+
+
+def write_ring(folder):
+    folder.mkdir()
+    for name, content in FILES.items():
+        (folder / name).write_bytes(content)
+
+
+def write_tar(path, prefix):
+    with tarfile.open(path, 'w:gz') as archive:
+        for name, content in FILES.items():
+            entry = tarfile.TarInfo(prefix + name)
+            entry.size = len(content)
+            archive.addfile(entry, io.BytesIO(content))
+
+
+def test_compressed_ring_with_unreadable_files(tmp_path):
+    write_ring(tmp_path / 'ring')
+    (tmp_path / 'ring/b.pcap3.7z').write_bytes(b"7z\xbc\xaf'\x1c\0\4")
+    (tmp_path / 'ring/older.zip').write_bytes(b'PK\3\4 and no more')
+    errors = scanning.scan(tmp_path / 'ring', '-o', tmp_path / 'out', code=3)
+    assert "b.pcap3.7z: the file isn't a capture file: it is a 7-Zip archive" in errors
+    assert 'older.zip: the zip archive is damaged or cut short' in errors
+    assert [row['unpaired'] for row in pcapfiles.table(tmp_path / 'out')] == [None] * EXCHANGES
+
+
+def test_ring_in_a_compressed_tar(tmp_path):
+    write_tar(tmp_path / 'a.tgz', '../ring/')
+    assert scanning.scan(tmp_path / 'a.tgz', '-o', tmp_path / 'out') == ''
+    found = pcapfiles.table(tmp_path / 'out')
+    assert [row['unpaired'] for row in found] == [None] * EXCHANGES
+    assert f'{tmp_path}/a.tgz!/ring/b.pcap1.xz' in {row['request_file'] for row in found}
+    assert sorted(path.name for path in tmp_path.iterdir()) == ['a.tgz', 'out']
+
+
+def test_report_of_a_zip(tmp_path):
+    with zipfile.ZipFile(tmp_path / 'a.zip', 'w') as archive:
+        for name, content in FILES.items():
+            archive.writestr(name, content)
+    command = [scanning.REPORT, '-q', tmp_path / 'a.zip', '-o', tmp_path / 'a.html']
+    run = subprocess.run(command, env=kafkatest.ENVIRONMENT, capture_output=True, text=True)
+    assert (run.returncode, run.stderr) == (0, '')
+    assert 'b.pcap1.xz' in (tmp_path / 'a.html').read_text()
+
+
+def test_watch_finds_members_but_no_copies(tmp_path, monkeypatch):
+    monkeypatch.setattr(watching, 'QUIET', 0)
+    monkeypatch.setattr(watching, 'INTERVAL', 0)
+    write_tar(tmp_path / 'a.tar.gz', '')
+    with zipfile.ZipFile(tmp_path / 'logs.zip', 'w') as archive:
+        archive.writestr('server.log', 'INFO')
+    folder = watching.Folder(str(tmp_path))
+    assert [one.path for one in folder.closed()] == [f'{tmp_path}/a.tar.gz!/{name}' for name in FILES]
+    write_ring(tmp_path / 'ring')
+    assert [one.path for one in folder.closed()] == [f'{tmp_path}/ring/{name}' for name in FILES]
+
+
+def test_folder_without_captures_names_its_content(tmp_path):
+    (tmp_path / 'server.log').write_text('INFO')
+    assert captures.absence(str(tmp_path)).endswith('no capture is there; it holds server.log')
