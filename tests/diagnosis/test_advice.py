@@ -28,6 +28,7 @@ COMMANDS = {
     'reassign-partitions --list',
     'reassign-partitions --verify --reassignment-json-file PLAN',
     'topics --alter --topic TOPIC --partitions COUNT',
+    'topics --describe',
     'topics --describe --topic TOPIC',
     'topics --describe --under-replicated-partitions',
     'transactions describe-producers --topic TOPIC --partition PARTITION',
@@ -60,7 +61,6 @@ TEXTS = [
     (path.stem, text)
     for folder in ('analyzers', 'outcomes')
     for path in sorted((PLUGIN / folder).rglob('*.[ch]'))
-    if path.parent.name != 'capture'  # its advice is about capturing, and changes nothing in Kafka
     for text in texts_of(path)
 ]
 

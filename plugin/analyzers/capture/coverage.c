@@ -16,10 +16,10 @@ static kafka_cause no_kafka = {
     .title = "No Kafka traffic",
     .severity = KAFKA_WARNING,
     .advice =
-        "Check the interface and the capture filter; -z conv,tcp lists the connections. Name other broker ports with "
-        "-d tcp.port==PORT,kafka, whether they have TLS or not. Traffic in an overlay network needs its tunnel "
-        "decoded: "
-        "Linux, and so Flannel and Cilium, use VXLAN on a port that needs -d udp.port==8472,vxlan.",
+        "Check the interface and the capture filter; tshark -q -z conv,tcp lists the connections. Name other broker "
+        "ports with --port PORT (tshark: -d tcp.port==PORT,kafka), whether they have TLS or not. Traffic in an overlay "
+        "network needs its tunnel decoded: Linux, and so Flannel and Cilium, use VXLAN on a port that needs tshark's "
+        "-d udp.port==8472,vxlan, which kafkashark takes after --.",
     .placement = KAFKA_ELSEWHERE,
 };
 
@@ -37,8 +37,8 @@ static kafka_cause malformed = {
 static kafka_cause not_analyzed = {
     .name = "not_analyzed",
     .title = "Part of the capture was not analyzed",
-    .advice = "Use -z kafka,tree and -z expert for this part. Split a very large capture with editcap, or use "
-              "kafkashark-scan.",
+    .advice = "Use tshark -z kafka,tree and -z expert for this part. Split a very large capture with editcap, or use "
+              "kafkashark scan.",
     .placement = KAFKA_ELSEWHERE,
     .limits_verdict = true,
 };
@@ -156,7 +156,7 @@ on_unreadable(const kafka_event *event)
 static void
 report_skipped(const kafka_connection *connection, const kafka_fault *skipped)
 {
-    static const char advice[] = "Read the capture with -o ipv6.tso_support:TRUE. In Wireshark, choose the profile "
+    static const char advice[] = "In tshark, add -o ipv6.tso_support:TRUE. In Wireshark, choose the profile "
                                  "Kafka, or turn on that preference of IPv6.";
     kafka_occurrence found = { .cause = &not_analyzed,
                                .subject.variant = advice,

@@ -11,8 +11,8 @@ static kafka_cause unnamed_topics = {
     .name = "topic_ids_without_names",
     .title = "Topic IDs without names",
     .advice =
-        "Save the output of kafka-topics.sh --describe and pass it with -o kafka.topic_names:FILE, or capture until "
-        "the clients refresh their metadata.",
+        "Save the output of kafka-topics.sh --bootstrap-server HOST:PORT --describe and pass it with "
+        "--topic-names FILE (tshark: -o kafka.topic_names:FILE), or capture until the clients refresh their metadata.",
 };
 
 typedef struct {
