@@ -293,6 +293,8 @@ def texts(a: argparse.Namespace, capture: str, options: list[str]) -> tuple[list
 def as_one_file(inputs: Inputs) -> Iterator[str]:
     """Yield the path of a plain copy of all inputs, because tshark makes two passes only over a file."""
     with tempfile.NamedTemporaryFile(prefix='kafkashark-') as copy:
+        if inputs.merged:
+            inputs.merged.has_origin_comments = False       # --exact would show them
         inputs.feed.write(copy)
         inputs.report_parts()
         if not inputs.is_complete or inputs.merged and any(part.error for part in inputs.merged.parts):

@@ -184,6 +184,7 @@ class MergedCapture(Feed):
         """Parts that begin at the same time keep the given order."""
         super().__init__()
         self.parts = sorted(parts, key=lambda part: math.inf if part.start is None else part.start)
+        self.has_origin_comments = True
         self._reset()
 
     def _reset(self) -> None:
@@ -259,7 +260,7 @@ class MergedCapture(Feed):
                 self._run_frames.append(frame)
                 self._run_starts.append(self.frames + 1)  # last, because locate() may be running
                 previous = index
-                options = origin_comment(part.path, frame)
+                options = origin_comment(part.path, frame) if self.has_origin_comments else b''
             part.frames = frame
             self.frames += 1
 

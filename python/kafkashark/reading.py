@@ -21,7 +21,7 @@ from .terminal import Progress
 INPUT_FAULT = re.compile(r'^tshark: (The (standard input|file "-")|An error occurred while reading)', re.MULTILINE)
 REFUSED_SELECTOR = re.compile(r'kafka,select: ((the capture has no)?.*)')
 UNKNOWN_CAUSE = re.compile(r'there is no cause "(.*)"\nThe causes are: (.*)')
-FRAME = re.compile(r'(?<=first in frame )\d+\b|(?<=in packet )\d+\b')
+FRAME = re.compile(r'(?<=\b[Ff]rame )\d+\b')  # the plugin's warnings that name a frame have no text from the wire
 
 
 class Run:

@@ -96,6 +96,7 @@ def test_golden_reads_rings_and_pipes(kafkashark, split, tmp_path):
     expected = kafkashark('golden', DEMO)
     split(DEMO, tmp_path, 3)
     assert kafkashark('golden', '--', tmp_path) == expected
+    assert kafkashark('golden', '--exact', tmp_path) == kafkashark('golden', '--exact', DEMO)
     assert kafkashark('golden', '-', stdin=DEMO.read_bytes()) == expected
 
 
