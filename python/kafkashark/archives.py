@@ -8,6 +8,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import contextlib
 import functools
+import os
 import struct
 import tarfile
 import zipfile
@@ -60,6 +61,10 @@ def tar_members(region: Region) -> Iterator[tuple[str, Member | None]]:
                     yield entry.name, Member(size, Region(region.read_at, entry.offset_data, size).open)
                 else:
                     yield entry.name, None
+            names = {os.path.basename(entry.name) for entry in archive if entry.isfile()}
+            for link in filter(tarfile.TarInfo.issym, archive):
+                if file_names.is_capture_name(link.name) and os.path.basename(link.linkname) not in names:
+                    raise CaptureError(f'{label(link.name)} is only a link; create the archive with tar -h')
     except (tarfile.TarError, ValueError, RecursionError) as error:
         raise CaptureError(CUT_SHORT if 'end of data' in str(error) else f'the archive is damaged: {error}') from error
 

@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import collections
 import contextlib
+import io
 import os
 import re
 from collections.abc import Callable, Iterable
@@ -50,6 +51,11 @@ def is_optional(path: str) -> bool:
 
 def ring_of(path: str) -> tuple[str, str]:
     return os.path.dirname(path), re.sub(r'\d+', '', base_name(path))
+
+
+def open_regular(path: str) -> IO[bytes]:
+    """Looking into a named pipe would consume it, or wait forever."""
+    return open(path, 'rb') if os.path.isfile(path) else io.BytesIO()
 
 
 def head_of(path: str, opener: Opener) -> bytes | None:

@@ -297,7 +297,7 @@ def as_one_file(inputs: Inputs) -> Iterator[str]:
             inputs.merged.has_origin_comments = False       # --exact would show them
         inputs.feed.write(copy)
         inputs.report_parts()
-        if not inputs.is_complete or inputs.merged and any(part.error for part in inputs.merged.parts):
+        if inputs.reported:
             raise Failure('the text would be incomplete')
         try:
             yield copy.name

@@ -103,8 +103,7 @@ def natural_order(path: str) -> list[str]:
 def in_folder(folder: str) -> list[str]:
     paths = [os.path.join(folder, name) for name in os.listdir(folder)]
     files = [path for path in paths if not os.path.isdir(path)]
-    # Looking into a named pipe would consume it, or wait forever.
-    found = file_names.select(files, lambda path: open_local(path) if os.path.isfile(path) else io.BytesIO())
+    found = file_names.select(files, file_names.open_regular)
     if not found:
         folders = [os.path.basename(path) for path in paths if os.path.isdir(path)]
         hint = '. Subfolders are only read if they are named' if folders else ''
@@ -123,7 +122,7 @@ class Inputs:
         self.merged: MergedCapture | None = None
         self._files: dict[str, Member] = {}
         self._faults: list[tuple[str, str]] = []  # of the inputs that are left out
-        self._reported: set[str] = set()
+        self.reported: set[str] = set()  # the inputs that were not read to their end
         self._emptiness = ''  # what an archive without captures holds
         self._spool = Spool()
         self._paths = paths
@@ -238,12 +237,13 @@ class Inputs:
         """Drop a compressed or archived file whose original is also there, as while tcpdump -z compresses it."""
         plain = {
             (name, part.fingerprint): part.path
-            for part in parts
+            for part in reversed(parts)
             if part.start is not None and SEPARATOR not in part.path
-            for name in (part.path, os.path.basename(part.path))
+            for name in (part.path, SEPARATOR + file_names.base_name(part.path))
         }
         for part in parts:
-            name = os.path.basename(part.path) if SEPARATOR in part.path else file_names.uncompressed(part.path)
+            name = file_names.uncompressed(part.path)
+            name = SEPARATOR + os.path.basename(name) if SEPARATOR in name else name
             if name != part.path and (original := plain.get((name, part.fingerprint))):
                 warn(f'{part.path}: skipped, because it is a copy of {original}')
                 del self._files[part.path]
@@ -264,9 +264,9 @@ class Inputs:
         if fault != TRUNCATED:
             warn(f'{name}: {fault}')
             self.is_complete = False
-        elif name not in self._reported:
+        elif name not in self.reported:
             warn(f'{name}: {fault}; all packets before that one were read')
-        self._reported.add(name)
+        self.reported.add(name)
 
     def report_parts(self) -> None:
         if isinstance(self.feed, Unchanged) and self.feed.error:

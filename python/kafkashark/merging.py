@@ -38,9 +38,8 @@ from .capture_file import (
     read_packets,
 )
 from .file_names import Opener
-from .streams import open_local
+from .streams import CHUNK_SIZE, open_local, reason
 
-CHUNK_SIZE = 1 << 16  # a pipe's capacity on Linux
 MAX_TIME = (1 << 64) - 1
 PACKET_HEADER = struct.Struct('<IIIIIII')
 BLOCK_SIZE = struct.Struct('<I')
@@ -104,10 +103,8 @@ class Part:
                 yield from self._pipe[1]
             else:
                 yield from self._read()
-        except CaptureError as error:
-            self.error = str(error)
-        except OSError as error:
-            self.error = error.strerror or str(error)
+        except (CaptureError, OSError) as error:
+            self.error = reason(error)
 
 
 def block(kind: int, body: bytes) -> bytes:
@@ -202,10 +199,6 @@ class MergedCapture(Feed):
             raise IndexError(f'the capture has no frame {frame}')
         run = bisect.bisect_right(self._run_starts, frame) - 1
         return self.parts[self._run_parts[run]].path, self._run_frames[run] + frame - self._run_starts[run]
-
-    def runs(self) -> Iterator[tuple[int, int, int]]:
-        """Yield for each run of frames: its first merged frame, an index into `parts`, and its first frame there."""
-        return zip(self._run_starts, self._run_parts, self._run_frames, strict=True)
 
     def _packets(self) -> Generator[tuple[int, Packet], None, None]:
         """Yield the packets of all parts by time, each with the index of its part."""

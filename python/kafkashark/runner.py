@@ -16,6 +16,7 @@ from typing import IO
 from . import key_logs, wireshark
 from .merging import Feed
 from .program import INVALID, Failure
+from .streams import reason
 
 # Linux sends BIG TCP over IPv6 with a payload length of 0. tshark accepts that in IPv4, but in IPv6 only on request.
 COMMON_OPTIONS = ['-oipv6.tso_support:TRUE']
@@ -111,7 +112,7 @@ class Tshark:
             try:
                 stack.close()
             except Exception as error:  # each kind of storage has its own
-                raise FeedFailure(getattr(error, 'strerror', None) or str(error)) from error
+                raise FeedFailure(reason(error)) from error
 
     @contextlib.contextmanager
     def output(self) -> Iterator[io.BufferedReader]:

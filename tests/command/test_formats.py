@@ -61,6 +61,8 @@ def tarred(files):
     with tarfile.open(fileobj=(output := io.BytesIO()), mode='w') as archive:
         for name, content in files.items():
             entry = tarfile.TarInfo(name)
+            if isinstance(content, str):
+                entry.type, entry.linkname, content = tarfile.SYMTYPE, content, b''
             entry.size = len(content)
             archive.addfile(entry, io.BytesIO(content))
     return output.getvalue()
@@ -183,6 +185,7 @@ def test_folder_with_companions_and_copies(names, capsys):
         ('k.zip', zipped({'k.pcap1': RING[1]}, zipfile.ZIP_STORED).replace(bytes(500), b'x' * 500), 'Bad CRC'),
         ('k.tar', tarred({'k.pcap1': RING[1]})[:9000], 'cut short'),
         ('k.tar', tarred({'a': b'', 'k.pcap1': RING[1]}).replace(b'k.pcap1', b'damaged'), 'bad checksum'),
+        ('k.tar', tarred({'k.pcap1': '/data/k.pcap1'}), 'k.pcap1 is only a link'),
         ('k.tgz', gzip.compress(tarred({'k.pcap1': RING[1]}))[:9000], 'cut short'),
         ('k.pcap1', pcapng(6, block(3, struct.pack('<I', 16) + bytes(16))), 'the packets have no timestamps'),
         ('trace1', b'\1\2\3\4' * 9, "isn't a capture file"),
@@ -195,6 +198,13 @@ def test_unreadable_file_of_a_ring_is_reported(name, content, message, capsys):
     assert not is_complete
     assert {packet[4] for packet in packets(capture)} >= {packet[4] for packet in packets(RING[0]) + packets(RING[2])}
     assert any(name in line and message in line for line in capsys.readouterr().err.splitlines())
+
+
+def test_archived_copy_with_another_compression_is_skipped():
+    archive = tarred({'k.pcap0': RING[0], 'k.pcap1.xz': lzma.compress(RING[1]), 'latest.pcap': 'k.pcap0'})
+    write({'ring/k.pcap0.gz': gzip.compress(RING[0]), 'ring/k.pcap1': RING[1], 'ring/all.tar': archive})
+    capture, is_complete = read('ring')
+    assert is_complete and packets(capture) == packets(pcap(range(1, 201)))
 
 
 def test_damage_after_the_start_of_a_single_file(capsys):

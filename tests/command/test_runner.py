@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import gzip
 import json
 import os
 import signal
@@ -98,6 +99,12 @@ def test_golden_reads_rings_and_pipes(kafkashark, split, tmp_path):
     assert kafkashark('golden', '--', tmp_path) == expected
     assert kafkashark('golden', '--exact', tmp_path) == kafkashark('golden', '--exact', DEMO)
     assert kafkashark('golden', '-', stdin=DEMO.read_bytes()) == expected
+
+
+def test_golden_refuses_a_compressed_file_that_is_cut_between_packets(kafkashark, tmp_path):
+    (tmp_path / 'a.pcap.gz').write_bytes(gzip.compress(DEMO.read_bytes())[:-8])
+    output, errors = kafkashark('golden', tmp_path / 'a.pcap.gz', status=2)
+    assert (output, errors.splitlines()[-1]) == ('', 'kafkashark-golden: the text would be incomplete')
 
 
 def test_follow_uses_a_key_log_that_is_created_later(kafkashark, tmp_path):
