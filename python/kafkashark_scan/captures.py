@@ -6,7 +6,6 @@ import collections
 import contextlib
 import dataclasses
 import hashlib
-import io
 import os
 import re
 from collections.abc import Iterator
@@ -193,13 +192,8 @@ def was_in_ring(origin: dict) -> bool:
     return bool(origin.get('ring')) or ring_names.is_dumpcap(origin['path'])
 
 
-def open_regular(path: str) -> IO[bytes]:
-    """Looking into a named pipe would consume it, or wait forever."""
-    return open(path, 'rb') if os.path.isfile(path) else io.BytesIO()
-
-
 def select(filesystem: fsspec.AbstractFileSystem, paths: list[str]) -> list[str]:
-    return file_names.select(paths, open_regular if is_local(filesystem) else None)
+    return file_names.select(paths, file_names.open_regular if is_local(filesystem) else None)
 
 
 def is_capture(filesystem: fsspec.AbstractFileSystem, path: str) -> bool:
@@ -223,7 +217,7 @@ def unpacked(capture: Capture, is_named: bool) -> list[Capture]:
     filesystem, path = locate(storage.split(capture.url)[0])
     is_candidate = file_names.is_archive_name(capture.path.partition('#')[0]) or file_names.is_archive_name(path)
     if is_named and is_local(filesystem) and not is_candidate:
-        is_candidate = file_kinds.is_archive(file_names.head_of(path, open_regular) or b'')
+        is_candidate = file_kinds.is_archive(file_names.head_of(path, file_names.open_regular) or b'')
     listing = None
     if is_candidate and storage.split(capture.url)[1] is None:
         with contextlib.suppress(OSError):
@@ -235,15 +229,20 @@ def unpacked(capture: Capture, is_named: bool) -> list[Capture]:
 
 
 def without_copies(found: list[Capture]) -> list[Capture]:
-    """Drop the members of archives that have also been unpacked: their name, size and first bytes are the same."""
-    plain = {(os.path.basename(one.path), one.size): one for one in found if SEPARATOR not in one.path}
+    """Drop the members of archives that have also been unpacked: their name and first bytes are the same."""
+    plain = collections.defaultdict(list)
+    for one in found:
+        if SEPARATOR not in one.path:
+            plain[file_names.base_name(one.path)].append(one)
 
-    def is_copy(member: Capture) -> bool:
-        other = plain.get((os.path.basename(member.path), member.size))
-        heads = [file_names.head_of(one.url, open_capture) for one in (member, other)] if other else [None, None]
+    def is_copy(member: Capture, other: Capture) -> bool:
+        if member.size != other.size and os.path.basename(member.path) == os.path.basename(other.path):
+            return False                    # otherwise, the sizes may differ by compression
+        heads = [file_names.head_of(one.url, open_capture) for one in (member, other)]
         return bool(heads[0] and heads[1] and heads[0][:file_kinds.HEAD_SIZE] == heads[1][:file_kinds.HEAD_SIZE])
 
-    return [one for one in found if SEPARATOR not in one.path or not is_copy(one)]
+    return [one for one in found if SEPARATOR not in one.path
+            or not any(is_copy(one, other) for other in plain[file_names.base_name(one.path)])]
 
 
 def absence(argument: str) -> str:
@@ -251,6 +250,12 @@ def absence(argument: str) -> str:
     filesystem, path = locate(argument)
     holdings = '; ' + file_names.holdings(filesystem.find(path)) if filesystem.isdir(path) else ''
     return '%s: no capture is there%s' % (urls.in_message(argument), holdings)
+
+
+def is_broken_link(path: str) -> bool:
+    """A link whose target has only been compressed is not broken."""
+    return os.path.islink(path) and not any(os.path.exists(f'{os.path.realpath(path)}.{suffix}')
+                                            for suffix in file_names.SUFFIXES)
 
 
 def named_by(argument):
@@ -271,8 +276,11 @@ def named_by(argument):
     for one in paths:
         if one.endswith('.parquet') or one.split('/')[-2:-1] == [OPEN]:
             continue                                        # a dataset is among the captures
-        with contextlib.suppress(FileNotFoundError):        # a link to nothing, or a ring buffer went on
+        try:
             found += unpacked(at(url_of(argument, one)), is_named=False)
+        except FileNotFoundError:                           # a ring buffer went on, unless it is a link to nothing
+            if is_local(filesystem) and is_broken_link(one):
+                found.append(Capture(one, 0, '0', one, url=one))
     return found
 
 

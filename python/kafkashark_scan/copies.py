@@ -70,7 +70,7 @@ def local_copy(capture: Capture, warn: Callable[[str], None] = lambda _: None) -
     with tempfile.TemporaryDirectory(prefix='kafkashark-') as folder:
         with reading():
             path = fetch(capture, os.path.join(folder, 'fetched'))
-            head = file_names.head_of(path, captures.open_regular)
+            head = file_names.head_of(path, file_names.open_regular)
             if file_kinds.is_archive(head or b''):
                 listing = captures.listing_of(capture) if storage.split(capture.url)[1] is None else None
                 unnamed = 'the file is an archive; give it a name that ends in .zip or .tar'

@@ -21,12 +21,12 @@ from kafkashark.merging import MergedCapture
 
 from . import outcomes, rows, tshark
 from .captures import Fatal
+from .copies import TRUNCATED
 
 Json = dict[str, Any]
 
 STATISTICS = ['-zkafka,findings', '-zkafka,outcomes', tls_passes.STATISTIC]
 SPOOL_MEMORY = 1 << 20  # more compressed rows than this go to a temporary file
-TRUNCATED = 'the file ends in the middle of a packet; all packets before that one were read'
 
 
 class Pass:

@@ -15,7 +15,7 @@ import re
 import struct
 from collections.abc import Iterator
 
-from kafkashark import secret_apis
+from kafkashark import runner, secret_apis
 
 from . import frames, merging, rows, tshark
 from .parts import Row, endpoints
@@ -161,7 +161,7 @@ def redact(files: list[str], found: list[Row], options: list[str]) -> list[bytea
     """Return the contents of consecutive pcapng files without secrets. `found` has the exchanges in these frames."""
     joined = os.path.join(os.path.dirname(files[0]), 'redacted.pcapng')
     tshark.append(files, joined)
-    command = '-nr', joined, *options, '--disable-protocol=kafka', '-Tfields', '-Eoccurrence=l'
+    command = '-nr', joined, *runner.COMMON_OPTIONS, *options, '--disable-protocol=kafka', '-Tfields', '-Eoccurrence=l'
     lines = tshark.run(tshark.program(), *command, *(f'-e{name}' for name in FIELDS)).splitlines()
     contents = []
     for path in files:

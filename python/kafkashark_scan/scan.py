@@ -10,8 +10,11 @@ import threading
 
 import tqdm
 
+from kafkashark import file_names, inputs
+
 from . import captures, engines, findings, judging, options, ports, rings, summary, task, topics, upgrade, urls, watching
 from .captures import Unusable
+from .copies import TRUNCATED
 from .output import Dataset
 
 # The default lock is a semaphore, which Python 3.14 reports as leaked after os._exit().
@@ -57,6 +60,21 @@ def run_tasks(found, dataset, runner, job, quiet):
     return failed
 
 
+def cut_short(found: list[captures.Capture], dataset: Dataset) -> list[captures.Capture]:
+    """Report the compressed files that end early although their ring buffer goes on. Their rows stay."""
+    compressed = [one for one in found if one.ring and file_names.uncompressed(one.path) != one.path]
+    origins = dataset.origins() if compressed else {}
+    damaged = []
+    for capture in compressed:
+        own = origins.get(f'{capture.key}.parquet', {})
+        if TRUNCATED in own.get('warnings', []) and any(
+                other.get('ring') == capture.ring and (other.get('end') or 0) > (own.get('end') or 0)
+                for other in origins.values()):
+            print(f'{capture.path}: {inputs.CUT_SHORT}, so its last packets are missing', file=sys.stderr)
+            damaged.append(capture)
+    return damaged
+
+
 def scan(found, dataset, runner, job, quiet):
     """Scans what is not done yet. Returns the captures that failed."""
     failed = [capture for capture in found if not capture.has_text_path]
@@ -70,7 +88,7 @@ def scan(found, dataset, runner, job, quiet):
                            dataset.url)
         tried.update((capture, ports.options(job, capture.ring)) for capture in new)
         failed += run_tasks(new, dataset, runner, job, quiet)
-    return failed
+    return failed + cut_short([capture for capture in found if capture not in failed], dataset)
 
 
 def finish(dataset, runner, job):

@@ -101,6 +101,7 @@ class Task:
     def run(self):
         """Returns the number of rows."""
         if self.capture.size == 0:
+            self.check_unchanged()              # it may be a link to nothing
             raise Unusable('the file is empty')
         options.keys(self.job['options'])       # are they here, too?
         with (copies.local_copy(self.capture, self.warnings.append) as local,
@@ -109,6 +110,8 @@ class Task:
             self.warnings = list(dict.fromkeys(self.warnings + result.warnings + self.shadowed_files()))
             self.archive_overwritten(result)
             self.dataset.write(self.name, self.tables(result, local), lambda: self.origin(result))
+        if self.capture.path.lower().endswith('.zstd'):         # up to release 0.3.0, this suffix was part of the key
+            self.dataset.forget(captures.key_of(self.capture.identity + self.capture.path[-5:]))
         return self.count
 
 

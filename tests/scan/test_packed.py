@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import bz2
+import gzip
 import io
 import lzma
 import subprocess
@@ -13,6 +14,7 @@ import zipfile
 import kafkatest
 import pcapfiles
 import scanning
+from kafkarecords import zstd
 from kafkashark_scan import captures, watching
 
 EXCHANGES = 6  # in tests/golden/demo.txt
@@ -38,10 +40,23 @@ def test_compressed_ring_with_unreadable_files(tmp_path):
     write_ring(tmp_path / 'ring')
     (tmp_path / 'ring/b.pcap3.7z').write_bytes(b"7z\xbc\xaf'\x1c\0\4")
     (tmp_path / 'ring/older.zip').write_bytes(b'PK\3\4 and no more')
+    (tmp_path / 'ring/b.pcap4').symlink_to('gone')
     errors = scanning.scan(tmp_path / 'ring', '-o', tmp_path / 'out', code=3)
+    assert 'b.pcap4: No such file' in errors
     assert "b.pcap3.7z: the file isn't a capture file: it is a 7-Zip archive" in errors
     assert 'older.zip: the zip archive is damaged or cut short' in errors
     assert [row['unpaired'] for row in pcapfiles.table(tmp_path / 'out')] == [None] * EXCHANGES
+
+
+def test_compressed_file_that_is_cut_short_fails_unless_it_is_the_newest(tmp_path):
+    (tmp_path / 'ring').mkdir()
+    for number, part in enumerate(PARTS):
+        (tmp_path / f'ring/b.pcap{number}.gz').write_bytes(gzip.compress(part)[: -40 if number else None])
+    for _ in 'first scan', 'nothing is left to scan':
+        errors = scanning.scan(tmp_path / 'ring', '-o', tmp_path / 'out', code=3)
+        assert 'b.pcap1.gz: the compressed file is cut short' in errors
+        assert '1 of 3 captures could not be read' in errors
+    assert f'{tmp_path}/ring/b.pcap1.gz' in {row['request_file'] for row in pcapfiles.table(tmp_path / 'out')}
 
 
 def test_ring_in_a_compressed_tar(tmp_path):
@@ -73,6 +88,22 @@ def test_watch_finds_members_but_no_copies(tmp_path, monkeypatch):
     assert [one.path for one in folder.closed()] == [f'{tmp_path}/a.tar.gz!/{name}' for name in FILES]
     write_ring(tmp_path / 'ring')
     assert [one.path for one in folder.closed()] == [f'{tmp_path}/ring/{name}' for name in FILES]
+
+
+def test_archived_copy_with_another_compression_is_skipped(tmp_path):
+    write_tar(tmp_path / 'a.tgz', '')
+    for number, part in enumerate(PARTS):
+        (tmp_path / f'b.pcap{number}.gz').write_bytes(gzip.compress(part))
+    assert [one.path for one in captures.find([str(tmp_path)])] == [f'{tmp_path}/b.pcap{n}.gz' for n in range(3)]
+
+
+def test_rows_under_the_released_key_of_a_zstd_file_are_replaced(tmp_path):
+    (capture := tmp_path / 'a.pcap.zstd').write_bytes(zstd(PARTS[0]))
+    scanning.scan(capture, '-o', tmp_path / 'out')
+    (stored,) = (tmp_path / 'out').glob('*.parquet')
+    stored.rename(stored.with_name(captures.key_of(str(capture)) + '.parquet'))
+    scanning.scan(capture, '-o', tmp_path / 'out')
+    assert list((tmp_path / 'out').glob('*.parquet')) == [stored]
 
 
 def test_folder_without_captures_names_its_content(tmp_path):

@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import http.server
 import shutil
+import struct
 import subprocess
 import threading
 import urllib.parse
@@ -14,11 +15,12 @@ from pathlib import Path
 
 import pytest
 
+import kafkarecords
 import kafkatest
 import pcapfiles
 import planted
 import scanning
-from kafkashark_scan import urls
+from kafkashark_scan import redaction, urls
 from kafkashark_scan.output import OUTCOMES
 
 STORED = Path(kafkatest.ROOT, 'tests/compatibility/stored/0.2.0')
@@ -60,6 +62,18 @@ def test_unfinished_exchanges_are_stored_without_secrets_and_continued(tmp_path,
     assert [row['incomplete'] for row in different if row['api'] == 'SaslAuthenticate'] == ['capture_ended'] * 8 * (
         not is_kept
     )
+
+
+def test_harmless_frame_of_big_tcp_is_not_overwritten(tmp_path, monkeypatch):
+    monkeypatch.setenv('KAFKASHARK_SCAN_TSHARK', str(Path(kafkatest.ROOT, 'scripts/tshark')))
+    request = kafkarecords.produce_request(kafkarecords.batch([kafkarecords.record(0, b'big', b'x' * 100_000)]))
+    segment = struct.pack('>HHIIBBHHHi', 40001, 9092, 1, 1, 0x50, 0x18, 512, 0, 0, len(request)) + request
+    frame = bytes(12) + b'\x86\xdd' + struct.pack('>IHBB', 6 << 28, 0, 6, 64) + bytes(range(32)) + segment
+    header = struct.pack('<IHHiIII4I', 0xA1B2C3D4, 2, 4, 0, 0, 1 << 18, 1, 1, 0, len(frame), len(frame))
+    subprocess.run(['editcap', '-', tmp_path / 'a.pcapng'], input=header + frame, check=True)
+    row = {'client_port': 40001, 'server_port': 9092, 'api': 'Produce', 'request_bytes': len(request)}
+    row['correlation_id'] = int.from_bytes(request[4:8])
+    assert frame in redaction.redact([str(tmp_path / 'a.pcapng')], [row], [])[0]
 
 
 def test_nothing_is_stored_before_the_files_are_joined(tmp_path, whole):
