@@ -42,6 +42,7 @@
 #include "statistics/counts.h"
 #include "statistics/exchanges.h"
 #include "statistics/export_objects.h"
+#include "statistics/message_lines.h"
 #include "statistics/record_lines.h"
 #include "statistics/response_times.h"
 #include "statistics/transport_summary.h"
@@ -197,6 +198,7 @@ register_statistics(void)
     kafka_register_origins();
     kafka_register_transport_summary();
     kafka_register_record_lines();
+    kafka_register_message_lines();
     kafka_register_export_objects();
     kafka_register_conversation_filters();
 }

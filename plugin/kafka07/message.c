@@ -13,6 +13,7 @@
 #include "conversation/server.h"
 #include "heuristics.h"
 #include "message/info_column.h"
+#include "message/message_json.h"
 #include "message/request_response.h"
 #include "message/tap.h"
 #include "message/transport_fields.h"
@@ -22,6 +23,7 @@
 #include "summary/builder.h"
 #include "summary/time_parts.h"
 #include "types/fields.h"
+#include "types/json_writer.h"
 #include "types/reader.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
@@ -135,7 +137,12 @@ show_sets(message *m, proto_tree *tree, const kafka_value *value)
         m->show_part = take_part(m, i);
         if (i > 0 && m->builder.partition)
             kafka_select_partition(&m->builder, m->builder.partition->next);
+        unsigned depth = set.json ? kafka_open_json(set.json, NULL, false) : 0;
+        if (set.json)
+            kafka_attach_json(&set);
         kafka_legacy_read_part(&set, tree, &kafka_legacy_message_set, VERSION, &item);
+        if (set.json)
+            kafka_close_json(set.json, depth);
         if (is_visible(tree))
             proto_item_append_text(item, "[%u]", i);
         r.offset = set.offset;
@@ -221,6 +228,8 @@ read_fields(message *m, const kafka_message *known)
         return;
     r->version = VERSION;
     r->flexible = false;
+    if (r->json)
+        kafka_begin_json_part(r, known != &kafka_legacy_request_header && known != &kafka_legacy_response_header);
     open_item open = kafka_open_struct(r, m->tree, *known->hf, *known->ett);
     kafka_read_fields(r, open.tree, known);
     kafka_close_item(r, &open);
@@ -387,6 +396,7 @@ kafka_legacy_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree
     m.is_request = goes_to_server(conversation, tvb, pinfo);
     kafka_begin_message_summary(&m.builder, &m.reader, conversation, transport, ordinal, m.is_request);
     m.builder.summary.is_legacy = true;
+    kafka_begin_message_json(&m.reader, true);
 
     proto_item *item = kafka_tree_is_full(tree) ? NULL : proto_tree_add_item(tree, proto_kafka, tvb, 0, -1, ENC_NA);
     if (item && kafka_message_is_wanted(tree))
@@ -405,6 +415,8 @@ kafka_legacy_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree
             kafka_analyze_message(pinfo, &m.builder.summary, false);
         if (kafka_is_tapped())
             kafka_tap(pinfo, &m.builder.summary);
+        if (m.reader.json)
+            kafka_end_message_json(&m.reader, &m.builder.summary);
     }
     ENDTRY;
     return (int)tvb_captured_length(tvb);

@@ -13,6 +13,7 @@
 #include "embedded/internal_topics.h"
 #include "messages.h"
 #include "compression/budget.h"
+#include "records/batch_json.h"
 #include "records/common.h"
 #include "records/exported.h"
 #include "types/fields.h"
@@ -132,6 +133,8 @@ export_message(kafka_reader *r, const message_set *set, const kafka_value *value
     r->topic = set->origin->topic;
     kafka_export_field(&record, r, KAFKA_RECORD_VALUE, value);
     wmem_array_append_one(records, record);
+    if (kafka_json_of_batches(r))
+        kafka_write_json_record(r->json, &record, set->offset);
 }
 
 static void
@@ -142,6 +145,11 @@ handle_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_valu
     switch (role) {
     case KAFKA_MESSAGE_CRC:
         kafka_show_checksum(r, tree, hf_checksum, hf_checksum_status, value->offset, payload_checksum);
+        if (kafka_is_in_json_header(r)) {
+            kafka_append_json_number(kafka_begin_json_member(r->json, "magic"), r->version);
+            kafka_append_json_number(kafka_begin_json_member(r->json, "crc"), value->number);
+            kafka_begin_json_records(r->json, m->codec);
+        }
         break;
     case KAFKA_MESSAGE_CODEC:
         m->codec = (uint8_t)value->number;
@@ -219,6 +227,7 @@ static void
 show_set(kafka_reader *r, proto_tree *tree, message_set *set)
 {
     kafka_budget *budget = kafka_budget_of(r->pinfo);
+    kafka_json_writer *json = set->depth == 0 ? kafka_json_of_batches(r) : NULL;
 
     for (unsigned i = 0; left(r) > 0; i++) {
         kafka_reader one = *r;
@@ -229,12 +238,17 @@ show_set(kafka_reader *r, proto_tree *tree, message_set *set)
         if (kafka_tree_is_crowded(tree) || budget->records == 0) {
             kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_TOO_MANY_ITEMS,
                                   "Remaining messages not shown: too many items");
+            kafka_export_gap(r->pinfo);
             kafka_show_record_data(r, tree, r->offset, r->end);
             return;
         }
         budget->records--;
         tvb_ensure_bytes_exist(r->tvb, (int)r->offset, (int)(one.end - r->offset));
+        if (json)
+            kafka_begin_json_batch(json);
         show_message(&one, tree, set, i);
+        if (json)
+            kafka_end_json_batch(json);
         if (set->offset != KAFKA_NO_OFFSET)
             set->offset = (int64_t)((uint64_t)set->offset + (one.end - r->offset));
         r->offset = one.end;

@@ -18,6 +18,7 @@
 #include "embedded/topic_dissectors.h"
 #include "lag.h"
 #include "links.h"
+#include "message_json.h"
 #include "parties.h"
 #include "records/records.h"
 #include "request_response.h"
@@ -106,6 +107,8 @@ show_body(kafka_dissection *m, const kafka_api *api, int16_t version)
         r->summary = &m->info.fields;
         r->listening |= KAFKA_FOR_SUMMARY;
     }
+    if (r->json)
+        kafka_begin_json_part(r, true);
     kafka_read_message(r, m->tree, body, known);
     r->summary = NULL;
     kafka_show_remaining(&m->reader, m->tree);
@@ -124,6 +127,8 @@ show_header(kafka_dissection *m, const kafka_message *header, int16_t version)
     if (m->exchange && !PINFO_FD_VISITED(r->pinfo))
         r->listening |= KAFKA_FOR_PARTIES;
     m->lacks_links = true;
+    if (r->json)
+        kafka_begin_json_part(r, false);
     kafka_read_message(r, m->tree, header, version);
     m->lacks_links = false;
     kafka_show_links(m);
@@ -146,6 +151,8 @@ show_request(kafka_dissection *m)
 
     m->title = "Request";
     if (r->end < KAFKA_SIZE_LENGTH + KAFKA_REQUEST_FIXED) {
+        if (r->json)
+            kafka_begin_json_part(r, false);
         kafka_read_message(r, m->tree, &kafka_request_header, UNKNOWN_API_HEADER);
         kafka_show_remaining(&m->reader, m->tree);
         return;
@@ -424,6 +431,7 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
     m.reader.context = &m;
     m.ordinal = kafka_next_ordinal();
     m.is_request = kafka_goes_to_server(m.conversation, tvb, pinfo, 0);
+    kafka_begin_message_json(&m.reader, false);
 
     /* Wherever there is a tree, it has the protocol: for frame.protocols and for Wireshark's protocol hierarchy. */
     proto_item *item =
@@ -449,6 +457,8 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
     FINALLY {
         end_message(&m);
         kafka_show_transport(tvb, pinfo, m.tree, transport);
+        if (m.reader.json)
+            kafka_end_message_json(&m.reader, &m.builder.summary);
     }
     ENDTRY;
     return (int)tvb_captured_length(tvb);
@@ -465,4 +475,5 @@ kafka_register_message(void)
     kafka_register_parties();
     kafka_register_lag();
     kafka_register_tap();
+    kafka_register_message_json();
 }

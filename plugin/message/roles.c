@@ -256,7 +256,7 @@ kafka_register_message_roles(void)
 {
     api_listeners = wmem_alloc0_array(wmem_epan_scope(), uint16_t *, kafka_api_count + 1);
     for (unsigned role = 0; role < KAFKA_ROLE_COUNT; role++)
-        common_listeners[role] = KAFKA_FOR_SUMMARY;
+        common_listeners[role] = KAFKA_FOR_SUMMARY | KAFKA_FOR_JSON;
     for (unsigned i = 0; i < array_length(handled_roles); i++)
         common_listeners[handled_roles[i].role] |= (uint16_t)handled_roles[i].listeners;
     for (unsigned i = 0; i < array_length(summary_roles); i++)

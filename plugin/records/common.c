@@ -9,6 +9,7 @@
 #include <wsutil/crc32.h>
 #include <wsutil/str_util.h>
 
+#include "batch_json.h"
 #include "compression/budget.h"
 #include "messages.h"
 #include "types/labels.h"
@@ -146,6 +147,13 @@ kafka_show_checksum(kafka_reader *r, proto_tree *tree, int hf, int hf_status, ui
         return;
     proto_tree_add_checksum(tree, r->tvb, offset, hf, hf_status, kafka_expert_field(KAFKA_BAD_CRC), r->pinfo, computed,
                             ENC_BIG_ENDIAN, computes ? PROTO_CHECKSUM_VERIFY : PROTO_CHECKSUM_NO_FLAGS);
+    if (computes && r->json) {
+        bool is_good = computed == tvb_get_ntohl(r->tvb, (int)offset);
+        r->json->crc_status = is_good ? "good" : "bad";
+        if (!is_good)
+            kafka_tell_expert_listener(KAFKA_BAD_CRC,
+                                       wmem_strdup_printf(r->pinfo->pool, "Bad checksum [should be 0x%08x]", computed));
+    }
 }
 
 /* ----------------------------------------------------------------------------------------------------- compression */

@@ -5,6 +5,7 @@
  */
 
 #include "exported.h"
+#include "types/json_writer.h"
 
 #include <epan/proto_data.h>
 #include <epan/tap.h>
@@ -32,7 +33,7 @@ kafka_has_export_listener(void)
 bool
 kafka_are_values_exported(void)
 {
-    return is_listing || kafka_has_export_listener();
+    return is_listing || kafka_current_json || kafka_has_export_listener();
 }
 
 void
@@ -80,10 +81,10 @@ kafka_export_field(kafka_exported_record *record, kafka_reader *r, kafka_role ro
         if (role == KAFKA_RECORD_KEY)
             record->key_field = *value;
         *part = bytes_of(r, value);
-        if (is_listing)
+        if (is_listing || r->json)
             part->decoded = kafka_decode_part(r, role, value, record->key.bytes ? &record->key_field : NULL,
                                               record->is_control ? &record->control_type : NULL);
-    } else if (is_listing && (role == KAFKA_RECORD_HEADER_KEY || role == KAFKA_RECORD_HEADER_VALUE)) {
+    } else if ((is_listing || r->json) && (role == KAFKA_RECORD_HEADER_KEY || role == KAFKA_RECORD_HEADER_VALUE)) {
         add_header_field(record, r, role, value);
     }
 }
@@ -93,6 +94,8 @@ kafka_export_gap(packet_info *pinfo)
 {
     wmem_array_t *records = kafka_exported_values(pinfo);
 
+    if (kafka_current_json)
+        kafka_current_json->lacks_records = true;
     if (records)
         wmem_array_append(records, &(kafka_exported_record){ .is_gap = true }, 1);
 }

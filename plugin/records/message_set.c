@@ -9,6 +9,7 @@
 #include <wsutil/crc32.h>
 #include <wsutil/pint.h>
 
+#include "batch_json.h"
 #include "embedded/internal_topics.h"
 #include "exported.h"
 #include "messages.h"
@@ -148,6 +149,9 @@ show_position(kafka_reader *r, proto_tree *tree, proto_item *item, const entry *
         e->record->timestamp = of_wrapper ? wrapper->timestamp : e->timestamp;
         e->record->is_gap = r->failure != KAFKA_FINE;
         wmem_array_append(kafka_exported_values(r->pinfo), e->record, 1);
+        if (kafka_json_of_batches(r) && r->failure == KAFKA_FINE)
+            kafka_write_json_record(r->json, e->record,
+                                    (int64_t)((uint64_t)e->offset + (uint64_t)(wrapper ? wrapper->base_offset : 0)));
     }
     if (is_visible(tree)) {
         kafka_line line;
@@ -181,7 +185,11 @@ kafka_show_message(const kafka_reader *outer, proto_tree *tree, bool opens_recor
     r.callback_adds = KAFKA_MESSAGE_CRC;
     if (is_visible(tree))
         proto_item_append_text(open.item, " v%d", r.version);
+    if (kafka_is_in_json_header(&r))
+        kafka_attach_json(&r);
     kafka_read_fields(&r, open.tree, message);
+    if (kafka_json_of(&r))
+        kafka_begin_json_records(r.json, codec);
     if (r.failure != KAFKA_FINE) {
         kafka_show_record_data(&r, open.tree, r.failure_offset, outer->end);
     } else if (left(&r) > 0) {
@@ -213,6 +221,8 @@ kafka_show_cut_message(const kafka_reader *outer, proto_tree *tree)
     r.quiet = true;
     r.callback_adds = KAFKA_NO_ROLE;
     r.end = MIN(r.end, r.offset + (r.version == 0 ? KEY_OFFSET : KEY_OFFSET_WITH_TIMESTAMP));
+    if (kafka_is_in_json_header(&r))
+        kafka_attach_json(&r);
     kafka_read_fields(&r, open.tree, &kafka_message_set_entry);
     kafka_show_record_data(&r, open.tree, r.failure_offset, outer->end);
     r.offset = outer->end;

@@ -6,6 +6,7 @@
 
 #include "record_batch.h"
 
+#include "batch_json.h"
 #include "compression/budget.h"
 #include "control_records.h"
 #include "embedded/internal_topics.h"
@@ -32,6 +33,7 @@ static int hf_compressed = -1;
 typedef struct {
     bool opens_records;
     int64_t base_offset;
+    int64_t wire_base_offset;           /* the same, unless the batch is on its way to the broker */
     int64_t base_timestamp;
     int64_t max_timestamp;
     int32_t last_offset_delta;
@@ -67,6 +69,7 @@ handle_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_valu
     switch (role) {
     case KAFKA_BATCH_BASE_OFFSET:
         b->base_offset = r->is_produced ? r->assigned_offset : value->number;
+        b->wire_base_offset = value->number;
         break;
     case KAFKA_BATCH_CRC:
         if (r->callback_adds == KAFKA_BATCH_CRC)
@@ -188,6 +191,8 @@ read_and_export(kafka_reader *r, proto_tree *tree, batch *b)
     record.timestamp = timestamp_of(b);
     if (r->failure == KAFKA_FINE)
         wmem_array_append_one(b->exported, record);
+    if (r->failure == KAFKA_FINE && kafka_json_of_batches(r))
+        kafka_write_json_record(r->json, &record, (int64_t)((uint64_t)b->wire_base_offset + (uint64_t)b->offset_delta));
 }
 
 /* The fields of a record that extends to the reader's end. */
@@ -351,7 +356,11 @@ show_batch(const kafka_reader *outer, proto_tree *tree, bool opens_records, bool
     r.flexible = false;
     r.quiet = !is_whole;
     r.callback_adds = !is_abridged ? KAFKA_BATCH_CRC : KAFKA_NO_ROLE;
+    if (kafka_is_in_json_header(&r))
+        kafka_attach_json(&r);
     kafka_read_fields(&r, open.tree, &kafka_record_batch);
+    if (kafka_json_of(&r))
+        kafka_begin_json_records(r.json, b.codec);
     if (is_visible(tree) && is_whole)
         show_summary(&r, open.item, &b);
     if (!is_whole || (is_abridged && b.codec != KAFKA_UNCOMPRESSED))
@@ -360,6 +369,8 @@ show_batch(const kafka_reader *outer, proto_tree *tree, bool opens_records, bool
         show_compressed_records(&r, open.tree, &b);
     else if (opens_records)
         show_records(&r, open.tree, &b);
+    if (kafka_json_of_batches(&r) && is_whole)
+        r.json->lacks_records |= r.json->records < b.records_count;
     r.offset = outer->end;
     kafka_close_item(&r, &open);
 }

@@ -8,6 +8,7 @@
 
 #include <wsutil/pint.h>
 
+#include "batch_json.h"
 #include "compression/budget.h"
 #include "embedded/topic_dissectors.h"
 #include "exported.h"
@@ -51,6 +52,8 @@ show_partial(kafka_reader *r, proto_tree *tree, int8_t magic, uint64_t length)
         proto_item_set_hidden(proto_tree_add_item(subtree, hf_truncated, r->tvb, (int)start, (int)left(r), ENC_NA));
     if (!r->quiet)                      /* not decompressed to its end */
         kafka_mark_item(item, r->pinfo, KAFKA_PARTIAL_BATCH, "Continues beyond the end of the records");
+    if (kafka_is_in_json_header(r))
+        wmem_strbuf_append(kafka_begin_json_member(r->json, "partial"), "true");
     if (magic == KAFKA_BATCH_FORMAT)
         kafka_show_cut_batch(r, subtree);
     else if (magic == 0 || magic == 1)
@@ -111,6 +114,7 @@ static void
 show_batches(kafka_reader *r, proto_tree *tree, bool opens_records, const kafka_wrapper *wrapper)
 {
     kafka_budget *budget = kafka_budget_of(r->pinfo);
+    kafka_json_writer *json = wrapper ? NULL : kafka_json_of_batches(r);
 
     while (left(r) > 0) {
         if (!kafka_tree_has_room_for_batch(tree) || budget->records == 0) {
@@ -122,11 +126,16 @@ show_batches(kafka_reader *r, proto_tree *tree, bool opens_records, const kafka_
         }
         budget->records--;
         kafka_compressed_set set = { .is_open = false };
-        if (!show_batch(r, tree, opens_records, wrapper, &set))
-            break;
-        budget->messages += wrapper != NULL;
+        if (json)
+            kafka_begin_json_batch(json);
+        bool has_next = show_batch(r, tree, opens_records, wrapper, &set);
         if (set.is_open)
             show_batches(&set.reader, set.tree, opens_records, &set.wrapper);
+        if (json)
+            kafka_end_json_batch(json);
+        if (!has_next)
+            break;
+        budget->messages += wrapper != NULL;
         if (set.is_compressed && (!set.is_open || set.is_cut))
             kafka_export_gap(r->pinfo);
         if (set.is_open)
@@ -197,6 +206,25 @@ show_content(const kafka_reader *r, proto_tree *tree, uint32_t offset, uint32_t 
     kafka_add_record_items(tree, show_field, &(records_field){ &inside, tree, opens_records });
 }
 
+/* The same while the message is written as JSON. */
+static void
+write_content(kafka_reader *r, proto_tree *tree, const kafka_value *value)
+{
+    kafka_json_writer *json = r->json;
+
+    if (value->length == NULL_LENGTH) {
+        kafka_write_json_null(json, value->hf);
+        return;
+    }
+
+    unsigned depth = kafka_open_json_batches(json, value->hf);
+    json->lacks_records |= value->length < value->number || (kafka_headers_only && value->length > 0);
+    if (value->length > 0)
+        show_content(r, tree, value->offset, (uint32_t)value->length);
+    kafka_close_json(json, depth);
+    kafka_attach_json(r);
+}
+
 void
 kafka_show_records(const kafka_reader *r, proto_tree *tree, uint32_t offset, uint32_t length)
 {
@@ -259,7 +287,9 @@ records(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullabl
         kafka_begin_export(r->pinfo);   /* before the role is reported, which gives the list to the partition */
     if (role == KAFKA_RECORDS && whole > r->captured - start)
         report_records(r, NULL, role, &value);          /* the batches with a captured header count */
-    if (kept > 0 && !r->quiet)
+    if (kafka_json_of(r))
+        write_content(r, subtree, &value);
+    else if (kept > 0 && !r->quiet)
         show_content(r, subtree, start + prefix, kept);
     take(r, whole);                     /* throws only now, so that batches are shown as far as they were captured */
     if (length == NULL_LENGTH)

@@ -8,29 +8,26 @@
 
 #include <epan/to_str.h>
 
-#include "avro/avro_text.h"
 #include "cells.h"
-#include "messages.h"
+#include "records/batch_json.h"
 #include "records/item_json.h"
 #include "types/safe_text.h"
 #include "types/text.h"
 
-/* The name of the member is `name` followed by `suffix`. */
 static void
-begin_member(wmem_strbuf_t *json, const char *name, const char *suffix)
+begin_member(wmem_strbuf_t *json, const char *name)
 {
     if (wmem_strbuf_get_str(json)[MAX(wmem_strbuf_get_len(json), 1) - 1] != '{')
         wmem_strbuf_append_c(json, ',');
     wmem_strbuf_append_c(json, '"');
     wmem_strbuf_append(json, name);
-    wmem_strbuf_append(json, suffix);
     wmem_strbuf_append(json, "\":");
 }
 
 static void
 add_string(wmem_strbuf_t *json, const char *name, const char *text)
 {
-    begin_member(json, name, "");
+    begin_member(json, name);
     if (text)
         kafka_append_json_string(json, text);
     else
@@ -40,7 +37,7 @@ add_string(wmem_strbuf_t *json, const char *name, const char *text)
 static void
 add_number(wmem_strbuf_t *json, const char *name, int64_t number, bool is_known)
 {
-    begin_member(json, name, "");
+    begin_member(json, name);
     if (is_known)
         wmem_strbuf_append_printf(json, "%" PRId64, number);
     else
@@ -106,46 +103,6 @@ kafka_format_record_origin(wmem_allocator_t *scope, const packet_info *pinfo, co
     return finish(scope, json);
 }
 
-/* Text stands alone. Anything else also has NAME_format, so that the bytes can be restored. */
-static void
-add_part(wmem_strbuf_t *json, const char *name, const kafka_exported_value *part)
-{
-    begin_member(json, name, "");
-    if (!part->bytes) {
-        wmem_strbuf_append(json, "null");
-    } else if (part->decoded) {
-        wmem_strbuf_append(json, part->decoded->json);
-        begin_member(json, name, "_format");
-        wmem_strbuf_append(json, "\"decoded\"");
-        if (part->decoded->schema && *part->decoded->schema) {
-            begin_member(json, name, "_schema");
-            kafka_append_json_string(json, part->decoded->schema);
-        }
-        begin_member(json, name, "_base64");
-        kafka_append_base64(json, part->bytes, part->length);
-    } else if (part->length == 0 || kafka_is_text(part->bytes, part->length)) {
-        kafka_avro_append_string(json, part->bytes, part->length, SIZE_MAX);
-    } else {
-        kafka_append_base64(json, part->bytes, part->length);
-        begin_member(json, name, "_format");
-        wmem_strbuf_append(json, "\"base64\"");
-    }
-}
-
-static void
-add_headers(wmem_strbuf_t *json, wmem_array_t *headers)
-{
-    wmem_strbuf_append(json, ",\"headers\":[");
-    for (unsigned i = 0; headers && i < wmem_array_get_count(headers); i++) {
-        const kafka_exported_header *header = wmem_array_index(headers, i);
-        wmem_strbuf_append(json, i == 0 ? "{" : ",{");
-        add_part(json, "key", &header->key);
-        add_part(json, "value", &header->value);
-        wmem_strbuf_append_c(json, '}');
-    }
-    wmem_strbuf_append_c(json, ']');
-}
-
 char *
 kafka_format_record_content(wmem_allocator_t *scope, const kafka_exported_record *record)
 {
@@ -156,12 +113,7 @@ kafka_format_record_content(wmem_allocator_t *scope, const kafka_exported_record
         add_number(json, "producer_id", record->producer_id, true);
     if (record->is_transactional)
         wmem_strbuf_append(json, ",\"transactional\":true");
-    if (record->is_control)
-        add_string(json, "control",
-                   val_to_str_ext_const((uint32_t)record->control_type, &kafka_control_record_type_values, "UNKNOWN"));
-    add_part(json, "key", &record->key);
-    add_headers(json, record->headers);
-    add_part(json, "value", &record->value);
+    kafka_append_record_content(json, record);
     wmem_strbuf_append_c(json, '}');
     return finish(scope, json);
 }

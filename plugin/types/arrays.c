@@ -57,6 +57,30 @@ open_array(kafka_reader *r, proto_tree *tree, int hf, bool nullable, length_kind
     return count;
 }
 
+/* Begins the JSON of an array that open_array() has taken. Returns its writer if elements follow, else NULL. */
+static inline kafka_json_writer *
+open_json_array(const kafka_reader *r, int hf, int32_t count)
+{
+    kafka_json_writer *json = kafka_json_of(r);
+
+    if (!json || r->failure != KAFKA_FINE)
+        return NULL;
+    if (count == NULL_LENGTH) {
+        kafka_write_json_null(json, hf);
+        return NULL;
+    }
+    kafka_open_json_field(json, hf, true);
+    return json;
+}
+
+/* Ends the innermost array or object. `json` may be NULL. */
+static inline void
+close_json(kafka_json_writer *json)
+{
+    if (json)
+        kafka_close_json(json, json->depth - 1);
+}
+
 proto_tree *
 kafka_tree_of_element(kafka_reader *r, open_item *open)
 {
@@ -75,11 +99,13 @@ any_array(kafka_reader *r, proto_tree *tree, int hf, bool nullable, kafka_elemen
     open_item open;
     int32_t count = open_array(r, tree, hf, nullable, usual_length(r), &open);
     kafka_summary *summary = r->summary;
+    kafka_json_writer *json = open_json_array(r, hf, count);
 
     r->summary = NULL;                  /* it says how many there are */
     for (int32_t i = 0; i < count && r->failure == KAFKA_FINE; i++)
         element(r, kafka_tree_of_element(r, &open), hf_element, role);
     r->summary = summary;
+    close_json(json);
     kafka_close_item(r, &open);
 }
 
@@ -90,7 +116,7 @@ array(kafka_reader *r, proto_tree *tree, int hf, bool nullable, kafka_element el
     int32_t count;
     uint32_t prefix;
 
-    if (tree || r->summary || !peek_short_length(r, usual_length(r), &count, &prefix)) {
+    if (tree || r->summary || r->json || !peek_short_length(r, usual_length(r), &count, &prefix)) {
         any_array(r, tree, hf, nullable, element, hf_element, role);
         return;
     }
@@ -138,9 +164,12 @@ struct_element(kafka_reader *r, open_item *open, const kafka_struct *structure, 
     kafka_summary *outer = r->summary;
     const kafka_struct *parent = r->structure;
     uint32_t around = r->element;
+    kafka_json_writer *json = kafka_json_of(r);
 
     r->element = r->offset;
     r->structure = structure;
+    if (json)
+        kafka_open_json(json, NULL, false);
     if (is_visible(tree))
         visible_element(r, tree, structure, i, is_only);
     else {
@@ -151,6 +180,7 @@ struct_element(kafka_reader *r, open_item *open, const kafka_struct *structure, 
         structure->dissect(r, element.tree);
         kafka_close_item(r, &element);
     }
+    close_json(json);
     r->summary = outer;
     r->structure = parent;
     r->element = around;
@@ -234,13 +264,16 @@ structs(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure
         walk_elements(r, structure, count);
         return;
     }
-    if (!open.tree) {
+    if (!open.tree && !r->json) {
         read_elements(r, structure, count);
         kafka_close_item(r, &open);
         return;
     }
+
+    kafka_json_writer *json = open_json_array(r, hf, count);
     for (int32_t i = 0; i < count && r->failure == KAFKA_FINE; i++)
         struct_element(r, &open, structure, i, count == 1);
+    close_json(json);
     kafka_close_item(r, &open);
 }
 
@@ -314,10 +347,12 @@ kafka_structs_rest(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct
         return;
 
     open_item open = kafka_open_struct(r, tree, hf, ett_kafka_array);
+    kafka_json_writer *json = open_json_array(r, hf, 0);
     while (r->offset < r->end && r->offset != before) {
         before = r->offset;
         struct_element(r, &open, structure, count++, false);
     }
+    close_json(json);
     if (is_visible(tree))
         proto_item_append_text(open.item, ": %d element%s", count, count == 1 ? "" : "s");
     kafka_close_item(r, &open);
@@ -325,14 +360,18 @@ kafka_structs_rest(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct
 
 /* A struct that is no element: the summary of the one around it does not go into it. */
 static void
-read_struct(kafka_reader *r, proto_tree *tree, const kafka_struct *structure)
+read_struct(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure)
 {
     kafka_summary *summary = r->summary;
     const kafka_struct *parent = r->structure;
+    kafka_json_writer *json = kafka_json_of(r);
 
     r->summary = NULL;
     r->structure = structure;
+    if (json)
+        kafka_open_json_field(json, hf, false);
     structure->dissect(r, tree);
+    close_json(json);
     r->structure = parent;
     r->summary = summary;
 }
@@ -344,7 +383,7 @@ kafka_one_struct(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *
         return;
 
     open_item open = kafka_open_struct(r, tree, hf, *structure->ett);
-    read_struct(r, open.tree, structure);
+    read_struct(r, open.tree, hf, structure);
     kafka_close_item(r, &open);
 }
 
@@ -363,9 +402,11 @@ nullable_struct(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *s
     open_item open = kafka_open_struct(r, tree, hf, *structure->ett);
     kafka_int8(r, open.tree, hf_kafka_struct_marker, KAFKA_NO_ROLE);
     if (marker == 1)
-        read_struct(r, open.tree, structure);
+        read_struct(r, open.tree, hf, structure);
     else if (is_visible(tree))
         proto_item_append_text(open.item, ": null");
+    if (marker != 1 && kafka_json_of(r))
+        kafka_write_json_null(r->json, hf);
     kafka_close_item(r, &open);
 }
 

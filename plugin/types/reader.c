@@ -16,8 +16,8 @@ static uint16_t all_roles[KAFKA_ROLE_COUNT];    /* the listeners of kafka_tell_r
 void
 kafka_tell_roles(kafka_reader *r, kafka_role_callback on_role, void *context)
 {
-    for (unsigned role = KAFKA_NO_ROLE + 1; !all_roles[KAFKA_ROLE_COUNT - 1]; role++)
-        all_roles[role] = 1;
+    for (unsigned role = KAFKA_NO_ROLE; !all_roles[KAFKA_ROLE_COUNT - 1]; role++)
+        all_roles[role] = (role != KAFKA_NO_ROLE) | KAFKA_FOR_JSON;
     r->on_role = on_role;
     r->context = context;
     r->listeners = all_roles;

@@ -39,6 +39,9 @@
 /** What the line of a struct says of its fields: see summary.h. */
 typedef struct kafka_summary kafka_summary;
 
+/** Writes the fields as JSON: see json_writer.h. */
+typedef struct kafka_json_writer kafka_json_writer;
+
 /** Called for each field that has a role, in the order of the wire, whether there is a tree or not. */
 typedef void (*kafka_role_callback)(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value);
 
@@ -46,6 +49,7 @@ typedef void (*kafka_role_callback)(kafka_reader *r, proto_tree *tree, kafka_rol
 
 /* In kafka_reader.listeners, of all fields, with a role or not: the summary of the message takes them. */
 #define KAFKA_FOR_SUMMARY 0x8000
+#define KAFKA_FOR_JSON 0x4000           /* the same for the JSON writer */
 
 struct kafka_reader {
     tvbuff_t *tvb;
@@ -65,6 +69,7 @@ struct kafka_reader {
     const uint16_t *listeners;          /* by role: who is told of it, each a bit … */
     uint16_t listening;                 /* … and which of them listen to this message; 0: nobody */
     kafka_summary *summary;             /* of the struct that is read; NULL: its item is not visible */
+    kafka_json_writer *json;            /* NULL: nobody wants the JSON of the message */
     const kafka_message *message;       /* whose fields are read */
     const kafka_struct *structure;      /* the innermost one being read, if there is a tree; NULL: none */
     kafka_references *references; /* what has to be shown: see references.h; NULL: all */

@@ -7,6 +7,7 @@
 #ifndef KAFKA_TYPES_SUMMARY_H
 #define KAFKA_TYPES_SUMMARY_H
 
+#include "json_writer.h"
 #include "qualified_names.h"
 #include "reader.h"
 #include "text.h"
@@ -41,9 +42,9 @@ void kafka_summarize(kafka_summary *summary, const kafka_reader *r, kafka_role r
 /** Adds a text that is known for a field, as its value. */
 void kafka_summarize_text(kafka_summary *summary, const kafka_reader *r, kafka_role role, const char *text);
 
-/** To be called for each field that was read: reports it if its role is wanted, and adds it to the summary. */
+/** Reports a field if its role is wanted, and adds it to the summary. */
 static inline void
-kafka_field_read(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value)
+kafka_pass_field_on(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value)
 {
     if (tree && G_UNLIKELY(kafka_have_qualified_names))
         kafka_add_qualified_item(tree, r->message, r->structure, r->tvb, value);
@@ -53,6 +54,16 @@ kafka_field_read(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka
         r->on_role(r, tree, role, value);
     if (r->summary)
         kafka_summarize(r->summary, r, role, value);
+}
+
+/** To be called for each field that was read. */
+static inline void
+kafka_field_read(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value)
+{
+    if (G_UNLIKELY(r->json))
+        kafka_write_json_field(r, tree, role, value);
+    else
+        kafka_pass_field_on(r, tree, role, value);
 }
 
 /** Adds the number of elements of an array. */

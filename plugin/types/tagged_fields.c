@@ -9,6 +9,7 @@
 #include "aliases.h"
 #include "arrays.h"
 #include "fields.h"
+#include "json_writer.h"
 #include "lengths.h"
 
 static void
@@ -44,6 +45,8 @@ tagged_field(kafka_reader *r, proto_tree *tree, kafka_dissect_tagged tagged, int
         r->unknown_tag_end = r->end;
     if (r->failure != KAFKA_FINE)
         return;
+    if (!known && kafka_json_of(r))
+        kafka_write_json_tag(r->json, r, tag);
     if (known && left(r) > 0)
         COMPLAIN(r, item, KAFKA_BAD_TAGGED_FIELD, "%u of %u bytes of tagged field %u not decoded", left(r), size, tag);
     if (left(r) > 0) {

@@ -203,6 +203,16 @@ add_alias(proto_tree *tree, tvbuff_t *tvb, uint32_t offset, kafka_expert ei)
         proto_item_set_hidden(proto_tree_add_item(tree, alias[ei], tvb, (int)offset, 0, ENC_NA));
 }
 
+void (*kafka_expert_listener)(kafka_expert ei, const struct expert_field_info *info, const char *text);
+
+void
+kafka_tell_expert_listener(kafka_expert ei, const char *text)
+{
+    for (unsigned i = 0; kafka_expert_listener && i < array_length(expert_fields); i++)
+        if (expert_fields[i].ids == &experts[ei])
+            kafka_expert_listener(ei, &expert_fields[i].eiinfo, text);
+}
+
 struct expert_field *
 kafka_expert_field(kafka_expert ei)
 {
@@ -216,7 +226,7 @@ kafka_expert_infos_are_listed(void)
 
     if (tap == 0)
         tap = find_tap_id("expert");
-    return tap > 0 && have_tap_listener(tap);
+    return kafka_expert_listener || (tap > 0 && have_tap_listener(tap));
 }
 
 bool
@@ -255,6 +265,7 @@ kafka_add_expert_info(proto_tree *tree, packet_info *pinfo, tvbuff_t *tvb, uint3
     vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
     proto_tree_add_expert_format(tree, pinfo, &experts[ei], tvb, (int)offset, (int)length, "%s", text);
+    kafka_tell_expert_listener(ei, text);
     add_alias(tree, tvb, offset, ei);
     kafka_add_expert_message(tree, text);
 }
@@ -278,6 +289,7 @@ kafka_mark_item(proto_item *item, packet_info *pinfo, kafka_expert ei, const cha
     vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
     expert_add_info_format(pinfo, item, &experts[ei], "%s", text);
+    kafka_tell_expert_listener(ei, text);
     if (ei != KAFKA_PARTIAL_BATCH)      /* normal at the end of a fetch: not worth a column */
         kafka_add_expert_message(item, text);
     if (item && alias[ei] > 0 && kafka_is_referenced(item, alias[ei]))

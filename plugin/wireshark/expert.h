@@ -71,6 +71,13 @@ typedef enum {
     KAFKA_EXPERTS
 } kafka_expert;
 
+/** Is told of each of these expert infos; NULL: nobody is. While it is set, they count as listed. */
+struct expert_field_info;
+extern void (*kafka_expert_listener)(kafka_expert ei, const struct expert_field_info *info, const char *text);
+
+/** Tells the listener, if there is one, of an expert info that one of Wireshark's functions adds. */
+void kafka_tell_expert_listener(kafka_expert ei, const char *text);
+
 /** Registers the expert infos. */
 void kafka_register_expert(void);
 

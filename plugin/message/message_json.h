@@ -1,0 +1,34 @@
+/* message_json.h
+ * A message as JSON, for the listeners of the tap "kafka_messages"
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_MESSAGE_MESSAGE_JSON_H
+#define KAFKA_MESSAGE_MESSAGE_JSON_H
+
+#include "summary/message_summary.h"
+
+/** Messages are written as JSON only while this tap has a listener. Its data is a kafka_message_json. */
+#define KAFKA_JSON_TAP "kafka_messages"
+
+/** A message, in packet scope. */
+typedef struct kafka_message_json {
+    struct kafka_message_json *next; /* another one of a frame that has too many to be tapped one by one; or NULL */
+    kafka_message_summary summary;
+    const char *text; /* an object on one line: `header`, `body`, and what docs/statistics.md lists after them */
+} kafka_message_json;
+
+/** If anybody listens, gives the reader of a message a writer, and collects expert infos from now on. */
+void kafka_begin_message_json(kafka_reader *r, bool is_legacy);
+
+/** What the reader takes next is the header, or the body. Nothing after a failure. Requires r->json. */
+void kafka_begin_json_part(kafka_reader *r, bool is_body);
+
+/** Completes the text and passes it to the listeners. Requires r->json. Never throws. */
+void kafka_end_message_json(kafka_reader *r, const kafka_message_summary *summary);
+
+/** Registers the tap. */
+void kafka_register_message_json(void);
+
+#endif

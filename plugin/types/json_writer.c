@@ -1,0 +1,165 @@
+/* json_writer.c
+ * Writes the fields that a reader takes as JSON
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "json_writer.h"
+
+#include <wsutil/to_str.h>
+
+#include "fields.h"
+#include "summary.h"
+
+kafka_json_writer *kafka_current_json;
+
+void
+kafka_attach_json(kafka_reader *r)
+{
+    r->json->reader = r;
+    r->listening |= KAFKA_FOR_JSON;
+}
+
+wmem_strbuf_t *
+kafka_begin_json_member(kafka_json_writer *json, const char *name)
+{
+    kafka_json_level *level = &json->levels[json->depth];
+    kafka_line line;
+
+    kafka_begin_line(&line, level->has_members ? "," : "");
+    level->has_members = true;
+    if (!level->is_array) {
+        kafka_append(&line, "\"");
+        kafka_append(&line, name);
+        kafka_append(&line, "\":");
+    }
+    wmem_strbuf_append_len(json->text, line.text, line.length);
+    return json->text;
+}
+
+void
+kafka_append_json_number(wmem_strbuf_t *text, int64_t number)
+{
+    char digits[24], *end = digits + sizeof digits;
+    const char *begin = int64_to_str_back(end, number);
+
+    wmem_strbuf_append_len(text, begin, (size_t)(end - begin));
+}
+
+/* The label of a field in camelCase: TopicId, client_id and MAX_SIZE become topicId, clientId and maxSize. */
+static const char *
+name_of(const kafka_json_writer *json, int hf, kafka_line *name)
+{
+    const char *label = kafka_name_of(hf);
+
+    name->length = 0;
+    for (const char *at = label; *at && name->length < KAFKA_LONGEST_LINE; at++) {
+        if (at > label && at[-1] == '_')
+            name->text[name->length++] = g_ascii_toupper(*at);
+        else if (*at != '_')
+            name->text[name->length++] = (char)(at == label || json->is_legacy ? g_ascii_tolower(*at) : *at);
+    }
+    return kafka_line_text(name);
+}
+
+unsigned
+kafka_open_json(kafka_json_writer *json, const char *name, bool is_array)
+{
+    DISSECTOR_ASSERT(json->depth + 1 < KAFKA_JSON_DEPTH);
+    wmem_strbuf_append_c(kafka_begin_json_member(json, name), is_array ? '[' : '{');
+    json->levels[json->depth + 1] = (kafka_json_level){ .is_array = is_array };
+    return json->depth++;
+}
+
+unsigned
+kafka_open_json_field(kafka_json_writer *json, int hf, bool is_array)
+{
+    kafka_line name;
+
+    return kafka_open_json(json, name_of(json, hf, &name), is_array);
+}
+
+unsigned
+kafka_open_json_batches(kafka_json_writer *json, int hf)
+{
+    unsigned depth = kafka_open_json_field(json, hf, true);
+
+    json->batches_depth = json->depth;
+    return depth;
+}
+
+void
+kafka_close_json(kafka_json_writer *json, unsigned depth)
+{
+    for (; json->depth > depth; json->depth--) {
+        const kafka_json_level *level = &json->levels[json->depth];
+        if (level->unknown_tags)
+            wmem_strbuf_append_printf(kafka_begin_json_member(json, "_unknownTaggedFields"), "[%s]",
+                                      wmem_strbuf_get_str(level->unknown_tags));
+        wmem_strbuf_append_c(json->text, level->is_array ? ']' : '}');
+    }
+    if (json->depth < json->batches_depth)
+        json->batches_depth = 0;
+}
+
+void
+kafka_write_json_null(kafka_json_writer *json, int hf)
+{
+    kafka_line name;
+
+    wmem_strbuf_append(kafka_begin_json_member(json, name_of(json, hf, &name)), "null");
+}
+
+void
+kafka_write_json_tag(kafka_json_writer *json, const kafka_reader *r, uint32_t tag)
+{
+    kafka_json_level *level = &json->levels[json->depth];
+    char *data = g_base64_encode(kafka_next_bytes(r, left(r)), left(r));
+
+    if (level->unknown_tags)
+        wmem_strbuf_append_c(level->unknown_tags, ',');
+    else
+        level->unknown_tags = wmem_strbuf_new(json->pool, "");
+    wmem_strbuf_append_printf(level->unknown_tags, "{\"tag\":%u,\"data\":\"%s\"}", tag, data);
+    g_free(data);
+}
+
+/* A byte field whose content is read by the role callback becomes a list, which is left open. */
+static void
+write_field(kafka_json_writer *json, const kafka_reader *r, kafka_role role, const kafka_value *value)
+{
+    ftenum_t type = proto_registrar_get_ftype(value->hf);
+
+    if (value->hf == hf_kafka_struct_marker || (type == FT_BYTES && json->batches_depth > 0))
+        return; /* the key and value of a message of format 0 or 1 are written as a record */
+    if (value->length == NULL_LENGTH) {
+        kafka_write_json_null(json, value->hf);
+    } else if (role == KAFKA_LEGACY_MESSAGES) {
+        kafka_open_json_batches(json, value->hf);
+    } else if (role == KAFKA_LEGACY_SETS) {
+        kafka_open_json_field(json, value->hf, true);
+    } else {
+        const uint8_t *bytes = kafka_bytes_at(r, value->offset, value->length); /* may throw */
+        kafka_line name;
+        kafka_begin_json_member(json, name_of(json, value->hf, &name));
+        json->format(json, type, bytes, value);
+    }
+}
+
+void
+kafka_write_json_field(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value)
+{
+    kafka_json_writer *json = kafka_json_of(r);
+
+    if (!json) {
+        kafka_pass_field_on(r, tree, role, value);
+        return;
+    }
+
+    unsigned depth = json->depth;
+    write_field(json, r, role, value);
+    json->reader = NULL; /* the role callback may read other things with it */
+    kafka_pass_field_on(r, tree, role, value);
+    json->reader = r;
+    kafka_close_json(json, depth);
+}
