@@ -1,10 +1,7 @@
 """Writes the Kafka messages of a capture as text, for regression tests of a client or broker: docs/regression-tests.md.
 
-What changes from run to run is made alike. IDs are numbered in the order in which they appear: UUIDs, also within other
-values, and those of producers, fetch sessions, group members and clusters; ports, too. Times, epochs of producers and
-secrets are an asterisk. Sizes, CRCs, correlation IDs and what only Wireshark adds are left out. Connections are
-in the order of their client IDs, each response follows its request, and of a request that is sent several times in a
-row only the last one is there.
+This module has the command line, --exact, and format 1 of the plain text, which only --check still needs. The current
+texts are written by golden_plain and golden_stable.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -19,14 +16,16 @@ import tempfile
 import xml.etree.ElementTree as ElementTree
 from collections.abc import Iterator
 
-from . import golden_format, golden_secrets, options as common_options, program, reading, runner
+from . import golden_format, golden_plain, golden_secrets, golden_stable, golden_tree
+from . import options as common_options, program, reading, runner
+from .golden_tree import ID, WIDTH, label, mark_uuids, normalized_value as value
 from .inputs import Inputs
 from .program import Failure
 from .terminal import Progress
 
 DESCRIPTION = 'Print the Kafka messages of a capture as text that is stable across test runs.'
 EXAMPLES = """examples:
-  kafkashark golden test.pcap >expected.txt
+  kafkashark golden test.pcap --stable >expected.txt
   kafkashark golden test.pcap --check expected.txt"""
 STATUSES = 'exit status: 0 on success, 1 if --check finds a difference, 2 if an input could not be read'
 # The same text for everyone, whatever their time zone and preferences.
@@ -95,58 +94,16 @@ def exact(capture, options):
             for line in (summary, *('    ' + line for layer in shown for line in layer))]
 
 
-# --------------------------------------------------------------------------------------------- the same from run to run
+# ------------------------------------------------------------------------------------------------------------- format 1
 # Fields by the last part of their filter names.
 LEFT_OUT = re.compile(r'(\w+_)?(len|length|size|tagged_fields|correlation_id|crc|timestamp_delta|throttle_time)|'
                       r'pair')                  # the bearer token of OAUTHBEARER
-CHANGING = re.compile(r'(\w+_)?(nonce|salt|proof|signature|hmac|password|(producer|session|broker)_epoch)|token')
-IDS = {'producer_id': 'producer', 'fetch_session_id': 'session', 'session_id': 'session', 'cluster_id': 'cluster',
-       'member_id': 'member', 'group_leader_id': 'member', 'token_id': 'token', 'port': 'port'}
-NONE = re.compile(r'\w+ (|-1)|\w*session\w* 0')         # a field's name and a value that is no ID or epoch
-
-UUID = re.compile(r'(?!0{8}-0{4}-)[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}(?: \([\w-]{22}\))?')
-TIME = re.compile(r'[A-Z][a-z]{2} [ \d]\d, \d{4} \d\d:\d\d:\d\d(\.\d+)? UTC( \(\d+\))?|'
-                  r'\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d([.,]\d+)?(Z|[+-]\d\d:?\d\d)?( \(\d+\))?')
-BYTES = re.compile(r'[0-9a-f]{2}(:[0-9a-f]{2})*')
-CONTROL = re.compile('[\0-\x1f\x7f]')
-ID = re.compile('\0(\\w+) (.*?)\0')     # an ID, until all are known and get their numbers
-WIDTH = 120
 
 
 def below(item):
     """The items below one that say something."""
     return [child for child in item if child.get('hide') != 'yes' and child.get('size') != '0' and
             not LEFT_OUT.fullmatch(child.get('name').split('.')[-1]) and not golden_format.is_newer_expert(child)]
-
-
-def label(item):
-    """The name and the value that Wireshark shows of a field, and whether that is all of the value."""
-    shown = re.sub(r'^[.01 ]+ = ', '', item.get('showname') or item.get('show'))
-    name, _, shown = shown.partition(': ')
-    whole = re.sub(r' \[(…|truncated)\]$', '', name)
-    return whole, shown, whole == name and not shown.endswith(('…', '...'))
-
-
-def mark_uuids(text):
-    return UUID.sub(lambda uuid: '\0uuid %s\0' % uuid[0][:36], text)
-
-
-def value(item):
-    """The value of a field, whole, and the same in each run."""
-    name, show = item.get('name').split('.')[-1], item.get('show')
-    _, text, whole = label(item)
-    if not NONE.fullmatch('%s %s' % (name, show)):
-        if CHANGING.fullmatch(name):
-            return '*'
-        if name in IDS:
-            return '\0%s %s\0' % (IDS[name], show)
-    if not whole:
-        quote = '"' if text.startswith('"') else ''
-        if BYTES.fullmatch(show):
-            show = show.replace(':', '')
-            show = bytes.fromhex(show).decode('utf-8', 'backslashreplace') if quote else show
-        text = quote + CONTROL.sub(lambda control: repr(control[0])[1:-1], show) + quote
-    return mark_uuids(TIME.sub('*', text))
 
 
 def tree(item):
@@ -218,11 +175,13 @@ def connections(pdml):
     return sorted(clients, key=lambda pair: ID.sub(r'\1', pair[0]))
 
 
-def alike(capture, options):
-    """The lines of a capture's text, the same in each run."""
+def alike(capture: str, options: list[str], is_stable: bool = False) -> list[str]:
+    """Return the lines of a capture's text in the current format, or none if it has no messages."""
     pdml = packets(capture, options)
     conceal(pdml)
-    return normalized(pdml)
+    exchanges = golden_tree.exchanges(pdml)
+    lines = golden_stable.text(exchanges) if is_stable else golden_plain.text(exchanges)
+    return lines and [golden_format.FIRST_LINES['--stable' if is_stable else 'plain'], *lines]
 
 
 def normalized(pdml):
@@ -236,18 +195,13 @@ def normalized(pdml):
                 del lines[-sum(map(len, last)):]
             lines += [line for text in texts for line in text]
             last = texts
-
-    numbers = collections.defaultdict(dict)
-
-    def number(found):
-        known = numbers[found[1]]
-        return '%s-%d' % (found[1], known.setdefault(found[2], len(known) + 1))
-    return [ID.sub(number, line) for line in lines]
+    return golden_tree.numbered(lines)
 
 
 # --------------------------------------------------------------------------------------------------------- command line
 def difference(expected, lines, name):
     """The lines of a unified difference. Where a part of it begins, it says in which message that is."""
+    yield from golden_stable.version_changes(expected, lines)
     for line in difflib.unified_diff(expected, lines, name, 'now', lineterm=''):
         if line.startswith('@@'):
             before = expected[:int(re.match(r'@@ -(\d+)', line)[1])]
@@ -272,17 +226,21 @@ def read(path: str) -> list[str]:
 
 def texts(a: argparse.Namespace, capture: str, options: list[str]) -> tuple[list[str], list[str] | None]:
     """Return the text of the capture, and the one to compare it with, if any."""
-    if a.exact:
-        lines, expected = exact(capture, options), read(a.check) if a.check else None
-        if lines != expected and conceal(packets(capture, options)):
+    stored = read(a.check) if a.check else None
+    kind = '--exact' if a.exact else '--stable' if a.stable else None
+    if stored:
+        kind = golden_format.kind_to_check(a.check, stored, kind)
+    if kind == '--exact':
+        lines = exact(capture, options)
+        if lines != stored and conceal(packets(capture, options)):
             warn('--exact shows passwords, keys and tokens, and this capture may have some; do not share the output')
-        return lines, expected
-    if not a.check:
-        return alike(capture, options), None
+        return lines, stored
+    if kind != 'format 1':
+        return alike(capture, options, kind == '--stable'), stored
+    warn('%s is in format 1, which does not check %s; write it again' % (a.check, golden_format.NOT_IN_VERSION_1))
     pdml = packets(capture, options)
     revealing = normalized(pdml)
     lines = normalized(pdml) if conceal(pdml) else revealing
-    stored = read(a.check)
     expected = golden_format.without_secrets(stored, revealing, lines)
     if expected != stored:
         warn('%s may contain passwords or keys, which are now concealed; write it again' % a.check)
@@ -309,8 +267,11 @@ def compare() -> int:
     parser = common_options.create_parser('kafkashark-golden', 'FILE...', DESCRIPTION, EXAMPLES, STATUSES)
     common_options.add_files(parser)
     parser.add_argument('--check', metavar='FILE', help='compare with the text in FILE and print a diff')
-    parser.add_argument('--exact', action='store_true',
-                        help='print the full dissection, including secrets and values that vary between runs')
+    kinds = parser.add_mutually_exclusive_group()
+    kinds.add_argument('--stable', action='store_true',
+                       help='print what each client asks for and writes, whatever its connections, batches and retries')
+    kinds.add_argument('--exact', action='store_true',
+                       help='print the full dissection, including secrets and values that vary between runs')
     parser.add_argument('-Y', metavar='FILTER', default='kafka', help='include only frames that match a display filter')
     parser.add_argument('-d', metavar='PORT,PROTOCOL', action='append', default=[],
                         help='Decode As rule for tshark, such as tcp.port==19092,kafka')

@@ -13,6 +13,14 @@ import re
 from collections.abc import Iterator
 from xml.etree.ElementTree import Element
 
+from .program import Failure
+
+# Texts of format 1 and of --exact have no such line.
+FIRST_LINES = {'plain': '# kafkashark golden, format 2', '--stable': '# kafkashark golden --stable, format 2'}
+NOT_IN_VERSION_1 = (
+    'tagged fields, CRCs, headers, fields named size or length, repeated writes, and messages with lost packets'
+)
+
 # Never extend this list: that would change the texts that users have committed.
 VERSION_1_NAMES = """
     access_denied bad_array_length bad_batch_length bad_bytes_length bad_compression bad_crc bad_index_entry
@@ -36,6 +44,23 @@ def decode(stored: bytes) -> str:
     is_utf16 = stored.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
     text = io.TextIOWrapper(io.BytesIO(stored), encoding='utf-16' if is_utf16 else 'utf-8-sig').read()
     return INFO_COLUMN.sub(lambda line: line[0].translate(ESCAPED_IN_INFO), text)
+
+
+def kind_to_check(path: str, stored: list[str], requested: str | None) -> str:
+    """Return the kind of a stored text: plain, format 1, --stable or --exact. An option must not contradict it."""
+    first = stored[0].strip()
+    kind = next((kind for kind, line in FIRST_LINES.items() if line == first), None)
+    if not kind and first.startswith('# kafkashark golden'):
+        raise Failure(f'{path}: this release does not know the format of the text; a later one may have written it')
+    if first.startswith('connection of '):
+        kind = 'format 1'
+    elif INFO_COLUMN.match(first):
+        kind = '--exact'
+    if kind == '--exact' and not requested:  # its diff would show secrets that nobody has asked for
+        raise Failure(f'{path} was written with --exact; add that option')
+    if kind and requested and kind != requested:
+        raise Failure(f'{path} was not written with {requested}; omit that option, or write the text again')
+    return kind or requested or 'plain'
 
 
 def items(lines: list[str]) -> list[list[str]]:

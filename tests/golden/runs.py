@@ -80,7 +80,7 @@ def check_differences(report, expected, folder):
         code, text, _ = run(capture, '--check', expected)
         report.check(code == 1 and place in text, '%s: exit code %d: %s' % (change.__name__, code, text))
         for sign, part in ('-', removed), ('+', added):
-            changed = [line for line in text.splitlines()[2:] if line.startswith(sign)]
+            changed = [line for line in text.splitlines()[2:] if line.startswith(sign) and 'CRC status' not in line]
             good = changed and all(part in line for line in changed) if part is not None else not changed
             report.check(good, '%s: not %s%s: %s' % (change.__name__, sign, part, changed))
 
@@ -163,12 +163,16 @@ def check_installed(report, expected, folder):
 def check_docs(report, folder):
     """Runs the commands in docs/regression-tests.md, with a recording of ours."""
     with open(os.path.join(kafkatest.ROOT, 'docs', 'regression-tests.md'), encoding='utf-8') as file:
-        commands = re.findall(r'^(?: +run: )?(kafkashark-golden .*)', file.read(), re.M)
+        manual = file.read()
+    commands = re.findall(r'^(?: +run: )?(kafkashark-golden .*)', manual, re.M)
     report.check(len(commands) > 3, 'docs/regression-tests.md has no commands: %s' % commands)
     shutil.copy(RUNS[0], os.path.join(folder, 'test.pcap'))
     os.mkdir(os.path.join(folder, 'tests'))
     shutil.copy(os.path.join(folder, 'expected.txt'), os.path.join(folder, 'tests'))
-    for command in commands:
+    example = re.search(r'```python\n(.*?)```', manual, re.S)[1]
+    with open(os.path.join(folder, 'test_example.py'), 'w', encoding='utf-8') as file:
+        file.write(example)
+    for command in [*commands, "'%s' -c 'import test_example; test_example.test_kafka_messages()'" % sys.executable]:
         done = subprocess.run(command, shell=True, cwd=folder, env=dict(os.environ, PATH=search_path(folder)),
                               stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, check=False, timeout=300)
         report.check(done.returncode == 0, '%s: %s' % (command, done.stderr.decode()))
@@ -185,6 +189,8 @@ def main():
         with open(expected, 'w', encoding='utf-8') as file:
             file.write(text)
         report.check(run(RUNS[1], '--check', expected) == (0, '', ''), 'two runs have different texts')
+        stable = run(RUNS[0], '--stable')
+        report.check(stable[0] == 0 and stable == run(RUNS[1], '--stable'), 'two runs have different stable texts')
         again = os.path.join(folder, 'again.pcap')
         write_again(again)
         code, text, _ = run(again, '--check', expected)

@@ -28,6 +28,12 @@ def capture(tmp_path_factory):
     return path
 
 
+def test_the_stable_text_has_no_secrets(capture):
+    result = golden(capture, '--stable')
+    assert result.returncode == 0 and 'Value: 86400123' in result.stdout
+    assert not planted.has_secret(result.stdout.encode())
+
+
 def test_secrets_are_concealed_and_other_values_stay(capture):
     result = golden(capture)
     assert [line for line in result.stdout.splitlines() if planted.has_secret(line.encode())] == []

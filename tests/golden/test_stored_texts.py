@@ -20,6 +20,27 @@ def test_byte_order_marks_and_line_endings(tmp_path):
         assert subprocess.run([*command, '--check', tmp_path / 'stored']).returncode == 0
 
 
+def test_format_1_passes_with_a_warning():
+    stored = f'{kafkatest.ROOT}/tests/compatibility/stored/0.1.0/demo.golden.txt'
+    command = [f'{kafkatest.ROOT}/scripts/golden', kafkatest.captures()['demo'], '--check', stored]
+    result = subprocess.run(command, capture_output=True, encoding='utf-8')
+    assert (result.returncode, result.stdout) == (0, '') and 'does not check tagged fields, CRCs' in result.stderr
+
+
+@pytest.mark.parametrize(
+    ('first_line', 'option', 'message'),
+    [
+        ('connection of app', '--stable', 'not written with --stable'),
+        ('# kafkashark golden, format 2', '--exact', 'not written with --exact'),
+        ('frame 4: ApiVersions v3 Request', None, 'was written with --exact'),
+        ('# kafkashark golden, format 99', None, 'a later one'),
+    ],
+)
+def test_another_kind_of_text_is_named(first_line, option, message):
+    with pytest.raises(golden.Failure, match=message):
+        golden.golden_format.kind_to_check('expected.txt', [first_line], option)
+
+
 @pytest.mark.parametrize(('name', 'shown'), [('partial_batch', 1), ('added_later', 0)])
 def test_only_expert_infos_of_format_1_are_shown(name, shown):
     expert = f'<field name="_ws.expert" size="0"><field name="kafka.expert.{name}" size="0"/></field>'

@@ -1,0 +1,298 @@
+"""Turns dissected messages (PDML) into the trees of fields from which golden texts are written.
+
+A field is left out or normalized only by its filter name. docs/regression-tests.md lists all of these.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import collections
+import dataclasses
+import re
+from collections.abc import Iterable, Iterator
+from xml.etree.ElementTree import Element
+
+from . import golden_format
+
+# Filter names
+LEFT_OUT = re.compile(
+    r'kafka\.(len|(forwarded\.)?correlation_id|(compact_|content\.|record\.)?length|tagged_fields\.count'
+    r'|tagged_field_size|record\.timestamp_delta|record_batch\.(batch_length|crc)|message\.(message_size|crc)'
+    r'|legacy\.(re\w+_length|message(_set)?\.length|message\.checksum)|throttle_time|sasl\.oauthbearer\.pair)'
+)
+IN_TITLE = re.compile(r'kafka\.(api_key|api_version|request_key|request\.version|client_id)')
+CRC_STATUS = re.compile(r'kafka\..*\.(crc|checksum)\.status')
+USER_BYTES = re.compile(r'kafka\.((record(\.header)?|message)\.(key|value)|legacy\.message\.payload)')
+USER_FIELD = re.compile(r'kafka\.avro\..*|(?!kafka\.).*')
+HEADERS = 'kafka.request_header', 'kafka.response_header'
+TAGGED = 'kafka.tagged_fields'
+TAG = 'kafka.tagged_field_tag'
+ERROR = 'kafka.error'
+TRANSIENT_ERRORS = 'kafka.expert.retriable_error', 'kafka.expert.routine_error', 'kafka.expert.rebalance'
+MALFORMED = re.compile(
+    r'kafka\.expert\.(malformed|trailing|bad_(\w+_length|size|tagged_field|varint|null|compression))'
+)
+RECORD = re.compile(r'kafka\.(record|message|legacy\.(compressed_)?message)')
+COMPRESSED = re.compile(r'kafka\.(record_batch|(legacy\.)?message)\.compressed')
+
+# The last parts of filter names
+CHANGING = re.compile(r'(\w+_)?(nonce|salt|proof|signature|hmac|password|(producer|session|broker)_epoch)|token')
+METADATA_OFFSETS = 'FinalizedFeaturesEpoch', 'ReplicaEpoch'  # labels; these grow with the age of a cluster
+IDS = {
+    'producer_id': 'producer',
+    'fetch_session_id': 'session',
+    'session_id': 'session',
+    'cluster_id': 'cluster',
+    'member_id': 'member',
+    'group_leader_id': 'member',
+    'token_id': 'token',
+    'port': 'port',
+}
+NONE = re.compile(r'\w+ (|-1)|\w*session\w* 0')  # a field's name and a value that is no ID or epoch
+
+UUID = re.compile(r'(?!0{8}-0{4}-)[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}(?: \([\w-]{22}\))?')
+TIME = re.compile(
+    r'[A-Z][a-z]{2} [ \d]\d, \d{4} \d\d:\d\d:\d\d(\.\d+)? UTC( \(\d+\))?|'
+    r'\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d([.,]\d+)?(Z|[+-]\d\d:?\d\d)?( \(\d+\))?'
+)
+BYTES = re.compile(r'[0-9a-f]{2}(:[0-9a-f]{2})*')
+BITS = re.compile(r'^[.01 ]+ = ')
+CONTROL = re.compile('[\0-\x1f\x7f]')
+ID = re.compile('\0(\\w+) (.*?)\0')  # an ID, until all are known and get their numbers
+TITLE = re.compile(r'(?:Kafka(?: 0\.7)?, )?((.*?)(?: (v-?\d+))? (?:Request|Response)\b|.*)')
+# APIs that change nothing, so that clients repeat them at will
+READS = re.compile(
+    r'ApiVersions|Metadata|FindCoordinator|OffsetForLeaderEpoch|(List|Get).*|.*(Describe|Fetch|Heartbeat).*'
+    r'|(MULTI)?FETCH|OFFSETS'
+)
+WIDTH = 120
+INDENT = '    '
+
+
+@dataclasses.dataclass(frozen=True)
+class Field:
+    label: str
+    value: str = ''
+    children: tuple['Field', ...] = ()
+    name: str = dataclasses.field(default='', compare=False)  # the filter name
+    is_transient: bool = dataclasses.field(default=False, compare=False)  # an error after which clients try again
+
+    def having(self, children: Iterable['Field']) -> 'Field':
+        return dataclasses.replace(self, children=tuple(children))
+
+    def walk(self) -> Iterator['Field']:
+        yield self
+        for child in self.children:
+            yield from child.walk()
+
+    def get(self, label: str) -> str:
+        return next((child.value for child in self.children if child.label == label), '')
+
+    @property
+    def is_error(self) -> bool:
+        return self.name == ERROR and not self.value.endswith('(0)')
+
+
+@dataclasses.dataclass
+class Exchange:
+    """A request and its response, of which one may be missing. Their labels are titles, such as Fetch v4 Request."""
+
+    stream: str
+    client: str
+    api: str
+    version: str
+    request: Field | None = None
+    response: Field | None = None
+
+    @property
+    def can_be_retried(self) -> bool:
+        errors = [field for field in self.response.walk() if field.is_error] if self.response else []
+        return bool(errors) and all(error.is_transient for error in errors)
+
+
+def has_records(message: Field | None) -> bool:
+    return message is not None and any(RECORD.fullmatch(field.name) for field in message.walk())
+
+
+def label(item: Element) -> tuple[str, str, bool]:
+    """Return the name and the value that Wireshark shows of a field, and whether that is all of the value."""
+    name, _, shown = BITS.sub('', item.get('showname') or item.get('show', '')).partition(': ')
+    whole = re.sub(r' \[(…|truncated)\]$', '', name)
+    return whole, shown, whole == name and not shown.endswith(('…', '...'))
+
+
+def mark_uuids(text: str) -> str:
+    return UUID.sub(lambda uuid: f'\0uuid {uuid[0][:36]}\0', text)
+
+
+def escaped(text: str) -> str:
+    return CONTROL.sub(lambda control: repr(control[0])[1:-1], text)
+
+
+def whole_value(item: Element) -> str:
+    """Return the value of a field to its end, with the times and UUIDs in it normalized."""
+    show = item.get('show', '')
+    _, text, is_whole = label(item)
+    if not is_whole:
+        quote = '"' if text.startswith('"') else ''
+        if BYTES.fullmatch(show):
+            show = show.replace(':', '')
+            show = bytes.fromhex(show).decode('utf-8', 'backslashreplace') if quote else show
+        text = quote + escaped(show) + quote
+    return mark_uuids(TIME.sub('*', text))
+
+
+def normalized_value(item: Element) -> str:
+    name, show = item.get('name', '').split('.')[-1], item.get('show', '')
+    if not NONE.fullmatch(f'{name} {show}'):
+        if CHANGING.fullmatch(name):
+            return '*'
+        if name in IDS:
+            return f'\0{IDS[name]} {show}\0'
+    return whole_value(item)
+
+
+def user_bytes(item: Element) -> str:
+    """Return a record's key or value as quoted text, or else in hexadecimal."""
+    data = bytes.fromhex(item.get('show', '').replace(':', ''))
+    try:
+        text = data.decode()
+    except UnicodeDecodeError:
+        return data.hex()
+    if not re.sub('[\t\r\n]', '', text).isprintable():
+        return data.hex()
+    return mark_uuids(TIME.sub('*', '"' + escaped(text.replace('\\', '\\\\')) + '"'))
+
+
+def is_shown(item: Element) -> bool:
+    """Items without bytes are Wireshark's own, and a later release may have more of them."""
+    name = item.get('name', '')
+    if item.get('hide') == 'yes' or LEFT_OUT.fullmatch(name) or golden_format.is_newer_expert(item):
+        return False
+    return item.get('size') != '0' or bool(CRC_STATUS.fullmatch(name))
+
+
+def tagged_fields(item: Element) -> Iterator[Field]:
+    """Yield a known tagged field by its name, and an unknown one by its tag."""
+    for entry in filter(is_shown, item):
+        tag = entry.find(f"field[@name='{TAG}']")
+        content = [field for field in fields_below(entry) if field.name != TAG]
+        if tag is None:
+            yield convert(entry)
+        elif all(field.name == 'kafka.tagged_field_data' for field in content):
+            yield Field(f'tag {label(tag)[1]}', content[0].value if content else '(empty)', name=TAG)
+        else:
+            yield from content
+
+
+def fields_below(item: Element) -> list[Field]:
+    fields = [convert(child) for child in item if is_shown(child)]
+    if any(COMPRESSED.fullmatch(field.name) for field in fields) and any(map(has_records, fields)):
+        fields = [field for field in fields if field.children or not COMPRESSED.fullmatch(field.name)]  # it has times
+    return [field for field in fields if field.name != TAGGED or field.children]
+
+
+def convert(item: Element) -> Field:
+    name, title = item.get('name', ''), label(item)[0]
+    if name == TAGGED:
+        return Field('tagged fields', '', tuple(tagged_fields(item)), name)
+    children = tuple(fields_below(item))
+    is_decoded_by_us = any(child.name.startswith('kafka.') for child in children)
+    if USER_BYTES.fullmatch(name) and BYTES.fullmatch(item.get('show', '')) and not is_decoded_by_us:
+        return Field(title, user_bytes(item), name=name)
+    if children:
+        is_bitmask = any(BITS.match(child.get('showname', '')) for child in item)
+        return Field(title, other_bits(item) if is_bitmask else '', children, name)
+    value = whole_value(item) if USER_FIELD.fullmatch(name) else normalized_value(item)
+    if title in METADATA_OFFSETS and value != '-1':
+        value = '*'
+    is_transient = name == ERROR and any(field.get('name') in TRANSIENT_ERRORS for field in item.iter('field'))
+    return Field(title, value, (), name, is_transient)
+
+
+def other_bits(item: Element) -> str:
+    """Describe the bits that are set in a bitmask, but belong to none of the fields below it."""
+    bits = int(item.get('value') or '0', 16)
+    for child in item:
+        if match := BITS.match(child.get('showname', '')):
+            bits &= ~int(re.sub('[^.01]', '', match[0]).replace('0', '1').replace('.', '0'), 2)
+    return f'other bits {bits:#x}' if bits else ''
+
+
+def find(element: Element, name: str) -> Element | None:
+    return element.find(f".//field[@name='{name}']")
+
+
+def shown(element: Element, name: str) -> str | None:
+    item = find(element, name)
+    return None if item is None else item.get('show')
+
+
+def message(title: str, layer: Element) -> Field:
+    fields = []
+    if (incomplete := find(layer, 'kafka.incomplete')) is not None:
+        fields.append(Field('incomplete', label(incomplete)[1], name='kafka.incomplete'))
+    faults = {item.get('name', '') for item in layer.iter('field')} & golden_format.VERSION_1_EXPERTS
+    if reasons := sorted(match[1] for match in map(MALFORMED.fullmatch, faults) if match):
+        fields.append(Field('malformed', ', '.join(reasons), name='kafka.expert.malformed'))
+    for part in fields_below(layer):
+        if part.name in HEADERS:
+            rest = [field for field in part.children if not IN_TITLE.fullmatch(field.name)]
+            fields += [Field('header', '', tuple(rest), part.name)] if rest else []
+        elif part.label != 'Frame':
+            is_body = part.label.replace(' ', '').casefold().startswith(title.split()[0].casefold())
+            fields += part.children if is_body else [part]
+    return Field(title, '', tuple(fields))
+
+
+def client_of(layer: Element) -> str:
+    if (item := find(layer, 'kafka.client_id')) is not None and not item.get('show'):
+        return 'no client ID' if label(item)[1] == 'null' else 'empty client ID'
+    name = shown(layer, 'kafka.client_id') or shown(layer, 'kafka.exchange.client_id')
+    return mark_uuids(escaped(name or 'no client ID'))
+
+
+def exchanges(pdml: Element) -> list[Exchange]:
+    """Return the exchanges of a capture in the order of their requests."""
+    found = []
+    waiting: dict[tuple[str, str | None], collections.deque[Exchange]] = collections.defaultdict(collections.deque)
+    for packet in pdml:
+        stream = shown(packet, 'tcp.stream') or ''
+        for layer in packet.findall("proto[@name='kafka']"):
+            match = TITLE.match(layer.get('showname', ''))
+            assert match
+            title = match[1]
+            exchange = Exchange(stream, client_of(layer), match[2] or title, match[3] or '')
+            queue = waiting[stream, shown(layer, 'kafka.correlation_id')]
+            if title.endswith('Request'):
+                exchange.request = message(title, layer)
+                if find(layer, 'kafka.no_response') is None:
+                    queue.append(exchange)
+            elif queue:
+                queue.popleft().response = message(title, layer)
+                continue
+            else:
+                exchange.response = message(title, layer)
+            found.append(exchange)
+    return found
+
+
+def lines(field: Field, depth: int = 0) -> list[str]:
+    """Return the lines of a field. One that has only values below it takes one line, if that is not too long."""
+    head = f'{field.label}: {field.value}' if field.value else field.label
+    if depth and field.children and not field.value and not any(child.children for child in field.children):
+        values = (child.value if child.label == field.label else lines(child)[0] for child in field.children)
+        line = f'{head}: {", ".join(values)}'
+        if len(ID.sub('ID', line)) <= WIDTH:
+            return [INDENT * depth + line]
+    return [INDENT * depth + head, *(line for child in field.children for line in lines(child, depth + 1))]
+
+
+def numbered(text: list[str]) -> list[str]:
+    """Replace each ID by its kind and a number, in the order in which they appear."""
+    numbers: dict[str, dict[str, int]] = collections.defaultdict(dict)
+
+    def number(found: re.Match[str]) -> str:
+        known = numbers[found[1]]
+        return f'{found[1]}-{known.setdefault(found[2], len(known) + 1)}'
+
+    return [ID.sub(number, line) for line in text]

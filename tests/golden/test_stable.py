@@ -1,0 +1,150 @@
+"""The stable text ignores timing, and shows what a client asks for and writes. Each case is a client of one capture.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import dataclasses
+
+import pytest
+
+import kafkarecords
+import kafkatest
+import kafkatraffic
+from kafkashark import golden, golden_plain, golden_stable, golden_tree
+
+NOT_LEADER, TOO_LARGE, NOT_CONTROLLER, TOPIC_EXISTS, REBALANCING, DENIED = 6, 10, 41, 36, 27, 29
+
+
+def batch(values, is_compressed=False, **options):
+    records = [kafkarecords.record(index, b'k', value.encode()) for index, value in enumerate(values)]
+    if is_compressed:
+        options = {'attributes': 1, 'payload': kafkarecords.gzipped(b''.join(records))}
+    return kafkarecords.batch(records, **options)
+
+
+def old_batch(values):
+    messages = b''.join(kafkarecords.message(index, b'k', value.encode()) for index, value in enumerate(values))
+    return kafkarecords.message(0, None, kafkarecords.gzipped(messages), attributes=1)
+
+
+def create(client, *names, error=0):
+    client.ask('CreateTopics', 4, Topics=[{'Name': name} for name in names])
+    return client.answer(Topics=[{'Name': name, 'ErrorCode': error} for name in names])
+
+
+def writes(new):
+    return new().produce(batch('abc'))
+
+
+def reads(new):
+    return new().fetch(0, Records=batch('abc'))
+
+
+def tagged_header(new):
+    client = new()
+    request = client.request_bytes('Metadata', 9, Topics=[{'Name': 'orders'}])[4:]
+    end = 10 + len(client.client_id)
+    client.request(request[:end] + b'\1\7\1x' + request[end + 1 :])
+
+
+SAME = {
+    'batches': (writes, lambda new: new().produce(batch('a')).produce(batch('bc'))),
+    'a retry on another connection': (
+        writes,
+        lambda new: (new().produce(batch('ab'), error=NOT_LEADER), new().produce(batch('a')).produce(batch('bc'))),
+    ),
+    'a retry without a response': (
+        writes,
+        lambda new: ((client := new()).stream(True, client.produce_bytes(batch('abc'))), writes(new)),
+    ),
+    'a batch too small to compress': (
+        lambda new: new().produce(batch('abc', True)),
+        lambda new: new().produce(batch('a')).produce(batch('bc', True)),
+    ),
+    'old messages': (
+        lambda new: new().produce(old_batch('abc')),
+        lambda new: new().produce(old_batch('a')).produce(old_batch('bc')),
+    ),
+    'the order of partitions': (
+        lambda new: new().produce(batch('a'), 0).produce(batch('b'), 1),
+        lambda new: new().produce(batch('b'), 1).produce(batch('a'), 0),
+    ),
+    'polls': (
+        reads,
+        lambda new: new().fetch(0).fetch(0, Records=batch('a')).fetch(1, Records=batch('bc', base_offset=1)).fetch(3),
+    ),
+    'refreshes': (lambda new: new().metadata(), lambda new: new().metadata(error=3).metadata().metadata()),
+    'rebalances': (lambda new: new().join(1), lambda new: new().join(1).heartbeat(1, REBALANCING).join(2).heartbeat(2)),
+    'commits': (lambda new: new().commit(9), lambda new: new().commit(4).commit(9).commit(9)),
+    'a retried command': (
+        lambda new: create(new(), 'a', 'b'),
+        lambda new: create(create(new(), 'a', 'b', error=NOT_CONTROLLER), 'b', 'a'),
+    ),
+}
+DIFFERENT = {  # the last item is only in the second text
+    'a value': (writes, lambda new: new().produce(batch('abd')), 'value: "d"'),
+    'the order of records': (writes, lambda new: new().produce(batch('acb')), '"c"\n    Record: key: "k", value: "b"'),
+    'duplicates': (writes, lambda new: writes(new).produce(batch('abc')), '"c"\n    Record'),
+    'a partition': (writes, lambda new: new().produce(batch('abc'), 1), 'Partition: 1'),
+    'a codec': (writes, lambda new: new().produce(batch('abc', True)), 'compression: GZIP'),
+    'a bad CRC': (writes, lambda new: new().produce(batch('abc', crc=1)), 'CRC status: Bad'),
+    'a fetched bad CRC': (reads, lambda new: new().fetch(0, Records=batch('abc', crc=1)), 'CRC status: Bad'),
+    'a lost record': (
+        writes,
+        lambda new: new().produce(batch('a'), error=TOO_LARGE).produce(batch('bc')),
+        'rejected with: MESSAGE_TOO_LARGE',
+    ),
+    'a seek': (reads, lambda new: reads(new).fetch(7), 'starts at: 0, 7'),
+    'a setting': (reads, lambda new: new().fetch(0, wait=100), 'MaxWaitMs: 100'),
+    'a commit': (lambda new: new().commit(9), lambda new: new().commit(9).commit(4), 'CommittedOffset: 4'),
+    'a final error': (lambda new: new().metadata(), lambda new: new().metadata().metadata(error=DENIED), 'FAILED (29)'),
+    'a repeated command': (
+        lambda new: create(new(), 'a'),
+        lambda new: create(create(new(), 'a'), 'a', error=TOPIC_EXISTS),
+        'TOPIC_ALREADY_EXISTS',
+    ),
+    'a tag in a header': (lambda new: new().ask('Metadata', 9, Topics=[{'Name': 'orders'}]), tagged_header, 'tag 7: '),
+}
+OTHER = {
+    'versions': [lambda new, v=v: new().ask('Metadata', v, Topics=[{'Name': 'orders'}]).answer() for v in (12, 13)],
+    'repeated writes': (writes, lambda new: writes(new).produce(batch('abc'))),
+}
+
+
+@pytest.fixture(scope='module')
+def texts(tmp_path_factory):
+    traffic = kafkatraffic.Traffic()
+    for name, programs in (SAME | DIFFERENT | OTHER).items():
+        for index in 0, 1:
+            programs[index](lambda client_id=f'{name} {index}': traffic.connect(client_id))
+    traffic.write(path := tmp_path_factory.mktemp('stable') / 'cases.pcap')
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv('KAFKASHARK_SCAN_TSHARK', kafkatest.TSHARK)
+        exchanges = golden_tree.exchanges(golden.packets(str(path), ['-Ykafka']))
+
+    def of_case(name, kind=golden_stable):
+        clients = ([one for one in exchanges if one.client == f'{name} {index}'] for index in (0, 1))
+        return [kind.text([dataclasses.replace(one, client='app') for one in own]) for own in clients]
+
+    return of_case
+
+
+@pytest.mark.parametrize('name', SAME)
+def test_timing_does_not_change_the_text(texts, name):
+    first, second = texts(name)
+    assert first == second and len(first) > 3
+
+
+@pytest.mark.parametrize('name', DIFFERENT)
+def test_a_change_is_shown(texts, name):
+    assert [DIFFERENT[name][2] in '\n'.join(text) for text in texts(name)] == [False, True]
+
+
+def test_an_upgrade_is_one_line(texts):
+    before, after = texts('versions')
+    assert golden_stable.version_changes(before, after) == ['app: Metadata v12 → v13']
+    assert before[2:] == after[2:]
+
+
+def test_the_plain_text_keeps_repeated_writes(texts):
+    assert [text.count('app: Produce v7 Request') for text in texts('repeated writes', golden_plain)] == [1, 2]
