@@ -107,6 +107,7 @@ def has_content(item: Element) -> bool:
 def replace(item: Element, text: str) -> None:
     label = re.sub(r' \[(…|truncated)]$', '', item.get('showname', '').partition(': ')[0])
     item[:] = []
+    item.attrib.pop('value', None)
     item.attrib.update(show=text, showname=f'{label}: {text}')
 
 

@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterable, Iterator
 from xml.etree.ElementTree import Element
 
-from . import golden_format
+from . import golden_format, secret_apis
 
 # Filter names
 LEFT_OUT = re.compile(
@@ -163,6 +163,21 @@ def user_bytes(item: Element) -> str:
     return mark_uuids(TIME.sub('*', '"' + escaped(text.replace('\\', '\\\\')) + '"'))
 
 
+def ambiguous_string(item: Element) -> str | None:
+    """Quote a string that Wireshark shows like another: it ends at a NUL, is not UTF-8, or looks like an escape."""
+    show, raw = item.get('show', ''), item.get('value', '')
+    data = bytes.fromhex(raw) if len(raw) % 2 == 0 else b''
+    size = len(data)
+    # a length of 16 bits, and a compact length of one byte or two
+    prefixes = [(size - 2) >> 8, (size - 2) & 0xFF], [size], [(size - 1) & 0x7F | 0x80, (size - 1) >> 7]
+    content = next((data[len(prefix) :] for prefix in prefixes if list(data[: len(prefix)]) == prefix), b'')
+    text = content.decode(errors='replace')
+    if text.partition('\0')[0] != show or not re.search(r'[\0\ufffd\\]|^(null|"")$', text):
+        return None
+    text = content.replace(b'\\', b'\\\\').decode(errors='backslashreplace')
+    return mark_uuids(TIME.sub('*', f'"{escaped(secret_apis.concealed(text))}"'))
+
+
 def is_shown(item: Element) -> bool:
     """Items without bytes are Wireshark's own, and a later release may have more of them."""
     name = item.get('name', '')
@@ -203,6 +218,8 @@ def convert(item: Element) -> Field:
         is_bitmask = any(BITS.match(child.get('showname', '')) for child in item)
         return Field(title, other_bits(item) if is_bitmask else '', children, name)
     value = whole_value(item) if USER_FIELD.fullmatch(name) else normalized_value(item)
+    if value != '*' and not ID.fullmatch(value):
+        value = ambiguous_string(item) or value
     if title in METADATA_OFFSETS and value != '-1':
         value = '*'
     is_transient = name == ERROR and any(field.get('name') in TRANSIENT_ERRORS for field in item.iter('field'))

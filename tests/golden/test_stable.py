@@ -40,6 +40,10 @@ def reads(new):
     return new().fetch(0, Records=batch('abc'))
 
 
+def joins(group):
+    return lambda new: new().ask('JoinGroup', 4, GroupId=group).answer()
+
+
 def tagged_header(new):
     client = new()
     request = client.request_bytes('Metadata', 9, Topics=[{'Name': 'orders'}])[4:]
@@ -103,6 +107,8 @@ DIFFERENT = {  # the last item is only in the second text
         lambda new: create(create(new(), 'a'), 'a', error=TOPIC_EXISTS),
         'TOPIC_ALREADY_EXISTS',
     ),
+    'the end of a string': (joins(b'a'), joins(b'a\0b'), r'GroupId: "a\x00b"'),
+    'a string that is not UTF-8': (joins(b'a\xfe'), joins(b'a\xff'), r'GroupId: "a\xff"'),
     'a tag in a header': (lambda new: new().ask('Metadata', 9, Topics=[{'Name': 'orders'}]), tagged_header, 'tag 7: '),
 }
 OTHER = {
