@@ -1,5 +1,5 @@
 /* transport_summary.c
- * What kafkashark-scan needs to know about the TCP segments of a capture: tshark -z kafka,transport
+ * What kafkashark needs to know about the TCP segments of a capture: tshark -z kafka,transport
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -17,8 +17,14 @@
 #include "wireshark/compat.h"
 #include "wireshark/listeners.h"
 
+/* A side of a TLS connection that has sent this often in turn without a message is past the handshake. */
+#define UNREAD_TURNS 4
+
 typedef struct {
     uint32_t next_sequence[2]; /* by kafka_direction_index() */
+    uint8_t unread_turns[2];   /* since the last message in that direction */
+    uint8_t last_direction;
+    uint16_t server_port; /* the lower port, unless a SYN shows it */
     bool has_data[2];
     bool is_reordered;
     bool is_tls;
@@ -29,6 +35,9 @@ typedef struct {
     GArray *streams; /* tcp_stream, by tcp.stream */
     uint64_t segments;
     uint64_t messages;
+    uint64_t truncated;                    /* segments, by the snapshot length */
+    uint32_t segment_frame, message_frame; /* the latest of each; a frame may deliver them in either order */
+    uint32_t last_stream;
     int64_t begin, end;
     int proto_tls;
     bool has_decrypted;
@@ -50,13 +59,26 @@ add_segment(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
 
     l->begin = l->segments++ == 0 ? ns : MIN(l->begin, ns);
     l->end = MAX(l->end, ns);
-    if (!tcp->th_have_seglen || tcp->th_seglen == 0)
-        return TAP_PACKET_DONT_REDRAW;
+    l->truncated += pinfo->fd->cap_len < pinfo->fd->pkt_len;
     if (tcp->th_stream >= l->streams->len)
         g_array_set_size(l->streams, tcp->th_stream + 1);
 
     tcp_stream *stream = &g_array_index(l->streams, tcp_stream, tcp->th_stream);
+    if (stream->server_port == 0)
+        stream->server_port =
+            (tcp->th_flags & (TH_SYN | TH_ACK)) == TH_SYN ? tcp->th_dport : MIN(tcp->th_sport, tcp->th_dport);
+    if (!tcp->th_have_seglen || tcp->th_seglen == 0)
+        return TAP_PACKET_DONT_REDRAW;
+
     unsigned direction = kafka_direction_index(pinfo);
+    if ((direction != stream->last_direction || !stream->has_data[direction]) &&
+        stream->unread_turns[direction] < UNREAD_TURNS)
+        stream->unread_turns[direction]++;
+    stream->last_direction = (uint8_t)direction;
+    l->last_stream = tcp->th_stream;
+    if (l->message_frame == pinfo->num)
+        stream->unread_turns[direction] = 0;
+    l->segment_frame = pinfo->num;
     if (stream->has_data[direction] && (int32_t)(tcp->th_rawseq - stream->next_sequence[direction]) < 0)
         stream->is_reordered = true;
     stream->next_sequence[direction] = tcp->th_rawseq + tcp->th_seglen;
@@ -73,6 +95,9 @@ add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
     listener *l = data;
 
     l->messages++;
+    l->message_frame = pinfo->num;
+    if (l->segment_frame == pinfo->num)
+        g_array_index(l->streams, tcp_stream, l->last_stream).unread_turns[kafka_direction_index(pinfo)] = 0;
     l->has_decrypted = l->has_decrypted || has_tls(l, pinfo);
     kafka_cuts_add_message(l->cuts, tapped);
     return TAP_PACKET_DONT_REDRAW;
@@ -100,12 +125,14 @@ print_summary(void *data)
 
     fprintf(stdout,
             "{\"type\":\"capture\",\"segments\":%" PRIu64 ",\"begin_ns\":%" PRId64 ",\"end_ns\":%" PRId64
-            ",\"decrypted\":%s,\"messages\":%" PRIu64 "}\n",
-            l->segments, l->begin, l->end, l->has_decrypted ? "true" : "false", l->messages);
+            ",\"decrypted\":%s,\"messages\":%" PRIu64 ",\"truncated\":%" PRIu64 "}\n",
+            l->segments, l->begin, l->end, l->has_decrypted ? "true" : "false", l->messages, l->truncated);
     for (unsigned i = 0; i < l->streams->len; i++) {
         const tcp_stream *stream = &g_array_index(l->streams, tcp_stream, i);
         if (stream->is_tls && stream->is_reordered)
             fprintf(stdout, "{\"type\":\"reordered_tls\",\"stream\":%u}\n", i);
+        if (stream->is_tls && MAX(stream->unread_turns[0], stream->unread_turns[1]) == UNREAD_TURNS)
+            fprintf(stdout, "{\"type\":\"unread_tls\",\"stream\":%u,\"port\":%u}\n", i, stream->server_port);
     }
     kafka_report_cuts(l->cuts, print_cut);
 }

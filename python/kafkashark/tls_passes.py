@@ -6,10 +6,13 @@ TLS with late or repeated segments, the capture is therefore read with other set
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import collections
 import dataclasses
 import re
 from collections.abc import Callable
 from typing import Any, Protocol, TypeVar
+
+from .program import counted
 
 # Fastest, but decryption ends at a repeated or late segment.
 STREAMING = ['-otcp.analyze_sequence_numbers:FALSE', '-otcp.reassemble_out_of_order:FALSE']
@@ -19,8 +22,9 @@ ANALYZING = ['-otcp.analyze_sequence_numbers:TRUE', '-otcp.reassemble_out_of_ord
 REORDERING = ['-otcp.analyze_sequence_numbers:TRUE', '-otcp.reassemble_out_of_order:TRUE']
 # A late handshake segment hides that the file or a profile has keys. Up to this size, another pass is cheap to try.
 SMALL_CAPTURE = 100_000_000
+MAX_PORTS = 5  # in a warning
 STATISTIC = '-zkafka,transport'
-LINE = re.compile(rb'\{"type":"(capture|reordered_tls|cut)"')  # of that statistic
+LINE = re.compile(rb'\{"type":"(capture|reordered_tls|unread_tls|cut)"')  # of that statistic
 
 
 @dataclasses.dataclass
@@ -30,12 +34,32 @@ class Transport:
     tcp: list[str]
     capture: dict[str, Any] = dataclasses.field(default_factory=dict)  # empty if tshark has read nothing
     reordered: list[int] = dataclasses.field(default_factory=list)  # TCP streams with TLS
+    unread: collections.Counter[int] = dataclasses.field(default_factory=collections.Counter)  # connections by port
 
     def add(self, line: dict[str, Any]) -> None:
         if line.get('type') == 'capture':
             self.capture = line
         elif line.get('type') == 'reordered_tls':
             self.reordered.append(line['stream'])
+        elif line.get('type') == 'unread_tls' and line['port'] >= 1024 and line['port'] % 1000 != 443:  # not HTTPS
+            self.unread[line['port']] += 1
+
+    def unread_tls(self) -> list[str]:
+        """Return a warning if there is TLS that may be Kafka and was not decrypted to its end."""
+        if not self.unread:
+            return []
+        ports = ','.join(str(port) for port, _ in self.unread.most_common(MAX_PORTS))
+        return [
+            f'{counted(self.unread.total(), "TLS connection")} to port {ports} could not be decrypted, or only in '
+            'part. If that is Kafka, name its key log with --keys and its port with --port. Decryption needs the '
+            'handshake and every later packet'
+        ]
+
+    def omissions(self) -> list[str]:
+        """Return warnings of the traffic that has given no messages."""
+        truncated = self.capture.get('truncated', 0)
+        snaplen = f'the snapshot length has cut {counted(truncated, "packet")} short; capture without -s'
+        return self.unread_tls() + [snaplen] * bool(truncated)
 
     @property
     def is_decrypted(self) -> bool:
