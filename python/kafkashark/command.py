@@ -16,6 +16,7 @@ from . import __version__, mistakes, program, wireshark
 # Modules are imported on demand, because scan and report need large packages.
 COMMANDS = {
     'diagnose': ('kafkashark.diagnose', 'name the problems in a capture, with evidence and advice (the default)'),
+    'messages': ('kafkashark.message_lines', 'print a JSON line for each request and response'),
     'records': ('kafkashark.records', 'print a JSON line for each produced or fetched record'),
     'report': ('kafkashark_report.__main__', 'write an HTML report'),
     'scan': ('kafkashark_scan.__main__', 'write the exchanges of many captures as Parquet'),
@@ -78,6 +79,7 @@ def dispatch(words: list[str]) -> None:
         sys.exit(importlib.import_module(COMMANDS[name][0]).main())
     else:
         mistakes.check_command(name, COMMANDS | PROGRAMS)
+        mistakes.check_order(words, COMMANDS)
         dispatch(['diagnose', *words])
 
 

@@ -89,6 +89,9 @@ def diagnose() -> int:
     diagnosis.report()
     if inputs.has_pipe or arguments.follow:
         reading.warn_of_late_tls(diagnosis, arguments.decoding)
+    if not any(b'"cause":"tls_not_decrypted"' in line for line in diagnosis.findings):
+        for omission in diagnosis.transport.unread_tls():
+            program.warn(omission)
     if arguments.fail_on and diagnosis.reaches(arguments.fail_on):
         return FOUND
     return 0 if inputs.is_complete else program.INCOMPLETE

@@ -14,6 +14,7 @@ from .program import INVALID, Failure
 
 INTERFACE = re.compile(r'any|lo0?|(eth|en|wlan|wl|bond|br|docker|veth)[a-z]?\d\w*')
 BROKERS = re.compile(r'(?:\w+://)?(?:[\w.-]+|\[[\da-fA-F:]+\]):(\d{2,5})(?:,.*)?')
+MAX_SUGGESTIONS = 10
 LIVE = """{}. Kafkashark reads captures, and tcpdump takes them. To watch live traffic:
     sudo tcpdump -i {} -U -w - port {} | kafkashark diagnose --follow -"""
 
@@ -23,6 +24,22 @@ def check_command(word: str, commands: Iterable[str]) -> None:
     if re.fullmatch(r'[a-zA-Z][a-zA-Z_-]+', word) and not os.path.lexists(word):
         for nearest in difflib.get_close_matches(word.lower(), commands, 1, 0.7):
             raise Failure(f'there is no command or file {word!r}. Did you mean {nearest}?')
+
+
+def check_order(words: list[str], commands: Iterable[str]) -> None:
+    """Raise Failure for a command that follows its options. After a selector, such a word is a name."""
+    for before, word in zip(words, words[1:], strict=False):
+        is_value = re.fullmatch(r'--(?!json|follow|quiet)[a-z-]+', before)
+        if word in commands and not is_value and not os.path.lexists(word):
+            raise Failure(f'the command comes first: kafkashark {word} [OPTION]... FILE...')
+
+
+def suggestion(given: Iterable[str], known: set[str], noun: str) -> str:
+    """Return a sentence that names the known values, those first that resemble one of the given ones."""
+    nearest = [name for word in given for name in difflib.get_close_matches(word, known, 1)]
+    names = list(dict.fromkeys([*nearest, *sorted(known)]))
+    shown = ', '.join(map(repr, names[:MAX_SUGGESTIONS])) + ', ...' * (len(names) > MAX_SUGGESTIONS)
+    return f'. The capture has these {noun}: {shown}' if names and known.isdisjoint(given) else ''
 
 
 def check_interface_option(words: list[str]) -> None:

@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import argparse
+import difflib
 import os
 import re
 import stat
@@ -51,13 +52,15 @@ def name(text: str) -> str:
 
 
 class Once(argparse.Action):
-    """Stores a value, and refuses a second one instead of dropping the first."""
+    """Stores a value, and refuses a second one. The separate programs have always taken the last one."""
 
     def __call__(
         self, parser: argparse.ArgumentParser, namespace: argparse.Namespace, values: object, option: str | None = None
     ) -> None:
         if getattr(namespace, self.dest) is not None:
-            parser.error(f'{option} can be given only once; concatenate the files')
+            if not parser.allow_abbrev:
+                parser.error(f'{option} can be given only once; concatenate the files')
+            warn(f'only the last {option} is used; concatenate the files')
         setattr(namespace, self.dest, values)
 
 
@@ -104,14 +107,20 @@ def has_keys(decoding: list[str]) -> bool:
     return any(map(KEY_OPTION.search, decoding))
 
 
-def check_files(decoding: list[str], is_live: bool) -> None:
-    """tshark looks for its key log at each handshake, so in a live capture the client may create it later."""
+def check_files(decoding: list[str], is_live: bool, optional: list[str]) -> None:
+    """tshark looks for its key log at each handshake, so in a live capture the client may create it later.
+
+    A key log among the `optional` preferences may be missing, as after a test run without TLS.
+    """
     for match in filter(None, map(FILE_PREFERENCE.fullmatch, decoding)):
         path, is_key_log = match[2], 'keylog' in match[1]
         if is_key_log and is_live and not os.path.exists(path):
             warn(f'{path}: waiting for this key log to be created; until then, TLS is not decrypted')
             continue
-        if not stat.S_ISREG(os.stat(path).st_mode):
+        if is_key_log and not os.path.exists(path) and any('keylog' in word for word in optional):
+            warn(f'{path}: there is no such key log')
+            continue
+        if not stat.S_ISREG(os.stat(path).st_mode) and path != os.devnull:
             raise Failure(f'{path}: not a regular file')
         open(path, 'rb').close()
         if is_key_log and not key_logs.has_keys(path):
@@ -128,7 +137,13 @@ def parse(parser: argparse.ArgumentParser) -> argparse.Namespace:
         if passed and (not passed[0].startswith('-') or os.path.exists(passed[0])):  # the usual meaning of --
             words, passed = words + [os.path.join('.', one) if one[:1] == '-' else one for one in passed], []
     mistakes.check_interface_option(words)
-    arguments = parser.parse_intermixed_args(words)
+    arguments, unknown = parser.parse_known_intermixed_args(words)
+    if unknown:
+        known = re.findall(r'--[a-z-]+', parser.format_help())
+        nearest = difflib.get_close_matches(unknown[0].partition('=')[0], known, 1, 0.8)
+        parser.error(
+            f'unrecognized arguments: {" ".join(unknown)}' + ''.join(f'. Did you mean {one}?' for one in nearest)
+        )
     mistakes.check_captures(arguments.files)
     # Of two rules for one port, tshark takes the later. Only golden has -d and -o as options of its own.
     own = [f'-dtcp.port=={number},kafka' for number in arguments.port]
@@ -136,5 +151,5 @@ def parse(parser: argparse.ArgumentParser) -> argparse.Namespace:
     passed += [f'-otls.keylog_file:{arguments.keys}'] if arguments.keys else []
     passed += [f'-okafka.topic_names:{arguments.topic_names}'] if arguments.topic_names else []
     arguments.decoding = decoding_options(parser.prog, own + passed)
-    check_files(arguments.decoding, bool(getattr(arguments, 'follow', False)))
+    check_files(arguments.decoding, bool(getattr(arguments, 'follow', False)), getattr(arguments, 'o', []))
     return arguments

@@ -122,7 +122,7 @@ R = TypeVar('R', bound=Run)
 
 
 def may_have_keys(inputs: Inputs, decoding: list[str]) -> bool:
-    return inputs.may_have_secrets or options.has_keys(decoding)
+    return inputs.may_have_secrets or options.has_keys(decoding) or '-C' in decoding  # a profile may name keys
 
 
 def read_best(
@@ -161,6 +161,8 @@ def warn_of_late_tls(run: Run, decoding: list[str]) -> None:
     is_ordered = any(word.lower() == 'tcp.reassemble_out_of_order:true' for word in decoding)
     if transport.reordered and not is_ordered and (transport.is_decrypted or options.has_keys(decoding)):
         remedy = 'Read the capture from a file' if run.inputs.has_pipe else 'Name the key log with --keys'
+        if not run.inputs.has_pipe and transport.unread:
+            run.inputs.is_complete = False
         warn(
             f'segments are late or repeated in {counted(len(transport.reordered), "TLS connection")}, and decryption '
             f'ends at a late one. {remedy}, or add: -- -o tcp.reassemble_out_of_order:TRUE'

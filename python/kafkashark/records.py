@@ -7,39 +7,27 @@ import argparse
 import base64
 import json
 import os
-import re
 from typing import Any
 
-from . import options, program, reading, tls_passes
-from .inputs import Inputs
-from .program import Failure, counted, warn
-from .terminal import Progress
+from . import listing, mistakes, options, program
 
 DESCRIPTION = """Print a JSON line for each record that was produced or fetched, with its topic, partition, offset, key,
 headers and decoded value. Several files are read as one capture."""
 EXAMPLES = """examples:
   kafkashark records capture.pcap --topic orders --key order-17
   kafkashark records --keys keys.log /var/captures | jq .value"""
-STATUSES = """exit status: 0 on success, 1 if no record was printed, 2 for invalid options, 3 if some captures could not
-be read"""
-# The limit on items also bounds the Protobuf data of a packet, and no tree is kept here.
-PREFERENCES = ['-okafka.headers_only:FALSE', '-otcp.calculate_timestamps:FALSE', '-ogui.max_tree_items:1000000000']
-FRAME = re.compile(rb'"frame":(\d+)')
 
 
-class Printer(reading.Run):
-    """Prints the selected lines."""
+class Records(listing.Listing):
+    noun = 'record'
 
-    def __init__(self, arguments: argparse.Namespace, inputs: Inputs, progress: Progress, tcp: list[str]) -> None:
-        schemas = schema_options(arguments.schemas) if arguments.schemas else []
-        super().__init__(inputs, tcp, [*PREFERENCES, *schemas, *arguments.decoding, '-zkafka,records'])
+    def __init__(self, arguments: argparse.Namespace) -> None:
+        super().__init__(arguments, 'kafka,records')
         self.keys: list[str] = arguments.key
         self.key_bytes = set(map(os.fsencode, self.keys))
         self.topics: list[str] = arguments.topic
-        self.merged = inputs.merged
-        self.names_files = len(inputs.names) > 1
-        self.progress = progress
-        self.total = self.printed = self.unnamed = 0
+        self.unnamed = 0
+        self.seen_topics: set[str] = set()
 
     def has_key(self, record: dict[str, Any]) -> bool:
         key, form = record['key'], record.get('key_format')
@@ -54,6 +42,7 @@ class Printer(reading.Run):
         if not self.keys and not self.topics:
             return True
         record = json.loads(line)
+        self.seen_topics.add(record['topic'])
         if self.keys and not self.has_key(record):
             return False
         if not self.topics or record['topic'] in self.topics or record.get('topic_id') in self.topics:
@@ -61,53 +50,26 @@ class Printer(reading.Run):
         self.unnamed += record['topic'] == record.get('topic_id')
         return False
 
-    def locate(self, match: re.Match[bytes]) -> bytes:
-        assert self.merged
-        path, frame = self.merged.locate(int(match[1]))
-        return (f'"file":{json.dumps(path)},' * self.names_files + f'"frame":{frame}').encode()
+    def select(self, line: bytes) -> bytes | None:
+        return line if self.is_selected(line) else None
 
-    def add(self, line: bytes) -> None:
-        self.total += 1
-        if self.is_selected(line):
-            self.printed += 1
-            self.progress.write(FRAME.sub(self.locate, line, 1) if self.merged else line)
+    def hint(self) -> str:
+        if any(map(os.path.isfile, self.keys)):
+            return '. --key selects records; a TLS key log is named with --keys'
+        return mistakes.suggestion(self.topics, self.seen_topics, 'topics') if self.topics else ''
 
-
-def schema_options(folder: str) -> list[str]:
-    os.listdir(folder)  # raises a clear error
-    folder = os.path.abspath(folder)
-    search_path = os.path.join(folder, 'protobuf')
-    escaped = ''.join(f'\\x{byte:02x}' for byte in os.fsencode(search_path))
-    protobuf = [f'-ouat:protobuf_search_paths:"{escaped}","TRUE"'] if os.path.isdir(search_path) else []
-    return [f'-okafka.schema_folder:{folder}', *protobuf]
+    def warn_of_selection(self) -> None:
+        if self.unnamed:
+            unnamed = program.counted(self.unnamed, 'record')
+            program.warn(f'left out: {unnamed} of topics whose names were not known; --topic-names supplies them')
 
 
 def list_records() -> int:
-    parser = options.create_parser('kafkashark records', 'FILE...', DESCRIPTION, EXAMPLES, STATUSES)
-    options.add_files(parser)
+    parser = listing.create_parser('records', DESCRIPTION, EXAMPLES)
     add = parser.add_argument
     add('--key', action='append', default=[], help='only records with this key: its text, decoded JSON, or base64')
     add('--topic', action='append', default=[], type=options.name, help='only records of this topic, by name or ID')
-    add('--schemas', type=options.name, metavar='FOLDER', help='the schemas that kafkashark fetch-schemas has saved')
-    arguments = options.parse(parser)
-    inputs = Inputs(arguments.files)
-    progress = Progress(not arguments.quiet, inputs.size)
-    tcp = reading.choose_tcp(inputs, arguments.decoding, progress)
-    printer = Printer(arguments, inputs, progress, tcp or tls_passes.ANALYZING)
-    printer.read(progress)
-    if printer.tshark.status and not printer.total:
-        raise printer.failure()
-    printer.report()
-    if not tcp:
-        reading.warn_of_late_tls(printer, arguments.decoding)
-    if printer.unnamed:
-        unnamed = counted(printer.unnamed, 'record')
-        warn(f'left out: {unnamed} of topics whose names were not known; --topic-names supplies them')
-    if not printer.total:
-        raise Failure('no records were found; `kafkashark diagnose` tells whether the traffic could be read')
-    if not printer.printed:
-        raise Failure(f'none of the {printer.total} records matches')
-    return 0 if inputs.is_complete else program.INCOMPLETE
+    return Records(options.parse(parser)).print_all()
 
 
 def main() -> None:

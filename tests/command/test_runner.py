@@ -22,7 +22,7 @@ ROOT = Path(kafkatest.ROOT)
 DEMO = ROOT / 'pcaps/demo.pcap'
 TLS, KEYS = ROOT / 'pcaps/tls/java44-key-logs.pcap', ROOT / 'pcaps/tls/client.keys'
 LATE = ROOT / 'tests/scan/captures/tls-swap-req.pcapng'  # its keys are embedded
-COMMANDS = 'diagnose', 'records', 'golden', 'scan', 'report'
+COMMANDS = 'diagnose', 'messages', 'records', 'golden', 'scan', 'report'
 
 
 def wait_until(condition):
@@ -81,6 +81,14 @@ def test_late_tls_segment_in_a_pipe_is_reported(kafkashark):
     output, errors = kafkashark('records', '-', stdin=LATE.read_bytes())
     assert len(output.splitlines()) < 70
     assert 'late or repeated in 1 TLS connection' in errors
+
+
+def test_traffic_that_cannot_be_read_is_named(kafkashark, tmp_path):
+    assert 'TLS connections to port' in kafkashark('records', TLS, status=1)[1]
+    net = Traffic()
+    net.connect('till').produce(batch())
+    net.write(tmp_path / 'cut.pcap', 66)
+    assert 'the snapshot length has cut 2 packets short' in kafkashark('records', tmp_path / 'cut.pcap', status=1)[1]
 
 
 def test_records_in_ipv6_frames_of_big_tcp(kafkashark, tmp_path):
@@ -175,6 +183,10 @@ def test_closed_stream_gives_no_traceback(kafkashark, tmp_path, words, status, e
         (['records', 'eth0'], 1, 'eth0 is a network interface'),
         (['localhost:19092'], 1, 'tcpdump -i any -U -w - port 19092 |'),
         ([DEMO, '--ignore', 'acess_denied'], 2, 'no cause "acess_denied". Did you mean access_denied?'),
+        (['--port', '1', 'records', DEMO], 1, 'the command comes first'),
+        ([DEMO, '--key', 'keys.log'], 2, 'Did you mean --keys?'),
+        (['records', DEMO, '--key', KEYS], 1, 'named with --keys'),
+        (['records', DEMO, '--topic', 'nothing'], 1, "has these topics: '"),
         (['capture.pcap'], 1, 'capture.pcap: No such file'),
     ],
 )

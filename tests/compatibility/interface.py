@@ -103,7 +103,7 @@ def keys():
 def options():
     commands = re.findall(r'^  ([a-z-]+)  +[a-z]', run('kafkashark', '--help'), re.M)
     yield from (f'kafkashark {command}' for command in commands)
-    for program in [*PROGRAMS, 'kafkashark diagnose', 'kafkashark records']:
+    for program in [*PROGRAMS, 'kafkashark diagnose', 'kafkashark messages', 'kafkashark records']:
         usage = run(*program.split(), '--help')
         words = re.findall(r'(?:^ {2,6}|, |\[)(--?[a-zA-Z][\w-]*)', usage, re.M)
         yield from (f'{program} {word}' for word in words + re.findall(r'^  kafka-gen (\S+)', usage, re.M))

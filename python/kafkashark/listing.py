@@ -1,0 +1,99 @@
+"""What the commands share that print JSON lines while tshark reads: `records` and `messages`.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import argparse
+import json
+import os
+import re
+
+from . import options, program, reading, tls_passes
+from .inputs import Inputs
+from .program import Failure, counted
+from .terminal import Progress
+
+STATUSES = """exit status: 0 on success, 1 if nothing was printed, 2 for invalid options,
+3 if some captures could not be read"""
+# The limit on items also bounds the Protobuf data of a packet, and no tree is kept here.
+PREFERENCES = ['-okafka.headers_only:FALSE', '-otcp.calculate_timestamps:FALSE', '-ogui.max_tree_items:1000000000']
+FRAME = re.compile(rb'"(request_|)frame":(\d+)')
+
+
+def create_parser(command: str, description: str, examples: str) -> argparse.ArgumentParser:
+    parser = options.create_parser(f'kafkashark {command}', 'FILE...', description, examples, STATUSES)
+    options.add_files(parser)
+    text = 'the schemas that kafkashark fetch-schemas has saved'
+    parser.add_argument('--schemas', type=options.name, metavar='FOLDER', help=text)
+    return parser
+
+
+def schema_options(folder: str) -> list[str]:
+    os.listdir(folder)  # raises a clear error
+    folder = os.path.abspath(folder)
+    search_path = os.path.join(folder, 'protobuf')
+    escaped = ''.join(f'\\x{byte:02x}' for byte in os.fsencode(search_path))
+    protobuf = [f'-ouat:protobuf_search_paths:"{escaped}","TRUE"'] if os.path.isdir(search_path) else []
+    return [f'-okafka.schema_folder:{folder}', *protobuf]
+
+
+class Listing(reading.Run):
+    """Prints the lines of a statistic that a subclass selects. `noun` is what a line stands for."""
+
+    noun: str
+
+    def __init__(self, arguments: argparse.Namespace, statistic: str) -> None:
+        self._decoding = [*(schema_options(arguments.schemas) if arguments.schemas else []), *arguments.decoding]
+        inputs = Inputs(arguments.files)
+        self._progress = Progress(not arguments.quiet, inputs.size)
+        self._tcp = reading.choose_tcp(inputs, arguments.decoding, self._progress)
+        unbuffered = ['-l'] if inputs.has_pipe else []
+        tcp = self._tcp or tls_passes.ANALYZING
+        super().__init__(inputs, tcp, [*unbuffered, *PREFERENCES, *self._decoding, f'-z{statistic}'])
+        self.total = self.printed = 0
+
+    def select(self, line: bytes) -> bytes | None:
+        """Return the line to print, if any."""
+        return line
+
+    def warn_of_selection(self) -> None:
+        """Say what the selection has left out for lack of knowledge."""
+
+    def hint(self) -> str:
+        """Return what to append to the message that nothing matches."""
+        return ''
+
+    def _locate(self, match: re.Match[bytes]) -> bytes:
+        assert self.inputs.merged
+        prefix = match[1].decode()
+        path, frame = self.inputs.merged.locate(int(match[2]))
+        return (
+            f'"{prefix}file":{json.dumps(path)},' * (len(self.inputs.names) > 1) + f'"{prefix}frame":{frame}'
+        ).encode()
+
+    def add(self, line: bytes) -> None:
+        self.total += 1
+        if selected := self.select(line):
+            self.printed += 1
+            if self.inputs.merged:
+                end = re.search(rb'"(?:header|body|key)":|$', selected)  # the content may have such keys too
+                assert end
+                selected = FRAME.sub(self._locate, selected[: end.start()]) + selected[end.start() :]
+            self._progress.write(selected, flush=self.inputs.has_pipe)
+
+    def print_all(self) -> int:
+        """Return the exit status, or raise Failure if nothing was printed."""
+        self.read(self._progress)
+        if self.tshark.status and not self.total:
+            raise self.failure()
+        self.report()
+        if not self._tcp:
+            reading.warn_of_late_tls(self, self._decoding)
+        for omission in self.transport.omissions():
+            program.warn(omission)
+        self.warn_of_selection()
+        if not self.total:
+            raise Failure(f'no {self.noun}s were found; `kafkashark diagnose` tells whether the traffic could be read')
+        if not self.printed:
+            raise Failure(f'none of the {counted(self.total, self.noun)} matches{self.hint()}')
+        return 0 if self.inputs.is_complete else program.INCOMPLETE
