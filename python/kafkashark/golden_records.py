@@ -33,6 +33,11 @@ def is_damage(field: Field) -> bool:
     return field.name in ('kafka.incomplete', 'kafka.undecoded', 'kafka.expert.malformed')
 
 
+def is_abandoned(message: Field) -> bool:
+    """Return whether the connection was closed within a message, as by a consumer that stops during a poll."""
+    return message.get('incomplete').startswith('connection_closed')
+
+
 def own_values(field: Field) -> Iterator[Field]:
     """Yield the values that a struct has besides its records, and that are the same for any batching."""
     for child in field.children:

@@ -108,14 +108,20 @@ def partitions(message: Field) -> dict[Path, Field]:
     return {path: struct for path, struct in structs(message) if struct.get('Partition')}
 
 
-def next_offset(partition: Field) -> int | None:
-    """Return the offset at which a consumer goes on after the records of a response."""
-    ends = []
-    for field in partition.walk():
-        base, delta = number(field.get('baseOffset') or field.get('offset')), number(field.get('lastOffsetDelta'))
-        if base is not None and golden_tree.has_records(field):
-            ends.append(base + (delta or 0) + 1)
-    return max(ends, default=None)
+def next_offsets(partition: Field) -> Iterator[int]:
+    """Yield the offsets at which a consumer may go on after a response. Some do not skip the last control batches."""
+    for batch in reversed(partition.children):
+        base = number(batch.get('baseOffset') or batch.get('offset'))
+        if base is None or batch.label.startswith('Partial'):
+            continue
+        yield base + (number(batch.get('lastOffsetDelta')) or 0) + 1
+        if Field('isControl', 'True') not in batch.walk():
+            return
+        yield base
+
+
+def batches(partition: Field) -> Field:
+    return next((child for child in partition.children if child.label == 'Records'), partition)
 
 
 def starting_fetches(exchanges: list[Exchange]) -> Iterator[Field]:
@@ -134,7 +140,8 @@ def starting_fetches(exchanges: list[Exchange]) -> Iterator[Field]:
         if exchange.request:
             yield convert(exchange.request, ())
         if exchange.response:
-            reached.update((path, next_offset(struct)) for path, struct in partitions(exchange.response).items())
+            for path, struct in partitions(exchange.response).items():
+                reached.update((path, offset) for offset in next_offsets(batches(struct)))
 
 
 def last_commits(requests: list[Field]) -> Iterator[Field]:

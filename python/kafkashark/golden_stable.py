@@ -92,19 +92,17 @@ def final_errors(exchanges: list[Exchange]) -> Iterator[Field]:
             yield part
 
 
-def remarks(exchange: Exchange) -> Iterator[Field]:
-    """Yield the tagged fields of a successful response, and the signs of damage in any response."""
-    if not exchange.response:
-        return
-    is_success = not any(field.is_error for field in exchange.response.walk())
-    for path, struct in structs(exchange.response):
+def remarks(api: str, message: Field) -> Iterator[Field]:
+    """Yield what matters of a message that is not shown whole: tagged fields unless it has failed, and damage."""
+    is_success = not any(field.is_error for field in message.walk())
+    for path, struct in structs(message):
         found = [child for child in struct.children if golden_records.is_damage(child)]
         if is_success and struct.name == golden_tree.TAGGED:
             # The known ones of ApiVersions describe the cluster's features, which change while it starts.
-            tags = [tag for tag in struct.children if exchange.api != 'ApiVersions' or tag.name == golden_tree.TAG]
+            tags = [tag for tag in struct.children if api != 'ApiVersions' or tag.name == golden_tree.TAG]
             found += [struct.having(tags)] if tags else []
         if found:
-            yield exchange.response.having([*path, *found])
+            yield message.having([*path, *found])
 
 
 def section(api: str, exchanges: list[Exchange], all_of_client: list[Exchange]) -> list[Field]:
@@ -119,7 +117,11 @@ def section(api: str, exchanges: list[Exchange], all_of_client: list[Exchange]) 
         requests, errors = [], []
         for exchange in without_retries(exchanges):
             requests += filter(None, [exchange.request, *final_errors([exchange])])
-    return [*requests, *merged([*errors, *(remark for exchange in exchanges for remark in remarks(exchange))])]
+    hidden = [exchange.response for exchange in exchanges]
+    if BACKGROUND.fullmatch(api):
+        hidden += (exchange.request for exchange in exchanges)
+    noted = [remark for message in hidden if message for remark in remarks(api, message)]
+    return [*requests, *merged(errors + noted)]
 
 
 def text(exchanges: list[Exchange]) -> list[str]:
@@ -128,8 +130,10 @@ def text(exchanges: list[Exchange]) -> list[str]:
     for exchange in exchanges:
         if exchange.request:
             begun.add(exchange.stream)
+        is_abandoned = exchange.response and golden_records.is_abandoned(exchange.response)
+        whole = dataclasses.replace(exchange, response=None) if is_abandoned else exchange
         if exchange.stream in begun:  # else it answers what was sent before the capture began
-            clients[golden_tree.ID.sub(r'\1', exchange.client)].append(golden_requests.without_state(exchange))
+            clients[golden_tree.ID.sub(r'\1', exchange.client)].append(golden_requests.without_state(whole))
     summary, details = [], []
     for client, own in sorted(clients.items()):
         summary.append(SUMMARY + client)

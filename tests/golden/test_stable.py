@@ -40,13 +40,19 @@ def reads(new):
     return new().fetch(0, Records=batch('abc'))
 
 
+def closes_early(new):
+    client = reads(new).ask('Fetch', 11)
+    client.stream(False, client.response_bytes()[:-3])
+    client.close(by_client=False)
+
+
 def joins(group):
     return lambda new: new().ask('JoinGroup', 4, GroupId=group).answer()
 
 
 def tagged_header(new):
     client = new()
-    request = client.request_bytes('Metadata', 9, Topics=[{'Name': 'orders'}])[4:]
+    request = client.request_bytes('Heartbeat', 4)[4:]
     end = 10 + len(client.client_id)
     client.request(request[:end] + b'\1\7\1x' + request[end + 1 :])
 
@@ -77,6 +83,15 @@ SAME = {
         reads,
         lambda new: new().fetch(0).fetch(0, Records=batch('a')).fetch(1, Records=batch('bc', base_offset=1)).fetch(3),
     ),
+    'a response that ends within a batch': (
+        reads,
+        lambda new: new().fetch(0, Records=batch('a') + batch('bc', base_offset=1)[:-3]).fetch(1),
+    ),
+    'a response that ends within an old message': (
+        reads,
+        lambda new: new().fetch(0, Records=old_batch('a') + kafkarecords.message(1, b'k', b'value')[:-3]).fetch(1),
+    ),
+    'a close within a response': (reads, closes_early),
     'refreshes': (lambda new: new().metadata(), lambda new: new().metadata(error=3).metadata().metadata()),
     'rebalances': (lambda new: new().join(1), lambda new: new().join(1).heartbeat(1, REBALANCING).join(2).heartbeat(2)),
     'commits': (lambda new: new().commit(9), lambda new: new().commit(4).commit(9).commit(9)),
@@ -109,7 +124,7 @@ DIFFERENT = {  # the last item is only in the second text
     ),
     'the end of a string': (joins(b'a'), joins(b'a\0b'), r'GroupId: "a\x00b"'),
     'a string that is not UTF-8': (joins(b'a\xfe'), joins(b'a\xff'), r'GroupId: "a\xff"'),
-    'a tag in a header': (lambda new: new().ask('Metadata', 9, Topics=[{'Name': 'orders'}]), tagged_header, 'tag 7: '),
+    'a tag in a header': (lambda new: new().ask('Heartbeat', 4), tagged_header, 'tag 7: '),
 }
 OTHER = {
     'versions': [lambda new, v=v: new().ask('Metadata', v, Topics=[{'Name': 'orders'}]).answer() for v in (12, 13)],
