@@ -17,7 +17,7 @@ import xml.etree.ElementTree as ElementTree
 from collections.abc import Iterator
 
 from . import golden_format, golden_plain, golden_secrets, golden_stable, golden_tree
-from . import options as common_options, program, reading, runner
+from . import options as common_options, program, reading, runner, tls_passes
 from .golden_tree import ID, WIDTH, label, mark_uuids, normalized_value as value
 from .inputs import Inputs
 from .program import Failure
@@ -281,7 +281,10 @@ def compare() -> int:
     inputs = Inputs(a.files)
     with as_one_file(inputs) as capture:
         whole = Inputs([capture])
-        tcp = reading.choose_tcp(whole, a.decoding, Progress(not a.quiet, whole.size)) or []
+        transport = reading.probe(whole, a.decoding, Progress(not a.quiet, whole.size))
+        for omission in transport.omissions():
+            warn(omission)
+        tcp = transport.tcp if transport.tcp is tls_passes.REORDERING else []
         lines, expected = texts(a, capture, [*tcp, *a.decoding, '-Y', 'kafka && (%s)' % a.Y])
     if not lines:
         raise Failure('%s: no Kafka messages' % inputs.label)

@@ -46,9 +46,10 @@ class Listing(reading.Run):
         self._decoding = [*(schema_options(arguments.schemas) if arguments.schemas else []), *arguments.decoding]
         inputs = Inputs(arguments.files)
         self._progress = Progress(not arguments.quiet, inputs.size)
-        self._tcp = reading.choose_tcp(inputs, arguments.decoding, self._progress)
+        # A printed line cannot be taken back, so TCP's preferences for TLS are chosen beforehand.
+        self._is_probed = not inputs.has_pipe and reading.may_have_keys(inputs, self._decoding)
+        tcp = reading.probe(inputs, self._decoding, self._progress).tcp if self._is_probed else tls_passes.ANALYZING
         unbuffered = ['-l'] if inputs.has_pipe else []
-        tcp = self._tcp or tls_passes.ANALYZING
         super().__init__(inputs, tcp, [*unbuffered, *PREFERENCES, *self._decoding, f'-z{statistic}'])
         self.total = self.printed = 0
 
@@ -87,7 +88,7 @@ class Listing(reading.Run):
         if self.tshark.status and not self.total:
             raise self.failure()
         self.report()
-        if not self._tcp:
+        if not self._is_probed:
             reading.warn_of_late_tls(self, self._decoding)
         for omission in self.transport.omissions():
             program.warn(omission)

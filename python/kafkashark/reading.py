@@ -27,6 +27,8 @@ FRAME = re.compile(r'(?<=\b[Ff]rame )\d+\b')  # the plugin's warnings that name 
 class Run:
     """One pass of tshark over the inputs, with the preferences `tcp` of tls_passes. Subclasses take its lines."""
 
+    ending_signals: tuple[int, ...] = signal.SIGINT, signal.SIGTERM
+
     def __init__(self, inputs: Inputs, tcp: list[str], options: list[str]) -> None:
         self.inputs = inputs
         self.transport = tls_passes.Transport(tcp)
@@ -47,7 +49,7 @@ class Run:
             self.is_interrupted = True
             self.inputs.feed.stop()
 
-        previous = {number: signal.signal(number, interrupt) for number in (signal.SIGINT, signal.SIGTERM)}
+        previous = {number: signal.signal(number, interrupt) for number in self.ending_signals}
         try:
             yield
         finally:
@@ -118,6 +120,12 @@ class Run:
             inputs.report(inputs.label, TRUNCATED if self.tshark.is_truncated else message)
 
 
+class Probe(Run):
+    """A pass without a result to print, which a signal therefore ends at once."""
+
+    ending_signals = ()
+
+
 R = TypeVar('R', bound=Run)
 
 
@@ -142,17 +150,9 @@ def read_best(
     return tls_passes.best(tls_passes.read_all(read, may_have_keys(inputs, decoding), size))
 
 
-def choose_tcp(inputs: Inputs, decoding: list[str], progress: Progress) -> list[str] | None:
-    """Return TCP's preferences for a command that prints as it reads, and so cannot take a pass back.
-
-    Files with TLS keys are tried with passes that print nothing. None means that nothing was tried.
-    """
-    if inputs.has_pipe or not may_have_keys(inputs, decoding):
-        return None
-    best = read_best(lambda tcp: Run(inputs, tcp, [*HEADERS_ONLY, *decoding]), inputs, decoding, progress)
-    if inputs.feed.is_stopping:
-        raise KeyboardInterrupt
-    return best.transport.tcp
+def probe(inputs: Inputs, decoding: list[str], progress: Progress) -> tls_passes.Transport:
+    """Read files in passes that print nothing, and return what the best one has found."""
+    return read_best(lambda tcp: Probe(inputs, tcp, [*HEADERS_ONLY, *decoding]), inputs, decoding, progress).transport
 
 
 def warn_of_late_tls(run: Run, decoding: list[str]) -> None:

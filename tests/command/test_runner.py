@@ -85,6 +85,7 @@ def test_late_tls_segment_in_a_pipe_is_reported(kafkashark):
 
 def test_traffic_that_cannot_be_read_is_named(kafkashark, tmp_path):
     assert 'TLS connections to port' in kafkashark('records', TLS, status=1)[1]
+    assert 'TLS connections to port' in kafkashark('golden', TLS, status=2)[1]
     net = Traffic()
     net.connect('till').produce(batch())
     net.write(tmp_path / 'cut.pcap', 66)
