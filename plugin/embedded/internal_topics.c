@@ -14,6 +14,7 @@
 #include "types/numbers.h"
 #include "types/reader.h"
 #include "types/text.h"
+#include "values/header.h"
 #include "values/registry.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
@@ -238,6 +239,21 @@ kafka_show_value(kafka_reader *r, proto_tree *tree, const char *topic, const kaf
     else if (!kafka_show_by_topic_dissector(&p, r, topic, KAFKA_VALUE_PART))
         kafka_show_text(value->item, r, value);
     return p.line;
+}
+
+bool
+kafka_may_have_content(const kafka_reader *r, const kafka_value *value, bool is_key)
+{
+    const kafka_record_part_of part = { r, r->topic ? r->topic : "", is_key };
+    kafka_schema_header header;
+    kafka_embedded p;
+
+    if (!kafka_embedded_open(&p, r, NULL, value))
+        return false;
+    for (unsigned form = 0; form < KAFKA_HEADER_FORMS; form++)
+        if (kafka_find_schema_header(&p.reader, &part, (kafka_header_form)form, &header))
+            return true;
+    return internal_topic(r->topic) || kafka_topic_dissectors_are_chosen();
 }
 
 void

@@ -45,6 +45,9 @@ const char *kafka_show_key(kafka_reader *r, proto_tree *tree, const char *topic,
 const char *kafka_show_value(kafka_reader *r, proto_tree *tree, const char *topic, const kafka_value *key,
                              const kafka_value *value);
 
+/** False if these functions would show nothing but the bytes or text of the key or value. Much cheaper than they. */
+bool kafka_may_have_content(const kafka_reader *r, const kafka_value *value, bool is_key);
+
 /** Registers the fields of internal topics. */
 void kafka_register_content(void);
 

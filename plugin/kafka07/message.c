@@ -158,7 +158,7 @@ show_messages(message *m, proto_tree *tree, const kafka_value *value)
         .may_be_cut = !m->is_request,
     };
 
-    if (value->length > 0 && kafka_is_tapped()) {
+    if (value->length > 0 && (kafka_is_tapped() || m->reader.json)) {
         if (!m->builder.partition)
             kafka_add_implied_partition(&m->builder, NULL, KAFKA_ABSENT);
         kafka_begin_export(m->reader.pinfo);
@@ -416,7 +416,7 @@ kafka_legacy_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree
         if (kafka_is_tapped())
             kafka_tap(pinfo, &m.builder.summary);
         if (m.reader.json)
-            kafka_end_message_json(&m.reader, &m.builder.summary);
+            kafka_end_message_json(&m.reader, &m.builder.summary, m.exchange);
     }
     ENDTRY;
     return (int)tvb_captured_length(tvb);

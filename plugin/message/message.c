@@ -373,7 +373,7 @@ choose_listeners(kafka_dissection *m)
 
     r->listeners = kafka_message_listeners(NULL);
     r->listening = KAFKA_FOR_LATER_MESSAGES | (m->is_shown ? KAFKA_FOR_INFO : 0) | (m->is_tapped ? KAFKA_FOR_TAP : 0);
-    if (m->tree || m->is_shown || m->is_tapped)
+    if (m->tree || m->is_shown || m->is_tapped || r->json)
         r->listening |= KAFKA_FOR_MESSAGE;
     if (m->is_marked)
         r->listening |= KAFKA_FOR_ERRORS;
@@ -458,7 +458,7 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
         end_message(&m);
         kafka_show_transport(tvb, pinfo, m.tree, transport);
         if (m.reader.json)
-            kafka_end_message_json(&m.reader, &m.builder.summary);
+            kafka_end_message_json(&m.reader, &m.builder.summary, m.exchange);
     }
     ENDTRY;
     return (int)tvb_captured_length(tvb);

@@ -107,10 +107,16 @@ add_expert(kafka_expert ei, const expert_field_info *info, const char *message)
         current.undecoded = wmem_strdup(pool, message);
 }
 
+bool
+kafka_is_json_tapped(void)
+{
+    return have_tap_listener(tap);
+}
+
 void
 kafka_begin_message_json(kafka_reader *r, bool is_legacy)
 {
-    if (!have_tap_listener(tap))
+    if (!kafka_is_json_tapped())
         return;
 
     wmem_strbuf_t *text = current.json.text ? current.json.text : wmem_strbuf_new(wmem_epan_scope(), "");
@@ -203,10 +209,13 @@ pass_on(packet_info *pinfo, kafka_message_json *message)
 }
 
 void
-kafka_end_message_json(kafka_reader *r, const kafka_message_summary *summary)
+kafka_end_message_json(kafka_reader *r, const kafka_message_summary *summary, const kafka_exchange *exchange)
 {
     kafka_json_writer *json = r->json;
+    kafka_message_json *message = wmem_new(json->pool, kafka_message_json);
 
+    *message = (kafka_message_json){ .summary = *summary };
+    message->summary.exchange = exchange;
     r->json = kafka_current_json = NULL;
     kafka_expert_listener = NULL;
     kafka_close_json(json, 0);
@@ -215,15 +224,13 @@ kafka_end_message_json(kafka_reader *r, const kafka_message_summary *summary)
     if (!current.has_body)
         wmem_strbuf_append(kafka_begin_json_member(json, "body"), "null");
     add_topics(json);
-    add_faults(json, r, summary);
+    add_faults(json, r, &message->summary);
     if (current.experts)
-        wmem_strbuf_append_printf(kafka_begin_json_member(json, "expert"), "[%s]", wmem_strbuf_get_str(current.experts));
+        wmem_strbuf_append_printf(kafka_begin_json_member(json, "expert"), "[%s]",
+                                  wmem_strbuf_get_str(current.experts));
     wmem_strbuf_append_c(json->text, '}');
 
     const char *text = wmem_strbuf_get_str(json->text), *escaped = kafka_escape_separators(json->pool, text);
-    kafka_message_json *message = wmem_new(json->pool, kafka_message_json);
-    message->next = NULL;
-    message->summary = *summary;
     message->text = escaped ? escaped : wmem_memdup(json->pool, text, wmem_strbuf_get_len(json->text) + 1);
     pass_on(r->pinfo, message);
 }

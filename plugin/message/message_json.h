@@ -19,14 +19,17 @@ typedef struct kafka_message_json {
     const char *text; /* an object on one line: `header`, `body`, and what docs/statistics.md lists after them */
 } kafka_message_json;
 
+/** Does anybody listen? */
+bool kafka_is_json_tapped(void);
+
 /** If anybody listens, gives the reader of a message a writer, and collects expert infos from now on. */
 void kafka_begin_message_json(kafka_reader *r, bool is_legacy);
 
 /** What the reader takes next is the header, or the body. Nothing after a failure. Requires r->json. */
 void kafka_begin_json_part(kafka_reader *r, bool is_body);
 
-/** Completes the text and passes it to the listeners. Requires r->json. Never throws. */
-void kafka_end_message_json(kafka_reader *r, const kafka_message_summary *summary);
+/** Completes the text and passes it to the listeners. The summary of a SASL token lacks its exchange. */
+void kafka_end_message_json(kafka_reader *r, const kafka_message_summary *summary, const kafka_exchange *exchange);
 
 /** Registers the tap. */
 void kafka_register_message_json(void);

@@ -28,7 +28,7 @@ handle_topic(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role 
 
     if (is_name) {
         bool is_wanted = (tree && (!r->references || r->references->shows_records)) || kafka_names_schemas(r, value) ||
-                         (m->is_tapped && kafka_are_values_exported());
+                         r->json || (m->is_tapped && kafka_are_values_exported());
         bool is_topic = value->length > 0 && value->length <= KAFKA_LONGEST_TOPIC;
         r->topic = is_wanted && is_topic ? kafka_string_of(r, value) : NULL;
         return;

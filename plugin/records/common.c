@@ -9,9 +9,9 @@
 #include <wsutil/crc32.h>
 #include <wsutil/str_util.h>
 
-#include "batch_json.h"
 #include "compression/budget.h"
 #include "messages.h"
+#include "types/json_writer.h"
 #include "types/labels.h"
 #include "types/summary.h"
 #include "types/text.h"

@@ -67,6 +67,8 @@ kafka_decode_part(kafka_reader *r, kafka_role role, const kafka_value *value, co
     /* The records of a registry's topic are text, and dissecting them again would learn their schemas again. */
     if (value->length <= 0 || kafka_has_schemas(r))
         return NULL;
+    if (!control_type && !kafka_may_have_content(r, value, role == KAFKA_RECORD_KEY))
+        return NULL;
 
     epan_dissect_t *scratch = kafka_new_private_tree(r->pinfo);
     const kafka_decoded *volatile decoded = NULL;

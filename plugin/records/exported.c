@@ -31,9 +31,15 @@ kafka_has_export_listener(void)
 }
 
 bool
+kafka_are_records_tapped(void)
+{
+    return is_listing || kafka_has_export_listener();
+}
+
+bool
 kafka_are_values_exported(void)
 {
-    return is_listing || kafka_current_json || kafka_has_export_listener();
+    return kafka_current_json || kafka_are_records_tapped();
 }
 
 void

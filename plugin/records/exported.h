@@ -46,7 +46,10 @@ void kafka_list_records(void);
 /** Does Export Objects listen? */
 bool kafka_has_export_listener(void);
 
-/** Does anybody export or list records? Then they are dissected even without a tree. */
+/** Does anybody export or list records, and take them from the summaries of messages? */
+bool kafka_are_records_tapped(void);
+
+/** The same, or are they written as JSON? Then they are dissected even without a tree. */
 bool kafka_are_values_exported(void);
 
 /** Begins a new list, for a records field; nothing if nobody exports. */

@@ -17,6 +17,7 @@
 #include "legs.h"
 #include "message/info_column.h"
 #include "message/message.h"
+#include "message/message_json.h"
 #include "message/transport_fields.h"
 #include "message/tap.h"
 #include "types/fields.h"
@@ -68,8 +69,8 @@ show_piece(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_piece *pie
     } else if (is_legacy(conversation, tvb, pinfo)) {
         kafka_legacy_dissect_message(tvb, pinfo, tree, conversation, &piece->transport);
     } else {
-        if (!PINFO_FD_VISITED(pinfo) &&
-            (kafka_analysis_is_active() || kafka_is_tapped() || kafka_second_leg_is_referenced(tree)))
+        if (!PINFO_FD_VISITED(pinfo) && (kafka_analysis_is_active() || kafka_is_tapped() || kafka_is_json_tapped() ||
+                                         kafka_second_leg_is_referenced(tree)))
             kafka_compare_legs(piece->direction, tvb, pinfo, piece->position);
         piece->transport.is_second_leg = kafka_is_second_leg(piece->direction);
         kafka_dissect_message(tvb, pinfo, tree, conversation, &piece->transport);

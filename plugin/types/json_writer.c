@@ -9,7 +9,7 @@
 #include <wsutil/to_str.h>
 
 #include "fields.h"
-#include "summary.h"
+#include "line.h"
 
 kafka_json_writer *kafka_current_json;
 
@@ -52,6 +52,11 @@ name_of(const kafka_json_writer *json, int hf, kafka_line *name)
 {
     const char *label = kafka_name_of(hf);
 
+    if (!json->is_legacy && !strchr(label, '_')) {
+        kafka_begin_line(name, label);
+        name->text[0] = g_ascii_tolower(*label);
+        return kafka_line_text(name);
+    }
     name->length = 0;
     for (const char *at = label; *at && name->length < KAFKA_LONGEST_LINE; at++) {
         if (at > label && at[-1] == '_')
@@ -124,9 +129,8 @@ kafka_write_json_tag(kafka_json_writer *json, const kafka_reader *r, uint32_t ta
     g_free(data);
 }
 
-/* A byte field whose content is read by the role callback becomes a list, which is left open. */
-static void
-write_field(kafka_json_writer *json, const kafka_reader *r, kafka_role role, const kafka_value *value)
+void
+kafka_write_json_field(kafka_json_writer *json, const kafka_reader *r, kafka_role role, const kafka_value *value)
 {
     ftenum_t type = proto_registrar_get_ftype(value->hf);
 
@@ -144,22 +148,4 @@ write_field(kafka_json_writer *json, const kafka_reader *r, kafka_role role, con
         kafka_begin_json_member(json, name_of(json, value->hf, &name));
         json->format(json, type, bytes, value);
     }
-}
-
-void
-kafka_write_json_field(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value)
-{
-    kafka_json_writer *json = kafka_json_of(r);
-
-    if (!json) {
-        kafka_pass_field_on(r, tree, role, value);
-        return;
-    }
-
-    unsigned depth = json->depth;
-    write_field(json, r, role, value);
-    json->reader = NULL; /* the role callback may read other things with it */
-    kafka_pass_field_on(r, tree, role, value);
-    json->reader = r;
-    kafka_close_json(json, depth);
 }

@@ -25,7 +25,8 @@ typedef struct {
 } kafka_json_level;
 
 /** Appends a value of a field of this type. `bytes` are those of the value, which is not null. */
-typedef void (*kafka_json_format)(kafka_json_writer *json, ftenum_t type, const uint8_t *bytes, const kafka_value *value);
+typedef void (*kafka_json_format)(kafka_json_writer *json, ftenum_t type, const uint8_t *bytes,
+                                  const kafka_value *value);
 
 struct kafka_json_writer {
     wmem_strbuf_t *text;
@@ -80,7 +81,7 @@ void kafka_write_json_null(kafka_json_writer *json, int hf);
 /** Notes a tagged field that the schema does not have, with the bytes from the reader's offset to its end. */
 void kafka_write_json_tag(kafka_json_writer *json, const kafka_reader *r, uint32_t tag);
 
-/** Writes a field if the reader is attached, and passes it to kafka_pass_field_on(). */
-void kafka_write_json_field(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value);
+/** Writes a field. A byte field whose content the role callback reads becomes a list, which is left open. */
+void kafka_write_json_field(kafka_json_writer *json, const kafka_reader *r, kafka_role role, const kafka_value *value);
 
 #endif

@@ -245,3 +245,21 @@ kafka_summarize_records(kafka_summary *summary, int64_t count)
     kafka_append(line, kafka_line_text(&rest));
     end_field(summary, false);
 }
+
+void
+kafka_write_and_pass_field_on(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value)
+{
+    kafka_json_writer *json = kafka_json_of(r);
+
+    if (!json) {
+        kafka_pass_field_on(r, tree, role, value);
+        return;
+    }
+
+    unsigned depth = json->depth;
+    kafka_write_json_field(json, r, role, value);
+    json->reader = NULL; /* the role callback may read other things with it */
+    kafka_pass_field_on(r, tree, role, value);
+    json->reader = r;
+    kafka_close_json(json, depth);
+}

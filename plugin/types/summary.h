@@ -56,12 +56,15 @@ kafka_pass_field_on(kafka_reader *r, proto_tree *tree, kafka_role role, const ka
         kafka_summarize(r->summary, r, role, value);
 }
 
+/** The same for a reader with a JSON writer, which writes the field if the reader is attached. */
+void kafka_write_and_pass_field_on(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value);
+
 /** To be called for each field that was read. */
 static inline void
 kafka_field_read(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value)
 {
     if (G_UNLIKELY(r->json))
-        kafka_write_json_field(r, tree, role, value);
+        kafka_write_and_pass_field_on(r, tree, role, value);
     else
         kafka_pass_field_on(r, tree, role, value);
 }

@@ -13,8 +13,10 @@
 #include <epan/packet.h>
 #include <epan/prefs.h>
 #include <epan/proto.h>
+#include <epan/tap.h>
 #include <wiretap/wtap.h>
 
+#include "message/message_json.h"
 #include "wireshark/compat.h"
 #include "mutate.h"
 #include "session.h"
@@ -215,6 +217,9 @@ fuzz_dissect(const fuzz_segment *segments, unsigned count, uint16_t client_port,
         packets[i] = g_byte_array_new();
         fuzz_packet(&segments[i], client_port, packets[i]);
     }
+    bool writes_json = count > 0 && packets[count - 1]->len % 4 == 0;        /* as for -z kafka,messages */
+    if (writes_json && register_tap_listener(KAFKA_JSON_TAP, frames, NULL, TL_REQUIRES_NOTHING, NULL, NULL, NULL, NULL))
+        g_error("the tap for JSON is missing");
     for (unsigned pass = 0; pass < (again ? 2 : 1) && !wrong; pass++) {
         for (unsigned i = 0; i < count && !wrong; i++) {
             uint32_t length = packets[i]->len, captured = length - segments[i].cut;
@@ -226,6 +231,8 @@ fuzz_dissect(const fuzz_segment *segments, unsigned count, uint16_t client_port,
             g_free(exact);
         }
     }
+    if (writes_json)
+        remove_tap_listener(frames);
     for (unsigned i = 0; i < count; i++) {
         if (frames[i].num)
             frame_data_destroy(&frames[i]);
