@@ -235,17 +235,22 @@ class Inputs:
 
     def _without_copies(self, parts: list[Part]) -> list[Part]:
         """Drop a compressed or archived file whose original is also there, as while tcpdump -z compresses it."""
-        plain = {
-            (name, part.fingerprint): part.path
+        by_path = {part.path: part for part in parts}
+        unpacked = {
+            (file_names.base_name(part.path), part.fingerprint): part
             for part in reversed(parts)
             if part.start is not None and SEPARATOR not in part.path
-            for name in (part.path, SEPARATOR + file_names.base_name(part.path))
         }
         for part in parts:
-            name = file_names.uncompressed(part.path)
-            name = SEPARATOR + os.path.basename(name) if SEPARATOR in name else name
-            if name != part.path and (original := plain.get((name, part.fingerprint))):
-                warn(f'{part.path}: skipped, because it is a copy of {original}')
+            original = by_path.get(file_names.uncompressed(part.path), part)
+            is_unfinished = part.start is None  # bzip2 gives nothing until a whole block is written
+            if original is part or not (is_unfinished or original.fingerprint == part.fingerprint):
+                original = part
+                if SEPARATOR in part.path:
+                    original = unpacked.get((file_names.base_name(part.path), part.fingerprint), part)
+            if original is not part:
+                kind = 'an unfinished copy' if is_unfinished else 'a copy'
+                warn(f'{part.path}: skipped, because it is {kind} of {original.path}')
                 del self._files[part.path]
         return [part for part in parts if part.path in self._files]
 

@@ -64,6 +64,10 @@ def write(options: argparse.Namespace, scratch: str) -> int:
     text = page.render(inputs=inputs, totals=data.totals, axis=data.axis, unjudged=unjudged, **sections)
     with Dataset(str(output.parent)).create(output.name) as file:
         file.write(text.encode('utf-8', 'replace'))
+    for dataset in inputs.datasets:
+        reasons = [] if data.totals['exchanges'] else [summary.describe(dataset)[1]]
+        for warning in summary.unread_tls(dataset) + reasons:
+            print(f'kafkashark-report: warning: {warning}', file=sys.stderr)
     if not options.quiet:
         exchanges = summary.counted(data.totals['exchanges'], 'exchange')
         print(f'kafkashark-report: wrote {options.output} ({exchanges})', file=sys.stderr)

@@ -13,7 +13,7 @@ from typing import IO
 
 import fsspec
 
-from kafkashark import file_kinds, file_names
+from kafkashark import file_kinds, file_names, merging, streams
 from kafkashark.archives import SEPARATOR
 
 from . import ring_names, storage, urls
@@ -22,6 +22,7 @@ from .storage import locate as locate
 
 CHAIN = re.compile(r'::(?![^\[]*\])')       # between the links of an fsspec URL, not in an IPv6 address
 OPEN = '_open'                          # a folder in each dataset: it has parts of captures
+NO_PIPES = 'a scan needs files and cannot read a pipe; save the capture to a file, or use kafkashark diagnose'
 
 
 def visible(name):
@@ -70,6 +71,7 @@ class Capture:
     A capture file. `version` changes if the file does; of a local one, it is the time of that. `identity` is the
     path without links, and before it was compressed: it is the same for what is the same capture. `ring` is the
     name pattern of its ring buffer, or None: see with_rings(). Only `url`, which opens it, may contain credentials.
+    `variant` tells it from another file of the same identity that has other packets: see distinct().
     """
     path: str
     size: int
@@ -77,11 +79,12 @@ class Capture:
     identity: str = dataclasses.field(compare=False)
     ring: str | None = dataclasses.field(default=None, compare=False)
     url: str = dataclasses.field(default='', compare=False, repr=False)
+    variant: str = dataclasses.field(default='', compare=False)
 
     @property
     def key(self):
         """A name for what is made of it, which no other capture has."""
-        return key_of(self.identity)
+        return key_of(self.identity) + self.variant
 
     @property
     def has_text_path(self):
@@ -247,6 +250,8 @@ def without_copies(found: list[Capture]) -> list[Capture]:
 
 def absence(argument: str) -> str:
     """Say that an argument names no capture, and what a folder does hold."""
+    if argument == '-':
+        return f'standard input: {NO_PIPES}'
     filesystem, path = locate(argument)
     holdings = '; ' + file_names.holdings(filesystem.find(path)) if filesystem.isdir(path) else ''
     return '%s: no capture is there%s' % (urls.in_message(argument), holdings)
@@ -284,6 +289,34 @@ def named_by(argument):
     return found
 
 
+def first_packet(capture: Capture) -> tuple[int, int] | None:
+    """Return the time and the hash of the first packet, or None if the file has none yet."""
+    try:
+        with reading():
+            part = merging.Part(capture.url, open_capture)
+    except Unusable as error:
+        return None if str(error) == streams.TRUNCATED else (0, 0)      # its task will report the error
+    return None if part.start is None else (part.start, part.fingerprint)
+
+
+def distinct(namesakes: list[Capture]) -> list[Capture]:
+    """
+    Return the first of the files with one identity, and those that are not copies of it, whole or unfinished. After
+    tcpdump -W -z gzip has wrapped around, NAME.gz has older packets than NAME.
+    """
+    first, *others = namesakes
+    others = [one for one in others if os.path.realpath(one.path) != os.path.realpath(first.path)]
+    found, seen = [first], {None, first_packet(first) if others else None}
+    for one in others:
+        if (packet := first_packet(one)) not in seen:
+            seen.add(packet)
+            variant = hashlib.sha256(b'%d' % packet[0]).hexdigest()[:12]
+            while any(other.variant == f'-{variant}' for other in found):
+                variant = hashlib.sha256(variant.encode()).hexdigest()[:12]
+            found.append(dataclasses.replace(one, variant=f'-{variant}'))
+    return found
+
+
 def find(arguments):
     """
     All captures that the arguments name, in the order of their paths. Each is there once: of a capture, links to it and
@@ -297,7 +330,7 @@ def find(arguments):
         if message:
             raise Unusable(message)
         named += captures
-    found = {}
+    found = collections.defaultdict(list)
     for one in sorted(named, key=lambda one: (one.path != one.identity, os.path.islink(one.path), one.path)):
-        found.setdefault(one.identity, one)
-    return sorted(without_copies(list(found.values())), key=lambda one: one.path)
+        found[one.identity].append(one)
+    return sorted(without_copies([one for group in found.values() for one in distinct(group)]), key=lambda one: one.path)

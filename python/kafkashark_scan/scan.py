@@ -12,7 +12,8 @@ import tqdm
 
 from kafkashark import file_names, inputs
 
-from . import captures, engines, findings, judging, options, ports, rings, summary, task, topics, upgrade, urls, watching
+from . import captures, engines, findings, judging, namesakes, options, ports, rings, summary, task, topics, upgrade
+from . import urls, watching
 from .captures import Unusable
 from .copies import TRUNCATED
 from .output import Dataset
@@ -75,11 +76,24 @@ def cut_short(found: list[captures.Capture], dataset: Dataset) -> list[captures.
     return damaged
 
 
+def without_empty(found: list[captures.Capture], dataset: Dataset, job: dict) -> list[captures.Capture]:
+    """Skip the empty files of ring buffers: tcpdump writes nothing to a new file until its buffer is full."""
+    begun = {one.ring for one in found if one.ring and (one.size or job.get('watch'))}
+    empty = [one for one in found if not one.size and one.ring in begun
+             and (os.path.isfile(one.path) or not os.path.lexists(one.path))]
+    for capture in empty:
+        print(f'{capture.path}: warning: skipped, because the file is empty', file=sys.stderr)
+        if not task.reuses_name(capture, job):
+            dataset.forget(capture.key)
+    return [one for one in found if one not in empty]
+
+
 def scan(found, dataset, runner, job, quiet):
     """Scans what is not done yet. Returns the captures that failed."""
     failed = [capture for capture in found if not capture.has_text_path]
     for capture in failed:
         print('%s: the name is not in UTF-8' % os.fsencode(capture.path).decode('utf-8', 'replace'), file=sys.stderr)
+    found = without_empty(found, dataset, job)
     tried = {}                          # capture -> tshark's options
     while again := left([capture for capture in found if capture not in failed], dataset, job):
         new = [capture for capture in again if tried.get(capture) != ports.options(job, capture.ring)]
@@ -88,7 +102,9 @@ def scan(found, dataset, runner, job, quiet):
                            dataset.url)
         tried.update((capture, ports.options(job, capture.ring)) for capture in new)
         failed += run_tasks(new, dataset, runner, job, quiet)
-    return failed + cut_short([capture for capture in found if capture not in failed], dataset)
+    scanned = [capture for capture in found if capture not in failed]
+    namesakes.forget_doubles(scanned, dataset)
+    return failed + cut_short(scanned, dataset)
 
 
 def finish(dataset, runner, job):
@@ -135,6 +151,8 @@ def update_with(job, dataset, chosen):
 def run_all(chosen):
     """Returns the exit code."""
     dataset, found, failed = update(chosen)
+    for warning in summary.unread_tls(dataset):
+        print('kafkashark-scan: warning: %s' % warning, file=sys.stderr)
     exchanges, line = summary.describe(dataset)
     if not chosen.quiet or not exchanges:
         print('kafkashark-scan: %s' % line, file=sys.stderr)

@@ -3,9 +3,11 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-from collections import Counter
+from collections import Counter, defaultdict
 
 import pyarrow
+
+from kafkashark import tls_passes
 
 from . import findings
 from .findings import SEVERITIES
@@ -34,6 +36,21 @@ def describe_findings(found: pyarrow.Table) -> str:
     return f'{text}. Exchanges may be missing: {", ".join(omissions)}' if omissions else text
 
 
+def unread_tls(dataset: Dataset) -> list[str]:
+    """Return a warning about TLS in the captures that were scanned without keys, unless a finding reports it."""
+    by_ring = defaultdict(list)
+    for origin in dataset.origins().values():
+        by_ring[origin.get('ring') or origin['path']].append(origin.get('unread_tls', {}))
+    transport = tls_passes.Transport([])
+    for files in by_ring.values():
+        if None not in files:  # otherwise there were keys
+            for port in set().union(*files):  # a connection may span all files of a ring buffer
+                transport.unread[int(port)] += max(one.get(port, 0) for one in files)
+    if transport.unread and 'tls_not_decrypted' in findings.read(dataset)['cause'].to_pylist():
+        return []
+    return transport.unread_tls()
+
+
 def describe(dataset: Dataset) -> tuple[int, str]:
     """Return the number of exchanges in a dataset, and a line that describes it."""
     origins = dataset.origins().values()
@@ -49,5 +66,5 @@ def describe(dataset: Dataset) -> tuple[int, str]:
     texts = [f'{one["summary"].rstrip(".")}. {one["advice"]}' for one in reasons.values()][:MAX_REASONS]
     if any(' -o ' in text or ' -d ' in text for text in texts):
         texts.append('Options for tshark go after --.')
-    fallback = 'no requests of Kafka 0.8 or later were recognized. For another port, add: -- -d tcp.port==PORT,kafka'
+    fallback = 'no requests of Kafka 0.8 or later were recognized. For another port, add --port PORT'
     return 0, f'0 exchanges in {captures}: {printable(" ".join(texts)) or fallback}'

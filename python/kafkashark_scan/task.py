@@ -2,12 +2,12 @@
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
-import os
+import pathlib
 
 import pyarrow
 import pyarrow.compute as compute
 
-from kafkashark import file_names
+from kafkashark.options import has_keys
 
 from . import captures, copies, dissection, findings, frames, options, outcomes, parts, ports, ring_names, rows, topics
 from . import tshark
@@ -68,25 +68,17 @@ class Task:
         outcomes.write_capture(self.dataset, self.name, self.origin(result), result.outcomes)
 
     def origin(self, result):
+        is_keyed = has_keys(self.job['options']) or result.is_decrypted
         return {'path': self.capture.path, 'size': self.capture.size, 'version': self.capture.version,
                 'options': options.stored(self.job['options']), 'keys': self.job['keys'], 'ports': sorted(self.ports),
                 'ring': self.capture.ring, 'end': result.capture['end_ns'], 'warnings': self.warnings,
-                **self.topics.described()}
+                'unread_tls': None if is_keyed else result.passes[0].transport.unread, **self.topics.described()}
 
     def check_unchanged(self) -> None:
         with captures.reading():
             now = captures.at(self.capture.url)
         if now != self.capture:
             raise Unusable('the file has changed while it was read: scan it again when it is closed')
-
-    def shadowed_files(self) -> list[str]:
-        """After tcpdump -W -z gzip has wrapped around, NAME.gz is not a copy of NAME. Warn unless it was scanned."""
-        packed = {suffix: f'{self.capture.path}.{suffix}' for suffix in file_names.SUFFIXES}
-        older = [suffix for suffix, path in packed.items()
-                 if os.path.isfile(path) and os.path.getmtime(path) < float(self.capture.version) - 1]
-        if not older or self.dataset.origin(self.name):
-            return []
-        return [f'an older .{older[0]} file of the same name was skipped; rename it if it is not a copy']
 
     def archive_overwritten(self, result: dissection.Dissection) -> None:
         """Keep the rows of the file that had this name before, unless the new one has packets from the same time."""
@@ -102,12 +94,12 @@ class Task:
         """Returns the number of rows."""
         if self.capture.size == 0:
             self.check_unchanged()              # it may be a link to nothing
-            raise Unusable('the file is empty')
+            raise Unusable(captures.NO_PIPES if pathlib.Path(self.capture.path).is_fifo() else 'the file is empty')
         options.keys(self.job['options'])       # are they here, too?
         with (copies.local_copy(self.capture, self.warnings.append) as local,
               dissection.dissect(local, self.job) as result):
             self.check_unchanged()
-            self.warnings = list(dict.fromkeys(self.warnings + result.warnings + self.shadowed_files()))
+            self.warnings = list(dict.fromkeys(self.warnings + result.warnings))
             self.archive_overwritten(result)
             self.dataset.write(self.name, self.tables(result, local), lambda: self.origin(result))
         if self.capture.path.lower().endswith('.zstd'):         # up to release 0.3.0, this suffix was part of the key

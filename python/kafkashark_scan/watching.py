@@ -47,8 +47,8 @@ def watch(path, scan, finish):
         time.sleep(INTERVAL)
         new = [one for one in folder.closed() if one not in done]
         if new:
-            failed -= {one.identity for one in new}
-            failed |= {one.identity for one in scan(new)}
+            failed -= {one.key for one in new}
+            failed |= {one.key for one in scan(new)}
             done.update(new)
             is_complete = False
         begin = time.monotonic()
@@ -58,4 +58,4 @@ def watch(path, scan, finish):
             next_time = time.monotonic() + min(SHARE * (time.monotonic() - begin), MAX_PAUSE)
     if not is_complete:
         finish()
-    return {one.identity for one in done}, failed
+    return {one.key for one in done}, failed

@@ -207,6 +207,20 @@ def test_archived_copy_with_another_compression_is_skipped():
     assert is_complete and packets(capture) == packets(pcap(range(1, 201)))
 
 
+@pytest.mark.parametrize('is_archived', [False, True])
+@pytest.mark.parametrize(
+    ('suffix', 'copy'),
+    [('bz2', bz2.compress(RING[1])[:9000]), ('xz', b''), ('gz', gzip.compress(RING[1])[:50000])],
+    ids=['bz2', 'empty', 'gz'],
+)
+def test_unfinished_copy_in_a_live_ring_is_skipped(suffix, copy, is_archived, capsys):
+    files = {'ring/k.pcap0': RING[0], 'ring/k.pcap1': RING[1], f'ring/k.pcap1.{suffix}': copy, 'ring/k.pcap2': b''}
+    write({'ring': tarred(files)} if is_archived else files)
+    capture, is_complete = read('ring')
+    assert is_complete and packets(capture) == packets(pcap(range(1, 201)))
+    assert f'k.pcap1.{suffix}: skipped' in capsys.readouterr().err
+
+
 def test_damage_after_the_start_of_a_single_file(capsys):
     write({'a': lzma.compress(RING[0]) + b'something else'})
     assert read('a') == (RING[0], False)

@@ -15,7 +15,8 @@ import kafkatest
 import pcapfiles
 import scanning
 from kafkarecords import zstd
-from kafkashark_scan import captures, watching
+from kafkashark_scan import captures, summary, watching
+from kafkashark_scan.output import Dataset
 
 EXCHANGES = 6  # in tests/golden/demo.txt
 PARTS = pcapfiles.split(kafkatest.captures()['demo'], 3)
@@ -109,3 +110,23 @@ def test_rows_under_the_released_key_of_a_zstd_file_are_replaced(tmp_path):
 def test_folder_without_captures_names_its_content(tmp_path):
     (tmp_path / 'server.log').write_text('INFO')
     assert captures.absence(str(tmp_path)).endswith('no capture is there; it holds server.log')
+
+
+def test_standard_input_is_refused_with_the_reason():
+    assert captures.absence('-').startswith('standard input: a scan needs files')
+
+
+def test_report_says_why_it_has_no_exchanges(tmp_path):
+    kafkatest.Capture().write(tmp_path / 'a.pcap')
+    command = [scanning.REPORT, '-q', tmp_path / 'a.pcap', '-o', tmp_path / 'a.html']
+    run = subprocess.run(command, env=kafkatest.ENVIRONMENT, capture_output=True, text=True, check=True)
+    assert 'kafkashark-report: warning: 0 exchanges in 1 capture: ' in run.stderr
+
+
+def test_one_warning_for_the_tls_that_was_scanned_without_keys(tmp_path):
+    dataset = Dataset(str(tmp_path))
+    files = [('a', {'9093': 2}), ('a', {'9093': 3}), ('b', {'9093': 1}), ('keyed', None), ('keyed', {'9094': 1})]
+    for number, (ring, unread) in enumerate(files):
+        dataset.write(f'k-{number:012}.parquet', [], {'ring': ring, 'unread_tls': unread}.copy)
+    (warning,) = summary.unread_tls(dataset)
+    assert warning.startswith('4 TLS connections to port 9093 could not be decrypted')

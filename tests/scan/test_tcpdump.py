@@ -3,8 +3,8 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import bz2
 import gzip
-import os
 import re
 import signal
 import subprocess
@@ -156,10 +156,22 @@ def test_findings_that_other_files_refute_are_dropped(tmp_path):
     assert not {row['cause'] for row in scanning.rows(f'{tmp_path}/out/_findings')} & refuted
 
 
-def test_older_compressed_file_of_the_same_name_is_reported(tmp_path, parts):
-    write(tmp_path, ['b.pcap0.gz', 'b.pcap0'], [gzip.compress(parts[0]), parts[2]])
-    os.utime(tmp_path / 'b.pcap0.gz', (1, 1))
-    assert 'b.pcap0: warning: an older .gz file' in scan(tmp_path, '-o', tmp_path / 'out')
+def test_older_compressed_file_of_the_same_name_is_read_once(tmp_path, parts, expected):
+    write(tmp_path, ['b.pcap0', 'b.pcap1'], parts[:2])
+    scan_folder(tmp_path)
+    write(tmp_path, ['b.pcap0.gz', 'b.pcap1.gz'], [gzip.compress(part) for part in parts[:2]])
+    write(tmp_path, ['b.pcap0', 'b.pcap1'], parts[2:])
+    assert scan_folder(tmp_path) == expected
+    write(tmp_path, ['b.pcap0.gz', 'b.pcap0'], [gzip.compress(parts[2]), b''])
+    assert scan_folder(tmp_path) == expected
+
+
+def test_ring_that_is_still_written(tmp_path, parts, expected):
+    write(tmp_path, [*COUNTED, 'b.pcap3.bz2', 'b.pcap4'], [*parts, bz2.compress(parts[3])[:100], b''])
+    errors = scan(tmp_path, '-o', tmp_path / 'out')
+    assert errors == f'{tmp_path}/b.pcap4: warning: skipped, because the file is empty\n'
+    assert exchanges(tmp_path / 'out') == expected
+    assert 'b.pcap4: the file is empty' in scan(tmp_path / 'b.pcap4', '-o', tmp_path / 'out', code=3)
 
 
 def test_file_that_ends_within_a_packet(tmp_path):
