@@ -11,6 +11,7 @@
 #include <gmodule.h>
 
 #include "analysis/analysis.h"
+#include "analysis/sampling.h"
 #include "analysis/annotations.h"
 #include "analysis/origins.h"
 #include "analyzers/analyzers.h"
@@ -130,6 +131,12 @@ register_preferences(void)
     prefs_register_bool_preference(module, "find_causes", "Look for causes",
                                    "Whether the diagnosis looks for causes. Without, it reports only who made no "
                                    "progress, and the faults of the capture", &kafka_finds_causes);
+    prefs_register_bool_preference(module, "check_all_records", "Check all records for protocol violations",
+                                   "Whether the diagnosis checks the CRCs and records of all batches, instead of the "
+                                   "first ones of each client", &kafka_checks_all_records);
+    prefs_register_bool_preference(module, "malformed_values", "Show values of malformed messages in the Info column",
+                                   "Whether the Info column shows what was read before decoding failed. These values "
+                                   "may be wrong", &kafka_shows_malformed_values);
     prefs_register_uint_preference(module, "analysis_entries", "Maximum number of entries in a table of the diagnosis",
                                    "If the diagnosis follows more partitions, producers or members at a time, the "
                                    "least recently used ones give way, and a finding says so", 10, &kafka_max_entries);

@@ -13,6 +13,7 @@
 #include "cluster/host_names.h"
 #include "cluster/nodes.h"
 #include "conversation/connection_table.h"
+#include "sampling.h"
 #include "totals.h"
 #include "wireshark/dns_answers.h"
 #include "wireshark/passes.h"
@@ -42,6 +43,7 @@ static const kafka_analyzer *const *analyzers;
 static unsigned analyzer_count;
 static size_t state_size;
 static subscription **on_request, **on_response; /* by API key; the last one is for unknown APIs */
+static subscription *on_violation;
 static subscription *on_unreadable, *on_open, *on_segment, *on_end, *on_retired, *on_capture_end, *on_verdict;
 
 unsigned kafka_slow_ms = 500;
@@ -103,6 +105,7 @@ subscribe_analyzer(const kafka_analyzer *analyzer)
         }
     }
     subscribe(&on_unreadable, analyzer->on_unreadable);
+    subscribe(&on_violation, analyzer->on_violation);
     subscribe(&on_open, analyzer->on_open);
     subscribe(&on_segment, analyzer->on_segment);
     subscribe(&on_end, analyzer->on_end);
@@ -118,6 +121,7 @@ subscribe_all(void)
 {
     subscribed_with_causes = kafka_finds_causes;
     on_unreadable = on_open = on_segment = on_end = on_retired = on_capture_end = on_verdict = NULL;
+    on_violation = NULL;
     state_size = 0;
     on_request = wmem_alloc0_array(wmem_epan_scope(), subscription *, kafka_api_count + 1);
     on_response = wmem_alloc0_array(wmem_epan_scope(), subscription *, kafka_api_count + 1);
@@ -174,6 +178,8 @@ kafka_analyze_message(packet_info *pinfo, const kafka_message_summary *message, 
     if (!on_request)
         subscribe_all();
     if (!message->exchange) {
+        if (message->violations)
+            raise_event(on_violation, &(kafka_event){ .now = event.now, .message = message }, connection);
         if (message->is_malformed && kafka_analysis_is_active())
             raise_event(on_unreadable, &(kafka_event){ .now = event.now, .message = message }, connection);
         return;
@@ -194,6 +200,8 @@ kafka_analyze_message(packet_info *pinfo, const kafka_message_summary *message, 
     event.group = kafka_update_group(connection, message, event.request);
     if (kafka_analysis_is_active())
         kafka_update_nodes(connection, message, event.request);
+    if (message->violations)
+        raise_event(on_violation, &event, connection);
     if (kafka_analysis_is_active())
         raise_event(message->is_request ? on_request[api] : on_response[api], &event, connection);
 }
@@ -332,6 +340,7 @@ begin_capture(void)
         on_request = NULL;
     kafka_forget_names();
     kafka_forget_annotations();
+    kafka_reset_sampling();
 }
 
 void

@@ -55,6 +55,7 @@ typedef struct {
     kafka_handler on_request;
     kafka_handler on_response;
     kafka_handler on_unreadable; /* a malformed message without a header, which has no exchange */
+    kafka_handler on_violation;  /* first, a message of any API that has `violations`; it may have no exchange */
     kafka_handler on_open;       /* the first SYN of a connection */
     kafka_handler on_segment;
     kafka_handler on_end;         /* once for each connection: when it or the capture ends */

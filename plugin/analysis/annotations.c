@@ -176,6 +176,24 @@ show(const kafka_annotation *annotation, place where, kafka_severity severity)
     add_cause(&where, cause);
 }
 
+/* NULL if no item below `tree` covers the byte. */
+static proto_item *
+item_at(proto_tree *tree, tvbuff_t *tvb, uint32_t at)
+{
+    int64_t byte = (int64_t)tvb_raw_offset(tvb) + at;
+    proto_item *found = NULL;
+
+    for (proto_node *node = is_visible(tree) ? tree->first_child : NULL; node;) {
+        const field_info *field = PNODE_FINFO(node);
+        bool covers = field && !proto_item_is_hidden(node) && field->ds_tvb == tvb_get_ds_tvb(tvb) &&
+                      byte >= field->start && byte - field->start < field->length;
+        if (covers)
+            found = node;
+        node = covers ? node->first_child : node->next;
+    }
+    return found;
+}
+
 void
 kafka_show_message_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_message_summary *message)
 {
@@ -184,8 +202,10 @@ kafka_show_message_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree,
         const kafka_field *field = annotation->finding->cause->placement == KAFKA_ON_FIELD ? message->fields : NULL;
         while (field && field->value.offset != annotation->at)
             field = field->next;
-        show(annotation, (place){ tvb, pinfo, tree, field ? field->value.item : NULL, 0 },
-             severity_in_message(annotation->finding));
+        proto_item *item = annotation->finding->cause->placement == KAFKA_ON_BYTE ? item_at(tree, tvb, annotation->at)
+                           : field                                                ? field->value.item
+                                                                                  : NULL;
+        show(annotation, (place){ tvb, pinfo, tree, item, 0 }, severity_in_message(annotation->finding));
     }
 }
 

@@ -19,6 +19,7 @@ typedef enum {
     KAFKA_ON_FRAME,   /* in the layer "Kafka diagnosis"; the frame need not have a message */
     KAFKA_ON_MESSAGE, /* in the message, at the byte offset `at` */
     KAFKA_ON_FIELD,   /* on the field of the summary that is at `at` */
+    KAFKA_ON_BYTE,    /* on the innermost item of the tree that covers the byte at `at` */
     KAFKA_ELSEWHERE   /* the dissector marks these frames by itself, or they have no fault of their own */
 } kafka_placement;
 
@@ -50,7 +51,7 @@ typedef struct {
     kafka_subject subject;
     kafka_connection_ref connection;
     kafka_moment when;
-    unsigned ordinal; /* of the message in the frame, for KAFKA_ON_MESSAGE and KAFKA_ON_FIELD */
+    unsigned ordinal; /* of the message in the frame, for placements in a message */
     uint32_t at;
     int64_t value;  /* for the field of the cause, or KAFKA_ABSENT */
     int64_t weight; /* the first occurrence with the highest weight represents the finding */

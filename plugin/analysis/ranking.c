@@ -16,7 +16,7 @@ compare_weights(const kafka_finding *a, const kafka_finding *b)
 {
     if (a->severity != b->severity)
         return COMPARE(b->severity, a->severity);
-    if (a->cause != b->cause)
+    if (a->cause->rank != b->cause->rank)
         return COMPARE(a->cause->rank, b->cause->rank);
     if (a->count != b->count)
         return COMPARE(b->count, a->count);

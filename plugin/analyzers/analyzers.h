@@ -24,6 +24,7 @@
     X(sasl_session)        \
     X(sasl)                \
     X(removed_version)     \
+    X(violations)          \
     X(same_address)        \
     X(wrong_broker)        \
     X(advertised)          \

@@ -308,3 +308,17 @@ kafka_decompress(kafka_codec codec, const uint8_t *data, size_t length, size_t l
     *out = (kafka_decompressed){ (uint8_t *)g_realloc(made.data, made.length), made.length };
     return result;
 }
+
+bool
+kafka_is_lz4_header(const uint8_t *data, size_t length)
+{
+    LZ4F_dctx *context;
+    LZ4F_frameInfo_t info;
+
+    if (LZ4F_isError(LZ4F_createDecompressionContext(&context, LZ4F_VERSION)))
+        return true;                    /* nothing speaks against it */
+
+    bool is_valid = !LZ4F_isError(LZ4F_getFrameInfo(context, &info, data, &length));
+    LZ4F_freeDecompressionContext(context);
+    return is_valid;
+}

@@ -7,6 +7,7 @@
 #ifndef KAFKA_COMPRESSION_DECOMPRESS_H
 #define KAFKA_COMPRESSION_DECOMPRESS_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -50,5 +51,8 @@ typedef struct {
  */
 kafka_codec_result kafka_decompress(kafka_codec codec, const uint8_t *data, size_t length, size_t limit,
                                     kafka_decompressed *out);
+
+/** Do the bytes begin with the header of an LZ4 frame, with the checksum that KIP-57 requires? */
+bool kafka_is_lz4_header(const uint8_t *data, size_t length);
 
 #endif

@@ -14,6 +14,9 @@
 
 #define API_LENGTH 6                    /* of its key, oldest and newest version */
 
+#define PRODUCE_OF_KAFKA_4 12           /* no earlier release offers this version */
+#define OLDEST_PRODUCE_OF_KAFKA_4 3
+
 static int hf_first = -1;
 static int hf_last = -1;
 
@@ -87,6 +90,16 @@ kafka_keep_broker_versions(const kafka_broker_versions *broker_versions)
         wmem_map_insert(kept, known, known);
     }
     return known;
+}
+
+kafka_offered_range
+kafka_accepted_versions(const kafka_broker_versions *broker_versions, int16_t api_key)
+{
+    kafka_offered_range range = is_remembered(api_key) ? broker_versions->apis[api_key] : (kafka_offered_range){ 0 };
+
+    if (api_key == KAFKA_API_PRODUCE && range.last >= PRODUCE_OF_KAFKA_4)
+        range.first = MAX(range.first, OLDEST_PRODUCE_OF_KAFKA_4);
+    return range;
 }
 
 void

@@ -32,6 +32,9 @@ kafka_broker_versions *kafka_read_broker_versions(const kafka_reader *r, const k
 /** The same versions in file scope. What is equal, as of the brokers of a cluster, is kept once. */
 const kafka_broker_versions *kafka_keep_broker_versions(const kafka_broker_versions *broker_versions);
 
+/** The versions that the broker accepts. Kafka 4 lists Produce v0 to v2, but rejects them (KIP-896). */
+kafka_offered_range kafka_accepted_versions(const kafka_broker_versions *broker_versions, int16_t api_key);
+
 /** Adds the supported versions of an API as generated items; `broker_versions` may be NULL. */
 void kafka_show_broker_versions(proto_tree *tree, tvbuff_t *tvb, const kafka_broker_versions *broker_versions,
                                 int16_t api_key);

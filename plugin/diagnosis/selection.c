@@ -12,6 +12,7 @@
 #include <epan/tap.h>
 
 #include "analysis/harm.h"
+#include "analysis/sampling.h"
 #include "analyzers/analyzers.h"
 #include "statistics/exchanges.h"
 #include "types/text.h"
@@ -24,10 +25,11 @@ typedef enum {
     GROUP,
     BROKER,
     IGNORE,
+    CAUSE,
     KINDS
 } selector_kind;
 
-static const char *const kind_names[KINDS] = { "client", "topic", "group", "broker", "ignore" };
+static const char *const kind_names[KINDS] = { "client", "topic", "group", "broker", "ignore", "cause" };
 
 typedef struct {
     const char *given;
@@ -127,6 +129,12 @@ is_ignored(const kafka_finding *finding)
     return matches_name(IGNORE, finding->cause->name);
 }
 
+static bool
+has_selected_cause(const kafka_finding *finding)
+{
+    return !selectors[CAUSE] || matches_name(CAUSE, finding->cause->name);
+}
+
 bool
 kafka_is_client_selected(const kafka_client *client)
 {
@@ -146,7 +154,7 @@ kafka_select_findings(GPtrArray *findings)
             const kafka_finding *finding = findings->pdata[end];
             if (end > first && !finding->symptom_of)
                 break;
-            is_selected |= is_about_selected(finding) && !is_ignored(finding);
+            is_selected |= is_about_selected(finding) && has_selected_cause(finding) && !is_ignored(finding);
         }
 
         if (is_ignored(cause) || !is_selected) {
@@ -265,9 +273,11 @@ start(const char *argument, void *data _U_)
     while (kind < KINDS && g_strcmp0(words[0], kind_names[kind]) != 0)
         kind++;
     if (kind == KINDS || !words[1] || !*words[1])
-        kafka_refuse_statistic(argument, "expected client=, topic=, group=, broker= or ignore=, and a name");
-    else if (kind == IGNORE)
+        kafka_refuse_statistic(argument, "expected client=, topic=, group=, broker=, ignore= or cause=, and a name");
+    else if (kind == IGNORE || kind == CAUSE)
         check_cause(words[1]);
+    if (kind == CAUSE && g_strcmp0(words[1], "protocol_violation") == 0)
+        kafka_checks_all_records = true;
 
     selector *one = g_new0(selector, 1);
     one->given = g_strdup(words[1]);

@@ -6,6 +6,7 @@
 
 #include "verdict.h"
 
+#include "analysis/sampling.h"
 #include "analysis/analyzer.h"
 #include "analysis/totals.h"
 #include "selection.h"
@@ -184,5 +185,9 @@ kafka_verdict(const GPtrArray *entries)
         if (finding->cause->limits_verdict)
             g_ptr_array_add(lines, g_strdup_printf("Not judged in full: %s.", finding->summary));
     }
+
+    char *unchecked = kafka_describe_unchecked();
+    if (unchecked)
+        g_ptr_array_add(lines, unchecked);
     return lines;
 }

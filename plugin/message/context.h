@@ -16,6 +16,7 @@
 #include "sasl/sasl.h"
 #include "snapshot.h"
 #include "summary/builder.h"
+#include "summary/violations.h"
 
 /** State of the message that is being dissected; the context of its reader's role callback. */
 typedef struct {
@@ -43,6 +44,9 @@ typedef struct {
     const char *forwarded;              /* the same of the forwarded message in an Envelope; NULL: none */
     kafka_info info;                    /* the last member: see kafka_begin_info() */
 } kafka_dissection;
+
+/** Adds a violation to the summary of a dissection: the rule, a topic row or NULL, the offset, and a text. */
+#define KAFKA_VIOLATION(m, ...) kafka_add_violation(&(m)->builder.summary, (m)->reader.pinfo->pool, __VA_ARGS__)
 
 /** For whom kafka_message_on_role() listens to fields that have a role: see kafka_reader.listeners. */
 enum {

@@ -22,6 +22,7 @@
 #include "parties.h"
 #include "records/records.h"
 #include "request_response.h"
+#include "rules.h"
 #include "summary/time_parts.h"
 #include "tap.h"
 #include "transport_fields.h"
@@ -36,6 +37,8 @@
 #include "wireshark/registrar.h"
 
 #define UNKNOWN_API_HEADER 1            /* of a request of an unknown API: all later versions begin in the same way */
+
+kafka_pref_bool kafka_shows_malformed_values;
 
 static int hf_frame = -1;
 static int ett_frame = -1;
@@ -348,7 +351,13 @@ show_summary(kafka_dissection *m)
 
     kafka_line line;
     write_title(&line, m);
-    const char *text = kafka_info_text(&m->info, &m->builder.summary, &m->reader, &line);
+    bool is_misread = !kafka_shows_malformed_values && m->exchange &&
+                      (m->builder.summary.is_malformed || kafka_has_other_header(m));
+    if (is_misread)
+        kafka_append(&line, " [malformed]");
+
+    const char *text =
+        is_misread ? kafka_line_text(&line) : kafka_info_text(&m->info, &m->builder.summary, &m->reader, &line);
     if (is_visible(m->tree))
         kafka_info_label(m->tree, text);
     kafka_info_show(m->reader.pinfo, text);
@@ -405,6 +414,10 @@ end_message(kafka_dissection *m)
         kafka_keep_parties(m->exchange, summary, r->pinfo->pool);
     kafka_show_parties(m->tree, r->tvb, summary);
     kafka_show_total_lag(m->tree, r->tvb, summary);
+    if (m->is_request && summary->is_first_pass)
+        m->conversation->request_bytes += KAFKA_SIZE_LENGTH + (uint32_t)summary->size;
+    if (m->is_analyzed && kafka_analysis_is_active() && kafka_finds_causes && !summary->is_second_leg)
+        kafka_check_rules(m);
     if (m->is_analyzed)
         kafka_analyze_message(r->pinfo, summary, m->is_tapped);
     if (m->is_marked)

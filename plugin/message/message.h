@@ -16,4 +16,7 @@ int kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, k
 /** Registers the fields of a message. */
 void kafka_register_message(void);
 
+/** The preference: a message that does not decode shows the values that were read before the error. */
+extern kafka_pref_bool kafka_shows_malformed_values;
+
 #endif

@@ -6,6 +6,7 @@
 
 #include "assembly.h"
 
+#include "analysis/sampling.h"
 #include "conversation/apis.h"
 #include "records/common.h"
 #include "wireshark/passes.h"
@@ -82,7 +83,10 @@ ensure_layout(kafka_assembly *assembly, kafka_call *call)
 
     kafka_layout layout = find_layout(assembly->direction, skeleton->bytes->data + KAFKA_SIZE_LENGTH);
     bool may_be_legacy = !layout.body && !conversation->sure_of_server; /* the first message decides, as a whole */
-    kafka_skeleton_set_layout(skeleton, call->pinfo, layout, !kafka_headers_only || may_be_legacy);
+    bool is_sample = kafka_headers_only && layout.body && layout.body->has_records &&
+                     kafka_keeps_records_for_check(conversation, skeleton->size);
+    kafka_skeleton_set_layout(skeleton, call->pinfo, layout, !kafka_headers_only || may_be_legacy || is_sample);
+    skeleton->may_lack_records = is_sample;
 }
 
 void
@@ -93,7 +97,7 @@ kafka_assembly_add(kafka_assembly *assembly, kafka_call *call, const uint8_t *da
 
     if (!kafka_is_only_pass)
         g_array_append_val(assembly->frames, frame);
-    if (!data || length <= kafka_skeleton_unneeded(skeleton)) {
+    if (!data || (!skeleton->may_lack_records && length <= kafka_skeleton_unneeded(skeleton))) {
         kafka_skeleton_skip(skeleton, length);
         return;
     }

@@ -251,7 +251,8 @@ kafka_skeleton_unneeded(const kafka_skeleton *skeleton)
 {
     if (skeleton->state == KAFKA_SKELETON_CUT)
         return skeleton->size - skeleton->received;
-    if (skeleton->state == KAFKA_SKELETON_BATCH && skeleton->received >= skeleton->keep_until)
+    if (skeleton->state == KAFKA_SKELETON_BATCH &&
+        skeleton->received >= (skeleton->may_lack_records ? skeleton->header_end : skeleton->keep_until))
         return skeleton->batch_end - skeleton->received;
     return 0;
 }

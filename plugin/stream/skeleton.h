@@ -43,7 +43,8 @@ typedef struct {
     uint32_t received; /* including holes */
     uint32_t omitted;
     bool keeps_records;
-    bool hides_batches; /* the rest of the records field is omitted because a header is lost */
+    bool may_lack_records; /* they are kept only for a check, so a hole in them is no loss */
+    bool hides_batches;    /* the rest of the records field is omitted because a header is lost */
     kafka_layout layout;
     kafka_walk walk;
     uint64_t trial_cost; /* bytes that all trials have read */

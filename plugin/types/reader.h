@@ -65,6 +65,8 @@ struct kafka_reader {
     bool quiet;                         /* no expert infos: a trial (see kafka_fits) */
     kafka_expert failure;               /* KAFKA_FINE: none */
     uint32_t failure_offset;            /* of the first byte that was not understood */
+    int null_hf;                        /* the first field that is null but not nullable; 0: none */
+    uint32_t null_end;                  /* the offset after that field */
     kafka_role_callback on_role;        /* may be NULL */
     const uint16_t *listeners;          /* by role: who is told of it, each a bit … */
     uint16_t listening;                 /* … and which of them listen to this message; 0: nobody */

@@ -40,7 +40,7 @@ class Diagnosis(reading.Run):
         statistics = ['-zkafka,diagnosis', '-zkafka,findings']
         if arguments.follow:
             statistics.append('-zkafka,follow,json' if arguments.json else '-zkafka,follow')
-        for kind in *SELECTORS, 'ignore':
+        for kind in *SELECTORS, 'cause', 'ignore':
             statistics += [f'-zkafka,select,{kind}={value}' for value in getattr(arguments, kind)]
         if len(inputs.names) > 1:
             statistics.append('-zkafka,origins')
@@ -54,9 +54,12 @@ class Diagnosis(reading.Run):
         else:
             (self.findings if line.startswith(b'{') else self.page).append(line)
 
-    def reaches(self, severity: str) -> bool:
+    def reaches(self, severity: str, causes: list[str]) -> bool:
+        """Return whether a finding is this severe. If there are `causes`, only their findings count."""
         return any(
-            SEVERITIES.index(json.loads(line)['severity']) >= SEVERITIES.index(severity) for line in self.findings
+            SEVERITIES.index(finding['severity']) >= SEVERITIES.index(severity)
+            for finding in map(json.loads, self.findings)
+            if not causes or finding['cause'] in causes
         )
 
 
@@ -68,6 +71,7 @@ def parse_arguments() -> argparse.Namespace:
     add('--json', action='store_true', help='print a JSON line for each finding')
     for kind, text in SELECTORS.items():
         add(f'--{kind}', action='append', default=[], type=options.name, help=f'only findings about {text}')
+    add('--cause', action='append', default=[], type=options.name, help='only findings of this cause')
     add('--ignore', action='append', default=[], type=options.name, metavar='CAUSE', help='leave out this cause')
     add('--fail-on', choices=SEVERITIES[1:], help='exit with status 4 if a finding is at least this severe')
     return options.parse(parser)
@@ -92,7 +96,7 @@ def diagnose() -> int:
     if not any(b'"cause":"tls_not_decrypted"' in line for line in diagnosis.findings):
         for omission in diagnosis.transport.unread_tls():
             program.warn(omission)
-    if arguments.fail_on and diagnosis.reaches(arguments.fail_on):
+    if arguments.fail_on and diagnosis.reaches(arguments.fail_on, arguments.cause):
         return FOUND
     return 0 if inputs.is_complete else program.INCOMPLETE
 

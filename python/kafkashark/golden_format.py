@@ -122,3 +122,9 @@ NEWER_LINES = (
     '    [Time lost to retransmissions: ',
     '    [Second leg: ',
 )
+# The same for the expert info of a protocol violation: its own item, if it has one, and its four lines.
+VIOLATION_LINES = re.compile(
+    r'^(?: +Protocol violation by the .*\n)?'
+    r' +\[Expert Info \(\w+/Protocol\): Protocol violation by the .*\n(?:.*\n){3}',
+    re.M,
+)

@@ -23,7 +23,6 @@ import kafkatest
 TOKEN = re.compile(r'\s*(?:(?P<kind>[sc]?)"(?P<text>[^"]*)"|(?P<hex>(?:[0-9a-fA-F]{2})+)(?:\*(?P<times>\d+))?|'
                    r'(?P<cut>/)|(?P<comment>#.*)$)')
 # What must be expected by name: whatever is found of these but not expected is a fault.
-REMARKABLE = ('kafka.expert.', 'kafka.undecoded')
 
 
 class Message:
@@ -153,7 +152,7 @@ def check(report, case, message, layer, info):
             report.check(found, '%s: %s: %s is missing' % (where, case.name, field))
     expected = {field for _, field, relation, _ in message.expected if relation != 'no'}
     for item in layer.walk():
-        if item.name.startswith(REMARKABLE) and item.name not in expected:
+        if (kafkatest.is_decoding_expert(item.name) or item.name == 'kafka.undecoded') and item.name not in expected:
             report.check(False, '%s: %s: nobody expects %s' % (message.where, case.name, item))
 
 

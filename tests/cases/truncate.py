@@ -69,7 +69,8 @@ def check_good(report, what, packets, request, response):
         for name, value in wanted.items():
             shown = [kafkatest.number(item.show) for item in layers[0].find(name)]
             report.check(shown == [value], '%s: then %s is %s, not %d' % (what, name, shown, value))
-        bad = [item for item in layers[0].walk() if item.name.startswith(('kafka.expert.', 'kafka.undecoded'))]
+        bad = [item for item in layers[0].walk()
+               if kafkatest.is_decoding_expert(item.name) or item.name == 'kafka.undecoded']
         report.check(not bad, '%s: then a good message has %s' % (what, ' | '.join(map(str, bad))))
         check_cover(report, what + ', then', layers[0])
 

@@ -54,7 +54,8 @@ def test_node_ids_tell_the_brokers_behind_one_address_apart(tmp_path):
     net = Traffic()
     net.connect().metadata(NAMES)
     for node in 1, 2, 3:
-        client = net.connect().ask('ApiVersions', 5, NodeId=node).answer().ask('Metadata', 4)
+        client = net.connect().ask('ApiVersions', 5, NodeId=node, ClientSoftwareName='app', ClientSoftwareVersion='1')
+        client.answer().ask('Metadata', 4)
         net.pause(2000 if node == 3 else 0)
         client.answer()
     assert [(found['cause'], found['broker']) for found in findings(net, tmp_path)] == [('slow', 'three.test:9092')]

@@ -48,6 +48,11 @@ def require_plugin():
         sys.exit(check.stdout.decode('utf-8', 'replace').strip())
 
 
+def is_decoding_expert(name: str) -> bool:
+    """Return whether a field is an expert info, other than the violation that the diagnosis adds to many of them."""
+    return name.startswith('kafka.expert.') and name != 'kafka.expert.protocol_violation'
+
+
 def tshark(*arguments, environment=None, stderr=False):
     """What tshark prints; with `stderr`, a pair of that and of what it complains. Ends the program if tshark fails."""
     require_plugin()

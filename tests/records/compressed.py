@@ -75,7 +75,7 @@ def check_cases(report, folder):
     for frame, name, values, experts in sent:
         layer = packets[frame - 1].messages()[0]
         shown = [item.show.replace(':', '') for item in layer.find('kafka.record.value')]
-        found = [item.name for item in layer.walk() if item.name.startswith('kafka.expert.')]
+        found = [item.name for item in layer.walk() if kafkatest.is_decoding_expert(item.name)]
         if values is None:
             report.check(shown[:-1] == VALUES[:len(shown) - 1], '%s: %s' % (name, shown))
         else:

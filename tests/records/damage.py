@@ -224,7 +224,7 @@ def partitions(layer):
 
 
 def expert_names(item):
-    return sorted(i.name for i in item.walk() if i.name.startswith('kafka.expert.'))
+    return sorted(i.name for i in item.walk() if kafkatest.is_decoding_expert(i.name))
 
 
 def covers(partition):

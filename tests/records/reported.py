@@ -52,7 +52,7 @@ def check(report, name, what, values, experts):
         report.check(len(shown) == len(wanted) and all(a == b or kafkatest.number(a) == kafkatest.number(b) is not None
                                                        for a, b in zip(shown, wanted)),
                      '%s (%s): %s is %s, not %s' % (name, what, field, shown, wanted))
-    found = [item.name for item in items if item.name.startswith('kafka.expert.')]
+    found = [item.name for item in items if kafkatest.is_decoding_expert(item.name)]
     report.check(found == ['kafka.expert.' + expert for expert in experts], '%s (%s): %s' % (name, what, found))
 
 
@@ -60,7 +60,7 @@ def check_bomb(report):
     """2^63 tagged fields: bounded, named, and the request behind it is right."""
     packets = kafkatest.packets(os.path.join(kafkatest.ROOT, 'pcaps', 'cases', BOMB + '.pcap'))
     layers = [layer for packet in packets for layer in packet.messages()]
-    bad = [[item.name for item in layer.walk() if item.name.startswith('kafka.expert.')] for layer in layers]
+    bad = [[item.name for item in layer.walk() if kafkatest.is_decoding_expert(item.name)] for layer in layers]
     report.check(bad[:1] in ([['kafka.expert.bad_varint']], [['kafka.expert.bad_tagged_field']]), '%s: %s' % (BOMB, bad))
     report.check(not any(bad[1:]), '%s: what follows is not right: %s' % (BOMB, bad))
 

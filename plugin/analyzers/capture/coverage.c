@@ -30,7 +30,7 @@ static kafka_cause malformed = {
     .advice =
         "The expert info in the frame names the field. If the capture is intact, the sender's library encodes this "
         "API version incorrectly.",
-    .symptoms = "unanswered",
+    .symptoms = "unanswered protocol_violation",
     .placement = KAFKA_ELSEWHERE,
 };
 

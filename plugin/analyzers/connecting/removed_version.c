@@ -8,8 +8,6 @@
 
 #define MIN_CLOSES 2 /* if the broker's ApiVersions response is not known: one close could be a restart */
 
-#define PRODUCE_OF_KAFKA_4 12 /* a broker that offers this version still lists v0 to v2, but rejects them */
-
 static kafka_cause removed_version = {
     .name = "removed_version",
     .title = "API version was removed from the broker",
@@ -17,7 +15,7 @@ static kafka_cause removed_version = {
     .advice = "Upgrade the client, or remove the setting that pins its protocol version: api_version in kafka-python, "
               "Config.Version in "
               "Sarama, api.version.request=false in librdkafka. Kafka 4 supports clients from 2.1 on (KIP-896).",
-    .symptoms = "unanswered request_too_large metadata_storm",
+    .symptoms = "unanswered request_too_large metadata_storm protocol_violation",
 };
 
 /* The oldest versions in Kafka 4. */
@@ -62,11 +60,8 @@ oldest_version(const kafka_exchange *exchange)
 {
     unsigned api = (uint16_t)exchange->api_key;
 
-    if (exchange->broker_versions && api < KAFKA_OFFERED_APIS) {
-        const kafka_offered_range *range = &exchange->broker_versions->apis[api];
-        if (api != KAFKA_API_PRODUCE || range->last < PRODUCE_OF_KAFKA_4)
-            return range->offered ? range->first : 0;
-    }
+    if (exchange->broker_versions && api < KAFKA_OFFERED_APIS)
+        return kafka_accepted_versions(exchange->broker_versions, exchange->api_key).first;
     return api < array_length(oldest_versions) ? oldest_versions[api] : 0;
 }
 

@@ -1,0 +1,84 @@
+/* violations.c
+ * A client or a broker breaks a rule of the protocol
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "summary/violations.h"
+
+#include "analysis/analyzer.h"
+#include "analysis/sampling.h"
+
+static kafka_cause protocol_violation = {
+    .name = "protocol_violation",
+    .title = "Protocol violation",
+    .severity = KAFKA_WARNING,
+    .advice = "Upgrade the sender, or report this to its authors.",
+    .placement = KAFKA_ON_BYTE,
+    .expert_group = PI_PROTOCOL,
+};
+
+/* The cause has a form for each rule, so that a violation explains only what it can have caused. */
+static kafka_cause *
+cause_of(kafka_rule_id id)
+{
+    static kafka_cause forms[KAFKA_RULES];
+    const kafka_rule *rule = &kafka_rules[id];
+    kafka_cause *form = &forms[id];
+
+    if (form->name)
+        return form;
+    *form = protocol_violation;
+    form->advice = wmem_strconcat(wmem_epan_scope(), rule->text, " ", protocol_violation.advice, NULL);
+    if (rule->reaction == KAFKA_TOLERATES) {
+        form->severity = KAFKA_NOTE;
+        form->advice = rule->text;
+    } else if (rule->reaction == KAFKA_REJECTS) { /* with acks=0, a broker closes the connection instead */
+        form->symptoms = wmem_strconcat(wmem_epan_scope(), "acks0_loss producer_retry ", rule->errors, NULL);
+        form->explains = KAFKA_REJECTED;
+    } else if (rule->reaction == KAFKA_CLOSES) {
+        form->symptoms = wmem_strconcat(wmem_epan_scope(), "unanswered malformed ", rule->errors, NULL);
+        form->explains = KAFKA_REJECTED | KAFKA_NO_SERVICE | KAFKA_WAITING;
+    }
+    return form;
+}
+
+static void
+on_violation(const kafka_event *event)
+{
+    const kafka_message_summary *message = event->message;
+    const kafka_broker *broker = kafka_broker_of(event->connection);
+    const char *client = event->connection->client->label;
+
+    for (const kafka_violation *violation = message->violations; violation; violation = violation->next) {
+        kafka_occurrence found = kafka_occurrence_at(event, cause_of(violation->rule));
+        found.subject.topic = violation->topic ? kafka_topic_of(violation->topic) : NULL;
+        found.subject.broker = message->is_request ? NULL : broker;
+        found.at = violation->at;
+        kafka_finding *finding = kafka_report(&found, "Protocol violation by the %s: %s",
+                                              message->is_request ? "client" : "broker", violation->text);
+        kafka_set_evidence(finding, "%s sends this %s to %s in frame %u.", message->is_request ? client : broker->label,
+                           message->is_request ? "request" : "response", message->is_request ? broker->label : client,
+                           event->now.frame);
+    }
+}
+
+/* The next batches of a client are worth checking once the broker has found fault with one. */
+static void
+on_response(const kafka_event *event)
+{
+    const kafka_error_row *error = event->message->errors;
+
+    while (error && error->code != KAFKA_CODE_CORRUPT_MESSAGE && error->code != KAFKA_CODE_INVALID_RECORD)
+        error = error->next;
+    if (error)
+        kafka_renew_check_budget(event->message->conversation);
+}
+
+const kafka_analyzer kafka_violations_analyzer = {
+    .causes = KAFKA_CAUSES(&protocol_violation),
+    .apis = KAFKA_APIS(KAFKA_API_PRODUCE, KAFKA_API_API_VERSIONS, KAFKA_API_METADATA, KAFKA_API_CREATE_TOPICS),
+    .roles = KAFKA_ROLES(KAFKA_TOPIC_NAME, KAFKA_ACKS, KAFKA_CLIENT_SOFTWARE_NAME, KAFKA_CLIENT_SOFTWARE_VERSION),
+    .on_response = on_response,
+    .on_violation = on_violation,
+};

@@ -1,0 +1,108 @@
+/* violations.c
+ * The rules of the protocol, and the violations in a message
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "violations.h"
+
+#define MAX_VIOLATIONS 32 /* of a message */
+
+/* Kafka's releases differ in which of these they return for a bad batch. */
+#define BAD_BATCH "INVALID_RECORD CORRUPT_MESSAGE UNKNOWN_SERVER_ERROR"
+
+/* The comments name the classes of Kafka that enforce the rules below them. */
+const kafka_rule kafka_rules[KAFKA_RULES] = {
+    /* NetworkClient, AbstractResponse.parseResponse */
+    [KAFKA_RULE_ORDER] = { KAFKA_CLOSES, "",
+                           "A broker must answer the requests of a connection in the order in which they were sent. "
+                           "The Java client fails on any other order." },
+    [KAFKA_RULE_CORRELATION_ID] = { KAFKA_CLOSES, "",
+                                    "A response must repeat the correlation ID of its request. The Java client fails "
+                                    "on any other ID, and librdkafka waits until the request times out." },
+    [KAFKA_RULE_NO_RESPONSE] = { KAFKA_CLOSES, "",
+                                 "A broker must not answer a Produce request with acks=0. The Java client takes such a "
+                                 "response for that of its next request, and fails." },
+    /* RequestContext.parseRequest, and the generated readers */
+    [KAFKA_RULE_OFFERED_VERSION] = { KAFKA_CLOSES, "UNSUPPORTED_VERSION",
+                                     "A client may use only the APIs and versions in the broker's ApiVersions "
+                                     "response. Kafka closes the connection at any other." },
+    [KAFKA_RULE_HEADER_VERSION] = { KAFKA_CLOSES, "",
+                                    "The header has tagged fields exactly if the version of the message is flexible "
+                                    "(KIP-482), except that an ApiVersions response never has them in its header." },
+    [KAFKA_RULE_SCHEMA] = { KAFKA_MISREADS, "",
+                            "A message must match the schema of its API version. Kafka closes the connection at a "
+                            "request that it cannot parse." },
+    [KAFKA_RULE_NULL] = { KAFKA_CLOSES, "",
+                          "Only a field that is nullable in this version may be null; send an empty value instead. "
+                          "Kafka and the Java client cannot parse such a message." },
+    [KAFKA_RULE_TRAILING_BYTES] = { KAFKA_TOLERATES, "",
+                                    "Nothing should follow the last field of a message, or the batch of a partition. "
+                                    "Kafka and the Java client ignore such bytes." },
+    /* ApiVersionsRequest.isValid, Topic.validate, ReplicaManager.isValidRequiredAcks */
+    [KAFKA_RULE_SOFTWARE_NAME] = { KAFKA_REJECTS, "INVALID_REQUEST",
+                                   "The name and version of the client's software must consist of ASCII letters, "
+                                   "digits, '.' and '-', and begin and end with a letter or digit (KIP-511)." },
+    [KAFKA_RULE_TOPIC_NAME] = { KAFKA_REJECTS, "INVALID_TOPIC_EXCEPTION UNKNOWN_TOPIC_OR_PARTITION missing_topic",
+                                "A topic name must consist of 1 to 249 ASCII letters, digits, '.', '_' and '-', and "
+                                "must not be \".\" or \"..\"." },
+    [KAFKA_RULE_INTERNAL_TOPIC] = { KAFKA_REJECTS, "INVALID_TOPIC_EXCEPTION",
+                                    "Only the coordinators may write to Kafka's internal topics." },
+    [KAFKA_RULE_ACKS] = { KAFKA_REJECTS, "INVALID_REQUIRED_ACKS", "Acks must be -1, 0 or 1." },
+    /* ProduceRequest.validateRecords, ByteBufferLogInputStream */
+    [KAFKA_RULE_ONE_BATCH] = { KAFKA_REJECTS, BAD_BATCH,
+                               "From v3 on, a Produce request must have exactly one record batch for each partition." },
+    [KAFKA_RULE_BATCH_LENGTH] = { KAFKA_REJECTS, BAD_BATCH,
+                                  "The length of a batch must count the bytes after the length field, and a produced "
+                                  "batch must be complete." },
+    [KAFKA_RULE_MAGIC] = { KAFKA_REJECTS, BAD_BATCH,
+                           "From v3 on, a Produce request must use message format 2. In earlier versions, all "
+                           "messages of a partition must have the same format: 0, 1 or 2." },
+    /* UnifiedLog.analyzeAndValidateRecords, LogValidator, KafkaApis.handleProduceRequest */
+    [KAFKA_RULE_BASE_OFFSET] = { KAFKA_REJECTS, BAD_BATCH,
+                                 "The baseOffset of a produced batch must be 0, because the broker assigns offsets." },
+    [KAFKA_RULE_RECORD_COUNT] = { KAFKA_REJECTS, BAD_BATCH,
+                                  "A produced batch must have at least one record, and its lastOffsetDelta must be "
+                                  "the number of records minus 1." },
+    [KAFKA_RULE_CONTROL] = { KAFKA_REJECTS, BAD_BATCH, "Only a broker may write a control batch." },
+    [KAFKA_RULE_TIMESTAMP_TYPE] = { KAFKA_TOLERATES, "",
+                                    "A produced batch should have the timestamp type CreateTime. Kafka replaces it "
+                                    "with the type that the topic is configured for." },
+    [KAFKA_RULE_PRODUCER] = { KAFKA_REJECTS, BAD_BATCH " TRANSACTIONAL_ID_AUTHORIZATION_FAILED",
+                              "A batch with a producer ID needs a sequence number. A transactional batch also needs "
+                              "a producer ID, and a transactional ID in its request." },
+    [KAFKA_RULE_COMPRESSION] = { KAFKA_REJECTS, BAD_BATCH " UNSUPPORTED_COMPRESSION_TYPE",
+                                 "Records must be compressed with the codec that the batch names: gzip, snappy, lz4, "
+                                 "or zstd, which needs Produce v7 (KIP-110)." },
+    [KAFKA_RULE_CRC] = { KAFKA_REJECTS, BAD_BATCH,
+                         "A batch must have the CRC-32C (Castagnoli) of its bytes from the attributes on. A message "
+                         "of format 0 or 1 must have the CRC-32 of its bytes from the magic byte on." },
+    /* DefaultRecordBatch.RecordIterator, DefaultRecord.readFrom */
+    [KAFKA_RULE_RECORD_FORMAT] = { KAFKA_REJECTS, BAD_BATCH,
+                                   "A batch must contain exactly as many records as it declares, and the fields of "
+                                   "each record must fill its length exactly." },
+    /* CompletedFetch.nextFetchedRecord */
+    [KAFKA_RULE_OFFSET_DELTAS] = { KAFKA_REJECTS, BAD_BATCH,
+                                   "The offset deltas of a batch must ascend, from 0 up to its lastOffsetDelta. Kafka "
+                                   "4.4 rejects other ones only in a compressed batch; otherwise it stores them, and "
+                                   "the Java consumer skips each record whose offset it has passed." },
+    [KAFKA_RULE_BATCH_ORDER] = { KAFKA_MISREADS, "",
+                                 "The batches of a fetched partition must have ascending offsets that do not overlap. "
+                                 "The Java consumer skips each record whose offset it has passed." },
+};
+
+void
+kafka_add_violation(kafka_message_summary *message, wmem_allocator_t *pool, kafka_rule_id rule,
+                    const kafka_topic_row *topic, uint32_t at, const char *format, ...)
+{
+    kafka_violation **last = &message->violations;
+    va_list arguments;
+
+    for (unsigned count = 1; *last; last = &(*last)->next, count++)
+        if (count == MAX_VIOLATIONS || ((*last)->rule == rule && (*last)->topic == topic))
+            return;
+    *last = wmem_new(pool, kafka_violation);
+    va_start(arguments, format);
+    **last = (kafka_violation){ NULL, rule, topic, at, wmem_strdup_vprintf(pool, format, arguments) };
+    va_end(arguments);
+}
