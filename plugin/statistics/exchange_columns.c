@@ -78,15 +78,15 @@ GETTER(client)           { g_string_append(line, row->connection.client); }
 GETTER(client_port)      { kafka_put_count(line, row->connection.client_port); }
 GETTER(server)           { g_string_append(line, row->connection.server); }
 GETTER(server_port)      { kafka_put_count(line, row->connection.server_port); }
-GETTER(version)          { kafka_put_number(line, exchange_of(row)->api_version, row->exchange != NULL); }
-GETTER(correlation_id)   { kafka_put_number(line, row->correlation_id, true); }
+GETTER(version)          { kafka_put_number(line, exchange_of(row)->api_version, row->exchange && !row->is_legacy); }
+GETTER(correlation_id)   { kafka_put_number(line, row->correlation_id, !row->is_legacy); }
 GETTER(client_id)        { kafka_put_name(line, parties_of(row)->client_id, 0); }
 GETTER(group)            { kafka_put_name(line, parties_of(row)->group_id, 0); }
 GETTER(transactional_id) { kafka_put_name(line, parties_of(row)->transactional_id, 0); }
 GETTER(topics)           { put_for_topics(line, row, name_of); }
 GETTER(topic_ids)        { put_for_topics(line, row, id_of); }
 GETTER(records)          { kafka_put_count(line, row->records); }
-GETTER(throttle_ms)      { kafka_put_number(line, row->throttle_ms, row->response_frame != 0); }
+GETTER(throttle_ms)      { kafka_put_number(line, row->throttle_ms, row->response_frame != 0 && !row->is_legacy); }
 GETTER(request_bytes)    { kafka_put_count(line, row->request_bytes); }
 GETTER(response_bytes)   { kafka_put_count(line, row->response_bytes); }
 GETTER(request_frame)    { kafka_put_number(line, exchange_of(row)->request_frame, has_request(row)); }
@@ -114,10 +114,8 @@ GETTER(response_ms)
 
 GETTER(api)
 {
-    const kafka_api *api = kafka_api_of(exchange_of(row)->api_key);
-
-    if (api)
-        g_string_append(line, api->name);
+    if (row->api)
+        g_string_append(line, row->api->name);
     else
         kafka_put_number(line, exchange_of(row)->api_key, row->exchange != NULL);
 }
@@ -148,7 +146,8 @@ GETTER(errors)
 {
     for (unsigned i = 0; i < kafka_array_length(row->errors); i++) {
         int16_t code = g_array_index(row->errors, int16_t, i);
-        const char *name = try_val_to_str_ext((uint32_t)code, &kafka_error_values);
+        const char *name =
+            try_val_to_str_ext((uint32_t)code, row->is_legacy ? &kafka_legacy_error_values : &kafka_error_values);
         if (i > 0)
             g_string_append_c(line, ',');
         kafka_put_name(line, name, ',');

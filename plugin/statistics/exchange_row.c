@@ -116,7 +116,7 @@ kafka_add_to_exchange_row(kafka_exchange_row *row, packet_info *pinfo, const kaf
 
     for (const kafka_topic_row *topic = message->topics; topic; topic = topic->next, listed++) {
         unsigned number = add_topic(row, pinfo->pool, topic);
-        if (!topic->is_forgotten)
+        if (!topic->is_forgotten && (number > 0 || !row->is_legacy)) /* there, only the request names them */
             add_partitions(row, number, topic);
         if (!message->is_request && number > 0)
             topic_at(row, number)->lag = kafka_topic_lag_of(message->exchange, listed);
@@ -146,6 +146,8 @@ kafka_new_exchange_row(const kafka_message_summary *message)
 
     *row = (kafka_exchange_row){
         .exchange = message->exchange,
+        .api = message->api,
+        .is_legacy = message->is_legacy,
         .connection = { connection->stream, kafka_host_of(connection->from_client),
                         kafka_host_of(connection->from_broker), connection->from_client->source_port,
                         connection->from_broker->source_port },

@@ -33,6 +33,7 @@ typedef struct {
 /** Numbers are KAFKA_ABSENT if they are unknown. Arrays are NULL while they are empty. */
 typedef struct {
     const kafka_exchange *exchange; /* held; NULL: unknown */
+    const kafka_api *api;           /* NULL: unknown */
     kafka_exchange_connection connection;
     const char *software;
     const char *unpaired;
@@ -48,6 +49,7 @@ typedef struct {
     int64_t times[KAFKA_TIME_PARTS];
     kafka_incomplete incomplete; /* of the request, or else of the response */
     bool is_second_leg;
+    bool is_legacy;   /* Kafka 0.7 */
     bool is_selected; /* by the filter */
 } kafka_exchange_row;
 

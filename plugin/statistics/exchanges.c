@@ -63,7 +63,7 @@ add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
     l->matches = false;
     if (l->cuts)
         kafka_cuts_add_message(l->cuts, message);
-    if (message->is_logged || message->is_legacy || (message->is_request && !exchange))     /* these have no header */
+    if (message->is_logged || (message->is_request && !exchange))       /* these have no header */
         return TAP_PACKET_DONT_REDRAW;
 
     if (!message->is_request && exchange)

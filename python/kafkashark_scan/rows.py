@@ -104,7 +104,11 @@ def parse(stream, objects=None):
             if not (lines := JSON_LINE.sub(b'', lines)):
                 continue
         at_once = pyarrow.csv.ReadOptions(use_threads=False, column_names=names, block_size=len(lines))
-        yield pyarrow.csv.read_csv(copy(lines), at_once, *options), b'\\' in lines
+        table = pyarrow.csv.read_csv(copy(lines), at_once, *options)
+        if table['correlation_id'].null_count:      # Kafka 0.7: without IDs, its rows cannot be joined across files
+            table = table.filter(compute.is_valid(table['correlation_id']))
+        if len(table):
+            yield table, b'\\' in lines
 
 
 def take(parts):

@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import base64
+import csv
 import json
 import select
 import struct
@@ -178,6 +179,11 @@ def test_kafka_07(tmp_path):
         for record in one['records']
     ] == [('bad', 20, 'hi07'), ('bad', 33, 'hi07')]
     assert (refusal['legacy'], refusal['header']['errorCode'], refusal['body']) == (True, 3, None)
+    rows = csv.DictReader(net.run(tmp_path, '-qzkafka,exchanges').splitlines(), delimiter='\t')
+    assert [[row[key] for key in ('api', 'correlation_id', 'partitions', 'records', 'errors')] for row in rows] == [
+        ['LegacyFetch', '', 'orders-0', '2', ''],
+        ['LegacyFetch', '', 'orders-0', '0', 'WRONG_PARTITION'],
+    ]
 
 
 def test_lines_appear_while_a_pipe_is_open(tmp_path):
