@@ -242,7 +242,7 @@ show_response(kafka_dissection *m)
         show_body(m, api, m->exchange->api_version);
     else
         show_unknown_api(m);
-    if (m->broker_versions && !m->builder.summary.errors)
+    if (m->broker_versions && !m->builder.summary.errors && m->reader.failure == KAFKA_FINE)
         m->conversation->broker_versions = kafka_keep_broker_versions(m->broker_versions);
 }
 

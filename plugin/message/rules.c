@@ -66,8 +66,12 @@ check_unmatched_response(kafka_dissection *m, const kafka_connection *connection
     kafka_conversation *conversation = m->conversation;
     int32_t id = m->builder.summary.correlation_id;
 
-    if (conversation->requests == 0 || !has_all_requests(connection))
+    /* Its request may come later in the capture, and would then seem to be left without a response. */
+    if (m->reader.failure != KAFKA_FINE || conversation->requests == 0 || !is_intact(connection) ||
+        !has_all_requests(connection)) {
+        conversation->is_out_of_step = true;
         return;
+    }
     if ((uint32_t)id - conversation->first_acks0_id < conversation->acks0_ids) {
         KAFKA_VIOLATION(m, KAFKA_RULE_NO_RESPONSE, NULL, KAFKA_SIZE_LENGTH,
                         "it answers a Produce request with acks=0 (correlation ID %d)", id);
@@ -296,16 +300,15 @@ kafka_check_rules(kafka_dissection *m)
         remember_request(m);
     if (message->incomplete || r->captured < tvb_reported_length(r->tvb))
         return;
-    if (!m->is_request && is_intact(connection)) {
-        if (has_request)
-            check_order(m, connection);
-        else if (r->failure == KAFKA_FINE)
+    if (!has_request) {
+        if (!m->is_request)
             check_unmatched_response(m, connection);
-    }
-    if (!has_request)
         return;
+    }
     if (m->is_request)
         check_version(m);
+    else if (is_intact(connection))
+        check_order(m, connection);
 
     const kafka_message *body = body_of(m);
     if (!body || !check_encoding(m, body))

@@ -206,6 +206,22 @@ def test_a_capture_that_lacks_any_packet_blames_nobody(tmp_path):
         assert violations(tmp_path / 'lossy.pcap') == [], lost
 
 
+@pytest.mark.parametrize('late', [False, True])
+def test_packets_that_are_captured_in_the_wrong_order_blame_nobody(tmp_path, late):
+    net = Traffic()
+    net.connect(late=late).metadata().heartbeat().metadata().heartbeat()
+    whole = net.frames
+    for at in range(len(whole) - 1):
+        net.frames = [*whole[:at], whole[at + 1], whole[at], *whole[at + 2 :]]
+        net.write(tmp_path / 'swapped.pcap', 262144)
+        assert violations(tmp_path / 'swapped.pcap') == [], at
+
+
+def test_a_malformed_offer_of_versions_does_not_bind_the_client(tmp_path):
+    [found] = violations(capture(tmp_path, edited_response(lambda m: m[:-1]), produce(GOOD)))
+    assert 'by the broker: ApiVersionsResponse v3 cannot be decoded' in found['summary']
+
+
 def test_a_request_may_precede_a_capture(tmp_path):
     assert violations(capture(tmp_path, edited_response(lambda m: bytes(4) + m[4:]), late=True)) == []
 
