@@ -6,6 +6,8 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import argparse
 import json
 import re
+import uuid
+from collections import defaultdict, deque
 from collections.abc import Iterator
 from typing import Any
 
@@ -21,6 +23,8 @@ EXAMPLES = """examples:
 # Fields that may name a topic. Any other string, such as a group ID, may equal a topic's name by chance.
 TOPIC_FIELD = re.compile(r'(?i:.*topic.*)|name|resourceName')
 SEPARATORS = re.compile('[\x85\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ud800-\udfff]')
+# The JSON in a record may have numbers that Python would round or refuse. They pass through as strings in these marks.
+NUMBER_MARK = uuid.uuid4().hex
 
 
 def topics_in(value: Any, field: str = '') -> Iterator[tuple[str, str]]:
@@ -35,9 +39,22 @@ def topics_in(value: Any, field: str = '') -> Iterator[tuple[str, str]]:
             yield from topics_in(element, field)
 
 
+def marked(number: str) -> str:
+    return NUMBER_MARK + number + NUMBER_MARK
+
+
+def decode(line: bytes) -> Json:
+    try:
+        message: Json = json.loads(line, parse_float=marked)
+    except ValueError:  # an integer with thousands of digits
+        message = json.loads(line, parse_float=marked, parse_int=lambda n: marked(n) if len(n) > 100 else int(n))
+    return message
+
+
 def encode(message: Json) -> bytes:
     """Like the plugin, escape what would end a line or reorder it on a terminal."""
     text = json.dumps(message, ensure_ascii=False, separators=(',', ':'))
+    text = text.replace(f'"{NUMBER_MARK}', '').replace(f'{NUMBER_MARK}"', '')
     return SEPARATORS.sub(lambda match: f'\\u{ord(match[0]):04x}', text).encode() + b'\n'
 
 
@@ -50,6 +67,7 @@ class Messages(listing.Listing):
         self.clients, self.topics = set(arguments.client), set(arguments.topic)
         self.concealer = None if arguments.secrets else Concealer()
         self.unnamed = 0
+        self.legacy_requests: dict[int, deque[tuple[int, bool]]] = defaultdict(deque)  # by stream
         self.seen_apis: set[str] = set()
         self.seen_clients: set[str] = set()
 
@@ -61,17 +79,31 @@ class Messages(listing.Listing):
         self.unnamed += any(field == 'topicId' and value.strip('A') and value not in names for field, value in found)
         return False
 
+    def legacy_has_topic(self, message: Json) -> bool:
+        """In Kafka 0.7, only requests name topics. Responses come in their order, and there are none to writes."""
+        waiting = self.legacy_requests[message['stream']]
+        if message['direction'] == 'request':
+            if 'produce' not in str(message['api']).lower():
+                waiting.append((message['frame'], self.has_topic(message)))
+            return self.has_topic(message)
+        while waiting and message['request_frame']:
+            frame, has_topic = waiting.popleft()
+            if frame >= message['request_frame']:
+                return has_topic
+        self.unnamed += 1
+        return False
+
     def is_selected(self, message: Json) -> bool:
         if self.apis and self.apis.isdisjoint(str(message.get(key)).lower() for key in ('api', 'api_key')):
             return False
         if self.clients and self.clients.isdisjoint((message.get('client'), message.get('client_id'))):
             return False
-        return not self.topics or self.has_topic(message)
+        return not self.topics or (self.legacy_has_topic if message.get('legacy') else self.has_topic)(message)
 
     def select(self, line: bytes) -> bytes | None:
         if not (self.apis or self.clients or self.topics or self.concealer):
             return line
-        message = json.loads(line)
+        message = decode(line)
         is_selected = self.is_selected(message)
         # A selected response may repeat the secret of a request that is not selected.
         has_secret = self.concealer and self.concealer.conceal(message)

@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import base64
 import collections
 import functools
 import re
@@ -27,6 +28,14 @@ def concealed_name(text: str) -> str:
     return text if JSON_IN_BASE64.fullmatch(text) else secret_apis.concealed(text)
 
 
+def has_secret_name(encoded: str) -> bool:
+    """Return whether bytes that were not decoded, given in base64, have a name with a secret in it."""
+    try:
+        return bool(secret_apis.IN_NAME.search(base64.b64decode(encoded).decode('latin-1')))
+    except ValueError:  # a string field that has the same name
+        return bool(secret_apis.IN_NAME.search(encoded))
+
+
 class Concealer:
     """Takes the lines of one capture in their order, because a response may repeat a secret of its request."""
 
@@ -38,7 +47,8 @@ class Concealer:
     def conceal(self, line: Json) -> bool:
         """Change a line in place, and return whether it had a secret."""
         api, count = line.get('api'), self._count
-        self._may_have_secrets = api in secret_apis.NAMES or not secret_apis.is_known(api)
+        is_unframed = 'malformed' in line and line['body'] is None  # such as a SASL token where a header should be
+        self._may_have_secrets = api in secret_apis.NAMES or not secret_apis.is_known(api) or is_unframed
         self._quotes_settings = api in secret_apis.NAMES and api != 'SaslAuthenticate'
         self._visit(line, api == 'FetchSnapshot', False)
         return self._count > count
@@ -72,7 +82,7 @@ class Concealer:
 
     def _visit_text(self, struct: Json, key: str, is_marked: bool) -> None:
         field, text = key.lower(), struct[key]
-        if field in CREDENTIALS or field in RAW_BYTES and self._may_have_secrets:
+        if field in CREDENTIALS or field in RAW_BYTES and (self._may_have_secrets or has_secret_name(text)):
             self._replace(struct, key)
         elif field == 'value':
             setting = next((struct[name] for name in ('name', 'Name', 'key', 'Key') if name in struct), '')

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+import kafkarecords
 import kafkashark as library
 import kafkatest
 import planted
@@ -43,6 +44,15 @@ def test_selection(kafkashark, traffic, options, expected):
     assert [line['api'] for line in parse(kafkashark('messages', traffic, *options)[0])] == expected
 
 
+def test_topic_selects_the_responses_of_kafka_07_by_their_requests(kafkashark):
+    path = DEMO.parent / 'kafka07-made.pcap'
+    lines = parse(kafkashark('messages', path, '--topic', 'plain')[0])
+    reads = [line for line in lines if 'produce' not in line['api'].lower()]
+    asked, answered = ([line['api'] for line in reads if line['direction'] == side] for side in ('request', 'response'))
+    assert asked == answered
+    assert 'LegacyOffsets' in answered
+
+
 def test_selector_without_a_match_names_what_there_is(kafkashark, traffic):
     assert "these APIs: 'produce', " in kafkashark('messages', traffic, '--api', 'prodcue', status=1)[1]
 
@@ -57,6 +67,29 @@ def test_secrets_are_concealed_unless_they_are_asked_for(kafkashark, tmp_path):
     assert [line for line in concealed.splitlines() if planted.has_secret(line.encode())] == []
     for text in '"ssl.keystore.key","value":"*"', '"86400123"', 'key store with *', '"authBytes":"*"', 'sig=*&':
         assert text in concealed
+
+
+def test_undecoded_bytes_of_harmless_apis_are_concealed_only_if_they_may_be_secret(kafkashark, tmp_path):
+    net = Traffic()
+    for member in f'password={planted.SECRET}', 'abc':
+        client = net.connect()
+        client.stream(True, kafkatest.framed(client.request_bytes('Heartbeat', 2, MemberId=member)[4:-1]))
+    net.connect().stream(True, kafkatest.framed(b'\0\0\0' + planted.KEY))  # a token that is read as a Produce header
+    net.write(tmp_path / 'cut.pcap', 262144)
+    assert [line['data'] for line in parse(kafkashark('messages', tmp_path / 'cut.pcap')[0])] == ['*', 'AANhYg==', '*']
+
+
+def test_concealing_leaves_the_numbers_in_records_as_they_are(kafkashark, tmp_path):
+    (tmp_path / '1.json').write_text('{"$schema": "http://json-schema.org/draft-07/schema#"}')
+    values = '[1e999,0.10000000000000000001]', f'[{"9" * 5000}]'
+    net = Traffic()
+    for value in values:
+        records = kafkarecords.batch([kafkarecords.record(0, None, b'\0\0\0\0\1' + value.encode())])
+        net.connect('sig=abc').produce(records)
+    net.write(tmp_path / 'numbers.pcap', 262144)
+    output = kafkashark('messages', '--schemas', tmp_path, tmp_path / 'numbers.pcap')[0]
+    assert all(f'"value":{value},' in output for value in values)
+    assert 'abc' not in output
 
 
 def test_ring_names_the_files_of_request_and_response(kafkashark, split, traffic, tmp_path):
