@@ -43,6 +43,8 @@
 #include "statistics/counts.h"
 #include "statistics/exchanges.h"
 #include "statistics/export_objects.h"
+#include "statistics/flow_graph.h"
+#include "statistics/follow_stream.h"
 #include "statistics/message_lines.h"
 #include "statistics/record_lines.h"
 #include "statistics/response_times.h"
@@ -62,6 +64,7 @@
 #include "wireshark/compat.h"
 #include "wireshark/expert.h"
 #include "wireshark/lazy_fields.h"
+#include "wireshark/preference_order.h"
 
 #ifdef KAFKA_HAVE_PLUGIN_DESCRIBE
 #include <wsutil/plugins.h>
@@ -142,7 +145,6 @@ register_preferences(void)
                                    "least recently used ones give way, and a finding says so", 10, &kafka_max_entries);
 }
 
-/* Registered last, so that they are at the end of the Preferences dialog. */
 static void
 register_deprecated_preferences(void)
 {
@@ -206,6 +208,8 @@ register_statistics(void)
     kafka_register_transport_summary();
     kafka_register_record_lines();
     kafka_register_message_lines();
+    kafka_register_follow_stream();
+    kafka_register_flow_graph();
     kafka_register_export_objects();
     kafka_register_conversation_filters();
 }
@@ -253,6 +257,7 @@ handoff_kafka(void)
     kafka_handoff_heuristic();
     kafka_handoff_topic_dissectors();
     kafka_handoff_ports();
+    kafka_sort_preferences();
     register_init_routine(expand_trees);
     kafka_handoff_lazy_fields();
 }

@@ -351,6 +351,7 @@ show_summary(kafka_dissection *m)
 
     kafka_line line;
     write_title(&line, m);
+    m->builder.summary.title_length = line.length;
     bool is_misread = !kafka_shows_malformed_values && m->exchange &&
                       (m->builder.summary.is_malformed || kafka_has_other_header(m));
     if (is_misread)
@@ -361,6 +362,8 @@ show_summary(kafka_dissection *m)
     if (is_visible(m->tree))
         kafka_info_label(m->tree, text);
     kafka_info_show(m->reader.pinfo, text);
+    if (m->is_tapped)
+        m->builder.summary.info = wmem_strdup(m->reader.pinfo->pool, text);
 }
 
 /* A topic or partition in a member's subscription or assignment. */

@@ -65,8 +65,8 @@ add_place(wmem_strbuf_t *line, const packet_info *pinfo, const kafka_message_sum
     g_string_free(text, true);
 }
 
-static void
-add_kind(wmem_strbuf_t *line, const kafka_message_summary *message)
+void
+kafka_add_message_kind(wmem_strbuf_t *line, const kafka_message_summary *message)
 {
     const kafka_exchange *exchange = message->exchange;
     bool has_api = exchange && !(exchange->sasl && exchange->sasl->raw);
@@ -90,7 +90,7 @@ print_messages(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, cons
     for (const kafka_message_json *message = tapped; message; message = message->next) {
         wmem_strbuf_t *line = wmem_strbuf_new(pinfo->pool, "");
         add_place(line, pinfo, &message->summary);
-        add_kind(line, &message->summary);
+        kafka_add_message_kind(line, &message->summary);
         wmem_strbuf_append_c(line, ',');
 
         const char *escaped = kafka_escape_separators(pinfo->pool, wmem_strbuf_get_str(line));

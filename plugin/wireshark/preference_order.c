@@ -1,0 +1,52 @@
+/* preference_order.c
+ * The order of the settings in the Preferences dialog
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "preference_order.h"
+
+#include <epan/packet.h>
+#include <epan/prefs.h>
+#include <epan/prefs-int.h>
+
+#define ALL_OTHERS "*" /* in the order of their registration */
+
+static const char *const order[] = {
+    /* What most captures need */
+    "tcp.port", "tls.port", "compact_tree", "topic_names", "schema_folder", "topics", "json", "xml", "slow_ms",
+    ALL_OTHERS,
+    /* Rarely needed, and deprecated */
+    "legacy.tcp.port", "use_plugin", "show_string_bytes_lengths", "tcp_ports", "tls_ports", "legacy_ports", "reassemble"
+};
+
+static int
+rank(const char *name)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(order); i++)
+        if (strcmp(order[i], name) == 0)
+            return (int)i;
+    return -1;
+}
+
+static int
+place(const void *preference)
+{
+    int found = rank(prefs_get_name((pref_t *)preference));
+
+    return found >= 0 ? found : rank(ALL_OTHERS);
+}
+
+static int
+compare(const void *a, const void *b)
+{
+    return place(a) - place(b);
+}
+
+void
+kafka_sort_preferences(void)
+{
+    module_t *module = prefs_find_module("kafka");
+
+    module->prefs = g_list_sort(module->prefs, compare);
+}
