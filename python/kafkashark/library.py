@@ -5,6 +5,7 @@ The command runs in a process of its own, so the caller's signals and standard s
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import decimal
 import json
 import os
 import subprocess
@@ -28,6 +29,13 @@ class Error(Exception):
         self.status = status
 
 
+def decode(line: bytes) -> Any:
+    try:
+        return json.loads(line)
+    except ValueError:  # Python refuses an integer with thousands of digits, which a record may have
+        return json.loads(line, parse_int=lambda digits: decimal.Decimal(digits) if len(digits) > 100 else int(digits))
+
+
 def read(
     words: list[str], paths: Iterable[Path], keys: Path | None, ports: Iterable[int], topic_names: Path | None
 ) -> Iterator[dict[str, Any]]:
@@ -40,7 +48,7 @@ def read(
         subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=errors) as process,
     ):
         assert process.stdout
-        yield from map(json.loads, process.stdout)  # if the caller stops early, the closed pipe ends the command
+        yield from map(decode, process.stdout)  # if the caller stops early, the closed pipe ends the command
         status = process.wait()
         errors.seek(0)
         complaints = [line.removeprefix('kafkashark: ') for line in errors.read().decode(errors='replace').splitlines()]
