@@ -97,6 +97,29 @@ kafka_legacy_request_fits(tvbuff_t *tvb, packet_info *pinfo)
 }
 
 bool
+kafka_legacy_cut_request_fits(tvbuff_t *tvb)
+{
+    enum { PRODUCE = 0, MULTIPRODUCE = 3, PARTITION_AND_LENGTH = 8 };
+    uint32_t captured = tvb_captured_length(tvb), length = tvb_reported_length(tvb);
+
+    if (captured == length || captured < KAFKA_LEGACY_HEADER + 4)
+        return false;
+
+    uint16_t type = tvb_get_ntohs(tvb, KAFKA_LEGACY_TYPE_OFFSET);
+    uint32_t topic = KAFKA_LEGACY_HEADER + (type == MULTIPRODUCE ? 4 : 2);
+    uint16_t topic_length = tvb_get_ntohs(tvb, (int)topic - 2);
+    uint32_t messages = topic + topic_length + PARTITION_AND_LENGTH;
+
+    if ((type != PRODUCE && type != MULTIPRODUCE) || topic_length == 0 || messages > captured ||
+        !kafka_is_topic(tvb_get_ptr(tvb, (int)topic, topic_length), topic_length))
+        return false;
+
+    uint32_t size = tvb_get_ntohl(tvb, (int)messages - 4);
+    bool has_one_set = type == PRODUCE || tvb_get_ntohs(tvb, KAFKA_LEGACY_HEADER) == 1;
+    return has_one_set ? size == length - messages : size > 0 && size < length - messages;
+}
+
+bool
 kafka_legacy_response_header_at(tvbuff_t *tvb, uint32_t offset)
 {
     return tvb_captured_length(tvb) - offset >= KAFKA_LEGACY_HEADER &&

@@ -19,9 +19,12 @@
  */
 bool kafka_legacy_request_fits(tvbuff_t *tvb, packet_info *pinfo);
 
+/** Is `tvb` a PRODUCE or MULTIPRODUCE request that the capture has cut off after the length of its first set? */
+bool kafka_legacy_cut_request_fits(tvbuff_t *tvb);
+
 /**
- * The same for a response whose request is unknown. It must contain messages with valid checksums; without them there
- * is no certainty.
+ * Like kafka_legacy_request_fits(), for a response whose request is unknown. It must contain messages with valid
+ * checksums; without them there is no certainty.
  */
 bool kafka_legacy_response_fits(tvbuff_t *tvb, packet_info *pinfo);
 

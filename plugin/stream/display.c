@@ -53,7 +53,8 @@ is_legacy(kafka_conversation *conversation, tvbuff_t *tvb, packet_info *pinfo)
     if (conversation->framing == KAFKA_FRAMING_UNKNOWN) {
         if (kafka_fit_request(tvb, pinfo, 0) > KAFKA_FITS_TOO_SHORT)
             conversation->framing = KAFKA_FRAMING_MODERN;
-        else if (kafka_legacy_request_fits(tvb, pinfo) || kafka_legacy_response_fits(tvb, pinfo))
+        else if (kafka_legacy_request_fits(tvb, pinfo) || kafka_legacy_cut_request_fits(tvb) ||
+                 kafka_legacy_response_fits(tvb, pinfo))
             conversation->framing = KAFKA_FRAMING_LEGACY;
     }
     return conversation->framing == KAFKA_FRAMING_LEGACY;
