@@ -13,6 +13,7 @@
 #include "decisions.h"
 #include "embedded/group_protocols.h"
 #include "info_column.h"
+#include "records/observer.h"
 #include "sasl/sasl.h"
 #include "snapshot.h"
 #include "summary/builder.h"
@@ -39,6 +40,9 @@ typedef struct {
     bool is_marked;                     /* somebody sees its expert infos */
     bool is_tapped;
     bool is_analyzed;                   /* it is passed to the cluster model and the analyzers */
+    bool shows_batch_links;             /* see batch_links.h */
+    kafka_batch_observer observer;      /* the same */
+    const kafka_field *last_linked_field; /* the last one before the previous records field; NULL: none */
     kafka_summary_builder builder;
     const char *title;                  /* of a message without an API, for the Info column; NULL: it has one */
     const char *forwarded;              /* the same of the forwarded message in an Envelope; NULL: none */
@@ -62,12 +66,13 @@ enum {
     KAFKA_FOR_RECORDS = 1 << 9,         /* their producer, and the lag */
     KAFKA_FOR_TAP = 1 << 10,
     KAFKA_FOR_ANALYSIS = 1 << 11,       /* the cluster model, and all analyzers of the message's API */
+    KAFKA_FOR_BATCH_LINKS = 1 << 12,
 
     /* Those that act where the field is read, and those that read the summary afterwards. */
     KAFKA_ROLE_HANDLERS = KAFKA_FOR_MESSAGE | KAFKA_FOR_LATER_MESSAGES | KAFKA_FOR_LATER_TOPICS |
                           KAFKA_FOR_ASSIGNMENTS | KAFKA_FOR_PRODUCED | KAFKA_FOR_ERRORS,
     KAFKA_SUMMARY_READERS = KAFKA_FOR_ERRORS | KAFKA_FOR_OFFSETS | KAFKA_FOR_INFO | KAFKA_FOR_PARTIES |
-                            KAFKA_FOR_RECORDS | KAFKA_FOR_TAP | KAFKA_FOR_ANALYSIS
+                            KAFKA_FOR_RECORDS | KAFKA_FOR_TAP | KAFKA_FOR_ANALYSIS | KAFKA_FOR_BATCH_LINKS
 };
 
 /** Who they are by role, for a message of this API; NULL stands for any other. */

@@ -11,6 +11,7 @@
 #include <wsutil/to_str.h>
 
 #include "analysis/analysis.h"
+#include "batch_links.h"
 #include "context.h"
 #include "conversation/apis.h"
 #include "conversation/heuristics.h"
@@ -104,6 +105,7 @@ show_body(kafka_dissection *m, const kafka_api *api, int16_t version)
         r->listening |= KAFKA_FOR_ERRORS;
     if (body->has_records && (m->is_request ? !PINFO_FD_VISITED(r->pinfo) : m->tree != NULL))
         r->listening |= KAFKA_FOR_RECORDS;
+    kafka_begin_batch_links(m, api);
     if (r->references && body->has_records && kafka_records_are_wanted(m->tree))
         r->references->shows_records = true;
     if (m->is_shown && body->lacks_info) {
@@ -412,6 +414,7 @@ end_message(kafka_dissection *m)
     if (!m->is_request && r->listening & KAFKA_FOR_OFFSETS && !kafka_is_only_pass)
         kafka_keep_assigned_offsets(m);
     kafka_end_message_summary(&m->builder, r, m->tree);
+    kafka_end_batch_links(m);
     show_summary(m);
     if (m->exchange && summary->is_first_pass)
         kafka_keep_parties(m->exchange, summary, r->pinfo->pool);
@@ -490,6 +493,7 @@ kafka_register_message(void)
     kafka_register_message_roles();
     kafka_register_parties();
     kafka_register_lag();
+    kafka_register_batch_links();
     kafka_register_tap();
     kafka_register_message_json();
 }

@@ -43,8 +43,10 @@ kafka_reader_inside(const kafka_reader *outer, tvbuff_t *tvb, uint32_t offset, u
 {
     kafka_reader r = *outer;
 
-    if (tvb != outer->tvb)
+    if (tvb != outer->tvb) {
         kafka_set_buffer(&r, tvb);
+        r.observer = NULL;
+    }
     r.offset = offset;
     r.end = end;
     r.failure = KAFKA_FINE;

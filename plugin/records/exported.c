@@ -21,6 +21,12 @@ kafka_list_records(void)
 }
 
 bool
+kafka_are_records_listed(void)
+{
+    return is_listing;
+}
+
+bool
 kafka_has_export_listener(void)
 {
     static int tap;

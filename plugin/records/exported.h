@@ -37,11 +37,15 @@ typedef struct {
     int32_t control_type;
     bool is_control;
     bool is_transactional;
+    bool is_aborted; /* as far as is known at its frame, in a single pass */
     bool is_gap; /* not a record, but the place of an unknown number that could not be read */
 } kafka_exported_record;
 
 /** Has records collected from now on with their headers, and their keys and values decoded. */
 void kafka_list_records(void);
+
+/** Was that called? */
+bool kafka_are_records_listed(void);
 
 /** Does Export Objects listen? */
 bool kafka_has_export_listener(void);

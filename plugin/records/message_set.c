@@ -13,6 +13,7 @@
 #include "embedded/internal_topics.h"
 #include "exported.h"
 #include "messages.h"
+#include "observer.h"
 #include "types/aliases.h"
 #include "wireshark/builtin.h"
 #include "wireshark/registrar.h"
@@ -198,6 +199,7 @@ kafka_show_message(const kafka_reader *outer, proto_tree *tree, bool opens_recor
         kafka_show_record_data(&r, open.tree, r.offset, outer->end);
     }
     r.offset = outer->offset;
+    kafka_observe_batch(outer, open.tree);
     if (codec == KAFKA_UNCOMPRESSED)
         show_position(&r, open.tree, open.item, &e, wrapper);
     else if (wrapper)

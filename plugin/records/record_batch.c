@@ -12,6 +12,7 @@
 #include "embedded/internal_topics.h"
 #include "exported.h"
 #include "messages.h"
+#include "observer.h"
 #include "types/aliases.h"
 #include "types/lengths.h"
 #include "types/summary.h"
@@ -23,11 +24,13 @@
 #define MIN_RECORD_LENGTH     6         /* minimum length of a record: one byte for each field */
 #define MAX_RECORDS_OF_CUT 1000         /* shown if the batch exceeds the decompression limit */
 #define MAX_ERRORS 20                   /* records with errors after which the batch is given up */
+#define ABORTED " [aborted]"            /* at the end of a line */
 
 static int hf_crc = -1;                 /* from the schema */
 static int hf_record_length = -1;       /* from the schema */
 static int hf_crc_status = -1;
 static int hf_compressed = -1;
+int hf_kafka_record_aborted = -1;
 
 /* State of the batch that is being dissected; the context of its role callbacks. */
 typedef struct {
@@ -46,6 +49,7 @@ typedef struct {
     wmem_array_t *exported;             /* kafka_exported_record; NULL: nobody exports them */
     int64_t producer_id;
     bool is_transactional;
+    bool is_aborted;
     /* The current record. */
     int64_t timestamp_delta;
     int32_t offset_delta;
@@ -171,6 +175,8 @@ show_position(kafka_reader *r, proto_tree *tree, const batch *b)
         show_as(r, tree, KAFKA_OFFSET, offset);
     if (timestamp != KAFKA_NO_TIMESTAMP)
         show_as(r, tree, KAFKA_MESSAGE_TIMESTAMP, timestamp);
+    if (b->is_aborted && proto_field_is_referenced(tree, hf_kafka_record_aborted))
+        proto_item_set_generated(proto_tree_add_boolean(tree, hf_kafka_record_aborted, r->tvb, (int)r->offset, 0, true));
     if (b->offset_delta < 0 || b->offset_delta > b->last_offset_delta)
         kafka_mark_item(b->offset_item, r->pinfo, KAFKA_BAD_OFFSET_DELTA,
                         "Offset delta %d is outside the batch, whose last offset delta is %d", b->offset_delta,
@@ -181,7 +187,8 @@ static void
 read_and_export(kafka_reader *r, proto_tree *tree, batch *b)
 {
     kafka_exported_record record = { .producer_id = b->producer_id, .control_type = KAFKA_NO_CONTROL_TYPE,
-                                     .is_control = b->is_control, .is_transactional = b->is_transactional };
+                                     .is_control = b->is_control, .is_transactional = b->is_transactional,
+                                     .is_aborted = b->is_aborted };
 
     b->record = &record;
     kafka_read_fields(r, tree, &kafka_batch_record);
@@ -240,6 +247,8 @@ show_label(const kafka_reader *r, proto_item *item, const batch *b, int32_t numb
                            (kafka_described_part){ b->is_control ? &nothing : &b->value, b->value_line });
     else
         proto_item_set_text(item, "%s", kafka_line_text(&line));
+    if (b->is_aborted)
+        proto_item_append_text(item, ABORTED);
 }
 
 /* Dissects the record at the reader's offset; false if the start of the next one is unknown. */
@@ -340,6 +349,7 @@ show_summary(const kafka_reader *r, proto_item *item, const batch *b)
         kafka_append(&line, kafka_codec_name(b->codec));
     }
     kafka_append(&line, b->is_control ? ", control" : "");
+    kafka_append(&line, b->is_aborted ? ABORTED : "");
     proto_item_set_text(item, "%s", kafka_line_text(&line));
 }
 
@@ -361,6 +371,7 @@ show_batch(const kafka_reader *outer, proto_tree *tree, bool opens_records, bool
     kafka_read_fields(&r, open.tree, &kafka_record_batch);
     if (kafka_json_of(&r))
         kafka_begin_json_records(r.json, b.codec);
+    b.is_aborted = is_whole && kafka_observe_batch(outer, open.tree);
     if (is_visible(tree) && is_whole)
         show_summary(&r, open.item, &b);
     if (!is_whole || (is_abridged && b.codec != KAFKA_UNCOMPRESSED))
@@ -398,6 +409,12 @@ static hf_register_info fields[] = {
         "Records of the batch before decompression", HFILL } },
 };
 
+static hf_register_info record_fields[] = {
+    { &hf_kafka_record_aborted,
+      { "Aborted", "kafka.record.aborted", FT_BOOLEAN, BASE_NONE, NULL, 0,
+        "The transaction of this record was aborted: consumers with read_committed skip it", HFILL } },
+};
+
 void
 kafka_register_record_batch(void)
 {
@@ -413,6 +430,7 @@ kafka_register_record_batch(void)
     };
 
     kafka_adopt_fields(proto_kafka_batches, fields, array_length(fields));
+    kafka_adopt_fields(proto_kafka_records, record_fields, array_length(record_fields));
     hf_crc = proto_registrar_get_id_byname("kafka.record_batch.crc");
     hf_record_length = proto_registrar_get_id_byname("kafka.record.length");
     for (unsigned i = 0; i < array_length(batch_roles); i++)

@@ -17,6 +17,8 @@
 #define KAFKA_BATCH_COUNT_OFFSET 57     /* of the number of records */
 #define KAFKA_BATCH_MIN_LENGTH 49       /* minimum length of a batch */
 
+extern int hf_kafka_record_aborted;
+
 /** Dissects the batch from the reader's offset to its end (KIP-98). `is_abridged`: records may be missing from it. */
 void kafka_show_record_batch(const kafka_reader *outer, proto_tree *tree, bool opens_records, bool is_abridged);
 

@@ -15,6 +15,7 @@
 #include "headers.h"
 #include "message_set.h"
 #include "messages.h"
+#include "observer.h"
 #include "record_batch.h"
 #include "types/fields.h"
 #include "types/lengths.h"
@@ -285,6 +286,8 @@ records(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullabl
     }
     if (length > 0 && !r->quiet)
         kafka_begin_export(r->pinfo);   /* before the role is reported, which gives the list to the partition */
+    if (role == KAFKA_RECORDS && r->observer && kept > 0)
+        r->observer->on_records(r->observer->context, r, start + prefix, kept);
     if (role == KAFKA_RECORDS && whole > r->captured - start)
         report_records(r, NULL, role, &value);          /* the batches with a captured header count */
     if (kafka_json_of(r))

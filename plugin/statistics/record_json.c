@@ -113,6 +113,8 @@ kafka_format_record_content(wmem_allocator_t *scope, const kafka_exported_record
         add_number(json, "producer_id", record->producer_id, true);
     if (record->is_transactional)
         wmem_strbuf_append(json, ",\"transactional\":true");
+    if (record->is_aborted)
+        wmem_strbuf_append(json, ",\"aborted\":true");
     kafka_append_record_content(json, record);
     wmem_strbuf_append_c(json, '}');
     return finish(scope, json);

@@ -76,6 +76,7 @@ struct kafka_reader {
     const kafka_struct *structure;      /* the innermost one being read, if there is a tree; NULL: none */
     kafka_references *references; /* what has to be shown: see references.h; NULL: all */
     struct kafka_walk *walk;            /* of a trial that stops at the next records field: see walk.h; or NULL */
+    const struct kafka_batch_observer *observer; /* see records/observer.h; NULL: none */
     const char *topic;                  /* of the fields being read, as far as there is a tree; NULL: not known */
     kafka_role decided_role;            /* the second role of fields in kafka_decided_roles; KAFKA_NO_ROLE: none */
     void *context;                      /* for on_role */

@@ -82,7 +82,7 @@ def frames(capture, options):
     """For each frame a line with its number and the Info column, and its layers, as Wireshark shows them."""
     text = dissect(capture, *options, '-P', '-O', 'kafka', '-o', 'gui.column.format:"No.","%m","Info","%i"',
                    '-okafka.malformed_values:TRUE')
-    text = golden_format.VIOLATION_LINES.sub('', text)
+    text = golden_format.HISTORY_OF_RECORDS.sub('', golden_format.VIOLATION_LINES.sub('', text))
     for frame in text.split('\n\n'):
         summary, *rest = frame.strip('\n').split('\n')
         if summary:

@@ -128,3 +128,9 @@ VIOLATION_LINES = re.compile(
     r' +\[Expert Info \(\w+/Protocol\): Protocol violation by the .*\n(?:.*\n){3}',
     re.M,
 )
+# The same for what other frames say of a batch or record: lines of their own, and a mark at the end of its line.
+HISTORY_OF_RECORDS = re.compile(
+    r'^ +\[(?:Produced in|Time since Produce|Fetched in|Transaction outcome|EndTxn in|Aborted): .*\]\n'
+    r'| \[aborted\]$(?=\n +(?:baseOffset|length): )',
+    re.M,
+)
