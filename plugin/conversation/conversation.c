@@ -9,6 +9,7 @@
 #include <epan/proto_data.h>
 
 #include "wireshark/builtin.h"
+#include "wireshark/dependencies.h"
 #include "wireshark/passes.h"
 
 #define FIRST_RESERVED_ID 0x7ffffff0 /* the Java client uses correlation IDs from here on for SASL requests (KIP-368) */
@@ -337,6 +338,7 @@ kafka_response_seen(kafka_conversation *conversation, packet_info *pinfo, unsign
     kafka_exchange *exchange = take_answered(conversation, correlation_id, can_answer, data);
     if (!exchange)
         return NULL;
+    kafka_depend_on(pinfo, exchange->request_frame);
     exchange->response_frame = pinfo->num;
     exchange->assigned_offsets = NULL;
     conversation->answered = MAX(conversation->answered, exchange->number);

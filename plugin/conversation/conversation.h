@@ -98,10 +98,13 @@ typedef struct {
     const char *user;
     bool raw;                           /* tokens have no Kafka header, until the client sends a request */
     GQueue *unanswered;           /* kafka_exchange of each such token without a response; NULL: none yet */
+    uint32_t last_frame;                /* of the handshake or of the last token; 0: none */
+    unsigned tokens;                    /* since the handshake */
 } kafka_sasl_state;
 
 typedef struct kafka_conversation {
     kafka_framing framing;
+    uint32_t legacy_frame;              /* shows that it is Kafka 0.7: the first response, or else the first request */
     kafka_exchange *last_waiting;       /* the last request, until it has a response or there is another; or NULL */
     GHashTable *waiting;                /* others without a response: correlation ID -> the newest one; or NULL */
     unsigned requests;                  /* number of requests */
@@ -110,6 +113,7 @@ typedef struct kafka_conversation {
     const kafka_broker_versions *broker_versions; /* supported by the broker; NULL: unknown */
     uint64_t apis[4];                   /* a bit for each API key that was requested */
     const char *client_id;              /* of the last request; NULL: none */
+    uint32_t client_id_frame;           /* of the last request that had one */
     const char *software;               /* of the client, for statistics: "apache-kafka-java 4.4.0"; NULL: unknown */
     const kafka_parties *parties;       /* of the last message that named any */
     int64_t last_response_time;         /* in ns: see summary/time_parts.h */

@@ -14,14 +14,21 @@
 #include "types/labels.h"
 #include "types/text.h"
 #include "wireshark/builtin.h"
+#include "wireshark/dependencies.h"
+#include "wireshark/passes.h"
 #include "wireshark/registrar.h"
 
 #define ID_LENGTH KAFKA_TOPIC_ID_LENGTH
 #define MAX_LENGTH_FIELD 2 /* bytes of the length field between ID and name */
 
+typedef struct {
+    const char *name;
+    uint32_t frame; /* the first that has it */
+} learned_name;
+
 static int hf_topic_name = -1;
 static int hf_stored_topic_name = -1;   /* in records: filters across messages do not look into them */
-static wmem_map_t *names;               /* id -> name */
+static wmem_map_t *names;               /* id -> learned_name */
 static wmem_map_t *names_in_file;       /* the same from kafka.topic_names; the capture takes precedence */
 static const char *file_path = "";      /* that preference */
 
@@ -110,8 +117,17 @@ kafka_topic_name(const uint8_t *id)
     if (memcmp(id, metadata_id, ID_LENGTH) == 0)
         return "__cluster_metadata";
 
-    const char *name = (const char *)wmem_map_lookup(names, id);
-    return name || !*file_path ? name : (const char *)wmem_map_lookup(names_in_file, id);
+    const learned_name *learned = (const learned_name *)wmem_map_lookup(names, id);
+    return learned ? learned->name : *file_path ? (const char *)wmem_map_lookup(names_in_file, id) : NULL;
+}
+
+void
+kafka_depend_on_topic_name(packet_info *pinfo, const uint8_t *id)
+{
+    const learned_name *learned = kafka_is_only_pass ? NULL : (const learned_name *)wmem_map_lookup(names, id);
+
+    if (learned)
+        kafka_depend_on(pinfo, learned->frame);
 }
 
 static void
@@ -119,9 +135,12 @@ learn(kafka_reader *r, const kafka_topic_pair *pair)
 {
     if (!kafka_is_topic_id(pair->id) || wmem_map_contains(names, pair->id))
         return;
-    wmem_map_insert(names, wmem_memdup(wmem_file_scope(), pair->id, ID_LENGTH),
-                    tvb_get_string_enc(wmem_file_scope(), r->tvb, (int)pair->name, (int)(pair->name_end - pair->name),
-                                       ENC_UTF_8));
+
+    learned_name *learned = wmem_new(wmem_file_scope(), learned_name);
+    learned->name = (const char *)tvb_get_string_enc(wmem_file_scope(), r->tvb, (int)pair->name,
+                                                     (int)(pair->name_end - pair->name), ENC_UTF_8);
+    learned->frame = r->pinfo->num;
+    wmem_map_insert(names, wmem_memdup(wmem_file_scope(), pair->id, ID_LENGTH), learned);
 }
 
 bool

@@ -36,6 +36,9 @@ bool kafka_is_topic_id(const uint8_t *id);
 /** The name of the topic with this ID (16 bytes), in file scope; NULL if it is unknown. */
 const char *kafka_topic_name(const uint8_t *id);
 
+/** Makes an export keep the frame that names the ID together with that of `pinfo`. */
+void kafka_depend_on_topic_name(packet_info *pinfo, const uint8_t *id);
+
 /**
  * Adds the name of the topic whose ID is at `offset` as a generated item; outside of records also as kafka.topic_name.
  */

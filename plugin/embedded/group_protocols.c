@@ -9,12 +9,14 @@
 #include "embedded.h"
 #include "messages.h"
 #include "types/text.h"
+#include "wireshark/dependencies.h"
 
 /* What is known about a group, in file scope. Once it has another protocol, that is another one of these. */
 struct kafka_group {
     const char *id;
     const char *type;                   /* protocol type; NULL: unknown */
     const char *name;                   /* name of the chosen protocol */
+    uint32_t type_frame, name_frame;    /* where they were learned */
 };
 
 static wmem_map_t *groups;              /* group id -> kafka_group */
@@ -108,6 +110,16 @@ remember(kafka_group_protocol *p, const kafka_reader *r, kafka_name *name)
             p->exchange->group = group;
     }
     *(name == &p->type ? &group->type : &group->name) = wmem_strdup(wmem_file_scope(), said);
+    *(name == &p->type ? &group->type_frame : &group->name_frame) = r->pinfo->num;
+}
+
+void
+kafka_depend_on_group(packet_info *pinfo, const kafka_exchange *exchange)
+{
+    if (!exchange->group || exchange->api_key == KAFKA_API_JOIN_GROUP) /* that exchange names both itself */
+        return;
+    kafka_depend_on(pinfo, exchange->group->type_frame);
+    kafka_depend_on(pinfo, exchange->group->name_frame);
 }
 
 static void

@@ -45,4 +45,7 @@ void kafka_group_protocol_field(kafka_group_protocol *e, kafka_reader *r, proto_
 /** Initializes the table of groups. Called once, after the fields are registered. */
 void kafka_register_group_protocols(void);
 
+/** Makes an export keep the frames that name the protocol of the exchange's group together with that of `pinfo`. */
+void kafka_depend_on_group(packet_info *pinfo, const kafka_exchange *exchange);
+
 #endif

@@ -31,8 +31,10 @@
 #include "types/omissions.h"
 #include "types/reader.h"
 #include "types/references.h"
+#include "values/schema_frames.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
+#include "wireshark/dependencies.h"
 #include "wireshark/item_limit.h"
 #include "wireshark/passes.h"
 #include "wireshark/registrar.h"
@@ -99,7 +101,7 @@ show_body(kafka_dissection *m, const kafka_api *api, int16_t version)
         r->listening |= KAFKA_FOR_OFFSETS | KAFKA_FOR_PRODUCED;
     if (!m->is_request && api->request->has_records && !PINFO_FD_VISITED(r->pinfo))
         r->listening |= KAFKA_FOR_OFFSETS;
-    if (body->tells_topics)
+    if (body->tells_topics || (!kafka_is_only_pass && !PINFO_FD_VISITED(r->pinfo)))   /* for exports */
         r->listening |= KAFKA_FOR_LATER_TOPICS;
     if (body->fallback >= 0)            /* with an error, its versions are none of the broker */
         r->listening |= KAFKA_FOR_ERRORS;
@@ -116,6 +118,11 @@ show_body(kafka_dissection *m, const kafka_api *api, int16_t version)
         kafka_begin_json_part(r, true);
     kafka_read_message(r, m->tree, body, known);
     r->summary = NULL;
+    if (!kafka_is_only_pass && !PINFO_FD_VISITED(r->pinfo)) {
+        kafka_depend_on_group(r->pinfo, m->exchange);
+        if (body->has_records)
+            kafka_depend_on_schemas(r->pinfo);
+    }
     kafka_show_remaining(&m->reader, m->tree);
 }
 
@@ -418,6 +425,8 @@ end_message(kafka_dissection *m)
     show_summary(m);
     if (m->exchange && summary->is_first_pass)
         kafka_keep_parties(m->exchange, summary, r->pinfo->pool);
+    if (m->is_new_request)
+        kafka_depend_on(r->pinfo, m->conversation->client_id_frame);
     kafka_show_parties(m->tree, r->tvb, summary);
     kafka_show_total_lag(m->tree, r->tvb, summary);
     if (m->is_request && summary->is_first_pass)

@@ -65,9 +65,11 @@ add_field(kafka_parties *parties, const kafka_message_summary *message, const ka
 
     switch (field->role) {
     case KAFKA_CLIENT_ID:
-        if (!field->is_forwarded && field->value.length >= 0)
-            conversation->client_id =
-                field->value.length == 0 ? "" : keep(pool, kafka_span_of(message, field), conversation->client_id);
+        if (field->is_forwarded || field->value.length < 0)
+            break;
+        conversation->client_id =
+            field->value.length == 0 ? "" : keep(pool, kafka_span_of(message, field), conversation->client_id);
+        conversation->client_id_frame = message->last_segment.frame;
         break;
     case KAFKA_GROUP_ID:
         if (!parties->group_id)

@@ -36,6 +36,8 @@ handle_topic(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role 
 
     const uint8_t *id = kafka_bytes_at(r, value->offset, value->length);
     const char *name = again ? r->topic : kafka_topic_name(id);
+    if (name && !again)
+        kafka_depend_on_topic_name(r->pinfo, id);
     if (name && !again && tree)
         kafka_show_topic_name(r, tree, value->offset, name);
     r->topic = name;
@@ -173,7 +175,7 @@ static const struct {
     { KAFKA_TOPIC_NAME, KAFKA_FOR_MESSAGE | KAFKA_FOR_LATER_TOPICS },
     { KAFKA_TOPIC_ID, KAFKA_FOR_MESSAGE | KAFKA_FOR_LATER_TOPICS },
     { KAFKA_FORGOTTEN_TOPIC_NAME, KAFKA_FOR_MESSAGE },
-    { KAFKA_FORGOTTEN_TOPIC_ID, KAFKA_FOR_MESSAGE },
+    { KAFKA_FORGOTTEN_TOPIC_ID, KAFKA_FOR_MESSAGE | KAFKA_FOR_LATER_TOPICS },
     { KAFKA_SNAPSHOT_PARTITION, KAFKA_FOR_LATER_MESSAGES },
     { KAFKA_SNAPSHOT_END_OFFSET, KAFKA_FOR_LATER_MESSAGES },
     { KAFKA_SNAPSHOT_EPOCH, KAFKA_FOR_LATER_MESSAGES },

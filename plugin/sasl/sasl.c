@@ -13,12 +13,14 @@
 #include "mechanisms.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
+#include "wireshark/dependencies.h"
 #include "wireshark/registrar.h"
 #include "wireshark/subdissector.h"
 
 #define GSSAPI "GSSAPI"
 #define GSSAPI_TOKEN    0x60            /* first byte of the initial GSSAPI token: RFC 2743, 3.1 */
 #define MAX_NAME_LENGTH 255             /* longer names are shown, but not remembered */
+#define MAX_TOKENS      16              /* of a login that an export keeps together; mechanisms need up to 6 */
 #define SPNEGO_INIT 0xa0                /* first bytes of SPNEGO tokens without a GSSAPI header: RFC 4178, 4.2 */
 #define SPNEGO_RESPONSE 0xa1
 
@@ -140,6 +142,7 @@ kafka_sasl_token_seen(kafka_conversation *conversation, packet_info *pinfo, unsi
     if (!to_server) {
         exchange = (kafka_exchange *)g_queue_pop_head(sasl->unanswered);
         exchange->response_frame = pinfo->num;
+        kafka_depend_on(pinfo, exchange->request_frame);
         kafka_keep_exchange(pinfo, ordinal, false, exchange);
         kafka_release_exchange(exchange);
         return exchange;
@@ -169,6 +172,8 @@ kafka_sasl_handshake(kafka_conversation *conversation, kafka_exchange *exchange,
             : kafka_keep_text(
                   (const char *)tvb_get_string_enc(r->pinfo->pool, r->tvb, (int)value->offset, value->length, ENC_UTF_8));
     conversation->sasl.user = NULL;
+    conversation->sasl.last_frame = r->pinfo->num;
+    conversation->sasl.tokens = 0;
     conversation->sasl.raw = exchange->api_version == 0;
 }
 
@@ -284,6 +289,11 @@ kafka_sasl_show_token(kafka_conversation *conversation, kafka_exchange *exchange
 {
     if (!exchange->sasl)
         exchange->sasl = new_step(conversation, false);
+    if (!PINFO_FD_VISITED(r->pinfo)) {
+        kafka_depend_on(r->pinfo, conversation->sasl.last_frame);
+        if (conversation->sasl.tokens++ < MAX_TOKENS)
+            conversation->sasl.last_frame = r->pinfo->num;
+    }
     if (value->length > 0) {
         kafka_token token = token_of(r, from_client, value);
         show_content(conversation, exchange, &token);

@@ -12,6 +12,7 @@
 #include <epan/stat_tap_ui.h>
 #include <epan/tap.h>
 #include <wsutil/ws_assert.h>
+#include <wiretap/wtap.h>
 
 #include "cuts.h"
 #include "wireshark/compat.h"
@@ -49,17 +50,24 @@ has_tls(const listener *l, const packet_info *pinfo)
     return wmem_list_find(pinfo->layers, GINT_TO_POINTER(l->proto_tls)) != NULL;
 }
 
+static void
+count_segment(listener *l, const packet_info *pinfo)
+{
+    int64_t ns = kafka_nanoseconds(&pinfo->abs_ts);
+
+    l->begin = l->segments++ == 0 ? ns : MIN(l->begin, ns);
+    l->end = MAX(l->end, ns);
+    l->truncated += pinfo->fd->cap_len < pinfo->fd->pkt_len;
+}
+
 /* Covers all TCP streams: with a late handshake segment, one on another port is never recognized as Kafka. */
 static tap_packet_status
 add_segment(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
 {
     listener *l = data;
     const tcp_info_t *tcp = tapped;
-    int64_t ns = kafka_nanoseconds(&pinfo->abs_ts);
 
-    l->begin = l->segments++ == 0 ? ns : MIN(l->begin, ns);
-    l->end = MAX(l->end, ns);
-    l->truncated += pinfo->fd->cap_len < pinfo->fd->pkt_len;
+    count_segment(l, pinfo);
     if (tcp->th_stream >= l->streams->len)
         g_array_set_size(l->streams, tcp->th_stream + 1);
 
@@ -94,6 +102,8 @@ add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
 {
     listener *l = data;
 
+    if (pinfo->rec && pinfo->rec->rec_header.packet_header.pkt_encap == WTAP_ENCAP_WIRESHARK_UPPER_PDU)
+        count_segment(l, pinfo); /* an exported PDU takes the place of one */
     l->messages++;
     l->message_frame = pinfo->num;
     if (l->segment_frame == pinfo->num)

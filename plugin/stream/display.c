@@ -20,8 +20,10 @@
 #include "message/message_json.h"
 #include "message/transport_fields.h"
 #include "message/tap.h"
+#include "pdus.h"
 #include "types/fields.h"
 #include "wireshark/builtin.h"
+#include "wireshark/dependencies.h"
 #include "wireshark/expert.h"
 #include "wireshark/item_limit.h"
 
@@ -60,6 +62,21 @@ is_legacy(kafka_conversation *conversation, tvbuff_t *tvb, packet_info *pinfo)
     return conversation->framing == KAFKA_FRAMING_LEGACY;
 }
 
+/* Kafka 0.7 pairs by order, so an export that keeps the first request must keep its response, too. */
+static void
+show_legacy(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_piece *piece)
+{
+    kafka_conversation *conversation = &piece->direction->connection->conversation;
+    bool had_response = conversation->answered > 0;
+
+    kafka_legacy_dissect_message(tvb, pinfo, tree, conversation, &piece->transport);
+    if (PINFO_FD_VISITED(pinfo))
+        return;
+    kafka_depend_on(pinfo, conversation->legacy_frame);
+    if (conversation->legacy_frame == 0 || (!had_response && conversation->answered > 0))
+        conversation->legacy_frame = pinfo->num;
+}
+
 static void
 show_piece(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_piece *piece)
 {
@@ -67,8 +84,13 @@ show_piece(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_piece *pie
 
     if (!piece->is_message) {
         show_continuation(tvb, pinfo, kafka_tree_is_full(tree) ? NULL : tree, piece->direction);
-    } else if (is_legacy(conversation, tvb, pinfo)) {
-        kafka_legacy_dissect_message(tvb, pinfo, tree, conversation, &piece->transport);
+        return;
+    }
+
+    bool has_legacy_framing = is_legacy(conversation, tvb, pinfo);
+    kafka_export_pdu(tvb, pinfo, piece->direction, piece->transport.size);
+    if (has_legacy_framing) {
+        show_legacy(tvb, pinfo, tree, piece);
     } else {
         if (!PINFO_FD_VISITED(pinfo) && (kafka_analysis_is_active() || kafka_is_tapped() || kafka_is_json_tapped() ||
                                          kafka_second_leg_is_referenced(tree)))
@@ -131,7 +153,7 @@ kafka_display_within(tvbuff_t *tvb, uint32_t offset, packet_info *pinfo, proto_t
 
 void
 kafka_display_deferred(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_piece *piece, uint32_t frame,
-                       GSList **proto_data)
+                       const kafka_message_bytes *bytes, GSList **proto_data)
 {
     /* In the pool, because tap listeners get the pointer after the frame has been dissected. */
     packet_info *own = (packet_info *)wmem_memdup(pinfo->pool, kafka_view_from(piece->direction, pinfo), sizeof *pinfo);
@@ -143,6 +165,8 @@ kafka_display_deferred(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafk
     own->abs_ts = own->fd->abs_ts = piece->transport.last.timestamp;
     nstime_delta(&shift, &own->abs_ts, &pinfo->abs_ts);
     nstime_sum(&own->rel_ts, &pinfo->rel_ts, &shift);
+    for (unsigned i = 0; i < bytes->frame_count; i++)
+        kafka_depend_on_segment(own, bytes->frames[i]);
     kafka_display(tvb, own, tree, piece);
 
     *proto_data = own->fd->pfd;

@@ -7,7 +7,7 @@
 #ifndef KAFKA_STREAM_DISPLAY_H
 #define KAFKA_STREAM_DISPLAY_H
 
-#include "conversation/connection.h"
+#include "parts.h"
 
 /** What is shown. */
 typedef struct {
@@ -28,6 +28,6 @@ void kafka_display_within(tvbuff_t *tvb, uint32_t offset, packet_info *pinfo, pr
  * data, which the first pass can no longer reach.
  */
 void kafka_display_deferred(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_piece *piece, uint32_t frame,
-                            GSList **proto_data);
+                            const kafka_message_bytes *bytes, GSList **proto_data);
 
 #endif

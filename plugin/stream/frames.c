@@ -16,6 +16,7 @@
 #include "stream.h"
 #include "wireshark/builtin.h"
 #include "wireshark/capture_end.h"
+#include "wireshark/dependencies.h"
 #include "wireshark/tcp_preferences.h"
 
 static dissector_handle_t replay_handle;
@@ -135,6 +136,7 @@ dissect_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U
     else if (kafka_unshown_direction())
         call_dissector_only(replay_handle, tvb, pinfo, tree, &call);
     kafka_end_frame();
+    kafka_complete_dependencies(pinfo, tree);
     if (kafka_analysis_is_active())
         kafka_show_frame_findings(tvb, pinfo, tree);
     kafka_leave_frame();
@@ -188,5 +190,6 @@ kafka_register_frames(void)
     register_postdissector(create_dissector_handle(dissect_frame, proto_kafkashark));
     register_init_routine(kafka_read_tcp_preferences);
     register_cleanup_routine(kafka_forget_streams);
+    register_cleanup_routine(kafka_forget_dependencies);
     kafka_register_capture_end(end_capture);
 }

@@ -12,6 +12,7 @@
 #include "frame_index.h"
 #include "wireshark/capture_end.h"
 #include "wireshark/compat.h"
+#include "wireshark/dependencies.h"
 #include "wireshark/passes.h"
 
 /* A message that no source has in one piece. */
@@ -152,13 +153,14 @@ show_stored(const kafka_call *call, const kafka_part *shown)
     uint32_t home = home_of(&stored->transport).frame;
 
     add_new_data_source(call->pinfo, tvb, omitted > 0 ? "Kafka, records omitted" : "Reassembled Kafka");
-    for (unsigned i = 0; home == call->pinfo->num && i < bytes->frame_count; i++)
-        kafka_depend_on_frame(call->pinfo, bytes->frames[i]);
+    for (unsigned i = 0; i < bytes->frame_count; i++)
+        kafka_depend_on_segment(call->pinfo, bytes->frames[i]);
     if (stored->is_deferred) {
         GSList *unkept = NULL;
-        kafka_display_deferred(tvb, call->pinfo, call->tree, &piece, home,
+        kafka_display_deferred(tvb, call->pinfo, call->tree, &piece, home, bytes,
                                stored->proto_data ? stored->proto_data : &unkept);
         g_slist_free(unkept);
+        kafka_depend_on_deferred(call->pinfo, home);
     } else {
         kafka_display(tvb, call->pinfo, call->tree, &piece);
     }

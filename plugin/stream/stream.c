@@ -14,6 +14,7 @@
 #include "legs.h"
 #include "order.h"
 #include "other_protocols.h"
+#include "pdus.h"
 #include "records/common.h"
 #include "tls.h"
 #include "wireshark/builtin.h"
@@ -183,7 +184,13 @@ receive_from_tcp(kafka_call *call, const struct tcpinfo *tcp)
         ask_for_reassembly(call, kafka_order_framer(direction));
 }
 
-/* TLS and other protocols pass bytes in order. Exported PDUs and the like each begin with a message. */
+static bool
+is_exported_pdu(const kafka_direction *direction, const packet_info *pinfo)
+{
+    return !direction->tcp && !pinfo->can_desegment && proto_is_frame_protocol(pinfo->layers, "exported_pdu");
+}
+
+/* TLS and other protocols pass bytes in order. For exported PDUs, see pdus.h. */
 static void
 receive_in_order(kafka_call *call)
 {
@@ -199,8 +206,10 @@ receive_in_order(kafka_call *call)
 
     kafka_framer *framer = direction->inner;
     bool is_tls = direction->content == KAFKA_CONTENT_TLS;
-    uint32_t repeated = MIN(direction->inner_repeated, chunk.length);
-    framer->reassembles = (desegment && call->pinfo->can_desegment) || (kafka_headers_only && is_tls);
+    bool is_pdu = is_exported_pdu(direction, call->pinfo);
+    uint32_t repeated = is_pdu ? kafka_begin_pdu(framer, call) : MIN(direction->inner_repeated, chunk.length);
+    framer->reassembles =
+        (desegment && (call->pinfo->can_desegment || is_pdu)) || (kafka_headers_only && (is_tls || is_pdu));
     if (!is_tls && !framer->open)
         framer->message_end = framer->position;
     call->position = framer->position - repeated;
@@ -230,6 +239,10 @@ kafka_dissect_stream(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *
     call.direction = direction;
     call.source = tvb;
     call.position = tcp ? kafka_raw_sequence(direction, tcp->seq) : 0;
+    if (is_exported_pdu(direction, pinfo)) { /* unless it completes a message */
+        col_set_str(pinfo->cinfo, COL_PROTOCOL, "Kafka");
+        col_set_str(pinfo->cinfo, COL_INFO, "[Part of a reassembled message]");
+    }
     if (PINFO_FD_VISITED(pinfo))
         kafka_replay(&call);
     else if (tcp)

@@ -69,10 +69,18 @@ is_answer_to_plaintext(const kafka_direction *direction, tvbuff_t *tvb)
            record_at(tvb, 0).length == tvb_reported_length(tvb);
 }
 
+/* Only the PDUs of OSI layer 4 come with TCP's data. */
+static bool
+is_exported_by_tcp(const packet_info *pinfo, const void *data)
+{
+    return data && !proto_is_frame_protocol(pinfo->layers, "tls") &&
+           proto_is_frame_protocol(pinfo->layers, "exported_pdu");
+}
+
 int
 kafka_dissect_tls(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data, dissector_handle_t inside)
 {
-    if (!tls_handle || !begins_with_record(tvb) || !kafka_is_over_tcp(pinfo))
+    if (!tls_handle || !begins_with_record(tvb) || !(kafka_is_over_tcp(pinfo) || is_exported_by_tcp(pinfo, data)))
         return 0;
 
     kafka_direction *direction = kafka_direction_of(pinfo);

@@ -13,6 +13,7 @@
 #include "apicurio.h"
 #include "confluent.h"
 #include "ignored.h"
+#include "schema_frames.h"
 
 #define MAX_URI_LENGTH 4096
 
@@ -152,7 +153,9 @@ kafka_learn_answer(packet_info *pinfo, const char *host, const char *uri, const 
     locate(&call.from, host && g_str_is_ascii(host) ? host : NULL, pinfo->srcport, base, uri);
     call.request_json = request ? kafka_schemas_parse(KAFKA_SCHEMAS_OF_CAPTURE, request, strlen(request)) : NULL;
     call.response_json = kafka_schemas_parse(KAFKA_SCHEMAS_OF_CAPTURE, answer, strlen(answer));
+    size_t room = kafka_schema_room();
     endpoint->learn(&call);
+    kafka_note_schema_frame(pinfo, room);
     kafka_ignore_schemas(pinfo, kafka_schema_loss(KAFKA_SCHEMAS_OF_CAPTURE));
     kafka_json_free(call.request_json);
     kafka_json_free(call.response_json);
@@ -176,7 +179,9 @@ learn_record(const kafka_reader *r, const kafka_value *value)
     kafka_json *root = kafka_schemas_parse(KAFKA_SCHEMAS_OF_CAPTURE, text, (size_t)value->length);
     kafka_provenance from = provenance_of(r->pinfo, r->is_produced ? &r->pinfo->dst : &r->pinfo->src);
     from.registry = wmem_strconcat(from.scratch, KAFKA_SCHEMAS_TOPIC, *from.server ? " at " : "", from.server, NULL);
+    size_t room = kafka_schema_room();
     kafka_learn_confluent_entry(&from, root);
+    kafka_note_schema_frame(r->pinfo, room);
     kafka_json_free(root);
     wmem_destroy_allocator(from.scratch);
     return kafka_schema_loss(KAFKA_SCHEMAS_OF_CAPTURE);

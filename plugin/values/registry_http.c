@@ -11,9 +11,11 @@
 
 #include "ignored.h"
 #include "registry.h"
+#include "schema_frames.h"
 #include "schemas.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
+#include "wireshark/dependencies.h"
 
 #define MOST_BODIES (8 * (size_t)KAFKA_LONGEST_SCHEMA) /* bytes of requests without an answer yet */
 
@@ -129,10 +131,12 @@ learn_body(tvbuff_t *tvb, packet_info *pinfo)
         kafka_ignore_schemas(pinfo, problem);
     } else if (is_needed) {
         const char *text = (const char *)tvb_get_string_enc(pinfo->pool, tvb, 0, (int)length, ENC_UTF_8);
-        if (is_response)
+        if (is_response) {
+            kafka_depend_on(pinfo, http->req_res_tail->req_framenum);
             kafka_learn_answer(pinfo, KAFKA_HTTP_LAST(http)->http_host, uri, request, text);
-        else
+        } else {
             keep_request(conversation, uri, text);
+        }
     }
     wmem_free(wmem_file_scope(), request);
 }
@@ -188,6 +192,7 @@ static void
 forget_schemas(void)
 {
     kafka_schemas_clear(KAFKA_SCHEMAS_OF_CAPTURE);
+    kafka_forget_schema_frames();
     g_queue_init(&pending);             /* what is in it has file scope */
     pending_length = 0;
 }

@@ -7,10 +7,126 @@
 #include "dependencies.h"
 
 #include "compat.h"
+#include "passes.h"
+
+/*
+ * Wireshark 4.0 forgets a frame's dependencies after each dissection, and does not follow them from frame to frame, so
+ * all are kept here. Later versions do both. Then only those of deferred messages are kept, whose frames are out of reach.
+ */
+#define WIRESHARK_FOLLOWS (KAFKA_WIRESHARK >= 402)
+
+typedef struct {
+    uint32_t frame;
+    uint32_t next : 31; /* 0: none */
+    uint32_t is_segment : 1;
+} need;
+
+static GArray *needs;      /* lists; the index 0 is unused. NULL: there are none */
+static GArray *first_need; /* uint32_t, by frame */
+static uint32_t completed; /* the last frame of the first pass so far */
+
+static uint32_t
+first_need_of(uint32_t frame)
+{
+    return needs && frame < first_need->len ? g_array_index(first_need, uint32_t, frame) : 0;
+}
+
+static void
+keep(uint32_t dependent, uint32_t frame, bool is_segment)
+{
+    const need added = { frame, first_need_of(dependent), is_segment };
+
+    if (!needs) {
+        needs = g_array_set_size(g_array_new(false, true, sizeof(need)), 1);
+        first_need = g_array_new(false, true, sizeof(uint32_t));
+    }
+
+    const need *last = &g_array_index(needs, need, added.next);
+    if (last->frame == frame && last->is_segment == is_segment) /* as for each topic of a message */
+        return;
+    if (dependent >= first_need->len)
+        g_array_set_size(first_need, dependent + 1);
+    g_array_index(first_need, uint32_t, dependent) = needs->len;
+    g_array_append_val(needs, added);
+}
+
+/* Marks all that is kept here for `start`, directly or not. */
+static void
+mark_needs_of(packet_info *pinfo, uint32_t start)
+{
+    if (first_need_of(start) == 0)
+        return;
+
+    wmem_map_t *followed = wmem_map_new(pinfo->pool, g_direct_hash, g_direct_equal);
+    wmem_stack_t *open = wmem_stack_new(pinfo->pool);
+    wmem_stack_push(open, GUINT_TO_POINTER(start));
+    while (wmem_stack_count(open) > 0) {
+        const need *next;
+        for (uint32_t at = first_need_of(GPOINTER_TO_UINT(wmem_stack_pop(open))); at != 0; at = next->next) {
+            next = &g_array_index(needs, need, at);
+            void *key = GUINT_TO_POINTER(next->frame);
+            if (next->frame < pinfo->num)
+                kafka_depend_on_frame(pinfo, next->frame);
+            if (!next->is_segment && first_need_of(next->frame) != 0 && !wmem_map_insert(followed, key, key))
+                wmem_stack_push(open, key);
+        }
+    }
+}
+
+static void
+depend(packet_info *pinfo, uint32_t frame, bool is_segment)
+{
+    if (kafka_is_only_pass || frame == 0 || frame >= pinfo->num)
+        return;
+    if (!PINFO_FD_VISITED(pinfo) && (!WIRESHARK_FOLLOWS || pinfo->num <= completed))
+        keep(pinfo->num, frame, is_segment);
+    if (WIRESHARK_FOLLOWS) {
+        kafka_depend_on_frame(pinfo, frame);
+        mark_needs_of(pinfo, frame);
+    }
+}
 
 void
 kafka_depend_on(packet_info *pinfo, uint32_t frame)
 {
-    if (frame != 0 && frame != pinfo->num)
-        kafka_depend_on_frame(pinfo, frame);
+    depend(pinfo, frame, false);
+}
+
+void
+kafka_depend_on_segment(packet_info *pinfo, uint32_t frame)
+{
+    depend(pinfo, frame, true);
+}
+
+void
+kafka_depend_on_deferred(packet_info *pinfo, uint32_t home)
+{
+    if (kafka_is_only_pass || home >= pinfo->num)
+        return;
+    kafka_depend_on_frame(pinfo, home);
+    mark_needs_of(pinfo, home);
+}
+
+void
+kafka_complete_dependencies(packet_info *pinfo, const proto_tree *tree)
+{
+    if (kafka_is_only_pass)
+        return;
+    if (!PINFO_FD_VISITED(pinfo)) {
+        completed = pinfo->num;
+#if !WIRESHARK_FOLLOWS
+        for (const GSList *marked = pinfo->dependent_frames; marked; marked = marked->next) /* by TCP, TLS or IP */
+            depend(pinfo, GPOINTER_TO_UINT(marked->data), true);
+#endif
+    }
+    if (tree)
+        mark_needs_of(pinfo, pinfo->num);
+}
+
+void
+kafka_forget_dependencies(void)
+{
+    g_clear_pointer(&needs, g_array_unref);
+    g_clear_pointer(&first_need, g_array_unref);
+    completed = 0;
 }

@@ -156,7 +156,7 @@ def exchanges(connection):
 
 def packets(capture: str, options: list[str]) -> ElementTree.Element:
     """Return the dissection of a capture as PDML."""
-    text = dissect(capture, *options, '-T', 'pdml', '-J', 'tcp kafka')
+    text = dissect(capture, *options, '-T', 'pdml', '-J', 'tcp exported_pdu kafka')
     text = re.sub('[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]', '\ufffd', text)
     return ElementTree.fromstring(text.encode('utf-8'))
 
@@ -171,7 +171,7 @@ def connections(pdml):
     for packet in pdml:
         for layer in packet.findall("proto[@name='kafka']"):
             if find(layer, 'kafka.incomplete') in golden_format.VERSION_1_INCOMPLETE:
-                streams[find(packet, 'tcp.stream')].append(layer)
+                streams[golden_tree.stream_of(packet)].append(layer)
     clients = [(mark_uuids(find(found[0], 'kafka.exchange.client_id') or 'no client ID'), found)
                for found in streams.values()]
     return sorted(clients, key=lambda pair: ID.sub(r'\1', pair[0]))

@@ -268,12 +268,23 @@ def client_of(layer: Element) -> str:
     return mark_uuids(escaped(name or 'no client ID'))
 
 
+def stream_of(packet: Element) -> str:
+    """Identify a packet's connection. An exported PDU has no TCP stream, but it has the endpoints."""
+    if stream := shown(packet, 'tcp.stream'):
+        return stream
+    endpoints = (
+        ' '.join(shown(packet, f'exported_pdu.{name}') or '' for name in (f'ipv4_{end}', f'ipv6_{end}', f'{end}_port'))
+        for end in ('src', 'dst')
+    )
+    return ' '.join(sorted(endpoints))
+
+
 def exchanges(pdml: Element) -> list[Exchange]:
     """Return the exchanges of a capture in the order of their requests."""
     found = []
     waiting: dict[tuple[str, str | None], collections.deque[Exchange]] = collections.defaultdict(collections.deque)
     for packet in pdml:
-        stream = shown(packet, 'tcp.stream') or ''
+        stream = stream_of(packet)
         for layer in packet.findall("proto[@name='kafka']"):
             match = TITLE.match(layer.get('showname', ''))
             assert match

@@ -63,6 +63,7 @@ typedef struct {
     broker_list longest;
     unsigned endpoints; /* that respond */
     kafka_run late;     /* connections without their SYN */
+    kafka_run exported; /* connections without any TCP header */
 } coverage;
 
 static kafka_table captures = KAFKA_TABLE_OF(coverage, "captures", .lifetime = KAFKA_LASTING);
@@ -107,6 +108,28 @@ report_partial_view(void)
             "The SYN of %" PRIu64 " connection%s is not in the capture.", known->late.count,
             KAFKA_PLURAL(known->late.count));
     }
+}
+
+static void
+report_exported(void)
+{
+    static const char advice[] = "If the problem is not listed, diagnose the capture that the PDUs were exported from.";
+    const kafka_run *exported = &((const coverage *)kafka_table_get(&captures, (kafka_key){ 0 }))->exported;
+
+    if (exported->count == 0)
+        return;
+
+    kafka_occurrence found = {
+        .cause = &partial_view, .subject.variant = advice, .connection = exported->first_connection, .when = exported->first
+    };
+    found.when.ns = 0; /* nothing began there */
+
+    kafka_finding *finding =
+        kafka_report(&found, "Failed and closed connections, packet loss and TLS handshakes cannot be seen");
+    kafka_set_evidence(finding, "The file has exported PDUs of %" PRIu64 " connection%s, without TCP headers.",
+                       exported->count, KAFKA_PLURAL(exported->count));
+    if (finding)
+        finding->advice = advice;
 }
 
 static void
@@ -180,7 +203,9 @@ on_retired(const kafka_event *event)
     coverage *known = kafka_table_get(&captures, (kafka_key){ 0 });
 
     known->endpoints += broker->has_responded && kafka_table_add(&responding, (kafka_key){ .first = broker });
-    if (connection->requests > 0 && connection->opened.frame == 0)
+    if (connection->messages > 0 && !connection->from_client->tcp)
+        kafka_extend_run(&known->exported, connection, connection->first_seen);
+    else if (connection->requests > 0 && connection->opened.frame == 0)
         kafka_extend_run(&known->late, connection, connection->from_client->last_data);
     for (unsigned i = 0; i < G_N_ELEMENTS(connection->directions); i++)
         if (connection->directions[i].faults.skipped.bytes > 0)
@@ -245,6 +270,7 @@ on_verdict(const kafka_event *event)
     if (!kafka_first_finding() && kafka_capture_totals().messages == 0)
         report_no_kafka(event);
     report_partial_view();
+    report_exported();
     report_limits(event);
 }
 

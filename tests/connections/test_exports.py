@@ -1,0 +1,111 @@
+"""Exports of filtered frames and of PDUs have the same messages as the capture that they come from.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import collections
+import json
+import pathlib
+import random
+import subprocess
+
+import pytest
+
+import kafkatest
+from kafkarecords import batch, record
+from kafkatraffic import Traffic
+
+PCAPS = pathlib.Path(kafkatest.ROOT, 'pcaps')
+IDENTITY = ['frame.time_epoch', 'tcp.srcport', 'tcp.dstport', 'tcp.seq_raw']
+CONTENT = [
+    *('kafka.api_key', 'kafka.api_version', 'kafka.correlation_id', 'kafka.len', 'kafka.topic_name'),
+    *('kafka.partition_id', 'kafka.exchange.client_id', 'kafka.exchange.group_id', 'kafka.sasl.mechanism'),
+    *('kafka.registry.schema', 'kafka.record.value.json', 'kafka.undecoded', 'kafka.incomplete', '_ws.col.Info'),
+]
+CAPTURES = {
+    'java44-txn.pcap': [],
+    'java44-consume-sticky.pcap': [],
+    'java44-sasl-plain-scram.pcap': kafkatest.options('java44-sasl-plain-scram'),
+    'old-0.10.2.2-sarama.pcap': [],
+    'kafka07-brod-0.4.3.pcap': [],
+    'cases/36-request-reordered.pcap': [],
+    'values/topic.pcap': [],
+}
+KEYS = '-otls.keylog_file:' + str(PCAPS / 'tls/client.keys')
+
+
+@pytest.fixture
+def export(tmp_path):
+    def write(capture, *options):
+        path = tmp_path / 'export.pcapng'
+        with path.open('wb') as file:
+            subprocess.run([kafkatest.TSHARK, '-r', capture, *options, '-w-'], stdout=file, check=True)
+        return path
+
+    return write
+
+
+def rows(capture, names, *options):
+    text = kafkatest.tshark('-2', '-r', str(capture), '-Tfields', *(f'-e{name}' for name in names), *options)
+    return [tuple(line.split('\t')) for line in text.split('\n')[:-1]]
+
+
+def frames(capture, options):
+    """Map each frame with a message to its number and its fields. TCP adds remarks on holes to the Info column."""
+    found = rows(capture, ['frame.number', *IDENTITY, *CONTENT], '-otcp.analyze_sequence_numbers:FALSE', *options)
+    return {row[1:5]: (row[0], row[5:]) for row in found if row[5 + CONTENT.index('kafka.len')]}
+
+
+def command(*arguments):
+    program = pathlib.Path(kafkatest.ROOT, 'scripts/kafkashark')
+    return subprocess.run([program, *arguments], stdout=subprocess.PIPE, text=True, check=True).stdout
+
+
+@pytest.mark.parametrize('name', CAPTURES)
+def test_random_frames_keep_their_fields(export, name):
+    options, chance = CAPTURES[name], random.Random(name)
+    before = frames(PCAPS / name, options)
+    for share in (0.05, 0.3):
+        chosen = chance.sample(sorted(before), max(1, round(share * len(before))))
+        numbers = ','.join(before[key][0] for key in chosen)
+        after = frames(export(PCAPS / name, '-2', f'-Yframe.number in {{{numbers}}}', *options), options)
+        assert {key: after.get(key, (0, None))[1] for key in chosen} == {key: before[key][1] for key in chosen}
+
+
+def test_filter_finds_the_same_and_little_else_is_kept(export):
+    matching = '-Ykafka.topic_name == "txn-t" && kafka.api_key == 0'
+    exported = export(PCAPS / 'java44-txn.pcap', '-2', matching)
+    assert len(rows(exported, ['frame.number'], matching)) == 4
+    assert collections.Counter(rows(exported, ['kafka.api_key'])) == {('0',): 4, ('3',): 2}
+
+
+def test_schemas_from_http_are_kept(export):
+    matching, capture = '-Ykafka.api_key == 0 && kafka.registry.schema', PCAPS / 'values/registry.pcap'
+    names = ['kafka.registry.schema', 'kafka.record.value.json']
+    before = rows(capture, names, matching)
+    assert any(value for _, value in before)
+    assert rows(export(capture, '-2', matching), names, matching) == before
+
+
+@pytest.mark.parametrize('layer', [4, 7])
+def test_pdus_of_long_messages(export, tmp_path, layer):
+    traffic = Traffic()
+    client = traffic.connect()
+    for length in (10, 5000, 600_000 if layer == 7 else 100_000, 20):
+        data = [{'Name': 'orders', 'PartitionData': [{'Records': batch([record(0, b'k', b'v' * length)])}]}]
+        client.ask('Produce', 7, TopicData=data, Acks=1).answer()
+    capture = tmp_path / 'long.pcap'
+    traffic.write(capture)
+    before = rows(capture, CONTENT, '-Ykafka.len')
+    exported = export(capture, f'-UOSI layer {layer}')
+    assert len(before) == 8
+    assert rows(exported, CONTENT, '-Ykafka.len || _ws.unreassembled || _ws.malformed') == before
+
+
+def test_commands_read_pdus_of_tls(export):
+    capture = PCAPS / 'tls/java44-key-logs.pcap'
+    exported = export(capture, KEYS, '-UOSI layer 7')
+    assert command('golden', exported) == command('golden', capture, '--keys', PCAPS / 'tls/client.keys')
+    findings = [json.loads(line) for line in command('diagnose', '--json', exported).splitlines()]
+    assert {finding['severity'] for finding in findings} == {'note'}
+    assert any('without TCP headers' in finding['evidence'] for finding in findings)
