@@ -14,7 +14,8 @@ void kafka_export_pdu(tvbuff_t *tvb, packet_info *pinfo, const kafka_direction *
 
 /**
  * First pass: prepares the framer for an exported PDU, and returns how many of its bytes the framer already has. TCP
- * and TLS export each call of a dissector, so a message that they reassemble comes twice: its first part, then all of it.
+ * and TLS export each call of a dissector, so a message that they reassemble comes twice: its first part, then all of
+ * it.
  */
 uint32_t kafka_begin_pdu(kafka_framer *framer, kafka_call *call);
 

@@ -11,7 +11,8 @@
 
 /*
  * Wireshark 4.0 forgets a frame's dependencies after each dissection, and does not follow them from frame to frame, so
- * all are kept here. Later versions do both. Then only those of deferred messages are kept, whose frames are out of reach.
+ * all are kept here. Later versions do both. Then only those of deferred messages are kept, whose frames are out of
+ * reach.
  */
 #define WIRESHARK_FOLLOWS (KAFKA_WIRESHARK >= 402)
 
@@ -114,7 +115,11 @@ kafka_complete_dependencies(packet_info *pinfo, const proto_tree *tree)
         return;
     if (!PINFO_FD_VISITED(pinfo)) {
         completed = pinfo->num;
-#if !WIRESHARK_FOLLOWS
+#if WIRESHARK_FOLLOWS
+        /* Frames that have passed the filter are not marked, and tshark leaves this flag at its initial value, true. */
+        if (tree && kafka_is_tshark())
+            pinfo->fd->passed_dfilter = false;
+#else
         for (const GSList *marked = pinfo->dependent_frames; marked; marked = marked->next) /* by TCP, TLS or IP */
             depend(pinfo, GPOINTER_TO_UINT(marked->data), true);
 #endif

@@ -11,7 +11,8 @@
 
 /*
  * tshark -2 marks the needed frames on its first pass, whatever the filter refers to. So they must be named on that
- * pass, also without a tree, and only earlier frames can be kept. Wireshark follows them recursively: avoid long chains.
+ * pass, also without a tree, and only earlier frames can be kept. Wireshark follows them recursively: avoid long
+ * chains.
  */
 
 /**

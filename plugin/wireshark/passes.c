@@ -29,6 +29,14 @@ kafka_has_gui(void)
     return ui && ui->retap_packets;
 }
 
+bool
+kafka_is_tshark(void)
+{
+    const funnel_ops_t *ui = funnel_get_funnel_ops();
+
+    return ui && !ui->retap_packets;
+}
+
 static void
 end_first_pass(void)
 {
@@ -49,9 +57,7 @@ decide(void *data _U_, packet_info *pinfo _U_, epan_dissect_t *edt, const void *
 static void
 start_probe(void)
 {
-    const funnel_ops_t *ui = funnel_get_funnel_ops();
-
-    if (probe != NOT_STARTED || !ui || ui->retap_packets)
+    if (probe != NOT_STARTED || !kafka_is_tshark())
         return;
 
     GString *error = register_tap_listener("frame", &probe, NULL, TL_IS_DISSECTOR_HELPER, NULL, decide, NULL, NULL);

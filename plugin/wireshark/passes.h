@@ -20,6 +20,9 @@ extern bool kafka_is_only_pass;
 /** Is this Wireshark's GUI, rather than tshark or sharkd? */
 bool kafka_has_gui(void);
 
+/** Is this tshark, rather than the GUI or sharkd? */
+bool kafka_is_tshark(void);
+
 /** `on_only_pass` is called with the dissection of the first frame if there will be no other pass. Called once. */
 void kafka_register_passes(void (*on_only_pass)(epan_dissect_t *first));
 

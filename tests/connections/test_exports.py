@@ -108,4 +108,4 @@ def test_commands_read_pdus_of_tls(export):
     assert command('golden', exported) == command('golden', capture, '--keys', PCAPS / 'tls/client.keys')
     findings = [json.loads(line) for line in command('diagnose', '--json', exported).splitlines()]
     assert {finding['severity'] for finding in findings} == {'note'}
-    assert any('without TCP headers' in finding['evidence'] for finding in findings)
+    assert any('exported PDUs' in finding['evidence'] for finding in findings)

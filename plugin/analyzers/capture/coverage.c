@@ -119,14 +119,17 @@ report_exported(void)
     if (exported->count == 0)
         return;
 
-    kafka_occurrence found = {
-        .cause = &partial_view, .subject.variant = advice, .connection = exported->first_connection, .when = exported->first
-    };
+    kafka_occurrence found = { .cause = &partial_view,
+                               .subject.variant = advice,
+                               .connection = exported->first_connection,
+                               .when = exported->first };
     found.when.ns = 0; /* nothing began there */
 
     kafka_finding *finding =
-        kafka_report(&found, "Failed and closed connections, packet loss and TLS handshakes cannot be seen");
-    kafka_set_evidence(finding, "The file has exported PDUs of %" PRIu64 " connection%s, without TCP headers.",
+        kafka_report(&found, "Without TCP headers, closed connections and network faults cannot be seen");
+    kafka_set_evidence(finding,
+                       "The file has exported PDUs of %" PRIu64 " connection%s. They show no failed connections, TLS "
+                       "handshakes, packet loss or full receive windows.",
                        exported->count, KAFKA_PLURAL(exported->count));
     if (finding)
         finding->advice = advice;
