@@ -119,7 +119,8 @@ message_of(const kafka_batch_event *event)
 static uint64_t
 partition_of(const kafka_batch_event *event)
 {
-    uint32_t topic = kafka_is_topic_id(event->topic_id) ? wmem_strong_hash(event->topic_id, GUID_LEN) : event->topic_name;
+    uint32_t topic =
+        kafka_is_topic_id(event->topic_id) ? wmem_strong_hash(event->topic_id, GUID_LEN) : event->topic_name;
 
     return (uint64_t)topic << 32 | (uint32_t)event->partition;
 }

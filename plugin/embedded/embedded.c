@@ -6,6 +6,7 @@
 
 #include "embedded.h"
 
+#include "types/record_lengths.h"
 #include "types/numbers.h"
 #include "types/reader.h"
 #include "wireshark/builtin.h"
@@ -87,7 +88,8 @@ kafka_embedded_add_subtree(kafka_embedded *p)
     p->tree = proto_item_add_subtree(p->item, ett_payload);
 
     const field_info *field = PITEM_FINFO(p->item);
-    if (!is_visible(p->tree) || !field || field->length <= p->value->length)
+    if (!is_visible(p->tree) || !field ||
+        (field->length <= p->value->length && !kafka_has_length_item(&p->reader, p->value)))
         return;
 
     uint32_t prefix = (uint32_t)(field->length - p->value->length);

@@ -13,7 +13,7 @@
 #include "wireshark/passes.h"
 #include "wireshark/registrar.h"
 
-#define MAX_LINKS     100 /* from a produced batch: a consumer that is stuck fetches it without end */
+#define MAX_LINKS     100  /* from a produced batch: a consumer that is stuck fetches it without end */
 #define TRANSACTIONAL 0x10 /* in the last byte of a batch's attributes */
 #define CONTROL       0x20
 
@@ -252,7 +252,8 @@ show_history(void *context, proto_tree *tree, uint32_t at)
 
     unsigned count = history.fetched_in ? wmem_array_get_count(history.fetched_in) : 0;
     for (unsigned i = 0; i < MIN(count, MAX_LINKS); i++) {
-        proto_item *item = show_number(tree, hf_fetched_in, tvb, at, *(uint32_t *)wmem_array_index(history.fetched_in, i));
+        proto_item *item =
+            show_number(tree, hf_fetched_in, tvb, at, *(uint32_t *)wmem_array_index(history.fetched_in, i));
         if (i == MAX_LINKS - 1 && count > MAX_LINKS)
             proto_item_append_text(item, " (and in %u later frames)", count - MAX_LINKS);
     }

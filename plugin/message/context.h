@@ -67,12 +67,14 @@ enum {
     KAFKA_FOR_TAP = 1 << 10,
     KAFKA_FOR_ANALYSIS = 1 << 11,       /* the cluster model, and all analyzers of the message's API */
     KAFKA_FOR_BATCH_LINKS = 1 << 12,
+    KAFKA_FOR_SESSION = 1 << 13,        /* see session_topics.h */
 
     /* Those that act where the field is read, and those that read the summary afterwards. */
     KAFKA_ROLE_HANDLERS = KAFKA_FOR_MESSAGE | KAFKA_FOR_LATER_MESSAGES | KAFKA_FOR_LATER_TOPICS |
                           KAFKA_FOR_ASSIGNMENTS | KAFKA_FOR_PRODUCED | KAFKA_FOR_ERRORS,
     KAFKA_SUMMARY_READERS = KAFKA_FOR_ERRORS | KAFKA_FOR_OFFSETS | KAFKA_FOR_INFO | KAFKA_FOR_PARTIES |
-                            KAFKA_FOR_RECORDS | KAFKA_FOR_TAP | KAFKA_FOR_ANALYSIS | KAFKA_FOR_BATCH_LINKS
+                            KAFKA_FOR_RECORDS | KAFKA_FOR_TAP | KAFKA_FOR_ANALYSIS | KAFKA_FOR_BATCH_LINKS |
+                            KAFKA_FOR_SESSION
 };
 
 /** Who they are by role, for a message of this API; NULL stands for any other. */

@@ -24,6 +24,7 @@
 #include "records/records.h"
 #include "request_response.h"
 #include "rules.h"
+#include "session_topics.h"
 #include "summary/time_parts.h"
 #include "tap.h"
 #include "transport_fields.h"
@@ -108,6 +109,7 @@ show_body(kafka_dissection *m, const kafka_api *api, int16_t version)
     if (body->has_records && (m->is_request ? !PINFO_FD_VISITED(r->pinfo) : m->tree != NULL))
         r->listening |= KAFKA_FOR_RECORDS;
     kafka_begin_batch_links(m, api);
+    kafka_begin_session_topics(m);
     if (r->references && body->has_records && kafka_records_are_wanted(m->tree))
         r->references->shows_records = true;
     if (m->is_shown && body->lacks_info) {
@@ -428,6 +430,7 @@ end_message(kafka_dissection *m)
     if (m->is_new_request)
         kafka_depend_on(r->pinfo, m->conversation->client_id_frame);
     kafka_show_parties(m->tree, r->tvb, summary);
+    kafka_end_session_topics(m);
     kafka_show_total_lag(m->tree, r->tvb, summary);
     if (m->is_request && summary->is_first_pass)
         m->conversation->request_bytes += KAFKA_SIZE_LENGTH + (uint32_t)summary->size;
@@ -503,6 +506,7 @@ kafka_register_message(void)
     kafka_register_parties();
     kafka_register_lag();
     kafka_register_batch_links();
+    kafka_register_session_topics();
     kafka_register_tap();
     kafka_register_message_json();
 }

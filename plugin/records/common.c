@@ -29,6 +29,7 @@ static int hf_record_timestamp = -1;
 static int hf_key_text = -1;            /* hidden */
 static int hf_value_text = -1;
 static int hf_header_text = -1;
+static int hf_header_pair = -1;
 static int hf_decompressed = -1;
 static int hf_large_data = -1;
 static int hf_reduction = -1;
@@ -125,6 +126,25 @@ kafka_show_record_text(kafka_reader *r, proto_tree *tree, kafka_role role, const
                    kafka_is_text(kafka_bytes_at(r, value->offset, value->length), (size_t)value->length);
     proto_item_set_hidden(proto_tree_add_string(tree, hf, r->tvb, (int)value->offset, is_text ? value->length : 0,
                                                 is_text ? kafka_string_of(r, value) : ""));
+}
+
+static const char *
+text_of(kafka_reader *r, const kafka_value *part)
+{
+    kafka_value cut = { .offset = part->offset, .length = MIN(part->length, (int32_t)LARGE_DATA) };
+
+    return cut.length > 0 ? kafka_string_of(r, &cut) : "";
+}
+
+void
+kafka_show_header_pair(kafka_reader *r, proto_tree *tree, const kafka_value *key, const kafka_value *value)
+{
+    if (!kafka_is_referenced(tree, hf_header_pair))
+        return;
+
+    const char *pair =
+        wmem_strconcat(r->pinfo->pool, text_of(r, key), value->length < 0 ? "" : "=", text_of(r, value), NULL);
+    proto_item_set_hidden(proto_tree_add_string(tree, hf_header_pair, r->tvb, (int)key->offset, 0, pair));
 }
 
 /* ------------------------------------------------------------------------------------------------------- checksums */
@@ -248,6 +268,9 @@ static hf_register_info fields[] = {
     { &hf_header_text,
       { "header value as text", "kafka.record.header.value.text", FT_STRING, BASE_NONE, NULL, 0,
         "Value of the record header; empty if it is not text", HFILL } },
+    { &hf_header_pair,
+      { "header as text", "kafka.record.header.pair", FT_STRING, BASE_NONE, NULL, 0,
+        "Record header as key=value; the key alone if the value is null", HFILL } },
     { &hf_decompressed,
       { "Decompressed records", "kafka.records.decompressed", FT_NONE, BASE_NONE, NULL, 0,
         "Records after decompression", HFILL } },

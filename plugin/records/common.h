@@ -60,6 +60,9 @@ void kafka_label_record(const kafka_reader *r, proto_item *item, kafka_line *lin
  */
 void kafka_show_record_text(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value);
 
+/** Adds a header as "key=value", or as its key alone if the value is null. */
+void kafka_show_header_pair(kafka_reader *r, proto_tree *tree, const kafka_value *key, const kafka_value *value);
+
 /** Computes the checksum of `length` bytes. */
 typedef uint32_t (*kafka_checksum)(const uint8_t *bytes, unsigned length);
 

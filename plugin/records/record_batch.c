@@ -57,6 +57,7 @@ typedef struct {
     proto_item *offset_item;            /* the item of offset_delta */
     kafka_value key;
     kafka_value value;
+    kafka_value header_key;
     const char *key_line;               /* what they are by their schema; NULL: not known */
     const char *value_line;
     int32_t control_type;
@@ -132,7 +133,11 @@ handle_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_valu
             kafka_show_record_text(r, tree, role, value);
         b->value = *value;
         break;
+    case KAFKA_RECORD_HEADER_KEY:
+        b->header_key = *value;
+        break;
     case KAFKA_RECORD_HEADER_VALUE:
+        kafka_show_header_pair(r, tree, &b->header_key, value);
         kafka_show_text(value->item, r, value);
         kafka_show_record_text(r, tree, role, value);
         break;
@@ -176,7 +181,8 @@ show_position(kafka_reader *r, proto_tree *tree, const batch *b)
     if (timestamp != KAFKA_NO_TIMESTAMP)
         show_as(r, tree, KAFKA_MESSAGE_TIMESTAMP, timestamp);
     if (b->is_aborted && proto_field_is_referenced(tree, hf_kafka_record_aborted))
-        proto_item_set_generated(proto_tree_add_boolean(tree, hf_kafka_record_aborted, r->tvb, (int)r->offset, 0, true));
+        proto_item_set_generated(
+            proto_tree_add_boolean(tree, hf_kafka_record_aborted, r->tvb, (int)r->offset, 0, true));
     if (b->offset_delta < 0 || b->offset_delta > b->last_offset_delta)
         kafka_mark_item(b->offset_item, r->pinfo, KAFKA_BAD_OFFSET_DELTA,
                         "Offset delta %d is outside the batch, whose last offset delta is %d", b->offset_delta,

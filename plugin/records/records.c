@@ -20,6 +20,7 @@
 #include "types/fields.h"
 #include "types/lengths.h"
 #include "types/omissions.h"
+#include "types/record_lengths.h"
 #include "types/summary.h"
 #include "types/walk.h"
 #include "values/registry.h"
@@ -347,6 +348,7 @@ kafka_register_records(void)
         kafka_share_field(proto_kafka_records, in_records_too[i]);
     proto_register_subtree_array(trees, array_length(trees));
     kafka_register_record_parts();
+    kafka_register_record_lengths();
     kafka_register_record_batch();
     kafka_register_message_set();
 }

@@ -8,6 +8,7 @@
 
 #include "filter_names.h"
 #include "lengths.h"
+#include "record_lengths.h"
 #include "summary.h"
 #include "text.h"
 
@@ -73,6 +74,12 @@ content(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullabl
 
     proto_item *item = tree;
     if (tree) {
+        if (kafka_is_record_part(role) && length != NULL_LENGTH) {
+            kafka_show_part_length(r, tree, role, start, prefix, length);
+            start += prefix;
+            prefix = 0;
+        }
+
         int shown = kafka_name_here(r, tree, hf, role, length <= 0);
         if (proto_field_is_referenced(tree, shown))
             item = show(r, tree, shown, start, prefix, length);

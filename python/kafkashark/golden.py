@@ -83,6 +83,7 @@ def frames(capture, options):
     text = dissect(capture, *options, '-P', '-O', 'kafka', '-o', 'gui.column.format:"No.","%m","Info","%i"',
                    '-okafka.malformed_values:TRUE')
     text = golden_format.HISTORY_OF_RECORDS.sub('', golden_format.VIOLATION_LINES.sub('', text))
+    text = golden_format.RECORD_LENGTH_LINES.sub('', text)
     for frame in text.split('\n\n'):
         summary, *rest = frame.strip('\n').split('\n')
         if summary:
@@ -158,7 +159,7 @@ def packets(capture: str, options: list[str]) -> ElementTree.Element:
     """Return the dissection of a capture as PDML."""
     text = dissect(capture, *options, '-T', 'pdml', '-J', 'tcp exported_pdu kafka')
     text = re.sub('[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]', '\ufffd', text)
-    return ElementTree.fromstring(text.encode('utf-8'))
+    return golden_format.join_record_lengths(ElementTree.fromstring(text.encode('utf-8')))
 
 
 def conceal(pdml: ElementTree.Element) -> int:

@@ -9,6 +9,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import codecs
 import difflib
 import io
+import itertools
 import re
 from collections.abc import Iterator
 from xml.etree.ElementTree import Element
@@ -134,3 +135,17 @@ HISTORY_OF_RECORDS = re.compile(
     r'| \[aborted\]$(?=\n +(?:baseOffset|length): )',
     re.M,
 )
+# In version 1, the length of a record's key, value or header was part of the item of its content.
+RECORD_LENGTH = re.compile(r'kafka\.record\.(header\.)?(key|value)\.length')
+RECORD_LENGTH_LINES = re.compile(r'^( +)(key|value) length: \d+\n(?=\1\2\b)', re.M)
+
+
+def join_record_lengths(pdml: Element) -> Element:
+    """Make each such length a part of the item that follows it."""
+    for parent in list(pdml.iter('field')):
+        for length, content in itertools.pairwise(list(parent)):
+            if RECORD_LENGTH.fullmatch(length.get('name', '')):
+                content.set('size', str(int(length.get('size', 0)) + int(content.get('size', 0))))
+                content.set('value', length.get('value', '') + content.get('value', ''))
+                parent.remove(length)
+    return pdml

@@ -1,0 +1,21 @@
+/* session_topics.h
+ * The topics of its session, for an incremental Fetch that does not list them (KIP-227)
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_MESSAGE_SESSION_TOPICS_H
+#define KAFKA_MESSAGE_SESSION_TOPICS_H
+
+#include "context.h"
+
+/** To be called before the body is read. Does nothing in a single pass that does not refer to kafka.topic_name. */
+void kafka_begin_session_topics(kafka_dissection *m);
+
+/** With the complete summary: applies a request to its session, and adds the topics as hidden items. */
+void kafka_end_session_topics(const kafka_dissection *m);
+
+/** Called once. */
+void kafka_register_session_topics(void);
+
+#endif

@@ -1,0 +1,62 @@
+/* record_lengths.c
+ * The lengths of a record's key, value and headers, which are items of their own
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "record_lengths.h"
+
+#include "wireshark/registrar.h"
+
+static int hf_key = -1;
+static int hf_value = -1;
+static int hf_header_key = -1;
+static int hf_header_value = -1;
+
+static hf_register_info fields[] = {
+    { &hf_key,
+      { "key length", "kafka.record.key.length", FT_INT32, BASE_DEC, NULL, 0,
+        "Length of the record's key in bytes; absent if it is null", HFILL } },
+    { &hf_value,
+      { "value length", "kafka.record.value.length", FT_INT32, BASE_DEC, NULL, 0,
+        "Length of the record's value in bytes; absent if it is null", HFILL } },
+    { &hf_header_key,
+      { "key length", "kafka.record.header.key.length", FT_INT32, BASE_DEC, NULL, 0,
+        "Length of the header's key in bytes", HFILL } },
+    { &hf_header_value,
+      { "value length", "kafka.record.header.value.length", FT_INT32, BASE_DEC, NULL, 0,
+        "Length of the header's value in bytes; absent if it is null", HFILL } },
+};
+
+static struct {
+    const tvbuff_t *tvb;
+    uint32_t frame, offset;
+} last_content;
+
+void
+kafka_show_part_length(const kafka_reader *r, proto_tree *tree, kafka_role role, uint32_t start, uint32_t prefix,
+                       int32_t length)
+{
+    int hf = role == KAFKA_RECORD_KEY          ? hf_key
+             : role == KAFKA_RECORD_VALUE      ? hf_value
+             : role == KAFKA_RECORD_HEADER_KEY ? hf_header_key
+                                               : hf_header_value;
+
+    last_content.tvb = r->tvb;
+    last_content.frame = r->pinfo->num;
+    last_content.offset = start + prefix;
+    if (proto_field_is_referenced(tree, hf))
+        proto_tree_add_int(tree, hf, r->tvb, (int)start, (int)prefix, length);
+}
+
+bool
+kafka_has_length_item(const kafka_reader *r, const kafka_value *value)
+{
+    return last_content.tvb == r->tvb && last_content.frame == r->pinfo->num && last_content.offset == value->offset;
+}
+
+void
+kafka_register_record_lengths(void)
+{
+    kafka_adopt_fields(proto_kafka_records, fields, array_length(fields));
+}
