@@ -175,3 +175,16 @@ def test_bytes_are_the_content(capture):
     for name, content in ('key', b'key'), ('value', b''), ('header.key', b'tenant'), ('header.value', b'acme'):
         item = pdml.find(f".//field[@name='kafka.record.{name}']")
         assert (int(item.get('size')), item.get('value', '')) == (len(content), content.hex())
+
+
+def test_one_pass_forgets_only_old_batches(tmp_path):
+    traffic = Traffic()
+    client = traffic.connect()
+    old, recent, other = (kafkarecords.message(0, None, value) for value in (b'old', b'recent', b'other'))
+    produce(client, 'a', old)
+    fetch(client, 'b', other * 30000)
+    produced = produce(client, 'a', recent)
+    fetch(client, 'b', other * 15000)
+    fetch(client, 'a', old + recent)
+    field = 'kafka.record_batch.produced_in'
+    assert traffic.run(tmp_path, '-Y', field, '-Tfields', '-e', field).split() == [produced]
