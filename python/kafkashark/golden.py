@@ -224,7 +224,7 @@ def read(path: str) -> list[str]:
         raise Failure('%s: not a text in UTF-8 or UTF-16' % path) from error
     while len(lines) > 1 and not lines[-1].strip():         # editors add blank lines at the end
         lines.pop()
-    return lines
+    return golden_format.without_edits(lines)
 
 
 def texts(a: argparse.Namespace, capture: str, options: list[str]) -> tuple[list[str], list[str] | None]:
@@ -291,6 +291,8 @@ def compare() -> int:
         lines, expected = texts(a, capture, [*tcp, *a.decoding, '-Y', 'kafka && (%s)' % a.Y])
     if not lines:
         raise Failure('%s: no Kafka messages' % inputs.label)
+    if expected and lines != expected and list(map(str.rstrip, lines)) == list(map(str.rstrip, expected)):
+        warn('the texts differ only in spaces at the ends of lines; if an editor has changed them, write it again')
     sys.stdout.reconfigure(encoding='utf-8')
     for line in difference(expected, lines, a.check) if a.check else lines:
         print(line)

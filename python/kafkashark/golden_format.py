@@ -18,6 +18,7 @@ from .program import Failure
 
 # Texts of format 1 and of --exact have no such line.
 FIRST_LINES = {'plain': '# kafkashark golden, format 2', '--stable': '# kafkashark golden --stable, format 2'}
+COMMENT = re.compile(r'\s*$|\s*#(?! kafkashark golden.*, format )')
 NOT_IN_VERSION_1 = (
     'tagged fields, CRCs, headers, fields named size or length, repeated writes, and messages with lost packets'
 )
@@ -47,6 +48,15 @@ def decode(stored: bytes) -> str:
     return INFO_COLUMN.sub(lambda line: line[0].translate(ESCAPED_IN_INFO), text)
 
 
+def without_edits(stored: list[str]) -> list[str]:
+    """Undo what cannot hide a change: comments above the text, blank lines, and the same spaces after every line."""
+    lines = list(itertools.dropwhile(COMMENT.match, stored))
+    if not lines or lines[0].strip() not in FIRST_LINES.values():
+        return lines or ['']
+    spaces = lines[0].removeprefix(lines[0].rstrip())
+    return [line.removesuffix(spaces) for line in lines if line.strip()]
+
+
 def kind_to_check(path: str, stored: list[str], requested: str | None) -> str:
     """Return the kind of a stored text: plain, format 1, --stable or --exact. An option must not contradict it."""
     first = stored[0].strip()
@@ -57,6 +67,8 @@ def kind_to_check(path: str, stored: list[str], requested: str | None) -> str:
         kind = 'format 1'
     elif INFO_COLUMN.match(first):
         kind = '--exact'
+    if first and not kind and requested != '--exact':
+        raise Failure(f'{path} names no format: it must begin with the first line that kafkashark golden writes')
     if kind == '--exact' and not requested:  # its diff would show secrets that nobody has asked for
         raise Failure(f'{path} was written with --exact; add that option')
     if kind and requested and kind != requested:

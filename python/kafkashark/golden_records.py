@@ -23,6 +23,7 @@ class Sent:
     record: Field
     response: Field | None
     error: str
+    is_dropped: bool
     is_replaced: bool = False
 
 
@@ -114,9 +115,8 @@ def attempts(exchanges: list[Exchange], all_of_client: list[Exchange]) -> dict[P
         failed = []
         for whole_path, values, record in records_in(exchange.request):
             path = tuple(field for field in whole_path if field.label != 'TransactionalId')
-            one = Sent(
-                exchange.request.having([*values, *transaction]), record, exchange.response, errors.get(path, '')
-            )
+            settings = exchange.request.having([*values, *transaction])
+            one = Sent(settings, record, exchange.response, errors.get(path, ''), exchange.is_dropped)
             key = path, tuple(field for field in record.children if field.label != 'sequence')
             if pending[key]:
                 pending[key].popleft().is_replaced = True
@@ -134,12 +134,15 @@ def written(
     """Return the records of each partition in their order, and the responses that have rejected some for good."""
     requests = [exchange.request for exchange in exchanges if exchange.request]
     fields = [*codecs(requests), *dict.fromkeys(one for one in requests if not golden_tree.has_records(one))]
+    dropped = (exchange.request for exchange in exchanges if exchange.is_dropped)
+    fields += [one.having([golden_tree.DROPPED]) for one in dropped if one and not golden_tree.has_records(one)]
     rejected: dict[tuple[int, Path], tuple[Field, set[Path]]] = {}
     sent = attempts(exchanges, all_of_client)
     for path in sorted(sent, key=lambda path: [(number(field.value) or 0, field.value) for field in path]):
         final = [one for one in sent[path] if not one.is_replaced]
-        for (settings, error), run in itertools.groupby(final, key=lambda one: (one.settings, one.error)):
-            outcome = [Field('rejected with', error)] if error else []
+        runs = itertools.groupby(final, key=lambda one: (one.settings, one.error, one.is_dropped))
+        for (settings, error, is_dropped), run in runs:
+            outcome = [Field('rejected with', error)] if error else [golden_tree.DROPPED] if is_dropped else []
             fields.append(settings.having([*settings.children, *outcome, *(one.record for one in run)]))
         rejected |= {(id(one.response), path): (one.response, {path}) for one in final if one.error and one.response}
     return fields, list(rejected.values())

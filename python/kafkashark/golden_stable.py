@@ -81,10 +81,14 @@ def errors_of(response: Field | None) -> dict[Path, bool]:
 
 
 def final_errors(exchanges: list[Exchange]) -> Iterator[Field]:
-    """Yield the errors that are the last answer about their topic, partition or group."""
+    """Yield the errors that are the last answer about their topic, partition or group. A broker's close is one too."""
     answered: set[tuple[Path, Path]] = set()
+    repeated: set[Path] = set()
     for exchange in reversed(exchanges):
         subject = identity(exchange.request) if exchange.request else ()
+        if exchange.request and exchange.is_dropped and subject not in repeated:
+            yield exchange.request.having([*subject, golden_tree.DROPPED])
+        repeated.add(subject)
         errors = errors_of(exchange.response)
         failed = {path for path, has_failed in errors.items() if has_failed and (subject, path) not in answered}
         answered.update((subject, path) for path in errors)

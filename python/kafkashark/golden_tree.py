@@ -92,6 +92,9 @@ class Field:
         return self.name == ERROR and not self.value.endswith('(0)')
 
 
+DROPPED = Field('no response', 'the broker closed the connection')
+
+
 @dataclasses.dataclass
 class Exchange:
     """A request and its response, of which one may be missing. Their labels are titles, such as Fetch v4 Request."""
@@ -102,6 +105,7 @@ class Exchange:
     version: str
     request: Field | None = None
     response: Field | None = None
+    is_dropped: bool = False  # the broker has closed the connection instead of responding
 
     @property
     def can_be_retried(self) -> bool:
@@ -293,6 +297,8 @@ def exchanges(pdml: Element) -> list[Exchange]:
             queue = waiting[stream, shown(layer, 'kafka.correlation_id')]
             if title.endswith('Request'):
                 exchange.request = message(title, layer)
+                unanswered = find(layer, 'kafka.expert.unanswered')
+                exchange.is_dropped = unanswered is not None and 'the broker ended' in unanswered.get('showname', '')
                 if find(layer, 'kafka.no_response') is None:
                     queue.append(exchange)
             elif queue:

@@ -46,6 +46,16 @@ def closes_early(new):
     client.close(by_client=False)
 
 
+def dropped(new, api, version, by_client=False, **fields):
+    new().ask(api, version, **fields).close(by_client)
+
+
+def dropped_write(new):
+    client = new()
+    client.stream(True, client.produce_bytes(batch('abc')))
+    client.close(by_client=False)
+
+
 def joins(group):
     return lambda new: new().ask('JoinGroup', 4, GroupId=group).answer()
 
@@ -92,6 +102,9 @@ SAME = {
         lambda new: new().fetch(0, Records=old_batch('a') + kafkarecords.message(1, b'k', b'value')[:-3]).fetch(1),
     ),
     'a close within a response': (reads, closes_early),
+    'a retry after a close': (writes, lambda new: (dropped_write(new), writes(new))),
+    'a poll that the client cuts off': (reads, lambda new: reads(new).ask('Fetch', 11).close()),
+    'a poll after a close': (reads, lambda new: (dropped(new, 'Fetch', 11), reads(new))),
     'refreshes': (lambda new: new().metadata(), lambda new: new().metadata(error=3).metadata().metadata()),
     'rebalances': (lambda new: new().join(1), lambda new: new().join(1).heartbeat(1, REBALANCING).join(2).heartbeat(2)),
     'commits': (lambda new: new().commit(9), lambda new: new().commit(4).commit(9).commit(9)),
@@ -112,6 +125,13 @@ DIFFERENT = {  # the last item is only in the second text
         writes,
         lambda new: new().produce(batch('a'), error=TOO_LARGE).produce(batch('bc')),
         'rejected with: MESSAGE_TOO_LARGE',
+    ),
+    'a close at a write': (writes, dropped_write, 'no response: the broker closed'),
+    'a close at a read': (reads, lambda new: (reads(new), dropped(new, 'Fetch', 11)), 'no response: the broker closed'),
+    'a close at a command': (
+        lambda new: dropped(new, 'CreateTopics', 4, by_client=True),
+        lambda new: dropped(new, 'CreateTopics', 4),
+        'no response: the broker closed',
     ),
     'a seek': (reads, lambda new: reads(new).fetch(7), 'starts at: 0, 7'),
     'a setting': (reads, lambda new: new().fetch(0, wait=100), 'MaxWaitMs: 100'),

@@ -20,6 +20,14 @@ def test_byte_order_marks_and_line_endings(tmp_path):
         assert subprocess.run([*command, '--check', tmp_path / 'stored']).returncode == 0
 
 
+def test_edits_that_hide_nothing_are_undone(tmp_path):
+    text = ['# kafkashark golden --stable, format 2', 'app: JoinGroup Request', '    GroupId: ends in a space ']
+    commented = ['# kafkashark golden writes this', '', *text]
+    for edited in commented, [line + ' ' for line in text], [text[0], ' ', *text[1:]]:
+        (tmp_path / 'stored').write_text('\n'.join(edited))
+        assert golden.read(str(tmp_path / 'stored')) == text
+
+
 def test_format_1_passes_with_a_warning():
     stored = f'{kafkatest.ROOT}/tests/compatibility/stored/0.1.0/demo.golden.txt'
     command = [f'{kafkatest.ROOT}/scripts/golden', kafkatest.captures()['demo'], '--check', stored]
@@ -34,6 +42,7 @@ def test_format_1_passes_with_a_warning():
         ('# kafkashark golden, format 2', '--exact', 'not written with --exact'),
         ('frame 4: ApiVersions v3 Request', None, 'was written with --exact'),
         ('# kafkashark golden, format 99', None, 'a later one'),
+        ('APIs of app', None, 'names no format'),
     ],
 )
 def test_another_kind_of_text_is_named(first_line, option, message):
