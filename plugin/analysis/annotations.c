@@ -139,6 +139,7 @@ typedef struct {
     proto_tree *tree;
     proto_item *item;
     int at;
+    bool is_in_json; /* of the message: only protocol violations are */
 } place;
 
 /* Wireshark takes the severity from the registration. One that the user has set in the preferences stays. */
@@ -153,6 +154,8 @@ add_expert(const place *where, ei_register_info *expert, kafka_severity severity
         expert_add_info_format(where->pinfo, where->item, expert->ids, "%s", text);
     else
         proto_tree_add_expert_format(where->tree, where->pinfo, expert->ids, where->tvb, where->at, 0, "%s", text);
+    if (where->is_in_json && kafka_expert_listener)
+        kafka_expert_listener(KAFKA_FINE, &expert->eiinfo, text);
     expert->eiinfo.severity = configured;
 }
 
@@ -169,6 +172,7 @@ show(const kafka_annotation *annotation, place where, kafka_severity severity)
     const kafka_cause *cause = annotation->finding->cause;
 
     where.at = (int)MIN(annotation->at, tvb_captured_length(where.tvb));
+    where.is_in_json = cause->placement == KAFKA_ON_BYTE;
     if (cause->field && annotation->value != KAFKA_ABSENT)
         show_value(annotation, where.tvb, where.tree, where.at);
     add_expert(&where, cause->expert, severity, annotation->text);
@@ -205,7 +209,7 @@ kafka_show_message_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree,
         proto_item *item = annotation->finding->cause->placement == KAFKA_ON_BYTE ? item_at(tree, tvb, annotation->at)
                            : field                                                ? field->value.item
                                                                                   : NULL;
-        show(annotation, (place){ tvb, pinfo, tree, item, 0 }, severity_in_message(annotation->finding));
+        show(annotation, (place){ tvb, pinfo, tree, item, 0, false }, severity_in_message(annotation->finding));
     }
 }
 
@@ -254,7 +258,7 @@ show_layer(const kafka_annotation *annotation, tvbuff_t *tvb, packet_info *pinfo
     const kafka_finding *finding = annotation->finding;
     proto_item *item = proto_tree_add_protocol_format(tree, proto_kafka_expert, tvb, 0, 0, "Kafka diagnosis: %s",
                                                       finding->cause->title);
-    place where = { tvb, pinfo, proto_item_add_subtree(item, ett_diagnosis), NULL, 0 };
+    place where = { tvb, pinfo, proto_item_add_subtree(item, ett_diagnosis), NULL, 0, false };
     const char *protocol = pinfo->current_proto;
 
     pinfo->current_proto = "Kafka"; /* in the list of expert infos */

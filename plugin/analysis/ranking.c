@@ -43,6 +43,19 @@ compare_findings(const void *first, const void *second)
     return compare_weights(a, b);
 }
 
+/* A fault in the bytes of a message is no symptom of what happens only on other connections. */
+static bool
+is_elsewhere(const kafka_finding *symptom, const kafka_finding *cause)
+{
+    if (symptom->cause->placement != KAFKA_ON_BYTE || cause->count > cause->stream_count)
+        return false;
+    for (unsigned i = 0; i < cause->stream_count; i++)
+        for (unsigned j = 0; j < symptom->stream_count; j++)
+            if (cause->streams[i] == symptom->streams[j])
+                return false;
+    return true;
+}
+
 /* A symptom that is weightier because of its harm passes that on; any other weightier one stays by itself. */
 static void
 try_symptom(void *item, void *data)
@@ -53,7 +66,7 @@ try_symptom(void *item, void *data)
 
     if (symptom->symptom_of || (symptom->severity > cause->severity && !passes_harm) || root_of(cause) == symptom ||
         !kafka_has_symptom(cause->cause, symptom->error_name ? symptom->error_name : symptom->cause->name) ||
-        !kafka_reaches(cause, &symptom->subject, symptom->harm) ||
+        !kafka_reaches(cause, &symptom->subject, symptom->harm) || is_elsewhere(symptom, cause) ||
         !kafka_periods_overlap(kafka_period_of(cause),
                                symptom->harm ? kafka_period_of_episode(symptom->harm) : kafka_period_of(symptom)))
         return;

@@ -48,8 +48,8 @@ belongs_to(const kafka_finding *finding, const kafka_entry *entry)
 
     if (lead->cause != finding->cause || lead->error_name != finding->error_name)
         return false;
-    if (finding->symptom_of)
-        return true;
+    if (finding->symptom_of) /* each protocol violation is a bug of its own */
+        return finding->cause->placement != KAFKA_ON_BYTE || lead->subject.variant == finding->subject.variant;
     return lead->severity == finding->severity && lead->subject.broker == finding->subject.broker &&
            lead->subject.variant == finding->subject.variant && lead->advice == finding->advice &&
            kafka_periods_overlap(kafka_period_of(finding), (kafka_period){ entry->first.ns, entry->last.ns });

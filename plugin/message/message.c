@@ -125,7 +125,13 @@ show_body(kafka_dissection *m, const kafka_api *api, int16_t version)
         if (body->has_records)
             kafka_depend_on_schemas(r->pinfo);
     }
-    kafka_show_remaining(&m->reader, m->tree);
+
+    kafka_incomplete reason = m->builder.summary.incomplete;
+    m->has_excess_size = r->failure == KAFKA_FINE && r->offset == r->captured && left(r) > 0 &&
+                         (reason == KAFKA_INCOMPLETE_CLOSED ||
+                          (reason == KAFKA_INCOMPLETE_CAPTURE_END && left(r) == KAFKA_SIZE_LENGTH));
+    if (!m->has_excess_size)
+        kafka_show_remaining(&m->reader, m->tree);
 }
 
 /* ------------------------------------------------------------------------------------------ requests and responses */

@@ -10,6 +10,7 @@
 #include "cluster/connections.h"
 #include "conversation/apis.h"
 #include "conversation/topic_ids.h"
+#include "types/omissions.h"
 
 #define LONGEST_QUOTE 60 /* bytes of an illegal name */
 
@@ -175,6 +176,17 @@ check_header_version(kafka_dissection *m, const kafka_message *body)
     return other >= 0;
 }
 
+static void
+report_excess_size(kafka_dissection *m)
+{
+    const kafka_message_summary *message = &m->builder.summary;
+    uint32_t excess = kafka_wire_length(m->reader.tvb, m->reader.offset, m->reader.end);
+
+    KAFKA_VIOLATION(m, KAFKA_RULE_SIZE, NULL, 0, "the size of a complete %s %s is %d instead of %u%s",
+                    message->api->name, m->is_request ? "request" : "response", message->size,
+                    (uint32_t)message->size - excess, excess == KAFKA_SIZE_LENGTH ? ": it counts its own 4 bytes" : "");
+}
+
 /* "member id" is MemberId in the schema. */
 static const char *
 schema_name(wmem_allocator_t *pool, int hf)
@@ -298,6 +310,8 @@ kafka_check_rules(kafka_dissection *m)
 
     if (m->is_request && has_request)
         remember_request(m);
+    if (m->has_excess_size && has_request && is_intact(connection))
+        report_excess_size(m);
     if (message->incomplete || r->captured < tvb_reported_length(r->tvb))
         return;
     if (!has_request) {

@@ -57,6 +57,8 @@ gravity_of(const kafka_event *event, kafka_activity activity, int16_t code)
 {
     if (activity == KAFKA_REPLICATE)
         return KAFKA_RETRIED;
+    if (code == KAFKA_CODE_CORRUPT_MESSAGE && activity == KAFKA_WRITE)
+        return KAFKA_SUPERSEDED; /* Java sends the batch again; librdkafka gives up */
     switch (kafka_expert_of_error(code)) {
     case KAFKA_FENCED:
         return code == KAFKA_CODE_UNKNOWN_MEMBER_ID || code == KAFKA_CODE_ILLEGAL_GENERATION ||

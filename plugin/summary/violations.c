@@ -23,6 +23,14 @@ const kafka_rule kafka_rules[KAFKA_RULES] = {
     [KAFKA_RULE_NO_RESPONSE] = { KAFKA_CLOSES, "",
                                  "A broker must not answer a Produce request with acks=0. The Java client takes such a "
                                  "response for that of its next request, and fails." },
+    /* SaslServerAuthenticator.handleKafkaRequest */
+    [KAFKA_RULE_LOGIN] = { KAFKA_CLOSES, "",
+                           "On a SASL listener, only ApiVersions may precede the login. Kafka closes the connection "
+                           "at any other request." },
+    /* NetworkReceive.readFrom */
+    [KAFKA_RULE_SIZE] = { KAFKA_CLOSES, "",
+                          "The size of a message must count only the bytes after the size field. The receiver waits "
+                          "for the missing bytes, or takes them from the next message." },
     /* RequestContext.parseRequest, and the generated readers */
     [KAFKA_RULE_OFFERED_VERSION] = { KAFKA_CLOSES, "UNSUPPORTED_VERSION",
                                      "A client may use only the APIs and versions in the broker's ApiVersions "
@@ -74,6 +82,9 @@ const kafka_rule kafka_rules[KAFKA_RULES] = {
     [KAFKA_RULE_COMPRESSION] = { KAFKA_REJECTS, BAD_BATCH " UNSUPPORTED_COMPRESSION_TYPE",
                                  "Records must be compressed with the codec that the batch names: gzip, snappy, lz4, "
                                  "or zstd, which needs Produce v7 (KIP-110)." },
+    [KAFKA_RULE_KEY] = { KAFKA_REJECTS, "INVALID_RECORD",
+                         "Each record for a topic with cleanup.policy=compact must have a key. Kafka rejects the "
+                         "whole batch otherwise." },
     [KAFKA_RULE_CRC] = { KAFKA_REJECTS, BAD_BATCH,
                          "A batch must have the CRC-32C (Castagnoli) of its bytes from the attributes on. A message "
                          "of format 0 or 1 must have the CRC-32 of its bytes from the magic byte on." },
@@ -103,6 +114,6 @@ kafka_add_violation(kafka_message_summary *message, wmem_allocator_t *pool, kafk
             return;
     *last = wmem_new(pool, kafka_violation);
     va_start(arguments, format);
-    **last = (kafka_violation){ NULL, rule, topic, at, wmem_strdup_vprintf(pool, format, arguments) };
+    **last = (kafka_violation){ NULL, rule, topic, at, wmem_strdup_vprintf(pool, format, arguments), format };
     va_end(arguments);
 }

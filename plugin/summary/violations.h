@@ -14,6 +14,8 @@ typedef enum {
     KAFKA_RULE_CORRELATION_ID,
     KAFKA_RULE_NO_RESPONSE,
     KAFKA_RULE_OFFERED_VERSION,
+    KAFKA_RULE_LOGIN,
+    KAFKA_RULE_SIZE,
     KAFKA_RULE_HEADER_VERSION,
     KAFKA_RULE_SCHEMA,
     KAFKA_RULE_NULL,
@@ -31,6 +33,7 @@ typedef enum {
     KAFKA_RULE_TIMESTAMP_TYPE,
     KAFKA_RULE_PRODUCER,
     KAFKA_RULE_COMPRESSION,
+    KAFKA_RULE_KEY,
     KAFKA_RULE_CRC,
     KAFKA_RULE_RECORD_FORMAT,
     KAFKA_RULE_OFFSET_DELTAS,
@@ -43,7 +46,7 @@ typedef enum {
     KAFKA_TOLERATES,
     KAFKA_MISREADS, /* or fails in a way that the wire does not show */
     KAFKA_REJECTS,  /* with an error code */
-    KAFKA_CLOSES
+    KAFKA_CLOSES    /* at once, or after it has waited in vain */
 } kafka_reaction;
 
 typedef struct {
@@ -61,6 +64,7 @@ typedef struct kafka_violation {
     const kafka_topic_row *topic; /* may be NULL */
     uint32_t at;                  /* offset of a byte of the field in the message */
     const char *text;             /* what the message has instead, without a final period */
+    const char *format;           /* of the text: it tells the ways to break a rule apart */
 } kafka_violation;
 
 /** Adds a violation, unless the message already has one of this rule and topic, or very many. */

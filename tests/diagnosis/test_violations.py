@@ -93,6 +93,23 @@ def packed(records, codec=1):
     return batch(records, attributes=codec, payload=(gzipped if codec == 1 else kafkarecords.zstd)(b''.join(records)))
 
 
+def oversized(excess):
+    def step(client):
+        octets = client.produce_bytes(GOOD)
+        size = struct.pack('>i', len(octets) - 4 + max(excess, 0))
+        client.stream(True, size + octets[4 : len(octets) + min(excess, 0)])  # or cut off, with the right size
+        client.close()
+
+    return step
+
+
+def rejected(reason):
+    partition = {'ErrorCode': 87, 'RecordErrors': [{'BatchIndexErrorMessage': reason}], 'ErrorMessage': reason}
+    data = [{'Name': 'orders', 'PartitionData': [{'Records': batch([record(0, None, b'v')])}]}]
+    responses = [{'Name': 'orders', 'PartitionResponses': [partition]}]
+    return lambda client: client.ask('Produce', 8, Acks=1, TopicData=data).answer(Responses=responses)
+
+
 SAME_DELTAS = [record(0, b'k', b'v')] * 2
 UNCHANGED = edited_request(bytes)
 # What the summary says, the traffic that breaks the rule, and its lookalike.
@@ -110,6 +127,8 @@ WARNINGS = [
     ('has header v1 instead of v0', edited_response(lambda m: m[:4] + b'\0' + m[4:]), edited_response(bytes)),
     ('has header v1 instead of v2', edited_request(lambda m: m[:13] + m[14:], 4), edited_request(bytes, 4)),
     ('HeartbeatRequest v2 cannot be decoded', edited_request(lambda m: m[:-4]), UNCHANGED),
+    ('it counts its own 4 bytes', oversized(4), oversized(-4)),
+    ('the size of a complete Produce request', oversized(100), oversized(-1)),
     ('client: MemberId is null', edited_request(lambda m: m[:-2] + b'\xff\xff'), UNCHANGED),
     ('ClientSoftwareName "my_app"', software('my_app'), software('my-app.2')),
     ('ClientSoftwareVersion "1."', software('app', '1.'), software('app', '1')),
@@ -192,6 +211,50 @@ def test_the_error_is_a_symptom_of_a_violation_but_not_of_a_note(tmp_path):
         [error] = [f for f in found if f['cause'] == 'error_code']
         assert bool(error.get('symptom_of')) == is_explained
         assert (found[0]['cause'] == CAUSE) == is_explained
+
+
+def test_a_missing_key_is_named_if_the_broker_gives_that_reason(tmp_path):
+    [found] = violations(capture(tmp_path, rejected('Compacted topic cannot accept message without key in orders-0')))
+    assert 'client: in partition 0, a record for a compacted topic has no key' in found['summary']
+    assert violations(capture(tmp_path, rejected('Something else'))) == []
+
+
+def test_a_request_before_the_login_is_a_symptom_of_sasl_missing(tmp_path):
+    net = Traffic()
+    net.connect('other').ask('SaslHandshake', 1, Mechanism='PLAIN').answer()
+    net.connect().ask('Metadata', 4).close(by_client=False)
+    net.write(tmp_path / 'traffic.pcap', 262144)
+    done = gate(tmp_path / 'traffic.pcap')
+    assert [json.loads(line)['cause'] for line in done.stdout.splitlines()][:2] == ['sasl_missing', CAUSE]
+    assert done.returncode == 4
+
+
+def test_different_bugs_are_separate_entries(tmp_path):
+    net = Traffic()
+    for records in batch(TWO, last_offset_delta=2), batch([]):
+        net.connect().produce(records)
+    for api in 'Metadata', 'Heartbeat':
+        client = net.connect()
+        client.stream(True, kafkatest.framed(client.request_bytes(api, 2)[4:-1]))
+    net.write(tmp_path / 'traffic.pcap', 262144)
+    page = ' '.join(replaying.page(tmp_path / 'traffic.pcap').split())
+    for phrase in 'lastOffsetDelta is 2', 'declares 0 records', 'Metadata v2 request', 'Heartbeat v2 request':
+        assert phrase in page
+    assert page.index('Heartbeat v2 request') < page.index('HeartbeatRequest v2 cannot')
+
+
+def test_a_corrupt_write_has_failed_unless_a_retry_succeeds(tmp_path):
+    for retries, severity in ([], 'error'), ([lambda client: client.produce(GOOD)], 'warning'):
+        [found] = violations(capture(tmp_path, lambda client: client.produce(batch(TWO, crc=1), error=2), *retries))
+        assert found['severity'] == severity
+
+
+def test_the_json_of_a_message_has_its_violation(tmp_path):
+    output = kafkatest.tshark('-r', str(capture(tmp_path, produce(GOOD, Acks=2), oversized(4))), '-qzkafka,messages')
+    experts = [expert for line in output.splitlines() for expert in json.loads(line).get('expert', [])]
+    assert [expert['name'] for expert in experts if 'Acks is 2' in expert['message']] == ['kafka.expert.' + CAUSE]
+    assert 'its own 4 bytes' in output
+    assert 'Trailing' not in output
 
 
 def test_a_capture_that_lacks_any_packet_blames_nobody(tmp_path):

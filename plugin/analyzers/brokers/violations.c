@@ -4,10 +4,12 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "summary/violations.h"
+#include "violations.h"
 
 #include "analysis/analyzer.h"
 #include "analysis/sampling.h"
+
+#define NO_KEY "Compacted topic cannot accept message without key" /* LogValidator.validateKey */
 
 static kafka_cause protocol_violation = {
     .name = "protocol_violation",
@@ -19,8 +21,8 @@ static kafka_cause protocol_violation = {
 };
 
 /* The cause has a form for each rule, so that a violation explains only what it can have caused. */
-static kafka_cause *
-cause_of(kafka_rule_id id)
+kafka_cause *
+kafka_cause_of_rule(kafka_rule_id id)
 {
     static kafka_cause forms[KAFKA_RULES];
     const kafka_rule *rule = &kafka_rules[id];
@@ -30,7 +32,9 @@ cause_of(kafka_rule_id id)
         return form;
     *form = protocol_violation;
     form->advice = wmem_strconcat(wmem_epan_scope(), rule->text, " ", protocol_violation.advice, NULL);
-    if (rule->reaction == KAFKA_TOLERATES) {
+    if (id == KAFKA_RULE_LOGIN) { /* only the close shows it, which sasl_missing explains */
+        form->placement = KAFKA_ON_FRAME;
+    } else if (rule->reaction == KAFKA_TOLERATES) {
         form->severity = KAFKA_NOTE;
         form->advice = rule->text;
     } else if (rule->reaction == KAFKA_REJECTS) { /* with acks=0, a broker closes the connection instead */
@@ -49,17 +53,49 @@ on_violation(const kafka_event *event)
     const kafka_message_summary *message = event->message;
     const kafka_broker *broker = kafka_broker_of(event->connection);
     const char *client = event->connection->client->label;
+    const kafka_exchange *exchange = message->exchange;
+    uint8_t api = exchange && exchange->request_frame != 0 ? (uint8_t)exchange->api_key : 0;
 
     for (const kafka_violation *violation = message->violations; violation; violation = violation->next) {
-        kafka_occurrence found = kafka_occurrence_at(event, cause_of(violation->rule));
+        kafka_occurrence found = kafka_occurrence_at(event, kafka_cause_of_rule(violation->rule));
         found.subject.topic = violation->topic ? kafka_topic_of(violation->topic) : NULL;
         found.subject.broker = message->is_request ? NULL : broker;
+        found.subject.variant = GSIZE_TO_POINTER(GPOINTER_TO_SIZE(violation->format) << 8 | api);
         found.at = violation->at;
         kafka_finding *finding = kafka_report(&found, "Protocol violation by the %s: %s",
                                               message->is_request ? "client" : "broker", violation->text);
         kafka_set_evidence(finding, "%s sends this %s to %s in frame %u.", message->is_request ? client : broker->label,
                            message->is_request ? "request" : "response", message->is_request ? broker->label : client,
                            event->now.frame);
+    }
+}
+
+/* A request does not show that its topic is compacted, so only the broker's error message proves this violation. */
+static void
+report_missing_keys(const kafka_event *event)
+{
+    const kafka_error_row *error = event->message->errors;
+
+    for (const kafka_field *field = event->message->fields; field; field = field->next) {
+        if (field->role != KAFKA_ERROR_MESSAGE && field->role != KAFKA_BATCH_INDEX_ERROR_MESSAGE)
+            continue;
+        while (error && error->next && error->next->at < field->value.offset)
+            error = error->next;
+
+        kafka_span text = kafka_span_of(event->message, field);
+        if (!error || error->at > field->value.offset || error->code != KAFKA_CODE_INVALID_RECORD ||
+            !error->partition || !g_strstr_len(text.bytes, text.length, NO_KEY))
+            continue;
+
+        kafka_occurrence found = kafka_occurrence_at(event, kafka_cause_of_rule(KAFKA_RULE_KEY));
+        found.subject.topic = kafka_topic_of(error->partition->topic);
+        found.at = error->at;
+        kafka_finding *finding = kafka_report(
+            &found, "Protocol violation by the client: in partition %d, a record for a compacted topic has no key",
+            error->partition->partition);
+        kafka_set_evidence(finding, "%s gives this reason for INVALID_RECORD in frame %u.",
+                           kafka_broker_of(event->connection)->label, event->now.frame);
+        error = error->next;
     }
 }
 
@@ -71,14 +107,18 @@ on_response(const kafka_event *event)
 
     while (error && error->code != KAFKA_CODE_CORRUPT_MESSAGE && error->code != KAFKA_CODE_INVALID_RECORD)
         error = error->next;
-    if (error)
-        kafka_renew_check_budget(event->message->conversation);
+    if (!error)
+        return;
+    kafka_renew_check_budget(event->message->conversation);
+    if (!event->message->is_malformed)
+        report_missing_keys(event);
 }
 
 const kafka_analyzer kafka_violations_analyzer = {
     .causes = KAFKA_CAUSES(&protocol_violation),
     .apis = KAFKA_APIS(KAFKA_API_PRODUCE, KAFKA_API_API_VERSIONS, KAFKA_API_METADATA, KAFKA_API_CREATE_TOPICS),
-    .roles = KAFKA_ROLES(KAFKA_TOPIC_NAME, KAFKA_ACKS, KAFKA_CLIENT_SOFTWARE_NAME, KAFKA_CLIENT_SOFTWARE_VERSION),
+    .roles = KAFKA_ROLES(KAFKA_TOPIC_NAME, KAFKA_ACKS, KAFKA_CLIENT_SOFTWARE_NAME, KAFKA_CLIENT_SOFTWARE_VERSION,
+                         KAFKA_ERROR_MESSAGE, KAFKA_BATCH_INDEX_ERROR_MESSAGE),
     .on_response = on_response,
     .on_violation = on_violation,
 };

@@ -162,6 +162,7 @@ on_message(const kafka_event *event)
     const kafka_exchange *exchange = event->message->exchange;
     kafka_occurrence found = kafka_occurrence_at(event, &malformed);
     found.subject.broker = kafka_broker_of(event->connection);
+    found.subject.variant = event->message->api;
     kafka_finding *finding =
         kafka_report(&found, "%s v%d %s does not match its schema", kafka_api_name(exchange->api_key),
                      exchange->api_version, event->message->is_request ? "request" : "response");

@@ -5,6 +5,7 @@
  */
 
 #include "analysis/runs.h"
+#include "analyzers/brokers/violations.h"
 
 #define MIN_CLOSES 2 /* one close could be a restart, unless other clients authenticate on this listener */
 
@@ -15,7 +16,7 @@ static kafka_cause missing = {
     .advice = "Set security.protocol to SASL_SSL or SASL_PLAINTEXT, with sasl.mechanism and sasl.jaas.config "
               "(librdkafka: sasl.username and sasl.password). SASL_PLAINTEXT exposes PLAIN passwords and tokens to "
               "the network.",
-    .symptoms = "unanswered",
+    .symptoms = "unanswered protocol_violation",
 };
 
 static kafka_cause wrong_mechanism = {
@@ -42,6 +43,7 @@ typedef struct {
     const char *mechanism; /* of the last SaslHandshake request */
     bool has_start;        /* the connection's first request was captured */
     bool is_served;        /* a request other than ApiVersions was answered */
+    bool is_unacceptable;  /* a listener without SASL would close the connection at one of its requests too */
 } connection_state;
 
 typedef struct {
@@ -63,6 +65,9 @@ on_request(const kafka_event *event)
 
     if (event->connection->requests == 1)
         state->has_start = event->connection->opened.frame != 0 || api == KAFKA_API_API_VERSIONS;
+    for (const kafka_violation *violation = event->message->violations; violation; violation = violation->next)
+        state->is_unacceptable |=
+            violation->rule == KAFKA_RULE_SCHEMA || kafka_rules[violation->rule].reaction == KAFKA_CLOSES;
     if (api == KAFKA_API_SASL_HANDSHAKE) {
         const char *mechanism = kafka_keep_name(kafka_string_in(event->message, KAFKA_SASL_MECHANISM));
         state->mechanism = mechanism ? mechanism : "(none)";
@@ -123,7 +128,7 @@ on_end(const kafka_event *event)
     const kafka_connection *connection = event->connection;
     const kafka_request *request = kafka_rejected_request(connection);
 
-    if (!request || !state->has_start || state->mechanism || state->is_served ||
+    if (!request || !state->has_start || state->mechanism || state->is_served || state->is_unacceptable ||
         request->exchange->api_key == KAFKA_API_API_VERSIONS)
         return;
 
@@ -153,6 +158,12 @@ judge(void *entry)
                        run->count, KAFKA_PLURAL(run->count), kafka_api_name((int16_t)run->amount),
                        is_certain ? "Other connections authenticate on this listener."
                                   : "A controller's listener, or a proxy without a backend, would do the same.");
+
+    found.cause = kafka_cause_of_rule(KAFKA_RULE_LOGIN);
+    finding = kafka_report(&found, "Protocol violation by the client: it sends %s without the SASL login that %s %s",
+                           kafka_api_name((int16_t)run->amount), broker->label,
+                           is_certain ? "requires" : "probably requires");
+    kafka_set_evidence(finding, "The broker closes the connection in frame %u.", found.when.frame);
 }
 
 static void
