@@ -57,6 +57,7 @@
 #include "stream/ports.h"
 #include "stream/stream.h"
 #include "stream/tls.h"
+#include "types/compact_tree.h"
 #include "types/fields.h"
 #include "types/qualified_names.h"
 #include "wireshark/builtin.h"
@@ -115,6 +116,9 @@ register_preferences(void)
     prefs_register_uint_preference(module, "max_message_size", "Maximum request size (bytes)",
                                    "A larger size in front of a request is treated as malformed. Set this to the "
                                    "broker's socket.request.max.bytes, or above", 10, &kafka_max_size);
+    prefs_register_bool_preference(module, "compact_tree", "Compact packet details",
+                                   "Whether to hide sizes, lengths and empty tag counts, and to show a small struct "
+                                   "in one line. Filters and columns are not affected", &kafka_has_compact_tree);
     prefs_register_bool_preference(module, "check_crc", "Validate record batch and message CRCs",
                                    "Whether to validate the CRCs of record batches and messages",
                                    &kafka_check_crc);

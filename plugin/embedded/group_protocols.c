@@ -8,6 +8,7 @@
 
 #include "embedded.h"
 #include "messages.h"
+#include "types/summary.h"
 #include "types/text.h"
 #include "wireshark/dependencies.h"
 
@@ -43,11 +44,20 @@ static const struct {
     { "cooperative-sticky", &kafka_cooperative_sticky_assignor_data, NULL, false },
 };
 
+/* The partitions of an assignment, for the line of its member. */
+typedef struct {
+    bool is_known;
+    int64_t count;
+    kafka_value topic;
+    kafka_line names;
+} assigned_partitions;
+
 /* The context of the role callback for the content of a field. */
 typedef struct {
     const char *name;                   /* name of the protocol; NULL: unknown */
     bool is_assignment;
     const kafka_group_protocol *message;
+    assigned_partitions *assigned;      /* NULL: no line shows them */
 } payload_context;
 
 void
@@ -198,12 +208,44 @@ show_user_data_of(kafka_embedded *p, const payload_context *context)
     kafka_show_text(p->item, &p->reader, p->value);
 }
 
+static void
+add_assigned(assigned_partitions *assigned, const kafka_reader *r, kafka_role role, const kafka_value *value)
+{
+    assigned->is_known |= role == KAFKA_ASSIGNED_PARTITIONS;
+    if (role == KAFKA_TOPIC_NAME)
+        assigned->topic = *value;
+    if (role != KAFKA_PARTITION)
+        return;
+    if (assigned->names.length < KAFKA_LONGEST_LINE) {
+        kafka_append(&assigned->names, assigned->count > 0 ? ", " : "");
+        kafka_append(&assigned->names, assigned->topic.length > 0 ? kafka_string_of(r, &assigned->topic) : "");
+        kafka_append_number(&assigned->names, "-", value->number);
+    }
+    assigned->count++;
+}
+
+/* "2 partitions (orders-0, orders-1)" */
+static void
+summarize_assigned(assigned_partitions *assigned, const kafka_reader *r)
+{
+    kafka_line line;
+
+    kafka_begin_line(&line, assigned->count == 0 ? "no partitions" : "");
+    if (assigned->count > 0) {
+        kafka_append_digits(&line, assigned->count);
+        kafka_append(&line, assigned->count == 1 ? " partition (" : " partitions (");
+        kafka_append(&line, kafka_line_text(&assigned->names));
+        kafka_append(&line, ")");
+    }
+    kafka_summarize_text(r->summary, r, KAFKA_MEMBER_ASSIGNMENT, kafka_line_text(&line));
+}
+
 /* The role callback for the content of a field. */
 static void
 handle_payload_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value)
 {
     const payload_context *context = (const payload_context *)r->context;
-    payload_context in_user_data = { NULL, false, context->message };
+    payload_context in_user_data = { NULL, false, context->message, NULL };
     kafka_embedded p;
 
     switch (role) {
@@ -223,6 +265,8 @@ handle_payload_role(kafka_reader *r, proto_tree *tree, kafka_role role, const ka
     case KAFKA_ASSIGNED_PARTITIONS:
     case KAFKA_TOPIC_NAME:
     case KAFKA_PARTITION:
+        if (context->assigned)
+            add_assigned(context->assigned, r, role, value);
         if (context->message->on_topic)
             context->message->on_topic(context->message->context, r, role, value, context->is_assignment);
         break;
@@ -244,7 +288,9 @@ static void
 show_of_member(kafka_group_protocol *e, kafka_reader *r, proto_tree *tree, const kafka_value *value, bool is_assignment)
 {
     const char *type = type_of(e, r);
-    payload_context context = { name_of(e, r), is_assignment, e };
+    bool has_line = is_assignment && r->summary && !r->summary->is_for_info;
+    assigned_partitions *assigned = has_line ? wmem_new0(r->pinfo->pool, assigned_partitions) : NULL;
+    payload_context context = { name_of(e, r), is_assignment, e, assigned };
     kafka_embedded p;
 
     if (!kafka_embedded_open(&p, r, tree, value))
@@ -253,7 +299,10 @@ show_of_member(kafka_group_protocol *e, kafka_reader *r, proto_tree *tree, const
     for (unsigned i = 0; i < array_length(protocols); i++) {
         bool certain = type && strcmp(type, protocols[i].type) == 0;
         if (certain || !type) {
-            if (show_as(&p, i, is_assignment, certain ? KAFKA_LENIENT : KAFKA_GUESSED) || certain)
+            bool is_shown = show_as(&p, i, is_assignment, certain ? KAFKA_LENIENT : KAFKA_GUESSED);
+            if (is_shown && assigned && assigned->is_known && p.reader.failure == KAFKA_FINE)
+                summarize_assigned(assigned, r);
+            if (is_shown || certain)
                 return;
         }
     }

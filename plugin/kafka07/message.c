@@ -22,6 +22,7 @@
 #include "records/exported.h"
 #include "summary/builder.h"
 #include "summary/time_parts.h"
+#include "types/compact_tree.h"
 #include "types/fields.h"
 #include "types/json_writer.h"
 #include "types/reader.h"
@@ -417,6 +418,8 @@ kafka_legacy_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree
             kafka_tap(pinfo, &m.builder.summary);
         if (m.reader.json)
             kafka_end_message_json(&m.reader, &m.builder.summary, m.exchange);
+        if (kafka_is_compact(m.tree) && m.reader.failure == KAFKA_FINE)
+            kafka_compact_tree(m.tree);
     }
     ENDTRY;
     return (int)tvb_captured_length(tvb);

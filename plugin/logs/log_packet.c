@@ -23,6 +23,7 @@
 #include "records/record_batch.h"
 #include "records/records.h"
 #include "summary/builder.h"
+#include "types/compact_tree.h"
 #include "types/numbers.h"
 #include "types/reader.h"
 #include "types/strings.h"
@@ -291,6 +292,8 @@ dissect_log(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U_)
     r.topic = place.topic;
     show_info(&r, &place, false, -1);
     kafka_show_records(&r, subtree, 0, r.captured);
+    if (kafka_is_compact(subtree))
+        kafka_compact_tree(subtree);
     if (kafka_is_tapped())
         tap_records(&r, &place);
     tvb_ensure_bytes_exist(whole, 0, (int)r.end);       /* if not, Wireshark tells that the packet was cut */

@@ -28,6 +28,7 @@
 #include "summary/time_parts.h"
 #include "tap.h"
 #include "transport_fields.h"
+#include "types/compact_tree.h"
 #include "types/fields.h"
 #include "types/omissions.h"
 #include "types/reader.h"
@@ -496,6 +497,8 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
         kafka_show_transport(tvb, pinfo, m.tree, transport);
         if (m.reader.json)
             kafka_end_message_json(&m.reader, &m.builder.summary, m.exchange);
+        if (kafka_is_compact(m.tree) && m.reader.failure == KAFKA_FINE) /* lengths explain a malformed message */
+            kafka_compact_tree(m.tree);
     }
     ENDTRY;
     return (int)tvb_captured_length(tvb);

@@ -6,6 +6,9 @@
 
 #include "request_response.h"
 
+#include "types/compact_tree.h"
+#include "types/fields.h"
+#include "types/line.h"
 #include "wireshark/builtin.h"
 #include "wireshark/registrar.h"
 
@@ -76,12 +79,34 @@ kafka_show_time(proto_tree *tree, tvbuff_t *tvb, const packet_info *pinfo, const
     proto_item_set_generated(proto_tree_add_time(tree, hf_time, tvb, 0, 0, &delta));
 }
 
+/* Appends "broker 0.238091" in seconds, without trailing zeros. */
+static void
+append_part(kafka_line *line, unsigned part, const nstime_t *duration)
+{
+    const char *name = strrchr(proto_registrar_get_abbrev(hf_parts[part]), '.') + 1;
+    char seconds[48];
+
+    snprintf(seconds, sizeof seconds, " %" PRId64 ".%09d", (int64_t)duration->secs, abs(duration->nsecs));
+    kafka_append(line, line->length > 0 ? ", " : "");
+    kafka_append(line, name);
+    kafka_append(line, seconds);
+    while (line->text[line->length - 1] == '0')
+        line->length--;
+    line->length -= line->text[line->length - 1] == '.';
+}
+
 void
 kafka_show_time_parts(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summary *message)
 {
     const int64_t *times = message->times;
     bool is_split = times[KAFKA_SEND_TIME] > 0 || times[KAFKA_QUEUE_TIME] > 0 || times[KAFKA_RECEIVE_TIME] > 0;
+    proto_item *total = kafka_is_compact(tree) ? tree->last_child : NULL;
+    bool folds = total && PITEM_FINFO(total)->hfinfo->id == hf_time;
+    kafka_line parts;
 
+    parts.length = 0;
+    if (folds)
+        tree = proto_item_add_subtree(total, ett_kafka_folded);
     for (unsigned part = 0; part < KAFKA_TIME_PARTS && tree && message->has_times; part++) {
         if (times[part] == KAFKA_ABSENT || !kafka_is_referenced(tree, hf_parts[part]))
             continue;
@@ -90,5 +115,11 @@ kafka_show_time_parts(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summa
         proto_item_set_generated(item);
         if (part == KAFKA_RETRANSMIT_TIME ? times[part] == 0 : !is_split)
             proto_item_set_hidden(item);
+        else if (folds)
+            append_part(&parts, part, &duration);
+    }
+    if (parts.length > 0) {
+        proto_item_append_text(total, " (%s)", kafka_line_text(&parts));
+        kafka_fold_item(total);
     }
 }

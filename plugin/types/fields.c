@@ -25,6 +25,7 @@ int hf_kafka_undecoded = -1;
 
 int ett_kafka_array = -1;
 int ett_kafka_only_element = -1;
+int ett_kafka_folded = -1;
 int ett_kafka_tagged_fields = -1;
 int ett_kafka_tagged_field = -1;
 
@@ -67,7 +68,7 @@ static hf_register_info own_fields[] = {
 };
 
 static int *const own_trees[] = {
-    &ett_kafka_array, &ett_kafka_only_element,
+    &ett_kafka_array, &ett_kafka_only_element, &ett_kafka_folded,
     &ett_kafka_tagged_fields,
     &ett_kafka_tagged_field,
 };

@@ -25,6 +25,7 @@ extern int hf_kafka_undecoded;
 
 extern int ett_kafka_array;
 extern int ett_kafka_only_element;       /* of an array with one: it is open at first */
+extern int ett_kafka_folded;             /* of the compact tree: its line has the values below it */
 extern int ett_kafka_tagged_fields;
 extern int ett_kafka_tagged_field;
 

@@ -10,7 +10,9 @@
 #include <string.h>
 #include <wsutil/to_str.h>
 
+#include "labels.h"
 #include "text.h"
+#include "words.h"
 
 #define LONGEST_SUMMARY 159             /* bytes */
 #define MOST_FIELDS   4                 /* that are written with their name */
@@ -32,42 +34,6 @@ end_field(kafka_summary *summary, bool has_name)
     if (summary->fields++ == 0)
         summary->first = summary->line.length;
     summary->named += has_name;
-}
-
-/* "HighWatermark" as "high watermark", without the unit that a value has itself ("TimeoutMs"). */
-static const char *
-make_words(const char *name)
-{
-    size_t length = strlen(name);
-    wmem_strbuf_t *words = wmem_strbuf_new(wmem_epan_scope(), "");
-    char before = ' ';
-
-    if (length > 2 && strcmp(name + length - 2, "Ms") == 0)
-        length -= 2;
-    for (size_t i = 0; i < length; i++) {
-        if (g_ascii_isupper(name[i]) && !g_ascii_isupper(before) && before != ' ')
-            wmem_strbuf_append_c(words, ' ');
-        before = name[i] == '_' ? ' ' : name[i];
-        wmem_strbuf_append_c(words, g_ascii_tolower(before));
-    }
-    return wmem_strbuf_finalize(words);
-}
-
-/* The same, made once for each name: they are those of registered fields, and stay where they are. */
-static const char *
-words_of(const char *name)
-{
-    static wmem_map_t *made;
-
-    if (!made)
-        made = wmem_map_new(wmem_epan_scope(), g_direct_hash, g_direct_equal);
-
-    const char *words = (const char *)wmem_map_lookup(made, name);
-    if (!words) {
-        words = make_words(name);
-        wmem_map_insert(made, name, (void *)(uintptr_t)words);
-    }
-    return words;
 }
 
 /* How fields with some roles are written. Others, and those without a role, have a comma and their name before them. */
@@ -133,18 +99,40 @@ says_something(const kafka_summary *summary, kafka_role role, const header_field
     return value->number > 0 || field->type == FT_DOUBLE || style_of(role)->is_said_if_zero;
 }
 
+/* A set of bits as "READ|WRITE"; "" if it is negative, which says that nobody has asked for it. */
+static const char *
+names_of_bits(const kafka_reader *r, const header_field_info *field, int64_t bits)
+{
+    char label[ITEM_LABEL_LENGTH], *names, *end;
+
+    if (bits < 0)
+        return "";
+    ((custom_fmt_func_t)(uintptr_t)field->strings)(label, (uint32_t)bits);
+    names = end = (char *)wmem_alloc(r->pinfo->pool, sizeof label);
+    for (const char *c = label + strcspn(label, "("); *c && *c != ')'; c++)
+        if (*c != '(' && c[-1] != ',')
+            *end++ = *c == ',' ? '|' : *c;
+    *end = '\0';
+    return names;
+}
+
 /* `digits` has room for a number, as most values are. */
 static const char *
 text_of(const kafka_reader *r, kafka_role role, const header_field_info *field, const kafka_value *value, char *digits)
 {
     if (role == KAFKA_TRANSACTION_RESULT)
         return value->number ? "COMMIT" : "ABORT";
-    if (!field->strings && !is_text(field) && field->type != FT_DOUBLE)
+    if ((!field->strings && !is_text(field) && field->type != FT_DOUBLE) ||
+        (field->strings == &kafka_units_bytes && kafka_words_of(field->name)->names_unit) ||
+        (field->strings == &kafka_units_seconds && kafka_words_of(field->name)->names_unit))
         return int64_to_str_back(digits + LONGEST_NUMBER, value->number);
     if (is_topic_id(role) && r->topic)
         return kafka_escape(r, r->topic, LONGEST_VALUE);
-    if (field->type != FT_BYTES)
-        return kafka_format_value(r, value, LONGEST_VALUE);
+    if (field->type != FT_BYTES) {
+        const char *text = kafka_format_value(r, value, LONGEST_VALUE);
+        bool is_bit_set = field->type == FT_INT32 && field->display == BASE_CUSTOM && g_str_has_prefix(text, "0x");
+        return is_bit_set ? names_of_bits(r, field, value->number) : text;
+    }
 
     int shown = MIN(value->length, role == KAFKA_RECORD_VALUE ? LONGEST_RECORD : LONGEST_VALUE);
     const uint8_t *bytes = kafka_bytes_at(r, value->offset, shown);
@@ -194,28 +182,12 @@ kafka_summarize(kafka_summary *summary, const kafka_reader *r, kafka_role role, 
 
     begin_field(summary, how);
     if (how->has_name && !(summary->fields == 0 && is_text(field))) {       /* what a struct begins with is its name */
-        kafka_append(&summary->line, words_of(field->name));
+        kafka_append(&summary->line, kafka_words_of(field->name)->plain);
         kafka_append(&summary->line, field->type == FT_BOOLEAN ? "" : " ");
     }
     if (field->type != FT_BOOLEAN || !how->has_name)
         kafka_append(&summary->line, text);
     end_field(summary, how->has_name);
-}
-
-static void
-make_singular(kafka_line *line)
-{
-    static const struct {
-        const char *plural, *singular;
-    } ends[] = { { "xes", "x" }, { "ches", "ch" }, { "ies", "y" }, { "s", "" } };
-
-    for (unsigned i = 0; i < array_length(ends); i++) {
-        if (g_str_has_suffix(kafka_line_text(line), ends[i].plural)) {
-            line->length -= strlen(ends[i].plural);
-            kafka_append(line, ends[i].singular);
-            return;
-        }
-    }
 }
 
 void
@@ -225,9 +197,7 @@ kafka_summarize_count(kafka_summary *summary, int64_t count, const char *name)
         return;
     kafka_append_number(&summary->line, summary->fields > 0 ? ", " : "", count);
     kafka_append(&summary->line, " ");
-    kafka_append(&summary->line, words_of(name));
-    if (count == 1)
-        make_singular(&summary->line);
+    kafka_append(&summary->line, count == 1 ? kafka_words_of(name)->singular : kafka_words_of(name)->plural);
     end_field(summary, true);
 }
 

@@ -235,6 +235,7 @@ def texts(a: argparse.Namespace, capture: str, options: list[str]) -> tuple[list
         kind = golden_format.kind_to_check(a.check, stored, kind)
     if kind == '--exact':
         lines = exact(capture, options)
+        stored = stored and golden_format.with_current_summaries(stored, lines)
         if lines != stored and conceal(packets(capture, options)):
             warn('--exact shows passwords, keys and tokens, and this capture may have some; do not share the output')
         return lines, stored

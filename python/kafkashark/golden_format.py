@@ -114,6 +114,47 @@ def without_secrets(stored: list[str], revealing: list[str], concealed: list[str
     return text.split('\n')[1:-1]
 
 
+# The lines of --exact that repeat fields in a summary: the Info column, a message's title, an element of an array.
+SUMMARY_LINE = re.compile(r'(frame \d+|    Kafka, \w+ v\d+ Re(?:quest|sponse)| +(?!Record\[)\w+\[\d+\])(.*)')
+# Wordings that only earlier releases wrote in a summary, and those that only later ones write.
+EARLIER_WORDING = re.compile(
+    r'(bytes|seconds)[a-z ]* \d+ (byte|second)|operations 0x'
+    r'|\b\d+ [a-z ]*(data|statu|status|entity|result|ment|name|filter|s by [a-z0-9 ]+|s with [a-z ]+)(,|$| \[)'
+)
+LATER_WORDING = re.compile(r'\b\d+ [a-z ]+ entr(y|ies)\b|\b\d+ partitions? \(|\bno partitions\b')
+LONGEST_SUMMARY = 155  # at least; what follows may be cut in the middle of a later wording
+
+
+def is_reworded(stored: str, current: str) -> bool:
+    """Return whether two lines are summaries of the same item, and differ in a wording that has changed."""
+    old, new = SUMMARY_LINE.fullmatch(stored), SUMMARY_LINE.fullmatch(current)
+    if not old or not new or old[1] != new[1]:
+        return False
+    is_cut = len(new[2].encode()) >= LONGEST_SUMMARY and new[2].startswith(old[2])
+    has_later_wording = bool(LATER_WORDING.search(new[2])) and not LATER_WORDING.search(old[2])
+    has_earlier_wording = EARLIER_WORDING.findall(old[2]) != EARLIER_WORDING.findall(new[2])
+    return is_cut or has_later_wording or has_earlier_wording
+
+
+def with_current_summaries(stored: list[str], current: list[str]) -> list[str]:
+    """Convert a text of --exact whose summaries have earlier wordings.
+
+    This hides no difference in the messages: a summary only repeats fields that have lines of their own.
+    """
+
+    def without_summaries(lines: list[str]) -> list[str]:
+        return [match[1] if (match := SUMMARY_LINE.fullmatch(line)) else line for line in lines]
+
+    old, new = without_summaries(stored), without_summaries(current)
+    blocks = [(0, 0, len(old))] if old == new else difflib.SequenceMatcher(None, old, new).get_matching_blocks()
+    converted = list(stored)
+    for start, current_start, size in blocks:
+        for index, line in enumerate(current[current_start : current_start + size], start):
+            if stored[index] != line and is_reworded(stored[index], line):
+                converted[index] = line
+    return converted
+
+
 def is_newer_expert(item: Element) -> bool:
     """Return whether a PDML item is only an expert info that format version 1 does not have."""
     if item.get('name'):

@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import subprocess
+from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
@@ -55,3 +56,28 @@ def test_only_expert_infos_of_format_1_are_shown(name, shown):
     expert = f'<field name="_ws.expert" size="0"><field name="kafka.expert.{name}" size="0"/></field>'
     parent = ElementTree.fromstring(f'<field><field name="" show="Text" size="9">{expert}</field></field>')
     assert len(golden.below(parent)) == shown
+
+
+def test_exact_text_with_earlier_summaries_passes_but_a_changed_field_does_not(tmp_path):
+    stored = Path(kafkatest.ROOT, 'tests/golden/0.3.0/summaries.exact.txt')
+    changed = tmp_path / 'changed.txt'
+    changed.write_text(stored.read_text('utf-8').replace('1048576', '1048577'), 'utf-8')
+    command = [f'{kafkatest.ROOT}/scripts/golden', kafkatest.captures()['java44-consume-classic'], '--exact']
+    command += ['-Y', 'kafka.api_key in {3,14} || kafka.request_key == 1', '--check']
+    assert [subprocess.run([*command, text], capture_output=True).returncode for text in (stored, changed)] == [0, 1]
+
+
+@pytest.mark.parametrize(
+    ('stored', 'current', 'is_reworded'),
+    [
+        ('  Topic[0]: a, 2 partition data', '  Topic[0]: a, 2 partitions', True),
+        ('  Topic[0]: a, 3 isr', '  Topic[0]: a, 3 isr entries', True),
+        ('frame 7: X v0 Response max bytes 9 bytes', 'frame 7: X v0 Response max bytes 9', True),
+        ('  Topic[0]: a, 2 partition data', '  Topic[1]: a, 2 partitions', False),
+        ('  Topic[0]: a, 2 partitions', '  Topic[0]: b, 2 partitions', False),
+        ('  Record[0]: 2 partition data', '  Record[0]: 2 partitions', False),
+        ('  Name: 2 partition data', '  Name: 2 partitions', False),
+    ],
+)
+def test_only_reworded_summaries_are_converted(stored, current, is_reworded):
+    assert golden.golden_format.with_current_summaries([stored], [current]) == [current if is_reworded else stored]
