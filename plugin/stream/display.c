@@ -20,7 +20,7 @@
 #include "message/message_json.h"
 #include "message/transport_fields.h"
 #include "message/tap.h"
-#include "pdus.h"
+#include "pdu_export.h"
 #include "types/fields.h"
 #include "wireshark/builtin.h"
 #include "wireshark/dependencies.h"
@@ -153,7 +153,7 @@ kafka_display_within(tvbuff_t *tvb, uint32_t offset, packet_info *pinfo, proto_t
 
 void
 kafka_display_deferred(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_piece *piece, uint32_t frame,
-                       const kafka_message_bytes *bytes, GSList **proto_data)
+                       const uint32_t *segments, unsigned segment_count, GSList **proto_data)
 {
     /* In the pool, because tap listeners get the pointer after the frame has been dissected. */
     packet_info *own = (packet_info *)wmem_memdup(pinfo->pool, kafka_view_from(piece->direction, pinfo), sizeof *pinfo);
@@ -165,8 +165,8 @@ kafka_display_deferred(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafk
     own->abs_ts = own->fd->abs_ts = piece->transport.last.timestamp;
     nstime_delta(&shift, &own->abs_ts, &pinfo->abs_ts);
     nstime_sum(&own->rel_ts, &pinfo->rel_ts, &shift);
-    for (unsigned i = 0; i < bytes->frame_count; i++)
-        kafka_depend_on_segment(own, bytes->frames[i]);
+    for (unsigned i = 0; i < segment_count; i++)
+        kafka_depend_on_segment(own, segments[i]);
     kafka_display(tvb, own, tree, piece);
 
     *proto_data = own->fd->pfd;

@@ -7,7 +7,7 @@
 #ifndef KAFKA_STREAM_DISPLAY_H
 #define KAFKA_STREAM_DISPLAY_H
 
-#include "parts.h"
+#include "conversation/connection.h"
 
 /** What is shown. */
 typedef struct {
@@ -25,9 +25,9 @@ void kafka_display_within(tvbuff_t *tvb, uint32_t offset, packet_info *pinfo, pr
 
 /**
  * The same as if it were in `frame`, at the time of its last segment. `proto_data` takes the place of that frame's
- * data, which the first pass can no longer reach.
+ * data, which the first pass can no longer reach. `segments` are the frames that have supplied its bytes.
  */
 void kafka_display_deferred(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_piece *piece, uint32_t frame,
-                            const kafka_message_bytes *bytes, GSList **proto_data);
+                            const uint32_t *segments, unsigned segment_count, GSList **proto_data);
 
 #endif

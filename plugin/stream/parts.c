@@ -157,7 +157,7 @@ show_stored(const kafka_call *call, const kafka_part *shown)
         kafka_depend_on_segment(call->pinfo, bytes->frames[i]);
     if (stored->is_deferred) {
         GSList *unkept = NULL;
-        kafka_display_deferred(tvb, call->pinfo, call->tree, &piece, home, bytes,
+        kafka_display_deferred(tvb, call->pinfo, call->tree, &piece, home, bytes->frames, bytes->frame_count,
                                stored->proto_data ? stored->proto_data : &unkept);
         g_slist_free(unkept);
         kafka_depend_on_deferred(call->pinfo, home);

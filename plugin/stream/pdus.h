@@ -1,5 +1,5 @@
 /* pdus.h
- * Export PDUs: writes messages to such a file, and reads what TCP and TLS write there
+ * Reads the PDUs that TCP and TLS have exported
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -8,9 +8,6 @@
 #define KAFKA_STREAM_PDUS_H
 
 #include "framer.h"
-
-/** Offers a message of plain TCP to the export of OSI layer 7. TLS exports its plaintext itself. */
-void kafka_export_pdu(tvbuff_t *tvb, packet_info *pinfo, const kafka_direction *direction, uint32_t size);
 
 /**
  * First pass: prepares the framer for an exported PDU, and returns how many of its bytes the framer already has. TCP

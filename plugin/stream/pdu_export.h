@@ -1,0 +1,15 @@
+/* pdu_export.h
+ * Offers messages to Export PDUs
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_STREAM_PDU_EXPORT_H
+#define KAFKA_STREAM_PDU_EXPORT_H
+
+#include "conversation/connection.h"
+
+/** Offers a message of plain TCP to the export of OSI layer 7. TLS exports its plaintext itself. */
+void kafka_export_pdu(tvbuff_t *tvb, packet_info *pinfo, const kafka_direction *direction, uint32_t size);
+
+#endif
