@@ -7,6 +7,7 @@
 #include "follow_stream.h"
 
 #include <epan/follow.h>
+#include <epan/to_str.h>
 
 #include "message/message_json.h"
 #include "message_lines.h"
@@ -15,6 +16,8 @@
 
 #define INDENT  2  /* spaces for a level */
 #define DEEPEST 32 /* levels; what is nested deeper stays on one line */
+
+static register_follow_t *tcp; /* Follow TCP Stream */
 
 static void
 begin_line(GString *text, unsigned depth)
@@ -117,13 +120,50 @@ add_messages(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void
     return TAP_PACKET_DONT_REDRAW;
 }
 
-/* A stream is selected as in Follow TCP Stream. */
+static char *
+filter_of_pdus(const address *source, const address *destination, int source_port, int destination_port)
+{
+    const char *ip = source->type == AT_IPv6 ? "ipv6" : "ip";
+    char from[WS_INET6_ADDRSTRLEN], to[WS_INET6_ADDRSTRLEN];
+
+    address_to_str_buf(source, from, sizeof from);
+    address_to_str_buf(destination, to, sizeof to);
+    return g_strdup_printf(
+        "%s.src eq %s and exported_pdu.src_port eq %d and %s.dst eq %s and exported_pdu.dst_port eq %d", ip, from,
+        source_port, ip, to, destination_port);
+}
+
+/* Selects a connection in TCP, or in a file of Export PDUs, which has no TCP fields. */
+static char *
+filter_by_endpoints(address *one, address *other, int port_of_one, int port_of_other)
+{
+    char *in_tcp = get_follow_address_func(tcp)(one, other, port_of_one, port_of_other);
+    char *forward = filter_of_pdus(one, other, port_of_one, port_of_other);
+    char *reverse = filter_of_pdus(other, one, port_of_other, port_of_one);
+    char *filter = g_strdup_printf("(%s) or (%s) or (%s)", in_tcp, forward, reverse);
+
+    g_free(in_tcp);
+    g_free(forward);
+    g_free(reverse);
+    return filter;
+}
+
+static char *
+filter_by_packet(epan_dissect_t *edt, packet_info *pinfo, unsigned *stream, unsigned *substream)
+{
+    if (proto_is_frame_protocol(pinfo->layers, "tcp"))
+        return get_follow_conv_func(tcp)(edt, pinfo, stream, substream);
+    if (pinfo->src.type != AT_IPv4 && pinfo->src.type != AT_IPv6)
+        return NULL;
+    *stream = kafka_tcp_conversation_of(pinfo).stream;
+    return filter_by_endpoints(&pinfo->src, &pinfo->dst, (int)pinfo->srcport, (int)pinfo->destport);
+}
+
 void
 kafka_register_follow_stream(void)
 {
-    register_follow_t *tcp = get_follow_by_name("TCP");
-
-    register_follow_stream(proto_kafka, KAFKA_JSON_TAP, get_follow_conv_func(tcp), get_follow_index_func(tcp),
-                           get_follow_address_func(tcp), get_follow_port_to_display(tcp),
+    tcp = get_follow_by_name("TCP");
+    register_follow_stream(proto_kafka, KAFKA_JSON_TAP, filter_by_packet, get_follow_index_func(tcp),
+                           filter_by_endpoints, get_follow_port_to_display(tcp),
                            KAFKA_FOLLOW_CALLBACKS(add_messages, tcp));
 }

@@ -11,6 +11,7 @@ import pytest
 import kafkatest
 from kafkatraffic import Traffic, batch
 
+TLS = 'franz-go-tls13'
 AWKWARD_ID = 'a"{[,:\\ü'
 NOT_LEADER_OR_FOLLOWER = 6
 LANE_WIDTH = 20  # characters
@@ -45,13 +46,24 @@ def test_follow_shows_one_connection_as_indented_json(tmp_path, passes):
 
 
 def test_follow_has_the_messages_of_kafka_messages_inside_tls():
-    name = 'franz-go-tls13'
     statistics = '-qzfollow,kafka,raw,0', '-zkafka,messages,tcp.stream == 0'
-    output = kafkatest.tshark('-r', kafkatest.captures()[name], *kafkatest.options(name), *statistics)
+    output = kafkatest.tshark('-r', kafkatest.captures()[TLS], *kafkatest.options(TLS), *statistics)
     lines = [json.loads(line) for line in output.splitlines() if line.startswith('{')]
     messages = [json.loads(text) for _, text in followed(output)]
     assert messages[0]['api'] == 'ApiVersions'
     assert all(message.items() <= line.items() for message, line in zip(messages, lines, strict=True))
+
+
+def test_follow_by_endpoints_also_reads_exported_pdus(tmp_path):
+    whole, pdus = ['-r', kafkatest.captures()[TLS], *kafkatest.options(TLS)], str(tmp_path / 'pdus.pcapng')
+    tmp_path.chmod(0o777)
+    kafkatest.tshark(*whole, '-U', 'OSI layer 7', '-w', pdus)
+    original = kafkatest.tshark(*whole, '-qzfollow,kafka,raw,0')
+    client, broker = re.findall(r'Node \d: (.+)', original)
+    exported = kafkatest.tshark('-r', pdus, f'-qzfollow,kafka,raw,{broker},{client}')
+    before, after = ([json.loads(text)['body'] for _, text in followed(output)] for output in (original, exported))
+    assert before
+    assert after == before
 
 
 def test_flow_has_lanes_for_clients_and_brokers_that_share_an_address(tmp_path):
