@@ -10,7 +10,7 @@ import os
 import shutil
 import time
 
-from desktop import LOG, Desktop, plain, require_programs
+from desktop import BUTTON_ROW, LOG, Desktop, plain, require_programs
 import kafkalogs
 import kafkatest
 from kafkatraffic import Traffic, batch
@@ -21,6 +21,7 @@ LIST = '1600x480+0+0'
 HEAD = '870x70+0+0'                     # three lines of the diagnosis window
 STATUS_BAR = '800x24+800+876'
 SECOND_LOOK = 10                        # seconds
+WHEEL_UP = 4                            # a mouse button
 MESSAGE_TOO_LARGE, TOPIC_AUTHORIZATION_FAILED = 10, 29
 
 
@@ -148,6 +149,38 @@ def export_objects(desktop):
     return desktop.window('Export · Kafka'), ['Content Type', 'text/plain', 'orders-0-frame49-0.txt']
 
 
+def flow_graph(desktop):
+    """Statistics → Flow Graph, the 18th entry of the menu, with a lane for each client although all share an address"""
+    desktop.open(TROUBLE)
+    desktop.keys('alt+s', *['Down'] * 17, 'Return')
+    window = desktop.window('Flow')
+    desktop.xdotool('windowmove', window, 0, 0, 'windowsize', window, 1200, 500)
+    desktop.settle()
+    desktop.click_word(window, 'Flows', 500 - 2 * BUTTON_ROW)
+    desktop.keys('k', 'Return')
+    return window, ['java-quotas (127.0.0.1)', 'Broker 127.0.0.1:9092', 'java-greedy (127.0.0.1)',
+                    'AlterClientQuotas v1 Request'], '900x46+0+0', '300x300+890+50'
+
+
+def follow_link(desktop, label):
+    """With the search bar focused, finds the next item with a label. Then Go → Go to Linked Packet."""
+    desktop.xdotool('type', label)
+    desktop.keys('Return')
+    desktop.keys('alt+g', 'l')
+    desktop.keys('ctrl+f')                              # closes the search bar
+
+
+def links(desktop):
+    """From a produced batch to its Fetch in frame 321, and from the next fetched batch to its Produce"""
+    desktop.open(TROUBLE)
+    desktop.keys('ctrl+f', 'shift+Tab', 's', *['shift+Tab'] * 3, 'Down', *['Tab'] * 4)      # a string in the details
+    follow_link(desktop, 'Fetched in: 321')
+    desktop.keys('ctrl+f', 'ctrl+a')
+    follow_link(desktop, 'Produced in')
+    desktop.xdotool('mousemove', 400, 700, 'click', '--repeat', 30, '--delay', 1, WHEEL_UP)
+    return 'root', ['Frame 54:', 'Produce v13 Request'], TREE
+
+
 def open_preferences(desktop):
     """Edit → Preferences → Protocols → Kafka"""
     desktop.keys('ctrl+shift+p')
@@ -194,8 +227,8 @@ def logs(desktop):
 
 # Neighbors with the same capture share a start of Wireshark.
 WINDOWS = {'packets': packets, 'lag': lag, 'finding': finding, 'diagnosis-window': diagnosis_window, 'counts': counts,
-           'export-objects': export_objects, 'preferences': preferences, 'colours': colours,
-           'diagnosis-numbers': diagnosis_numbers, 'ignored-frame': ignored_frame,
+           'export-objects': export_objects, 'flow-graph': flow_graph, 'preferences': preferences, 'colours': colours,
+           'links': links, 'diagnosis-numbers': diagnosis_numbers, 'ignored-frame': ignored_frame,
            'diagnosis-updates': diagnosis_updates, 'tree': tree, 'response-times': response_times, 'tls': encrypted,
            'interfaces': interfaces, 'logs': logs}
 
