@@ -4,48 +4,11 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "violations.h"
-
 #include "analysis/analyzer.h"
+#include "analysis/rule_causes.h"
 #include "analysis/sampling.h"
 
 #define NO_KEY "Compacted topic cannot accept message without key" /* LogValidator.validateKey */
-
-static kafka_cause protocol_violation = {
-    .name = "protocol_violation",
-    .title = "Protocol violation",
-    .severity = KAFKA_WARNING,
-    .advice = "Upgrade the sender, or report this to its authors.",
-    .placement = KAFKA_ON_BYTE,
-    .expert_group = PI_PROTOCOL,
-};
-
-/* The cause has a form for each rule, so that a violation explains only what it can have caused. */
-kafka_cause *
-kafka_cause_of_rule(kafka_rule_id id)
-{
-    static kafka_cause forms[KAFKA_RULES];
-    const kafka_rule *rule = &kafka_rules[id];
-    kafka_cause *form = &forms[id];
-
-    if (form->name)
-        return form;
-    *form = protocol_violation;
-    form->advice = wmem_strconcat(wmem_epan_scope(), rule->text, " ", protocol_violation.advice, NULL);
-    if (id == KAFKA_RULE_LOGIN) { /* only the close shows it, which sasl_missing explains */
-        form->placement = KAFKA_ON_FRAME;
-    } else if (rule->reaction == KAFKA_TOLERATES) {
-        form->severity = KAFKA_NOTE;
-        form->advice = rule->text;
-    } else if (rule->reaction == KAFKA_REJECTS) { /* with acks=0, a broker closes the connection instead */
-        form->symptoms = wmem_strconcat(wmem_epan_scope(), "acks0_loss producer_retry ", rule->errors, NULL);
-        form->explains = KAFKA_REJECTED;
-    } else if (rule->reaction == KAFKA_CLOSES) {
-        form->symptoms = wmem_strconcat(wmem_epan_scope(), "unanswered malformed ", rule->errors, NULL);
-        form->explains = KAFKA_REJECTED | KAFKA_NO_SERVICE | KAFKA_WAITING;
-    }
-    return form;
-}
 
 static void
 on_violation(const kafka_event *event)
@@ -115,7 +78,7 @@ on_response(const kafka_event *event)
 }
 
 const kafka_analyzer kafka_violations_analyzer = {
-    .causes = KAFKA_CAUSES(&protocol_violation),
+    .causes = KAFKA_CAUSES(&kafka_protocol_violation),
     .apis = KAFKA_APIS(KAFKA_API_PRODUCE, KAFKA_API_API_VERSIONS, KAFKA_API_METADATA, KAFKA_API_CREATE_TOPICS),
     .roles = KAFKA_ROLES(KAFKA_TOPIC_NAME, KAFKA_ACKS, KAFKA_CLIENT_SOFTWARE_NAME, KAFKA_CLIENT_SOFTWARE_VERSION,
                          KAFKA_ERROR_MESSAGE, KAFKA_BATCH_INDEX_ERROR_MESSAGE),

@@ -4,8 +4,8 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "analysis/rule_causes.h"
 #include "analysis/runs.h"
-#include "analyzers/brokers/violations.h"
 
 #define MIN_CLOSES 2 /* one close could be a restart, unless other clients authenticate on this listener */
 

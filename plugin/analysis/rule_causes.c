@@ -1,0 +1,43 @@
+/* rule_causes.c
+ * The cause protocol_violation, in a form for each rule
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "rule_causes.h"
+
+kafka_cause kafka_protocol_violation = {
+    .name = "protocol_violation",
+    .title = "Protocol violation",
+    .severity = KAFKA_WARNING,
+    .advice = "Upgrade the sender, or report this to its authors.",
+    .placement = KAFKA_ON_BYTE,
+    .expert_group = PI_PROTOCOL,
+};
+
+/* The cause has a form for each rule, so that a violation explains only what it can have caused. */
+kafka_cause *
+kafka_cause_of_rule(kafka_rule_id id)
+{
+    static kafka_cause forms[KAFKA_RULES];
+    const kafka_rule *rule = &kafka_rules[id];
+    kafka_cause *form = &forms[id];
+
+    if (form->name)
+        return form;
+    *form = kafka_protocol_violation;
+    form->advice = wmem_strconcat(wmem_epan_scope(), rule->text, " ", kafka_protocol_violation.advice, NULL);
+    if (id == KAFKA_RULE_LOGIN) { /* only the close shows it, which sasl_missing explains */
+        form->placement = KAFKA_ON_FRAME;
+    } else if (rule->reaction == KAFKA_TOLERATES) {
+        form->severity = KAFKA_NOTE;
+        form->advice = rule->text;
+    } else if (rule->reaction == KAFKA_REJECTS) { /* with acks=0, a broker closes the connection instead */
+        form->symptoms = wmem_strconcat(wmem_epan_scope(), "acks0_loss producer_retry ", rule->errors, NULL);
+        form->explains = KAFKA_REJECTED;
+    } else if (rule->reaction == KAFKA_CLOSES) {
+        form->symptoms = wmem_strconcat(wmem_epan_scope(), "unanswered malformed ", rule->errors, NULL);
+        form->explains = KAFKA_REJECTED | KAFKA_NO_SERVICE | KAFKA_WAITING;
+    }
+    return form;
+}
