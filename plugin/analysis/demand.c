@@ -12,7 +12,7 @@
 bool kafka_analysis_is_unused;
 bool kafka_annotations_are_unused;
 
-static bool is_required, are_annotations_required;
+static bool is_required;
 static bool (*has_referenced_fields)(void);
 
 bool
@@ -27,17 +27,10 @@ kafka_require_findings(void)
     is_required = true;
 }
 
-void
-kafka_require_annotations(void)
-{
-    are_annotations_required = true;
-}
-
 static void
 decide(epan_dissect_t *first)
 {
-    kafka_annotations_are_unused =
-        !are_annotations_required && !kafka_is_marked(first->tree, &first->pi) && !has_referenced_fields();
+    kafka_annotations_are_unused = !kafka_is_marked(first->tree, &first->pi) && !has_referenced_fields();
     kafka_analysis_is_unused = kafka_annotations_are_unused && !is_required;
 }
 

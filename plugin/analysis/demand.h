@@ -30,9 +30,6 @@ kafka_analysis_is_active(void)
 /** A statistic or the diagnosis window will list the findings. To be called before the first frame. */
 void kafka_require_findings(void);
 
-/** The same for an output that has the expert infos of findings. */
-void kafka_require_annotations(void);
-
 /** Was that called? */
 bool kafka_findings_are_required(void);
 

@@ -13,7 +13,6 @@
 #include <epan/tap.h>
 #include <epan/to_str.h>
 
-#include "analysis/demand.h"
 #include "cells.h"
 #include "exchanges.h"
 #include "message/message_json.h"
@@ -111,7 +110,6 @@ start(const char *argument, void *data _U_)
 
     if (error)
         kafka_refuse_statistic(argument, error->str);
-    kafka_require_annotations();
     return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
 }
 

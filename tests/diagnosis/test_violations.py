@@ -250,7 +250,8 @@ def test_a_corrupt_write_has_failed_unless_a_retry_succeeds(tmp_path):
 
 
 def test_the_json_of_a_message_has_its_violation(tmp_path):
-    output = kafkatest.tshark('-r', str(capture(tmp_path, produce(GOOD, Acks=2), oversized(4))), '-qzkafka,messages')
+    path = capture(tmp_path, produce(GOOD, Acks=2), oversized(4))
+    output = kafkatest.tshark('-r', str(path), f'-qzkafka,messages,kafka || kafka.expert.{CAUSE}')
     experts = [expert for line in output.splitlines() for expert in json.loads(line).get('expert', [])]
     assert [expert['name'] for expert in experts if 'Acks is 2' in expert['message']] == ['kafka.expert.' + CAUSE]
     assert 'its own 4 bytes' in output
