@@ -7,10 +7,10 @@
 #include "redissection.h"
 
 #include <epan/packet.h>
-#include <epan/plugin_if.h>
 #include <epan/tap.h>
 
 #include "analysis/analysis.h"
+#include "wireshark/main_window.h"
 #include "wireshark/passes.h"
 
 static void (*judged_callback)(void);
@@ -44,17 +44,6 @@ end_pass(void)
     is_end_due = false;
 }
 
-/* 0 while a file is being opened or a capture runs. Frames that the user ignores reach no tap. */
-static void *
-find_last_tapped_frame(capture_file *file, void *data _U_)
-{
-    uint32_t number = file && file->state == FILE_READ_DONE ? file->count : 0;
-
-    while (number > 0 && frame_data_sequence_find(file->provider.frames, number)->ignored)
-        number--;
-    return GUINT_TO_POINTER(number);
-}
-
 static void
 begin_pass(void)
 {
@@ -62,7 +51,7 @@ begin_pass(void)
 
     if (!kafka_has_gui())
         return;
-    last_frame = GPOINTER_TO_UINT(plugin_if_get_capture_file(find_last_tapped_frame, NULL));
+    last_frame = kafka_last_tapped_frame();
     if (last_frame == 0 || is_listening)
         return;
 

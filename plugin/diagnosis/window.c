@@ -8,7 +8,6 @@
 
 #include <epan/funnel.h>
 #include <epan/packet.h>
-#include <epan/plugin_if.h>
 #include <epan/tap.h>
 
 #include "analysis/analysis.h"
@@ -16,6 +15,7 @@
 #include "page.h"
 #include "redissection.h"
 #include "wireshark/builtin.h"
+#include "wireshark/main_window.h"
 #include "wireshark/passes.h"
 
 /*
@@ -152,9 +152,9 @@ go_to(unsigned position)
     char *filter = current_step() ? g_strdup(current_step()->filter) : NULL;
     uint32_t frame = filter ? current_step()->frame : 0;
     if (filter || was_filtered || position == 0) /* a reload resets the position, but not the filter */
-        plugin_if_apply_filter(filter ? filter : "", false);
+        kafka_apply_display_filter(filter ? filter : "");
     if (frame != 0)
-        plugin_if_goto_frame(frame);
+        kafka_go_to_frame(frame);
     g_free(filter);
 }
 

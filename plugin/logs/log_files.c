@@ -17,6 +17,7 @@
 #include "wireshark/item_limit.h"
 #include "wireshark/registrar.h"
 #include "wireshark/subdissector.h"
+#include "wireshark/tvb_search.h"
 
 #define PRODUCERS_VERSION 1
 #define CRC_OFFSET 2                    /* in the file with the producers; of all that follows it */
@@ -253,7 +254,7 @@ show_lines(kafka_reader *r, proto_tree *tree, bool has_checkpoints)
 
     for (unsigned number = 0; left(r) > 0 && !kafka_tree_is_crowded(tree); number++) {
         int start = (int)r->offset, next;
-        int length = tvb_find_line_end(r->tvb, start, (int)left(r), &next, FALSE);
+        int length = kafka_line_length(r->tvb, start, (int)left(r), &next);
         int first = tvb_skip_wsp(r->tvb, start, length);
         bool is_entry =
             first < start + length && (has_checkpoints ? number >= 2 : tvb_get_uint8(r->tvb, first) != '#');

@@ -90,11 +90,19 @@ kafka_put_milliseconds(GString *line, int64_t duration, bool is_known)
 void
 kafka_put_time(GString *line, const nstime_t *time, bool is_known)
 {
-    const struct tm *utc = is_known ? gmtime(&time->secs) : NULL;
+    /* On Windows, gmtime() knows only the years 1970 to 3000. The calendar repeats every 400 years. */
+    const int64_t cycle = INT64_C(146097) * 24 * 60 * 60;
+    int64_t cycles = time->secs / cycle - (time->secs % cycle < 0);
+    time_t rest = (time_t)((time->secs % cycle + cycle) % cycle);
+    const struct tm *utc = is_known ? gmtime(&rest) : NULL;
     char text[32];
 
-    if (!utc || !strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%S", utc))
+    if (!utc || !strftime(text, sizeof text, "-%m-%dT%H:%M:%S", utc))
         return;
+    int64_t year = 1900 + utc->tm_year + 400 * cycles;
+    if (year < 0)
+        g_string_append_c(line, '-');
+    kafka_put_count(line, ABS(year));
     g_string_append(line, text);
     put_fraction(line, (uint32_t)time->nsecs, 9);
     g_string_append_c(line, 'Z');

@@ -16,6 +16,7 @@
 #include "order.h"
 #include "tls.h"
 #include "wireshark/compat.h"
+#include "wireshark/tvb_search.h"
 #include "wireshark/item_limit.h"
 
 /* The PROXY protocol's specification, 2.1 and 2.2. */
@@ -43,7 +44,7 @@ is_text(tvbuff_t *tvb)
 static bool
 has_known_beginning(tvbuff_t *tvb)
 {
-    int captured = (int)tvb_captured_length(tvb), end = tvb_find_uint8(tvb, 0, captured, '\r');
+    int captured = (int)tvb_captured_length(tvb), end = kafka_find_byte(tvb, captured, '\r');
 
     if (end < 0 || end + 1 >= captured || tvb_get_uint8(tvb, end + 1) != '\n')
         return false;
@@ -84,7 +85,7 @@ proxy_header_length(tvbuff_t *tvb)
     if (first != (uint8_t)proxy_v1[0] && first != (uint8_t)proxy_v2[0])
         return 0;
     if (tvb_strneql(tvb, 0, proxy_v1, strlen(proxy_v1)) == 0) {
-        int end = tvb_find_uint8(tvb, 0, (int)MIN(captured, PROXY_V1_LONGEST), '\n');
+        int end = kafka_find_byte(tvb, (int)MIN(captured, PROXY_V1_LONGEST), '\n');
         length = end >= 0 ? (uint32_t)end + 1 : captured < PROXY_V1_LONGEST ? captured + 1 : 0;
     } else if (captured >= PROXY_V2_FIXED && tvb_memeql(tvb, 0, (const uint8_t *)proxy_v2, sizeof proxy_v2 - 1) == 0) {
         length = PROXY_V2_FIXED + tvb_get_ntohs(tvb, PROXY_V2_FIXED - 2);

@@ -1,0 +1,39 @@
+/* main_window.c
+ * Requests to Wireshark's main window
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "main_window.h"
+
+#include <epan/packet.h>
+#include <epan/plugin_if.h>
+
+void
+kafka_apply_display_filter(const char *filter)
+{
+    plugin_if_apply_filter(filter, false);
+}
+
+void
+kafka_go_to_frame(uint32_t frame)
+{
+    plugin_if_goto_frame(frame);
+}
+
+/* Frames that the user ignores reach no tap. */
+static void *
+find_last_tapped_frame(capture_file *file, void *data _U_)
+{
+    uint32_t number = file && file->state == FILE_READ_DONE ? file->count : 0;
+
+    while (number > 0 && frame_data_sequence_find(file->provider.frames, number)->ignored)
+        number--;
+    return GUINT_TO_POINTER(number);
+}
+
+uint32_t
+kafka_last_tapped_frame(void)
+{
+    return GPOINTER_TO_UINT(plugin_if_get_capture_file(find_last_tapped_frame, NULL));
+}
