@@ -15,6 +15,7 @@
 #include "wireshark/registrar.h"
 
 #define MIN_SWEEP 1024 /* sessions from which a single pass looks for those of closed connections */
+#define MAX_CHAIN 100  /* changes that an export keeps; a busy consumer changes its session with each request */
 
 typedef struct {
     char *name; /* NULL: it has an ID */
@@ -29,7 +30,8 @@ typedef struct {
     uint64_t connection;
     GPtrArray *topics;    /* session_topic, in the order of their appearance */
     GHashTable *by_key;   /* see key_of() */
-    uint32_t last_change; /* the frame of the last request that changed the topics; it depends on the earlier ones */
+    uint32_t last_change; /* the frame of the last request that changed the partitions; it needs the earlier ones */
+    unsigned chain;       /* the number of those requests */
 } session;
 
 static int hf_topic_name = -1;
@@ -113,16 +115,15 @@ topic_of(session *one, wmem_allocator_t *pool, const kafka_topic_row *row)
     return topic;
 }
 
-/* True if the topic enters or leaves the session with this request. */
-static bool
+/* Notes whether the topic enters or leaves the session with this request. */
+static void
 note_change(session_topic *topic, unsigned request)
 {
     if ((g_hash_table_size(topic->partitions) > 0) == (topic->changes->len % 2 == 1))
-        return false;
+        return;
     if (kafka_is_only_pass && topic->changes->len > 3)
         g_array_remove_range(topic->changes, 0, 2);
     g_array_append_val(topic->changes, request);
-    return true;
 }
 
 /* A full request has the epoch 0 if it opens a session, and -1 if it wants none. */
@@ -140,16 +141,20 @@ apply_request(session *one, const kafka_dissection *m, int64_t epoch)
             continue;
         for (const kafka_partition_row *row = listed->partitions; row && row->topic == listed; row = row->next) {
             if (listed->is_forgotten)
-                g_hash_table_remove(topic->partitions, GINT_TO_POINTER(row->partition));
+                has_changed |= g_hash_table_remove(topic->partitions, GINT_TO_POINTER(row->partition));
             else
-                g_hash_table_add(topic->partitions, GINT_TO_POINTER(row->partition));
+                has_changed |= g_hash_table_add(topic->partitions, GINT_TO_POINTER(row->partition));
         }
-        has_changed |= epoch > 0 && note_change(topic, m->exchange->number);
+        if (epoch > 0)
+            note_change(topic, m->exchange->number);
     }
     for (unsigned i = 0; epoch <= 0 && i < one->topics->len; i++)
         note_change(one->topics->pdata[i], m->exchange->number);
-    if (epoch > 0)
+    if (epoch <= 0 || (has_changed && one->chain == MAX_CHAIN))
+        one->chain = 0; /* an export then knows only the topics that are listed from here on */
+    else
         kafka_depend_on(pinfo, one->last_change);
+    one->chain += has_changed;
     if (has_changed)
         one->last_change = pinfo->num;
 }
