@@ -14,6 +14,7 @@
 #include "fast_path.h"
 #include "statistics/unanswered.h"
 #include "stream.h"
+#include "values/registry_http.h"
 #include "wireshark/builtin.h"
 #include "wireshark/capture_end.h"
 #include "wireshark/dependencies.h"
@@ -121,6 +122,19 @@ flush_ending(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
     kafka_end_frame();
 }
 
+/* Could a Kafka message need this frame? */
+static bool
+concerns_kafka(packet_info *pinfo)
+{
+    kafka_tcp_segment segment;
+
+    if (!kafka_segment_of(pinfo, &segment))
+        return proto_is_frame_protocol(pinfo->layers, "exported_pdu") ||
+               proto_is_frame_protocol(pinfo->layers, "kafka");
+    return kafka_find_direction(pinfo) ||
+           kafka_is_registry_segment(pinfo, (const char *)segment.payload, segment.captured);
+}
+
 static int
 dissect_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U_)
 {
@@ -136,6 +150,7 @@ dissect_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U
     else if (kafka_unshown_direction())
         call_dissector_only(replay_handle, tvb, pinfo, tree, &call);
     kafka_end_frame();
+    kafka_allow_dependents(pinfo, tree, concerns_kafka);
     kafka_complete_dependencies(pinfo, tree);
     if (kafka_analysis_is_active())
         kafka_show_frame_findings(tvb, pinfo, tree);

@@ -90,6 +90,24 @@ is_active(void)
     return kafka_plugin_is_chosen() && proto_is_protocol_enabled(find_protocol_by_id(proto_kafka));
 }
 
+/* HTTP tells the URI only once it has reassembled the request. */
+bool
+kafka_is_registry_segment(packet_info *pinfo, const char *payload, size_t length)
+{
+    static wmem_map_t *known; /* a set of conversations */
+    conversation_t *conversation = find_conversation_pinfo(pinfo, 0);
+    const char *uri = length > 0 ? memchr(payload, ' ', MIN(length, sizeof "POST")) : NULL;
+    const char *end = uri ? memchr(uri + 1, ' ', (size_t)(payload + length - uri - 1)) : NULL;
+    bool needs_request;
+
+    if (!known)
+        known = wmem_map_new_autoreset(wmem_epan_scope(), wmem_file_scope(), g_direct_hash, g_direct_equal);
+    if (conversation && end &&
+        kafka_is_registry_uri(pinfo, wmem_strndup(pinfo->pool, uri + 1, (size_t)(end - uri - 1)), &needs_request))
+        wmem_map_insert(known, conversation, NULL);
+    return wmem_map_contains(known, conversation);
+}
+
 /* NULL if the body can be read. */
 static const char *
 why_unreadable(tvbuff_t *tvb)

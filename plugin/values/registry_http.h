@@ -7,6 +7,12 @@
 #ifndef KAFKA_VALUES_REGISTRY_HTTP_H
 #define KAFKA_VALUES_REGISTRY_HTTP_H
 
+#include <epan/packet.h>
+#include <stdbool.h>
+
+/** Has this TCP segment, or an earlier one of its connection, begun a request to a registry? First pass only. */
+bool kafka_is_registry_segment(packet_info *pinfo, const char *payload, size_t length);
+
 /** Has the schemas of a capture forgotten when it is closed. */
 void kafka_register_registry_traffic(void);
 

@@ -115,17 +115,22 @@ kafka_complete_dependencies(packet_info *pinfo, const proto_tree *tree)
         return;
     if (!PINFO_FD_VISITED(pinfo)) {
         completed = pinfo->num;
-#if WIRESHARK_FOLLOWS
-        /* Frames that have passed the filter are not marked, and tshark leaves this flag at its initial value, true. */
-        if (tree && kafka_is_tshark())
-            pinfo->fd->passed_dfilter = false;
-#else
+#if !WIRESHARK_FOLLOWS
         for (const GSList *marked = pinfo->dependent_frames; marked; marked = marked->next) /* by TCP, TLS or IP */
             depend(pinfo, GPOINTER_TO_UINT(marked->data), true);
 #endif
     }
-    if (tree)
+    if (tree && !(PINFO_FD_VISITED(pinfo) && kafka_is_tshark()))
         mark_needs_of(pinfo, pinfo->num);
+}
+
+void
+kafka_allow_dependents(packet_info *pinfo, const proto_tree *tree, bool (*is_concerned)(packet_info *pinfo))
+{
+    /* Frames that have passed the filter are not marked, and tshark leaves this flag at its initial value, true. */
+    if (WIRESHARK_FOLLOWS && tree && !kafka_is_only_pass && !PINFO_FD_VISITED(pinfo) && kafka_is_tshark() &&
+        is_concerned(pinfo))
+        pinfo->fd->passed_dfilter = false;
 }
 
 void

@@ -30,6 +30,12 @@ void kafka_depend_on_deferred(packet_info *pinfo, uint32_t home);
 /** To be called at the end of each frame. Without a `tree` there is no filter that could select the frame. */
 void kafka_complete_dependencies(packet_info *pinfo, const proto_tree *tree);
 
+/**
+ * From version 4.2 on, tshark keeps no frame that another needs. This corrects that for a frame that `is_concerned`,
+ * which is asked only where it matters. The exports of other protocols stay as they are without the plugin.
+ */
+void kafka_allow_dependents(packet_info *pinfo, const proto_tree *tree, bool (*is_concerned)(packet_info *pinfo));
+
 /** To be called when a capture is closed. */
 void kafka_forget_dependencies(void);
 

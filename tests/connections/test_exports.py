@@ -87,6 +87,43 @@ def test_schemas_from_http_are_kept(export):
     assert rows(export(capture, '-2', matching), names, matching) == before
 
 
+def test_other_protocols_are_exported_as_without_the_plugin(export, tmp_path):
+    traffic = Traffic()
+    traffic.connect().metadata()
+    web = traffic.connect(port=80)
+    for part in b'POST /form HTTP/1.1\r\nContent-Length: 4\r\n\r\n', b'ab', b'cd':
+        web.send(True, part)
+    capture = tmp_path / 'web.pcap'
+    traffic.write(capture)
+    options = '-2', '-Yhttp.file_data', '-Fpcap'
+    without = subprocess.run(['tshark', '-r', capture, *options, '-w-'], stdout=subprocess.PIPE, check=True).stdout
+    assert b'cd' in without
+    assert export(capture, *options).read_bytes() == without
+
+
+def test_incremental_fetches_keep_their_topics(export, tmp_path):
+    def listed(topic, *partitions):
+        return {'Topics': [{'Topic': topic, 'Partitions': [{'Partition': number} for number in partitions]}]}
+
+    def forgotten(topic, partition):
+        return {'ForgottenTopicsData': [{'Topic': topic, 'Partitions': [partition]}]}
+
+    traffic = Traffic()
+    for client_id, requests in (
+        ('calm', [listed('x', 0, 1), listed('y', 0), forgotten('x', 0), {}, forgotten('x', 1), {}]),
+        ('busy', [listed('z', 0), forgotten('z', 0)] * 150 + [listed('z', 0)]),
+    ):
+        client = traffic.connect(client_id)
+        for epoch, request in enumerate(requests):
+            client.ask('Fetch', 11, SessionEpoch=epoch, **request).answer()
+        client.ask('Fetch', 11, SessionEpoch=len(requests)).answer(ThrottleTimeMs=7)
+    capture = tmp_path / 'sessions.pcap'
+    traffic.write(capture)
+    kept = rows(export(capture, '-2', '-Ykafka.throttle_time == 7'), ['kafka.throttle_time', 'kafka.topic_name'])
+    assert [topics for throttled, topics in kept if throttled == '7'] == ['y', 'z']
+    assert len(kept) < 110
+
+
 @pytest.mark.parametrize('layer', [4, 7])
 def test_pdus_of_long_messages(export, tmp_path, layer):
     traffic = Traffic()
