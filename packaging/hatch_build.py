@@ -1,7 +1,8 @@
 """The hatch hook that puts compiled parts into the wheel, as kafkashark/native.
 
 If Wireshark's headers are installed, it builds the plugin. KAFKASHARK_NATIVE overrides that: `none` makes a pure wheel,
-and a folder that packaging/bundle.py has filled makes the platform wheel.
+and a folder that packaging/bundle.py has filled makes the platform wheel. With KAFKASHARK_PLATFORM, the folder is one
+that packaging/cross/make_packages.py has filled for that platform. All but the pure wheel have the profile.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -74,8 +75,12 @@ class NativeHook(BuildHookInterface[Any]):
         self.work = tempfile.TemporaryDirectory()  # lives as long as the hook
         native, tag = Path(self.work.name, 'native'), None
         native.mkdir()
-        if choice:  # it has its own C library, so any Linux will do
+        if choice and 'KAFKASHARK_PLATFORM' in os.environ:
+            native, tag = Path(choice), os.environ['KAFKASHARK_PLATFORM']
+        elif choice:  # it has its own C library, so any Linux will do
             native, tag = Path(choice), f'manylinux_2_17_{platform.machine()}.musllinux_1_1_{platform.machine()}'
+            for plugins in native.glob('runtime/lib/*/wireshark/plugins'):  # for `kafkashark install`
+                build_data['force_include'][str(plugins)] = 'kafkashark/native/plugins'
         elif missing := missing_packages():
             (native / 'not-built.txt').write_text(
                 f'it needs these Debian packages or their equivalents: {" ".join(missing)}\n'
@@ -87,5 +92,6 @@ class NativeHook(BuildHookInterface[Any]):
             except subprocess.CalledProcessError:  # the programs also work with a plugin from elsewhere
                 (native / 'not-built.txt').write_text('the build failed; `pip install -v` shows why\n')
         build_data['force_include'][str(native)] = 'kafkashark/native'
+        build_data['force_include'][str(Path(self.root, 'profile/Kafka'))] = 'kafkashark/native/profiles/Kafka'
         if tag:
             build_data.update(pure_python=False, tag=f'py3-none-{tag}')

@@ -1,0 +1,182 @@
+"""Cross-builds and checks the plugin for Windows or macOS, and makes an archive for each series and one wheel.
+
+scripts/package runs this, after it has installed the tools.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import argparse
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+from dataclasses import dataclass
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+TOP = HERE.parent.parent
+RECIPE = TOP / 'cmake/cross'
+SERIES = ['4.4', '4.6']
+# The licences of what is linked in, among the downloads.
+LICENSES = {
+    'json-c': 'json-c/COPYING',
+    'lz4': 'lz4/lib/LICENSE',
+    'snappy': 'snappy/COPYING',
+    'zlib': 'zlib/LICENSE',
+    'zstd': 'libzstd/LICENSE',
+    'libc++': 'zig/ziglang/lib/libcxx/LICENSE.TXT',
+}
+INSTRUCTIONS = """Kafkashark {version} for Wireshark {series} on {system.title}. Other series do not load it.
+1. Close Wireshark. Copy the folders plugins and profiles as follows, and merge them with those that exist.
+2. The plugin becomes {plugin}
+3. The profile becomes {system.profile}
+4. {system.last_step}
+"""
+
+
+@dataclass(frozen=True)
+class System:
+    name: str
+    title: str
+    cpus: tuple[str, ...]
+    platform: str  # of the wheel
+    file_name: str
+    series_separator: str  # in the name of Wireshark's plugin folder
+    plugin: str
+    profile: str
+    last_step: str
+    licenses: dict[str, str]
+
+
+WINDOWS = System(
+    name='windows',
+    title='Windows x64',
+    cpus=('x86_64',),
+    platform='win_amd64',
+    file_name='kafkashark.dll',
+    series_separator='.',
+    plugin=r'%APPDATA%\Wireshark\plugins\{}\epan\kafkashark.dll',
+    profile=r'%APPDATA%\Wireshark\profiles\Kafka',
+    last_step='Start Wireshark. Help > About Wireshark > Plugins now lists kafkashark.dll.',
+    licenses={**LICENSES, 'mingw-w64': 'mingw/usr/share/doc/mingw-w64-common/copyright'},
+)
+MACOS = System(
+    name='macos',
+    title='macOS 11 or later',
+    cpus=('arm64', 'x86_64'),
+    platform='macosx_11_0_universal2',
+    file_name='kafkashark.so',
+    series_separator='-',
+    plugin='~/.local/lib/wireshark/plugins/{}/epan/kafkashark.so',
+    profile='~/.config/wireshark/profiles/Kafka',
+    last_step='Run `xattr -c` on the plugin, to end its quarantine. About Wireshark > Plugins then lists it.',
+    licenses=LICENSES,
+)
+
+
+def run(*command: str | Path, **environment: str) -> None:
+    """Run a command, and show its output only if it fails."""
+    result = subprocess.run(
+        command, cwd=TOP, env=os.environ | environment, stdout=subprocess.PIPE, text=True, check=False
+    )
+    if result.returncode:
+        sys.exit(f'{result.stdout}scripts/package: this command failed: {" ".join(map(str, command))}')
+
+
+def copy(source: Path, target: Path) -> None:
+    target.parent.mkdir(parents=True, exist_ok=True)
+    shutil.copy(source, target)
+
+
+@dataclass
+class Packager:
+    system: System
+    output: Path
+    downloads: Path
+    cmake_options: list[str]
+
+    def folder(self, *parts: str) -> Path:
+        return self.output / 'cross' / '-'.join([self.system.name, *parts])
+
+    def cmake(self, source: Path, build: Path, cpu: str, *options: str) -> None:
+        run(
+            *('cmake', '-GNinja', '--no-warn-unused-cli', '-S', source, '-B', build, '-DCMAKE_BUILD_TYPE=Release'),
+            *('--toolchain', RECIPE / f'{self.system.name}.cmake', f'-DKAFKASHARK_CPU={cpu}'),
+            *(f'-DKAFKASHARK_DOWNLOADS={self.downloads}', *options, *self.cmake_options),
+            PKG_CONFIG_LIBDIR=str(self.folder(cpu, 'libraries') / 'pkgconfig'),
+            PKG_CONFIG_PATH='',
+        )
+        run('cmake', '--build', build)
+
+    def compile(self, series: str, cpu: str) -> Path:
+        print(f'Building for Wireshark {series} on {self.system.name} {cpu}', flush=True)
+        self.cmake(RECIPE / 'libraries', self.folder(cpu, 'libraries'), cpu)
+        options = f'-DWireshark_DIR={RECIPE}', f'-DKAFKASHARK_SERIES={series}', '-DKAFKASHARK_PLUGIN_ONLY=ON'
+        self.cmake(TOP, self.folder(cpu, series), cpu, *options)
+        return self.folder(cpu, series) / 'plugins' / series / 'epan' / self.system.file_name
+
+    def build_plugin(self, series: str, plugin: Path) -> None:
+        parts = [self.compile(series, cpu) for cpu in self.system.cpus]
+        copy(parts[0], plugin)
+        if len(parts) > 1:
+            run('llvm-lipo', '-create', *parts, '-output', plugin)
+        wireshark = self.downloads.glob(f'wireshark-{series}/usr/lib/*/*.so')
+        glib = self.downloads.glob('glib/usr/lib/*/libglib-2.0.so.0')
+        run(sys.executable, HERE / 'check_binary.py', plugin, *wireshark, *glib)
+
+    def add_licenses(self, root: Path) -> None:
+        for name, path in self.system.licenses.items():
+            copy(self.downloads / path, root / 'licenses' / f'{name}.txt')
+        copy(TOP / 'COPYING', root / 'licenses/kafkashark.txt')
+
+    def write_archive(self, series: str, plugin: Path) -> None:
+        version = (self.folder(self.system.cpus[0], series) / 'VERSION').read_text().strip()
+        name = f'kafkashark-{version}-wireshark-{series}-{self.system.name}'
+        folder = series.replace('.', self.system.series_separator)
+        text = INSTRUCTIONS.format(
+            version=version, series=series, system=self.system, plugin=self.system.plugin.format(folder)
+        )
+        with tempfile.TemporaryDirectory() as work:
+            root = Path(work, name)
+            copy(plugin, root / 'plugins' / folder / 'epan' / plugin.name)
+            shutil.copytree(TOP / 'profile/Kafka', root / 'profiles/Kafka', copy_function=shutil.copy)
+            self.add_licenses(root)
+            (root / 'INSTALL.txt').write_text(text)
+            print(shutil.make_archive(str(self.output / name), 'zip', work, name), flush=True)
+
+    def make(self, all_series: list[str]) -> None:
+        wheels = f'kafkashark-*-{self.system.platform}.whl'
+        for old in [*self.output.glob(wheels), *self.output.glob(f'kafkashark-*-{self.system.name}.zip')]:
+            old.unlink()
+        with tempfile.TemporaryDirectory() as native:
+            for series in all_series:
+                plugin = Path(native, 'plugins', series, 'epan', self.system.file_name)
+                self.build_plugin(series, plugin)
+                self.write_archive(series, plugin)
+            self.add_licenses(Path(native))
+            command = sys.executable, '-B', '-m', 'hatchling', 'build', '-t', 'wheel', '-d', self.output
+            run(*command, KAFKASHARK_NATIVE=native, KAFKASHARK_PLATFORM=self.system.platform)
+        print(*self.output.glob(wheels), flush=True)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(prog='scripts/package', allow_abbrev=False)
+    parser.add_argument('--output', type=Path, required=True, help=argparse.SUPPRESS)
+    for system in WINDOWS, MACOS:
+        parser.add_argument(f'--{system.name}', dest='systems', action='append_const', const=system)
+    parser.add_argument('--series', action='append', choices=SERIES)
+    parser.add_argument('-D', dest='variables', action='append', default=[], metavar='CMAKE_VARIABLE=VALUE')
+    arguments = parser.parse_args()
+    output, series = arguments.output.resolve(), arguments.series or SERIES
+    downloads = output / 'cross/downloads'
+
+    # Debian has llvm-lipo under this name only in LLVM's own folder.
+    os.environ['PATH'] += os.pathsep + subprocess.check_output(['llvm-config', '--bindir'], text=True).strip()
+    run(HERE / 'fetch', downloads, *series, PYTHON=sys.executable)
+    for system in arguments.systems:
+        Packager(system, output, downloads, [f'-D{variable}' for variable in arguments.variables]).make(series)
+
+
+if __name__ == '__main__':
+    main()
