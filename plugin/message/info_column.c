@@ -14,6 +14,7 @@
 #include "types/ascii.h"
 #include "types/safe_text.h"
 #include "wireshark/compat.h"
+#include "wireshark/item_label.h"
 #include "wireshark/passes.h"
 
 #define LONGEST_VALUE 100               /* bytes of a value in it */
@@ -378,7 +379,7 @@ kafka_info_label(proto_item *item, const char *text)
     kafka_begin_line(&label, "Kafka, ");
     kafka_append(&label, text);
     cut_line(&label, longest, longest - strlen(UTF8_HORIZONTAL_ELLIPSIS));
-    proto_item_set_text(item, "%s", kafka_line_text(&label));
+    kafka_set_label(item, kafka_line_text(&label));
 }
 
 void

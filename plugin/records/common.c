@@ -16,6 +16,7 @@
 #include "types/summary.h"
 #include "types/text.h"
 #include "wireshark/builtin.h"
+#include "wireshark/item_label.h"
 #include "wireshark/referenced.h"
 #include "wireshark/registrar.h"
 
@@ -111,7 +112,7 @@ kafka_label_record(const kafka_reader *r, proto_item *item, kafka_line *line, in
     if (kafka_append_record_offset(line, r, offset) && summary.fields > 0)
         kafka_append(line, ", ");
     kafka_append(line, kafka_summary_text(&summary));
-    proto_item_set_text(item, "%s", kafka_line_text(line));
+    kafka_set_label(item, kafka_line_text(line));
 }
 
 void

@@ -18,6 +18,7 @@
 #include "types/summary.h"
 #include "types/text.h"
 #include "wireshark/builtin.h"
+#include "wireshark/item_label.h"
 #include "wireshark/item_limit.h"
 #include "wireshark/registrar.h"
 
@@ -252,7 +253,7 @@ show_label(const kafka_reader *r, proto_item *item, const batch *b, int32_t numb
                            (kafka_described_part){ b->is_control ? &nothing : &b->key, b->key_line },
                            (kafka_described_part){ b->is_control ? &nothing : &b->value, b->value_line });
     else
-        proto_item_set_text(item, "%s", kafka_line_text(&line));
+        kafka_set_label(item, kafka_line_text(&line));
     if (b->is_aborted)
         proto_item_append_text(item, ABORTED);
 }
@@ -356,7 +357,7 @@ show_summary(const kafka_reader *r, proto_item *item, const batch *b)
     }
     kafka_append(&line, b->is_control ? ", control" : "");
     kafka_append(&line, b->is_aborted ? ABORTED : "");
-    proto_item_set_text(item, "%s", kafka_line_text(&line));
+    kafka_set_label(item, kafka_line_text(&line));
 }
 
 static void

@@ -15,6 +15,7 @@
 #include "references.h"
 #include "summary.h"
 #include "walk.h"
+#include "wireshark/item_label.h"
 #include "wireshark/item_limit.h"
 
 /*
@@ -134,7 +135,7 @@ label_element(proto_item *item, const kafka_struct *structure, int32_t i, kafka_
     kafka_append_number(&label, "[", i);
     kafka_append(&label, summary->fields > 0 ? "]: " : "]");
     kafka_append(&label, kafka_summary_text(summary));
-    proto_item_set_text(item, "%s", kafka_line_text(&label));
+    kafka_set_label(item, kafka_line_text(&label));
 }
 
 static void

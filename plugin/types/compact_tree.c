@@ -10,6 +10,7 @@
 #include "labels.h"
 #include "line.h"
 #include "wireshark/builtin.h"
+#include "wireshark/item_label.h"
 #include "wireshark/passes.h"
 
 #define LONGEST_FOLDED 200 /* bytes of the line of a struct or an array; less than a label has */
@@ -106,30 +107,81 @@ visible_from(proto_node *node)
 
 /* ----------------------------------------------------------------------------------------------------------- labels */
 
-/* Writes the value of a decimal integer or a flag, which costs a fraction of Wireshark's formatting. */
+/* Writes a text that needs no escapes and fits into any label. */
 static bool
-append_number(kafka_line *line, field_info *item)
+append_plain_text(kafka_line *line, const char *text)
 {
-    const header_field_info *field = item->hfinfo;
-    bool has_unit = field->display == (BASE_DEC | BASE_UNIT_STRING);
-    int64_t number;
+    size_t length = 0;
 
-    if (field->type == FT_BOOLEAN && !field->strings) {
-        kafka_append(line, fvalue_get_uinteger64(KAFKA_VALUE_OF(item)) ? "True" : "False");
+    while (g_ascii_isprint(text[length]) && text[length] != '\\')
+        length++;
+    if (text[length] != '\0' || length > LONGEST_JOINED)
+        return false;
+    kafka_append_bytes(line, text, length);
+    return true;
+}
+
+/* Writes a decimal integer with its unit or its name. */
+static bool
+append_integer(kafka_line *line, const header_field_info *field, int64_t number)
+{
+    bool has_unit = field->display == (BASE_DEC | BASE_UNIT_STRING);
+
+    if (!has_unit && field->display != BASE_DEC)
+        return false;
+    if (has_unit || !field->strings) {
+        kafka_append_digits(line, number);
+        if (has_unit)
+            kafka_append(line, unit_name_string_get_value64((uint64_t)number, field->strings));
         return true;
     }
-    if (!has_unit && (field->display != BASE_DEC || field->strings))
+
+    const char *name = field->type == FT_INT64 ? NULL : try_val_to_str((uint32_t)number, field->strings);
+    if (!name)
         return false;
-    if (field->type == FT_INT8 || field->type == FT_INT16 || field->type == FT_INT32)
-        number = fvalue_get_sinteger(KAFKA_VALUE_OF(item));
-    else if (field->type == FT_INT64)
-        number = fvalue_get_sinteger64(KAFKA_VALUE_OF(item));
-    else
-        return false;
-    kafka_append_digits(line, number);
-    if (has_unit)
-        kafka_append(line, unit_name_string_get_value64((uint64_t)number, (const unit_name_string *)field->strings));
+    kafka_append(line, name);
+    kafka_append_number(line, " (", number);
+    kafka_append(line, ")");
     return true;
+}
+
+/* Writes a value of the common types as Wireshark would, at a fraction of the cost. False for any other. */
+static bool
+append_value(kafka_line *line, field_info *item)
+{
+    const header_field_info *field = item->hfinfo;
+
+    switch (field->type) {
+    case FT_BOOLEAN:
+        if (!field->strings)
+            kafka_append(line, fvalue_get_uinteger64(KAFKA_VALUE_OF(item)) ? "True" : "False");
+        return !field->strings;
+    case FT_INT8:
+    case FT_INT16:
+    case FT_INT32:
+        return append_integer(line, field, fvalue_get_sinteger(KAFKA_VALUE_OF(item)));
+    case FT_INT64:
+        return append_integer(line, field, fvalue_get_sinteger64(KAFKA_VALUE_OF(item)));
+    case FT_STRING:
+        return append_plain_text(line, fvalue_get_string(KAFKA_VALUE_OF(item)));
+    default:
+        return false;
+    }
+}
+
+/* Labels a field that keeps its own line, so that Wireshark need not format it for printing. */
+static void
+label_field(proto_node *node)
+{
+    field_info *item = node->finfo;
+    kafka_line line;
+
+    if (item->rep || item->hfinfo->bitmask)
+        return;
+    kafka_begin_line(&line, item->hfinfo->name);
+    kafka_append(&line, ": ");
+    if (append_value(&line, item))
+        kafka_set_label(node, kafka_line_text(&line));
 }
 
 /* Appends an item's label, or only its value. A field of bits loses their pattern. */
@@ -146,7 +198,7 @@ append_label(kafka_line *line, proto_node *node, bool has_name)
             kafka_append(line, item->hfinfo->name);
             kafka_append(line, ": ");
         }
-        if (append_number(line, item))
+        if (append_value(line, item))
             return;
         line->length = start;
         kafka_fill_label(item, filled);
@@ -227,7 +279,7 @@ fold(proto_node *node, field_kind kind)
         kafka_append(&line, kind == ARRAY ? "]" : ")");
     if (line.length > LONGEST_FOLDED)
         return false;
-    proto_item_set_text(node, "%s", kafka_line_text(&line));
+    kafka_set_label(node, kafka_line_text(&line));
     kafka_fold_item(node);
     return true;
 }
@@ -269,7 +321,7 @@ join_numbers(proto_node *parent)
             has_joined = true;
         }
         if (has_joined)
-            proto_item_set_text(first, "%s", kafka_line_text(&line));
+            kafka_set_label(first, kafka_line_text(&line));
     }
 }
 
@@ -294,6 +346,9 @@ compact(proto_node *node, field_kind kind, bool joins)
         return kind != STRUCT;
     if (joins && shown > 1)
         join_numbers(node);
+    for (proto_node *child = visible_from(node->first_child); joins && child; child = visible_from(child->next))
+        if (kind_of(child) != FOREIGN)
+            label_field(child);
     return false;
 }
 

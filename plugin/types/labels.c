@@ -9,6 +9,8 @@
 #include <epan/to_str.h>
 #include <inttypes.h>
 
+#include "line.h"
+
 const unit_name_string kafka_units_elements = { " element", " elements" };
 const unit_name_string kafka_units_milliseconds = { "ms", NULL };
 const unit_name_string kafka_units_seconds = { " second", " seconds" };
@@ -37,15 +39,19 @@ kafka_format_timestamp(char *out, uint64_t value)
 {
     int64_t ms = (int64_t)value;
     nstime_t when = kafka_time_of(ms);
+    kafka_line label;
 
+    label.length = 0;
     if (ms < 0) {
-        char digits[24] = "";
-        g_strlcpy(out, int64_to_str_back(digits + sizeof digits - 1, ms), ITEM_LABEL_LENGTH);
-        return;
+        kafka_append_digits(&label, ms);
+    } else {
+        char *text = abs_time_to_str(NULL, &when, ABSOLUTE_TIME_UTC, true);
+        kafka_append(&label, text);
+        kafka_append_number(&label, " (", ms);
+        kafka_append(&label, ")");
+        wmem_free(NULL, text);
     }
-    char *text = abs_time_to_str(NULL, &when, ABSOLUTE_TIME_UTC, true);
-    snprintf(out, ITEM_LABEL_LENGTH, "%s (%" PRId64 ")", text, ms);
-    wmem_free(NULL, text);
+    g_strlcpy(out, kafka_line_text(&label), ITEM_LABEL_LENGTH);
 }
 
 void

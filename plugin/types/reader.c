@@ -10,6 +10,7 @@
 #include "fields.h"
 #include "line.h"
 #include "references.h"
+#include "wireshark/item_label.h"
 
 static uint16_t all_roles[KAFKA_ROLE_COUNT];    /* the listeners of kafka_tell_roles() */
 
@@ -120,7 +121,7 @@ kafka_read_message(kafka_reader *r, proto_tree *tree, const kafka_message *messa
         kafka_line label;
         kafka_begin_line(&label, kafka_name_of(*message->hf));
         kafka_append_number(&label, " v", version);
-        proto_item_set_text(open.item, "%s", kafka_line_text(&label));
+        kafka_set_label(open.item, kafka_line_text(&label));
     }
     kafka_read_fields(r, open.tree, message);
     kafka_close_item(r, &open);

@@ -14,6 +14,7 @@
 #include <wsutil/utf8_entities.h>
 
 #include "wireshark/compat.h"
+#include "wireshark/item_label.h"
 
 /* Bytes in a label, as they are and as text: Wireshark's labels have 240 characters. */
 #define SHOWN_IN_HEX 36
@@ -114,7 +115,7 @@ kafka_show_text(proto_item *item, const kafka_reader *r, const kafka_value *valu
     kafka_append(&label, ": \"");
     kafka_append_text(&label, r, value->offset, (int32_t)length, SHOWN);
     kafka_append(&label, value->length <= SHOWN ? "\"" : "\"...");
-    proto_item_set_text(item, "%s", kafka_line_text(&label));
+    kafka_set_label(item, kafka_line_text(&label));
 }
 
 /* The name that a field has for a value, or NULL. */
