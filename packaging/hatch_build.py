@@ -58,6 +58,8 @@ def build_plugin(source: Path, build: Path, native: Path) -> None:
     subprocess.run(['cmake', '-S', source, '-B', build, *options], check=True)
     subprocess.run(['cmake', '--build', build], check=True)
     shutil.copytree(build / 'plugins', native / 'plugins')
+    (native / 'licenses').mkdir()
+    shutil.copy(source / 'COPYING', native / 'licenses/kafkashark.txt')
     (native / 'bin').mkdir()
     shutil.copy(source / 'packaging/launcher', native / 'bin/tshark')
 

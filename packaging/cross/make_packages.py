@@ -75,13 +75,14 @@ MACOS = System(
 )
 
 
-def run(*command: str | Path, **environment: str) -> None:
-    """Run a command, and show its output only if it fails."""
+def run(*command: str | Path, **environment: str) -> str:
+    """Return the output of a command, or show it and exit if the command fails."""
     result = subprocess.run(
         command, cwd=TOP, env=os.environ | environment, stdout=subprocess.PIPE, text=True, check=False
     )
     if result.returncode:
         sys.exit(f'{result.stdout}scripts/package: this command failed: {" ".join(map(str, command))}')
+    return result.stdout
 
 
 def copy(source: Path, target: Path) -> None:
@@ -107,7 +108,8 @@ class Packager:
             PKG_CONFIG_LIBDIR=str(self.folder(cpu, 'libraries') / 'pkgconfig'),
             PKG_CONFIG_PATH='',
         )
-        run('cmake', '--build', build)
+        warnings = run('cmake', '--build', build, '--', '--quiet')
+        print(warnings.replace('ninja: no work to do.\n', ''), end='', flush=True)
 
     def compile(self, series: str, cpu: str) -> Path:
         print(f'Building for Wireshark {series} on {self.system.name} {cpu}', flush=True)
@@ -157,7 +159,6 @@ class Packager:
             self.add_licenses(Path(native))
             command = sys.executable, '-B', '-m', 'hatchling', 'build', '-t', 'wheel', '-d', self.output
             run(*command, KAFKASHARK_NATIVE=native, KAFKASHARK_PLATFORM=self.system.platform)
-        print(*self.output.glob(wheels), flush=True)
 
 
 def main() -> None:
