@@ -9,14 +9,13 @@ import contextlib
 import enum
 import io
 import os
-import shutil
 import struct
 import subprocess
 import tempfile
 from collections.abc import Callable, Iterator
 from typing import IO, NamedTuple
 
-from . import compression, file_kinds, wireshark
+from . import compression, file_kinds, system, wireshark
 from .file_kinds import NO_CAPTURE, PCAP_MAGICS, PCAPNG_MAGIC
 from .streams import CHUNK_SIZE, Stream, chunks_of, write_limited
 from .streams import TRUNCATED as TRUNCATED
@@ -164,7 +163,7 @@ def read_pcapng(stream: IO[bytes], on_secrets: Callable[[Secrets], None], traits
 @contextlib.contextmanager
 def converted(stream: Stream, head: bytes) -> Iterator[IO[bytes]]:
     """Let Wireshark convert a capture to pcapng. editcap gets a file, because some formats need seeking."""
-    editcap = None if compression.is_left_to_wireshark(head) else shutil.which('editcap')
+    editcap = None if compression.is_left_to_wireshark(head) else wireshark.find_program('editcap')
     with tempfile.TemporaryDirectory(prefix='kafkashark-') as folder, contextlib.ExitStack() as stack:
         path = os.path.join(folder, 'capture')
         source = stack.enter_context(open(path, 'w+b'))
@@ -175,7 +174,7 @@ def converted(stream: Stream, head: bytes) -> Iterator[IO[bytes]]:
             command.insert(1, '-Tether')  # the format has no interfaces, and editcap adds one only for a given type
         errors = stack.enter_context(tempfile.TemporaryFile())
         process = stack.enter_context(
-            subprocess.Popen(command, stdin=source, stdout=subprocess.PIPE, stderr=errors, start_new_session=True)
+            subprocess.Popen(command, stdin=source, stdout=subprocess.PIPE, stderr=errors, **system.DETACHED)
         )
         stack.callback(process.kill)
         assert process.stdout

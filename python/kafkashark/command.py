@@ -6,12 +6,10 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import importlib
 import importlib.util
 import os
-import shutil
-import signal
 import sys
 from pathlib import Path
 
-from . import __version__, mistakes, program, wireshark
+from . import __version__, mistakes, program, system, wireshark
 
 # Modules are imported on demand, because scan and report need large packages.
 COMMANDS = {
@@ -22,6 +20,7 @@ COMMANDS = {
     'scan': ('kafkashark_scan.__main__', 'write the exchanges of many captures as Parquet'),
     'golden': ('kafkashark.golden', 'print messages as stable text, for regression tests'),
     'fetch-schemas': ('kafkashark.fetch_schemas', 'download the schemas of a registry'),
+    'install': ('kafkashark.install', 'install the plugin and the profile for your Wireshark'),
 }
 PROGRAMS = {
     'log': ('kafkashark-log', "convert a broker's log files to a capture"),
@@ -55,13 +54,12 @@ def usage() -> str:
 
 def execute(name: str, arguments: list[str]) -> None:
     path = wireshark.find_tshark() if name == 'tshark' else find_log_program()
-    signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # Python ignores it, and the program would inherit that
-    os.execvp(path, [path, *arguments])
+    system.execute([path, *arguments])
 
 
 def find_log_program() -> str:
-    folders = [wireshark.NATIVE / 'bin', Path(sys.argv[0]).resolve().parent, *os.get_exec_path()]
-    if found := shutil.which('kafkashark-log', path=os.pathsep.join(map(str, folders))):
+    folders: list[str | Path] = [wireshark.NATIVE / 'bin', Path(sys.argv[0]).resolve().parent, *os.get_exec_path()]
+    if found := system.find_program('kafkashark-log', folders):
         return found
     raise wireshark.SetupError('kafkashark-log is not installed; the .deb, the tarball and the platform wheel have it')
 
@@ -84,6 +82,7 @@ def dispatch(words: list[str]) -> None:
 
 
 def main() -> None:
+    system.prepare_streams()
     if len(sys.argv) == 1:
         print(usage(), file=sys.stderr)
         sys.exit(program.INVALID)

@@ -15,6 +15,7 @@ import zlib
 from collections.abc import Callable, Iterator
 from ctypes import POINTER, byref, c_char_p, c_int, c_size_t, c_void_p
 
+from . import system, wireshark
 from .streams import CHUNK_SIZE, TRUNCATED, CaptureError, Stream
 
 Decoder = Callable[[Stream], Iterator[bytes]]  # reads one frame
@@ -58,7 +59,7 @@ FUNCTIONS: dict[str, dict[str, list[type]]] = {
 
 @functools.cache
 def find_library(name: str) -> ctypes.CDLL | None:
-    for file in f'lib{name}.so.1', f'lib{name}.1.dylib', f'/opt/homebrew/lib/lib{name}.1.dylib', f'{name}.dll':
+    for file in system.library_files(name, wireshark.program_folders()):
         with contextlib.suppress(OSError, AttributeError):
             found = ctypes.CDLL(file)
             for function, (result, *arguments) in FUNCTIONS[name].items():

@@ -9,14 +9,13 @@ import errno
 import http.client
 import json
 import os
-import shlex
 import ssl
 import sys
 import urllib.parse
 from pathlib import Path
 from typing import NoReturn
 
-from . import __version__
+from . import __version__, system
 from .proto_builtins import BUILTINS
 from .proto_search_path import HEADER, SearchPath, label_of
 from .schema_folder import contexts_of, index_text, protobuf_schemas, read_index
@@ -47,6 +46,7 @@ NAME_ERRORS = {
     errno.ENOTDIR: 'a file has the name of its folder',
     errno.EISDIR: 'a folder has this name',
     errno.ENAMETOOLONG: 'the name is too long',
+    errno.EINVAL: 'the file system does not allow this name',
 }
 
 
@@ -109,7 +109,7 @@ def export_search_path(search_path: SearchPath, folder: Path) -> int:
     clean_search_path(folder)
     if search_path.files:  # Wireshark loads nothing from a relative path
         option = f'uat:protobuf_search_paths:"{folder.as_posix()}/protobuf","TRUE"'
-        print(f'For Protobuf field names: tshark -o {shlex.quote(option)}')
+        print(f'For Protobuf field names: tshark -o {system.quote(option)}')
     for warning in search_path.warnings():
         warn(warning)
     for label, error in search_path.errors.items():
@@ -217,6 +217,7 @@ def tls_context(cacert: str | None, cert: str | None, key: str | None) -> ssl.SS
 
 
 def main() -> None:
+    system.prepare_streams()
     arguments = parse_arguments()
     folder = arguments.folder.resolve()
     source = arguments.url or arguments.folder

@@ -10,6 +10,7 @@ import collections
 import contextlib
 import decimal
 import difflib
+import os
 import re
 import sys
 import tempfile
@@ -17,7 +18,7 @@ import xml.etree.ElementTree as ElementTree
 from collections.abc import Iterator
 
 from . import golden_format, golden_plain, golden_secrets, golden_stable, golden_tree
-from . import options as common_options, program, reading, runner, tls_passes
+from . import options as common_options, program, reading, runner, system, tls_passes
 from .golden_tree import ID, WIDTH, label, mark_uuids, normalized_value as value
 from .inputs import Inputs
 from .program import Failure
@@ -28,15 +29,14 @@ EXAMPLES = """examples:
   kafkashark golden test.pcap --stable >expected.txt
   kafkashark golden test.pcap --check expected.txt"""
 STATUSES = 'exit status: 0 on success, 1 if --check finds a difference, 2 if an input could not be read'
-# The same text for everyone, whatever their time zone and preferences.
-VARIABLES = {'TZ': 'UTC', 'WIRESHARK_CONFIG_DIR': '/nonexistent'}
 
 
 def dissect(capture: str, *options: str) -> str:
     """Return what tshark prints in two passes. Naming a preference of the plugin makes it fail without the plugin."""
-    run = runner.Tshark(capture, ['-2', '-okafka.headers_only:FALSE', *options], variables=VARIABLES)
-    with run.output() as output:
-        text = output.read()
+    with system.default_settings() as settings:     # the same text for everyone, whatever their preferences
+        run = runner.Tshark(capture, ['-2', '-okafka.headers_only:FALSE', *options], variables=settings | {'TZ': 'UTC'})
+        with run.output() as output:
+            text = output.read()
     if run.status:
         raise Failure(run.message)
     return text.decode('utf-8', 'replace')
@@ -254,10 +254,11 @@ def texts(a: argparse.Namespace, capture: str, options: list[str]) -> tuple[list
 @contextlib.contextmanager
 def as_one_file(inputs: Inputs) -> Iterator[str]:
     """Yield the path of a plain copy of all inputs, because tshark makes two passes only over a file."""
-    with tempfile.NamedTemporaryFile(prefix='kafkashark-') as copy:
+    with tempfile.TemporaryDirectory(prefix='kafkashark-') as folder:
         if inputs.merged:
             inputs.merged.has_origin_comments = False       # --exact would show them
-        inputs.feed.write(copy)
+        with open(os.path.join(folder, 'capture'), 'wb') as copy:
+            inputs.feed.write(copy)
         inputs.report_parts()
         if inputs.reported:
             raise Failure('the text would be incomplete')

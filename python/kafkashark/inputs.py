@@ -8,13 +8,12 @@ import functools
 import io
 import os
 import re
-import select
 import stat
 import sys
 from collections.abc import Iterator
 from typing import IO
 
-from . import archives, file_kinds, file_names
+from . import archives, file_kinds, file_names, system
 from .archives import SEPARATOR, Archive, Member
 from .capture_file import NO_TIMES, UNTIMED, Trait, time_traits
 from .compression import decompressed
@@ -22,17 +21,11 @@ from .merging import Feed, MergedCapture, Part
 from .program import Failure, warn
 from .streams import TRUNCATED, CaptureError, Spool, Stream, chunks_of, file_region, open_local, reason
 
-CHUNK_SIZE = 1 << 18
-POLL_SECONDS = 0.2  # how long a silent pipe delays stop()
 CUT_SHORT = 'the compressed file is cut short'
 
 
 def open_input(path: str) -> IO[bytes]:
-    if path != '-':
-        return open_local(path)
-    with contextlib.suppress(OSError):  # a redirected file is opened more than once; a pipe is not
-        os.lseek(sys.stdin.fileno(), 0, os.SEEK_SET)
-    return open(sys.stdin.fileno(), 'rb', closefd=False)
+    return system.open_standard_input() if path == '-' else open_local(path)
 
 
 class Unchanged(Feed):
@@ -81,16 +74,13 @@ class Pipe(Unchanged):
 
     def __init__(self, path: str) -> None:
         super().__init__()
-        self._file = sys.stdin.fileno() if path == '-' else os.open(path, os.O_RDONLY)
-        self.stream, self.head = file_kinds.content(Stream(iter(self._read, b'')))
+        file = io.FileIO(sys.stdin.fileno(), closefd=False) if path == '-' else io.FileIO(path)
+        self.stream, self.head = file_kinds.content(Stream(self._read(file)))
 
-    def _read(self) -> bytes:
-        while not self.is_stopping:
-            if select.select([self._file], [], [], POLL_SECONDS)[0]:
-                chunk = os.read(self._file, CHUNK_SIZE)
-                self._count += len(chunk)
-                return chunk
-        return b''
+    def _read(self, file: IO[bytes]) -> Iterator[bytes]:
+        for chunk in system.read_pipe(file, lambda: self.is_stopping):
+            self._count += len(chunk)
+            yield chunk
 
     def chunks(self) -> Iterator[bytes]:
         return self._pass_on(self.stream.rest())
@@ -150,9 +140,9 @@ class Inputs:
 
     def _expand(self) -> dict[str, os.stat_result]:
         """Replace folders with their captures, and drop files that are named twice."""
-        found: dict[tuple[int, int], tuple[str, os.stat_result]] = {}
+        found: dict[object, tuple[str, os.stat_result]] = {}
         for path in self._paths:
-            if path == '-' and sys.stdin.isatty():
+            if path == '-' and system.is_terminal(sys.stdin):
                 raise Failure('standard input is a terminal, not a capture')
             for member in in_folder(path) if path != '-' and os.path.isdir(path) else [path]:
                 try:
@@ -162,7 +152,7 @@ class Inputs:
                         raise
                     self._leave_out(member, reason(error))
                 else:
-                    found.setdefault((status.st_dev, status.st_ino), (member, status))
+                    found.setdefault(system.file_identity(member, status), (member, status))
         return dict(sorted(found.values(), key=lambda item: natural_order(item[0])))
 
     def _leave_out(self, name: str, fault: str) -> None:

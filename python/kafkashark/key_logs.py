@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import codecs
 import contextlib
+import os
 import re
 import tempfile
 from collections.abc import Iterator
@@ -37,10 +38,9 @@ def converted(options: list[str]) -> Iterator[list[str]]:
             match = OPTION.fullmatch(word)
             if not match or not (encoding := marked_encoding(match[2])):
                 return word
-            copy = copies.enter_context(tempfile.NamedTemporaryFile('w', encoding='utf-8', suffix='.keys'))
-            with open(match[2], encoding=encoding, errors='replace') as file:
-                copy.writelines(line.lstrip('\ufeff') for line in file)  # concatenated files have a mark each
-            copy.flush()
-            return match[1] + copy.name
+            path = os.path.join(copies.enter_context(tempfile.TemporaryDirectory(prefix='kafkashark-')), 'copy.keys')
+            with open(match[2], encoding=encoding, errors='replace') as file, open(path, 'wb') as copy:
+                copy.writelines(line.lstrip('\ufeff').encode() for line in file)  # concatenated files have a mark each
+            return match[1] + path
 
         yield list(map(convert, options))

@@ -24,6 +24,7 @@ from collections import deque
 from collections.abc import Generator, Iterable, Iterator
 from typing import IO
 
+from . import system
 from .capture_file import (
     ENHANCED_PACKET,
     INTERFACE,
@@ -161,10 +162,9 @@ class Feed(abc.ABC):
             try:
                 with pipe:
                     self.write(pipe)
-            except BrokenPipeError:
-                pass  # tshark has ended, and its exit status tells why
             except Exception as error:
-                failures.append(error)
+                if not system.is_broken_pipe(error):  # otherwise tshark has ended, and its exit status tells why
+                    failures.append(error)
 
         thread = threading.Thread(target=feed, daemon=True)
         thread.start()

@@ -7,9 +7,9 @@ import difflib
 import os
 import re
 import shlex
-import socket
 from collections.abc import Iterable
 
+from . import system
 from .program import INVALID, Failure
 
 INTERFACE = re.compile(r'any|lo0?|(eth|en|wlan|wl|bond|br|docker|veth)[a-z]?\d\w*')
@@ -53,7 +53,7 @@ def check_interface_option(words: list[str]) -> None:
 def check_captures(paths: list[str]) -> None:
     """Raise Failure for a network interface or a broker's address in the place of a capture."""
     for path in (path for path in paths if not os.path.lexists(path)):
-        if INTERFACE.fullmatch(path) or path in (name for _, name in socket.if_nameindex()):
+        if INTERFACE.fullmatch(path) or path in system.interface_names():
             raise Failure(LIVE.format(f'{path} is a network interface, not a file', path, 9092))
         if (address := BROKERS.fullmatch(path)) and not path.startswith(('http', 's3')):
             raise Failure(LIVE.format(f"{path} is a broker's address, not a file", 'any', address[1]))

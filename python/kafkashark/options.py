@@ -10,7 +10,7 @@ import re
 import stat
 import sys
 
-from . import __version__, key_logs, mistakes
+from . import __version__, key_logs, mistakes, system
 from .program import Failure, warn
 
 DECODING = [
@@ -120,7 +120,7 @@ def check_files(decoding: list[str], is_live: bool, optional: list[str]) -> None
         if is_key_log and not os.path.exists(path) and any('keylog' in word for word in optional):
             warn(f'{path}: there is no such key log')
             continue
-        if not stat.S_ISREG(os.stat(path).st_mode) and path != os.devnull:
+        if not stat.S_ISREG(os.stat(path).st_mode) and path != os.path.abspath(os.devnull):
             raise Failure(f'{path}: not a regular file')
         open(path, 'rb').close()
         if is_key_log and not key_logs.has_keys(path):
@@ -144,6 +144,7 @@ def parse(parser: argparse.ArgumentParser) -> argparse.Namespace:
         parser.error(
             f'unrecognized arguments: {" ".join(unknown)}' + ''.join(f'. Did you mean {one}?' for one in nearest)
         )
+    arguments.files = [path for word in arguments.files for path in system.expand_wildcards(word)]
     mistakes.check_captures(arguments.files)
     # Of two rules for one port, tshark takes the later. Only golden has -d and -o as options of its own.
     own = [f'-dtcp.port=={number},kafka' for number in arguments.port]

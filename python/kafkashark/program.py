@@ -11,6 +11,8 @@ import sys
 from collections.abc import Callable
 from typing import NoReturn
 
+from . import system
+
 FAILED, INVALID, INCOMPLETE = 1, 2, 3
 BROKEN_PIPE = 141  # as a shell reports SIGPIPE
 
@@ -65,7 +67,8 @@ def call(
     global name
     name = program
     open_closed_streams()
-    for number in signal.SIGHUP, signal.SIGTERM, *([] if interrupted else [signal.SIGINT]):
+    system.prepare_streams()
+    for number in *system.ENDING_SIGNALS, *([] if interrupted else [signal.SIGINT]):
         if signal.getsignal(number) != signal.SIG_IGN:  # nohup ignores SIGHUP
             signal.signal(number, terminate)
     try:
@@ -76,16 +79,15 @@ def call(
         warn(str(error))
         return failed or error.status
     except OSError as error:
-        if error.errno in (errno.EPIPE, errno.EBADF):  # Python would fail again, when it flushes at its exit
+        if system.is_broken_pipe(error) or error.errno == errno.EBADF:  # Python would fail again at its exit
             os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
-        if error.errno == errno.EPIPE:  # as with `| head`
+        if system.is_broken_pipe(error):  # as with `| head`
             return BROKEN_PIPE
         warn(describe(error))
     except KeyboardInterrupt:
         warn(interrupted or 'interrupted')
     except Terminated as ending:
-        signal.signal(ending.args[0], signal.SIG_DFL)
-        signal.raise_signal(ending.args[0])
+        system.end_by_signal(ending.args[0])
     return failed or FAILED
 
 

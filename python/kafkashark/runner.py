@@ -4,7 +4,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import contextlib
-import fcntl
 import io
 import os
 import re
@@ -13,7 +12,7 @@ import tempfile
 from collections.abc import Iterator, Mapping, Sequence
 from typing import IO
 
-from . import key_logs, wireshark
+from . import key_logs, system, wireshark
 from .merging import Feed
 from .program import INVALID, Failure
 from .streams import reason
@@ -27,9 +26,8 @@ NO_MEMORY_TO_START = re.compile(r'error while loading shared libraries.*map')
 CUT_SHORT = 'cut short in the middle of a packet'
 INVALID_OPTION, CANNOT_EXECUTE = 1, (126, 127)  # exit statuses; that for a bad capture is 2
 MAX_ERROR_BYTES = 1 << 16
-PIPE_SIZE = 1 << 20
 
-# Each has a session of its own, so that Ctrl-C does not reach it: an interrupted tshark prints no statistics.
+# Ctrl-C does not reach these, because an interrupted tshark prints no statistics.
 running: set[subprocess.Popen[bytes]] = set()
 
 
@@ -59,7 +57,7 @@ def read_errors(file: IO[bytes]) -> str:
     if size - file.tell() > MAX_ERROR_BYTES:
         file.seek(size - MAX_ERROR_BYTES)
         file.readline()
-    return (head + file.read()).decode(errors='replace')
+    return system.with_line_feeds(head + file.read()).decode(errors='replace')
 
 
 class Tshark:
@@ -96,7 +94,7 @@ class Tshark:
                 stdout=subprocess.PIPE,
                 stderr=errors,
                 env=self._environment,
-                start_new_session=True,
+                **system.DETACHED,
             )
         except OSError as error:
             raise wireshark.SetupError(f'{self._command[0]}: {error.strerror}') from error
@@ -105,8 +103,7 @@ class Tshark:
     def _feeding(self, process: subprocess.Popen[bytes]) -> Iterator[None]:
         with contextlib.ExitStack() as stack:
             if self._feed and process.stdin:
-                with contextlib.suppress(AttributeError, OSError):  # only Linux has this, and within a limit
-                    fcntl.fcntl(process.stdin, fcntl.F_SETPIPE_SZ, PIPE_SIZE)
+                system.enlarge_pipe(process.stdin)
                 stack.enter_context(self._feed.feeding(process.stdin))
             yield
             try:
@@ -126,9 +123,8 @@ class Tshark:
             running.add(process)
             try:
                 with self._feeding(process):
-                    assert isinstance(process.stdout, io.BufferedReader)
-                    with process.stdout:
-                        yield process.stdout
+                    with system.text_output(process) as output:
+                        yield output
                     self.status = process.wait()
             finally:
                 process.kill()

@@ -11,6 +11,8 @@ import threading
 from collections.abc import Callable, Iterator
 from typing import TextIO
 
+from . import system
+
 PROGRESS_SECONDS = 0.25
 BOLD, RESET = b'\x1b[1m', b'\x1b[0m'
 COLOURS = {b'error': b'\x1b[1;31m', b'warning': b'\x1b[1;33m', b'note': b'\x1b[1;36m'}
@@ -18,14 +20,14 @@ COLOURS = {b'error': b'\x1b[1;31m', b'warning': b'\x1b[1;33m', b'note': b'\x1b[1
 HEADING = re.compile(rb'(\S[^[]*)\[(error|warning|note)\](.*)')
 
 
-def is_terminal(stream: TextIO) -> bool:
-    return stream.isatty() and os.environ.get('TERM') != 'dumb'
+def is_terminal(stream: TextIO, with_colours: bool = False) -> bool:
+    return os.environ.get('TERM') != 'dumb' and system.is_terminal(stream, with_colours)
 
 
 def colour(line: bytes) -> bytes:
     """Return a line of the diagnosis, in colour if standard output is a terminal and NO_COLOR is not set."""
     match = HEADING.match(line)
-    if not match or os.environ.get('NO_COLOR') or not is_terminal(sys.stdout):
+    if not match or os.environ.get('NO_COLOR') or not is_terminal(sys.stdout, with_colours=True):
         return line
     before, severity, after = match.groups()
     return b'%s%s[%s]%s%s%s%s\n' % (before, COLOURS[severity], severity, RESET, BOLD, after, RESET)

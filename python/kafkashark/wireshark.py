@@ -9,17 +9,18 @@ import shutil
 import sys
 from pathlib import Path
 
-from . import __version__
+from . import __version__, system
 from .program import Failure
 
 # What a wheel has besides Python: the plugin and bin/tshark, which loads it. The platform wheel also has Wireshark.
 NATIVE = Path(__file__).with_name('native')
 IS_BUNDLED = (NATIVE / 'runtime').is_dir()
-INSTALL_PLUGIN = (
-    "Install Kafkashark's platform wheel, which includes tshark, or the wireshark-kafkashark package, "
+INSTALL_PLUGIN = 'Run `kafkashark install`' + system.IS_LINUX * (
+    ". Or install Kafkashark's platform wheel, which includes tshark, or the wireshark-kafkashark package, "
     'or run scripts/install-personal in a built checkout'
 )
-NOISE = re.compile(r'^(Running as user|$)|will continue anyway')
+# After `kafkashark install`, the wheel's tshark finds the plugin twice, and loads the wheel's.
+NOISE = re.compile(r"^(Running as user|$)|will continue anyway|'kafkashark\.so' was found in multiple directories")
 
 if IS_BUNDLED:  # editcap and Wireshark's other programs are run by name
     os.environ['PATH'] = os.pathsep.join([str(NATIVE / 'bin'), *os.get_exec_path()])
@@ -29,19 +30,32 @@ class SetupError(Failure):
     """Wireshark is not installed properly. The message includes the remedy."""
 
 
+def program_folders() -> list[str]:
+    """Return where Wireshark's programs and its copies of libraries may be, apart from PATH."""
+    tshark = os.environ.get('KAFKASHARK_SCAN_TSHARK') or system.find_program('tshark', os.get_exec_path())
+    return [*([os.path.dirname(os.path.realpath(tshark))] if tshark else []), *system.wireshark_folders()]
+
+
+def find_program(name: str) -> str | None:
+    """Return the path of one of Wireshark's programs, such as editcap."""
+    return system.find_program(name, [*os.get_exec_path(), *program_folders()])
+
+
+def find_system_tshark() -> str:
+    """Return the tshark named by KAFKASHARK_SCAN_TSHARK, else PATH's, or that of Wireshark's installer."""
+    if found := os.environ.get('KAFKASHARK_SCAN_TSHARK') or find_program('tshark'):
+        return found
+    raise SetupError(f'tshark is not installed. {system.GET_WIRESHARK}')
+
+
 def find_tshark() -> str:
-    """Return the tshark named by KAFKASHARK_SCAN_TSHARK, else the wheel's, the one next to this program, or PATH's."""
+    """Return the tshark named by KAFKASHARK_SCAN_TSHARK, else the wheel's, one beside this program, or the system's."""
     if configured := os.environ.get('KAFKASHARK_SCAN_TSHARK'):
         return configured
     if (NATIVE / 'bin/tshark').is_file() and shutil.which('tshark'):
         return str(NATIVE / 'bin/tshark')
     program = Path(sys.argv[0]).resolve()
-    found = (program.is_file() and shutil.which(str(program.with_name('tshark')))) or shutil.which('tshark')
-    if not found:
-        raise SetupError(
-            "tshark is not installed (on Debian and Ubuntu: apt install tshark). Kafkashark's platform wheel has it"
-        )
-    return found
+    return (program.is_file() and system.find_program('tshark', [program.parent])) or find_system_tshark()
 
 
 def missing_plugin_message() -> str:
@@ -51,7 +65,7 @@ def missing_plugin_message() -> str:
         return f'tshark does not load the Kafkashark plugin in {NATIVE}.{remedy}'
     reason = NATIVE / 'not-built.txt'
     not_built = f'. pip did not build it: {reason.read_text().strip()}' if reason.is_file() else ''
-    as_root = ' (as root, it ignores personal plugins)' if os.geteuid() == 0 else ''
+    as_root = ' (as root, it ignores personal plugins)' if system.is_root() else ''
     return f'{find_tshark()} does not load the Kafkashark plugin {__version__}{as_root}{not_built}. {INSTALL_PLUGIN}'
 
 

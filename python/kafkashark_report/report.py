@@ -77,7 +77,7 @@ def write(options: argparse.Namespace, scratch: str) -> int:
 def run(options: argparse.Namespace) -> int:
     """Write the report and return the exit status."""
     try:
-        with tempfile.TemporaryDirectory() as scratch:
+        with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as scratch:
             return write(options, scratch)
     except (Unusable, OSError, pyarrow.ArrowException, duckdb.Error) as error:
         print(f'kafkashark-report: {urls.in_message(str(error))}', file=sys.stderr)

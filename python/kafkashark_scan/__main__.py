@@ -7,7 +7,7 @@ import importlib
 import os
 import re
 
-from kafkashark import options, program
+from kafkashark import options, program, system
 
 DESCRIPTION = """Write one row per Kafka request and its response to a folder of Parquet files.
 Run it again to resume an interrupted scan or to add captures. Files that were already scanned are skipped."""
@@ -44,7 +44,7 @@ def add_common_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument('-j', '--workers', type=int, default=os.cpu_count(), metavar='N',
                         help='number of captures to read in parallel (default: %(default)s)')
     parser.add_argument('--memory', type=size, metavar='SIZE',
-                        default=os.sysconf('SC_PAGE_SIZE') * os.sysconf('SC_PHYS_PAGES') * 3 // 4,
+                        default=system.physical_memory() * 3 // 4,
                         help='total memory limit per machine, such as 8G (default: 75%% of RAM)')
     parser.add_argument('-q', '--quiet', action='store_true', help='print only warnings and errors')
 

@@ -7,13 +7,14 @@ import contextlib
 import dataclasses
 import hashlib
 import os
+import posixpath
 import re
 from collections.abc import Iterator
 from typing import IO
 
 import fsspec
 
-from kafkashark import file_kinds, file_names, merging, streams
+from kafkashark import file_kinds, file_names, merging, streams, system
 from kafkashark.archives import SEPARATOR
 
 from . import ring_names, storage, urls
@@ -58,6 +59,10 @@ def reading():
         yield
     except Exception as error:              # each kind of storage has its own
         raise Unusable(reason(error)) from error
+
+
+def real_path(path: str) -> str:
+    return system.with_slashes(os.path.realpath(path))
 
 
 def key_of(identity: str) -> str:
@@ -124,7 +129,7 @@ def at(url: str) -> Capture:
     info = filesystem.info(path)
     changed = info.get('mtime') or info.get('ETag') or info.get('LastModified') or ''
     name = urls.public(url)
-    identity = file_names.uncompressed(os.path.realpath(name) if is_local(filesystem) else name)
+    identity = file_names.uncompressed(real_path(name) if is_local(filesystem) else name)
     return Capture(name, info['size'], str(changed), identity,
                    ring_names.pattern(name) if ring_names.is_rotated(name) else None, url)
 
@@ -208,11 +213,11 @@ def in_folder(filesystem, path):
     """The paths of the captures in a folder, and of the folders there that can't be read."""
     closed = []
     if is_local(filesystem):
-        found = [os.path.join(folder, name) for folder, _, names in
+        found = [system.with_slashes(os.path.join(folder, name)) for folder, _, names in
                  os.walk(path, onerror=lambda error: closed.append(error.filename)) for name in names]
     else:
         found = filesystem.find(path)
-    return select(filesystem, found) + closed
+    return select(filesystem, found) + list(map(system.with_slashes, closed))
 
 
 def unpacked(capture: Capture, is_named: bool) -> list[Capture]:
@@ -269,7 +274,7 @@ def named_by(argument):
     is_folder = filesystem.isdir(path)
     if is_local(filesystem):                # the same path, whatever links lead there
         folder, name = os.path.split(path)
-        path = os.path.realpath(path) if is_folder else os.path.join(os.path.realpath(folder), name)
+        path = real_path(path) if is_folder else posixpath.join(real_path(folder), name)
     if is_folder:
         paths = in_folder(filesystem, path)
     else:

@@ -5,10 +5,11 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import concurrent.futures
 import os
 import pathlib
+import queue
 import tempfile
 import zipfile
 
-from kafkashark import runner
+from kafkashark import runner, system
 
 from . import task
 from .captures import Unusable
@@ -27,8 +28,12 @@ class Local:
         with concurrent.futures.ThreadPoolExecutor(self.workers) as pool:
             running = {pool.submit(task.run, one, dict(job, memory=job['memory'] // workers), function): one
                        for one in scans}
+            ended = queue.Queue()
             try:
-                for future in concurrent.futures.as_completed(running):
+                for future in running:
+                    future.add_done_callback(ended.put)
+                for _ in running:
+                    future = system.wait_for(ended)
                     result = future.result()
                     if result.get('memory') and workers > 1:
                         again.append(running[future])

@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import os
 import struct
 import tempfile
 from collections.abc import Iterable, Iterator, Sequence
@@ -56,6 +57,7 @@ def extract(capture: str, wanted: Ranges, target: BinaryIO) -> None:
     while len(coarse) > MAX_EDITCAP_RANGES:
         distance *= 2
         coarse = merge(coarse, distance)
-    with tempfile.NamedTemporaryFile(suffix='.pcapng') as copy:
-        tshark.keep(capture, list(map(tuple, coarse)), copy.name)
-        select(copy.name, coarse, wanted, target)
+    with tempfile.TemporaryDirectory(prefix='kafkashark-') as folder:
+        copy = os.path.join(folder, 'copy.pcapng')
+        tshark.keep(capture, list(map(tuple, coarse)), copy)
+        select(copy, coarse, wanted, target)

@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import contextlib
 import hashlib
 import json
+import os
 import posixpath
 import re
 import uuid
@@ -13,7 +14,7 @@ import pyarrow.parquet
 from fsspec import AbstractFileSystem
 
 from . import rows
-from .captures import OPEN, Fatal, locate, visible
+from .captures import OPEN, Fatal, is_local, locate, visible
 
 FORMAT = 3                              # raise it when columns are added: see upgrade.py
 FINDINGS = '_findings'                  # a folder with the second table
@@ -42,7 +43,9 @@ class Dataset:
 
     def move(self, path: str, target: str) -> None:
         """The generic mv() of fsspec takes its first argument as a glob."""
-        if type(self.filesystem).mv is AbstractFileSystem.mv:
+        if is_local(self.filesystem):
+            os.replace(path, target)
+        elif type(self.filesystem).mv is AbstractFileSystem.mv:
             self.filesystem.cp_file(path, target)
             self.filesystem.rm_file(path)
         else:

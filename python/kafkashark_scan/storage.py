@@ -13,7 +13,7 @@ from typing import IO, NamedTuple
 import fsspec
 from fsspec.implementations.local import LocalFileSystem
 
-from kafkashark import archives, streams
+from kafkashark import archives, streams, system
 from kafkashark.archives import SEPARATOR
 
 MAX_OPEN_ARCHIVES = 4  # each may have been unpacked into a temporary file
@@ -29,7 +29,9 @@ class Listing(NamedTuple):
 
 def locate(url: str) -> tuple[fsspec.AbstractFileSystem, str]:
     """Return the file system of a URL, and the path there. What has no :// is a local path, whatever else is in it."""
-    filesystem, path = fsspec.core.url_to_fs(url) if '://' in url else (fsspec.filesystem('file'), os.path.abspath(url))
+    if '://' not in url:
+        return fsspec.filesystem('file'), system.with_slashes(os.path.abspath(url))
+    filesystem, path = fsspec.core.url_to_fs(url)
     return filesystem, path
 
 

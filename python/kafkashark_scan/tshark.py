@@ -3,16 +3,15 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 import os
-import shutil
 import subprocess
 
-from kafkashark import runner, wireshark
+from kafkashark import runner, system, wireshark
 from kafkashark.program import Failure
 
 from . import rows
 from .captures import Fatal, Unusable, reason
 
-MOST_FILES = 500                        # that are open at a time: a process may often have 1024
+MOST_FILES = system.MAX_FILE_ARGUMENTS
 BUFFER = 65536                          # bytes that tshark writes at a time: with 4096, pipes cost 3% of the time
 
 
@@ -32,10 +31,11 @@ def program():
         raise Fatal(str(error)) from error
 
 
-def run(*command):
+def run(name, *arguments):
     """What a program prints. Raises Unusable if it fails."""
-    done = subprocess.run(command, env=runner.environment(), capture_output=True, text=True, errors='replace',
-                          check=False, start_new_session=True)
+    command = name if os.path.dirname(name) else wireshark.find_program(name) or name, *arguments
+    done = subprocess.run(command, env=runner.environment(), capture_output=True, encoding='utf-8', errors='replace',
+                          check=False, **system.DETACHED)
     if done.returncode and runner.CUT_SHORT not in done.stderr:
         raise Unusable(wireshark.error_message(done.stderr))
     return done.stdout
@@ -46,8 +46,7 @@ def exchanges(source, options, memory, objects):
     Yield the rows of a file or a MergedCapture in batches, then raise Unusable if tshark has not read all of it.
     `memory` is its limit in bytes. For `objects`, see rows.read().
     """
-    limits = [word for wrapper in (('prlimit', '--data=%d' % memory), ('stdbuf', '-o%d' % BUFFER))
-              if shutil.which(wrapper[0]) for word in wrapper]      # macOS does not have them
+    limits = system.wrappers(memory, BUFFER)
     try:
         tshark = runner.Tshark(source, ['-q', '-n', *options, '-zkafka,exchanges'], limits)
         with tshark.output() as output:

@@ -151,7 +151,7 @@ def test_hangup_deletes_the_copy_of_a_key_log(kafkashark, tmp_path, command):
     with subprocess.Popen(words, env=kafkashark.environment | variables) as process:
         signal.signal(signal.SIGHUP, previous)
         wait_until((tmp_path / 'begun').exists)
-        assert list(temporary.glob('*.keys'))
+        assert list(temporary.rglob('*.keys'))
         process.send_signal(signal.SIGHUP)
     assert (process.returncode, list(temporary.iterdir())) == (-signal.SIGHUP, [])
 

@@ -1,0 +1,194 @@
+"""kafkashark install: puts the plugin and the profile into Wireshark's personal folders.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import argparse
+import contextlib
+import hashlib
+import json
+import os
+import re
+import shutil
+import subprocess
+from pathlib import Path
+
+from . import __version__, program, runner, system, wireshark
+from .program import Failure, warn
+
+DESCRIPTION = """Install the plugin and the profile Kafka for the current user, and check that tshark loads the plugin.
+Run it again after upgrading Wireshark or Kafkashark. A profile that you have changed stays as it is."""
+CHECKOUT = Path(__file__).resolve().parents[2]
+RECORD = 'kafkashark-profile.json'  # the digests of the installed profile, by which a later release knows it
+WINDOW_STATE = 'recent'  # Wireshark rewrites this file of a profile by itself
+
+
+def sources() -> tuple[dict[str, Path], Path]:
+    """Return the plugins of this installation by Wireshark's series, and its profile."""
+    plugins, profiles = wireshark.NATIVE / 'plugins', wireshark.NATIVE / 'profiles'
+    if (CHECKOUT / 'profile/Kafka').is_dir() and not wireshark.NATIVE.is_dir():
+        plugins = Path(os.environ.get('KAFKASHARK_BUILD') or CHECKOUT / 'build', 'plugins')
+        profiles = CHECKOUT / 'profile'
+    found = sorted(plugins.glob(f'*/epan/{system.PLUGIN_FILE}'))
+    return {path.parts[-3].replace('-', '.'): path for path in found}, profiles / 'Kafka'
+
+
+def remove_if_empty(*folders: Path) -> None:
+    for folder in folders:
+        with contextlib.suppress(OSError):
+            folder.rmdir()
+
+
+class Wireshark:
+    """The series and the personal folders that a tshark reports."""
+
+    def __init__(self, tshark: str) -> None:
+        self.tshark = tshark
+        version = re.search(r'^TShark \D*(\d+\.\d+)', self.ask('--version')[0], re.MULTILINE)
+        folders = dict(re.findall(r'^([^:\n]+):[ \t]*(.+)', self.ask('-G', 'folders')[0], re.MULTILINE))
+        if not version or not {'Personal Plugins', 'Personal configuration'} <= folders.keys():
+            raise Failure(f'{tshark} reports no folder for personal plugins; it may have been built without plugins')
+        self.series = version[1]
+        self.settings = Path(folders['Personal configuration'])
+        plugins = Path(folders['Personal Plugins'])
+        if plugins.name.replace('-', '.') != self.series:
+            plugins /= system.series_folder(self.series)
+        self.plugin = plugins / 'epan' / system.PLUGIN_FILE
+
+    def ask(self, *options: str) -> tuple[str, str]:
+        """Return standard output and standard error."""
+        variables = runner.environment() | {'WIRESHARK_EXTCAP_DIR': os.devnull}  # -G would start each extcap program
+        done = subprocess.run([self.tshark, *options], env=variables, stdin=subprocess.DEVNULL, capture_output=True)
+        output, errors = (os.fsdecode(system.with_line_feeds(text)) for text in (done.stdout, done.stderr))
+        if done.returncode:
+            raise Failure(f'{self.tshark} {" ".join(options)}: {wireshark.error_message(errors)}')
+        return output, errors
+
+    def check_plugin(self) -> None:
+        listing, errors = self.ask('-G', 'plugins')
+        loaded = re.search(rf'^{re.escape(system.PLUGIN_FILE)} *\t(\S+).*\t(.+)', listing, re.MULTILINE)
+        if not loaded:
+            complaints = [line for line in errors.splitlines() if not wireshark.NOISE.search(line)]
+            raise Failure('\n'.join([f'{self.tshark} does not load {self.plugin}', *complaints]))
+        if not self.plugin.samefile(loaded[2]):
+            raise Failure(f'{self.tshark} loads {loaded[2]} instead. Remove that copy, or this one with --remove')
+        print(f'Wireshark {self.series} loads Kafkashark {loaded[1]}. Restart Wireshark if it is running')
+
+
+def digests(folder: Path) -> dict[str, str]:
+    return {
+        path.name: hashlib.sha256(path.read_bytes()).hexdigest() if path.is_file() else ''
+        for path in folder.iterdir()
+        if path.name != WINDOW_STATE
+    }
+
+
+class Profile:
+    def __init__(self, settings: Path, source: Path) -> None:
+        self._source = source
+        self._folder = settings / 'profiles' / source.name
+        self._record = settings / RECORD
+
+    def _is_changed(self) -> bool:
+        if not os.path.lexists(self._folder):
+            return False
+        if self._folder.is_symlink() or not self._folder.is_dir():
+            return True
+        originals = [digests(self._source)] if self._source.is_dir() else []
+        with contextlib.suppress(OSError, ValueError):
+            originals.append(json.loads(self._record.read_bytes()))
+        return digests(self._folder) not in originals
+
+    def install(self) -> None:
+        if not self._source.is_dir():
+            warn(f'this installation has no profile: {self._source} is missing')
+        elif self._is_changed():
+            print(
+                f'The profile {self._folder} was changed, and stays. To get the original, rename it and install again'
+            )
+        else:
+            self._folder.mkdir(parents=True, exist_ok=True)
+            for name in digests(self._folder):
+                (self._folder / name).unlink()
+            for path in self._source.iterdir():
+                if not (self._folder / path.name).exists():
+                    shutil.copyfile(path, self._folder / path.name)
+            self._record.write_bytes(json.dumps(digests(self._folder)).encode())
+            print(f'Installed the profile {self._folder}')
+
+    def remove(self) -> None:
+        if self._is_changed():
+            print(f'The profile {self._folder} was changed, and stays')
+        elif self._folder.exists():
+            shutil.rmtree(self._folder)
+            print(f'Removed the profile {self._folder}')
+        self._record.unlink(missing_ok=True)
+        remove_if_empty(self._folder.parent)
+
+
+def in_use(plugin: Path, error: PermissionError) -> Failure:
+    return Failure(f'{plugin}: {error.strerror}. If Wireshark is running, close it and try again')
+
+
+def install_plugin(target: Wireshark, plugins: dict[str, Path]) -> None:
+    if target.series not in plugins:
+        reason = wireshark.NATIVE / 'not-built.txt'
+        held = f'It has one for {" and ".join(plugins)}' if plugins else 'It has no plugin at all'
+        if reason.is_file():
+            held = f'pip did not build it: {reason.read_text().strip()}'
+        raise Failure(f'this installation has no plugin for Wireshark {target.series} ({target.tshark}). {held}')
+    target.plugin.parent.mkdir(parents=True, exist_ok=True)
+    partial = target.plugin.with_suffix('.partial')  # writing into a loaded plugin would crash Wireshark
+    try:
+        shutil.copyfile(plugins[target.series], partial)
+        partial.replace(target.plugin)
+    except PermissionError as error:
+        raise in_use(target.plugin, error) from error
+    finally:
+        partial.unlink(missing_ok=True)
+    print(f'Installed {target.plugin}')
+
+
+def remove_plugins(target: Wireshark) -> None:
+    """Also removes those for other series, which an upgrade of Wireshark has left behind."""
+    folder = target.plugin.parents[2]
+    plugins = sorted(folder.glob(f'*/epan/{system.PLUGIN_FILE}'))
+    for plugin in plugins:
+        try:
+            plugin.unlink()
+        except PermissionError as error:
+            raise in_use(plugin, error) from error
+        remove_if_empty(*plugin.parents[:3])
+        print(f'Removed {plugin}')
+    if not plugins:
+        print(f'The plugin is not in {folder}')
+
+
+def install() -> int:
+    parser = argparse.ArgumentParser('kafkashark install', description=DESCRIPTION, allow_abbrev=False)
+    parser.add_argument('--remove', action='store_true', help='remove them instead')
+    parser.add_argument('--version', action='version', version=f'kafkashark {__version__}')
+    arguments = parser.parse_args()
+    tshark = wireshark.find_system_tshark()
+    if wireshark.IS_BUNDLED or (Path(tshark).parent.parent / 'runtime/bin/tshark').is_file():
+        raise Failure(
+            'this package has a tshark of its own, and its plugin fits no other. For the Wireshark of this system, '
+            'install the wireshark-kafkashark package, or let pip build Kafkashark from its source'
+        )
+    if system.is_root():
+        raise Failure('Wireshark ignores the personal plugins of root. Run this as the user who runs Wireshark')
+    target = Wireshark(tshark)
+    plugins, source = sources()
+    profile = Profile(target.settings, source)
+    if arguments.remove:
+        remove_plugins(target)
+        profile.remove()
+    else:
+        install_plugin(target, plugins)
+        profile.install()
+        target.check_plugin()
+    return 0
+
+
+def main() -> None:
+    program.end(program.call(install))

@@ -1,0 +1,323 @@
+"""All that differs between Linux, macOS and Windows.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import contextlib
+import ctypes
+import errno
+import glob
+import io
+import os
+import queue
+import select
+import shlex
+import shutil
+import signal
+import socket
+import stat
+import subprocess
+import sys
+import tempfile
+import threading
+from collections.abc import Callable, Iterable, Iterator
+from pathlib import Path
+from typing import IO, Any, NoReturn, TextIO, TypeVar
+
+if sys.platform == 'win32':
+    import msvcrt
+    import winreg
+else:
+    import fcntl
+
+T = TypeVar('T')
+
+IS_LINUX, IS_MACOS, IS_WINDOWS = (sys.platform == name for name in ('linux', 'darwin', 'win32'))
+PLUGIN_FILE = 'kafkashark.dll' if IS_WINDOWS else 'kafkashark.so'
+GET_WIRESHARK = (
+    'Install Wireshark with TShark, from https://www.wireshark.org'
+    if IS_WINDOWS or IS_MACOS
+    else "On Debian and Ubuntu: apt install tshark. Kafkashark's platform wheel also has it"
+)
+# A process may often open 1024 files on Linux, and 256 on macOS. A command line on Windows has 32,767 characters.
+MAX_FILE_ARGUMENTS = 500 if IS_LINUX else 100
+POLL_SECONDS = 0.2  # how long a silent pipe delays Ctrl-C
+CHUNK_SIZE = 1 << 18
+PIPE_SIZE = 1 << 20
+VIRTUAL_TERMINAL = 4  # the mode in which a Windows console interprets escape sequences
+
+if sys.platform == 'win32':
+    ENDING_SIGNALS = signal.SIGBREAK, signal.SIGTERM
+    DETACHED: dict[str, Any] = {'creationflags': subprocess.CREATE_NEW_PROCESS_GROUP}
+else:
+    ENDING_SIGNALS = signal.SIGHUP, signal.SIGTERM
+    DETACHED: dict[str, Any] = {'start_new_session': True}  # Popen's arguments for a process that Ctrl-C does not reach
+
+
+# Programs and libraries
+
+
+def wireshark_folders() -> list[str]:
+    """Return where Wireshark's installers put its programs. They do not add these folders to PATH."""
+    folders: list[str] = []
+    if sys.platform == 'win32':
+        key = r'SOFTWARE\Microsoft\Windows\CurrentVersion\App Paths\Wireshark.exe'
+        for root in winreg.HKEY_CURRENT_USER, winreg.HKEY_LOCAL_MACHINE:
+            for view in winreg.KEY_WOW64_64KEY, winreg.KEY_WOW64_32KEY:
+                with contextlib.suppress(OSError), winreg.OpenKey(root, key, 0, winreg.KEY_READ | view) as entry:
+                    folders.append(os.path.dirname(winreg.QueryValueEx(entry, '')[0].strip('"')))
+        roots = filter(None, map(os.environ.get, ('ProgramW6432', 'ProgramFiles')))
+        folders += [os.path.join(root, 'Wireshark') for root in roots]
+    elif IS_MACOS:
+        folders += [os.path.expanduser(f'{root}/Applications/Wireshark.app/Contents/MacOS') for root in ('', '~')]
+    return folders
+
+
+def find_program(name: str, folders: Iterable[str | Path]) -> str | None:
+    """Unlike shutil.which() on Windows, this does not prefer the current folder, which may hold anyone's files."""
+    paths = (os.path.join(folder, name + '.exe' * IS_WINDOWS) for folder in folders if folder)
+    return next(filter(None, map(shutil.which, paths)), None)
+
+
+def library_files(name: str, program_folders: Iterable[str]) -> list[str]:
+    """Return the names under which to try a shared library, such as zstd. Wireshark's installers bring their own."""
+    if IS_WINDOWS:
+        files = f'{name}.dll', f'lib{name}.dll'
+        return [*(os.path.join(folder, file) for folder in program_folders for file in files), *files]
+    if IS_MACOS:
+        folders = [*(f'{folder}/../Frameworks' for folder in program_folders), '/opt/homebrew/lib', '/usr/local/lib']
+        return [f'{folder}/lib{name}.1.dylib' for folder in [*folders, '/opt/local/lib']]
+    return [f'lib{name}.so.1']
+
+
+def wrappers(memory: int, buffer: int) -> list[str]:
+    """Return a command that runs another with a limit on its memory and a buffer for its output, both in bytes."""
+    commands = [('prlimit', f'--data={memory}'), ('stdbuf', f'-o{buffer}')] if IS_LINUX else []
+    return [word for command in commands if shutil.which(command[0]) for word in command]
+
+
+@contextlib.contextmanager
+def default_settings() -> Iterator[dict[str, str]]:
+    """Yield variables with which tshark ignores the user's settings, but still loads a personal copy of the plugin."""
+    with tempfile.TemporaryDirectory(prefix='kafkashark-') if IS_WINDOWS else contextlib.nullcontext() as folder:
+        if folder:  # there, personal plugins are among the settings
+            configured = os.environ.get('WIRESHARK_CONFIG_DIR') or os.environ.get('WIRESHARK_APPDATA')
+            settings = Path(configured or os.path.expandvars(r'%APPDATA%\Wireshark'))
+            for plugin in settings.glob(f'plugins/*/epan/{PLUGIN_FILE}'):
+                copy = Path(folder, plugin.relative_to(settings))
+                copy.parent.mkdir(parents=True)
+                shutil.copyfile(plugin, copy)
+        yield {'WIRESHARK_CONFIG_DIR': folder or '/nonexistent'}
+
+
+def series_folder(series: str) -> str:
+    """Return the name of the plugin folder for a series such as 4.4."""
+    return series.replace('.', '-') if IS_MACOS else series
+
+
+# Processes
+
+
+def is_root() -> bool:
+    return sys.platform != 'win32' and os.geteuid() == 0
+
+
+def physical_memory() -> int:
+    if sys.platform == 'win32':
+        status = (ctypes.c_uint64 * 8)(64)  # MEMORYSTATUSEX: its size and the load, then the total
+        ctypes.windll.kernel32.GlobalMemoryStatusEx(status)
+        return status[1]
+    else:
+        return os.sysconf('SC_PAGE_SIZE') * os.sysconf('SC_PHYS_PAGES')
+
+
+def interface_names() -> list[str]:
+    with contextlib.suppress(OSError):
+        return [name for _, name in socket.if_nameindex()]
+    return []
+
+
+def quote(word: str) -> str:
+    """Return a word as it is typed in the system's shell."""
+    return subprocess.list2cmdline([word]) if IS_WINDOWS else shlex.quote(word)
+
+
+def execute(command: list[str]) -> NoReturn:
+    """Become another program. On Windows, exec would return to the shell at once."""
+    if sys.platform == 'win32':
+        signal.signal(signal.SIGINT, lambda *_: None)  # the program gets Ctrl-C, too
+        sys.exit(subprocess.call(command))
+    else:
+        signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # Python ignores it, and the program would inherit that
+        os.execvp(command[0], command)
+
+
+def end_by_signal(number: int) -> None:
+    if IS_WINDOWS:  # the signal's status would be 3, which means an incomplete result
+        os._exit(128 + number)
+    signal.signal(number, signal.SIG_DFL)
+    signal.raise_signal(number)
+
+
+def wait_for(items: queue.Queue[T]) -> T:
+    """Return the next item. On Windows, Python handles no signal during a wait."""
+    while True:
+        with contextlib.suppress(queue.Empty):
+            return items.get(timeout=POLL_SECONDS)
+
+
+# Paths
+
+
+def with_slashes(path: str) -> str:
+    """Return a local path as fsspec and datasets have it."""
+    return path.replace(os.sep, '/')
+
+
+def expand_wildcards(word: str) -> list[str]:
+    """Return the paths that an argument stands for, because the shells of Windows leave * and ? to the program."""
+    if not IS_WINDOWS or '://' in word or {'*', '?'}.isdisjoint(word.removeprefix('\\\\?\\')):
+        return [word]
+    if paths := sorted(glob.glob(word.replace('[', '[[]'), recursive=True)):
+        return paths
+    raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), word)
+
+
+def file_identity(path: str, status: os.stat_result) -> object:
+    """Return what all names of a file share. Pipes and some network drives on Windows have no inode numbers."""
+    return (status.st_dev, status.st_ino) if status.st_ino else os.path.normcase(os.path.abspath(path))
+
+
+# Standard streams and pipes
+
+
+def prepare_streams() -> None:
+    """On Windows, write UTF-8 and line feeds as elsewhere, and not the local code page."""
+    for stream in sys.stdout, sys.stderr:
+        if IS_WINDOWS and isinstance(stream, io.TextIOWrapper):
+            stream.reconfigure(encoding='utf-8', errors='backslashreplace', newline='\n')
+
+
+def is_terminal(stream: TextIO, with_colours: bool = False) -> bool:
+    """On Windows, isatty() is also true for NUL, and a console shows colours only on request."""
+    if sys.platform == 'win32':
+        if not stream.isatty():
+            return False
+        kernel, mode = ctypes.windll.kernel32, ctypes.c_uint32()
+        handle = ctypes.c_void_p(msvcrt.get_osfhandle(stream.fileno()))
+        if not kernel.GetConsoleMode(handle, ctypes.byref(mode)):
+            return False
+        return not with_colours or bool(kernel.SetConsoleMode(handle, mode.value | VIRTUAL_TERMINAL))
+    else:
+        return stream.isatty()
+
+
+def is_broken_pipe(error: Exception) -> bool:
+    """Windows reports most writes to a closed pipe as an invalid argument."""
+    is_invalid = isinstance(error, OSError) and error.errno == errno.EINVAL and not error.filename
+    return isinstance(error, BrokenPipeError) or IS_WINDOWS and is_invalid
+
+
+def enlarge_pipe(pipe: IO[bytes]) -> None:
+    if sys.platform == 'linux':
+        with contextlib.suppress(OSError):  # there is a limit for each user
+            fcntl.fcntl(pipe, fcntl.F_SETPIPE_SZ, PIPE_SIZE)
+
+
+class PipeFile(io.FileIO):
+    """On Windows, seeking in a pipe seems to succeed."""
+
+    def seekable(self) -> bool:
+        return False
+
+
+def open_standard_input() -> IO[bytes]:
+    """A redirected file is read from its beginning each time."""
+    descriptor = sys.stdin.fileno()
+    if not stat.S_ISREG(os.fstat(descriptor).st_mode):
+        return io.BufferedReader(PipeFile(descriptor, closefd=False))
+    os.lseek(descriptor, 0, os.SEEK_SET)
+    return open(descriptor, 'rb', closefd=False)
+
+
+def read_in_thread(file: IO[bytes], is_stopping: Callable[[], bool]) -> Iterator[bytes]:
+    """Windows can neither poll a pipe nor interrupt a read. The thread closes the file, as that waits for a read."""
+    chunks: queue.Queue[bytes | OSError] = queue.Queue(16)
+    is_abandoned = False
+
+    def read() -> None:
+        try:
+            with file:
+                while not is_abandoned and (chunk := os.read(file.fileno(), CHUNK_SIZE)):
+                    chunks.put(chunk)
+            chunks.put(b'')
+        except OSError as error:
+            chunks.put(error)
+
+    threading.Thread(target=read, daemon=True).start()
+    try:
+        while not is_stopping():
+            with contextlib.suppress(queue.Empty):
+                item = chunks.get(timeout=POLL_SECONDS)
+                if isinstance(item, OSError):
+                    raise item
+                if not item:
+                    return
+                yield item
+    finally:
+        is_abandoned = True
+        while not chunks.empty():
+            chunks.get()
+
+
+def read_pipe(file: IO[bytes], is_stopping: Callable[[], bool]) -> Iterator[bytes]:
+    """Yield data as it arrives, and close the file. Stopping takes effect even while the pipe is silent."""
+    if IS_WINDOWS:
+        yield from read_in_thread(file, is_stopping)
+        return
+    with file:
+        while not is_stopping():
+            if select.select([file], [], [], POLL_SECONDS)[0]:
+                if not (chunk := os.read(file.fileno(), CHUNK_SIZE)):
+                    return
+                yield chunk
+
+
+def with_line_feeds(text: bytes) -> bytes:
+    """Return what a program has printed as it would be on Linux."""
+    return text.replace(b'\r\n', b'\n') if IS_WINDOWS else text
+
+
+class WindowsText(io.RawIOBase):
+    """The output of a program, without the carriage return that Windows puts before each line feed."""
+
+    def __init__(self, chunks: Iterator[bytes]) -> None:
+        self._chunks = chunks
+        self._ready = memoryview(b'')
+        self._held = b''  # a carriage return at the end of a chunk
+
+    def readable(self) -> bool:
+        return True
+
+    def readinto(self, buffer: Any) -> int:
+        while not self._ready:
+            chunk = next(self._chunks, b'')
+            data, self._held = self._held + chunk, b'\r' * chunk.endswith(b'\r')
+            self._ready = memoryview(data.removesuffix(self._held).replace(b'\r\n', b'\n'))
+            if not chunk:
+                break
+        count = min(len(buffer), len(self._ready))
+        buffer[:count], self._ready = self._ready[:count], self._ready[count:]
+        return count
+
+    def close(self) -> None:
+        self._chunks = iter(())  # ends the generator
+        super().close()
+
+
+def text_output(process: subprocess.Popen[bytes]) -> io.BufferedReader:
+    """Return the standard output of a process. Its lines end as on Linux, and Ctrl-C is handled during a read."""
+    assert isinstance(process.stdout, io.BufferedReader)
+    if IS_WINDOWS:
+        return io.BufferedReader(WindowsText(read_in_thread(process.stdout, lambda: False)))
+    return process.stdout

@@ -1,0 +1,90 @@
+"""kafkashark install, with a real tshark whose home is a temporary folder.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import shutil
+import sys
+import tempfile
+from pathlib import Path
+
+import pytest
+
+import kafkatest
+from kafkashark import install, system, wireshark
+from kafkashark.program import Failure
+
+PROFILE = Path(kafkatest.ROOT, 'profile/Kafka')
+
+
+@pytest.fixture
+def home(monkeypatch):
+    with tempfile.TemporaryDirectory() as folder:
+        Path(folder).chmod(0o755)  # as root, tshark runs as another user
+        monkeypatch.setenv('KAFKASHARK_SCAN_TSHARK', kafkatest.TSHARK)
+        monkeypatch.setenv('KAFKASHARK_BUILD', str(kafkatest.BUILD))
+        monkeypatch.setenv('KAFKASHARK_BUILTIN', 'yes')
+        monkeypatch.setenv('KAFKASHARK_HOME', f'{folder}/мой дом')
+        monkeypatch.setattr(system, 'is_root', lambda: False)
+        monkeypatch.setattr(sys, 'argv', ['kafkashark'])
+        yield Path(folder, 'мой дом')
+
+
+def files(folder):
+    return {path.name: path.read_bytes() for path in folder.rglob('*') if path.is_file()}
+
+
+def test_install_and_remove(home, capsys):
+    assert install.install() == 0
+    assert 'loads Kafkashark' in capsys.readouterr().out
+    assert files(home / 'wireshark/profiles/Kafka') == files(PROFILE)
+    (plugin,) = home.glob('.local/lib/wireshark/plugins/*/epan/kafkashark.so')
+    older = plugin.parents[2] / '3.6/epan'
+    older.mkdir(parents=True)
+    (older / plugin.name).touch()
+    (older / 'other.so').touch()
+    sys.argv.append('--remove')
+    assert install.install() == 0
+    assert files(home) == {'other.so': b''}
+
+
+@pytest.mark.parametrize(('series', 'message'), [('3.6', 'It has one for 3.6'), (None, 'tshark does not load')])
+def test_unusable_plugin(home, monkeypatch, tmp_path, series, message):
+    (tmp_path / 'plugin').write_text('no library')
+    monkeypatch.setattr(
+        install, 'sources', lambda real=install.sources: ({series or min(real()[0]): tmp_path / 'plugin'}, PROFILE)
+    )
+    with pytest.raises(Failure, match=message):
+        install.install()
+
+
+def test_refusals(home, monkeypatch):
+    monkeypatch.setattr(system, 'is_root', lambda: True)
+    with pytest.raises(Failure, match='personal plugins of root'):
+        install.install()
+    monkeypatch.setattr(wireshark, 'IS_BUNDLED', True)
+    with pytest.raises(Failure, match='a tshark of its own'):
+        install.install()
+    assert not home.exists()
+
+
+@pytest.mark.parametrize('reported', ['plugins/4-4', 'plugins'])
+def test_folder_on_macos(monkeypatch, reported):
+    text = f'TShark (Wireshark) 4.4.19\nPersonal configuration:\t/a b\nPersonal Plugins:    \t/a b/{reported}\n'
+    monkeypatch.setattr(install.Wireshark, 'ask', lambda *_: (text, ''))
+    monkeypatch.setattr(system, 'IS_MACOS', True)
+    assert install.Wireshark('tshark').plugin == Path('/a b/plugins/4-4/epan/kafkashark.so')
+
+
+@pytest.mark.parametrize('changed', ['preferences', 'decode_as_entries', 'recent'])
+def test_upgrade_replaces_only_an_unchanged_profile(tmp_path, changed):
+    source = shutil.copytree(PROFILE, tmp_path / 'Kafka')
+    profile, folder = install.Profile(tmp_path, source), tmp_path / 'profiles/Kafka'
+    profile.install()
+    (folder / changed).write_text('mine')
+    before = files(folder)
+    (source / 'colorfilters').write_text('newer')
+    profile.install()
+    assert files(folder) == (before | {'colorfilters': b'newer'} if changed == 'recent' else before)
+    profile.remove()
+    assert files(folder) == ({} if changed == 'recent' else before)
