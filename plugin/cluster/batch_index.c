@@ -15,6 +15,7 @@
 typedef struct {
     int16_t epoch;
     uint32_t ended_in;
+    uint32_t last_gap; /* it may hide an EndTxn, so earlier batches may belong to an earlier transaction */
     kafka_transaction_outcome requested, outcome;
 } transaction;
 
@@ -54,8 +55,9 @@ typedef enum {
     UNPLACED, /* fingerprint: queue of produced batches */
     READINGS, /* connection, partition: reading */
     UNMARKED, /* run, producer: queue of fetched batches */
-    OPEN,     /* transactional ID, producer: pointer to a transaction */
-    ENDING    /* message: the same */
+    OPEN,     /* transactional ID, producer: pointer to a transaction, or NULL */
+    ENDING,   /* message: the same */
+    WRITTEN   /* transaction, partition: nothing */
 } entry_kind;
 
 typedef struct {
@@ -251,6 +253,22 @@ index_produced(const kafka_batch_event *event)
         (*open)->epoch = event->producer_epoch;
     }
     produced->transaction = *open;
+    (*open)->last_gap = MAX((*open)->last_gap, event->last_gap);
+    get(WRITTEN, (uintptr_t)*open, partition_of(event), 0);
+}
+
+/* A producer adds a partition before it first writes to it in a transaction. To add it again, it has begun another. */
+static void
+index_addition(const kafka_batch_event *added)
+{
+    transaction **open = find(OPEN, added->source, (uint64_t)added->producer_id);
+
+    if (!open || !*open)
+        return;
+    if ((*open)->ended_in != 0 || find(WRITTEN, (uintptr_t)*open, partition_of(added)))
+        *open = NULL;
+    else
+        (*open)->last_gap = MAX((*open)->last_gap, added->last_gap);
 }
 
 static void
@@ -319,10 +337,15 @@ index_marker(const kafka_batch_event *marker)
 static void
 index_end(const kafka_batch_event *request)
 {
-    transaction *const *open = find(OPEN, request->source, (uint64_t)request->producer_id);
+    transaction **open = find(OPEN, request->source, (uint64_t)request->producer_id);
 
-    if (!open || (*open)->outcome != KAFKA_OUTCOME_UNKNOWN || (*open)->epoch != request->producer_epoch)
+    if (!open || !*open || (*open)->outcome != KAFKA_OUTCOME_UNKNOWN || (*open)->epoch != request->producer_epoch)
         return;
+    if ((*open)->ended_in != 0 && request->last_gap > (*open)->ended_in) {
+        *open = NULL; /* the earlier request may have succeeded */
+        return;
+    }
+    (*open)->last_gap = MAX((*open)->last_gap, request->last_gap);
     (*open)->ended_in = request->frame;
     (*open)->requested = request->outcome;
     *GET(transaction *, ENDING, message_of(request), 0) = *open;
@@ -341,9 +364,10 @@ static void
 update_index(void)
 {
     static void (*const handlers[])(const kafka_batch_event *) = {
-        [KAFKA_BATCH_PRODUCED] = index_produced, [KAFKA_BATCH_ANSWERED] = index_answer,
-        [KAFKA_BATCH_FETCHED] = index_fetched,   [KAFKA_MARKER_FETCHED] = index_marker,
-        [KAFKA_END_REQUESTED] = index_end,       [KAFKA_END_CONFIRMED] = index_confirmation,
+        [KAFKA_BATCH_PRODUCED] = index_produced,    [KAFKA_BATCH_ANSWERED] = index_answer,
+        [KAFKA_BATCH_FETCHED] = index_fetched,      [KAFKA_MARKER_FETCHED] = index_marker,
+        [KAFKA_PARTITION_ADDED] = index_addition,   [KAFKA_END_REQUESTED] = index_end,
+        [KAFKA_END_CONFIRMED] = index_confirmation,
     };
 
     if (!events.scope) {
@@ -422,6 +446,8 @@ kafka_history_of_batch(wmem_allocator_t *pool, uint32_t frame, unsigned ordinal,
 
     /* The log is the authority: if it contradicts an EndTxn, that one belongs to a later transaction. */
     const transaction *own = produced ? produced->transaction : NULL;
+    if (own && own->last_gap > produced->event->frame)
+        own = NULL;
     history.outcome = one->place ? one->place->outcome : KAFKA_OUTCOME_UNKNOWN;
     if (own && history.outcome == KAFKA_OUTCOME_UNKNOWN)
         history.outcome = own->outcome;

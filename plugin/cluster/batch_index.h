@@ -22,7 +22,8 @@ typedef enum {
     KAFKA_BATCH_ANSWERED, /* a partition in a Produce response */
     KAFKA_BATCH_FETCHED,
     KAFKA_MARKER_FETCHED,
-    KAFKA_END_REQUESTED, /* EndTxn */
+    KAFKA_PARTITION_ADDED, /* by a producer's AddPartitionsToTxn */
+    KAFKA_END_REQUESTED,   /* EndTxn */
     KAFKA_END_CONFIRMED
 } kafka_batch_event_kind;
 
@@ -45,6 +46,7 @@ typedef struct kafka_batch_event {
     uint32_t endpoint;          /* a hash of the broker's address and port */
     uint32_t frame, ordinal;    /* of the message; for a response without records, of its request */
     uint32_t at;                /* byte offset in the message */
+    uint32_t last_gap;          /* the last frame that showed bytes of the connection to be missing; 0: none */
     uint32_t crc;
     uint32_t rewritable;  /* a hash of the header fields that a broker may change; 0 in formats 0 and 1 */
     uint32_t offset_span; /* the last offset delta */

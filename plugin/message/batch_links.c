@@ -17,6 +17,8 @@
 #define TRANSACTIONAL 0x10 /* in the last byte of a batch's attributes */
 #define CONTROL       0x20
 
+#define FIRST_BROKER_VERSION 4 /* of AddPartitionsToTxn: from here on, only brokers send it (KIP-890) */
+
 static int hf_produced_in = -1;
 static int hf_since_produce = -1;
 static int hf_fetched_in = -1;
@@ -60,6 +62,7 @@ event_of(const kafka_dissection *m, kafka_batch_event_kind kind, const kafka_par
                                 : connection->id,
         .frame = is_answer ? m->exchange->request_frame : pinfo->num,
         .ordinal = is_answer ? m->exchange->request_ordinal : m->ordinal,
+        .last_gap = MAX(connection->last_gap, connection->from_client->faults.missing.last_frame),
         .ns = kafka_nanoseconds(&pinfo->abs_ts),
     };
 
@@ -202,6 +205,23 @@ add_end(const kafka_dissection *m)
         kafka_add_batch_event(&event);
 }
 
+static bool
+adds_partitions(const kafka_dissection *m)
+{
+    return m->is_request && m->exchange->api_key == KAFKA_API_ADD_PARTITIONS_TO_TXN &&
+           m->exchange->api_version < FIRST_BROKER_VERSION;
+}
+
+static void
+add_partitions(const kafka_dissection *m)
+{
+    for (const kafka_partition_row *row = m->builder.summary.partitions; row; row = row->next) {
+        kafka_batch_event event = event_of(m, KAFKA_PARTITION_ADDED, row);
+        event.producer_id = kafka_number_in(&m->builder.summary, KAFKA_PRODUCER_ID, KAFKA_ABSENT);
+        kafka_add_batch_event(&event);
+    }
+}
+
 void
 kafka_end_batch_links(const kafka_dissection *m)
 {
@@ -211,6 +231,8 @@ kafka_end_batch_links(const kafka_dissection *m)
         return;
     if (m->exchange->api_key == KAFKA_API_END_TXN)
         add_end(m);
+    else if (adds_partitions(m))
+        add_partitions(m);
     if (m->is_request || !message->api->request->has_records)
         return;
     for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
@@ -275,7 +297,7 @@ void
 kafka_begin_batch_links(kafka_dissection *m, const kafka_api *api)
 {
     if (!api->request->has_records && !(api->response->has_records && !m->is_request) &&
-        m->exchange->api_key != KAFKA_API_END_TXN)
+        m->exchange->api_key != KAFKA_API_END_TXN && !adds_partitions(m))
         return;
     m->shows_batch_links = are_shown(m->tree);
     if (kafka_is_only_pass && !m->shows_batch_links)

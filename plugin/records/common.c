@@ -8,6 +8,7 @@
 
 #include <wsutil/crc32.h>
 #include <wsutil/str_util.h>
+#include <wsutil/to_str.h>
 
 #include "compression/budget.h"
 #include "messages.h"
@@ -129,12 +130,22 @@ kafka_show_record_text(kafka_reader *r, proto_tree *tree, kafka_role role, const
                                                 is_text ? kafka_string_of(r, value) : ""));
 }
 
+/* In hex if it is not text: a string would end at a NUL byte, and lose what is not UTF-8. */
 static const char *
 text_of(kafka_reader *r, const kafka_value *part)
 {
     kafka_value cut = { .offset = part->offset, .length = MIN(part->length, (int32_t)LARGE_DATA) };
 
-    return cut.length > 0 ? kafka_string_of(r, &cut) : "";
+    if (cut.length <= 0)
+        return "";
+
+    const uint8_t *bytes = kafka_bytes_at(r, cut.offset, cut.length);
+    if (kafka_is_text(bytes, (size_t)cut.length))
+        return kafka_string_of(r, &cut);
+
+    char *hex = wmem_alloc(r->pinfo->pool, sizeof "0x" + 2 * (size_t)cut.length);
+    *bytes_to_hexstr(g_stpcpy(hex, "0x"), bytes, (size_t)cut.length) = '\0';
+    return hex;
 }
 
 void
@@ -273,7 +284,7 @@ static hf_register_info fields[] = {
         "Value of the record header; empty if it is not text", HFILL } },
     { &hf_header_pair,
       { "header as text", "kafka.record.header.pair", FT_STRING, BASE_NONE, NULL, 0,
-        "Record header as key=value; the key alone if the value is null", HFILL } },
+        "Record header as key=value; the key alone if the value is null, and 0x with hex digits for what is not text", HFILL } },
     { &hf_decompressed,
       { "Decompressed records", "kafka.records.decompressed", FT_NONE, BASE_NONE, NULL, 0,
         "Records after decompression", HFILL } },

@@ -42,6 +42,12 @@ kafka_show_control_key(kafka_reader *r, proto_tree *tree, const kafka_value *key
     return type;
 }
 
+const char *
+kafka_marker_name(int32_t type)
+{
+    return type == COMMIT ? "COMMIT" : type == ABORT ? "ABORT" : NULL;
+}
+
 static void
 show_unframed(kafka_embedded *p, const kafka_message *message)
 {

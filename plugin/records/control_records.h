@@ -20,4 +20,7 @@ int32_t kafka_show_control_key(kafka_reader *r, proto_tree *tree, const kafka_va
  */
 void kafka_show_control_value(kafka_reader *r, proto_tree *tree, int32_t type, const kafka_value *value);
 
+/** "COMMIT" or "ABORT" for the type of a transaction marker; NULL for any other. */
+const char *kafka_marker_name(int32_t type);
+
 #endif

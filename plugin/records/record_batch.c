@@ -218,6 +218,7 @@ show_fields(kafka_reader *r, proto_tree *tree, batch *b)
     b->has_offset = false;
     b->key.length = b->value.length = -1;
     b->key_line = b->value_line = NULL;
+    b->control_type = KAFKA_NO_CONTROL_TYPE;
     if (b->exported)
         read_and_export(r, tree, b);
     else
@@ -256,6 +257,8 @@ show_label(const kafka_reader *r, proto_item *item, const batch *b, int32_t numb
         kafka_set_label(item, kafka_line_text(&line));
     if (b->is_aborted)
         proto_item_append_text(item, ABORTED);
+    if (b->is_control && kafka_marker_name(b->control_type))
+        proto_item_append_text(item, "%s %s", kafka_has_offsets(r) ? "," : ":", kafka_marker_name(b->control_type));
 }
 
 /* Dissects the record at the reader's offset; false if the start of the next one is unknown. */
@@ -363,7 +366,7 @@ show_summary(const kafka_reader *r, proto_item *item, const batch *b)
 static void
 show_batch(const kafka_reader *outer, proto_tree *tree, bool opens_records, bool is_whole, bool is_abridged)
 {
-    batch b = { .opens_records = opens_records, .is_cut = is_abridged };
+    batch b = { .opens_records = opens_records, .is_cut = is_abridged, .control_type = KAFKA_NO_CONTROL_TYPE };
     kafka_reader r = kafka_reader_inside(outer, outer->tvb, outer->offset, outer->end, handle_role, &b);
     open_item open = kafka_open_struct(&r, tree, *kafka_record_batch.hf, *kafka_record_batch.ett);
 
@@ -387,6 +390,8 @@ show_batch(const kafka_reader *outer, proto_tree *tree, bool opens_records, bool
         show_compressed_records(&r, open.tree, &b);
     else if (opens_records)
         show_records(&r, open.tree, &b);
+    if (b.is_control && b.records_count == 1 && is_visible(tree) && kafka_marker_name(b.control_type))
+        proto_item_append_text(open.item, ", %s", kafka_marker_name(b.control_type));
     if (kafka_json_of_batches(&r) && is_whole)
         r.json->lacks_records |= r.json->records < b.records_count;
     r.offset = outer->end;

@@ -250,6 +250,19 @@ begin_struct(kafka_line *line, proto_node *node)
     return true;
 }
 
+/* The client ID and the correlation ID come first, since the line above has the API and its version. */
+static void
+append_in_reverse(kafka_line *line, proto_node *child, proto_node *header)
+{
+    proto_node *next = visible_from(child->next);
+
+    if (next) {
+        append_in_reverse(line, next, header);
+        kafka_append(line, ", ");
+    }
+    append_member(line, child, true, header);
+}
+
 /* Makes one line of a struct, an array or a number's bits, all of whose items are single values. False if too long. */
 static bool
 fold(proto_node *node, field_kind kind)
@@ -261,6 +274,10 @@ fold(proto_node *node, field_kind kind)
     if (kind == STRUCT) {
         if (!begin_struct(&line, node))
             return false;
+        if (strcmp(node->finfo->hfinfo->abbrev, "kafka.request_header") == 0) {
+            append_in_reverse(&line, first, node);
+            first = NULL;
+        }
     } else if (kind == ARRAY) {
         if (node->finfo->rep) /* it says more than the number of elements */
             return false;

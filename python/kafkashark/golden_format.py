@@ -183,9 +183,11 @@ VIOLATION_LINES = re.compile(
     re.M,
 )
 # The same for what other frames say of a batch or record: lines of their own, and a mark at the end of its line.
+# The type at the end of a transaction marker's lines is as new.
 HISTORY_OF_RECORDS = re.compile(
     r'^ +\[(?:Produced in|Time since Produce|Fetched in|Transaction outcome|EndTxn in|Aborted): .*\]\n'
-    r'| \[aborted\]$(?=\n +(?:baseOffset|length): )',
+    r'| \[aborted\]$(?=\n +(?:baseOffset|length): )'
+    r'|[,:] (?:COMMIT|ABORT)$(?=\n +(?:baseOffset: |length: .*\n +attributes: ))',
     re.M,
 )
 # In version 1, the length of a record's key, value or header was part of the item of its content.

@@ -76,6 +76,7 @@ def test_framing_is_hidden_and_small_structs_take_one_line():
     compact = tree(CAPTURES[0], COMPACT)
     assert [line for line in compact if FRAMING.match(line) or TIME_PART.match(line)] == []
     assert 'ApiVersion[0]: ApiKey: Produce (0), MinVersion: 0, MaxVersion: 13' in compact
+    assert any(re.match(r'RequestHeader v2: client_id: \S+, correlation_id: \d+, ', line) for line in compact)
     assert any('ReplicaNodes: [1], IsrNodes: [1]' in line for line in compact)
     assert any(re.match(r'\[Time from request: .*\(send [\d.]+, queue [\d.]+, broker [\d.]+', line) for line in compact)
 

@@ -115,6 +115,40 @@ def add_transactions(traffic, expect):
     fetch(client, 'w', marker(5, 4, False))
 
 
+def add_lost_ends(traffic, expect):
+    """A transaction commits, but the capture lacks a part of its EndTxn. The next one aborts with the same epoch."""
+
+    def write(client, producer, offset):
+        records = batch('lost', offset, producer, TRANSACTIONAL)
+        return produce(client, f'lost{producer}', records, offset, TransactionalId='tx')
+
+    def add(client, producer, partition=0):
+        topics = [{'Name': f'lost{producer}', 'Partitions': [partition]}]
+        fields = {'V3AndBelowTransactionalId': 'tx', 'V3AndBelowProducerId': producer, 'V3AndBelowTopics': topics}
+        client.ask('AddPartitionsToTxn', 1, **fields).answer()
+
+    client = traffic.connect()
+    first = write(client, 5, 0)
+    end(client, 5, True)
+    del traffic.frames[-2:]
+    client.heartbeat()  # its response shows that the capture lacks the bytes
+    second = write(client, 5, 2)
+    expect('after a gap', second, outcome=ABORTED, end_txn_in=end(client, 5, False))
+    expect('before a gap', first, outcome='', end_txn_in='')
+
+    client = traffic.connect()
+    expect('added again', write(client, 6, 0), outcome='', end_txn_in='')
+    add(client, 6)
+    second = write(client, 6, 2)
+    add(client, 6, partition=1)
+    expect('another partition added', second, outcome=ABORTED, end_txn_in=end(client, 6, False))
+
+    client = traffic.connect()
+    expect('lost response', write(client, 7, 0), outcome='', end_txn_in=end(client, 7, True))
+    del traffic.frames[-1]
+    end(client, 7, False)
+
+
 def add_session(traffic, expect):
     client = traffic.connect()
     both = [{'Topic': name, 'Partitions': [{'Partition': 0}, {'Partition': 1}]} for name in 'xy']
@@ -140,10 +174,10 @@ def capture(tmp_path_factory):
     def expect(case, frame, **values):
         expected.append((case, frame, values))
 
-    for add in add_links, add_transactions, add_session:
+    for add in add_links, add_transactions, add_lost_ends, add_session:
         add(traffic, expect)
-    parts = batch('', key=b'key', headers=[(b'tenant', b'acme'), (b'flag', None)])
-    expect('headers', produce(traffic.connect(), 'parts', parts), pair='tenant=acme,flag')
+    parts = batch('', key=b'key', headers=[(b'tenant', b'acme'), (b'flag', None), (b'no', b''), (b'bin', b'\0\xff\1')])
+    expect('headers', produce(traffic.connect(), 'parts', parts), pair='tenant=acme,flag,no=,bin=0x00ff01')
     path = str(tmp_path_factory.mktemp('following') / 'traffic.pcap')
     traffic.write(path, 262144)
     return path, expected
@@ -168,6 +202,12 @@ def test_aborted_records_in_one_pass(capture):
     rows = map(json.loads, kafkatest.tshark('-r', capture[0], '-qzkafka,records').splitlines())
     aborted = [(row['direction'], row['value']) for row in rows if row.get('aborted')]
     assert aborted == [('fetched', 'by EndTxn'), ('fetched', 'by list'), ('fetched', 'by marker')]
+
+
+def test_markers_say_how_the_transaction_ended(capture):
+    lines = kafkatest.tshark('-r', capture[0], '-Okafka', '-Ykafka.topic_name == "v"').splitlines()
+    marked = [line.strip() for line in lines if line.endswith(', ABORT')]
+    assert marked == ['RecordBatch v2: offset 1, 1 record, control, ABORT', 'Record[0]: offset 1, ABORT']
 
 
 def test_bytes_are_the_content(capture):
