@@ -109,7 +109,8 @@ def main():
         report.check(told == explained, '%s has %s, its man page %s' % (program, sorted(told), sorted(explained)))
 
     usage = ''.join(subprocess.check_output([os.path.join(kafkatest.ROOT, 'scripts', 'kafkashark'), command, '--help'],
-                                            encoding='utf-8') for command in ('diagnose', 'messages', 'records'))
+                                            encoding='utf-8')
+                    for command in ('diagnose', 'messages', 'records', 'install'))
     told, explained = (set(re.findall(r'(?<![\w-])--[a-z][\w-]*', text)) for text in (usage, render('kafkashark.1')))
     report.check(told == explained, 'kafkashark has %s, its man page %s' % (sorted(told), sorted(explained)))
 
