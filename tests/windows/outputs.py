@@ -1,0 +1,123 @@
+#!/usr/bin/env python3
+"""Runs the cases of the Windows suite on this system, and writes what each prints to a file, for compare.py.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import argparse
+import json
+import os
+import re
+import shlex
+import shutil
+import subprocess
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import NamedTuple
+
+PCAPS = Path(__file__).resolve().parents[2] / 'pcaps'
+STATISTICS = [f'-zkafka,{name}' for name in ('findings', 'diagnosis', 'exchanges', 'records')]
+COMMANDS = ['diagnose', 'messages', 'records', 'golden']
+FOREIGN = 'мои файлы'  # a folder with a space and Cyrillic letters in its name
+
+
+class Case(NamedTuple):
+    name: str
+    command: list[str]
+    stdin: str | None = None  # a file to send through a pipe
+    result: str | None = None  # the page or the dataset that the command writes
+
+
+def tshark_options(capture: Path) -> list[str]:
+    options = capture.with_suffix('.options')
+    words = shlex.split(options.read_text(encoding='utf-8')) if options.exists() else []
+    if (schemas := capture.with_suffix('.schemas')).is_dir():
+        words += ['-o', f'kafka.schema_folder:{schemas.as_posix()}']
+    if capture.parent.name == 'tls':
+        words += ['-o', 'tls.keylog_file:pcaps/tls/client.keys']
+    if capture.name.startswith('64-'):  # Its port belongs to DLM3, a dissector that the test host lacks.
+        words += ['-d', 'tcp.port==21064,kafka']
+    return words
+
+
+def capture_cases(tshark: str, kafkashark: str) -> Iterator[Case]:
+    for capture in sorted(Path('pcaps').rglob('*.pcap*')):
+        path, options = capture.as_posix(), tshark_options(capture)
+        name = path.removeprefix('pcaps/').replace('/', '-')
+        yield Case(f'plugin-{name}', [tshark, '-n', '-r', path, '-P', '-O', 'kafka', *STATISTICS, *options])
+        for command in COMMANDS:
+            yield Case(f'{command}-{name}', [kafkashark, command, path, '--', *options])
+
+
+def usage_cases(tshark: str, kafkashark: str) -> Iterator[Case]:
+    """Ways to use the programs that depend on the system: options that name files, pipes, and written files."""
+    trouble = 'pcaps/java44-trouble.pcap'
+    tls = ['--keys', f'{FOREIGN}/ключи.keys', f'{FOREIGN}/захват tls.pcap']
+    schemas = ['--schemas', f'{FOREIGN}/схемы', f'{FOREIGN}/захват.pcap']
+    yield Case('usage-two-passes', [tshark, '-2', '-n', '-r', 'pcaps/java44-txn.pcap', '-O', 'kafka', *STATISTICS])
+    yield Case('usage-schemas-records', [kafkashark, 'records', *schemas])
+    yield Case('usage-schemas-messages', [kafkashark, 'messages', *schemas])
+    for command in COMMANDS:
+        yield Case(f'usage-keys-{command}', [kafkashark, command, *tls])
+        yield Case(f'usage-pipe-{command}', [kafkashark, command, '-'], stdin='pcaps/demo.pcap')
+    for command, suffix in ('scan', ''), ('report', '.html'):
+        for name, inputs in ('trouble', [trouble]), ('keys', tls):
+            result = f'{FOREIGN}/итог {name}{suffix}'
+            yield Case(f'usage-{name}-{command}', [kafkashark, command, '-q', *inputs, '-o', result], result=result)
+
+
+def read_result(path: Path) -> bytes:
+    """A page as it is, or a dataset as a line for each row."""
+    if not path.is_dir():
+        return path.read_bytes()
+    import pyarrow.parquet
+
+    lines = []
+    for file in path.rglob('*.parquet'):
+        table = file.relative_to(path).parts[0]
+        with file.open('rb') as stream:
+            rows = pyarrow.parquet.ParquetFile(stream).read()
+        # Timestamps become numbers, because converting them needs a time zone database, which Windows lacks.
+        for index, field in enumerate(rows.schema):
+            if pyarrow.types.is_timestamp(field.type):
+                rows = rows.set_column(index, field.name, rows[index].cast('int64'))
+        lines += [f'{table} {json.dumps(row, default=str, ensure_ascii=False)}\n' for row in rows.to_pylist()]
+    return ''.join(sorted(lines)).replace(Path.cwd().as_posix(), '.').encode()  # Datasets have absolute paths.
+
+
+def run(case: Case) -> None:
+    sent = Path(case.stdin).read_bytes() if case.stdin else b''
+    done = subprocess.run(case.command, input=sent, capture_output=True, timeout=600)
+    result = read_result(Path(case.result)) if case.result and not done.returncode else b''
+    Path(f'{case.name}.txt').write_bytes(done.stdout + result + done.stderr + b'exit status %d\n' % done.returncode)
+
+
+def copy_inputs() -> None:
+    # The default, copy2, calls CopyFile2, which Wine 8 lacks.
+    shutil.copytree(PCAPS, 'pcaps', ignore=shutil.ignore_patterns('make'), copy_function=shutil.copy)
+    shutil.copytree('pcaps/values/folder.schemas', f'{FOREIGN}/схемы', copy_function=shutil.copy)
+    shutil.copy('pcaps/values/folder.pcap', f'{FOREIGN}/захват.pcap')
+    shutil.copy('pcaps/tls/java44-key-logs.pcap', f'{FOREIGN}/захват tls.pcap')
+    shutil.copy('pcaps/tls/client.keys', f'{FOREIGN}/ключи.keys')
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__.partition('\n')[0])
+    parser.add_argument('folder', type=Path, help='a new folder for the inputs and the outputs')
+    parser.add_argument('tshark')
+    parser.add_argument('kafkashark')
+    parser.add_argument('-R', dest='pattern', default='', help='only cases whose name matches this regular expression')
+    options = parser.parse_args()
+
+    options.folder.mkdir(parents=True)
+    os.chdir(options.folder)  # Relative paths are the same on both systems.
+    copy_inputs()
+    programs = options.tshark, options.kafkashark
+    cases = [*usage_cases(*programs), *capture_cases(*programs)]
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
+        list(pool.map(run, [case for case in cases if re.search(options.pattern, case.name)]))
+
+
+if __name__ == '__main__':
+    main()

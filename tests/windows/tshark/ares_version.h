@@ -1,0 +1,4 @@
+#define ARES_VERSION_MAJOR 1
+#define ARES_VERSION_MINOR 13
+#define ARES_VERSION_PATCH 0
+#define ARES_VERSION_STR   "(stub)"
