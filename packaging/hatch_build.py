@@ -81,8 +81,6 @@ class NativeHook(BuildHookInterface[Any]):
             native, tag = Path(choice), os.environ['KAFKASHARK_PLATFORM']
         elif choice:  # it has its own C library, so any Linux will do
             native, tag = Path(choice), f'manylinux_2_17_{platform.machine()}.musllinux_1_1_{platform.machine()}'
-            for plugins in native.glob('runtime/lib/*/wireshark/plugins'):  # for `kafkashark install`
-                build_data['force_include'][str(plugins)] = 'kafkashark/native/plugins'
         elif missing := missing_packages():
             (native / 'not-built.txt').write_text(
                 f'it needs these Debian packages or their equivalents: {" ".join(missing)}\n'

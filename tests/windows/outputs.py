@@ -78,7 +78,7 @@ def read_result(path: Path) -> bytes:
         table = file.relative_to(path).parts[0]
         with file.open('rb') as stream:
             rows = pyarrow.parquet.ParquetFile(stream).read()
-        # Timestamps become numbers, because converting them needs a time zone database, which Windows lacks.
+        # Timestamps become numbers, because datetime has no nanoseconds.
         for index, field in enumerate(rows.schema):
             if pyarrow.types.is_timestamp(field.type):
                 rows = rows.set_column(index, field.name, rows[index].cast('int64'))
