@@ -133,8 +133,10 @@ def in_use(plugin: Path, error: PermissionError) -> Failure:
 def install_plugin(target: Wireshark, plugins: dict[str, Path]) -> None:
     if target.series not in plugins:
         reason = wireshark.NATIVE / 'not-built.txt'
-        held = f'It has one for {" and ".join(plugins)}' if plugins else 'It has no plugin at all'
-        if reason.is_file():
+        held = 'It has none to copy. The .deb and `cmake --install` install theirs for all users, without this command'
+        if plugins:
+            held = f'It has one for {" and ".join(plugins)}'
+        elif reason.is_file():
             held = f'pip did not build it: {reason.read_text().strip()}'
         raise Failure(f'this installation has no plugin for Wireshark {target.series} ({target.tshark}). {held}')
     target.plugin.parent.mkdir(parents=True, exist_ok=True)

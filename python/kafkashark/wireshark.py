@@ -15,8 +15,8 @@ from .program import Failure
 # What a wheel has besides Python: the plugin and bin/tshark, which loads it. The platform wheel also has Wireshark.
 NATIVE = Path(__file__).with_name('native')
 IS_BUNDLED = (NATIVE / 'runtime').is_dir()
-INSTALL_PLUGIN = 'Run `kafkashark install`' + system.IS_LINUX * (
-    ". Or install Kafkashark's platform wheel, which includes tshark, or the wireshark-kafkashark package, "
+INSTALL_PLUGIN = (
+    "Install Kafkashark's platform wheel, which includes tshark, or the wireshark-kafkashark package, "
     'or run scripts/install-personal in a built checkout'
 )
 # After `kafkashark install`, the wheel's tshark finds the plugin twice, and loads the wheel's.
@@ -32,7 +32,9 @@ class SetupError(Failure):
 
 def program_folders() -> list[str]:
     """Return where Wireshark's programs and its copies of libraries may be, apart from PATH."""
-    tshark = os.environ.get('KAFKASHARK_SCAN_TSHARK') or system.find_program('tshark', os.get_exec_path())
+    tshark = os.environ.get('KAFKASHARK_SCAN_TSHARK') or 'tshark'
+    if not os.path.dirname(tshark):
+        tshark = system.find_program(tshark.removesuffix('.exe'), os.get_exec_path()) or ''
     return [*([os.path.dirname(os.path.realpath(tshark))] if tshark else []), *system.wireshark_folders()]
 
 
@@ -66,7 +68,8 @@ def missing_plugin_message() -> str:
     reason = NATIVE / 'not-built.txt'
     not_built = f'. pip did not build it: {reason.read_text().strip()}' if reason.is_file() else ''
     as_root = ' (as root, it ignores personal plugins)' if system.is_root() else ''
-    return f'{find_tshark()} does not load the Kafkashark plugin {__version__}{as_root}{not_built}. {INSTALL_PLUGIN}'
+    remedy = INSTALL_PLUGIN if system.IS_LINUX and not (NATIVE / 'plugins').is_dir() else 'Run `kafkashark install`'
+    return f'{find_tshark()} does not load the Kafkashark plugin {__version__}{as_root}{not_built}. {remedy}'
 
 
 def error_message(errors: str) -> str:

@@ -88,3 +88,19 @@ def test_upgrade_replaces_only_an_unchanged_profile(tmp_path, changed):
     assert files(folder) == (before | {'colorfilters': b'newer'} if changed == 'recent' else before)
     profile.remove()
     assert files(folder) == ({} if changed == 'recent' else before)
+
+
+@pytest.mark.parametrize('has_plugin', [True, False])
+def test_command_is_advised_only_if_it_has_a_plugin(monkeypatch, tmp_path, has_plugin):
+    (tmp_path / ('plugins' if has_plugin else 'profiles')).mkdir()
+    monkeypatch.setattr(wireshark, 'NATIVE', tmp_path)
+    monkeypatch.setattr(system, 'IS_LINUX', True)
+    monkeypatch.setenv('KAFKASHARK_SCAN_TSHARK', 'tshark')
+    assert ('kafkashark install' in wireshark.missing_plugin_message()) == has_plugin
+
+
+def test_tshark_without_a_folder_is_on_the_path(monkeypatch, tmp_path):
+    (tmp_path / 'tshark-4.6').touch(0o755)
+    monkeypatch.setenv('KAFKASHARK_SCAN_TSHARK', 'tshark-4.6')
+    monkeypatch.setenv('PATH', str(tmp_path))
+    assert wireshark.program_folders() == [str(tmp_path.resolve()), *system.wireshark_folders()]
