@@ -28,9 +28,9 @@ LICENSES = {
     'libc++': 'zig/ziglang/lib/libcxx/LICENSE.TXT',
 }
 INSTRUCTIONS = """Kafkashark {version} for Wireshark {series} on {system.title}. Other series do not load it.
-1. Close Wireshark. Copy the folders plugins and profiles as follows, and merge them with those that exist.
-2. The plugin becomes {plugin}
-3. The profile becomes {system.profile}
+1. Close Wireshark. Create the folders below if they do not exist.
+2. Copy the file in plugins to {plugin}
+3. Copy the folder profiles/Kafka to {system.profile} and choose it in Edit > Configuration Profiles.
 4. {system.last_step}
 """
 

@@ -139,6 +139,9 @@ def install_plugin(target: Wireshark, plugins: dict[str, Path]) -> None:
         elif reason.is_file():
             held = f'pip did not build it: {reason.read_text().strip()}'
         raise Failure(f'this installation has no plugin for Wireshark {target.series} ({target.tshark}). {held}')
+    if target.plugin.is_file() and target.plugin.read_bytes() == plugins[target.series].read_bytes():
+        print(f'Installed already: {target.plugin}')  # Windows cannot replace a plugin that is loaded
+        return
     target.plugin.parent.mkdir(parents=True, exist_ok=True)
     partial = target.plugin.with_suffix('.partial')  # writing into a loaded plugin would crash Wireshark
     try:

@@ -51,8 +51,10 @@ def check_interface_option(words: list[str]) -> None:
 
 
 def check_captures(paths: list[str]) -> None:
-    """Raise Failure for a network interface or a broker's address in the place of a capture."""
+    """Raise Failure for a network interface, a broker's address or a stray quote in the place of a capture."""
     for path in (path for path in paths if not os.path.lexists(path)):
+        if system.IS_WINDOWS and '"' in path:
+            raise Failure(f'{path}: a backslash before the closing quote keeps the quote open; leave it out')
         if INTERFACE.fullmatch(path) or path in system.interface_names():
             raise Failure(LIVE.format(f'{path} is a network interface, not a file', path, 9092))
         if (address := BROKERS.fullmatch(path)) and not path.startswith(('http', 's3')):

@@ -39,6 +39,11 @@ def test_install_and_remove(home, capsys):
     assert 'loads Kafkashark' in capsys.readouterr().out
     assert files(home / 'wireshark/profiles/Kafka') == files(PROFILE)
     (plugin,) = home.glob('.local/lib/wireshark/plugins/*/epan/kafkashark.so')
+    installed = plugin.stat().st_ino
+    assert (install.install(), plugin.stat().st_ino) == (
+        0,
+        installed,
+    )  # Windows could not replace it while it is loaded
     older = plugin.parents[2] / '3.6/epan'
     older.mkdir(parents=True)
     (older / plugin.name).touch()
