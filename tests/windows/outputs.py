@@ -75,7 +75,7 @@ def read_result(path: Path) -> bytes:
 
     lines = []
     for file in path.rglob('*.parquet'):
-        table = file.relative_to(path).parts[0]
+        table = file.parent.relative_to(path).as_posix()  # The file's name has a digest of the capture's path.
         with file.open('rb') as stream:
             rows = pyarrow.parquet.ParquetFile(stream).read()
         # Timestamps become numbers, because datetime has no nanoseconds.
@@ -83,7 +83,7 @@ def read_result(path: Path) -> bytes:
             if pyarrow.types.is_timestamp(field.type):
                 rows = rows.set_column(index, field.name, rows[index].cast('int64'))
         lines += [f'{table} {json.dumps(row, default=str, ensure_ascii=False)}\n' for row in rows.to_pylist()]
-    return ''.join(sorted(lines)).replace(Path.cwd().as_posix(), '.').encode()  # Datasets have absolute paths.
+    return ''.join(sorted(lines)).replace(Path().resolve().as_posix(), '.').encode()  # Datasets have real paths.
 
 
 def run(case: Case) -> None:
