@@ -14,7 +14,7 @@ import re
 from collections.abc import Iterator
 from xml.etree.ElementTree import Element
 
-from .program import Failure
+from .program import Failure, warn
 
 # Texts of format 1 and of --exact have no such line.
 FIRST_LINES = {'plain': '# kafkashark golden, format 2', '--stable': '# kafkashark golden --stable, format 2'}
@@ -68,7 +68,7 @@ def kind_to_check(path: str, stored: list[str], requested: str | None) -> str:
     elif INFO_COLUMN.match(first):
         kind = '--exact'
     if first and not kind and requested != '--exact':
-        raise Failure(f'{path} names no format: it must begin with the first line that kafkashark golden writes')
+        warn(f'warning: {path} names no format: it must begin with the first line that kafkashark golden writes')
     if kind == '--exact' and not requested:  # its diff would show secrets that nobody has asked for
         raise Failure(f'{path} was written with --exact; add that option')
     if kind and requested and kind != requested:

@@ -36,6 +36,11 @@ def test_format_1_passes_with_a_warning():
     assert (result.returncode, result.stdout) == (0, '') and 'does not check tagged fields, CRCs' in result.stderr
 
 
+def test_text_without_a_format_is_compared_with_a_warning(capsys):
+    assert golden.golden_format.kind_to_check('stored', ['APIs of app'], None) == 'plain'
+    assert 'names no format' in capsys.readouterr().err
+
+
 @pytest.mark.parametrize(
     ('first_line', 'option', 'message'),
     [
@@ -43,7 +48,6 @@ def test_format_1_passes_with_a_warning():
         ('# kafkashark golden, format 2', '--exact', 'not written with --exact'),
         ('frame 4: ApiVersions v3 Request', None, 'was written with --exact'),
         ('# kafkashark golden, format 99', None, 'a later one'),
-        ('APIs of app', None, 'names no format'),
     ],
 )
 def test_another_kind_of_text_is_named(first_line, option, message):
