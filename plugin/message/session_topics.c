@@ -10,9 +10,9 @@
 #include "messages.h"
 #include "types/text.h"
 #include "wireshark/dependencies.h"
+#include "types/role_fields.h"
 #include "wireshark/item_limit.h"
 #include "wireshark/passes.h"
-#include "wireshark/registrar.h"
 
 #define MIN_SWEEP 1024 /* sessions from which a single pass looks for those of closed connections */
 #define MAX_CHAIN 100  /* changes that an export keeps; a busy consumer changes its session with each request */
@@ -34,16 +34,16 @@ typedef struct {
     unsigned chain;       /* the number of those requests */
 } session;
 
-static int hf_topic_name = -1;
 static GHashTable *sessions; /* by the connection's ID */
 static unsigned next_sweep = MIN_SWEEP;
 static uint64_t dissections; /* counts the calls of show_topics() */
 
-static hf_register_info fields[] = {
-    { &hf_topic_name,
-      { "Topic of the fetch session", "kafka.topic_name", FT_STRING, BASE_NONE, NULL, 0,
-        "Topic that an incremental Fetch does not list, since it is unchanged", HFILL } },
-};
+/* Statistics and graphs look only at this one of the fields that are named kafka.topic_name. */
+static int
+topic_name_field(void)
+{
+    return kafka_fields_of_role(KAFKA_TOPIC_NAME)[0]->id;
+}
 
 static void
 free_topic(void *data)
@@ -190,7 +190,7 @@ show_topics(const session *one, const kafka_dissection *m)
 
         const char *name = topic->name ? topic->name : kafka_topic_name(topic->id);
         if (name)
-            proto_item_set_hidden(proto_tree_add_string(m->tree, hf_topic_name, m->reader.tvb, 0, 0, name));
+            proto_item_set_hidden(proto_tree_add_string(m->tree, topic_name_field(), m->reader.tvb, 0, 0, name));
     }
 }
 
@@ -200,7 +200,7 @@ kafka_begin_session_topics(kafka_dissection *m)
     bool is_needed_later = m->is_request && !kafka_is_only_pass && !PINFO_FD_VISITED(m->reader.pinfo);
 
     if (m->exchange->api_key == KAFKA_API_FETCH && m->exchange->request_frame != 0 &&
-        (is_needed_later || kafka_is_referenced(m->tree, hf_topic_name)))
+        (is_needed_later || kafka_is_referenced(m->tree, topic_name_field())))
         m->reader.listening |= KAFKA_FOR_SESSION;
 }
 
@@ -221,7 +221,7 @@ kafka_end_session_topics(const kafka_dissection *m)
         if (one)
             apply_request(one, m, epoch);
     }
-    if (one && kafka_is_referenced(m->tree, hf_topic_name))
+    if (one && kafka_is_referenced(m->tree, topic_name_field()))
         show_topics(one, m);
 }
 
@@ -235,6 +235,5 @@ void
 kafka_register_session_topics(void)
 {
     sessions = g_hash_table_new_full(wmem_int64_hash, g_int64_equal, NULL, free_session);
-    kafka_adopt_fields(proto_kafka, fields, array_length(fields));
     register_cleanup_routine(end_file);
 }
