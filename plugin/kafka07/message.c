@@ -8,7 +8,7 @@
 
 #include <epan/exceptions.h>
 
-#include "analysis/analysis.h"
+#include "diagnosis/analysis.h"
 #include "conversation/conversation.h"
 #include "conversation/server.h"
 #include "heuristics.h"

@@ -8,7 +8,7 @@
 
 #include <wsutil/crc32.h>
 
-#include "analysis/sampling.h"
+#include "observer/sampling.h"
 #include "compression/budget.h"
 #include "messages.h"
 #include "records/message_set.h"

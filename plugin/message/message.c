@@ -10,7 +10,7 @@
 #include <wsutil/str_util.h>
 #include <wsutil/to_str.h>
 
-#include "analysis/analysis.h"
+#include "diagnosis/analysis.h"
 #include "batch_links.h"
 #include "context.h"
 #include "conversation/apis.h"

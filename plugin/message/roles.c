@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "analysis/analysis.h"
+#include "diagnosis/analysis.h"
 #include "context.h"
 #include "envelope.h"
 #include "lag.h"

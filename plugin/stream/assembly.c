@@ -6,7 +6,7 @@
 
 #include "assembly.h"
 
-#include "analysis/sampling.h"
+#include "observer/sampling.h"
 #include "conversation/apis.h"
 #include "records/common.h"
 #include "wireshark/passes.h"

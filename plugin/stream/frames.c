@@ -6,9 +6,9 @@
 
 #include "frames.h"
 
-#include "analysis/analysis.h"
-#include "analysis/broker_ports.h"
-#include "analysis/origins.h"
+#include "diagnosis/analysis.h"
+#include "diagnosis/core/broker_ports.h"
+#include "diagnosis/core/origins.h"
 #include "conversation/connection_table.h"
 #include "conversation/sequence.h"
 #include "fast_path.h"

@@ -8,7 +8,7 @@
 
 #include <epan/exceptions.h>
 
-#include "analysis/analyzer.h"
+#include "diagnosis/core/analyzer.h"
 #include "conversation/apis.h"
 #include "conversation/connection_table.h"
 #include "conversation/server.h"

@@ -31,7 +31,7 @@
 #include <wiretap/wtap.h>
 #include <wsutil/wslog.h>
 
-#include "analysis/analysis.h"
+#include "diagnosis/analysis.h"
 #include "wireshark/compat.h"
 #include "wireshark_start.h"
 

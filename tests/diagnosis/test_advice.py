@@ -59,7 +59,7 @@ def texts_of(path):
 
 TEXTS = [
     (path.stem, text)
-    for folder in ('analyzers', 'outcomes')
+    for folder in ('diagnosis/causes', 'diagnosis/harm')
     for path in sorted((PLUGIN / folder).rglob('*.[ch]'))
     for text in texts_of(path)
 ]

@@ -526,7 +526,7 @@ def test_each_cause_has_a_scenario_and_a_row_in_the_manual():
     root = pathlib.Path(kafkatest.ROOT)
     source = ''.join(
         path.read_text(encoding='utf-8')
-        for path in [*root.glob('plugin/analyzers/*/*.c'), *root.glob('plugin/outcomes/*.c')]
+        for path in [*root.glob('plugin/diagnosis/causes/*/*.c'), *root.glob('plugin/diagnosis/harm/*.c')]
     )
     causes = set(re.findall(r'(?:\.name = |ERROR_CAUSE\(\s*)"(\w+)"', source))
     tests = ''.join(path.read_text(encoding='utf-8') for path in (root / 'tests/diagnosis').glob('test_*.py'))

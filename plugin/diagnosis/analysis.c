@@ -1,0 +1,362 @@
+/* analysis.c
+ * Updates the cluster model and passes events to the analyzers
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "analysis.h"
+
+#include <epan/dissectors/packet-tcp.h>
+
+#include "conversation/apis.h"
+#include "cluster/handshakes.h"
+#include "cluster/host_names.h"
+#include "cluster/nodes.h"
+#include "conversation/connection_table.h"
+#include "observer/sampling.h"
+#include "diagnosis/core/totals.h"
+#include "wireshark/dns_answers.h"
+#include "wireshark/passes.h"
+#include "wireshark/tls_handshake.h"
+
+#define STATE_ALIGNMENT 8
+
+/* What the model reads in all messages, and what it reads in a Fetch. Metadata always has its partitions and leaders.
+ */
+static const kafka_role *const model_roles =
+    KAFKA_ROLES(KAFKA_ERROR_CODE, KAFKA_CLUSTER_ID, KAFKA_BROKER_ID, KAFKA_HOST, KAFKA_PORT, KAFKA_MAX_WAIT_TIME,
+                KAFKA_SESSION_TIMEOUT, KAFKA_REBALANCE_TIMEOUT, KAFKA_GENERATION_ID, KAFKA_MEMBER_EPOCH,
+                KAFKA_MEMBER_ID, KAFKA_GROUP_INSTANCE_ID, KAFKA_MEMBER_METADATA, KAFKA_THROTTLE_TIME);
+static const kafka_role *const fetch_roles =
+    KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_FORGOTTEN_TOPIC_NAME, KAFKA_FORGOTTEN_TOPIC_ID, KAFKA_FORGOTTEN_PARTITION,
+                KAFKA_FETCH_SESSION_EPOCH, KAFKA_OFFSET, KAFKA_HIGH_WATERMARK, KAFKA_LAST_STABLE_OFFSET,
+                KAFKA_PREFERRED_REPLICA_ID, KAFKA_RECORDS);
+
+/* A handler, and where its analyzer's state is in that of a connection. */
+typedef struct subscription {
+    struct subscription *next;
+    kafka_handler handler;
+    size_t state_offset;
+} subscription;
+
+static const kafka_analyzer *const *analyzers;
+static unsigned analyzer_count;
+static size_t state_size;
+static subscription **on_request, **on_response; /* by API key; the last one is for unknown APIs */
+static subscription *on_violation;
+static subscription *on_unreadable, *on_open, *on_segment, *on_end, *on_retired, *on_capture_end, *on_verdict;
+
+unsigned kafka_slow_ms = 500;
+kafka_pref_bool kafka_finds_causes = true;
+static bool subscribed_with_causes;
+
+static bool has_ended;
+
+static bool
+wants_api(const kafka_analyzer *analyzer, int api_key)
+{
+    for (const int16_t *api = analyzer->apis; api && *api != KAFKA_ABSENT; api++)
+        if (*api == api_key)
+            return true;
+    return !analyzer->apis;
+}
+
+static void
+mark_roles(const kafka_role *roles, uint16_t *listeners, uint16_t listener)
+{
+    for (; roles && *roles != KAFKA_NO_ROLE; roles++)
+        listeners[*roles] |= listener;
+}
+
+void
+kafka_mark_analyzed_roles(int16_t api_key, uint16_t *listeners, uint16_t listener)
+{
+    mark_roles(model_roles, listeners, listener);
+    if (api_key == KAFKA_API_FETCH)
+        mark_roles(fetch_roles, listeners, listener);
+    if (api_key == KAFKA_API_PRODUCE)
+        mark_roles(KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS), listeners, listener);
+    if (api_key == KAFKA_API_METADATA)
+        mark_roles(KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_LEADER_ID), listeners, listener);
+    mark_roles(kafka_node_roles(api_key), listeners, listener);
+    for (unsigned i = 0; i < analyzer_count; i++)
+        if (wants_api(analyzers[i], api_key))
+            mark_roles(analyzers[i]->roles, listeners, listener);
+}
+
+static void
+subscribe(subscription **list, kafka_handler handler)
+{
+    if (!handler)
+        return;
+    while (*list)
+        list = &(*list)->next;
+    *list = wmem_new(wmem_epan_scope(), subscription);
+    **list = (subscription){ NULL, handler, state_size };
+}
+
+static void
+subscribe_analyzer(const kafka_analyzer *analyzer)
+{
+    for (unsigned api = 0; api <= kafka_api_count; api++) {
+        if (wants_api(analyzer, (int)api)) {
+            subscribe(&on_request[api], analyzer->on_request);
+            subscribe(&on_response[api], analyzer->on_response);
+        }
+    }
+    subscribe(&on_unreadable, analyzer->on_unreadable);
+    subscribe(&on_violation, analyzer->on_violation);
+    subscribe(&on_open, analyzer->on_open);
+    subscribe(&on_segment, analyzer->on_segment);
+    subscribe(&on_end, analyzer->on_end);
+    subscribe(&on_retired, analyzer->on_retired);
+    subscribe(&on_capture_end, analyzer->on_capture_end);
+    subscribe(&on_verdict, analyzer->on_verdict);
+    state_size += (analyzer->state_size + STATE_ALIGNMENT - 1) / STATE_ALIGNMENT * STATE_ALIGNMENT;
+}
+
+/* Before the first event, when the preferences are known. */
+static void
+subscribe_all(void)
+{
+    subscribed_with_causes = kafka_finds_causes;
+    on_unreadable = on_open = on_segment = on_end = on_retired = on_capture_end = on_verdict = NULL;
+    on_violation = NULL;
+    state_size = 0;
+    on_request = wmem_alloc0_array(wmem_epan_scope(), subscription *, kafka_api_count + 1);
+    on_response = wmem_alloc0_array(wmem_epan_scope(), subscription *, kafka_api_count + 1);
+    for (unsigned i = 0; i < analyzer_count; i++)
+        if (kafka_finds_causes || analyzers[i]->is_no_explanation)
+            subscribe_analyzer(analyzers[i]);
+}
+
+/* ----------------------------------------------------------------------------------------------------------- events */
+
+static void
+call_handlers(const subscription *first, kafka_event *event, kafka_connection *connection)
+{
+    event->connection = connection;
+    for (const subscription *at = first; at; at = at->next) {
+        event->state = connection->analyzer_state ? (char *)connection->analyzer_state + at->state_offset : NULL;
+        at->handler(event);
+    }
+}
+
+static void
+raise_event(const subscription *first, kafka_event *event, kafka_connection *connection)
+{
+    if (connection->is_second_leg || connection->is_foreign)
+        return;
+    if (!connection->analyzer_state)
+        connection->analyzer_state = g_malloc0(state_size);
+    call_handlers(first, event, connection);
+}
+
+/* Messages that are shown late have the packet_info of their own frame. */
+static kafka_moment
+moment_of(const packet_info *pinfo, const kafka_message_summary *message)
+{
+    const kafka_moment *home = message->incomplete ? &message->first_segment : &message->last_segment;
+
+    return (kafka_moment){ pinfo->num, home->repeat, message->last_segment.ns };
+}
+
+void
+kafka_analyze_message(packet_info *pinfo, const kafka_message_summary *message, bool is_tapped)
+{
+    kafka_connection *connection = kafka_connection_of(message->conversation);
+    kafka_request request;
+    kafka_event event = { .now = moment_of(pinfo, message), .message = message, .request = &request };
+
+    kafka_identify_connection(connection);
+    connection->messages++;
+    connection->has_incomplete |= message->incomplete != KAFKA_COMPLETE;
+    connection->is_second_leg = message->is_second_leg;
+    connection->is_foreign = false;
+    if (message->is_legacy)
+        return;
+    if (!on_request)
+        subscribe_all();
+    if (!message->exchange) {
+        if (message->violations)
+            raise_event(on_violation, &(kafka_event){ .now = event.now, .message = message }, connection);
+        if (message->is_malformed && kafka_analysis_is_active())
+            raise_event(on_unreadable, &(kafka_event){ .now = event.now, .message = message }, connection);
+        return;
+    }
+
+    unsigned api = message->api ? (unsigned)message->exchange->api_key : kafka_api_count;
+    if (api == KAFKA_API_FETCH)
+        kafka_update_fetch_session(connection, message, is_tapped);
+    if (connection->is_second_leg)
+        return;
+    if (message->is_request) {
+        kafka_add_request(connection, message, &request);
+    } else {
+        if (!kafka_take_request(connection, message, &request))
+            event.request = NULL;
+        kafka_update_brokers(connection, message);
+    }
+    event.group = kafka_update_group(connection, message, event.request);
+    if (kafka_analysis_is_active())
+        kafka_update_nodes(connection, message, event.request);
+    if (message->violations)
+        raise_event(on_violation, &event, connection);
+    if (kafka_analysis_is_active())
+        raise_event(message->is_request ? on_request[api] : on_response[api], &event, connection);
+}
+
+/* Heuristics may claim any bytes in the middle of a connection, so they count only at its start, or for HTTP. */
+static void
+look_for_other_protocol(const packet_info *pinfo, const kafka_direction *direction, uint32_t new_bytes)
+{
+    kafka_connection *connection = direction->connection;
+    const char *other = direction->content == KAFKA_CONTENT_KAFKA ? NULL : kafka_other_protocol(pinfo);
+    bool is_start = connection->opened.frame != 0 && kafka_is_from_client(direction) &&
+                    kafka_bytes_sent(direction) == new_bytes && !connection->is_dissected;
+
+    if (other && (is_start || g_str_has_prefix(other, "http") || direction->content == KAFKA_CONTENT_TEXT))
+        connection->is_foreign = connection->broker->is_foreign = true;
+}
+
+void
+kafka_analyze_segment(packet_info *pinfo, kafka_direction *direction, const kafka_tcp_segment *segment)
+{
+    kafka_connection *connection = direction->connection;
+    kafka_event event = { .now = kafka_moment_of(kafka_arrival_of(pinfo)),
+                          .segment = segment,
+                          .is_from_client = kafka_is_from_client(direction),
+                          .new_bytes = kafka_new_bytes() };
+
+    if (!on_request)
+        subscribe_all();
+    kafka_identify_connection(connection);
+    if (event.new_bytes > 0 && connection->messages == 0 && !connection->is_foreign)
+        look_for_other_protocol(pinfo, direction, event.new_bytes);
+    kafka_update_handshake(pinfo, direction, segment);
+    kafka_update_connection(direction, segment, event.new_bytes);
+    kafka_update_liveness(direction, segment, event.new_bytes);
+    if (segment->flags & TH_SYN && direction->segments + direction->peer->segments == 1)
+        raise_event(on_open, &event, connection);
+    raise_event(on_segment, &event, connection);
+}
+
+void
+kafka_analyze_frame(packet_info *pinfo)
+{
+    kafka_dns_answer answer;
+
+    if (kafka_read_dns_answer(pinfo, &answer))
+        kafka_add_dns_answer(&answer);
+}
+
+static void
+raise_end(kafka_connection *connection)
+{
+    if (connection->is_concluded || !connection->analyzer_state)
+        return;
+    kafka_save_for_trial(connection->analyzer_state, state_size);
+    raise_event(on_end, &(kafka_event){ .now = kafka_now }, connection);
+}
+
+static void
+raise_retirement(kafka_connection *connection)
+{
+    if (!connection->broker || connection->is_foreign || !kafka_analysis_is_active())
+        return;
+    kafka_add_to_totals(connection);
+    call_handlers(on_retired, &(kafka_event){ .now = kafka_now }, connection);
+}
+
+void
+kafka_forget_connection(kafka_connection *connection)
+{
+    g_clear_pointer(&connection->analyzer_state, g_free);
+    kafka_drop_requests(connection);
+}
+
+void
+kafka_conclude_connection(kafka_connection *connection)
+{
+    raise_end(connection);
+    connection->is_concluded = true;
+    if (connection->client)
+        connection->client->last_gap = MAX(connection->client->last_gap, connection->last_gap);
+    kafka_release_owned(&connection->owner);
+    kafka_forget_connection(connection);
+}
+
+void
+kafka_retire_connection(kafka_connection *connection)
+{
+    kafka_conclude_connection(connection);
+    raise_retirement(connection);
+}
+
+static void
+conclude_all(void)
+{
+    GPtrArray *connections = kafka_list_connections();
+
+    if (!on_request)
+        subscribe_all();
+    for (unsigned i = 0; i < connections->len; i++)
+        raise_end(connections->pdata[i]);
+    for (unsigned i = 0; i < connections->len; i++)
+        raise_retirement(connections->pdata[i]);
+    g_ptr_array_unref(connections);
+    for (const subscription *at = on_capture_end; at; at = at->next)
+        at->handler(&(kafka_event){ .now = kafka_now });
+    for (const subscription *at = on_verdict; at; at = at->next)
+        at->handler(&(kafka_event){ .now = kafka_now });
+    if (!kafka_is_only_pass)
+        kafka_complete_annotations();
+}
+
+void
+kafka_try_end_of_analysis(void)
+{
+    if (has_ended || kafka_is_in_trial() || !kafka_analysis_is_active())
+        return;
+    kafka_begin_trial();
+    conclude_all();
+}
+
+void
+kafka_end_analysis(void)
+{
+    if (kafka_is_only_pass && !has_ended && !kafka_is_in_trial() && kafka_analysis_is_active()) {
+        has_ended = true; /* no frame can follow, so there is nothing to take back */
+        conclude_all();
+    }
+    kafka_try_end_of_analysis();
+}
+
+static void
+begin_capture(void)
+{
+    has_ended = false;
+    if (subscribed_with_causes != kafka_finds_causes)
+        on_request = NULL;
+    kafka_forget_names();
+    kafka_forget_annotations();
+    kafka_reset_sampling();
+}
+
+void
+kafka_register_analysis(const kafka_analyzer *const *all, unsigned count)
+{
+    analyzers = all;
+    analyzer_count = count;
+    kafka_register_annotations();
+    kafka_register_tls_handshake();
+    kafka_register_demand(kafka_cause_fields_are_referenced);
+    for (unsigned i = 0, rank = 0; i < count; i++) {
+        for (kafka_cause *const *cause = all[i]->causes; cause && *cause; cause++) {
+            (*cause)->rank = rank++;
+            kafka_register_cause(*cause);
+        }
+    }
+    register_init_routine(begin_capture);
+    register_postseq_cleanup_routine(kafka_end_analysis);
+}

@@ -1,0 +1,230 @@
+/* error_codes.c
+ * Error codes in responses, by the classes in schemas/names.json
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/core/analyzer.h"
+#include "diagnosis/harm/responses.h"
+#include "wireshark/expert.h"
+
+#define MAX_MESSAGE 200 /* bytes of a broker's error message */
+
+#define ERROR_CAUSE(cause_name, cause_title, cause_filter, cause_advice) \
+    { .name = (cause_name),                                              \
+      .title = (cause_title),                                            \
+      .advice = (cause_advice),                                          \
+      .filter = (cause_filter),                                          \
+      .explains = KAFKA_REJECTED,                                        \
+      .is_by_outcome = true,                                             \
+      .placement = KAFKA_ELSEWHERE }
+
+static kafka_cause data_loss = ERROR_CAUSE(
+    "data_loss", "Records are missing or damaged", "(kafka.expert.data_loss || kafka.error == 45)",
+    "Check the broker's log and disks, the retention of the topic, and whether there was an unclean leader election.");
+static kafka_cause access_denied =
+    ERROR_CAUSE("access_denied", "Authentication or authorization failed", "kafka.expert.access_denied",
+                "Compare the client's principal with the output of kafka-acls.sh --bootstrap-server HOST:PORT --list. "
+                "The broker's authorizer log names the denied operation.");
+static kafka_cause fenced = ERROR_CAUSE(
+    "fenced", "Client was fenced", "kafka.expert.fenced",
+    "The coordinator has removed the member, or gone on without it. Look in the client's log for a pause or a poll "
+    "that came later than max.poll.interval.ms.");
+static kafka_cause other_error = ERROR_CAUSE(
+    "error_code", "Request was rejected", "(kafka.expert.error_code || kafka.error == 1)",
+    "Most clients do not retry this. Read ErrorMessage in the response, if it has one, and the broker's log.");
+static kafka_cause retriable =
+    ERROR_CAUSE("retriable_error", "Retriable error", "(kafka.expert.retriable_error || kafka.error == 14)",
+                "Clients retry this, and it is normal for a moment after a leader change or for a new topic. If it "
+                "lasts, check the topic with kafka-topics.sh --bootstrap-server HOST:PORT --describe --topic TOPIC.");
+
+#define REPLICA_ADVICE                                                                                              \
+    "Fewer replicas are in sync than min.insync.replicas requires. Bring the missing brokers back, and check that " \
+    "the replication factor is above that setting."
+#define PRODUCER_ADVICE                                                                                  \
+    "Either the transaction took longer than transaction.timeout.ms, or another instance uses the same " \
+    "transactional.id. The coordinator logs the first as a rollback due to timeout."
+#define INSTANCE_ADVICE "Give each instance its own group.instance.id, and stop the old one before the new one starts."
+#define IAM_ADVICE                                                                                             \
+    "With AWS_MSK_IAM, Kafka's ACLs have no effect: allow the kafka-cluster actions in the IAM policy of the " \
+    "client's role."
+
+static const string_string advice_by_error[] = {
+    { "NOT_ENOUGH_REPLICAS",
+      REPLICA_ADVICE " In a transaction, it also stands for a passing error of the coordinator." },
+    { "NOT_ENOUGH_REPLICAS_AFTER_APPEND", REPLICA_ADVICE },
+    { "SASL_AUTHENTICATION_FAILED", "Check the credentials in sasl.jaas.config (librdkafka: sasl.username and "
+                                    "sasl.password), and that the user exists for this mechanism." },
+    { "COORDINATOR_NOT_AVAILABLE",
+      "This is normal while the internal topic is created. If it lasts, describe __consumer_offsets or "
+      "__transaction_state: if the topic exists, it lacks in-sync replicas, or writes to it time out; if not, "
+      "offsets.topic.replication.factor or transaction.state.log.replication.factor exceeds the number of brokers." },
+    { "COORDINATOR_LOAD_IN_PROGRESS",
+      "A new coordinator reads its partition of the internal topic first. If that takes long, the partition is too "
+      "large: check that the log cleaner runs." },
+    { "KAFKA_STORAGE_ERROR",
+      "Clients retry this at the next leader. If it lasts, check the broker's log directories." },
+    { "OFFSET_OUT_OF_RANGE",
+      "The log does not contain this offset. Check the retention of the topic, and auto.offset.reset of the consumer: "
+      "latest, the default, skips all records that the log still has. A follower that lags returns this too." },
+    { "INVALID_RECORD",
+      "Read the error messages in the response. A compacted topic, for example, rejects records without a key." },
+    { "INVALID_RECORD_STATE",
+      "The acknowledgement came after the lock had expired, so the records are delivered again. Process them sooner, "
+      "or raise share.record.lock.duration.ms of the group." },
+    { "INVALID_PRODUCER_ID_MAPPING",
+      "The transactional ID has expired (transactional.id.expiration.ms). Close the producer, create a new one, and "
+      "send the records of the failed transaction again." },
+    { "INVALID_SESSION_TIMEOUT",
+      "Set session.timeout.ms between the broker's group.min.session.timeout.ms and group.max.session.timeout.ms." },
+    { "INCONSISTENT_GROUP_PROTOCOL", "All members of a group need a common partition.assignment.strategy, and the same "
+                                     "protocol type: a Connect worker and a consumer cannot share a group.id." },
+    { "INVALID_TRANSACTION_TIMEOUT",
+      "Raise the broker's transaction.max.timeout.ms, or lower transaction.timeout.ms. Flink loses data if the latter "
+      "is shorter than a checkpoint plus a restart." },
+    { "PRODUCER_FENCED", PRODUCER_ADVICE },
+    { "INVALID_PRODUCER_EPOCH", PRODUCER_ADVICE },
+    { "FENCED_INSTANCE_ID", INSTANCE_ADVICE },
+    { "UNRELEASED_INSTANCE_ID", INSTANCE_ADVICE },
+    { NULL, NULL },
+};
+
+typedef struct {
+    uint32_t last_write; /* the frame of the last Produce response without an error; 0: none */
+} connection_state;
+
+/* Batches in flight behind a rejected one are out of order too, and are sent again (TransactionManager.canRetry). */
+static bool
+follows_accepted_batch(const kafka_event *event, const kafka_error_row *error)
+{
+    const kafka_connection *connection = event->connection;
+
+    return error->partition && !kafka_was_failing(event, error->partition) &&
+           ((const connection_state *)event->state)->last_write != 0 && connection->last_gap == 0 &&
+           connection->from_client->faults.missing.bytes == 0;
+}
+
+/* NULL for errors that are part of the protocol's routine. */
+static kafka_cause *
+cause_of(const kafka_event *event, const kafka_error_row *error)
+{
+    const kafka_exchange *exchange = event->message->exchange;
+
+    if (error->is_forwarded || kafka_is_expected_error(exchange, error->code))
+        return NULL;
+    if (error->code == KAFKA_CODE_OUT_OF_ORDER_SEQUENCE_NUMBER && follows_accepted_batch(event, error))
+        return &data_loss;
+    if (error->code == KAFKA_CODE_OFFSET_OUT_OF_RANGE && !event->message->api->response->has_records)
+        return &other_error; /* a bad argument */
+    if (error->code == KAFKA_CODE_COORDINATOR_LOAD_IN_PROGRESS)
+        return &retriable; /* routine for a moment, but it can last for minutes */
+    switch (kafka_expert_of_error(error->code)) {
+    case KAFKA_DATA_LOSS:
+        return &data_loss;
+    case KAFKA_ACCESS_DENIED:
+        return &access_denied;
+    case KAFKA_FENCED:
+        return &fenced;
+    case KAFKA_RETRIABLE_ERROR:
+        return &retriable;
+    case KAFKA_ERROR_IN_RESPONSE:
+        return &other_error;
+    default:
+        return NULL;
+    }
+}
+
+/* Brokers echo rejected values, so only the messages of APIs without settings, credentials or tokens are quoted. */
+static bool
+may_quote(int16_t api)
+{
+    return api == KAFKA_API_PRODUCE || api == KAFKA_API_FIND_COORDINATOR || api == KAFKA_API_SASL_AUTHENTICATE ||
+           api == KAFKA_API_SHARE_FETCH || api == KAFKA_API_SHARE_ACKNOWLEDGE || api == KAFKA_API_DELETE_TOPICS ||
+           api == KAFKA_API_CREATE_PARTITIONS || kafka_is_epoch_heartbeat(api);
+}
+
+/* The first error message after the code. */
+static kafka_span
+message_of(const kafka_message_summary *message, const kafka_error_row *error)
+{
+    const kafka_field *field = may_quote(message->exchange->api_key) ? message->fields : NULL;
+
+    for (; field; field = field->next)
+        if ((field->role == KAFKA_ERROR_MESSAGE || field->role == KAFKA_BATCH_INDEX_ERROR_MESSAGE) &&
+            field->value.length > 0 && field->value.offset > error->at)
+            break;
+    return kafka_span_of(message, field && (!error->next || field->value.offset < error->next->at) ? field : NULL);
+}
+
+static void
+describe(const kafka_event *event, const kafka_error_row *error, kafka_finding *finding)
+{
+    const kafka_sasl_state *sasl = &event->connection->conversation.sasl;
+    const char *transaction = kafka_parties_of(event->message->exchange)->transactional_id;
+    const char *user = finding->cause == &access_denied ? kafka_keep_string(sasl->user) : NULL;
+    const char *id = kafka_keep_string(transaction);
+    const char *instance = event->request && event->request->is_static_member ? event->request->member : NULL;
+    const char *party = id ? " for the transactional ID " : instance ? " for the group.instance.id " : "";
+    char *quote = kafka_span_label(NULL, message_of(event->message, error), MAX_MESSAGE);
+
+    kafka_set_evidence(finding, "%s returns the error code %d in frame %u%s%s%s%s%s%s%s.",
+                       kafka_broker_of(event->connection)->label, error->code, event->now.frame,
+                       user ? " to the user " : "", user ? user : "", party,
+                       id         ? id
+                       : instance ? instance
+                                  : "",
+                       *quote ? ", with the message \"" : "", quote, *quote ? "\"" : "");
+    wmem_free(NULL, quote);
+    if (finding->cause == &access_denied && sasl->mechanism && strcmp(sasl->mechanism, "AWS_MSK_IAM") == 0)
+        finding->advice = IAM_ADVICE;
+    else if (finding->error_name && try_str_to_str(finding->error_name, advice_by_error))
+        finding->advice = try_str_to_str(finding->error_name, advice_by_error);
+}
+
+static void
+report(const kafka_event *event, const kafka_error_row *error, kafka_cause *cause)
+{
+    const char *name = kafka_error_name(event->message, error->code);
+    int16_t api = event->message->exchange->api_key;
+    kafka_occurrence found = kafka_occurrence_at(event, cause);
+
+    found.subject.topic = error->topic ? kafka_topic_of(error->topic) : NULL;
+    found.subject.group = error->group   ? kafka_keep_name(kafka_span_of(event->message, error->group))
+                          : event->group ? event->group->name
+                                         : NULL;
+    found.subject.variant = name;
+    found.weight = !kafka_is_bootstrap_api(api);
+
+    kafka_finding *finding =
+        kafka_report(&found, "%s in response to %s", name ? name : "Unknown error", kafka_api_name(api));
+    if (finding) {
+        finding->error_name = name;
+        describe(event, error, finding);
+    }
+    if (cause == &data_loss && error->code == KAFKA_CODE_OUT_OF_ORDER_SEQUENCE_NUMBER)
+        kafka_finding_of(&found)->severity = KAFKA_ERROR;
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    const kafka_error_row *previous = NULL;
+
+    if (event->message->is_malformed)
+        return;
+    if (!event->message->errors && event->message->exchange->api_key == KAFKA_API_PRODUCE)
+        ((connection_state *)event->state)->last_write = event->now.frame;
+    for (const kafka_error_row *error = event->message->errors; error; previous = error, error = error->next) {
+        kafka_cause *cause = cause_of(event, error);
+        if (cause && !(previous && previous->code == error->code && previous->topic == error->topic &&
+                       previous->group == error->group))
+            report(event, error, cause);
+    }
+}
+
+const kafka_analyzer kafka_error_codes_analyzer = {
+    .causes = KAFKA_CAUSES(&access_denied, &data_loss, &fenced, &other_error, &retriable),
+    .roles = KAFKA_ROLES(KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_ERROR_MESSAGE, KAFKA_BATCH_INDEX_ERROR_MESSAGE),
+    .state_size = sizeof(connection_state),
+    .on_response = on_response,
+};

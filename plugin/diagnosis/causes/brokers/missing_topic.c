@@ -1,0 +1,52 @@
+/* missing_topic.c
+ * A client keeps asking for a topic that does not exist
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/core/analyzer.h"
+
+/* On one connection. After creating a topic, a client asks a few times until all brokers know it. */
+#define MIN_REQUESTS 5
+
+static kafka_cause missing_topic = {
+    .name = "missing_topic",
+    .title = "Topic that does not exist, asked for repeatedly",
+    .severity = KAFKA_WARNING,
+    .advice = "Check the topic's name and bootstrap.servers, or create the topic. Brokers create it on demand only "
+              "with auto.create.topics.enable, and for a consumer only with allow.auto.create.topics.",
+    .filter = "kafka.api_key == 3",
+    .symptoms = "UNKNOWN_TOPIC_OR_PARTITION metadata_storm",
+    .placement = KAFKA_ON_MESSAGE,
+    .explains = KAFKA_REJECTED,
+    .is_by_outcome = true,
+};
+
+static kafka_table counts =
+    KAFKA_TABLE_OF(uint64_t, "missing topics", .has_owners = true); /* by connection and topic */
+
+static void
+on_response(const kafka_event *event)
+{
+    for (const kafka_topic_row *row = event->message->topics; row; row = row->next) {
+        const kafka_topic *topic = row->error == KAFKA_CODE_UNKNOWN_TOPIC_OR_PARTITION ? kafka_topic_of(row) : NULL;
+        uint64_t *count = topic ? kafka_table_get(&counts, (kafka_key){ &event->connection->owner, topic, 0 }) : NULL;
+        if (!count || ++*count != MIN_REQUESTS)
+            continue;
+        kafka_occurrence found = kafka_occurrence_at(event, &missing_topic);
+        found.subject.topic = topic;
+        found.at = row->name.at;
+        kafka_finding *finding =
+            kafka_report(&found, "Topic %s does not exist, and the client has asked for it %d times already",
+                         topic->name, MIN_REQUESTS);
+        kafka_set_evidence(finding, "%d Metadata responses of %s until frame %u have UNKNOWN_TOPIC_OR_PARTITION.",
+                           MIN_REQUESTS, event->connection->broker->label, event->now.frame);
+    }
+}
+
+const kafka_analyzer kafka_missing_topic_analyzer = {
+    .causes = KAFKA_CAUSES(&missing_topic),
+    .apis = KAFKA_APIS(KAFKA_API_METADATA),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES),
+    .on_response = on_response,
+};

@@ -1,0 +1,72 @@
+/* topic_names.c
+ * Topics that the capture knows only by their IDs
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/core/runs.h"
+#include "conversation/topic_ids.h"
+
+static kafka_cause unnamed_topics = {
+    .name = "topic_ids_without_names",
+    .title = "Topic IDs without names",
+    .advice =
+        "Save the output of kafka-topics.sh --bootstrap-server HOST:PORT --describe and pass it with "
+        "--topic-names FILE (tshark: -o kafka.topic_names:FILE), or capture until the clients refresh their metadata.",
+};
+
+typedef struct {
+    const kafka_topic *topic;
+    kafka_run first;
+    uint8_t id[GUID_LEN];
+} unnamed;
+
+static kafka_table topics = KAFKA_TABLE_OF(unnamed, "topics", .lifetime = KAFKA_LASTING);
+
+static void
+on_message(const kafka_event *event)
+{
+    for (const kafka_topic_row *row = event->message->topics; row; row = row->next) {
+        const kafka_topic *topic = row->id && row->name.length == 0 ? kafka_topic_of(row) : NULL;
+        unnamed *known = topic ? kafka_table_get(&topics, (kafka_key){ .first = topic }) : NULL;
+        if (known && !known->topic) {
+            *known = (unnamed){ .topic = topic };
+            kafka_extend_run(&known->first, event->connection, event->now);
+            memcpy(known->id, row->id, GUID_LEN);
+        }
+    }
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    kafka_run run = { 0 };
+    const kafka_topic *example = NULL;
+
+    for (const unnamed *known = kafka_table_first(&topics); known; known = kafka_table_next(known)) {
+        if (!kafka_topic_name(known->id)) {
+            kafka_join_runs(&run, &known->first);
+            example = known->topic;
+        }
+    }
+    if (!example)
+        return;
+
+    kafka_occurrence found = kafka_occurrence_of_run(&run, &unnamed_topics);
+    found.subject.client = NULL;
+    kafka_set_evidence(
+        kafka_report(&found, "No name is known for %" PRIu64 " topic ID%s", run.count, KAFKA_PLURAL(run.count)),
+        "Frame %u refers to %s, which no Metadata response in the capture lists. Fetches of such topics cannot be "
+        "compared with commits, so a growing lag may go unnoticed.",
+        run.last.frame, example->name);
+}
+
+const kafka_analyzer kafka_topic_names_analyzer = {
+    .causes = KAFKA_CAUSES(&unnamed_topics),
+    .is_no_explanation = true,
+    .apis = KAFKA_APIS(KAFKA_API_PRODUCE, KAFKA_API_FETCH, KAFKA_API_SHARE_FETCH),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES),
+    .on_request = on_message,
+    .on_response = on_message,
+    .on_capture_end = on_capture_end,
+};

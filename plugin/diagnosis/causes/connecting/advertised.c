@@ -1,0 +1,329 @@
+/* advertised.c
+ * Clients cannot connect to an endpoint, or never try the one that is advertised
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/core/runs.h"
+#include "cluster/host_names.h"
+#include "unresolved.h"
+
+#define MAX_NAMES  1000 /* with one port that are compared with an address */
+#define HTTPS_PORT 443  /* of brokers behind a router for SNI, and of any web server */
+
+/* A client that cannot reach a leader refreshes its metadata every second or two; a healthy one every five minutes. */
+static const kafka_run_limit refreshing = { 5, 2100 * KAFKA_MILLISECOND };
+#define MIN_REFRESHING (2 * KAFKA_SECOND)       /* several lookups in a row are normal while a client starts */
+#define MIN_BACKOFF    (50 * KAFKA_MILLISECOND) /* reconnect.backoff.ms: faster lookups are not retries */
+#define SAME_LOOKUP    (20 * KAFKA_MILLISECOND) /* one call of a client library may send several requests */
+
+#define LISTENER_ADVICE                                                                                            \
+    "Set advertised.listeners of this listener to a host and port that the client can resolve and reach; clients " \
+    "outside a container network need a listener of their own. "
+
+static kafka_cause unreachable = {
+    .name = "advertised_unreachable",
+    .title = "Advertised address is not reachable",
+    .severity = KAFKA_ERROR,
+    .advice = LISTENER_ADVICE "If the address is right, that broker is down, or a firewall blocks it.",
+    .symptoms = "metadata_storm",
+    .explains = KAFKA_NO_SERVICE | KAFKA_IDLE,
+};
+
+static kafka_cause unresolvable = {
+    .name = "advertised_unresolvable",
+    .title = "Advertised host name does not resolve",
+    .severity = KAFKA_ERROR,
+    .advice = LISTENER_ADVICE "Check the name with getent hosts NAME where the client runs.",
+    .symptoms = "metadata_storm",
+    .explains = KAFKA_IDLE,
+};
+
+static kafka_cause connection_failed = {
+    .name = "connection_failed",
+    .title = "Connection attempts fail",
+    .severity = KAFKA_NOTE,
+    .advice = "Check that the broker runs, that its listeners include this address, and bootstrap.servers. If SYNs get "
+              "no answer at all, check routes and firewalls.",
+    .symptoms = "unanswered metadata_storm",
+    .explains = KAFKA_UNREACHABLE,
+};
+
+/* The first response that advertised an endpoint. */
+typedef struct advertisement {
+    const struct advertisement *next; /* with a name and the same port */
+    const kafka_broker *endpoint;
+    kafka_connection_ref connection;
+    kafka_moment when;
+} advertisement;
+
+/* Where neither DNS, SNI nor a node ID shows which address a host name stands for, names are matched by their port. */
+typedef struct {
+    advertisement *first_name, *last_name;
+    unsigned names;
+    unsigned working; /* endpoints that have served more than bootstrap requests */
+    bool accepts[2];  /* over IPv4, over IPv6 */
+    bool has_failures;
+} port_state;
+
+typedef struct {
+    kafka_runs lookups;
+    const kafka_broker *wanted; /* the leader or coordinator in the last one */
+    bool has_worked;
+} client_state;
+
+typedef struct {
+    bool names_topics; /* the last Metadata request */
+    bool has_worked;
+} connection_state;
+
+static void judge_lookups(void *entry);
+static void judge_failures(void *entry);
+
+static kafka_table advertisements =
+    KAFKA_TABLE_OF(advertisement, "endpoints", .lifetime = KAFKA_LASTING); /* by endpoint */
+static kafka_table ports = KAFKA_TABLE_OF(port_state, "ports", .lifetime = KAFKA_LASTING);
+static kafka_table clients = KAFKA_TABLE_OF(client_state, "clients", .conclude = judge_lookups);
+static kafka_table failures =
+    KAFKA_TABLE_OF(kafka_run, "failed endpoints",
+                   .conclude = judge_failures); /* by client host and endpoint; `amount` counts resets */
+static kafka_table working =
+    KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING); /* by endpoint, and by client host with port */
+static kafka_table reached =
+    KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING); /* by client host, with an endpoint or with a port */
+
+static port_state *
+port_of(const kafka_broker *endpoint)
+{
+    return kafka_table_get(&ports, (kafka_key){ .number = endpoint->port });
+}
+
+static bool
+is_ipv6(const kafka_broker *endpoint)
+{
+    return strchr(endpoint->host, ':') != NULL;
+}
+
+static void
+on_request(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    connection_state *state = event->state;
+    int16_t api = event->message->exchange->api_key;
+
+    if (api == KAFKA_API_METADATA)
+        state->names_topics = event->message->topics != NULL;
+    if (state->has_worked || kafka_is_bootstrap_api(api))
+        return;
+    state->has_worked = true;
+
+    ((client_state *)kafka_table_get(&clients, (kafka_key){ .first = connection->client }))->has_worked = true;
+    port_of(connection->broker)->working +=
+        kafka_table_add(&working, (kafka_key){ .first = kafka_broker_of(connection) });
+    kafka_table_add(&working, (kafka_key){ connection->client->host, NULL, connection->broker->port });
+}
+
+static void
+keep_advertisement(const kafka_event *event, const kafka_broker *endpoint)
+{
+    advertisement *known = kafka_table_get(&advertisements, (kafka_key){ .first = endpoint });
+
+    if (known->endpoint)
+        return;
+    *known = (advertisement){ NULL, endpoint, kafka_ref(event->connection), event->now };
+    if (g_hostname_is_ip_address(endpoint->host))
+        return;
+
+    port_state *port = port_of(endpoint);
+    if (port->names++ == 0)
+        port->first_name = known;
+    else
+        port->last_name->next = known;
+    port->last_name = known;
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    const kafka_message_summary *message = event->message;
+    const connection_state *state = event->state;
+    bool is_coordinator = message->exchange->api_key == KAFKA_API_FIND_COORDINATOR;
+    const kafka_broker *wanted = NULL;
+
+    if (!is_coordinator && message->exchange->api_key != KAFKA_API_METADATA)
+        return;
+    for (const kafka_broker_row *row = message->brokers; row; row = row->next) {
+        const kafka_broker *endpoint = kafka_advertised_broker(row);
+        if (endpoint)
+            keep_advertisement(event, endpoint);
+        if (is_coordinator ||
+            (state->names_topics && message->partitions && message->partitions->leader == row->node_id))
+            wanted = endpoint;
+    }
+    kafka_note_needed_names(event);
+
+    client_state *client = wanted && !message->errors && !state->has_worked
+                               ? kafka_table_get(&clients, (kafka_key){ .first = event->connection->client })
+                               : NULL;
+    if (client && event->now.ns - client->lookups.current.last.ns >= SAME_LOOKUP) {
+        client->wanted = wanted;
+        kafka_add_to_run(&client->lookups, &refreshing, event, 0);
+    }
+}
+
+static void
+on_end(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    kafka_key key = { connection->client->host, connection->broker, 0 };
+    bool is_refused = connection->closed_by == KAFKA_BROKER;
+
+    if (connection->is_established) {
+        port_of(connection->broker)->accepts[is_ipv6(connection->broker)] = true;
+        kafka_table_add(&reached, key);
+        kafka_table_add(&reached, (kafka_key){ connection->client->host, NULL, connection->broker->port });
+    } else if (connection->opened.frame != 0 &&
+               (is_refused || event->now.ns - connection->opened.ns >= KAFKA_MIN_SYN_WAIT)) {
+        kafka_run *attempts = kafka_table_get(&failures, key);
+        kafka_extend_run(attempts, connection, connection->opened);
+        attempts->amount += is_refused;
+    }
+}
+
+/* Then an unknown address is a web server, for all that the capture shows. */
+static bool
+is_shared_with_web(const kafka_broker *endpoint)
+{
+    return endpoint->port == HTTPS_PORT && port_of(endpoint)->working > 0 && !endpoint->is_advertised &&
+           !endpoint->has_responded && !endpoint->alias;
+}
+
+/* The advertisement that made a client try an endpoint; NULL if there is none. */
+static const advertisement *
+origin_of(const kafka_run *attempts)
+{
+    const kafka_broker *endpoint = attempts->last_connection.broker;
+    const port_state *port = port_of(endpoint);
+    const advertisement *origin = kafka_table_find(&advertisements, (kafka_key){ .first = endpoint });
+
+    if (!origin && endpoint->alias)
+        origin = kafka_table_find(&advertisements, (kafka_key){ .first = endpoint->alias });
+    if (!origin && port->working < port->names) {
+        origin = port->first_name;
+        for (unsigned i = 0; origin && i < MAX_NAMES && kafka_is_elsewhere(origin->endpoint, endpoint); i++)
+            origin = origin->next;
+    }
+    return origin && origin->when.frame < attempts->last.frame ? origin : NULL;
+}
+
+static void
+report_unreachable(const kafka_run *attempts, const advertisement *origin)
+{
+    const kafka_broker *endpoint = attempts->last_connection.broker;
+    kafka_occurrence found = kafka_occurrence_of_run(attempts, &unreachable);
+    bool is_ambiguous =
+        origin->endpoint != endpoint && origin->endpoint != endpoint->alias && port_of(endpoint)->names > 1;
+
+    port_of(endpoint)->has_failures = true;
+    found.subject.broker = is_ambiguous ? endpoint : origin->endpoint;
+    if (origin->connection.client->host == found.subject.client->host || kafka_is_loopback(endpoint))
+        found.subject.client = origin->connection.client;
+    kafka_finding *finding =
+        kafka_report(&found, "Cannot connect to %s, %s", found.subject.broker->label,
+                     is_ambiguous ? "probably one of the advertised brokers" : "which the cluster advertises");
+    kafka_set_evidence(finding,
+                       "%s advertises %s%s in frame %u. Attempts to connect to %s: %" PRIu64 " refused, %" PRIu64
+                       " without an answer.",
+                       origin->connection.broker->label, origin->endpoint->label,
+                       is_ambiguous ? " and other names with this port" : "", origin->when.frame, endpoint->label,
+                       attempts->amount, attempts->count - attempts->amount);
+    kafka_add_frame(finding, origin->connection, origin->when);
+}
+
+static void
+judge_failures(void *entry)
+{
+    const kafka_run *attempts = entry;
+    const kafka_broker *endpoint = attempts->last_connection.broker;
+    const port_state *port = port_of(endpoint);
+    bool was_reached =
+        kafka_table_find(&reached, (kafka_key){ attempts->last_connection.client->host, endpoint, 0 }) != NULL;
+    const advertisement *origin = was_reached ? NULL : origin_of(attempts);
+
+    if (!endpoint->is_advertised && !port->accepts[is_ipv6(endpoint)] && port->accepts[!is_ipv6(endpoint)])
+        return; /* a name has addresses of both families, and the other one works */
+    if (is_shared_with_web(endpoint))
+        return;
+    if (origin) {
+        report_unreachable(attempts, origin);
+        return;
+    }
+
+    bool has_recovered = was_reached && endpoint->last_active > attempts->last.frame;
+    kafka_occurrence found = kafka_occurrence_of_run(attempts, &connection_failed);
+    found.subject.broker = endpoint;
+    kafka_finding *finding = kafka_report(&found, "Cannot connect to the broker");
+    kafka_set_evidence(
+        finding, "Attempts to connect to %s in %.1f s: %" PRIu64 " refused, %" PRIu64 " without an answer.%s",
+        endpoint->label, kafka_run_seconds(attempts), attempts->amount, attempts->count - attempts->amount,
+        has_recovered             ? " It accepts connections afterwards."
+        : endpoint->has_responded ? ""
+                                  : " Only its port suggests that this is a broker.");
+}
+
+/* Could the wanted endpoint be one that the client has reached? */
+static bool
+may_have_reached(const kafka_run *lookups, const kafka_broker *wanted)
+{
+    const kafka_connection_ref *connection = &lookups->last_connection;
+    kafka_key by_port = { connection->client->host, NULL, wanted->port };
+
+    if (kafka_table_find(&working, by_port))
+        return true;
+    if (wanted->port != connection->broker->port)
+        return kafka_table_find(&reached, by_port) != NULL;
+    return wanted->has_responded || (strcmp(wanted->host, "localhost") == 0 && kafka_is_loopback(connection->broker)) ||
+           (lookups->last.ns - lookups->first.ns) / (int64_t)lookups->count < MIN_BACKOFF;
+}
+
+static void
+judge_lookups(void *entry)
+{
+    const client_state *client = entry;
+    const kafka_run *lookups = &client->lookups.longest;
+    const kafka_broker *wanted = client->wanted;
+
+    if (client->has_worked || lookups->count == 0 || lookups->last.ns - lookups->first.ns < MIN_REFRESHING ||
+        port_of(wanted)->has_failures || may_have_reached(lookups, wanted))
+        return;
+
+    bool is_name = !g_hostname_is_ip_address(wanted->host) && !kafka_is_loopback(wanted) &&
+                   !kafka_lookups_of(wanted)->has_resolved;
+    kafka_occurrence found = kafka_occurrence_of_run(lookups, is_name ? &unresolvable : &unreachable);
+    found.subject.broker = wanted;
+    kafka_finding *finding = kafka_report(&found, "Probably cannot %s %s, which the cluster advertises",
+                                          is_name ? "resolve" : "connect to", wanted->label);
+    kafka_set_evidence(
+        finding,
+        "In %.1f s, %s refers the client to %s %" PRIu64 " times, but the client never produces, fetches "
+        "or joins a group. Its connections to that address could also be outside this capture, or it "
+        "could be a tool that only polls metadata.",
+        kafka_run_seconds(lookups), lookups->last_connection.broker->label, wanted->label, lookups->count);
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    kafka_table_conclude(&failures);
+    kafka_table_conclude(&clients);
+    kafka_report_unresolved(&unresolvable);
+}
+
+const kafka_analyzer kafka_advertised_analyzer = {
+    .causes = KAFKA_CAUSES(&unreachable, &unresolvable, &connection_failed),
+    .state_size = sizeof(connection_state),
+    .on_request = on_request,
+    .on_response = on_response,
+    .on_end = on_end,
+    .on_capture_end = on_capture_end,
+};

@@ -1,0 +1,183 @@
+/* sasl.c
+ * A client and a listener disagree about SASL
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/core/rule_causes.h"
+#include "diagnosis/core/runs.h"
+
+#define MIN_CLOSES 2 /* one close could be a restart, unless other clients authenticate on this listener */
+
+static kafka_cause missing = {
+    .name = "sasl_missing",
+    .title = "Client without SASL on a SASL listener",
+    .severity = KAFKA_ERROR,
+    .advice = "Set security.protocol to SASL_SSL or SASL_PLAINTEXT, with sasl.mechanism and sasl.jaas.config "
+              "(librdkafka: sasl.username and sasl.password). SASL_PLAINTEXT exposes PLAIN passwords and tokens to "
+              "the network.",
+    .symptoms = "unanswered protocol_violation",
+};
+
+static kafka_cause wrong_mechanism = {
+    .name = "sasl_wrong_mechanism",
+    .title = "SASL mechanism is not enabled",
+    .severity = KAFKA_ERROR,
+    .advice = "Set sasl.mechanism of the client to one that the listener offers, or add the client's to "
+              "sasl.enabled.mechanisms of the broker.",
+    .filter = "kafka.api_key == 17",
+    .symptoms = "UNSUPPORTED_SASL_MECHANISM unanswered",
+};
+
+static kafka_cause on_plaintext = {
+    .name = "sasl_on_plaintext",
+    .title = "SASL client on a listener without SASL",
+    .severity = KAFKA_ERROR,
+    .advice = "Use the port of the SASL listener in bootstrap.servers. This port needs security.protocol PLAINTEXT or "
+              "SSL, with which the client does not log in as its SASL user.",
+    .filter = "kafka.api_key == 17",
+    .symptoms = "ILLEGAL_SASL_STATE unanswered",
+};
+
+typedef struct {
+    const char *mechanism; /* of the last SaslHandshake request */
+    bool has_start;        /* the connection's first request was captured */
+    bool is_served;        /* a request other than ApiVersions was answered */
+    bool is_unacceptable;  /* a listener without SASL would close the connection at one of its requests too */
+} connection_state;
+
+typedef struct {
+    bool requires_sasl;
+    bool serves_without_sasl;
+} listener_state;
+
+static void judge(void *entry);
+
+static kafka_table listeners = KAFKA_TABLE_OF(listener_state, "endpoints", .lifetime = KAFKA_LASTING);
+static kafka_table closes = KAFKA_TABLE_OF(kafka_run, "rejected clients",
+                                           .conclude = judge); /* by client and broker; `amount` is the last API key */
+
+static void
+on_request(const kafka_event *event)
+{
+    connection_state *state = event->state;
+    int16_t api = event->message->exchange->api_key;
+
+    if (event->connection->requests == 1)
+        state->has_start = event->connection->opened.frame != 0 || api == KAFKA_API_API_VERSIONS;
+    for (const kafka_violation *violation = event->message->violations; violation; violation = violation->next)
+        state->is_unacceptable |=
+            violation->rule == KAFKA_RULE_SCHEMA || kafka_rules[violation->rule].reaction == KAFKA_CLOSES;
+    if (api == KAFKA_API_SASL_HANDSHAKE) {
+        const char *mechanism = kafka_keep_name(kafka_string_in(event->message, KAFKA_SASL_MECHANISM));
+        state->mechanism = mechanism ? mechanism : "(none)";
+    }
+}
+
+static void
+report_mechanism(const kafka_event *event, const char *mechanism)
+{
+    kafka_occurrence found = kafka_occurrence_at(event, &wrong_mechanism);
+    char offered[1000] = "";
+
+    for (const kafka_field *field = event->message->fields;
+         (field = kafka_find_field(field, KAFKA_SASL_MECHANISM_OFFERED)); field = field->next) {
+        const char *name = kafka_keep_name(kafka_span_of(event->message, field));
+        size_t length = strlen(offered);
+        if (!name || length + strlen(", ") + strlen(name) >= sizeof offered)
+            break;
+        snprintf(offered + length, sizeof offered - length, length > 0 ? ", %s" : "%s", name);
+    }
+    found.subject.broker = kafka_broker_of(event->connection);
+    kafka_finding *finding = kafka_report(&found, "%s is not enabled on %s, which offers %s", mechanism,
+                                          found.subject.broker->label, *offered ? offered : "no mechanism");
+    kafka_set_evidence(finding, "The SaslHandshake response in frame %u has UNSUPPORTED_SASL_MECHANISM.",
+                       event->now.frame);
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    connection_state *state = event->state;
+    const kafka_broker *broker = kafka_broker_of(event->connection);
+
+    if (state->is_served || event->message->exchange->api_key == KAFKA_API_API_VERSIONS)
+        return;
+    state->is_served = true;
+
+    int16_t error = kafka_first_error(event->message);
+    listener_state *listener = kafka_table_get(&listeners, (kafka_key){ .first = broker });
+    listener->requires_sasl |= state->mechanism && error == 0;
+    listener->serves_without_sasl |= !state->mechanism && state->has_start && event->connection->last_gap == 0;
+    if (state->mechanism && error == KAFKA_CODE_UNSUPPORTED_SASL_MECHANISM) {
+        report_mechanism(event, state->mechanism);
+    } else if (state->mechanism && error == KAFKA_CODE_ILLEGAL_SASL_STATE && state->has_start) {
+        kafka_occurrence found = kafka_occurrence_at(event, &on_plaintext);
+        found.subject.broker = broker;
+        kafka_set_evidence(
+            kafka_report(&found, "No SASL on %s, but the client asks for %s", broker->label, state->mechanism),
+            "The connection's first SaslHandshake is answered with ILLEGAL_SASL_STATE in frame %u.", event->now.frame);
+    }
+}
+
+/* A SASL listener answers ApiVersions, and closes the connection at any other request before the handshake. */
+static void
+on_end(const kafka_event *event)
+{
+    const connection_state *state = event->state;
+    const kafka_connection *connection = event->connection;
+    const kafka_request *request = kafka_rejected_request(connection);
+
+    if (!request || !state->has_start || state->mechanism || state->is_served || state->is_unacceptable ||
+        request->exchange->api_key == KAFKA_API_API_VERSIONS)
+        return;
+
+    kafka_run *run = kafka_table_get(&closes, (kafka_key){ connection->client, connection->broker, 0 });
+    kafka_extend_run(run, connection, connection->closed);
+    run->amount = (uint16_t)request->exchange->api_key;
+}
+
+static void
+judge(void *entry)
+{
+    const kafka_run *run = entry;
+
+    const kafka_broker *broker = run->last_connection.broker;
+    const listener_state *listener = kafka_table_find(&listeners, (kafka_key){ .first = broker });
+    bool is_certain = listener && listener->requires_sasl;
+    if ((listener && listener->serves_without_sasl) ||
+        (!is_certain && (run->count < MIN_CLOSES || !kafka_is_bootstrap_api((int16_t)run->amount))))
+        return;
+    kafka_occurrence found = kafka_occurrence_of_run(run, &missing);
+    found.subject.broker = broker;
+    kafka_finding *finding = kafka_report(&found, "SASL is %srequired on %s, but the client does not authenticate",
+                                          is_certain ? "" : "probably ", broker->label);
+    kafka_set_evidence(finding,
+                       "The broker closes %" PRIu64
+                       " connection%s at a request, such as %s, that no SaslHandshake precedes. %s",
+                       run->count, KAFKA_PLURAL(run->count), kafka_api_name((int16_t)run->amount),
+                       is_certain ? "Other connections authenticate on this listener."
+                                  : "A controller's listener, or a proxy without a backend, would do the same.");
+
+    found.cause = kafka_cause_of_rule(KAFKA_RULE_LOGIN);
+    finding = kafka_report(&found, "Protocol violation by the client: it sends %s without the SASL login that %s %s",
+                           kafka_api_name((int16_t)run->amount), broker->label,
+                           is_certain ? "requires" : "probably requires");
+    kafka_set_evidence(finding, "The broker closes the connection in frame %u.", found.when.frame);
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    kafka_table_conclude(&closes);
+}
+
+const kafka_analyzer kafka_sasl_analyzer = {
+    .causes = KAFKA_CAUSES(&wrong_mechanism, &on_plaintext, &missing),
+    .roles = KAFKA_ROLES(KAFKA_SASL_MECHANISM, KAFKA_SASL_MECHANISM_OFFERED),
+    .state_size = sizeof(connection_state),
+    .on_request = on_request,
+    .on_response = on_response,
+    .on_end = on_end,
+    .on_capture_end = on_capture_end,
+};

@@ -1,0 +1,109 @@
+/* commit_per_record.c
+ * A consumer commits its offset after each record
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/core/runs.h"
+#include "auto_commit.h"
+
+/* Automatic commits come every five seconds. A short burst, or a few commits a second, cost little. */
+static const kafka_run_limit committing = { 50, KAFKA_SECOND / 5 };
+
+static kafka_cause commit_per_record = {
+    .name = "commit_per_record",
+    .title = "One offset commit per record",
+    .severity = KAFKA_WARNING,
+    .advice = "Each commit is a round trip and a replicated write. Commit processed records once per poll or on a "
+              "timer; a crash then repeats more of them. " KAFKA_AUTO_COMMIT_ADVICE,
+    .filter = "kafka.api_key == 8",
+    .symptoms = "growing_lag",
+};
+
+typedef struct {
+    kafka_runs singles;
+    const char *group;
+} consumer;
+
+static void judge(void *entry);
+
+static kafka_table offsets = KAFKA_TABLE_OF(uint64_t, "committed partitions"); /* by group, topic and partition */
+static kafka_table consumers =
+    KAFKA_TABLE_OF(consumer, "committing connections", .conclude = judge); /* by group and connection */
+static kafka_table trickles =
+    KAFKA_TABLE_OF(uint64_t, "clients"); /* by client: fetched records that came alone, without lag */
+
+static void
+report(const consumer *client)
+{
+    const kafka_run *run = &client->singles.longest;
+    kafka_occurrence found = kafka_occurrence_of_run(run, &commit_per_record);
+    const uint64_t *trickled = kafka_table_find(&trickles, (kafka_key){ .first = found.subject.client });
+
+    if (trickled && *trickled * 2 > run->count) /* it commits once per poll, and keeps up */
+        return;
+    found.subject.group = client->group;
+    kafka_set_evidence(kafka_report(&found, "A commit for each record: %.0f commits a second",
+                                    (double)run->count / kafka_run_seconds(run)),
+                       "%" PRIu64 " OffsetCommit requests in %.1f s each advance the group's offsets by exactly one.",
+                       run->count, kafka_run_seconds(run));
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
+        uint64_t *count = row->records && row->records->count == 1 && row->lag == 0
+                              ? kafka_table_get(&trickles, (kafka_key){ .first = event->connection->client })
+                              : NULL;
+        if (count)
+            ++*count;
+    }
+}
+
+static void
+on_request(const kafka_event *event)
+{
+    uint64_t advance = 0;
+
+    for (const kafka_partition_row *row = event->message->partitions; row && event->group; row = row->next) {
+        uint64_t *committed =
+            kafka_table_get(&offsets, (kafka_key){ event->group, kafka_topic_of(row->topic), row->partition });
+        if (row->offset >= 0) {
+            advance += (uint64_t)row->offset - *committed;
+            *committed = (uint64_t)row->offset;
+        }
+    }
+
+    consumer *client =
+        advance == 1 ? kafka_table_get(&consumers, (kafka_key){ event->group, NULL, (int64_t)event->connection->id })
+                     : NULL;
+    if (client && kafka_add_to_run(&client->singles, &committing, event, 0)) {
+        client->group = event->group->name;
+        report(client);
+    }
+}
+
+static void
+judge(void *entry)
+{
+    const consumer *client = entry;
+
+    if (client->singles.longest.count > 0)
+        report(client);
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    kafka_table_conclude(&consumers);
+}
+
+const kafka_analyzer kafka_commit_per_record_analyzer = {
+    .causes = KAFKA_CAUSES(&commit_per_record),
+    .apis = KAFKA_APIS(KAFKA_API_OFFSET_COMMIT, KAFKA_API_FETCH),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_OFFSET),
+    .on_request = on_request,
+    .on_response = on_response,
+    .on_capture_end = on_capture_end,
+};

@@ -1,0 +1,107 @@
+/* offset_reset.c
+ * A consumer's offset is out of range, and it continues elsewhere
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/core/analyzer.h"
+
+static kafka_cause offset_reset = {
+    .name = "offset_reset",
+    .title = "Consumer's offset was reset",
+    .severity = KAFKA_ERROR,
+    .advice = "Raise retention.ms and retention.bytes of the topic, or keep the consumer from falling so far behind. "
+              "auto.offset.reset decides what follows: earliest skips the deleted records, latest skips all, and none "
+              "(librdkafka: error) stops.",
+    .filter = "kafka.api_key == 1",
+    .symptoms = "OFFSET_OUT_OF_RANGE",
+};
+
+static const char backward_advice[] =
+    "The offset was beyond the end of the log: the topic was recreated, or truncated by an unclean leader election. "
+    "auto.offset.reset decides what follows: earliest reads the log from its start, latest (the default) skips all "
+    "records in it, and none (librdkafka: error) stops.";
+
+typedef struct {
+    kafka_connection_ref connection;
+    int64_t offset;
+    kafka_moment when;
+} refusal;
+
+typedef struct {
+    uint64_t records;
+    unsigned resets;
+} total;
+
+static kafka_table refusals = KAFKA_TABLE_OF(refusal, "refused partitions"); /* by client, topic and partition */
+static kafka_table totals = KAFKA_TABLE_OF(total, "clients");                /* by client, topic and direction */
+
+static void
+on_response(const kafka_event *event)
+{
+    if (!event->request || event->message->exchange->is_of_follower)
+        return;
+    for (const kafka_error_row *error = event->message->errors; error; error = error->next) {
+        const kafka_fetched_partition *partition = error->code == KAFKA_CODE_OFFSET_OUT_OF_RANGE && error->partition
+                                                       ? kafka_fetched(event->connection, error->partition)
+                                                       : NULL;
+        refusal *refused = partition && partition->fetch_offset >= 0
+                               ? kafka_table_get(&refusals, (kafka_key){ event->connection->client, partition->topic,
+                                                                         partition->partition })
+                               : NULL;
+        if (refused)
+            *refused = (refusal){ kafka_ref(event->connection), partition->fetch_offset, event->now };
+    }
+}
+
+static void
+report(const kafka_event *event, const kafka_partition_row *row, const refusal *refused)
+{
+    const kafka_topic *topic = kafka_topic_of(row->topic);
+    bool is_forward = row->offset > refused->offset;
+    total *all = kafka_table_get(&totals, (kafka_key){ event->connection->client, topic, is_forward });
+
+    all->records += (uint64_t)ABS(row->offset - refused->offset);
+
+    kafka_occurrence found = kafka_occurrence_at(event, &offset_reset);
+    found.subject = (kafka_subject){ event->connection->client, NULL, topic,
+                                     kafka_only_group(event->connection->client), is_forward ? NULL : backward_advice };
+    found.weight = ++all->resets;
+    kafka_finding *finding = kafka_report(&found, "Offset reset %s %" PRIu64 " records of %s",
+                                          is_forward ? "skips" : "goes back by", all->records, topic->name);
+    kafka_set_evidence(finding,
+                       "%sThe fetch of %s-%d at offset %" PRId64 " is refused with OFFSET_OUT_OF_RANGE in frame %u, "
+                       "and the next one is at %" PRId64
+                       ". Compaction and transaction markers make the number an upper bound.",
+                       all->resets > 1 ? "This is the sum of several resets. " : "", topic->name, row->partition,
+                       refused->offset, refused->when.frame, row->offset);
+    kafka_add_frame(finding, refused->connection, refused->when);
+    if (finding && !is_forward)
+        finding->advice = backward_advice;
+}
+
+static void
+on_request(const kafka_event *event)
+{
+    if (!kafka_table_first(&refusals))
+        return;
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
+        refusal *refused = kafka_table_find(
+            &refusals, (kafka_key){ event->connection->client, kafka_topic_of(row->topic), row->partition });
+        if (!refused || row->offset < 0)
+            continue;
+        if (row->offset != refused->offset) {
+            if (refused->connection.id != event->connection->id && kafka_open_connection(refused->connection))
+                continue; /* another consumer with the same client ID */
+            report(event, row, refused);
+        }
+        kafka_table_remove(refused);
+    }
+}
+
+const kafka_analyzer kafka_offset_reset_analyzer = {
+    .causes = KAFKA_CAUSES(&offset_reset),
+    .apis = KAFKA_APIS(KAFKA_API_FETCH),
+    .on_request = on_request,
+    .on_response = on_response,
+};

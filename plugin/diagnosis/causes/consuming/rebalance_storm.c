@@ -1,0 +1,156 @@
+/* rebalance_storm.c
+ * A group rebalances again and again: because it does not settle, or during a deploy
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/core/runs.h"
+#include "cluster/turnover.h"
+
+/* A restart of one member takes two rebalances. One that keeps exceeding max.poll.interval.ms causes two in five
+ * minutes. */
+static const kafka_run_limit storming = { 5, 300 * KAFKA_SECOND };
+
+#define MIN_RETURNS  2  /* one new instance may fail in a deploy */
+#define MIN_REJOINS  4  /* subscriptions and topics change now and then */
+#define MIN_UNSEEN   10 /* more than a member sees of the deploy of a small group */
+#define MIN_REPLACED 2  /* one is a restart */
+
+#define FIND_MEMBER                                                                                             \
+    "Find the member that keeps leaving or rejoining. If it is slow, raise max.poll.interval.ms or take fewer " \
+    "records in one poll (max.poll.records in Java). If it restarts, fix that"
+
+#define MEMBERSHIP "kafka.api_key in {11..14, 68, 76, 88}" /* JoinGroup to SyncGroup, and the newer heartbeats */
+
+static kafka_cause storm = {
+    .name = "rebalance_storm",
+    .title = "Group rebalances again and again",
+    .severity = KAFKA_WARNING,
+    .advice = FIND_MEMBER ", and set group.instance.id so that a restart needs no rebalance.",
+    .filter = MEMBERSHIP,
+    .symptoms = "rebalance rolling_deploy UNKNOWN_MEMBER_ID ILLEGAL_GENERATION REBALANCE_IN_PROGRESS "
+                "MEMBER_ID_REQUIRED FENCED_MEMBER_EPOCH growing_lag reprocessing",
+    .explains = KAFKA_REJECTED,
+};
+
+static kafka_cause deploy = {
+    .name = "rolling_deploy",
+    .title = "Members of a group were replaced",
+    .severity = KAFKA_NOTE,
+    .advice = "Nothing to do if this was a deploy.",
+    .filter = MEMBERSHIP,
+    .symptoms = "rebalance",
+};
+
+static const char classic_deploy_advice[] =
+    "Nothing to do if this was a deploy. With group.instance.id, a restart needs no rebalance; with a cooperative "
+    "assignor or group.protocol=consumer, only the partitions that move are paused.";
+
+typedef struct {
+    kafka_runs rebalances;
+    kafka_turnover turnover; /* as of the last rebalance */
+} history;
+
+static void judge_deploy(void *entry);
+
+static kafka_table groups = KAFKA_TABLE_OF(history, "groups", .conclude = judge_deploy);
+
+static bool
+is_unsettled(const kafka_turnover *turnover)
+{
+    return turnover->returns >= MIN_RETURNS || turnover->rejoins >= MIN_REJOINS || turnover->unseen >= MIN_UNSEEN;
+}
+
+static void
+judge_deploy(void *entry)
+{
+    const kafka_turnover *turnover = &((const history *)entry)->turnover;
+    const kafka_group_state *group = kafka_key_of(entry)->first;
+    unsigned replaced = MIN(turnover->left, turnover->joined);
+    char cost[80] = "pause only the partitions that move";
+
+    if (replaced < MIN_REPLACED || is_unsettled(turnover))
+        return;
+    if (turnover->rebalance_time > 0)
+        snprintf(cost, sizeof cost, "take %.1f s in all, at most %.1f s each", kafka_seconds(turnover->rebalance_time),
+                 kafka_seconds(turnover->longest));
+
+    kafka_run run = { turnover->rebalances,     0, turnover->first, turnover->last, turnover->first_connection,
+                      turnover->last_connection };
+    kafka_occurrence found = kafka_occurrence_of_run(&run, &deploy);
+    found.subject = (kafka_subject){ .group = group->name, .variant = group };
+    kafka_finding *finding = kafka_report(&found, "Probably a deploy: %u members of %s are replaced; %u rebalances %s",
+                                          replaced, group->name, turnover->rebalances, cost);
+    kafka_set_evidence(finding, "Within %.0f s, %u of the original members leave, each once, and %u new ones join.",
+                       kafka_run_seconds(&run), turnover->left, turnover->joined);
+    if (finding && group->protocol == KAFKA_CLASSIC_GROUP)
+        finding->advice = classic_deploy_advice;
+}
+
+static void
+report_storm(const kafka_group_state *group, const kafka_run *run, const kafka_turnover *turnover)
+{
+    kafka_occurrence found = kafka_occurrence_of_run(run, &storm);
+
+    found.subject = (kafka_subject){ .group = group->name, .variant = group };
+
+    kafka_finding *finding = kafka_report(&found, "Rebalance storm: the group %s rebalances at least %" PRIu64 " times",
+                                          group->name, run->count);
+    if (turnover->returns >= MIN_RETURNS) {
+        kafka_set_evidence(finding,
+                           "Within %.0f s, members leave and return, or restart soon after they have joined, %u times. "
+                           "The last member to leave: %s.",
+                           kafka_run_seconds(run), turnover->returns,
+                           turnover->last_leaver.client ? turnover->last_leaver.client->label : "none in the capture");
+        kafka_add_frame(finding, turnover->last_leaver, turnover->last_leave);
+    } else if (turnover->rejoins >= MIN_REJOINS) {
+        kafka_set_evidence(finding,
+                           "Within %.0f s, the same members rejoin %u times. One of them probably keeps changing "
+                           "its subscription, or the topics keep changing.",
+                           kafka_run_seconds(run), turnover->rejoins);
+    } else {
+        kafka_set_evidence(finding,
+                           "This takes %.0f s. The members that cause it are not in the capture, so the deploy "
+                           "of a large group would look the same: capture at the coordinator.",
+                           kafka_run_seconds(run));
+    }
+    if (finding && (group->protocol == KAFKA_SHARE_GROUP || group->protocol == KAFKA_STREAMS_GROUP))
+        finding->advice = FIND_MEMBER ".";
+}
+
+static void
+on_message(const kafka_event *event)
+{
+    const kafka_turnover *turnover =
+        event->group && event->request
+            ? kafka_update_turnover(event->connection, event->message, event->request, event->group)
+            : NULL;
+
+    if (!turnover)
+        return;
+
+    history *known = kafka_table_get(&groups, (kafka_key){ .first = event->group });
+    if (turnover->first.frame != known->turnover.first.frame) /* another series has begun */
+        judge_deploy(known);
+    known->turnover = *turnover;
+    kafka_add_to_run(&known->rebalances, &storming, event, 0);
+    if (is_unsettled(turnover) && known->rebalances.longest.last.frame == event->now.frame)
+        report_storm(event->group, &known->rebalances.longest, turnover);
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    kafka_table_conclude(&groups);
+}
+
+const kafka_analyzer kafka_rebalance_storm_analyzer = {
+    .causes = KAFKA_CAUSES(&storm, &deploy),
+    .apis = KAFKA_APIS(KAFKA_API_JOIN_GROUP, KAFKA_API_SYNC_GROUP, KAFKA_API_HEARTBEAT, KAFKA_API_LEAVE_GROUP,
+                       KAFKA_API_CONSUMER_GROUP_HEARTBEAT, KAFKA_API_SHARE_GROUP_HEARTBEAT,
+                       KAFKA_API_STREAMS_GROUP_HEARTBEAT),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_ASSIGNED_PARTITIONS),
+    .on_request = on_message,
+    .on_response = on_message,
+    .on_capture_end = on_capture_end,
+};

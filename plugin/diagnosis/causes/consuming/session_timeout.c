@@ -1,0 +1,162 @@
+/* session_timeout.c
+ * A member stops sending heartbeats, and the coordinator removes it
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/core/analyzer.h"
+
+/* The default of group.min.session.timeout.ms, for members whose own timeout is not in the capture. */
+#define MIN_TIMEOUT (6 * KAFKA_SECOND)
+#define MAX_SESSION (30 * KAFKA_MINUTE) /* the default of group.max.session.timeout.ms */
+
+#define FIND_SILENCE                                                                                                 \
+    "Find out why the process was silent: a crash, garbage collection, CPU throttling, a blocked event loop or the " \
+    "network. "
+#define ON_BROKERS(type)                                                                                          \
+    FIND_SILENCE "The brokers set the timeout: group." type ".session.timeout.ms. Above 60000, raise group." type \
+                 ".max.session.timeout.ms first, or their configuration is invalid."
+
+static kafka_cause session_timeout = {
+    .name = "session_timeout",
+    .title = "Member was removed after its session timeout",
+    .severity = KAFKA_WARNING,
+    .advice = FIND_SILENCE "To tolerate longer pauses, raise session.timeout.ms of the consumer.",
+    .symptoms = "UNKNOWN_MEMBER_ID ILLEGAL_GENERATION FENCED_MEMBER_EPOCH rebalance_storm slow_reader growing_lag "
+                "slow_rebalance reprocessing",
+};
+
+static const char *const advice[KAFKA_GROUP_TYPES] = {
+    [KAFKA_CONSUMER_GROUP] = ON_BROKERS("consumer"),
+    [KAFKA_SHARE_GROUP] = ON_BROKERS("share"),
+    [KAFKA_STREAMS_GROUP] = ON_BROKERS("streams"),
+};
+
+static const char static_advice[] =
+    FIND_SILENCE "A static member also falls silent, without leaving, when it exceeds max.poll.interval.ms: then take "
+                 "fewer records in one poll, or raise that setting. Otherwise raise session.timeout.ms.";
+
+typedef struct {
+    kafka_connection_ref connection; /* of the last contact */
+    kafka_moment contact;
+    const char *advice; /* for its protocol; NULL: that of the cause */
+    int32_t timeout_ms; /* 0: unknown */
+    bool is_accepted;   /* it was heard from, without an error, since the last member list */
+} member;
+
+static kafka_table groups = KAFKA_TABLE_OF(bool, "groups");
+static kafka_table members =
+    KAFKA_TABLE_OF(member, "group members", .has_owners = true, .lifetime = KAFKA_DEFAULT_LIFETIME);
+
+static kafka_key
+key_of(const kafka_event *event, const char *id)
+{
+    return (kafka_key){ kafka_owner_of(kafka_table_get(&groups, (kafka_key){ .first = event->group })), id, 0 };
+}
+
+/* `how` completes a sentence about the frame of the event. */
+static void
+check_removed(const kafka_event *event, const char *id, int64_t until, const char *how)
+{
+    member *known = kafka_table_find(&members, key_of(event, id));
+
+    if (!known || kafka_has_gap_after(known->connection, known->contact.frame))
+        return;
+
+    /* The coordinator's timer starts shortly before its response. */
+    int64_t silence = until - known->contact.ns;
+    if (silence < (known->timeout_ms > 0 ? known->timeout_ms * KAFKA_MILLISECOND : MIN_TIMEOUT) / 100 * 98)
+        return;
+
+    char timeout[100] = "The timeout is not in the capture; an administrator could also have removed it.";
+    if (known->timeout_ms > 0)
+        snprintf(timeout, sizeof timeout, "Its session timeout is %d ms.", known->timeout_ms);
+    kafka_occurrence found = kafka_occurrence_at(event, &session_timeout);
+    found.subject = (kafka_subject){ .client = known->connection.client, .group = event->group->name };
+    found.since = known->contact;
+    found.first_connection = known->connection;
+    kafka_finding *finding =
+        kafka_report(&found, "%s: the group %s has removed the member %s",
+                     known->timeout_ms > 0 ? "Session timeout" : "Probably a session timeout", event->group->name, id);
+    kafka_set_evidence(
+        finding, "After frame %u, the member neither sends a heartbeat nor leaves for %.1f s, and frame %u %s. %s",
+        known->contact.frame, kafka_seconds(silence), event->now.frame, how, timeout);
+    if (finding && known->advice)
+        finding->advice = known->advice;
+    kafka_table_remove(known);
+}
+
+/* The leader's JoinGroup response lists all members. A rebalance that has begun waits for a silent one to expire. */
+static void
+check_member_list(const kafka_event *event)
+{
+    for (member *known = kafka_first_owned(&members, key_of(event, NULL).first), *next; known; known = next) {
+        const char *id = kafka_key_of(known)->second;
+        bool was_accepted = known->is_accepted;
+        next = kafka_next_owned(known);
+        known->is_accepted = false;
+        if (was_accepted && !kafka_is_member(event->group, id))
+            check_removed(event, id, event->now.ns, "lists the members without it");
+        else if (!kafka_is_member(event->group, id) && event->now.ns - known->contact.ns > MAX_SESSION)
+            kafka_table_remove(known);
+    }
+}
+
+static void
+on_request(const kafka_event *event)
+{
+    int16_t api = event->message->exchange->api_key;
+
+    if (api != KAFKA_API_LEAVE_GROUP && !(kafka_is_epoch_heartbeat(api) && event->request->generation < 0))
+        return;
+    for (const kafka_field *field = event->message->fields; field; field = field->next) {
+        if (field->role != KAFKA_MEMBER_ID && field->role != KAFKA_GROUP_INSTANCE_ID)
+            continue;
+        const char *id = kafka_keep_name(kafka_span_of(event->message, field));
+        member *known = kafka_table_find(&members, key_of(event, id));
+        if (known)
+            kafka_table_remove(known);
+    }
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    const kafka_request *request = event->request;
+    int16_t api = event->message->exchange->api_key, error = kafka_first_error(event->message);
+
+    if (!event->group || !request || request->generation < 0 || api == KAFKA_API_LEAVE_GROUP)
+        return;
+
+    const char *id =
+        request->member ? request->member : kafka_keep_name(kafka_string_in(event->message, KAFKA_MEMBER_ID));
+    if (error == KAFKA_CODE_UNKNOWN_MEMBER_ID) {
+        check_removed(event, id, request->sent.ns, "answers it with UNKNOWN_MEMBER_ID");
+        return;
+    }
+
+    if (!id || api == KAFKA_API_OFFSET_COMMIT)
+        return;
+
+    member *known = kafka_table_get(&members, key_of(event, id));
+    known->connection = kafka_ref(event->connection);
+    known->contact = event->now;
+    known->advice =
+        request->is_static_member && !kafka_is_epoch_heartbeat(api) ? static_advice : advice[event->group->protocol];
+    if (request->session_timeout_ms > 0)
+        known->timeout_ms = request->session_timeout_ms;
+    if (api == KAFKA_API_JOIN_GROUP && kafka_group_change_of(event->message->exchange).members > 0) {
+        known->is_accepted = false;
+        check_member_list(event);
+    }
+    known->is_accepted |= error == 0;
+}
+
+const kafka_analyzer kafka_session_timeout_analyzer = {
+    .causes = KAFKA_CAUSES(&session_timeout),
+    .apis = KAFKA_APIS(KAFKA_API_JOIN_GROUP, KAFKA_API_SYNC_GROUP, KAFKA_API_HEARTBEAT, KAFKA_API_LEAVE_GROUP,
+                       KAFKA_API_OFFSET_COMMIT, KAFKA_API_CONSUMER_GROUP_HEARTBEAT, KAFKA_API_SHARE_GROUP_HEARTBEAT,
+                       KAFKA_API_STREAMS_GROUP_HEARTBEAT),
+    .on_request = on_request,
+    .on_response = on_response,
+};

@@ -1,0 +1,185 @@
+/* connection_limit.c
+ * A broker turns away new connections while it serves the old ones
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/core/runs.h"
+
+/*
+ * Kafka's acceptor closes a connection above max.connections.per.ip at once, and one above an address's
+ * connection_creation_rate after a delay. Above max.connections it stops accepting, so that only the kernel answers.
+ */
+
+#define MAX_CLOSE_DELAY (2 * KAFKA_SECOND) /* the delay for a rate is at most a quota window of one second */
+#define MIN_CLOSED      5
+#define MIN_IGNORED_FOR (5 * KAFKA_SECOND) /* half of socket.connection.setup.timeout.ms */
+#define MIN_IGNORED     2
+#define MAX_PAUSE       KAFKA_MINUTE
+#define MIN_AGE         KAFKA_SECOND /* of an old connection */
+#define MIN_IDLE_ONES   5            /* open connections of a host that suggest a leak, even if none is in use */
+
+static kafka_cause connection_limit = {
+    .name = "connection_limit",
+    .title = "Broker turns away new connections",
+    .severity = KAFKA_ERROR,
+    .advice =
+        "Count the host's connections with ss -tn dst HOST:PORT, and look for clients that are created and never "
+        "closed; hosts behind NAT share one limit. If all are needed, raise max.connections.per.ip or its overrides "
+        "(the broker logs \"Rejected connection from\"), the connection_creation_rate quota, or max.connections.",
+    .symptoms = "unanswered connection_churn metadata_storm tls_on_plaintext tls_handshake_failed",
+    .explains = KAFKA_NO_SERVICE | KAFKA_WAITING | KAFKA_IDLE,
+};
+
+typedef struct {
+    kafka_moment last_served; /* payload on an old connection */
+    bool uses_tls;
+} listener;
+
+/* A client host at a listener. */
+typedef struct {
+    unsigned open; /* connections on which the broker has sent payload */
+    kafka_run closed, ignored;
+    bool has_served; /* in the midst of `closed` */
+} visitor;
+
+typedef struct {
+    listener *listener; /* NULL until the broker sends payload */
+    const kafka_broker *endpoint;
+    bool may_be_refused; /* it begins with a request that a broker need not answer */
+} connection_state;
+
+static kafka_table listeners = KAFKA_TABLE_OF(listener, "endpoints", .lifetime = KAFKA_LASTING);
+static kafka_table visitors = KAFKA_TABLE_OF(visitor, "client hosts");
+
+static visitor *
+visitor_of(const kafka_connection *connection, const kafka_broker *endpoint)
+{
+    return kafka_table_get(&visitors, (kafka_key){ connection->client->host, endpoint, 0 });
+}
+
+static void
+on_request(const kafka_event *event)
+{
+    if (event->connection->requests == 1)
+        ((connection_state *)event->state)->may_be_refused =
+            event->message->exchange->api_key != KAFKA_API_API_VERSIONS || event->message->is_malformed;
+}
+
+static void
+on_segment(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    connection_state *state = event->state;
+
+    if (event->is_from_client || event->new_bytes == 0)
+        return;
+    if (!state->listener) {
+        state->endpoint = kafka_broker_of(connection);
+        state->listener = kafka_table_get(&listeners, (kafka_key){ .first = state->endpoint });
+        visitor_of(connection, state->endpoint)->open++;
+    }
+    if (connection->opened.frame == 0 || event->now.ns - connection->opened.ns >= MIN_AGE)
+        state->listener->last_served = event->now;
+    state->listener->uses_tls |= connection->tls.is_used;
+}
+
+/* A broker also closes at bytes that it does not understand, whatever its limits are. */
+static bool
+deserves_answer(const kafka_connection *connection, const connection_state *state, const listener *known)
+{
+    if (connection->from_client->last_data.frame == 0)
+        return connection->closed_by == KAFKA_BROKER && kafka_bytes_sent(connection->from_client) <= 1;
+    if (connection->tls.has_client_hello)
+        return known->uses_tls;
+    return connection->requests > 0 && !state->may_be_refused && !known->uses_tls;
+}
+
+static void
+extend(kafka_run *run, const kafka_connection *connection)
+{
+    kafka_connection_ref ref = kafka_ref(connection);
+
+    if (connection->opened.ns - run->last.ns > MAX_PAUSE)
+        *run = (kafka_run){ 0 };
+    kafka_join_runs(run, &(kafka_run){ 1, 0, connection->opened, connection->closed, ref, ref });
+}
+
+static kafka_finding *
+report(const kafka_run *run, const char *action)
+{
+    kafka_occurrence found = kafka_occurrence_of_run(run, &connection_limit);
+    const char *host = run->last_connection.client->host;
+
+    found.subject = (kafka_subject){ .client = kafka_client_of(host, NULL), .broker = run->last_connection.broker };
+    return kafka_report(&found, "%s %s new connections of %s, probably because of a connection limit",
+                        found.subject.broker->label, action, host);
+}
+
+/* A broker that shuts down, or a proxy that has lost it, does not serve the old connections either. */
+static void
+on_closed(const kafka_connection *connection, const listener *known)
+{
+    visitor *host = visitor_of(connection, kafka_broker_of(connection));
+    kafka_run *run = &host->closed;
+
+    extend(run, connection);
+    host->has_served = run->count > 1 && (host->has_served || known->last_served.ns - run->first.ns >= MIN_AGE / 2);
+    if (run->count < MIN_CLOSED ||
+        !(host->has_served || (host->open >= MIN_IDLE_ONES && run->last.ns - run->first.ns >= MAX_CLOSE_DELAY)))
+        return;
+    kafka_set_evidence(report(run, "closes"),
+                       "In %.1f s, it accepts %" PRIu64 " connections and closes them without sending a byte%s. The "
+                       "capture shows %u of this host that stay%s open. A load balancer with a dead backend would do "
+                       "the same.",
+                       kafka_run_seconds(run), run->count, host->has_served ? ", while it serves older ones" : "",
+                       host->open, host->open == 1 ? "s" : "");
+}
+
+static void
+on_ignored(const kafka_connection *connection)
+{
+    kafka_run *run = &visitor_of(connection, kafka_broker_of(connection))->ignored;
+
+    extend(run, connection);
+    if (run->count >= MIN_IGNORED)
+        kafka_set_evidence(report(run, "ignores"),
+                           "In %.1f s, its kernel acknowledges the first bytes of %" PRIu64
+                           " connections, but it sends nothing until the client gives up, while it serves older ones. "
+                           "That is how max.connections acts; a blocked network thread would do the same.",
+                           kafka_run_seconds(run), run->count);
+}
+
+static void
+on_end(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    const connection_state *state = event->state;
+    int64_t lifetime = connection->closed.ns - connection->opened.ns;
+
+    if (state->listener && connection->closed_by != KAFKA_NOBODY) {
+        visitor *host = visitor_of(connection, state->endpoint);
+        host->open -= host->open > 0;
+    }
+    if (state->listener || connection->opened.frame == 0 || !connection->is_established ||
+        kafka_bytes_sent(connection->from_broker) > 1) /* a FIN counts as one */
+        return;
+
+    const listener *known = kafka_table_find(&listeners, (kafka_key){ .first = kafka_broker_of(connection) });
+    if (!known || !deserves_answer(connection, state, known))
+        return;
+    if (connection->closed_by == KAFKA_BROKER && lifetime <= MAX_CLOSE_DELAY)
+        on_closed(connection, known);
+    else if (connection->closed_by == KAFKA_CLIENT && lifetime >= MIN_IGNORED_FOR &&
+             connection->from_client->last_acknowledgment != 0 &&
+             known->last_served.ns - connection->opened.ns >= lifetime / 2)
+        on_ignored(connection);
+}
+
+const kafka_analyzer kafka_connection_limit_analyzer = {
+    .causes = KAFKA_CAUSES(&connection_limit),
+    .state_size = sizeof(connection_state),
+    .on_request = on_request,
+    .on_segment = on_segment,
+    .on_end = on_end,
+};

@@ -1,0 +1,173 @@
+/* packet_loss.c
+ * The network loses segments, so that exchanges wait for retransmissions
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/core/runs.h"
+
+/* TCP loses a segment now and then to find the capacity of a link. That stays far below one in a hundred. */
+#define MIN_LOSSES     10
+#define MAX_PER_LOSS   100  /* segments with payload */
+#define MIN_OCCASIONS  5    /* a link that is cut once stalls all of its connections at the same time */
+#define MIN_COST       0.01 /* of the time; segments that merely overtake each other cost less */
+#define MAX_PAUSE      (30 * KAFKA_SECOND)
+#define MAX_PER_CHANGE 3 /* losses in a row with one peer, on average, if several peers are affected */
+
+static kafka_cause packet_loss = {
+    .name = "packet_loss",
+    .title = "The network loses packets",
+    .severity = KAFKA_WARNING,
+    .advice = "Look for errors and drops on the interfaces between these hosts (ip -s link, ethtool -S INTERFACE, the "
+              "switch), for a saturated link or a cloud instance's network allowance, and for a full connection "
+              "tracking table. Captures at both ends show where the packets disappear. No setting of Kafka mends this.",
+    .symptoms = "slow unanswered producer_retry growing_lag",
+    .explains = KAFKA_NO_RESPONSE,
+};
+
+/* A series of losses of a client host, or of a broker. */
+typedef struct {
+    kafka_run stalls;         /* `amount` is their total time */
+    uint64_t retransmissions; /* at least one for each stall */
+    uint64_t from_client;     /* how many of these the client has sent */
+    uint64_t first_segment;   /* the value of the party's counter at the first one */
+    int64_t longest;
+    unsigned occasions; /* stalls that began after the previous one had ended */
+    unsigned changes;   /* of the peer, from one stall to the next */
+    const void *peer;
+} losses;
+
+typedef struct {
+    uint64_t *of_host, *of_broker; /* in `segments`; NULL until there is payload */
+    uint64_t counted[2];           /* retransmissions of the broker and of the client */
+} connection_state;
+
+/* Both are by client host, and by endpoint. */
+static kafka_table segments = KAFKA_TABLE_OF(uint64_t, "hosts", .lifetime = KAFKA_LASTING);
+static kafka_table series = KAFKA_TABLE_OF(losses, "hosts with packet loss");
+
+static uint64_t
+segments_in(const losses *known, uint64_t counter)
+{
+    return MAX(counter - known->first_segment, known->retransmissions);
+}
+
+static losses *
+add_stall(const kafka_event *event, const kafka_stall *stall, uint64_t retransmissions, const void *party,
+          const void *peer, uint64_t counter)
+{
+    losses *known = kafka_table_get(&series, (kafka_key){ .first = party });
+    kafka_connection_ref ref = kafka_ref(event->connection);
+    int64_t duration = stall->last.ns - stall->since.ns;
+
+    if (known->stalls.count == 0 || stall->since.ns - known->stalls.last.ns > MAX_PAUSE ||
+        segments_in(known, counter) > MAX(known->retransmissions, MIN_LOSSES) * MAX_PER_LOSS)
+        *known = (losses){ .first_segment = counter - 1, .peer = peer };
+    known->occasions += stall->since.ns >= known->stalls.last.ns;
+    known->changes += peer != known->peer;
+    known->peer = peer;
+    known->retransmissions += retransmissions;
+    known->from_client += event->is_from_client ? 0 : retransmissions;
+    known->longest = MAX(known->longest, duration);
+    kafka_join_runs(&known->stalls, &(kafka_run){ 1, (uint64_t)duration, stall->since, stall->last, ref, ref });
+    return known;
+}
+
+static bool
+is_harmful(const losses *known)
+{
+    return known->retransmissions >= MIN_LOSSES && known->occasions >= MIN_OCCASIONS &&
+           known->stalls.amount >= kafka_slow_ms * (uint64_t)KAFKA_MILLISECOND &&
+           kafka_seconds((int64_t)known->stalls.amount) >= MIN_COST * kafka_run_seconds(&known->stalls);
+}
+
+static void
+report(const losses *known, uint64_t counter, const kafka_client *host, const kafka_broker *broker)
+{
+    kafka_occurrence found = kafka_occurrence_of_run(&known->stalls, &packet_loss);
+    uint64_t total = segments_in(known, counter);
+
+    found.subject = (kafka_subject){ .client = host, .broker = host ? NULL : broker };
+    kafka_finding *finding = kafka_report(&found, "Packet loss of at least %.1f%% between %s and %s",
+                                          100.0 * (double)known->retransmissions / (double)total,
+                                          host ? host->host : "several hosts", broker ? broker->label : "the brokers");
+    kafka_set_evidence(finding,
+                       "In %.1f s, %" PRIu64 " of %" PRIu64 " segments with payload have to be sent again, %" PRIu64
+                       " of them by the client. Connections wait %.1f s for them in all, and up to %.3f s at a time: "
+                       "see kafka.time.retransmit. The receiver lacked them, so this is no fault of the capture.",
+                       kafka_run_seconds(&known->stalls), known->retransmissions, total, known->from_client,
+                       kafka_seconds((int64_t)known->stalls.amount), kafka_seconds(known->longest));
+}
+
+/* The fault is at the end that the losses have in common. */
+static void
+on_repair(const kafka_event *event, const kafka_direction *direction, const kafka_stall *stall)
+{
+    connection_state *state = event->state;
+    const char *host = event->connection->client->host;
+    const kafka_broker *broker = event->connection->broker;
+    uint64_t *counted = &state->counted[kafka_is_from_client(direction)];
+    uint64_t retransmissions = direction->path.retransmissions - *counted;
+    const losses *of_host = add_stall(event, stall, retransmissions, host, broker, *state->of_host);
+    const losses *of_broker = add_stall(event, stall, retransmissions, broker, host, *state->of_broker);
+
+    *counted = direction->path.retransmissions;
+    if (is_harmful(of_broker) && of_broker->changes * (uint64_t)MAX_PER_CHANGE >= of_broker->stalls.count)
+        report(of_broker, *state->of_broker, NULL, broker);
+    else if (is_harmful(of_host))
+        report(of_host, *state->of_host, kafka_client_of(host, NULL), of_host->changes == 0 ? broker : NULL);
+}
+
+static void
+on_segment(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    connection_state *state = event->state;
+    const kafka_direction *acknowledged = event->is_from_client ? connection->from_broker : connection->from_client;
+    const kafka_stall *stall = acknowledged->path.stalls ? kafka_repaired_stall(acknowledged) : NULL;
+
+    if (event->new_bytes == 0 && !stall)
+        return;
+    if (!state->of_host) {
+        state->of_host = kafka_table_get(&segments, (kafka_key){ .first = connection->client->host });
+        state->of_broker = kafka_table_get(&segments, (kafka_key){ .first = connection->broker });
+    }
+    ++*state->of_host;
+    ++*state->of_broker;
+    if (stall)
+        on_repair(event, acknowledged, stall);
+}
+
+/* A firewall or a link that is cut: the stall does not end, so the series above never count it. */
+static void
+on_end(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+
+    for (unsigned i = 0; i < 2; i++) {
+        const kafka_direction *direction = &connection->directions[i];
+        const kafka_stall *stall = &direction->path.oldest;
+        if (kafka_bytes_lost_in_network(direction) == 0 || stall->attempts > 0)
+            continue;
+
+        kafka_occurrence found = kafka_occurrence_at(event, &packet_loss);
+        found.subject =
+            (kafka_subject){ .client = kafka_client_of(connection->client->host, NULL), .variant = &series };
+        found.when = stall->since;
+        kafka_finding *finding =
+            kafka_report(&found, "The network, not the capture, has dropped bytes %s %s",
+                         kafka_is_from_client(direction) ? "to" : "from", connection->broker->label);
+        kafka_set_evidence(finding,
+                           "Frame %u shows that %u bytes were sent. The receiver does not acknowledge them, and no "
+                           "retransmission is captured. A firewall or a broken link could have dropped them.",
+                           stall->since.frame, direction->path.unseen_length);
+        kafka_set_severity(finding, KAFKA_NOTE);
+    }
+}
+
+const kafka_analyzer kafka_packet_loss_analyzer = {
+    .causes = KAFKA_CAUSES(&packet_loss),
+    .state_size = sizeof(connection_state),
+    .on_segment = on_segment,
+    .on_end = on_end,
+};

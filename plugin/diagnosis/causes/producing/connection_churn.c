@@ -1,0 +1,122 @@
+/* connection_churn.c
+ * An application creates a new producer for every few records
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/core/runs.h"
+
+#define MAX_REQUESTS 5 /* Produce requests on a connection that cost no more than its set-up */
+#define MAX_LIFETIME \
+    (10 * KAFKA_SECOND) /* far below connections.max.idle.ms, after which clients close by themselves */
+
+/* More, and faster, than somebody starts a console producer by hand. */
+static const kafka_run_limit churning = { 10, 5 * KAFKA_SECOND };
+
+static kafka_cause churn = {
+    .name = "connection_churn",
+    .title = "New connection for every few records",
+    .severity = KAFKA_WARNING,
+    .advice = "Create one producer for each process and reuse it: producers are thread-safe. If the application does, "
+              "raise its connections.max.idle.ms.",
+    .symptoms = "no_batching metadata_storm",
+};
+
+typedef struct {
+    uint64_t requests, records;
+    bool has_error;
+} connection_state;
+
+typedef struct {
+    kafka_runs producing; /* `amount` counts records */
+    uint64_t connections; /* including those for bootstrapping */
+} application;
+
+static void judge(void *entry);
+
+static kafka_table applications = KAFKA_TABLE_OF(application, "applications", .conclude = judge);
+
+static void
+on_message(const kafka_event *event)
+{
+    connection_state *state = event->state;
+
+    state->requests += event->message->is_request;
+    state->records += (uint64_t)kafka_record_count(event->message);
+    state->has_error |= event->message->errors != NULL;
+}
+
+/* Default client IDs have a serial number, such as producer-17, so only the part before the first digit counts. */
+static application *
+application_of(const kafka_client *client)
+{
+    const char *id = client->id ? client->id : "";
+    const char *stem = kafka_keep_name((kafka_span){ id, (uint32_t)strcspn(id, "0123456789"), 0 });
+
+    return kafka_table_get(&applications, (kafka_key){ client->host, stem, 0 });
+}
+
+static void
+report(const application *app)
+{
+    const kafka_run *run = &app->producing.longest;
+    kafka_occurrence found = kafka_occurrence_of_run(run, &churn);
+
+    found.subject.client = run->first_connection.client;
+    kafka_finding *finding = kafka_report(&found,
+                                          "%" PRIu64 " short-lived connections for %" PRIu64
+                                          " records: the application probably creates a producer for each send",
+                                          run->count, run->amount);
+    kafka_set_evidence(finding,
+                       "Within %.1f s, the client closes each of them after at most %d Produce requests. With "
+                       "those for bootstrapping, it opens %" PRIu64
+                       " connections. Short-lived processes would look the same.",
+                       kafka_run_seconds(run), MAX_REQUESTS, app->connections);
+}
+
+static void
+on_end(const kafka_event *event)
+{
+    const connection_state *state = event->state;
+    const kafka_connection *connection = event->connection;
+    application *app =
+        connection->requests > 0 && connection->opened.frame != 0 ? application_of(connection->client) : NULL;
+
+    if (!app)
+        return;
+    app->connections++;
+    if (state->requests == 0 || state->requests > MAX_REQUESTS || state->has_error ||
+        connection->closed_by != KAFKA_CLIENT || connection->closed.ns - connection->opened.ns > MAX_LIFETIME)
+        return;
+    if (connection->opened.frame < app->producing.current.first.frame)
+        return; /* producers that run side by side, or one that writes to many brokers */
+
+    kafka_event closing = { .now = connection->closed, .connection = connection };
+    kafka_add_to_run(&app->producing, &churning, &closing, state->records);
+}
+
+static void
+judge(void *entry)
+{
+    const application *app = entry;
+
+    if (app->producing.longest.count > 0)
+        report(app);
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    kafka_table_conclude(&applications);
+}
+
+const kafka_analyzer kafka_connection_churn_analyzer = {
+    .causes = KAFKA_CAUSES(&churn),
+    .apis = KAFKA_APIS(KAFKA_API_PRODUCE),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS),
+    .state_size = sizeof(connection_state),
+    .on_request = on_message,
+    .on_response = on_message,
+    .on_end = on_end,
+    .on_capture_end = on_capture_end,
+};

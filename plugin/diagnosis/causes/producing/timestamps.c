@@ -1,0 +1,238 @@
+/* timestamps.c
+ * A producer gives its records timestamps that are far from the present
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/core/runs.h"
+
+/*
+ * Old timestamps are normal in mirroring and backfills, and the capture's clock may be the wrong one. So a timestamp
+ * counts only if the broker rejects it, if it is in the wrong unit, or if it is ahead of a clock that others share.
+ */
+
+#define MAX_BATCHES 64 /* of a connection that are remembered until their responses */
+
+/* Milliseconds */
+#define MAX_SKEW    (60 * 1000)
+#define MAX_AHEAD   (3600 * 1000) /* the default of log.message.timestamp.after.max.ms in Kafka 4 */
+#define YEAR_1971   INT64_C(31536000000)
+#define MIN_SECONDS INT64_C(1000000000)       /* a time after 2001, in seconds */
+#define MIN_MICROS  INT64_C(1000000000000000) /* the same in microseconds */
+
+static kafka_cause wrong = {
+    .name = "wrong_timestamps",
+    .title = "Records have wrong timestamps",
+    .severity = KAFKA_ERROR,
+    .advice = "Check the clocks of producer and broker, and that the application passes milliseconds since 1970. "
+              "Retention and time lookups use these timestamps. The topic's message.timestamp.before.max.ms and "
+              "message.timestamp.after.max.ms set the limits; message.timestamp.type=LogAppendTime discards the "
+              "producer's times.",
+    .symptoms = "INVALID_TIMESTAMP",
+};
+
+typedef struct {
+    const kafka_topic *topic;
+    int64_t timestamp; /* the one that is farthest from the time of the request */
+    unsigned request;  /* its number in the connection */
+    int32_t partition;
+    int32_t count;
+} sent_batch;
+
+typedef struct {
+    sent_batch batches[MAX_BATCHES];
+    unsigned count;
+    unsigned last_unusual; /* the number of the last request with such a timestamp, plus 1 */
+} recent_batches;
+
+typedef struct {
+    kafka_run rejected, accepted; /* `amount` counts records */
+    int64_t first_offset;         /* of the accepted ones */
+    int32_t first_partition;
+    bool is_deleted; /* the log start offset has passed it */
+} tally;
+
+static kafka_table connections = KAFKA_TABLE_OF(recent_batches, "connections of producers", .has_owners = true);
+static kafka_table tallies = KAFKA_TABLE_OF(tally, "topics of producers");                 /* by client and topic */
+static kafka_table punctual = KAFKA_TABLE_OF(bool, "captures", .lifetime = KAFKA_LASTING); /* see has_right_clock() */
+
+/* Do the timestamps of any producer agree with the capture's clock? */
+static bool
+has_right_clock(void)
+{
+    return kafka_table_first(&punctual) != NULL;
+}
+
+static int64_t
+milliseconds_of(kafka_moment moment)
+{
+    return kafka_timestamp_of(moment) / KAFKA_MILLISECOND;
+}
+
+static bool
+is_unusual(int64_t timestamp, int64_t now)
+{
+    return timestamp >= 0 && (timestamp - now > MAX_AHEAD || (timestamp < YEAR_1971 && now >= YEAR_1971));
+}
+
+static void
+on_request(const kafka_event *event)
+{
+    if (event->message->exchange->no_response)
+        return;
+
+    recent_batches *recent = kafka_table_get(&connections, (kafka_key){ .first = &event->connection->owner });
+    unsigned number = event->message->exchange->number;
+    int64_t now = milliseconds_of(event->now);
+
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
+        if (!row->records || row->records->first_timestamp < 0 || row->records->max_timestamp < 0)
+            continue;
+
+        int64_t first = row->records->first_timestamp, max = row->records->max_timestamp;
+        int64_t timestamp = max - now > now - first ? max : first;
+        recent->batches[recent->count++ % MAX_BATCHES] =
+            (sent_batch){ kafka_topic_of(row->topic), timestamp, number, row->partition,
+                          (int32_t)MIN(row->records->count, INT32_MAX) };
+        if (is_unusual(timestamp, now))
+            recent->last_unusual = number + 1;
+        else if (!has_right_clock() && ABS(timestamp - now) < MAX_SKEW)
+            kafka_table_add(&punctual, (kafka_key){ 0 });
+    }
+}
+
+static const sent_batch *
+batch_of(const recent_batches *recent, const kafka_event *event, const kafka_partition_row *row)
+{
+    const kafka_topic *topic = kafka_topic_of(row->topic);
+
+    for (unsigned i = 0; topic && i < MIN(recent->count, MAX_BATCHES); i++) {
+        const sent_batch *batch = &recent->batches[(recent->count - 1 - i) % MAX_BATCHES];
+        if (batch->request == event->message->exchange->number && batch->topic == topic &&
+            batch->partition == row->partition)
+            return batch;
+    }
+    return NULL;
+}
+
+static const char *
+unit_of(int64_t timestamp)
+{
+    if (timestamp >= MIN_MICROS)
+        return " That looks like microseconds or nanoseconds.";
+    return timestamp >= MIN_SECONDS && timestamp < YEAR_1971 ? " That looks like seconds." : "";
+}
+
+static void
+report(const kafka_event *event, const sent_batch *batch, const kafka_run *run, kafka_severity severity,
+       const char *fate, const char *remark)
+{
+    double ahead = (double)(batch->timestamp - milliseconds_of(event->request->sent)) / 1000, distance = ABS(ahead);
+    double unit = distance >= 2 * 86400 ? 86400 : distance >= 3600 ? 3600 : 1;
+    kafka_occurrence found = kafka_occurrence_of_run(run, &wrong);
+
+    found.subject.topic = batch->topic;
+    found.weight += (int64_t)severity << 40;
+    kafka_finding *finding =
+        kafka_report(&found, "%" PRIu64 " record%s for %s %s %s", run->amount, KAFKA_PLURAL(run->amount),
+                     batch->topic->name, run->amount == 1 ? "is" : "are", fate);
+    kafka_set_evidence(finding, "The batch in frame %u has the timestamp %" PRId64 ", %.1f %s %s the frame.%s %s",
+                       event->request->sent.frame, batch->timestamp, distance / unit,
+                       unit > 3600 ? "days"
+                       : unit > 1  ? "h"
+                                   : "s",
+                       ahead > 0 ? "after" : "before", unit_of(batch->timestamp), remark);
+    kafka_set_severity(finding, severity);
+}
+
+static tally *
+count_batch(const kafka_event *event, const sent_batch *batch, bool is_rejected)
+{
+    tally *sum = kafka_table_get(&tallies, (kafka_key){ event->connection->client, batch->topic, 0 });
+    kafka_connection_ref ref = kafka_ref(event->connection);
+
+    kafka_join_runs(is_rejected ? &sum->rejected : &sum->accepted,
+                    &(kafka_run){ 1, (uint64_t)batch->count, event->request->sent, event->now, ref, ref });
+    return sum;
+}
+
+static void
+on_rejected(const kafka_event *event, const sent_batch *batch)
+{
+    bool agrees = ABS(batch->timestamp - milliseconds_of(event->request->sent)) < MAX_SKEW;
+
+    report(event, batch, &count_batch(event, batch, true)->rejected, KAFKA_ERROR, "rejected for a wrong timestamp",
+           agrees ? "The broker answers with INVALID_TIMESTAMP, so its clock differs from that of the capturing host, "
+                    "or another record of the batch is too old."
+                  : "The broker answers with INVALID_TIMESTAMP.");
+}
+
+static void
+on_accepted(const kafka_event *event, const sent_batch *batch, int64_t offset, int64_t log_start)
+{
+    tally *sum = count_batch(event, batch, false);
+    bool has_wrong_unit = *unit_of(batch->timestamp) != '\0';
+
+    if (sum->accepted.count == 1) {
+        sum->first_offset = offset;
+        sum->first_partition = batch->partition;
+    }
+    if (batch->timestamp >= YEAR_1971) {
+        bool is_certain = has_wrong_unit || has_right_clock();
+        report(event, batch, &sum->accepted, is_certain ? KAFKA_WARNING : KAFKA_NOTE, "dated in the future",
+               is_certain ? "The broker accepts it, and retention by time keeps its segment until then."
+                          : "The broker accepts it. The clock of the capturing host could be the wrong one.");
+        return;
+    }
+    sum->is_deleted |=
+        batch->partition == sum->first_partition && sum->first_offset >= 0 && log_start > sum->first_offset;
+    if (sum->is_deleted)
+        report(event, batch, &sum->accepted, KAFKA_ERROR, "dated 1970, and deleted early",
+               "The broker accepts it, and the log start offset has already passed the first of these records.");
+    else if (has_wrong_unit)
+        report(event, batch, &sum->accepted, KAFKA_WARNING, "dated 1970",
+               "The broker accepts it, and retention by time deletes a segment that has no newer record.");
+}
+
+/* Moves to the next field with a role that each partition has once. */
+static int64_t
+take_number(const kafka_field **rest, kafka_role role)
+{
+    const kafka_field *field = kafka_find_field(*rest, role);
+
+    *rest = field ? field->next : NULL;
+    return field ? field->value.number : KAFKA_ABSENT;
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    const kafka_message_summary *message = event->message;
+    const recent_batches *recent = kafka_table_find(&connections, (kafka_key){ .first = &event->connection->owner });
+    const kafka_field *times = message->fields, *starts = message->fields;
+
+    if (!recent || !event->request)
+        return;
+
+    bool is_examined = recent->last_unusual > message->exchange->number && !message->is_partial;
+    for (const kafka_partition_row *row = message->partitions; row && (is_examined || message->errors);
+         row = row->next) {
+        bool is_replaced = take_number(&times, KAFKA_OFFSET_TIME) >= 0; /* by LogAppendTime */
+        int64_t log_start = take_number(&starts, KAFKA_LOG_START_OFFSET);
+        bool is_rejected = row->error == KAFKA_CODE_INVALID_TIMESTAMP;
+        const sent_batch *batch =
+            is_rejected || (is_examined && row->error == 0 && !is_replaced) ? batch_of(recent, event, row) : NULL;
+        if (batch && is_rejected)
+            on_rejected(event, batch);
+        else if (batch && is_unusual(batch->timestamp, milliseconds_of(event->request->sent)))
+            on_accepted(event, batch, row->offset, log_start);
+    }
+}
+
+const kafka_analyzer kafka_timestamps_analyzer = {
+    .causes = KAFKA_CAUSES(&wrong),
+    .apis = KAFKA_APIS(KAFKA_API_PRODUCE),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS, KAFKA_OFFSET, KAFKA_OFFSET_TIME, KAFKA_LOG_START_OFFSET),
+    .on_request = on_request,
+    .on_response = on_response,
+};

@@ -1,0 +1,87 @@
+/* slow_reader.c
+ * A client does not read its socket, so that its receive window holds up responses
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include <epan/dissectors/packet-tcp.h>
+
+#include "diagnosis/core/runs.h"
+
+/* A window closes briefly in any bulk transfer. Longer stalls count, once they add up to kafka.slow_ms. */
+#define MIN_STALL (200 * KAFKA_MILLISECOND)
+
+static kafka_cause slow_reader = {
+    .name = "slow_reader",
+    .title = "Client does not read its socket",
+    .severity = KAFKA_WARNING,
+    .advice = "The client is busy or paused: look for garbage collection and CPU throttling. With "
+              "group.protocol=classic, the Java consumer reads only during poll(), so poll more often, with a lower "
+              "max.poll.records. With group.protocol=consumer and in librdkafka, a background thread reads. A larger "
+              "receive.buffer.bytes (librdkafka: socket.receive.buffer.bytes) bridges short pauses.",
+    .symptoms = "slow growing_lag",
+    .explains = KAFKA_UNDELIVERED,
+};
+
+typedef struct {
+    kafka_moment closed; /* the first zero window of the current stall */
+    int64_t confirmed;   /* the last one */
+    int64_t longest;
+    kafka_run stalls; /* `amount` is their total time */
+} connection_state;
+
+static void
+end_stall(const kafka_event *event, connection_state *state, int64_t end)
+{
+    kafka_moment closed = state->closed;
+
+    state->closed.frame = 0;
+    if (end - closed.ns < MIN_STALL)
+        return;
+    kafka_extend_run(&state->stalls, event->connection, closed);
+    state->stalls.amount += (uint64_t)(end - closed.ns);
+    state->longest = MAX(state->longest, end - closed.ns);
+    if (state->stalls.amount <= kafka_slow_ms * (uint64_t)KAFKA_MILLISECOND)
+        return;
+
+    kafka_occurrence found = kafka_occurrence_of_run(&state->stalls, &slow_reader);
+    kafka_finding *finding =
+        kafka_report(&found, "Slow reader: the client, not the broker, holds up responses for %.1f s",
+                     kafka_seconds((int64_t)state->stalls.amount));
+    kafka_set_evidence(finding,
+                       "Its TCP receive window is zero %" PRIu64 " time%s, for up to %.1f s, so that %s cannot send.",
+                       state->stalls.count, KAFKA_PLURAL(state->stalls.count), kafka_seconds(state->longest),
+                       event->connection->broker->label);
+}
+
+static void
+on_segment(const kafka_event *event)
+{
+    connection_state *state = event->state;
+
+    if (!event->is_from_client)
+        return;
+    if (event->segment->window == 0 && !(event->segment->flags & (TH_SYN | TH_FIN | TH_RST))) {
+        if (state->closed.frame == 0)
+            state->closed = event->now;
+        state->confirmed = event->now.ns;
+    } else if (state->closed.frame != 0) {
+        end_stall(event, state, event->connection->last_gap == event->now.frame ? state->confirmed : event->now.ns);
+    }
+}
+
+static void
+on_end(const kafka_event *event)
+{
+    connection_state *state = event->state;
+
+    if (state->closed.frame != 0)
+        end_stall(event, state, state->confirmed);
+}
+
+const kafka_analyzer kafka_slow_reader_analyzer = {
+    .causes = KAFKA_CAUSES(&slow_reader),
+    .state_size = sizeof(connection_state),
+    .on_segment = on_segment,
+    .on_end = on_end,
+};

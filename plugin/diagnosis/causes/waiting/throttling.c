@@ -1,0 +1,48 @@
+/* throttling.c
+ * A broker throttles a client that exceeds a quota
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/core/analyzer.h"
+
+static kafka_cause throttled = {
+    .name = "throttled",
+    .title = "Client throttled because of a quota",
+    .severity = KAFKA_NOTE,
+    .advice = "Send or fetch less, or raise the quota with kafka-configs.sh --bootstrap-server HOST:PORT --alter "
+              "--entity-type users --entity-name NAME --add-config QUOTA=VALUE (for a client ID, the entity type is "
+              "clients). The quotas are producer_byte_rate, consumer_byte_rate, request_percentage and "
+              "controller_mutation_rate.",
+    .filter = "kafka.throttle_time > 0",
+    .symptoms = "growing_lag",
+    .explains = KAFKA_THROTTLED,
+    .placement = KAFKA_ON_FIELD,
+    .expert_group = PI_RESPONSE_CODE,
+};
+
+static void
+on_response(const kafka_event *event)
+{
+    const kafka_field *field = kafka_find_field(event->message->fields, KAFKA_THROTTLE_TIME);
+
+    if (!field || kafka_throttle_time(event->message) == 0)
+        return;
+
+    kafka_occurrence found = kafka_occurrence_at(event, &throttled);
+    found.at = field->value.offset;
+    found.weight = field->value.number;
+    kafka_finding *finding =
+        kafka_report(&found, "Throttled for %" PRId64 " ms: the client exceeds a quota", found.weight);
+    kafka_set_evidence(finding, "The longest throttle time is in the %s response of %s in frame %u.",
+                       kafka_api_name(event->message->exchange->api_key), event->connection->broker->label,
+                       event->now.frame);
+    if (finding && found.weight > kafka_slow_ms)
+        finding->severity = KAFKA_WARNING;
+}
+
+const kafka_analyzer kafka_throttling_analyzer = {
+    .causes = KAFKA_CAUSES(&throttled),
+    .roles = KAFKA_ROLES(KAFKA_THROTTLE_TIME),
+    .on_response = on_response,
+};

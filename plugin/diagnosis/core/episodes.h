@@ -1,0 +1,141 @@
+/* episodes.h
+ * What clients try to do, and how long they fail
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_DIAGNOSIS_CORE_EPISODES_H
+#define KAFKA_DIAGNOSIS_CORE_EPISODES_H
+
+#include "subjects.h"
+
+/*
+ * A goal outlives a connection: a write that is refused here and accepted there has succeeded. An episode begins with a
+ * setback, and ends with success or with the capture. The files in outcomes/ report both; analyzers report neither.
+ */
+
+typedef enum {
+    KAFKA_NOTE,    /* worth knowing, and part of normal operation */
+    KAFKA_WARNING, /* costs latency, throughput or availability */
+    KAFKA_ERROR    /* something does not work, or records are lost */
+} kafka_severity;
+
+typedef enum {
+    KAFKA_CONNECT, /* also logging in, and looking up the leaders of a topic */
+    KAFKA_WRITE,
+    KAFKA_READ,
+    KAFKA_JOIN, /* and staying a member */
+    KAFKA_COMMIT,
+    KAFKA_TRANSACT,
+    KAFKA_REPLICATE,
+    KAFKA_ADMINISTER, /* any other request */
+    KAFKA_ACTIVITIES
+} kafka_activity;
+
+/** Bits, so that a cause can name several. */
+typedef enum {
+    KAFKA_REJECTED = 1 << 0,    /* a response has an error code */
+    KAFKA_LATE = 1 << 1,        /* a response came later than its request allows */
+    KAFKA_UNANSWERED = 1 << 2,  /* the connection was closed before the response */
+    KAFKA_WAITING = 1 << 3,     /* a response is overdue when the capture ends */
+    KAFKA_UNDELIVERED = 1 << 4, /* TCP retransmits in vain, or the receive window stays closed */
+    KAFKA_UNREACHABLE = 1 << 5, /* a connection is refused, not answered, or closed before it serves anything */
+    KAFKA_IDLE = 1 << 6,        /* the client does not do what is due, or does the same again and again */
+    KAFKA_THROTTLED = 1 << 7,   /* the broker reads no request for a while, because of a quota */
+
+    KAFKA_NO_RESPONSE = KAFKA_LATE | KAFKA_UNANSWERED | KAFKA_WAITING | KAFKA_UNDELIVERED,
+    KAFKA_NO_SERVICE = KAFKA_UNANSWERED | KAFKA_UNREACHABLE
+} kafka_setback;
+
+/** What identifies an attempt. Unused members are zero. */
+typedef struct {
+    kafka_activity activity;
+    const kafka_client *client; /* NULL for a transactional ID, which another instance may take over */
+    const void *object;         /* something lasting: a topic, a group, a transactional ID, an endpoint */
+    int32_t number;             /* a partition, or an API key */
+} kafka_goal;
+
+/** How bad a setback is by itself. */
+typedef enum {
+    KAFKA_RETRIED,    /* clients try again */
+    KAFKA_SUPERSEDED, /* the attempt is over, but another client or batch may take its place */
+    KAFKA_FATAL,      /* the client gives up, or tells the application */
+    KAFKA_LOSSY       /* records are lost, whatever follows */
+} kafka_gravity;
+
+/** A setback. */
+typedef struct {
+    kafka_setback kind;
+    kafka_gravity gravity;
+    kafka_subject subject;
+    const char *name; /* a transactional ID or a user; NULL: none */
+    kafka_connection_ref connection;
+    kafka_moment since, when; /* from when the client has waited in vain, if it has, and until when */
+    const char *error_name;   /* of a rejection */
+    const char *detail;       /* for other kinds: a lasting phrase about what happened */
+    int64_t offset;           /* at which a read was rejected */
+    int16_t api_key;          /* of the request; KAFKA_ABSENT: none */
+    int64_t patience;         /* failing for this long is a warning */
+    kafka_severity ceiling;   /* of the episode, if `has_ceiling` */
+    kafka_severity if_busy;   /* the same, if `is_optional` and the client's host makes progress meanwhile */
+    bool has_ceiling, is_optional;
+} kafka_failure;
+
+typedef enum {
+    KAFKA_UNKNOWN_END, /* out of view: at another broker, in a gap, or after the capture */
+    KAFKA_RECOVERED,
+    KAFKA_FAILED /* it never succeeded though there was time, or records were lost */
+} kafka_outcome;
+
+/** One episode, or several of a goal that ended in success and follow each other closely. */
+typedef struct {
+    kafka_activity activity;
+    kafka_failure last; /* of the gravest setbacks, in the longest one */
+    kafka_moment began, ended;
+    kafka_connection_ref first_connection;
+    int64_t duration, longest; /* of failing: in all, and in one episode */
+    unsigned count, attempts;  /* of episodes, and of setbacks */
+    kafka_gravity gravity;     /* the highest */
+    kafka_outcome outcome;
+    kafka_severity severity;
+} kafka_episode;
+
+/** What a client has done. Masks have a bit for each activity. */
+typedef struct {
+    const kafka_client *client;
+    unsigned attempted, succeeded;
+    unsigned open_episodes;
+    bool is_unconfirmed; /* it writes with acks=0 */
+} kafka_progress;
+
+/** Created if necessary; valid for the current frame. */
+kafka_progress *kafka_progress_of(const kafka_client *client);
+
+/** The first client with any; kafka_table_next() finds the others. */
+const kafka_progress *kafka_first_progress(void);
+
+/** A client has made progress in an activity. Unless that is connecting, its host counts as busy. */
+void kafka_make_progress(kafka_progress *progress, kafka_activity activity, kafka_moment when);
+
+/** The host of a client makes progress in an unknown activity. */
+void kafka_keep_busy(const kafka_client *client, kafka_moment when);
+
+/** Does the host of a client make progress at or after this time? */
+bool kafka_is_busy_since(const kafka_client *client, int64_t since);
+
+/** Begins or continues an episode. */
+void kafka_fail_at(kafka_goal goal, const kafka_failure *failure);
+
+/** The open episode of a goal; NULL if there is none. */
+kafka_episode *kafka_open_episode(kafka_goal goal);
+
+/** Ends the open episode of a goal, if there is one. */
+void kafka_succeed_at(kafka_goal goal, kafka_moment when);
+
+/** The capture ends: judges all episodes. */
+void kafka_conclude_episodes(void);
+
+/** After that, the first one; kafka_table_next() finds the others. */
+kafka_episode *kafka_first_episode(void);
+
+#endif

@@ -1,0 +1,307 @@
+/* findings.c
+ * Findings: what analyzers report, merged by cause and subject
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "findings.h"
+
+#include "observer/demand.h"
+#include "origins.h"
+#include "wireshark/passes.h"
+
+#define MAX_ANNOTATIONS 10 /* of a message or frame, which could otherwise have thousands */
+#define WHOLE_FRAME     UINT32_MAX
+#define REFERENCES      (UINT32_MAX - 1)
+#define MAX_OF_CAUSE    MAX(kafka_max_entries / 4, 1) /* findings */
+
+static void free_annotations(void *entry);
+
+/* The address of an entry stands for its key in a longer one. */
+static kafka_table key_parts = KAFKA_TABLE_OF(bool, "subjects", .lifetime = KAFKA_LASTING);
+static kafka_table findings = KAFKA_TABLE_OF(kafka_finding, "findings", .lifetime = KAFKA_LASTING);
+static kafka_table subjects = KAFKA_TABLE_OF(uint64_t, "causes", .lifetime = KAFKA_LASTING); /* counts, by cause */
+static kafka_table annotations = KAFKA_TABLE_OF(kafka_annotation *, "expert infos", .lifetime = KAFKA_LASTING,
+                                                .has_owners = true, .conclude = free_annotations);
+static kafka_owner annotated; /* in a single pass, only the frame `annotated_at` has any */
+static uint32_t annotated_at;
+
+/* Text from before a trial has to outlast it. */
+static void
+replace_text(char **text, char *replacement)
+{
+    if (!kafka_is_in_trial())
+        wmem_free(wmem_file_scope(), *text);
+    *text = replacement;
+}
+
+/* ------------------------------------------------------------------------------------------------------ annotations */
+
+static void
+free_annotations(void *entry)
+{
+    for (kafka_annotation *at = *(kafka_annotation **)entry, *next; at; at = next) {
+        next = at->next;
+        wmem_free(wmem_file_scope(), at->text);
+        wmem_free(wmem_file_scope(), at);
+    }
+}
+
+void
+kafka_forget_annotations(void)
+{
+    annotated = (kafka_owner){ 0 };
+}
+
+static kafka_key
+annotation_key(uint32_t frame, unsigned ordinal)
+{
+    return (kafka_key){ &annotated, NULL, (int64_t)((uint64_t)frame << 32 | ordinal) };
+}
+
+const kafka_annotation *
+kafka_message_annotations(uint32_t frame, unsigned ordinal)
+{
+    kafka_annotation **list = kafka_table_find(&annotations, annotation_key(frame, ordinal));
+
+    return list && !kafka_is_removed_frame(frame, (*list)->repeat) ? *list : NULL;
+}
+
+const kafka_annotation *
+kafka_frame_annotations(uint32_t frame)
+{
+    return kafka_message_annotations(frame, WHOLE_FRAME);
+}
+
+const kafka_annotation *
+kafka_frame_references(uint32_t frame)
+{
+    return kafka_message_annotations(frame, REFERENCES);
+}
+
+static bool
+is_listed(const kafka_finding *finding, const kafka_annotation *list)
+{
+    while (list && list->finding != finding)
+        list = list->next;
+    return list != NULL;
+}
+
+/* NULL if there is no room or no use for it. */
+static kafka_annotation *
+add_to_list(const kafka_finding *finding, kafka_moment when, unsigned ordinal)
+{
+    if (kafka_annotations_are_unused || kafka_is_removed_frame(when.frame, when.repeat) ||
+        (kafka_is_only_pass && kafka_is_in_trial()))
+        return NULL;
+    if (kafka_is_only_pass && annotated_at != kafka_now.frame)
+        kafka_release_owned(&annotated);
+    annotated_at = kafka_now.frame;
+
+    kafka_annotation *earlier = (kafka_annotation *)kafka_message_annotations(when.frame, ordinal);
+    if (earlier && (earlier->number == MAX_ANNOTATIONS || (ordinal >= REFERENCES && is_listed(finding, earlier))))
+        return NULL;
+
+    kafka_annotation *added = wmem_new(kafka_text_scope(), kafka_annotation);
+    *added = (kafka_annotation){
+        .next = earlier, .finding = finding, .repeat = when.repeat, .number = earlier ? earlier->number + 1 : 1
+    };
+    return *(kafka_annotation **)kafka_table_get(&annotations, annotation_key(when.frame, ordinal)) = added;
+}
+
+/* NULL if the occurrence gets none with a text. A finding about the whole capture is not about any frame. */
+static kafka_annotation *
+add_annotation(const kafka_occurrence *occurrence, const kafka_finding *finding)
+{
+    kafka_placement placement = occurrence->cause->placement;
+
+    if (placement == KAFKA_ELSEWHERE) {
+        if (occurrence->connection.id != 0)
+            add_to_list(finding, occurrence->when, REFERENCES);
+        return NULL;
+    }
+
+    kafka_annotation *added =
+        add_to_list(finding, occurrence->when, placement == KAFKA_ON_FRAME ? WHOLE_FRAME : occurrence->ordinal);
+    if (!added)
+        return NULL;
+    added->value = occurrence->value;
+    added->at = occurrence->at;
+
+    kafka_annotation *reference =
+        placement == KAFKA_ON_FRAME ? NULL : add_to_list(finding, occurrence->when, REFERENCES);
+    if (reference)
+        reference->is_in_message = true;
+    return added;
+}
+
+void
+kafka_refer_examples(const kafka_finding *finding)
+{
+    for (unsigned i = 0; i < finding->frame_count && finding->stream_count > 0; i++)
+        if (!is_listed(finding, kafka_frame_annotations(finding->frames[i].frame)))
+            add_to_list(finding, finding->frames[i], REFERENCES);
+}
+
+/* --------------------------------------------------------------------------------------------------------- findings */
+
+static kafka_key
+finding_key(const kafka_cause *cause, const kafka_subject *subject, void *(*look_up)(kafka_table *, kafka_key))
+{
+    return (kafka_key){
+        look_up(&key_parts, (kafka_key){ subject->client, subject->broker, 0 }),
+        look_up(&key_parts, (kafka_key){ subject->topic, subject->group, (intptr_t)subject->variant }),
+        (intptr_t)cause,
+    };
+}
+
+kafka_finding *
+kafka_finding_of(const kafka_occurrence *occurrence)
+{
+    const kafka_cause *cause = occurrence->cause;
+    kafka_subject subject = occurrence->subject;
+    kafka_finding *finding = kafka_table_find(&findings, finding_key(cause, &subject, kafka_table_find));
+
+    if (finding)
+        return finding;
+    if (++*(uint64_t *)kafka_table_get(&subjects, (kafka_key){ .first = cause }) > MAX_OF_CAUSE &&
+        (subject.client || subject.broker || subject.topic || subject.group))
+        subject = (kafka_subject){ .variant = &subjects };
+    finding = kafka_table_get(&findings, finding_key(cause, &subject, kafka_table_get));
+    if (!finding->cause) {
+        finding->cause = cause;
+        finding->subject = subject;
+        finding->severity = cause->is_by_outcome ? KAFKA_NOTE : cause->severity;
+        finding->advice = cause->advice;
+        finding->first = finding->last = occurrence->when;
+    }
+    return finding;
+}
+
+unsigned
+kafka_finding_count(void)
+{
+    return findings.count;
+}
+
+bool
+kafka_has_too_many_findings(void)
+{
+    return kafka_table_find(&key_parts, (kafka_key){ .number = (intptr_t)&subjects }) != NULL;
+}
+
+/* If there is no room, `replaces_last` makes some. */
+static void
+add_frame(kafka_finding *finding, kafka_moment when, bool replaces_last)
+{
+    unsigned at = finding->frame_count;
+
+    for (unsigned i = 0; i < finding->frame_count; i++) {
+        const kafka_moment *known = &finding->frames[i];
+        if (known->frame == when.frame && known->repeat == when.repeat)
+            return;
+        if (kafka_is_removed_frame(known->frame, known->repeat))
+            at = i;
+    }
+    if (at < KAFKA_FINDING_FRAMES || replaces_last)
+        finding->frames[MIN(at, KAFKA_FINDING_FRAMES - 1)] = when;
+    finding->frame_count += at == finding->frame_count && at < KAFKA_FINDING_FRAMES;
+}
+
+static void
+add_stream(kafka_finding *finding, uint32_t stream, bool replaces_last)
+{
+    for (unsigned i = 0; i < finding->stream_count; i++)
+        if (finding->streams[i] == stream)
+            return;
+    if (finding->stream_count < KAFKA_FINDING_STREAMS)
+        finding->streams[finding->stream_count++] = stream;
+    else if (replaces_last)
+        finding->streams[KAFKA_FINDING_STREAMS - 1] = stream;
+}
+
+static void
+add_example(kafka_finding *finding, kafka_connection_ref connection, kafka_moment when, bool replaces_last)
+{
+    if (when.frame != 0)
+        add_frame(finding, when, replaces_last);
+    if (connection.id == 0)
+        return;
+    if (!finding->first_broker)
+        finding->first_broker = connection.broker;
+    finding->has_several_brokers |= connection.broker != finding->first_broker;
+    finding->has_other_streams |= finding->stream_count == KAFKA_FINDING_STREAMS;
+    finding->has_incomplete |= connection.has_incomplete;
+    add_stream(finding, connection.stream, replaces_last);
+}
+
+void
+kafka_add_frame(kafka_finding *finding, kafka_connection_ref connection, kafka_moment when)
+{
+    if (finding)
+        add_example(finding, connection, when, false);
+}
+
+kafka_finding *
+kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
+{
+    kafka_finding *finding = kafka_finding_of(occurrence);
+    kafka_annotation *annotation = add_annotation(occurrence, finding);
+    bool represents = finding->count == 0 || occurrence->weight > finding->weight;
+
+    finding->count = occurrence->total > 0 ? MAX(finding->count, occurrence->total) : finding->count + 1;
+    if (occurrence->since.frame != 0) {
+        finding->has_other_streams |=
+            occurrence->first_connection.id != occurrence->connection.id && occurrence->total > 2;
+        if (occurrence->since.frame < finding->first.frame)
+            finding->first = occurrence->since;
+        add_example(finding, occurrence->first_connection, occurrence->since, false);
+    }
+    if (occurrence->when.frame < finding->first.frame)
+        finding->first = occurrence->when;
+    if (occurrence->when.frame > finding->last.frame)
+        finding->last = occurrence->when;
+    add_example(finding, occurrence->connection, occurrence->when, represents);
+    if (!annotation && !represents)
+        return NULL;
+
+    va_list arguments;
+    va_start(arguments, format);
+    char *text = wmem_strdup_vprintf(kafka_text_scope(), format, arguments);
+    va_end(arguments);
+    if (annotation)
+        annotation->text = represents ? wmem_strdup(kafka_text_scope(), text) : text;
+    if (!represents)
+        return NULL;
+    replace_text(&finding->summary, text);
+    finding->weight = occurrence->weight;
+    return finding;
+}
+
+void
+kafka_set_evidence(kafka_finding *finding, const char *format, ...)
+{
+    va_list arguments;
+
+    if (!finding)
+        return;
+    va_start(arguments, format);
+    replace_text(&finding->marked_evidence, kafka_mark_arguments(kafka_text_scope(), format, arguments));
+    va_end(arguments);
+    va_start(arguments, format);
+    replace_text(&finding->evidence, wmem_strdup_vprintf(kafka_text_scope(), format, arguments));
+    va_end(arguments);
+}
+
+void
+kafka_set_severity(kafka_finding *finding, kafka_severity severity)
+{
+    if (finding)
+        finding->severity = severity;
+}
+
+kafka_finding *
+kafka_first_finding(void)
+{
+    return kafka_table_first(&findings);
+}

@@ -1,0 +1,148 @@
+/* findings.h
+ * Findings: what analyzers report, merged by cause and subject
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_DIAGNOSIS_CORE_FINDINGS_H
+#define KAFKA_DIAGNOSIS_CORE_FINDINGS_H
+
+#include <epan/expert.h>
+
+#include "episodes.h"
+
+#define KAFKA_FINDING_FRAMES  5  /* example frames of a finding */
+#define KAFKA_FINDING_STREAMS 20 /* connections in its display filter */
+
+/** Where the expert info of a cause appears. */
+typedef enum {
+    KAFKA_ON_FRAME,   /* in the layer "Kafka diagnosis"; the frame need not have a message */
+    KAFKA_ON_MESSAGE, /* in the message, at the byte offset `at` */
+    KAFKA_ON_FIELD,   /* on the field of the summary that is at `at` */
+    KAFKA_ON_BYTE,    /* on the innermost item of the tree that covers the byte at `at` */
+    KAFKA_ELSEWHERE   /* the dissector marks these frames by itself, or they have no fault of their own */
+} kafka_placement;
+
+/** A kind of finding. Analyzers define theirs statically. */
+typedef struct {
+    const char *name;  /* `cause` in -z kafka,findings; the filter name is kafka.expert.NAME */
+    const char *title; /* summary of the expert info */
+    kafka_severity severity;
+    const char *advice;
+    const char *filter; /* narrows the display filter, and must match each reported frame; NULL: whole connections */
+    const char
+        *symptoms;     /* names of the causes and error codes that this one explains, separated by spaces; NULL: none */
+    unsigned explains; /* the kafka_setback bits of the harm that it accounts for: see harm.h */
+    bool is_by_outcome;   /* a finding is a note unless it explains harm; `severity` is only that of the expert info */
+    bool limits_verdict;  /* it is about what the capture lacks */
+    bool is_cluster_wide; /* it explains the harm and the symptoms of any subject in its cluster */
+    kafka_placement placement;
+    int expert_group;        /* 0: PI_SEQUENCE */
+    hf_register_info *field; /* an FT_INT32 or FT_RELATIVE_TIME that shows an occurrence's `value`; NULL: none */
+
+    ei_register_info *expert;       /* set at registration; NULL for KAFKA_ELSEWHERE */
+    ei_register_info *layer_expert; /* the same: the one for the layer "Kafka diagnosis" */
+    unsigned rank;                  /* the same: the order among causes of equal severity */
+} kafka_cause;
+
+/** One occurrence of a cause. Only `cause` and `when` are required. */
+typedef struct {
+    kafka_cause *cause;
+    kafka_subject subject;
+    kafka_connection_ref connection;
+    kafka_moment when;
+    unsigned ordinal; /* of the message in the frame, for placements in a message */
+    uint32_t at;
+    int64_t value;  /* for the field of the cause, or KAFKA_ABSENT */
+    int64_t weight; /* the first occurrence with the highest weight represents the finding */
+
+    uint64_t total; /* if not 0, it sums up a series of this many, which began as follows */
+    kafka_moment since;
+    kafka_connection_ref first_connection;
+} kafka_occurrence;
+
+/** In file scope. */
+typedef struct kafka_finding {
+    const kafka_cause *cause;
+    kafka_subject subject;
+    kafka_severity severity; /* initially that of the cause; an analyzer may change it */
+    const char *advice;      /* the same */
+    char *summary;
+    char *evidence;
+    char *marked_evidence; /* for kafka_cite_frames(); NULL: the capture is not merged */
+    int64_t weight;
+    uint64_t count;
+    kafka_moment first, last;
+    kafka_moment frames[KAFKA_FINDING_FRAMES]; /* the last one is replaced by that of a weightier occurrence */
+    uint32_t streams[KAFKA_FINDING_STREAMS];
+    unsigned frame_count, stream_count;
+    const kafka_broker *first_broker; /* of the first connection; NULL: none */
+    bool has_several_brokers;
+    bool has_other_streams; /* than those in `streams` */
+    bool has_incomplete;    /* some frames may show their message only on the second pass */
+    const char *error_name; /* if the finding is about one error code */
+    kafka_moment settled;   /* if cluster-wide: later harm is not its doing, unless the subjects match; zero: never */
+
+    const kafka_episode *harm;              /* the worst that it explains, once the capture has ended; NULL: none */
+    const struct kafka_finding *symptom_of; /* set by kafka_rank_findings() */
+    unsigned number;                        /* the same */
+    bool is_ranked;                         /* the same: `severity` is final */
+    kafka_severity own_severity;            /* the same: before symptoms have passed theirs on */
+    const kafka_episode *own_harm;
+} kafka_finding;
+
+/** An expert info that is kept for later passes. */
+typedef struct kafka_annotation {
+    struct kafka_annotation *next;
+    const kafka_finding *finding;
+    char *text;
+    int64_t value;
+    uint32_t at;
+    uint32_t repeat;    /* of its frame: see kafka_moment */
+    unsigned number;    /* in the list, from 1 */
+    bool is_in_message; /* of a reference: a message in the frame has the expert info */
+} kafka_annotation;
+
+/**
+ * Reports an occurrence, with one sentence that begins with its point. Returns the finding if this occurrence now
+ * represents it, else NULL.
+ */
+kafka_finding *kafka_report(const kafka_occurrence *occurrence, const char *format, ...) G_GNUC_PRINTF(2, 3);
+
+/** The finding of an occurrence that has been reported. */
+kafka_finding *kafka_finding_of(const kafka_occurrence *occurrence);
+
+/** Replaces the evidence of a finding; does nothing if `finding` is NULL. */
+void kafka_set_evidence(kafka_finding *finding, const char *format, ...) G_GNUC_PRINTF(2, 3);
+
+/** Changes the severity of a finding; does nothing if `finding` is NULL. */
+void kafka_set_severity(kafka_finding *finding, kafka_severity severity);
+
+/** Adds an example frame to a finding; does nothing if `finding` is NULL or has enough. */
+void kafka_add_frame(kafka_finding *finding, kafka_connection_ref connection, kafka_moment when);
+
+/** The first finding of the capture; kafka_table_next() finds the others. */
+kafka_finding *kafka_first_finding(void);
+
+/** The number of findings so far. */
+unsigned kafka_finding_count(void);
+
+/** Has any cause more subjects than findings? The others share one finding without a subject. */
+bool kafka_has_too_many_findings(void);
+
+/** To be called before each capture. */
+void kafka_forget_annotations(void);
+
+/** The annotations of a message, newest first; NULL if there are none. */
+const kafka_annotation *kafka_message_annotations(uint32_t frame, unsigned ordinal);
+
+/** The same for those with the placement KAFKA_ON_FRAME. */
+const kafka_annotation *kafka_frame_annotations(uint32_t frame);
+
+/** References to the other findings that concern a frame: one for each, without a text. */
+const kafka_annotation *kafka_frame_references(uint32_t frame);
+
+/** Adds a reference to each example frame of a finding that has none and no annotation. */
+void kafka_refer_examples(const kafka_finding *finding);
+
+#endif

@@ -1,0 +1,47 @@
+/* runs.h
+ * Detects events that repeat at a sustained rate, in constant space
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_DIAGNOSIS_CORE_RUNS_H
+#define KAFKA_DIAGNOSIS_CORE_RUNS_H
+
+#include "analyzer.h"
+
+/** When a series of events is a run. */
+typedef struct {
+    uint64_t count;   /* at least this many, and more than 1 */
+    int64_t interval; /* at most this far apart, on average */
+} kafka_run_limit;
+
+typedef struct {
+    uint64_t count;
+    uint64_t amount; /* the sum of what the analyzer has counted with each event */
+    kafka_moment first, last;
+    kafka_connection_ref first_connection, last_connection;
+} kafka_run;
+
+/** Initially zero. */
+typedef struct {
+    kafka_run current;
+    kafka_run longest; /* of those that have reached the limit; its count is 0 if there is none */
+    int64_t deadline;  /* for the next event of the current one */
+} kafka_runs;
+
+/** Counts an event. True once: when a series first reaches the limit. */
+bool kafka_add_to_run(kafka_runs *runs, const kafka_run_limit *limit, const kafka_event *event, uint64_t amount);
+
+/** The duration of a run in seconds, at least a millisecond. */
+double kafka_run_seconds(const kafka_run *run);
+
+/** An occurrence that stands for a whole run, with the client as its subject. It supersedes those of shorter runs. */
+kafka_occurrence kafka_occurrence_of_run(const kafka_run *run, kafka_cause *cause);
+
+/** Adds another series to one. */
+void kafka_join_runs(kafka_run *run, const kafka_run *other);
+
+/** Extends a series without regard to its rate. */
+void kafka_extend_run(kafka_run *run, const kafka_connection *connection, kafka_moment when);
+
+#endif

@@ -1,0 +1,27 @@
+/* goals.h
+ * What a request is an attempt at
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_DIAGNOSIS_HARM_GOALS_H
+#define KAFKA_DIAGNOSIS_HARM_GOALS_H
+
+#include "diagnosis/core/analyzer.h"
+
+/* Clients get over a leader election or a new topic within seconds. Failing for longer is not transient. */
+#define KAFKA_RETRY_PATIENCE (10 * KAFKA_SECOND)
+
+/** The same for a wait beyond what the client has asked for: 3 s by default. */
+#define KAFKA_WAIT_PATIENCE (6 * (int64_t)kafka_slow_ms * KAFKA_MILLISECOND)
+
+/** The goal of an exchange as a whole. Those that write and read also have one for each partition. */
+kafka_goal kafka_goal_of(const kafka_connection *connection, const kafka_exchange *exchange);
+
+/** Does a successful exchange achieve its goal, rather than a step towards it? */
+bool kafka_achieves_goal(const kafka_exchange *exchange);
+
+/** A setback on a connection, now. `exchange` may be NULL. */
+kafka_failure kafka_failure_of(const kafka_event *event, const kafka_exchange *exchange, kafka_setback kind);
+
+#endif

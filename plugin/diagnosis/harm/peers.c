@@ -1,0 +1,131 @@
+/* peers.c
+ * Who talks to whom how much, from TCP alone
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "peers.h"
+
+#include "diagnosis/core/analyzer.h"
+
+#define MAX_ON_PAGE 5
+
+static kafka_table peers =
+    KAFKA_TABLE_OF(kafka_peer, "pairs of client host and broker", .lifetime = KAFKA_LASTING - 1); /* by both */
+
+static uint64_t
+payload_of(const kafka_direction *direction)
+{
+    return direction->fin != 0 ? direction->fin - direction->start : kafka_bytes_sent(direction);
+}
+
+static uint64_t
+undecrypted_bytes(const kafka_connection *connection, uint64_t payload)
+{
+    const kafka_tls_state *tls = &connection->tls;
+
+    if (connection->messages > 0 || !tls->is_used)
+        return connection->from_client->faults.undecrypted.bytes + connection->from_broker->faults.undecrypted.bytes;
+    /* A handshake that has failed hides nothing. */
+    return !tls->has_client_hello || tls->has_application_data || tls->client.is_lost ? payload : 0;
+}
+
+static void
+on_retired(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    const kafka_direction *client = connection->from_client, *broker = connection->from_broker;
+
+    if (connection->is_second_leg)
+        return;
+
+    kafka_key key = { kafka_host_of(client), kafka_broker_of(connection), 0 };
+    kafka_peer *peer = kafka_table_get(&peers, key);
+    uint64_t undecrypted = undecrypted_bytes(connection, payload_of(client) + payload_of(broker));
+
+    peer->host = key.first;
+    peer->broker = key.second;
+    if (peer->connections++ == 0 || connection->first_seen.ns < peer->first.ns)
+        peer->first = connection->first_seen;
+    if (connection->last_seen.ns >= peer->last.ns)
+        peer->last = connection->last_seen;
+    peer->failed_connections += connection->opened.frame != 0 && !connection->is_established && payload_of(client) == 0;
+    peer->to_broker += payload_of(client);
+    peer->from_broker += payload_of(broker);
+    peer->undecrypted += undecrypted;
+    peer->retransmissions += client->path.retransmissions + broker->path.retransmissions;
+    peer->is_encrypted |= connection->tls.is_used || undecrypted > 0;
+}
+
+const kafka_analyzer kafka_peers_analyzer = { .is_no_explanation = true, .on_retired = on_retired };
+
+static int
+compare_peers(const void *first, const void *second)
+{
+    const kafka_peer *a = *(const kafka_peer *const *)first, *b = *(const kafka_peer *const *)second;
+    uint64_t a_bytes = a->to_broker + a->from_broker, b_bytes = b->to_broker + b->from_broker;
+
+    if (a_bytes != b_bytes)
+        return a_bytes > b_bytes ? -1 : 1;
+    return a->host != b->host ? strcmp(a->host, b->host) : strcmp(a->broker->label, b->broker->label);
+}
+
+GPtrArray *
+kafka_list_peers(void)
+{
+    GPtrArray *all = g_ptr_array_new();
+
+    for (kafka_peer *peer = kafka_table_first(&peers); peer; peer = kafka_table_next(peer))
+        g_ptr_array_add(all, peer);
+    g_ptr_array_sort(all, compare_peers);
+    return all;
+}
+
+/* Wireshark's and GLib's formats depend on the locale. */
+static void
+append_size(GString *page, uint64_t bytes, const char *direction)
+{
+    static const char *const units[] = { "B", "kB", "MB", "GB", "TB" };
+    unsigned unit = 0;
+
+    for (; bytes >= 10000 && unit + 1 < array_length(units); unit++)
+        bytes = (bytes + 500) / 1000;
+    g_string_append_printf(page, ", %" PRIu64 " %s %s", bytes, units[unit], direction);
+}
+
+static void
+append_peer(GString *page, const kafka_peer *peer)
+{
+    g_string_append_printf(page, "   %s -> %s: %" PRIu64 " connection%s", peer->host, peer->broker->label,
+                           peer->connections, KAFKA_PLURAL(peer->connections));
+    if (peer->failed_connections > 0)
+        g_string_append_printf(page, " (%" PRIu64 " failed)", peer->failed_connections);
+    append_size(page, peer->to_broker, "out");
+    append_size(page, peer->from_broker, "in");
+    if (peer->retransmissions > 0)
+        g_string_append_printf(page, ", %" PRIu64 " retransmission%s", peer->retransmissions,
+                               KAFKA_PLURAL(peer->retransmissions));
+    g_string_append_c(page, '\n');
+}
+
+void
+kafka_append_encrypted_peers(GString *page)
+{
+    GPtrArray *all = kafka_list_peers();
+    uint64_t bytes = 0, undecrypted = 0;
+
+    for (unsigned i = 0; i < all->len; i++) {
+        const kafka_peer *peer = all->pdata[i];
+        bytes += peer->to_broker + peer->from_broker;
+        undecrypted += peer->undecrypted;
+    }
+    if (undecrypted > bytes / 2) {
+        g_string_append(page, "\nMost traffic is encrypted. TCP shows who talks to whom:\n");
+        for (unsigned i = 0; i < MIN(all->len, MAX_ON_PAGE); i++)
+            append_peer(page, all->pdata[i]);
+        if (all->len > MAX_ON_PAGE)
+            g_string_append_printf(page, "   And %u more, which tshark -qz kafka,outcomes lists.\n",
+                                   all->len - MAX_ON_PAGE);
+    }
+    g_ptr_array_unref(all);
+}

@@ -1,0 +1,44 @@
+/* entries.h
+ * Findings as people read them: one entry for one incident, however many clients it affects
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_DIAGNOSIS_JUDGE_ENTRIES_H
+#define KAFKA_DIAGNOSIS_JUDGE_ENTRIES_H
+
+#include "matching.h"
+
+/** Findings of one cause, severity, error code and broker whose times overlap. */
+typedef struct {
+    const kafka_finding *lead; /* the weightiest */
+    GPtrArray *findings;       /* including it */
+    GPtrArray *symptoms;       /* kafka_entry, one for each cause and error code; NULL in a symptom */
+    const kafka_episode *harm; /* the worst; NULL: none */
+    kafka_moment first, last;
+    uint64_t count; /* of occurrences */
+} kafka_entry;
+
+/** Groups the result of kafka_rank_findings(), in its order. To be freed with g_ptr_array_unref(). */
+GPtrArray *kafka_group_findings(const GPtrArray *findings);
+
+typedef enum {
+    KAFKA_CLIENTS,
+    KAFKA_BROKERS,
+    KAFKA_TOPICS,
+    KAFKA_GROUPS
+} kafka_subject_part;
+
+/**
+ * Lists the clients, brokers, topics or groups of an entry: "a, b, c and 1997 more". Returns NULL if there are none,
+ * and else a string to be freed with g_free(). Sets `count`.
+ */
+char *kafka_list_subjects(const kafka_entry *entry, kafka_subject_part part, unsigned *count);
+
+/** The last moment of a finding or of its harm. */
+kafka_moment kafka_end_of(const kafka_finding *finding);
+
+/** ISO 8601 in UTC, to be freed with g_free(); NULL if the time is not known. */
+char *kafka_format_moment(kafka_moment moment);
+
+#endif

@@ -1,0 +1,55 @@
+/* matching.h
+ * Which finding explains which episode
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_DIAGNOSIS_JUDGE_MATCHING_H
+#define KAFKA_DIAGNOSIS_JUDGE_MATCHING_H
+
+#include "diagnosis/core/findings.h"
+
+/*
+ * A finding explains an episode if their subjects match, their times overlap, and the last setback is of a kind that
+ * its cause `explains`. A rejection must also have the finding's error code, or one among the `symptoms` of its cause.
+ * The finding then is at least as severe as the episode.
+ */
+
+/** A span of time on the capture's clock. */
+typedef struct {
+    int64_t start, end;
+} kafka_period;
+
+/** From the first to the last frame that a finding rests on, and over the harm that it explains. */
+kafka_period kafka_period_of(const kafka_finding *finding);
+
+static inline kafka_period
+kafka_period_of_episode(const kafka_episode *episode)
+{
+    return (kafka_period){ episode->began.ns, episode->ended.ns };
+}
+
+/** Do they overlap, or follow each other as closely as cause and effect do? */
+bool kafka_periods_overlap(kafka_period a, kafka_period b);
+
+/** Can a finding have affected this subject? `harm` is what that has suffered, or NULL. */
+bool kafka_reaches(const kafka_finding *finding, const kafka_subject *subject, const kafka_episode *harm);
+
+/** Is the first one worse? The second may be NULL. */
+bool kafka_is_worse(const kafka_episode *a, const kafka_episode *b);
+
+/** Is this name of a cause or an error code among the `symptoms` of a cause? */
+bool kafka_has_symptom(const kafka_cause *cause, const char *name);
+
+/** Once all causes are reported: sets `harm` in the findings, and calls `on_unexplained` for the other episodes. */
+void kafka_explain_harm(void (*on_unexplained)(const kafka_episode *episode));
+
+/** A sentence without its period: who could not do what for how long, and how that ended. */
+char *kafka_describe_harm(wmem_allocator_t *scope, const kafka_episode *episode);
+
+/** Names for JSON. */
+const char *kafka_activity_name(kafka_activity activity);
+const char *kafka_outcome_name(kafka_outcome outcome);
+const char *kafka_severity_name(kafka_severity severity);
+
+#endif

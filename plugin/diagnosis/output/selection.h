@@ -1,0 +1,27 @@
+/* selection.h
+ * -z kafka,select: which findings the diagnosis prints
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_DIAGNOSIS_OUTPUT_SELECTION_H
+#define KAFKA_DIAGNOSIS_OUTPUT_SELECTION_H
+
+#include "diagnosis/core/findings.h"
+
+/** Removes what is not selected from the result of kafka_rank_findings(). A cause and its symptoms stay together. */
+void kafka_select_findings(GPtrArray *findings);
+
+/** A sentence about what the last call has removed, to be freed with g_free(); NULL if it has removed nothing. */
+char *kafka_describe_left_out(void);
+
+/** Is it selected, or are there no selectors of clients? `client` may be NULL. */
+bool kafka_is_client_selected(const kafka_client *client);
+
+/** Once the capture has ended and findings are selected: ends tshark if a selector matches nothing in the capture. */
+void kafka_check_selectors(void);
+
+/** Registers the statistic. Called once. */
+void kafka_register_selection(void);
+
+#endif
