@@ -242,12 +242,52 @@ kafka_add_frame(kafka_finding *finding, kafka_connection_ref connection, kafka_m
         add_example(finding, connection, when, false);
 }
 
+static kafka_severity
+severity_of(const kafka_occurrence *occurrence)
+{
+    if (occurrence->has_severity)
+        return occurrence->severity;
+    return occurrence->cause->is_by_outcome ? KAFKA_NOTE : occurrence->cause->severity;
+}
+
+static bool
+outweighs(const kafka_occurrence *occurrence, const kafka_finding *finding)
+{
+    if (!finding || finding->count == 0)
+        return true;
+    if (severity_of(occurrence) != finding->severity)
+        return severity_of(occurrence) > finding->severity;
+    return occurrence->weight > finding->weight;
+}
+
+bool
+kafka_would_represent(const kafka_occurrence *occurrence)
+{
+    return outweighs(occurrence, kafka_table_find(&findings, finding_key(occurrence->cause, &occurrence->subject,
+                                                                         kafka_table_find)));
+}
+
+void
+kafka_add_evidence(kafka_occurrence *occurrence, const char *format, ...)
+{
+    va_list arguments;
+
+    if (!kafka_would_represent(occurrence))
+        return;
+    va_start(arguments, format);
+    occurrence->marked_evidence = kafka_mark_arguments(kafka_text_scope(), format, arguments);
+    va_end(arguments);
+    va_start(arguments, format);
+    occurrence->evidence = wmem_strdup_vprintf(kafka_text_scope(), format, arguments);
+    va_end(arguments);
+}
+
 kafka_finding *
 kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
 {
     kafka_finding *finding = kafka_finding_of(occurrence);
     kafka_annotation *annotation = add_annotation(occurrence, finding);
-    bool represents = finding->count == 0 || occurrence->weight > finding->weight;
+    bool represents = outweighs(occurrence, finding);
 
     finding->count = occurrence->total > 0 ? MAX(finding->count, occurrence->total) : finding->count + 1;
     if (occurrence->since.frame != 0) {
@@ -262,6 +302,14 @@ kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
     if (occurrence->when.frame > finding->last.frame)
         finding->last = occurrence->when;
     add_example(finding, occurrence->connection, occurrence->when, represents);
+    for (unsigned i = 0; represents && i < occurrence->example_count; i++)
+        add_example(finding, occurrence->examples[i].connection, occurrence->examples[i].when, false);
+    if (occurrence->settled.ns > finding->settled.ns)
+        finding->settled = occurrence->settled;
+    if (!represents) { /* it has joined the finding of a cause with too many subjects */
+        wmem_free(kafka_text_scope(), occurrence->evidence);
+        wmem_free(kafka_text_scope(), occurrence->marked_evidence);
+    }
     if (!annotation && !represents)
         return NULL;
 
@@ -274,7 +322,13 @@ kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
     if (!represents)
         return NULL;
     replace_text(&finding->summary, text);
+    replace_text(&finding->evidence, occurrence->evidence);
+    replace_text(&finding->marked_evidence, occurrence->marked_evidence);
     finding->weight = occurrence->weight;
+    finding->severity = severity_of(occurrence);
+    finding->advice = occurrence->advice ? occurrence->advice : occurrence->cause->advice;
+    finding->error_name = occurrence->error_name;
+    finding->harm = occurrence->episode;
     return finding;
 }
 

@@ -45,7 +45,16 @@ typedef struct {
     unsigned rank;                  /* the same: the order among causes of equal severity */
 } kafka_cause;
 
-/** One occurrence of a cause. Only `cause` and `when` are required. */
+typedef struct {
+    kafka_connection_ref connection;
+    kafka_moment when;
+} kafka_example;
+
+/**
+ * One occurrence of a cause: all that an analyzer has to say about it. Only `cause` and `when` are required. The first
+ * occurrence with the highest severity, and among those the highest weight, gives the finding its severity, summary,
+ * evidence and advice.
+ */
 typedef struct {
     kafka_cause *cause;
     kafka_subject subject;
@@ -53,8 +62,18 @@ typedef struct {
     kafka_moment when;
     unsigned ordinal; /* of the message in the frame, for placements in a message */
     uint32_t at;
-    int64_t value;  /* for the field of the cause, or KAFKA_ABSENT */
-    int64_t weight; /* the first occurrence with the highest weight represents the finding */
+    int64_t value; /* for the field of the cause, or KAFKA_ABSENT */
+    int64_t weight;
+
+    kafka_severity severity; /* see kafka_rate() */
+    bool has_severity;
+    const char *advice;               /* a lasting text; NULL: that of the cause */
+    char *evidence, *marked_evidence; /* see kafka_add_evidence() */
+    const char *error_name;           /* if it is about one error code */
+    const kafka_episode *episode;     /* the harm that it explains for certain; NULL: none */
+    kafka_moment settled;             /* see kafka_finding */
+    kafka_example examples[KAFKA_FINDING_FRAMES];
+    unsigned example_count;
 
     uint64_t total; /* if not 0, it sums up a series of this many, which began as follows */
     kafka_moment since;
@@ -102,6 +121,28 @@ typedef struct kafka_annotation {
     unsigned number;    /* in the list, from 1 */
     bool is_in_message; /* of a reference: a message in the frame has the expert info */
 } kafka_annotation;
+
+/** Gives an occurrence another severity than that of its cause. */
+static inline void
+kafka_rate(kafka_occurrence *occurrence, kafka_severity severity)
+{
+    occurrence->severity = severity;
+    occurrence->has_severity = true;
+}
+
+/** Adds a frame that the evidence cites. It is left out if the occurrence has enough. */
+static inline void
+kafka_add_example(kafka_occurrence *occurrence, kafka_connection_ref connection, kafka_moment when)
+{
+    if (occurrence->example_count < KAFKA_FINDING_FRAMES)
+        occurrence->examples[occurrence->example_count++] = (kafka_example){ connection, when };
+}
+
+/** Would its texts be used if it were reported now? Its subject, severity and weight must be final. */
+bool kafka_would_represent(const kafka_occurrence *occurrence);
+
+/** Sets the evidence, directly before kafka_report(), which takes it over. It is formatted only if it will be used. */
+void kafka_add_evidence(kafka_occurrence *occurrence, const char *format, ...) G_GNUC_PRINTF(2, 3);
 
 /**
  * Reports an occurrence, with one sentence that begins with its point. Returns the finding if this occurrence now
