@@ -43,7 +43,8 @@ static const kafka_analyzer *const *analyzers;
 static unsigned analyzer_count;
 static size_t state_size;
 static subscription **on_request, **on_response; /* by API key; the last one is for unknown APIs */
-static subscription *on_violation;
+static subscription *on_violation, *on_setback, *on_recovery;
+static const kafka_event *current_event; /* NULL between events */
 static subscription *on_unreadable, *on_open, *on_segment, *on_end, *on_retired, *on_capture_end, *on_verdict;
 
 unsigned kafka_slow_ms = 500;
@@ -106,6 +107,8 @@ subscribe_analyzer(const kafka_analyzer *analyzer)
     }
     subscribe(&on_unreadable, analyzer->on_unreadable);
     subscribe(&on_violation, analyzer->on_violation);
+    subscribe(&on_setback, analyzer->on_setback);
+    subscribe(&on_recovery, analyzer->on_recovery);
     subscribe(&on_open, analyzer->on_open);
     subscribe(&on_segment, analyzer->on_segment);
     subscribe(&on_end, analyzer->on_end);
@@ -121,7 +124,7 @@ subscribe_all(void)
 {
     subscribed_with_causes = kafka_finds_causes;
     on_unreadable = on_open = on_segment = on_end = on_retired = on_capture_end = on_verdict = NULL;
-    on_violation = NULL;
+    on_violation = on_setback = on_recovery = NULL;
     state_size = 0;
     on_request = wmem_alloc0_array(wmem_epan_scope(), subscription *, kafka_api_count + 1);
     on_response = wmem_alloc0_array(wmem_epan_scope(), subscription *, kafka_api_count + 1);
@@ -133,13 +136,28 @@ subscribe_all(void)
 /* ----------------------------------------------------------------------------------------------------------- events */
 
 static void
-call_handlers(const subscription *first, kafka_event *event, kafka_connection *connection)
+call_handlers(const subscription *first, kafka_event *event, const kafka_connection *connection)
 {
+    const kafka_event *outer = current_event;
+
+    current_event = event;
     event->connection = connection;
     for (const subscription *at = first; at; at = at->next) {
-        event->state = connection->analyzer_state ? (char *)connection->analyzer_state + at->state_offset : NULL;
+        event->state =
+            connection && connection->analyzer_state ? (char *)connection->analyzer_state + at->state_offset : NULL;
         at->handler(event);
     }
+    current_event = outer;
+}
+
+static void
+raise_harm(const kafka_episode *episode, const kafka_failure *setback)
+{
+    kafka_event event = current_event ? *current_event : (kafka_event){ .now = kafka_now };
+
+    event.episode = episode;
+    event.setback = setback;
+    call_handlers(setback ? on_setback : on_recovery, &event, event.connection);
 }
 
 static void
@@ -336,6 +354,7 @@ static void
 begin_capture(void)
 {
     has_ended = false;
+    current_event = NULL;
     if (subscribed_with_causes != kafka_finds_causes)
         on_request = NULL;
     kafka_forget_names();
@@ -348,6 +367,7 @@ kafka_register_analysis(const kafka_analyzer *const *all, unsigned count)
 {
     analyzers = all;
     analyzer_count = count;
+    kafka_listen_to_harm(raise_harm);
     kafka_register_annotations();
     kafka_register_tls_handshake();
     kafka_register_demand(kafka_cause_fields_are_referenced);

@@ -40,6 +40,9 @@ typedef struct {
     const kafka_tcp_segment *segment; /* follows the messages that end in it */
     bool is_from_client;
     uint32_t new_bytes; /* 0 for a retransmission, a copy or a late segment */
+
+    const kafka_failure *setback; /* for on_setback */
+    const kafka_episode *episode; /* for on_setback and on_recovery: it includes the setback. Valid during the call */
 } kafka_event;
 
 typedef void (*kafka_handler)(const kafka_event *event);
@@ -58,6 +61,9 @@ typedef struct {
     kafka_handler on_violation;  /* first, a message of any API that has `violations`; it may have no exchange */
     kafka_handler on_open;       /* the first SYN of a connection */
     kafka_handler on_segment;
+    /* These two have the members of the event in which harm/ has found them, if any, whatever `apis` says. */
+    kafka_handler on_setback;
+    kafka_handler on_recovery;
     kafka_handler on_end;         /* once for each connection: when it or the capture ends */
     kafka_handler on_retired;     /* later, when its faults are final; also for second legs, and without `state` */
     kafka_handler on_capture_end; /* after all of these */

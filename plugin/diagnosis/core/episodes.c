@@ -32,6 +32,14 @@ static kafka_table counters = KAFKA_TABLE_OF(int64_t, "counters", .lifetime = KA
 static kafka_table clients = KAFKA_TABLE_OF(kafka_progress, "clients", .lifetime = KAFKA_LASTING);
 static kafka_table hosts = KAFKA_TABLE_OF(int64_t, "hosts", .lifetime = KAFKA_LASTING); /* times of progress */
 
+static kafka_harm_listener notify;
+
+void
+kafka_listen_to_harm(kafka_harm_listener listener)
+{
+    notify = listener;
+}
+
 /* --------------------------------------------------------------------------------------------------------- progress */
 
 kafka_progress *
@@ -183,7 +191,8 @@ kafka_fail_at(kafka_goal goal, const kafka_failure *failure)
                                     .began = since,
                                     .ended = since,
                                     .first_connection = failure->connection,
-                                    .count = 1 };
+                                    .count = 1,
+                                    .partition = KAFKA_ABSENT };
         known->goal = goal;
         known->waited = known->paused = 0;
         count_open(known, 1);
@@ -199,6 +208,7 @@ kafka_fail_at(kafka_goal goal, const kafka_failure *failure)
     episode->gravity = MAX(episode->gravity, failure->gravity);
     episode->attempts++;
     episode->duration = episode->longest = known->waited + (episode->attempts >= MIN_ATTEMPTS ? known->paused : 0);
+    notify(episode, failure);
 }
 
 kafka_episode *
@@ -223,6 +233,7 @@ kafka_succeed_at(kafka_goal goal, kafka_moment when)
         ending->duration = ending->longest += retry;
         ending->ended = when;
     }
+    notify(ending, NULL);
     if (past->count == 0) {
         *past = *ending;
     } else {

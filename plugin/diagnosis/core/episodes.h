@@ -11,7 +11,7 @@
 
 /*
  * A goal outlives a connection: a write that is refused here and accepted there has succeeded. An episode begins with a
- * setback, and ends with success or with the capture. The files in outcomes/ report both; analyzers report neither.
+ * setback, and ends with success or with the capture. The files in harm/ report both; causes subscribe to them.
  */
 
 typedef enum {
@@ -98,6 +98,8 @@ typedef struct {
     kafka_gravity gravity;     /* the highest */
     kafka_outcome outcome;
     kafka_severity severity;
+    int32_t partition; /* of `last.subject.topic`, if only that one is concerned; else KAFKA_ABSENT */
+    bool others_work;  /* meanwhile, the client kept succeeding in this activity with other partitions or brokers */
 } kafka_episode;
 
 /** What a client has done. Masks have a bit for each activity. */
@@ -122,6 +124,11 @@ void kafka_keep_busy(const kafka_client *client, kafka_moment when);
 
 /** Does the host of a client make progress at or after this time? */
 bool kafka_is_busy_since(const kafka_client *client, int64_t since);
+
+/** Receives each setback with its episode, and each episode that ends in success with NULL. */
+typedef void (*kafka_harm_listener)(const kafka_episode *episode, const kafka_failure *setback);
+
+void kafka_listen_to_harm(kafka_harm_listener listener);
 
 /** Begins or continues an episode. */
 void kafka_fail_at(kafka_goal goal, const kafka_failure *failure);
