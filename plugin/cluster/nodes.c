@@ -17,8 +17,11 @@ kafka_node_roles(int16_t api_key)
                                            KAFKA_NO_ROLE };
     static const kafka_role records[] = { LEADER_ROLES, KAFKA_FETCHING_REPLICA_ID, KAFKA_RACK, KAFKA_NO_ROLE };
     static const kafka_role quorum[] = { LEADER_ROLES, KAFKA_QUORUM_LEADER_ID, KAFKA_NO_ROLE };
+    static const kafka_role software[] = { KAFKA_CLIENT_SOFTWARE_NAME, KAFKA_NO_ROLE };
 
     switch (api_key) {
+    case KAFKA_API_API_VERSIONS:
+        return software;
     case KAFKA_API_METADATA:
         return metadata;
     case KAFKA_API_PRODUCE:
@@ -42,6 +45,7 @@ kafka_update_nodes(kafka_connection *connection, const kafka_message_summary *me
         kafka_note_response(connection, message, is_of_quorum);
     if (message->is_malformed)
         return;
+    kafka_update_traits(connection, message, is_of_quorum);
     if (is_of_quorum)
         kafka_update_quorum(connection, message);
     else

@@ -11,6 +11,7 @@
 #include "liveness.h"
 #include "partitions.h"
 #include "quorum.h"
+#include "traits.h"
 
 /** The roles that this part of the model reads in an API, up to KAFKA_NO_ROLE; NULL: none. */
 const kafka_role *kafka_node_roles(int16_t api_key);

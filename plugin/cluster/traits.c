@@ -1,0 +1,135 @@
+/* traits.c
+ * The library of a client and the mode of a cluster, so that advice can fit them
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "traits.h"
+
+#include "conversation/api_versions.h"
+#include "messages.h"
+
+#define METADATA_OF_KAFKA_4 13 /* that release has no ZooKeeper mode */
+
+typedef struct {
+    kafka_library library;
+    bool has_several; /* processes with different libraries share the client ID */
+} client_traits;
+
+typedef struct {
+    kafka_mode mode;
+    bool has_brokers, has_several_brokers;
+} cluster_traits;
+
+static kafka_table clients = KAFKA_TABLE_OF(client_traits, "clients", .lifetime = KAFKA_LASTING);
+static kafka_table clusters = KAFKA_TABLE_OF(cluster_traits, "clusters", .lifetime = KAFKA_LASTING);
+
+static kafka_library
+library_named(kafka_span name)
+{
+    if (kafka_spans_equal(name, kafka_span_from("apache-kafka-java")))
+        return KAFKA_JAVA;
+    return g_strstr_len(name.bytes, name.length, "rdkafka") || g_strstr_len(name.bytes, name.length, "confluent-kafka")
+               ? KAFKA_LIBRDKAFKA
+               : KAFKA_OTHER_LIBRARY;
+}
+
+static void
+learn_library(const kafka_client *client, kafka_span name)
+{
+    if (name.length == 0)
+        return;
+
+    client_traits *known = kafka_table_get(&clients, (kafka_key){ .first = client });
+    kafka_library library = library_named(name);
+    known->has_several |= known->library != KAFKA_UNKNOWN_LIBRARY && known->library != library;
+    known->library = library;
+}
+
+/* Only brokers in ZooKeeper mode offer LeaderAndIsr, and only those in KRaft mode DescribeQuorum. */
+static kafka_mode
+mode_in(const kafka_exchange *metadata)
+{
+    const kafka_broker_versions *versions = metadata->broker_versions;
+
+    if (versions && versions->apis[KAFKA_API_LEADER_AND_ISR].offered)
+        return KAFKA_ZOOKEEPER;
+    return (versions && versions->apis[KAFKA_API_DESCRIBE_QUORUM].offered) ||
+                   metadata->api_version >= METADATA_OF_KAFKA_4
+               ? KAFKA_KRAFT
+               : KAFKA_UNKNOWN_MODE;
+}
+
+static cluster_traits *
+traits_at(const kafka_connection *connection)
+{
+    return kafka_table_get(&clusters, (kafka_key){ .first = kafka_cluster_at(connection) });
+}
+
+static void
+learn_cluster(cluster_traits *known, const kafka_message_summary *metadata)
+{
+    const kafka_broker_row *only = metadata->brokers;
+
+    if (known->mode == KAFKA_UNKNOWN_MODE)
+        known->mode = mode_in(metadata->exchange);
+    known->has_brokers = true;
+    known->has_several_brokers |= only->next != NULL;
+    for (const kafka_partition_row *row = metadata->partitions; row && !known->has_several_brokers; row = row->next)
+        known->has_several_brokers =
+            row->replicas && (row->replicas->count > 1 || row->replicas->ids[0] != only->node_id);
+}
+
+void
+kafka_update_traits(const kafka_connection *connection, const kafka_message_summary *message, bool is_of_quorum)
+{
+    int16_t api = message->exchange->api_key;
+
+    if (api == KAFKA_API_API_VERSIONS && message->is_request)
+        learn_library(connection->client, kafka_string_in(message, KAFKA_CLIENT_SOFTWARE_NAME));
+    else if (api == KAFKA_API_METADATA && message->brokers)
+        learn_cluster(traits_at(connection), message);
+    else if (is_of_quorum || api == KAFKA_API_BROKER_HEARTBEAT)
+        traits_at(connection)->mode = KAFKA_KRAFT;
+    else if (api == KAFKA_API_LEADER_AND_ISR || api == KAFKA_API_UPDATE_METADATA)
+        traits_at(connection)->mode = KAFKA_ZOOKEEPER;
+}
+
+kafka_library
+kafka_library_of(const kafka_client *client)
+{
+    const client_traits *known = kafka_table_find(&clients, (kafka_key){ .first = client });
+
+    return known && !known->has_several ? known->library : KAFKA_UNKNOWN_LIBRARY;
+}
+
+const char *
+kafka_for_library(const kafka_client *client, const char *java, const char *librdkafka, const char *neutral)
+{
+    kafka_library library = kafka_library_of(client);
+
+    return library == KAFKA_JAVA ? java : library == KAFKA_LIBRDKAFKA ? librdkafka : neutral;
+}
+
+static cluster_traits
+traits_of(const kafka_broker *broker)
+{
+    const cluster_traits *known =
+        broker ? kafka_table_find(&clusters, (kafka_key){ .first = kafka_cluster_of(broker) }) : NULL;
+
+    return known ? *known : (cluster_traits){ 0 };
+}
+
+kafka_mode
+kafka_mode_at(const kafka_broker *broker)
+{
+    return traits_of(broker).mode;
+}
+
+bool
+kafka_is_only_broker(const kafka_broker *broker)
+{
+    cluster_traits known = traits_of(broker);
+
+    return known.has_brokers && !known.has_several_brokers;
+}
