@@ -8,6 +8,7 @@
 #define KAFKA_DIAGNOSIS_JUDGE_MATCHING_H
 
 #include "diagnosis/core/findings.h"
+#include "diagnosis/harm/words.h"
 
 /*
  * A finding explains an episode if their subjects match, their times overlap, and the last setback is of a kind that
@@ -43,13 +44,5 @@ bool kafka_has_symptom(const kafka_cause *cause, const char *name);
 
 /** Once all causes are reported: sets `harm` in the findings, and calls `on_unexplained` for the other episodes. */
 void kafka_explain_harm(void (*on_unexplained)(const kafka_episode *episode));
-
-/** A sentence without its period: who could not do what for how long, and how that ended. */
-char *kafka_describe_harm(wmem_allocator_t *scope, const kafka_episode *episode);
-
-/** Names for JSON. */
-const char *kafka_activity_name(kafka_activity activity);
-const char *kafka_outcome_name(kafka_outcome outcome);
-const char *kafka_severity_name(kafka_severity severity);
 
 #endif
