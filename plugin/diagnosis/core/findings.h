@@ -10,6 +10,7 @@
 #include <epan/expert.h>
 
 #include "episodes.h"
+#include "symptoms.h"
 
 #define KAFKA_FINDING_FRAMES  5  /* example frames of a finding */
 #define KAFKA_FINDING_STREAMS 20 /* connections in its display filter */
@@ -25,13 +26,13 @@ typedef enum {
 
 /** A kind of finding. Analyzers define theirs statically. */
 typedef struct {
+    kafka_cause_id id; /* its place in the graph of symptoms, if it has one */
     const char *name;  /* `cause` in -z kafka,findings; the filter name is kafka.expert.NAME */
     const char *title; /* summary of the expert info */
     kafka_severity severity;
     const char *advice;
     const char *filter; /* narrows the display filter, and must match each reported frame; NULL: whole connections */
-    const char
-        *symptoms;     /* names of the causes and error codes that this one explains, separated by spaces; NULL: none */
+    const char *error_names; /* the error codes that it explains besides those in symptoms.c, separated by spaces */
     unsigned explains; /* the kafka_setback bits of the harm that it accounts for: see harm.h */
     bool is_by_outcome;   /* a finding is a note unless it explains harm; `severity` is only that of the expert info */
     bool limits_verdict;  /* it is about what the capture lacks */

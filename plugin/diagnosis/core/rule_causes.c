@@ -7,6 +7,7 @@
 #include "rule_causes.h"
 
 kafka_cause kafka_protocol_violation = {
+    .id = KAFKA_CAUSE_PROTOCOL_VIOLATION,
     .name = "protocol_violation",
     .title = "Protocol violation",
     .severity = KAFKA_WARNING,
@@ -33,10 +34,12 @@ kafka_cause_of_rule(kafka_rule_id id)
         form->severity = KAFKA_NOTE;
         form->advice = rule->text;
     } else if (rule->reaction == KAFKA_REJECTS) { /* with acks=0, a broker closes the connection instead */
-        form->symptoms = wmem_strconcat(wmem_epan_scope(), "acks0_loss producer_retry ", rule->errors, NULL);
+        form->id = KAFKA_CAUSE_REJECTED_VIOLATION;
+        form->error_names = rule->errors;
         form->explains = KAFKA_REJECTED;
     } else if (rule->reaction == KAFKA_CLOSES) {
-        form->symptoms = wmem_strconcat(wmem_epan_scope(), "unanswered malformed ", rule->errors, NULL);
+        form->id = KAFKA_CAUSE_CLOSING_VIOLATION;
+        form->error_names = rule->errors;
         form->explains = KAFKA_REJECTED | KAFKA_NO_SERVICE | KAFKA_WAITING;
     }
     return form;

@@ -59,17 +59,17 @@ kafka_has_symptom(const kafka_cause *cause, const char *name)
 {
     size_t length = strlen(name);
 
-    for (const char *at = cause->symptoms; at && (at = strstr(at, name)); at += length)
-        if ((at == cause->symptoms || at[-1] == ' ') && (at[length] == ' ' || at[length] == '\0'))
+    for (const char *at = cause->error_names; at && (at = strstr(at, name)); at += length)
+        if ((at == cause->error_names || at[-1] == ' ') && (at[length] == ' ' || at[length] == '\0'))
             return true;
-    return false;
+    return kafka_explains_error(cause->id, name);
 }
 
 static bool
 explains_error(const kafka_finding *finding, const char *error_name)
 {
-    return finding->cause->symptoms ? error_name && kafka_has_symptom(finding->cause, error_name)
-                                    : finding->error_name == error_name;
+    return kafka_has_symptoms(finding->cause->id) ? error_name && kafka_has_symptom(finding->cause, error_name)
+                                                  : finding->error_name == error_name;
 }
 
 static void

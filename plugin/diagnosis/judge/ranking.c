@@ -65,7 +65,8 @@ try_symptom(void *item, void *data)
                        !cause->symptom_of;
 
     if (symptom->symptom_of || (symptom->severity > cause->severity && !passes_harm) || root_of(cause) == symptom ||
-        !kafka_has_symptom(cause->cause, symptom->error_name ? symptom->error_name : symptom->cause->name) ||
+        !(symptom->error_name ? kafka_has_symptom(cause->cause, symptom->error_name)
+                              : kafka_explains_cause(cause->cause->id, symptom->cause->id)) ||
         !kafka_reaches(cause, &symptom->subject, symptom->harm) || is_elsewhere(symptom, cause) ||
         !kafka_periods_overlap(kafka_period_of(cause),
                                symptom->harm ? kafka_period_of_episode(symptom->harm) : kafka_period_of(symptom)))
@@ -125,7 +126,7 @@ kafka_rank_findings(uint32_t frames)
         kafka_add_to_index(symptoms, &((kafka_finding *)all->pdata[i])->subject, all->pdata[i]);
     for (unsigned i = 0; i < all->len; i++) {
         kafka_finding *cause = all->pdata[i];
-        if (cause->cause->symptoms)
+        if (kafka_has_symptoms(cause->cause->id))
             kafka_visit_matches(symptoms, cause->cause->is_cluster_wide ? NULL : &cause->subject, try_symptom, cause);
     }
     kafka_free_subject_index(symptoms);

@@ -10,13 +10,13 @@
 #define MIN_REQUESTS 5
 
 static kafka_cause missing_topic = {
+    .id = KAFKA_CAUSE_MISSING_TOPIC,
     .name = "missing_topic",
     .title = "Topic that does not exist, asked for repeatedly",
     .severity = KAFKA_WARNING,
     .advice = "Check the topic's name and bootstrap.servers, or create the topic. Brokers create it on demand only "
               "with auto.create.topics.enable, and for a consumer only with allow.auto.create.topics.",
     .filter = "kafka.api_key == 3",
-    .symptoms = "UNKNOWN_TOPIC_OR_PARTITION metadata_storm",
     .placement = KAFKA_ON_MESSAGE,
     .explains = KAFKA_REJECTED,
     .is_by_outcome = true,

@@ -8,6 +8,7 @@
 #include "cluster/partitions.h"
 
 static kafka_cause under_replicated = {
+    .id = KAFKA_CAUSE_UNDER_REPLICATED,
     .name = "under_replicated",
     .title = "Replicas are offline or not in sync",
     .severity = KAFKA_NOTE,

@@ -13,6 +13,7 @@
  */
 
 static kafka_cause truncation = {
+    .id = KAFKA_CAUSE_TRUNCATION,
     .name = "truncation",
     .title = "Records are removed: they differ from the leader's",
     .severity = KAFKA_WARNING,

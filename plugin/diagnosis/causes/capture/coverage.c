@@ -24,13 +24,13 @@ static kafka_cause no_kafka = {
 };
 
 static kafka_cause malformed = {
+    .id = KAFKA_CAUSE_MALFORMED,
     .name = "malformed",
     .title = "Malformed messages",
     .severity = KAFKA_WARNING,
     .advice =
         "The expert info in the frame names the field. If the capture is intact, the sender's library encodes this "
         "API version incorrectly.",
-    .symptoms = "unanswered protocol_violation",
     .placement = KAFKA_ELSEWHERE,
 };
 

@@ -22,30 +22,30 @@ static const kafka_run_limit refreshing = { 5, 2100 * KAFKA_MILLISECOND };
     "outside a container network need a listener of their own. "
 
 static kafka_cause unreachable = {
+    .id = KAFKA_CAUSE_ADVERTISED_UNREACHABLE,
     .name = "advertised_unreachable",
     .title = "Advertised address is not reachable",
     .severity = KAFKA_ERROR,
     .advice = LISTENER_ADVICE "If the address is right, that broker is down, or a firewall blocks it.",
-    .symptoms = "metadata_storm",
     .explains = KAFKA_NO_SERVICE | KAFKA_IDLE,
 };
 
 static kafka_cause unresolvable = {
+    .id = KAFKA_CAUSE_ADVERTISED_UNRESOLVABLE,
     .name = "advertised_unresolvable",
     .title = "Advertised host name does not resolve",
     .severity = KAFKA_ERROR,
     .advice = LISTENER_ADVICE "Check the name with getent hosts NAME where the client runs.",
-    .symptoms = "metadata_storm",
     .explains = KAFKA_IDLE,
 };
 
 static kafka_cause connection_failed = {
+    .id = KAFKA_CAUSE_CONNECTION_FAILED,
     .name = "connection_failed",
     .title = "Connection attempts fail",
     .severity = KAFKA_NOTE,
     .advice = "Check that the broker runs, that its listeners include this address, and bootstrap.servers. If SYNs get "
               "no answer at all, check routes and firewalls.",
-    .symptoms = "unanswered metadata_storm",
     .explains = KAFKA_UNREACHABLE,
 };
 

@@ -15,6 +15,7 @@
 #define MIN_ATTEMPTS 2 /* without an alert, one abandoned handshake could be a restart of the client */
 
 static kafka_cause expired = {
+    .id = KAFKA_CAUSE_EXPIRED_CERTIFICATE,
     .name = "expired_certificate",
     .title = "Certificate is outside its period of validity",
     .severity = KAFKA_ERROR,
@@ -22,32 +23,32 @@ static kafka_cause expired = {
               "new key store without a restart after kafka-configs.sh --bootstrap-server HOST:PORT --alter "
               "--entity-type brokers --entity-name BROKER_ID --add-config "
               "listener.name.LISTENER.ssl.keystore.location=FILE (the listener's name in lower case).",
-    .symptoms = "untrusted_certificate tls_handshake_failed",
     .explains = KAFKA_UNREACHABLE,
 };
 
 static kafka_cause name_mismatch = {
+    .id = KAFKA_CAUSE_CERTIFICATE_NAME_MISMATCH,
     .name = "certificate_name_mismatch",
     .title = "Certificate is for another host",
     .severity = KAFKA_ERROR,
     .advice = "Add the host to the certificate's subject alternative names, or use one of its names in "
               "bootstrap.servers and advertised.listeners. Turning off ssl.endpoint.identification.algorithm would "
               "let anyone with a certificate from a trusted CA pose as the broker.",
-    .symptoms = "untrusted_certificate",
     .explains = KAFKA_UNREACHABLE,
 };
 
 static kafka_cause missing = {
+    .id = KAFKA_CAUSE_CLIENT_CERTIFICATE_MISSING,
     .name = "client_certificate_missing",
     .title = "Listener requires a client certificate",
     .severity = KAFKA_ERROR,
     .advice = "Set ssl.keystore.location of the client (librdkafka: ssl.certificate.location and ssl.key.location). "
               "If it is set, check the issuer: Java sends no certificate from a CA that the broker does not list.",
-    .symptoms = "tls_handshake_failed",
     .explains = KAFKA_UNREACHABLE,
 };
 
 static kafka_cause untrusted = {
+    .id = KAFKA_CAUSE_UNTRUSTED_CERTIFICATE,
     .name = "untrusted_certificate",
     .title = "Client rejects the broker's certificate",
     .severity = KAFKA_ERROR,

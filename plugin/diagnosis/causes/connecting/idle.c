@@ -19,20 +19,20 @@
     "net.ipv4.tcp_keepalive_time, two hours by default)."
 
 static kafka_cause dropped = {
+    .id = KAFKA_CAUSE_IDLE_DROPPED,
     .name = "idle_dropped",
     .title = "Idle connection was dropped silently",
     .severity = KAFKA_WARNING,
     .advice = ADVICE,
-    .symptoms = "unanswered producer_retry",
     .explains = KAFKA_NO_RESPONSE,
 };
 
 static kafka_cause reset = {
+    .id = KAFKA_CAUSE_IDLE_RESET,
     .name = "idle_reset",
     .title = "Idle connection was reset",
     .severity = KAFKA_WARNING,
     .advice = ADVICE,
-    .symptoms = "unanswered producer_retry request_too_large",
     .explains = KAFKA_UNANSWERED,
 };
 

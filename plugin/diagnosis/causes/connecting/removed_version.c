@@ -9,13 +9,13 @@
 #define MIN_CLOSES 2 /* if the broker's ApiVersions response is not known: one close could be a restart */
 
 static kafka_cause removed_version = {
+    .id = KAFKA_CAUSE_REMOVED_VERSION,
     .name = "removed_version",
     .title = "API version was removed from the broker",
     .severity = KAFKA_ERROR,
     .advice = "Upgrade the client, or remove the setting that pins its protocol version: api_version in kafka-python, "
               "Config.Version in "
               "Sarama, api.version.request=false in librdkafka. Kafka 4 supports clients from 2.1 on (KIP-896).",
-    .symptoms = "unanswered request_too_large metadata_storm protocol_violation",
 };
 
 /* The oldest versions in Kafka 4. */

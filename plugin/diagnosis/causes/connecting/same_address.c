@@ -7,13 +7,12 @@
 #include "diagnosis/core/analyzer.h"
 
 static kafka_cause same_address = {
+    .id = KAFKA_CAUSE_SAME_ADVERTISED_ADDRESS,
     .name = "same_advertised_address",
     .title = "Brokers advertise the same address",
     .severity = KAFKA_ERROR,
     .advice = "Give each broker its own host or port in advertised.listeners. A shared load balancer works only for "
               "bootstrap.servers.",
-    .symptoms = "stale_leader NOT_LEADER_OR_FOLLOWER NOT_COORDINATOR UNKNOWN_TOPIC_OR_PARTITION producer_retry "
-                "metadata_storm wrong_broker REBOOTSTRAP_REQUIRED",
 };
 
 typedef struct {

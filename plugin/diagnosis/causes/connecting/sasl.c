@@ -10,33 +10,33 @@
 #define MIN_CLOSES 2 /* one close could be a restart, unless other clients authenticate on this listener */
 
 static kafka_cause missing = {
+    .id = KAFKA_CAUSE_SASL_MISSING,
     .name = "sasl_missing",
     .title = "Client without SASL on a SASL listener",
     .severity = KAFKA_ERROR,
     .advice = "Set security.protocol to SASL_SSL or SASL_PLAINTEXT, with sasl.mechanism and sasl.jaas.config "
               "(librdkafka: sasl.username and sasl.password). SASL_PLAINTEXT exposes PLAIN passwords and tokens to "
               "the network.",
-    .symptoms = "unanswered protocol_violation",
 };
 
 static kafka_cause wrong_mechanism = {
+    .id = KAFKA_CAUSE_SASL_WRONG_MECHANISM,
     .name = "sasl_wrong_mechanism",
     .title = "SASL mechanism is not enabled",
     .severity = KAFKA_ERROR,
     .advice = "Set sasl.mechanism of the client to one that the listener offers, or add the client's to "
               "sasl.enabled.mechanisms of the broker.",
     .filter = "kafka.api_key == 17",
-    .symptoms = "UNSUPPORTED_SASL_MECHANISM unanswered",
 };
 
 static kafka_cause on_plaintext = {
+    .id = KAFKA_CAUSE_SASL_ON_PLAINTEXT,
     .name = "sasl_on_plaintext",
     .title = "SASL client on a listener without SASL",
     .severity = KAFKA_ERROR,
     .advice = "Use the port of the SASL listener in bootstrap.servers. This port needs security.protocol PLAINTEXT or "
               "SSL, with which the client does not log in as its SASL user.",
     .filter = "kafka.api_key == 17",
-    .symptoms = "ILLEGAL_SASL_STATE unanswered",
 };
 
 typedef struct {

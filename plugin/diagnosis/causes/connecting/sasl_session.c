@@ -14,13 +14,13 @@
 #define MAX_REACTION (5 * KAFKA_SECOND) /* from the request to the close */
 
 static kafka_cause expired = {
+    .id = KAFKA_CAUSE_SASL_SESSION_EXPIRED,
     .name = "sasl_session_expired",
     .title = "SASL session ends without re-authentication",
     .severity = KAFKA_WARNING,
     .advice = "Upgrade to a client that authenticates again in time (KIP-368), such as Java from 2.2 or librdkafka "
               "from 2.2 on. The lifetime is the listener's connections.max.reauth.ms, or that of the token. A longer "
               "one also keeps revoked credentials working for longer.",
-    .symptoms = "unanswered producer_retry connection_churn",
     .explains = KAFKA_UNANSWERED,
 };
 

@@ -10,6 +10,7 @@
 #define MIN_ATTEMPTS 2 /* unless the port is known to be plaintext: one close could be a restart or a limit */
 
 static kafka_cause tls_on_plaintext = {
+    .id = KAFKA_CAUSE_TLS_ON_PLAINTEXT,
     .name = "tls_on_plaintext",
     .title = "TLS client on a plaintext listener",
     .severity = KAFKA_ERROR,
@@ -24,11 +25,11 @@ static const char known_plaintext_advice[] =
     "SASL_PLAINTEXT, which exposes records and passwords to the network.";
 
 static kafka_cause plaintext_on_tls = {
+    .id = KAFKA_CAUSE_PLAINTEXT_ON_TLS,
     .name = "plaintext_on_tls",
     .title = "Plaintext client on a TLS listener",
     .severity = KAFKA_ERROR,
     .advice = "Set security.protocol to SSL or SASL_SSL.",
-    .symptoms = "unanswered",
     .explains = KAFKA_NO_SERVICE,
 };
 

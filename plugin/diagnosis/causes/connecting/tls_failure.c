@@ -14,6 +14,7 @@
 #define TLS_1_3         0x0304
 
 static kafka_cause failed = {
+    .id = KAFKA_CAUSE_TLS_HANDSHAKE_FAILED,
     .name = "tls_handshake_failed",
     .title = "TLS handshake fails",
     .severity = KAFKA_ERROR,

@@ -13,6 +13,7 @@
     "auto.offset.reset is earliest."
 
 static kafka_cause inconsistent = {
+    .id = KAFKA_CAUSE_INCONSISTENT_ASSIGNORS,
     .name = "inconsistent_assignors",
     .title = "Member's assignors or protocol type do not fit its group",
     .severity = KAFKA_ERROR,
@@ -22,7 +23,6 @@ static kafka_cause inconsistent = {
         "cannot offer eager and cooperative assignors together: stop all members for that change. If the group "
         "belongs to another kind of application, choose another group.id. " NEW_GROUP,
     .filter = "kafka.api_key == 11",
-    .symptoms = "INCONSISTENT_GROUP_PROTOCOL",
     .explains = KAFKA_REJECTED,
 };
 

@@ -11,13 +11,13 @@
 static const kafka_run_limit committing = { 50, KAFKA_SECOND / 5 };
 
 static kafka_cause commit_per_record = {
+    .id = KAFKA_CAUSE_COMMIT_PER_RECORD,
     .name = "commit_per_record",
     .title = "One offset commit per record",
     .severity = KAFKA_WARNING,
     .advice = "Each commit is a round trip and a replicated write. Commit processed records once per poll or on a "
               "timer; a crash then repeats more of them. " KAFKA_AUTO_COMMIT_ADVICE,
     .filter = "kafka.api_key == 8",
-    .symptoms = "growing_lag",
 };
 
 typedef struct {

@@ -10,6 +10,7 @@
 static const kafka_run_limit spinning = { 50, KAFKA_SECOND / 15 };
 
 static kafka_cause busy_loop = {
+    .id = KAFKA_CAUSE_FETCH_BUSY_LOOP,
     .name = "fetch_busy_loop",
     .title = "Consumer polls the broker in a busy loop",
     .severity = KAFKA_WARNING,

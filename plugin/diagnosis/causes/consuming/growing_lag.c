@@ -15,6 +15,7 @@
 #define MIN_STALL       (20 * KAFKA_SECOND) /* without a fetch; processing one response rarely takes so long */
 
 static kafka_cause growing_lag = {
+    .id = KAFKA_CAUSE_GROWING_LAG,
     .name = "growing_lag",
     .title = "Consumer lag grows",
     .severity = KAFKA_WARNING,

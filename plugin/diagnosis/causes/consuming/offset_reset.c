@@ -7,6 +7,7 @@
 #include "diagnosis/core/analyzer.h"
 
 static kafka_cause offset_reset = {
+    .id = KAFKA_CAUSE_OFFSET_RESET,
     .name = "offset_reset",
     .title = "Consumer's offset was reset",
     .severity = KAFKA_ERROR,
@@ -14,7 +15,6 @@ static kafka_cause offset_reset = {
               "auto.offset.reset decides what follows: earliest skips the deleted records, latest skips all, and none "
               "(librdkafka: error) stops.",
     .filter = "kafka.api_key == 1",
-    .symptoms = "OFFSET_OUT_OF_RANGE",
 };
 
 static const char backward_advice[] =

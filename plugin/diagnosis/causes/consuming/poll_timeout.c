@@ -10,14 +10,13 @@
 #define REASON "consumer poll timeout has expired"
 
 static kafka_cause poll_timeout = {
+    .id = KAFKA_CAUSE_POLL_TIMEOUT,
     .name = "poll_timeout",
     .title = "Consumer leaves its group because it has not polled",
     .severity = KAFKA_WARNING,
     .advice =
         "Processing the records of one poll takes too long. Take fewer at once (max.poll.records in Java), or raise "
         "max.poll.interval.ms.",
-    .symptoms = "rebalance rebalance_storm UNKNOWN_MEMBER_ID ILLEGAL_GENERATION slow_reader stuck_offset growing_lag "
-                "slow_rebalance reprocessing",
     .placement = KAFKA_ON_FIELD,
     .explains = KAFKA_IDLE,
 };

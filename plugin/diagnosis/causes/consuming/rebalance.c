@@ -17,6 +17,7 @@ static hf_register_info time_field = {
 #define IF_INTENDED "Nothing to do if members were started or stopped on purpose."
 
 static kafka_cause rebalance = {
+    .id = KAFKA_CAUSE_REBALANCE,
     .name = "rebalance",
     .title = "Group rebalanced",
     .severity = KAFKA_NOTE,

@@ -23,23 +23,22 @@ static const kafka_run_limit storming = { 5, 300 * KAFKA_SECOND };
 #define MEMBERSHIP "kafka.api_key in {11..14, 68, 76, 88}" /* JoinGroup to SyncGroup, and the newer heartbeats */
 
 static kafka_cause storm = {
+    .id = KAFKA_CAUSE_REBALANCE_STORM,
     .name = "rebalance_storm",
     .title = "Group rebalances again and again",
     .severity = KAFKA_WARNING,
     .advice = FIND_MEMBER ", and set group.instance.id so that a restart needs no rebalance.",
     .filter = MEMBERSHIP,
-    .symptoms = "rebalance rolling_deploy UNKNOWN_MEMBER_ID ILLEGAL_GENERATION REBALANCE_IN_PROGRESS "
-                "MEMBER_ID_REQUIRED FENCED_MEMBER_EPOCH growing_lag reprocessing",
     .explains = KAFKA_REJECTED,
 };
 
 static kafka_cause deploy = {
+    .id = KAFKA_CAUSE_ROLLING_DEPLOY,
     .name = "rolling_deploy",
     .title = "Members of a group were replaced",
     .severity = KAFKA_NOTE,
     .advice = "Nothing to do if this was a deploy.",
     .filter = MEMBERSHIP,
-    .symptoms = "rebalance",
 };
 
 static const char classic_deploy_advice[] =

@@ -16,6 +16,7 @@
 #define MIN_REPEATED    100 /* records; at-least-once delivery repeats a few in many rebalances */
 
 static kafka_cause reprocessing = {
+    .id = KAFKA_CAUSE_REPROCESSING,
     .name = "reprocessing",
     .title = "Group reads records again",
     .severity = KAFKA_WARNING,

@@ -18,12 +18,11 @@
                  ".max.session.timeout.ms first, or their configuration is invalid."
 
 static kafka_cause session_timeout = {
+    .id = KAFKA_CAUSE_SESSION_TIMEOUT,
     .name = "session_timeout",
     .title = "Member was removed after its session timeout",
     .severity = KAFKA_WARNING,
     .advice = FIND_SILENCE "To tolerate longer pauses, raise session.timeout.ms of the consumer.",
-    .symptoms = "UNKNOWN_MEMBER_ID ILLEGAL_GENERATION FENCED_MEMBER_EPOCH rebalance_storm slow_reader growing_lag "
-                "slow_rebalance reprocessing",
 };
 
 static const char *const advice[KAFKA_GROUP_TYPES] = {

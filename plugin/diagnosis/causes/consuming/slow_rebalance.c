@@ -21,11 +21,11 @@
     "one poll (max.poll.records in Java). "
 
 static kafka_cause slow_rebalance = {
+    .id = KAFKA_CAUSE_SLOW_REBALANCE,
     .name = "slow_rebalance",
     .title = "A member holds up a rebalance",
     .severity = KAFKA_WARNING,
     .advice = FIND_DELAY "With a cooperative assignor or group.protocol=consumer, the others keep reading meanwhile.",
-    .symptoms = "rebalance REBALANCE_IN_PROGRESS",
     .explains = KAFKA_REJECTED | KAFKA_WAITING,
 };
 

@@ -19,12 +19,12 @@
 #define UP_TO_NEXT "that record, and any before it that it has not processed. NEXT_OFFSET is the record's offset plus 1"
 
 static kafka_cause stuck_offset = {
+    .id = KAFKA_CAUSE_STUCK_OFFSET,
     .name = "stuck_offset",
     .title = "Consumer is stuck at one offset",
     .severity = KAFKA_ERROR,
     .advice = ADVICE(IN_LOG ".", "GROUP", "TOPIC:PARTITION", "NEXT_OFFSET", UP_TO_NEXT),
     .filter = "kafka.api_key == 1",
-    .symptoms = "growing_lag rebalance_storm rebalance reprocessing",
     .explains = KAFKA_IDLE,
 };
 

@@ -20,6 +20,7 @@
 #define MIN_IDLE_ONES   5            /* open connections of a host that suggest a leak, even if none is in use */
 
 static kafka_cause connection_limit = {
+    .id = KAFKA_CAUSE_CONNECTION_LIMIT,
     .name = "connection_limit",
     .title = "Broker turns away new connections",
     .severity = KAFKA_ERROR,
@@ -27,7 +28,6 @@ static kafka_cause connection_limit = {
         "Count the host's connections with ss -tn dst HOST:PORT, and look for clients that are created and never "
         "closed; hosts behind NAT share one limit. If all are needed, raise max.connections.per.ip or its overrides "
         "(the broker logs \"Rejected connection from\"), the connection_creation_rate quota, or max.connections.",
-    .symptoms = "unanswered connection_churn metadata_storm tls_on_plaintext tls_handshake_failed",
     .explains = KAFKA_NO_SERVICE | KAFKA_WAITING | KAFKA_IDLE,
 };
 

@@ -12,13 +12,13 @@
 #define MAX_IDLE     (15 * KAFKA_SECOND) /* after a longer pause, a middlebox may have forgotten the connection */
 
 static kafka_cause black_hole = {
+    .id = KAFKA_CAUSE_MTU_BLACK_HOLE,
     .name = "mtu_black_hole",
     .title = "Large packets are dropped on the path",
     .severity = KAFKA_ERROR,
     .advice = "Find the path's MTU with ping -M do -s SIZE HOST or tracepath HOST, and lower the MTU of the interface "
               "or clamp the MSS at the tunnel or router. Let ICMP \"fragmentation needed\" and \"packet too big\" "
               "through the firewalls. On Linux, net.ipv4.tcp_mtu_probing=1 is a workaround.",
-    .symptoms = "unanswered slow producer_retry packet_loss growing_lag session_timeout",
     .explains = KAFKA_NO_RESPONSE,
 };
 

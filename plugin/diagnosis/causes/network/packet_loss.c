@@ -15,13 +15,13 @@
 #define MAX_PER_CHANGE 3 /* losses in a row with one peer, on average, if several peers are affected */
 
 static kafka_cause packet_loss = {
+    .id = KAFKA_CAUSE_PACKET_LOSS,
     .name = "packet_loss",
     .title = "The network loses packets",
     .severity = KAFKA_WARNING,
     .advice = "Look for errors and drops on the interfaces between these hosts (ip -s link, ethtool -S INTERFACE, the "
               "switch), for a saturated link or a cloud instance's network allowance, and for a full connection "
               "tracking table. Captures at both ends show where the packets disappear. No setting of Kafka mends this.",
-    .symptoms = "slow unanswered producer_retry growing_lag",
     .explains = KAFKA_NO_RESPONSE,
 };
 

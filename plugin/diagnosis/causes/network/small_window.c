@@ -30,11 +30,11 @@
     "socket.receive.buffer.bytes" BUFFER_ADVICE
 
 static kafka_cause small_window = {
+    .id = KAFKA_CAUSE_SMALL_WINDOW,
     .name = "small_window",
     .title = "TCP window limits the throughput",
     .severity = KAFKA_WARNING,
     .advice = RESPONSE_ADVICE,
-    .symptoms = "slow growing_lag",
     .explains = KAFKA_LATE,
 };
 

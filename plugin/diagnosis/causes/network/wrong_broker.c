@@ -13,6 +13,7 @@
 #define MAX_PAUSE         (30 * KAFKA_SECOND) /* request.timeout.ms; a later refusal is for another election */
 
 static kafka_cause wrong_broker = {
+    .id = KAFKA_CAUSE_WRONG_BROKER,
     .name = "wrong_broker",
     .title = "Advertised address leads to another broker",
     .severity = KAFKA_ERROR,
@@ -20,8 +21,6 @@ static kafka_cause wrong_broker = {
         "Compare each broker's advertised.listeners with the DNS records, load balancer, proxy or port mapping in "
         "front of it. Each advertised host and port must lead to exactly that broker; only bootstrap.servers may "
         "be balanced.",
-    .symptoms = "stale_leader NOT_LEADER_OR_FOLLOWER NOT_COORDINATOR UNKNOWN_TOPIC_OR_PARTITION REBOOTSTRAP_REQUIRED "
-                "producer_retry metadata_storm advertised_unresolvable connection_churn",
     .explains = KAFKA_REJECTED | KAFKA_IDLE,
 };
 

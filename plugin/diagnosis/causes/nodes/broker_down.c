@@ -22,27 +22,24 @@
 #define MAX_OUTAGES    100                 /* that a Metadata response is compared with */
 
 static kafka_cause broker_down = {
+    .id = KAFKA_CAUSE_BROKER_DOWN,
     .name = "broker_down",
     .title = "Broker is down",
     .severity = KAFKA_WARNING,
     .advice = "Look for a crash or the OOM killer in the logs of that broker and its host, or for a fault of its "
               "network. Its partitions, and writes with acks=all that it replicates, wait until the controller fences "
               "it after broker.session.timeout.ms. Stop brokers with SIGTERM, and give them time to hand over.",
-    .symptoms = "connection_failed advertised_unreachable unanswered slow producer_retry metadata_storm "
-                "under_replicated leader_change idle_reset idle_dropped broker_fenced NOT_LEADER_OR_FOLLOWER",
     .explains = KAFKA_NO_RESPONSE | KAFKA_UNREACHABLE,
     .is_cluster_wide = true,
 };
 
 static kafka_cause broker_restart = {
+    .id = KAFKA_CAUSE_BROKER_RESTART,
     .name = "broker_restart",
     .title = "Broker shuts down gracefully",
     .severity = KAFKA_NOTE,
     .advice = "This is normal in a rolling restart. Wait until no partition is under-replicated before you stop the "
               "next broker.",
-    .symptoms =
-        "connection_failed unanswered under_replicated producer_retry NOT_LEADER_OR_FOLLOWER FENCED_LEADER_EPOCH "
-        "UNKNOWN_LEADER_EPOCH NOT_COORDINATOR COORDINATOR_NOT_AVAILABLE COORDINATOR_LOAD_IN_PROGRESS",
     .is_cluster_wide = true,
 };
 

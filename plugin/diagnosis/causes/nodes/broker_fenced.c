@@ -15,13 +15,13 @@
 #define MAX_SHUTDOWN    (10 * KAFKA_SECOND) /* a controlled shutdown closes this soon after the broker was fenced */
 
 static kafka_cause broker_fenced = {
+    .id = KAFKA_CAUSE_BROKER_FENCED,
     .name = "broker_fenced",
     .title = "Broker is fenced by the controller",
     .severity = KAFKA_WARNING,
     .advice = "A fenced broker leads no partition and is in sync for none. Check the network and firewalls between it "
               "and the controller listener, and its GC log. Raising broker.session.timeout.ms on the controllers "
               "tolerates longer interruptions, but delays the failover when a broker dies.",
-    .symptoms = "connection_failed unanswered slow under_replicated leader_change stale_leader",
     .explains = KAFKA_NO_RESPONSE | KAFKA_UNREACHABLE,
     .is_cluster_wide = true,
 };

@@ -23,12 +23,12 @@
 #define NEXT_REQUEST      (50 * KAFKA_MILLISECOND) /* segments that are closer may belong to one request */
 
 static kafka_cause broker_pause = {
+    .id = KAFKA_CAUSE_BROKER_PAUSE,
     .name = "broker_pause",
     .title = "Broker pauses",
     .severity = KAFKA_WARNING,
     .advice = "Look at that broker at this time: its GC log, swapping, CPU throttling of its container, or a stalled "
               "disk that blocks all request handlers. Writes with acks=all at other brokers wait for it too.",
-    .symptoms = "slow unanswered producer_retry slow_follower broker_fenced",
     .explains = KAFKA_NO_RESPONSE,
     .is_cluster_wide = true,
 };

@@ -15,18 +15,19 @@
 #define MAX_INTERVAL            (5 * KAFKA_MINUTE)
 
 static kafka_cause controller_elections = {
+    .id = KAFKA_CAUSE_CONTROLLER_ELECTIONS,
     .name = "controller_elections",
     .title = "Controller quorum keeps electing a leader",
     .severity = KAFKA_WARNING,
     .advice = "Without an active controller, no leader can fail over and no topic can change. Check the network "
               "between the voters, their GC logs and the disks of their metadata logs. A voter calls an election if "
               "it cannot fetch from the leader within controller.quorum.fetch.timeout.ms.",
-    .symptoms = "slow unanswered connection_failed truncation controller_change NOT_CONTROLLER",
     .explains = KAFKA_NO_RESPONSE,
     .is_cluster_wide = true,
 };
 
 static kafka_cause controller_change = {
+    .id = KAFKA_CAUSE_CONTROLLER_CHANGE,
     .name = "controller_change",
     .title = "New active controller",
     .severity = KAFKA_NOTE,

@@ -10,6 +10,7 @@
 #define MAX_DELAY  (30 * KAFKA_SECOND) /* a write that is accepted later has another problem: see stale_leader.c */
 
 static kafka_cause leader_change = {
+    .id = KAFKA_CAUSE_LEADER_CHANGE,
     .name = "leader_change",
     .title = "Partitions get a new leader",
     .severity = KAFKA_NOTE,

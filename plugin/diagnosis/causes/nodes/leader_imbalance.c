@@ -12,6 +12,7 @@
 #define MIN_LASTING   (10 * KAFKA_MINUTE) /* twice leader.imbalance.check.interval.seconds */
 
 static kafka_cause leader_imbalance = {
+    .id = KAFKA_CAUSE_LEADER_IMBALANCE,
     .name = "leader_imbalance",
     .title = "Leaders are not the preferred replicas",
     .severity = KAFKA_NOTE,
@@ -19,7 +20,6 @@ static kafka_cause leader_imbalance = {
               "auto.leader.rebalance.enable is false. kafka-leader-election.sh --bootstrap-server HOST:PORT "
               "--election-type preferred --all-topic-partitions does it at once.",
     .filter = "kafka.api_key == 3",
-    .symptoms = "hot_partition",
 };
 
 typedef struct {

@@ -13,6 +13,7 @@
 #define DEFAULT_REPLICAS 3 /* of the internal topics */
 
 static kafka_cause no_coordinator = {
+    .id = KAFKA_CAUSE_NO_COORDINATOR,
     .name = "no_coordinator",
     .title = "No coordinator is available",
     .severity = KAFKA_WARNING,
@@ -22,7 +23,6 @@ static kafka_cause no_coordinator = {
               "in which case one failure can lose offsets. If it does, bring back the brokers of its partitions "
               "without a leader.",
     .filter = "kafka.api_key == 10",
-    .symptoms = "COORDINATOR_NOT_AVAILABLE metadata_storm",
     .explains = KAFKA_REJECTED,
 };
 

@@ -17,13 +17,13 @@
 #define MAX_PAUSE   KAFKA_MINUTE       /* between the writes of a series */
 
 static kafka_cause slow_follower = {
+    .id = KAFKA_CAUSE_SLOW_FOLLOWER,
     .name = "slow_follower",
     .title = "Writes wait for a slow follower",
     .severity = KAFKA_WARNING,
     .advice = "Check the disk, the GC log and the network link of the follower; the leader is not at fault. More "
               "num.replica.fetchers help if it fetches many partitions. It stays in sync, and keeps delaying writes, "
               "as long as it catches up within replica.lag.time.max.ms.",
-    .symptoms = "slow REQUEST_TIMED_OUT producer_retry",
     .explains = KAFKA_LATE | KAFKA_WAITING,
 };
 

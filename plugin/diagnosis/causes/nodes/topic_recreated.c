@@ -11,6 +11,7 @@
 #define MAX_PAUSE KAFKA_MINUTE /* between the errors of a series */
 
 static kafka_cause topic_recreated = {
+    .id = KAFKA_CAUSE_TOPIC_RECREATED,
     .name = "topic_recreated",
     .title = "Topic was deleted and created again",
     .severity = KAFKA_WARNING,
@@ -20,8 +21,6 @@ static kafka_cause topic_recreated = {
               "kafka-consumer-groups.sh --bootstrap-server HOST:PORT --group GROUP --reset-offsets --topic TOPIC "
               "--to-earliest --execute and start it again. It then repeats what it has already read of the new topic. "
               "If nobody meant this, find out who deleted the topic; auto.create.topics.enable brings it back at once.",
-    .symptoms = "UNKNOWN_TOPIC_ID INCONSISTENT_TOPIC_ID UNKNOWN_TOPIC_OR_PARTITION missing_topic offset_reset "
-                "metadata_storm fetch_busy_loop",
 };
 
 typedef struct {

@@ -12,6 +12,7 @@
 #define MIN_OFFLINE    (3 * KAFKA_SECOND) /* an election among replicas that are in sync takes less */
 
 static kafka_cause offline_partition = {
+    .id = KAFKA_CAUSE_OFFLINE_PARTITION,
     .name = "offline_partition",
     .title = "Partition without a leader",
     .severity = KAFKA_WARNING,
@@ -20,10 +21,10 @@ static kafka_cause offline_partition = {
               "this replica lacks. As a last resort, run kafka-leader-election.sh --bootstrap-server HOST:PORT "
               "--election-type unclean --topic TOPIC --partition PARTITION.",
     .filter = "kafka.api_key == 3",
-    .symptoms = "LEADER_NOT_AVAILABLE NOT_LEADER_OR_FOLLOWER metadata_storm under_replicated",
 };
 
 static kafka_cause not_enough_replicas = {
+    .id = KAFKA_CAUSE_NOT_ENOUGH_REPLICAS,
     .name = "not_enough_replicas",
     .title = "Too few replicas in sync for acks=all",
     .severity = KAFKA_WARNING,
@@ -31,7 +32,6 @@ static kafka_cause not_enough_replicas = {
               "broker may fail. Lowering that setting, or acks=1, lets writes through but can lose acknowledged "
               "records.",
     .filter = "kafka.api_key == 0",
-    .symptoms = "NOT_ENOUGH_REPLICAS NOT_ENOUGH_REPLICAS_AFTER_APPEND producer_retry metadata_storm under_replicated",
     .explains = KAFKA_REJECTED,
     .is_by_outcome = true,
 };

@@ -19,13 +19,13 @@
 #define UNUSUAL_RATIO 2                         /* of a request's size to the largest earlier one */
 
 static kafka_cause loss = {
+    .id = KAFKA_CAUSE_ACKS0_LOSS,
     .name = "acks0_loss",
     .title = "Records with acks=0 are lost",
     .severity = KAFKA_ERROR,
     .advice = "The broker logs the reason with \"Closing connection due to error during produce request\": often a "
               "batch above max.message.bytes, a missing ACL or a leader that has moved. With acks=1 or acks=all, "
               "the producer learns of errors and can retry.",
-    .symptoms = "unanswered connection_churn",
     .explains = KAFKA_UNANSWERED,
 };
 

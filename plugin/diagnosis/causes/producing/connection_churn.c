@@ -14,12 +14,12 @@
 static const kafka_run_limit churning = { 10, 5 * KAFKA_SECOND };
 
 static kafka_cause churn = {
+    .id = KAFKA_CAUSE_CONNECTION_CHURN,
     .name = "connection_churn",
     .title = "New connection for every few records",
     .severity = KAFKA_WARNING,
     .advice = "Create one producer for each process and reuse it: producers are thread-safe. If the application does, "
               "raise its connections.max.idle.ms.",
-    .symptoms = "no_batching metadata_storm",
 };
 
 typedef struct {

@@ -18,12 +18,12 @@
 #define RETRY_LIFETIME (10 * KAFKA_MINUTE) /* librdkafka gives up after five minutes by default, Java after two */
 
 static kafka_cause duplicates = {
+    .id = KAFKA_CAUSE_DUPLICATE_RECORDS,
     .name = "duplicate_records",
     .title = "Records are written twice",
     .severity = KAFKA_WARNING,
     .advice = "Set enable.idempotence=true, with acks=all; the broker then discards what it already has. Consumers "
               "receive the existing copies. Setting retries to 0 would lose records instead.",
-    .symptoms = "REQUEST_TIMED_OUT NOT_ENOUGH_REPLICAS_AFTER_APPEND",
 };
 
 /* Copies of records that failed attempts have left in the log. */

@@ -23,6 +23,7 @@
 #define MIN_DURATION KAFKA_SECOND
 
 static kafka_cause hot_partition = {
+    .id = KAFKA_CAUSE_HOT_PARTITION,
     .name = "hot_partition",
     .title = "One partition receives most records",
     .severity = KAFKA_WARNING,

@@ -7,6 +7,7 @@
 #include "diagnosis/core/analyzer.h"
 
 static kafka_cause too_large = {
+    .id = KAFKA_CAUSE_MESSAGE_TOO_LARGE,
     .name = "message_too_large",
     .title = "Record batch exceeds the topic's size limit",
     .severity = KAFKA_ERROR,
@@ -15,7 +16,6 @@ static kafka_cause too_large = {
     .advice = "Raise max.message.bytes of the topic (message.max.bytes of the broker is its default), or send smaller "
               "records, lower batch.size, or turn on compression (compression.type).",
     .filter = "kafka.error == 10",
-    .symptoms = "MESSAGE_TOO_LARGE OUT_OF_ORDER_SEQUENCE_NUMBER producer_retry",
 };
 
 #define MAX_SPLITTING KAFKA_SECOND /* Java sends the parts of a batch at once */

@@ -12,6 +12,7 @@ static const kafka_run_limit storming = { 30, KAFKA_SECOND / 4 };
 #define RECENT_ANSWERS 4 /* a client may alternate between sets of topics */
 
 static kafka_cause storm = {
+    .id = KAFKA_CAUSE_METADATA_STORM,
     .name = "metadata_storm",
     .title = "Metadata is requested far too often",
     .severity = KAFKA_WARNING,

@@ -19,6 +19,7 @@ static const kafka_run_limit saturated = { 30, KAFKA_SECOND };
 #define MIN_SATURATION 10 /* seconds */
 
 static kafka_cause no_batching = {
+    .id = KAFKA_CAUSE_NO_BATCHING,
     .name = "no_batching",
     .title = "One record per Produce request",
     .severity = KAFKA_WARNING,

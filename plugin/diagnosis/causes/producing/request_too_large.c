@@ -9,13 +9,13 @@
 #define MIN_SIZE 16384 /* bytes: the default batch.size, below which nobody sets socket.request.max.bytes */
 
 static kafka_cause too_large = {
+    .id = KAFKA_CAUSE_REQUEST_TOO_LARGE,
     .name = "request_too_large",
     .title = "Request exceeds the broker's size limit",
     .severity = KAFKA_ERROR,
     .advice = "Raise socket.request.max.bytes of the broker, whose log has an InvalidReceiveException with the limit. "
               "Or lower max.request.size of the producer (librdkafka: message.max.bytes), which then refuses any "
               "single record above that size.",
-    .symptoms = "unanswered producer_retry malformed",
     .explains = KAFKA_UNANSWERED,
 };
 

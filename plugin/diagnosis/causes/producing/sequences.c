@@ -30,6 +30,7 @@ static hf_register_info fields[] = {
 };
 
 static kafka_cause retry = {
+    .id = KAFKA_CAUSE_PRODUCER_RETRY,
     .name = "producer_retry",
     .title = "Idempotent producer repeats records",
     .severity = KAFKA_NOTE,
@@ -40,12 +41,12 @@ static kafka_cause retry = {
 };
 
 static kafka_cause gap = {
+    .id = KAFKA_CAUSE_PRODUCER_GAP,
     .name = "producer_gap",
     .title = "Idempotent producer skips sequence numbers",
     .severity = KAFKA_WARNING,
     .advice = "Records were not written. Look for expired batches in the producer's log, and raise "
               "delivery.timeout.ms (librdkafka: message.timeout.ms) if there are any.",
-    .symptoms = "OUT_OF_ORDER_SEQUENCE_NUMBER",
     .placement = KAFKA_ON_MESSAGE,
     .field = &fields[1],
 };

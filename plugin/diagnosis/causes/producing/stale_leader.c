@@ -12,6 +12,7 @@
 #define MAX_PAUSE      (30 * KAFKA_SECOND) /* request.timeout.ms; a later rejection is for another leader change */
 
 static kafka_cause stale_leader = {
+    .id = KAFKA_CAUSE_STALE_LEADER,
     .name = "stale_leader",
     .title = "Producer keeps writing to a former leader",
     .severity = KAFKA_ERROR,
@@ -20,7 +21,6 @@ static kafka_cause stale_leader = {
               "wait in its buffer, unless the application sends them again. If the client does refresh, check "
               "that advertised.listeners and any proxy lead to the right broker.",
     .filter = "kafka.error == 6",
-    .symptoms = "NOT_LEADER_OR_FOLLOWER producer_retry metadata_storm",
     .explains = KAFKA_REJECTED,
 };
 

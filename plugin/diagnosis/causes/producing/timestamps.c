@@ -21,6 +21,7 @@
 #define MIN_MICROS  INT64_C(1000000000000000) /* the same in microseconds */
 
 static kafka_cause wrong = {
+    .id = KAFKA_CAUSE_WRONG_TIMESTAMPS,
     .name = "wrong_timestamps",
     .title = "Records have wrong timestamps",
     .severity = KAFKA_ERROR,
@@ -28,7 +29,6 @@ static kafka_cause wrong = {
               "Retention and time lookups use these timestamps. The topic's message.timestamp.before.max.ms and "
               "message.timestamp.after.max.ms set the limits; message.timestamp.type=LogAppendTime discards the "
               "producer's times.",
-    .symptoms = "INVALID_TIMESTAMP",
 };
 
 typedef struct {

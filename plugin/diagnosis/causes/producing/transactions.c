@@ -12,6 +12,7 @@
 #define SCAN_RATE  100 /* partitions of a fetch session that are examined per response, so that the cost is bounded */
 
 static kafka_cause hanging = {
+    .id = KAFKA_CAUSE_HANGING_TRANSACTION,
     .name = "hanging_transaction",
     .title = "Transaction takes long to end",
     .severity = KAFKA_NOTE,
@@ -21,7 +22,6 @@ static kafka_cause hanging = {
               "an abort or a shorter timeout can lose its records. Only a transaction that kafka-transactions.sh "
               "--bootstrap-server HOST:PORT find-hanging --topic TOPIC lists should be aborted by hand; that discards "
               "its records in one partition at a time.",
-    .symptoms = "growing_lag CONCURRENT_TRANSACTIONS",
     .placement = KAFKA_ON_MESSAGE,
     .explains = KAFKA_REJECTED,
 };

@@ -19,6 +19,7 @@
     "the exchanges that have waited."
 
 static kafka_cause slow = {
+    .id = KAFKA_CAUSE_SLOW,
     .name = "slow",
     .title = "Slow response",
     .severity = KAFKA_NOTE,
@@ -30,12 +31,12 @@ static kafka_cause slow = {
 };
 
 static kafka_cause unanswered = {
+    .id = KAFKA_CAUSE_UNANSWERED,
     .name = "unanswered",
     .title = "Request without a response",
     .severity = KAFKA_WARNING,
     .advice = "Look in the broker's log for a restart, a pause or a rejected request at this time; a proxy in between "
               "could also be responsible. Clients give up after request.timeout.ms (librdkafka: socket.timeout.ms).",
-    .symptoms = "producer_retry",
     .placement = KAFKA_ON_MESSAGE,
     .explains = KAFKA_NO_SERVICE | KAFKA_UNDELIVERED,
     .is_by_outcome = true,

@@ -12,6 +12,7 @@
 #define MIN_STALL (200 * KAFKA_MILLISECOND)
 
 static kafka_cause slow_reader = {
+    .id = KAFKA_CAUSE_SLOW_READER,
     .name = "slow_reader",
     .title = "Client does not read its socket",
     .severity = KAFKA_WARNING,
@@ -19,7 +20,6 @@ static kafka_cause slow_reader = {
               "group.protocol=classic, the Java consumer reads only during poll(), so poll more often, with a lower "
               "max.poll.records. With group.protocol=consumer and in librdkafka, a background thread reads. A larger "
               "receive.buffer.bytes (librdkafka: socket.receive.buffer.bytes) bridges short pauses.",
-    .symptoms = "slow growing_lag",
     .explains = KAFKA_UNDELIVERED,
 };
 

@@ -7,6 +7,7 @@
 #include "diagnosis/core/analyzer.h"
 
 static kafka_cause throttled = {
+    .id = KAFKA_CAUSE_THROTTLED,
     .name = "throttled",
     .title = "Client throttled because of a quota",
     .severity = KAFKA_NOTE,
@@ -15,7 +16,6 @@ static kafka_cause throttled = {
               "clients). The quotas are producer_byte_rate, consumer_byte_rate, request_percentage and "
               "controller_mutation_rate.",
     .filter = "kafka.throttle_time > 0",
-    .symptoms = "growing_lag",
     .explains = KAFKA_THROTTLED,
     .placement = KAFKA_ON_FIELD,
     .expert_group = PI_RESPONSE_CODE,
