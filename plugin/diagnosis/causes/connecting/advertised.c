@@ -228,16 +228,15 @@ report_unreachable(const kafka_run *attempts, const advertisement *origin)
     found.subject.broker = is_ambiguous ? endpoint : origin->endpoint;
     if (origin->connection.client->host == found.subject.client->host || kafka_is_loopback(endpoint))
         found.subject.client = origin->connection.client;
-    kafka_finding *finding =
-        kafka_report(&found, "Cannot connect to %s, %s", found.subject.broker->label,
-                     is_ambiguous ? "probably one of the advertised brokers" : "which the cluster advertises");
-    kafka_set_evidence(finding,
-                       "%s advertises %s%s in frame %u. Attempts to connect to %s: %" PRIu64 " refused, %" PRIu64
+    kafka_add_example(&found, origin->connection, origin->when);
+    kafka_add_evidence(&found,
+                       "%s advertised %s%s in frame %u. Attempts to connect to %s: %" PRIu64 " refused, %" PRIu64
                        " without an answer.",
                        origin->connection.broker->label, origin->endpoint->label,
                        is_ambiguous ? " and other names with this port" : "", origin->when.frame, endpoint->label,
                        attempts->amount, attempts->count - attempts->amount);
-    kafka_add_frame(finding, origin->connection, origin->when);
+    kafka_report(&found, "%s cannot connect to %s, %s", found.subject.client->label, found.subject.broker->label,
+                 is_ambiguous ? "probably one of the advertised brokers" : "which the cluster advertises");
 }
 
 static void
@@ -262,13 +261,13 @@ judge_failures(void *entry)
     bool has_recovered = was_reached && endpoint->last_active > attempts->last.frame;
     kafka_occurrence found = kafka_occurrence_of_run(attempts, &connection_failed);
     found.subject.broker = endpoint;
-    kafka_finding *finding = kafka_report(&found, "Cannot connect to the broker");
-    kafka_set_evidence(
-        finding, "Attempts to connect to %s in %.1f s: %" PRIu64 " refused, %" PRIu64 " without an answer.%s",
+    kafka_add_evidence(
+        &found, "Attempts to connect to %s in %.1f s: %" PRIu64 " refused, %" PRIu64 " without an answer.%s",
         endpoint->label, kafka_run_seconds(attempts), attempts->amount, attempts->count - attempts->amount,
-        has_recovered             ? " It accepts connections afterwards."
+        has_recovered             ? " It accepted connections afterwards."
         : endpoint->has_responded ? ""
                                   : " Only its port suggests that this is a broker.");
+    kafka_report(&found, "%s could not connect to %s", found.subject.client->label, endpoint->label);
 }
 
 /* Could the wanted endpoint be one that the client has reached? */
@@ -301,14 +300,14 @@ judge_lookups(void *entry)
                    !kafka_lookups_of(wanted)->has_resolved;
     kafka_occurrence found = kafka_occurrence_of_run(lookups, is_name ? &unresolvable : &unreachable);
     found.subject.broker = wanted;
-    kafka_finding *finding = kafka_report(&found, "Probably cannot %s %s, which the cluster advertises",
-                                          is_name ? "resolve" : "connect to", wanted->label);
-    kafka_set_evidence(
-        finding,
-        "In %.1f s, %s refers the client to %s %" PRIu64 " times, but the client never produces, fetches "
-        "or joins a group. Its connections to that address could also be outside this capture, or it "
-        "could be a tool that only polls metadata.",
-        kafka_run_seconds(lookups), lookups->last_connection.broker->label, wanted->label, lookups->count);
+    kafka_add_evidence(&found,
+                       "In %.1f s, %s referred the client to %s %" PRIu64
+                       " times, but the client never produced, fetched or joined a group. Its connections to that "
+                       "address could also be outside this capture, or it could be a tool that only polls metadata.",
+                       kafka_run_seconds(lookups), lookups->last_connection.broker->label, wanted->label,
+                       lookups->count);
+    kafka_report(&found, "%s probably cannot %s %s, which the cluster advertises", found.subject.client->label,
+                 is_name ? "resolve" : "connect to", wanted->label);
 }
 
 static void

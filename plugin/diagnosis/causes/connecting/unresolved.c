@@ -95,15 +95,16 @@ judge(const name_state *name, kafka_cause *cause)
     found.weight = INT64_MAX; /* DNS is better evidence than the client's behavior */
     found.total = failures->lookups;
 
-    kafka_finding *finding = kafka_report(&found, "Cannot resolve %s, which the cluster advertises", endpoint->label);
-    kafka_set_evidence(finding, "DNS answers %u lookup%s of the name%s with %s, from frame %u to frame %u. %s%s",
+    kafka_rate(&found, !is_needed ? KAFKA_NOTE : is_lasting ? KAFKA_ERROR : KAFKA_WARNING);
+    kafka_add_evidence(&found, "DNS answered %u lookup%s of the name%s with %s, from frame %u to frame %u. %s%s",
                        failures->lookups, KAFKA_PLURAL(failures->lookups),
                        failures->is_exact ? "" : " in its search domains",
                        val_to_str_const(failures->code, codes, "an error"), failures->first.frame, failures->last.frame,
-                       is_needed ? "Meanwhile the cluster names it as a leader or coordinator."
-                                 : "The client does not seem to need this broker meanwhile.",
-                       is_lasting ? "" : " A later lookup succeeds.");
-    kafka_set_severity(finding, !is_needed ? KAFKA_NOTE : is_lasting ? KAFKA_ERROR : KAFKA_WARNING);
+                       is_needed ? "Meanwhile the cluster named it as a leader or coordinator."
+                                 : "The client did not seem to need this broker meanwhile.",
+                       is_lasting ? "" : " A later lookup succeeded.");
+    kafka_report(&found, "%s cannot resolve %s, which the cluster advertises", found.subject.client->label,
+                 endpoint->label);
 }
 
 void

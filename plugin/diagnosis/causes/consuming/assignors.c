@@ -73,31 +73,29 @@ report(const kafka_event *event, const offer *refused, const group_state *group)
     const char *name = event->group->name, *assignors = refused->assignors ? refused->assignors : "unknown assignors";
     bool is_other_type = refused->type && group->accepted.type && refused->type != group->accepted.type;
     kafka_occurrence found = kafka_occurrence_at(event, &inconsistent);
-    kafka_finding *finding;
 
     found.subject.group = name;
     found.weight = !!group->client + !!refused->assignors;
-    if (is_other_type) {
-        finding = kafka_report(&found, "A member of the type %s cannot join the group %s, which has the type %s",
-                               refused->type, name, group->accepted.type);
-        if (finding)
-            finding->advice = type_advice;
-    } else {
-        finding = kafka_report(&found, "A member that offers %s cannot join the group %s", assignors, name);
-    }
+    found.advice = is_other_type ? type_advice : NULL;
     if (group->client)
-        kafka_set_evidence(finding,
-                           "JoinGroup is refused with INCONSISTENT_GROUP_PROTOCOL in frame %u. The member %s "
+        kafka_add_evidence(&found,
+                           "JoinGroup was refused with INCONSISTENT_GROUP_PROTOCOL in frame %u. The member %s "
                            "offers %s, and the group uses %s.",
                            event->now.frame, group->client->label,
                            group->accepted.assignors ? group->accepted.assignors : "unknown assignors",
                            group->chosen ? group->chosen : "one of them");
     else
-        kafka_set_evidence(finding,
-                           "JoinGroup with the protocol type %s is refused with INCONSISTENT_GROUP_PROTOCOL in frame "
+        kafka_add_evidence(&found,
+                           "JoinGroup with the protocol type %s was refused with INCONSISTENT_GROUP_PROTOCOL in frame "
                            "%u. The capture does not show what the members offer; kafka-consumer-groups.sh "
                            "--bootstrap-server HOST:PORT --group GROUP --describe --state shows their assignor.",
                            refused->type ? refused->type : "(unknown)", event->now.frame);
+    if (is_other_type)
+        kafka_report(&found, "%s cannot join group %s: its protocol type is %s, but the group's is %s",
+                     found.subject.client->label, name, refused->type, group->accepted.type);
+    else
+        kafka_report(&found, "%s cannot join group %s: it offers %s, which the other members do not support",
+                     found.subject.client->label, name, assignors);
 }
 
 static void

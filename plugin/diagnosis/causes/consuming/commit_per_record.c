@@ -43,10 +43,11 @@ report(const consumer *client)
     if (trickled && *trickled * 2 > run->count) /* it commits once per poll, and keeps up */
         return;
     found.subject.group = client->group;
-    kafka_set_evidence(kafka_report(&found, "A commit for each record: %.0f commits a second",
-                                    (double)run->count / kafka_run_seconds(run)),
-                       "%" PRIu64 " OffsetCommit requests in %.1f s each advance the group's offsets by exactly one.",
+    kafka_add_evidence(&found,
+                       "%" PRIu64 " OffsetCommit requests in %.1f s each advanced the group's offsets by exactly one.",
                        run->count, kafka_run_seconds(run));
+    kafka_report(&found, "%s commits after every record: %.0f commits a second", found.subject.client->label,
+                 (double)run->count / kafka_run_seconds(run));
 }
 
 static void

@@ -35,10 +35,11 @@ report(const kafka_event *event)
         return;
 
     kafka_occurrence found = kafka_occurrence_of_run(run, &busy_loop);
-    kafka_set_evidence(
-        kafka_report(&found, "Busy loop: %.0f empty fetches a second", (double)run->count / kafka_run_seconds(run)),
-        "%" PRIu64 " responses in %.1f s have no records. The requests have MaxWaitMs %d and MinBytes %d.", run->count,
-        kafka_run_seconds(run), state->wait_ms, state->min_bytes);
+    kafka_add_evidence(
+        &found, "%" PRIu64 " responses in %.1f s had no records. The requests have MaxWaitMs %d and MinBytes %d.",
+        run->count, kafka_run_seconds(run), state->wait_ms, state->min_bytes);
+    kafka_report(&found, "%s polls in a busy loop: %.0f empty fetches a second", found.subject.client->label,
+                 (double)run->count / kafka_run_seconds(run));
 }
 
 static void

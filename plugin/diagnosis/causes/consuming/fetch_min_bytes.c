@@ -78,13 +78,12 @@ judge(void *entry)
 
     kafka_occurrence found = kafka_occurrence_of_run(&client->delayed, &min_bytes);
     found.subject.group = kafka_only_group(found.subject.client);
-    kafka_set_evidence(kafka_report(&found,
-                                    "%" PRIu64
-                                    " records wait up to %.1f s at the broker, because they do not fill MinBytes %d",
-                                    client->delayed.amount, client->wait_ms / 1000.0, client->min_bytes),
+    kafka_add_evidence(&found,
                        "%" PRIu64 " of %" PRIu64
-                       " responses with records take the whole MaxWaitMs of %d, and have at most %" PRIu64 " bytes.",
+                       " responses with records took the whole MaxWaitMs of %d, and had at most %" PRIu64 " bytes.",
                        client->delayed.count, client->responses, client->wait_ms, client->most_bytes);
+    kafka_report(&found, "%" PRIu64 " records for %s waited up to %.1f s at the broker, because fetch.min.bytes is %d",
+                 client->delayed.amount, found.subject.client->label, client->wait_ms / 1000.0, client->min_bytes);
 }
 
 static void

@@ -26,6 +26,9 @@ static kafka_cause growing_lag = {
     .explains = KAFKA_IDLE,
 };
 
+static const char stall_advice[] =
+    "Take a thread dump of the consumer. It keeps its partitions until max.poll.interval.ms has passed.";
+
 typedef struct {
     int64_t lag, high_watermark;
 } sample;
@@ -161,18 +164,15 @@ check_stall(const consumer *reader, int64_t capture_end)
                                .subject = { .client = connection->client,
                                             .topic = reader->topic,
                                             .group = kafka_only_group(connection->client) } };
-    kafka_finding *finding =
-        kafka_report(&found, "Lag grows to %" PRId64 " records in %s-%d: the consumer has stopped fetching",
-                     found.weight, reader->topic->name, reader->partition);
-    kafka_set_evidence(
-        finding,
-        "Its last records end at offset %" PRId64
-        " in frame %u. It sends heartbeats for %.0f s more, while producers reach offset %" PRId64
+    found.subject.variant = found.advice = stall_advice;
+    kafka_add_evidence(
+        &found,
+        "Its last records ended at offset %" PRId64
+        " in frame %u. It sent heartbeats for %.0f s more, while producers reached offset %" PRId64
         ". The application probably hangs; it could also have paused, or read from a replica outside the capture.",
         reader->position, fetched.frame, kafka_seconds(member->last - fetched.ns), *end);
-    if (finding)
-        finding->advice =
-            "Take a thread dump of the consumer. It keeps its partitions until max.poll.interval.ms has passed.";
+    kafka_report(&found, "%s has stopped fetching %s-%d, and its lag grew to %" PRId64 " records",
+                 connection->client->label, reader->topic->name, reader->partition, found.weight);
 }
 
 static void
@@ -192,14 +192,14 @@ judge(void *entry)
     found.subject.group = kafka_only_group(found.subject.client);
     found.weight = worst->last.lag - worst->first.lag;
     found.total = 0; /* the count is that of partitions */
-    kafka_finding *finding = kafka_report(&found, "Lag grows from %" PRId64 " to %" PRId64 " records in %s-%d",
-                                          worst->first.lag, worst->last.lag, reader->topic->name, reader->partition);
-    kafka_set_evidence(
-        finding,
-        "Over %.0f s, the partition receives %.0f records a second and the %s offset advances by %.0f. It "
-        "does not catch up within the capture.",
-        seconds, (double)produced / seconds, reader->is_worst_committed ? "committed" : "fetch",
-        (double)(produced - found.weight) / seconds);
+    kafka_add_evidence(&found,
+                       "Over %.0f s, producers wrote %.0f records a second; the consumer %s %.0f a second. It had not "
+                       "caught up when the capture ended.",
+                       seconds, (double)produced / seconds, reader->is_worst_committed ? "committed" : "read",
+                       (double)(produced - found.weight) / seconds);
+    kafka_report(&found, "%s falls behind: its lag grew from %" PRId64 " to %" PRId64 " records in %s-%d",
+                 found.subject.client->label, worst->first.lag, worst->last.lag, reader->topic->name,
+                 reader->partition);
 }
 
 static void

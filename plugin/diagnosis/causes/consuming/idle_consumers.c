@@ -69,16 +69,16 @@ report(const kafka_event *event, const member *idle)
     found.weight = ++*count;
     if (group->size > *count)
         snprintf(size, sizeof size, " of %u", group->size);
-    kafka_finding *finding = kafka_report(&found, "No partitions for %u%s member%s of the group %s", *count, size,
-                                          *size ? "s" : KAFKA_PLURAL(*count), group->name);
-    kafka_set_evidence(
-        finding,
-        "%s receives an empty assignment in frame %u, and keeps it for at least %.0f s. The group probably "
-        "has more members than partitions; a subscription that matches no topic would look the same.",
+    if (group->protocol == KAFKA_CONSUMER_GROUP)
+        found.advice = ADVICE("group.remote.assignor=uniform");
+    kafka_add_example(&found, idle->connection, idle->emptied);
+    kafka_add_evidence(
+        &found,
+        "%s received an empty assignment in frame %u, and kept it for at least %.0f s. The group probably has more "
+        "members than partitions; a subscription that matches no topic would look the same.",
         event->connection->client->label, idle->emptied.frame, kafka_seconds(event->now.ns - idle->emptied.ns));
-    kafka_add_frame(finding, idle->connection, idle->emptied);
-    if (finding && group->protocol == KAFKA_CONSUMER_GROUP)
-        finding->advice = ADVICE("group.remote.assignor=uniform");
+    kafka_report(&found, "%u%s member%s of group %s %s no partitions", *count, size, *size ? "s" : KAFKA_PLURAL(*count),
+                 group->name, *count == 1 ? "has" : "have");
 }
 
 static void

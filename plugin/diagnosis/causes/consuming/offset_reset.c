@@ -67,17 +67,16 @@ report(const kafka_event *event, const kafka_partition_row *row, const refusal *
     found.subject = (kafka_subject){ event->connection->client, NULL, topic,
                                      kafka_only_group(event->connection->client), is_forward ? NULL : backward_advice };
     found.weight = ++all->resets;
-    kafka_finding *finding = kafka_report(&found, "Offset reset %s %" PRIu64 " records of %s",
-                                          is_forward ? "skips" : "goes back by", all->records, topic->name);
-    kafka_set_evidence(finding,
-                       "%sThe fetch of %s-%d at offset %" PRId64 " is refused with OFFSET_OUT_OF_RANGE in frame %u, "
-                       "and the next one is at %" PRId64
-                       ". Compaction and transaction markers make the number an upper bound.",
-                       all->resets > 1 ? "This is the sum of several resets. " : "", topic->name, row->partition,
-                       refused->offset, refused->when.frame, row->offset);
-    kafka_add_frame(finding, refused->connection, refused->when);
-    if (finding && !is_forward)
-        finding->advice = backward_advice;
+    found.advice = is_forward ? NULL : backward_advice;
+    kafka_add_example(&found, refused->connection, refused->when);
+    kafka_add_evidence(&found,
+                       "The fetch of %s-%d at offset %" PRId64
+                       " was refused with OFFSET_OUT_OF_RANGE in frame %u, and the next one was at %" PRId64
+                       ". %sCompaction and transaction markers make the count an upper bound.",
+                       topic->name, row->partition, refused->offset, refused->when.frame, row->offset,
+                       all->resets > 1 ? "Several resets are added up. " : "");
+    kafka_report(&found, "%s %s %" PRIu64 " records of %s after an offset reset", found.subject.client->label,
+                 is_forward ? "skipped" : "went back by", all->records, topic->name);
 }
 
 static void

@@ -47,10 +47,10 @@ check_reasons(const kafka_event *event)
         kafka_occurrence found = kafka_occurrence_at(event, &poll_timeout);
         found.subject.group = event->group ? event->group->name : NULL;
         found.at = reason.at;
-        kafka_finding *finding =
-            kafka_report(&found, "The consumer leaves its group: it has not polled for max.poll.interval.ms");
-        kafka_set_evidence(finding, "The LeaveGroup request in frame %u gives the reason \"" REASON "\".",
+        kafka_add_evidence(&found, "The LeaveGroup request in frame %u gives the reason \"" REASON "\".",
                            event->now.frame);
+        kafka_report(&found, "%s left its group: it did not poll within max.poll.interval.ms",
+                     found.subject.client->label);
     }
 }
 
@@ -58,15 +58,14 @@ static void
 check_rejoin(const kafka_event *event, connection_state *state)
 {
     if (state->leave.cause && state->leave.subject.group == event->group->name) {
-        kafka_finding *finding = kafka_report(
-            &state->leave, "The consumer leaves its group: it has probably not polled for max.poll.interval.ms");
-        kafka_set_evidence(
-            finding,
-            "That interval is %.0f s. The member leaves in frame %u, after %.1f s without progress, and rejoins on the "
-            "same "
-            "connection in frame %u. An application that unsubscribes and subscribes again would look the same.",
-            kafka_seconds(state->timeout), state->leave.when.frame, kafka_seconds(state->leave.value),
-            event->now.frame);
+        kafka_occurrence found = state->leave;
+        kafka_add_evidence(
+            &found,
+            "That interval is %.0f s. The member left in frame %u, after %.1f s without progress, and rejoined on the "
+            "same connection in frame %u. An application that unsubscribes and subscribes again would look the same.",
+            kafka_seconds(state->timeout), found.when.frame, kafka_seconds(found.value), event->now.frame);
+        kafka_report(&found, "%s left its group: it probably did not poll within max.poll.interval.ms",
+                     found.subject.client->label);
     }
     *state =
         (connection_state){ .timeout = kafka_number_in(event->message, KAFKA_REBALANCE_TIMEOUT, 0) * KAFKA_MILLISECOND,

@@ -39,11 +39,10 @@ report_generation(const kafka_event *event, kafka_occurrence *found)
         snprintf(members, sizeof members, ", members: %u", group->size);
     found->value = found->weight = MAX(event->now.ns - group->rebalance_start, 0);
 
-    kafka_finding *finding =
-        kafka_report(found, "Group %s rebalanced from generation %" PRId64 " to %" PRId64 " in %.3f s%s", group->name,
-                     group->previous_generation > 0 ? group->previous_generation : group->generation - 1,
-                     group->generation, kafka_seconds(found->value), members);
-    kafka_set_evidence(finding, "The last captured member received its assignment in frame %u.", event->now.frame);
+    kafka_add_evidence(found, "The last captured member received its assignment in frame %u.", event->now.frame);
+    kafka_report(found, "Group %s rebalanced from generation %" PRId64 " to %" PRId64 " in %.3f s%s", group->name,
+                 group->previous_generation > 0 ? group->previous_generation : group->generation - 1, group->generation,
+                 kafka_seconds(found->value), members);
 }
 
 static void
@@ -60,11 +59,10 @@ on_response(const kafka_event *event)
             report_generation(event, &found);
     } else if (event->request->generation > 0 && epoch > event->request->generation) {
         found.value = KAFKA_ABSENT;
-        kafka_finding *finding = kafka_report(&found, "Group %s rebalances: member epoch %d becomes %" PRId64,
-                                              event->group->name, event->request->generation, epoch);
-        kafka_set_evidence(finding, "The heartbeat response in frame %u has a new member epoch.", event->now.frame);
-        if (finding && event->group->protocol != KAFKA_CONSUMER_GROUP)
-            finding->advice = IF_INTENDED;
+        found.advice = event->group->protocol != KAFKA_CONSUMER_GROUP ? IF_INTENDED : NULL;
+        kafka_add_evidence(&found, "The heartbeat response in frame %u has a new member epoch.", event->now.frame);
+        kafka_report(&found, "Group %s rebalances: member epoch %d becomes %" PRId64, event->group->name,
+                     event->request->generation, epoch);
     }
 }
 

@@ -66,24 +66,23 @@ judge_deploy(void *entry)
     const kafka_turnover *turnover = &((const history *)entry)->turnover;
     const kafka_group_state *group = kafka_key_of(entry)->first;
     unsigned replaced = MIN(turnover->left, turnover->joined);
-    char cost[80] = "pause only the partitions that move";
+    char cost[80] = "paused only the partitions that move";
 
     if (replaced < MIN_REPLACED || is_unsettled(turnover))
         return;
     if (turnover->rebalance_time > 0)
-        snprintf(cost, sizeof cost, "take %.1f s in all, at most %.1f s each", kafka_seconds(turnover->rebalance_time),
-                 kafka_seconds(turnover->longest));
+        snprintf(cost, sizeof cost, "took %.1f s in total, at most %.1f s each",
+                 kafka_seconds(turnover->rebalance_time), kafka_seconds(turnover->longest));
 
     kafka_run run = { turnover->rebalances,     0, turnover->first, turnover->last, turnover->first_connection,
                       turnover->last_connection };
     kafka_occurrence found = kafka_occurrence_of_run(&run, &deploy);
     found.subject = (kafka_subject){ .group = group->name, .variant = group };
-    kafka_finding *finding = kafka_report(&found, "Probably a deploy: %u members of %s are replaced; %u rebalances %s",
-                                          replaced, group->name, turnover->rebalances, cost);
-    kafka_set_evidence(finding, "Within %.0f s, %u of the original members leave, each once, and %u new ones join.",
+    found.advice = group->protocol == KAFKA_CLASSIC_GROUP ? classic_deploy_advice : NULL;
+    kafka_add_evidence(&found, "Within %.0f s, %u of the original members left, each once, and %u new ones joined.",
                        kafka_run_seconds(&run), turnover->left, turnover->joined);
-    if (finding && group->protocol == KAFKA_CLASSIC_GROUP)
-        finding->advice = classic_deploy_advice;
+    kafka_report(&found, "Probably a deploy: %u members of %s were replaced; %u rebalances %s", replaced, group->name,
+                 turnover->rebalances, cost);
 }
 
 static void
@@ -92,29 +91,27 @@ report_storm(const kafka_group_state *group, const kafka_run *run, const kafka_t
     kafka_occurrence found = kafka_occurrence_of_run(run, &storm);
 
     found.subject = (kafka_subject){ .group = group->name, .variant = group };
-
-    kafka_finding *finding = kafka_report(&found, "Rebalance storm: the group %s rebalances at least %" PRIu64 " times",
-                                          group->name, run->count);
     if (turnover->returns >= MIN_RETURNS) {
-        kafka_set_evidence(finding,
-                           "Within %.0f s, members leave and return, or restart soon after they have joined, %u times. "
+        kafka_add_evidence(&found,
+                           "Within %.0f s, members left and returned, or restarted soon after joining, %u times. "
                            "The last member to leave: %s.",
                            kafka_run_seconds(run), turnover->returns,
                            turnover->last_leaver.client ? turnover->last_leaver.client->label : "none in the capture");
-        kafka_add_frame(finding, turnover->last_leaver, turnover->last_leave);
+        kafka_add_example(&found, turnover->last_leaver, turnover->last_leave);
     } else if (turnover->rejoins >= MIN_REJOINS) {
-        kafka_set_evidence(finding,
-                           "Within %.0f s, the same members rejoin %u times. One of them probably keeps changing "
+        kafka_add_evidence(&found,
+                           "Within %.0f s, the same members rejoined %u times. One of them probably keeps changing "
                            "its subscription, or the topics keep changing.",
                            kafka_run_seconds(run), turnover->rejoins);
     } else {
-        kafka_set_evidence(finding,
-                           "This takes %.0f s. The members that cause it are not in the capture, so the deploy "
+        kafka_add_evidence(&found,
+                           "This took %.0f s. The members that caused it are not in the capture, so the deploy "
                            "of a large group would look the same: capture at the coordinator.",
                            kafka_run_seconds(run));
     }
-    if (finding && (group->protocol == KAFKA_SHARE_GROUP || group->protocol == KAFKA_STREAMS_GROUP))
-        finding->advice = FIND_MEMBER ".";
+    if (group->protocol == KAFKA_SHARE_GROUP || group->protocol == KAFKA_STREAMS_GROUP)
+        found.advice = FIND_MEMBER ".";
+    kafka_report(&found, "Rebalance storm: group %s rebalanced at least %" PRIu64 " times", group->name, run->count);
 }
 
 static void

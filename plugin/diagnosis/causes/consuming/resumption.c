@@ -82,25 +82,24 @@ check_repeated(const kafka_event *event, const kafka_resumption *resumed)
     found.since = before->last_delivery;
     found.first_connection = before->reader;
 
-    kafka_finding *finding =
-        kafka_report(&found, "The group %s reads %" PRId64 " records of %s again: %s", resumed->group, found.weight,
-                     resumed->topic->name, is_refused ? "their commit has failed" : "it has not committed them");
     char reason[160];
     if (is_refused)
-        snprintf(reason, sizeof reason, "The commit of offset %" PRId64 " is refused in frame %u.", before->refused,
+        snprintf(reason, sizeof reason, "The commit of offset %" PRId64 " was refused in frame %u.", before->refused,
                  before->refusal.frame);
     else
         snprintf(reason, sizeof reason,
-                 "No offset is committed for %.0f s. Records that were only fetched ahead are included.",
+                 "No offset was committed for %.0f s. Some records may only have been prefetched.",
                  kafka_seconds(event->now.ns - before->first_delivery.ns));
-    kafka_set_evidence(finding,
-                       "The number is the sum of the partitions. %s had received %s-%d up to offset %" PRId64
-                       ". After OffsetFetch in frame %u, %s fetches it from %" PRId64 ". %s",
-                       before->reader.client->label, resumed->topic->name, resumed->partition, before->end,
-                       resumed->asked.frame, event->connection->client->label, resumed->offset, reason);
-    kafka_set_severity(finding, found.weight >= MIN_REPEATED ? KAFKA_WARNING : KAFKA_NOTE);
-    if (finding && is_refused)
-        finding->advice = refused_advice;
+    kafka_rate(&found, found.weight >= MIN_REPEATED ? KAFKA_WARNING : KAFKA_NOTE);
+    found.advice = is_refused ? refused_advice : NULL;
+    kafka_add_evidence(&found,
+                       "%s %s had received %s-%d up to offset %" PRId64
+                       ". After OffsetFetch in frame %u, %s fetched it again from %" PRId64
+                       ". The count covers all partitions.",
+                       reason, before->reader.client->label, resumed->topic->name, resumed->partition, before->end,
+                       resumed->asked.frame, event->connection->client->label, resumed->offset);
+    kafka_report(&found, "Group %s read %" PRId64 " records of %s again, because %s", resumed->group, found.weight,
+                 resumed->topic->name, is_refused ? "their commit failed" : "it had not committed them");
 }
 
 /* A new group may start at the end on purpose, and a group that never commits may not care what it misses. */
@@ -117,22 +116,22 @@ check_skipped(const kafka_event *event, const kafka_resumption *resumed)
         return;
 
     bool is_certain = was_read ? resumed->has_other_offsets : resumed->is_added;
-    const char *history = was_read            ? "The group had read it up to that offset."
-                          : resumed->is_added ? "The partition was added while the group read the topic."
-                                              : "It has offsets for other partitions, so this one is probably new; it "
-                                                "could also have had no records since the group started.";
+    const char *history = was_read ? "The group had already been reading the partition."
+                          : resumed->is_added
+                              ? "The partition was added while the group read the topic."
+                              : "The group has offsets for other partitions, so this one is probably new; it "
+                                "could also have had no records since the group started.";
     kafka_occurrence found =
         count_records(event, resumed, is_certain ? SKIPPED : PERHAPS_SKIPPED, resumed->offset - from);
-    kafka_finding *finding =
-        kafka_report(&found, "The group %s %sskips %" PRId64 " records of %s: it has no offset, and starts at the end",
-                     resumed->group, is_certain || was_read ? "" : "probably ", found.weight, resumed->topic->name);
-    kafka_set_evidence(finding,
-                       "The number is the sum of the partitions, and includes transaction markers. OffsetFetch "
-                       "in frame %u has no offset for %s-%d, so %s fetches from the latest one, %" PRId64
-                       ", instead of %" PRId64 ". %s",
-                       resumed->asked.frame, resumed->topic->name, resumed->partition, event->connection->client->label,
-                       resumed->offset, from, history);
-    kafka_set_severity(finding, is_certain ? KAFKA_ERROR : KAFKA_NOTE);
+    kafka_rate(&found, is_certain ? KAFKA_ERROR : KAFKA_NOTE);
+    kafka_add_evidence(&found,
+                       "%s OffsetFetch in frame %u found no offset for %s-%d, so %s started at the latest one, %" PRId64
+                       ", instead of %" PRId64 ". The count covers all partitions, and includes transaction markers.",
+                       history, resumed->asked.frame, resumed->topic->name, resumed->partition,
+                       event->connection->client->label, resumed->offset, from);
+    kafka_report(&found,
+                 "Group %s %sskipped %" PRId64 " records of %s: it had no committed offset and started at the end",
+                 resumed->group, is_certain || was_read ? "" : "probably ", found.weight, resumed->topic->name);
 }
 
 static void

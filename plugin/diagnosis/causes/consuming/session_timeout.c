@@ -74,14 +74,12 @@ check_removed(const kafka_event *event, const char *id, int64_t until, const cha
     found.subject = (kafka_subject){ .client = known->connection.client, .group = event->group->name };
     found.since = known->contact;
     found.first_connection = known->connection;
-    kafka_finding *finding =
-        kafka_report(&found, "%s: the group %s has removed the member %s",
-                     known->timeout_ms > 0 ? "Session timeout" : "Probably a session timeout", event->group->name, id);
-    kafka_set_evidence(
-        finding, "After frame %u, the member neither sends a heartbeat nor leaves for %.1f s, and frame %u %s. %s",
-        known->contact.frame, kafka_seconds(silence), event->now.frame, how, timeout);
-    if (finding && known->advice)
-        finding->advice = known->advice;
+    found.advice = known->advice;
+    kafka_add_evidence(&found,
+                       "After frame %u, member %s sent no heartbeat for %.1f s and did not leave. Frame %u %s. %s",
+                       known->contact.frame, id, kafka_seconds(silence), event->now.frame, how, timeout);
+    kafka_report(&found, "%s was removed from group %s, %safter a session timeout", found.subject.client->label,
+                 event->group->name, known->timeout_ms > 0 ? "" : "probably ");
     kafka_table_remove(known);
 }
 

@@ -16,8 +16,10 @@
 #define MAX_RELEASE    KAFKA_SECOND        /* from the last JoinGroup request to the responses */
 #define USUAL_SESSION  (45 * KAFKA_SECOND)
 
-#define FIND_DELAY                                                                                                     \
-    "A member takes part in a rebalance only between polls. Find out what it is busy with, and take fewer records in " \
+#define HELD_UP "%s held up a rebalance of group %s for %.1f s"
+
+#define FIND_DELAY                                                                                                    \
+    "A member can rejoin only between two calls of poll(). Find out what it is busy with, and take fewer records in " \
     "one poll (max.poll.records in Java). "
 
 static kafka_cause slow_rebalance = {
@@ -77,15 +79,12 @@ check_delay(const kafka_event *event, const member *late, const char *action)
         return;
 
     kafka_occurrence found = occurrence_since(event, late->told, late->told_on);
-    kafka_finding *finding =
-        kafka_report(&found, "%s holds up a rebalance of the group %s for %.1f s", event->connection->client->label,
-                     event->group->name, kafka_seconds(found.weight));
-    kafka_set_evidence(
-        finding, "In frame %u, the member %s is asked to %s. In frame %u, it %s. Until it has done so, %s.",
-        late->told.frame, event->request->member, is_classic ? "rejoin" : "give up partitions", event->now.frame,
-        action, is_classic ? "no member receives an assignment" : "no other member can read them");
-    if (finding && !is_classic)
-        finding->advice = FIND_DELAY "Look at onPartitionsRevoked() as well.";
+    found.advice = is_classic ? NULL : FIND_DELAY "Look at onPartitionsRevoked() as well.";
+    kafka_add_evidence(&found, "In frame %u, member %s was asked to %s. In frame %u, it %s. Meanwhile, %s.",
+                       late->told.frame, event->request->member, is_classic ? "rejoin" : "give up partitions",
+                       event->now.frame, action,
+                       is_classic ? "no member could receive an assignment" : "no other member could read them");
+    kafka_report(&found, HELD_UP, event->connection->client->label, event->group->name, kafka_seconds(found.weight));
 }
 
 static void
@@ -118,7 +117,7 @@ on_request(const kafka_event *event)
     if (!known)
         return;
     if (known->generation >= event->group->generation && !kafka_has_gap_after(known->told_on, known->told.frame))
-        check_delay(event, known, "rejoins");
+        check_delay(event, known, "rejoined");
     known->told.frame = 0;
 }
 
@@ -145,23 +144,20 @@ check_wait(const kafka_event *event)
     kafka_occurrence found = occurrence_since(event, request->sent, kafka_ref(event->connection));
     found.subject.client = group->last_joiner.client;
     if (is_named) {
-        kafka_finding *finding =
-            kafka_report(&found, "%s holds up a rebalance of the group %s for %.1f s", group->last_joiner.client->label,
-                         event->group->name, kafka_seconds(wait));
-        kafka_set_evidence(finding,
-                           "The JoinGroup request of %s in frame %u is answered as soon as the member %s has "
-                           "joined, in frame %u.",
-                           event->connection->client->label, request->sent.frame, group->last_member,
-                           group->last_join.frame);
-        kafka_add_frame(finding, group->last_joiner, group->last_join);
+        kafka_add_example(&found, group->last_joiner, group->last_join);
+        kafka_add_evidence(
+            &found, "The JoinGroup request of %s in frame %u was answered as soon as member %s joined, in frame %u.",
+            event->connection->client->label, request->sent.frame, group->last_member, group->last_join.frame);
+        kafka_report(&found, HELD_UP, group->last_joiner.client->label, event->group->name, kafka_seconds(wait));
         return;
     }
     found.subject.client = NULL;
-    kafka_set_evidence(
-        kafka_report(&found, "A rebalance of the group %s takes %.1f s", event->group->name, kafka_seconds(wait)),
-        "The JoinGroup request of %s in frame %u waits that long. The group probably waits for a member "
-        "that is busy outside the capture, or has died; a capture at the coordinator would name it.",
+    kafka_add_evidence(
+        &found,
+        "The JoinGroup request of %s in frame %u waited that long. The group probably waited for a member outside the "
+        "capture that was busy or had died; a capture at the coordinator would name it.",
         event->connection->client->label, request->sent.frame);
+    kafka_report(&found, "A rebalance of group %s took %.1f s", event->group->name, kafka_seconds(wait));
 }
 
 static void
@@ -173,7 +169,7 @@ apply_heartbeat(const kafka_event *event, member *known, int16_t error)
         tell(event, known);
     if (error == 0 && known->last_contact != 0)
         state_of(event)->interval = event->now.ns - known->last_contact;
-    check_delay(event, known, "still sends heartbeats instead");
+    check_delay(event, known, "was still sending heartbeats instead");
 }
 
 /* The member epoch stays the same until the member has confirmed that it has given up the partitions. */
@@ -192,7 +188,7 @@ apply_epoch(const kafka_event *event, member *known)
     if (partitions != KAFKA_ABSENT)
         known->partitions = partitions;
     known->generation = (int32_t)epoch;
-    check_delay(event, known, "still has them");
+    check_delay(event, known, "still had them");
 }
 
 static void

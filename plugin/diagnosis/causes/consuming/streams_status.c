@@ -43,13 +43,14 @@ report(const kafka_event *event, const kafka_field *status, kafka_moment since)
     found.since = since;
     found.first_connection = found.connection;
 
-    kafka_finding *finding = kafka_report(&found, "The Streams application does not run: %s", name);
-    kafka_set_evidence(finding, "The heartbeat response in frame %u has the status %s.", since.frame, name);
-    if (finding && status->value.number == MISSING_INTERNAL_TOPICS) {
-        kafka_set_evidence(finding, "The heartbeat responses from frame %u on have the status %s for at least %.0f s.",
+    if (status->value.number == MISSING_INTERNAL_TOPICS) {
+        found.advice = internal_advice;
+        kafka_add_evidence(&found, "From frame %u on, the heartbeat responses had the status %s for at least %.0f s.",
                            since.frame, name, kafka_seconds(event->now.ns - since.ns));
-        finding->advice = internal_advice;
+    } else {
+        kafka_add_evidence(&found, "The heartbeat response in frame %u has the status %s.", since.frame, name);
     }
+    kafka_report(&found, "The Streams application does not run: %s", name);
 }
 
 static void

@@ -122,20 +122,19 @@ report(const kafka_event *event, const kafka_fetched_partition *partition, progr
 
     found.subject.topic = partition->topic;
     found.subject.group = kafka_only_group(event->connection->client);
-    kafka_finding *finding =
-        kafka_report(&found, "Stuck at offset %" PRId64 " of %s-%d: the consumer fetches it again and again",
-                     state->offset, partition->topic->name, partition->partition);
-    kafka_set_evidence(
-        finding,
-        "It fetches this offset again %" PRIu64 " times in %.1f s, although it was delivered each time. "
-        "The high watermark is %" PRId64 ", so its real lag is %" PRId64
+    if (!state->advice)
+        state->advice = advice_for(&found.subject, partition->partition, state);
+    found.advice = state->advice;
+    kafka_add_evidence(
+        &found,
+        "It fetched this offset again %" PRIu64
+        " times in %.1f s, although it was delivered each time. The high watermark is %" PRId64
+        ", so its real lag is %" PRId64
         ". The application probably fails on this record%s; one that rereads on purpose would look the same.",
         state->returns.count, kafka_run_seconds(&state->returns), partition->high_watermark,
         MAX(partition->high_watermark, state->offset) - state->offset, is_record_known(state) ? "" : " or a later one");
-    if (finding && !state->advice)
-        state->advice = advice_for(&found.subject, partition->partition, state);
-    if (finding)
-        finding->advice = state->advice;
+    kafka_report(&found, "%s is stuck at offset %" PRId64 " of %s-%d, which it fetches again and again",
+                 found.subject.client->label, state->offset, partition->topic->name, partition->partition);
 }
 
 static void
