@@ -10,6 +10,7 @@
 #include <epan/expert.h>
 
 #include "episodes.h"
+#include "presentation.h"
 #include "symptoms.h"
 
 #define KAFKA_FINDING_FRAMES  5  /* example frames of a finding */
@@ -27,6 +28,9 @@ typedef enum {
 /** A kind of finding. Analyzers define theirs statically. */
 typedef struct {
     kafka_cause_id id; /* its place in the graph of symptoms, if it has one */
+    kafka_area area;
+    const char *on_wire; /* its row in docs/diagnosis.md, in Markdown: scripts/update-causes copies it there */
+    kafka_chart chart;
     const char *name;  /* `cause` in -z kafka,findings; the filter name is kafka.expert.NAME */
     const char *title; /* summary of the expert info */
     kafka_severity severity;

@@ -8,6 +8,8 @@
 
 kafka_cause kafka_protocol_violation = {
     .id = KAFKA_CAUSE_PROTOCOL_VIOLATION,
+    .area = KAFKA_AREA_BROKERS,
+    .on_wire = "A client or a broker breaks [a rule of the protocol](#protocol-violations)",
     .name = "protocol_violation",
     .title = "Protocol violation",
     .severity = KAFKA_WARNING,

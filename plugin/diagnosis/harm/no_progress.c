@@ -8,6 +8,8 @@
 #include "diagnosis/judge/matching.h"
 
 static kafka_cause no_progress = {
+    .area = KAFKA_AREA_WAITING,
+    .on_wire = "A client fails or stalls, and no other cause explains it",
     .name = "no_progress",
     .title = "Client makes no progress, for an unknown reason",
     .severity = KAFKA_WARNING,

@@ -11,6 +11,9 @@
 
 static kafka_cause missing_topic = {
     .id = KAFKA_CAUSE_MISSING_TOPIC,
+    .area = KAFKA_AREA_BROKERS,
+    .on_wire = "Repeated Metadata requests for a topic that does not exist",
+    .chart = KAFKA_CHART_ERRORS,
     .name = "missing_topic",
     .title = "Topic that does not exist, asked for repeatedly",
     .severity = KAFKA_WARNING,

@@ -15,6 +15,9 @@
 #define MIN_DUPLICATE_PERCENT 10 /* of a connection's segments; retransmissions stay far below this */
 
 static kafka_cause dropped_packets = {
+    .area = KAFKA_AREA_CAPTURE,
+    .on_wire = "Bytes were sent but not captured, and nothing shows that the receiver lacks them too: see "
+               "[capturing.md](capturing.md). An [export of filtered packets](wireshark.md#exports) also causes this",
     .name = "dropped_packets",
     .title = "Packets are missing from the capture",
     .advice =
@@ -26,6 +29,8 @@ static kafka_cause dropped_packets = {
 };
 
 static kafka_cause snaplen = {
+    .area = KAFKA_AREA_CAPTURE,
+    .on_wire = "Packets are truncated. On unknown ports: too little is left of them to recognize Kafka",
     .name = "snaplen",
     .title = "Packets are truncated",
     .advice = "Capture whole packets (tcpdump -s 0).",
@@ -33,6 +38,8 @@ static kafka_cause snaplen = {
 };
 
 static kafka_cause one_direction = {
+    .area = KAFKA_AREA_CAPTURE,
+    .on_wire = "One side acknowledges data of which no packet was captured",
     .name = "one_direction",
     .title = "Only one direction was captured",
     .advice = "Filter with \"port\", not \"src port\" or \"dst port\", and capture where both directions pass.",
@@ -40,6 +47,9 @@ static kafka_cause one_direction = {
 };
 
 static kafka_cause not_decrypted = {
+    .area = KAFKA_AREA_CAPTURE,
+    .on_wire = "TLS without keys, or after a missing segment; a warning if that is nearly all traffic: see "
+               "[tls.md](tls.md)",
     .name = "tls_not_decrypted",
     .title = "TLS is not decrypted",
     .advice = "Capture from the start of the connections, and pass the key log of the client or broker with "
@@ -49,6 +59,8 @@ static kafka_cause not_decrypted = {
 };
 
 static kafka_cause late_segments = {
+    .area = KAFKA_AREA_CAPTURE,
+    .on_wire = "Segments inside TLS are out of order, and none is missing",
     .name = "late_segments",
     .title = "Segments inside TLS are out of order",
     .advice =
@@ -57,6 +69,8 @@ static kafka_cause late_segments = {
 };
 
 static kafka_cause duplicates = {
+    .area = KAFKA_AREA_CAPTURE,
+    .on_wire = "Segments appear twice, or connections appear before and after NAT",
     .name = "duplicate_packets",
     .title = "Packets were captured more than once",
     .advice =

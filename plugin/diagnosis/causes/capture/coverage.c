@@ -12,6 +12,8 @@
 /* None of these is an expert info: most captures that Wireshark opens have no Kafka, and that is no finding there. */
 
 static kafka_cause no_kafka = {
+    .area = KAFKA_AREA_CAPTURE,
+    .on_wire = "No Kafka message, and no other finding",
     .name = "no_kafka",
     .title = "No Kafka traffic",
     .severity = KAFKA_WARNING,
@@ -25,6 +27,8 @@ static kafka_cause no_kafka = {
 
 static kafka_cause malformed = {
     .id = KAFKA_CAUSE_MALFORMED,
+    .area = KAFKA_AREA_BROKERS,
+    .on_wire = "A message does not match its schema",
     .name = "malformed",
     .title = "Malformed messages",
     .severity = KAFKA_WARNING,
@@ -35,6 +39,9 @@ static kafka_cause malformed = {
 };
 
 static kafka_cause not_analyzed = {
+    .area = KAFKA_AREA_CAPTURE,
+    .on_wire = "Kafka 0.7, a full table, a clock that steps back, a read filter, or [BIG TCP](capturing.md#big-tcp) "
+               "without its preference",
     .name = "not_analyzed",
     .title = "Part of the capture was not analyzed",
     .advice = "Use tshark -z kafka,tree and -z expert for this part. Split a very large capture with editcap, or use "
@@ -44,6 +51,8 @@ static kafka_cause not_analyzed = {
 };
 
 static kafka_cause partial_view = {
+    .area = KAFKA_AREA_CAPTURE,
+    .on_wire = "Advertised brokers, or the beginnings of connections, are not in the capture",
     .name = "partial_view",
     .title = "The capture shows only part of the clients' traffic",
     .advice =

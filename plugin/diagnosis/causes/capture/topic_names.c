@@ -8,6 +8,8 @@
 #include "conversation/topic_ids.h"
 
 static kafka_cause unnamed_topics = {
+    .area = KAFKA_AREA_CAPTURE,
+    .on_wire = "No Metadata names a topic ID: see [topic-names.md](topic-names.md)",
     .name = "topic_ids_without_names",
     .title = "Topic IDs without names",
     .advice =

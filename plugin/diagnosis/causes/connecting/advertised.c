@@ -23,6 +23,9 @@ static const kafka_run_limit refreshing = { 5, 2100 * KAFKA_MILLISECOND };
 
 static kafka_cause unreachable = {
     .id = KAFKA_CAUSE_ADVERTISED_UNREACHABLE,
+    .area = KAFKA_AREA_CONNECTING,
+    .on_wire = "SYNs to an advertised endpoint are refused or not answered",
+    .chart = KAFKA_CHART_RESPONSES,
     .name = "advertised_unreachable",
     .title = "Advertised address is not reachable",
     .severity = KAFKA_ERROR,
@@ -32,6 +35,10 @@ static kafka_cause unreachable = {
 
 static kafka_cause unresolvable = {
     .id = KAFKA_CAUSE_ADVERTISED_UNRESOLVABLE,
+    .area = KAFKA_AREA_CONNECTING,
+    .on_wire = "DNS has no address for an advertised name, also with search domains. Without DNS in the capture: the "
+               "client looks up the same leader again and again, and never uses it",
+    .chart = KAFKA_CHART_RESPONSES,
     .name = "advertised_unresolvable",
     .title = "Advertised host name does not resolve",
     .severity = KAFKA_ERROR,
@@ -41,6 +48,9 @@ static kafka_cause unresolvable = {
 
 static kafka_cause connection_failed = {
     .id = KAFKA_CAUSE_CONNECTION_FAILED,
+    .area = KAFKA_AREA_CONNECTING,
+    .on_wire = "SYNs fail to a bootstrap address, or to a broker that was reachable at another time",
+    .chart = KAFKA_CHART_RESPONSES,
     .name = "connection_failed",
     .title = "Connection attempts fail",
     .severity = KAFKA_NOTE,

@@ -16,6 +16,9 @@
 
 static kafka_cause expired = {
     .id = KAFKA_CAUSE_EXPIRED_CERTIFICATE,
+    .area = KAFKA_AREA_CONNECTING,
+    .on_wire = "The alert certificate_expired, or the rejection of a certificate outside its period of validity; "
+               "also that of a client",
     .name = "expired_certificate",
     .title = "Certificate is outside its period of validity",
     .severity = KAFKA_ERROR,
@@ -28,6 +31,9 @@ static kafka_cause expired = {
 
 static kafka_cause name_mismatch = {
     .id = KAFKA_CAUSE_CERTIFICATE_NAME_MISMATCH,
+    .area = KAFKA_AREA_CONNECTING,
+    .on_wire = "The client rejects a certificate that lacks the name in its ClientHello, or the address if there is "
+               "no name",
     .name = "certificate_name_mismatch",
     .title = "Certificate is for another host",
     .severity = KAFKA_ERROR,
@@ -39,6 +45,8 @@ static kafka_cause name_mismatch = {
 
 static kafka_cause missing = {
     .id = KAFKA_CAUSE_CLIENT_CERTIFICATE_MISSING,
+    .area = KAFKA_AREA_CONNECTING,
+    .on_wire = "The client answers a CertificateRequest with an empty list, and the broker sends an alert",
     .name = "client_certificate_missing",
     .title = "Listener requires a client certificate",
     .severity = KAFKA_ERROR,
@@ -49,6 +57,8 @@ static kafka_cause missing = {
 
 static kafka_cause untrusted = {
     .id = KAFKA_CAUSE_UNTRUSTED_CERTIFICATE,
+    .area = KAFKA_AREA_CONNECTING,
+    .on_wire = "The client sends an alert, or closes, after the broker's handshake",
     .name = "untrusted_certificate",
     .title = "Client rejects the broker's certificate",
     .severity = KAFKA_ERROR,

@@ -20,6 +20,8 @@
 
 static kafka_cause dropped = {
     .id = KAFKA_CAUSE_IDLE_DROPPED,
+    .area = KAFKA_AREA_CONNECTING,
+    .on_wire = "After a long pause, a request is retransmitted and never acknowledged",
     .name = "idle_dropped",
     .title = "Idle connection was dropped silently",
     .severity = KAFKA_WARNING,
@@ -29,6 +31,8 @@ static kafka_cause dropped = {
 
 static kafka_cause reset = {
     .id = KAFKA_CAUSE_IDLE_RESET,
+    .area = KAFKA_AREA_CONNECTING,
+    .on_wire = "After a long pause, RST answers a request on a connection that was not closed",
     .name = "idle_reset",
     .title = "Idle connection was reset",
     .severity = KAFKA_WARNING,

@@ -10,6 +10,8 @@
 
 static kafka_cause removed_version = {
     .id = KAFKA_CAUSE_REMOVED_VERSION,
+    .area = KAFKA_AREA_CONNECTING,
+    .on_wire = "The broker closes at a request whose version it has removed (KIP-896)",
     .name = "removed_version",
     .title = "API version was removed from the broker",
     .severity = KAFKA_ERROR,

@@ -8,6 +8,9 @@
 
 static kafka_cause same_address = {
     .id = KAFKA_CAUSE_SAME_ADVERTISED_ADDRESS,
+    .area = KAFKA_AREA_CONNECTING,
+    .on_wire = "Two node IDs have one host and port, and requests reach the wrong broker",
+    .chart = KAFKA_CHART_RESPONSES,
     .name = "same_advertised_address",
     .title = "Brokers advertise the same address",
     .severity = KAFKA_ERROR,

@@ -11,6 +11,8 @@
 
 static kafka_cause missing = {
     .id = KAFKA_CAUSE_SASL_MISSING,
+    .area = KAFKA_AREA_CONNECTING,
+    .on_wire = "The broker closes at the first request after ApiVersions, and serves nobody without SASL",
     .name = "sasl_missing",
     .title = "Client without SASL on a SASL listener",
     .severity = KAFKA_ERROR,
@@ -21,6 +23,8 @@ static kafka_cause missing = {
 
 static kafka_cause wrong_mechanism = {
     .id = KAFKA_CAUSE_SASL_WRONG_MECHANISM,
+    .area = KAFKA_AREA_CONNECTING,
+    .on_wire = "UNSUPPORTED_SASL_MECHANISM, with the mechanisms on offer",
     .name = "sasl_wrong_mechanism",
     .title = "SASL mechanism is not enabled",
     .severity = KAFKA_ERROR,
@@ -31,6 +35,8 @@ static kafka_cause wrong_mechanism = {
 
 static kafka_cause on_plaintext = {
     .id = KAFKA_CAUSE_SASL_ON_PLAINTEXT,
+    .area = KAFKA_AREA_CONNECTING,
+    .on_wire = "The first SaslHandshake gets ILLEGAL_SASL_STATE",
     .name = "sasl_on_plaintext",
     .title = "SASL client on a listener without SASL",
     .severity = KAFKA_ERROR,

@@ -15,6 +15,8 @@
 
 static kafka_cause expired = {
     .id = KAFKA_CAUSE_SASL_SESSION_EXPIRED,
+    .area = KAFKA_AREA_CONNECTING,
+    .on_wire = "The broker closes at the first request after the session's lifetime (KIP-368)",
     .name = "sasl_session_expired",
     .title = "SASL session ends without re-authentication",
     .severity = KAFKA_WARNING,

@@ -11,6 +11,9 @@
 
 static kafka_cause tls_on_plaintext = {
     .id = KAFKA_CAUSE_TLS_ON_PLAINTEXT,
+    .area = KAFKA_AREA_CONNECTING,
+    .on_wire = "The broker closes after the ClientHello, without sending a byte: repeatedly, or on a port that "
+               "answers plaintext",
     .name = "tls_on_plaintext",
     .title = "TLS client on a plaintext listener",
     .severity = KAFKA_ERROR,
@@ -26,6 +29,8 @@ static const char known_plaintext_advice[] =
 
 static kafka_cause plaintext_on_tls = {
     .id = KAFKA_CAUSE_PLAINTEXT_ON_TLS,
+    .area = KAFKA_AREA_CONNECTING,
+    .on_wire = "A TLS alert answers a plaintext request",
     .name = "plaintext_on_tls",
     .title = "Plaintext client on a TLS listener",
     .severity = KAFKA_ERROR,

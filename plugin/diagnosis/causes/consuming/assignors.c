@@ -14,6 +14,9 @@
 
 static kafka_cause inconsistent = {
     .id = KAFKA_CAUSE_INCONSISTENT_ASSIGNORS,
+    .area = KAFKA_AREA_CONSUMING,
+    .on_wire = "JoinGroup gets INCONSISTENT_GROUP_PROTOCOL; with the assignors and protocol types of both sides",
+    .chart = KAFKA_CHART_ERRORS,
     .name = "inconsistent_assignors",
     .title = "Member's assignors or protocol type do not fit its group",
     .severity = KAFKA_ERROR,

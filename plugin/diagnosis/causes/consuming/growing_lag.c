@@ -16,6 +16,10 @@
 
 static kafka_cause growing_lag = {
     .id = KAFKA_CAUSE_GROWING_LAG,
+    .area = KAFKA_AREA_CONSUMING,
+    .on_wire = "The high watermark (with `read_committed`, the last stable offset) keeps moving away from the "
+               "fetched or committed offset, or a member stops fetching while producers write",
+    .chart = KAFKA_CHART_LAG,
     .name = "growing_lag",
     .title = "Consumer lag grows",
     .severity = KAFKA_WARNING,

@@ -22,6 +22,9 @@
     "and consumers with auto.offset.reset=latest can skip the first records of the new ones."
 
 static kafka_cause idle_consumers = {
+    .area = KAFKA_AREA_CONSUMING,
+    .on_wire = "An empty assignment outlasts the rebalance",
+    .chart = KAFKA_CHART_RECORDS,
     .name = "idle_consumers",
     .title = "Consumers without partitions",
     .severity = KAFKA_WARNING,

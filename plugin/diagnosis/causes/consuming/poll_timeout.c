@@ -11,6 +11,10 @@
 
 static kafka_cause poll_timeout = {
     .id = KAFKA_CAUSE_POLL_TIMEOUT,
+    .area = KAFKA_AREA_CONSUMING,
+    .on_wire = "A consumer leaves with that reason (Java), or leaves after `max.poll.interval.ms` without progress "
+               "and then rejoins",
+    .chart = KAFKA_CHART_MEMBERS,
     .name = "poll_timeout",
     .title = "Consumer leaves its group because it has not polled",
     .severity = KAFKA_WARNING,

@@ -18,6 +18,9 @@ static hf_register_info time_field = {
 
 static kafka_cause rebalance = {
     .id = KAFKA_CAUSE_REBALANCE,
+    .area = KAFKA_AREA_CONSUMING,
+    .on_wire = "A new generation, with who joined and left and `kafka.rebalance.time`; or a new member epoch",
+    .chart = KAFKA_CHART_REBALANCES,
     .name = "rebalance",
     .title = "Group rebalanced",
     .severity = KAFKA_NOTE,

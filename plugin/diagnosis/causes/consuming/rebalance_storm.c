@@ -24,6 +24,10 @@ static const kafka_run_limit storming = { 5, 300 * KAFKA_SECOND };
 
 static kafka_cause storm = {
     .id = KAFKA_CAUSE_REBALANCE_STORM,
+    .area = KAFKA_AREA_CONSUMING,
+    .on_wire = "Repeated rebalances because members return or do not stay, or without a change of members. If the "
+               "members that cause them are not captured, it takes ten",
+    .chart = KAFKA_CHART_REBALANCES,
     .name = "rebalance_storm",
     .title = "Group rebalances again and again",
     .severity = KAFKA_WARNING,
@@ -34,6 +38,9 @@ static kafka_cause storm = {
 
 static kafka_cause deploy = {
     .id = KAFKA_CAUSE_ROLLING_DEPLOY,
+    .area = KAFKA_AREA_CONSUMING,
+    .on_wire = "Original members leave once each, and new ones stay; with the number and duration of the rebalances",
+    .chart = KAFKA_CHART_REBALANCES,
     .name = "rolling_deploy",
     .title = "Members of a group were replaced",
     .severity = KAFKA_NOTE,

@@ -17,6 +17,10 @@
 
 static kafka_cause reprocessing = {
     .id = KAFKA_CAUSE_REPROCESSING,
+    .area = KAFKA_AREA_CONSUMING,
+    .on_wire = "After OffsetFetch, a group fetches records that it had received and not committed, or whose commit "
+               "was refused. A note if they are few",
+    .chart = KAFKA_CHART_RECORDS,
     .name = "reprocessing",
     .title = "Group reads records again",
     .severity = KAFKA_WARNING,
@@ -30,6 +34,10 @@ static const char refused_advice[] =
     "tolerate duplicates, because a commit can always fail.";
 
 static kafka_cause skipped = {
+    .area = KAFKA_AREA_CONSUMING,
+    .on_wire = "A group has no offset for a partition, and starts at its end. An error if the partition was added "
+               "during the capture, or was being read by a group that commits; else a note",
+    .chart = KAFKA_CHART_RECORDS,
     .name = "skipped_to_latest",
     .title = "Group skips records of a partition without a committed offset",
     .severity = KAFKA_ERROR,

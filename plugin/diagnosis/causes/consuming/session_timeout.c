@@ -19,6 +19,9 @@
 
 static kafka_cause session_timeout = {
     .id = KAFKA_CAUSE_SESSION_TIMEOUT,
+    .area = KAFKA_AREA_CONSUMING,
+    .on_wire = "A member is silent beyond its timeout, and is then unknown or missing from the member list",
+    .chart = KAFKA_CHART_MEMBERS,
     .name = "session_timeout",
     .title = "Member was removed after its session timeout",
     .severity = KAFKA_WARNING,

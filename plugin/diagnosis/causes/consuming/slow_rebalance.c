@@ -24,6 +24,10 @@
 
 static kafka_cause slow_rebalance = {
     .id = KAFKA_CAUSE_SLOW_REBALANCE,
+    .area = KAFKA_AREA_CONSUMING,
+    .on_wire = "A member is asked to rejoin or to give up partitions, and takes many seconds; or JoinGroup waits far "
+               "longer than a heartbeat interval",
+    .chart = KAFKA_CHART_WAITS,
     .name = "slow_rebalance",
     .title = "A member holds up a rebalance",
     .severity = KAFKA_WARNING,

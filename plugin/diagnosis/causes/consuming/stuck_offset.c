@@ -20,6 +20,10 @@
 
 static kafka_cause stuck_offset = {
     .id = KAFKA_CAUSE_STUCK_OFFSET,
+    .area = KAFKA_AREA_CONSUMING,
+    .on_wire = "The fetch offset keeps returning to one that was delivered. After a crash or a rebalance, the record "
+               "that fails can be a later one, and the advice gives the range",
+    .chart = KAFKA_CHART_LAG,
     .name = "stuck_offset",
     .title = "Consumer is stuck at one offset",
     .severity = KAFKA_ERROR,

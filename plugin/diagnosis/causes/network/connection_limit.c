@@ -21,6 +21,9 @@
 
 static kafka_cause connection_limit = {
     .id = KAFKA_CAUSE_CONNECTION_LIMIT,
+    .area = KAFKA_AREA_NETWORK,
+    .on_wire = "The broker closes or ignores a host's new connections without sending a byte, and serves old ones",
+    .chart = KAFKA_CHART_RESPONSES,
     .name = "connection_limit",
     .title = "Broker turns away new connections",
     .severity = KAFKA_ERROR,

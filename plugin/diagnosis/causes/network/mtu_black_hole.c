@@ -13,6 +13,8 @@
 
 static kafka_cause black_hole = {
     .id = KAFKA_CAUSE_MTU_BLACK_HOLE,
+    .area = KAFKA_AREA_NETWORK,
+    .on_wire = "A large segment never arrives, however often it is sent, while smaller ones do",
     .name = "mtu_black_hole",
     .title = "Large packets are dropped on the path",
     .severity = KAFKA_ERROR,

@@ -16,6 +16,10 @@
 
 static kafka_cause packet_loss = {
     .id = KAFKA_CAUSE_PACKET_LOSS,
+    .area = KAFKA_AREA_NETWORK,
+    .on_wire = "At least 1% of the segments of a host or broker are sent again because the receiver lacks them. A "
+               "note for bytes that never arrive",
+    .chart = KAFKA_CHART_WAITS,
     .name = "packet_loss",
     .title = "The network loses packets",
     .severity = KAFKA_WARNING,

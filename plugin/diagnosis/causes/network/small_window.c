@@ -31,6 +31,10 @@
 
 static kafka_cause small_window = {
     .id = KAFKA_CAUSE_SMALL_WINDOW,
+    .area = KAFKA_AREA_NETWORK,
+    .on_wire = "On a link with a round trip of 10 ms or more, each round trip carries one receive window, or a burst "
+               "of the same size",
+    .chart = KAFKA_CHART_WAITS,
     .name = "small_window",
     .title = "TCP window limits the throughput",
     .severity = KAFKA_WARNING,

@@ -14,6 +14,10 @@
 
 static kafka_cause wrong_broker = {
     .id = KAFKA_CAUSE_WRONG_BROKER,
+    .area = KAFKA_AREA_NETWORK,
+    .on_wire = "For seconds, an endpoint refuses what fresh metadata or its own leader hint says it should serve, or "
+               "answers REBOOTSTRAP_REQUIRED",
+    .chart = KAFKA_CHART_ERRORS,
     .name = "wrong_broker",
     .title = "Advertised address leads to another broker",
     .severity = KAFKA_ERROR,

@@ -23,6 +23,10 @@
 
 static kafka_cause broker_down = {
     .id = KAFKA_CAUSE_BROKER_DOWN,
+    .area = KAFKA_AREA_NODES,
+    .on_wire = "A broker closes and refuses connections while it still leads partitions, or its host answers nothing "
+               "while other brokers do. With the length of the failover, if a response shows the new leader",
+    .chart = KAFKA_CHART_RESPONSES,
     .name = "broker_down",
     .title = "Broker is down",
     .severity = KAFKA_WARNING,
@@ -35,6 +39,9 @@ static kafka_cause broker_down = {
 
 static kafka_cause broker_restart = {
     .id = KAFKA_CAUSE_BROKER_RESTART,
+    .area = KAFKA_AREA_NODES,
+    .on_wire = "A note: its leaders move before it closes, or it ends TLS with close_notify",
+    .chart = KAFKA_CHART_RESPONSES,
     .name = "broker_restart",
     .title = "Broker shuts down gracefully",
     .severity = KAFKA_NOTE,

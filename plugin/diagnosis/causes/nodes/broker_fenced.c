@@ -16,6 +16,10 @@
 
 static kafka_cause broker_fenced = {
     .id = KAFKA_CAUSE_BROKER_FENCED,
+    .area = KAFKA_AREA_NODES,
+    .on_wire = "No heartbeat of a broker reaches the controller for 9 s, or Metadata drops a broker that keeps "
+               "responding",
+    .chart = KAFKA_CHART_RESPONSES,
     .name = "broker_fenced",
     .title = "Broker is fenced by the controller",
     .severity = KAFKA_WARNING,

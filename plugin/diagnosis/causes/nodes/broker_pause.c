@@ -24,6 +24,10 @@
 
 static kafka_cause broker_pause = {
     .id = KAFKA_CAUSE_BROKER_PAUSE,
+    .area = KAFKA_AREA_NODES,
+    .on_wire = "It sends nothing for 2 s or more although requests are due on several connections, and TCP "
+               "retransmits nothing",
+    .chart = KAFKA_CHART_WAITS,
     .name = "broker_pause",
     .title = "Broker pauses",
     .severity = KAFKA_WARNING,

@@ -16,6 +16,9 @@
 
 static kafka_cause controller_elections = {
     .id = KAFKA_CAUSE_CONTROLLER_ELECTIONS,
+    .area = KAFKA_AREA_NODES,
+    .on_wire = "Elections in the KRaft quorum without a resignation; a note unless there are three or they do harm. "
+               "If only a broker's Fetch shows them, it takes four",
     .name = "controller_elections",
     .title = "Controller quorum keeps electing a leader",
     .severity = KAFKA_WARNING,
@@ -28,6 +31,8 @@ static kafka_cause controller_elections = {
 
 static kafka_cause controller_change = {
     .id = KAFKA_CAUSE_CONTROLLER_CHANGE,
+    .area = KAFKA_AREA_NODES,
+    .on_wire = "A note for each election",
     .name = "controller_change",
     .title = "New active controller",
     .severity = KAFKA_NOTE,

@@ -11,6 +11,9 @@
 
 static kafka_cause leader_change = {
     .id = KAFKA_CAUSE_LEADER_CHANGE,
+    .area = KAFKA_AREA_NODES,
+    .on_wire = "A note: partitions get another leader, with the writes that were retried and their delay",
+    .chart = KAFKA_CHART_RESPONSES,
     .name = "leader_change",
     .title = "Partitions get a new leader",
     .severity = KAFKA_NOTE,
@@ -19,6 +22,9 @@ static kafka_cause leader_change = {
 };
 
 static kafka_cause reassignment = {
+    .area = KAFKA_AREA_NODES,
+    .on_wire = "A note: partitions get other replicas",
+    .chart = KAFKA_CHART_RESPONSES,
     .name = "reassignment",
     .title = "Partitions get other replicas",
     .severity = KAFKA_NOTE,

@@ -13,6 +13,10 @@
 
 static kafka_cause leader_imbalance = {
     .id = KAFKA_CAUSE_LEADER_IMBALANCE,
+    .area = KAFKA_AREA_NODES,
+    .on_wire = "One broker leads a quarter of the listed partitions in place of preferred replicas that are in sync; "
+               "a warning after ten minutes",
+    .chart = KAFKA_CHART_LOAD,
     .name = "leader_imbalance",
     .title = "Leaders are not the preferred replicas",
     .severity = KAFKA_NOTE,

@@ -14,6 +14,9 @@
 
 static kafka_cause no_coordinator = {
     .id = KAFKA_CAUSE_NO_COORDINATOR,
+    .area = KAFKA_AREA_NODES,
+    .on_wire = "FindCoordinator gets COORDINATOR_NOT_AVAILABLE for longer than it takes to create the internal topic",
+    .chart = KAFKA_CHART_ERRORS,
     .name = "no_coordinator",
     .title = "No coordinator is available",
     .severity = KAFKA_WARNING,

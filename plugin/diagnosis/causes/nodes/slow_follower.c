@@ -18,6 +18,9 @@
 
 static kafka_cause slow_follower = {
     .id = KAFKA_CAUSE_SLOW_FOLLOWER,
+    .area = KAFKA_AREA_NODES,
+    .on_wire = "Slow writes are answered right after the late Fetch requests of one follower. Capture at the leader",
+    .chart = KAFKA_CHART_WAITS,
     .name = "slow_follower",
     .title = "Writes wait for a slow follower",
     .severity = KAFKA_WARNING,

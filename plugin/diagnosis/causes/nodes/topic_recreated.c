@@ -12,6 +12,9 @@
 
 static kafka_cause topic_recreated = {
     .id = KAFKA_CAUSE_TOPIC_RECREATED,
+    .area = KAFKA_AREA_NODES,
+    .on_wire = "A name gets another topic ID in the same cluster; a note unless clients were using the topic",
+    .chart = KAFKA_CHART_ERRORS,
     .name = "topic_recreated",
     .title = "Topic was deleted and created again",
     .severity = KAFKA_WARNING,

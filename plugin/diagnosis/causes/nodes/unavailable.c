@@ -13,6 +13,9 @@
 
 static kafka_cause offline_partition = {
     .id = KAFKA_CAUSE_OFFLINE_PARTITION,
+    .area = KAFKA_AREA_NODES,
+    .on_wire = "Metadata has no leader for a partition whose replicas are offline, or has none for seconds",
+    .chart = KAFKA_CHART_ERRORS,
     .name = "offline_partition",
     .title = "Partition without a leader",
     .severity = KAFKA_WARNING,
@@ -25,6 +28,9 @@ static kafka_cause offline_partition = {
 
 static kafka_cause not_enough_replicas = {
     .id = KAFKA_CAUSE_NOT_ENOUGH_REPLICAS,
+    .area = KAFKA_AREA_NODES,
+    .on_wire = "NOT_ENOUGH_REPLICAS repeatedly for a partition, with the replicas that Metadata shows to be missing",
+    .chart = KAFKA_CHART_ERRORS,
     .name = "not_enough_replicas",
     .title = "Too few replicas in sync for acks=all",
     .severity = KAFKA_WARNING,

@@ -20,6 +20,10 @@
 
 static kafka_cause loss = {
     .id = KAFKA_CAUSE_ACKS0_LOSS,
+    .area = KAFKA_AREA_PRODUCING,
+    .on_wire = "The broker closes right after a Produce with acks=0, and serves on. The count is an estimate, since "
+               "the wire does not show which request was rejected",
+    .chart = KAFKA_CHART_RECORDS,
     .name = "acks0_loss",
     .title = "Records with acks=0 are lost",
     .severity = KAFKA_ERROR,

@@ -19,6 +19,10 @@
 
 static kafka_cause duplicates = {
     .id = KAFKA_CAUSE_DUPLICATE_RECORDS,
+    .area = KAFKA_AREA_PRODUCING,
+    .on_wire = "A producer without idempotence repeats a batch that was appended, as the offset in the error "
+               "response or a gap in the offsets shows. A note if other producers hide that gap",
+    .chart = KAFKA_CHART_RECORDS,
     .name = "duplicate_records",
     .title = "Records are written twice",
     .severity = KAFKA_WARNING,

@@ -24,6 +24,9 @@
 
 static kafka_cause hot_partition = {
     .id = KAFKA_CAUSE_HOT_PARTITION,
+    .area = KAFKA_AREA_PRODUCING,
+    .on_wire = "One partition receives many times the records of the others on the captured brokers",
+    .chart = KAFKA_CHART_LOAD,
     .name = "hot_partition",
     .title = "One partition receives most records",
     .severity = KAFKA_WARNING,

@@ -8,6 +8,9 @@
 
 static kafka_cause too_large = {
     .id = KAFKA_CAUSE_MESSAGE_TOO_LARGE,
+    .area = KAFKA_AREA_PRODUCING,
+    .on_wire = "MESSAGE_TOO_LARGE",
+    .chart = KAFKA_CHART_ERRORS,
     .name = "message_too_large",
     .title = "Record batch exceeds the topic's size limit",
     .severity = KAFKA_ERROR,

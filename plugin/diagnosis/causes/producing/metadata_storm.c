@@ -13,6 +13,8 @@ static const kafka_run_limit storming = { 30, KAFKA_SECOND / 4 };
 
 static kafka_cause storm = {
     .id = KAFKA_CAUSE_METADATA_STORM,
+    .area = KAFKA_AREA_PRODUCING,
+    .on_wire = "Several Metadata requests a second with the same answer",
     .name = "metadata_storm",
     .title = "Metadata is requested far too often",
     .severity = KAFKA_WARNING,

@@ -20,6 +20,8 @@ static const kafka_run_limit saturated = { 30, KAFKA_SECOND };
 
 static kafka_cause no_batching = {
     .id = KAFKA_CAUSE_NO_BATCHING,
+    .area = KAFKA_AREA_PRODUCING,
+    .on_wire = "One small record per request, at a high rate or synchronously",
     .name = "no_batching",
     .title = "One record per Produce request",
     .severity = KAFKA_WARNING,

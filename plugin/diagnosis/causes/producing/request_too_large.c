@@ -10,6 +10,8 @@
 
 static kafka_cause too_large = {
     .id = KAFKA_CAUSE_REQUEST_TOO_LARGE,
+    .area = KAFKA_AREA_PRODUCING,
+    .on_wire = "The broker closes at a request that is larger than any it has answered",
     .name = "request_too_large",
     .title = "Request exceeds the broker's size limit",
     .severity = KAFKA_ERROR,

@@ -31,6 +31,8 @@ static hf_register_info fields[] = {
 
 static kafka_cause retry = {
     .id = KAFKA_CAUSE_PRODUCER_RETRY,
+    .area = KAFKA_AREA_PRODUCING,
+    .on_wire = "An idempotent producer repeats a batch; `kafka.producer.retry` is its first sequence number",
     .name = "producer_retry",
     .title = "Idempotent producer repeats records",
     .severity = KAFKA_NOTE,
@@ -42,6 +44,9 @@ static kafka_cause retry = {
 
 static kafka_cause gap = {
     .id = KAFKA_CAUSE_PRODUCER_GAP,
+    .area = KAFKA_AREA_PRODUCING,
+    .on_wire = "The broker rejects a batch after skipped sequence numbers; `kafka.producer.gap` counts them",
+    .chart = KAFKA_CHART_ERRORS,
     .name = "producer_gap",
     .title = "Idempotent producer skips sequence numbers",
     .severity = KAFKA_WARNING,

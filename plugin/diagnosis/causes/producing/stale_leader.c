@@ -13,6 +13,9 @@
 
 static kafka_cause stale_leader = {
     .id = KAFKA_CAUSE_STALE_LEADER,
+    .area = KAFKA_AREA_PRODUCING,
+    .on_wire = "NOT_LEADER_OR_FOLLOWER from the same broker, for seconds",
+    .chart = KAFKA_CHART_ERRORS,
     .name = "stale_leader",
     .title = "Producer keeps writing to a former leader",
     .severity = KAFKA_ERROR,

@@ -22,6 +22,9 @@
 
 static kafka_cause wrong = {
     .id = KAFKA_CAUSE_WRONG_TIMESTAMPS,
+    .area = KAFKA_AREA_PRODUCING,
+    .on_wire = "INVALID_TIMESTAMP; or accepted timestamps that are in the wrong unit, over an hour ahead, or of 1970 "
+               "and deleted at once",
     .name = "wrong_timestamps",
     .title = "Records have wrong timestamps",
     .severity = KAFKA_ERROR,

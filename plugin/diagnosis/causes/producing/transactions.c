@@ -13,6 +13,11 @@
 
 static kafka_cause hanging = {
     .id = KAFKA_CAUSE_HANGING_TRANSACTION,
+    .area = KAFKA_AREA_PRODUCING,
+    .on_wire = "A transaction holds a `read_committed` consumer for a minute, or keeps its producer from beginning "
+               "the next one. A note if the capture shows that it is within its own timeout, as Flink's are between "
+               "checkpoints",
+    .chart = KAFKA_CHART_LAG,
     .name = "hanging_transaction",
     .title = "Transaction takes long to end",
     .severity = KAFKA_NOTE,

@@ -22,6 +22,9 @@
 #define MIN_STALLS 4
 
 static kafka_cause nagle_delay = {
+    .area = KAFKA_AREA_WAITING,
+    .on_wire = "Part of a request, a delayed ACK, then the rest at once",
+    .chart = KAFKA_CHART_WAITS,
     .name = "nagle_delay",
     .title = "Nagle's algorithm delays requests",
     .severity = KAFKA_WARNING,

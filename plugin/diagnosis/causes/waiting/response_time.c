@@ -20,6 +20,10 @@
 
 static kafka_cause slow = {
     .id = KAFKA_CAUSE_SLOW,
+    .area = KAFKA_AREA_WAITING,
+    .on_wire = "Sending, the broker or receiving takes longer than `kafka.slow_ms`. Waiting on purpose does not "
+               "count",
+    .chart = KAFKA_CHART_WAITS,
     .name = "slow",
     .title = "Slow response",
     .severity = KAFKA_NOTE,
@@ -32,6 +36,9 @@ static kafka_cause slow = {
 
 static kafka_cause unanswered = {
     .id = KAFKA_CAUSE_UNANSWERED,
+    .area = KAFKA_AREA_WAITING,
+    .on_wire = "The broker closes before it responds, or the client does after waiting that long. Not if the capture "
+               "may lack the response",
     .name = "unanswered",
     .title = "Request without a response",
     .severity = KAFKA_WARNING,

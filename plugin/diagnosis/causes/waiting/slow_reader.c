@@ -13,6 +13,9 @@
 
 static kafka_cause slow_reader = {
     .id = KAFKA_CAUSE_SLOW_READER,
+    .area = KAFKA_AREA_WAITING,
+    .on_wire = "The client's TCP window stays at zero",
+    .chart = KAFKA_CHART_WAITS,
     .name = "slow_reader",
     .title = "Client does not read its socket",
     .severity = KAFKA_WARNING,

@@ -8,6 +8,9 @@
 
 static kafka_cause throttled = {
     .id = KAFKA_CAUSE_THROTTLED,
+    .area = KAFKA_AREA_WAITING,
+    .on_wire = "A response has a throttle time: the client exceeds a quota",
+    .chart = KAFKA_CHART_WAITS,
     .name = "throttled",
     .title = "Client throttled because of a quota",
     .severity = KAFKA_NOTE,
