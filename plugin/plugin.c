@@ -12,7 +12,7 @@
 
 #include "diagnosis/analysis.h"
 #include "observer/sampling.h"
-#include "diagnosis/output/annotations.h"
+#include "diagnosis/annotations.h"
 #include "diagnosis/core/origins.h"
 #include "diagnosis/causes/analyzers.h"
 #include "compression/budget.h"
@@ -20,6 +20,7 @@
 #include "conversation/connection_table.h"
 #include "conversation/apis.h"
 #include "conversation/topic_ids.h"
+#include "diagnosis/output/cause_list.h"
 #include "diagnosis/output/diagnosis.h"
 #include "diagnosis/output/follow.h"
 #include "diagnosis/output/selection.h"
@@ -206,6 +207,7 @@ register_statistics(void)
     kafka_register_counts();
     kafka_register_exchanges();
     kafka_register_diagnosis();
+    kafka_register_cause_list();
     kafka_register_follow();
     kafka_register_selection();
     kafka_register_origins();
@@ -231,6 +233,7 @@ register_kafka(void)
     kafka_register_sasl();
     kafka_register_request_response();
     kafka_register_window();
+    kafka_register_observer(&kafka_analysis);
     kafka_register_analyzers();
     kafka_register_message();
     kafka_register_envelope();

@@ -1,5 +1,5 @@
 /* analysis.c
- * Updates the cluster model and passes events to the analyzers
+ * Observes the dissector, and passes events to the analyzers
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -11,26 +11,15 @@
 #include "conversation/apis.h"
 #include "cluster/handshakes.h"
 #include "cluster/host_names.h"
-#include "cluster/nodes.h"
+#include "cluster/liveness.h"
 #include "conversation/connection_table.h"
-#include "observer/sampling.h"
+#include "diagnosis/core/origins.h"
 #include "diagnosis/core/totals.h"
 #include "wireshark/dns_answers.h"
 #include "wireshark/passes.h"
 #include "wireshark/tls_handshake.h"
 
 #define STATE_ALIGNMENT 8
-
-/* What the model reads in all messages, and what it reads in a Fetch. Metadata always has its partitions and leaders.
- */
-static const kafka_role *const model_roles =
-    KAFKA_ROLES(KAFKA_ERROR_CODE, KAFKA_CLUSTER_ID, KAFKA_BROKER_ID, KAFKA_HOST, KAFKA_PORT, KAFKA_MAX_WAIT_TIME,
-                KAFKA_SESSION_TIMEOUT, KAFKA_REBALANCE_TIMEOUT, KAFKA_GENERATION_ID, KAFKA_MEMBER_EPOCH,
-                KAFKA_MEMBER_ID, KAFKA_GROUP_INSTANCE_ID, KAFKA_MEMBER_METADATA, KAFKA_THROTTLE_TIME);
-static const kafka_role *const fetch_roles =
-    KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_FORGOTTEN_TOPIC_NAME, KAFKA_FORGOTTEN_TOPIC_ID, KAFKA_FORGOTTEN_PARTITION,
-                KAFKA_FETCH_SESSION_EPOCH, KAFKA_OFFSET, KAFKA_HIGH_WATERMARK, KAFKA_LAST_STABLE_OFFSET,
-                KAFKA_PREFERRED_REPLICA_ID, KAFKA_RECORDS);
 
 /* A handler, and where its analyzer's state is in that of a connection. */
 typedef struct subscription {
@@ -47,8 +36,6 @@ static subscription *on_violation, *on_setback, *on_recovery;
 static const kafka_event *current_event; /* NULL between events */
 static subscription *on_unreadable, *on_open, *on_segment, *on_end, *on_retired, *on_capture_end, *on_verdict;
 
-unsigned kafka_slow_ms = 500;
-kafka_pref_bool kafka_finds_causes = true;
 static bool subscribed_with_causes;
 
 static bool has_ended;
@@ -63,26 +50,11 @@ wants_api(const kafka_analyzer *analyzer, int api_key)
 }
 
 static void
-mark_roles(const kafka_role *roles, uint16_t *listeners, uint16_t listener)
+mark_analyzed_roles(int16_t api_key, uint16_t *listeners, uint16_t listener)
 {
-    for (; roles && *roles != KAFKA_NO_ROLE; roles++)
-        listeners[*roles] |= listener;
-}
-
-void
-kafka_mark_analyzed_roles(int16_t api_key, uint16_t *listeners, uint16_t listener)
-{
-    mark_roles(model_roles, listeners, listener);
-    if (api_key == KAFKA_API_FETCH)
-        mark_roles(fetch_roles, listeners, listener);
-    if (api_key == KAFKA_API_PRODUCE)
-        mark_roles(KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS), listeners, listener);
-    if (api_key == KAFKA_API_METADATA)
-        mark_roles(KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_LEADER_ID), listeners, listener);
-    mark_roles(kafka_node_roles(api_key), listeners, listener);
     for (unsigned i = 0; i < analyzer_count; i++)
         if (wants_api(analyzers[i], api_key))
-            mark_roles(analyzers[i]->roles, listeners, listener);
+            kafka_mark_roles(analyzers[i]->roles, listeners, listener);
 }
 
 static void
@@ -179,49 +151,24 @@ moment_of(const packet_info *pinfo, const kafka_message_summary *message)
     return (kafka_moment){ pinfo->num, home->repeat, message->last_segment.ns };
 }
 
-void
-kafka_analyze_message(packet_info *pinfo, const kafka_message_summary *message, bool is_tapped)
+static void
+analyze_message(const packet_info *pinfo, kafka_connection *connection, const kafka_message_summary *message,
+                const kafka_request *request, const kafka_group_state *group)
 {
-    kafka_connection *connection = kafka_connection_of(message->conversation);
-    kafka_request request;
-    kafka_event event = { .now = moment_of(pinfo, message), .message = message, .request = &request };
+    kafka_event event = { .now = moment_of(pinfo, message), .message = message, .request = request, .group = group };
 
-    kafka_identify_connection(connection);
-    connection->messages++;
-    connection->has_incomplete |= message->incomplete != KAFKA_COMPLETE;
-    connection->is_second_leg = message->is_second_leg;
-    connection->is_foreign = false;
-    if (message->is_legacy)
-        return;
     if (!on_request)
         subscribe_all();
-    if (!message->exchange) {
-        if (message->violations)
-            raise_event(on_violation, &(kafka_event){ .now = event.now, .message = message }, connection);
-        if (message->is_malformed && kafka_analysis_is_active())
-            raise_event(on_unreadable, &(kafka_event){ .now = event.now, .message = message }, connection);
-        return;
-    }
-
-    unsigned api = message->api ? (unsigned)message->exchange->api_key : kafka_api_count;
-    if (api == KAFKA_API_FETCH)
-        kafka_update_fetch_session(connection, message, is_tapped);
-    if (connection->is_second_leg)
-        return;
-    if (message->is_request) {
-        kafka_add_request(connection, message, &request);
-    } else {
-        if (!kafka_take_request(connection, message, &request))
-            event.request = NULL;
-        kafka_update_brokers(connection, message);
-    }
-    event.group = kafka_update_group(connection, message, event.request);
-    if (kafka_analysis_is_active())
-        kafka_update_nodes(connection, message, event.request);
     if (message->violations)
         raise_event(on_violation, &event, connection);
-    if (kafka_analysis_is_active())
+    if (!kafka_analysis_is_active())
+        return;
+    if (message->exchange) {
+        unsigned api = message->api ? (unsigned)message->exchange->api_key : kafka_api_count;
         raise_event(message->is_request ? on_request[api] : on_response[api], &event, connection);
+    } else if (message->is_malformed) {
+        raise_event(on_unreadable, &event, connection);
+    }
 }
 
 /* Heuristics may claim any bytes in the middle of a connection, so they count only at its start, or for HTTP. */
@@ -237,8 +184,8 @@ look_for_other_protocol(const packet_info *pinfo, const kafka_direction *directi
         connection->is_foreign = connection->broker->is_foreign = true;
 }
 
-void
-kafka_analyze_segment(packet_info *pinfo, kafka_direction *direction, const kafka_tcp_segment *segment)
+static void
+analyze_segment(packet_info *pinfo, kafka_direction *direction, const kafka_tcp_segment *segment)
 {
     kafka_connection *connection = direction->connection;
     kafka_event event = { .now = kafka_moment_of(kafka_arrival_of(pinfo)),
@@ -259,8 +206,8 @@ kafka_analyze_segment(packet_info *pinfo, kafka_direction *direction, const kafk
     raise_event(on_segment, &event, connection);
 }
 
-void
-kafka_analyze_frame(packet_info *pinfo)
+static void
+analyze_frame(packet_info *pinfo)
 {
     kafka_dns_answer answer;
 
@@ -286,29 +233,10 @@ raise_retirement(kafka_connection *connection)
     call_handlers(on_retired, &(kafka_event){ .now = kafka_now }, connection);
 }
 
-void
-kafka_forget_connection(kafka_connection *connection)
+static void
+free_state(kafka_connection *connection)
 {
     g_clear_pointer(&connection->analyzer_state, g_free);
-    kafka_drop_requests(connection);
-}
-
-void
-kafka_conclude_connection(kafka_connection *connection)
-{
-    raise_end(connection);
-    connection->is_concluded = true;
-    if (connection->client)
-        connection->client->last_gap = MAX(connection->client->last_gap, connection->last_gap);
-    kafka_release_owned(&connection->owner);
-    kafka_forget_connection(connection);
-}
-
-void
-kafka_retire_connection(kafka_connection *connection)
-{
-    kafka_conclude_connection(connection);
-    raise_retirement(connection);
 }
 
 static void
@@ -357,9 +285,7 @@ begin_capture(void)
     current_event = NULL;
     if (subscribed_with_causes != kafka_finds_causes)
         on_request = NULL;
-    kafka_forget_names();
     kafka_forget_annotations();
-    kafka_reset_sampling();
 }
 
 void
@@ -380,3 +306,23 @@ kafka_register_analysis(const kafka_analyzer *const *all, unsigned count)
     register_init_routine(begin_capture);
     register_postseq_cleanup_routine(kafka_end_analysis);
 }
+
+static bool
+has_annotations(uint32_t frame, unsigned ordinal)
+{
+    return kafka_message_annotations(frame, ordinal) != NULL;
+}
+
+const kafka_observer kafka_analysis = {
+    .mark_roles = mark_analyzed_roles,
+    .on_message = analyze_message,
+    .on_segment = analyze_segment,
+    .on_other_frame = analyze_frame,
+    .on_end = raise_end,
+    .on_retired = raise_retirement,
+    .on_forgotten = free_state,
+    .begin_frame = kafka_note_origin,
+    .will_show = has_annotations,
+    .show_message = kafka_show_message_findings,
+    .show_frame = kafka_show_frame_findings,
+};

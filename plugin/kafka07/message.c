@@ -8,7 +8,7 @@
 
 #include <epan/exceptions.h>
 
-#include "diagnosis/analysis.h"
+#include "observer/observer.h"
 #include "conversation/conversation.h"
 #include "conversation/server.h"
 #include "heuristics.h"
@@ -413,7 +413,7 @@ kafka_legacy_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree
         show_summary(&m);
         kafka_show_transport(tvb, pinfo, m.tree, transport);
         if (!PINFO_FD_VISITED(pinfo) && kafka_analysis_is_active())
-            kafka_analyze_message(pinfo, &m.builder.summary, false);
+            kafka_observe_message(pinfo, &m.builder.summary, false);
         if (kafka_is_tapped())
             kafka_tap(pinfo, &m.builder.summary);
         if (m.reader.json)

@@ -10,7 +10,7 @@
 #include <wsutil/str_util.h>
 #include <wsutil/to_str.h>
 
-#include "diagnosis/analysis.h"
+#include "observer/observer.h"
 #include "batch_links.h"
 #include "context.h"
 #include "conversation/apis.h"
@@ -407,7 +407,7 @@ choose_listeners(kafka_dissection *m)
         r->listening |= KAFKA_FOR_MESSAGE;
     if (m->is_marked)
         r->listening |= KAFKA_FOR_ERRORS;
-    if (m->is_analyzed || (m->tree && kafka_message_annotations(r->pinfo->num, m->ordinal)))
+    if (m->is_analyzed || (m->tree && kafka_observing.will_show(r->pinfo->num, m->ordinal)))
         r->listening |= KAFKA_FOR_ANALYSIS | (m->is_request ? 0 : KAFKA_FOR_ASSIGNMENTS);
     if (m->is_shown || m->is_tapped || m->is_analyzed) {
         m->embedded.on_topic = add_embedded;
@@ -444,9 +444,9 @@ end_message(kafka_dissection *m)
     if (m->is_analyzed && kafka_analysis_is_active() && kafka_finds_causes && !summary->is_second_leg)
         kafka_check_rules(m);
     if (m->is_analyzed)
-        kafka_analyze_message(r->pinfo, summary, m->is_tapped);
+        kafka_observe_message(r->pinfo, summary, m->is_tapped);
     if (m->is_marked)
-        kafka_show_message_findings(r->tvb, r->pinfo, m->tree, summary);
+        kafka_observing.show_message(r->tvb, r->pinfo, m->tree, summary);
     if (m->is_tapped) {
         kafka_keep_software(summary, r->pinfo->pool);
         kafka_tap(r->pinfo, summary);

@@ -4,7 +4,8 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "diagnosis/analysis.h"
+#include "cluster/error_codes.h"
+#include "observer/observer.h"
 #include "context.h"
 #include "envelope.h"
 #include "lag.h"
@@ -245,7 +246,7 @@ kafka_message_listeners(const kafka_api *api)
 
     if (!api_listeners[key]) {
         api_listeners[key] = (uint16_t *)wmem_memdup(wmem_epan_scope(), common_listeners, sizeof common_listeners);
-        kafka_mark_analyzed_roles((int16_t)key, api_listeners[key], KAFKA_FOR_ANALYSIS);
+        kafka_mark_observed_roles((int16_t)key, api_listeners[key], KAFKA_FOR_ANALYSIS);
     }
     return api_listeners[key];
 }

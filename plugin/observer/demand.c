@@ -9,6 +9,7 @@
 #include "wireshark/expert.h"
 #include "wireshark/passes.h"
 
+kafka_pref_bool kafka_finds_causes = true;
 bool kafka_analysis_is_unused;
 bool kafka_annotations_are_unused;
 

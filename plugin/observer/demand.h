@@ -9,11 +9,16 @@
 
 #include <stdbool.h>
 
+#include "wireshark/compat.h"
+
 /*
  * Analyzers must see the whole first pass, but somebody may ask for their results only afterwards: in Wireshark's
  * window, in sharkd, or in the second pass of tshark -2. So they run, unless this is tshark's only pass and its first
  * frame shows that no filter, column, tree or statistic uses expert infos or findings.
  */
+
+/** The preference: do the analyzers of causes run? Harm and the faults of the capture are found without them. */
+extern kafka_pref_bool kafka_finds_causes;
 
 /** Use kafka_analysis_is_active(). */
 extern bool kafka_analysis_is_unused;

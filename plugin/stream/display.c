@@ -9,7 +9,7 @@
 #include <epan/dissectors/packet-tcp.h>
 #include <epan/exceptions.h>
 
-#include "diagnosis/analysis.h"
+#include "observer/observer.h"
 #include "ciphertext.h"
 #include "conversation/heuristics.h"
 #include "kafka07/heuristics.h"

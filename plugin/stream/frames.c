@@ -6,9 +6,8 @@
 
 #include "frames.h"
 
-#include "diagnosis/analysis.h"
-#include "diagnosis/core/broker_ports.h"
-#include "diagnosis/core/origins.h"
+#include "observer/observer.h"
+#include "observer/broker_ports.h"
 #include "conversation/connection_table.h"
 #include "conversation/sequence.h"
 #include "fast_path.h"
@@ -60,7 +59,7 @@ follow_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segme
         return;
     kafka_apply_flags(call->direction, segment, kafka_new_bytes(), kafka_moment_of(kafka_arrival_of(call->pinfo)));
     if (kafka_analysis_is_active())
-        kafka_analyze_segment(call->pinfo, call->direction, segment);
+        kafka_observing.on_segment(call->pinfo, call->direction, segment);
     if (connection->has_ended) {
         kafka_end_connection(connection);
         kafka_conclude_connection(connection);
@@ -95,7 +94,7 @@ follow_frame(kafka_call *call, tvbuff_t *tvb)
     if (!frame)
         count_skipped_segment(tvb, call->pinfo);
     kafka_count_cut_frame(call->pinfo, frame ? &segment : NULL);
-    kafka_analyze_frame(call->pinfo);
+    kafka_observing.on_other_frame(call->pinfo);
 }
 
 /* Called through a handle, which adds Kafka to the frame's layers. */
@@ -144,7 +143,7 @@ dissect_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U
     }
 
     kafka_call call = kafka_new_call(tvb, pinfo, tree, true);
-    kafka_note_origin(pinfo);
+    kafka_observing.begin_frame(pinfo);
     if (!PINFO_FD_VISITED(pinfo))
         follow_frame(&call, tvb);
     else if (kafka_unshown_direction())
@@ -153,7 +152,7 @@ dissect_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U
     kafka_allow_dependents(pinfo, tree, concerns_kafka);
     kafka_complete_dependencies(pinfo, tree);
     if (kafka_analysis_is_active())
-        kafka_show_frame_findings(tvb, pinfo, tree);
+        kafka_observing.show_frame(tvb, pinfo, tree);
     kafka_leave_frame();
     return 0;
 }

@@ -8,8 +8,9 @@
 
 #include <epan/exceptions.h>
 
-#include "diagnosis/core/analyzer.h"
+#include "cluster/connections.h"
 #include "conversation/apis.h"
+#include "conversation/bootstrap.h"
 #include "conversation/connection_table.h"
 #include "conversation/server.h"
 #include "records/headers.h"

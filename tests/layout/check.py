@@ -22,6 +22,8 @@ import kafkatest
 
 Need = collections.namedtuple('Need', 'path line what needed')     # "emit/emit.c", 12, 'includes …', "emit/part.h"
 
+WING = 'diagnosis/'         # whatever the order of the folders, the dissector does not depend on it
+
 COMMENT_OR_TEXT = re.compile(r'/\*.*?\*/|//[^\n]*|"(?:\\.|[^"\\\n])*"', re.S)
 INCLUDE = re.compile(r'^\s*#\s*include\s+"([^"]+)"', re.M)
 FUNCTION = re.compile(r'^([^\n{};()]*)\n([a-z_]\w*)\(', re.M)          # the type has a line of its own
@@ -117,6 +119,8 @@ class Tree:
                 if here in rank and there in rank and rank[there] > rank[here]:
                     yield '%s/%s:%d: %s, but %s comes after %s in ARCHITECTURE.md' % (
                         self.name, need.path, need.line, need.what, there, here)
+                elif there.startswith(WING) and not here.startswith(WING) and here != 'plugin.c':
+                    yield '%s/%s:%d: %s, but only plugin.c may use %s' % (self.name, need.path, need.line, need.what, WING)
         for circle in self.circles():
             yield 'files that need each other:\n' + '\n'.join(
                 '    %s/%s:%d: %s' % (self.name, need.path, need.line, need.what) for need in circle)
@@ -172,6 +176,9 @@ FAULTS = {
         't/low/d.h:6: uses f of low/f.c'),
     'a circle of nine files': (
         {'t/low/%d.h' % i: '#include "%d.h"\n' % ((i + 1) % 9) for i in range(9)}, 't/low/8.h:1: includes "low/0.h"'),
+    'a dissector that includes the diagnosis': (
+        {'ARCHITECTURE.md': SOUND['ARCHITECTURE.md'].replace('| `low/`', '| `diagnosis/` | |\n| `low/`'),
+         't/diagnosis/d.h': '', 't/low/e.h': '#include "diagnosis/d.h"\n'}, 't/low/e.h:1: includes "diagnosis/d.h", but only'),
     'a file in no known folder': ({'t/new/d.c': ''}, 't/new/d.c:1: in none'),
     'a file beside the folders': ({'t/d.c': ''}, 't/d.c:1: in none'),
 }

@@ -9,8 +9,10 @@
 
 #include "cluster/groups.h"
 #include "cluster/error_codes.h"
+#include "conversation/bootstrap.h"
 #include "findings.h"
 #include "messages.h"
+#include "observer/observer.h"
 
 /*
  * Analyzers run on the first pass, after the cluster model has been updated. They see neither a tvb nor the tree. They
@@ -51,7 +53,7 @@ typedef void (*kafka_handler)(const kafka_event *event);
 typedef struct {
     kafka_cause *const *causes; /* KAFKA_CAUSES(): those that it reports, the weightiest first */
     const int16_t *apis;        /* KAFKA_APIS(): whose messages it receives; NULL: all */
-    const kafka_role *roles;    /* KAFKA_ROLES(): what their summaries must have beyond `model_roles` in analysis.c */
+    const kafka_role *roles;    /* KAFKA_ROLES(): what their summaries must have beyond `model_roles` in observer.c */
     size_t state_size;
     bool is_no_explanation; /* it measures harm or examines the capture, so it runs without kafka.find_causes too */
 
@@ -72,10 +74,6 @@ typedef struct {
 
 #define KAFKA_CAUSES(...) ((kafka_cause *const[]){ __VA_ARGS__, NULL })
 #define KAFKA_APIS(...)   ((const int16_t[]){ __VA_ARGS__, KAFKA_ABSENT })
-#define KAFKA_ROLES(...)  ((const kafka_role[]){ __VA_ARGS__, KAFKA_NO_ROLE })
-
-/** The roles that make the rows of topics and partitions. */
-#define KAFKA_PARTITION_ROLES KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_PARTITION
 
 /** An occurrence in the frame or message of an event, with the client as its subject. */
 static inline kafka_occurrence
@@ -88,16 +86,6 @@ kafka_occurrence_at(const kafka_event *event, kafka_cause *cause)
         .when = event->now,
         .ordinal = event->message ? event->message->ordinal : 0,
     };
-}
-
-/** Is it a request that clients send on their own, to any broker? */
-static inline bool
-kafka_is_bootstrap_api(int16_t api)
-{
-    return api == KAFKA_API_API_VERSIONS || api == KAFKA_API_METADATA || api == KAFKA_API_SASL_HANDSHAKE ||
-           api == KAFKA_API_SASL_AUTHENTICATE || api == KAFKA_API_FIND_COORDINATOR ||
-           api == KAFKA_API_INIT_PRODUCER_ID || api == KAFKA_API_GET_TELEMETRY_SUBSCRIPTIONS ||
-           api == KAFKA_API_PUSH_TELEMETRY;
 }
 
 /** The number of records in a message, according to its batch headers. */

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "diagnosis/core/broker_ports.h"
+#include "observer/broker_ports.h"
 #include "diagnosis/core/runs.h"
 #include "diagnosis/core/totals.h"
 #include "wireshark/file_status.h"

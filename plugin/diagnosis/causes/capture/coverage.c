@@ -5,7 +5,7 @@
  */
 
 #include "diagnosis/core/analyzer.h"
-#include "diagnosis/core/broker_ports.h"
+#include "observer/broker_ports.h"
 #include "diagnosis/core/runs.h"
 #include "diagnosis/core/totals.h"
 

@@ -7,7 +7,7 @@
 #include "broker_ports.h"
 
 #include "cluster/brokers.h"
-#include "observer/demand.h"
+#include "demand.h"
 #include "wireshark/builtin.h"
 
 #define MIN_PAYLOAD 64 /* bytes of a request that usually include its client ID, which the heuristic needs */

@@ -4,8 +4,8 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#ifndef KAFKA_DIAGNOSIS_CORE_BROKER_PORTS_H
-#define KAFKA_DIAGNOSIS_CORE_BROKER_PORTS_H
+#ifndef KAFKA_OBSERVER_BROKER_PORTS_H
+#define KAFKA_OBSERVER_BROKER_PORTS_H
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -4,8 +4,8 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#ifndef KAFKA_DIAGNOSIS_OUTPUT_ANNOTATIONS_H
-#define KAFKA_DIAGNOSIS_OUTPUT_ANNOTATIONS_H
+#ifndef KAFKA_DIAGNOSIS_ANNOTATIONS_H
+#define KAFKA_DIAGNOSIS_ANNOTATIONS_H
 
 #include "diagnosis/core/findings.h"
 

@@ -1,0 +1,9 @@
+/* analyzer.c
+ * The preference that all analyzers share
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "analyzer.h"
+
+unsigned kafka_slow_ms = 500;

@@ -1,0 +1,122 @@
+/* observer.c
+ * Updates the cluster model, and then calls the observer
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "observer.h"
+
+#include "cluster/fetch_sessions.h"
+#include "cluster/nodes.h"
+#include "conversation/apis.h"
+#include "sampling.h"
+
+/* What the model reads in all messages, and what it reads in a Fetch. Metadata always has its partitions and leaders.
+ */
+static const kafka_role *const model_roles =
+    KAFKA_ROLES(KAFKA_ERROR_CODE, KAFKA_CLUSTER_ID, KAFKA_BROKER_ID, KAFKA_HOST, KAFKA_PORT, KAFKA_MAX_WAIT_TIME,
+                KAFKA_SESSION_TIMEOUT, KAFKA_REBALANCE_TIMEOUT, KAFKA_GENERATION_ID, KAFKA_MEMBER_EPOCH,
+                KAFKA_MEMBER_ID, KAFKA_GROUP_INSTANCE_ID, KAFKA_MEMBER_METADATA, KAFKA_THROTTLE_TIME);
+static const kafka_role *const fetch_roles =
+    KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_FORGOTTEN_TOPIC_NAME, KAFKA_FORGOTTEN_TOPIC_ID, KAFKA_FORGOTTEN_PARTITION,
+                KAFKA_FETCH_SESSION_EPOCH, KAFKA_OFFSET, KAFKA_HIGH_WATERMARK, KAFKA_LAST_STABLE_OFFSET,
+                KAFKA_PREFERRED_REPLICA_ID, KAFKA_RECORDS);
+
+kafka_observer kafka_observing;
+
+void
+kafka_mark_roles(const kafka_role *roles, uint16_t *listeners, uint16_t listener)
+{
+    for (; roles && *roles != KAFKA_NO_ROLE; roles++)
+        listeners[*roles] |= listener;
+}
+
+void
+kafka_mark_observed_roles(int16_t api_key, uint16_t *listeners, uint16_t listener)
+{
+    kafka_mark_roles(model_roles, listeners, listener);
+    if (api_key == KAFKA_API_FETCH)
+        kafka_mark_roles(fetch_roles, listeners, listener);
+    if (api_key == KAFKA_API_PRODUCE)
+        kafka_mark_roles(KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS), listeners, listener);
+    if (api_key == KAFKA_API_METADATA)
+        kafka_mark_roles(KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_LEADER_ID), listeners, listener);
+    kafka_mark_roles(kafka_node_roles(api_key), listeners, listener);
+    kafka_observing.mark_roles(api_key, listeners, listener);
+}
+
+void
+kafka_observe_message(const packet_info *pinfo, const kafka_message_summary *message, bool is_tapped)
+{
+    kafka_connection *connection = kafka_connection_of(message->conversation);
+    kafka_request storage;
+    const kafka_request *request = &storage;
+
+    kafka_identify_connection(connection);
+    connection->messages++;
+    connection->has_incomplete |= message->incomplete != KAFKA_COMPLETE;
+    connection->is_second_leg = message->is_second_leg;
+    connection->is_foreign = false;
+    if (message->is_legacy)
+        return;
+    if (!message->exchange) {
+        kafka_observing.on_message(pinfo, connection, message, NULL, NULL);
+        return;
+    }
+    if (message->api && message->exchange->api_key == KAFKA_API_FETCH)
+        kafka_update_fetch_session(connection, message, is_tapped);
+    if (connection->is_second_leg)
+        return;
+    if (message->is_request) {
+        kafka_add_request(connection, message, &storage);
+    } else {
+        if (!kafka_take_request(connection, message, &storage))
+            request = NULL;
+        kafka_update_brokers(connection, message);
+    }
+
+    const kafka_group_state *group = kafka_update_group(connection, message, request);
+    if (kafka_analysis_is_active())
+        kafka_update_nodes(connection, message, request);
+    if (kafka_analysis_is_active() || message->violations)
+        kafka_observing.on_message(pinfo, connection, message, request, group);
+}
+
+void
+kafka_forget_connection(kafka_connection *connection)
+{
+    kafka_observing.on_forgotten(connection);
+    kafka_drop_requests(connection);
+}
+
+void
+kafka_conclude_connection(kafka_connection *connection)
+{
+    kafka_observing.on_end(connection);
+    connection->is_concluded = true;
+    if (connection->client)
+        connection->client->last_gap = MAX(connection->client->last_gap, connection->last_gap);
+    kafka_release_owned(&connection->owner);
+    kafka_forget_connection(connection);
+}
+
+void
+kafka_retire_connection(kafka_connection *connection)
+{
+    kafka_conclude_connection(connection);
+    kafka_observing.on_retired(connection);
+}
+
+static void
+begin_capture(void)
+{
+    kafka_forget_names();
+    kafka_reset_sampling();
+}
+
+void
+kafka_register_observer(const kafka_observer *observer)
+{
+    kafka_observing = *observer;
+    register_init_routine(begin_capture);
+}

@@ -1,0 +1,71 @@
+/* observer.h
+ * What the dissector tells the cluster model and an observer, which is the diagnosis
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_OBSERVER_OBSERVER_H
+#define KAFKA_OBSERVER_OBSERVER_H
+
+#include "cluster/connections.h"
+#include "cluster/groups.h"
+#include "demand.h"
+#include "messages.h"
+
+#define KAFKA_ROLES(...) ((const kafka_role[]){ __VA_ARGS__, KAFKA_NO_ROLE })
+
+/** The roles that make the rows of topics and partitions. */
+#define KAFKA_PARTITION_ROLES KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_PARTITION
+
+/** All members are required. Those from on_message to on_forgotten are called on the first pass only. */
+typedef struct {
+    /** Sets `listener` in the entries of `listeners` for the roles that the observer needs from an API. */
+    void (*mark_roles)(int16_t api_key, uint16_t *listeners, uint16_t listener);
+
+    /** After the model has the message. `request` and `group` are NULL if they are not known. */
+    void (*on_message)(const packet_info *pinfo, kafka_connection *connection, const kafka_message_summary *message,
+                       const kafka_request *request, const kafka_group_state *group);
+    /** A TCP segment of a connection that has not ended, after the messages that end in it. */
+    void (*on_segment)(packet_info *pinfo, kafka_direction *direction, const kafka_tcp_segment *segment);
+    /** A frame that belongs to no connection. */
+    void (*on_other_frame)(packet_info *pinfo);
+    void (*on_end)(kafka_connection *connection);
+    /** The faults of the connection are final. */
+    void (*on_retired)(kafka_connection *connection);
+    /** The observer must free its state of the connection. May be called more than once. */
+    void (*on_forgotten)(kafka_connection *connection);
+
+    /** Each frame on each pass, before all else. */
+    void (*begin_frame)(const packet_info *pinfo);
+    /** Has an earlier pass left something for show_message(), which then needs the summary? */
+    bool (*will_show)(uint32_t frame, unsigned ordinal);
+    /** Adds to the tree of a message or frame, on each pass. `tree` may be NULL. */
+    void (*show_message)(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_message_summary *message);
+    void (*show_frame)(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree);
+} kafka_observer;
+
+/** Set by kafka_register_observer(). */
+extern kafka_observer kafka_observing;
+
+/** Called once, before the messages are registered. */
+void kafka_register_observer(const kafka_observer *observer);
+
+/** Sets `listener` in the entries of `listeners` for a list of roles, which may be NULL. */
+void kafka_mark_roles(const kafka_role *roles, uint16_t *listeners, uint16_t listener);
+
+/** The same for the roles that the model and the observer need from an API. */
+void kafka_mark_observed_roles(int16_t api_key, uint16_t *listeners, uint16_t listener);
+
+/** First pass only. If the analysis is not active, this updates only what statistics need. */
+void kafka_observe_message(const packet_info *pinfo, const kafka_message_summary *message, bool is_tapped);
+
+/** The connection has ended: lets the observer judge it, and frees its state. Further calls only do the latter. */
+void kafka_conclude_connection(kafka_connection *connection);
+
+/** The connection is retired: its faults are final. */
+void kafka_retire_connection(kafka_connection *connection);
+
+/** Frees what the model and the observer know of a connection, without judging it. */
+void kafka_forget_connection(kafka_connection *connection);
+
+#endif
