@@ -15,9 +15,11 @@ from . import system
 
 PROGRESS_SECONDS = 0.25
 BOLD, RESET = b'\x1b[1m', b'\x1b[0m'
-COLOURS = {b'error': b'\x1b[1;31m', b'warning': b'\x1b[1;33m', b'note': b'\x1b[1;36m'}
+COLOURS = {b'error': b'\x1b[1;31m', b'warning': b'\x1b[1;33m', b'note': b'\x1b[1;36m', b'fine:': b'\x1b[1;32m'}
 # The first line of an entry or a note on the page, or a line of --follow
 HEADING = re.compile(rb'(\S[^[]*)\[(error|warning|note)\](.*)')
+# The label of a problem, or of the clients that are fine, at the top of the page
+LABEL = re.compile(rb'(ERROR|WARNING|Fine:)( .*)')
 
 
 def is_terminal(stream: TextIO, with_colours: bool = False) -> bool:
@@ -26,9 +28,12 @@ def is_terminal(stream: TextIO, with_colours: bool = False) -> bool:
 
 def colour(line: bytes) -> bytes:
     """Return a line of the diagnosis, in colour if standard output is a terminal and NO_COLOR is not set."""
-    match = HEADING.match(line)
+    match = LABEL.match(line) or HEADING.match(line)
     if not match or os.environ.get('NO_COLOR') or not is_terminal(sys.stdout, with_colours=True):
         return line
+    if match.re is LABEL:
+        label, text = match.groups()
+        return b'%s%s%s%s\n' % (COLOURS[label.lower()], label, RESET, text)
     before, severity, after = match.groups()
     return b'%s%s[%s]%s%s%s%s\n' % (before, COLOURS[severity], severity, RESET, BOLD, after, RESET)
 

@@ -30,7 +30,7 @@ def problems(data: Database) -> list[Row]:
                     order by line) as occurrence
             from outcomes where type = 'problem')
         select cause, severity, arg_min(all_clients, diagnosis) as clients, brokers, topics, groups,
-            arg_min(text, diagnosis) as text,
+            arg_min(text, diagnosis) as text, arg_min(harm, diagnosis) as harm,
             min(begin_ms) as begin_ms, max(end_ms) as end_ms, count(*) over () as total
         from numbered group by cause, severity, numbered.clients, brokers, topics, groups, occurrence
         order by severity, min(line), begin_ms, cause limit {MAX_PROBLEMS}

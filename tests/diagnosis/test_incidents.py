@@ -45,7 +45,8 @@ def test_the_cause_comes_first(incident):
 
 def test_the_page_puts_symptoms_below_their_cause():
     page = tshark('18-', '-qzkafka,diagnosis')
-    assert page.splitlines()[1] == '1 error, 0 warnings, 0 notes'
+    assert page.startswith('ERROR    ')
+    assert '1 error, 0 warnings, 0 notes' in page.splitlines()
     assert (
         page.index('skips 90 records') < page.index('auto.offset.reset') < page.index('Symptom:   OFFSET_OUT_OF_RANGE')
     )
@@ -53,13 +54,12 @@ def test_the_page_puts_symptoms_below_their_cause():
 
 
 def test_a_healthy_page_says_what_was_examined():
-    overview, verdict, *activities = tshark('24-', '-qzkafka,diagnosis').splitlines()
+    verdict, *fine, _, overview = tshark('24-', '-qzkafka,diagnosis').splitlines()
     sizes = tshark('24-', '-Tfields', '-ekafka.len')
     assert f'{len(sizes.splitlines())} frames' in overview
     assert f'{len(sizes.replace(",", " ").split())} Kafka messages' in overview
     assert verdict.startswith('No problem found')
-    assert activities
-    assert all(line.endswith('without delay.') for line in activities)
+    assert fine[0].startswith('Fine:    1 producer')
 
 
 def test_encrypted_traffic_is_not_called_healthy():

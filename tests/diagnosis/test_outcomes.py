@@ -126,7 +126,7 @@ def test_rejected_records_are_an_error_although_later_ones_are_written(tmp_path)
     net.connect().produce(batch(), error=INVALID_RECORD).produce(batch())
     finding = replaying.findings(written(net, tmp_path))[0]
     assert finding['severity'] == 'error'
-    assert finding['harm'].endswith('these records are not written')
+    assert finding['harm'].endswith('these records were not written')
 
 
 def test_a_cause_does_not_explain_harm_at_another_time(tmp_path):
@@ -205,7 +205,9 @@ def held_by_a_transaction(folder):
 
 
 def test_the_verdict_has_the_wait_for_a_transaction(tmp_path):
-    assert '1 consumer fetched, with delays of at least 24.0 s.' in replaying.page(held_by_a_transaction(tmp_path))
+    page = replaying.page(held_by_a_transaction(tmp_path))
+    assert 'could not read orders for 24 s' in page.split('What could not be seen:')[1]
+    assert 'Fine:' not in page
 
 
 @pytest.mark.xfail(strict=True, reason='within a minute, a dead producer looks like one that commits at checkpoints')
@@ -219,8 +221,10 @@ def test_the_verdict_counts_who_was_harmed(tmp_path):
         net.connect(name).produce(batch())
     fail_for(net, net.connect('d'), 24)
     page = ' '.join(replaying.page(written(net, tmp_path)).split())
-    assert '3 of 4 producers wrote unharmed; d (10.0.0.1) could not write to orders for 23 s' in page
-    assert page.index('3 of 4 producers') < page.index('[error]')
+    overview = page.split('Kafka diagnosis:')[0]
+    assert 'From 22:13:20 UTC: d (10.0.0.1) could not write to orders for 23 s, and had not recovered' in overview
+    assert overview.endswith('Fine: 3 producers (a, b, c). ')
+    assert page.count('could not write') == 1
 
 
 def test_the_verdict_does_not_count_refused_syns_as_another_client(tmp_path):
@@ -229,7 +233,9 @@ def test_the_verdict_does_not_count_refused_syns_as_another_client(tmp_path):
     for _ in range(15):
         net.refuse('10.0.0.9')
         net.pause(1000)
-    assert '0 of 1 client connected unharmed' in replaying.page(written(net, tmp_path))
+    page = replaying.page(written(net, tmp_path))
+    assert 'could not connect to 10.0.0.9:9092' in ' '.join(page.split())
+    assert 'Also:' not in page and 'Fine:' not in page
 
 
 def test_the_verdict_does_not_clear_a_client_that_has_an_alarm(tmp_path):
@@ -241,11 +247,10 @@ def test_the_verdict_does_not_clear_a_client_that_has_an_alarm(tmp_path):
         net.pause(1000)
     page = replaying.page(written(net, tmp_path))
     assert '(growing_lag)' in page
-    assert '1 producer wrote without delay.' in page
-    assert '1 consumer fetched; a finding concerns it.' in page
+    assert 'Fine:    1 producer (current).' in page
     ignoring = net.run(tmp_path, '-qzkafka,diagnosis', '-zkafka,select,ignore=growing_lag')
     assert '(growing_lag)' not in ignoring
-    assert '1 consumer fetched; a finding concerns it.' in ignoring
+    assert 'Fine:    1 producer (current).' in ignoring
 
 
 def test_the_verdict_does_not_clear_the_members_of_a_group_that_has_an_alarm(tmp_path):
@@ -255,15 +260,15 @@ def test_the_verdict_does_not_clear_the_members_of_a_group_that_has_an_alarm(tmp
         client.join(generation, 'ab'[: 1 + generation % 2])
     page = replaying.page(written(net, tmp_path))
     assert '(rebalance_storm)' in page
-    assert '1 group member took part.' in page
+    assert 'Fine:' not in page
 
 
 def test_no_problem_needs_progress(tmp_path):
     net = Traffic()
     client = net.connect().metadata()
-    assert replaying.page(written(net, tmp_path)).splitlines()[1].startswith('No verdict')
+    assert replaying.page(written(net, tmp_path)).startswith('No verdict')
     client.produce(batch())
-    assert replaying.page(written(net, tmp_path)).splitlines()[1] == 'No problem found.'
+    assert replaying.page(written(net, tmp_path)).startswith('No problem found.\n')
 
 
 def test_the_verdict_does_not_vouch_for_writes_without_responses(tmp_path):
@@ -271,7 +276,8 @@ def test_the_verdict_does_not_vouch_for_writes_without_responses(tmp_path):
     data = [{'Name': 'orders', 'PartitionData': [{'Records': batch()}]}]
     net.connect().ask('Produce', 7, Acks=0, TopicData=data)
     page = replaying.page(written(net, tmp_path))
-    assert '1 producer wrote. No response confirms the records of 1 with acks=0.' in page
+    assert 'No response confirms the writes of 1 producer (app), because of acks=0.' in page
+    assert 'Fine:' not in page
 
 
 def test_one_outage_is_one_entry(tmp_path):
@@ -282,7 +288,7 @@ def test_one_outage_is_one_entry(tmp_path):
             client.produce(batch(), error=STORAGE_ERROR)
         net.pause(1000)
     page = replaying.page(written(net, tmp_path))
-    assert page.splitlines()[1] == '1 error, 0 warnings, 0 notes'
+    assert '1 error, 0 warnings, 0 notes' in page.splitlines()
     assert 'Clients:   40: ' in page
     assert len(replaying.findings(tmp_path / 'traffic.pcap')) == 40
 
@@ -294,7 +300,8 @@ def test_outcomes_list_the_verdict_and_each_episode(tmp_path):
     client.produce(batch())
     text = replaying.run('--only-pass', '-zkafka,outcomes', written(net, tmp_path))
     headline, verdict, episode, _peer = map(json.loads, text.splitlines())
-    assert (headline['text'], verdict['text']) == ('No problem found.', '1 producer wrote, with delays of up to 3.0 s.')
+    assert headline['text'] == 'No problem found.'
+    assert verdict['text'] == 'Fine: 1 producer (app), with delays of up to 3.0 s.'
     assert (episode['error'], episode['topic'], episode['outcome']) == ('KAFKA_STORAGE_ERROR', 'orders', 'recovered')
 
 
@@ -349,7 +356,7 @@ def test_harm_says_that_it_counts_one_partition(tmp_path):
         client.produce(batch(), partition, INVALID_RECORD).produce(batch(), partition)
     finding = replaying.findings(written(net, tmp_path))[0]
     assert finding['count'] == 5
-    assert 'could not write to orders 3 times in one partition,' in finding['harm']
+    assert 'in total (3 times in one partition)' in finding['harm']
 
 
 def test_a_message_about_configs_is_not_quoted(tmp_path):
@@ -374,7 +381,7 @@ def test_follow_prints_a_finding_when_it_begins_and_when_it_ends(tmp_path):
     text = replaying.run('--only-pass', '-zkafka,follow,json', outage_and_recovery(tmp_path))
     began, ended = map(json.loads, text.splitlines())
     assert (began['event'], began['cause'], ended['event']) == ('began', 'retriable_error', 'ended')
-    assert 10000 <= began['harm_ms'] < 13000
+    assert 10000 <= began['harm_ms'] < 14000
     assert (round(ended['harm_ms'] / 1000), ended['outcome']) == (30, 'recovered')
 
 

@@ -69,7 +69,7 @@ def test_each_connection_counts_once(tmp_path, options):
 def test_page_lists_peers_only_if_most_is_encrypted(tmp_path):
     net = without_keys()
     net.write(path := tmp_path / 'traffic.pcap')
-    assert replaying.page(path).splitlines()[-2:] == [
+    assert [line for line in replaying.page(path).splitlines() if ' -> ' in line] == [
         '   10.0.0.1 -> 10.0.0.2:9092: 2 connections, 17 kB out, 720 B in, 1 retransmission',
         '   10.0.0.1 -> 10.0.0.3:9092: 2 connections (2 failed), 0 B out, 0 B in',
     ]

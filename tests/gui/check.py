@@ -111,7 +111,7 @@ def ignored_frame(desktop):
     desktop.keys('ctrl+d')
     desktop.expect('root', 'Ignored: 1', STATUS_BAR)
     go_to_frame(desktop, 40)
-    return 'root', ['Frame 40', 'Harm: denied', 'these records are not written'], TREE
+    return 'root', ['Frame 40', 'Harm: denied', 'these records were not written'], TREE
 
 
 def diagnosis_numbers(desktop):

@@ -9,29 +9,34 @@
 #include "diagnosis/core/analyzer.h"
 
 static void
-append_goal(wmem_strbuf_t *text, const kafka_episode *episode)
+append_goal(wmem_strbuf_t *text, const kafka_episode *episode, bool is_delay)
 {
     static const char *const verbs[] = {
-        [KAFKA_WRITE] = "write",   [KAFKA_READ] = "read",           [KAFKA_JOIN] = "take part in its group",
-        [KAFKA_COMMIT] = "commit", [KAFKA_REPLICATE] = "replicate", [KAFKA_TRANSACT] = "complete a transaction",
+        [KAFKA_WRITE] = "write",
+        [KAFKA_READ] = "read",
+        [KAFKA_COMMIT] = "commit",
+        [KAFKA_REPLICATE] = "replicate",
+        [KAFKA_TRANSACT] = "complete a transaction",
     };
     const kafka_failure *last = &episode->last;
     const kafka_subject *subject = &last->subject;
 
     if (episode->activity == KAFKA_ADMINISTER)
-        wmem_strbuf_append_printf(text, "complete %s", kafka_api_name(last->api_key));
+        wmem_strbuf_append_printf(text, is_delay ? "get %s responses" : "complete %s requests",
+                                  kafka_api_name(last->api_key));
     else if (episode->activity == KAFKA_CONNECT && subject->topic)
-        wmem_strbuf_append(text, "look up");
+        wmem_strbuf_append(text, "find the leaders of");
     else if (episode->activity == KAFKA_CONNECT)
-        wmem_strbuf_append_printf(text, last->name ? "log in to %s" : "get service from %s", subject->broker->label);
-    else if (episode->activity == KAFKA_JOIN && subject->group)
-        wmem_strbuf_append_printf(text, "take part in the group %s", subject->group);
+        wmem_strbuf_append_printf(text, last->name ? "log in to %s" : "connect to %s", subject->broker->label);
+    else if (episode->activity == KAFKA_JOIN)
+        wmem_strbuf_append_printf(text, "%s %s%s", is_delay ? "hear from the coordinator of" : "join or stay in",
+                                  subject->group ? "the group " : "its group", subject->group ? subject->group : "");
     else
         wmem_strbuf_append(text, verbs[episode->activity]);
     if (subject->topic && episode->activity != KAFKA_ADMINISTER)
         wmem_strbuf_append_printf(text, episode->activity == KAFKA_WRITE ? " to %s" : " %s", subject->topic->name);
     else if (subject->group && episode->activity == KAFKA_COMMIT)
-        wmem_strbuf_append_printf(text, " for the group %s", subject->group);
+        wmem_strbuf_append_printf(text, " the offsets of the group %s", subject->group);
     if (last->name)
         wmem_strbuf_append_printf(text, " as %s", last->name);
 }
@@ -45,33 +50,42 @@ is_of_partition(const kafka_episode *episode)
             episode->activity == KAFKA_REPLICATE);
 }
 
+static void
+append_duration(wmem_strbuf_t *text, const char *before, int64_t duration)
+{
+    double seconds = kafka_seconds(duration);
+
+    wmem_strbuf_append_printf(text, "%s%.*f s", before, seconds < 1 ? 3 : seconds < 10 ? 1 : 0, seconds);
+}
+
+static const char *
+ending_of(const kafka_episode *episode, bool is_delay)
+{
+    if (episode->gravity == KAFKA_LOSSY)
+        return episode->activity == KAFKA_WRITE ? "; these records were not written" : "; it lost its position";
+    if (episode->outcome == KAFKA_FAILED)
+        return ", and had not recovered when the capture ended";
+    if (episode->outcome == KAFKA_UNKNOWN_END)
+        return "; the capture does not show how that ended";
+    return is_delay ? "" : ", then recovered";
+}
+
 char *
 kafka_describe_harm(wmem_allocator_t *scope, const kafka_episode *episode)
 {
     wmem_strbuf_t *text = wmem_strbuf_new(scope, episode->last.subject.client->label);
-    double seconds = kafka_seconds(episode->duration);
     bool is_delay = episode->last.kind & (KAFKA_LATE | KAFKA_THROTTLED);
 
-    wmem_strbuf_append(text, is_delay ? " waited to " : " could not ");
-    append_goal(text, episode);
+    if (is_delay)
+        append_duration(text, " waited ", episode->duration);
+    wmem_strbuf_append(text, !is_delay ? " could not " : episode->count > 1 ? " in total to " : " to ");
+    append_goal(text, episode, is_delay);
+    if (!is_delay && (episode->duration >= KAFKA_MILLISECOND || episode->count > 1))
+        append_duration(text, " for ", episode->duration);
     if (episode->count > 1)
-        wmem_strbuf_append_printf(text, " %u times%s,", episode->count,
+        wmem_strbuf_append_printf(text, is_delay ? " (%u delays%s)" : " in total (%u times%s)", episode->count,
                                   is_of_partition(episode) ? " in one partition" : "");
-    if (episode->duration >= KAFKA_MILLISECOND || episode->count > 1)
-        wmem_strbuf_append_printf(text, " for %.*f s%s",
-                                  seconds < 1    ? 3
-                                  : seconds < 10 ? 1
-                                                 : 0,
-                                  seconds, episode->count > 1 ? " in all" : "");
-    if (episode->gravity == KAFKA_LOSSY)
-        wmem_strbuf_append(text, episode->activity == KAFKA_WRITE ? "; these records are not written"
-                                                                  : "; it has lost its position");
-    else if (episode->outcome == KAFKA_FAILED)
-        wmem_strbuf_append(text, ", and does not recover in the capture");
-    else if (episode->outcome == KAFKA_UNKNOWN_END)
-        wmem_strbuf_append(text, "; the capture does not show how that ended");
-    else if (!is_delay)
-        wmem_strbuf_append(text, ", and then recovered");
+    wmem_strbuf_append(text, ending_of(episode, is_delay));
     return wmem_strbuf_finalize(text);
 }
 

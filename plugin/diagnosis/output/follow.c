@@ -23,27 +23,32 @@
  * final result is the same as without. Its cost grows with the state, and so does the interval.
  */
 
-#define ENTRIES_PER_SECOND 2000               /* of the interval */
-#define ENTRIES_PER_FRAME  20                 /* so many frames pay for a trial that a new finding asks for */
-#define QUIET              KAFKA_MINUTE       /* without an occurrence, after which a finding has ended */
-#define MIN_RECOVERY       (5 * KAFKA_SECOND) /* the same after its harm has ended */
-#define MAX_LINES          5                  /* of one cause at a time, as text */
+#define ENTRIES_PER_SECOND 2000                /* of the interval */
+#define ENTRIES_PER_FRAME  20                  /* so many frames pay for a trial that a new finding asks for */
+#define QUIET              KAFKA_MINUTE        /* without an occurrence, after which a finding has ended */
+#define HOLD               KAFKA_SECOND        /* for which a change must last before it is printed */
+#define MIN_RECOVERY       (10 * KAFKA_SECOND) /* the same after its harm has ended */
+#define MAX_LINES          5                   /* of one cause at a time, as text */
 
-/* A finding that has been printed. The pointers of its subject are only compared. */
+/* The pointers of the subject are only compared. */
 typedef struct {
     const kafka_cause *cause;
     kafka_subject subject;
 } identity;
 
+/* A finding that has been printed, or is about to be. */
 typedef struct {
     identity key;
     kafka_finding copy; /* with its own summary, for when it is withdrawn */
     unsigned round;
+    bool is_open; /* it was printed, and its end was not */
     bool has_ended;
+    const char *pending; /* the event that is held back; NULL: none */
+    int64_t pending_since;
 } announcement;
 
 typedef struct {
-    bool is_json;
+    bool is_json, is_at_end;
     GHashTable *announced;
     unsigned round, findings, lines;
     const kafka_cause *last_cause;
@@ -99,20 +104,40 @@ print_event(listener *self, const kafka_finding *finding, const char *event)
     if (self->lines > MAX_LINES)
         fprintf(stdout, "More of the same (%s)\n", finding->cause->name);
     else
-        fprintf(stdout, "%s%s (%s%s%s)\n", has_recovered ? "Clients have recovered from: " : "", finding->summary,
+        fprintf(stdout, "%s%s (%s%s%s)\n", finding->summary, has_recovered ? "; clients have recovered" : "",
                 finding->cause->name, who ? ", " : "", who ? who : "");
     g_free(now);
 }
 
 static bool
-has_ended(const kafka_finding *finding)
+has_ended(const listener *self, const kafka_finding *finding)
 {
     int64_t quiet = kafka_now.ns - kafka_end_of(finding).ns;
 
     if (finding->cause->limits_verdict ||
         (finding->harm && finding->harm->outcome == KAFKA_FAILED && finding->harm->gravity != KAFKA_LOSSY))
         return false;
-    return quiet >= (finding->harm && finding->harm->outcome == KAFKA_RECOVERED ? MIN_RECOVERY : QUIET);
+    if (finding->harm && finding->harm->outcome == KAFKA_RECOVERED)
+        return quiet >= (self->is_at_end ? HOLD : MIN_RECOVERY);
+    return quiet >= QUIET;
+}
+
+/* Returns whether the same event has been due for long enough. NULL: none is due. */
+static bool
+has_lasted(const listener *self, announcement *known, const char *event)
+{
+    if (g_strcmp0(event, known->pending) != 0) {
+        known->pending = event;
+        known->pending_since = kafka_now.ns;
+    }
+    return event && (self->is_at_end || kafka_now.ns - known->pending_since >= HOLD);
+}
+
+/* No later packet refutes it, and none may come: the client has given up. */
+static bool
+is_final(const kafka_finding *finding)
+{
+    return finding->severity == KAFKA_ERROR && finding->harm && finding->harm->gravity >= KAFKA_FATAL;
 }
 
 static void
@@ -120,25 +145,29 @@ compare_finding(listener *self, const kafka_finding *finding)
 {
     identity key = { finding->cause, finding->subject };
     announcement *known = g_hash_table_lookup(self->announced, &key);
-    bool is_alarm = finding->severity != KAFKA_NOTE && !finding->symptom_of, is_over = has_ended(finding);
+    bool is_alarm = finding->severity != KAFKA_NOTE && !finding->symptom_of, is_over = has_ended(self, finding);
+    const char *event = NULL;
 
-    if (!known && is_alarm) {
+    if (!known && !is_alarm)
+        return;
+    if (!known) {
         known = g_new0(announcement, 1);
         known->key = key;
         g_hash_table_add(self->announced, known);
-        print_event(self, finding, "began");
-    } else if (!known) {
-        return;
-    } else if (known->has_ended ? is_alarm && !is_over : finding->severity > known->copy.severity) {
-        print_event(self, finding, known->has_ended ? "began" : "worse");
-    } else if (!known->has_ended && is_over) {
-        print_event(self, finding, "ended");
-    } else {
-        known->round = self->round;
-        return;
     }
-    known->has_ended = is_over && known->round != 0;
     known->round = self->round;
+    if (!known->is_open && is_alarm && !(known->has_ended && is_over))
+        event = "began";
+    else if (known->is_open && finding->severity > known->copy.severity)
+        event = "worse";
+    else if (known->is_open && is_over)
+        event = "ended";
+    if (!has_lasted(self, known, event) && !(event && is_final(finding)))
+        return;
+    print_event(self, finding, event);
+    known->pending = NULL;
+    known->has_ended = strcmp(event, "ended") == 0;
+    known->is_open = !known->has_ended;
     g_free(known->copy.summary);
     known->copy = *finding;
     known->copy.summary = g_strdup(finding->summary);
@@ -152,12 +181,14 @@ compare_finding(listener *self, const kafka_finding *finding)
 static gboolean
 withdraw(void *key, void *value _U_, void *data)
 {
-    const announcement *known = key;
+    announcement *known = key;
     listener *self = data;
 
-    if (known->round != self->round && !known->has_ended)
+    if (known->round == self->round || (known->is_open && !has_lasted(self, known, "withdrawn")))
+        return false;
+    if (known->is_open)
         print_event(self, &known->copy, "withdrawn");
-    return known->round != self->round;
+    return true;
 }
 
 static void
@@ -202,8 +233,13 @@ on_frame(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *ta
 static void
 on_end(void *data)
 {
+    listener *self = data;
+
     kafka_end_analysis();
-    print_changes(data);
+    self->is_at_end = true;
+    print_changes(self);
+    print_changes(self); /* the end of what was held back until now */
+    self->is_at_end = false;
 }
 
 static void

@@ -158,8 +158,10 @@ print_problems(const GPtrArray *entries)
             dump_string(&dumper, keys[part], names);
             g_free(names);
         }
-        if (entry->harm && entry->harm->severity != KAFKA_NOTE)
+        if (entry->harm && entry->harm->severity != KAFKA_NOTE) {
             dump_subject(&dumper, &entry->harm->last.subject);
+            dump_harm(&dumper, entry->harm);
+        }
         end_line(&dumper);
     }
 }
@@ -211,19 +213,42 @@ print_peers(void)
     g_ptr_array_unref(peers);
 }
 
+static void
+print_text(const char *type, const char *text)
+{
+    json_dumper dumper = { .output_file = stdout };
+
+    json_dumper_begin_object(&dumper);
+    dump_string(&dumper, "type", type);
+    dump_string(&dumper, "text", text);
+    end_line(&dumper);
+}
+
+static void
+print_verdict(const GPtrArray *entries)
+{
+    kafka_verdict verdict = kafka_make_verdict(entries);
+
+    print_text("headline", verdict.headline);
+    for (unsigned i = 0; i < verdict.lines->len; i++)
+        print_text("verdict", verdict.lines->pdata[i]);
+    for (unsigned i = 0; i < entries->len; i++) {
+        const kafka_finding *lead = ((const kafka_entry *)entries->pdata[i])->lead;
+        if (lead->cause->limits_verdict && lead->severity == KAFKA_NOTE) { /* the others are among the problems */
+            char *text = g_strconcat(lead->summary, ".", NULL);
+            print_text("verdict", text);
+            g_free(text);
+        }
+    }
+    for (unsigned i = 0; i < verdict.unseen->len; i++)
+        print_text("verdict", verdict.unseen->pdata[i]);
+    kafka_free_verdict(&verdict);
+}
+
 void
 kafka_print_outcomes(const GPtrArray *entries)
 {
-    GPtrArray *verdict = kafka_verdict(entries);
-
-    for (unsigned i = 0; i < verdict->len; i++) {
-        json_dumper dumper = { .output_file = stdout };
-        json_dumper_begin_object(&dumper);
-        dump_string(&dumper, "type", i == 0 ? "headline" : "verdict");
-        dump_string(&dumper, "text", verdict->pdata[i]);
-        end_line(&dumper);
-    }
-    g_ptr_array_unref(verdict);
+    print_verdict(entries);
     print_problems(entries);
     for (const kafka_episode *episode = kafka_first_episode(); episode; episode = kafka_table_next(episode)) {
         json_dumper dumper = { .output_file = stdout };

@@ -16,6 +16,7 @@
 #define PAGE_WIDTH    100
 #define NOTE_WIDTH    160 /* wider than the page: what an event has cost is at the end of its summary */
 #define TEXT_WIDTH    86  /* after the labels */
+#define MARGIN        9   /* for the labels of the overview */
 #define MAX_PER_CAUSE 5   /* entries; the JSON lines have all findings */
 #define MAX_SYMPTOMS  6
 #define MAX_TAIL      70 /* of a note */
@@ -89,18 +90,26 @@ append_places(GString *page, const kafka_entry *entry)
     wmem_free(NULL, filter);
 }
 
+/* Is its summary the sentence about its harm? So it is if no cause is known. */
+static bool
+is_only_harm(const kafka_entry *entry)
+{
+    return entry->harm && strcmp(entry->lead->cause->name, "no_progress") == 0;
+}
+
+/* `harm` is NULL on the page, whose overview has it. */
 static void
-append_entry(GString *page, const kafka_entry *entry, unsigned number)
+append_entry(GString *page, const kafka_entry *entry, unsigned number, const char *harm)
 {
     const kafka_finding *lead = entry->lead;
-    char *harm = entry->harm && entry->harm->severity != KAFKA_NOTE ? kafka_describe_harm(NULL, entry->harm) : NULL;
+    bool repeats_title = lead->cause->limits_verdict && g_str_has_prefix(lead->summary, lead->cause->title);
 
     g_string_append_printf(page, "\n%u. [%s] %s (%s)\n", number, kafka_severity_name(lead->severity),
-                           lead->cause->title, lead->cause->name);
-    append_paragraph(page, "What:", lead->summary);
-    if (g_strcmp0(harm, lead->summary) != 0)
+                           repeats_title ? lead->summary : lead->cause->title, lead->cause->name);
+    if (!repeats_title && (harm || !is_only_harm(entry)))
+        append_paragraph(page, "What:", lead->summary);
+    if (!is_only_harm(entry))
         append_paragraph(page, "Harm:", harm);
-    wmem_free(NULL, harm);
     append_subjects(page, entry);
     take_paragraph(page, "Evidence:", kafka_cite_frames(lead->evidence, lead->marked_evidence));
     append_paragraph(page, "Advice:", lead->advice);
@@ -123,8 +132,10 @@ char *
 kafka_format_entry(const kafka_entry *entry, unsigned number)
 {
     GString *text = g_string_new(NULL);
+    char *harm = entry->harm && entry->harm->severity != KAFKA_NOTE ? kafka_describe_harm(NULL, entry->harm) : NULL;
 
-    append_entry(text, entry, number);
+    append_entry(text, entry, number, harm);
+    g_free(harm);
     return g_string_free(text, false);
 }
 
@@ -137,9 +148,9 @@ append_note(GString *page, const kafka_entry *entry)
 
     g_string_printf(tail, " (%s", lead->cause->name);
     if (entry->count > 1)
-        g_string_append_printf(tail, ", %" PRIu64 "x", entry->count);
+        g_string_append_printf(tail, ", %" PRIu64 " times", entry->count);
     if (entry->harm && entry->harm->longest >= KAFKA_SECOND)
-        g_string_append_printf(tail, ", cost %.1f s", kafka_seconds(entry->harm->longest));
+        g_string_append_printf(tail, ", longest wait %.1f s", kafka_seconds(entry->harm->longest));
 
     size_t counted = tail->len + strlen(")");
     if (lead->stream_count > 0) {
@@ -155,65 +166,162 @@ append_note(GString *page, const kafka_entry *entry)
     g_string_free(tail, true);
 }
 
-static void
-append_verdict(GString *page, kafka_capture_size size, const GPtrArray *entries)
-{
-    kafka_totals all = kafka_capture_totals();
-    GPtrArray *verdict = kafka_verdict(entries);
+/* --------------------------------------------------------------------------------------------------------- overview */
 
-    g_string_append_printf(page,
-                           "Kafka diagnosis: %u frame%s in %.1f s, %" PRIu64 " Kafka message%s, %" PRIu64
-                           " connection%s to %u endpoint%s\n%s\n",
-                           size.frames, KAFKA_PLURAL(size.frames), kafka_seconds(size.duration), all.messages,
-                           KAFKA_PLURAL(all.messages), all.connections, KAFKA_PLURAL(all.connections), all.endpoints,
-                           KAFKA_PLURAL(all.endpoints), (const char *)verdict->pdata[0]);
-    for (unsigned i = 1; i < verdict->len; i++) {
-        const char *bullet = "*";
-        for (const char *rest = verdict->pdata[i]; *rest; bullet = " ") {
-            kafka_span line = kafka_take_line(&rest, PAGE_WIDTH - strlen("   * "));
-            g_string_append_printf(page, "   %s %.*s\n", bullet, (int)line.length, line.bytes);
-        }
+static void
+append_wrapped(GString *page, const char *label, int margin, const char *text)
+{
+    for (; text && *text; label = "") {
+        kafka_span line = kafka_take_line(&text, (size_t)(PAGE_WIDTH - margin));
+        g_string_append_printf(page, "%-*s%.*s\n", margin, label, (int)line.length, line.bytes);
     }
-    g_ptr_array_unref(verdict);
 }
 
-bool
-kafka_is_on_page(const GPtrArray *entries, unsigned index)
+/* What, since when, and for whom. */
+static void
+append_problem(GString *page, const kafka_entry *entry, const kafka_entry *previous)
 {
-    const kafka_finding *lead = ((const kafka_entry *)entries->pdata[index])->lead;
+    char *label = g_ascii_strup(kafka_severity_name(entry->lead->severity), -1);
+    char *since = entry->lead->stream_count > 0 ? kafka_format_moment(entry->first) : NULL;
+    char *victims =
+        is_only_harm(entry) ? NULL : kafka_describe_victims(entry, previous && previous->harm == entry->harm);
+    GString *text = g_string_new(NULL);
 
-    for (unsigned back = 1; back <= MIN(index, MAX_PER_CAUSE); back++) {
-        const kafka_finding *earlier = ((const kafka_entry *)entries->pdata[index - back])->lead;
-        if (earlier->cause != lead->cause || earlier->severity != lead->severity)
-            return true;
+    append_wrapped(page, label, MARGIN, entry->lead->summary);
+    if (since)
+        g_string_printf(text, "From %.8s UTC%s", strchr(since, 'T') + 1, victims ? ": " : ".");
+    if (victims)
+        g_string_append_printf(text, "%s.", victims);
+    append_wrapped(page, "", MARGIN, text->str);
+    g_string_free(text, true);
+    g_free(victims);
+    g_free(since);
+    g_free(label);
+}
+
+static void
+append_verdict_line(GString *page, const char *line)
+{
+    static const char *const labels[] = { "Also: ", "Fine: " };
+
+    for (unsigned i = 0; i < array_length(labels); i++) {
+        if (g_str_has_prefix(line, labels[i])) {
+            append_wrapped(page, labels[i], MARGIN, line + strlen(labels[i]));
+            return;
+        }
     }
-    return index < MAX_PER_CAUSE;
+    append_wrapped(page, "", 0, line);
+}
+
+static void
+append_totals(GString *page, kafka_capture_size size)
+{
+    kafka_totals all = kafka_capture_totals();
+
+    g_string_append_printf(page,
+                           "\nKafka diagnosis: %u frame%s in %.1f s, %" PRIu64 " Kafka message%s, %" PRIu64
+                           " connection%s to %u endpoint%s\n",
+                           size.frames, KAFKA_PLURAL(size.frames), kafka_seconds(size.duration), all.messages,
+                           KAFKA_PLURAL(all.messages), all.connections, KAFKA_PLURAL(all.connections), all.endpoints,
+                           KAFKA_PLURAL(all.endpoints));
+}
+
+/* ------------------------------------------------------------------------------------------------------------ order */
+
+/* The first two have numbers. */
+typedef enum {
+    PROBLEMS,
+    GAPS, /* warnings about the capture */
+    NOTES,
+    LIMITS, /* notes about the capture */
+    OMITTED
+} section;
+
+static section
+section_of(const GPtrArray *entries, unsigned position)
+{
+    const kafka_finding *lead = ((const kafka_entry *)entries->pdata[position])->lead;
+    bool is_shown = position < MAX_PER_CAUSE;
+
+    for (unsigned back = 1; back <= MAX_PER_CAUSE && !is_shown; back++) {
+        const kafka_finding *earlier = ((const kafka_entry *)entries->pdata[position - back])->lead;
+        is_shown = earlier->cause != lead->cause || earlier->severity != lead->severity;
+    }
+    if (!is_shown)
+        return OMITTED;
+    if (lead->severity == KAFKA_NOTE)
+        return lead->cause->limits_verdict ? LIMITS : NOTES;
+    return lead->cause->limits_verdict ? GAPS : PROBLEMS;
+}
+
+void
+kafka_visit_in_page_order(const GPtrArray *entries, void (*visit)(const kafka_entry *entry))
+{
+    for (unsigned part = PROBLEMS; part <= OMITTED; part++)
+        for (unsigned i = 0; i < entries->len; i++)
+            if (section_of(entries, i) == part)
+                visit(entries->pdata[i]);
+}
+
+/* Entries in full are numbered from `number` + 1. */
+static void
+append_section(GString *page, const GPtrArray *part, unsigned number)
+{
+    for (unsigned i = 0; i < part->len; i++) {
+        const kafka_entry *entry = part->pdata[i];
+        if (entry->lead->severity != KAFKA_NOTE)
+            append_entry(page, entry, ++number, NULL);
+        else
+            append_note(page, entry);
+    }
+}
+
+static void
+append_unseen(GString *page, GPtrArray *const *parts, const GPtrArray *sentences)
+{
+    if (parts[GAPS]->len + parts[LIMITS]->len + sentences->len > 0)
+        g_string_append(page, "\nWhat could not be seen:\n");
+    for (unsigned i = 0; i < sentences->len; i++)
+        append_wrapped(page, "-", 2, sentences->pdata[i]);
+    append_section(page, parts[LIMITS], 0);
+    append_section(page, parts[GAPS], parts[PROBLEMS]->len);
 }
 
 char *
 kafka_format_page(kafka_capture_size size, const GPtrArray *entries)
 {
     GString *page = g_string_new(NULL);
-    const kafka_finding *previous = NULL;
-    unsigned number = 0, omitted = 0;
+    kafka_verdict verdict = kafka_make_verdict(entries);
+    GPtrArray *parts[OMITTED + 1];
 
-    append_verdict(page, size, entries);
-    for (unsigned i = 0; i < entries->len; i++) {
-        const kafka_entry *entry = entries->pdata[i];
-        const kafka_finding *lead = entry->lead;
-        if (lead->severity == KAFKA_NOTE && (!previous || previous->severity != KAFKA_NOTE))
-            g_string_append_c(page, '\n');
-        if (!kafka_is_on_page(entries, i))
-            omitted++;
-        else if (lead->severity == KAFKA_NOTE)
-            append_note(page, entry);
-        else
-            append_entry(page, entry, ++number);
-        previous = lead;
-    }
-    if (omitted > 0)
-        g_string_append_printf(page, "\nNot shown: %u more of the same causes. -z kafka,findings lists all.\n",
-                               omitted);
+    for (unsigned i = 0; i < array_length(parts); i++)
+        parts[i] = g_ptr_array_new();
+    for (unsigned i = 0; i < entries->len; i++)
+        g_ptr_array_add(parts[section_of(entries, i)], entries->pdata[i]);
+
+    if (!verdict.has_problems)
+        append_wrapped(page, "", 0, verdict.headline);
+    for (unsigned i = 0; i < parts[PROBLEMS]->len; i++)
+        append_problem(page, parts[PROBLEMS]->pdata[i], i > 0 ? parts[PROBLEMS]->pdata[i - 1] : NULL);
+    for (unsigned i = 0; i < verdict.lines->len; i++)
+        append_verdict_line(page, verdict.lines->pdata[i]);
+
+    append_totals(page, size);
+    if (verdict.has_problems)
+        append_wrapped(page, "", 0, verdict.headline);
+    append_section(page, parts[PROBLEMS], 0);
+    if (parts[NOTES]->len > 0)
+        g_string_append_c(page, '\n');
+    append_section(page, parts[NOTES], 0);
+    if (parts[OMITTED]->len > 0)
+        g_string_append_printf(
+            page, "\nNot shown: %u more of the same causes. --json (tshark: -z kafka,findings) lists all.\n",
+            parts[OMITTED]->len);
     kafka_append_encrypted_peers(page);
+    append_unseen(page, parts, verdict.unseen);
+
+    for (unsigned i = 0; i < array_length(parts); i++)
+        g_ptr_array_unref(parts[i]);
+    kafka_free_verdict(&verdict);
     return g_string_free(page, false);
 }

@@ -9,7 +9,7 @@
 
 #include "diagnosis/judge/entries.h"
 
-/** What the first line says about the capture, besides its connections. */
+/** What the page says about the capture, besides its connections. */
 typedef struct {
     uint32_t frames;
     int64_t duration;
@@ -18,8 +18,8 @@ typedef struct {
 /** The verdict and the entries, in lines of up to 100 columns, or 160 for notes. To be freed with g_free(). */
 char *kafka_format_page(kafka_capture_size size, const GPtrArray *entries);
 
-/** False for an entry that the page leaves out, because it shows enough of that cause. */
-bool kafka_is_on_page(const GPtrArray *entries, unsigned index);
+/** Visits the entries that the page numbers, in that order, then its notes, and last those that it leaves out. */
+void kafka_visit_in_page_order(const GPtrArray *entries, void (*visit)(const kafka_entry *entry));
 
 /** One entry in full, even a note, after an empty line. To be freed with g_free(). */
 char *kafka_format_entry(const kafka_entry *entry, unsigned number);

@@ -1,193 +1,271 @@
 /* verdict.c
- * What worked, what did not, and what could not be judged
+ * The sentences about a capture as a whole: who is affected, who is fine, and what could not be seen
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
 #include "verdict.h"
 
-#include "observer/sampling.h"
 #include "diagnosis/core/analyzer.h"
 #include "diagnosis/core/totals.h"
+#include "diagnosis/harm/peers.h"
+#include "diagnosis/harm/words.h"
+#include "diagnosis/judge/standing.h"
+#include "observer/sampling.h"
 #include "selection.h"
 
 #define MIN_DELAY KAFKA_SECOND /* of a harmless episode that is worth a word */
+#define MAX_NAMED 3            /* clients of one role, or hosts */
 
-typedef struct {
-    unsigned clients, succeeded; /* the latter without the harmed ones */
-    unsigned harmed, unconfirmed;
-    unsigned concerned;   /* by an alarm whose harm no episode measures, such as a growing lag */
-    bool has_group_alarm; /* the same, without a client */
-    const kafka_episode *worst, *longest;
-} tally;
-
-/* Connecting and other requests are mentioned only if they fail, or if nothing else was done. */
+/* A client may have several of these, but the last one only if it has no other. */
 static const struct {
-    const char *who, *did;
-} words[] = {
-    [KAFKA_CONNECT] = { "client", "connected" },      [KAFKA_WRITE] = { "producer", "wrote" },
-    [KAFKA_READ] = { "consumer", "fetched" },         [KAFKA_JOIN] = { "group member", "took part" },
-    [KAFKA_COMMIT] = { "consumer", "committed" },     [KAFKA_TRANSACT] = { "producer", "ended transactions" },
-    [KAFKA_REPLICATE] = { "follower", "replicated" }, [KAFKA_ADMINISTER] = { "client", "completed other requests" },
+    const char *name;
+    unsigned activities;
+} roles[] = {
+    { "producer", 1U << KAFKA_WRITE | 1U << KAFKA_TRANSACT },
+    { "consumer", 1U << KAFKA_READ | 1U << KAFKA_JOIN | 1U << KAFKA_COMMIT },
+    { "follower", 1U << KAFKA_REPLICATE },
+    { "other client", 0 },
 };
 
-/* By host: its client with an ID, or NULL if it has several. */
-static GHashTable *
-find_only_clients(void)
+/* The clients that have one standing. */
+typedef struct {
+    GString *names[array_length(roles)];
+    unsigned counts[array_length(roles)];
+    unsigned total;
+    const kafka_episode *worst;
+} tally;
+
+bool
+kafka_is_problem(const kafka_entry *entry)
 {
-    GHashTable *only = g_hash_table_new(NULL, NULL);
-
-    for (const kafka_progress *progress = kafka_first_progress(); progress; progress = kafka_table_next(progress)) {
-        void *host = (void *)progress->client->host;
-        if (progress->client->id)
-            g_hash_table_insert(only, host, g_hash_table_contains(only, host) ? NULL : (void *)progress->client);
-    }
-    return only;
-}
-
-/* A set of clients, and of hosts where a finding has no client ID. Findings that are left out count too. */
-static GHashTable *
-find_concerned(tally tallies[KAFKA_ACTIVITIES])
-{
-    GHashTable *concerned = g_hash_table_new(NULL, NULL);
-
-    for (const kafka_finding *finding = kafka_first_finding(); finding; finding = kafka_table_next(finding)) {
-        const kafka_client *client = finding->subject.client;
-        if (finding->severity == KAFKA_NOTE || finding->cause->limits_verdict ||
-            (finding->harm && finding->harm->severity != KAFKA_NOTE))
-            continue;
-        if (client)
-            g_hash_table_add(concerned, client->id ? (void *)client : (void *)client->host);
-        else if (finding->subject.group)
-            tallies[KAFKA_JOIN].has_group_alarm = tallies[KAFKA_READ].has_group_alarm = true;
-    }
-    return concerned;
+    return entry->lead->severity != KAFKA_NOTE && !entry->lead->cause->limits_verdict;
 }
 
 static void
-count_clients(tally tallies[KAFKA_ACTIVITIES])
+add_name(GString **names, unsigned *count, const char *name)
 {
-    GHashTable *harmed = g_hash_table_new(NULL, NULL); /* client -> a bit for each activity */
-    GHashTable *only_clients = find_only_clients(), *concerned = find_concerned(tallies);
+    if (!*names)
+        *names = g_string_new(NULL);
+    if (++*count <= MAX_NAMED)
+        g_string_append_printf(*names, *count > 1 ? ", %s" : "%s", name);
+}
 
-    for (const kafka_episode *episode = kafka_first_episode(); episode; episode = kafka_table_next(episode)) {
-        const kafka_client *client = episode->last.subject.client;
-        if (!client->id && episode->last.kind == KAFKA_UNREACHABLE && g_hash_table_lookup(only_clients, client->host))
-            client = g_hash_table_lookup(only_clients, client->host); /* a SYN has no client ID */
-        if (!kafka_is_client_selected(client))
-            continue;
-        tally *counts = &tallies[episode->activity];
-        if (kafka_is_worse(episode, counts->worst))
-            counts->worst = episode;
-        if (!counts->longest || episode->longest > counts->longest->longest)
-            counts->longest = episode;
-        if (episode->severity != KAFKA_NOTE)
-            g_hash_table_insert(
-                harmed, (void *)client,
-                GUINT_TO_POINTER(GPOINTER_TO_UINT(g_hash_table_lookup(harmed, client)) | 1U << episode->activity));
-    }
-    for (const kafka_progress *progress = kafka_first_progress(); progress; progress = kafka_table_next(progress)) {
-        if (!kafka_is_client_selected(progress->client))
-            continue;
-        unsigned harm = GPOINTER_TO_UINT(g_hash_table_lookup(harmed, progress->client));
-        bool is_concerned = g_hash_table_contains(concerned, progress->client) ||
-                            g_hash_table_contains(concerned, progress->client->host);
-        for (unsigned i = 0; i < KAFKA_ACTIVITIES; i++) {
-            tallies[i].clients += ((progress->client->id ? progress->attempted : progress->succeeded) | harm) >> i & 1;
-            tallies[i].succeeded += (progress->succeeded & ~harm) >> i & 1;
-            tallies[i].harmed += harm >> i & 1;
-            tallies[i].concerned += is_concerned && (progress->succeeded >> i & 1);
+/* Frees `names`. */
+static void
+append_names(GString *text, GString *names, unsigned count)
+{
+    g_string_append(text, names->str);
+    if (count > MAX_NAMED)
+        g_string_append_printf(text, " and %u more", count - MAX_NAMED);
+    g_string_free(names, true);
+}
+
+/* ---------------------------------------------------------------------------------------------------- one problem */
+
+static char *
+describe_hosts(const kafka_broker *broker)
+{
+    GPtrArray *peers = kafka_list_peers();
+    GString *names = NULL;
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < peers->len; i++)
+        if (((const kafka_peer *)peers->pdata[i])->broker == broker)
+            add_name(&names, &count, ((const kafka_peer *)peers->pdata[i])->host);
+    g_ptr_array_unref(peers);
+    if (!names)
+        return NULL;
+
+    GString *text = g_string_new(NULL);
+    g_string_printf(text, "it concerns clients of %s, on ", broker->label);
+    append_names(text, names, count);
+    return g_string_free(text, false);
+}
+
+char *
+kafka_describe_victims(const kafka_entry *entry, bool is_harm_known)
+{
+    static const struct {
+        kafka_subject_part part;
+        const char *one, *several;
+    } kinds[] = { { KAFKA_CLIENTS, "", "" },
+                  { KAFKA_GROUPS, "the group ", "the groups " },
+                  { KAFKA_TOPICS, "the topic ", "the topics " } };
+
+    if (entry->harm && entry->harm->severity != KAFKA_NOTE && !is_harm_known)
+        return kafka_describe_harm(NULL, entry->harm);
+    for (unsigned i = 0, count; i < array_length(kinds); i++) {
+        char *names = kafka_list_subjects(entry, kinds[i].part, &count);
+        if (names) {
+            char *text = strstr(entry->lead->summary, names)
+                             ? NULL
+                             : g_strconcat("it affects ", count > 1 ? kinds[i].several : kinds[i].one, names, NULL);
+            g_free(names);
+            return text;
         }
-        tallies[KAFKA_WRITE].unconfirmed += progress->is_unconfirmed;
     }
-    g_hash_table_unref(harmed);
-    g_hash_table_unref(only_clients);
-    g_hash_table_unref(concerned);
+    return entry->lead->subject.broker ? describe_hosts(entry->lead->subject.broker) : NULL;
 }
 
-static char *
-describe_activity(kafka_activity activity, const tally *counts)
+/* -------------------------------------------------------------------------------------------------------- clients */
+
+static void
+count_client(tally *clients, const kafka_client_standing *one)
 {
-    GString *line = g_string_new(NULL);
-    const kafka_episode *longest = counts->longest;
-    unsigned unknown = counts->clients - counts->succeeded - counts->harmed;
+    bool has_role = false;
 
-    if (counts->succeeded < counts->clients)
-        g_string_append_printf(line, "%u of ", counts->succeeded);
-    g_string_append_printf(line, "%u %s%s %s", counts->clients, words[activity].who, KAFKA_PLURAL(counts->clients),
-                           words[activity].did);
-    if (counts->harmed > 0) {
-        char *harm = kafka_describe_harm(NULL, counts->worst);
-        g_string_append_printf(line, counts->harmed > 1 ? " unharmed; worst of %u: " : " unharmed; ", counts->harmed);
-        g_string_append(line, harm);
-        wmem_free(NULL, harm);
-    } else if (longest && longest->longest >= MIN_DELAY) {
-        g_string_append_printf(line, ", with delays of %s %.1f s",
-                               longest->outcome == KAFKA_RECOVERED ? "up to" : "at least",
-                               kafka_seconds(longest->longest));
-    } else if (counts->succeeded > counts->unconfirmed && counts->concerned == 0 && !counts->has_group_alarm) {
-        g_string_append(line, " without delay");
+    for (unsigned i = 0; i < array_length(roles); i++) {
+        if (roles[i].activities != 0 ? one->attempted & roles[i].activities : !has_role) {
+            add_name(&clients->names[i], &clients->counts[i], one->client->id ? one->client->id : one->client->host);
+            has_role = true;
+        }
     }
-    if (counts->harmed == 0 && counts->concerned > 0 && counts->clients == 1)
-        g_string_append(line, "; a finding concerns it");
-    else if (counts->harmed == 0 && counts->concerned > 0)
-        g_string_append_printf(line, "; a finding concerns %u of them", counts->concerned);
-    g_string_append_c(line, '.');
-    if (counts->unconfirmed > 0)
-        g_string_append_printf(line, " No response confirms the records of %u with acks=0.", counts->unconfirmed);
-    if (unknown > 0)
-        g_string_append_printf(line, " The capture does not show whether %u succeeded.", unknown);
-    return g_string_free(line, false);
+    clients->total++;
+    if (!one->worst)
+        return;
+    if (one->standing == KAFKA_CLIENT_HARMED
+            ? kafka_is_worse(one->worst, clients->worst)
+            : one->worst->longest >= (clients->worst ? clients->worst->longest : MIN_DELAY))
+        clients->worst = one->worst;
 }
 
+/* Adds "BEFORE 2 producers (a, b), 1 consumer (c)AFTER" if there are any, and frees the names. */
+static void
+add_clients(GPtrArray *lines, const char *before, tally *clients, const char *after)
+{
+    GString *line = g_string_new(before);
+    const char *separator = "";
+
+    for (unsigned i = 0; i < array_length(roles); i++) {
+        unsigned count = clients->counts[i];
+        if (count == 0)
+            continue;
+        g_string_append_printf(line, "%s%u %s%s (", separator, count,
+                               roles[i].activities == 0 && !*separator ? "client" : roles[i].name, KAFKA_PLURAL(count));
+        append_names(line, clients->names[i], count);
+        g_string_append_c(line, ')');
+        separator = ", ";
+    }
+    if (*separator)
+        g_ptr_array_add(lines, g_strconcat(line->str, after, NULL));
+    g_string_free(line, true);
+}
+
+/* Returns whether any client has made progress. */
+static bool
+count_clients(const GPtrArray *entries, tally tallies[KAFKA_CLIENT_FINE + 1])
+{
+    GArray *clients = kafka_judge_clients();
+    GHashTable *named = g_hash_table_new(NULL, NULL);
+    bool has_progress = false;
+
+    for (unsigned i = 0; i < entries->len; i++) {
+        const kafka_entry *entry = entries->pdata[i];
+        if (kafka_is_problem(entry) && entry->harm)
+            g_hash_table_add(named, (void *)entry->harm->last.subject.client);
+    }
+    for (unsigned i = 0; i < clients->len; i++) {
+        const kafka_client_standing *one = &g_array_index(clients, kafka_client_standing, i);
+        if (!kafka_is_client_selected(one->client))
+            continue;
+        bool has_worked = one->succeeded & ~(1U << KAFKA_CONNECT);
+        has_progress |= has_worked;
+        if (one->standing != KAFKA_CLIENT_CONCERNED && !g_hash_table_contains(named, one->client) &&
+            (one->standing != KAFKA_CLIENT_FINE || has_worked))
+            count_client(&tallies[one->standing], one);
+    }
+    g_hash_table_unref(named);
+    g_array_unref(clients);
+    return has_progress;
+}
+
+/* Those that no problem names. */
+static void
+describe_harmed(kafka_verdict *verdict, tally *clients)
+{
+    if (clients->total == 0)
+        return;
+
+    char *harm = kafka_describe_harm(NULL, clients->worst);
+    char *after = g_strdup_printf(" failed or had to wait. %s%s.", clients->total > 1 ? "Worst: " : "", harm);
+    add_clients(verdict->lines, verdict->has_problems ? "Also: " : "", clients, after);
+    g_free(after);
+    g_free(harm);
+}
+
+static void
+describe_clients(kafka_verdict *verdict, tally tallies[KAFKA_CLIENT_FINE + 1])
+{
+    const kafka_episode *delay = tallies[KAFKA_CLIENT_FINE].worst, *open = tallies[KAFKA_CLIENT_UNDECIDED].worst;
+    char *delays = delay ? g_strdup_printf(", with delays of up to %.1f s.", kafka_seconds(delay->longest)) : NULL;
+
+    describe_harmed(verdict, &tallies[KAFKA_CLIENT_HARMED]);
+    add_clients(verdict->lines, "Fine: ", &tallies[KAFKA_CLIENT_FINE], delays ? delays : ".");
+    g_free(delays);
+    add_clients(verdict->unseen, "No response confirms the writes of ", &tallies[KAFKA_CLIENT_UNCONFIRMED],
+                ", because of acks=0.");
+    add_clients(verdict->unseen, "The capture does not show whether ", &tallies[KAFKA_CLIENT_UNDECIDED], " succeeded.");
+    if (open) {
+        char *harm = kafka_describe_harm(NULL, open);
+        g_ptr_array_add(verdict->unseen, g_strconcat(harm, ".", NULL));
+        g_free(harm);
+    }
+}
+
+/* ---------------------------------------------------------------------------------------------------- the whole */
+
 static char *
-headline(const GPtrArray *entries, bool has_progress, bool is_selection)
+headline(const GPtrArray *entries, bool has_problems, bool has_progress, bool is_selection)
 {
     unsigned counts[KAFKA_ERROR + 1] = { 0 };
 
     for (unsigned i = 0; i < entries->len; i++)
         counts[((const kafka_entry *)entries->pdata[i])->lead->severity]++;
-    if (counts[KAFKA_ERROR] + counts[KAFKA_WARNING] > 0)
+    if (has_problems)
         return g_strdup_printf("%u error%s, %u warning%s, %u note%s", counts[KAFKA_ERROR],
                                KAFKA_PLURAL(counts[KAFKA_ERROR]), counts[KAFKA_WARNING],
                                KAFKA_PLURAL(counts[KAFKA_WARNING]), counts[KAFKA_NOTE],
                                KAFKA_PLURAL(counts[KAFKA_NOTE]));
     if (kafka_capture_totals().messages == 0)
         return g_strdup("No verdict: no Kafka message could be read.");
-    if (has_progress && is_selection)
+    if (counts[KAFKA_ERROR] + counts[KAFKA_WARNING] > 0)
+        return g_strdup("No full verdict: part of the traffic could not be read. The rest shows no problem.");
+    if (is_selection)
         return g_strdup("No problem among the selected findings.");
     return g_strdup(has_progress ? "No problem found."
-                                 : "No verdict: no client was seen to write, read or complete any other work.");
+                                 : "No verdict: the capture shows no successful write, read or other work.");
 }
 
-GPtrArray *
-kafka_verdict(const GPtrArray *entries)
+static void
+add_line(GPtrArray *lines, char *line)
 {
-    GPtrArray *lines = g_ptr_array_new_with_free_func(g_free);
-    tally tallies[KAFKA_ACTIVITIES] = { { 0 } };
+    if (line)
+        g_ptr_array_add(lines, line);
+}
+
+kafka_verdict
+kafka_make_verdict(const GPtrArray *entries)
+{
+    kafka_verdict verdict = { .lines = g_ptr_array_new_with_free_func(g_free),
+                              .unseen = g_ptr_array_new_with_free_func(g_free) };
+    tally tallies[KAFKA_CLIENT_FINE + 1] = { 0 };
     char *left_out = kafka_describe_left_out();
-    bool has_work = false, has_progress = false;
+    bool has_progress = count_clients(entries, tallies);
 
-    count_clients(tallies);
-    for (unsigned i = KAFKA_CONNECT + 1; i < KAFKA_ACTIVITIES; i++) {
-        has_work |= i != KAFKA_ADMINISTER && tallies[i].clients > 0;
-        has_progress |= tallies[i].succeeded > 0;
-    }
-    g_ptr_array_add(lines, headline(entries, has_progress, left_out != NULL));
-    if (left_out)
-        g_ptr_array_add(lines, left_out);
-    for (unsigned i = 0; i < KAFKA_ACTIVITIES; i++)
-        if (tallies[i].harmed > 0 ||
-            (tallies[i].clients > 0 && !(has_work && (i == KAFKA_CONNECT || i == KAFKA_ADMINISTER))))
-            g_ptr_array_add(lines, describe_activity((kafka_activity)i, &tallies[i]));
-    for (unsigned i = 0; i < entries->len; i++) {
-        const kafka_finding *finding = ((const kafka_entry *)entries->pdata[i])->lead;
-        if (finding->cause->limits_verdict)
-            g_ptr_array_add(lines, g_strdup_printf("Not judged in full: %s.", finding->summary));
-    }
+    for (unsigned i = 0; i < entries->len; i++)
+        verdict.has_problems |= kafka_is_problem(entries->pdata[i]);
+    verdict.headline = headline(entries, verdict.has_problems, has_progress, left_out != NULL);
+    describe_clients(&verdict, tallies);
+    add_line(verdict.lines, left_out);
+    add_line(verdict.unseen, kafka_describe_unchecked());
+    return verdict;
+}
 
-    char *unchecked = kafka_describe_unchecked();
-    if (unchecked)
-        g_ptr_array_add(lines, unchecked);
-    return lines;
+void
+kafka_free_verdict(kafka_verdict *verdict)
+{
+    g_free(verdict->headline);
+    g_ptr_array_unref(verdict->lines);
+    g_ptr_array_unref(verdict->unseen);
 }

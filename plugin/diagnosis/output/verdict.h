@@ -1,5 +1,5 @@
 /* verdict.h
- * What worked, what did not, and what could not be judged
+ * The sentences about a capture as a whole: who is affected, who is fine, and what could not be seen
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -9,10 +9,24 @@
 
 #include "diagnosis/judge/entries.h"
 
+typedef struct {
+    bool has_problems;
+    char *headline;    /* the counts if there are problems, else a sentence */
+    GPtrArray *lines;  /* what follows the problems; "Also:" and "Fine:" are labels */
+    GPtrArray *unseen; /* what the capture does not show, apart from the entries about that */
+} kafka_verdict;
+
+/** About the entries of a capture that has ended. */
+kafka_verdict kafka_make_verdict(const GPtrArray *entries);
+void kafka_free_verdict(kafka_verdict *verdict);
+
+/** Is it a warning or an error about Kafka, rather than about what the capture lacks? */
+bool kafka_is_problem(const kafka_entry *entry);
+
 /**
- * Sentences about the entries of a capture that has ended: the headline, what a selection has left out,
- * one for each activity, and those that begin with "Not judged". To be freed with g_ptr_array_unref().
+ * A sentence without its period about whom a problem affects, and how unless `is_harm_known`. NULL if there is nothing
+ * to add to its summary. To be freed with g_free().
  */
-GPtrArray *kafka_verdict(const GPtrArray *entries);
+char *kafka_describe_victims(const kafka_entry *entry, bool is_harm_known);
 
 #endif

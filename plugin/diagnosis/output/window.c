@@ -69,7 +69,8 @@ show_text(void)
                                            current->filter ? "The packet list shows its packets."
                                                            : "It concerns the whole capture.",
                                            current->text)
-                         : g_strdup(window.page);
+                         : g_strconcat(window.steps->len > 0 ? "Overview. The buttons lead to the packets.\n" : "",
+                                       window.page, NULL);
 
     if (ui->set_text && g_strcmp0(text, window.shown) != 0) /* Wireshark clears `ui` when it exits */
         ui->set_text(window.handle, text);
@@ -105,12 +106,7 @@ diagnose(void)
     kafka_capture_size size = { kafka_now.frame, kafka_now.ns > 0 ? kafka_now.ns - kafka_clock_start : 0 };
     char *page = kafka_format_page(size, entries);
 
-    for (unsigned i = 0; i < entries->len; i++)
-        if (kafka_is_on_page(entries, i))
-            add_step(entries->pdata[i]);
-    for (unsigned i = 0; i < entries->len; i++) /* last, so that the others have the numbers of the page */
-        if (!kafka_is_on_page(entries, i))
-            add_step(entries->pdata[i]);
+    kafka_visit_in_page_order(entries, add_step);
     g_ptr_array_unref(entries);
     g_ptr_array_unref(findings);
     return page;
