@@ -9,27 +9,23 @@
 #include "cluster/error_codes.h"
 #include "messages.h"
 
-#define MIN_TIMEOUT (150 * KAFKA_MILLISECOND) /* TCP's is at least 200 ms on Linux */
-
 static kafka_table endpoints = KAFKA_TABLE_OF(kafka_liveness, "endpoints", .lifetime = KAFKA_LASTING);
 static kafka_table captures = KAFKA_TABLE_OF(kafka_capture_liveness, "captures", .lifetime = KAFKA_LASTING);
 
-bool
-kafka_follows_timeout(const kafka_direction *direction, const kafka_tcp_segment *segment, uint32_t new_bytes)
+const kafka_capture_liveness *
+kafka_capture_activity(void)
 {
-    if (segment->flags & TH_SYN)
-        return kafka_now.ns - direction->connection->opened.ns >= MIN_TIMEOUT;
-    return segment->length > 1 && new_bytes == 0 && kafka_now.ns - direction->last_data.ns >= MIN_TIMEOUT;
+    return kafka_table_get(&captures, (kafka_key){ 0 });
 }
 
 static void
 note_segment(kafka_capture_liveness *capture)
 {
-    if (kafka_now.ns - capture->last_segment >= KAFKA_SECOND) {
+    if (capture->last_segment.frame != 0 && kafka_now.ns - capture->last_segment.ns >= KAFKA_MIN_PAUSE) {
         capture->pause_began = capture->last_segment;
-        capture->pause_ended = kafka_now.ns;
+        capture->pause_ended = kafka_now;
     }
-    capture->last_segment = kafka_now.ns;
+    capture->last_segment = kafka_now;
 }
 
 static kafka_liveness *
@@ -49,7 +45,8 @@ note_payload(const kafka_connection *connection)
     if (life->current.began.when.frame != 0 && length >= KAFKA_MIN_SILENCE) {
         life->previous = life->current;
         life->previous.ended = kafka_now;
-        life->previous.is_of_capture = capture->pause_ended - MAX(capture->pause_began, began) > length - length / 20;
+        life->previous.is_of_capture =
+            capture->pause_ended.ns - MAX(capture->pause_began.ns, began) > length - length / 20;
     }
     life->current = (kafka_silence){ .began = kafka_sighting_of(connection, kafka_now) };
     capture->last_payload = kafka_now.ns;
@@ -67,11 +64,11 @@ kafka_update_liveness(const kafka_direction *direction, const kafka_tcp_segment 
 
     kafka_liveness *life =
         is_from_broker && new_bytes > 0 ? note_payload(connection) : kafka_broker_of(connection)->liveness;
+    note_segment(life ? life->capture : kafka_table_get(&captures, (kafka_key){ 0 }));
     if (!life)
         return;
-    note_segment(life->capture);
 
-    bool is_repeated = kafka_follows_timeout(direction, segment, new_bytes);
+    bool is_repeated = direction->path.latest == KAFKA_TIMED_OUT_SEGMENT;
     life->current.has_retransmissions |= is_repeated;
     if (!connection->is_established && (is_repeated || is_from_broker))
         life->capture->last_failed_syn = kafka_now.ns;

@@ -11,6 +11,7 @@
 
 /* Payload shows that the broker's process runs, and any segment that its host does. TLS hides neither. */
 
+#define KAFKA_MIN_PAUSE   KAFKA_SECOND        /* of the whole capture */
 #define KAFKA_MIN_SILENCE (2 * KAFKA_SECOND)  /* shorter ones are not kept */
 #define KAFKA_HANDOVER    (30 * KAFKA_SECOND) /* a controlled shutdown moves leaders within this before it closes */
 
@@ -31,10 +32,11 @@ typedef struct {
 
 /** What all endpoints have in common. */
 typedef struct {
-    int64_t last_segment;
-    int64_t last_payload;             /* of any broker */
-    int64_t last_failed_syn;          /* to an endpoint that had sent data */
-    int64_t pause_began, pause_ended; /* the last time of a second or more without any segment */
+    kafka_moment last_segment;
+    int64_t last_payload;    /* of any broker */
+    int64_t last_failed_syn; /* to an endpoint that had sent data */
+    kafka_moment pause_began,
+        pause_ended; /* the segments around the last time of KAFKA_MIN_PAUSE or more without any */
 } kafka_capture_liveness;
 
 /** It lasts as long as the capture. */
@@ -55,8 +57,8 @@ kafka_sighting_of(const kafka_connection *connection, kafka_moment when)
     return (kafka_sighting){ when, kafka_ref(connection) };
 }
 
-/** Does a segment repeat a SYN or payload after a timeout? Copies in the capture and keep-alives do not. */
-bool kafka_follows_timeout(const kafka_direction *direction, const kafka_tcp_segment *segment, uint32_t new_bytes);
+/** The one record of the capture. */
+const kafka_capture_liveness *kafka_capture_activity(void);
 
 /** Does the connection carry TLS of which no message was decrypted? */
 static inline bool

@@ -9,14 +9,18 @@
 #include <epan/dissectors/packet-tcp.h>
 #include <wsutil/pint.h>
 
-/* Without a SACK, a segment that repeats sooner may be a copy. Linux waits at least 200 ms for an ACK. */
-#define MIN_TIMEOUT   (100 * KAFKA_MILLISECOND)
-#define MAX_ACK_DELAY KAFKA_SECOND /* twice what RFC 9293, 3.8.6.3 allows */
-#define MAX_STALLS    512          /* that are kept for a direction */
+#define MIN_SYN_TIMEOUT (400 * KAFKA_MILLISECOND) /* Windows repeats a SYN after 500 ms, others after a second */
+#define MAX_ACK_DELAY   KAFKA_SECOND              /* twice what RFC 9293, 3.8.6.3 allows */
+#define MAX_STALLS      512                       /* that are kept for a direction */
 
-/* RFC 7323, 2.2 and 2.3; RFC 2018, 3 */
+#define ETHERNET_MSS 1460
+#define MIN_MSS      536
+
+/* RFC 9293, 3.2; RFC 7323, 2.2, 2.3 and 3.2; RFC 2018, 3 */
+#define OPTION_MSS          2
 #define OPTION_WINDOW_SCALE 3
 #define OPTION_SACK         5
+#define OPTION_TIMESTAMPS   8
 #define MAX_WINDOW_SHIFT    14
 #define SACK_BLOCK          8
 
@@ -46,9 +50,13 @@ read_window(kafka_direction *direction, const kafka_tcp_segment *segment)
     kafka_path *path = &direction->path;
     const kafka_path *receiver = &direction->peer->path;
 
-    if (path->is_window_closed && path->oldest.attempts == 0) /* the sender has waited for the reader until now */
+    if (path->window_closed.frame != 0 &&
+        path->oldest.attempts == 0) /* the sender has waited for the reader until now */
         wait_from_now(direction);
-    path->is_window_closed = segment->window == 0;
+    if (segment->window > 0 || segment->flags & (TH_SYN | TH_FIN))
+        path->window_closed = (kafka_moment){ 0 };
+    else if (path->window_closed.frame == 0)
+        path->window_closed = kafka_now;
     if (path->has_syn && receiver->has_syn && !(segment->flags & TH_SYN))
         path->largest_window =
             MAX(path->largest_window, (uint32_t)segment->window << (path->offers_scaling ? receiver->window_shift : 0));
@@ -110,23 +118,75 @@ read_syn(kafka_path *path, const kafka_tcp_segment *segment)
     path->has_syn = segment->has_all_options;
     path->offers_scaling = shift && length == 1;
     path->window_shift = path->offers_scaling ? MIN(*shift, MAX_WINDOW_SHIFT) : 0;
+
+    const uint8_t *mss = kafka_tcp_option(segment, OPTION_MSS, &length);
+    path->mss = mss && length == 2 ? MAX(pntoh16(mss), MIN_MSS) : 0;
 }
 
-/* The segment has bytes that were sent before and are not acknowledged: a retransmission, or a copy. */
+/* False if the timestamp shows that the segment has left its sender no later than an earlier one of the capture. */
+static bool
+read_timestamp(kafka_path *path, const kafka_tcp_segment *segment)
+{
+    unsigned length;
+    const uint8_t *values = kafka_tcp_option(segment, OPTION_TIMESTAMPS, &length);
+
+    if (!values || length != 2 * sizeof(uint32_t))
+        return true;
+    if (path->has_timestamp && (int32_t)(pntoh32(values) - path->timestamp) <= 0)
+        return !path->is_ticking;
+    path->is_ticking = path->has_timestamp;
+    path->has_timestamp = true;
+    path->timestamp = pntoh32(values);
+    return true;
+}
+
+/*
+ * In merged captures of both ends, each segment appears again after the one-way delay. A timeout is longer than the
+ * round trip, and gives the segment a new timestamp.
+ */
+static kafka_segment_kind
+classify(const kafka_direction *direction, const kafka_tcp_segment *segment, uint64_t position, bool is_fresh)
+{
+    const kafka_path *path = &direction->path;
+    const kafka_stall *stall = &path->oldest;
+    uint64_t end = position + segment->length;
+
+    if (segment->flags & TH_SYN) {
+        if (path->last_sent == 0)
+            return KAFKA_NEW_SEGMENT;
+        return is_fresh && kafka_now.ns - path->last_sent >= MIN_SYN_TIMEOUT ? KAFKA_TIMED_OUT_SEGMENT
+                                                                             : KAFKA_COPIED_SEGMENT;
+    }
+    if (segment->length == 0)
+        return KAFKA_EMPTY_SEGMENT;
+    if (position >= MAX(direction->sent_end, direction->acknowledged))
+        return KAFKA_NEW_SEGMENT;
+    if (segment->length == 1)
+        return KAFKA_KEEP_ALIVE_SEGMENT;
+
+    bool is_oldest = position <= direction->acknowledged && end > direction->acknowledged;
+    int64_t since = !is_oldest ? path->last_sent : stall->attempts > 0 ? stall->last.ns : stall->since.ns;
+    if (is_fresh && kafka_now.ns - since >= CLAMP(kafka_round_trip(direction), KAFKA_MIN_TIMEOUT, MAX_ACK_DELAY))
+        return KAFKA_TIMED_OUT_SEGMENT;
+    if (end > direction->acknowledged && position < path->sacked_end && position >= path->resent_end)
+        return KAFKA_REQUESTED_SEGMENT;
+    return end > direction->sent_end || (position < path->unseen_end && end > path->unseen_end - path->unseen_length)
+               ? KAFKA_LATE_SEGMENT
+               : KAFKA_COPIED_SEGMENT;
+}
+
+/* A retransmission is a loss if the receiver lacks its bytes: it waits for them, or has asked for them. */
 static void
-repeat(kafka_direction *direction, uint64_t position, uint32_t length)
+count_loss(kafka_direction *direction, uint64_t position, uint32_t length)
 {
     kafka_path *path = &direction->path;
     kafka_stall *stall = &path->oldest;
     bool is_oldest = position <= direction->acknowledged;
-    bool is_requested = position < path->sacked_end && position >= path->resent_end;
-    int64_t waited = kafka_now.ns - (stall->attempts > 0 ? stall->last : stall->since).ns;
 
-    if (!is_requested && !(is_oldest && waited >= MIN_TIMEOUT))
+    if (position + length <= direction->acknowledged || !(is_oldest || position < path->sacked_end))
         return;
     path->retransmissions++;
     path->resent_end = MAX(path->resent_end, position + length);
-    path->timed_end = 0; /* Karn's algorithm */
     if (!is_oldest)
         return;
     if (stall->attempts++ == 0) {
@@ -142,8 +202,8 @@ kafka_path_send(kafka_direction *direction, const kafka_tcp_segment *segment, ui
 {
     kafka_path *path = &direction->path;
     uint64_t known = MAX(direction->sent_end, direction->acknowledged), end = position + segment->length;
-    bool is_first_syn = segment->flags & TH_SYN && direction->segments == 1;
 
+    path->latest = classify(direction, segment, position, read_timestamp(path, segment));
     if (segment->flags & TH_SYN)
         read_syn(path, segment);
     if (end > known && direction->acknowledged == known)
@@ -152,18 +212,32 @@ kafka_path_send(kafka_direction *direction, const kafka_tcp_segment *segment, ui
         path->unseen_end = position;
         path->unseen_length = (uint32_t)(position - known);
         path->may_be_lacking = segment->length == 0 && known == direction->acknowledged &&
-                               kafka_now.ns - path->last_ack <= kafka_round_trip(direction) + MIN_TIMEOUT;
+                               kafka_now.ns - path->last_ack <= kafka_round_trip(direction) + KAFKA_MIN_TIMEOUT;
     }
-    if (position < known && segment->length > 1) { /* keep-alives and window probes repeat one byte */
-        if (direction->acknowledged != 0 && end > direction->acknowledged)
-            repeat(direction, position, segment->length);
-    } else if (path->timed_end == 0 && (is_first_syn || (end > known && segment->length > 0))) {
+    if (path->latest == KAFKA_TIMED_OUT_SEGMENT || path->latest == KAFKA_REQUESTED_SEGMENT) {
+        path->last_sent = kafka_now.ns;
+        if (segment->length > 0)
+            count_loss(direction, position, segment->length);
+    } else if (path->latest == KAFKA_NEW_SEGMENT) {
+        path->last_sent = kafka_now.ns;
+    }
+    /* A retransmission can only lengthen a sample, and the shortest one counts. */
+    if (path->latest == KAFKA_NEW_SEGMENT && path->timed_end == 0) {
         path->timed_end = end;
         path->timed_at = kafka_now.ns;
     }
 }
 
 /* ---------------------------------------------------------------------------------------------------------- results */
+
+uint32_t
+kafka_packets_in(const kafka_direction *direction, uint32_t length)
+{
+    uint32_t own = direction->path.mss, peer = direction->peer->path.mss;
+    uint32_t mss = own && peer ? MIN(own, peer) : ETHERNET_MSS;
+
+    return length / mss + (length % mss > 0);
+}
 
 int64_t
 kafka_round_trip(const kafka_direction *direction)

@@ -17,11 +17,17 @@
  * A segment that is lost before it reaches the point of capture shows only if a later one overtakes it.
  */
 
+/** TCP retransmits no sooner without a SACK. Linux waits at least 200 ms for an ACK. */
+#define KAFKA_MIN_TIMEOUT (100 * KAFKA_MILLISECOND)
+
 /** Applies the ACK of a segment to the opposite direction, `acknowledged`, which was at `before` until now. */
 void kafka_path_acknowledge(kafka_direction *acknowledged, const kafka_tcp_segment *segment, uint64_t before);
 
-/** Applies a segment at `position`, before it has moved the direction's `sent_end`. */
+/** Classifies and applies a segment at `position`, before it has moved the direction's `sent_end`. */
 void kafka_path_send(kafka_direction *direction, const kafka_tcp_segment *segment, uint64_t position);
+
+/** The number of packets on the wire for a payload. With segmentation offload, a captured segment is up to 45. */
+uint32_t kafka_packets_in(const kafka_direction *direction, uint32_t length);
 
 /** The round trip between the two ends; 0 if it is unknown. */
 int64_t kafka_round_trip(const kafka_direction *direction);

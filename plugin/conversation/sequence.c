@@ -88,6 +88,7 @@ uint32_t
 kafka_apply_numbers(kafka_direction *direction, const kafka_tcp_segment *segment)
 {
     direction->segments++;
+    direction->path.latest = KAFKA_EMPTY_SEGMENT;
     direction->has_sent_syn |= (segment->flags & TH_SYN) != 0;
     if (segment->flags & TH_ACK) {
         uint64_t before = direction->peer->acknowledged;

@@ -250,12 +250,19 @@ severity_of(const kafka_occurrence *occurrence)
     return occurrence->cause->is_by_outcome ? KAFKA_NOTE : occurrence->cause->severity;
 }
 
+static kafka_severity
+severity_by_count(const kafka_finding *finding)
+{
+    return finding->cause->min_repeats > 0 && finding->count >= finding->cause->min_repeats ? KAFKA_WARNING
+                                                                                            : KAFKA_NOTE;
+}
+
 static bool
 outweighs(const kafka_occurrence *occurrence, const kafka_finding *finding)
 {
     if (!finding || finding->count == 0)
         return true;
-    if (severity_of(occurrence) != finding->severity)
+    if (MAX(severity_of(occurrence), severity_by_count(finding)) != finding->severity)
         return severity_of(occurrence) > finding->severity;
     return occurrence->weight > finding->weight;
 }
@@ -290,6 +297,7 @@ kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
     bool represents = outweighs(occurrence, finding);
 
     finding->count = occurrence->total > 0 ? MAX(finding->count, occurrence->total) : finding->count + 1;
+    finding->severity = MAX(finding->severity, severity_by_count(finding));
     if (occurrence->since.frame != 0) {
         finding->has_other_streams |=
             occurrence->first_connection.id != occurrence->connection.id && occurrence->total > 2;
@@ -310,6 +318,10 @@ kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
         wmem_free(kafka_text_scope(), occurrence->evidence);
         wmem_free(kafka_text_scope(), occurrence->marked_evidence);
     }
+    if (annotation && occurrence->expert_text) {
+        annotation->text = wmem_strdup(kafka_text_scope(), occurrence->expert_text);
+        annotation = NULL;
+    }
     if (!annotation && !represents)
         return NULL;
 
@@ -325,7 +337,7 @@ kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
     replace_text(&finding->evidence, occurrence->evidence);
     replace_text(&finding->marked_evidence, occurrence->marked_evidence);
     finding->weight = occurrence->weight;
-    finding->severity = severity_of(occurrence);
+    finding->severity = MAX(severity_of(occurrence), severity_by_count(finding));
     finding->advice = occurrence->advice ? occurrence->advice : occurrence->cause->advice;
     finding->error_name = occurrence->error_name;
     finding->harm = occurrence->episode;

@@ -37,8 +37,9 @@ typedef struct {
     const char *advice;
     const char *filter; /* narrows the display filter, and must match each reported frame; NULL: whole connections */
     const char *error_names; /* the error codes that it explains besides those in symptoms.c, separated by spaces */
-    unsigned explains; /* the kafka_setback bits of the harm that it accounts for: see harm.h */
+    unsigned explains;       /* the kafka_setback bits of the harm that it accounts for: see harm.h */
     bool is_by_outcome;   /* a finding is a note unless it explains harm; `severity` is only that of the expert info */
+    unsigned min_repeats; /* a finding with this many occurrences is at least a warning; 0: no such rule */
     bool limits_verdict;  /* it is about what the capture lacks */
     bool is_cluster_wide; /* it explains the harm and the symptoms of any subject in its cluster */
     kafka_placement placement;
@@ -74,6 +75,7 @@ typedef struct {
     bool has_severity;
     const char *advice;               /* a lasting text; NULL: that of the cause */
     char *evidence, *marked_evidence; /* see kafka_add_evidence() */
+    const char *expert_text;          /* of its expert info, if stored golden texts fix that; NULL: the summary */
     const char *error_name;           /* if it is about one error code */
     const kafka_episode *episode;     /* the harm that it explains for certain; NULL: none */
     kafka_moment settled;             /* see kafka_finding */

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "cluster/liveness.h"
 #include "diagnosis/core/origins.h"
 #include "goals.h"
 
@@ -11,18 +12,15 @@
 #define MIN_CLOSING   (2 * KAFKA_SECOND) /* a broker that closes at the same request for this long is not restarting */
 #define MAX_SILENCE   (2 * KAFKA_MINUTE) /* clients close a connection after 30 or 60 s without a response */
 
-#define MIN_TIMEOUT  (100 * KAFKA_MILLISECOND) /* a segment that repeats sooner is a copy, not a retransmission */
 #define MIN_PROBES   2
 #define MIN_STALL    KAFKA_SECOND
-#define MAX_STALL    (2 * KAFKA_SECOND) /* three retransmissions of one segment; no ordinary loss takes so many */
-#define MIN_BLACKOUT KAFKA_SECOND
+#define MAX_STALL    (2 * KAFKA_SECOND)  /* three retransmissions of one segment; no ordinary loss takes so many */
 #define MIN_INTERVAL (10 * KAFKA_SECOND) /* between two merged files that are separate captures */
 
 /* Bytes of one direction that do not arrive. */
 typedef struct {
     kafka_moment since; /* when the oldest of them was sent, or the window closed */
     uint64_t acknowledged;
-    int64_t last_probe;
     unsigned probes; /* retransmissions, or zero windows */
     bool is_reported;
     kafka_goal goal; /* if so */
@@ -36,14 +34,9 @@ typedef struct {
     int64_t last_segment;
 } connection_state;
 
-/* A capture that was suspended lacks the responses and the closes of that time. */
-typedef struct {
-    int64_t last_segment;
-    uint32_t last_frame;
-    uint32_t last_blackout; /* the frame that shows it */
-} capture_state;
-
-static kafka_table captures = KAFKA_TABLE_OF(capture_state, "captures", .lifetime = KAFKA_LASTING);
+/* A capture that was suspended lacks the responses and the closes of that time. This is the last frame that shows it.
+ */
+static kafka_table blackouts = KAFKA_TABLE_OF(uint32_t, "captures", .lifetime = KAFKA_LASTING);
 
 /* Waits add up by broker, whatever the partitions are. */
 static kafka_goal
@@ -142,9 +135,6 @@ probe(const kafka_event *event, bool is_from_client, const char *detail)
 {
     stall *bytes = &((connection_state *)event->state)->stalls[is_from_client];
 
-    if (event->now.ns - bytes->last_probe < MIN_TIMEOUT)
-        return;
-    bytes->last_probe = event->now.ns;
     if (++bytes->probes >= MIN_PROBES && event->now.ns - bytes->since.ns >= MIN_STALL &&
         event->connection->closed_by == KAFKA_NOBODY)
         report_stall(event, bytes, detail);
@@ -156,21 +146,23 @@ watch_delivery(const kafka_event *event)
     connection_state *state = event->state;
     const kafka_connection *connection = event->connection;
     const kafka_direction *own = event->is_from_client ? connection->from_client : connection->from_broker;
+    kafka_moment window_closed = own->peer->path.window_closed;
     stall *sent = &state->stalls[event->is_from_client], *received = &state->stalls[!event->is_from_client];
 
     if (own->peer->acknowledged != received->acknowledged) {
         if (received->is_reported)
             kafka_succeed_at(received->goal, event->now);
-        *received = (stall){ .acknowledged = own->peer->acknowledged, .last_probe = event->now.ns };
+        *received = (stall){ .acknowledged = own->peer->acknowledged };
         if (kafka_bytes_in_flight(own->peer) > 0)
             received->since = event->now;
     } else if (!received->is_reported && received->since.frame != 0 &&
                event->now.ns - received->since.ns >= MIN_OPEN_WAIT &&
                (event->segment->flags & (TH_ACK | TH_RST)) == TH_ACK && kafka_bytes_in_flight(own->peer) > 1) {
         report_stall(event, received,
-                     "still does not acknowledge bytes that were sent then"); /* seen at the receiver */
+                     "shows that the receiver still lacks bytes that were sent earlier"); /* seen at the receiver */
     }
-    if (event->segment->window == 0 && !(event->segment->flags & (TH_SYN | TH_FIN | TH_RST))) {
+    if (window_closed.frame == event->now.frame ||
+        (window_closed.frame != 0 && event->now.ns - window_closed.ns >= KAFKA_MIN_TIMEOUT)) {
         if (received->since.frame == 0)
             received->since = event->now;
         probe(event, !event->is_from_client,
@@ -179,33 +171,40 @@ watch_delivery(const kafka_event *event)
     }
     if (event->new_bytes > 0 && sent->since.frame == 0) {
         sent->since = event->now;
-        sent->last_probe = event->now.ns;
-    } else if (event->segment->length > 1 && event->new_bytes == 0 && sent->since.frame != 0 &&
-               own->peer->segments > 0) {
+    } else if (own->path.latest == KAFKA_TIMED_OUT_SEGMENT && sent->since.frame != 0 && own->peer->segments > 0) {
         probe(event, event->is_from_client,
-              event->is_from_client ? "repeats bytes that the broker's host does not acknowledge"
-                                    : "repeats bytes of a response that the client's host does not acknowledge");
+              event->is_from_client ? "is a retransmission that gets no ACK: packets towards the broker are lost"
+                                    : "is a retransmission that gets no ACK: packets towards the client are lost");
     }
+}
+
+/* A quiet time is no blackout, unless bytes are missing afterwards, a connection lacks its start, or a file ends. */
+static bool
+follows_blackout(const kafka_event *event, int64_t previous)
+{
+    const kafka_connection *connection = event->connection;
+
+    if (previous != 0 && event->now.ns - previous < KAFKA_MIN_PAUSE)
+        return false;
+    if (previous != 0 && (connection->last_gap == event->now.frame ||
+                          connection->from_client->faults.missing.last_frame == event->now.frame))
+        return true;
+
+    const kafka_capture_liveness *capture = kafka_capture_activity();
+    return capture->pause_ended.frame == event->now.frame &&
+           ((previous == 0 && !(event->segment->flags & TH_SYN)) ||
+            (event->now.ns - capture->pause_began.ns >= MIN_INTERVAL &&
+             kafka_origin_of(event->now.frame).path != kafka_origin_of(capture->pause_began.frame).path));
 }
 
 static void
 on_segment(const kafka_event *event)
 {
     connection_state *state = event->state;
-    const kafka_connection *connection = event->connection;
-    capture_state *capture = kafka_table_get(&captures, (kafka_key){ 0 });
-    bool shows_loss = connection->last_gap == event->now.frame ||
-                      connection->from_client->faults.missing.last_frame == event->now.frame;
 
-    if (state->last_segment != 0 ? shows_loss && event->now.ns - state->last_segment >= MIN_BLACKOUT
-                                 : !(event->segment->flags & TH_SYN) && capture->last_segment != 0 &&
-                                       event->now.ns - capture->last_segment >= MIN_BLACKOUT)
-        capture->last_blackout = event->now.frame;
-    if (capture->last_segment != 0 && event->now.ns - capture->last_segment >= MIN_INTERVAL &&
-        kafka_origin_of(event->now.frame).path != kafka_origin_of(capture->last_frame).path)
-        capture->last_blackout = event->now.frame;
-    capture->last_frame = event->now.frame;
-    capture->last_segment = state->last_segment = event->now.ns;
+    if (follows_blackout(event, state->last_segment))
+        *(uint32_t *)kafka_table_get(&blackouts, (kafka_key){ 0 }) = event->now.frame;
+    state->last_segment = event->now.ns;
     watch_delivery(event);
 }
 
@@ -228,10 +227,10 @@ static bool
 is_still_waiting(const kafka_event *event, const kafka_request *request)
 {
     const connection_state *state = event->state;
-    const capture_state *capture = kafka_table_get(&captures, (kafka_key){ 0 });
+    const uint32_t *last_blackout = kafka_table_get(&blackouts, (kafka_key){ 0 });
 
     return event->connection->from_client->last_acknowledgment >= request->sent.frame && !request->is_cut_by_close &&
-           !state->stalls[true].is_reported && capture->last_blackout < request->sent.frame &&
+           !state->stalls[true].is_reported && *last_blackout < request->sent.frame &&
            event->now.ns - state->last_segment < MAX_SILENCE + request->wait_ms * KAFKA_MILLISECOND;
 }
 
@@ -282,7 +281,7 @@ on_end(const kafka_event *event)
         failure.detail = "closes the connection before the broker has responded";
         failure.patience = is_overdue ? failure.patience : MIN_CLOSING;
     } else if (is_closed) {
-        failure.detail = "closes the connection: the client has waited in vain";
+        failure.detail = "closes the connection: the client gives up waiting";
     } else {
         failure.detail = "is acknowledged by the broker's host, but has no response when the capture ends";
         failure.patience = MAX(failure.patience, MIN_OPEN_WAIT);

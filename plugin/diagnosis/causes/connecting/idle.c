@@ -6,17 +6,19 @@
 
 #include <epan/dissectors/packet-tcp.h>
 
+#include "cluster/traits.h"
 #include "diagnosis/core/analyzer.h"
 
 #define MIN_IDLE            (15 * KAFKA_SECOND) /* below the idle timeouts in use, above heartbeats and long polls */
 #define MIN_RETRANSMISSIONS 3                   /* fewer are ordinary packet loss */
-#define MIN_TIMEOUT         (100 * KAFKA_MILLISECOND) /* a segment that repeats sooner is a copy, not a retransmission */
 
-#define ADVICE                                                                                                     \
-    "Set connections.max.idle.ms and metadata.max.age.ms (librdkafka: topic.metadata.refresh.interval.ms) of the " \
-    "client below the idle timeout of the load balancer, NAT or firewall on the path. librdkafka's "               \
-    "socket.keepalive.enable=true helps only if the system's keep-alive time is below that timeout too (Linux: "   \
+#define BELOW_TIMEOUT " of the client below the idle timeout of the load balancer, NAT or firewall on the path."
+#define KEEP_ALIVE                                                                                                \
+    " socket.keepalive.enable=true helps only if the system's keep-alive time is below that timeout too (Linux: " \
     "net.ipv4.tcp_keepalive_time, two hours by default)."
+#define ADVICE                                                          \
+    "Set connections.max.idle.ms and metadata.max.age.ms (librdkafka: " \
+    "topic.metadata.refresh.interval.ms)" BELOW_TIMEOUT " librdkafka's" KEEP_ALIVE
 
 static kafka_cause dropped = {
     .id = KAFKA_CAUSE_IDLE_DROPPED,
@@ -63,7 +65,7 @@ on_segment(const kafka_event *event)
         if (!(event->segment->flags & TH_RST))
             state->resumed.frame = 0;
     } else if (state->resumed.frame != 0) {
-        if (event->segment->length > event->new_bytes && event->now.ns - state->last_attempt >= MIN_TIMEOUT) {
+        if (event->connection->from_client->path.latest == KAFKA_TIMED_OUT_SEGMENT) {
             state->retransmissions++;
             state->last_attempt = event->now.ns;
         }
@@ -116,19 +118,23 @@ report(const connection_state *suspect)
         .connection = *connection,
         .when = suspect->resumed,
         .weight = -suspect->idle, /* the shortest pause is closest to the timeout */
+        .advice = kafka_for_library(
+            connection->client, "Set connections.max.idle.ms and metadata.max.age.ms" BELOW_TIMEOUT,
+            "Set connections.max.idle.ms and topic.metadata.refresh.interval.ms" BELOW_TIMEOUT KEEP_ALIVE, NULL),
     };
-    kafka_finding *finding = kafka_report(&found, "Connection %s after %.0f s of idleness, probably by a middlebox",
-                                          is_dropped ? "dropped" : "reset", kafka_seconds(suspect->idle));
 
     if (is_dropped) {
-        kafka_set_evidence(finding, "Frame %u is retransmitted %u times in %.1f s and never acknowledged. %s",
+        kafka_add_evidence(&found, "Frame %u is retransmitted %u times in %.1f s and never acknowledged. %s",
                            found.when.frame, suspect->retransmissions,
                            kafka_seconds(suspect->last_attempt - found.when.ns), afterwards);
     } else {
-        kafka_set_evidence(finding, "Frame %u is answered with RST in frame %u, without a FIN before. %s",
+        kafka_add_evidence(&found, "Frame %u is answered with RST in frame %u, without a FIN before. %s",
                            found.when.frame, suspect->closed.frame, afterwards);
-        kafka_add_frame(finding, *connection, suspect->closed);
+        kafka_add_example(&found, *connection, suspect->closed);
     }
+    kafka_report(&found,
+                 "A connection to %s is %s after %.0f s of idleness, probably by a firewall, NAT or load balancer",
+                 connection->broker->label, is_dropped ? "dropped" : "reset", kafka_seconds(suspect->idle));
 }
 
 static void

@@ -108,15 +108,21 @@ extend(kafka_run *run, const kafka_connection *connection)
     kafka_join_runs(run, &(kafka_run){ 1, 0, connection->opened, connection->closed, ref, ref });
 }
 
-static kafka_finding *
-report(const kafka_run *run, const char *action)
+static kafka_occurrence
+occurrence_of(const kafka_run *run)
 {
     kafka_occurrence found = kafka_occurrence_of_run(run, &connection_limit);
-    const char *host = run->last_connection.client->host;
 
-    found.subject = (kafka_subject){ .client = kafka_client_of(host, NULL), .broker = run->last_connection.broker };
-    return kafka_report(&found, "%s %s new connections of %s, probably because of a connection limit",
-                        found.subject.broker->label, action, host);
+    found.subject = (kafka_subject){ .client = kafka_client_of(run->last_connection.client->host, NULL),
+                                     .broker = run->last_connection.broker };
+    return found;
+}
+
+static void
+report(const kafka_occurrence *found, const char *action)
+{
+    kafka_report(found, "Broker %s %s new connections from %s, probably because of a connection limit",
+                 kafka_broker_label(found->subject.broker).text, action, found->subject.client->host);
 }
 
 /* A broker that shuts down, or a proxy that has lost it, does not serve the old connections either. */
@@ -131,12 +137,16 @@ on_closed(const kafka_connection *connection, const listener *known)
     if (run->count < MIN_CLOSED ||
         !(host->has_served || (host->open >= MIN_IDLE_ONES && run->last.ns - run->first.ns >= MAX_CLOSE_DELAY)))
         return;
-    kafka_set_evidence(report(run, "closes"),
-                       "In %.1f s, it accepts %" PRIu64 " connections and closes them without sending a byte%s. The "
-                       "capture shows %u of this host that stay%s open. A load balancer with a dead backend would do "
-                       "the same.",
+
+    kafka_occurrence found = occurrence_of(run);
+    kafka_add_evidence(&found,
+                       "In %.1f s, the broker accepts %" PRIu64
+                       " connections and closes them without sending a byte%s. "
+                       "This host already has at least %u open connection%s. A load balancer with a dead backend "
+                       "would look the same.",
                        kafka_run_seconds(run), run->count, host->has_served ? ", while it serves older ones" : "",
-                       host->open, host->open == 1 ? "s" : "");
+                       host->open, KAFKA_PLURAL(host->open));
+    report(&found, "closes");
 }
 
 static void
@@ -145,12 +155,16 @@ on_ignored(const kafka_connection *connection)
     kafka_run *run = &visitor_of(connection, kafka_broker_of(connection))->ignored;
 
     extend(run, connection);
-    if (run->count >= MIN_IGNORED)
-        kafka_set_evidence(report(run, "ignores"),
-                           "In %.1f s, its kernel acknowledges the first bytes of %" PRIu64
-                           " connections, but it sends nothing until the client gives up, while it serves older ones. "
-                           "That is how max.connections acts; a blocked network thread would do the same.",
-                           kafka_run_seconds(run), run->count);
+    if (run->count < MIN_IGNORED)
+        return;
+
+    kafka_occurrence found = occurrence_of(run);
+    kafka_add_evidence(&found,
+                       "In %.1f s, the broker's host accepts %" PRIu64 " connections, but the broker sends nothing on "
+                       "them until the client gives up. It still serves older ones. That is how max.connections acts; "
+                       "a blocked network thread would look the same.",
+                       kafka_run_seconds(run), run->count);
+    report(&found, "ignores");
 }
 
 static void

@@ -58,8 +58,8 @@ route_of(const kafka_direction *direction)
     return kafka_table_get(&routes, (kafka_key){ sender_of(direction), sender_of(direction->peer), 0 });
 }
 
-static kafka_finding *
-report(const kafka_direction *direction, kafka_moment since, kafka_moment until, bool is_certain)
+static kafka_occurrence
+count_hole(const kafka_direction *direction, kafka_moment since, kafka_moment until, bool is_certain)
 {
     const kafka_connection *connection = direction->connection;
     kafka_run *run = kafka_table_get(&holes, (kafka_key){ .first = connection->client->host });
@@ -69,8 +69,14 @@ report(const kafka_direction *direction, kafka_moment since, kafka_moment until,
     kafka_occurrence found = kafka_occurrence_of_run(run, &black_hole);
     found.subject.client = kafka_client_of(connection->client->host, NULL);
     found.weight = is_certain;
-    return kafka_report(&found, "Large packets from %s to %s are %sdropped on the path, while small ones pass",
-                        sender_of(direction), sender_of(direction->peer), is_certain ? "" : "probably ");
+    return found;
+}
+
+static void
+report(const kafka_occurrence *found, const kafka_direction *direction)
+{
+    kafka_report(found, "Large packets from %s to %s are %sdropped on the path, while small ones pass",
+                 sender_of(direction), sender_of(direction->peer), found->weight ? "" : "probably ");
 }
 
 static bool
@@ -92,14 +98,16 @@ judge_retransmissions(const kafka_direction *direction, const direction_state *s
     if (!is_overtaken && !stall->repaired &&
         !(is_first_large && state->idle < MAX_IDLE && (state->others_pass || has_recurred)))
         return;
-    kafka_set_evidence(report(direction, stall->first, stall->last, is_overtaken),
-                       "A segment of %u bytes is sent again %u times in %.1f s, from frame %u on, %s. %s",
+
+    kafka_occurrence found = count_hole(direction, stall->first, stall->last, is_overtaken);
+    kafka_add_evidence(&found, "A segment of %u bytes is retransmitted %u times in %.1f s, from frame %u on, %s. %s",
                        stall->first_length, stall->attempts, kafka_seconds(stall->last.ns - stall->since.ns),
                        stall->first.frame,
                        stall->repaired ? "and arrives only when it is made smaller" : "and is never acknowledged",
                        is_overtaken      ? "The receiver reports with SACK that a smaller one after it has arrived."
                        : stall->repaired ? "That is how TCP probes for a black hole."
                                          : "Smaller segments between these hosts are acknowledged.");
+    report(&found, direction);
 }
 
 /* Beyond the hole, the capture has only the small rest of a message. */
@@ -113,11 +121,14 @@ judge_missing(const kafka_event *event, const kafka_direction *direction, const 
         stall->overtaking == 0 || state->directions[kafka_is_from_client(direction)].last_large > stall->position ||
         event->now.ns - stall->since.ns < MIN_WAIT)
         return;
-    kafka_set_evidence(
-        report(direction, stall->since, state->last, false),
-        "From frame %u on, the receiver lacks %u bytes for %.1f s, and no retransmission of them gets "
-        "as far as the point of capture. It reports with SACK that the %u bytes after them have arrived.",
+
+    kafka_occurrence found = count_hole(direction, stall->since, state->last, false);
+    kafka_add_evidence(
+        &found,
+        "From frame %u on, the receiver waits for %u missing bytes for %.1f s, and no retransmission reaches "
+        "the point of capture. It reports with SACK that the %u bytes after them have arrived.",
         stall->since.frame, path->unseen_length, kafka_seconds(event->now.ns - stall->since.ns), stall->overtaking);
+    report(&found, direction);
 }
 
 static void

@@ -8,7 +8,7 @@
 
 /* TCP loses a segment now and then to find the capacity of a link. That stays far below one in a hundred. */
 #define MIN_LOSSES     10
-#define MAX_PER_LOSS   100  /* segments with payload */
+#define MAX_PER_LOSS   100  /* packets with payload */
 #define MIN_OCCASIONS  5    /* a link that is cut once stalls all of its connections at the same time */
 #define MIN_COST       0.01 /* of the time; segments that merely overtake each other cost less */
 #define MAX_PAUSE      (30 * KAFKA_SECOND)
@@ -25,7 +25,7 @@ static kafka_cause packet_loss = {
     .severity = KAFKA_WARNING,
     .advice = "Look for errors and drops on the interfaces between these hosts (ip -s link, ethtool -S INTERFACE, the "
               "switch), for a saturated link or a cloud instance's network allowance, and for a full connection "
-              "tracking table. Captures at both ends show where the packets disappear. No setting of Kafka mends this.",
+              "tracking table. Captures at both ends show where the packets disappear. No Kafka setting fixes this.",
     .explains = KAFKA_NO_RESPONSE,
 };
 
@@ -92,15 +92,15 @@ report(const losses *known, uint64_t counter, const kafka_client *host, const ka
     uint64_t total = segments_in(known, counter);
 
     found.subject = (kafka_subject){ .client = host, .broker = host ? NULL : broker };
-    kafka_finding *finding = kafka_report(&found, "Packet loss of at least %.1f%% between %s and %s",
-                                          100.0 * (double)known->retransmissions / (double)total,
-                                          host ? host->host : "several hosts", broker ? broker->label : "the brokers");
-    kafka_set_evidence(finding,
-                       "In %.1f s, %" PRIu64 " of %" PRIu64 " segments with payload have to be sent again, %" PRIu64
-                       " of them by the client. Connections wait %.1f s for them in all, and up to %.3f s at a time: "
-                       "see kafka.time.retransmit. The receiver lacked them, so this is no fault of the capture.",
+    kafka_add_evidence(&found,
+                       "In %.1f s, %" PRIu64 " of %" PRIu64 " packets with payload are retransmitted, %" PRIu64
+                       " of them by the client. Connections wait %.1f s for them in total, and up to %.3f s at a time "
+                       "(kafka.time.retransmit).",
                        kafka_run_seconds(&known->stalls), known->retransmissions, total, known->from_client,
                        kafka_seconds((int64_t)known->stalls.amount), kafka_seconds(known->longest));
+    kafka_report(&found, "Packet loss of at least %.1f%% between %s and %s",
+                 100.0 * (double)known->retransmissions / (double)total, host ? host->host : "several hosts",
+                 broker ? broker->label : "the brokers");
 }
 
 /* The fault is at the end that the losses have in common. */
@@ -136,8 +136,10 @@ on_segment(const kafka_event *event)
         state->of_host = kafka_table_get(&segments, (kafka_key){ .first = connection->client->host });
         state->of_broker = kafka_table_get(&segments, (kafka_key){ .first = connection->broker });
     }
-    ++*state->of_host;
-    ++*state->of_broker;
+
+    uint32_t packets = MAX(kafka_packets_in(acknowledged->peer, event->new_bytes), 1);
+    *state->of_host += packets;
+    *state->of_broker += packets;
     if (stall)
         on_repair(event, acknowledged, stall);
 }
@@ -158,14 +160,13 @@ on_end(const kafka_event *event)
         found.subject =
             (kafka_subject){ .client = kafka_client_of(connection->client->host, NULL), .variant = &series };
         found.when = stall->since;
-        kafka_finding *finding =
-            kafka_report(&found, "The network, not the capture, has dropped bytes %s %s",
-                         kafka_is_from_client(direction) ? "to" : "from", connection->broker->label);
-        kafka_set_evidence(finding,
+        kafka_rate(&found, KAFKA_NOTE);
+        kafka_add_evidence(&found,
                            "Frame %u shows that %u bytes were sent. The receiver does not acknowledge them, and no "
                            "retransmission is captured. A firewall or a broken link could have dropped them.",
                            stall->since.frame, direction->path.unseen_length);
-        kafka_set_severity(finding, KAFKA_NOTE);
+        kafka_report(&found, "The network, not the capture, drops bytes %s %s",
+                     kafka_is_from_client(direction) ? "to" : "from", connection->broker->label);
     }
 }
 

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "cluster/traits.h"
 #include "diagnosis/core/runs.h"
 
 /*
@@ -18,16 +19,16 @@
 #define MAX_JITTER     1500                     /* bytes by which bursts of one size differ: a segment */
 #define MIN_PERCENT    75 /* of the window; a sender leaves a part unused to form large segments */
 
-#define BUFFER_ADVICE                                                                                               \
-    " to the desired throughput times the round trip, or set them to -1 (librdkafka: 0), so that the system tunes " \
-    "them. On Linux, net.core.rmem_max and wmem_max cap explicit sizes, and net.ipv4.tcp_rmem and tcp_wmem tuned "  \
-    "ones."
-#define RESPONSE_ADVICE                                                                             \
-    "Raise the client's receive.buffer.bytes (librdkafka: socket.receive.buffer.bytes; followers: " \
-    "replica.socket.receive.buffer.bytes) and the broker's socket.send.buffer.bytes" BUFFER_ADVICE
-#define REQUEST_ADVICE                                                                              \
-    "Raise the client's send.buffer.bytes (librdkafka: socket.send.buffer.bytes) and the broker's " \
-    "socket.receive.buffer.bytes" BUFFER_ADVICE
+#define BUFFER_ADVICE(client, broker, automatic)                                                               \
+    "Raise " client " and the broker's " broker " to the desired throughput times the round trip, or let the " \
+    "system tune them with the value " automatic ". On Linux, net.core.rmem_max and wmem_max cap explicit "    \
+    "sizes, and net.ipv4.tcp_rmem and tcp_wmem tuned ones."
+#define RESPONSE_ADVICE(client, automatic) BUFFER_ADVICE(client, "socket.send.buffer.bytes", automatic)
+#define REQUEST_ADVICE(client, automatic)  BUFFER_ADVICE(client, "socket.receive.buffer.bytes", automatic)
+#define ANY_RESPONSE_ADVICE                                                                                   \
+    RESPONSE_ADVICE("the client's receive.buffer.bytes (librdkafka: socket.receive.buffer.bytes; followers: " \
+                    "replica.socket.receive.buffer.bytes)",                                                   \
+                    "-1 (librdkafka: 0)")
 
 static kafka_cause small_window = {
     .id = KAFKA_CAUSE_SMALL_WINDOW,
@@ -38,7 +39,7 @@ static kafka_cause small_window = {
     .name = "small_window",
     .title = "TCP window limits the throughput",
     .severity = KAFKA_WARNING,
-    .advice = RESPONSE_ADVICE,
+    .advice = ANY_RESPONSE_ADVICE,
     .explains = KAFKA_LATE,
 };
 
@@ -138,8 +139,24 @@ on_segment(const kafka_event *event)
         return;
     if (event->new_bytes > 0)
         on_data(event, direction);
-    if (event->segment->window == 0)
+    if (direction->peer->path.window_closed.frame != 0)
         state_of(direction->peer, kafka_table_get)->is_disturbed = true;
+}
+
+static const char *
+advice_for(const kafka_client *client, bool is_from_client)
+{
+    if (is_from_client)
+        return kafka_for_library(
+            client, REQUEST_ADVICE("the client's send.buffer.bytes", "-1"),
+            REQUEST_ADVICE("the client's socket.send.buffer.bytes", "0 in the client and -1 in the broker"),
+            REQUEST_ADVICE("the client's send.buffer.bytes (librdkafka: socket.send.buffer.bytes)",
+                           "-1 (librdkafka: 0)"));
+    return kafka_for_library(
+        client,
+        RESPONSE_ADVICE("the client's receive.buffer.bytes (followers: replica.socket.receive.buffer.bytes)", "-1"),
+        RESPONSE_ADVICE("the client's socket.receive.buffer.bytes", "0 in the client and -1 in the broker"),
+        ANY_RESPONSE_ADVICE);
 }
 
 static void
@@ -157,21 +174,20 @@ report(const kafka_direction *direction, const direction_state *state)
         .since = state->first,
         .when = state->last,
         .weight = state->waited,
+        .advice = advice_for(connection->client, is_from_client),
     };
-    kafka_finding *finding = kafka_report(
-        &found, "%s limits %s %s to %.0f kB/s", state->burst ? "A socket buffer probably" : "The TCP receive window",
-        is_from_client ? "requests to" : "responses from", connection->broker->label, rate / 1000);
     char limit[100] = "The bursts have one size, and the sender pauses after each.";
 
     if (state->burst == 0)
         snprintf(limit, sizeof limit, "The %s offers a window of at most %.0f kB.",
                  is_from_client ? "broker" : "client", direction->path.largest_window / 1000.0);
-    kafka_set_evidence(finding,
+    kafka_add_evidence(&found,
                        "The round trip takes %.0f ms. For %.1f s, each one carries %.0f kB, without a retransmission "
                        "or a zero window. %s",
                        1000 * round_trip, kafka_seconds(state->waited), rate * round_trip / 1000, limit);
-    if (finding && is_from_client)
-        finding->advice = REQUEST_ADVICE;
+    kafka_report(&found, "%s limits %s %s to %.0f kB/s",
+                 state->burst ? "A socket buffer probably" : "The TCP receive window",
+                 is_from_client ? "requests to" : "responses from", connection->broker->label, rate / 1000);
 }
 
 /* A producer with acks=0 may write bursts of one size by a timer, and gets no response to them. */

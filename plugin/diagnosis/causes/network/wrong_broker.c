@@ -77,12 +77,12 @@ report(const kafka_event *event, const refusals *known, bool is_certain, char *e
     if (others->endpoints[0] != endpoint)
         *others = (suspects){ { endpoint, others->endpoints[0] } };
     found.subject.broker = endpoint;
-    kafka_finding *finding = kafka_report(&found, "%s %sleads to another broker than the one that is advertised there",
-                                          endpoint->label, is_certain ? "" : "probably ");
-    kafka_set_severity(finding, KAFKA_WARNING); /* an error if the client does not recover */
-    kafka_set_evidence(finding, "%" PRIu64 " times in %.1f s, %s.%s%s%s", known->run.count,
+    kafka_rate(&found, KAFKA_WARNING); /* an error if the client does not recover */
+    kafka_add_evidence(&found, "%" PRIu64 " times in %.1f s, %s.%s%s%s", known->run.count,
                        kafka_run_seconds(&known->run), evidence, others->endpoints[1] ? " The same happens at " : "",
                        others->endpoints[1] ? others->endpoints[1]->label : "", others->endpoints[1] ? "." : "");
+    kafka_report(&found, "%s %sleads to another broker than the one that advertises it", endpoint->label,
+                 is_certain ? "" : "probably ");
     g_free(evidence);
 }
 
@@ -152,7 +152,7 @@ on_partitions(const kafka_event *event)
             report(event, known, names_itself,
                    g_strdup_printf("it answers %s for %s-%d with %s, although %s", event->message->api->name,
                                    topic->name, row->partition, kafka_error_name(event->message, row->error),
-                                   names_itself ? "its own response names this endpoint as that of the leader"
+                                   names_itself ? "its own response names this address as the leader's"
                                                 : "fresh metadata keeps naming it as the leader. Brokers that disagree "
                                                   "about the leader would look the same"));
     }
@@ -186,7 +186,8 @@ on_api_versions(const kafka_event *event, int32_t node_id)
             kafka_table_remove(known);
     } else if (refuse(event, known = kafka_table_get(&nodes, key), true)) {
         report(event, known, true,
-               g_strdup_printf("the client asks there for node %d of its cluster, and gets REBOOTSTRAP_REQUIRED",
+               g_strdup_printf("the client expects broker %d there, but another broker answers with "
+                               "REBOOTSTRAP_REQUIRED",
                                node_id));
     }
 }

@@ -287,7 +287,7 @@ on_segment(const kafka_event *event)
     if (!endpoint->liveness || endpoint->liveness->is_controller)
         return;
     if (event->is_from_client) {
-        if (kafka_follows_timeout(connection->from_client, event->segment, event->new_bytes))
+        if (connection->from_client->path.latest == KAFKA_TIMED_OUT_SEGMENT)
             on_timeout(event, endpoint->liveness);
         return;
     }

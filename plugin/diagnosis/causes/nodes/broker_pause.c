@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "cluster/traits.h"
 #include "span.h"
 
 /*
@@ -22,6 +23,10 @@
 #define MIN_QUICK_ANSWERS 3
 #define NEXT_REQUEST      (50 * KAFKA_MILLISECOND) /* segments that are closer may belong to one request */
 
+#define ADVICE                                                                                                         \
+    "Look at that broker at this time: its GC log, swapping, CPU throttling of its container, or a stalled disk that " \
+    "blocks all request handlers."
+
 static kafka_cause broker_pause = {
     .id = KAFKA_CAUSE_BROKER_PAUSE,
     .area = KAFKA_AREA_NODES,
@@ -31,14 +36,12 @@ static kafka_cause broker_pause = {
     .name = "broker_pause",
     .title = "Broker pauses",
     .severity = KAFKA_WARNING,
-    .advice = "Look at that broker at this time: its GC log, swapping, CPU throttling of its container, or a stalled "
-              "disk that blocks all request handlers. Writes with acks=all at other brokers wait for it too.",
+    .advice = ADVICE " Writes with acks=all at other brokers wait for it too.",
     .explains = KAFKA_NO_RESPONSE,
     .is_cluster_wide = true,
 };
 
 typedef struct {
-    int64_t busy_until; /* the end of the last response, and of its throttle time */
     bool waits_for_followers;
     uint32_t counted; /* the frame that began the last pause in which it was counted */
 
@@ -52,34 +55,63 @@ typedef struct {
     uint32_t began; /* frame */
     unsigned connections;
     int64_t longest_wait;
-    bool has_proof, is_counted;
-    uint64_t pauses; /* of the current series */
-    const void *series;
-    int64_t last_end;
+    bool has_proof;
 } endpoint_state;
 
+/* The pauses of a broker that are one finding, on whichever of its listeners they show. */
+typedef struct {
+    kafka_subject subject;
+    const kafka_node *node; /* NULL: unknown */
+    uint64_t pauses;
+    int64_t ended; /* the last one */
+} series;
+
 static kafka_table endpoints = KAFKA_TABLE_OF(endpoint_state, "paused brokers");
+static kafka_table all_series = KAFKA_TABLE_OF(series, "paused brokers"); /* the latest by endpoint, node and host */
+
+/* A host may run several brokers. If their IDs are unknown, only a pause at the same time shows that it is one. */
+static series
+series_of(const kafka_broker *endpoint, const kafka_node *node, kafka_sighting began, int64_t ended)
+{
+    const series *own = kafka_table_find(&all_series, (kafka_key){ .first = node ? (const void *)node : endpoint });
+    const series *of_host = kafka_table_find(&all_series, (kafka_key){ .first = endpoint->host });
+
+    if (of_host && !(node && of_host->node) && began.when.ns < of_host->ended && ended - of_host->ended <= TOGETHER)
+        return *of_host;
+    if (own && began.when.ns - own->ended <= MAX_BETWEEN)
+        return *own;
+    return (series){ .subject = { .broker = endpoint, .variant = kafka_variant_of(began) } };
+}
 
 static void
 report(const kafka_event *event, const kafka_silence *silence, const endpoint_state *pause, kafka_sighting last)
 {
     const kafka_broker *endpoint = kafka_broker_of(event->connection);
+    const kafka_node *node = kafka_node_of(event->connection);
     kafka_occurrence found = kafka_occurrence_between(&broker_pause, silence->began, last);
     bool has_ended = silence->ended.frame != 0, is_opaque = kafka_is_opaque(event->connection);
-    double length = kafka_seconds((has_ended ? silence->ended.ns : last.when.ns) - silence->began.when.ns);
+    int64_t ended = has_ended ? silence->ended.ns : last.when.ns;
+    series known = series_of(endpoint, node, silence->began, ended);
 
-    found.subject.broker = endpoint;
-    found.subject.variant = pause->series;
-    found.total = pause->pauses;
-    kafka_finding *finding =
-        kafka_report(&found, "Broker %s %s for %s%.1f s", kafka_broker_label(endpoint).text,
-                     is_opaque ? "probably pauses" : "pauses", has_ended ? "" : "at least ", length);
-    kafka_set_evidence(finding,
-                       "After frame %u it sends no data, and TCP retransmits nothing. Requests on %u connections are "
+    known.pauses += ended - known.ended > TOGETHER && silence->began.when.ns >= known.ended - TOGETHER;
+    known.ended = MAX(known.ended, ended);
+    known.node = node ? node : known.node;
+    *(series *)kafka_table_get(&all_series, (kafka_key){ .first = node ? (const void *)node : endpoint }) = known;
+    *(series *)kafka_table_get(&all_series, (kafka_key){ .first = endpoint->host }) = known;
+
+    found.subject = known.subject;
+    found.total = known.pauses;
+    found.advice = kafka_is_only_broker(endpoint) ? ADVICE : NULL;
+    kafka_add_evidence(&found,
+                       "After frame %u, %s sends no data, and TCP retransmits nothing. Requests on %u connections are "
                        "overdue by up to %.1f s, and %s.%s",
-                       silence->began.when.frame, pause->connections, kafka_seconds(pause->longest_wait),
+                       silence->began.when.frame, endpoint->label, pause->connections,
+                       kafka_seconds(pause->longest_wait),
                        has_ended ? "are then answered together" : "get no answer although its host acknowledges them",
                        is_opaque ? " TLS hides whether they wait for one of its followers instead." : "");
+    kafka_report(&found, "Broker %s %s for %s%.1f s", kafka_broker_label(found.subject.broker).text,
+                 is_opaque ? "probably pauses" : "pauses", has_ended ? "" : "at least ",
+                 kafka_seconds(ended - silence->began.when.ns));
 }
 
 static void
@@ -94,23 +126,13 @@ count_wait(const kafka_event *event, const kafka_silence *silence, int64_t wait,
     state->counted = began;
 
     endpoint_state *pause = kafka_table_get(&endpoints, (kafka_key){ .first = kafka_broker_of(event->connection) });
-    if (pause->pauses == 0 || silence->began.when.ns - pause->last_end > MAX_BETWEEN) {
-        pause->pauses = 0;
-        pause->series = kafka_variant_of(silence->began);
-    }
     if (pause->began != began)
-        *pause = (endpoint_state){
-            .began = began, .pauses = pause->pauses, .series = pause->series, .last_end = pause->last_end
-        };
+        *pause = (endpoint_state){ .began = began };
     pause->connections++;
     pause->longest_wait = MAX(pause->longest_wait, wait);
     pause->has_proof |= is_proof;
-    if (pause->connections < 2 || !pause->has_proof)
-        return;
-    pause->pauses += !pause->is_counted;
-    pause->is_counted = true;
-    pause->last_end = last.when.ns;
-    report(event, silence, pause, last);
+    if (pause->connections > 1 && pause->has_proof)
+        report(event, silence, pause, last);
 }
 
 /* The silence that has just ended; NULL if there is none. */
@@ -125,21 +147,19 @@ silence_before(const kafka_connection *connection, int64_t now)
                : NULL;
 }
 
+/* A coordinator answers a Heartbeat only when its earlier writes to __consumer_offsets have been replicated. */
 static bool
 needs_no_other_broker(const connection_state *state, int16_t api)
 {
     return api == KAFKA_API_FETCH || api == KAFKA_API_METADATA || api == KAFKA_API_API_VERSIONS ||
-           api == KAFKA_API_HEARTBEAT || api == KAFKA_API_FIND_COORDINATOR ||
-           (api == KAFKA_API_PRODUCE && !state->waits_for_followers);
+           api == KAFKA_API_FIND_COORDINATOR || (api == KAFKA_API_PRODUCE && !state->waits_for_followers);
 }
 
 /* How long a request was overdue in a silence, until `now`. */
 static int64_t
-overdue(const connection_state *state, const kafka_request *request, const kafka_silence *silence, int64_t now)
+overdue(const kafka_request *request, int64_t allowed, const kafka_silence *silence, int64_t now)
 {
-    int64_t due = MAX(request->sent.ns, state->busy_until) + request->wait_ms * KAFKA_MILLISECOND;
-
-    return request->wait_ms == KAFKA_ABSENT ? 0 : now - MAX(due, silence->began.when.ns);
+    return request->wait_ms == KAFKA_ABSENT ? 0 : now - MAX(request->sent.ns + allowed, silence->began.when.ns);
 }
 
 static void
@@ -159,9 +179,8 @@ on_response(const kafka_event *event)
     connection_state *state = event->state;
 
     if (silence && event->request && event->connection->last_gap < silence->began.when.frame)
-        count_wait(event, silence, overdue(state, event->request, silence, silence->ended.ns),
+        count_wait(event, silence, overdue(event->request, event->request->allowed, silence, silence->ended.ns),
                    needs_no_other_broker(state, message->exchange->api_key), kafka_sighting_at(event));
-    state->busy_until = event->now.ns + MAX(kafka_number_in(message, KAFKA_THROTTLE_TIME, 0), 0) * KAFKA_MILLISECOND;
 }
 
 static void
@@ -172,8 +191,7 @@ on_encrypted_answer(const kafka_event *event, connection_state *state)
     bool is_usually_quick = state->quick_answers >= MIN_QUICK_ANSWERS * (state->late_answers + 1);
 
     if (silence && is_usually_quick && connection->last_gap < silence->began.when.frame &&
-        kafka_broker_of(connection)->liveness->capture->last_failed_syn < silence->began.when.ns &&
-        !kafka_is_tls_alert(event->segment))
+        kafka_capture_activity()->last_failed_syn < silence->began.when.ns && !kafka_is_tls_alert(event->segment))
         count_wait(event, silence, silence->ended.ns - MAX(state->first_sent, silence->began.when.ns),
                    state->has_sent_again, kafka_sighting_at(event));
     ++*(event->now.ns - state->first_sent < MIN_OVERDUE ? &state->quick_answers : &state->late_answers);
@@ -208,7 +226,7 @@ on_end(const kafka_event *event)
         return;
 
     int64_t end = connection->closed_by == KAFKA_CLIENT ? connection->closed.ns : event->now.ns;
-    int64_t wait = overdue(event->state, request, &life->current, end);
+    int64_t wait = overdue(request, kafka_allowed_time(connection, request), &life->current, end);
     kafka_sighting last = life->last_segment;
     last.when.ns = MAX(last.when.ns, end);
     if (wait >= MIN_HANG)

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "cluster/traits.h"
 #include "diagnosis/core/runs.h"
 
 /* With the default wait of 500 ms, this happens now and then to every consumer. It matters if it is long or frequent.
@@ -12,6 +13,10 @@
 #define LONG_WAIT KAFKA_SECOND
 #define MIN_WAITS 4
 
+#define ADVICE(setting)                                                                                              \
+    "Lower " setting ", or send these requests with a separate client. To measure the lag, use the watermarks that " \
+    "Fetch responses already carry instead of querying offsets."
+
 static kafka_cause behind_long_poll = {
     .area = KAFKA_AREA_WAITING,
     .on_wire = "Requests are sent while a Fetch waits, and answered right after it",
@@ -19,8 +24,7 @@ static kafka_cause behind_long_poll = {
     .name = "behind_long_poll",
     .title = "Requests wait behind a long-poll Fetch",
     .severity = KAFKA_WARNING,
-    .advice = "Lower fetch.max.wait.ms (librdkafka: fetch.wait.max.ms), or send these requests with a separate client. "
-              "For the lag, use the cached watermarks of Fetch responses instead of querying offsets.",
+    .advice = ADVICE("fetch.max.wait.ms (librdkafka: fetch.wait.max.ms)"),
 };
 
 typedef struct {
@@ -37,16 +41,17 @@ report(const kafka_event *event, const connection_state *state)
 {
     const char *api = kafka_api_name(event->message->exchange->api_key);
     kafka_occurrence found = kafka_occurrence_of_run(&state->waits, &behind_long_poll);
-    kafka_finding *finding =
-        kafka_report(&found, "%s waits up to %.2f s behind a long-poll Fetch; the broker is not slow", api,
-                     kafka_seconds(state->longest));
 
-    kafka_set_evidence(finding,
+    found.advice =
+        kafka_for_library(found.subject.client, ADVICE("fetch.max.wait.ms"), ADVICE("fetch.wait.max.ms"), NULL);
+    kafka_add_evidence(&found,
                        "The request in frame %u follows the Fetch in frame %u (MaxWaitMs %d) on the same connection, "
                        "and is answered %.0f ms after it. %" PRIu64 " such wait%s cost %.1f s.",
                        event->message->exchange->request_frame, state->fetch_frame, state->wait_ms,
                        1000 * kafka_seconds(event->message->first_segment.ns - state->released.ns), state->waits.count,
                        KAFKA_PLURAL(state->waits.count), kafka_seconds((int64_t)state->waits.amount));
+    kafka_report(&found, "%s waits up to %.2f s behind a long-poll Fetch; the broker is not slow", api,
+                 kafka_seconds(state->longest));
 }
 
 static void

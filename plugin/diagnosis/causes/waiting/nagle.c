@@ -6,6 +6,7 @@
 
 #include <epan/dissectors/packet-tcp.h>
 
+#include "cluster/traits.h"
 #include "diagnosis/core/runs.h"
 
 /* Beyond the round-trip time. An ACK is delayed by 40 ms on Linux, and by up to 200 ms on Windows. */
@@ -109,13 +110,18 @@ on_end(const kafka_event *event)
 
     double seconds = kafka_seconds((int64_t)state->stalls.amount);
     kafka_occurrence found = kafka_occurrence_of_run(&state->stalls, &nagle_delay);
-    kafka_finding *finding =
-        kafka_report(&found, "Nagle's algorithm delays requests by %.0f ms inside the client's host",
-                     1000 * seconds / (double)state->stalls.count);
-    kafka_set_evidence(finding,
-                       "%" PRIu64 " times, the client sends part of a request, waits for a delayed ACK of %s, and then "
+    found.advice = kafka_for_library(
+        found.subject.client,
+        "Turn on TCP_NODELAY in the proxy or TLS tunnel between the client and the broker. The Java client itself "
+        "always sets it.",
+        "Set socket.nagle.disable=true in the client, and turn on TCP_NODELAY in any proxy or TLS tunnel.", NULL);
+    kafka_add_evidence(&found,
+                       "%" PRIu64
+                       " times, the client sends part of a request, waits for a delayed ACK from %s, and then "
                        "continues at once. This costs %.2f s, which kafka.time does not include: see kafka.time.send.",
                        state->stalls.count, event->connection->broker->label, seconds);
+    kafka_report(&found, "Nagle's algorithm on %s delays requests by %.0f ms", event->connection->client->host,
+                 1000 * seconds / (double)state->stalls.count);
 }
 
 const kafka_analyzer kafka_nagle_analyzer = {

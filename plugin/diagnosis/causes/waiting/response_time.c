@@ -4,15 +4,21 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "cluster/traits.h"
 #include "diagnosis/core/analyzer.h"
 
 /* A single slow response is normal, for example while a coordinator loads. Many are a warning, whoever gets them. */
 #define MIN_REPEATS 10
 
-#define TRANSFER_ADVICE                                                                                        \
+#define TRANSFER_ADVICE(settings)                                                                              \
     "Look for retransmissions and zero windows (tcp.analysis.flags). On a link with a long round trip, raise " \
-    "the client's send.buffer.bytes and receive.buffer.bytes (librdkafka: socket.send.buffer.bytes and "       \
-    "socket.receive.buffer.bytes), and the broker's socket.*.buffer.bytes."
+    "the client's " settings ", and the broker's socket.*.buffer.bytes."
+#define JAVA_BUFFERS       "send.buffer.bytes and receive.buffer.bytes"
+#define LIBRDKAFKA_BUFFERS "socket.send.buffer.bytes and socket.receive.buffer.bytes"
+
+#define UNANSWERED_ADVICE(setting)                                                                            \
+    "Look in the broker's log for a restart, a pause or a rejected request at this time; a proxy in between " \
+    "could also be responsible. Clients give up after " setting "."
 
 #define LOSS_ADVICE                                                                                                   \
     "The network has lost packets: check the links and firewalls between the two hosts. kafka.time.retransmit shows " \
@@ -30,6 +36,7 @@ static kafka_cause slow = {
     .advice = "Compare RequestQueueTimeMs, LocalTimeMs and RemoteTimeMs in the broker's metrics: they point to "
               "num.io.threads, the disk and the followers.",
     .filter = "kafka.expert.slow",
+    .min_repeats = MIN_REPEATS,
     .placement = KAFKA_ON_MESSAGE,
     .explains = KAFKA_LATE,
 };
@@ -42,22 +49,45 @@ static kafka_cause unanswered = {
     .name = "unanswered",
     .title = "Request without a response",
     .severity = KAFKA_WARNING,
-    .advice = "Look in the broker's log for a restart, a pause or a rejected request at this time; a proxy in between "
-              "could also be responsible. Clients give up after request.timeout.ms (librdkafka: socket.timeout.ms).",
+    .advice = UNANSWERED_ADVICE("request.timeout.ms (librdkafka: socket.timeout.ms)"),
     .placement = KAFKA_ON_MESSAGE,
     .explains = KAFKA_NO_SERVICE | KAFKA_UNDELIVERED,
     .is_by_outcome = true,
 };
 
-static bool
-is_slow(const kafka_request *request, int64_t elapsed, int64_t allowed)
+/* What harm/waits.c has found in the current event. It is labelled later, so that expert infos keep their order. */
+typedef struct {
+    bool is_late, is_given_up;
+} connection_state;
+
+static void
+on_setback(const kafka_event *event)
 {
-    return request->wait_ms != KAFKA_ABSENT && elapsed > allowed + kafka_slow_ms * KAFKA_MILLISECOND;
+    connection_state *state = event->state;
+
+    if (!state || event->setback->connection.id != event->connection->id)
+        return;
+    state->is_late |= event->setback->kind == KAFKA_LATE;
+    state->is_given_up |= event->setback->kind == KAFKA_UNANSWERED;
+}
+
+static const char *
+advice_for(const kafka_connection *connection, unsigned part)
+{
+    if (part == KAFKA_RETRANSMIT_TIME)
+        return LOSS_ADVICE;
+    if (part != KAFKA_BROKER_TIME)
+        return kafka_for_library(connection->client, TRANSFER_ADVICE(JAVA_BUFFERS), TRANSFER_ADVICE(LIBRDKAFKA_BUFFERS),
+                                 TRANSFER_ADVICE(JAVA_BUFFERS " (librdkafka: " LIBRDKAFKA_BUFFERS ")"));
+    return kafka_is_only_broker(kafka_broker_of(connection))
+               ? "Compare RequestQueueTimeMs and LocalTimeMs in the broker's metrics: they point to num.io.threads and "
+                 "the disk."
+               : NULL;
 }
 
 /* Blames the part with the longest time that was not spent on purpose. */
 static void
-check_time(const kafka_event *event, int64_t elapsed)
+check_time(const kafka_event *event, bool is_late)
 {
     static const char *const names[] = { [KAFKA_SEND_TIME] = "sending the request",
                                          [KAFKA_BROKER_TIME] = "at the broker",
@@ -65,16 +95,17 @@ check_time(const kafka_event *event, int64_t elapsed)
                                          [KAFKA_RETRANSMIT_TIME] = "waiting for retransmissions" };
     const int64_t *times = event->message->times;
     unsigned part = times[KAFKA_SEND_TIME] > times[KAFKA_RECEIVE_TIME] ? KAFKA_SEND_TIME : KAFKA_RECEIVE_TIME;
-    int64_t excess = times[part], until_first_byte = elapsed - times[KAFKA_RECEIVE_TIME];
+    int64_t excess = times[part],
+            until_first_byte = event->now.ns - event->request->sent.ns - times[KAFKA_RECEIVE_TIME];
     bool is_queue_known = times[KAFKA_QUEUE_TIME] != KAFKA_ABSENT && event->request->wait_ms != KAFKA_ABSENT;
     int64_t allowed =
         is_queue_known ? kafka_allowed_with_queue(event->request, event->message) : event->request->allowed;
 
-    if (!(is_queue_known && is_slow(event->request, elapsed, allowed)) && excess <= kafka_slow_ms * KAFKA_MILLISECOND)
+    if (!is_late && excess <= kafka_slow_ms * KAFKA_MILLISECOND)
         return;
 
     kafka_occurrence found = kafka_occurrence_at(event, &slow);
-    char waiting[100] = "";
+    char waiting[100] = "", text[200];
     int64_t lost = times[KAFKA_RETRANSMIT_TIME], at_broker = until_first_byte - event->message->retransmit_wait;
     if (lost > 0 && lost >= excess - (lost - event->message->retransmit_wait)) {
         part = KAFKA_RETRANSMIT_TIME;
@@ -91,25 +122,30 @@ check_time(const kafka_event *event, int64_t elapsed)
     found.subject.broker = kafka_broker_of(event->connection);
     found.subject.variant = names[part];
     found.weight = excess;
+    found.advice = advice_for(event->connection, part);
 
-    kafka_finding *finding =
-        kafka_report(&found, "Slow response: %.3f s %s%s",
-                     kafka_seconds(part == KAFKA_BROKER_TIME ? at_broker : excess), names[part], waiting);
-    kafka_set_evidence(finding,
+    const char *api = kafka_api_name(event->message->exchange->api_key);
+    double seconds = kafka_seconds(part == KAFKA_BROKER_TIME ? at_broker : excess);
+    snprintf(text, sizeof text, "Slow response: %.3f s %s%s", seconds, names[part], waiting);
+    found.expert_text = text;
+    kafka_add_evidence(&found,
                        "The slowest is %s of %s in frame %u: %.3f s to send the request, %.3f s until the response "
-                       "begins, which includes the network's round trip, and %.3f s to receive it.",
-                       kafka_api_name(event->message->exchange->api_key), event->connection->client->label,
-                       event->now.frame, kafka_seconds(times[KAFKA_SEND_TIME]), kafka_seconds(until_first_byte),
-                       kafka_seconds(times[KAFKA_RECEIVE_TIME]));
-    if (finding && part != KAFKA_BROKER_TIME)
-        finding->advice = part == KAFKA_RETRANSMIT_TIME ? LOSS_ADVICE : TRANSFER_ADVICE;
+                       "begins%s, and %.3f s to receive it. The times include the network's round trip.",
+                       api, event->connection->client->label, event->now.frame, kafka_seconds(times[KAFKA_SEND_TIME]),
+                       kafka_seconds(until_first_byte), waiting, kafka_seconds(times[KAFKA_RECEIVE_TIME]));
+    kafka_report(&found, "Slow %s response from broker %s: %.1f s %s", api,
+                 kafka_broker_label(found.subject.broker).text, seconds, names[part]);
 }
 
+/* A request that is slow to send is no setback if its response is on time. */
 static void
 on_response(const kafka_event *event)
 {
+    connection_state *state = event->state;
+
     if (event->request && event->message->has_times)
-        check_time(event, event->now.ns - event->request->sent.ns);
+        check_time(event, state->is_late);
+    state->is_late = false;
 }
 
 static void
@@ -118,18 +154,31 @@ report_unanswered(const kafka_event *event, const kafka_request *request)
     const kafka_connection *connection = event->connection;
     double waited = kafka_seconds(connection->closed.ns - request->sent.ns);
     kafka_occurrence found = kafka_occurrence_at(event, &unanswered);
+    const char *api = kafka_api_name(request->exchange->api_key);
+    char text[100] = "No response: the broker ended the connection";
 
     found.subject.broker = kafka_broker_of(connection);
     found.when = request->exchange->request_frame == request->sent.frame ? request->sent : request->began;
     found.when.ns = request->sent.ns;
     found.ordinal = request->exchange->request_ordinal;
-    kafka_finding *finding =
-        connection->closed_by == KAFKA_BROKER
-            ? kafka_report(&found, "No response: the broker ended the connection")
-            : kafka_report(&found, "No response in %.3f s: the client ended the connection", waited);
-    kafka_set_evidence(finding, "The %s request in frame %u has waited %.3f s at the %s in frame %u.",
-                       kafka_api_name(request->exchange->api_key), found.when.frame, MAX(waited, 0),
-                       connection->is_reset ? "RST" : "FIN", connection->closed.frame);
+    found.expert_text = text;
+    found.advice = kafka_for_library(connection->client, UNANSWERED_ADVICE("request.timeout.ms"),
+                                     UNANSWERED_ADVICE("socket.timeout.ms"), NULL);
+    kafka_add_evidence(
+        &found, "The connection is %s in frame %u, %.3f s after the %s request in frame %u.%s",
+        connection->is_reset ? "reset (RST)" : "closed (FIN)", connection->closed.frame, MAX(waited, 0), api,
+        found.when.frame,
+        connection->closed_by == KAFKA_BROKER && waited >= 1 && waited * 1000 < request->wait_ms
+            ? " The broker could still hold the request on purpose, so a proxy's idle timeout may be too short."
+            : "");
+    if (connection->closed_by == KAFKA_BROKER) {
+        kafka_report(&found, "Broker %s closes the connection without answering %s",
+                     kafka_broker_label(found.subject.broker).text, api);
+    } else {
+        snprintf(text, sizeof text, "No response in %.3f s: the client ended the connection", waited);
+        kafka_report(&found, "Broker %s does not answer %s, and the client gives up after %.1f s",
+                     kafka_broker_label(found.subject.broker).text, api, waited);
+    }
 }
 
 static void
@@ -141,23 +190,15 @@ on_end(const kafka_event *event)
     if (connection->closed_by == KAFKA_BROKER) {
         for (const kafka_request *request = oldest; request; request = request->next)
             report_unanswered(event, request);
-    } else if (oldest && connection->closed_by == KAFKA_CLIENT && !oldest->is_cut_by_close &&
-               is_slow(oldest, connection->closed.ns - oldest->sent.ns, kafka_allowed_time(connection, oldest))) {
+    } else if (oldest && !oldest->is_cut_by_close && ((const connection_state *)event->state)->is_given_up) {
         report_unanswered(event, oldest);
     }
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    for (kafka_finding *finding = kafka_first_finding(); finding; finding = kafka_table_next(finding))
-        if (finding->cause == &slow && finding->count >= MIN_REPEATS)
-            finding->severity = KAFKA_WARNING;
-}
-
 const kafka_analyzer kafka_response_time_analyzer = {
     .causes = KAFKA_CAUSES(&unanswered, &slow),
+    .state_size = sizeof(connection_state),
+    .on_setback = on_setback,
     .on_response = on_response,
     .on_end = on_end,
-    .on_capture_end = on_capture_end,
 };

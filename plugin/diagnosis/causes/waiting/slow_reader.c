@@ -4,12 +4,13 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include <epan/dissectors/packet-tcp.h>
-
+#include "cluster/traits.h"
 #include "diagnosis/core/runs.h"
 
 /* A window closes briefly in any bulk transfer. Longer stalls count, once they add up to kafka.slow_ms. */
 #define MIN_STALL (200 * KAFKA_MILLISECOND)
+
+#define BUSY_ADVICE "The client is busy or paused: look for garbage collection and CPU throttling. "
 
 static kafka_cause slow_reader = {
     .id = KAFKA_CAUSE_SLOW_READER,
@@ -19,10 +20,8 @@ static kafka_cause slow_reader = {
     .name = "slow_reader",
     .title = "Client does not read its socket",
     .severity = KAFKA_WARNING,
-    .advice = "The client is busy or paused: look for garbage collection and CPU throttling. With "
-              "group.protocol=classic, the Java consumer reads only during poll(), so poll more often, with a lower "
-              "max.poll.records. With group.protocol=consumer and in librdkafka, a background thread reads. A larger "
-              "receive.buffer.bytes (librdkafka: socket.receive.buffer.bytes) bridges short pauses.",
+    .advice = BUSY_ADVICE "If it reads only when the application polls, poll more often. A larger receive.buffer.bytes "
+                          "(librdkafka: socket.receive.buffer.bytes) bridges short pauses.",
     .explains = KAFKA_UNDELIVERED,
 };
 
@@ -48,13 +47,20 @@ end_stall(const kafka_event *event, connection_state *state, int64_t end)
         return;
 
     kafka_occurrence found = kafka_occurrence_of_run(&state->stalls, &slow_reader);
-    kafka_finding *finding =
-        kafka_report(&found, "Slow reader: the client, not the broker, holds up responses for %.1f s",
-                     kafka_seconds((int64_t)state->stalls.amount));
-    kafka_set_evidence(finding,
+    found.advice = kafka_for_library(
+        found.subject.client,
+        BUSY_ADVICE
+        "With group.protocol=classic, the consumer reads only during poll(), so poll more often, with a lower "
+        "max.poll.records. A larger receive.buffer.bytes bridges short pauses.",
+        "librdkafka reads in a background thread, so the whole process is probably paused: look for CPU throttling and "
+        "swapping. A larger socket.receive.buffer.bytes bridges short pauses.",
+        NULL);
+    kafka_add_evidence(&found,
                        "Its TCP receive window is zero %" PRIu64 " time%s, for up to %.1f s, so that %s cannot send.",
                        state->stalls.count, KAFKA_PLURAL(state->stalls.count), kafka_seconds(state->longest),
                        event->connection->broker->label);
+    kafka_report(&found, "%s does not read its socket, and holds up responses for %.1f s",
+                 event->connection->client->label, kafka_seconds((int64_t)state->stalls.amount));
 }
 
 static void
@@ -64,7 +70,7 @@ on_segment(const kafka_event *event)
 
     if (!event->is_from_client)
         return;
-    if (event->segment->window == 0 && !(event->segment->flags & (TH_SYN | TH_FIN | TH_RST))) {
+    if (event->connection->from_broker->path.window_closed.frame != 0) {
         if (state->closed.frame == 0)
             state->closed = event->now;
         state->confirmed = event->now.ns;

@@ -33,15 +33,18 @@ on_response(const kafka_event *event)
         return;
 
     kafka_occurrence found = kafka_occurrence_at(event, &throttled);
+    char text[100];
     found.at = field->value.offset;
     found.weight = field->value.number;
-    kafka_finding *finding =
-        kafka_report(&found, "Throttled for %" PRId64 " ms: the client exceeds a quota", found.weight);
-    kafka_set_evidence(finding, "The longest throttle time is in the %s response of %s in frame %u.",
+    if (found.weight > kafka_slow_ms)
+        kafka_rate(&found, KAFKA_WARNING);
+    kafka_add_evidence(&found, "The longest throttle time is in the %s response from %s in frame %u.",
                        kafka_api_name(event->message->exchange->api_key), event->connection->broker->label,
                        event->now.frame);
-    if (finding && found.weight > kafka_slow_ms)
-        finding->severity = KAFKA_WARNING;
+    snprintf(text, sizeof text, "Throttled for %" PRId64 " ms: the client exceeds a quota", found.weight);
+    found.expert_text = text;
+    kafka_report(&found, "%s exceeds a quota, and is throttled for up to %" PRId64 " ms",
+                 event->connection->client->label, found.weight);
 }
 
 const kafka_analyzer kafka_throttling_analyzer = {
