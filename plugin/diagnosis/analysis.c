@@ -15,6 +15,7 @@
 #include "conversation/connection_table.h"
 #include "diagnosis/core/origins.h"
 #include "diagnosis/core/totals.h"
+#include "diagnosis/judge/judge.h"
 #include "wireshark/dns_answers.h"
 #include "wireshark/passes.h"
 #include "wireshark/tls_handshake.h"
@@ -34,7 +35,7 @@ static size_t state_size;
 static subscription **on_request, **on_response; /* by API key; the last one is for unknown APIs */
 static subscription *on_violation, *on_setback, *on_recovery;
 static const kafka_event *current_event; /* NULL between events */
-static subscription *on_unreadable, *on_open, *on_segment, *on_end, *on_retired, *on_capture_end, *on_verdict;
+static subscription *on_unreadable, *on_open, *on_segment, *on_end, *on_retired, *on_capture_end;
 
 static bool subscribed_with_causes;
 
@@ -86,7 +87,6 @@ subscribe_analyzer(const kafka_analyzer *analyzer)
     subscribe(&on_end, analyzer->on_end);
     subscribe(&on_retired, analyzer->on_retired);
     subscribe(&on_capture_end, analyzer->on_capture_end);
-    subscribe(&on_verdict, analyzer->on_verdict);
     state_size += (analyzer->state_size + STATE_ALIGNMENT - 1) / STATE_ALIGNMENT * STATE_ALIGNMENT;
 }
 
@@ -95,7 +95,7 @@ static void
 subscribe_all(void)
 {
     subscribed_with_causes = kafka_finds_causes;
-    on_unreadable = on_open = on_segment = on_end = on_retired = on_capture_end = on_verdict = NULL;
+    on_unreadable = on_open = on_segment = on_end = on_retired = on_capture_end = NULL;
     on_violation = on_setback = on_recovery = NULL;
     state_size = 0;
     on_request = wmem_alloc0_array(wmem_epan_scope(), subscription *, kafka_api_count + 1);
@@ -253,8 +253,8 @@ conclude_all(void)
     g_ptr_array_unref(connections);
     for (const subscription *at = on_capture_end; at; at = at->next)
         at->handler(&(kafka_event){ .now = kafka_now });
-    for (const subscription *at = on_verdict; at; at = at->next)
-        at->handler(&(kafka_event){ .now = kafka_now });
+    kafka_conclude_episodes();
+    kafka_judge(kafka_first_finding(), kafka_first_episode());
     if (!kafka_is_only_pass)
         kafka_complete_annotations();
 }

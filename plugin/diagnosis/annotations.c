@@ -7,7 +7,7 @@
 #include "annotations.h"
 
 #include "diagnosis/judge/matching.h"
-#include "diagnosis/judge/ranking.h"
+#include "diagnosis/judge/judge.h"
 #include "wireshark/item_limit.h"
 #include "wireshark/passes.h"
 #include "wireshark/registrar.h"
@@ -111,7 +111,7 @@ show_value(const kafka_annotation *annotation, tvbuff_t *tvb, proto_tree *tree, 
 void
 kafka_complete_annotations(void)
 {
-    GPtrArray *findings = kafka_rank_findings(UINT32_MAX);
+    GPtrArray *findings = kafka_judged_findings(UINT32_MAX);
 
     for (unsigned i = 0; i < findings->len; i++)
         kafka_refer_examples(findings->pdata[i]);
@@ -122,7 +122,7 @@ kafka_complete_annotations(void)
 static kafka_severity
 severity_of(const kafka_finding *finding)
 {
-    return finding->is_ranked ? finding->severity : finding->cause->severity;
+    return finding->reported ? finding->severity : finding->cause->severity;
 }
 
 /* The texts that users have stored with kafkashark-golden contain the severities of the expert infos in messages. */
@@ -209,7 +209,8 @@ kafka_show_message_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree,
         proto_item *item = annotation->finding->cause->placement == KAFKA_ON_BYTE ? item_at(tree, tvb, annotation->at)
                            : field                                                ? field->value.item
                                                                                   : NULL;
-        show(annotation, (place){ tvb, pinfo, tree, item, 0, false }, severity_in_message(annotation->finding));
+        show(annotation, (place){ tvb, pinfo, tree, item, 0, false },
+             severity_in_message(kafka_as_judged(annotation->finding)));
     }
 }
 
@@ -229,11 +230,11 @@ show_paragraph(proto_tree *tree, int hf, tvbuff_t *tvb, packet_info *pinfo, cons
 static void
 show_reference(const kafka_annotation *reference, const place *where)
 {
-    const kafka_finding *finding = reference->finding;
+    const kafka_finding *finding = kafka_as_judged(reference->finding);
     bool is_remark = finding->severity == KAFKA_NOTE && finding->cause->placement == KAFKA_ELSEWHERE &&
                      !finding->cause->is_by_outcome; /* about the capture: no frame is at fault */
 
-    if (finding->is_ranked && !is_remark &&
+    if (finding->reported && !is_remark &&
         !(reference->is_in_message && severity_in_message(finding) == finding->severity))
         add_expert(where, finding->cause->layer_expert, finding->severity, finding->summary);
     if (!reference->is_in_message)
@@ -255,7 +256,7 @@ move_before_messages(proto_tree *tree, proto_item *layer)
 static void
 show_layer(const kafka_annotation *annotation, tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
 {
-    const kafka_finding *finding = annotation->finding;
+    const kafka_finding *finding = kafka_as_judged(annotation->finding);
     proto_item *item = proto_tree_add_protocol_format(tree, proto_kafka_expert, tvb, 0, 0, "Kafka diagnosis: %s",
                                                       finding->cause->title);
     place where = { tvb, pinfo, proto_item_add_subtree(item, ett_diagnosis), NULL, 0, false };
@@ -302,8 +303,8 @@ kafka_show_frame_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
     for (unsigned i = 0; i < array_length(lists); i++) {
         for (const kafka_annotation *at = lists[i]; at && !kafka_tree_is_full(tree); at = at->next) {
             show_layer(at, tvb, pinfo, tree);
-            if (!weightiest || is_weightier(at->finding, weightiest))
-                weightiest = at->finding;
+            if (!weightiest || is_weightier(kafka_as_judged(at->finding), weightiest))
+                weightiest = kafka_as_judged(at->finding);
         }
     }
     if (weightiest && is_in_column) /* not in tshark, whose Info column scripts and golden texts rely on */

@@ -69,7 +69,6 @@ typedef struct {
     kafka_handler on_end;         /* once for each connection: when it or the capture ends */
     kafka_handler on_retired;     /* later, when its faults are final; also for second legs, and without `state` */
     kafka_handler on_capture_end; /* after all of these */
-    kafka_handler on_verdict;     /* last, when all causes have been reported */
 } kafka_analyzer;
 
 #define KAFKA_CAUSES(...) ((kafka_cause *const[]){ __VA_ARGS__, NULL })

@@ -139,8 +139,8 @@ void
 kafka_refer_examples(const kafka_finding *finding)
 {
     for (unsigned i = 0; i < finding->frame_count && finding->stream_count > 0; i++)
-        if (!is_listed(finding, kafka_frame_annotations(finding->frames[i].frame)))
-            add_to_list(finding, finding->frames[i], REFERENCES);
+        if (!is_listed(finding->reported, kafka_frame_annotations(finding->frames[i].frame)))
+            add_to_list(finding->reported, finding->frames[i], REFERENCES);
 }
 
 /* --------------------------------------------------------------------------------------------------------- findings */
@@ -170,6 +170,7 @@ kafka_finding_of(const kafka_occurrence *occurrence)
     finding = kafka_table_get(&findings, finding_key(cause, &subject, kafka_table_get));
     if (!finding->cause) {
         finding->cause = cause;
+        finding->number = findings.count - 1;
         finding->subject = subject;
         finding->severity = cause->is_by_outcome ? KAFKA_NOTE : cause->severity;
         finding->advice = cause->advice;

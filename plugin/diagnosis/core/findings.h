@@ -109,12 +109,11 @@ typedef struct kafka_finding {
     const char *error_name; /* if the finding is about one error code */
     kafka_moment settled;   /* if cluster-wide: later harm is not its doing, unless the subjects match; zero: never */
 
-    const kafka_episode *harm;              /* the worst that it explains, once the capture has ended; NULL: none */
-    const struct kafka_finding *symptom_of; /* set by kafka_rank_findings() */
-    unsigned number;                        /* the same */
-    bool is_ranked;                         /* the same: `severity` is final */
-    kafka_severity own_severity;            /* the same: before symptoms have passed theirs on */
-    const kafka_episode *own_harm;
+    const kafka_episode *harm; /* the worst that it explains; NULL: none */
+    unsigned number;           /* from 0, in the order of their first reports */
+
+    const struct kafka_finding *reported;   /* in a copy that the judge has made: the original */
+    const struct kafka_finding *symptom_of; /* in such a copy: its cause; NULL: none */
 } kafka_finding;
 
 /** An expert info that is kept for later passes. */
@@ -190,7 +189,7 @@ const kafka_annotation *kafka_frame_annotations(uint32_t frame);
 /** References to the other findings that concern a frame: one for each, without a text. */
 const kafka_annotation *kafka_frame_references(uint32_t frame);
 
-/** Adds a reference to each example frame of a finding that has none and no annotation. */
+/** Adds a reference to each example frame of a judged finding that has none and no annotation. */
 void kafka_refer_examples(const kafka_finding *finding);
 
 #endif

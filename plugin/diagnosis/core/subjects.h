@@ -21,16 +21,4 @@ typedef struct {
 /** Do they have something in common, and differ in nothing that both name? */
 bool kafka_subjects_match(const kafka_subject *a, const kafka_subject *b);
 
-/** Finds items by their subjects without comparing each pair. */
-typedef struct kafka_subject_index kafka_subject_index;
-
-kafka_subject_index *kafka_new_subject_index(void);
-void kafka_free_subject_index(kafka_subject_index *items);
-
-/** `subject` must outlive the index. */
-void kafka_add_to_index(kafka_subject_index *items, const kafka_subject *subject, void *item);
-
-/** Calls `visit`, at least once, for each item whose subject matches; for all items if `subject` is NULL. */
-void kafka_visit_matches(const kafka_subject_index *items, const kafka_subject *subject, GFunc visit, void *data);
-
 #endif

@@ -30,6 +30,7 @@ typedef enum {
     KAFKA_CAUSE_CONTROLLER_ELECTIONS,
     KAFKA_CAUSE_DUPLICATE_RECORDS,
     KAFKA_CAUSE_EXPIRED_CERTIFICATE,
+    KAFKA_CAUSE_FENCED,
     KAFKA_CAUSE_FETCH_BUSY_LOOP,
     KAFKA_CAUSE_GROWING_LAG,
     KAFKA_CAUSE_HANGING_TRANSACTION,
@@ -97,5 +98,8 @@ bool kafka_explains_cause(kafka_cause_id cause, kafka_cause_id symptom);
 
 /** Is the error code with this name a symptom of the cause? */
 bool kafka_explains_error(kafka_cause_id cause, const char *error_name);
+
+/** May following its advice discard records? Such advice is given only if no other cause explains the finding. */
+bool kafka_advice_discards_data(kafka_cause_id cause);
 
 #endif

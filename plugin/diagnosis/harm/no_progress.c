@@ -4,8 +4,10 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "no_progress.h"
+
 #include "diagnosis/core/analyzer.h"
-#include "diagnosis/judge/matching.h"
+#include "words.h"
 
 static kafka_cause no_progress = {
     .area = KAFKA_AREA_WAITING,
@@ -34,14 +36,10 @@ advice_for(const kafka_failure *last)
     }
 }
 
-static void
-report(const kafka_episode *episode)
+void
+kafka_report_no_progress(const kafka_episode *episode)
 {
     const kafka_failure *last = &episode->last;
-
-    if (episode->severity == KAFKA_NOTE)
-        return;
-
     kafka_occurrence found = {
         .cause = &no_progress,
         .subject = last->subject,
@@ -49,36 +47,26 @@ report(const kafka_episode *episode)
         .when = last->when,
         .since = episode->began,
         .first_connection = episode->first_connection,
-        .weight = episode->severity * KAFKA_HOUR + MIN(episode->duration, KAFKA_HOUR - 1),
+        .weight = episode->duration,
+        .advice = advice_for(last),
+        .episode = episode,
     };
     found.subject.variant = kafka_activity_name(episode->activity);
+    kafka_rate(&found, episode->severity);
 
+    char *what = last->detail       ? g_strdup(last->detail)
+                 : last->error_name ? g_strconcat("has the error ", last->error_name, NULL)
+                                    : g_strdup("has an unknown error code");
+    char *api = last->api_key == KAFKA_ABSENT ? g_strdup("") : g_strdup_printf(" (%s)", kafka_api_name(last->api_key));
     char *harm = kafka_describe_harm(NULL, episode);
-    kafka_finding *finding = kafka_report(&found, "%s", harm);
+
+    kafka_add_evidence(&found,
+                       "The problem begins in frame %u. The last sign of it, on a connection to %s: frame %u%s %s.",
+                       episode->began.frame, last->connection.broker->label, last->when.frame, api, what);
+    kafka_report(&found, "%s", harm);
     wmem_free(NULL, harm);
-    if (!finding)
-        return;
-    finding->severity = episode->severity;
-    finding->harm = episode;
-    finding->advice = advice_for(last);
-    kafka_set_evidence(finding, "It begins at frame %u. The last event on the connection to %s: frame %u %s%s%s%s%s.",
-                       episode->began.frame, last->connection.broker->label, last->when.frame,
-                       last->api_key != KAFKA_ABSENT ? "(" : "",
-                       last->api_key != KAFKA_ABSENT ? kafka_api_name(last->api_key) : "",
-                       last->api_key != KAFKA_ABSENT ? ") " : "", last->detail ? last->detail : "has the error ",
-                       last->detail       ? ""
-                       : last->error_name ? last->error_name
-                                          : "of an unknown code");
+    g_free(api);
+    g_free(what);
 }
 
-static void
-on_verdict(const kafka_event *event _U_)
-{
-    kafka_explain_harm(report);
-}
-
-const kafka_analyzer kafka_no_progress_analyzer = {
-    .causes = KAFKA_CAUSES(&no_progress),
-    .is_no_explanation = true,
-    .on_verdict = on_verdict,
-};
+const kafka_analyzer kafka_no_progress_analyzer = { .causes = KAFKA_CAUSES(&no_progress), .is_no_explanation = true };

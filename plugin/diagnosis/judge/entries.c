@@ -41,17 +41,43 @@ free_entry(void *data)
     g_free(entry);
 }
 
+/* Two producers with one transactional ID fence each other, and each API has its own error code for that. */
+static bool
+have_same_error(const kafka_finding *a, const kafka_finding *b)
+{
+    if (a->error_name == b->error_name)
+        return true;
+    return a->cause->id == KAFKA_CAUSE_FENCED && a->harm && b->harm && a->harm->last.name &&
+           a->harm->last.name == b->harm->last.name;
+}
+
+/* A broker may have several listeners, and one wrong mapping of ports misleads the addresses of several brokers. */
+static bool
+have_same_place(const kafka_finding *a, const kafka_finding *b)
+{
+    const kafka_broker *first = a->subject.broker, *second = b->subject.broker;
+
+    if (first == second)
+        return a->subject.variant == b->subject.variant || a->error_name != b->error_name;
+    if (!first || !second)
+        return false;
+    if (a->cause->id == KAFKA_CAUSE_WRONG_BROKER)
+        return !kafka_clusters_differ(first, second);
+    return a->cause->is_cluster_wide && first->node && first->node == second->node;
+}
+
 static bool
 belongs_to(const kafka_finding *finding, const kafka_entry *entry)
 {
     const kafka_finding *lead = entry->lead;
 
-    if (lead->cause != finding->cause || lead->error_name != finding->error_name)
+    if (lead->cause != finding->cause)
         return false;
     if (finding->symptom_of) /* each protocol violation is a bug of its own */
-        return finding->cause->placement != KAFKA_ON_BYTE || lead->subject.variant == finding->subject.variant;
-    return lead->severity == finding->severity && lead->subject.broker == finding->subject.broker &&
-           lead->subject.variant == finding->subject.variant && lead->advice == finding->advice &&
+        return lead->error_name == finding->error_name &&
+               (finding->cause->placement != KAFKA_ON_BYTE || lead->subject.variant == finding->subject.variant);
+    return (lead->severity == KAFKA_NOTE) == (finding->severity == KAFKA_NOTE) && have_same_error(lead, finding) &&
+           have_same_place(lead, finding) && g_strcmp0(lead->advice, finding->advice) == 0 &&
            kafka_periods_overlap(kafka_period_of(finding), (kafka_period){ entry->first.ns, entry->last.ns });
 }
 

@@ -9,7 +9,7 @@
 
 #include "matching.h"
 
-/** Findings of one cause, severity, error code and broker whose times overlap. */
+/** Findings of one cause that show one fault: their times overlap, and they have the same advice. */
 typedef struct {
     const kafka_finding *lead; /* the weightiest */
     GPtrArray *findings;       /* including it */
@@ -19,8 +19,14 @@ typedef struct {
     uint64_t count; /* of occurrences */
 } kafka_entry;
 
-/** Groups the result of kafka_rank_findings(), in its order. To be freed with g_ptr_array_unref(). */
+/** Groups the result of kafka_judged_findings(), in its order. To be freed with g_ptr_array_unref(). */
 GPtrArray *kafka_group_findings(const GPtrArray *findings);
+
+/** A display filter that matches the example frames of a finding on any pass. It contains no text from the wire. */
+char *kafka_finding_filter(wmem_allocator_t *scope, const kafka_finding *finding);
+
+/** The same for all findings of an entry. */
+char *kafka_entry_filter(wmem_allocator_t *scope, const kafka_entry *entry);
 
 typedef enum {
     KAFKA_CLIENTS,

@@ -6,15 +6,21 @@
 
 #include "matching.h"
 
+#include "catalog.h"
 #include "diagnosis/core/analyzer.h"
 
 #define MAX_DISTANCE (5 * KAFKA_SECOND) /* a heartbeat interval or a backoff may lie between cause and effect */
 
 typedef struct {
-    kafka_finding *finding;
+    const kafka_finding *finding;
     kafka_period period;
-    GHashTable *explained;
-} search;
+    const kafka_episode *worst;
+} harm_search;
+
+typedef struct {
+    const kafka_episode *episode;
+    bool is_explained;
+} cause_search;
 
 kafka_period
 kafka_period_of(const kafka_finding *finding)
@@ -65,46 +71,101 @@ kafka_has_symptom(const kafka_cause *cause, const char *name)
     return kafka_explains_error(cause->id, name);
 }
 
+/* Whoever and whenever they are about: can findings like this one explain episodes like that one? */
 static bool
-explains_error(const kafka_finding *finding, const char *error_name)
+can_explain(const kafka_finding *finding, const kafka_failure *last)
 {
-    return kafka_has_symptoms(finding->cause->id) ? error_name && kafka_has_symptom(finding->cause, error_name)
-                                                  : finding->error_name == error_name;
+    if (!(finding->cause->explains & last->kind))
+        return false;
+    if (last->kind != KAFKA_REJECTED)
+        return true;
+    if (!last->error_name)
+        return !finding->error_name && !kafka_has_symptoms(finding->cause->id);
+    return finding->error_name == last->error_name || kafka_has_symptom(finding->cause, last->error_name);
+}
+
+static bool
+explains(const kafka_finding *finding, kafka_period period, const kafka_episode *episode)
+{
+    return kafka_periods_overlap(period, kafka_period_of_episode(episode)) &&
+           kafka_reaches(finding, &episode->last.subject, episode);
+}
+
+/* The worst episodes come first. */
+static bool
+try_episode(void *episode, void *data)
+{
+    harm_search *search = data;
+
+    if (!kafka_is_worse(episode, search->worst))
+        return true;
+    if (explains(search->finding, search->period, episode))
+        search->worst = episode;
+    return search->worst == episode;
+}
+
+static bool
+try_finding(void *finding, void *data)
+{
+    cause_search *search = data;
+
+    search->is_explained = search->is_explained || explains(finding, kafka_period_of(finding), search->episode);
+    return search->is_explained;
 }
 
 static void
-try_episode(void *item, void *data)
+match_shelves(kafka_shelf *findings, kafka_shelf *episodes, const kafka_episode **worst, GHashTable *unexplained)
 {
-    const kafka_episode *episode = item;
-    const search *with = data;
-    kafka_finding *finding = with->finding;
+    const kafka_finding *sample = findings->items->pdata[0];
+    bool is_cluster_wide = sample->cause->is_cluster_wide;
 
-    if (!(finding->cause->explains & episode->last.kind) || !kafka_reaches(finding, &episode->last.subject, episode) ||
-        !kafka_periods_overlap(with->period, kafka_period_of_episode(episode)) ||
-        (episode->last.kind == KAFKA_REJECTED && !explains_error(finding, episode->last.error_name)))
+    if (!can_explain(sample, &((const kafka_episode *)episodes->items->pdata[0])->last))
         return;
-    g_hash_table_add(with->explained, item);
-    finding->severity = MAX(finding->severity, episode->severity);
-    if (kafka_is_worse(episode, finding->harm))
-        finding->harm = episode;
+    for (unsigned i = 0; i < findings->items->len; i++) {
+        const kafka_finding *finding = findings->items->pdata[i];
+        harm_search search = { finding, kafka_period_of(finding), worst[finding->number] };
+        kafka_visit_matches(episodes, is_cluster_wide ? NULL : &finding->subject, try_episode, &search);
+        worst[finding->number] = search.worst;
+    }
+    for (unsigned i = 0; i < episodes->items->len; i++) {
+        cause_search search = { episodes->items->pdata[i], false };
+        if (search.episode->severity == KAFKA_NOTE)
+            break;
+        if (g_hash_table_contains(unexplained, search.episode))
+            kafka_visit_matches(findings, is_cluster_wide ? NULL : &search.episode->last.subject, try_finding, &search);
+        if (search.is_explained)
+            g_hash_table_remove(unexplained, search.episode);
+    }
 }
 
-void
-kafka_explain_harm(void (*on_unexplained)(const kafka_episode *episode))
+static int
+compare_harm(const void *first, const void *second)
 {
-    kafka_subject_index *episodes = kafka_new_subject_index();
-    GHashTable *explained = g_hash_table_new(NULL, NULL);
+    const kafka_episode *a = *(const kafka_episode *const *)first, *b = *(const kafka_episode *const *)second;
 
-    kafka_conclude_episodes();
-    for (kafka_episode *episode = kafka_first_episode(); episode; episode = kafka_table_next(episode))
-        kafka_add_to_index(episodes, &episode->last.subject, episode);
-    for (kafka_finding *finding = kafka_first_finding(); finding; finding = kafka_table_next(finding))
+    return kafka_is_worse(b, a) - kafka_is_worse(a, b);
+}
+
+GHashTable *
+kafka_match_harm(const kafka_finding *findings, const kafka_episode *episodes, const kafka_episode **worst)
+{
+    GPtrArray *causes = kafka_new_catalog(), *harms = kafka_new_catalog();
+    GHashTable *unexplained = g_hash_table_new(NULL, NULL);
+
+    for (const kafka_finding *finding = findings; finding; finding = kafka_table_next(finding))
         if (finding->cause->explains)
-            kafka_visit_matches(episodes, finding->cause->is_cluster_wide ? NULL : &finding->subject, try_episode,
-                                &(search){ finding, kafka_period_of(finding), explained });
-    for (const kafka_episode *episode = kafka_first_episode(); episode; episode = kafka_table_next(episode))
-        if (!g_hash_table_contains(explained, episode))
-            on_unexplained(episode);
-    g_hash_table_unref(explained);
-    kafka_free_subject_index(episodes);
+            kafka_add_to_catalog(causes, (uintptr_t)finding->cause, finding->error_name, finding, &finding->subject);
+    for (const kafka_episode *episode = episodes; episode; episode = kafka_table_next(episode)) {
+        kafka_add_to_catalog(harms, episode->last.kind, episode->last.error_name, episode, &episode->last.subject);
+        if (episode->severity != KAFKA_NOTE)
+            g_hash_table_add(unexplained, (void *)episode);
+    }
+    for (unsigned i = 0; i < harms->len; i++) {
+        g_ptr_array_sort(((kafka_shelf *)harms->pdata[i])->items, compare_harm);
+        for (unsigned j = 0; j < causes->len; j++)
+            match_shelves(causes->pdata[j], harms->pdata[i], worst, unexplained);
+    }
+    g_ptr_array_unref(causes);
+    g_ptr_array_unref(harms);
+    return unexplained;
 }

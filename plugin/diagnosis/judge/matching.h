@@ -12,7 +12,7 @@
 
 /*
  * A finding explains an episode if their subjects match, their times overlap, and the last setback is of a kind that
- * its cause `explains`. A rejection must also have the finding's error code, or one among the `symptoms` of its cause.
+ * its cause `explains`. A rejection must also have the finding's error code, or one among the symptoms of its cause.
  * The finding then is at least as severe as the episode.
  */
 
@@ -39,10 +39,13 @@ bool kafka_reaches(const kafka_finding *finding, const kafka_subject *subject, c
 /** Is the first one worse? The second may be NULL. */
 bool kafka_is_worse(const kafka_episode *a, const kafka_episode *b);
 
-/** Is this name of a cause or an error code among the `symptoms` of a cause? */
+/** Is the error code with this name a symptom of a cause? */
 bool kafka_has_symptom(const kafka_cause *cause, const char *name);
 
-/** Once all causes are reported: sets `harm` in the findings, and calls `on_unexplained` for the other episodes. */
-void kafka_explain_harm(void (*on_unexplained)(const kafka_episode *episode));
+/**
+ * Sets `worst`, by the number of each finding, to the worst episode that it explains. Returns the set of the episodes
+ * above a note that none explains, to be freed with g_hash_table_unref().
+ */
+GHashTable *kafka_match_harm(const kafka_finding *findings, const kafka_episode *episodes, const kafka_episode **worst);
 
 #endif

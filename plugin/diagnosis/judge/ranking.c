@@ -6,8 +6,8 @@
 
 #include "ranking.h"
 
+#include "catalog.h"
 #include "matching.h"
-#include "diagnosis/core/origins.h"
 
 #define COMPARE(a, b) (((a) > (b)) - ((a) < (b)))
 
@@ -20,7 +20,7 @@ compare_weights(const kafka_finding *a, const kafka_finding *b)
         return COMPARE(a->cause->rank, b->cause->rank);
     if (a->count != b->count)
         return COMPARE(b->count, a->count);
-    return COMPARE(a->number, b->number);
+    return COMPARE(a, b);
 }
 
 static const kafka_finding *
@@ -56,110 +56,94 @@ is_elsewhere(const kafka_finding *symptom, const kafka_finding *cause)
     return true;
 }
 
-/* A symptom that is weightier because of its harm passes that on; any other weightier one stays by itself. */
-static void
+static bool
+can_be_symptom(const kafka_finding *symptom, const kafka_cause *cause)
+{
+    return symptom->error_name ? kafka_has_symptom(cause, symptom->error_name)
+                               : kafka_explains_cause(cause->id, symptom->cause->id);
+}
+
+/*
+ * A weightier symptom passes its severity on if that comes from its harm, or if it would advise discarding data
+ * otherwise. Any other stays by itself.
+ */
+static bool
+is_too_weighty(const kafka_finding *symptom, const kafka_finding *cause)
+{
+    bool is_by_harm = symptom->harm && symptom->harm->severity == symptom->severity;
+
+    return symptom->severity > cause->severity && (cause->severity == KAFKA_NOTE || cause->symptom_of ||
+                                                   !(is_by_harm || kafka_advice_discards_data(symptom->cause->id)));
+}
+
+/* Other causes may show only after their symptoms, but the time of a rejection is known. */
+static bool
+comes_too_late(const kafka_finding *cause, const kafka_finding *symptom)
+{
+    return cause->error_name && !kafka_periods_overlap(kafka_period_of(cause), (kafka_period){ 0, symptom->first.ns });
+}
+
+static bool
 try_symptom(void *item, void *data)
 {
     kafka_finding *symptom = item, *cause = data;
-    bool passes_harm = symptom->harm && symptom->harm->severity == symptom->severity && cause->severity != KAFKA_NOTE &&
-                       !cause->symptom_of;
 
-    if (symptom->symptom_of || (symptom->severity > cause->severity && !passes_harm) || root_of(cause) == symptom ||
-        !(symptom->error_name ? kafka_has_symptom(cause->cause, symptom->error_name)
-                              : kafka_explains_cause(cause->cause->id, symptom->cause->id)) ||
+    if (symptom->symptom_of || is_too_weighty(symptom, cause) || root_of(cause) == symptom ||
         !kafka_reaches(cause, &symptom->subject, symptom->harm) || is_elsewhere(symptom, cause) ||
+        comes_too_late(cause, symptom) ||
         !kafka_periods_overlap(kafka_period_of(cause),
                                symptom->harm ? kafka_period_of_episode(symptom->harm) : kafka_period_of(symptom)))
-        return;
+        return false;
     symptom->symptom_of = cause;
     cause->severity = MAX(cause->severity, symptom->severity);
     if (symptom->harm && kafka_is_worse(symptom->harm, cause->harm))
         cause->harm = symptom->harm;
+    return false;
 }
 
-static int
-compare_frames(const void *a, const void *b)
+/* The weightiest cause chooses first. */
+static void
+find_symptoms(const GPtrArray *all)
 {
-    return COMPARE(((const kafka_moment *)a)->frame, ((const kafka_moment *)b)->frame);
-}
+    GPtrArray *catalog = kafka_new_catalog(), *shelves = g_ptr_array_new();
+    const kafka_cause *chooser = NULL; /* `shelves` has its symptoms */
 
-/* Sorts the example frames, without those that a read filter has removed. False if it has removed all. */
-static bool
-keep_frames(kafka_finding *finding, uint32_t frames)
-{
-    unsigned kept = 0;
-
-    for (unsigned i = 0; i < finding->frame_count; i++) {
-        kafka_moment example = finding->frames[i];
-        if (example.frame <= frames && !kafka_is_removed_frame(example.frame, example.repeat))
-            finding->frames[kept++] = example;
+    for (unsigned i = all->len; i-- > 0;) {
+        const kafka_finding *finding = all->pdata[i];
+        if (finding->cause->id || finding->error_name)
+            kafka_add_to_catalog(catalog, (uintptr_t)finding->cause, finding->error_name, finding, &finding->subject);
     }
-    if (kept == 0 && finding->frame_count > 0 && finding->stream_count > 0)
-        return false;
-    finding->frame_count = kept;
-    qsort(finding->frames, kept, sizeof *finding->frames, compare_frames);
-    return true;
-}
-
-GPtrArray *
-kafka_rank_findings(uint32_t frames)
-{
-    GPtrArray *all = g_ptr_array_new();
-
-    for (kafka_finding *finding = kafka_first_finding(); finding; finding = kafka_table_next(finding)) {
-        if (!finding->is_ranked) {
-            finding->own_severity = finding->severity;
-            finding->own_harm = finding->harm;
-            finding->is_ranked = true;
-        }
-        finding->severity = finding->own_severity;
-        finding->harm = finding->own_harm;
-        finding->symptom_of = NULL;
-        finding->number = all->len;
-        if (keep_frames(finding, frames))
-            g_ptr_array_add(all, finding);
-    }
-    g_ptr_array_sort(all, compare_findings);
-
-    kafka_subject_index *symptoms = kafka_new_subject_index();
-    for (unsigned i = 0; i < all->len; i++)
-        kafka_add_to_index(symptoms, &((kafka_finding *)all->pdata[i])->subject, all->pdata[i]);
     for (unsigned i = 0; i < all->len; i++) {
         kafka_finding *cause = all->pdata[i];
-        if (kafka_has_symptoms(cause->cause->id))
-            kafka_visit_matches(symptoms, cause->cause->is_cluster_wide ? NULL : &cause->subject, try_symptom, cause);
+        if (!kafka_has_symptoms(cause->cause->id))
+            continue;
+        if (cause->cause != chooser) {
+            chooser = cause->cause;
+            g_ptr_array_set_size(shelves, 0);
+            for (unsigned j = 0; j < catalog->len; j++)
+                if (can_be_symptom(((kafka_shelf *)catalog->pdata[j])->items->pdata[0], chooser))
+                    g_ptr_array_add(shelves, catalog->pdata[j]);
+        }
+        for (unsigned j = 0; j < shelves->len; j++)
+            kafka_visit_matches(shelves->pdata[j], chooser->is_cluster_wide ? NULL : &cause->subject, try_symptom,
+                                cause);
     }
-    kafka_free_subject_index(symptoms);
-    g_ptr_array_sort(all, compare_findings);
-    for (unsigned i = 0; i < all->len; i++) {
-        kafka_finding *finding = all->pdata[i];
-        if (finding->symptom_of)
-            finding->symptom_of = root_of(finding);
-    }
-    return all;
+    g_ptr_array_unref(shelves);
+    g_ptr_array_unref(catalog);
 }
 
-char *
-kafka_finding_filter(wmem_allocator_t *scope, const kafka_finding *finding)
+void
+kafka_rank(GPtrArray *findings)
 {
-    if (finding->stream_count == 0)
-        return wmem_strdup(scope, "frame");
-
-    wmem_strbuf_t *filter = wmem_strbuf_new(scope, "");
-    bool has_both = finding->has_other_streams && finding->has_several_brokers;
-    wmem_strbuf_append(filter, has_both ? "((" : "");
-    if (finding->has_other_streams) {
-        const kafka_broker *broker = finding->first_broker;
-        if (broker->alias && !g_hostname_is_ip_address(broker->host))
-            broker = broker->alias;
-        wmem_strbuf_append_printf(filter, "%s.addr == %s && tcp.port == %u", strchr(broker->host, ':') ? "ipv6" : "ip",
-                                  broker->host, broker->port);
+    g_ptr_array_sort(findings, compare_findings);
+    find_symptoms(findings);
+    for (unsigned i = 0; i < findings->len; i++) {
+        kafka_finding *finding = findings->pdata[i];
+        if (!finding->symptom_of)
+            continue;
+        finding->symptom_of = root_of(finding);
+        if (kafka_advice_discards_data(finding->cause->id))
+            finding->advice = finding->symptom_of->advice;
     }
-    wmem_strbuf_append(filter, has_both ? ") || " : "");
-    if (has_both || !finding->has_other_streams)
-        kafka_append_stream_filter(filter, finding->streams, finding->stream_count);
-    wmem_strbuf_append(filter, has_both ? ")" : "");
-    if (finding->cause->filter && !finding->has_incomplete)
-        wmem_strbuf_append_printf(filter, " && %s", finding->cause->filter);
-    return wmem_strbuf_finalize(filter);
+    g_ptr_array_sort(findings, compare_findings);
 }

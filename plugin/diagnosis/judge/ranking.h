@@ -10,12 +10,9 @@
 #include "diagnosis/core/findings.h"
 
 /**
- * All findings of a capture with this many frames, with `symptom_of` set; not those whose frames a read filter has
- * removed. To be freed with g_ptr_array_unref().
+ * Finds the symptoms among the judge's copies, passes their harm on, and sorts the array. The copies lie in one block,
+ * whose order decides ties.
  */
-GPtrArray *kafka_rank_findings(uint32_t frames);
-
-/** A display filter that matches the example frames of a finding on any pass. It contains no text from the wire. */
-char *kafka_finding_filter(wmem_allocator_t *scope, const kafka_finding *finding);
+void kafka_rank(GPtrArray *findings);
 
 #endif

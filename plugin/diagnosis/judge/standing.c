@@ -7,6 +7,7 @@
 #include "standing.h"
 
 #include "diagnosis/harm/peers.h"
+#include "judge.h"
 #include "matching.h"
 
 #define WORK (1U << KAFKA_WRITE | 1U << KAFKA_READ)
@@ -54,7 +55,8 @@ add_alarms(concerns *found)
 {
     GHashTable *brokers = g_hash_table_new(NULL, NULL);
 
-    for (const kafka_finding *finding = kafka_first_finding(); finding; finding = kafka_table_next(finding)) {
+    for (const kafka_finding *at = kafka_first_finding(); at; at = kafka_table_next(at)) {
+        const kafka_finding *finding = kafka_as_judged(at);
         const kafka_subject *subject = &finding->subject;
         if (!is_of_alarm(finding))
             continue;

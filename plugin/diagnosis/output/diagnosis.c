@@ -13,7 +13,7 @@
 #include <epan/tap.h>
 
 #include "diagnosis/analysis.h"
-#include "diagnosis/judge/ranking.h"
+#include "diagnosis/judge/judge.h"
 #include "json_lines.h"
 #include "page.h"
 #include "selection.h"
@@ -77,7 +77,7 @@ draw(void *data)
         return;
     kafka_end_analysis();
 
-    GPtrArray *findings = kafka_rank_findings(kafka_is_only_pass ? UINT32_MAX : self->frames);
+    GPtrArray *findings = kafka_judged_findings(kafka_is_only_pass ? UINT32_MAX : self->frames);
     kafka_select_findings(findings);
     kafka_check_selectors();
     self->print(self, findings);

@@ -13,7 +13,7 @@
 #include <epan/tap.h>
 
 #include "diagnosis/analysis.h"
-#include "diagnosis/judge/ranking.h"
+#include "diagnosis/judge/judge.h"
 #include "json_lines.h"
 #include "selection.h"
 #include "statistics/exchanges.h"
@@ -194,7 +194,7 @@ withdraw(void *key, void *value _U_, void *data)
 static void
 print_changes(listener *self)
 {
-    GPtrArray *findings = kafka_rank_findings(UINT32_MAX);
+    GPtrArray *findings = kafka_judged_findings(UINT32_MAX);
 
     kafka_select_findings(findings);
     self->round++;

@@ -11,7 +11,7 @@
 #include <wsutil/json_dumper.h>
 
 #include "diagnosis/core/origins.h"
-#include "diagnosis/judge/ranking.h"
+#include "diagnosis/judge/judge.h"
 #include "diagnosis/harm/leader_moves.h"
 #include "diagnosis/harm/peers.h"
 #include "verdict.h"

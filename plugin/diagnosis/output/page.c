@@ -8,7 +8,7 @@
 
 #include "diagnosis/core/analyzer.h"
 #include "diagnosis/core/origins.h"
-#include "diagnosis/judge/ranking.h"
+#include "diagnosis/judge/judge.h"
 #include "diagnosis/core/totals.h"
 #include "diagnosis/harm/peers.h"
 #include "verdict.h"
@@ -72,7 +72,7 @@ static void
 append_places(GString *page, const kafka_entry *entry)
 {
     const kafka_finding *lead = entry->lead;
-    char *filter = kafka_finding_filter(NULL, lead);
+    char *filter = kafka_entry_filter(NULL, entry);
 
     take_paragraph(page, "Since:", kafka_format_moment(entry->first));
     if (entry->last.ns - entry->first.ns >= KAFKA_SECOND)

@@ -9,7 +9,7 @@
 
 #include "diagnosis/core/findings.h"
 
-/** Removes what is not selected from the result of kafka_rank_findings(). A cause and its symptoms stay together. */
+/** Removes what is not selected from the result of kafka_judged_findings(). A cause and its symptoms stay together. */
 void kafka_select_findings(GPtrArray *findings);
 
 /** A sentence about what the last call has removed, to be freed with g_free(); NULL if it has removed nothing. */

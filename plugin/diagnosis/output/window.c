@@ -11,7 +11,7 @@
 #include <epan/tap.h>
 
 #include "diagnosis/analysis.h"
-#include "diagnosis/judge/ranking.h"
+#include "diagnosis/judge/judge.h"
 #include "page.h"
 #include "redissection.h"
 #include "wireshark/builtin.h"
@@ -83,7 +83,7 @@ add_step(const kafka_entry *entry)
 {
     const kafka_finding *lead = entry->lead;
     step added = { .text = kafka_format_entry(entry, window.steps->len + 1),
-                   .filter = lead->stream_count > 0 ? kafka_finding_filter(NULL, lead) : NULL,
+                   .filter = lead->stream_count > 0 ? kafka_entry_filter(NULL, entry) : NULL,
                    .frame = lead->frame_count > 0 ? lead->frames[0].frame : 0,
                    .cause = lead->cause,
                    .since = entry->first.frame };
@@ -101,7 +101,7 @@ diagnose(void)
         return g_strdup("No diagnosis: the preference kafka.use_plugin selects Wireshark's built-in dissector.\n");
     kafka_try_end_of_analysis();
 
-    GPtrArray *findings = kafka_rank_findings(UINT32_MAX);
+    GPtrArray *findings = kafka_judged_findings(UINT32_MAX);
     GPtrArray *entries = kafka_group_findings(findings);
     kafka_capture_size size = { kafka_now.frame, kafka_now.ns > 0 ? kafka_now.ns - kafka_clock_start : 0 };
     char *page = kafka_format_page(size, entries);

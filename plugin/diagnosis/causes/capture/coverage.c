@@ -277,10 +277,21 @@ report_limits(const kafka_event *event)
     }
 }
 
-static void
-on_verdict(const kafka_event *event)
+static bool
+has_harm(void)
 {
-    if (!kafka_first_finding() && kafka_capture_totals().messages == 0)
+    kafka_conclude_episodes();
+    for (const kafka_episode *episode = kafka_first_episode(); episode; episode = kafka_table_next(episode))
+        if (episode->severity != KAFKA_NOTE)
+            return true;
+    return false;
+}
+
+/* This analyzer is the last one, so all causes have been reported. */
+static void
+on_capture_end(const kafka_event *event)
+{
+    if (!has_harm() && !kafka_first_finding() && kafka_capture_totals().messages == 0)
         report_no_kafka(event);
     report_partial_view();
     report_exported();
@@ -294,5 +305,5 @@ const kafka_analyzer kafka_coverage_analyzer = {
     .on_response = on_message,
     .on_unreadable = on_unreadable,
     .on_retired = on_retired,
-    .on_verdict = on_verdict,
+    .on_capture_end = on_capture_end,
 };

@@ -1,0 +1,15 @@
+/* no_progress.h
+ * Harm that no cause explains
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_DIAGNOSIS_HARM_NO_PROGRESS_H
+#define KAFKA_DIAGNOSIS_HARM_NO_PROGRESS_H
+
+#include "diagnosis/core/episodes.h"
+
+/** For the judge, which knows that no finding explains this episode. */
+void kafka_report_no_progress(const kafka_episode *episode);
+
+#endif

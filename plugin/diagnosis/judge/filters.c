@@ -1,0 +1,82 @@
+/* filters.c
+ * The display filters of findings and entries
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "entries.h"
+
+#include "diagnosis/core/origins.h"
+
+#define MAX_STREAMS 100 /* in a filter; those of further findings are left out only if no broker can stand for them */
+
+static void
+add_broker(GPtrArray *brokers, const kafka_broker *broker)
+{
+    if (broker->alias && !g_hostname_is_ip_address(broker->host))
+        broker = broker->alias;
+    if (!g_ptr_array_find(brokers, broker, NULL))
+        g_ptr_array_add(brokers, (void *)broker);
+}
+
+static unsigned
+add_streams(uint32_t streams[MAX_STREAMS], unsigned count, const kafka_finding *finding)
+{
+    for (unsigned i = 0; i < finding->stream_count && count < MAX_STREAMS; i++) {
+        unsigned at = 0;
+        while (at < count && streams[at] != finding->streams[i])
+            at++;
+        streams[at] = finding->streams[i];
+        count += at == count;
+    }
+    return count;
+}
+
+/* The address of a broker stands for connections that are too many to list. */
+static char *
+filter_of(wmem_allocator_t *scope, const kafka_finding *const *findings, unsigned count)
+{
+    GPtrArray *brokers = g_ptr_array_new();
+    uint32_t streams[MAX_STREAMS];
+    unsigned stream_count = 0;
+    const char *narrowing = findings[0]->cause->filter;
+
+    for (unsigned i = 0; i < count; i++) {
+        const kafka_finding *finding = findings[i];
+        bool is_by_broker = finding->has_other_streams || stream_count >= KAFKA_FINDING_STREAMS;
+        if (is_by_broker && finding->first_broker)
+            add_broker(brokers, finding->first_broker);
+        if (!is_by_broker || finding->has_several_brokers)
+            stream_count = add_streams(streams, stream_count, finding);
+        if (finding->has_incomplete)
+            narrowing = NULL;
+    }
+
+    unsigned terms = brokers->len + (stream_count > 0);
+    wmem_strbuf_t *filter = wmem_strbuf_new(scope, terms == 0 ? "frame" : terms > 1 ? "(" : "");
+    for (unsigned i = 0; i < brokers->len; i++) {
+        const kafka_broker *broker = brokers->pdata[i];
+        wmem_strbuf_append_printf(filter, "%s%s.addr == %s && tcp.port == %u%s%s", terms > 1 ? "(" : "",
+                                  strchr(broker->host, ':') ? "ipv6" : "ip", broker->host, broker->port,
+                                  terms > 1 ? ")" : "", i + 1 < terms ? " || " : "");
+    }
+    if (stream_count > 0)
+        kafka_append_stream_filter(filter, streams, stream_count);
+    wmem_strbuf_append(filter, terms > 1 ? ")" : "");
+    if (narrowing && terms > 0)
+        wmem_strbuf_append_printf(filter, " && %s", narrowing);
+    g_ptr_array_unref(brokers);
+    return wmem_strbuf_finalize(filter);
+}
+
+char *
+kafka_finding_filter(wmem_allocator_t *scope, const kafka_finding *finding)
+{
+    return filter_of(scope, &finding, 1);
+}
+
+char *
+kafka_entry_filter(wmem_allocator_t *scope, const kafka_entry *entry)
+{
+    return filter_of(scope, (const kafka_finding *const *)entry->findings->pdata, entry->findings->len);
+}

@@ -1,0 +1,34 @@
+/* judge.h
+ * Decides the severity, harm and cause of each finding
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_DIAGNOSIS_JUDGE_JUDGE_H
+#define KAFKA_DIAGNOSIS_JUDGE_JUDGE_H
+
+#include "entries.h"
+
+/*
+ * The judge changes no finding and no episode. Outputs read its copies of the findings, which differ from what was
+ * reported in these steps, and in no other:
+ *  1. A finding gets the worst episode that it explains as its harm, and is at least as severe (matching.h).
+ *  2. Harm that no finding explains is reported as no_progress.
+ *  3. A cause takes its symptoms (core/symptoms.c), with their harm and severity. A symptom whose advice discards data
+ *     gets that of its cause.
+ * kafka_group_findings() then makes entries of those that are selected.
+ */
+
+/** Judges the capture once all causes are reported. The result lasts as long as the capture, or the current trial. */
+void kafka_judge(const kafka_finding *findings, const kafka_episode *episodes);
+
+/**
+ * The judged findings of a capture with this many frames: the weightiest first, and each cause before its symptoms; not
+ * those whose frames a read filter has removed. To be freed with g_ptr_array_unref().
+ */
+GPtrArray *kafka_judged_findings(uint32_t frames);
+
+/** The judged copy of a reported finding; the finding itself until the capture is judged. */
+const kafka_finding *kafka_as_judged(const kafka_finding *finding);
+
+#endif
