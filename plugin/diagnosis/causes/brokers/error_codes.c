@@ -157,17 +157,17 @@ message_of(const kafka_message_summary *message, const kafka_error_row *error)
 }
 
 static void
-describe(const kafka_event *event, const kafka_error_row *error, kafka_finding *finding)
+describe(const kafka_event *event, const kafka_error_row *error, kafka_occurrence *found)
 {
     const kafka_sasl_state *sasl = &event->connection->conversation.sasl;
     const char *transaction = kafka_parties_of(event->message->exchange)->transactional_id;
-    const char *user = finding->cause == &access_denied ? kafka_keep_string(sasl->user) : NULL;
+    const char *user = found->cause == &access_denied ? kafka_keep_string(sasl->user) : NULL;
     const char *id = kafka_keep_string(transaction);
     const char *instance = event->request && event->request->is_static_member ? event->request->member : NULL;
     const char *party = id ? " for the transactional ID " : instance ? " for the group.instance.id " : "";
     char *quote = kafka_span_label(NULL, message_of(event->message, error), MAX_MESSAGE);
 
-    kafka_set_evidence(finding, "%s returns the error code %d in frame %u%s%s%s%s%s%s%s.",
+    kafka_add_evidence(found, "%s returns the error code %d in frame %u%s%s%s%s%s%s%s.",
                        kafka_broker_of(event->connection)->label, error->code, event->now.frame,
                        user ? " to the user " : "", user ? user : "", party,
                        id         ? id
@@ -175,10 +175,10 @@ describe(const kafka_event *event, const kafka_error_row *error, kafka_finding *
                                   : "",
                        *quote ? ", with the message \"" : "", quote, *quote ? "\"" : "");
     wmem_free(NULL, quote);
-    if (finding->cause == &access_denied && sasl->mechanism && strcmp(sasl->mechanism, "AWS_MSK_IAM") == 0)
-        finding->advice = IAM_ADVICE;
-    else if (finding->error_name && try_str_to_str(finding->error_name, advice_by_error))
-        finding->advice = try_str_to_str(finding->error_name, advice_by_error);
+    if (found->cause == &access_denied && sasl->mechanism && strcmp(sasl->mechanism, "AWS_MSK_IAM") == 0)
+        found->advice = IAM_ADVICE;
+    else if (found->error_name && try_str_to_str(found->error_name, advice_by_error))
+        found->advice = try_str_to_str(found->error_name, advice_by_error);
 }
 
 static void
@@ -195,14 +195,12 @@ report(const kafka_event *event, const kafka_error_row *error, kafka_cause *caus
     found.subject.variant = name;
     found.weight = !kafka_is_bootstrap_api(api);
 
-    kafka_finding *finding =
-        kafka_report(&found, "%s in response to %s", name ? name : "Unknown error", kafka_api_name(api));
-    if (finding) {
-        finding->error_name = name;
-        describe(event, error, finding);
-    }
+    found.error_name = name;
     if (cause == &data_loss && error->code == KAFKA_CODE_OUT_OF_ORDER_SEQUENCE_NUMBER)
-        kafka_finding_of(&found)->severity = KAFKA_ERROR;
+        kafka_rate(&found, KAFKA_ERROR);
+    if (kafka_would_represent(&found))
+        describe(event, error, &found);
+    kafka_report(&found, "%s in response to %s", name ? name : "Unknown error", kafka_api_name(api));
 }
 
 static void

@@ -39,11 +39,10 @@ on_response(const kafka_event *event)
         kafka_occurrence found = kafka_occurrence_at(event, &missing_topic);
         found.subject.topic = topic;
         found.at = row->name.at;
-        kafka_finding *finding =
-            kafka_report(&found, "Topic %s does not exist, and the client has asked for it %d times already",
-                         topic->name, MIN_REQUESTS);
-        kafka_set_evidence(finding, "%d Metadata responses of %s until frame %u have UNKNOWN_TOPIC_OR_PARTITION.",
+        kafka_add_evidence(&found, "%d Metadata responses of %s until frame %u have UNKNOWN_TOPIC_OR_PARTITION.",
                            MIN_REQUESTS, event->connection->broker->label, event->now.frame);
+        kafka_report(&found, "Topic %s does not exist, and the client has asked for it %d times already", topic->name,
+                     MIN_REQUESTS);
     }
 }
 

@@ -98,15 +98,14 @@ report(const kafka_event *event, const kafka_partition_row *row)
     found.subject.broker = kafka_broker_of(event->connection);
     found.at = row->diverging->value.offset;
     found.weight = is_loss;
-    kafka_finding *finding = kafka_report(
-        &found, "The log differs from the leader's: records from offset %" PRId64 " on are removed", offset);
-    kafka_set_evidence(finding, "The Fetch response in frame %u has a diverging epoch for %s-%d. %s", event->now.frame,
+    kafka_rate(&found, is_loss ? KAFKA_WARNING : KAFKA_NOTE);
+    kafka_add_evidence(&found, "The Fetch response in frame %u has a diverging epoch for %s-%d. %s", event->now.frame,
                        topic->name, row->partition,
                        was_read       ? "The consumer has already read such records."
                        : is_loss      ? "This replica had acknowledged such records as the leader."
                        : is_of_quorum ? "The quorum had not committed them."
                                       : "Nothing in the capture shows that they had been acknowledged.");
-    kafka_set_severity(finding, is_loss ? KAFKA_WARNING : KAFKA_NOTE);
+    kafka_report(&found, "The log differs from the leader's: records from offset %" PRId64 " on are removed", offset);
 }
 
 static void

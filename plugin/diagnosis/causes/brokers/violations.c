@@ -25,11 +25,11 @@ on_violation(const kafka_event *event)
         found.subject.broker = message->is_request ? NULL : broker;
         found.subject.variant = GSIZE_TO_POINTER(GPOINTER_TO_SIZE(violation->format) << 8 | api);
         found.at = violation->at;
-        kafka_finding *finding = kafka_report(&found, "Protocol violation by the %s: %s",
-                                              message->is_request ? "client" : "broker", violation->text);
-        kafka_set_evidence(finding, "%s sends this %s to %s in frame %u.", message->is_request ? client : broker->label,
+        kafka_add_evidence(&found, "%s sends this %s to %s in frame %u.", message->is_request ? client : broker->label,
                            message->is_request ? "request" : "response", message->is_request ? broker->label : client,
                            event->now.frame);
+        kafka_report(&found, "Protocol violation by the %s: %s", message->is_request ? "client" : "broker",
+                     violation->text);
     }
 }
 
@@ -53,11 +53,11 @@ report_missing_keys(const kafka_event *event)
         kafka_occurrence found = kafka_occurrence_at(event, kafka_cause_of_rule(KAFKA_RULE_KEY));
         found.subject.topic = kafka_topic_of(error->partition->topic);
         found.at = error->at;
-        kafka_finding *finding = kafka_report(
-            &found, "Protocol violation by the client: in partition %d, a record for a compacted topic has no key",
-            error->partition->partition);
-        kafka_set_evidence(finding, "%s gives this reason for INVALID_RECORD in frame %u.",
+        kafka_add_evidence(&found, "%s gives this reason for INVALID_RECORD in frame %u.",
                            kafka_broker_of(event->connection)->label, event->now.frame);
+        kafka_report(&found,
+                     "Protocol violation by the client: in partition %d, a record for a compacted topic has no key",
+                     error->partition->partition);
         error = error->next;
     }
 }

@@ -240,14 +240,14 @@ static void
 report_cut_frames(const kafka_event *event)
 {
     kafka_occurrence found = { .cause = &snaplen, .when = event->now };
-    kafka_finding *finding = kafka_report(&found, "A snapshot length cuts packets before Kafka can be recognized");
     char port[48] = "";
 
     if (kafka_busiest_other_port() != 0)
         snprintf(port, sizeof port, " The busiest port is %u.", kafka_busiest_other_port());
-    kafka_set_evidence(finding, "Too little is left of %" PRIu64 " packet%s to tell which protocol is in use.%s",
+    kafka_rate(&found, KAFKA_WARNING);
+    kafka_add_evidence(&found, "Too little is left of %" PRIu64 " packet%s to tell which protocol is in use.%s",
                        kafka_cut_frames(), KAFKA_PLURAL(kafka_cut_frames()), port);
-    kafka_set_severity(finding, KAFKA_WARNING);
+    kafka_report(&found, "A snapshot length cuts packets before Kafka can be recognized");
 }
 
 static void
@@ -264,18 +264,17 @@ on_capture_end(const kafka_event *event)
         kafka_occurrence found = kafka_occurrence_of_run(total, kinds[kind].cause);
         found.subject.client = NULL;
         found.total = 1; /* the run counts connections and their first faults, not occurrences */
-        kafka_finding *finding = kafka_report(&found, "%s", kinds[kind].summary);
-        kafka_set_evidence(finding,
+        kafka_rate(&found, kind == ENCRYPTED && total->amount >= capture->bytes * MOSTLY / 100 ? KAFKA_WARNING
+                                                                                               : kinds[kind].severity);
+        if (kind == ENCRYPTED)
+            found.advice = tls_advice(&capture->reasons);
+        kafka_add_evidence(&found,
                            "%" PRIu64 " bytes %s, on %" PRIu64 " of %" PRIu64
                            " connections, first to %s. All connections carry %" PRIu64 " bytes.%s",
                            total->amount, kinds[kind].state, total->count, kafka_capture_totals().connections,
                            total->first_connection.broker->label, capture->bytes,
                            kind == ENCRYPTED && capture->reasons.may_lack_keys ? key_log_problem() : "");
-        kafka_set_severity(finding, kind == ENCRYPTED && total->amount >= capture->bytes * MOSTLY / 100
-                                        ? KAFKA_WARNING
-                                        : kinds[kind].severity);
-        if (finding && kind == ENCRYPTED)
-            finding->advice = tls_advice(&capture->reasons);
+        kafka_report(&found, "%s", kinds[kind].summary);
     }
 }
 

@@ -102,20 +102,19 @@ report_partial_view(void)
                                                             g_hostname_is_ip_address(longest->first->host)))) {
         kafka_occurrence found = longest->where;
         found.subject = (kafka_subject){ .variant = longest };
-        kafka_set_evidence(kafka_report(&found, "Not all advertised endpoints respond in this capture"),
-                           "In frame %u, %s advertises %u, first %s. The capture has responses from %u.",
+        kafka_add_evidence(&found, "In frame %u, %s advertises %u, first %s. The capture has responses from %u.",
                            found.when.frame, found.connection.broker->label, longest->brokers, longest->first->label,
                            endpoints);
+        kafka_report(&found, "Not all advertised endpoints respond in this capture");
     }
     if (known->late.count > 0) {
         kafka_occurrence found = { .cause = &partial_view,
                                    .connection = known->late.first_connection,
                                    .when = known->late.first };
         found.when.ns = 0; /* nothing began there */
-        kafka_set_evidence(
-            kafka_report(&found, "Logins, assignments and timeouts from before the capture are not known"),
-            "The SYN of %" PRIu64 " connection%s is not in the capture.", known->late.count,
-            KAFKA_PLURAL(known->late.count));
+        kafka_add_evidence(&found, "The SYN of %" PRIu64 " connection%s is not in the capture.", known->late.count,
+                           KAFKA_PLURAL(known->late.count));
+        kafka_report(&found, "Logins, assignments and timeouts from before the capture are not known");
     }
 }
 
@@ -134,30 +133,26 @@ report_exported(void)
                                .when = exported->first };
     found.when.ns = 0; /* nothing began there */
 
-    kafka_finding *finding =
-        kafka_report(&found, "Without TCP headers, closed connections and network faults cannot be seen");
-    kafka_set_evidence(finding,
+    found.advice = advice;
+    kafka_add_evidence(&found,
                        "The file has exported PDUs of %" PRIu64 " connection%s. They show no failed connections, TLS "
                        "handshakes, packet loss or full receive windows.",
                        exported->count, KAFKA_PLURAL(exported->count));
-    if (finding)
-        finding->advice = advice;
+    kafka_report(&found, "Without TCP headers, closed connections and network faults cannot be seen");
 }
 
 static void
 report_no_kafka(const kafka_event *event)
 {
     kafka_occurrence found = { .cause = &no_kafka, .when = event->now };
-    kafka_finding *finding = kafka_report(&found, "No Kafka request or response was recognized");
-
     if (kafka_capture_totals().connections > 0)
-        kafka_set_evidence(finding, "There are connections on Kafka's ports, but no message begins in them.");
+        kafka_add_evidence(&found, "There are connections on Kafka's ports, but no message begins in them.");
     else if (kafka_busiest_other_port() != 0)
-        kafka_set_evidence(finding,
-                           "No TCP connection uses a port that is known to be Kafka's. The busiest port is %u.",
+        kafka_add_evidence(&found, "No TCP connection uses a port that is known to be Kafka's. The busiest port is %u.",
                            kafka_busiest_other_port());
     else
-        kafka_set_evidence(finding, "The capture has no TCP packets.");
+        kafka_add_evidence(&found, "The capture has no TCP packets.");
+    kafka_report(&found, "No Kafka request or response was recognized");
 }
 
 static void
@@ -172,10 +167,9 @@ on_message(const kafka_event *event)
     kafka_occurrence found = kafka_occurrence_at(event, &malformed);
     found.subject.broker = kafka_broker_of(event->connection);
     found.subject.variant = event->message->api;
-    kafka_finding *finding =
-        kafka_report(&found, "%s v%d %s does not match its schema", kafka_api_name(exchange->api_key),
-                     exchange->api_version, event->message->is_request ? "request" : "response");
-    kafka_set_evidence(finding, "Decoding stops inside the message in frame %u.", event->now.frame);
+    kafka_add_evidence(&found, "Decoding stops inside the message in frame %u.", event->now.frame);
+    kafka_report(&found, "%s v%d %s does not match its schema", kafka_api_name(exchange->api_key),
+                 exchange->api_version, event->message->is_request ? "request" : "response");
 }
 
 static void
@@ -184,9 +178,9 @@ on_unreadable(const kafka_event *event)
     kafka_occurrence found = kafka_occurrence_at(event, &malformed);
 
     found.subject.broker = kafka_broker_of(event->connection);
-    kafka_set_evidence(kafka_report(&found, "A message with the size %d is not decoded", event->message->size),
-                       "The size in frame %u is too small for a header, or above kafka.max_message_size.",
+    kafka_add_evidence(&found, "The size in frame %u is too small for a header, or above kafka.max_message_size.",
                        event->now.frame);
+    kafka_report(&found, "A message with the size %d is not decoded", event->message->size);
 }
 
 static void
@@ -198,13 +192,12 @@ report_skipped(const kafka_connection *connection, const kafka_fault *skipped)
                                .subject.variant = advice,
                                .connection = kafka_ref(connection),
                                .when = { skipped->first_frame, skipped->first_repeat, 0 } };
-    kafka_finding *finding = kafka_report(&found, "Wireshark skips large IPv6 packets, so messages are missing");
+    kafka_rate(&found, KAFKA_WARNING);
+    found.advice = advice;
 
-    kafka_set_evidence(finding, "Frame %u has the payload length 0, as with BIG TCP, and ipv6.tso_support is off.",
+    kafka_add_evidence(&found, "Frame %u has the payload length 0, as with BIG TCP, and ipv6.tso_support is off.",
                        skipped->first_frame);
-    kafka_set_severity(finding, KAFKA_WARNING);
-    if (finding)
-        finding->advice = advice;
+    kafka_report(&found, "Wireshark skips large IPv6 packets, so messages are missing");
 }
 
 static void
@@ -227,53 +220,51 @@ on_retired(const kafka_event *event)
         kafka_occurrence found = { .cause = &not_analyzed,
                                    .connection = kafka_ref(connection),
                                    .when = connection->from_client->last_data };
-        kafka_set_evidence(kafka_report(&found, "Messages of Kafka 0.7 are not analyzed"),
-                           "The connection to %s uses that protocol.", broker->label);
+        kafka_add_evidence(&found, "The connection to %s uses that protocol.", broker->label);
+        kafka_report(&found, "Messages of Kafka 0.7 are not analyzed");
     }
 }
 
-static kafka_finding *
-report_omission(const kafka_event *event, const void *variant, const char *summary, const char *advice)
+static kafka_occurrence
+omission(const kafka_event *event, const void *variant, const char *advice)
 {
-    kafka_occurrence found = { .cause = &not_analyzed, .subject.variant = variant, .when = event->now };
-    kafka_finding *finding = kafka_report(&found, "%s", summary);
-
-    if (finding)
-        finding->advice = advice;
-    return finding;
+    return (
+        kafka_occurrence){ .cause = &not_analyzed, .subject.variant = variant, .when = event->now, .advice = advice };
 }
 
 static void
 report_limits(const kafka_event *event)
 {
     static const char advice[] = "Raise the preference kafka.analysis_entries, or split the capture with editcap.";
-    kafka_finding *finding;
+    kafka_occurrence found;
 
     for (const kafka_table *table = kafka_next_overflowed(NULL); table; table = kafka_next_overflowed(table)) {
-        finding = report_omission(event, table, "The analysis has reached its size limit, so findings may be missing",
-                                  advice);
-        kafka_set_evidence(finding,
+        found = omission(event, table, advice);
+        kafka_rate(&found, KAFKA_WARNING);
+        kafka_add_evidence(&found,
                            "It follows at most %u %s at a time, and has dropped %" PRIu64 " that were still in use.",
                            kafka_max_entries, table->content, table->evicted);
-        kafka_set_severity(finding, KAFKA_WARNING);
+        kafka_report(&found, "The analysis has reached its size limit, so findings may be missing");
     }
     if (kafka_has_too_many_findings()) {
-        finding = report_omission(event, advice, "A cause has too many findings to list their subjects", advice);
-        kafka_set_evidence(finding, "The further ones are counted in one finding without a subject.");
+        found = omission(event, advice, advice);
+        kafka_add_evidence(&found, "The further ones are counted in one finding without a subject.");
+        kafka_report(&found, "A cause has too many findings to list their subjects");
     }
     if (kafka_next_clock_step(0) != 0) {
-        finding = report_omission(event, "clock", "The capture's clock steps, so some durations are unknown",
-                                  "Join captures with mergecap without -a, and do not set the clock while capturing.");
-        kafka_set_evidence(
-            finding, "Timestamps go back by more than a second at frame %u. No time is counted across such a step.",
+        found = omission(event, "clock",
+                         "Join captures with mergecap without -a, and do not set the clock while capturing.");
+        kafka_add_evidence(
+            &found, "Timestamps go back by more than a second at frame %u. No time is counted across such a step.",
             kafka_next_clock_step(0));
+        kafka_report(&found, "The capture's clock steps, so some durations are unknown");
     }
     if (kafka_removed_frames() > 0) {
-        finding = report_omission(event, "filter", "A read filter removes frames, so findings on them are left out",
-                                  "Leave out -R to see all findings.");
-        kafka_set_evidence(finding,
+        found = omission(event, "filter", "Leave out -R to see all findings.");
+        kafka_add_evidence(&found,
                            "It removes at least %" PRIu64 " frames. Evidence that rests on one names the next frame.",
                            kafka_removed_frames());
+        kafka_report(&found, "A read filter removes frames, so findings on them are left out");
     }
 }
 

@@ -56,11 +56,12 @@ on_capture_end(const kafka_event *event _U_)
 
     kafka_occurrence found = kafka_occurrence_of_run(&run, &unnamed_topics);
     found.subject.client = NULL;
-    kafka_set_evidence(
-        kafka_report(&found, "No name is known for %" PRIu64 " topic ID%s", run.count, KAFKA_PLURAL(run.count)),
+    kafka_add_evidence(
+        &found,
         "Frame %u refers to %s, which no Metadata response in the capture lists. Fetches of such topics cannot be "
         "compared with commits, so a growing lag may go unnoticed.",
         run.last.frame, example->name);
+    kafka_report(&found, "No name is known for %" PRIu64 " topic ID%s", run.count, KAFKA_PLURAL(run.count));
 }
 
 const kafka_analyzer kafka_topic_names_analyzer = {

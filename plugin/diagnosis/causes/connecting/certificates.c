@@ -146,22 +146,22 @@ report_validity(const rejection *seen)
     const char *owner = seen->by == KAFKA_CLIENT ? found.subject.broker->label : found.subject.client->host;
     found.cause = &expired;
     found.weight += is_outside;
-    kafka_finding *finding =
-        is_outside
-            ? kafka_report(&found, "Certificate of %s %s %s", owner, is_over ? "expired on" : "is not valid until",
-                           date_of(is_over ? certificate->not_after : certificate->not_before).text)
-            : kafka_report(&found, "Certificate of %s is rejected as expired", owner);
     if (certificate->has_validity)
-        kafka_set_evidence(finding, "%s The certificate for %s is valid from %s to %s, and the time is %s.%s",
+        kafka_add_evidence(&found, "%s The certificate for %s is valid from %s to %s, and the time is %s.%s",
                            reaction_in(seen).text, certificate->names ? certificate->names : "no name",
                            date_of(certificate->not_before).text, date_of(certificate->not_after).text,
                            date_of(now).text,
                            is_outside ? "" : " So a CA's certificate has expired, or a clock is wrong.");
     else
-        kafka_set_evidence(finding,
+        kafka_add_evidence(&found,
                            "%s The certificate is encrypted or was not captured. A CA's certificate or a wrong clock "
                            "could also be the reason.",
                            reaction_in(seen).text);
+    if (is_outside)
+        kafka_report(&found, "Certificate of %s %s %s", owner, is_over ? "expired on" : "is not valid until",
+                     date_of(is_over ? certificate->not_after : certificate->not_before).text);
+    else
+        kafka_report(&found, "Certificate of %s is rejected as expired", owner);
     return true;
 }
 
@@ -175,12 +175,11 @@ report_name(const rejection *seen)
     if (!content->missing_name || !is_unspecific(seen->alert))
         return;
     found.cause = &name_mismatch;
-    kafka_finding *finding =
-        kafka_report(&found, "Certificate of %s is %snot valid for %s", found.subject.broker->label,
-                     is_certain ? "" : "probably ", content->missing_name);
-    kafka_set_evidence(finding, "The ClientHello %s %s, but the certificate is for %s. %s",
+    kafka_add_evidence(&found, "The ClientHello %s %s, but the certificate is for %s. %s",
                        content->server_name ? "asks for" : "has no server name and goes to", content->missing_name,
                        content->of_broker.names ? content->of_broker.names : "no name", reaction_in(seen).text);
+    kafka_report(&found, "Certificate of %s is %snot valid for %s", found.subject.broker->label,
+                 is_certain ? "" : "probably ", content->missing_name);
 }
 
 /* A listener with ssl.client.auth=requested goes on after an empty list. */
@@ -190,34 +189,34 @@ report_missing(const rejection *seen)
     kafka_occurrence found = seen->where;
 
     found.cause = &missing;
-    kafka_set_evidence(kafka_report(&found, "A client certificate is required on %s, but %s sends none",
-                                    found.subject.broker->label, found.subject.client->host),
-                       "%s%s",
+    kafka_add_evidence(&found, "%s%s",
                        seen->content.of_client.is_empty
                            ? "The client answers the CertificateRequest with an empty list of certificates. "
                            : "",
                        reaction_in(seen).text);
+    kafka_report(&found, "A client certificate is required on %s, but %s sends none", found.subject.broker->label,
+                 found.subject.client->host);
 }
 
 static void
 report_untrusted(const rejection *seen)
 {
     bool is_readable = seen->alert != KAFKA_ENCRYPTED_ALERT;
-    kafka_finding *finding = kafka_report(&seen->where, "Certificate of %s is %srejected by the client",
-                                          seen->where.subject.broker->label, is_readable ? "" : "probably ");
-
+    kafka_occurrence found = seen->where;
     if (is_readable)
-        kafka_set_evidence(finding, "The client answers the broker's handshake with the alert %s in frame %u.%s",
+        kafka_add_evidence(&found, "The client answers the broker's handshake with the alert %s in frame %u.%s",
                            kafka_alert_name(seen->alert), seen->where.when.frame,
                            seen->alert == KAFKA_ALERT_DECRYPT_ERROR
                                ? " A signature is wrong, as when the client trusts an earlier CA of the same name."
                                : "");
     else
-        kafka_set_evidence(
-            finding,
+        kafka_add_evidence(
+            &found,
             "Instead of finishing the TLS 1.3 handshake, the client sends an encrypted record of "
             "the size of an alert in frame %u. The alert could also be about another part of the handshake.",
             seen->where.when.frame);
+    kafka_report(&found, "Certificate of %s is %srejected by the client", seen->where.subject.broker->label,
+                 is_readable ? "" : "probably ");
 }
 
 static void
@@ -280,14 +279,13 @@ judge(void *entry)
     if ((run->amount == 0 || known->content.server_name) && !report_validity(&seen))
         report_name(&seen);
 
-    kafka_finding *finding = kafka_report(&seen.where, "Certificate of %s is probably rejected by the client",
-                                          seen.where.subject.broker->label);
-    kafka_set_evidence(finding,
+    if (run->amount > 0)
+        kafka_rate(&seen.where, KAFKA_NOTE);
+    kafka_add_evidence(&seen.where,
                        "The client closes %" PRIu64 " connections after the broker's handshake, and never sends a "
                        "request. A health check would do the same.",
                        run->count);
-    if (run->amount > 0)
-        kafka_set_severity(finding, KAFKA_NOTE);
+    kafka_report(&seen.where, "Certificate of %s is probably rejected by the client", seen.where.subject.broker->label);
 }
 
 static void

@@ -106,14 +106,14 @@ judge(void *entry)
     kafka_occurrence found = kafka_occurrence_of_run(&known->closes, &removed_version);
     found.subject.broker = broker;
     found.subject.variant = api;
-    kafka_finding *finding = kafka_report(&found, "%s v%d is %stoo old for %s", api, example->api_version,
-                                          is_certain ? "" : "probably ", broker->label);
-    kafka_set_evidence(finding,
+    kafka_add_evidence(&found,
                        "The broker closes %" PRIu64 " connection%s at this request, and never answers it. %s "
                        "accepts %s from v%d on.%s",
                        known->closes.count, KAFKA_PLURAL(known->closes.count), is_certain ? "It" : "Kafka 4", api,
                        oldest_version(example),
                        is_certain ? "" : " The broker's release is unknown; an older one would have another reason.");
+    kafka_report(&found, "%s v%d is %stoo old for %s", api, example->api_version, is_certain ? "" : "probably ",
+                 broker->label);
 }
 
 static void

@@ -74,13 +74,12 @@ on_response(const kafka_event *event)
 
     kafka_occurrence found = kafka_occurrence_at(event, &same_address);
     found.subject.broker = kafka_broker_of(event->connection);
-    kafka_finding *finding =
-        kafka_report(&found, "Brokers %d and %d both advertise %s, so requests reach the wrong one",
-                     shared->node_ids[0], shared->node_ids[1], shared->endpoint->label);
-    kafka_set_evidence(finding, "The Metadata response in frame %u lists both. The %s response in frame %u has %s.",
+    kafka_add_example(&found, shared->connection, shared->when);
+    kafka_add_evidence(&found, "The Metadata response in frame %u lists both. The %s response in frame %u has %s.",
                        shared->when.frame, kafka_api_name(event->message->exchange->api_key), event->now.frame,
                        kafka_error_name(event->message, code));
-    kafka_add_frame(finding, shared->connection, shared->when);
+    kafka_report(&found, "Brokers %d and %d both advertise %s, so requests reach the wrong one", shared->node_ids[0],
+                 shared->node_ids[1], shared->endpoint->label);
 }
 
 const kafka_analyzer kafka_same_address_analyzer = {

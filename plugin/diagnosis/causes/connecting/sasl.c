@@ -95,10 +95,10 @@ report_mechanism(const kafka_event *event, const char *mechanism)
         snprintf(offered + length, sizeof offered - length, length > 0 ? ", %s" : "%s", name);
     }
     found.subject.broker = kafka_broker_of(event->connection);
-    kafka_finding *finding = kafka_report(&found, "%s is not enabled on %s, which offers %s", mechanism,
-                                          found.subject.broker->label, *offered ? offered : "no mechanism");
-    kafka_set_evidence(finding, "The SaslHandshake response in frame %u has UNSUPPORTED_SASL_MECHANISM.",
+    kafka_add_evidence(&found, "The SaslHandshake response in frame %u has UNSUPPORTED_SASL_MECHANISM.",
                        event->now.frame);
+    kafka_report(&found, "%s is not enabled on %s, which offers %s", mechanism, found.subject.broker->label,
+                 *offered ? offered : "no mechanism");
 }
 
 static void
@@ -120,9 +120,10 @@ on_response(const kafka_event *event)
     } else if (state->mechanism && error == KAFKA_CODE_ILLEGAL_SASL_STATE && state->has_start) {
         kafka_occurrence found = kafka_occurrence_at(event, &on_plaintext);
         found.subject.broker = broker;
-        kafka_set_evidence(
-            kafka_report(&found, "No SASL on %s, but the client asks for %s", broker->label, state->mechanism),
-            "The connection's first SaslHandshake is answered with ILLEGAL_SASL_STATE in frame %u.", event->now.frame);
+        kafka_add_evidence(&found,
+                           "The connection's first SaslHandshake is answered with ILLEGAL_SASL_STATE in frame %u.",
+                           event->now.frame);
+        kafka_report(&found, "No SASL on %s, but the client asks for %s", broker->label, state->mechanism);
     }
 }
 
@@ -156,20 +157,19 @@ judge(void *entry)
         return;
     kafka_occurrence found = kafka_occurrence_of_run(run, &missing);
     found.subject.broker = broker;
-    kafka_finding *finding = kafka_report(&found, "SASL is %srequired on %s, but the client does not authenticate",
-                                          is_certain ? "" : "probably ", broker->label);
-    kafka_set_evidence(finding,
+    kafka_add_evidence(&found,
                        "The broker closes %" PRIu64
                        " connection%s at a request, such as %s, that no SaslHandshake precedes. %s",
                        run->count, KAFKA_PLURAL(run->count), kafka_api_name((int16_t)run->amount),
                        is_certain ? "Other connections authenticate on this listener."
                                   : "A controller's listener, or a proxy without a backend, would do the same.");
+    kafka_report(&found, "SASL is %srequired on %s, but the client does not authenticate",
+                 is_certain ? "" : "probably ", broker->label);
 
     found.cause = kafka_cause_of_rule(KAFKA_RULE_LOGIN);
-    finding = kafka_report(&found, "Protocol violation by the client: it sends %s without the SASL login that %s %s",
-                           kafka_api_name((int16_t)run->amount), broker->label,
-                           is_certain ? "requires" : "probably requires");
-    kafka_set_evidence(finding, "The broker closes the connection in frame %u.", found.when.frame);
+    kafka_add_evidence(&found, "The broker closes the connection in frame %u.", found.when.frame);
+    kafka_report(&found, "Protocol violation by the client: it sends %s without the SASL login that %s %s",
+                 kafka_api_name((int16_t)run->amount), broker->label, is_certain ? "requires" : "probably requires");
 }
 
 static void

@@ -59,9 +59,9 @@ on_end(const kafka_event *event)
         kafka_occurrence found = kafka_occurrence_at(event, &plaintext_on_tls);
         found.subject.broker = kafka_broker_of(connection);
         found.when = tls->broker.alert;
-        kafka_set_evidence(
-            kafka_report(&found, "TLS is required on %s, but the client sends plaintext", connection->broker->label),
-            "The broker answers the first request with a TLS alert in frame %u.", found.when.frame);
+        kafka_add_evidence(&found, "The broker answers the first request with a TLS alert in frame %u.",
+                           found.when.frame);
+        kafka_report(&found, "TLS is required on %s, but the client sends plaintext", connection->broker->label);
     }
 }
 
@@ -77,15 +77,15 @@ judge(void *entry)
 
     kafka_occurrence found = kafka_occurrence_of_run(run, &tls_on_plaintext);
     found.subject.broker = broker;
-    kafka_finding *finding = kafka_report(&found, "%s TLS on %s, but the client starts a handshake",
-                                          broker->has_responded ? "No" : "Probably no", broker->label);
-    kafka_set_evidence(finding,
+    if (broker->has_responded)
+        found.advice = known_plaintext_advice;
+    kafka_add_evidence(&found,
                        "The broker closes %" PRIu64 " connection%s after the ClientHello, without sending a byte. %s",
                        run->count, KAFKA_PLURAL(run->count),
                        broker->has_responded ? "It answers plaintext requests on this port."
                                              : "A connection limit, or a proxy without a backend, would do the same.");
-    if (finding && broker->has_responded)
-        finding->advice = known_plaintext_advice;
+    kafka_report(&found, "%s TLS on %s, but the client starts a handshake",
+                 broker->has_responded ? "No" : "Probably no", broker->label);
 }
 
 static void

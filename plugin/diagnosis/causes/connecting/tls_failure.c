@@ -80,17 +80,14 @@ report_alert(const kafka_event *event, bool is_from_broker)
         return;
     found.subject.broker = kafka_broker_of(connection);
     found.when = side->alert;
-    kafka_finding *finding = kafka_report(&found, "TLS handshake with %s fails: the %s sends %s",
-                                          found.subject.broker->label, sender, alert);
-    if (!finding)
-        return;
-    kafka_set_evidence(finding, "The client offers up to %s%s%s%s%s%s%s. The %s sends the alert %s in frame %u.",
+    found.advice = advice_for(side->alert_code, &content, is_from_broker);
+    kafka_add_evidence(&found, "The client offers up to %s%s%s%s%s%s%s. The %s sends the alert %s in frame %u.",
                        version_name(content.offered_version), content.server_name ? " for " : "",
                        content.server_name ? content.server_name : "", content.version ? ", the broker selects " : "",
                        content.version ? version_name(content.version) : "",
                        content.of_client.names ? ", and the client's certificate is for " : "",
                        content.of_client.names ? content.of_client.names : "", sender, alert, found.when.frame);
-    finding->advice = advice_for(side->alert_code, &content, is_from_broker);
+    kafka_report(&found, "TLS handshake with %s fails: the %s sends %s", found.subject.broker->label, sender, alert);
 }
 
 static const char *
@@ -149,13 +146,12 @@ judge(void *entry)
     kafka_occurrence found = kafka_occurrence_of_run(run, &failed);
     found.subject.broker = run->last_connection.broker;
     found.weight = -1; /* a readable alert is better evidence */
-    kafka_finding *finding =
-        kafka_report(&found, "TLS handshake with %s fails: the broker ends it", found.subject.broker->label);
-    kafka_set_evidence(finding, "The broker ends %" PRIu64 " connections during the handshake, %s.%s%s", run->count,
+    if (known->hint)
+        found.advice = certificate_advice;
+    kafka_add_evidence(&found, "The broker ends %" PRIu64 " connections during the handshake, %s.%s%s", run->count,
                        known->has_alert ? "with an encrypted record of the size of an alert" : "without an alert",
                        known->hint ? " " : "", known->hint ? known->hint : "");
-    if (finding && known->hint)
-        finding->advice = certificate_advice;
+    kafka_report(&found, "TLS handshake with %s fails: the broker ends it", found.subject.broker->label);
 }
 
 static void

@@ -140,31 +140,26 @@ report_down(const outage *stop)
         snprintf(signs, sizeof signs, "From frame %u on, it closes %u connection%s and refuses %u.",
                  stop->began.when.frame, stop->closed, KAFKA_PLURAL(stop->closed), stop->refused);
 
-    kafka_finding *finding = kafka_report(&found, "Broker %s %s%s", kafka_broker_label(stop->endpoint).text,
-                                          is_silent(stop)    ? "is down or cut off from the network"
-                                          : is_certain(stop) ? "is down, without a controlled shutdown"
-                                                             : "is down, probably without a controlled shutdown",
-                                          failover);
-    kafka_set_evidence(finding, "%s%s %s%s", signs, leader,
-                       *failover ? "" : "No response in the capture shows new leaders. ", end);
-    kafka_add_frame(finding, stop->last_failure.connection, stop->last_failure.when);
-    kafka_add_frame(finding, stop->still_leader.connection, stop->still_leader.when);
-    kafka_add_frame(finding, stop->failover.connection, stop->failover.when);
+    kafka_add_example(&found, stop->last_failure.connection, stop->last_failure.when);
+    kafka_add_example(&found, stop->still_leader.connection, stop->still_leader.when);
+    kafka_add_example(&found, stop->failover.connection, stop->failover.when);
 
     /* Once it is fenced, it leads nothing and is in no ISR, however long clients go on dialing it. */
     kafka_moment fenced = stop->failover.when.frame != 0 ? stop->failover.when : stop->unlisted.when;
-    kafka_finding_of(&found)->settled = (kafka_moment){ fenced.frame, fenced.repeat, fenced.ns + MAX_AFTERMATH };
+    found.settled = (kafka_moment){ fenced.frame, fenced.repeat, fenced.ns + MAX_AFTERMATH };
+    kafka_add_evidence(&found, "%s%s %s%s", signs, leader,
+                       *failover ? "" : "No response in the capture shows new leaders. ", end);
+    kafka_report(&found, "Broker %s %s%s", kafka_broker_label(stop->endpoint).text,
+                 is_silent(stop)    ? "is down or cut off from the network"
+                 : is_certain(stop) ? "is down, without a controlled shutdown"
+                                    : "is down, probably without a controlled shutdown",
+                 failover);
 }
 
 static void
 report_restart(const outage *stop)
 {
     kafka_occurrence found = occurrence_of(stop, &broker_restart);
-    kafka_finding *finding =
-        stop->is_back
-            ? kafka_report(&found, "Broker %s restarts gracefully, and is back within %.1f s",
-                           kafka_broker_label(stop->endpoint).text, kafka_seconds_between(stop->began, stop->last))
-            : kafka_report(&found, "Broker %s shuts down gracefully", kafka_broker_label(stop->endpoint).text);
     char before[100] = "Its leaders have moved when";
 
     if (stop->referrals > 0)
@@ -172,9 +167,14 @@ report_restart(const outage *stop)
                  KAFKA_PLURAL(stop->referrals));
     else if (stop->has_close_notify)
         g_strlcpy(before, "It sends close_notify when", sizeof before);
-    kafka_set_evidence(finding,
+    kafka_add_evidence(&found,
                        "%s it closes %u connection%s, from frame %u on. Attempts to connect that it refuses: %u.",
                        before, stop->closed, KAFKA_PLURAL(stop->closed), stop->began.when.frame, stop->refused);
+    if (stop->is_back)
+        kafka_report(&found, "Broker %s restarts gracefully, and is back within %.1f s",
+                     kafka_broker_label(stop->endpoint).text, kafka_seconds_between(stop->began, stop->last));
+    else
+        kafka_report(&found, "Broker %s shuts down gracefully", kafka_broker_label(stop->endpoint).text);
 }
 
 static void

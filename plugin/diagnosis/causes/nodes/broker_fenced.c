@@ -66,14 +66,13 @@ report_gap(const session *broker, kafka_sighting until, bool is_served, bool has
     found.subject.client = client;
     found.subject.broker = node->address ? node->address : node->advertised;
     found.subject.variant = kafka_variant_of(broker->last);
-    kafka_finding *finding =
-        kafka_report(&found, "Broker %d (%s) is %sfenced: no heartbeat reaches the controller for %s%.1f s", broker->id,
-                     client->host, is_served ? "" : "probably ", has_resumed ? "" : "at least ",
-                     kafka_seconds_between(broker->last, until));
-    kafka_set_evidence(finding, "%s accepts none after frame %u, %s. The default session timeout is 9 s.%s",
+    kafka_add_evidence(&found, "%s accepts none after frame %u, %s. The default session timeout is 9 s.%s",
                        controller->label, broker->last.when.frame,
                        is_served ? "while it answers other brokers" : "and the broker gives up on that connection",
                        has_resumed ? " They resume with the same broker epoch, so it has not restarted." : "");
+    kafka_report(&found, "Broker %d (%s) is %sfenced: no heartbeat reaches the controller for %s%.1f s", broker->id,
+                 client->host, is_served ? "" : "probably ", has_resumed ? "" : "at least ",
+                 kafka_seconds_between(broker->last, until));
 }
 
 static bool
@@ -155,12 +154,11 @@ check_listing(const kafka_event *event)
     kafka_occurrence found = kafka_occurrence_between(&broker_fenced, since, kafka_sighting_at(event));
     found.subject.broker = kafka_broker_of(event->connection);
     found.subject.variant = GUINT_TO_POINTER(node->unlisted.frame);
-    kafka_finding *finding =
-        kafka_report(&found, "Broker %s is fenced, although it still runs", kafka_node_label(node).text);
-    kafka_set_evidence(finding,
+    kafka_add_evidence(&found,
                        "Metadata in frame %u no longer lists it, and has it as a missing replica. %.1f s later it "
                        "still responds on a connection from before.",
                        node->unlisted.frame, kafka_seconds(event->now.ns - node->unlisted.ns));
+    kafka_report(&found, "Broker %s is fenced, although it still runs", kafka_node_label(node).text);
 }
 
 static void

@@ -65,9 +65,9 @@ report_change(const kafka_event *event, const kafka_quorum *quorum)
     kafka_occurrence found = kafka_occurrence_between(&controller_change, now, now);
 
     found.subject = (kafka_subject){ .broker = leader_in(event, quorum), .variant = kafka_variant_of(now) };
-    kafka_finding *finding = kafka_report(&found, "Controller %d is active after controller %d%s", quorum->leader,
-                                          quorum->former_leader, quorum->follows_resignation ? ", which resigned" : "");
-    kafka_set_evidence(finding, "Frame %u is the first with the leader of epoch %d.", event->now.frame, quorum->epoch);
+    kafka_add_evidence(&found, "Frame %u is the first with the leader of epoch %d.", event->now.frame, quorum->epoch);
+    kafka_report(&found, "Controller %d is active after controller %d%s", quorum->leader, quorum->former_leader,
+                 quorum->follows_resignation ? ", which resigned" : "");
 }
 
 static void
@@ -78,16 +78,16 @@ report_series(const kafka_event *event, const kafka_quorum *quorum, const series
 
     found.subject.variant = kafka_variant_of(elections->first);
     found.total = elections->count;
-    kafka_finding *finding =
-        elections->count == 1
-            ? kafka_report(&found, "The controller quorum loses its leader, and elects one")
-            : kafka_report(&found, "The controller quorum elects a leader %u times in %.0f s", elections->count,
-                           kafka_seconds_between(elections->first, elections->last));
-    kafka_set_severity(finding, elections->count < MIN_ELECTIONS ? KAFKA_NOTE : KAFKA_WARNING);
-    kafka_set_evidence(finding, "Up to epoch %d, the leaders are %s%s. %s %s.", quorum->epoch, elections->leaders,
+    kafka_rate(&found, elections->count < MIN_ELECTIONS ? KAFKA_NOTE : KAFKA_WARNING);
+    kafka_add_evidence(&found, "Up to epoch %d, the leaders are %s%s. %s %s.", quorum->epoch, elections->leaders,
                        quorum->has_voters ? ", and none of them resigns" : "",
                        leader ? "The last one is at" : "This is seen at",
                        (leader ? leader : kafka_broker_of(event->connection))->label);
+    if (elections->count == 1)
+        kafka_report(&found, "The controller quorum loses its leader, and elects one");
+    else
+        kafka_report(&found, "The controller quorum elects a leader %u times in %.0f s", elections->count,
+                     kafka_seconds_between(elections->first, elections->last));
 }
 
 static void

@@ -54,14 +54,13 @@ report(const kafka_event *event, const kafka_node *node, node_state *state, unsi
 
     kafka_occurrence found = kafka_occurrence_between(&leader_imbalance, state->first, kafka_sighting_at(event));
     found.subject.broker = node->address ? node->address : node->advertised;
-    kafka_finding *finding =
-        kafka_report(&found, "Broker %s leads %u of %u partitions, %u of them in place of the preferred replica",
-                     kafka_node_label(node).text, led, all, state->displaced);
-    kafka_set_evidence(finding,
+    kafka_rate(&found, found.weight >= MIN_LASTING ? KAFKA_WARNING : KAFKA_NOTE);
+    kafka_add_evidence(&found,
                        "In the Metadata response in frame %u, their first replica is another broker that is in "
                        "sync. The imbalance is seen for %.0f s.",
                        event->now.frame, kafka_seconds(found.weight));
-    kafka_set_severity(finding, found.weight >= MIN_LASTING ? KAFKA_WARNING : KAFKA_NOTE);
+    kafka_report(&found, "Broker %s leads %u of %u partitions, %u of them in place of the preferred replica",
+                 kafka_node_label(node).text, led, all, state->displaced);
 }
 
 static void

@@ -46,11 +46,10 @@ report(const kafka_event *event, const kafka_run *run, const char *group, const 
     if (is_too_small)
         snprintf(size, sizeof size, " Metadata lists only %u broker%s, and the internal topics need %d by default.",
                  brokers, KAFKA_PLURAL(brokers), DEFAULT_REPLICAS);
-    kafka_finding *finding =
-        kafka_report(&found, "No coordinator for %s %s", group ? "group" : "transactional ID", key);
-    kafka_set_evidence(finding,
+    kafka_add_evidence(&found,
                        "%" PRIu64 " FindCoordinator responses in a row have COORDINATOR_NOT_AVAILABLE, over %.1f s.%s",
                        run->count, kafka_run_seconds(run), size);
+    kafka_report(&found, "No coordinator for %s %s", group ? "group" : "transactional ID", key);
 }
 
 static void

@@ -85,14 +85,14 @@ count_delay(const kafka_event *event, const kafka_partition_row *row, const late
     kafka_occurrence found = kafka_occurrence_between(&slow_follower, series->first, kafka_sighting_at(event));
     found.subject = (kafka_subject){ .broker = leader, .variant = follower->host };
     found.total = series->writes;
-    kafka_finding *finding = kafka_report(&found, "Follower %d (%s) delays writes with acks=all by up to %.3f s",
-                                          fetch->id, follower->host, kafka_seconds(series->longest));
-    kafka_set_evidence(finding,
+    kafka_add_example(&found, fetch->request.connection, fetch->request.when);
+    kafka_add_evidence(&found,
                        "The leader %s answers %" PRIu64 " slow write%s right after a Fetch request of this follower. "
                        "For %s-%d, that is frame %u, which comes %.3f s after the leader's previous response.",
                        leader->label, series->writes, KAFKA_PLURAL(series->writes), kafka_topic_of(row->topic)->name,
                        row->partition, fetch->request.when.frame, kafka_seconds(fetch->away));
-    kafka_add_frame(finding, fetch->request.connection, fetch->request.when);
+    kafka_report(&found, "Follower %d (%s) delays writes with acks=all by up to %.3f s", fetch->id, follower->host,
+                 kafka_seconds(series->longest));
 }
 
 static void

@@ -49,14 +49,14 @@ report(const kafka_event *event, const kafka_topic *topic, const topic_state *st
     kafka_format_uuid(current, state->id);
     found.subject.topic = topic;
     found.weight = (int64_t)state->errors;
-    kafka_finding *finding = kafka_report(&found, "Topic %s was deleted and created again%s", topic->name,
-                                          state->errors > 0 ? ", while clients were using it" : "");
-    kafka_set_evidence(finding,
+    kafka_add_example(&found, state->recreated.connection, state->recreated.when);
+    kafka_rate(&found, state->errors > 0 ? KAFKA_WARNING : KAFKA_NOTE);
+    kafka_add_evidence(&found,
                        "Metadata in frame %u gives it the ID %s in place of %s. %" PRIu64
                        " Produce or Fetch response%s did not find the former topic.",
                        state->recreated.when.frame, current, former, state->errors, KAFKA_PLURAL(state->errors));
-    kafka_add_frame(finding, state->recreated.connection, state->recreated.when);
-    kafka_set_severity(finding, state->errors > 0 ? KAFKA_WARNING : KAFKA_NOTE);
+    kafka_report(&found, "Topic %s was deleted and created again%s", topic->name,
+                 state->errors > 0 ? ", while clients were using it" : "");
 }
 
 static void

@@ -84,13 +84,14 @@ check_leader(const kafka_event *event, const kafka_partition_row *row)
 
     kafka_occurrence found = occurrence_of(run, &offline_partition, row);
     const kafka_cluster *cluster = kafka_cluster_at(event->connection);
-    kafka_finding *finding =
-        offline ? kafka_report(&found, "Partition %s-%d has no leader; offline: broker %s", found.subject.topic->name,
-                               row->partition, kafka_replica_labels(cluster, row->replicas, offline).text)
-                : kafka_report(&found, "Partition %s-%d has no leader", found.subject.topic->name, row->partition);
-    kafka_set_evidence(finding, "%" PRIu64 " Metadata response%s in %.1f s: leader -1 and LEADER_NOT_AVAILABLE.",
+    kafka_rate(&found, run->last.ns - run->first.ns < MIN_OFFLINE ? KAFKA_NOTE : KAFKA_WARNING);
+    kafka_add_evidence(&found, "%" PRIu64 " Metadata response%s in %.1f s: leader -1 and LEADER_NOT_AVAILABLE.",
                        run->count, KAFKA_PLURAL(run->count), kafka_run_seconds(run));
-    kafka_set_severity(finding, run->last.ns - run->first.ns < MIN_OFFLINE ? KAFKA_NOTE : KAFKA_WARNING);
+    if (offline)
+        kafka_report(&found, "Partition %s-%d has no leader; offline: broker %s", found.subject.topic->name,
+                     row->partition, kafka_replica_labels(cluster, row->replicas, offline).text);
+    else
+        kafka_report(&found, "Partition %s-%d has no leader", found.subject.topic->name, row->partition);
 }
 
 /* In a transaction, the error also stands for transient errors of the coordinator (KIP-890). */
@@ -122,11 +123,10 @@ check_write(const kafka_event *event, const kafka_partition_row *row)
     kafka_label names = { "" };
     if (missing)
         names = kafka_replica_labels(kafka_cluster_of(leader), replicas, missing);
-    kafka_finding *finding =
-        kafka_report(&found, "Partition %s-%d refuses writes with acks=all: too few replicas are in sync%s%s",
-                     found.subject.topic->name, row->partition, missing ? "; missing: broker " : "", names.text);
-    kafka_set_evidence(finding, "%s returns %s %" PRIu64 " times in a row, over %.1f s. %s", leader->label,
+    kafka_add_evidence(&found, "%s returns %s %" PRIu64 " times in a row, over %.1f s. %s", leader->label,
                        kafka_error_name(event->message, row->error), run->count, kafka_run_seconds(run), known);
+    kafka_report(&found, "Partition %s-%d refuses writes with acks=all: too few replicas are in sync%s%s",
+                 found.subject.topic->name, row->partition, missing ? "; missing: broker " : "", names.text);
 }
 
 static void

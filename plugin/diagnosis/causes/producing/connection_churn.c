@@ -65,15 +65,15 @@ report(const application *app)
     kafka_occurrence found = kafka_occurrence_of_run(run, &churn);
 
     found.subject.client = run->first_connection.client;
-    kafka_finding *finding = kafka_report(&found,
-                                          "%" PRIu64 " short-lived connections for %" PRIu64
-                                          " records: the application probably creates a producer for each send",
-                                          run->count, run->amount);
-    kafka_set_evidence(finding,
+    kafka_add_evidence(&found,
                        "Within %.1f s, the client closes each of them after at most %d Produce requests. With "
                        "those for bootstrapping, it opens %" PRIu64
                        " connections. Short-lived processes would look the same.",
                        kafka_run_seconds(run), MAX_REQUESTS, app->connections);
+    kafka_report(&found,
+                 "%" PRIu64 " short-lived connections for %" PRIu64
+                 " records: the application probably creates a producer for each send",
+                 run->count, run->amount);
 }
 
 static void

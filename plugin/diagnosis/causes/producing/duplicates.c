@@ -204,12 +204,8 @@ report(const kafka_event *event, const kafka_partition_row *row, const attempt *
     kafka_occurrence found = kafka_occurrence_of_run(run, &duplicates);
     found.subject.topic = topic;
     found.weight += is_proven ? INT32_MAX : 0;
-    kafka_finding *finding = kafka_report(&found, "Retries %s %" PRIu64 " duplicate record%s to %s",
-                                          !is_proven         ? "may have written"
-                                          : sum->is_inferred ? "have probably written"
-                                                             : "have written",
-                                          run->amount, KAFKA_PLURAL(run->amount), topic->name);
-    kafka_set_evidence(finding,
+    kafka_rate(&found, is_proven ? KAFKA_WARNING : KAFKA_NOTE);
+    kafka_add_evidence(&found,
                        "The producer has no producer ID. Frame %u repeats the records of frame %u, and they are "
                        "appended to %s-%d at offset %" PRId64 ". %s",
                        batch->sent.frame, earlier->since.frame, topic->name, row->partition, row->offset,
@@ -217,7 +213,11 @@ report(const kafka_event *event, const kafka_partition_row *row, const attempt *
                        : is_proven
                            ? "The earlier attempt was not confirmed, but the offsets have advanced by its records."
                            : "The earlier attempt was not confirmed, and the offsets do not show its fate.");
-    kafka_set_severity(finding, is_proven ? KAFKA_WARNING : KAFKA_NOTE);
+    kafka_report(&found, "Retries %s %" PRIu64 " duplicate record%s to %s",
+                 !is_proven         ? "may have written"
+                 : sum->is_inferred ? "have probably written"
+                                    : "have written",
+                 run->amount, KAFKA_PLURAL(run->amount), topic->name);
 }
 
 static void

@@ -183,14 +183,13 @@ judge_cluster(const topic_state *state, const partition_load *all, unsigned coun
 
     kafka_occurrence found = kafka_occurrence_of_run(hot, &hot_partition);
     found.subject = (kafka_subject){ .broker = hot->last_connection.broker, .topic = topic };
-    kafka_finding *finding =
-        kafka_report(&found, "Hot partition %s-%d receives %.0f%% of the captured records", topic->name,
-                     hottest->partition, 100.0 * (double)hot->amount / (double)records);
-    kafka_set_evidence(finding,
+    kafka_add_evidence(&found,
                        "It receives %" PRIu64 " of %" PRIu64 " records, last from %s. The next busiest of the %u "
                        "partitions on the captured brokers receives %" PRIu64
                        ". Producers outside the capture could even this out.",
                        hot->amount, records, hot->last_connection.client->label, partitions, second);
+    kafka_report(&found, "Hot partition %s-%d receives %.0f%% of the captured records", topic->name, hottest->partition,
+                 100.0 * (double)hot->amount / (double)records);
 }
 
 static void

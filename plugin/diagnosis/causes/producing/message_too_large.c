@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "cluster/traits.h"
 #include "diagnosis/core/analyzer.h"
 
 static kafka_cause too_large = {
@@ -29,9 +30,11 @@ static kafka_cause too_large = {
  * split.
  */
 typedef struct {
-    kafka_finding *finding;
+    kafka_occurrence found; /* without its texts */
+    int32_t partition;
+    int32_t size; /* of the request; 0: it was not captured */
+    uint32_t request_frame;
     kafka_producer producer; /* of the rejected batch; its ID is negative if that is unknown */
-    kafka_moment when;
 } rejection;
 
 typedef struct {
@@ -44,14 +47,31 @@ static kafka_table rejections =
     KAFKA_TABLE_OF(rejection, "refused partitions", .conclude = judge); /* by client, topic and partition */
 
 static void
+report(const rejection *known, kafka_occurrence *found)
+{
+    if (known->size > 0)
+        kafka_add_evidence(found, "The request of %d bytes in frame %u is answered with MESSAGE_TOO_LARGE.%s",
+                           known->size, known->request_frame,
+                           kafka_for_library(found->subject.client,
+                                             " The producer splits a batch of several records, and tries again.", "",
+                                             ""));
+    else
+        kafka_add_evidence(found, "The response in frame %u has MESSAGE_TOO_LARGE.", found->when.frame);
+    kafka_report(found, "The broker rejects a batch for %s-%d as too large", found->subject.topic->name,
+                 known->partition);
+}
+
+/* The batch was not split, so the same occurrence is reported with its final severity. */
+static void
 judge(void *entry)
 {
     const rejection *unsplit = entry;
+    kafka_occurrence found = unsplit->found;
 
-    kafka_save_for_trial(unsplit->finding, sizeof *unsplit->finding);
-    unsplit->finding->severity =
-        MAX(unsplit->finding->severity,
-            kafka_now.ns - unsplit->when.ns > MAX_SPLITTING || unsplit->producer.id < 0 ? KAFKA_ERROR : KAFKA_WARNING);
+    found.total = 1;
+    kafka_rate(&found,
+               kafka_now.ns - found.when.ns > MAX_SPLITTING || unsplit->producer.id < 0 ? KAFKA_ERROR : KAFKA_WARNING);
+    report(unsplit, &found);
 }
 
 static kafka_producer *
@@ -91,21 +111,13 @@ on_response(const kafka_event *event)
         found.subject.topic = topic;
         found.weight = event->request != NULL;
 
-        kafka_finding *finding = kafka_report(&found, "Batch too large for %s-%d: the broker does not write it",
-                                              topic->name, error->partition->partition);
-        if (event->request)
-            kafka_set_evidence(finding,
-                               "The request of %d bytes in frame %u is answered with MESSAGE_TOO_LARGE. Only Java's "
-                               "producer then splits a batch of several records.",
-                               event->request->size, event->message->exchange->request_frame);
-        else
-            kafka_set_evidence(finding, "The response in frame %u has MESSAGE_TOO_LARGE.", event->now.frame);
-
         rejection *known =
             kafka_table_get(&rejections, (kafka_key){ event->connection->client, topic, error->partition->partition });
-        if (known->finding)
+        if (known->found.cause)
             judge(known);
-        *known = (rejection){ kafka_finding_of(&found), *producer_of(event), event->now };
+        *known = (rejection){ found, error->partition->partition, event->request ? event->request->size : 0,
+                              event->message->exchange->request_frame, *producer_of(event) };
+        report(known, &found);
         if (!event->request)
             known->producer.id = KAFKA_ABSENT;
         else if (event->request->topic != topic || event->request->partition != error->partition->partition)

@@ -57,12 +57,11 @@ static void
 report(const kafka_run *run)
 {
     kafka_occurrence found = kafka_occurrence_of_run(run, &storm);
-    kafka_finding *finding = kafka_report(&found, "Metadata storm: %.0f requests a second with the same answer",
-                                          (double)run->count / kafka_run_seconds(run));
-
-    kafka_set_evidence(
-        finding, "In %.1f s, %" PRIu64 " responses with %" PRIu64 " bytes repeat the same partitions and leaders.",
+    kafka_add_evidence(
+        &found, "In %.1f s, %" PRIu64 " responses with %" PRIu64 " bytes repeat the same partitions and leaders.",
         kafka_run_seconds(run), run->count, run->amount);
+    kafka_report(&found, "Metadata storm: %.0f requests a second with the same answer",
+                 (double)run->count / kafka_run_seconds(run));
 }
 
 static void

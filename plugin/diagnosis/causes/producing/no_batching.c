@@ -58,11 +58,12 @@ judge(void *entry)
         return;
 
     kafka_occurrence found = kafka_occurrence_of_run(run, &no_batching);
-    kafka_set_evidence(
-        kafka_report(&found, "No batching: %.0f requests a second with one record each", rate),
-        "%" PRIu64 " Produce requests in %.1f s have a single small record.%s", run->count, kafka_run_seconds(run),
+    kafka_add_evidence(
+        &found, "%" PRIu64 " Produce requests in %.1f s have a single small record.%s", run->count,
+        kafka_run_seconds(run),
         is_synchronous ? " Most directly follow the previous response, so the application probably waits for each one."
                        : "");
+    kafka_report(&found, "No batching: %.0f requests a second with one record each", rate);
 }
 
 static void

@@ -100,15 +100,14 @@ judge(void *entry)
         return;
     kafka_occurrence found = kafka_occurrence_of_run(closes, &too_large);
     found.subject.broker = broker;
-    kafka_finding *finding =
-        kafka_report(&found, "Request of %d bytes is probably too large for %s", known->size, broker->label);
-    kafka_set_evidence(
-        finding,
+    kafka_add_example(&found, closes->first_connection, known->first_close);
+    kafka_add_evidence(
+        &found,
         "The broker closes %" PRIu64 " connection%s %s, first in frame %u. It answers smaller requests, here up to "
         "%d bytes. A proxy's limit, or a restart at that moment, would look the same.",
         closes->count, KAFKA_PLURAL(closes->count),
         closes->amount > 0 ? "before the announced size has arrived" : "without a response", closed, largest);
-    kafka_add_frame(finding, closes->first_connection, known->first_close);
+    kafka_report(&found, "Request of %d bytes is probably too large for %s", known->size, broker->label);
 }
 
 static void

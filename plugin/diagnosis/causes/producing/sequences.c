@@ -116,11 +116,10 @@ report_retry(const kafka_event *event, const kafka_partition_row *row, const sen
     found.subject.topic = kafka_topic_of(row->topic);
     found.at = row->records->at;
     found.value = original->sequence;
-    kafka_finding *finding =
-        kafka_report(&found, "Producer %" PRId64 " sends records for %s-%d again, from sequence number %d on",
-                     row->records->producer.id, found.subject.topic->name, row->partition, original->sequence);
-    kafka_set_evidence(finding, "Frame %u repeats the sequence number and the CRC of frame %u.", event->now.frame,
+    kafka_add_evidence(&found, "Frame %u repeats the sequence number and the CRC of frame %u.", event->now.frame,
                        original->frame);
+    kafka_report(&found, "Producer %" PRId64 " sends records for %s-%d again, from sequence number %d on",
+                 row->records->producer.id, found.subject.topic->name, row->partition, original->sequence);
 }
 
 static void
@@ -172,13 +171,13 @@ on_response(const kafka_event *event)
         found.subject.topic = topic;
         found.at = error->at;
         found.value = ((uint32_t)suspected->producer.sequence - suspected->expected) & SEQUENCE_MASK;
-        kafka_finding *finding = kafka_report(
-            &found, "Producer %" PRId64 " has skipped %" PRId64 " sequence numbers for %s-%d: %d came instead of %u",
-            suspected->producer.id, found.value, topic->name, error->partition->partition, suspected->producer.sequence,
-            suspected->expected);
-        kafka_set_severity(finding, KAFKA_ERROR);
-        kafka_set_evidence(finding, "The broker rejects the batch of frame %u with OUT_OF_ORDER_SEQUENCE_NUMBER.",
+        kafka_rate(&found, KAFKA_ERROR);
+        kafka_add_evidence(&found, "The broker rejects the batch of frame %u with OUT_OF_ORDER_SEQUENCE_NUMBER.",
                            event->message->exchange->request_frame);
+        kafka_report(&found,
+                     "Producer %" PRId64 " has skipped %" PRId64 " sequence numbers for %s-%d: %d came instead of %u",
+                     suspected->producer.id, found.value, topic->name, error->partition->partition,
+                     suspected->producer.sequence, suspected->expected);
     }
 }
 

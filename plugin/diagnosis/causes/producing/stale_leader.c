@@ -43,12 +43,12 @@ reject(const kafka_event *event, kafka_run *run, const kafka_topic *topic, int32
     kafka_occurrence found = kafka_occurrence_of_run(run, &stale_leader);
     found.subject.broker = broker;
     found.subject.topic = topic;
-    kafka_finding *finding = kafka_report(&found, "Wrong leader: the client keeps sending %s-%d to %s", topic->name,
-                                          partition, broker->label);
-    kafka_set_evidence(finding,
+    kafka_rate(&found, KAFKA_WARNING);
+    kafka_add_evidence(&found,
                        "%" PRIu64 " Produce requests in a row are answered with NOT_LEADER_OR_FOLLOWER, over %.1f s.",
                        run->count, kafka_run_seconds(run));
-    kafka_set_severity(finding, KAFKA_WARNING); /* an error if the client does not recover */
+    kafka_report(&found, "Wrong leader: the client keeps sending %s-%d to %s", topic->name, partition,
+                 broker->label); /* an error if the client does not recover */
 }
 
 static void

@@ -136,16 +136,15 @@ report(const kafka_event *event, const sent_batch *batch, const kafka_run *run, 
 
     found.subject.topic = batch->topic;
     found.weight += (int64_t)severity << 40;
-    kafka_finding *finding =
-        kafka_report(&found, "%" PRIu64 " record%s for %s %s %s", run->amount, KAFKA_PLURAL(run->amount),
-                     batch->topic->name, run->amount == 1 ? "is" : "are", fate);
-    kafka_set_evidence(finding, "The batch in frame %u has the timestamp %" PRId64 ", %.1f %s %s the frame.%s %s",
+    kafka_rate(&found, severity);
+    kafka_add_evidence(&found, "The batch in frame %u has the timestamp %" PRId64 ", %.1f %s %s the frame.%s %s",
                        event->request->sent.frame, batch->timestamp, distance / unit,
                        unit > 3600 ? "days"
                        : unit > 1  ? "h"
                                    : "s",
                        ahead > 0 ? "after" : "before", unit_of(batch->timestamp), remark);
-    kafka_set_severity(finding, severity);
+    kafka_report(&found, "%" PRIu64 " record%s for %s %s %s", run->amount, KAFKA_PLURAL(run->amount),
+                 batch->topic->name, run->amount == 1 ? "is" : "are", fate);
 }
 
 static tally *

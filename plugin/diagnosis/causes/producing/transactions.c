@@ -117,17 +117,16 @@ check_partition(const kafka_event *event, const kafka_fetched_partition *partiti
     kafka_occurrence found = kafka_occurrence_at(event, &hanging);
     found.subject.topic = partition->topic;
     found.subject.variant = is_intended ? intended_advice : NULL;
-    kafka_finding *finding =
-        kafka_report(&found, "A transaction has been open in %s-%d for %.0f s: the consumer stays at offset %" PRId64,
-                     partition->topic->name, partition->partition, kafka_seconds(open_for), stable);
-    kafka_set_evidence(finding,
+    kafka_rate(&found, is_intended ? KAFKA_NOTE : KAFKA_WARNING);
+    if (is_intended)
+        found.advice = intended_advice;
+    kafka_add_evidence(&found,
                        "The last stable offset has stayed at %" PRId64 " while the high watermark is %" PRId64
                        ", and the consumer uses read_committed. The transactional ID is %s. %s",
                        stable, partition->high_watermark, writer ? kafka_keep_string(writer->id) : "not known",
                        timeout);
-    kafka_set_severity(finding, is_intended ? KAFKA_NOTE : KAFKA_WARNING);
-    if (finding && is_intended)
-        finding->advice = intended_advice;
+    kafka_report(&found, "A transaction has been open in %s-%d for %.0f s: the consumer stays at offset %" PRId64,
+                 partition->topic->name, partition->partition, kafka_seconds(open_for), stable);
 }
 
 /* Incremental responses omit a quiet partition, so this reads the session instead of the response. */
@@ -168,12 +167,11 @@ check_refusal(const kafka_event *event, connection_state *state, const char *id)
     state->is_refusal_reported = true;
 
     kafka_occurrence found = kafka_occurrence_at(event, &hanging);
-    kafka_finding *finding = kafka_report(
-        &found, "The last transaction of %s has not ended for %.0f s: the coordinator refuses the next one",
-        kafka_keep_string(id), kafka_seconds(event->now.ns - state->first_refusal));
-    kafka_set_evidence(finding, "Each retry until frame %u was answered with CONCURRENT_TRANSACTIONS.",
+    kafka_rate(&found, KAFKA_WARNING);
+    kafka_add_evidence(&found, "Each retry until frame %u was answered with CONCURRENT_TRANSACTIONS.",
                        event->now.frame);
-    kafka_set_severity(finding, KAFKA_WARNING);
+    kafka_report(&found, "The last transaction of %s has not ended for %.0f s: the coordinator refuses the next one",
+                 kafka_keep_string(id), kafka_seconds(event->now.ns - state->first_refusal));
 }
 
 static void
