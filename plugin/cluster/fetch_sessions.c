@@ -73,15 +73,8 @@ apply_response(kafka_fetched_partition *state, const kafka_partition_row *row, k
     state->last_stable_offset = row->last_stable_offset;
     if (row->is_held)
         state->position = row->last_stable_offset;
-    if (!row->records || row->records->next_offset < 0)
-        return;
-
-    int64_t offset = MAX(state->fetch_offset, row->records->first_offset); /* the former is stale after a loss */
-    if (state->fetch_offset >= 0 && offset < state->delivered_end) {
-        state->returns = offset == state->returned_to ? state->returns + 1 : 1;
-        state->returned_to = offset;
-    }
-    state->position = state->delivered_end = row->records->next_offset;
+    if (row->records && row->records->next_offset >= 0)
+        state->position = row->records->next_offset;
 }
 
 /* Returns the lag of the topic in the session. */

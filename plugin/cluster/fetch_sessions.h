@@ -27,9 +27,6 @@ typedef struct {
     int64_t last_stable_offset;
     int64_t stable_since; /* when an open transaction was first seen at the last stable offset */
     int64_t lag;
-    int64_t delivered_end; /* the offset after the last records */
-    int64_t returned_to;   /* the last offset that was delivered again */
-    unsigned returns;      /* how often */
 } kafka_fetched_partition;
 
 static inline bool

@@ -17,7 +17,9 @@
     X(responses)           \
     X(waits)               \
     X(connecting)          \
+    X(refetching)          \
     X(idleness)            \
+    X(lookups)             \
     X(tls)                 \
     X(certificates)        \
     X(tls_failure)         \

@@ -17,10 +17,10 @@
 #define MIN_FAILURE  (10 * KAFKA_SECOND) /* without success: longer than the failover after a broker dies */
 
 typedef struct {
-    kafka_goal goal;
     kafka_episode current; /* `count` is 0 if there is none */
     kafka_episode past;
     int64_t waited, paused; /* parts of the current one's duration */
+    int64_t bypassed;       /* see kafka_bypass() */
 } history;
 
 static void conclude_history(void *entry);
@@ -78,6 +78,7 @@ kafka_make_progress(kafka_progress *progress, kafka_activity activity, kafka_mom
 {
     progress->attempted |= 1U << activity;
     progress->succeeded |= 1U << activity;
+    progress->last_success[activity] = when.ns;
     if (activity != KAFKA_CONNECT)
         kafka_keep_busy(progress->client, when);
 }
@@ -101,7 +102,7 @@ severity_of(const kafka_episode *episode, bool has_recovered)
         return KAFKA_ERROR;
     if (!has_recovered && (episode->last.gravity != KAFKA_RETRIED || episode->longest >= MAX(patience, MIN_FAILURE)))
         return KAFKA_ERROR;
-    if (!has_recovered && episode->last.kind == KAFKA_UNANSWERED && episode->attempts > 1)
+    if (!has_recovered && episode->last.kind == KAFKA_UNANSWERED && episode->closes > 1)
         return KAFKA_WARNING; /* a broker that shuts down accepts no second connection */
     if (episode->gravity == KAFKA_FATAL || (episode->gravity == KAFKA_SUPERSEDED && episode->count > 1))
         return KAFKA_WARNING;
@@ -109,6 +110,21 @@ severity_of(const kafka_episode *episode, bool has_recovered)
                    (episode->count >= MIN_REPEATS && episode->duration >= MAX(patience, MIN_FAILURE))
                ? KAFKA_WARNING
                : KAFKA_NOTE;
+}
+
+/* A success in the first half may have preceded the failure of everything else. */
+static bool
+do_others_work(const kafka_episode *episode)
+{
+    const kafka_progress *progress = kafka_table_find(&clients, (kafka_key){ .first = episode->goal.client });
+    kafka_activity activity = episode->activity;
+
+    if (episode->last.has_alternative)
+        return true;
+    if (!progress || (activity != KAFKA_WRITE && activity != KAFKA_READ && activity != KAFKA_REPLICATE) ||
+        episode->last.kind == KAFKA_IDLE) /* its own fetches are answered too */
+        return false;
+    return progress->last_success[activity] > episode->began.ns + (episode->ended.ns - episode->began.ns) / 2;
 }
 
 static void
@@ -122,6 +138,8 @@ archive(const kafka_episode *episode, bool has_recovered)
     kafka_episode *kept = kafka_table_get(&episodes, (kafka_key){ .number = ++*count });
 
     *kept = *episode;
+    if (!has_recovered)
+        kept->others_work = do_others_work(episode);
     kept->severity = severity_of(episode, has_recovered);
     if (last->has_ceiling)
         kept->severity = MIN(kept->severity, last->ceiling);
@@ -134,8 +152,8 @@ archive(const kafka_episode *episode, bool has_recovered)
 static void
 count_open(const history *known, int change)
 {
-    if (known->goal.client)
-        kafka_progress_of(known->goal.client)->open_episodes += (unsigned)change;
+    if (known->current.goal.client)
+        kafka_progress_of(known->current.goal.client)->open_episodes += (unsigned)change;
 }
 
 static void
@@ -164,12 +182,6 @@ kafka_first_episode(void)
 
 /* --------------------------------------------------------------------------------------------------------- attempts */
 
-static kafka_key
-key_of(kafka_goal goal)
-{
-    return (kafka_key){ goal.client, goal.object, (int64_t)goal.activity << 32 | (uint32_t)goal.number };
-}
-
 /* If not, the client may have succeeded in between, at a broker that is out of view. */
 static bool
 is_repetition(const kafka_failure *a, const kafka_failure *b)
@@ -180,23 +192,26 @@ is_repetition(const kafka_failure *a, const kafka_failure *b)
 void
 kafka_fail_at(kafka_goal goal, const kafka_failure *failure)
 {
-    history *known = kafka_table_get(&histories, key_of(goal));
+    history *known = kafka_table_get(&histories, kafka_key_of_goal(goal));
     kafka_episode *episode = &known->current;
     kafka_moment since = failure->since.frame != 0 ? failure->since : failure->when;
 
+    if (failure->kind == KAFKA_UNDELIVERED && since.ns < known->bypassed)
+        return;
     if (since.ns - MAX(episode->ended.ns, known->past.ended.ns) > MAX_PAUSE)
         conclude_history(known);
     if (episode->count == 0) {
-        *episode = (kafka_episode){ .activity = goal.activity,
+        *episode = (kafka_episode){ .goal = goal,
+                                    .activity = goal.activity,
                                     .began = since,
                                     .ended = since,
                                     .first_connection = failure->connection,
                                     .count = 1,
-                                    .partition = KAFKA_ABSENT };
-        known->goal = goal;
+                                    .partition = goal.kind == KAFKA_GOAL_PARTITION ? goal.number : KAFKA_ABSENT };
         known->waited = known->paused = 0;
         count_open(known, 1);
-        kafka_progress_of(failure->subject.client)->attempted |= 1U << goal.activity;
+        if (!(failure->kind & (KAFKA_LATE | KAFKA_THROTTLED))) /* the response tells by itself what was achieved */
+            kafka_progress_of(failure->subject.client)->attempted |= 1U << goal.activity;
     }
     if (since.ns - episode->ended.ns <= MAX_BACKOFF || is_repetition(failure, &episode->last))
         known->paused += CLAMP(since.ns - episode->ended.ns, 0, MAX_BACKOFF);
@@ -207,6 +222,7 @@ kafka_fail_at(kafka_goal goal, const kafka_failure *failure)
         episode->ended = failure->when;
     episode->gravity = MAX(episode->gravity, failure->gravity);
     episode->attempts++;
+    episode->closes += failure->kind == KAFKA_UNANSWERED;
     episode->duration = episode->longest = known->waited + (episode->attempts >= MIN_ATTEMPTS ? known->paused : 0);
     notify(episode, failure);
 }
@@ -214,7 +230,7 @@ kafka_fail_at(kafka_goal goal, const kafka_failure *failure)
 kafka_episode *
 kafka_open_episode(kafka_goal goal)
 {
-    history *known = kafka_table_find(&histories, key_of(goal));
+    history *known = kafka_table_find(&histories, kafka_key_of_goal(goal));
 
     return known && known->current.count > 0 ? &known->current : NULL;
 }
@@ -222,13 +238,14 @@ kafka_open_episode(kafka_goal goal)
 void
 kafka_succeed_at(kafka_goal goal, kafka_moment when)
 {
-    history *known = kafka_table_find(&histories, key_of(goal));
+    history *known = kafka_table_find(&histories, kafka_key_of_goal(goal));
 
     if (!known || known->current.count == 0)
         return;
 
     kafka_episode *ending = &known->current, *past = &known->past;
     int64_t retry = when.ns - ending->ended.ns;
+    ending->others_work = ending->partition != KAFKA_ABSENT && do_others_work(ending);
     if (retry >= 0 && retry <= MAX_RETRY) {
         ending->duration = ending->longest += retry;
         ending->ended = when;
@@ -244,8 +261,19 @@ kafka_succeed_at(kafka_goal goal, kafka_moment when)
         past->longest = MAX(past->longest, ending->longest);
         past->gravity = MAX(past->gravity, ending->gravity);
         past->attempts += ending->attempts;
+        past->others_work &= ending->others_work;
         past->count++;
     }
     ending->count = 0;
     count_open(known, -1);
+}
+
+void
+kafka_bypass(kafka_goal goal, kafka_moment when)
+{
+    history *known = kafka_table_find(&histories, kafka_key_of_goal(goal));
+
+    if (known && known->current.count > 0)
+        known->bypassed = when.ns;
+    kafka_succeed_at(goal, when);
 }

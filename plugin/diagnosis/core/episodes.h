@@ -47,13 +47,40 @@ typedef enum {
     KAFKA_NO_SERVICE = KAFKA_UNANSWERED | KAFKA_UNREACHABLE
 } kafka_setback;
 
+/** What the `object` and the `number` of a goal are. */
+typedef enum {
+    KAFKA_GOAL_REQUEST,   /* a broker, group or transactional ID, depending on the activity; or an API key */
+    KAFKA_GOAL_PARTITION, /* a topic and a partition */
+    KAFKA_GOAL_TOPIC,     /* a topic whose leaders the client looks up */
+    KAFKA_GOAL_DIALING,   /* an endpoint to which a host opens connections */
+    KAFKA_GOAL_REFERRAL,  /* an endpoint to which the cluster refers the client */
+    KAFKA_GOAL_FETCHING,  /* none: a member is to fetch what it was assigned */
+    KAFKA_GOAL_WAIT       /* a broker and a kafka_setback */
+} kafka_goal_kind;
+
 /** What identifies an attempt. Unused members are zero. */
 typedef struct {
     kafka_activity activity;
     const kafka_client *client; /* NULL for a transactional ID, which another instance may take over */
-    const void *object;         /* something lasting: a topic, a group, a transactional ID, an endpoint */
-    int32_t number;             /* a partition, or an API key */
+    const void *object;         /* something lasting */
+    int32_t number;
+    kafka_goal_kind kind;
 } kafka_goal;
+
+static inline kafka_key
+kafka_key_of_goal(kafka_goal goal)
+{
+    return (kafka_key){ goal.client, goal.object,
+                        (int64_t)goal.kind << 40 | (int64_t)goal.activity << 32 | (uint32_t)goal.number };
+}
+
+/** The ways of being KAFKA_IDLE that causes label. */
+typedef enum {
+    KAFKA_OTHER_HABIT,
+    KAFKA_STOPPED_FETCHING, /* from `subject.broker`, or from all if that is NULL; `series.first`: its assignment */
+    KAFKA_REFETCHING,       /* the records from `offset` to `last_offset`, one of which it probably fails on */
+    KAFKA_ONLY_LOOKING_UP   /* it never uses `subject.broker` */
+} kafka_habit;
 
 /** How bad a setback is by itself. */
 typedef enum {
@@ -79,6 +106,14 @@ typedef struct {
     kafka_severity ceiling;   /* of the episode, if `has_ceiling` */
     kafka_severity if_busy;   /* the same, if `is_optional` and the client's host makes progress meanwhile */
     bool has_ceiling, is_optional;
+    bool has_alternative; /* another address probably serves the same client */
+    kafka_habit habit;
+    int64_t last_offset;
+    struct {
+        uint64_t count;
+        kafka_moment first;
+        kafka_connection_ref first_connection;
+    } series; /* the repetitions that show the habit */
 } kafka_failure;
 
 typedef enum {
@@ -89,12 +124,14 @@ typedef enum {
 
 /** One episode, or several of a goal that ended in success and follow each other closely. */
 typedef struct {
+    kafka_goal goal;
     kafka_activity activity;
     kafka_failure last; /* of the gravest setbacks, in the longest one */
     kafka_moment began, ended;
     kafka_connection_ref first_connection;
     int64_t duration, longest; /* of failing: in all, and in one episode */
     unsigned count, attempts;  /* of episodes, and of setbacks */
+    unsigned closes;           /* setbacks that are KAFKA_UNANSWERED */
     kafka_gravity gravity;     /* the highest */
     kafka_outcome outcome;
     kafka_severity severity;
@@ -106,6 +143,7 @@ typedef struct {
 typedef struct {
     const kafka_client *client;
     unsigned attempted, succeeded;
+    int64_t last_success[KAFKA_ACTIVITIES];
     unsigned open_episodes;
     bool is_unconfirmed; /* it writes with acks=0 */
 } kafka_progress;
@@ -138,6 +176,9 @@ kafka_episode *kafka_open_episode(kafka_goal goal);
 
 /** Ends the open episode of a goal, if there is one. */
 void kafka_succeed_at(kafka_goal goal, kafka_moment when);
+
+/** The same if the client has worked around it: later setbacks of the wait that it has left behind do not count. */
+void kafka_bypass(kafka_goal goal, kafka_moment when);
 
 /** The capture ends: judges all episodes. */
 void kafka_conclude_episodes(void);

@@ -73,3 +73,13 @@ kafka_occurrence_of_run(const kafka_run *run, kafka_cause *cause)
         .first_connection = run->first_connection,
     };
 }
+
+kafka_run
+kafka_run_of_setback(const kafka_failure *setback)
+{
+    return (kafka_run){ .count = setback->series.count,
+                        .first = setback->series.first,
+                        .last = setback->when,
+                        .first_connection = setback->series.first_connection,
+                        .last_connection = setback->connection };
+}

@@ -38,6 +38,9 @@ double kafka_run_seconds(const kafka_run *run);
 /** An occurrence that stands for a whole run, with the client as its subject. It supersedes those of shorter runs. */
 kafka_occurrence kafka_occurrence_of_run(const kafka_run *run, kafka_cause *cause);
 
+/** The repetitions that show the habit of a setback. */
+kafka_run kafka_run_of_setback(const kafka_failure *setback);
+
 /** Adds another series to one. */
 void kafka_join_runs(kafka_run *run, const kafka_run *other);
 

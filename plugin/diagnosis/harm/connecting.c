@@ -25,7 +25,8 @@ static kafka_table lone_brokers = KAFKA_TABLE_OF(bool, "endpoints", .lifetime = 
 static kafka_goal
 goal_of(const kafka_connection *connection)
 {
-    return (kafka_goal){ KAFKA_CONNECT, kafka_client_of(connection->client->host, NULL), connection->broker, 1 };
+    return (kafka_goal){ KAFKA_CONNECT, kafka_client_of(connection->client->host, NULL), connection->broker, 0,
+                         KAFKA_GOAL_DIALING };
 }
 
 static kafka_key
@@ -118,15 +119,18 @@ on_end(const kafka_event *event)
         return;
 
     bool has_served = kafka_table_find(&endpoints, (kafka_key){ .first = broker }) != NULL;
+    bool has_other_family = kafka_table_find(&families, family_key(broker, true)) != NULL;
     const bool *is_alone = kafka_table_find(&lone_brokers, (kafka_key){ .first = broker });
     failure.since = failure.when = connection->opened;
     if (!connection->is_established && connection->closed_by == KAFKA_NOBODY)
         failure.when.ns = connection->last_seen.ns;
     failure.patience = !has_served ? MIN_FAILING : is_alone && *is_alone ? KAFKA_RETRY_PATIENCE : MAX_RESTART;
     failure.is_optional = true; /* a client that works has other brokers, or another address of this name */
-    failure.if_busy = has_served || broker->is_advertised || kafka_table_find(&families, family_key(broker, true))
-                          ? KAFKA_NOTE
-                          : KAFKA_WARNING;
+    failure.if_busy = has_served || broker->is_advertised || has_other_family ? KAFKA_NOTE : KAFKA_WARNING;
+    /* The client has another address in the other IP version, so its progress there cannot be linked to this one. */
+    failure.has_alternative = failure.has_ceiling =
+        has_other_family && !has_served && !broker->is_advertised && !connection->is_established;
+    failure.ceiling = KAFKA_WARNING;
     if (connection->tls.client.alert.frame != 0 || connection->tls.broker.alert.frame != 0) { /* no restart does that */
         failure.patience = MIN_FAILING;
         failure.is_optional = false;

@@ -55,17 +55,17 @@ kafka_goal_of(const kafka_connection *connection, const kafka_exchange *exchange
 
     switch (activity) {
     case KAFKA_CONNECT:
-        return (kafka_goal){ activity, connection->client, kafka_broker_of(connection), 0 };
+        return (kafka_goal){ activity, connection->client, kafka_broker_of(connection), 0, KAFKA_GOAL_REQUEST };
     case KAFKA_JOIN:
     case KAFKA_COMMIT:
-        return (kafka_goal){ activity, connection->client, parties->group_id, 0 };
+        return (kafka_goal){ activity, connection->client, parties->group_id, 0, KAFKA_GOAL_REQUEST };
     case KAFKA_TRANSACT:
         return (kafka_goal){ activity, parties->transactional_id ? NULL : connection->client, parties->transactional_id,
-                             0 };
+                             0, KAFKA_GOAL_REQUEST };
     case KAFKA_ADMINISTER:
-        return (kafka_goal){ activity, connection->client, NULL, exchange->api_key };
+        return (kafka_goal){ activity, connection->client, NULL, exchange->api_key, KAFKA_GOAL_REQUEST };
     default:
-        return (kafka_goal){ activity, connection->client, NULL, 0 };
+        return (kafka_goal){ activity, connection->client, NULL, 0, KAFKA_GOAL_REQUEST };
     }
 }
 

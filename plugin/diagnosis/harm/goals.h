@@ -18,6 +18,13 @@
 /** The goal of an exchange as a whole. Those that write and read also have one for each partition. */
 kafka_goal kafka_goal_of(const kafka_connection *connection, const kafka_exchange *exchange);
 
+static inline kafka_goal
+kafka_goal_of_partition(kafka_activity activity, const kafka_client *client, const kafka_topic *topic,
+                        int32_t partition)
+{
+    return (kafka_goal){ activity, client, topic, partition, KAFKA_GOAL_PARTITION };
+}
+
 /** Does a successful exchange achieve its goal, rather than a step towards it? */
 bool kafka_achieves_goal(const kafka_exchange *exchange);
 

@@ -4,29 +4,25 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "diagnosis/core/runs.h"
 #include "goals.h"
 
-#define SAMPLES     8                   /* partitions of a member that are watched */
-#define MIN_STALL   (20 * KAFKA_SECOND) /* without a fetch or a commit; processing one response rarely takes so long */
-#define MIN_RETURNS 4                   /* a seek, a rebalance or a retry of the application explain one or two */
-
-#define MIN_BACKOFF (50 * KAFKA_MILLISECOND) /* lookups that follow sooner belong to one attempt */
-
-/* A client that cannot use the answer refreshes its metadata every second or two; a healthy one every five minutes. */
-static const kafka_run_limit refreshing = { 5, 2100 * KAFKA_MILLISECOND };
+#define SAMPLES   8                   /* partitions of a member that are watched */
+#define MIN_STALL (20 * KAFKA_SECOND) /* without a fetch or a commit; processing one response rarely takes so long */
 
 typedef struct {
     const kafka_topic *topic;
     int32_t partition;
     bool has_lag;
+    kafka_connection_ref source; /* of its last Fetch response; zero: none */
+    kafka_moment fetched;
 } sample;
 
 typedef struct {
     sample partitions[SAMPLES];
     unsigned count;
-    kafka_moment active; /* its last assignment, fetch, or commit of new offsets */
-    uint64_t committed;  /* the sum of the offsets */
+    kafka_moment assigned; /* when its generation began; zero: before the capture */
+    kafka_moment active;   /* its last assignment, fetch, or commit of new offsets */
+    uint64_t committed;    /* the sum of the offsets */
     int32_t generation;
     bool has_fetched;
     kafka_connection_ref fetching; /* of its last Fetch request */
@@ -37,24 +33,15 @@ typedef struct {
     bool was_fetched;
 } partition_use;
 
-typedef struct {
-    kafka_runs lookups;
-    kafka_failure failure;
-} seeker;
-
-static void judge_lookups(void *entry);
-
 static kafka_table members = KAFKA_TABLE_OF(member, "group members"); /* by client */
 static kafka_table uses = KAFKA_TABLE_OF(partition_use, "assigned partitions");
-static kafka_table repeats = KAFKA_TABLE_OF(unsigned, "fetched partitions", .has_owners = true); /* returns so far */
-static kafka_table seekers = KAFKA_TABLE_OF(seeker, "clients", .conclude = judge_lookups);
 
 /* ------------------------------------------------------------------------------------- members that do not fetch */
 
 static kafka_goal
 goal_of_member(const kafka_event *event)
 {
-    return (kafka_goal){ KAFKA_READ, event->connection->client, NULL, KAFKA_ABSENT };
+    return (kafka_goal){ KAFKA_READ, event->connection->client, NULL, 0, KAFKA_GOAL_FETCHING };
 }
 
 static void
@@ -66,9 +53,10 @@ note_activity(const kafka_event *event, member *known)
 }
 
 static void
-watch(member *known, const kafka_partition_row *row, bool is_fetched)
+watch(const kafka_event *event, member *known, const kafka_partition_row *row, bool is_fetched)
 {
-    sample seen = { kafka_topic_of(row->topic), row->partition, row->lag > 0 };
+    sample seen = { kafka_topic_of(row->topic), row->partition, row->lag > 0,
+                    is_fetched ? kafka_ref(event->connection) : (kafka_connection_ref){ 0 }, event->now };
     unsigned at = 0;
 
     while (at < known->count &&
@@ -97,12 +85,53 @@ find_due(const member *known)
     return NULL;
 }
 
+static kafka_failure
+failure_of_member(const kafka_event *event, const member *known, const sample *due, kafka_moment since)
+{
+    kafka_failure failure = kafka_failure_of(event, event->message->exchange, KAFKA_IDLE);
+
+    failure.habit = known->has_fetched ? KAFKA_STOPPED_FETCHING : KAFKA_OTHER_HABIT;
+    failure.subject.topic = due->topic;
+    failure.subject.broker = NULL;
+    failure.since = event->now;
+    failure.since.ns = since.ns;
+    failure.series.first = known->assigned;
+    failure.has_ceiling = true; /* applications also pause on purpose */
+    failure.ceiling = KAFKA_WARNING;
+    return failure;
+}
+
+/* A member that still commits, or fetches from other brokers, may just have enough records in its queue. */
+static void
+check_sources(const kafka_event *event, const member *known)
+{
+    for (const sample *at = known->partitions; at < known->partitions + known->count; at++) {
+        if (at->source.id == 0 || event->now.ns - at->fetched.ns < MIN_STALL)
+            continue;
+
+        const kafka_connection *source = kafka_open_connection(at->source);
+        const partition_use *use = kafka_table_find(&uses, (kafka_key){ at->topic, NULL, at->partition });
+        if (!use || use->last_write <= at->fetched.ns || kafka_has_gap_after(at->source, at->fetched.frame) ||
+            (source && (source->outstanding || event->now.ns - source->last_response.ns < MIN_STALL)))
+            continue;
+
+        kafka_failure failure = failure_of_member(event, known, at, at->fetched);
+        failure.subject.broker = at->source.broker;
+        failure.detail = "answers its heartbeat, but it no longer fetches from this broker although records wait";
+        failure.ceiling = KAFKA_NOTE;
+        kafka_fail_at(kafka_goal_of_partition(KAFKA_READ, event->connection->client, at->topic, at->partition),
+                      &failure);
+    }
+}
+
 static void
 on_membership(const kafka_event *event)
 {
     const kafka_message_summary *message = event->message;
     member *known = kafka_table_get(&members, (kafka_key){ .first = event->connection->client });
 
+    if (known->generation == 0 && known->count > 0) /* it has fetched before its first heartbeat in the capture */
+        known->generation = event->request->generation;
     if (message->errors || event->connection->last_gap > known->active.frame ||
         known->generation != event->request->generation ||
         kafka_find_field(message->fields, KAFKA_ASSIGNED_PARTITIONS)) {
@@ -112,7 +141,9 @@ on_membership(const kafka_event *event)
             known->count = 0;
         for (const kafka_partition_row *row = message->partitions; row; row = row->next)
             if (row->topic->origin != KAFKA_IN_SUBSCRIPTION)
-                watch(known, row, false);
+                watch(event, known, row, false);
+        if (known->generation != 0 && known->generation != event->request->generation)
+            known->assigned = event->now;
         known->generation = event->request->generation;
         known->active = event->now;
         return;
@@ -123,21 +154,17 @@ on_membership(const kafka_event *event)
         note_activity(event, known);
 
     const sample *due = event->now.ns - known->active.ns >= MIN_STALL ? find_due(known) : NULL;
-    if (!due)
+    if (!due) {
+        check_sources(event, known);
         return;
+    }
 
-    kafka_failure failure = kafka_failure_of(event, message->exchange, KAFKA_IDLE);
-    failure.subject.topic = due->topic;
-    failure.subject.broker = NULL;
-    failure.since = event->now;
-    failure.since.ns = known->active.ns;
+    kafka_failure failure = failure_of_member(event, known, due, known->active);
     failure.detail =
         known->has_fetched
             ? "answers its heartbeat, but it neither fetches nor commits although records wait; it hangs or has paused"
             : "answers its heartbeat, but it has never fetched what was assigned to it; it hangs, has paused, or "
               "subscribes to other topics";
-    failure.has_ceiling = true; /* applications also pause on purpose */
-    failure.ceiling = KAFKA_WARNING;
     kafka_fail_at(goal_of_member(event), &failure);
 }
 
@@ -159,12 +186,9 @@ check_partition(const kafka_event *event, const kafka_partition_row *row, bool m
     if (!fetched || row->error != 0 || fetched->fetch_offset < 0)
         return;
 
-    kafka_goal goal = { KAFKA_READ, event->connection->client, fetched->topic, row->partition };
+    kafka_goal goal = kafka_goal_of_partition(KAFKA_READ, event->connection->client, fetched->topic, row->partition);
     bool has_records = row->records && row->records->next_offset >= 0;
     bool is_withheld = !has_records && !may_lack_records && row->high_watermark > fetched->fetch_offset;
-    unsigned *returns = fetched->returns >= MIN_RETURNS
-                            ? kafka_table_get(&repeats, (kafka_key){ .first = kafka_owner_of(fetched) })
-                            : NULL;
 
     if (is_held(event, fetched, has_records)) {
         kafka_failure failure = kafka_failure_of(event, event->message->exchange, KAFKA_IDLE);
@@ -175,22 +199,21 @@ check_partition(const kafka_event *event, const kafka_partition_row *row, bool m
         kafka_fail_at(goal, &failure);
         return;
     }
-    if (is_withheld || (returns && *returns != fetched->returns)) {
+    if (is_withheld) {
         kafka_failure failure = kafka_failure_of(event, event->message->exchange, KAFKA_IDLE);
         failure.subject.topic = fetched->topic;
-        failure.detail = is_withheld ? "has no whole batch, although the high watermark is beyond the fetch offset"
-                                     : "delivers the same offset again, as the client has asked";
-        failure.patience = is_withheld ? failure.patience : 0;
+        failure.detail = "has no whole batch, although the high watermark is beyond the fetch offset";
         kafka_fail_at(goal, &failure);
-        if (returns)
-            *returns = fetched->returns;
         return;
     }
 
     /* A consumer that is stuck also prefetches later records in between. */
     const kafka_episode *episode =
         has_records && kafka_progress_of(goal.client)->open_episodes > 0 ? kafka_open_episode(goal) : NULL;
-    if (episode && (!returns || event->now.ns - episode->ended.ns > KAFKA_RETRY_PATIENCE))
+    if (episode &&
+        (episode->last.habit != KAFKA_REFETCHING ||
+         (row->records->next_offset > episode->last.last_offset + 1 && fetched->fetch_offset > episode->last.offset &&
+          event->now.ns - episode->ended.ns > KAFKA_RETRY_PATIENCE)))
         kafka_succeed_at(goal, event->now);
 }
 
@@ -199,7 +222,7 @@ on_fetch(const kafka_event *event)
 {
     const kafka_message_summary *message = event->message;
     const kafka_connection *connection = event->connection;
-    member *known = kafka_table_find(&members, (kafka_key){ .first = connection->client });
+    member *known = kafka_table_get(&members, (kafka_key){ .first = connection->client });
     bool may_lack_records = message->is_partial || message->incomplete || message->exchange->is_read_committed ||
                             !event->request || connection->from_client->faults.missing.bytes > 0 ||
                             connection->busy_until > event->now.ns;
@@ -211,60 +234,11 @@ on_fetch(const kafka_event *event)
     }
     for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
         check_partition(event, row, may_lack_records || is_redirected);
-        if (known)
-            watch(known, row, true);
+        watch(event, known, row, true);
     }
-    if (known) {
-        note_activity(event, known);
-        if (message->errors || is_redirected) /* it goes on at a broker that may be out of view */
-            known->count = 0;
-    }
-}
-
-/* --------------------------------------------------------------------------------- clients that only look things up */
-
-static void
-judge_lookups(void *entry)
-{
-    const seeker *known = entry;
-    const kafka_run *run = &known->lookups.longest;
-    kafka_failure failure = known->failure;
-
-    if (run->count == 0 || kafka_is_busy_since(failure.subject.client, 0) || failure.subject.broker->has_responded ||
-        kafka_progress_of(failure.subject.client)->open_episodes > 0)
-        return;
-    failure.since = run->first;
-    failure.when = run->last;
-    failure.connection = run->last_connection;
-    kafka_fail_at((kafka_goal){ KAFKA_CONNECT, failure.subject.client, failure.subject.broker, 2 }, &failure);
-}
-
-static void
-on_lookup(const kafka_event *event)
-{
-    const kafka_message_summary *message = event->message;
-    const kafka_broker_row *wanted = message->brokers;
-
-    if (message->errors || kafka_is_busy_since(event->connection->client, 0))
-        return;
-    while (wanted && message->exchange->api_key == KAFKA_API_METADATA &&
-           (!message->partitions || message->partitions->leader != wanted->node_id))
-        wanted = wanted->next;
-
-    const kafka_broker *endpoint = wanted ? kafka_advertised_broker(wanted) : NULL;
-    if (!endpoint || (kafka_is_loopback(endpoint) && kafka_is_loopback(event->connection->broker) &&
-                      endpoint->port == event->connection->broker->port))
-        return;
-
-    seeker *known = kafka_table_get(&seekers, (kafka_key){ .first = event->connection->client });
-    if (known->failure.when.frame != 0 && event->now.ns - known->failure.when.ns < MIN_BACKOFF)
-        return;
-    kafka_add_to_run(&known->lookups, &refreshing, event, 0);
-    known->failure = kafka_failure_of(event, message->exchange, KAFKA_IDLE);
-    known->failure.subject.broker = endpoint;
-    known->failure.detail = "refers it to that broker once more, but it never sends a request there; a tool that only "
-                            "polls metadata would look the same";
-    known->failure.has_ceiling = true;
+    note_activity(event, known);
+    if (message->errors || is_redirected) /* it goes on at a broker that may be out of view */
+        known->count = 0;
 }
 
 /* ------------------------------------------------------------------------------------------------------------------ */
@@ -310,25 +284,15 @@ on_response(const kafka_event *event)
         on_write(event);
     else if (exchange->api_key == KAFKA_API_FETCH && !exchange->is_of_follower)
         on_fetch(event);
-    else if (kafka_is_bootstrap_api(exchange->api_key))
-        on_lookup(event);
     else if (event->request && event->group && exchange->api_key != KAFKA_API_OFFSET_COMMIT)
         on_membership(event);
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    kafka_table_conclude(&seekers);
-}
-
 const kafka_analyzer kafka_idleness_analyzer = {
-    .apis = KAFKA_APIS(KAFKA_API_PRODUCE, KAFKA_API_FETCH, KAFKA_API_METADATA, KAFKA_API_FIND_COORDINATOR,
-                       KAFKA_API_OFFSET_COMMIT, KAFKA_API_SYNC_GROUP, KAFKA_API_HEARTBEAT,
-                       KAFKA_API_CONSUMER_GROUP_HEARTBEAT),
+    .apis = KAFKA_APIS(KAFKA_API_PRODUCE, KAFKA_API_FETCH, KAFKA_API_OFFSET_COMMIT, KAFKA_API_SYNC_GROUP,
+                       KAFKA_API_HEARTBEAT, KAFKA_API_CONSUMER_GROUP_HEARTBEAT),
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_OFFSET, KAFKA_ASSIGNED_PARTITIONS),
     .is_no_explanation = true,
     .on_request = on_request,
     .on_response = on_response,
-    .on_capture_end = on_capture_end,
 };

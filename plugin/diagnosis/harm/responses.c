@@ -14,7 +14,17 @@
 
 typedef struct {
     bool names_topics; /* the last Metadata request */
+    bool aborts;       /* the last EndTxn request */
 } connection_state;
+
+/* A wait for TCP, by the goal of the request that it holds up. */
+typedef struct {
+    kafka_goal wait;
+    kafka_connection_ref connection;
+    uint32_t since;
+} obstacle;
+
+static kafka_table obstacles = KAFKA_TABLE_OF(obstacle, "stalled requests");
 
 bool
 kafka_is_expected_error(const kafka_exchange *exchange, int16_t code)
@@ -36,7 +46,7 @@ is_by_partition(kafka_activity activity)
 static kafka_goal
 goal_of_partition(kafka_goal whole, const kafka_partition_row *row)
 {
-    return (kafka_goal){ whole.activity, whole.client, kafka_topic_of(row->topic), row->partition };
+    return kafka_goal_of_partition(whole.activity, whole.client, kafka_topic_of(row->topic), row->partition);
 }
 
 bool
@@ -57,6 +67,10 @@ gravity_of(const kafka_event *event, kafka_activity activity, int16_t code)
 {
     if (activity == KAFKA_REPLICATE)
         return KAFKA_RETRIED;
+    if (code == KAFKA_CODE_UNKNOWN_SERVER_ERROR && activity == KAFKA_READ)
+        return KAFKA_RETRIED; /* Java logs it, librdkafka tells the application, and both fetch again */
+    if (code == KAFKA_CODE_TRANSACTION_ABORTABLE)
+        return KAFKA_SUPERSEDED; /* the application aborts, and repeats the transaction */
     if (code == KAFKA_CODE_CORRUPT_MESSAGE && activity == KAFKA_WRITE)
         return KAFKA_SUPERSEDED; /* Java sends the batch again; librdkafka gives up */
     switch (kafka_expert_of_error(code)) {
@@ -107,8 +121,9 @@ note_rejection(const kafka_event *event, kafka_goal goal, const kafka_error_row 
     if (goal.activity == KAFKA_ADMINISTER && kind == KAFKA_ERROR_IN_RESPONSE)
         failure.ceiling = KAFKA_NOTE;
 
-    if (kind == KAFKA_FENCED && transaction && goal.activity == KAFKA_WRITE) {
-        goal = (kafka_goal){ KAFKA_TRANSACT, NULL, transaction, 0 };
+    if ((kind == KAFKA_FENCED || error->code == KAFKA_CODE_TRANSACTION_ABORTABLE) && transaction &&
+        goal.activity == KAFKA_WRITE) {
+        goal = (kafka_goal){ KAFKA_TRANSACT, NULL, transaction, 0, KAFKA_GOAL_REQUEST };
         failure.name = kafka_keep_string(transaction);
         failure.subject.topic = NULL;
     } else if (error->partition && is_by_partition(goal.activity)) {
@@ -119,6 +134,7 @@ note_rejection(const kafka_event *event, kafka_goal goal, const kafka_error_row 
         if (!is_needed_topic(event, error))
             return;
         goal.object = failure.subject.topic;
+        goal.kind = KAFKA_GOAL_TOPIC;
     }
 
     const kafka_episode *episode = kafka_open_episode(goal);
@@ -129,12 +145,54 @@ note_rejection(const kafka_event *event, kafka_goal goal, const kafka_error_row 
 
 /* -------------------------------------------------------------------------------------------------------- successes */
 
+/* A request that names no partition, such as an incremental fetch, is specific to its broker. */
+static kafka_goal
+goal_at_broker(kafka_goal whole, const kafka_connection *connection)
+{
+    if (is_by_partition(whole.activity))
+        whole.object = kafka_broker_of(connection);
+    return whole;
+}
+
+static void
+on_setback(const kafka_event *event)
+{
+    const kafka_request *request = event->connection ? event->connection->outstanding : NULL;
+
+    if (event->setback->kind != KAFKA_UNDELIVERED || !request)
+        return;
+
+    kafka_goal goal = kafka_goal_of(event->connection, request->exchange);
+    goal = request->topic && is_by_partition(goal.activity)
+               ? kafka_goal_of_partition(goal.activity, goal.client, request->topic, request->partition)
+               : goal_at_broker(goal, event->connection);
+    *(obstacle *)kafka_table_get(&obstacles, kafka_key_of_goal(goal)) =
+        (obstacle){ event->episode->goal, kafka_ref(event->connection), event->episode->began.frame };
+}
+
+/* A client whose bytes do not arrive recovers on a new connection, or at a new leader or coordinator. */
+static void
+pass_obstacle(const kafka_event *event, kafka_goal goal)
+{
+    obstacle *known = kafka_table_find(&obstacles, kafka_key_of_goal(goal));
+
+    if (!known || (known->connection.broker == kafka_broker_of(event->connection) &&
+                   event->connection->opened.frame <= known->since))
+        return;
+
+    const kafka_episode *episode = kafka_open_episode(known->wait);
+    if (episode && episode->began.frame == known->since)
+        kafka_bypass(known->wait, event->now);
+    kafka_table_remove(known);
+}
+
 /* After OFFSET_OUT_OF_RANGE, the same offset may be served by the leader (KIP-392); another one follows a reset. */
 static void
 succeed_in_partition(const kafka_event *event, kafka_goal goal, const kafka_partition_row *row)
 {
-    kafka_episode *episode = kafka_open_episode(goal);
+    pass_obstacle(event, goal);
 
+    kafka_episode *episode = kafka_open_episode(goal);
     if (!episode || episode->last.kind == KAFKA_IDLE)
         return;
     if (goal.activity == KAFKA_READ && episode->last.offset >= 0 &&
@@ -167,11 +225,38 @@ static void
 note_found_topics(const kafka_event *event)
 {
     for (const kafka_topic_row *topic = event->message->topics; topic; topic = topic->next) {
-        kafka_goal goal = { KAFKA_CONNECT, event->connection->client, kafka_topic_of(topic), 0 };
+        kafka_goal goal = { KAFKA_CONNECT, event->connection->client, kafka_topic_of(topic), 0, KAFKA_GOAL_TOPIC };
         const kafka_episode *episode = kafka_open_episode(goal);
         if (episode && episode->last.when.frame != event->now.frame && topic->error == 0 && !event->message->is_partial)
             kafka_succeed_at(goal, event->now);
     }
+}
+
+static bool
+ends_episode(const kafka_event *event, const kafka_episode *episode)
+{
+    const kafka_exchange *exchange = event->message->exchange;
+    const kafka_failure *last = &episode->last;
+
+    /* Lookups on an older connection do not show that new ones work again. */
+    if (last->api_key == KAFKA_API_API_VERSIONS && kafka_is_bootstrap_api(exchange->api_key) &&
+        event->connection->opened.frame < episode->began.frame)
+        return false;
+    /* An abort is what follows a failed transaction. */
+    if (exchange->api_key == KAFKA_API_END_TXN && ((const connection_state *)event->state)->aborts)
+        return last->api_key == KAFKA_API_END_TXN && episode->gravity == KAFKA_RETRIED;
+    /* A login has several steps, of which only the last may fail. */
+    return kafka_achieves_goal(exchange) ||
+           (last->api_key == exchange->api_key && !exchange->sasl && episode->activity != KAFKA_CONNECT);
+}
+
+static void
+note_success(const kafka_event *event, kafka_goal goal)
+{
+    const kafka_episode *episode = kafka_open_episode(goal);
+
+    if (episode && ends_episode(event, episode))
+        kafka_succeed_at(goal, event->now);
 }
 
 static void
@@ -201,14 +286,13 @@ on_response(const kafka_event *event)
         return;
     if (kafka_achieves_goal(exchange))
         kafka_make_progress(progress, goal.activity, event->now);
-
-    const kafka_episode *episode = progress->open_episodes > 0 || !goal.client ? kafka_open_episode(goal) : NULL;
-    /* A login has several steps, of which only the last may fail. */
-    if (episode && (kafka_achieves_goal(exchange) ||
-                    (episode->last.api_key == exchange->api_key && !exchange->sasl && goal.activity != KAFKA_CONNECT)))
-        kafka_succeed_at(goal, event->now);
-    if (progress->open_episodes > 0 && kafka_achieves_goal(exchange))
-        kafka_succeed_at((kafka_goal){ KAFKA_CONNECT, goal.client, kafka_broker_of(event->connection), 0 }, event->now);
+    if (progress->open_episodes > 0 || !goal.client)
+        note_success(event, goal);
+    if (progress->open_episodes > 0 && kafka_achieves_goal(exchange)) {
+        note_success(event, (kafka_goal){ KAFKA_CONNECT, goal.client, kafka_broker_of(event->connection), 0,
+                                          KAFKA_GOAL_REQUEST });
+        pass_obstacle(event, goal_at_broker(goal, event->connection));
+    }
 }
 
 static void
@@ -218,6 +302,8 @@ on_request(const kafka_event *event)
 
     if (exchange->api_key == KAFKA_API_METADATA) {
         ((connection_state *)event->state)->names_topics = event->message->topics != NULL;
+    } else if (exchange->api_key == KAFKA_API_END_TXN) {
+        ((connection_state *)event->state)->aborts = kafka_number_in(event->message, KAFKA_TRANSACTION_RESULT, 1) == 0;
     } else if (exchange->no_response && !event->request->is_cut_by_close) {
         kafka_progress *progress = kafka_progress_of(event->connection->client);
         kafka_make_progress(progress, KAFKA_WRITE, event->now);
@@ -226,9 +312,10 @@ on_request(const kafka_event *event)
 }
 
 const kafka_analyzer kafka_responses_analyzer = {
-    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS, KAFKA_TRANSACTION_RESULT),
     .state_size = sizeof(connection_state),
     .is_no_explanation = true,
     .on_request = on_request,
     .on_response = on_response,
+    .on_setback = on_setback,
 };

@@ -42,7 +42,7 @@ static kafka_table blackouts = KAFKA_TABLE_OF(uint32_t, "captures", .lifetime = 
 static kafka_goal
 goal_of_wait(const kafka_connection *connection, kafka_activity activity, kafka_setback kind)
 {
-    return (kafka_goal){ activity, connection->client, kafka_broker_of(connection), -(int32_t)kind };
+    return (kafka_goal){ activity, connection->client, kafka_broker_of(connection), (int32_t)kind, KAFKA_GOAL_WAIT };
 }
 
 static kafka_moment
@@ -215,11 +215,8 @@ goal_of_request(const kafka_connection *connection, const kafka_request *request
 {
     kafka_goal goal = kafka_goal_of(connection, request->exchange);
 
-    if (request->topic) {
-        goal.object = request->topic;
-        goal.number = request->partition;
-    }
-    return goal;
+    return request->topic ? kafka_goal_of_partition(goal.activity, goal.client, request->topic, request->partition)
+                          : goal;
 }
 
 /* Without an acknowledgment or a retransmission, the capture lacks what followed the request. */

@@ -60,6 +60,10 @@ dump_harm(json_dumper *dumper, const kafka_episode *episode)
     dump_number(dumper, "harm_ms", (uint64_t)(episode->duration / KAFKA_MILLISECOND));
     dump_string(dumper, "activity", kafka_activity_name(episode->activity));
     dump_string(dumper, "outcome", kafka_outcome_name(episode->outcome));
+    if (episode->partition != KAFKA_ABSENT)
+        dump_number(dumper, "harm_partition", (uint64_t)episode->partition);
+    if (episode->others_work)
+        dump_string(dumper, "harm_extent", "partial");
     wmem_free(NULL, text);
 }
 

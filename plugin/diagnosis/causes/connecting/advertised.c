@@ -11,12 +11,6 @@
 #define MAX_NAMES  1000 /* with one port that are compared with an address */
 #define HTTPS_PORT 443  /* of brokers behind a router for SNI, and of any web server */
 
-/* A client that cannot reach a leader refreshes its metadata every second or two; a healthy one every five minutes. */
-static const kafka_run_limit refreshing = { 5, 2100 * KAFKA_MILLISECOND };
-#define MIN_REFRESHING (2 * KAFKA_SECOND)       /* several lookups in a row are normal while a client starts */
-#define MIN_BACKOFF    (50 * KAFKA_MILLISECOND) /* reconnect.backoff.ms: faster lookups are not retries */
-#define SAME_LOOKUP    (20 * KAFKA_MILLISECOND) /* one call of a client library may send several requests */
-
 #define LISTENER_ADVICE                                                                                            \
     "Set advertised.listeners of this listener to a host and port that the client can resolve and reach; clients " \
     "outside a container network need a listener of their own. "
@@ -77,13 +71,6 @@ typedef struct {
 } port_state;
 
 typedef struct {
-    kafka_runs lookups;
-    const kafka_broker *wanted; /* the leader or coordinator in the last one */
-    bool has_worked;
-} client_state;
-
-typedef struct {
-    bool names_topics; /* the last Metadata request */
     bool has_worked;
 } connection_state;
 
@@ -93,12 +80,12 @@ static void judge_failures(void *entry);
 static kafka_table advertisements =
     KAFKA_TABLE_OF(advertisement, "endpoints", .lifetime = KAFKA_LASTING); /* by endpoint */
 static kafka_table ports = KAFKA_TABLE_OF(port_state, "ports", .lifetime = KAFKA_LASTING);
-static kafka_table clients = KAFKA_TABLE_OF(client_state, "clients", .conclude = judge_lookups);
+static kafka_table clients =
+    KAFKA_TABLE_OF(kafka_failure, "clients", .conclude = judge_lookups); /* those that only look up brokers */
 static kafka_table failures =
     KAFKA_TABLE_OF(kafka_run, "failed endpoints",
                    .conclude = judge_failures); /* by client host and endpoint; `amount` counts resets */
-static kafka_table working =
-    KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING); /* by endpoint, and by client host with port */
+static kafka_table working = KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING); /* by endpoint */
 static kafka_table reached =
     KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING); /* by client host, with an endpoint or with a port */
 
@@ -121,16 +108,11 @@ on_request(const kafka_event *event)
     connection_state *state = event->state;
     int16_t api = event->message->exchange->api_key;
 
-    if (api == KAFKA_API_METADATA)
-        state->names_topics = event->message->topics != NULL;
     if (state->has_worked || kafka_is_bootstrap_api(api))
         return;
     state->has_worked = true;
-
-    ((client_state *)kafka_table_get(&clients, (kafka_key){ .first = connection->client }))->has_worked = true;
     port_of(connection->broker)->working +=
         kafka_table_add(&working, (kafka_key){ .first = kafka_broker_of(connection) });
-    kafka_table_add(&working, (kafka_key){ connection->client->host, NULL, connection->broker->port });
 }
 
 static void
@@ -156,29 +138,24 @@ static void
 on_response(const kafka_event *event)
 {
     const kafka_message_summary *message = event->message;
-    const connection_state *state = event->state;
-    bool is_coordinator = message->exchange->api_key == KAFKA_API_FIND_COORDINATOR;
-    const kafka_broker *wanted = NULL;
 
-    if (!is_coordinator && message->exchange->api_key != KAFKA_API_METADATA)
+    if (message->exchange->api_key != KAFKA_API_FIND_COORDINATOR && message->exchange->api_key != KAFKA_API_METADATA)
         return;
     for (const kafka_broker_row *row = message->brokers; row; row = row->next) {
         const kafka_broker *endpoint = kafka_advertised_broker(row);
         if (endpoint)
             keep_advertisement(event, endpoint);
-        if (is_coordinator ||
-            (state->names_topics && message->partitions && message->partitions->leader == row->node_id))
-            wanted = endpoint;
     }
     kafka_note_needed_names(event);
+}
 
-    client_state *client = wanted && !message->errors && !state->has_worked
-                               ? kafka_table_get(&clients, (kafka_key){ .first = event->connection->client })
-                               : NULL;
-    if (client && event->now.ns - client->lookups.current.last.ns >= SAME_LOOKUP) {
-        client->wanted = wanted;
-        kafka_add_to_run(&client->lookups, &refreshing, event, 0);
-    }
+/* It is judged last, because failed connections are better evidence. */
+static void
+on_setback(const kafka_event *event)
+{
+    if (event->setback->habit == KAFKA_ONLY_LOOKING_UP)
+        *(kafka_failure *)kafka_table_get(&clients, (kafka_key){ .first = event->setback->subject.client }) =
+            *event->setback;
 }
 
 static void
@@ -280,42 +257,28 @@ judge_failures(void *entry)
     kafka_report(&found, "%s could not connect to %s", found.subject.client->label, endpoint->label);
 }
 
-/* Could the wanted endpoint be one that the client has reached? */
-static bool
-may_have_reached(const kafka_run *lookups, const kafka_broker *wanted)
-{
-    const kafka_connection_ref *connection = &lookups->last_connection;
-    kafka_key by_port = { connection->client->host, NULL, wanted->port };
-
-    if (kafka_table_find(&working, by_port))
-        return true;
-    if (wanted->port != connection->broker->port)
-        return kafka_table_find(&reached, by_port) != NULL;
-    return wanted->has_responded || (strcmp(wanted->host, "localhost") == 0 && kafka_is_loopback(connection->broker)) ||
-           (lookups->last.ns - lookups->first.ns) / (int64_t)lookups->count < MIN_BACKOFF;
-}
-
 static void
 judge_lookups(void *entry)
 {
-    const client_state *client = entry;
-    const kafka_run *lookups = &client->lookups.longest;
-    const kafka_broker *wanted = client->wanted;
+    const kafka_failure *setback = entry;
+    const kafka_broker *wanted = setback->subject.broker;
+    kafka_run lookups = kafka_run_of_setback(setback);
 
-    if (client->has_worked || lookups->count == 0 || lookups->last.ns - lookups->first.ns < MIN_REFRESHING ||
-        port_of(wanted)->has_failures || may_have_reached(lookups, wanted))
+    if (port_of(wanted)->has_failures ||
+        (wanted->port != setback->connection.broker->port &&
+         kafka_table_find(&reached, (kafka_key){ setback->subject.client->host, NULL, wanted->port })))
         return;
 
     bool is_name = !g_hostname_is_ip_address(wanted->host) && !kafka_is_loopback(wanted) &&
                    !kafka_lookups_of(wanted)->has_resolved;
-    kafka_occurrence found = kafka_occurrence_of_run(lookups, is_name ? &unresolvable : &unreachable);
+    kafka_occurrence found = kafka_occurrence_of_run(&lookups, is_name ? &unresolvable : &unreachable);
     found.subject.broker = wanted;
     kafka_add_evidence(&found,
                        "In %.1f s, %s referred the client to %s %" PRIu64
                        " times, but the client never produced, fetched or joined a group. Its connections to that "
                        "address could also be outside this capture, or it could be a tool that only polls metadata.",
-                       kafka_run_seconds(lookups), lookups->last_connection.broker->label, wanted->label,
-                       lookups->count);
+                       kafka_run_seconds(&lookups), lookups.last_connection.broker->label, wanted->label,
+                       lookups.count);
     kafka_report(&found, "%s probably cannot %s %s, which the cluster advertises", found.subject.client->label,
                  is_name ? "resolve" : "connect to", wanted->label);
 }
@@ -333,6 +296,7 @@ const kafka_analyzer kafka_advertised_analyzer = {
     .state_size = sizeof(connection_state),
     .on_request = on_request,
     .on_response = on_response,
+    .on_setback = on_setback,
     .on_end = on_end,
     .on_capture_end = on_capture_end,
 };

@@ -12,7 +12,7 @@
 #define MIN_DURATION    (8 * KAFKA_SECOND)
 #define MIN_GROWTH      100                 /* records */
 #define MIN_SHORTFALL   10                  /* percent of the produced records that were not consumed */
-#define MIN_STALL       (20 * KAFKA_SECOND) /* without a fetch; processing one response rarely takes so long */
+#define MAX_SILENCE     (20 * KAFKA_SECOND) /* after which a stalled member may have left */
 
 static kafka_cause growing_lag = {
     .id = KAFKA_CAUSE_GROWING_LAG,
@@ -60,12 +60,7 @@ static kafka_table consumers =
     KAFKA_TABLE_OF(consumer, "consumed partitions", .conclude = judge); /* by client, topic and partition */
 
 /* A consumer that hangs receives no more high watermarks, but it sends heartbeats, and producers learn the offsets. */
-typedef struct {
-    int64_t since, last; /* heartbeats of this generation */
-    int32_t generation;
-} membership;
-
-static kafka_table memberships = KAFKA_TABLE_OF(membership, "clients");      /* by client */
+static kafka_table stalls = KAFKA_TABLE_OF(kafka_failure, "clients");        /* by client, and broker or NULL for all */
 static kafka_table log_ends = KAFKA_TABLE_OF(int64_t, "written partitions"); /* by broker, topic and partition */
 
 static void
@@ -119,14 +114,18 @@ add_offsets(const kafka_event *event, bool is_commit)
 static void
 on_request(const kafka_event *event)
 {
-    if (event->message->exchange->api_key == KAFKA_API_OFFSET_COMMIT) {
+    if (event->message->exchange->api_key == KAFKA_API_OFFSET_COMMIT)
         add_offsets(event, true);
-    } else if (event->group) {
-        membership *member = kafka_table_get(&memberships, (kafka_key){ .first = event->connection->client });
-        if (member->generation != event->request->generation)
-            *member = (membership){ member->generation > 0 ? event->now.ns : 0, 0, event->request->generation };
-        member->last = event->now.ns;
-    }
+}
+
+static void
+on_setback(const kafka_event *event)
+{
+    const kafka_subject *subject = &event->setback->subject;
+
+    if (event->setback->habit == KAFKA_STOPPED_FETCHING)
+        *(kafka_failure *)kafka_table_get(&stalls, (kafka_key){ subject->client, subject->broker, 0 }) =
+            *event->setback;
 }
 
 static void
@@ -136,7 +135,7 @@ on_response(const kafka_event *event)
 
     if (exchange->api_key == KAFKA_API_FETCH && !exchange->is_of_follower)
         add_offsets(event, false);
-    if (exchange->api_key != KAFKA_API_PRODUCE || !kafka_table_first(&memberships))
+    if (exchange->api_key != KAFKA_API_PRODUCE || !kafka_table_first(&consumers))
         return;
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
         int64_t *end = kafka_table_get(
@@ -145,20 +144,30 @@ on_response(const kafka_event *event)
     }
 }
 
+/* The stall that has followed the last fetch, and still lasts; NULL if there is none. */
+static const kafka_failure *
+find_stall(const kafka_run *fetches, const kafka_broker *broker)
+{
+    const kafka_failure *stall = kafka_table_find(&stalls, (kafka_key){ fetches->last_connection.client, broker, 0 });
+
+    return stall && stall->series.first.ns <= fetches->last.ns && fetches->last.ns < stall->when.ns &&
+                   kafka_now.ns - stall->when.ns < MAX_SILENCE
+               ? stall
+               : NULL;
+}
+
 static void
-check_stall(const consumer *reader, int64_t capture_end)
+check_stall(const consumer *reader)
 {
     const kafka_connection_ref *connection = &reader->fetches.last_connection;
-    const kafka_connection *still_open = kafka_open_connection(*connection);
     kafka_moment fetched = reader->fetches.last;
-    const membership *member = kafka_table_find(&memberships, (kafka_key){ .first = connection->client });
+    const kafka_failure *stall = find_stall(&reader->fetches, NULL);
     const int64_t *end =
         kafka_table_find(&log_ends, (kafka_key){ connection->broker, reader->topic, reader->partition });
 
-    if (!member || !end || member->since > fetched.ns || member->last - fetched.ns < MIN_STALL ||
-        capture_end - member->last >= MIN_STALL ||
-        (still_open && member->last - still_open->last_response.ns < MIN_STALL) ||
-        kafka_has_gap_after(*connection, fetched.frame) || *end - reader->high_watermark < MIN_GROWTH)
+    if (!stall)
+        stall = find_stall(&reader->fetches, connection->broker);
+    if (!stall || !end || kafka_has_gap_after(*connection, fetched.frame) || *end - reader->high_watermark < MIN_GROWTH)
         return;
 
     kafka_occurrence found = { .cause = &growing_lag,
@@ -174,7 +183,7 @@ check_stall(const consumer *reader, int64_t capture_end)
         "Its last records ended at offset %" PRId64
         " in frame %u. It sent heartbeats for %.0f s more, while producers reached offset %" PRId64
         ". The application probably hangs; it could also have paused, or read from a replica outside the capture.",
-        reader->position, fetched.frame, kafka_seconds(member->last - fetched.ns), *end);
+        reader->position, fetched.frame, kafka_seconds(stall->when.ns - fetched.ns), *end);
     kafka_report(&found, "%s has stopped fetching %s-%d, and its lag grew to %" PRId64 " records",
                  connection->client->label, reader->topic->name, reader->partition, found.weight);
 }
@@ -186,7 +195,7 @@ judge(void *entry)
 
     const trend *worst = &reader->worst;
     if (reader->fetches.count > 0)
-        check_stall(reader, kafka_now.ns);
+        check_stall(reader);
     if (worst->samples.count == 0)
         return;
     double seconds = kafka_run_seconds(&worst->samples);
@@ -214,10 +223,10 @@ on_capture_end(const kafka_event *event _U_)
 
 const kafka_analyzer kafka_growing_lag_analyzer = {
     .causes = KAFKA_CAUSES(&growing_lag),
-    .apis = KAFKA_APIS(KAFKA_API_FETCH, KAFKA_API_OFFSET_COMMIT, KAFKA_API_PRODUCE, KAFKA_API_HEARTBEAT,
-                       KAFKA_API_CONSUMER_GROUP_HEARTBEAT),
+    .apis = KAFKA_APIS(KAFKA_API_FETCH, KAFKA_API_OFFSET_COMMIT, KAFKA_API_PRODUCE),
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_OFFSET),
     .on_request = on_request,
     .on_response = on_response,
+    .on_setback = on_setback,
     .on_capture_end = on_capture_end,
 };

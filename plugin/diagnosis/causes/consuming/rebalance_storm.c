@@ -54,7 +54,8 @@ static const char classic_deploy_advice[] =
 
 typedef struct {
     kafka_runs rebalances;
-    kafka_turnover turnover; /* as of the last rebalance */
+    kafka_turnover turnover;      /* as of the last rebalance */
+    uint64_t committer, finisher; /* connections on which a member has committed since then, and then left; 0: none */
 } history;
 
 static void judge_deploy(void *entry);
@@ -121,9 +122,37 @@ report_storm(const kafka_group_state *group, const kafka_run *run, const kafka_t
     kafka_report(&found, "Rebalance storm: group %s rebalanced at least %" PRIu64 " times", group->name, run->count);
 }
 
+/* A periodic job is alone in its group, and commits and leaves before its next run connects. */
+static bool
+is_next_run(const kafka_event *event, const history *known)
+{
+    return known->finisher != 0 && known->finisher != event->connection->id && event->group->size == 1 &&
+           event->group->previous_size == 1;
+}
+
+static void
+note_finish(const kafka_event *event, bool is_commit)
+{
+    history *known = event->group && !event->message->errors
+                         ? kafka_table_find(&groups, (kafka_key){ .first = event->group })
+                         : NULL;
+
+    if (known && is_commit)
+        known->committer = event->connection->id;
+    else if (known && known->committer == event->connection->id)
+        known->finisher = known->committer;
+}
+
 static void
 on_message(const kafka_event *event)
 {
+    int16_t api = event->message->exchange->api_key;
+
+    if (!event->message->is_request && (api == KAFKA_API_OFFSET_COMMIT || api == KAFKA_API_LEAVE_GROUP))
+        note_finish(event, api == KAFKA_API_OFFSET_COMMIT);
+    if (api == KAFKA_API_OFFSET_COMMIT)
+        return;
+
     const kafka_turnover *turnover =
         event->group && event->request
             ? kafka_update_turnover(event->connection, event->message, event->request, event->group)
@@ -136,7 +165,9 @@ on_message(const kafka_event *event)
     if (turnover->first.frame != known->turnover.first.frame) /* another series has begun */
         judge_deploy(known);
     known->turnover = *turnover;
-    kafka_add_to_run(&known->rebalances, &storming, event, 0);
+    if (!is_next_run(event, known))
+        kafka_add_to_run(&known->rebalances, &storming, event, 0);
+    known->committer = known->finisher = 0;
     if (is_unsettled(turnover) && known->rebalances.longest.last.frame == event->now.frame)
         report_storm(event->group, &known->rebalances.longest, turnover);
 }
@@ -149,8 +180,8 @@ on_capture_end(const kafka_event *event _U_)
 
 const kafka_analyzer kafka_rebalance_storm_analyzer = {
     .causes = KAFKA_CAUSES(&storm, &deploy),
-    .apis = KAFKA_APIS(KAFKA_API_JOIN_GROUP, KAFKA_API_SYNC_GROUP, KAFKA_API_HEARTBEAT, KAFKA_API_LEAVE_GROUP,
-                       KAFKA_API_CONSUMER_GROUP_HEARTBEAT, KAFKA_API_SHARE_GROUP_HEARTBEAT,
+    .apis = KAFKA_APIS(KAFKA_API_OFFSET_COMMIT, KAFKA_API_JOIN_GROUP, KAFKA_API_SYNC_GROUP, KAFKA_API_HEARTBEAT,
+                       KAFKA_API_LEAVE_GROUP, KAFKA_API_CONSUMER_GROUP_HEARTBEAT, KAFKA_API_SHARE_GROUP_HEARTBEAT,
                        KAFKA_API_STREAMS_GROUP_HEARTBEAT),
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_ASSIGNED_PARTITIONS),
     .on_request = on_message,

@@ -1,0 +1,124 @@
+/* lookups.c
+ * Clients that keep looking up a leader or coordinator, and never use it
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/core/runs.h"
+#include "goals.h"
+
+/* A client that cannot reach a leader refreshes its metadata every second or two; a healthy one every five minutes. */
+static const kafka_run_limit refreshing = { 5, 2100 * KAFKA_MILLISECOND };
+#define MIN_REFRESHING (2 * KAFKA_SECOND)       /* several lookups in a row are normal while a client starts */
+#define MIN_BACKOFF    (50 * KAFKA_MILLISECOND) /* reconnect.backoff.ms: faster lookups are not retries */
+#define SAME_LOOKUP    (20 * KAFKA_MILLISECOND) /* one call of a client library may send several requests */
+
+typedef struct {
+    kafka_runs lookups;
+    kafka_failure failure; /* at the last one */
+    bool has_worked;
+} seeker;
+
+typedef struct {
+    bool names_topics; /* the last Metadata request */
+    bool has_worked;
+} connection_state;
+
+static void judge(void *entry);
+
+static kafka_table seekers = KAFKA_TABLE_OF(seeker, "clients", .conclude = judge);
+static kafka_table working = KAFKA_TABLE_OF(bool, "ports", .lifetime = KAFKA_LASTING); /* by client host and port */
+
+static void
+on_request(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    connection_state *state = event->state;
+    int16_t api = event->message->exchange->api_key;
+
+    if (api == KAFKA_API_METADATA)
+        state->names_topics = event->message->topics != NULL;
+    if (state->has_worked || kafka_is_bootstrap_api(api))
+        return;
+    state->has_worked = true;
+    ((seeker *)kafka_table_get(&seekers, (kafka_key){ .first = connection->client }))->has_worked = true;
+    kafka_table_add(&working, (kafka_key){ connection->client->host, NULL, connection->broker->port });
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    const kafka_message_summary *message = event->message;
+    const connection_state *state = event->state;
+    bool is_coordinator = message->exchange->api_key == KAFKA_API_FIND_COORDINATOR;
+    const kafka_broker_row *row = message->brokers;
+
+    if (state->has_worked || message->errors ||
+        !(is_coordinator ||
+          (message->exchange->api_key == KAFKA_API_METADATA && state->names_topics && message->partitions)))
+        return;
+    while (row && !is_coordinator && message->partitions->leader != row->node_id)
+        row = row->next;
+
+    const kafka_broker *wanted = row ? kafka_advertised_broker(row) : NULL;
+    seeker *known = wanted ? kafka_table_get(&seekers, (kafka_key){ .first = event->connection->client }) : NULL;
+    if (!known || event->now.ns - known->lookups.current.last.ns < SAME_LOOKUP)
+        return;
+    kafka_add_to_run(&known->lookups, &refreshing, event, 0);
+    known->failure = kafka_failure_of(event, message->exchange, KAFKA_IDLE);
+    known->failure.subject.broker = wanted;
+}
+
+/* Could the wanted endpoint be one that the client's host uses? */
+static bool
+may_be_in_use(const kafka_run *lookups, const kafka_broker *wanted)
+{
+    const kafka_connection_ref *connection = &lookups->last_connection;
+
+    if (kafka_table_find(&working, (kafka_key){ connection->client->host, NULL, wanted->port }))
+        return true;
+    return wanted->port == connection->broker->port &&
+           ((kafka_is_loopback(wanted) && kafka_is_loopback(connection->broker) &&
+             !g_hostname_is_ip_address(wanted->host)) ||
+            (lookups->last.ns - lookups->first.ns) / (int64_t)lookups->count < MIN_BACKOFF);
+}
+
+/* A client that fails in another way has a reason for its lookups. */
+static void
+judge(void *entry)
+{
+    const seeker *known = entry;
+    const kafka_run *run = &known->lookups.longest;
+    kafka_failure failure = known->failure;
+
+    if (known->has_worked || run->count == 0 || run->last.ns - run->first.ns < MIN_REFRESHING ||
+        may_be_in_use(run, failure.subject.broker) || failure.subject.broker->has_responded ||
+        kafka_progress_of(failure.subject.client)->open_episodes > 0)
+        return;
+    failure.habit = KAFKA_ONLY_LOOKING_UP;
+    failure.since = failure.series.first = run->first;
+    failure.series.count = run->count;
+    failure.series.first_connection = run->first_connection;
+    failure.when = run->last;
+    failure.connection = run->last_connection;
+    failure.detail = "refers the client to that broker once more, but the client never sends a request there; a tool "
+                     "that only polls metadata would look the same";
+    failure.has_ceiling = true;
+    failure.ceiling = KAFKA_NOTE;
+    kafka_fail_at((kafka_goal){ KAFKA_CONNECT, failure.subject.client, failure.subject.broker, 0, KAFKA_GOAL_REFERRAL },
+                  &failure);
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    kafka_table_conclude(&seekers);
+}
+
+const kafka_analyzer kafka_lookups_analyzer = {
+    .state_size = sizeof(connection_state),
+    .is_no_explanation = true,
+    .on_request = on_request,
+    .on_response = on_response,
+    .on_capture_end = on_capture_end,
+};
