@@ -17,7 +17,7 @@ import tempfile
 import xml.etree.ElementTree as ElementTree
 from collections.abc import Iterator
 
-from . import golden_format, golden_plain, golden_secrets, golden_stable, golden_tree
+from . import golden_findings, golden_format, golden_plain, golden_secrets, golden_stable, golden_tree
 from . import options as common_options, program, reading, runner, system, tls_passes
 from .golden_tree import ID, WIDTH, label, mark_uuids, normalized_value as value
 from .inputs import Inputs
@@ -235,8 +235,13 @@ def texts(a: argparse.Namespace, capture: str, options: list[str]) -> tuple[list
         kind = golden_format.kind_to_check(a.check, stored, kind)
     if kind == '--exact':
         lines = exact(capture, options)
-        stored = stored and golden_format.with_current_summaries(stored, lines)
-        if lines != stored and conceal(packets(capture, options)):
+        if lines == stored:
+            return lines, stored
+        pdml = packets(capture, options)
+        if stored:
+            stored = golden_findings.with_current_findings(stored, lines, golden_findings.diagnosed(pdml))
+            stored = golden_format.with_current_summaries(stored, lines)
+        if lines != stored and conceal(pdml):
             warn('--exact shows passwords, keys and tokens, and this capture may have some; do not share the output')
         return lines, stored
     if kind != 'format 1':

@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import re
 import subprocess
 from pathlib import Path
 from xml.etree import ElementTree
@@ -11,6 +12,8 @@ import pytest
 
 import kafkatest
 from kafkashark import golden
+
+FRAMES_WITH_FINDINGS = 'frame.number in {296,390,791}'
 
 
 def test_byte_order_marks_and_line_endings(tmp_path):
@@ -85,3 +88,21 @@ def test_exact_text_with_earlier_summaries_passes_but_a_changed_field_does_not(t
 )
 def test_only_reworded_summaries_are_converted(stored, current, is_reworded):
     assert golden.golden_format.with_current_summaries([stored], [current]) == [current if is_reworded else stored]
+
+
+def test_exact_text_passes_whatever_the_diagnosis_calls_its_findings(tmp_path):
+    stored = Path(kafkatest.ROOT, 'tests/golden/0.3.0/findings.exact.txt').read_text('utf-8')
+    command = [f'{kafkatest.ROOT}/scripts/golden', kafkatest.captures()['java44-trouble'], '--exact']
+    command += ['-Y', FRAMES_WITH_FINDINGS, '--check', tmp_path / 'stored']
+    reworded = stored.replace('sends records for', 'repeats').replace('rebalanced from', 'went from')
+    assert 'repeats' in reworded and 'went from' in reworded
+    (tmp_path / 'stored').write_text(reworded, 'utf-8')
+    assert subprocess.run(command).returncode == 0
+
+    # A severity, and the text of an expert info that is not the diagnosis's, are still compared.
+    changed = reworded.replace('level: Note', 'level: Chat', 1).replace(
+        'Response): MEMBER_ID', 'Response): GROUP_ID', 1
+    )
+    (tmp_path / 'stored').write_text(changed, 'utf-8')
+    diff = subprocess.run(command, capture_output=True, encoding='utf-8').stdout
+    assert re.search(r'^-.*level: Chat', diff, re.M) and re.search(r'^-.*GROUP_ID_REQUIRED', diff, re.M)
