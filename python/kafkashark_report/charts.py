@@ -51,7 +51,11 @@ class Measure:
 SUBJECT = 'client', 'client_id', 'broker'
 EXCHANGES = Measure('Exchanges by API', 'exchanges/s', 'slot, api, 1', 'exchanges', subject=SUBJECT)
 ERRORS = Measure(
-    'Responses by error code', 'responses', 'slot, unnest(errors), 1', 'exchanges', subject=(*SUBJECT, 'topic')
+    'Responses by error code',
+    'responses',
+    'slot, unnest(failures(errors)), 1',
+    'exchanges',
+    subject=(*SUBJECT, 'topic'),
 )
 LAG = Measure(
     'Highest lag',
@@ -140,7 +144,7 @@ def draw(
     """
     points = data.query(sql, parameters)
     slots = {point['slot'] for point in points}
-    if not slots:
+    if not any(point['value'] for point in points):
         return None
     if len(slots) == 1:
         common = {'time_ms': axis.time_of(min(slots)), 'unit': measure.unit.removesuffix('/s')}

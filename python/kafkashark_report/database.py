@@ -24,6 +24,9 @@ TOTALS = """
 
     create macro client_label(id, host) as if(id is null, host, id || ' (' || host || ')');
 
+    -- A coordinator answers each member's first JoinGroup with this code, to give it an ID.
+    create macro failures(codes) as [code for code in codes if code != 'MEMBER_ID_REQUIRED'];
+
     -- DuckDB needs pytz to return a time.
     create view findings as
     select * exclude (time, end_time), milliseconds(time) as begin_ms, milliseconds(end_time) as end_ms
@@ -34,7 +37,7 @@ TOTALS = """
 
     select count(*) as exchanges, coalesce(sum(records), 0) as records,
         coalesce(sum(request_bytes), 0) + coalesce(sum(response_bytes), 0) as bytes,
-        count(*) filter (len(errors) > 0) as errors, count(incomplete) as incomplete,
+        count(*) filter (len(failures(errors)) > 0) as errors, count(incomplete) as incomplete,
         count(*) filter (unpaired like '%not captured') as unpaired, count(second_leg) as second_legs
     from scanned
 """
@@ -49,7 +52,9 @@ SPANS = """
         group by file, ms // 60000),
     spans(is_file, begin_ms, end_ms) as (
         select true, min(begin_ms), max(end_ms) from minutes group by file
-        union all select true, begin_ms, end_ms from outcomes where type = 'headline' and ring is null
+        union all select type = 'headline', milliseconds(time), milliseconds(end_time) from capture_outcomes
+            -- Connections that fail about once a minute or more often are traffic, too.
+            where type = 'headline' or failed_connections * 60000 > milliseconds(end_time) - milliseconds(time)
         union all select false, begin_ms, end_ms from minutes
         union all select false, begin_ms, end_ms from outcomes
             where (type = 'episode' and severity != 'note') or undecrypted_bytes > 0
@@ -117,6 +122,8 @@ class Database:
         judged = list(map(outcomes.read, datasets))
         self.judged = {capture for _, ids in judged for capture in ids}  # see outcomes.capture_id()
         self.connection.register('stored_outcomes', numbered([table for tables, _ in judged for table in tables]))
+        by_capture = [table for dataset in datasets for table in outcomes.of_captures(dataset)]
+        self.connection.register('capture_outcomes', numbered(by_capture))
         self.totals = self.query(TOTALS)[0]
         self.totals['estimated'] = self.totals['exchanges'] > MAX_EXACT_ROWS
         spans: dict[bool, list[axis.Span]] = {True: [], False: []}

@@ -115,6 +115,28 @@ def prune(dataset: Dataset) -> None:
         dataset.remove(f'{OUTCOMES}/{one.name}')
 
 
+def table_of(dataset: Dataset, diagnosis: Diagnosis) -> pyarrow.Table:
+    with dataset.filesystem.open(dataset.name(f'{OUTCOMES}/{diagnosis.name}'), 'rb') as file:
+        return pyarrow.parquet.ParquetFile(file).read(use_threads=False)
+
+
+def of_captures(dataset: Dataset) -> list[pyarrow.Table]:
+    """Return the headlines and peers of each capture. Unlike those of a window, their times span no lost file."""
+    has_times = pyarrow.compute.field('type').isin(['headline', 'peer'])
+    single = [one for one in current(dataset, stored(dataset)) if len(one.captures) == 1]
+    return [table_of(dataset, one).filter(has_times) for one in single]
+
+
+def problems(dataset: Dataset) -> collections.Counter[str]:
+    """Count the problems by severity. One that several diagnoses have counts once, as in a report."""
+    keys = 'severity', 'cause', 'clients', 'brokers', 'topics', 'groups'
+    found: collections.Counter[tuple[str, ...]] = collections.Counter()
+    for one in widest(current(dataset, stored(dataset))):
+        rows = table_of(dataset, one).to_pylist()
+        found |= collections.Counter(tuple(row[key] for key in keys) for row in rows if row['type'] == 'problem')
+    return collections.Counter(key[0] for key in found.elements())
+
+
 def read(dataset: Dataset) -> tuple[list[pyarrow.Table], set[str]]:
     """Return a table for each diagnosis that counts, and the capture_id() of the captures that these cover.
 
@@ -126,8 +148,7 @@ def read(dataset: Dataset) -> tuple[list[pyarrow.Table], set[str]]:
     tables = []
     for one in diagnoses:
         if one in judged or one in counted:
-            with dataset.filesystem.open(dataset.name(f'{OUTCOMES}/{one.name}'), 'rb') as file:
-                table = pyarrow.parquet.ParquetFile(file).read(use_threads=False)
+            table = table_of(dataset, one)
             if (one in judged) != (one in counted):
                 table = table.filter(is_count if one in counted else ~is_count)
             tables.append(table)

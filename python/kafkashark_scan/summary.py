@@ -9,7 +9,7 @@ import pyarrow
 
 from kafkashark import tls_passes
 
-from . import findings
+from . import findings, outcomes
 from .findings import SEVERITIES
 from .output import Dataset
 
@@ -27,11 +27,17 @@ def printable(text: str) -> str:
     return ''.join(char if char.isprintable() else ascii(char)[1:-1] for char in text)
 
 
-def describe_findings(found: pyarrow.Table) -> str:
+def by_severity(severities: Counter[str], noun: str) -> str:
+    details = ', '.join(counted(severities[name], name) for name in SEVERITIES if severities[name])
+    return counted(severities.total(), noun) + (f' ({details})' if details else '')
+
+
+def describe_findings(found: pyarrow.Table, problems: Counter[str] | None = None) -> str:
+    """Count problems as `diagnose` does: findings that belong together are one."""
     severities, causes = (Counter(found[column].to_pylist()) for column in ('severity', 'cause'))
-    text = counted(len(found), 'finding')
-    if severities:
-        text += f' ({", ".join(counted(severities[name], name) for name in SEVERITIES if severities[name])})'
+    text = by_severity(severities, 'finding')
+    if problems:
+        text = f'{by_severity(problems, "problem")} from {counted(len(found), "finding")}'
     omissions = [f'{what} in {counted(causes[name], "capture")}' for name, what in OMISSIONS.items() if causes[name]]
     return f'{text}. Exchanges may be missing: {", ".join(omissions)}' if omissions else text
 
@@ -59,7 +65,8 @@ def describe(dataset: Dataset) -> tuple[int, str]:
     found = findings.read(dataset)
     if total:
         details = f'{incomplete:,} incomplete, {unpaired:,} with the request or response not captured'
-        return total, f'{counted(total, "exchange")} in {captures} ({details}); {describe_findings(found)}'
+        diagnosis = describe_findings(found, outcomes.problems(dataset))
+        return total, f'{counted(total, "exchange")} in {captures} ({details}); {diagnosis}'
     if not origins:
         return 0, '0 exchanges: no capture was read'
     reasons = {one['cause']: one for one in found.sort_by('rank').to_pylist()}

@@ -21,6 +21,7 @@ from kafkatraffic import Traffic, batch
 
 BROKERS = ('10.0.0.2', 9092), ('10.0.0.3', 9092)
 STORAGE_ERROR = 56
+MEMBER_ID_REQUIRED = 79
 HOUR = 3_600_000
 
 
@@ -162,3 +163,32 @@ def test_rates_exclude_the_breaks_that_the_axis_has_no_room_for():
     slots = [period.first + slot for period in times.periods for slot in range(period.slots)]
     assert len(slots) <= axis.MAX_INTERVALS + axis.MAX_PERIODS
     assert sum(map(times.seconds, slots)) == pytest.approx(500 * 10, abs=0.1)
+
+
+def test_an_outage_in_a_ring_is_captured_time_and_one_problem(tmp_path):
+    net = Traffic()
+    client = net.connect('writer').metadata(BROKERS[:1], leaders=[1])
+    write_steadily(net, client, 2)
+    client.close(by_client=False)
+    for _ in range(40):  # longer than a silence that is left out
+        net.pause(10_000)
+        net.refuse()
+    net.write(tmp_path / 'whole.pcap')
+    (tmp_path / 'ring').mkdir()
+    subprocess.run(['editcap', '-i', '250', tmp_path / 'whole.pcap', tmp_path / 'ring/kafka.pcap'], check=True)
+    command = [scanning.SCAN, '-j1', '-o', tmp_path / 'dataset', tmp_path / 'ring']
+    closing_line = subprocess.run(command, capture_output=True, encoding='utf-8', check=True).stderr
+    assert re.search(r'in 2 captures .*; 1 problem \(1 (error|warning)\) from \d findings?', closing_line)
+    text = report(tmp_path, tmp_path / 'dataset')
+    assert 'not captured' not in section(text, 'timeline') and 'between captures' not in text
+
+
+def test_a_healthy_consumer_has_no_chart_of_lag_or_errors(tmp_path):
+    net = Traffic()
+    client = net.connect('reader').metadata(BROKERS[:1], leaders=[1])
+    client.ask('JoinGroup', 4, GroupId='billing').answer(ErrorCode=MEMBER_ID_REQUIRED)
+    for _ in range(5):
+        client.fetch(0, HighWatermark=0)
+    net.write(tmp_path / 'idle.pcap')
+    text = report(tmp_path, tmp_path / 'idle.pcap')
+    assert 'No lag was recorded' in section(text, 'lag') and 'No response reports' in section(text, 'errors')
