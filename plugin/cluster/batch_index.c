@@ -247,28 +247,28 @@ index_produced(const kafka_batch_event *event)
     if (!event->is_transactional)
         return;
 
-    transaction **open = GET(transaction *, OPEN, event->source, event->producer_id);
-    if (!*open || (*open)->ended_in != 0 || (*open)->epoch != event->producer_epoch) {
-        *open = wmem_new0(events.scope, transaction);
-        (*open)->epoch = event->producer_epoch;
+    transaction **ongoing = GET(transaction *, OPEN, event->source, event->producer_id);
+    if (!*ongoing || (*ongoing)->ended_in != 0 || (*ongoing)->epoch != event->producer_epoch) {
+        *ongoing = wmem_new0(events.scope, transaction);
+        (*ongoing)->epoch = event->producer_epoch;
     }
-    produced->transaction = *open;
-    (*open)->last_gap = MAX((*open)->last_gap, event->last_gap);
-    get(WRITTEN, (uintptr_t)*open, partition_of(event), 0);
+    produced->transaction = *ongoing;
+    (*ongoing)->last_gap = MAX((*ongoing)->last_gap, event->last_gap);
+    get(WRITTEN, (uintptr_t)*ongoing, partition_of(event), 0);
 }
 
 /* A producer adds a partition before it first writes to it in a transaction. To add it again, it has begun another. */
 static void
 index_addition(const kafka_batch_event *added)
 {
-    transaction **open = find(OPEN, added->source, (uint64_t)added->producer_id);
+    transaction **ongoing = find(OPEN, added->source, (uint64_t)added->producer_id);
 
-    if (!open || !*open)
+    if (!ongoing || !*ongoing)
         return;
-    if ((*open)->ended_in != 0 || find(WRITTEN, (uintptr_t)*open, partition_of(added)))
-        *open = NULL;
+    if ((*ongoing)->ended_in != 0 || find(WRITTEN, (uintptr_t)*ongoing, partition_of(added)))
+        *ongoing = NULL;
     else
-        (*open)->last_gap = MAX((*open)->last_gap, added->last_gap);
+        (*ongoing)->last_gap = MAX((*ongoing)->last_gap, added->last_gap);
 }
 
 static void
@@ -337,18 +337,19 @@ index_marker(const kafka_batch_event *marker)
 static void
 index_end(const kafka_batch_event *request)
 {
-    transaction **open = find(OPEN, request->source, (uint64_t)request->producer_id);
+    transaction **ongoing = find(OPEN, request->source, (uint64_t)request->producer_id);
 
-    if (!open || !*open || (*open)->outcome != KAFKA_OUTCOME_UNKNOWN || (*open)->epoch != request->producer_epoch)
+    if (!ongoing || !*ongoing || (*ongoing)->outcome != KAFKA_OUTCOME_UNKNOWN ||
+        (*ongoing)->epoch != request->producer_epoch)
         return;
-    if ((*open)->ended_in != 0 && request->last_gap > (*open)->ended_in) {
-        *open = NULL; /* the earlier request may have succeeded */
+    if ((*ongoing)->ended_in != 0 && request->last_gap > (*ongoing)->ended_in) {
+        *ongoing = NULL; /* the earlier request may have succeeded */
         return;
     }
-    (*open)->last_gap = MAX((*open)->last_gap, request->last_gap);
-    (*open)->ended_in = request->frame;
-    (*open)->requested = request->outcome;
-    *GET(transaction *, ENDING, message_of(request), 0) = *open;
+    (*ongoing)->last_gap = MAX((*ongoing)->last_gap, request->last_gap);
+    (*ongoing)->ended_in = request->frame;
+    (*ongoing)->requested = request->outcome;
+    *GET(transaction *, ENDING, message_of(request), 0) = *ongoing;
 }
 
 static void

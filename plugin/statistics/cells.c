@@ -88,12 +88,12 @@ kafka_put_milliseconds(GString *line, int64_t duration, bool is_known)
 }
 
 void
-kafka_put_time(GString *line, const nstime_t *time, bool is_known)
+kafka_put_time(GString *line, const nstime_t *moment, bool is_known)
 {
     /* On Windows, gmtime() knows only the years 1970 to 3000. The calendar repeats every 400 years. */
     const int64_t cycle = INT64_C(146097) * 24 * 60 * 60;
-    int64_t cycles = time->secs / cycle - (time->secs % cycle < 0);
-    time_t rest = (time_t)((time->secs % cycle + cycle) % cycle);
+    int64_t cycles = moment->secs / cycle - (moment->secs % cycle < 0);
+    time_t rest = (time_t)((moment->secs % cycle + cycle) % cycle);
     const struct tm *utc = is_known ? gmtime(&rest) : NULL;
     char text[32];
 
@@ -104,6 +104,6 @@ kafka_put_time(GString *line, const nstime_t *time, bool is_known)
         g_string_append_c(line, '-');
     kafka_put_count(line, ABS(year));
     g_string_append(line, text);
-    put_fraction(line, (uint32_t)time->nsecs, 9);
+    put_fraction(line, (uint32_t)moment->nsecs, 9);
     g_string_append_c(line, 'Z');
 }

@@ -30,6 +30,6 @@ void kafka_put_count(GString *line, int64_t count);
 void kafka_put_milliseconds(GString *line, int64_t duration, bool is_known);
 
 /** ISO 8601, in UTC. */
-void kafka_put_time(GString *line, const nstime_t *time, bool is_known);
+void kafka_put_time(GString *line, const nstime_t *moment, bool is_known);
 
 #endif
