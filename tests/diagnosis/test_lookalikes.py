@@ -69,7 +69,7 @@ def sasl_wrong_mechanism(net, faulty):
     client.answer(ErrorCode=33 * faulty, Mechanisms=['PLAIN', 'SCRAM-SHA-256'])
 
 
-@scenario('asks for PLAIN')
+@scenario('log in with PLAIN')
 def sasl_on_plaintext(net, faulty):
     client = net.connect()
     if not faulty:  # a second handshake fails for another reason
@@ -77,7 +77,7 @@ def sasl_on_plaintext(net, faulty):
     client.ask('SaslHandshake', 1, Mechanism='PLAIN').answer(ErrorCode=34)
 
 
-@scenario('Probably no TLS')
+@scenario('probably a plaintext listener')
 def tls_on_plaintext(net, faulty):
     for _ in range(2):
         client = net.connect()
@@ -456,7 +456,7 @@ def not_analyzed(net, faulty):
     )
 
 
-@scenario('advertises 2', 'responses from 1')
+@scenario('advertises 2', 'only 1 of 2 brokers')
 def partial_view(net, faulty):
     net.connect().metadata([('a.test', 9092), ('b.test', 9092)])
     if not faulty:

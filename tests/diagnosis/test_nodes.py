@@ -70,7 +70,7 @@ def stop_broker(net, is_graceful, brokers=HOSTS):
 @scenario(
     'Broker 3 (10.0.0.13:9092) is down, without a controlled shutdown',
     'failover takes 9.',
-    'is not seen again',
+    'still down when the capture ends',
     'refuses 4',
 )
 def broker_down(net, faulty):
@@ -313,12 +313,19 @@ def elect(net, leaders, resigns):
         net.pause(10000)
 
 
-@scenario('3 times in 20 s', 'leaders are 2, 3, 2, 3', ':9093')
+@scenario('3 times in 20 s', 'leaders are 2, 3, 1, 2', ':9093')
 def controller_elections(net, faulty):
-    elect(net, [2, 3, 2, 3], not faulty)
+    elect(net, [2, 3, 1, 2], not faulty)
 
 
-@scenario('Controller 3 is active after controller 2, which resigned')
+def test_controllers_that_resign_in_turn_are_no_rolling_restart(tmp_path):
+    (finding,) = found(lambda net, _: elect(net, [1, 2] * 4, True), True, tmp_path, 'controller_elections')
+    assert finding['severity'] == 'warning'
+    assert '7 times' in finding['summary']
+    assert 'resigns repeatedly' in finding['evidence']
+
+
+@scenario('The active controller changes from 2 to 3, after a resignation')
 def controller_change(net, faulty):
     elect(net, [2, 3] if faulty else [2], True)
 
@@ -329,6 +336,31 @@ def offline_partition(net, faulty):
     for _ in range(3):  # without offline replicas, the topic is being created
         metadata(client, [-1], without(3), ErrorCode=5, ReplicaNodes=[3], IsrNodes=[3], OfflineReplicas=[3] * faulty)
         net.pause(2000)
+
+
+def test_an_offline_replica_of_a_listed_broker_has_lost_its_log_directory(tmp_path):
+    def build(net, _):
+        client = connect(net, 3).produce(batch(), error=56)
+        for _ in range(3):
+            metadata(client, [-1], ErrorCode=5, ReplicaNodes=[3], IsrNodes=[3], OfflineReplicas=[3])
+            net.pause(2000)
+
+    (finding,) = found(build, True, tmp_path, 'offline_partition')
+    assert 'is up, but its log directory has failed (KAFKA_STORAGE_ERROR)' in finding['summary']
+    assert 'disk' in finding['advice']
+
+
+@pytest.mark.parametrize(
+    ('api', 'settings'), [(4, ['zookeeper.session.timeout.ms']), (55, ['broker.session.timeout.ms']), (0, [])]
+)
+def test_advice_for_a_dead_broker_fits_the_mode_of_its_cluster(tmp_path, api, settings):
+    def build(net, _):
+        offered = [{'ApiKey': key, 'MaxVersion': 12} for key in (3, api)]
+        metadata(connect(net, 2).ask('ApiVersions', 0).answer(ApiKeys=offered))
+        stop_broker(net, False)
+
+    (finding,) = found(build, True, tmp_path, 'broker_down')
+    assert [word.rstrip('.') for word in finding['advice'].split() if 'timeout.ms' in word] == settings
 
 
 @scenario('orders-0 refuses', 'missing: broker 3 (10.0.0.13:9092)', '1 of 2 replicas')

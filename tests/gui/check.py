@@ -65,7 +65,7 @@ def finding(desktop):
     desktop.press(window, 'Next')
     desktop.expect(window, 'Finding 1 of', HEAD)
     desktop.expect('root', 'Displayed: 1 (0.1%)', STATUS_BAR)
-    return 'root', ['Frame 109', 'Harm: java-denied', 'returns the error code 29', 'kafka-acls.sh'], TREE
+    return 'root', ['Frame 109', 'Harm: java-denied', 'returns this error (code 29)', 'kafka-acls.sh'], TREE
 
 
 def diagnosis_updates(desktop):

@@ -56,6 +56,7 @@
     X(slow_rebalance)      \
     X(resumption)          \
     X(streams_status)      \
+    X(transaction_timeout) \
     X(transactions)        \
     X(leader_change)       \
     X(truncation)          \

@@ -33,7 +33,7 @@ kafka_is_expected_error(const kafka_exchange *exchange, int16_t code)
         return true;
     if (exchange->is_of_follower)
         return code == KAFKA_CODE_OFFSET_OUT_OF_RANGE || code == KAFKA_CODE_OFFSET_MOVED_TO_TIERED_STORAGE;
-    return code == KAFKA_CODE_DUPLICATE_SEQUENCE_NUMBER ||
+    return code == KAFKA_CODE_DUPLICATE_SEQUENCE_NUMBER || code == KAFKA_CODE_NEW_LEADER_ELECTED ||
            (code == KAFKA_CODE_UNSUPPORTED_VERSION && exchange->api_key == KAFKA_API_API_VERSIONS);
 }
 

@@ -27,12 +27,12 @@ static kafka_cause access_denied =
                 "Compare the client's principal with the output of kafka-acls.sh --bootstrap-server HOST:PORT --list. "
                 "The broker's authorizer log names the denied operation.");
 static kafka_cause fenced = ERROR_CAUSE(
-    "fenced", "Client was fenced", "kafka.expert.fenced",
+    "fenced", "Sender is fenced or not a member", "kafka.expert.fenced",
     "The coordinator has removed the member, or gone on without it. Look in the client's log for a pause or a poll "
     "that came later than max.poll.interval.ms.");
 static kafka_cause other_error = ERROR_CAUSE(
     "error_code", "Request was rejected", "(kafka.expert.error_code || kafka.error == 1)",
-    "Most clients do not retry this. Read ErrorMessage in the response, if it has one, and the broker's log.");
+    "Look for the reason in the broker's log, and in the ErrorMessage field of the response if it has one.");
 static kafka_cause retriable =
     ERROR_CAUSE("retriable_error", "Retriable error", "(kafka.expert.retriable_error || kafka.error == 14)",
                 "Clients retry this, and it is normal for a moment after a leader change or for a new topic. If it "
@@ -62,8 +62,8 @@ static const string_string advice_by_error[] = {
     { "COORDINATOR_LOAD_IN_PROGRESS",
       "A new coordinator reads its partition of the internal topic first. If that takes long, the partition is too "
       "large: check that the log cleaner runs." },
-    { "KAFKA_STORAGE_ERROR",
-      "Clients retry this at the next leader. If it lasts, check the broker's log directories." },
+    { "KAFKA_STORAGE_ERROR", "A log directory of this broker has failed. Check it for a full or broken disk. Clients "
+                             "retry at the next leader, if the partition has another replica." },
     { "OFFSET_OUT_OF_RANGE",
       "The log does not contain this offset. Check the retention of the topic, and auto.offset.reset of the consumer: "
       "latest, the default, skips all records that the log still has. A follower that lags returns this too." },
@@ -80,14 +80,61 @@ static const string_string advice_by_error[] = {
     { "INCONSISTENT_GROUP_PROTOCOL", "All members of a group need a common partition.assignment.strategy, and the same "
                                      "protocol type: a Connect worker and a consumer cannot share a group.id." },
     { "INVALID_TRANSACTION_TIMEOUT",
-      "Raise the broker's transaction.max.timeout.ms, or lower transaction.timeout.ms. Flink loses data if the latter "
-      "is shorter than a checkpoint plus a restart." },
+      "Raise the broker's transaction.max.timeout.ms, or lower transaction.timeout.ms. Keep it above the "
+      "longest time that a transaction stays open, including a restart if the application resumes its "
+      "transactions: the records of one that times out are lost." },
+    { "GROUP_MAX_SIZE_REACHED",
+      "The group is full. Raise the broker's group.max.size (group.consumer.max.size with "
+      "group.protocol=consumer, group.share.max.size for a share group), or run fewer members." },
+    { "STALE_BROKER_EPOCH",
+      "The request is for an earlier registration of the broker. This is normal for a moment after a "
+      "restart. If it lasts, check that no second process uses the same node.id or broker.id, and restart "
+      "the broker." },
+    { "STALE_CONTROLLER_EPOCH",
+      "The broker already has this state, or a newer one. This is normal around a change of controller or "
+      "leader. If it lasts, look in the controllers' logs for two that consider themselves active." },
+    { "TRANSACTION_COORDINATOR_FENCED",
+      "Another broker has become the coordinator of this transaction, and completes it. This is normal "
+      "after a leader change in __transaction_state." },
+    { "FENCED_STATE_EPOCH",
+      "The share partition has newer state than this broker knows. This is normal after a leader change or "
+      "a reset of the group's offsets. If it lasts, read the broker's log." },
+    { "STREAMS_TOPOLOGY_FENCED",
+      "This instance runs an older topology than its group. Deploy the same version of the application on "
+      "all instances." },
+    { "INELIGIBLE_REPLICA",
+      "The controller keeps a broker that is fenced or shutting down out of the ISR. This is normal during "
+      "a restart, and the leader tries again." },
+    { "TRANSACTION_ABORTABLE",
+      "The application must abort the transaction and send its records again. If this repeats, read the "
+      "logs of the broker and the transaction coordinator." },
     { "PRODUCER_FENCED", PRODUCER_ADVICE },
     { "INVALID_PRODUCER_EPOCH", PRODUCER_ADVICE },
     { "FENCED_INSTANCE_ID", INSTANCE_ADVICE },
     { "UNRELEASED_INSTANCE_ID", INSTANCE_ADVICE },
     { NULL, NULL },
 };
+
+/* What an operator would call the error. */
+static const string_string meanings[] = {
+    { "TOPIC_AUTHORIZATION_FAILED", "Access to the topic is denied" },
+    { "GROUP_AUTHORIZATION_FAILED", "Access to the group is denied" },
+    { "CLUSTER_AUTHORIZATION_FAILED", "Access to the cluster is denied" },
+    { "TRANSACTIONAL_ID_AUTHORIZATION_FAILED", "Access to the transactional ID is denied" },
+    { "SASL_AUTHENTICATION_FAILED", "The login fails" },
+    { "GROUP_MAX_SIZE_REACHED", "The group is full" },
+    { "KAFKA_STORAGE_ERROR", "A log directory of the broker has failed" },
+    { "INVALID_TRANSACTION_TIMEOUT", "The transaction timeout exceeds the broker's limit" },
+    { "INVALID_SESSION_TIMEOUT", "The session timeout is outside the broker's limits" },
+    { "FENCED_INSTANCE_ID", "Another member uses the same group.instance.id" },
+    { "STALE_BROKER_EPOCH", "The broker's registration is out of date" },
+    { NULL, NULL },
+};
+
+static const char outsider_advice[] =
+    "A consumer that uses assign() can commit only for a group without active members. Give it a group.id"
+    " of its own, and copy its offsets there first, or it starts according to auto.offset.reset. A tool "
+    "that sets offsets needs the group to be stopped.";
 
 typedef struct {
     uint32_t last_write; /* the frame of the last Produce response without an error; 0: none */
@@ -167,7 +214,7 @@ describe(const kafka_event *event, const kafka_error_row *error, kafka_occurrenc
     const char *party = id ? " for the transactional ID " : instance ? " for the group.instance.id " : "";
     char *quote = kafka_span_label(NULL, message_of(event->message, error), MAX_MESSAGE);
 
-    kafka_add_evidence(found, "%s returns the error code %d in frame %u%s%s%s%s%s%s%s.",
+    kafka_add_evidence(found, "%s returns this error (code %d) in frame %u%s%s%s%s%s%s%s.",
                        kafka_broker_of(event->connection)->label, error->code, event->now.frame,
                        user ? " to the user " : "", user ? user : "", party,
                        id         ? id
@@ -200,7 +247,15 @@ report(const kafka_event *event, const kafka_error_row *error, kafka_cause *caus
         kafka_rate(&found, KAFKA_ERROR);
     if (kafka_would_represent(&found))
         describe(event, error, &found);
-    kafka_report(&found, "%s in response to %s", name ? name : "Unknown error", kafka_api_name(api));
+
+    const char *meaning = name ? try_str_to_str(name, meanings) : NULL;
+    if (error->code == KAFKA_CODE_UNKNOWN_MEMBER_ID && api == KAFKA_API_OFFSET_COMMIT && event->request &&
+        !event->request->member && event->request->generation <= 0) {
+        meaning = "The client commits for a group that it has not joined";
+        found.advice = outsider_advice;
+    }
+    kafka_report(&found, "%s%s%s in response to %s", meaning ? meaning : "", meaning ? ": " : "",
+                 name ? name : "Unknown error", kafka_api_name(api));
 }
 
 static void

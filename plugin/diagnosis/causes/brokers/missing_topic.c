@@ -25,24 +25,32 @@ static kafka_cause missing_topic = {
     .is_by_outcome = true,
 };
 
-static kafka_table counts =
-    KAFKA_TABLE_OF(uint64_t, "missing topics", .has_owners = true); /* by connection and topic */
+typedef struct {
+    kafka_moment first;
+    uint64_t count;
+} lookups;
+
+static kafka_table counts = KAFKA_TABLE_OF(lookups, "missing topics", .has_owners = true); /* by connection and topic */
 
 static void
 on_response(const kafka_event *event)
 {
     for (const kafka_topic_row *row = event->message->topics; row; row = row->next) {
         const kafka_topic *topic = row->error == KAFKA_CODE_UNKNOWN_TOPIC_OR_PARTITION ? kafka_topic_of(row) : NULL;
-        uint64_t *count = topic ? kafka_table_get(&counts, (kafka_key){ &event->connection->owner, topic, 0 }) : NULL;
-        if (!count || ++*count != MIN_REQUESTS)
+        lookups *failed = topic ? kafka_table_get(&counts, (kafka_key){ &event->connection->owner, topic, 0 }) : NULL;
+        if (failed && failed->count++ == 0)
+            failed->first = event->now;
+        if (!failed || failed->count != MIN_REQUESTS)
             continue;
         kafka_occurrence found = kafka_occurrence_at(event, &missing_topic);
         found.subject.topic = topic;
         found.at = row->name.at;
-        kafka_add_evidence(&found, "%d Metadata responses of %s until frame %u have UNKNOWN_TOPIC_OR_PARTITION.",
-                           MIN_REQUESTS, event->connection->broker->label, event->now.frame);
-        kafka_report(&found, "Topic %s does not exist, and the client has asked for it %d times already", topic->name,
-                     MIN_REQUESTS);
+        found.since = failed->first;
+        found.first_connection = found.connection;
+        kafka_add_evidence(
+            &found, "%s answers at least %d Metadata requests with UNKNOWN_TOPIC_OR_PARTITION, from frame %u on.",
+            event->connection->broker->label, MIN_REQUESTS, failed->first.frame);
+        kafka_report(&found, "Topic %s does not exist, but the client keeps asking for it", topic->name);
     }
 }
 

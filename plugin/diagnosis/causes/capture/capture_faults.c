@@ -51,7 +51,7 @@ static kafka_cause not_decrypted = {
     .on_wire = "TLS without keys, or after a missing segment; a warning if that is nearly all traffic: see "
                "[tls.md](tls.md)",
     .name = "tls_not_decrypted",
-    .title = "TLS is not decrypted",
+    .title = "TLS connections remain encrypted",
     .advice = "Capture from the start of the connections, and pass the key log of the client or broker with "
               "--keys FILE (tshark: -o tls.keylog_file:FILE; Wireshark: the preferences of TLS). docs/tls.md explains "
               "how to get one.",
@@ -158,9 +158,9 @@ tls_advice(const tls_reasons *reasons)
     static const char handshake[] = "Connections whose handshake is not captured cannot be decrypted; if it is in an "
                                     "earlier file, give kafkashark all files, or join them with mergecap. ";
 
-    return g_strchomp(wmem_strconcat(kafka_text_scope(), reasons->lacks_segments ? segments : "",
-                                     reasons->lacks_handshake ? handshake : "",
-                                     reasons->may_lack_keys ? not_decrypted.advice : "", NULL));
+    return g_strchomp(wmem_strconcat(kafka_text_scope(), reasons->may_lack_keys ? not_decrypted.advice : "",
+                                     reasons->may_lack_keys ? " " : "", reasons->lacks_segments ? segments : "",
+                                     reasons->lacks_handshake ? handshake : "", NULL));
 }
 
 static void
@@ -250,6 +250,19 @@ report_cut_frames(const kafka_event *event)
     kafka_report(&found, "A snapshot length cuts packets before Kafka can be recognized");
 }
 
+/* Only plaintext is recognized on any port. */
+static kafka_label
+other_port_hint(void)
+{
+    uint32_t port = kafka_busiest_other_port();
+    kafka_label hint = { "" };
+
+    if (port != 0 && !kafka_may_be_broker(port))
+        snprintf(hint.text, sizeof hint.text, " Traffic on port %u was not examined; if that is Kafka, add --port %u.",
+                 port, port);
+    return hint;
+}
+
 static void
 on_capture_end(const kafka_event *event)
 {
@@ -270,11 +283,18 @@ on_capture_end(const kafka_event *event)
             found.advice = tls_advice(&capture->reasons);
         kafka_add_evidence(&found,
                            "%" PRIu64 " bytes %s, on %" PRIu64 " of %" PRIu64
-                           " connections, first to %s. All connections carry %" PRIu64 " bytes.%s",
+                           " connections, first to %s. The examined connections carry %" PRIu64 " bytes.%s%s",
                            total->amount, kinds[kind].state, total->count, kafka_capture_totals().connections,
                            total->first_connection.broker->label, capture->bytes,
-                           kind == ENCRYPTED && capture->reasons.may_lack_keys ? key_log_problem() : "");
-        kafka_report(&found, "%s", kinds[kind].summary);
+                           kind == ENCRYPTED && capture->reasons.may_lack_keys ? key_log_problem() : "",
+                           kind == ENCRYPTED ? other_port_hint().text : "");
+        if (kind == ENCRYPTED && kafka_capture_totals().messages > 0)
+            kafka_report(&found,
+                         "Requests and responses that stay encrypted on %" PRIu64 " of %" PRIu64
+                         " connections are not examined",
+                         total->count, kafka_capture_totals().connections);
+        else
+            kafka_report(&found, "%s", kinds[kind].summary);
     }
 }
 

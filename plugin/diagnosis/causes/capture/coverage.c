@@ -18,7 +18,7 @@ static kafka_cause no_kafka = {
     .title = "No Kafka traffic",
     .severity = KAFKA_WARNING,
     .advice =
-        "Check the interface and the capture filter; tshark -q -z conv,tcp lists the connections. Name other broker "
+        "Check the interface and the capture filter. Name other broker "
         "ports with --port PORT (tshark: -d tcp.port==PORT,kafka), whether they have TLS or not. Traffic in an overlay "
         "network needs its tunnel decoded: Linux, and so Flannel and Cilium, use VXLAN on a port that needs tshark's "
         "-d udp.port==8472,vxlan, which kafkashark takes after --.",
@@ -102,10 +102,14 @@ report_partial_view(void)
                                                             g_hostname_is_ip_address(longest->first->host)))) {
         kafka_occurrence found = longest->where;
         found.subject = (kafka_subject){ .variant = longest };
-        kafka_add_evidence(&found, "In frame %u, %s advertises %u, first %s. The capture has responses from %u.",
-                           found.when.frame, found.connection.broker->label, longest->brokers, longest->first->label,
-                           endpoints);
-        kafka_report(&found, "Not all advertised endpoints respond in this capture");
+        kafka_add_evidence(&found, "In frame %u, %s advertises %u broker%s, starting with %s.", found.when.frame,
+                           found.connection.broker->label, longest->brokers, KAFKA_PLURAL(longest->brokers),
+                           longest->first->label);
+        if (longest->brokers > endpoints)
+            kafka_report(&found, "This capture shows responses from only %u of %u brokers", endpoints,
+                         longest->brokers);
+        else
+            kafka_report(&found, "This capture shows no traffic with the advertised address %s", longest->first->label);
     }
     if (known->late.count > 0) {
         kafka_occurrence found = { .cause = &partial_view,

@@ -123,7 +123,8 @@ on_response(const kafka_event *event)
         kafka_add_evidence(&found,
                            "The connection's first SaslHandshake is answered with ILLEGAL_SASL_STATE in frame %u.",
                            event->now.frame);
-        kafka_report(&found, "No SASL on %s, but the client asks for %s", broker->label, state->mechanism);
+        kafka_report(&found, "The client tries to log in with %s, but %s is a listener without SASL", state->mechanism,
+                     broker->label);
     }
 }
 
@@ -159,7 +160,7 @@ judge(void *entry)
     found.subject.broker = broker;
     kafka_add_evidence(&found,
                        "The broker closes %" PRIu64
-                       " connection%s at a request, such as %s, that no SaslHandshake precedes. %s",
+                       " connection%s when the client sends a request, such as %s, without logging in first. %s",
                        run->count, KAFKA_PLURAL(run->count), kafka_api_name((int16_t)run->amount),
                        is_certain ? "Other connections authenticate on this listener."
                                   : "A controller's listener, or a proxy without a backend, would do the same.");

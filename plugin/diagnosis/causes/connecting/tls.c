@@ -84,8 +84,8 @@ judge(void *entry)
                        run->count, KAFKA_PLURAL(run->count),
                        broker->has_responded ? "It answers plaintext requests on this port."
                                              : "A connection limit, or a proxy without a backend, would do the same.");
-    kafka_report(&found, "%s TLS on %s, but the client starts a handshake",
-                 broker->has_responded ? "No" : "Probably no", broker->label);
+    kafka_report(&found, "The client starts a TLS handshake, but %s is %sa plaintext listener", broker->label,
+                 broker->has_responded ? "" : "probably ");
 }
 
 static void

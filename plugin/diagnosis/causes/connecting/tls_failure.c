@@ -98,8 +98,8 @@ hint_for(const kafka_connection *connection)
     if (content.version != TLS_1_3 || !connection->tls.is_finished)
         return content.of_client.is_empty ? "The client has sent an empty list of certificates." : NULL;
     if (connection->tls.first_encrypted < MIN_CERTIFICATE)
-        return "The client's part is too short to contain a certificate, so the listener probably requires one.";
-    return "The client's part is long enough for a certificate, which the listener probably does not accept.";
+        return "The client's reply is too short to contain a certificate, so the listener probably requires one.";
+    return "The client's reply is long enough for a certificate, which the listener probably does not accept.";
 }
 
 static bool

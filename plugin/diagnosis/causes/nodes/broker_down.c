@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "cluster/traits.h"
 #include "span.h"
 
 /*
@@ -21,6 +22,18 @@
 #define MAX_AFTERMATH  (30 * KAFKA_SECOND) /* request.timeout.ms: until the last client has noticed a failover */
 #define MAX_OUTAGES    100                 /* that a Metadata response is compared with */
 
+#define CRASH_ADVICE \
+    "Look for a crash or the OOM killer in the logs of that broker and its host, or for a fault of its network. "
+#define FAILOVER_ADVICE(session_end)                                                                    \
+    CRASH_ADVICE "Its partitions, and writes with acks=all that it replicates, wait until " session_end \
+                 ". Stop brokers with SIGTERM, and give them time to hand over."
+
+static const char *const advice_by_mode[] = {
+    [KAFKA_UNKNOWN_MODE] = FAILOVER_ADVICE("its session has expired and the controller elects new leaders"),
+    [KAFKA_ZOOKEEPER] = FAILOVER_ADVICE("its ZooKeeper session expires after zookeeper.session.timeout.ms"),
+    [KAFKA_KRAFT] = FAILOVER_ADVICE("the controller fences it after broker.session.timeout.ms"),
+};
+
 static kafka_cause broker_down = {
     .id = KAFKA_CAUSE_BROKER_DOWN,
     .area = KAFKA_AREA_NODES,
@@ -30,9 +43,7 @@ static kafka_cause broker_down = {
     .name = "broker_down",
     .title = "Broker is down",
     .severity = KAFKA_WARNING,
-    .advice = "Look for a crash or the OOM killer in the logs of that broker and its host, or for a fault of its "
-              "network. Its partitions, and writes with acks=all that it replicates, wait until the controller fences "
-              "it after broker.session.timeout.ms. Stop brokers with SIGTERM, and give them time to hand over.",
+    .advice = CRASH_ADVICE "It is the only broker, so nothing can be written or read until it is back.",
     .explains = KAFKA_NO_RESPONSE | KAFKA_UNREACHABLE,
     .is_cluster_wide = true,
 };
@@ -120,21 +131,21 @@ static void
 report_down(const outage *stop)
 {
     kafka_occurrence found = occurrence_of(stop, &broker_down);
-    char failover[80] = "", signs[200], leader[100] = "", end[60] = "It is not seen to return.";
+    char failover[80] = "", signs[200], leader[100] = "", end[60] = "It is still down when the capture ends.";
 
     if (stop->failover.when.frame != 0)
-        snprintf(failover, sizeof failover, "; the failover takes %.1f s%s",
-                 kafka_seconds_between(stop->began, stop->failover), stop->is_back ? "" : ", and it is not seen again");
+        snprintf(failover, sizeof failover, "; the failover takes %.1f s",
+                 kafka_seconds_between(stop->began, stop->failover));
     if (stop->still_leader.when.frame != 0)
         snprintf(leader, sizeof leader, " Metadata in frame %u still names it as a leader.",
                  stop->still_leader.when.frame);
     else if (stop->lacks_close_notify)
         g_strlcpy(leader, " Unlike in a graceful shutdown, it sends no close_notify.", sizeof leader);
     if (stop->is_back)
-        snprintf(end, sizeof end, "It is seen again after %.1f s.", kafka_seconds_between(stop->began, stop->last));
+        snprintf(end, sizeof end, "It is back after %.1f s.", kafka_seconds_between(stop->began, stop->last));
     if (is_silent(stop))
         snprintf(signs, sizeof signs,
-                 "After frame %u, its host answers none of %u retransmissions while other brokers respond.",
+                 "After frame %u, its host answers none of %u retransmissions while other endpoints respond.",
                  stop->began.when.frame, stop->timeouts);
     else
         snprintf(signs, sizeof signs, "From frame %u on, it closes %u connection%s and refuses %u.",
@@ -147,8 +158,9 @@ report_down(const outage *stop)
     /* Once it is fenced, it leads nothing and is in no ISR, however long clients go on dialing it. */
     kafka_moment fenced = stop->failover.when.frame != 0 ? stop->failover.when : stop->unlisted.when;
     found.settled = (kafka_moment){ fenced.frame, fenced.repeat, fenced.ns + MAX_AFTERMATH };
-    kafka_add_evidence(&found, "%s%s %s%s", signs, leader,
-                       *failover ? "" : "No response in the capture shows new leaders. ", end);
+    if (!kafka_is_only_broker(stop->endpoint))
+        found.advice = advice_by_mode[kafka_mode_at(stop->endpoint)];
+    kafka_add_evidence(&found, "%s%s %s", signs, leader, end);
     kafka_report(&found, "Broker %s %s%s", kafka_broker_label(stop->endpoint).text,
                  is_silent(stop)    ? "is down or cut off from the network"
                  : is_certain(stop) ? "is down, without a controlled shutdown"
@@ -162,14 +174,17 @@ report_restart(const outage *stop)
     kafka_occurrence found = occurrence_of(stop, &broker_restart);
     char before[100] = "Its leaders have moved when";
 
+    if (kafka_is_only_broker(stop->endpoint))
+        found.advice = "It is the only broker, so clients wait until it is back. A restart without an interruption "
+                       "takes several brokers and replicated topics.";
+
     if (stop->referrals > 0)
-        snprintf(before, sizeof before, "It refers %u request%s to other brokers before", stop->referrals,
-                 KAFKA_PLURAL(stop->referrals));
+        snprintf(before, sizeof before, "It turns away %u request%s as no longer the leader or coordinator before",
+                 stop->referrals, KAFKA_PLURAL(stop->referrals));
     else if (stop->has_close_notify)
         g_strlcpy(before, "It sends close_notify when", sizeof before);
-    kafka_add_evidence(&found,
-                       "%s it closes %u connection%s, from frame %u on. Attempts to connect that it refuses: %u.",
-                       before, stop->closed, KAFKA_PLURAL(stop->closed), stop->began.when.frame, stop->refused);
+    kafka_add_evidence(&found, "%s it closes %u connection%s, from frame %u on. It then refuses %u.", before,
+                       stop->closed, KAFKA_PLURAL(stop->closed), stop->began.when.frame, stop->refused);
     if (stop->is_back)
         kafka_report(&found, "Broker %s restarts gracefully, and is back within %.1f s",
                      kafka_broker_label(stop->endpoint).text, kafka_seconds_between(stop->began, stop->last));

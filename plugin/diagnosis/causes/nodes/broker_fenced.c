@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "cluster/traits.h"
 #include "span.h"
 
 /*
@@ -23,7 +24,7 @@ static kafka_cause broker_fenced = {
     .name = "broker_fenced",
     .title = "Broker is fenced by the controller",
     .severity = KAFKA_WARNING,
-    .advice = "A fenced broker leads no partition and is in sync for none. Check the network and firewalls between it "
+    .advice = "A fenced broker loses its leaderships and leaves every ISR. Check the network and firewalls between it "
               "and the controller listener, and its GC log. Raising broker.session.timeout.ms on the controllers "
               "tolerates longer interruptions, but delays the failover when a broker dies.",
     .explains = KAFKA_NO_RESPONSE | KAFKA_UNREACHABLE,
@@ -66,10 +67,12 @@ report_gap(const session *broker, kafka_sighting until, bool is_served, bool has
     found.subject.client = client;
     found.subject.broker = node->address ? node->address : node->advertised;
     found.subject.variant = kafka_variant_of(broker->last);
-    kafka_add_evidence(&found, "%s accepts none after frame %u, %s. The default session timeout is 9 s.%s",
-                       controller->label, broker->last.when.frame,
-                       is_served ? "while it answers other brokers" : "and the broker gives up on that connection",
-                       has_resumed ? " They resume with the same broker epoch, so it has not restarted." : "");
+    kafka_add_evidence(
+        &found,
+        "The controller %s accepts no heartbeat from it after frame %u, %s. The default session timeout is 9 s.%s",
+        controller->label, broker->last.when.frame,
+        is_served ? "while it answers other brokers" : "and the broker gives up on that connection",
+        has_resumed ? " They resume with the same broker epoch, so it has not restarted." : "");
     kafka_report(&found, "Broker %d (%s) is %sfenced: no heartbeat reaches the controller for %s%.1f s", broker->id,
                  client->host, is_served ? "" : "probably ", has_resumed ? "" : "at least ",
                  kafka_seconds_between(broker->last, until));
@@ -154,10 +157,14 @@ check_listing(const kafka_event *event)
     kafka_occurrence found = kafka_occurrence_between(&broker_fenced, since, kafka_sighting_at(event));
     found.subject.broker = kafka_broker_of(event->connection);
     found.subject.variant = GUINT_TO_POINTER(node->unlisted.frame);
-    kafka_add_evidence(&found,
-                       "Metadata in frame %u no longer lists it, and has it as a missing replica. %.1f s later it "
-                       "still responds on a connection from before.",
-                       node->unlisted.frame, kafka_seconds(event->now.ns - node->unlisted.ns));
+    if (kafka_mode_at(found.subject.broker) == KAFKA_ZOOKEEPER)
+        found.advice =
+            "A broker without a ZooKeeper session loses its leaderships and leaves every ISR. Check the network "
+            "between it and ZooKeeper, and its GC log. A longer zookeeper.session.timeout.ms tolerates longer "
+            "interruptions, but delays the failover when a broker dies.";
+    kafka_add_evidence(
+        &found, "It has vanished from Metadata in frame %u, but still answers an existing connection %.1f s later.",
+        node->unlisted.frame, kafka_seconds(event->now.ns - node->unlisted.ns));
     kafka_report(&found, "Broker %s is fenced, although it still runs", kafka_node_label(node).text);
 }
 

@@ -8,7 +8,8 @@
 
 /*
  * A controller that shuts down resigns with EndQuorumEpoch. Only voters receive that, so at a broker a rolling restart
- * of three controllers looks like up to three other elections.
+ * of three controllers looks like up to three other elections. A leader also resigns if a majority stops fetching from
+ * it (KafkaRaftClient.pollLeader), but no rolling restart makes the same node resign twice.
  */
 #define MIN_ELECTIONS           3 /* fewer are a note, unless they do harm */
 #define MIN_ELECTIONS_AT_BROKER 4
@@ -17,8 +18,8 @@
 static kafka_cause controller_elections = {
     .id = KAFKA_CAUSE_CONTROLLER_ELECTIONS,
     .area = KAFKA_AREA_NODES,
-    .on_wire = "Elections in the KRaft quorum without a resignation; a note unless there are three or they do harm. "
-               "If only a broker's Fetch shows them, it takes four",
+    .on_wire = "Elections in the KRaft quorum without a resignation, or in which the same node resigns again; a note "
+               "unless there are three or they do harm. If only a broker's Fetch shows them, it takes four",
     .name = "controller_elections",
     .title = "Controller quorum keeps electing a leader",
     .severity = KAFKA_WARNING,
@@ -42,7 +43,10 @@ static kafka_cause controller_change = {
 typedef struct {
     unsigned seen; /* of the quorum's elections */
     unsigned count;
+    unsigned unplanned; /* those that a rolling restart does not explain */
+    uint64_t resigned;  /* a bit for each node ID, modulo 64 */
     kafka_sighting first, last;
+    bool has_repeated; /* a node has resigned twice */
     char leaders[80];
 } series;
 
@@ -66,8 +70,8 @@ report_change(const kafka_event *event, const kafka_quorum *quorum)
 
     found.subject = (kafka_subject){ .broker = leader_in(event, quorum), .variant = kafka_variant_of(now) };
     kafka_add_evidence(&found, "Frame %u is the first with the leader of epoch %d.", event->now.frame, quorum->epoch);
-    kafka_report(&found, "Controller %d is active after controller %d%s", quorum->leader, quorum->former_leader,
-                 quorum->follows_resignation ? ", which resigned" : "");
+    kafka_report(&found, "The active controller changes from %d to %d%s", quorum->former_leader, quorum->leader,
+                 quorum->follows_resignation ? ", after a resignation" : "");
 }
 
 static void
@@ -78,13 +82,17 @@ report_series(const kafka_event *event, const kafka_quorum *quorum, const series
 
     found.subject.variant = kafka_variant_of(elections->first);
     found.total = elections->count;
-    kafka_rate(&found, elections->count < MIN_ELECTIONS ? KAFKA_NOTE : KAFKA_WARNING);
-    kafka_add_evidence(&found, "Up to epoch %d, the leaders are %s%s. %s %s.", quorum->epoch, elections->leaders,
-                       quorum->has_voters ? ", and none of them resigns" : "",
-                       leader ? "The last one is at" : "This is seen at",
-                       (leader ? leader : kafka_broker_of(event->connection))->label);
+    kafka_rate(&found, elections->unplanned < MIN_ELECTIONS ? KAFKA_NOTE : KAFKA_WARNING);
+    kafka_add_evidence(
+        &found, "Up to epoch %d, the leaders are %s%s. %s %s.", quorum->epoch, elections->leaders,
+        elections->has_repeated
+            ? "; the same controller resigns repeatedly, as it does when a majority stops fetching from it"
+        : quorum->has_voters && !elections->resigned ? ", and none of them resigns"
+                                                     : "",
+        leader ? "The last one is at" : "The elections show in the traffic of",
+        (leader ? leader : kafka_broker_of(event->connection))->label);
     if (elections->count == 1)
-        kafka_report(&found, "The controller quorum loses its leader, and elects one");
+        kafka_report(&found, "The controller quorum loses its leader and elects a new one");
     else
         kafka_report(&found, "The controller quorum elects a leader %u times in %.0f s", elections->count,
                      kafka_seconds_between(elections->first, elections->last));
@@ -102,12 +110,16 @@ on_message(const kafka_event *event)
         return;
     elections->seen = quorum->elections;
     report_change(event, quorum);
-    if (quorum->follows_resignation)
-        return;
+
     if (elections->count == 0 || event->now.ns - elections->last.when.ns > MAX_INTERVAL) {
         *elections = (series){ .seen = elections->seen, .first = kafka_sighting_at(event) };
         snprintf(elections->leaders, sizeof elections->leaders, "%d", quorum->former_leader);
     }
+    uint64_t resigner = quorum->follows_resignation ? UINT64_C(1) << ((uint32_t)quorum->former_leader % 64) : 0;
+    bool is_planned = (resigner & ~elections->resigned) != 0;
+    elections->has_repeated |= (resigner & elections->resigned) != 0;
+    elections->resigned |= resigner;
+    elections->unplanned += !is_planned;
     elections->count++;
     elections->last = kafka_sighting_at(event);
 
@@ -116,7 +128,7 @@ on_message(const kafka_event *event)
         snprintf(elections->leaders + length, sizeof elections->leaders - length, ", %d", quorum->leader);
     else if (!g_str_has_suffix(elections->leaders, "..."))
         g_strlcat(elections->leaders, ", ...", sizeof elections->leaders);
-    if (quorum->has_voters || elections->count >= MIN_ELECTIONS_AT_BROKER)
+    if (!is_planned && (quorum->has_voters || elections->unplanned >= MIN_ELECTIONS_AT_BROKER))
         report_series(event, quorum, elections);
 }
 

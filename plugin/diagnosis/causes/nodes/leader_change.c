@@ -72,7 +72,7 @@ static void
 report_leaders(change *moved)
 {
     kafka_occurrence found = occurrence_of(moved, &leader_change);
-    char cost[120] = "no write is seen to be retried";
+    char cost[120] = "no retries";
 
     if (moved->retries > 0)
         snprintf(cost, sizeof cost, "%" PRIu64 " write%s retried, with a delay of up to %.3f s", moved->retries,

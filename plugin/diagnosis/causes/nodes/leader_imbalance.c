@@ -57,7 +57,7 @@ report(const kafka_event *event, const kafka_node *node, node_state *state, unsi
     kafka_rate(&found, found.weight >= MIN_LASTING ? KAFKA_WARNING : KAFKA_NOTE);
     kafka_add_evidence(&found,
                        "In the Metadata response in frame %u, their first replica is another broker that is in "
-                       "sync. The imbalance is seen for %.0f s.",
+                       "sync. The imbalance lasts at least %.0f s.",
                        event->now.frame, kafka_seconds(found.weight));
     kafka_report(&found, "Broker %s leads %u of %u partitions, %u of them in place of the preferred replica",
                  kafka_node_label(node).text, led, all, state->displaced);

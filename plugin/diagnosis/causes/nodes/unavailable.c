@@ -42,7 +42,13 @@ static kafka_cause not_enough_replicas = {
     .is_by_outcome = true,
 };
 
+static const char storage_advice[] =
+    "Check that broker for a full or failed disk; its log names the directory, with a "
+    "KafkaStorageException. Free space or replace the disk, then restart the broker. A new disk has none "
+    "of the records, unless another replica has them.";
+
 /* By cluster, topic and partition */
+static kafka_table storage_errors = KAFKA_TABLE_OF(bool, "refused partitions");
 static kafka_table leaderless = KAFKA_TABLE_OF(kafka_run, "offline partitions");
 static kafka_table rejections = KAFKA_TABLE_OF(kafka_run, "refused partitions");
 
@@ -71,6 +77,18 @@ occurrence_of(const kafka_run *run, kafka_cause *cause, const kafka_partition_ro
     return found;
 }
 
+/* A replica is offline although its broker is listed only if its log directory has failed (KIP-112). */
+static unsigned
+failed_directories(const kafka_cluster *cluster, const kafka_replicas *replicas)
+{
+    unsigned failed = 0;
+
+    for (unsigned i = 0; i < replicas->count; i++)
+        if (replicas->offline >> i & 1 && kafka_node_in(cluster, replicas->ids[i])->listed.frame == kafka_now.frame)
+            failed |= 1U << i;
+    return failed;
+}
+
 /* A new topic has no leader for a moment either, but none of its replicas is offline. */
 static void
 check_leader(const kafka_event *event, const kafka_partition_row *row)
@@ -85,9 +103,20 @@ check_leader(const kafka_event *event, const kafka_partition_row *row)
     kafka_occurrence found = occurrence_of(run, &offline_partition, row);
     const kafka_cluster *cluster = kafka_cluster_at(event->connection);
     kafka_rate(&found, run->last.ns - run->first.ns < MIN_OFFLINE ? KAFKA_NOTE : KAFKA_WARNING);
-    kafka_add_evidence(&found, "%" PRIu64 " Metadata response%s in %.1f s: leader -1 and LEADER_NOT_AVAILABLE.",
-                       run->count, KAFKA_PLURAL(run->count), kafka_run_seconds(run));
-    if (offline)
+    unsigned failed = offline ? failed_directories(cluster, row->replicas) : 0;
+    bool has_storage_error =
+        kafka_table_find(&storage_errors, (kafka_key){ cluster, found.subject.topic, row->partition });
+    if (failed)
+        found.advice = storage_advice;
+    kafka_add_evidence(&found, "%" PRIu64 " Metadata response%s in %.1f s: leader -1 and LEADER_NOT_AVAILABLE.%s",
+                       run->count, KAFKA_PLURAL(run->count), kafka_run_seconds(run),
+                       failed ? " The broker is listed as alive, but its replica as offline." : "");
+    if (failed)
+        kafka_report(&found, "Partition %s-%d has no leader: broker %s is up, but its log directory has failed%s",
+                     found.subject.topic->name, row->partition,
+                     kafka_replica_labels(cluster, row->replicas, failed).text,
+                     has_storage_error ? " (KAFKA_STORAGE_ERROR)" : "");
+    else if (offline)
         kafka_report(&found, "Partition %s-%d has no leader; offline: broker %s", found.subject.topic->name,
                      row->partition, kafka_replica_labels(cluster, row->replicas, offline).text);
     else
@@ -102,6 +131,9 @@ check_write(const kafka_event *event, const kafka_partition_row *row)
         row->error == KAFKA_CODE_NOT_ENOUGH_REPLICAS || row->error == KAFKA_CODE_NOT_ENOUGH_REPLICAS_AFTER_APPEND;
     const kafka_run *run = count(&rejections, event, row, is_rejected);
 
+    if (row->error == KAFKA_CODE_KAFKA_STORAGE_ERROR)
+        kafka_table_add(&storage_errors,
+                        (kafka_key){ kafka_cluster_at(event->connection), kafka_topic_of(row->topic), row->partition });
     if (!run || run->count < MIN_REJECTIONS)
         return;
 

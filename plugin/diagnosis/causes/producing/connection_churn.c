@@ -30,23 +30,14 @@ typedef struct {
 } connection_state;
 
 typedef struct {
-    kafka_runs producing; /* `amount` counts records */
-    uint64_t connections; /* including those for bootstrapping */
+    kafka_runs producing;    /* `amount` counts records */
+    uint64_t connections;    /* including those for bootstrapping */
+    uint32_t rebootstrapped; /* the last frame with REBOOTSTRAP_REQUIRED, at which a client closes all connections */
 } application;
 
 static void judge(void *entry);
 
 static kafka_table applications = KAFKA_TABLE_OF(application, "applications", .conclude = judge);
-
-static void
-on_message(const kafka_event *event)
-{
-    connection_state *state = event->state;
-
-    state->requests += event->message->is_request;
-    state->records += (uint64_t)kafka_record_count(event->message);
-    state->has_error |= event->message->errors != NULL;
-}
 
 /* Default client IDs have a serial number, such as producer-17, so only the part before the first digit counts. */
 static application *
@@ -56,6 +47,21 @@ application_of(const kafka_client *client)
     const char *stem = kafka_keep_name((kafka_span){ id, (uint32_t)strcspn(id, "0123456789"), 0 });
 
     return kafka_table_get(&applications, (kafka_key){ client->host, stem, 0 });
+}
+
+static void
+on_message(const kafka_event *event)
+{
+    const kafka_message_summary *message = event->message;
+    connection_state *state = event->state;
+
+    if (message->exchange->api_key == KAFKA_API_PRODUCE) {
+        state->requests += message->is_request;
+        state->records += (uint64_t)kafka_record_count(message);
+        state->has_error |= message->errors != NULL;
+    } else if (message->errors && kafka_first_error(message) == KAFKA_CODE_REBOOTSTRAP_REQUIRED) {
+        application_of(event->connection->client)->rebootstrapped = event->now.frame;
+    }
 }
 
 static void
@@ -88,7 +94,8 @@ on_end(const kafka_event *event)
         return;
     app->connections++;
     if (state->requests == 0 || state->requests > MAX_REQUESTS || state->has_error ||
-        connection->closed_by != KAFKA_CLIENT || connection->closed.ns - connection->opened.ns > MAX_LIFETIME)
+        app->rebootstrapped > connection->opened.frame || connection->closed_by != KAFKA_CLIENT ||
+        connection->closed.ns - connection->opened.ns > MAX_LIFETIME)
         return;
     if (connection->opened.frame < app->producing.current.first.frame)
         return; /* producers that run side by side, or one that writes to many brokers */
@@ -114,7 +121,7 @@ on_capture_end(const kafka_event *event _U_)
 
 const kafka_analyzer kafka_connection_churn_analyzer = {
     .causes = KAFKA_CAUSES(&churn),
-    .apis = KAFKA_APIS(KAFKA_API_PRODUCE),
+    .apis = KAFKA_APIS(KAFKA_API_PRODUCE, KAFKA_API_METADATA, KAFKA_API_API_VERSIONS),
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS),
     .state_size = sizeof(connection_state),
     .on_request = on_message,

@@ -205,14 +205,14 @@ report(const kafka_event *event, const kafka_partition_row *row, const attempt *
     found.subject.topic = topic;
     found.weight += is_proven ? INT32_MAX : 0;
     kafka_rate(&found, is_proven ? KAFKA_WARNING : KAFKA_NOTE);
-    kafka_add_evidence(&found,
-                       "The producer has no producer ID. Frame %u repeats the records of frame %u, and they are "
-                       "appended to %s-%d at offset %" PRId64 ". %s",
-                       batch->sent.frame, earlier->since.frame, topic->name, row->partition, row->offset,
-                       earlier->known > 0 ? "The response to the earlier attempt has a lower offset for them."
-                       : is_proven
-                           ? "The earlier attempt was not confirmed, but the offsets have advanced by its records."
-                           : "The earlier attempt was not confirmed, and the offsets do not show its fate.");
+    kafka_add_evidence(
+        &found,
+        "The producer has no producer ID. Frame %u repeats the records of frame %u, and they are "
+        "appended to %s-%d at offset %" PRId64 ". %s",
+        batch->sent.frame, earlier->since.frame, topic->name, row->partition, row->offset,
+        earlier->known > 0 ? "The response to the earlier attempt has a lower offset for them."
+        : is_proven        ? "The earlier attempt was not confirmed, but the offsets have advanced by its records."
+                    : "The earlier attempt was not confirmed, and the offsets do not show whether it was written.");
     kafka_report(&found, "Retries %s %" PRIu64 " duplicate record%s to %s",
                  !is_proven         ? "may have written"
                  : sum->is_inferred ? "have probably written"

@@ -60,7 +60,7 @@ report(const kafka_run *run)
     kafka_add_evidence(
         &found, "In %.1f s, %" PRIu64 " responses with %" PRIu64 " bytes repeat the same partitions and leaders.",
         kafka_run_seconds(run), run->count, run->amount);
-    kafka_report(&found, "Metadata storm: %.0f requests a second with the same answer",
+    kafka_report(&found, "The client sends %.0f Metadata requests a second, and keeps getting the same answer",
                  (double)run->count / kafka_run_seconds(run));
 }
 

@@ -63,7 +63,7 @@ judge(void *entry)
         kafka_run_seconds(run),
         is_synchronous ? " Most directly follow the previous response, so the application probably waits for each one."
                        : "");
-    kafka_report(&found, "No batching: %.0f requests a second with one record each", rate);
+    kafka_report(&found, "The producer does not batch: %.0f requests a second with one record each", rate);
 }
 
 static void

@@ -47,7 +47,7 @@ reject(const kafka_event *event, kafka_run *run, const kafka_topic *topic, int32
     kafka_add_evidence(&found,
                        "%" PRIu64 " Produce requests in a row are answered with NOT_LEADER_OR_FOLLOWER, over %.1f s.",
                        run->count, kafka_run_seconds(run));
-    kafka_report(&found, "Wrong leader: the client keeps sending %s-%d to %s", topic->name, partition,
+    kafka_report(&found, "The client keeps sending %s-%d to %s, which is not its leader", topic->name, partition,
                  broker->label); /* an error if the client does not recover */
 }
 

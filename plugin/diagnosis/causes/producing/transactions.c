@@ -23,10 +23,10 @@ static kafka_cause hanging = {
     .severity = KAFKA_NOTE,
     .advice = "Find the producer with kafka-transactions.sh --bootstrap-server HOST:PORT describe-producers --topic "
               "TOPIC --partition PARTITION and let it commit sooner. Restarting it aborts the transaction, and the "
-              "application must send those records again. Flink commits at each checkpoint, also after a restart, so "
-              "an abort or a shorter timeout can lose its records. Only a transaction that kafka-transactions.sh "
-              "--bootstrap-server HOST:PORT find-hanging --topic TOPIC lists should be aborted by hand; that discards "
-              "its records in one partition at a time.",
+              "application must send those records again. An application that commits at checkpoints, such as Flink, "
+              "does so after a restart too, so an abort or a shorter timeout can lose its records. Only a transaction "
+              "that kafka-transactions.sh --bootstrap-server HOST:PORT find-hanging --topic TOPIC lists should be "
+              "aborted by hand; that discards its records in one partition at a time.",
     .placement = KAFKA_ON_MESSAGE,
     .explains = KAFKA_REJECTED,
 };
@@ -39,9 +39,9 @@ typedef struct {
     bool is_refusal_reported;
 } connection_state;
 
-static const char intended_advice[] =
-    "Nothing to do if the delay is acceptable. Otherwise let the producer commit more often; for Flink, shorten the "
-    "checkpoint interval. Leave the transaction and its timeout alone: ending it early can lose records.";
+static const char intended_advice[] = "Nothing to do if the delay is acceptable. Otherwise let the producer commit "
+                                      "more often; if it commits at checkpoints, shorten their interval. Leave the "
+                                      "transaction and its timeout alone: ending it early can lose records.";
 
 typedef struct {
     const char *id;
