@@ -189,6 +189,14 @@ is_repetition(const kafka_failure *a, const kafka_failure *b)
     return a->kind == b->kind && a->error_name == b->error_name && a->subject.broker == b->subject.broker;
 }
 
+/* All connections of a host to an endpoint have one goal, so a new way of failing after a silence is another fault. */
+static bool
+is_other_fault(const kafka_episode *episode, const kafka_failure *failure)
+{
+    return episode->count > 0 && failure->kind == KAFKA_UNREACHABLE && episode->last.kind == KAFKA_UNREACHABLE &&
+           failure->detail != episode->last.detail && failure->since.ns - episode->ended.ns > MAX_BACKOFF;
+}
+
 void
 kafka_fail_at(kafka_goal goal, const kafka_failure *failure)
 {
@@ -198,7 +206,7 @@ kafka_fail_at(kafka_goal goal, const kafka_failure *failure)
 
     if (failure->kind == KAFKA_UNDELIVERED && since.ns < known->bypassed)
         return;
-    if (since.ns - MAX(episode->ended.ns, known->past.ended.ns) > MAX_PAUSE)
+    if (since.ns - MAX(episode->ended.ns, known->past.ended.ns) > MAX_PAUSE || is_other_fault(episode, failure))
         conclude_history(known);
     if (episode->count == 0) {
         *episode = (kafka_episode){ .goal = goal,

@@ -155,8 +155,8 @@ finding_key(const kafka_cause *cause, const kafka_subject *subject, void *(*look
     };
 }
 
-kafka_finding *
-kafka_finding_of(const kafka_occurrence *occurrence)
+static kafka_finding *
+finding_of(const kafka_occurrence *occurrence)
 {
     const kafka_cause *cause = occurrence->cause;
     kafka_subject subject = occurrence->subject;
@@ -172,8 +172,6 @@ kafka_finding_of(const kafka_occurrence *occurrence)
         finding->cause = cause;
         finding->number = findings.count - 1;
         finding->subject = subject;
-        finding->severity = cause->is_by_outcome ? KAFKA_NOTE : cause->severity;
-        finding->advice = cause->advice;
         finding->first = finding->last = occurrence->when;
     }
     return finding;
@@ -236,13 +234,6 @@ add_example(kafka_finding *finding, kafka_connection_ref connection, kafka_momen
     add_stream(finding, connection.stream, replaces_last);
 }
 
-void
-kafka_add_frame(kafka_finding *finding, kafka_connection_ref connection, kafka_moment when)
-{
-    if (finding)
-        add_example(finding, connection, when, false);
-}
-
 static kafka_severity
 severity_of(const kafka_occurrence *occurrence)
 {
@@ -290,10 +281,10 @@ kafka_add_evidence(kafka_occurrence *occurrence, const char *format, ...)
     va_end(arguments);
 }
 
-kafka_finding *
+void
 kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
 {
-    kafka_finding *finding = kafka_finding_of(occurrence);
+    kafka_finding *finding = finding_of(occurrence);
     kafka_annotation *annotation = add_annotation(occurrence, finding);
     bool represents = outweighs(occurrence, finding);
 
@@ -324,7 +315,7 @@ kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
         annotation = NULL;
     }
     if (!annotation && !represents)
-        return NULL;
+        return;
 
     va_list arguments;
     va_start(arguments, format);
@@ -333,7 +324,7 @@ kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
     if (annotation)
         annotation->text = represents ? wmem_strdup(kafka_text_scope(), text) : text;
     if (!represents)
-        return NULL;
+        return;
     replace_text(&finding->summary, text);
     replace_text(&finding->evidence, occurrence->evidence);
     replace_text(&finding->marked_evidence, occurrence->marked_evidence);
@@ -342,32 +333,9 @@ kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
     finding->advice = occurrence->advice ? occurrence->advice : occurrence->cause->advice;
     finding->error_name = occurrence->error_name;
     finding->harm = occurrence->episode;
-    return finding;
 }
 
-void
-kafka_set_evidence(kafka_finding *finding, const char *format, ...)
-{
-    va_list arguments;
-
-    if (!finding)
-        return;
-    va_start(arguments, format);
-    replace_text(&finding->marked_evidence, kafka_mark_arguments(kafka_text_scope(), format, arguments));
-    va_end(arguments);
-    va_start(arguments, format);
-    replace_text(&finding->evidence, wmem_strdup_vprintf(kafka_text_scope(), format, arguments));
-    va_end(arguments);
-}
-
-void
-kafka_set_severity(kafka_finding *finding, kafka_severity severity)
-{
-    if (finding)
-        finding->severity = severity;
-}
-
-kafka_finding *
+const kafka_finding *
 kafka_first_finding(void)
 {
     return kafka_table_first(&findings);

@@ -87,12 +87,12 @@ typedef struct {
     kafka_connection_ref first_connection;
 } kafka_occurrence;
 
-/** In file scope. */
+/** The occurrences of one cause and subject. In file scope; only findings.c changes it. */
 typedef struct kafka_finding {
     const kafka_cause *cause;
     kafka_subject subject;
-    kafka_severity severity; /* initially that of the cause; an analyzer may change it */
-    const char *advice;      /* the same */
+    kafka_severity severity; /* of the occurrence that represents it, as are the texts; see judge.h */
+    const char *advice;
     char *summary;
     char *evidence;
     char *marked_evidence; /* for kafka_cite_frames(); NULL: the capture is not merged */
@@ -150,26 +150,11 @@ bool kafka_would_represent(const kafka_occurrence *occurrence);
 /** Sets the evidence, directly before kafka_report(), which takes it over. It is formatted only if it will be used. */
 void kafka_add_evidence(kafka_occurrence *occurrence, const char *format, ...) G_GNUC_PRINTF(2, 3);
 
-/**
- * Reports an occurrence, with one sentence that begins with its point. Returns the finding if this occurrence now
- * represents it, else NULL.
- */
-kafka_finding *kafka_report(const kafka_occurrence *occurrence, const char *format, ...) G_GNUC_PRINTF(2, 3);
-
-/** The finding of an occurrence that has been reported. */
-kafka_finding *kafka_finding_of(const kafka_occurrence *occurrence);
-
-/** Replaces the evidence of a finding; does nothing if `finding` is NULL. */
-void kafka_set_evidence(kafka_finding *finding, const char *format, ...) G_GNUC_PRINTF(2, 3);
-
-/** Changes the severity of a finding; does nothing if `finding` is NULL. */
-void kafka_set_severity(kafka_finding *finding, kafka_severity severity);
-
-/** Adds an example frame to a finding; does nothing if `finding` is NULL or has enough. */
-void kafka_add_frame(kafka_finding *finding, kafka_connection_ref connection, kafka_moment when);
+/** Reports an occurrence, with one sentence that begins with its point. */
+void kafka_report(const kafka_occurrence *occurrence, const char *format, ...) G_GNUC_PRINTF(2, 3);
 
 /** The first finding of the capture; kafka_table_next() finds the others. */
-kafka_finding *kafka_first_finding(void);
+const kafka_finding *kafka_first_finding(void);
 
 /** The number of findings so far. */
 unsigned kafka_finding_count(void);

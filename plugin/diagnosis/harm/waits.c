@@ -163,7 +163,8 @@ watch_delivery(const kafka_event *event)
     }
     if (window_closed.frame == event->now.frame ||
         (window_closed.frame != 0 && event->now.ns - window_closed.ns >= KAFKA_MIN_TIMEOUT)) {
-        if (received->since.frame == 0)
+        /* A broker does not read from a client that it throttles, and that wait is counted already. */
+        if (received->since.frame == 0 || (!event->is_from_client && event->now.ns < connection->busy_until))
             received->since = event->now;
         probe(event, !event->is_from_client,
               event->is_from_client ? "has a zero window: the client does not read its socket"

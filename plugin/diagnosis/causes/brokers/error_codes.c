@@ -10,13 +10,14 @@
 
 #define MAX_MESSAGE 200 /* bytes of a broker's error message */
 
-#define ERROR_CAUSE(cause_name, cause_title, cause_filter, cause_advice) \
-    { .name = (cause_name),                                              \
-      .title = (cause_title),                                            \
-      .advice = (cause_advice),                                          \
-      .filter = (cause_filter),                                          \
-      .explains = KAFKA_REJECTED,                                        \
-      .is_by_outcome = true,                                             \
+/* The advice may be followed by further members. */
+#define ERROR_CAUSE(cause_name, cause_title, cause_filter, ...) \
+    { .name = (cause_name),                                     \
+      .title = (cause_title),                                   \
+      .advice = __VA_ARGS__,                                    \
+      .filter = (cause_filter),                                 \
+      .explains = KAFKA_REJECTED,                               \
+      .is_by_outcome = true,                                    \
       .placement = KAFKA_ELSEWHERE }
 
 static kafka_cause data_loss = ERROR_CAUSE(
@@ -29,7 +30,8 @@ static kafka_cause access_denied =
 static kafka_cause fenced = ERROR_CAUSE(
     "fenced", "Sender is fenced or not a member", "kafka.expert.fenced",
     "The coordinator has removed the member, or gone on without it. Look in the client's log for a pause or a poll "
-    "that came later than max.poll.interval.ms.");
+    "that came later than max.poll.interval.ms.",
+    .id = KAFKA_CAUSE_FENCED);
 static kafka_cause other_error = ERROR_CAUSE(
     "error_code", "Request was rejected", "(kafka.expert.error_code || kafka.error == 1)",
     "Look for the reason in the broker's log, and in the ErrorMessage field of the response if it has one.");
