@@ -37,17 +37,34 @@ append_goal(wmem_strbuf_t *text, const kafka_episode *episode, bool is_delay)
         wmem_strbuf_append_printf(text, episode->activity == KAFKA_WRITE ? " to %s" : " %s", subject->topic->name);
     else if (subject->group && episode->activity == KAFKA_COMMIT)
         wmem_strbuf_append_printf(text, " the offsets of the group %s", subject->group);
+    if (subject->topic && episode->partition != KAFKA_ABSENT && episode->others_work &&
+        episode->activity != KAFKA_ADMINISTER)
+        wmem_strbuf_append_printf(text, "-%d", episode->partition);
     if (last->name)
         wmem_strbuf_append_printf(text, " as %s", last->name);
+}
+
+static bool
+has_partitions(const kafka_episode *episode)
+{
+    return episode->activity == KAFKA_WRITE || episode->activity == KAFKA_READ || episode->activity == KAFKA_REPLICATE;
 }
 
 /* Rejections are counted for each partition, so the topic may have had more. */
 static bool
 is_of_partition(const kafka_episode *episode)
 {
-    return episode->last.kind == KAFKA_REJECTED && episode->last.subject.topic &&
-           (episode->activity == KAFKA_WRITE || episode->activity == KAFKA_READ ||
-            episode->activity == KAFKA_REPLICATE);
+    return episode->last.kind == KAFKA_REJECTED && episode->last.subject.topic && has_partitions(episode);
+}
+
+/* Towards its controller, a broker has its bare node ID as the client ID. */
+static bool
+is_of_broker(const kafka_episode *episode)
+{
+    const char *id = episode->last.subject.client->id;
+
+    return episode->activity == KAFKA_ADMINISTER && id && *id && id[strspn(id, "0123456789")] == '\0' &&
+           g_str_has_prefix(kafka_api_name(episode->last.api_key), "Broker");
 }
 
 static void
@@ -73,9 +90,10 @@ ending_of(const kafka_episode *episode, bool is_delay)
 char *
 kafka_describe_harm(wmem_allocator_t *scope, const kafka_episode *episode)
 {
-    wmem_strbuf_t *text = wmem_strbuf_new(scope, episode->last.subject.client->label);
+    wmem_strbuf_t *text = wmem_strbuf_new(scope, is_of_broker(episode) ? "Broker " : "");
     bool is_delay = episode->last.kind & (KAFKA_LATE | KAFKA_THROTTLED);
 
+    wmem_strbuf_append(text, episode->last.subject.client->label);
     if (is_delay)
         append_duration(text, " waited ", episode->duration);
     wmem_strbuf_append(text, !is_delay ? " could not " : episode->count > 1 ? " in total to " : " to ");
@@ -86,6 +104,8 @@ kafka_describe_harm(wmem_allocator_t *scope, const kafka_episode *episode)
         wmem_strbuf_append_printf(text, is_delay ? " (%u delays%s)" : " in total (%u times%s)", episode->count,
                                   is_of_partition(episode) ? " in one partition" : "");
     wmem_strbuf_append(text, ending_of(episode, is_delay));
+    if (episode->others_work && !is_delay && has_partitions(episode))
+        wmem_strbuf_append(text, "; its other partitions kept working");
     return wmem_strbuf_finalize(text);
 }
 

@@ -164,7 +164,9 @@ print_problems(const GPtrArray *entries)
         }
         if (entry->harm && entry->harm->severity != KAFKA_NOTE) {
             dump_subject(&dumper, &entry->harm->last.subject);
-            dump_harm(&dumper, entry->harm);
+            char *harm = kafka_describe_entry_harm(entry);
+            dump_string(&dumper, "harm", harm);
+            g_free(harm);
         }
         end_line(&dumper);
     }

@@ -132,7 +132,7 @@ char *
 kafka_format_entry(const kafka_entry *entry, unsigned number)
 {
     GString *text = g_string_new(NULL);
-    char *harm = entry->harm && entry->harm->severity != KAFKA_NOTE ? kafka_describe_harm(NULL, entry->harm) : NULL;
+    char *harm = entry->harm && entry->harm->severity != KAFKA_NOTE ? kafka_describe_entry_harm(entry) : NULL;
 
     append_entry(text, entry, number, harm);
     g_free(harm);
@@ -305,6 +305,7 @@ kafka_format_page(kafka_capture_size size, const GPtrArray *entries)
         append_problem(page, parts[PROBLEMS]->pdata[i], i > 0 ? parts[PROBLEMS]->pdata[i - 1] : NULL);
     for (unsigned i = 0; i < verdict.lines->len; i++)
         append_verdict_line(page, verdict.lines->pdata[i]);
+    kafka_append_encrypted_peers(page);
 
     append_totals(page, size);
     if (verdict.has_problems)
@@ -317,7 +318,6 @@ kafka_format_page(kafka_capture_size size, const GPtrArray *entries)
         g_string_append_printf(
             page, "\nNot shown: %u more of the same causes. --json (tshark: -z kafka,findings) lists all.\n",
             parts[OMITTED]->len);
-    kafka_append_encrypted_peers(page);
     append_unseen(page, parts, verdict.unseen);
 
     for (unsigned i = 0; i < array_length(parts); i++)

@@ -83,6 +83,22 @@ describe_hosts(const kafka_broker *broker)
     return g_string_free(text, false);
 }
 
+/* A SYN has only addresses, but the finding may know who has sent it, and to which name. */
+char *
+kafka_describe_entry_harm(const kafka_entry *entry)
+{
+    kafka_episode harm = *entry->harm;
+    kafka_subject *subject = &harm.last.subject;
+    const kafka_subject *known = &entry->lead->subject;
+
+    if (!subject->client->id && known->client && known->client->host == subject->client->host) {
+        subject->client = known->client;
+        if (known->broker && known->broker->alias == subject->broker && subject->broker)
+            subject->broker = known->broker;
+    }
+    return kafka_describe_harm(NULL, &harm);
+}
+
 char *
 kafka_describe_victims(const kafka_entry *entry, bool is_harm_known)
 {
@@ -94,7 +110,7 @@ kafka_describe_victims(const kafka_entry *entry, bool is_harm_known)
                   { KAFKA_TOPICS, "the topic ", "the topics " } };
 
     if (entry->harm && entry->harm->severity != KAFKA_NOTE && !is_harm_known)
-        return kafka_describe_harm(NULL, entry->harm);
+        return kafka_describe_entry_harm(entry);
     for (unsigned i = 0, count; i < array_length(kinds); i++) {
         char *names = kafka_list_subjects(entry, kinds[i].part, &count);
         if (names) {

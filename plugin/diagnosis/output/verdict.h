@@ -23,6 +23,9 @@ void kafka_free_verdict(kafka_verdict *verdict);
 /** Is it a warning or an error about Kafka, rather than about what the capture lacks? */
 bool kafka_is_problem(const kafka_entry *entry);
 
+/** The sentence about the harm of an entry that has some. To be freed with g_free(). */
+char *kafka_describe_entry_harm(const kafka_entry *entry);
+
 /**
  * A sentence without its period about whom a problem affects, and how unless `is_harm_known`. NULL if there is nothing
  * to add to its summary. To be freed with g_free().
