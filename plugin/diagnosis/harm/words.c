@@ -105,7 +105,7 @@ kafka_describe_harm(wmem_allocator_t *scope, const kafka_episode *episode)
                                   is_of_partition(episode) ? " in one partition" : "");
     wmem_strbuf_append(text, ending_of(episode, is_delay));
     if (episode->others_work && !is_delay && has_partitions(episode))
-        wmem_strbuf_append(text, "; its other partitions kept working");
+        wmem_strbuf_append(text, "; some other partitions kept working");
     return wmem_strbuf_finalize(text);
 }
 

@@ -203,9 +203,14 @@ describe_harmed(kafka_verdict *verdict, tally *clients)
     if (clients->total == 0)
         return;
 
+    const char *label = verdict->has_problems ? "Also: " : "";
     char *harm = kafka_describe_harm(NULL, clients->worst);
-    char *after = g_strdup_printf(" failed or had to wait. %s%s.", clients->total > 1 ? "Worst: " : "", harm);
-    add_clients(verdict->lines, verdict->has_problems ? "Also: " : "", clients, after);
+    char *after = g_strdup_printf(" failed or had to wait. Worst: %s.", harm);
+    add_clients(verdict->lines, label, clients, after);
+    if (clients->total == 1) { /* the sentence about its harm says all */
+        g_ptr_array_remove_index(verdict->lines, verdict->lines->len - 1);
+        g_ptr_array_add(verdict->lines, g_strconcat(label, harm, ".", NULL));
+    }
     g_free(after);
     g_free(harm);
 }
