@@ -37,7 +37,7 @@ def beat(client, epoch, new_epoch=None, partitions=None, member='m', **request):
     return client.answer(MemberId=member, MemberEpoch=new_epoch or epoch, Assignment=assignment)
 
 
-@scenario('3 members of billing are replaced', '6 rebalances', 'Within 25 s')
+@scenario('3 members of billing were replaced', '6 rebalances', 'Within 25 s')
 def rolling_deploy(net, faulty):
     client = net.connect()
     lists = 'abcd abcdx acdx acdxy adxy adxyz axyz' if faulty else 'abcd abcdx abcd abcdy abcd abcdz abcd abcdw'
@@ -51,7 +51,7 @@ def test_a_deploy_shows_its_cost_and_its_filter_only_the_group(net, tmp_path):
     rolling_deploy(net, True)
     net.write(tmp_path / 'deploy.pcap')
     [note] = [line for line in replaying.page(tmp_path / 'deploy.pcap').splitlines() if 'rolling_deploy' in line]
-    assert 'rebalances take' in note
+    assert 'rebalances took' in note
     assert '...' not in note
     [deploy] = [one for one in replaying.findings(tmp_path / 'deploy.pcap') if one['cause'] == 'rolling_deploy']
     shown = net.run(tmp_path, '-Y', deploy['filter'], '-Tfields', '-eframe.number', '-ekafka.api_key').split()
@@ -215,7 +215,7 @@ def ask_to_join(client, member='', kind='consumer', assignors=('range',)):
     )
 
 
-@scenario('busy (10.0.0.1) holds up', 'for 12.0 s')
+@scenario('busy (10.0.0.1) held up', 'for 12.0 s')
 def slow_rebalance(net, faulty):
     busy = net.connect('busy').join(1)
     new = ask_to_join(net.connect('new'))
@@ -266,7 +266,7 @@ def test_a_member_keeps_revoked_partitions(net, found, is_slow):
     assert ['give up partitions' in finding['evidence'] for finding in found('slow_rebalance')] == [True] * is_slow
 
 
-@scenario('offers cooperative-sticky cannot join', 'offers range, roundrobin, and the group uses range')
+@scenario('it offers cooperative-sticky', 'offers range, roundrobin, and the group uses range')
 def inconsistent_assignors(net, faulty):
     ask_to_join(net.connect('old'), assignors=('range', 'roundrobin')).answer(GenerationId=1, ProtocolName='range')
     new = ask_to_join(net.connect('new'), assignors=['cooperative-sticky'] + ['range'] * (not faulty))
@@ -277,11 +277,11 @@ def test_connect_and_a_consumer_share_a_group_id(net, found):
     ask_to_join(net.connect('worker'), kind='connect', assignors=['sessioned']).answer(GenerationId=1)
     ask_to_join(net.connect()).answer(ErrorCode=23)
     [finding] = found('inconsistent_assignors')
-    assert 'type consumer cannot join the group billing, which has the type connect' in finding['summary']
+    assert "its protocol type is consumer, but the group's is connect" in finding['summary']
     assert 'partition.assignment.strategy' not in finding['advice']
 
 
-@scenario('12 records wait up to 5.0 s', 'MinBytes 100000', '4 of 4')
+@scenario('12 records', 'waited up to 5.0 s', 'fetch.min.bytes is 100000', '4 of 4')
 def fetch_min_bytes(net, faulty):
     client = net.connect()
     for i in range(4):  # else they are empty long polls
@@ -311,7 +311,7 @@ def read(net, client, seconds=7):
     return client
 
 
-@scenario('reads 150 records of orders again', 'fetches it from 0')
+@scenario('read 150 records of orders again', 'fetched it again from 0')
 def reprocessing(net, faulty):
     client = read(net, resume(net.connect().join(1), [-1]))
     if not faulty:  # the rest was only fetched ahead
@@ -332,10 +332,10 @@ def test_a_refused_commit_shows_what_was_processed(net, found):
     )
     client.answer(Topics=[{'Name': 'orders', 'Partitions': [{'ErrorCode': 22}]}])
     resume(net.connect('other').join(2), [0]).fetch(0)
-    assert 'reads 120 records of orders again: their commit has failed' in found('reprocessing')[0]['summary']
+    assert 'read 120 records of orders again, because their commit failed' in found('reprocessing')[0]['summary']
 
 
-@scenario('skips 151 records of orders', 'was added')
+@scenario('skipped 151 records of orders', 'was added')
 def skipped_to_latest(net, faulty):
     client = net.connect().metadata().join(1).metadata(leaders=(1, 1))
     resume(client, [340 if faulty else -1, -1], 1, timestamp=-1, listed=151)  # else the group is new
@@ -352,4 +352,4 @@ def test_a_quiet_partition_without_an_offset_is_only_a_note(net, found):
 def test_records_that_arrive_during_a_rebalance_are_skipped(net, found, latest, summaries):
     client = read(net, resume(net.connect().join(1), [-1, 9], timestamp=-1), seconds=1)
     resume(client.join(2), [-1, 9], timestamp=-1, listed=latest).fetch(latest)
-    assert ['skips 20 records' in finding['summary'] for finding in found('skipped_to_latest')] == [True] * summaries
+    assert ['skipped 20 records' in finding['summary'] for finding in found('skipped_to_latest')] == [True] * summaries

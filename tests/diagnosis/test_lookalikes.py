@@ -191,7 +191,7 @@ def stuck_offset(net, faulty):
         client.fetch(7 if faulty else i, HighWatermark=20, Records=batch(20))
 
 
-@scenario('skips 90 records')
+@scenario('skipped 90 records')
 def offset_reset(net, faulty):
     replica = {'ReplicaId': -1 if faulty else 2}
     net.connect().fetch(10, request=replica, ErrorCode=1).fetch(100, request=replica)
@@ -206,7 +206,7 @@ def idle_consumers(net, faulty):
     client.heartbeat(1 if faulty else 2)
 
 
-@scenario('the member a', '10000 ms')
+@scenario('member a sent no heartbeat', '10000 ms')
 def session_timeout(net, faulty):
     client = net.connect().join(1)
     net.pause(11000 if faulty else 3000)

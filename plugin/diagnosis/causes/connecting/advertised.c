@@ -222,7 +222,7 @@ report_unreachable(const kafka_run *attempts, const advertisement *origin)
                        origin->connection.broker->label, origin->endpoint->label,
                        is_ambiguous ? " and other names with this port" : "", origin->when.frame, endpoint->label,
                        attempts->amount, attempts->count - attempts->amount);
-    kafka_report(&found, "%s cannot connect to %s, %s", found.subject.client->label, found.subject.broker->label,
+    kafka_report(&found, "Cannot connect to %s, %s", found.subject.broker->label,
                  is_ambiguous ? "probably one of the advertised brokers" : "which the cluster advertises");
 }
 

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "cluster/traits.h"
 #include "diagnosis/core/analyzer.h"
 
 /* How the reason of the Java client begins (KIP-800). */
@@ -40,6 +41,17 @@ typedef struct {
     (5 * KAFKA_SECOND) /* auto.commit.interval.ms: a commit may follow the last poll by this much \
                         */
 
+static const char *
+advice_for(const kafka_client *client)
+{
+    return kafka_for_library(
+        client,
+        "Processing the records of one poll takes too long. Lower max.poll.records, or raise max.poll.interval.ms.",
+        "Too much time passes between two polls. Poll more often, with pause() during long work, or raise "
+        "max.poll.interval.ms.",
+        NULL);
+}
+
 static void
 check_reasons(const kafka_event *event)
 {
@@ -51,6 +63,7 @@ check_reasons(const kafka_event *event)
         kafka_occurrence found = kafka_occurrence_at(event, &poll_timeout);
         found.subject.group = event->group ? event->group->name : NULL;
         found.at = reason.at;
+        found.advice = advice_for(found.subject.client);
         kafka_add_evidence(&found, "The LeaveGroup request in frame %u gives the reason \"" REASON "\".",
                            event->now.frame);
         kafka_report(&found, "%s left its group: it did not poll within max.poll.interval.ms",
@@ -63,6 +76,7 @@ check_rejoin(const kafka_event *event, connection_state *state)
 {
     if (state->leave.cause && state->leave.subject.group == event->group->name) {
         kafka_occurrence found = state->leave;
+        found.advice = advice_for(found.subject.client);
         kafka_add_evidence(
             &found,
             "That interval is %.0f s. The member left in frame %u, after %.1f s without progress, and rejoined on the "
