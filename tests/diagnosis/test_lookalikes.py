@@ -495,7 +495,7 @@ def test_a_member_that_dies_is_found_without_its_join(tmp_path):
     net.connect(late=True).join(5)
     first = json.loads(net.run(tmp_path, '-qzkafka,findings').splitlines()[0])
     assert (first['cause'], first['client_id']) == ('session_timeout', 'dead')
-    assert first['summary'].startswith('Probably')
+    assert 'probably after a session timeout' in first['summary']
 
 
 @pytest.mark.parametrize('lost', [[-4], [-2], [-4, -2]])
