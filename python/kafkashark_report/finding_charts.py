@@ -6,6 +6,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import dataclasses
 
 from . import charts
+from .cause_charts import CHARTS
 from .charts import Chart, Measure
 from .database import Database, Row
 
@@ -45,21 +46,17 @@ LOAD = Measure(
     'Records by broker', 'records/s', 'slot, broker, records', 'topic_traffic', 'records > 0', subject=('topic',)
 )
 
-CAUSES = {
-    charts.LAG: 'growing_lag stuck_offset hanging_transaction',
-    charts.REBALANCES: 'rebalance rebalance_storm rolling_deploy',
-    charts.ERRORS: """access_denied data_loss fenced retriable_error error_code missing_topic message_too_large
-        stale_leader offline_partition not_enough_replicas no_coordinator inconsistent_assignors offset_reset
-        producer_gap topic_recreated wrong_broker""",
-    BY_BROKER: """broker_down broker_restart broker_fenced leader_change reassignment connection_failed
-        connection_limit advertised_unreachable advertised_unresolvable same_advertised_address""",
-    WAITS: """slow broker_pause slow_follower slow_reader slow_rebalance throttled nagle_delay behind_long_poll
-        fetch_min_bytes packet_loss small_window""",
-    MEMBERS: 'session_timeout poll_timeout',
-    RECORDS: 'idle_consumers acks0_loss duplicate_records reprocessing skipped_to_latest',
-    LOAD: 'hot_partition leader_imbalance',
+BY_NAME = {
+    'lag': charts.LAG,
+    'rebalances': charts.REBALANCES,
+    'errors': charts.ERRORS,
+    'responses': BY_BROKER,
+    'waits': WAITS,
+    'members': MEMBERS,
+    'records': RECORDS,
+    'load': LOAD,
 }
-MEASURES = {cause: measure for measure, causes in CAUSES.items() for cause in causes.split()}
+MEASURES = {cause: BY_NAME[chart] for cause, chart in CHARTS.items()}
 
 
 def about(measure: Measure, finding: Row) -> tuple[Measure, dict[str, str]]:

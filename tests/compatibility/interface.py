@@ -83,7 +83,7 @@ def parquet():
 
 def causes():
     source = ''.join(path.read_text(encoding='utf-8') for path in (ROOT / 'plugin').rglob('*.c'))
-    return re.findall(r'kafka_cause \w+ =\s*(?:\{\s*[^}]*?\.name = |ERROR_CAUSE\(\s*)"(\w+)"', source)
+    return re.findall(r'kafka_cause \w+ = \{[^}]*?\.name = "(\w+)"', source)
 
 
 def keys():

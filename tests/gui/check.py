@@ -5,6 +5,7 @@
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
 import argparse
 import os
 import shutil
@@ -16,12 +17,12 @@ import kafkatest
 from kafkatraffic import Traffic, batch
 
 TROUBLE = 'java44-trouble'
-TREE = '780x390+0+485'                  # where the tree is: two columns of text are read as one
+TREE = '780x390+0+485'  # where the tree is: two columns of text are read as one
 LIST = '1600x480+0+0'
-HEAD = '870x70+0+0'                     # three lines of the diagnosis window
+HEAD = '870x70+0+0'  # three lines of the diagnosis window
 STATUS_BAR = '800x24+800+876'
-SECOND_LOOK = 10                        # seconds
-WHEEL_UP = 4                            # a mouse button
+SECOND_LOOK = 10  # seconds
+WHEEL_UP = 4  # a mouse button
 MESSAGE_TOO_LARGE, TOPIC_AUTHORIZATION_FAILED = 10, 29
 
 
@@ -29,8 +30,19 @@ def packets(desktop):
     """The packet list with the profile's columns, buttons and colours."""
     desktop.open(TROUBLE)
     desktop.click('Findings')
-    return 'root', ['Response time', 'Findings', '[Client throttled because of a quota] Produce',
-                    'throttled 2047ms', 'java-greedy 127.0.0.1:9092', 'Profile: Kafka'], LIST, STATUS_BAR
+    return (
+        'root',
+        [
+            'Response time',
+            'Findings',
+            '[Client throttled because of a quota] Produce',
+            'throttled 2047ms',
+            'java-greedy 127.0.0.1:9092',
+            'Profile: Kafka',
+        ],
+        LIST,
+        STATUS_BAR,
+    )
 
 
 def lag(desktop):
@@ -54,8 +66,17 @@ def diagnosis_window(desktop):
     desktop.open(TROUBLE)
     window = open_diagnosis(desktop)
     desktop.xdotool('windowmove', window, 0, 0, 'windowsize', window, 870, 800)
-    return window, ['1201 frames in 41.4 s', '2 errors', '1. [error] Authentication or authorization failed',
-                    'java-denied', 'kafka-acls.sh'], '870x330+0+0'
+    return (
+        window,
+        [
+            '1201 frames in 41.4 s',
+            '2 errors',
+            '1. [error] Authentication or authorization failed',
+            'java-denied',
+            'kafka-acls.sh',
+        ],
+        '870x330+0+0',
+    )
 
 
 def finding(desktop):
@@ -131,15 +152,23 @@ def tree(desktop):
 def response_times(desktop):
     """Statistics → Service Response Time → Kafka"""
     desktop.open(TROUBLE, '-z', 'kafka,srt')
-    return desktop.window('Service Response Time'), ['AddPartitionsToTxn', 'Avg SRT', 'Kafka requests without a response']
+    return desktop.window('Service Response Time'), [
+        'AddPartitionsToTxn',
+        'Avg SRT',
+        'Kafka requests without a response',
+    ]
 
 
 def counts(desktop):
     """Statistics → Kafka, the last entry of the menu"""
     desktop.open(TROUBLE)
     desktop.keys('alt+s', 'Up', 'Return')
-    return desktop.tall_window('· Kafka ·'), ['Records produced', 'orders', 'Producers (records)',
-                                              'Requests without a response']
+    return desktop.tall_window('· Kafka ·'), [
+        'Records produced',
+        'orders',
+        'Producers (records)',
+        'Requests without a response',
+    ]
 
 
 def export_objects(desktop):
@@ -158,8 +187,12 @@ def flow_graph(desktop):
     desktop.settle()
     desktop.click_word(window, 'Flows', 500 - 2 * BUTTON_ROW)
     desktop.keys('k', 'Return')
-    return window, ['java-quotas (127.0.0.1)', 'Broker 127.0.0.1:9092', 'java-greedy (127.0.0.1)',
-                    'AlterClientQuotas v1 Request'], '900x46+0+0', '300x300+890+50'
+    return (
+        window,
+        ['java-quotas (127.0.0.1)', 'Broker 127.0.0.1:9092', 'java-greedy (127.0.0.1)', 'AlterClientQuotas v1 Request'],
+        '900x46+0+0',
+        '300x300+890+50',
+    )
 
 
 def follow_link(desktop, label):
@@ -167,13 +200,13 @@ def follow_link(desktop, label):
     desktop.xdotool('type', label)
     desktop.keys('Return')
     desktop.keys('alt+g', 'l')
-    desktop.keys('ctrl+f')                              # closes the search bar
+    desktop.keys('ctrl+f')  # closes the search bar
 
 
 def links(desktop):
     """From a produced batch to its Fetch in frame 321, and from the next fetched batch to its Produce"""
     desktop.open(TROUBLE)
-    desktop.keys('ctrl+f', 'shift+Tab', 's', *['shift+Tab'] * 3, 'Down', *['Tab'] * 4)      # a string in the details
+    desktop.keys('ctrl+f', 'shift+Tab', 's', *['shift+Tab'] * 3, 'Down', *['Tab'] * 4)  # a string in the details
     follow_link(desktop, 'Fetched in: 321')
     desktop.keys('ctrl+f', 'ctrl+a')
     follow_link(desktop, 'Produced in')
@@ -187,7 +220,7 @@ def open_preferences(desktop):
     window = desktop.tall_window('Preferences')
     desktop.focus(window)
     desktop.write('Protocols')
-    desktop.expect(window, 'Display hidden', '800x100+0+0')     # without a pause, the next word would continue this one
+    desktop.expect(window, 'Display hidden', '800x100+0+0')  # without a pause, the next word would continue this one
     desktop.keys('Right')
     desktop.write('Kafka')
     return window
@@ -196,8 +229,11 @@ def open_preferences(desktop):
 def preferences(desktop):
     """The preferences, with the button for the table of topics"""
     desktop.open(TROUBLE)
-    return open_preferences(desktop), ['Dissectors for record keys and values', 'Response time of slow responses',
-                                       'Maximum number of rows in statistics']
+    return open_preferences(desktop), [
+        'Dissectors for record keys and values',
+        'Response time of slow responses',
+        'Maximum number of rows in statistics',
+    ]
 
 
 def colours(desktop):
@@ -226,11 +262,26 @@ def logs(desktop):
 
 
 # Neighbors with the same capture share a start of Wireshark.
-WINDOWS = {'packets': packets, 'lag': lag, 'finding': finding, 'diagnosis-window': diagnosis_window, 'counts': counts,
-           'export-objects': export_objects, 'flow-graph': flow_graph, 'preferences': preferences, 'colours': colours,
-           'links': links, 'diagnosis-numbers': diagnosis_numbers, 'ignored-frame': ignored_frame,
-           'diagnosis-updates': diagnosis_updates, 'tree': tree, 'response-times': response_times, 'tls': encrypted,
-           'interfaces': interfaces, 'logs': logs}
+WINDOWS = {
+    'packets': packets,
+    'lag': lag,
+    'finding': finding,
+    'diagnosis-window': diagnosis_window,
+    'counts': counts,
+    'export-objects': export_objects,
+    'flow-graph': flow_graph,
+    'preferences': preferences,
+    'colours': colours,
+    'links': links,
+    'diagnosis-numbers': diagnosis_numbers,
+    'ignored-frame': ignored_frame,
+    'diagnosis-updates': diagnosis_updates,
+    'tree': tree,
+    'response-times': response_times,
+    'tls': encrypted,
+    'interfaces': interfaces,
+    'logs': logs,
+}
 
 
 def main():
@@ -249,11 +300,11 @@ def main():
                 with open(os.path.join(chosen.pictures, name + '.png'), 'wb') as file:
                     file.write(desktop.picture(window))
             found = desktop.text(window, *parts)
-            if not all(plain(text) in found for text in texts):     # Wireshark may have waited for another program
+            if not all(plain(text) in found for text in texts):  # Wireshark may have waited for another program
                 time.sleep(SECOND_LOOK)
                 found = desktop.text(window, *parts)
             if chosen.pictures:
-                desktop.close()                                     # the next picture shows no traces of this one
+                desktop.close()  # the next picture shows no traces of this one
             for text in texts:
                 report.check(plain(text) in found, '%s: "%s" can\'t be read there: %s' % (name, text, found))
     report.end()

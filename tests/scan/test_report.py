@@ -103,7 +103,7 @@ def test_first_screen_of_a_growing_lag(open_report):
     fills = page.locator('.point, .point path').evaluate_all('all => all.map(one => getComputedStyle(one).fill)')
     colors = [[int(part) for part in re.findall(r'\d+', fill)[:3]] for fill in set(fills) if fill.startswith('rgb')]
     assert len(colors) > 5 and not [(red, green, blue) for red, green, blue in colors if red > max(green, blue)]
-    assert 'MEMBER_ID_REQUIRED' in page.inner_text('#errors .single') and not page.locator('#errors .chart').count()
+    assert page.locator('#rebalances .single').count() and not page.locator('#rebalances .chart').count()
 
 
 def test_names_stay_text_and_secrets_stay_out(open_report, tmp_path, monkeypatch):

@@ -11,34 +11,68 @@
 #define MAX_MESSAGE 200 /* bytes of a broker's error message */
 
 /* The advice may be followed by further members. */
-#define ERROR_CAUSE(cause_name, cause_title, cause_filter, ...) \
-    { .name = (cause_name),                                     \
-      .title = (cause_title),                                   \
-      .advice = __VA_ARGS__,                                    \
-      .filter = (cause_filter),                                 \
-      .explains = KAFKA_REJECTED,                               \
-      .is_by_outcome = true,                                    \
-      .placement = KAFKA_ELSEWHERE }
+#define OF_ERROR_CODES .explains = KAFKA_REJECTED, .is_by_outcome = true, .placement = KAFKA_ELSEWHERE
 
-static kafka_cause data_loss = ERROR_CAUSE(
-    "data_loss", "Records are missing or damaged", "(kafka.expert.data_loss || kafka.error == 45)",
-    "Check the broker's log and disks, the retention of the topic, and whether there was an unclean leader election.");
-static kafka_cause access_denied =
-    ERROR_CAUSE("access_denied", "Authentication or authorization failed", "kafka.expert.access_denied",
-                "Compare the client's principal with the output of kafka-acls.sh --bootstrap-server HOST:PORT --list. "
-                "The broker's authorizer log names the denied operation.");
-static kafka_cause fenced = ERROR_CAUSE(
-    "fenced", "Sender is fenced or not a member", "kafka.expert.fenced",
-    "The coordinator has removed the member, or gone on without it. Look in the client's log for a pause or a poll "
-    "that came later than max.poll.interval.ms.",
-    .id = KAFKA_CAUSE_FENCED);
-static kafka_cause other_error = ERROR_CAUSE(
-    "error_code", "Request was rejected", "(kafka.expert.error_code || kafka.error == 1)",
-    "Look for the reason in the broker's log, and in the ErrorMessage field of the response if it has one.");
-static kafka_cause retriable =
-    ERROR_CAUSE("retriable_error", "Retriable error", "(kafka.expert.retriable_error || kafka.error == 14)",
-                "Clients retry this, and it is normal for a moment after a leader change or for a new topic. If it "
-                "lasts, check the topic with kafka-topics.sh --bootstrap-server HOST:PORT --describe --topic TOPIC.");
+static kafka_cause data_loss = {
+    .area = KAFKA_AREA_BROKERS,
+    .on_wire = "An error that means missing or damaged records, and that no retry mends",
+    .chart = KAFKA_CHART_ERRORS,
+    .name = "data_loss",
+    .title = "Records are missing or damaged",
+    .advice = "Check the broker's log and disks, the retention of the topic, and whether there was an unclean leader "
+              "election.",
+    .filter = "(kafka.expert.data_loss || kafka.error == 45)",
+    OF_ERROR_CODES,
+};
+
+static kafka_cause access_denied = {
+    .area = KAFKA_AREA_BROKERS,
+    .on_wire = "An authentication or authorization error",
+    .chart = KAFKA_CHART_ERRORS,
+    .name = "access_denied",
+    .title = "Authentication or authorization failed",
+    .advice = "Compare the client's principal with the output of kafka-acls.sh --bootstrap-server HOST:PORT --list. "
+              "The broker's authorizer log names the denied operation.",
+    .filter = "kafka.expert.access_denied",
+    OF_ERROR_CODES,
+};
+
+static kafka_cause fenced = {
+    .id = KAFKA_CAUSE_FENCED,
+    .area = KAFKA_AREA_BROKERS,
+    .on_wire = "An error that means that another instance has taken over",
+    .chart = KAFKA_CHART_ERRORS,
+    .name = "fenced",
+    .title = "Sender is fenced or not a member",
+    .advice =
+        "The coordinator has removed the member, or gone on without it. Look in the client's log for a pause or a poll "
+        "that came later than max.poll.interval.ms.",
+    .filter = "kafka.expert.fenced",
+    OF_ERROR_CODES,
+};
+
+static kafka_cause other_error = {
+    .area = KAFKA_AREA_BROKERS,
+    .on_wire = "Any other error, with the broker's message unless it may repeat a secret",
+    .chart = KAFKA_CHART_ERRORS,
+    .name = "error_code",
+    .title = "Request was rejected",
+    .advice = "Look for the reason in the broker's log, and in the ErrorMessage field of the response if it has one.",
+    .filter = "(kafka.expert.error_code || kafka.error == 1)",
+    OF_ERROR_CODES,
+};
+
+static kafka_cause retriable = {
+    .area = KAFKA_AREA_BROKERS,
+    .on_wire = "An error that clients retry",
+    .chart = KAFKA_CHART_ERRORS,
+    .name = "retriable_error",
+    .title = "Retriable error",
+    .advice = "Clients retry this, and it is normal for a moment after a leader change or for a new topic. If it "
+              "lasts, check the topic with kafka-topics.sh --bootstrap-server HOST:PORT --describe --topic TOPIC.",
+    .filter = "(kafka.expert.retriable_error || kafka.error == 14)",
+    OF_ERROR_CODES,
+};
 
 #define REPLICA_ADVICE                                                                                              \
     "Fewer replicas are in sync than min.insync.replicas requires. Bring the missing brokers back, and check that " \
