@@ -19,6 +19,7 @@ INCIDENTS = csv.DictReader((FOLDER / 'truth.tsv').read_text(encoding='utf-8').sp
 CAPTURES = {one['file']: (FOLDER / one['file'], one['options'].replace(' ', '').split()) for one in INCIDENTS} | {
     name: (path, []) for name, path in kafkatest.captures().items()
 }
+NOT_ENOUGH_REPLICAS = 19
 OF_CAPTURE = {'dropped_packets', 'late_segments', 'not_analyzed', 'one_direction', 'snaplen', 'tls_not_decrypted'}
 
 
@@ -97,3 +98,14 @@ def test_a_pause_is_one_line_when_it_begins_and_one_when_it_ends(tmp_path):
     text = replaying.run('--only-pass', '-zkafka,follow,json', written(net, tmp_path))
     events = [(one['event'], one['cause']) for one in map(json.loads, text.splitlines())]
     assert events == [('began', 'broker_pause'), ('ended', 'broker_pause')]
+
+
+def test_a_failing_partition_is_told_from_a_failing_topic(tmp_path):
+    net = Traffic()
+    client = net.connect()
+    for _ in range(15):
+        client.produce(batch(), partition=0, error=NOT_ENOUGH_REPLICAS).produce(batch(), partition=1)
+        net.pause(1000)
+    page = ' '.join(replaying.page(written(net, tmp_path)).split())
+    assert 'could not write to part of orders for 14 s' in page
+    assert 'other partitions kept working' in page

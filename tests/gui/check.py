@@ -69,13 +69,14 @@ def diagnosis_window(desktop):
     return (
         window,
         [
+            'Access to the topic is denied',
             '1201 frames in 41.4 s',
             '2 errors',
             '1. [error] Authentication or authorization failed',
             'java-denied',
             'kafka-acls.sh',
         ],
-        '870x330+0+0',
+        '870x500+0+0',
     )
 
 
@@ -98,13 +99,13 @@ def diagnosis_updates(desktop):
     desktop.focus(main_window)
     desktop.keys('ctrl+r')
     desktop.focus(window)
-    desktop.expect(window, 'Cannot connect to localhost:9097')
+    desktop.expect(window, 'cannot connect to localhost:9097')
     desktop.focus(main_window)
     desktop.click_word(open_preferences(desktop), 'causes')
     desktop.keys('Return')
     desktop.focus(window)
     desktop.expect(window, 'Client makes no progress')
-    return window, ['69 frames'], HEAD
+    return window, ['69 frames'], '870x250+0+0'
 
 
 def open_rejections(desktop):

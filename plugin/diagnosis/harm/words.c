@@ -8,6 +8,19 @@
 
 #include "diagnosis/core/analyzer.h"
 
+static bool
+has_partitions(const kafka_episode *episode)
+{
+    return episode->activity == KAFKA_WRITE || episode->activity == KAFKA_READ || episode->activity == KAFKA_REPLICATE;
+}
+
+/* Its own partition is not named, because others may have failed too. */
+static bool
+is_partial(const kafka_episode *episode)
+{
+    return episode->others_work && has_partitions(episode);
+}
+
 static void
 append_goal(wmem_strbuf_t *text, const kafka_episode *episode, bool is_delay)
 {
@@ -34,20 +47,12 @@ append_goal(wmem_strbuf_t *text, const kafka_episode *episode, bool is_delay)
     else
         wmem_strbuf_append(text, verbs[episode->activity]);
     if (subject->topic && episode->activity != KAFKA_ADMINISTER)
-        wmem_strbuf_append_printf(text, episode->activity == KAFKA_WRITE ? " to %s" : " %s", subject->topic->name);
+        wmem_strbuf_append_printf(text, "%s %s%s", episode->activity == KAFKA_WRITE ? " to" : "",
+                                  !is_delay && is_partial(episode) ? "part of " : "", subject->topic->name);
     else if (subject->group && episode->activity == KAFKA_COMMIT)
         wmem_strbuf_append_printf(text, " the offsets of the group %s", subject->group);
-    if (subject->topic && episode->partition != KAFKA_ABSENT && episode->others_work &&
-        episode->activity != KAFKA_ADMINISTER)
-        wmem_strbuf_append_printf(text, "-%d", episode->partition);
     if (last->name)
         wmem_strbuf_append_printf(text, " as %s", last->name);
-}
-
-static bool
-has_partitions(const kafka_episode *episode)
-{
-    return episode->activity == KAFKA_WRITE || episode->activity == KAFKA_READ || episode->activity == KAFKA_REPLICATE;
 }
 
 /* Rejections are counted for each partition, so the topic may have had more. */
@@ -104,8 +109,8 @@ kafka_describe_harm(wmem_allocator_t *scope, const kafka_episode *episode)
         wmem_strbuf_append_printf(text, is_delay ? " (%u delays%s)" : " in total (%u times%s)", episode->count,
                                   is_of_partition(episode) ? " in one partition" : "");
     wmem_strbuf_append(text, ending_of(episode, is_delay));
-    if (episode->others_work && !is_delay && has_partitions(episode))
-        wmem_strbuf_append(text, "; some other partitions kept working");
+    if (!is_delay && is_partial(episode))
+        wmem_strbuf_append(text, "; other partitions kept working");
     return wmem_strbuf_finalize(text);
 }
 
