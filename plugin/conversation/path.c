@@ -53,6 +53,8 @@ read_window(kafka_direction *direction, const kafka_tcp_segment *segment)
     if (path->window_closed.frame != 0 &&
         path->oldest.attempts == 0) /* the sender has waited for the reader until now */
         wait_from_now(direction);
+    if (path->window_closed.frame != 0)
+        path->longest_stall = MAX(path->longest_stall, kafka_now.ns - path->window_closed.ns);
     if (segment->window > 0 || segment->flags & (TH_SYN | TH_FIN))
         path->window_closed = (kafka_moment){ 0 };
     else if (path->window_closed.frame == 0)
@@ -141,9 +143,18 @@ read_timestamp(kafka_path *path, const kafka_tcp_segment *segment)
 }
 
 /*
- * In merged captures of both ends, each segment appears again after the one-way delay. A timeout is longer than the
- * round trip, and gives the segment a new timestamp.
+ * In merged captures of both ends, each segment appears again after the one-way delay, and both parts of the round trip
+ * are long. A timeout is longer than the round trip.
  */
+static int64_t
+shortest_timeout(const kafka_direction *direction)
+{
+    int64_t shorter = MIN(direction->path.round_trip, direction->peer->path.round_trip);
+
+    return CLAMP(MIN(kafka_round_trip(direction), 4 * shorter), KAFKA_MIN_TIMEOUT, MAX_ACK_DELAY);
+}
+
+/* `is_fresh`: see read_timestamp(). */
 static kafka_segment_kind
 classify(const kafka_direction *direction, const kafka_tcp_segment *segment, uint64_t position, bool is_fresh)
 {
@@ -166,7 +177,7 @@ classify(const kafka_direction *direction, const kafka_tcp_segment *segment, uin
 
     bool is_oldest = position <= direction->acknowledged && end > direction->acknowledged;
     int64_t since = !is_oldest ? path->last_sent : stall->attempts > 0 ? stall->last.ns : stall->since.ns;
-    if (is_fresh && kafka_now.ns - since >= CLAMP(kafka_round_trip(direction), KAFKA_MIN_TIMEOUT, MAX_ACK_DELAY))
+    if (is_fresh && kafka_now.ns - since >= shortest_timeout(direction))
         return KAFKA_TIMED_OUT_SEGMENT;
     if (end > direction->acknowledged && position < path->sacked_end && position >= path->resent_end)
         return KAFKA_REQUESTED_SEGMENT;
@@ -195,6 +206,7 @@ count_loss(kafka_direction *direction, uint64_t position, uint32_t length)
     }
     stall->last = kafka_now;
     stall->last_length = length;
+    path->longest_stall = MAX(path->longest_stall, kafka_now.ns - stall->since.ns);
 }
 
 void

@@ -41,6 +41,7 @@ typedef struct {
     uint64_t unseen_end;        /* after the last bytes that were skipped on the way to the point of capture */
     uint32_t unseen_length;     /* their number */
     uint32_t largest_window;    /* that the receiver has offered, in bytes; 0: unknown, because a SYN is missing */
+    int64_t longest_stall;      /* for which bytes have waited for retransmissions or a zero window */
     kafka_moment window_closed; /* the first zero window of the receiver, while it lasts; else zero */
 
     /* Private */

@@ -8,11 +8,26 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import replaying
 from kafkatraffic import Traffic
 
+ABOUT_THE_CAPTURE = {'duplicate_packets'}
+
 
 def findings(build, faulty, folder, *options):
     net = Traffic()
     net.write(folder / 'traffic.pcap', build(net, faulty) or 262144)
     return replaying.findings(folder / 'traffic.pcap', *options)
+
+
+def verdict(build, faulty, folder):
+    return sorted((f['cause'], f['severity']) for f in findings(build, faulty, folder) if f['cause'] not in ABOUT_THE_CAPTURE)
+
+
+def with_tripled_packets(build):
+    def build_tripled(net, faulty):
+        snapshot_length = build(net, faulty)
+        net.triple()
+        return snapshot_length
+
+    return build_tripled
 
 
 def scenario(*phrases):
@@ -24,8 +39,12 @@ def scenario(*phrases):
             assert first['cause'] == build.__name__
             assert first['advice']
             for phrase in phrases:
-                assert phrase in first['summary'] + first['evidence']
+                assert phrase in first['summary'] + first['evidence'], (phrase, first['summary'], first['evidence'])
             assert build.__name__ not in [finding['cause'] for finding in findings(build, False, tmp_path)]
+            tripled = with_tripled_packets(build)
+            for faulty in (True, False) if build.__name__ not in ABOUT_THE_CAPTURE else ():
+                once, thrice = verdict(build, faulty, tmp_path), verdict(tripled, faulty, tmp_path)
+                assert once == thrice, (once, thrice)
 
         build.__globals__['test_' + build.__name__] = test
         return build

@@ -80,6 +80,51 @@ def test_loss_is_seen_at_the_receiver_and_told_from_drops_of_the_capture(tmp_pat
     assert ('packet_loss' in causes, 'dropped_packets' in causes) == (is_in_network, not is_in_network)
 
 
+@pytest.mark.parametrize('has_handshake', [True, False])
+def test_captures_of_both_ends_of_a_long_link_show_no_loss(tmp_path, has_handshake):
+    def build(net):
+        client = net.connect(late=not has_handshake)
+        for _ in range(15):
+            client.ask('Metadata', 4).answer().control(True)
+        frames, net.frames = net.frames, []
+        for frame in frames:
+            net.frames.append(frame)
+            repeat(net, frame, 120)
+
+    assert 'packet_loss' not in found(build, tmp_path)
+
+
+def test_a_repeat_with_the_same_timestamp_is_a_copy(tmp_path):
+    def build(net, is_retransmitted):
+        client = net.connect()
+        for tick in range(1000, 13000, 1000):
+            client.ask('Metadata', 4)
+            repeat(net, net.frames[-1], 200)
+            again = net.frames.pop()
+            add_options(net, struct.pack('>4BII', 1, 1, 8, 10, tick, 0))
+            net.frames.append(again)
+            add_options(net, struct.pack('>4BII', 1, 1, 8, 10, tick + 200 * is_retransmitted, 0))
+            client.answer()
+
+    for is_retransmitted in (True, False):
+        assert ('packet_loss' in [f['cause'] for f in findings(build, is_retransmitted, tmp_path)]) == is_retransmitted
+
+
+def test_offloaded_segments_count_as_packets(tmp_path):
+    """One of 215 packets is lost, but one of 6 captured segments."""
+
+    def build(net):
+        client = net.connect()
+        for _ in range(12):
+            for _ in range(5):
+                client.produce(batch(size=59_000))
+            client.ask('Metadata', 4)
+            repeat(net, net.frames[-1], 200)
+            client.answer()
+
+    assert 'packet_loss' not in found(build, tmp_path)
+
+
 def test_loss_with_many_hosts_is_at_the_broker(tmp_path):
     def build(net):
         for host in range(12):
@@ -150,7 +195,7 @@ def test_time_spent_retransmitting_is_not_the_brokers(tmp_path):
         repeat(net, net.frames[-1], 199, 399, 799, 1599)
         client.answer()
 
-    assert found(build, tmp_path)['slow']['summary'] == 'Slow response: 3.000 s waiting for retransmissions'
+    assert found(build, tmp_path)['slow']['summary'] == 'Slow Metadata response from broker 10.0.0.2:9092: 3.0 s waiting for retransmissions'
     net = Traffic()
     build(net)
     fields = net.run(tmp_path, '-Ykafka.time', '-Tfields', '-ekafka.time.broker', '-ekafka.time.retransmit')
@@ -179,7 +224,7 @@ def test_black_hole_at_the_receiver(tmp_path):
         client.control(True, RST)
 
     causes = found(build, tmp_path)
-    assert 'lacks 1400 bytes for 30.0 s' in causes['mtu_black_hole']['evidence']
+    assert 'waits for 1400 missing bytes for 30.0 s' in causes['mtu_black_hole']['evidence']
     assert 'dropped_packets' not in causes
 
 

@@ -232,6 +232,51 @@ def broker_pause(net, faulty):
     accept_write(producer)
 
 
+@pytest.mark.parametrize('throttle', [0, 3000])
+def test_a_quota_that_delays_responses_is_no_pause(tmp_path, throttle):
+    def build(net, _):
+        other, clients = connect(net, 1), [connect(net, 3, name).produce(batch()) for name in 'ab']
+        for client in clients:
+            client.ask('Produce', 5, Acks=1).control(False)
+        for _ in range(6):
+            net.pause(500)
+            other.produce(batch())
+        for client in clients:
+            client.answer(ThrottleTimeMs=throttle)
+
+    assert len(found(build, True, tmp_path, 'broker_pause')) == (throttle == 0)
+
+
+@pytest.mark.parametrize(('api', 'ports', 'count'), [('Heartbeat', [9092], 0), ('Metadata', [9092, 9094], 1)])
+def test_a_pause_is_one_finding_for_all_listeners_and_no_heartbeat_proves_it(tmp_path, api, ports, count):
+    def build(net, _):
+        other = connect(net, 1)
+        clients = [connect(net, 3, name, port).produce(batch()) for port in ports for name in 'ab']
+        for client in clients:
+            client.ask(api, 1).control(False)
+        for _ in range(6):
+            net.pause(500)
+            other.produce(batch())
+        for client in clients:
+            client.answer()
+
+    assert [pause['count'] for pause in found(build, True, tmp_path, 'broker_pause')] == [1] * count
+
+
+def test_copies_of_a_syn_are_no_retransmissions(tmp_path):
+    def build(net, _):
+        other = metadata(connect(net, 1))
+        connect(net, 3).produce(batch())
+        dialing = net.connect(None, HOSTS[3], late=True)
+        for wait in (5000, 1000):
+            net.pause(wait)
+            metadata(other)
+            dialing.control(True, SYN)
+        net.triple()
+
+    assert not found(build, True, tmp_path, 'broker_down')
+
+
 @pytest.mark.parametrize('sends_again', [True, False])
 def test_a_pause_in_tls_is_told_from_a_quiet_topic(tmp_path, sends_again):
     def build(net, _):

@@ -56,6 +56,7 @@ def test_each_connection_counts_once(tmp_path, options):
         'broker': '10.0.0.2:9092',
         'connections': 2,
         'failed_connections': 0,
+        'failed_tls': 0,
         'bytes_to_broker': sent,
         'bytes_from_broker': received,
         'undecrypted_bytes': sent + received,
@@ -76,6 +77,31 @@ def test_page_lists_peers_only_if_most_is_encrypted(tmp_path):
     net.connect().produce(batch(size=20_000))
     net.write(path)
     assert ' -> ' not in replaying.page(path)
+
+
+def test_page_says_whether_tcp_looks_healthy(tmp_path):
+    without_keys().write(path := tmp_path / 'traffic.pcap')
+    assert 'TCP shows 1 retransmission, 2 failed connections.' in replaying.page(path)
+    client = (net := Traffic()).connect()
+    encrypted(client, True)
+    encrypted(client, False)
+    net.write(path)
+    assert 'TCP looks healthy' in replaying.page(path)
+    acknowledged = client.next[False]
+    encrypted(client, False)
+    client.next[False] = acknowledged
+    net.pause(2000)
+    encrypted(client, False)
+    net.write(path)
+    assert 'TCP shows 1 retransmission, 1 stall.' in replaying.page(path)
+
+
+def test_failed_tls_attempts_do_not_make_a_port_encrypted(tmp_path):
+    (net := Traffic()).connect().produce(batch())
+    for _ in range(3):
+        net.connect().client_hello('kafka.test').close(by_client=False)
+    (peer,) = lines(net, tmp_path, 'peer', '--only-pass')
+    assert (peer['connections'], peer['failed_tls'], peer['encrypted']) == (4, 3, False)
 
 
 def test_dead_broker_is_a_problem_and_loses_its_partition(tmp_path):

@@ -90,6 +90,11 @@ class Traffic(kafkatest.Capture):
         client.control(True, SYN)
         client.control(False, RST | ACK)
 
+    def triple(self):
+        """Records each frame three times at the same moment, as tcpdump -i any does on a host of containers."""
+        self.frames = [frame for frame in self.frames for _ in range(3)]
+        self.pauses = {i: -1 if i % 3 else self.pauses.get(i // 3, 0) for i in range(len(self.frames))}
+
     def resolve(self, name, address=None):
         """A DNS response to the client: an IPv4 address, or NXDOMAIN."""
         question = b''.join(bytes([len(label)]) + label for label in name.encode().split(b'.')) + b'\0\0\1\0\1'

@@ -30,6 +30,14 @@ undecrypted_bytes(const kafka_connection *connection, uint64_t payload)
     return !tls->has_client_hello || tls->has_application_data || tls->client.is_lost ? payload : 0;
 }
 
+/* A plaintext listener takes a ClientHello for the size of a huge request, and closes the connection. */
+static bool
+is_failed_tls(const kafka_connection *connection)
+{
+    return connection->tls.has_client_hello && connection->closed_by != KAFKA_NOBODY &&
+           connection->from_broker->segments > 0 && payload_of(connection->from_broker) <= 1; /* a FIN counts as one */
+}
+
 static void
 on_retired(const kafka_event *event)
 {
@@ -54,7 +62,10 @@ on_retired(const kafka_event *event)
     peer->from_broker += payload_of(broker);
     peer->undecrypted += undecrypted;
     peer->retransmissions += client->path.retransmissions + broker->path.retransmissions;
-    peer->is_encrypted |= connection->tls.is_used || undecrypted > 0;
+    peer->failed_tls += is_failed_tls(connection);
+    peer->resets += connection->is_established && connection->is_reset && connection->closed_by == KAFKA_BROKER;
+    peer->stalls += MAX(client->path.longest_stall, broker->path.longest_stall) > kafka_slow_ms * KAFKA_MILLISECOND;
+    peer->is_encrypted |= (connection->tls.is_used && !is_failed_tls(connection)) || undecrypted > 0;
 }
 
 const kafka_analyzer kafka_peers_analyzer = { .is_no_explanation = true, .on_retired = on_retired };
@@ -100,6 +111,9 @@ append_peer(GString *page, const kafka_peer *peer)
                            peer->connections, KAFKA_PLURAL(peer->connections));
     if (peer->failed_connections > 0)
         g_string_append_printf(page, " (%" PRIu64 " failed)", peer->failed_connections);
+    if (peer->failed_tls > 0)
+        g_string_append_printf(page, " (%" PRIu64 " failed TLS attempt%s)", peer->failed_tls,
+                               KAFKA_PLURAL(peer->failed_tls));
     append_size(page, peer->to_broker, "out");
     append_size(page, peer->from_broker, "in");
     if (peer->retransmissions > 0)
@@ -108,19 +122,64 @@ append_peer(GString *page, const kafka_peer *peer)
     g_string_append_c(page, '\n');
 }
 
+static void
+append_count(GString *faults, uint64_t count, const char *name)
+{
+    if (count > 0)
+        g_string_append_printf(faults, "%s%" PRIu64 " %s%s", faults->len ? ", " : "", count, name, KAFKA_PLURAL(count));
+}
+
+/* Such as a pause of a broker, which no counter of a connection shows. */
+static bool
+has_alarm(void)
+{
+    for (const kafka_finding *finding = kafka_first_finding(); finding; finding = kafka_table_next(finding))
+        if (finding->severity > KAFKA_NOTE && !finding->cause->limits_verdict)
+            return true;
+    return false;
+}
+
+static void
+append_health(GString *page, const kafka_peer *sum)
+{
+    GString *faults = g_string_new(NULL);
+
+    append_count(faults, sum->retransmissions, "retransmission");
+    append_count(faults, sum->stalls, "stall");
+    append_count(faults, sum->failed_connections, "failed connection");
+    append_count(faults, sum->failed_tls, "failed TLS attempt");
+    append_count(faults, sum->resets, "reset");
+    if (faults->len > 0)
+        g_string_append_printf(page, "TCP shows %s.\n", faults->str);
+    else if (sum->to_broker == 0 || sum->from_broker == 0)
+        g_string_append(page, "Data flows in one direction only.\n");
+    else if (has_alarm())
+        g_string_append(page, "TCP shows no loss or refused connections.\n");
+    else
+        g_string_append(page, "TCP looks healthy: no loss, pauses or refused connections.\n");
+    g_string_free(faults, true);
+}
+
 void
 kafka_append_encrypted_peers(GString *page)
 {
     GPtrArray *all = kafka_list_peers();
-    uint64_t bytes = 0, undecrypted = 0;
+    kafka_peer sum = { 0 };
 
     for (unsigned i = 0; i < all->len; i++) {
         const kafka_peer *peer = all->pdata[i];
-        bytes += peer->to_broker + peer->from_broker;
-        undecrypted += peer->undecrypted;
+        sum.to_broker += peer->to_broker;
+        sum.from_broker += peer->from_broker;
+        sum.undecrypted += peer->undecrypted;
+        sum.retransmissions += peer->retransmissions;
+        sum.stalls += peer->stalls;
+        sum.failed_connections += peer->failed_connections;
+        sum.failed_tls += peer->failed_tls;
+        sum.resets += peer->resets;
     }
-    if (undecrypted > bytes / 2) {
-        g_string_append(page, "\nMost traffic is encrypted. TCP shows who talks to whom:\n");
+    if (sum.undecrypted > (sum.to_broker + sum.from_broker) / 2) {
+        g_string_append(page, "\nMost traffic is encrypted. ");
+        append_health(page, &sum);
         for (unsigned i = 0; i < MIN(all->len, MAX_ON_PAGE); i++)
             append_peer(page, all->pdata[i]);
         if (all->len > MAX_ON_PAGE)

@@ -16,16 +16,19 @@ typedef struct {
     kafka_moment first, last; /* packets */
     uint64_t connections;
     uint64_t failed_connections; /* the client's SYN was refused or not answered */
+    uint64_t failed_tls;         /* connections that ended after a ClientHello, without any data from the broker */
+    uint64_t resets;             /* of established connections, from the side of the broker */
     uint64_t to_broker, from_broker;
     uint64_t undecrypted; /* of these bytes */
     uint64_t retransmissions;
-    bool is_encrypted; /* any of the connections uses TLS */
+    uint64_t stalls;   /* connections on which bytes have waited long for a retransmission or a zero window */
+    bool is_encrypted; /* any of the connections uses TLS, apart from `failed_tls` */
 } kafka_peer;
 
 /** Once the capture has ended: all kafka_peer, the busiest first. To be freed with g_ptr_array_unref(). */
 GPtrArray *kafka_list_peers(void);
 
-/** Appends the busiest ones to the page, if most bytes are not decrypted. */
+/** If most bytes are not decrypted, appends to the page whether TCP looks healthy, and the busiest ones. */
 void kafka_append_encrypted_peers(GString *page);
 
 #endif

@@ -208,6 +208,7 @@ print_peers(void)
         dump_string(&dumper, "broker", peer->broker->label);
         dump_number(&dumper, "connections", peer->connections);
         dump_number(&dumper, "failed_connections", peer->failed_connections);
+        dump_number(&dumper, "failed_tls", peer->failed_tls);
         dump_number(&dumper, "bytes_to_broker", peer->to_broker);
         dump_number(&dumper, "bytes_from_broker", peer->from_broker);
         dump_number(&dumper, "undecrypted_bytes", peer->undecrypted);
