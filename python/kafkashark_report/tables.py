@@ -81,7 +81,7 @@ def peers(data: Database) -> list[Row]:
                 sum(bytes_to_broker) as to_broker, sum(bytes_from_broker) as from_broker,
                 to_broker + from_broker as bytes, sum(undecrypted_bytes) as undecrypted,
                 sum(retransmissions) as retransmissions, bool_or(encrypted) as encrypted, min(begin_ms) as begin_ms,
-                max(end_ms) as end_ms, count(*) as parts
+                max(end_ms) as end_ms, count(*) as parts, sum(failed_tls) as failed_tls
             from outcomes where type = 'peer' group by client, broker)
         order by bytes desc, client, broker limit {MAX_ROWS}
     """)

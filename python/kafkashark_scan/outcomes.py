@@ -32,6 +32,7 @@ SCHEMA = pyarrow.schema(
         ('time', TIME),
         ('end_time', TIME),
         ('encrypted', pyarrow.bool_()),
+        ('failed_tls', pyarrow.int64()),  # older files lack it
     ]
 )
 EPOCH = datetime.fromtimestamp(0, UTC)
@@ -117,7 +118,11 @@ def prune(dataset: Dataset) -> None:
 
 def table_of(dataset: Dataset, diagnosis: Diagnosis) -> pyarrow.Table:
     with dataset.filesystem.open(dataset.name(f'{OUTCOMES}/{diagnosis.name}'), 'rb') as file:
-        return pyarrow.parquet.ParquetFile(file).read(use_threads=False)
+        table = pyarrow.parquet.ParquetFile(file).read(use_threads=False)
+    for field in SCHEMA:
+        if field.name not in table.column_names:
+            table = table.append_column(field, pyarrow.nulls(len(table), field.type))
+    return table
 
 
 def of_captures(dataset: Dataset) -> list[pyarrow.Table]:

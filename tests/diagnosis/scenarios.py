@@ -8,7 +8,8 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import replaying
 from kafkatraffic import Traffic
 
-ABOUT_THE_CAPTURE = {'duplicate_packets'}
+# These count captured packets, or give way to the finding about copies.
+ABOUT_THE_CAPTURE = {'duplicate_packets', 'no_kafka', 'one_direction'}
 
 
 def findings(build, faulty, folder, *options):
@@ -18,7 +19,9 @@ def findings(build, faulty, folder, *options):
 
 
 def verdict(build, faulty, folder):
-    return sorted((f['cause'], f['severity']) for f in findings(build, faulty, folder) if f['cause'] not in ABOUT_THE_CAPTURE)
+    return sorted(
+        (f['cause'], f['severity']) for f in findings(build, faulty, folder) if f['cause'] not in ABOUT_THE_CAPTURE
+    )
 
 
 def with_tripled_packets(build):

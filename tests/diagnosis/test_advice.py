@@ -36,7 +36,8 @@ COMMANDS = {
 }
 ARGUMENT = r'--[a-z-]+|\S*[A-Z]{2}\b|brokers|users|preferred|unclean|describe-producers|find-hanging'
 
-# Settings of Java's clients that librdkafka's producer and consumer lack, and what must stand beside them.
+# Settings of Java's clients that librdkafka's producer and consumer lack, and what must stand beside them,
+# unless the text says that it is about the Java client or consumer.
 JAVA_ONLY = {
     'fetch.max.wait.ms': 'fetch.wait.max.ms',
     'max.poll.records': 'Java',
@@ -75,7 +76,7 @@ def test_commands_are_complete():
 def test_a_setting_of_java_has_its_counterpart(setting, companion):
     texts = [text for _, text in TEXTS if re.search(rf'(?<![.\w]){re.escape(setting)}', text)]
     assert texts
-    assert [text for text in texts if companion not in text] == []
+    assert [text for text in texts if companion not in text and 'the Java c' not in text] == []
 
 
 @pytest.mark.parametrize(

@@ -339,14 +339,14 @@ def throttled(net, faulty):
     net.connect().produce(batch(), ThrottleTimeMs=700 * faulty)
 
 
-@scenario('2.001 s at the broker')
+@scenario('Fetch response from broker 10.0.0.2:9092: 2.0 s at the broker')
 def slow(net, faulty):
     client = net.connect().ask('Fetch', 11, MaxWaitMs=0 if faulty else 2000)
     net.pause(2000)
     client.answer()
 
 
-@scenario('the broker ended the connection')
+@scenario('closes the connection without answering')
 def unanswered(net, faulty):
     client = net.connect().metadata().ask('Metadata', 4)
     if not faulty:

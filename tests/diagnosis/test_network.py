@@ -195,7 +195,10 @@ def test_time_spent_retransmitting_is_not_the_brokers(tmp_path):
         repeat(net, net.frames[-1], 199, 399, 799, 1599)
         client.answer()
 
-    assert found(build, tmp_path)['slow']['summary'] == 'Slow Metadata response from broker 10.0.0.2:9092: 3.0 s waiting for retransmissions'
+    assert (
+        found(build, tmp_path)['slow']['summary']
+        == 'Slow Metadata response from broker 10.0.0.2:9092: 3.0 s waiting for retransmissions'
+    )
     net = Traffic()
     build(net)
     fields = net.run(tmp_path, '-Ykafka.time', '-Tfields', '-ekafka.time.broker', '-ekafka.time.retransmit')
@@ -205,7 +208,7 @@ def test_time_spent_retransmitting_is_not_the_brokers(tmp_path):
 # ------------------------------------------------------------------------------------------------------------------ MTU
 
 
-@scenario('from 10.0.0.1 to 10.0.0.2 are dropped', '1400 bytes is sent again 3 times')
+@scenario('from 10.0.0.1 to 10.0.0.2 are dropped', '1400 bytes is retransmitted 3 times')
 def mtu_black_hole(net, faulty):
     client = net.connect().metadata()
     start, (first, _) = send_segments(client, True, client.produce_bytes(batch(size=1500)))

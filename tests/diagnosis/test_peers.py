@@ -87,6 +87,7 @@ def test_page_says_whether_tcp_looks_healthy(tmp_path):
     encrypted(client, False)
     net.write(path)
     assert 'TCP looks healthy' in replaying.page(path)
+    client.control(True)
     acknowledged = client.next[False]
     encrypted(client, False)
     client.next[False] = acknowledged

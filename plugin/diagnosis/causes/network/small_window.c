@@ -148,13 +148,14 @@ advice_for(const kafka_client *client, bool is_from_client)
 {
     if (is_from_client)
         return kafka_for_library(
-            client, REQUEST_ADVICE("the client's send.buffer.bytes", "-1"),
+            client, REQUEST_ADVICE("the Java client's send.buffer.bytes", "-1"),
             REQUEST_ADVICE("the client's socket.send.buffer.bytes", "0 in the client and -1 in the broker"),
             REQUEST_ADVICE("the client's send.buffer.bytes (librdkafka: socket.send.buffer.bytes)",
                            "-1 (librdkafka: 0)"));
     return kafka_for_library(
         client,
-        RESPONSE_ADVICE("the client's receive.buffer.bytes (followers: replica.socket.receive.buffer.bytes)", "-1"),
+        RESPONSE_ADVICE("the Java client's receive.buffer.bytes (followers: replica.socket.receive.buffer.bytes)",
+                        "-1"),
         RESPONSE_ADVICE("the client's socket.receive.buffer.bytes", "0 in the client and -1 in the broker"),
         ANY_RESPONSE_ADVICE);
 }

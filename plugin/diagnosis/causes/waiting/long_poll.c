@@ -42,8 +42,8 @@ report(const kafka_event *event, const connection_state *state)
     const char *api = kafka_api_name(event->message->exchange->api_key);
     kafka_occurrence found = kafka_occurrence_of_run(&state->waits, &behind_long_poll);
 
-    found.advice =
-        kafka_for_library(found.subject.client, ADVICE("fetch.max.wait.ms"), ADVICE("fetch.wait.max.ms"), NULL);
+    found.advice = kafka_for_library(found.subject.client, ADVICE("the Java consumer's fetch.max.wait.ms"),
+                                     ADVICE("fetch.wait.max.ms"), NULL);
     kafka_add_evidence(&found,
                        "The request in frame %u follows the Fetch in frame %u (MaxWaitMs %d) on the same connection, "
                        "and is answered %.0f ms after it. %" PRIu64 " such wait%s cost %.1f s.",

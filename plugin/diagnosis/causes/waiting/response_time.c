@@ -10,11 +10,9 @@
 /* A single slow response is normal, for example while a coordinator loads. Many are a warning, whoever gets them. */
 #define MIN_REPEATS 10
 
-#define TRANSFER_ADVICE(settings)                                                                              \
-    "Look for retransmissions and zero windows (tcp.analysis.flags). On a link with a long round trip, raise " \
-    "the client's " settings ", and the broker's socket.*.buffer.bytes."
-#define JAVA_BUFFERS       "send.buffer.bytes and receive.buffer.bytes"
-#define LIBRDKAFKA_BUFFERS "socket.send.buffer.bytes and socket.receive.buffer.bytes"
+#define TRANSFER_ADVICE(settings)                                                                        \
+    "Look for retransmissions and zero windows (tcp.analysis.flags). On a link with a long round trip, " \
+    "raise " settings ", and the broker's socket.*.buffer.bytes."
 
 #define UNANSWERED_ADVICE(setting)                                                                            \
     "Look in the broker's log for a restart, a pause or a rejected request at this time; a proxy in between " \
@@ -77,8 +75,11 @@ advice_for(const kafka_connection *connection, unsigned part)
     if (part == KAFKA_RETRANSMIT_TIME)
         return LOSS_ADVICE;
     if (part != KAFKA_BROKER_TIME)
-        return kafka_for_library(connection->client, TRANSFER_ADVICE(JAVA_BUFFERS), TRANSFER_ADVICE(LIBRDKAFKA_BUFFERS),
-                                 TRANSFER_ADVICE(JAVA_BUFFERS " (librdkafka: " LIBRDKAFKA_BUFFERS ")"));
+        return kafka_for_library(
+            connection->client, TRANSFER_ADVICE("the Java client's send.buffer.bytes and receive.buffer.bytes"),
+            TRANSFER_ADVICE("the client's socket.send.buffer.bytes and socket.receive.buffer.bytes"),
+            TRANSFER_ADVICE("the client's send.buffer.bytes and receive.buffer.bytes (librdkafka: "
+                            "socket.send.buffer.bytes and socket.receive.buffer.bytes)"));
     return kafka_is_only_broker(kafka_broker_of(connection))
                ? "Compare RequestQueueTimeMs and LocalTimeMs in the broker's metrics: they point to num.io.threads and "
                  "the disk."

@@ -50,7 +50,7 @@ end_stall(const kafka_event *event, connection_state *state, int64_t end)
     found.advice = kafka_for_library(
         found.subject.client,
         BUSY_ADVICE
-        "With group.protocol=classic, the consumer reads only during poll(), so poll more often, with a lower "
+        "With group.protocol=classic, the Java consumer reads only during poll(), so poll more often, with a lower "
         "max.poll.records. A larger receive.buffer.bytes bridges short pauses.",
         "librdkafka reads in a background thread, so the whole process is probably paused: look for CPU throttling and "
         "swapping. A larger socket.receive.buffer.bytes bridges short pauses.",
