@@ -158,6 +158,18 @@ def test_a_stalled_write_recovers_at_a_new_leader(net, written, partition, outco
     assert [episode['outcome'] for episode in episodes(written())] == [outcome]
 
 
+def test_a_stalled_response_recovers_on_a_new_connection(net, written):
+    old = net.connect().fetch(0).ask('Fetch', 11, MaxWaitMs=500)
+    response, start = old.response_bytes(), old.next[False]
+    for second in range(20):
+        old.next[False] = start
+        old.send(False, response)
+        if second == 15:
+            net.connect().fetch(0)
+        net.pause(1000)
+    assert [episode['outcome'] for episode in episodes(written())] == ['recovered']
+
+
 def test_one_server_error_in_a_fetch_is_retried(net, written):
     net.connect().fetch(0, ErrorCode=SERVER_ERROR).fetch(0, Records=batch(), HighWatermark=1)
     assert [episode['outcome'] for episode in episodes(written())] == ['recovered']

@@ -13,8 +13,9 @@
 #define ROUTINE_PATIENCE KAFKA_MINUTE
 
 typedef struct {
-    bool names_topics; /* the last Metadata request */
-    bool aborts;       /* the last EndTxn request */
+    bool names_topics;   /* the last Metadata request */
+    bool aborts;         /* the last EndTxn request */
+    kafka_goal answered; /* of the last response, which may still be on its way */
 } connection_state;
 
 /* A wait for TCP, by the goal of the request that it holds up. */
@@ -154,18 +155,28 @@ goal_at_broker(kafka_goal whole, const kafka_connection *connection)
     return whole;
 }
 
+static kafka_goal
+goal_of_request(const kafka_connection *connection, kafka_goal whole, const kafka_request *request)
+{
+    return request && request->topic && is_by_partition(whole.activity)
+               ? kafka_goal_of_partition(whole.activity, whole.client, request->topic, request->partition)
+               : goal_at_broker(whole, connection);
+}
+
 static void
 on_setback(const kafka_event *event)
 {
-    const kafka_request *request = event->connection ? event->connection->outstanding : NULL;
+    const connection_state *state = event->state;
 
-    if (event->setback->kind != KAFKA_UNDELIVERED || !request)
+    if (event->setback->kind != KAFKA_UNDELIVERED || !state)
         return;
 
-    kafka_goal goal = kafka_goal_of(event->connection, request->exchange);
-    goal = request->topic && is_by_partition(goal.activity)
-               ? kafka_goal_of_partition(goal.activity, goal.client, request->topic, request->partition)
-               : goal_at_broker(goal, event->connection);
+    const kafka_request *request = event->connection->outstanding;
+    kafka_goal goal =
+        request ? goal_of_request(event->connection, kafka_goal_of(event->connection, request->exchange), request)
+                : state->answered;
+    if (!goal.client)
+        return;
     *(obstacle *)kafka_table_get(&obstacles, kafka_key_of_goal(goal)) =
         (obstacle){ event->episode->goal, kafka_ref(event->connection), event->episode->began.frame };
 }
@@ -272,6 +283,7 @@ on_response(const kafka_event *event)
 
     kafka_goal goal = kafka_goal_of(event->connection, exchange);
     kafka_progress *progress = kafka_progress_of(event->connection->client);
+    ((connection_state *)event->state)->answered = goal_of_request(event->connection, goal, event->request);
     for (const kafka_error_row *error = message->errors; error; error = error->next) {
         if (error->is_forwarded || kafka_is_expected_error(exchange, error->code))
             continue;
