@@ -138,12 +138,15 @@ match_shelves(kafka_shelf *findings, kafka_shelf *episodes, const kafka_episode 
     }
 }
 
+/* The worst comes first, and of equal ones the latest. */
 static int
 compare_harm(const void *first, const void *second)
 {
     const kafka_episode *a = *(const kafka_episode *const *)first, *b = *(const kafka_episode *const *)second;
 
-    return kafka_is_worse(b, a) - kafka_is_worse(a, b);
+    if (kafka_is_worse(a, b))
+        return -1;
+    return kafka_is_worse(b, a) || kafka_key_of(b)->number > kafka_key_of(a)->number ? 1 : -1;
 }
 
 GHashTable *

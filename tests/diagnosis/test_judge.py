@@ -1,0 +1,100 @@
+"""Which finding explains which, and which findings are one entry.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import pathlib
+import re
+
+import pytest
+
+import replaying
+from kafkatraffic import Traffic, batch
+from scenarios import findings
+
+NOT_LEADER_OR_FOLLOWER, TOPIC_AUTHORIZATION_FAILED, FENCED_INSTANCE_ID = 6, 29, 82
+DIAGNOSIS = pathlib.Path(__file__).parents[2] / 'plugin' / 'diagnosis'
+
+
+def by_cause(build, folder):
+    return {finding['cause']: finding for finding in findings(lambda net, _: build(net), True, folder)}
+
+
+def page_of(net, folder):
+    net.write(folder / 'traffic.pcap', 262144)
+    return replaying.page(folder / 'traffic.pcap')
+
+
+def test_each_place_in_the_graph_of_symptoms_has_one_cause():
+    places = re.findall(r'KAFKA_CAUSE_(\w+),', (DIAGNOSIS / 'core' / 'symptoms.h').read_text())
+    source = ''.join(path.read_text() for path in DIAGNOSIS.rglob('*.c'))
+    assert sorted(re.findall(r'[.>]id = KAFKA_CAUSE_(\w+)', source)) == sorted(set(places) - {'UNRELATED'})
+
+
+@pytest.mark.parametrize('is_fenced_first', [True, False])
+def test_fencing_explains_only_the_rereading_after_it(tmp_path, is_fenced_first):
+    def build(net):
+        client = net.connect().join(1)
+        for turn in range(8):
+            if turn == (0 if is_fenced_first else 7):
+                client.heartbeat(error=FENCED_INSTANCE_ID)
+            client.fetch(7, HighWatermark=20, Records=batch(20))
+            net.pause(1200)
+
+    found = by_cause(build, tmp_path)
+    assert found['stuck_offset'].get('symptom_of') == ('fenced' if is_fenced_first else None)
+    assert (found['stuck_offset']['advice'] == found['fenced']['advice']) == is_fenced_first
+
+
+@pytest.mark.parametrize('throttle_ms', [6000, 0])
+def test_a_throttle_explains_its_zero_window(tmp_path, throttle_ms):
+    def build(net):
+        client = net.connect().produce(batch(), ThrottleTimeMs=throttle_ms)
+        client.send(True, client.produce_bytes(batch()))
+        for _ in range(6):
+            client.control(False, window=0)
+            net.pause(990)
+        client.control(False)
+        client.answer(Responses=[{'Name': 'orders', 'PartitionResponses': [{}]}])
+
+    assert ('no_progress' in by_cause(build, tmp_path)) == (throttle_ms == 0)
+
+
+def test_an_earlier_mistake_does_not_take_the_harm_of_refused_connections(tmp_path):
+    def build(net):
+        for _ in range(3):
+            client = net.connect()
+            client.send(True, b'\x16\3\3\0\x64\1' + bytes(99))
+            client.close(by_client=False)
+        net.pause(4000)
+        served = net.connect(late=True).produce(batch())
+        net.pause(4000)
+        served.produce(batch())
+        for _ in range(15):
+            net.refuse()
+            net.pause(1000)
+
+    found = by_cause(build, tmp_path)
+    assert found['tls_on_plaintext']['end_time'] < found['connection_failed']['time']
+    assert found['connection_failed']['harm_ms'] < 15000
+
+
+def test_the_filter_of_an_entry_covers_all_its_clients(tmp_path):
+    net = Traffic()
+    for name in 'abc':
+        net.connect(name).produce(batch(), error=TOPIC_AUTHORIZATION_FAILED)
+    [display_filter] = re.findall(r'Filter: +(.*)', page_of(net, tmp_path))
+    streams = net.run(tmp_path, '-Y', display_filter, '-Tfields', '-etcp.stream')
+    assert streams.split() == ['0', '1', '2']
+
+
+def test_two_swapped_ports_are_one_entry(tmp_path):
+    brokers = (('10.0.0.2', 9092), ('10.0.0.2', 9093))
+    net = Traffic()
+    clients = [net.connect(port=port).metadata(brokers, leaders=(1, 2)) for _, port in brokers]
+    for _ in range(5):
+        for partition, client in enumerate(clients):
+            client.produce(batch(), partition, NOT_LEADER_OR_FOLLOWER).metadata(brokers, leaders=(1, 2))
+        net.pause(1000)
+    assert len(re.findall(r'Filter:', page_of(net, tmp_path))) == 1
+    assert [finding['cause'] for finding in replaying.findings(tmp_path / 'traffic.pcap')].count('wrong_broker') == 2
