@@ -99,6 +99,30 @@ kafka_describe_entry_harm(const kafka_entry *entry)
     return kafka_describe_harm(NULL, &harm);
 }
 
+/* If the harm has only an address, the entry may know the clients. */
+static char *
+describe_harm_and_clients(const kafka_entry *entry)
+{
+    const kafka_client *client = entry->harm->last.subject.client;
+    unsigned count;
+    char *harm = kafka_describe_entry_harm(entry), *names = kafka_list_subjects(entry, KAFKA_CLIENTS, &count);
+    bool adds_names = !client->id && names && !strstr(harm, names);
+    char *text = adds_names ? g_strconcat(harm, ". It affects ", names, NULL) : g_strdup(harm);
+
+    g_free(harm);
+    g_free(names);
+    return text;
+}
+
+/* An address that a port follows is that of a broker. */
+static bool
+mentions(const char *text, const char *names)
+{
+    const char *at = strstr(text, names);
+
+    return at && !g_ascii_isalnum(at[strlen(names)]) && at[strlen(names)] != ':';
+}
+
 char *
 kafka_describe_victims(const kafka_entry *entry, bool is_harm_known)
 {
@@ -110,11 +134,11 @@ kafka_describe_victims(const kafka_entry *entry, bool is_harm_known)
                   { KAFKA_TOPICS, "the topic ", "the topics " } };
 
     if (entry->harm && entry->harm->severity != KAFKA_NOTE && !is_harm_known)
-        return kafka_describe_entry_harm(entry);
+        return describe_harm_and_clients(entry);
     for (unsigned i = 0, count; i < array_length(kinds); i++) {
         char *names = kafka_list_subjects(entry, kinds[i].part, &count);
         if (names) {
-            char *text = strstr(entry->lead->summary, names)
+            char *text = mentions(entry->lead->summary, names)
                              ? NULL
                              : g_strconcat("it affects ", count > 1 ? kinds[i].several : kinds[i].one, names, NULL);
             g_free(names);
