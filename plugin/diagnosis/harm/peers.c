@@ -129,18 +129,8 @@ append_count(GString *faults, uint64_t count, const char *name)
         g_string_append_printf(faults, "%s%" PRIu64 " %s%s", faults->len ? ", " : "", count, name, KAFKA_PLURAL(count));
 }
 
-/* Such as a pause of a broker, which no counter of a connection shows. */
-static bool
-has_alarm(void)
-{
-    for (const kafka_finding *finding = kafka_first_finding(); finding; finding = kafka_table_next(finding))
-        if (finding->severity > KAFKA_NOTE && !finding->cause->limits_verdict)
-            return true;
-    return false;
-}
-
 static void
-append_health(GString *page, const kafka_peer *sum)
+append_health(GString *page, const kafka_peer *sum, bool has_problems)
 {
     GString *faults = g_string_new(NULL);
 
@@ -153,7 +143,7 @@ append_health(GString *page, const kafka_peer *sum)
         g_string_append_printf(page, "TCP shows %s.\n", faults->str);
     else if (sum->to_broker == 0 || sum->from_broker == 0)
         g_string_append(page, "Data flows in one direction only.\n");
-    else if (has_alarm())
+    else if (has_problems) /* such as a pause of a broker, which no counter of a connection shows */
         g_string_append(page, "TCP shows no loss or refused connections.\n");
     else
         g_string_append(page, "TCP looks healthy: no loss, pauses or refused connections.\n");
@@ -161,7 +151,7 @@ append_health(GString *page, const kafka_peer *sum)
 }
 
 void
-kafka_append_encrypted_peers(GString *page)
+kafka_append_encrypted_peers(GString *page, bool has_problems)
 {
     GPtrArray *all = kafka_list_peers();
     kafka_peer sum = { 0 };
@@ -179,7 +169,7 @@ kafka_append_encrypted_peers(GString *page)
     }
     if (sum.undecrypted > (sum.to_broker + sum.from_broker) / 2) {
         g_string_append(page, "\nMost traffic is encrypted. ");
-        append_health(page, &sum);
+        append_health(page, &sum, has_problems);
         for (unsigned i = 0; i < MIN(all->len, MAX_ON_PAGE); i++)
             append_peer(page, all->pdata[i]);
         if (all->len > MAX_ON_PAGE)

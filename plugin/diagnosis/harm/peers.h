@@ -29,6 +29,6 @@ typedef struct {
 GPtrArray *kafka_list_peers(void);
 
 /** If most bytes are not decrypted, appends to the page whether TCP looks healthy, and the busiest ones. */
-void kafka_append_encrypted_peers(GString *page);
+void kafka_append_encrypted_peers(GString *page, bool has_problems);
 
 #endif

@@ -305,7 +305,7 @@ kafka_format_page(kafka_capture_size size, const GPtrArray *entries)
         append_problem(page, parts[PROBLEMS]->pdata[i], i > 0 ? parts[PROBLEMS]->pdata[i - 1] : NULL);
     for (unsigned i = 0; i < verdict.lines->len; i++)
         append_verdict_line(page, verdict.lines->pdata[i]);
-    kafka_append_encrypted_peers(page);
+    kafka_append_encrypted_peers(page, verdict.has_problems);
 
     append_totals(page, size);
     if (verdict.has_problems)
