@@ -23,6 +23,8 @@ SECONDS = 60
 
 # What the text of an example has -> a regular expression, and how many lines of the output match it.
 EXAMPLES = {
+    'kafkashark messages FILE': (r'^\[{"nodeId":\d+,"host":"[^"]+","port":9092', 24),
+    'kafkashark.messages(': (r"^java-\S+ (\[|None)|^\[.*'access_denied'", 24 + 1),
     'kafkashark-scan FILE': (r'', 0),
     '-z kafka,exchanges': (r'\tProduce\t13\t', 160),
     'as p99': (r'^(Produce|JoinGroup)\t127\.0\.0\.1\t9092\t', 2),
@@ -50,6 +52,8 @@ else
 fi''',
     'dumpcap': '''#!/bin/bash
 cat "$CAPTURE" | "$DUMPCAP" -q -i - "${@:6}"''',
+    'kafkashark': '''#!/bin/bash
+exec "${SCAN%/*}/kafkashark" "$@"''',
     'ssh': '''#!/bin/bash
 [[ $1 == broker-1 && $2 == dumpcap ]] && exec cat "$CAPTURE"''',
     'kafkashark-scan': '''#!/bin/bash
@@ -92,7 +96,7 @@ def main():
             scanning.program('programs', name, text + '\n')
         environment = {**os.environ, **kafkatest.ENVIRONMENT, 'CAPTURE': capture, 'TSHARK': kafkatest.TSHARK,
                        'DUMPCAP': shutil.which('dumpcap'), 'KAFKASHARK_TSHARK': shutil.which('tshark'),
-                       'SCAN': scanning.SCAN,
+                       'SCAN': scanning.SCAN, 'PYTHONPATH': os.path.join(kafkatest.ROOT, 'python'),
                        'PATH': os.path.join(folder, 'programs') + ':' + os.environ['PATH']}
         for language, text in examples():
             found = [part for part in unused if part in text]

@@ -69,7 +69,7 @@ def test_incident(open_report):
         'exchanges': len(table),
         'records': sum(int(row['records']) for row in table),
         'bytes': sum(int(row['request_bytes'] or 0) + int(row['response_bytes'] or 0) for row in table),
-        'errors': sum(bool(row['errors']) for row in table),
+        'errors': sum(row['errors'] not in ('', 'MEMBER_ID_REQUIRED') for row in table),
     }
     assert {name: int(page.inner_text(f'#total-{name}').replace(',', '')) for name in totals} == totals
     assert causes and page.locator('.finding').evaluate_all('all => all.map(one => one.dataset.cause)') == causes

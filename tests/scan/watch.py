@@ -4,6 +4,7 @@ can't be read is named, also by the exit code.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+import contextlib
 import os
 import re
 import signal
@@ -46,7 +47,8 @@ def main():
             end, found = time.monotonic() + SECONDS, set()
             while time.monotonic() < end and not wanted <= found:
                 time.sleep(0.5)
-                found = {known(row) for row in scanning.rows(output)}
+                with contextlib.suppress(scanning.duckdb.Error):        # the scan may replace a file during the query
+                    found = {known(row) for row in scanning.rows(output)}
             watching.send_signal(signal.SIGINT)
             complaints = watching.communicate()[1]
         report.check(len(files) > 3, '%d files' % len(files))
