@@ -288,6 +288,19 @@ def connection_limit(net, faulty):
             old.produce(batch())
 
 
+def test_a_broker_that_reads_the_request_before_it_closes_has_no_connection_limit(tmp_path):
+    def build(net):
+        old = net.connect().metadata()
+        for _ in range(6):
+            net.pause(1000)
+            net.connect().ask('ApiVersions', 0).close(by_client=False)
+            old.produce(batch())
+
+    causes = found(build, tmp_path)
+    assert 'unanswered' in causes
+    assert 'connection_limit' not in causes
+
+
 @pytest.mark.parametrize('has_request', [True, False])
 def test_a_full_broker_ignores_connections_unlike_health_checks(tmp_path, has_request):
     def build(net):

@@ -87,6 +87,17 @@ on_segment(const kafka_event *event)
     state->listener->uses_tls |= connection->tls.is_used;
 }
 
+/* The acceptor reads nothing, and a socket that is closed with unread bytes sends a RST instead of a FIN. */
+static bool
+is_closed_after_reading(const kafka_connection *connection)
+{
+    const kafka_direction *client = connection->from_client;
+
+    return connection->closed_by == KAFKA_BROKER && !connection->is_reset &&
+           client->last_data.frame < client->last_acknowledgment &&
+           client->last_acknowledgment <= connection->closed.frame;
+}
+
 /* A broker also closes at bytes that it does not understand, whatever its limits are. */
 static bool
 deserves_answer(const kafka_connection *connection, const connection_state *state, const listener *known)
@@ -95,7 +106,8 @@ deserves_answer(const kafka_connection *connection, const connection_state *stat
         return connection->closed_by == KAFKA_BROKER && kafka_bytes_sent(connection->from_client) <= 1;
     if (connection->tls.has_client_hello)
         return known->uses_tls;
-    return connection->requests > 0 && !state->may_be_refused && !known->uses_tls;
+    return connection->requests > 0 && !state->may_be_refused && !known->uses_tls &&
+           !is_closed_after_reading(connection);
 }
 
 static void
