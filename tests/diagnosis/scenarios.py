@@ -8,8 +8,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import replaying
 from kafkatraffic import Traffic
 
-# These count captured packets, or give way to the finding about copies.
-ABOUT_THE_CAPTURE = {'duplicate_packets', 'no_kafka', 'one_direction'}
+ABOUT_COPIES = 'duplicate_packets'
 
 
 def findings(build, faulty, folder, *options):
@@ -19,9 +18,7 @@ def findings(build, faulty, folder, *options):
 
 
 def verdict(build, faulty, folder):
-    return sorted(
-        (f['cause'], f['severity']) for f in findings(build, faulty, folder) if f['cause'] not in ABOUT_THE_CAPTURE
-    )
+    return sorted((f['cause'], f['severity']) for f in findings(build, faulty, folder) if f['cause'] != ABOUT_COPIES)
 
 
 def with_tripled_packets(build):
@@ -45,7 +42,7 @@ def scenario(*phrases):
                 assert phrase in first['summary'] + first['evidence'], (phrase, first['summary'], first['evidence'])
             assert build.__name__ not in [finding['cause'] for finding in findings(build, False, tmp_path)]
             tripled = with_tripled_packets(build)
-            for faulty in (True, False) if build.__name__ not in ABOUT_THE_CAPTURE else ():
+            for faulty in (True, False) if build.__name__ != ABOUT_COPIES else ():
                 once, thrice = verdict(build, faulty, tmp_path), verdict(tripled, faulty, tmp_path)
                 assert once == thrice, (once, thrice)
 

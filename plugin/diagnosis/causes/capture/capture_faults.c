@@ -213,7 +213,7 @@ on_retired(const kafka_event *event)
         return;
     if (client->segments > 0 && broker->segments > 0)
         add(&totals[DROPPED], connection, missing);
-    else if (client->segments + broker->segments >= MIN_ONE_WAY_SEGMENTS &&
+    else if (client->segments + broker->segments - connection->copied_segments >= MIN_ONE_WAY_SEGMENTS &&
              (MIN(kafka_bytes_sent(client), kafka_bytes_sent(broker)) > 0 ||
               connection->opened.frame != 0)) /* the other side has sent something */
         add(&totals[ONE_WAY], connection,

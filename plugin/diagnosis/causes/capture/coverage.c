@@ -282,11 +282,21 @@ has_harm(void)
     return false;
 }
 
+/* Copies of packets are no reason why no message was recognized. */
+static bool
+has_explanation(void)
+{
+    for (const kafka_finding *finding = kafka_first_finding(); finding; finding = kafka_table_next(finding))
+        if (strcmp(finding->cause->name, "duplicate_packets") != 0)
+            return true;
+    return false;
+}
+
 /* This analyzer is the last one, so all causes have been reported. */
 static void
 on_capture_end(const kafka_event *event)
 {
-    if (!has_harm() && !kafka_first_finding() && kafka_capture_totals().messages == 0)
+    if (!has_harm() && !has_explanation() && kafka_capture_totals().messages == 0)
         report_no_kafka(event);
     report_partial_view();
     report_exported();
