@@ -131,6 +131,7 @@ def test_only_a_commit_ends_a_failed_transaction(net, written, error, commits, o
     transact(client, 0, commits)
     assert [episode['outcome'] for episode in episodes(written())] == [outcome]
     assert bool(alarms(written())) != commits
+    assert not any(' for 0.' in alarm['harm'] for alarm in alarms(written()) if 'harm' in alarm)
 
 
 @pytest.mark.parametrize('others_work', [False, True])

@@ -72,6 +72,14 @@ is_of_broker(const kafka_episode *episode)
            g_str_has_prefix(kafka_api_name(episode->last.api_key), "Broker");
 }
 
+/* A failure without an end has lasted longer than the moment in which its errors arrived. */
+static bool
+has_duration(const kafka_episode *episode)
+{
+    return episode->count > 1 ||
+           episode->duration >= (episode->outcome == KAFKA_FAILED ? KAFKA_SECOND : KAFKA_MILLISECOND);
+}
+
 static void
 append_duration(wmem_strbuf_t *text, const char *before, int64_t duration)
 {
@@ -103,7 +111,7 @@ kafka_describe_harm(wmem_allocator_t *scope, const kafka_episode *episode)
         append_duration(text, " waited ", episode->duration);
     wmem_strbuf_append(text, !is_delay ? " could not " : episode->count > 1 ? " in total to " : " to ");
     append_goal(text, episode, is_delay);
-    if (!is_delay && (episode->duration >= KAFKA_MILLISECOND || episode->count > 1))
+    if (!is_delay && has_duration(episode))
         append_duration(text, " for ", episode->duration);
     if (episode->count > 1)
         wmem_strbuf_append_printf(text, is_delay ? " (%u delays%s)" : " in total (%u times%s)", episode->count,
