@@ -271,6 +271,7 @@ kafka_add_evidence(kafka_occurrence *occurrence, const char *format, ...)
 {
     va_list arguments;
 
+    occurrence->evidence = occurrence->marked_evidence = NULL; /* an earlier report has taken them over */
     if (!kafka_would_represent(occurrence))
         return;
     va_start(arguments, format);
