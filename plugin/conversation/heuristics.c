@@ -121,6 +121,7 @@ begin_trial(kafka_reader *r, tvbuff_t *tvb, packet_info *pinfo, uint32_t offset,
     r->end = r->offset + kafka_kept_length(tvb, r->offset, size);
     r->captured = MIN(r->captured, r->end);
     r->quiet = true;
+    r->limits_tags = true;
     r->on_role = check_role;
     r->listeners = checked_roles;
     r->listening = 1;
@@ -242,6 +243,7 @@ kafka_fit_newer_response(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, int
     if (!api || !kafka_has_version(api->response, api_version))
         return KAFKA_FITS_SO_FAR;
     r.listening = 0;
+    r.limits_tags = false;
     return try_message(&r, &kafka_response_header, api->response, api_version, &named);
 }
 

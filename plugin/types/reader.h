@@ -62,6 +62,7 @@ struct kafka_reader {
     int16_t version;                    /* of the message */
     bool flexible;                      /* does the message's version have compact types and tagged fields? */
     uint32_t unknown_tag_end;           /* of the last tagged field that the schema does not have; 0: none */
+    bool limits_tags;                   /* a trial fails at a struct with more tagged fields than is credible */
     bool quiet;                         /* no expert infos: a trial (see kafka_fits) */
     kafka_expert failure;               /* KAFKA_FINE: none */
     uint32_t failure_offset;            /* of the first byte that was not understood */

@@ -12,6 +12,8 @@
 #include "json_writer.h"
 #include "lengths.h"
 
+#define MAX_CREDIBLE_TAGS 32            /* of a struct; a guess reads the header once for each API and version */
+
 static void
 tagged_field(kafka_reader *r, proto_tree *tree, kafka_dissect_tagged tagged, int64_t *previous)
 {
@@ -73,6 +75,10 @@ kafka_read_tagged_fields(kafka_reader *r, proto_tree *tree, kafka_dissect_tagged
     if (count > left(r) - prefix) {
         FAIL(r, tree, hf_kafka_tagged_fields, KAFKA_BAD_TAGGED_FIELD,
              "%u tagged fields exceed remaining message length %u", count, left(r) - prefix);
+        return;
+    }
+    if (count > MAX_CREDIBLE_TAGS && r->limits_tags) {
+        kafka_fail(r, KAFKA_BAD_TAGGED_FIELD);
         return;
     }
     r->offset += prefix;
