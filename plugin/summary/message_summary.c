@@ -34,6 +34,8 @@ kafka_error_name(const kafka_message_summary *message, int16_t code)
 char *
 kafka_span_text(wmem_allocator_t *scope, kafka_span span)
 {
+    if (span.length == 0) /* a null string has no bytes */
+        return wmem_strdup(scope, "");
     if (kafka_is_printable(span.bytes, span.length))
         return kafka_copy_text(scope, span.bytes, span.length);
     return (char *)get_utf_8_string(scope, (const uint8_t *)span.bytes, (int)span.length);
