@@ -40,6 +40,7 @@ def converted(options: list[str]) -> Iterator[list[str]]:
                 return word
             path = os.path.join(copies.enter_context(tempfile.TemporaryDirectory(prefix='kafkashark-')), 'copy.keys')
             with open(match[2], encoding=encoding, errors='replace') as file, open(path, 'wb') as copy:
+                os.chmod(path, 0o600)
                 copy.writelines(line.lstrip('\ufeff').encode() for line in file)  # concatenated files have a mark each
             return match[1] + path
 
