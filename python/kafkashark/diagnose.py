@@ -6,7 +6,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import argparse
 import json
 
-from . import options, program, reading, terminal
+from . import options, program, reading, terminal, tls_passes
 from .inputs import Inputs
 from .program import Failure
 from .runner import HEADERS_ONLY
@@ -37,7 +37,7 @@ class Diagnosis(reading.Run):
         self.findings: list[bytes] = []
         self.page: list[bytes] = []
         self._progress = progress
-        statistics = ['-zkafka,diagnosis', '-zkafka,findings']
+        statistics = ['-zkafka,diagnosis', '-zkafka,findings', tls_passes.STATISTIC]
         if arguments.follow:
             statistics.append('-zkafka,follow,json' if arguments.json else '-zkafka,follow')
         for kind in *SELECTORS, 'cause', 'ignore':

@@ -32,8 +32,9 @@ class Run:
     def __init__(self, inputs: Inputs, tcp: list[str], options: list[str]) -> None:
         self.inputs = inputs
         self.transport = tls_passes.Transport(tcp)
-        # tshark prints the newest statistic first.
-        self.tshark = Tshark(inputs.feed, ['-q', '-n', *tcp, *options, tls_passes.STATISTIC])
+        # tshark prints the newest statistic first. A caller that needs another order names the statistic itself.
+        transport = [] if tls_passes.STATISTIC in options else [tls_passes.STATISTIC]
+        self.tshark = Tshark(inputs.feed, ['-q', '-n', *tcp, *options, *transport])
         self.is_interrupted = False
 
     def add(self, line: bytes) -> None:

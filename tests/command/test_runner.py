@@ -135,6 +135,15 @@ def test_follow_uses_a_key_log_that_is_created_later(kafkashark, tmp_path):
     assert f' {count} Kafka messages' in page
 
 
+def test_line_of_follow_at_the_end_is_not_taken_for_the_page(kafkashark, tmp_path):
+    net = Traffic()
+    net.connect('till').produce(batch(), error=29)
+    net.write(tmp_path / 'denied.pcap', 262144)
+    output = kafkashark('--follow', '--fail-on', 'warning', tmp_path / 'denied.pcap', status=4)[0]
+    assert 'began' in output
+    assert '{"' not in output
+
+
 def test_tshark_that_dies_within_a_line_is_reported(kafkashark, tmp_path):
     variables = fake_tshark(tmp_path, """printf '{"key":"a","val'; kill -KILL $$""")
     errors = kafkashark('records', '--key', 'a', DEMO, status=1, **variables)[1]
