@@ -76,6 +76,7 @@ def test_commands_are_complete():
 def test_a_setting_of_java_has_its_counterpart(setting, companion):
     texts = [text for _, text in TEXTS if re.search(rf'(?<![.\w]){re.escape(setting)}', text)]
     assert texts
+    texts = [text for text in texts if text != setting]  # a bare name is the Java variant in kafka_for_library()
     assert [text for text in texts if companion not in text and 'the Java c' not in text] == []
 
 

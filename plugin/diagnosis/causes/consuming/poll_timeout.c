@@ -46,7 +46,8 @@ advice_for(const kafka_client *client)
 {
     return kafka_for_library(
         client,
-        "Processing the records of one poll takes too long. Lower max.poll.records, or raise max.poll.interval.ms.",
+        "Processing the records of one poll takes too long. Lower the Java consumer's max.poll.records, or raise "
+        "max.poll.interval.ms.",
         "Too much time passes between two polls. Poll more often, with pause() during long work, or raise "
         "max.poll.interval.ms.",
         NULL);
