@@ -20,6 +20,8 @@ KNOWN = {
         r'Not representable|\w{3} [ \d]\d, (\d{5,}|[3-9]\d{3}) [\d:.]+ UTC'
     ),
 }
+# Some captures have no records or no readable messages. Both systems must then say so.
+NOTHING_FOUND = re.compile(r'no (records|messages) were found|no Kafka messages$')
 
 
 def read_lines(path: Path) -> list[str]:
@@ -27,10 +29,10 @@ def read_lines(path: Path) -> list[str]:
     return text.replace('\r\n', '\n').removesuffix('\n').split('\n')
 
 
-def compare(linux: list[str], windows: list[str]) -> tuple[str | None, set[str]]:
+def compare(linux: list[str], windows: list[str], may_be_empty: bool) -> tuple[str | None, set[str]]:
     """Returns the first fault, if there is one, and the known differences before it."""
     known: set[str] = set()
-    if not linux[-1].endswith('exit status 0'):
+    if not linux[-1].endswith('exit status 0') and not (may_be_empty and NOTHING_FOUND.search(linux[-2:][0])):
         return f'on Linux: {" ".join(linux[-2:])[:300]}', known
     for number, (expected, actual) in enumerate(zip_longest(linux, windows, fillvalue='(no more lines)'), 1):
         for reason, pattern in KNOWN.items():
@@ -48,7 +50,7 @@ def main(linux: Path, windows: Path) -> int:
     failed = lines = 0
     for path in sorted(linux.glob('*.txt')):
         expected = read_lines(path)
-        fault, known = compare(expected, read_lines(windows / path.name))
+        fault, known = compare(expected, read_lines(windows / path.name), not path.name.startswith('usage'))
         lines += len(expected)
         if fault:
             print(f'FAILED {path.stem}: {fault}')
