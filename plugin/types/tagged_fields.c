@@ -12,7 +12,7 @@
 #include "json_writer.h"
 #include "lengths.h"
 
-#define MAX_CREDIBLE_TAGS 32            /* of a struct; a guess reads the header once for each API and version */
+#define MAX_CREDIBLE_TAGS 32 /* of a struct; a guess reads the header once for each API and version */
 
 static void
 tagged_field(kafka_reader *r, proto_tree *tree, kafka_dissect_tagged tagged, int64_t *previous)

@@ -12,7 +12,7 @@ static const kafka_run_limit spinning = { 50, KAFKA_SECOND / 15 };
 
 #define ADVICE(setting)                                                                                              \
     "Set " setting " to its default of 500, and fetch.min.bytes to 1. This adds no latency: the broker responds as " \
-                   "soon as there are records."
+    "soon as there are records."
 
 static kafka_cause busy_loop = {
     .id = KAFKA_CAUSE_FETCH_BUSY_LOOP,
