@@ -23,9 +23,11 @@ CLASSIC = 'java44-consume-classic'      # 41 requests and 41 responses, a messag
 COMMANDS = {
     "scripts/demo  ": ('demo', r'^Kafka, |^1\. .*advertised_unreachable', 12 + 1),
     "scripts/demo FILE": (CLASSIC, r'^Kafka, |^Kafka diagnosis: \d+ frames', 82 + 1),
-    "kafkashark pcaps/incidents/": ('demo', r'^1\. .error.|^ERROR .* cannot connect to localhost:9097|Set advertised.listeners', 3),
+    "kafkashark pcaps/incidents/": ('demo', r'^1\. .error.|^ERROR +Cannot connect to localhost:9097|Set advertised.listeners', 3),
     "tshark -q -r FILE -z kafka,srt": (TROUBLE, r'^ +\d+  (Produce +155|Metadata +24) ', 2),
     "tshark -q -r FILE -z kafka,tree": (TROUBLE, r'^ +(java-greedy \(apache-kafka-java 4.4.0\)|PRODUCER_FENCED) ', 2),
+    "tshark -q -r FILE -z follow,kafka": (CLASSIC, r'^ +"api": ', 20),
+    "tshark -q -r FILE -z flow,kafka": (CLASSIC, r'\|JoinGroup v\d+ Re', 8),
     "tshark -r FILE -Y 'kafka.lag > 0'": (TROUBLE, r'^java-slow\torders-0(,orders-1)?\t[1-5]', 5),
     "tshark -r FILE -Y kafka.expert.rebalance": (TROUBLE, r'generation \d to \d in \d', 3),
     "tshark -r FILE -Y 'kafka.throttle_time > 0'": (TROUBLE, r'^java-greedy\t(209|2047)$', 2),
@@ -35,7 +37,7 @@ COMMANDS = {
     "tshark -r FILE -V -Y kafka ": (CLASSIC, '^Kafka, ', 82),
     "tshark -r FILE -2 -Y 'kafka.time > 0.5'": ('java44-connect-eager', '', 40),
     "tshark -r FILE -Y 'any kafka.error != 0'": (CLASSIC, r'\t(14|15|79)$', 3),
-    "tshark -r FILE -Y 'kafka.topic_name == \"codecs\"'": (CLASSIC, '', 46),
+    "tshark -r FILE -Y 'kafka.topic_name == \"codecs\"'": (CLASSIC, '', 46 + 2),      # with an incremental Fetch
     "tshark -r FILE -Y 'kafka.record.value.text matches": (CLASSIC, 'Fetch v18 Response', 2),
     "tshark -r FILE -d tcp.port==19092,kafka": (CLASSIC, '', 82),
     "kafkashark diagnose --fail-on": ('demo', r'"severity":"(warning|error)"', 0),
