@@ -59,8 +59,10 @@ def preferences():
 
 def statistics():
     """The names for -z, the positions of the columns of tables, and the sections of the tree."""
-    for name in re.findall(r'^ +(kafka\S*)$', kafkatest.tshark('-z', 'help', stderr=True)[1], re.M):
+    for name in re.findall(r'^ +(kafka\S*|\w+,kafka)$', kafkatest.tshark('-z', 'help', stderr=True)[1], re.M):
         yield name
+        if not name.startswith('kafka'):  # Wireshark defines the output of follow and flow
+            continue
         argument = f'{name},topic=orders' if name == 'kafka,select' else name
         text = kafkatest.tshark('-qr', str(ROOT / 'pcaps' / 'java44-txn.pcap'), '-z', argument)
         if name == 'kafka,tree':
@@ -90,6 +92,7 @@ def keys():
     """The keys of JSON lines, with the types of their values."""
     capture = str(ROOT / 'pcaps' / 'java44-trouble.pcap')
     names = 'kafka,findings', 'kafka,outcomes', 'kafka,follow,json', 'kafka,records', 'kafka,clients,json'
+    names += 'kafka,messages', 'kafka,causes'
     outputs = {name: kafkatest.tshark('-qr', capture, '-z', name) for name in names}
     outputs['kafkashark'] = run(
         'kafkashark', '--json', capture, str(ROOT / 'pcaps' / 'incidents' / '01-advertised_unreachable.pcap.gz')
@@ -103,7 +106,7 @@ def keys():
 def options():
     commands = re.findall(r'^  ([a-z-]+)  +[a-z]', run('kafkashark', '--help'), re.M)
     yield from (f'kafkashark {command}' for command in commands)
-    subcommands = 'diagnose', 'clients', 'messages', 'records'
+    subcommands = 'diagnose', 'clients', 'messages', 'records', 'install'
     for program in [*PROGRAMS, *(f'kafkashark {name}' for name in subcommands)]:
         usage = run(*program.split(), '--help')
         words = re.findall(r'(?:^ {2,6}|, |\[)(--?[a-zA-Z][\w-]*)', usage, re.M)

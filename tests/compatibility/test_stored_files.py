@@ -1,4 +1,4 @@
-"""Files that earlier releases wrote must keep opening. Never regenerate them; see docs/compatibility.md.
+"""Files that releases wrote must keep opening. Never regenerate them; see docs/compatibility.md.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -17,8 +17,17 @@ from interface import DEMO, read_dataset, run
 
 STORED = Path(__file__).resolve().parent / 'stored' / '0.1.0'
 STORED_0_3 = STORED.with_name('0.3.0')
+STORED_0_4 = STORED.with_name('0.4.0')
 INCIDENTS = Path(kafkatest.ROOT, 'pcaps', 'incidents')
-RELEASES = pytest.mark.parametrize('stored', sorted(STORED.parent.iterdir()), ids=lambda folder: folder.name)
+
+
+def releases_with(sample):
+    folders = sorted(path.parent for path in STORED.parent.glob(f'*/{sample}'))
+    assert folders
+    return pytest.mark.parametrize('stored', folders, ids=lambda folder: folder.name)
+
+
+WITH_OUTCOMES = pytest.mark.parametrize('stored', [STORED_0_3, STORED_0_4], ids=lambda folder: folder.name)
 
 
 def write_values(folder, topic, values, headers=()):
@@ -29,7 +38,7 @@ def write_values(folder, topic, values, headers=()):
     return path
 
 
-@RELEASES
+@releases_with('log.pcapng')
 def test_log_capture(stored):
     """log.tsv is what the release read from log.pcapng. That of 0.1.0 has every kind of file and a torn batch."""
     expected = (stored / 'log.tsv').read_text()
@@ -54,7 +63,20 @@ def test_golden_texts_of_incidents():
     run('kafkashark-golden', INCIDENTS / '51-stale_leader.pcap.gz', *options)
 
 
-@pytest.mark.parametrize('stored', [STORED, STORED_0_3], ids=lambda folder: folder.name)
+def test_golden_texts_of_format_2():
+    """The stable text was written from the first of the two runs."""
+    run('kafkashark-golden', INCIDENTS / '11-message_too_large.pcap.gz', '--check', STORED_0_4 / 'too-large.golden.txt')
+    second_run = INCIDENTS.with_name('runs') / 'transactions-2.pcap'
+    run('kafkashark-golden', second_run, '--check', STORED_0_4 / 'transactions.stable.txt')
+
+
+def test_exact_golden_text_with_transaction_markers():
+    options = ['--exact', '-Y', 'kafka.api_key == 26 || kafka.record_batch.attributes.is_control == 1']
+    capture = Path(DEMO).with_name('java44-txn.pcap')
+    run('kafkashark-golden', capture, *options, '--check', STORED_0_4 / 'transactions.exact.txt')
+
+
+@releases_with('schemas')
 def test_schema_folder(tmp_path, stored):
     """An Avro and a Protobuf schema that refer to others, and a JSON schema."""
     payloads = {2: kafkarecords.varint(1250), 4: b'\0\x0a\x06\x0a\x04Oslo', 5: b'{"text":"hello"}'}
@@ -80,7 +102,7 @@ def test_schema_folder_with_guids_and_contexts(tmp_path):
     assert decode(struct.pack('>bi', 0, 6) + kafkarecords.varint(40)) == '{"weight":40}'
 
 
-@RELEASES
+@releases_with('profile')
 def test_profile(tmp_path, stored):
     """The shipped profile, with a row in the table of dissectors for topics."""
     profile = shutil.copytree(stored / 'profile', tmp_path / 'wireshark' / 'profiles' / 'Old')
@@ -121,15 +143,16 @@ def test_half_read_ring_buffer_is_continued(tmp_path, files):
     ]
 
 
+@WITH_OUTCOMES
 @pytest.mark.parametrize('files', ['b.pcap*', 'b.pcap3'], ids=['old files kept', 'old files rotated out'])
-def test_half_read_ring_buffer_with_findings_is_continued(tmp_path, files):
+def test_half_read_ring_buffer_with_findings_is_continued(tmp_path, files, stored):
     """ring.zip is 51-stale_leader in four files. The dataset has the first three, which end with a Produce request."""
 
     def column(folder, *names):
         return sorted(tuple(map(str, row.values())) for row in read_dataset(folder).select(names).to_pylist())
 
     exchange = 'request_time', 'response_time', 'api', 'response_bytes', 'partitions', 'records'
-    dataset = shutil.copytree(STORED_0_3 / 'dataset', tmp_path / 'dataset')
+    dataset = shutil.copytree(stored / 'dataset', tmp_path / 'dataset')
     assert read_dataset(dataset)['response_time'].null_count == 1
     environment = {'FSSPEC_ZIP_FO': str(STORED_0_3 / 'ring.zip')}
     run('kafkashark-scan', '-qj1', '-o', dataset, f'zip://ring/{files}', environment=environment)
@@ -143,12 +166,13 @@ def test_half_read_ring_buffer_with_findings_is_continued(tmp_path, files):
     assert ('problem', 'stale_leader') in column(dataset / '_findings' / '_outcomes', 'type', 'cause')
 
 
-def test_report_of_a_dataset_with_findings_and_outcomes(tmp_path):
-    dataset = shutil.copytree(STORED_0_3 / 'dataset', tmp_path / 'dataset')
+@WITH_OUTCOMES
+def test_report_of_a_dataset_with_findings_and_outcomes(tmp_path, stored):
+    dataset = shutil.copytree(stored / 'dataset', tmp_path / 'dataset')
     exchanges = len(read_dataset(dataset))
     run('kafkashark-report', '-q', '-o', tmp_path / 'report.html', dataset)
     page = (tmp_path / 'report.html').read_text('utf-8').partition('<script>')[0]
     assert f'id="total-exchanges">{exchanges}<' in page
     assert set(re.findall(r'data-cause="(\w+)"', page)) == {'stale_leader', 'retriable_error', 'partial_view'}
-    assert '1 producer wrote, with delays of at least' in page
+    assert ('1 producer wrote, with delays of at least' in page) == (stored == STORED_0_3)  # as its release said
     assert 'could not write to vessel-events' in page
