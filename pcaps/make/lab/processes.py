@@ -112,9 +112,14 @@ class Service:
             self.wait_log(self.ready)
 
     def wait_log(self, pattern, seconds=None):
-        """Waits for a line of the log, and returns the match."""
-        return wait_until(lambda: re.search(pattern, read(self.log)) if self.alive() else None,
-                          seconds or self.seconds, 'a line with "%s"' % pattern, self.log)
+        """Waits for a line of the log, and returns the match. It may be the last line of a program that has ended."""
+        def logged():
+            has_ended = self.process.poll() is not None
+            match = re.search(pattern, read(self.log))
+            if has_ended and not match:
+                self.alive()
+            return match
+        return wait_until(logged, seconds or self.seconds, 'a line with "%s"' % pattern, self.log)
 
     def alive(self):
         """True; a Failure if the program has ended by itself."""
