@@ -1,32 +1,28 @@
 /* window.c
- * The diagnosis in Wireshark: Statistics → Kafka Diagnosis
+ * The diagnosis in Wireshark: Statistics → Kafka Diagnosis and Kafka Clients
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
 #include "window.h"
 
-#include <epan/funnel.h>
 #include <epan/packet.h>
-#include <epan/tap.h>
 
-#include "clients_window.h"
+#include "client_table.h"
 #include "diagnosis/analysis.h"
 #include "diagnosis/harm/clients.h"
 #include "diagnosis/judge/judge.h"
 #include "page.h"
 #include "redissection.h"
+#include "text_window.h"
 #include "wireshark/builtin.h"
 #include "wireshark/main_window.h"
 #include "wireshark/passes.h"
 
 /*
- * A text window shows either the page or one entry, and its buttons step through the entries. It keeps copies of their
- * texts, because the next frame of a live capture takes back the findings that they come from.
+ * The diagnosis window shows either the page or one entry, and its buttons step through the entries. It keeps copies of
+ * their texts, because the next frame of a live capture takes back the findings that they come from.
  */
-
-#define TITLE      "Kafka Diagnosis"
-#define IDLE_RATIO 10 /* while frames arrive: the time between two updates, relative to what the last one took */
 
 typedef struct {
     char *text;
@@ -37,13 +33,12 @@ typedef struct {
 } step;
 
 static struct {
-    funnel_text_window_t *handle; /* NULL: closed */
     char *page;
-    char *shown;
     GArray *steps;
-    unsigned position;   /* 0: the page; else the number of a step */
-    int64_t next_update; /* on the monotonic clock */
+    unsigned position; /* 0: the page; else the number of a step */
 } window;
+
+static kafka_text_window diagnosis_window, clients_window;
 
 static bool is_capture_open;
 
@@ -61,11 +56,9 @@ current_step(void)
     return window.position > 0 ? &g_array_index(window.steps, step, window.position - 1) : NULL;
 }
 
-/* Setting the text scrolls to the top. Qt takes it for HTML if the first line has a tag, so that has no wire text. */
 static void
 show_text(void)
 {
-    const funnel_ops_t *ui = funnel_get_funnel_ops();
     const step *current = current_step();
     char *text = current ? g_strdup_printf("Finding %u of %u. %s\n%s", window.position, window.steps->len,
                                            current->filter ? "The packet list shows its packets."
@@ -74,10 +67,7 @@ show_text(void)
                          : g_strconcat(window.steps->len > 0 ? "Overview. The buttons lead to the packets.\n" : "",
                                        window.page, NULL);
 
-    if (ui->set_text && g_strcmp0(text, window.shown) != 0) /* Wireshark clears `ui` when it exits */
-        ui->set_text(window.handle, text);
-    g_free(window.shown);
-    window.shown = text;
+    kafka_set_window_text(&diagnosis_window, text);
 }
 
 static void
@@ -126,13 +116,10 @@ diagnose(void)
 }
 
 static void
-update(void)
+refresh_diagnosis(void)
 {
-    if (!window.handle)
-        return;
-
-    int64_t start = g_get_monotonic_time();
-    step before = current_step() ? *current_step() : (step){ 0 };
+    bool is_new_window = !diagnosis_window.shown;
+    step before = current_step() && !is_new_window ? *current_step() : (step){ 0 };
 
     g_array_set_size(window.steps, 0);
     g_free(window.page);
@@ -144,12 +131,19 @@ update(void)
             window.position = i + 1;
     }
     show_text();
-    window.next_update = start + (g_get_monotonic_time() - start) * IDLE_RATIO;
+}
+
+static void
+refresh_clients(void)
+{
+    const char *obstacle = judge_capture();
+
+    kafka_set_window_text(&clients_window, obstacle ? g_strdup(obstacle) : kafka_format_clients());
 }
 
 /* ---------------------------------------------------------------------------------------------------------- buttons */
 
-/* Applying a filter may end in update(), which replaces the steps. */
+/* Applying a filter may end in refresh_diagnosis(), which replaces the steps. */
 static void
 go_to(unsigned position)
 {
@@ -188,75 +182,7 @@ on_next(funnel_text_window_t *handle _U_, void *data _U_)
     return true;
 }
 
-static kafka_button_result
-on_copy(funnel_text_window_t *handle _U_, void *data _U_)
-{
-    GString *text = g_string_new(window.shown);
-
-    funnel_get_funnel_ops()->copy_to_clipboard(text);
-    g_string_free(text, true);
-    return true;
-}
-
 /* --------------------------------------------------------------------------------------------------------- lifetime */
-
-static tap_packet_status
-on_frame(void *data _U_, packet_info *pinfo _U_, epan_dissect_t *edt _U_, const void *tapped _U_, tap_flags_t flags _U_)
-{
-    return TAP_PACKET_REDRAW;
-}
-
-/* Every few seconds while a file loads or a capture runs. */
-static void
-on_draw(void *data _U_)
-{
-    if (g_get_monotonic_time() >= window.next_update)
-        update();
-}
-
-static void
-on_close(void *data _U_)
-{
-    if (!window.handle)
-        return;
-    remove_tap_listener(&window);
-    g_array_unref(window.steps);
-    g_free(window.page);
-    g_free(window.shown);
-    memset(&window, 0, sizeof window);
-}
-
-/* A plugin cannot raise a window, so one that is open is replaced. */
-static void
-open_window(void *data _U_)
-{
-    /* Only the labels give the window the width of the page. */
-    static struct {
-        const char *label;
-        funnel_bt_t button;
-    } buttons[] = {
-        { "Next Finding and Its Packets", { .func = on_next } },
-        { "Previous Finding and Its Packets", { .func = on_previous } },
-        { "Verdict and All Packets", { .func = on_overview } },
-        { "Copy to Clipboard", { .func = on_copy } },
-    };
-    const funnel_ops_t *ui = funnel_get_funnel_ops();
-
-    if (window.handle)
-        ui->destroy_text_window(window.handle);
-    on_close(NULL);
-    window.handle = ui->new_text_window(ui->ops_id, TITLE);
-    window.steps = g_array_new(false, false, sizeof(step));
-    g_array_set_clear_func(window.steps, clear_step);
-    ui->set_close_cb(window.handle, on_close, NULL);
-    for (unsigned i = 0; i < array_length(buttons); i++)
-        ui->add_button(window.handle, &buttons[i].button, buttons[i].label);
-
-    GString *error = register_tap_listener("frame", &window, NULL, TL_REQUIRES_NOTHING, NULL, on_frame, on_draw, NULL);
-    if (error)
-        g_string_free(error, true);
-    update();
-}
 
 static void
 begin_capture(void)
@@ -271,8 +197,8 @@ begin_capture(void)
 static void
 update_windows(void)
 {
-    update();
-    kafka_update_clients_window();
+    kafka_update_text_window(&diagnosis_window);
+    kafka_update_text_window(&clients_window);
 }
 
 static void
@@ -285,10 +211,21 @@ end_capture(void)
 void
 kafka_register_window(void)
 {
-    funnel_register_menu(TITLE, REGISTER_PACKET_STAT_GROUP_UNSORTED, open_window, NULL, NULL, false);
+    static kafka_window_button buttons[] = {
+        { "Next Finding and Its Packets", { .func = on_next } },
+        { "Previous Finding and Its Packets", { .func = on_previous } },
+        { "Verdict and All Packets", { .func = on_overview } },
+        { 0 },
+    };
+
+    window.steps = g_array_new(false, false, sizeof(step));
+    g_array_set_clear_func(window.steps, clear_step);
+    diagnosis_window = (kafka_text_window){ "Kafka Diagnosis", refresh_diagnosis, .buttons = buttons };
+    clients_window = (kafka_text_window){ "Kafka Clients", refresh_clients, .padding = 119 };
+    kafka_register_text_window(&diagnosis_window);
+    kafka_register_text_window(&clients_window);
     register_init_routine(begin_capture);
     register_postseq_cleanup_routine(update_windows);
     register_cleanup_routine(end_capture);
     kafka_register_redissection(update_windows);
-    kafka_register_clients_window(judge_capture);
 }

@@ -1,5 +1,5 @@
 /* window.h
- * The diagnosis in Wireshark: Statistics → Kafka Diagnosis
+ * The diagnosis in Wireshark: Statistics → Kafka Diagnosis and Kafka Clients
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
