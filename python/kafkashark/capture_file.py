@@ -10,7 +10,6 @@ import enum
 import io
 import os
 import struct
-import subprocess
 import tempfile
 from collections.abc import Callable, Iterator
 from typing import IO, NamedTuple
@@ -173,12 +172,9 @@ def converted(stream: Stream, head: bytes) -> Iterator[IO[bytes]]:
         if editcap and head.startswith(file_kinds.K12_TEXT) and b'ETHER' in head:
             command.insert(1, '-Tether')  # the format has no interfaces, and editcap adds one only for a given type
         errors = stack.enter_context(tempfile.TemporaryFile())
-        process = stack.enter_context(
-            subprocess.Popen(command, stdin=source, stdout=subprocess.PIPE, stderr=errors, **system.DETACHED)
-        )
-        stack.callback(process.kill)
+        process = system.start(stack, command, stdin=source, stderr=errors)
         assert process.stdout
-        yield process.stdout
+        yield stack.enter_context(process.stdout)
         process.wait()
         errors.seek(0)
         complaint = errors.read().decode(errors='replace').replace(f'"{path}"', '"-"').replace('editcap: ', '')

@@ -86,16 +86,10 @@ class Tshark:
     def message(self) -> str:
         return wireshark.error_message(self.errors)
 
-    def _start(self, options: list[str], errors: IO[bytes]) -> subprocess.Popen[bytes]:
+    def _start(self, stack: contextlib.ExitStack, options: list[str], errors: IO[bytes]) -> subprocess.Popen[bytes]:
+        source = subprocess.PIPE if self._feed else subprocess.DEVNULL
         try:
-            return subprocess.Popen(
-                [*self._command, *options],
-                stdin=subprocess.PIPE if self._feed else subprocess.DEVNULL,
-                stdout=subprocess.PIPE,
-                stderr=errors,
-                env=self._environment,
-                **system.DETACHED,
-            )
+            return system.start(stack, [*self._command, *options], stdin=source, stderr=errors, env=self._environment)
         except OSError as error:
             raise wireshark.SetupError(f'{self._command[0]}: {error.strerror}') from error
 
@@ -119,17 +113,14 @@ class Tshark:
         `status` and `errors`, because there may be a result all the same.
         """
         with tempfile.TemporaryFile() as errors, key_logs.converted(self._options) as options:
-            process = self._start(options, errors)
-            running.add(process)
-            try:
+            with contextlib.ExitStack() as stack:
+                process = self._start(stack, options, errors)
+                stack.callback(running.discard, process)
+                running.add(process)
                 with self._feeding(process):
                     with system.text_output(process) as output:
                         yield output
                     self.status = process.wait()
-            finally:
-                process.kill()
-                process.wait()
-                running.discard(process)
             self.errors = read_errors(errors)
         self._check()
 

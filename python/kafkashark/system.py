@@ -90,6 +90,32 @@ def library_files(name: str, program_folders: Iterable[str]) -> list[str]:
     return [f'lib{name}.so.1']
 
 
+@contextlib.contextmanager
+def postponed_signals() -> Iterator[None]:
+    """Handle the signals that end a command after the block, so that their exceptions do not cut it short."""
+    numbers = (signal.SIGINT, *ENDING_SIGNALS) if threading.current_thread() is threading.main_thread() else ()
+    handlers = {number: handler for number in numbers if callable(handler := signal.getsignal(number))}
+    received: list[int] = []
+    try:
+        for number in handlers:
+            signal.signal(number, lambda number, _frame: received.append(number))
+        yield
+    finally:
+        for number, handler in handlers.items():
+            signal.signal(number, handler)
+        if received:
+            signal.raise_signal(received[0])
+
+
+def start(stack: contextlib.ExitStack, command: list[str], **options: Any) -> subprocess.Popen[bytes]:
+    """Start a program whose output is a pipe and which Ctrl-C does not reach. It is killed when the stack closes."""
+    with postponed_signals():
+        process = subprocess.Popen(command, stdout=subprocess.PIPE, **options, **DETACHED)
+        stack.callback(process.wait)
+        stack.callback(process.kill)
+    return process
+
+
 def wrappers(memory: int, buffer: int) -> list[str]:
     """Return a command that runs another with a limit on its memory and a buffer for its output, both in bytes."""
     commands = [('prlimit', f'--data={memory}'), ('stdbuf', f'-o{buffer}')] if IS_LINUX else []

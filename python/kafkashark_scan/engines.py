@@ -7,6 +7,7 @@ import os
 import pathlib
 import queue
 import tempfile
+import time
 import zipfile
 
 from kafkashark import runner, system
@@ -26,11 +27,13 @@ class Local:
         again = []
         workers = self.workers if function is task.scan else min(self.workers, len(scans) or 1)   # windows are large
         with concurrent.futures.ThreadPoolExecutor(self.workers) as pool:
-            running = {pool.submit(task.run, one, dict(job, memory=job['memory'] // workers), function): one
-                       for one in scans}
+            running = {}
             ended = queue.Queue()
             try:
-                for future in running:
+                for one in scans:
+                    with system.postponed_signals():
+                        future = pool.submit(task.run, one, dict(job, memory=job['memory'] // workers), function)
+                        running[future] = one
                     future.add_done_callback(ended.put)
                 for _ in running:
                     future = system.wait_for(ended)
@@ -41,7 +44,9 @@ class Local:
                         yield running[future], result
             except BaseException:
                 pool.shutdown(wait=False, cancel_futures=True)
-                runner.stop_all()
+                while not all(future.done() for future in running):     # a task may be about to start tshark
+                    runner.stop_all()
+                    time.sleep(system.POLL_SECONDS)
                 raise
         for one in again:
             yield one, task.run(one, job, function)

@@ -9,6 +9,7 @@ import os
 import signal
 import struct
 import subprocess
+import sys
 import time
 from pathlib import Path
 
@@ -23,6 +24,19 @@ DEMO = ROOT / 'pcaps/demo.pcap'
 TLS, KEYS = ROOT / 'pcaps/tls/java44-key-logs.pcap', ROOT / 'pcaps/tls/client.keys'
 LATE = ROOT / 'tests/scan/captures/tls-swap-req.pcapng'  # its keys are embedded
 COMMANDS = 'diagnose', 'messages', 'records', 'golden', 'scan', 'report'
+# Runs the command, prints the process ID of its tshark, and sends a signal before Popen has returned that process.
+SIGNAL_IN_POPEN = """
+import os, runpy, signal, subprocess, time
+start = subprocess.Popen.__init__
+def start_and_signal(self, *words, **options):
+    start(self, *words, **options)
+    print(self.pid, flush=True)
+    os.kill(os.getpid(), signal.SIGHUP)
+    time.sleep(0.5)
+subprocess.Popen.__init__ = start_and_signal
+signal.signal(signal.SIGHUP, signal.SIG_DFL)
+runpy.run_module('kafkashark', run_name='__main__')
+"""
 
 
 def wait_until(condition):
@@ -164,6 +178,16 @@ def test_hangup_deletes_the_copy_of_a_key_log(kafkashark, tmp_path, command):
         assert list(temporary.rglob('*.keys'))
         process.send_signal(signal.SIGHUP)
     assert (process.returncode, list(temporary.iterdir())) == (-signal.SIGHUP, [])
+
+
+@pytest.mark.parametrize('command', ['diagnose', 'scan'])
+def test_signal_while_tshark_starts_leaves_none_running(kafkashark, tmp_path, command):
+    variables = kafkashark.environment | fake_tshark(tmp_path, 'exec sleep 600')
+    words = [sys.executable, '-c', SIGNAL_IN_POPEN, command, DEMO, *output_options(command, tmp_path)]
+    run = subprocess.run(words, env=variables, capture_output=True, timeout=120)
+    assert run.returncode == -signal.SIGHUP
+    with pytest.raises(ProcessLookupError):
+        os.kill(int(run.stdout), 0)
 
 
 @pytest.mark.parametrize(
