@@ -134,6 +134,18 @@ def table_of(dataset: Dataset, diagnosis: Diagnosis) -> pyarrow.Table:
     return table
 
 
+def upgrade(dataset: Dataset) -> None:
+    """Add the columns that the files of release 0.3 lack. Their metadata stays."""
+    for diagnosis in stored(dataset):
+        name = f'{OUTCOMES}/{diagnosis.name}'
+        with dataset.filesystem.open(dataset.name(name), 'rb') as file:
+            columns = pyarrow.parquet.read_schema(file).names
+        if set(SCHEMA.names) - set(columns):
+            table = table_of(dataset, diagnosis)
+            with dataset.create(name) as file:
+                pyarrow.parquet.write_table(table, file, compression='zstd')
+
+
 def of_captures(dataset: Dataset) -> list[pyarrow.Table]:
     """Return the headlines and peers of each capture. Unlike those of a window, their times span no lost file."""
     has_times = pyarrow.compute.field('type').isin(['headline', 'peer'])

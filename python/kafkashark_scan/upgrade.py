@@ -3,7 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-from . import credentials, rows
+from . import credentials, outcomes, rows
 from .captures import Fatal
 from .output import FORMAT, Dataset
 
@@ -21,3 +21,4 @@ def run(dataset: Dataset) -> None:
     for name in check(dataset):
         dataset.write(name, map(rows.with_all_columns, dataset.tables(name)), dataset.origin(name).copy)
     credentials.remove(dataset)
+    outcomes.upgrade(dataset)

@@ -166,6 +166,16 @@ def test_half_read_ring_buffer_with_findings_is_continued(tmp_path, files, store
     assert ('problem', 'stale_leader') in column(dataset / '_findings' / '_outcomes', 'type', 'cause')
 
 
+def test_scan_gives_old_outcomes_the_new_columns(tmp_path):
+    """Readers take a table's columns from its first file, which here is one of release 0.3.0."""
+    dataset = shutil.copytree(STORED_0_3 / 'dataset', tmp_path / 'dataset')
+    old = read_dataset(dataset / '_findings' / '_outcomes')
+    run('kafkashark-scan', '-qj1', '-o', dataset, DEMO)
+    new = read_dataset(dataset / '_findings' / '_outcomes')
+    assert [row['records'] for row in new.to_pylist() if row['type'] == 'client'] == [40]
+    assert [row for row in new.select(old.column_names).to_pylist() if row['file'] != DEMO] == old.to_pylist()
+
+
 @WITH_OUTCOMES
 def test_report_of_a_dataset_with_findings_and_outcomes(tmp_path, stored):
     dataset = shutil.copytree(stored / 'dataset', tmp_path / 'dataset')
