@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import collections
+import json
 import struct
 
 import pytest
@@ -306,3 +307,59 @@ def test_a_new_owner_may_read_in_its_own_rack(shop, rack):
     shop.fetcher.fetch(0, request={'RackId': rack}, HighWatermark=5, Records=batch(5))
     shop.member = shop.net.connect('successor')
     assert shop.join().run(45).severities() == ['warning'] * (not rack)
+
+
+@pytest.mark.parametrize(('poll_interval', 'severity'), [(300, 'note'), (20, 'warning')])
+def test_a_stalled_member_that_fetches_again_is_sent_to_another_broker(shop, poll_interval, severity):
+    shop.join(poll_interval=poll_interval).work().run(36, shop.write).fetcher.fetch(20, ErrorCode=NOT_LEADER)
+    [found] = [one for one in shop.run(60).findings() if one['cause'] == 'growing_lag']
+    assert (found['severity'], found['outcome']) == (severity, 'unknown')
+    assert '60 records were waiting after 36 s' in found['summary']
+    assert 'The capture does not show how that ended.' in found['evidence']
+
+
+def test_a_stall_is_not_known_to_last_once_the_partition_is_given_away(shop):
+    [found] = shop.join().work().run(36, shop.write).join(partitions=()).run(60, shop.write).findings()
+    assert '60 records were waiting' in found['summary']
+    assert 'The capture does not show how that ended.' in found['evidence']
+
+
+@pytest.mark.parametrize('has_moved', [False, True])
+def test_a_slow_reader_may_catch_up_at_another_broker(shop, has_moved):
+    shop.join().run(60, shop.write, lambda: shop.fetch(most=2))
+    if has_moved:
+        shop.fetcher.fetch(40, ErrorCode=NOT_LEADER)
+        shop.run(60)
+    [found] = [one for one in shop.findings() if 'falls behind' in one['summary']]
+    assert ('had not caught up when the capture ended' in found['evidence']) != has_moved
+
+
+def test_a_reader_may_take_a_long_time_to_catch_up(shop):
+    shop.join().run(30, lambda: shop.write(count=100), lambda: shop.fetch(most=2))
+    assert shop.run(900, lambda: shop.fetch(most=2)).run(6, shop.fetch).findings() == []
+
+
+def test_a_reader_that_fell_behind_before_its_group_was_known_catches_up(shop):
+    shop.run(30, shop.write, lambda: shop.fetch(most=2), beats=False)
+    assert shop.run(6, shop.commit).work().findings() == []
+
+
+@pytest.mark.parametrize(('rounds', 'cuts'), [(3, 1), (1, 5)])
+def test_an_idle_partition_does_not_suffer_from_responses_that_were_cut_off(shop, rounds, cuts):
+    def abandon():
+        client = shop.net.connect('reader')
+        client.ask('Fetch', 11, Topics=[{'Topic': 'orders', 'Partitions': [{'Partition': 1, 'FetchOffset': 0}]}])
+        response = client.response_bytes(Responses=[{'Topic': 'orders', 'Partitions': [{'PartitionIndex': 1}]}])
+        client.send(False, response[:-10])
+        client.control(True, RST | ACK)
+
+    shop.join((0, 1)).work()
+    for _ in range(rounds):
+        shop.run(cuts * BEAT, abandon).run(12, lambda: shop.fetch(1))
+    assert shop.severities() == ['note'] * (cuts > 1)
+
+
+def test_the_title_fits_a_group_that_has_gone(shop):
+    shop.join().work().run(15, shop.write, beats=False).findings()
+    causes = map(json.loads, replaying.run('--only-pass', '-zkafka,causes', shop.path).splitlines())
+    assert 'stops reading' in next(one['title'] for one in causes if one['cause'] == 'growing_lag')

@@ -151,7 +151,7 @@ typedef struct {
     struct {
         int32_t partition;
         int64_t fetched, committed, end, lag; /* the first three are offsets, and may be KAFKA_ABSENT */
-        int64_t first_end, first_lag;         /* when it began to fall behind; for a stall, the end at its last Fetch */
+        int64_t first_end, first_lag;         /* when it began to fall behind */
     } backlog;
 } kafka_failure;
 

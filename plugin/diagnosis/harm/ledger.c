@@ -15,8 +15,8 @@ static kafka_table accounts = KAFKA_TABLE_OF(kafka_account, "consumers"); /* by 
 static kafka_table subscriptions = KAFKA_TABLE_OF(kafka_subscription, "consumed topics", .has_owners = true);
 static kafka_table readings = KAFKA_TABLE_OF(kafka_reading, "consumed partitions", .has_owners = true);
 
-static kafka_account *
-account_of(const kafka_connection *connection, const char *group)
+kafka_account *
+kafka_account_of_group(const kafka_connection *connection, const char *group)
 {
     const kafka_cluster *cluster = kafka_cluster_at(connection);
     kafka_account *account =
@@ -30,13 +30,7 @@ account_of(const kafka_connection *connection, const char *group)
 kafka_account *
 kafka_account_of_client(const kafka_connection *connection)
 {
-    return account_of(connection, kafka_only_group(connection->client));
-}
-
-kafka_account *
-kafka_account_of_group(const kafka_connection *connection, const char *group)
-{
-    return account_of(connection, group);
+    return kafka_account_of_group(connection, kafka_only_group(connection->client));
 }
 
 kafka_account *
@@ -103,7 +97,7 @@ kafka_adopt_fetches(const kafka_client *client, kafka_account *account)
             to->fetched = from->fetched;
             to->limit = from->limit;
             to->is_held = from->is_held;
-            to->is_elsewhere = from->is_elsewhere;
+            to->is_redirected = from->is_redirected;
         }
 }
 
@@ -146,12 +140,9 @@ set_end(const kafka_event *event, const kafka_topic *topic, int32_t partition, i
 void
 kafka_book_writes(const kafka_event *event)
 {
-    const kafka_partition_row *first = event->message->partitions;
-
-    if (!first || !event->request || !kafka_first_account() ||
-        kafka_parties_of(event->message->exchange)->transactional_id)
+    if (!event->request || !kafka_first_account() || kafka_parties_of(event->message->exchange)->transactional_id)
         return;
-    for (const kafka_partition_row *row = first; row; row = row->next) {
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
         const kafka_sent_batch *sent = kafka_batch_in(event->request, row);
         int64_t count = sent ? sent->count : 1;
         if (row->error == 0 && row->offset >= 0 && row->offset <= INT64_MAX - count && kafka_topic_of(row->topic))
@@ -161,14 +152,13 @@ kafka_book_writes(const kafka_event *event)
 
 /* --------------------------------------------------------------------------------------------------------- readings */
 
-static bool
+static void
 note_progress(const kafka_event *event, kafka_reading *reading)
 {
     reading->progress = event->now;
     reading->waiting = 0;
     reading->cuts = 0;
     reading->subscription->account->progress = event->now.ns;
-    return true;
 }
 
 static void
@@ -185,12 +175,14 @@ note_source(const kafka_event *event, kafka_reading *reading)
 bool
 kafka_book_fetch_request(const kafka_event *event, kafka_reading *reading, const kafka_partition_row *row)
 {
-    int64_t before = reading->fetched;
+    bool has_advanced = reading->fetched >= 0 && row->offset > reading->fetched;
 
     note_source(event, reading);
     reading->fetched = row->offset;
     reading->delivered = MIN(reading->delivered, row->offset);
-    return before >= 0 && row->offset > before && note_progress(event, reading);
+    if (has_advanced)
+        note_progress(event, reading);
+    return has_advanced;
 }
 
 /* The application never sees markers, nor the records of aborted transactions, so it may not commit them. */
@@ -215,8 +207,8 @@ kafka_book_delivery(const kafka_event *event, kafka_reading *reading, const kafk
     int64_t stable_end = has_stable_end ? row->last_stable_offset : row->high_watermark;
 
     note_source(event, reading);
-    reading->is_elsewhere = row->error != 0 || row->is_redirected;
-    if (reading->is_elsewhere || stable_end < 0)
+    reading->is_redirected = row->error != 0 || row->is_redirected;
+    if (reading->is_redirected || stable_end < 0)
         return NULL;
     reading->is_held = has_stable_end && event->message->exchange->is_read_committed;
     reading->limit = reading->is_held ? stable_end : row->high_watermark;
@@ -251,9 +243,11 @@ kafka_book_commit(const kafka_event *event, kafka_reading *reading, int64_t offs
         reading->due.from = reading->due.until;
         reading->due.until = reading->last_delivery;
     }
-    if (has_advanced)
+    if (has_advanced) {
         reading->last_commit = event->now.ns;
-    return has_advanced && note_progress(event, reading);
+        note_progress(event, reading);
+    }
+    return has_advanced;
 }
 
 kafka_failure

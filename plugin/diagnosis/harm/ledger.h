@@ -63,9 +63,8 @@ typedef struct {
     kafka_lag_sample first, last; /* of the samples that have risen in a row */
     kafka_lag_sample target;      /* the reader has yet to reach its `end` */
     kafka_lag_sample onset;       /* from which it has fallen behind; zero: it keeps up */
-    int64_t tolerated;            /* the lag below which it has caught up */
     unsigned rises, steps;        /* since `first`, and since `target` */
-    const kafka_client *client;
+    const kafka_client *client;   /* of its episode; NULL: it has none */
 } kafka_pace;
 
 /** What a reader has done with a partition. */
@@ -78,7 +77,8 @@ typedef struct {
     int64_t committing;    /* in the last request */
     int64_t limit;         /* the end of the partition according to its own last Fetch response */
     bool is_held;          /* `limit` is the start of an open transaction */
-    bool is_elsewhere;     /* it may fetch from a broker that is out of view */
+    bool is_redirected;    /* that response has an error, or names another replica to read from */
+    bool is_new_commit;    /* the last accepted commit was no repetition */
     kafka_sighting source; /* its last Fetch request or response */
     kafka_moment progress; /* when `fetched` or `committed` has last advanced */
 
@@ -115,6 +115,7 @@ typedef struct {
 /** The reader that a client's fetches belong to. */
 kafka_account *kafka_account_of_client(const kafka_connection *connection);
 
+/** If `group` is NULL, the client is a reader by itself. */
 kafka_account *kafka_account_of_group(const kafka_connection *connection, const char *group);
 
 /** A Fetch names no group. Credits this one with what a client has fetched before its first captured heartbeat. */

@@ -114,13 +114,12 @@ note_heartbeat(const kafka_event *event, kafka_account *account, kafka_member *m
 }
 
 bool
-kafka_book_membership(const kafka_event *event, kafka_account *account)
+kafka_book_membership(const kafka_event *event, kafka_account *account, kafka_member *member)
 {
     const kafka_message_summary *message = event->message;
     int16_t api = message->exchange->api_key;
-    kafka_member *member = kafka_member_of(event, account);
 
-    if (!member || api == KAFKA_API_JOIN_GROUP || api == KAFKA_API_LEAVE_GROUP || event->request->generation < 0)
+    if (api == KAFKA_API_JOIN_GROUP || api == KAFKA_API_LEAVE_GROUP || event->request->generation < 0)
         return false;
     if (message->errors) {
         account->assigned_in = 0;

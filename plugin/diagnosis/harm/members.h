@@ -45,7 +45,7 @@ kafka_member *kafka_member_of(const kafka_event *event, kafka_account *account);
 void kafka_book_membership_request(const kafka_event *event, kafka_account *account);
 
 /** Applies the response to such a request. True if it shows that the member is alive and in the group. */
-bool kafka_book_membership(const kafka_event *event, kafka_account *account);
+bool kafka_book_membership(const kafka_event *event, kafka_account *account, kafka_member *member);
 
 /** The capture ends while a member waits for the response to JoinGroup or SyncGroup. */
 void kafka_book_rejoining(const kafka_connection *connection, const kafka_request *request, kafka_account *account);

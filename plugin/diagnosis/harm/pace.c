@@ -61,6 +61,20 @@ raise_setback(const kafka_event *event, const kafka_reading *reading, const kafk
     kafka_fail_at(goal_of(reading, pace), &failure);
 }
 
+/* Looking the episode up also keeps it from expiring while the reader works off its lag. */
+static void
+check_recovery(const kafka_reading *reading, kafka_pace *pace, kafka_lag_sample now)
+{
+    const kafka_episode *episode = kafka_open_episode(goal_of(reading, pace));
+    const kafka_failure *last = episode ? &episode->last : NULL;
+
+    if (last && now.lag - last->backlog.first_lag >= MIN(MIN_GROWTH, (last->backlog.lag - last->backlog.first_lag) / 2))
+        return;
+    kafka_succeed_at(goal_of(reading, pace), now.when);
+    pace->onset.when.frame = 0;
+    pace->client = NULL;
+}
+
 void
 kafka_check_pace(const kafka_event *event, kafka_reading *reading, const kafka_log *log, bool is_commit)
 {
@@ -70,10 +84,10 @@ kafka_check_pace(const kafka_event *event, kafka_reading *reading, const kafka_l
 
     if (end < 0)
         return;
-    if (pace->onset.when.frame != 0 && now.lag < pace->tolerated) {
-        kafka_succeed_at(goal_of(reading, pace), event->now);
-        pace->onset.when.frame = 0;
-    }
+    if (!is_commit && pace->first.when.frame == 0) /* it may have fallen behind before its group was known */
+        pace->client = event->connection->client;
+    if (pace->client)
+        check_recovery(reading, pace, now);
     if (now.lag <= pace->first.lag || pace->first.when.frame == 0) {
         pace->first = pace->last = now;
         pace->rises = 0;
@@ -95,10 +109,9 @@ kafka_check_pace(const kafka_event *event, kafka_reading *reading, const kafka_l
     const kafka_lag_sample *onset = has_trend(pace, now) ? &pace->first : is_late(pace, now) ? &pace->target : NULL;
     if (!onset)
         return;
-    if (pace->onset.when.frame == 0) {
+    if (pace->onset.when.frame == 0)
         pace->onset = *onset;
+    if (!pace->client)
         pace->client = event->connection->client;
-    }
-    pace->tolerated = pace->onset.lag + MIN(MIN_GROWTH, (now.lag - pace->onset.lag) / 2);
     raise_setback(event, reading, pace, now);
 }

@@ -4,7 +4,6 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "capture_point.h"
 #include "membership.h"
 #include "pace.h"
 #include "stalls.h"
@@ -50,11 +49,16 @@ on_fetch(const kafka_event *event)
     account->has_rack |= message->is_request && kafka_string_in(message, KAFKA_RACK).length > 0;
     for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
         kafka_reading *reading = row->topic->is_forgotten ? NULL : reading_of(account, &subscription, row);
-        const kafka_log *log = reading && !message->is_request ? kafka_book_delivery(event, reading, row) : NULL;
-        if (log || (reading && message->is_request && kafka_book_fetch_request(event, reading, row)))
+        if (!reading)
+            continue;
+
+        const kafka_log *log = message->is_request ? NULL : kafka_book_delivery(event, reading, row);
+        if (log || (message->is_request && kafka_book_fetch_request(event, reading, row)))
             kafka_check_resumption(reading, false);
         if (log)
             kafka_check_pace(event, reading, log, false);
+        else if (!message->is_request)
+            kafka_check_empty_response(reading);
     }
 }
 
@@ -65,8 +69,7 @@ accept_commit(const kafka_event *event, kafka_member *member, kafka_reading *rea
     int64_t arrival = reading->due.from;
 
     reading->committed_in = event->now.frame;
-    if (reading->source.when.frame == 0) /* only a repeated commit shows that it does not read from a follower */
-        reading->is_elsewhere = reading->committing != reading->committed && kafka_is_captured_at_broker();
+    reading->is_new_commit = reading->committing != reading->committed;
     if (reading->loop.goal.client &&
         (reading->loop.goal.kind == KAFKA_GOAL_DELIVERY ? reading->committing == reading->delivered
                                                         : reading->committing > reading->loop.offset)) {
@@ -140,9 +143,10 @@ on_group_message(const kafka_event *event, int16_t api)
         kafka_book_membership_request(event, account);
     } else if (event->request) {
         kafka_member *member = kafka_member_of(event, account);
-        if (member)
-            kafka_check_membership(event, member);
-        if (kafka_book_membership(event, account))
+        if (!member)
+            return;
+        kafka_check_membership(event, member);
+        if (kafka_book_membership(event, account, member))
             kafka_check_stalls(account);
     }
 }

@@ -60,6 +60,23 @@ kafka_check_resumption(kafka_reading *reading, bool is_commit)
         end_stall(reading);
 }
 
+/* A consumer that fetches again and is sent elsewhere may go on out of view, so only the length of its stall counts. */
+void
+kafka_check_empty_response(kafka_reading *reading)
+{
+    kafka_episode *episode = reading->stall.client ? kafka_open_episode(goal_of(reading, reading->stall.client)) : NULL;
+    kafka_habit habit = reading->stall.habit;
+
+    if (reading->is_redirected) {
+        if (episode && habit != KAFKA_NOT_COMMITTING && habit != KAFKA_LOSING_RESPONSES)
+            episode->last.has_ceiling |= episode->longest < episode->last.patience;
+    } else if (reading->limit <= reading->fetched) { /* responses that were cut off had no records of this partition */
+        reading->cuts = 0;
+        if (episode && habit == KAFKA_LOSING_RESPONSES)
+            end_stall(reading);
+    }
+}
+
 /* ------------------------------------------------------------------------------------------------- one partition */
 
 typedef struct {
@@ -122,7 +139,6 @@ raise_stall(const situation *now, kafka_habit habit, int64_t since, int64_t unti
     failure.ceiling = KAFKA_NOTE;
     failure.backlog.end = end;
     failure.backlog.lag = MAX(end - position, 0);
-    failure.backlog.first_end = reading->limit;
     failure.series.first = reading->source.when;
     failure.series.first_connection = reading->source.connection;
     kafka_fail_at(goal_of(reading, reading->stall.client), &failure);
@@ -254,15 +270,16 @@ reason_without_owner(const kafka_reading *reading, const kafka_member *silent)
     return sees_all && subscription->used >= account->changed ? KAFKA_UNCLAIMED : KAFKA_OTHER_HABIT;
 }
 
-/* A broker sees no Fetch of a member that reads from a replica in another rack. */
+/* A broker sees no Fetch of a member that reads from a follower. Only a repeated commit shows that it does not. */
 static bool
 may_read_elsewhere(const situation *now)
 {
     const kafka_reading *reading = now->reading;
+    bool only_commits = reading->is_new_commit && reading->source.when.frame == 0;
+    bool may_have_other_rack = now->owner && reading->subscription->account->has_rack &&
+                               reading->source.connection.client != now->witness.connection.client;
 
-    return reading->is_elsewhere ||
-           (now->owner && reading->subscription->account->has_rack &&
-            reading->source.connection.client != now->witness.connection.client && kafka_is_captured_at_broker());
+    return reading->is_redirected || ((only_commits || may_have_other_rack) && kafka_is_captured_at_broker());
 }
 
 static void

@@ -15,6 +15,9 @@ void kafka_note_fetch_request(const kafka_event *event);
 /** To be called when the fetched or the committed offset has advanced. */
 void kafka_check_resumption(kafka_reading *reading, bool is_commit);
 
+/** To be called for a partition that a Fetch response lists without records. */
+void kafka_check_empty_response(kafka_reading *reading);
+
 /** The connection of a member has ended in the middle of a Fetch response, which the client then discards. */
 void kafka_check_cut_response(const kafka_event *event, kafka_account *account);
 

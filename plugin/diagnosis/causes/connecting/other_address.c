@@ -22,9 +22,9 @@ kafka_cause kafka_stale_address = {
     .title = "Client keeps a broker's old address",
     .severity = KAFKA_NOTE,
     .advice = "Shorten the client's DNS cache. The Java client resolves the name again after a failure, but the JVM "
-              "caches addresses for networkaddress.cache.ttl seconds: 30 by default, and forever with -1 or a security "
-              "manager. Set it in java.security. In librdkafka, see broker.address.ttl. A restart clears the cache, "
-              "but a producer loses the records that it could not send.",
+              "caches addresses for networkaddress.cache.ttl seconds: 30 by default, and forever if it is negative, or "
+              "unset under a security manager. Set it in java.security. In librdkafka, see broker.address.ttl. A "
+              "restart clears the cache, but a producer loses the records that it could not send.",
     .explains = KAFKA_UNREACHABLE,
 };
 

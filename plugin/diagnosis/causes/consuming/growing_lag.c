@@ -5,6 +5,7 @@
  */
 
 #include "diagnosis/core/analyzer.h"
+#include "diagnosis/harm/members.h"
 
 static kafka_cause growing_lag = {
     .id = KAFKA_CAUSE_GROWING_LAG,
@@ -14,7 +15,7 @@ static kafka_cause growing_lag = {
         "records unread or uncommitted for 20 s. A note if it resumes within `max.poll.interval.ms`, or has gone",
     .chart = KAFKA_CHART_LAG,
     .name = "growing_lag",
-    .title = "Consumer lag grows",
+    .title = "Consumer lags or stops reading",
     .severity = KAFKA_WARNING,
     .advice =
         "Process faster, or add consumers, up to the number of partitions. If each Fetch response is full and the next "
@@ -109,6 +110,13 @@ occurrence_of(const kafka_failure *failure)
     return found;
 }
 
+/* If not, the partition or its reader may have moved out of the capture's view. */
+static bool
+is_current(const kafka_failure *last)
+{
+    return kafka_now.ns - last->when.ns <= KAFKA_MAX_HEARTBEAT_GAP;
+}
+
 static void
 report_slowness(const kafka_failure *slow, bool is_of_commits)
 {
@@ -118,18 +126,18 @@ report_slowness(const kafka_failure *slow, bool is_of_commits)
     int decimals = written / seconds < 10;
 
     found.weight = slow->backlog.lag - slow->backlog.first_lag;
-    kafka_add_evidence(&found,
-                       "Over %.0f s, producers wrote %.*f records a second; the consumer %s %.*f a second. It had not "
-                       "caught up when the capture ended.",
+    kafka_add_evidence(&found, "Over %.0f s, producers wrote %.*f records a second; the consumer %s %.*f a second. %s",
                        seconds, decimals, written / seconds, is_of_commits ? "committed" : "read", decimals,
-                       MAX(written - (double)found.weight, 0) / seconds);
+                       MAX(written - (double)found.weight, 0) / seconds,
+                       is_current(slow) ? "It had not caught up when the capture ended."
+                                        : "The capture does not show it catching up afterwards.");
     kafka_report(&found, "%s falls behind: its lag grew from %" PRId64 " to %" PRId64 " records in %s-%d",
                  slow->subject.client->label, slow->backlog.first_lag, slow->backlog.lag, slow->subject.topic->name,
                  slow->backlog.partition);
 }
 
 static void
-add_offsets(kafka_occurrence *found, const kafka_failure *stall, const char *reason)
+add_offsets(kafka_occurrence *found, const kafka_failure *stall, const char *reason, const char *ending)
 {
     char written[80] = "its end is not in the capture", fetched[160] = "", committed[64] = "";
 
@@ -140,8 +148,8 @@ add_offsets(kafka_occurrence *found, const kafka_failure *stall, const char *rea
         snprintf(written, sizeof written, "it was written up to offset %" PRId64, stall->backlog.end);
     if (stall->backlog.committed >= 0)
         snprintf(committed, sizeof committed, " The committed offset is %" PRId64 ".", stall->backlog.committed);
-    kafka_add_evidence(found, "Partition %s-%d: %s.%s%s %s", stall->subject.topic->name, stall->backlog.partition,
-                       written, fetched, committed, reason);
+    kafka_add_evidence(found, "Partition %s-%d: %s.%s%s %s%s", stall->subject.topic->name, stall->backlog.partition,
+                       written, fetched, committed, reason, ending);
 }
 
 /* Each partition adds to the total of its topic, and the last one represents them all. */
@@ -152,6 +160,7 @@ report_stall(const kafka_failure *stall)
     kafka_occurrence found = occurrence_of(stall);
     const char *who = kafka_is_of_group(stall) ? subject->group : subject->client->label;
     total *sum = kafka_table_get(&totals, (kafka_key){ who, subject->topic, stall->habit });
+    static const char *const verbs[][2] = { { "s were", " was" }, { "s are", " is" } };
     char before[40] = "", after[16] = "";
 
     sum->records += MIN(stall->backlog.lag, INT64_MAX - sum->records);
@@ -161,10 +170,11 @@ report_stall(const kafka_failure *stall)
         snprintf(before, sizeof before, "%u partitions of ", sum->partitions);
     else
         snprintf(after, sizeof after, "-%d", stall->backlog.partition);
-    add_offsets(&found, stall, stalls[stall->habit].reason);
+    add_offsets(&found, stall, stalls[stall->habit].reason,
+                is_current(stall) ? "" : " The capture does not show how that ended.");
     kafka_report(&found, "%s%s %s %s%s%s: %" PRId64 " record%s waiting after %.0f s",
                  kafka_is_of_group(stall) ? "Group " : "", who, stalls[stall->habit].verb, before, subject->topic->name,
-                 after, sum->records, sum->records == 1 ? " is" : "s are", kafka_seconds(sum->longest));
+                 after, sum->records, verbs[is_current(stall)][sum->records == 1], kafka_seconds(sum->longest));
 }
 
 static void
@@ -198,7 +208,7 @@ on_recovery(const kafka_event *event)
     if (stall->habit != KAFKA_FALLING_BEHIND) {
         kafka_occurrence found = occurrence_of(stall);
         found.weight = INT64_MIN + (event->now.ns - stall->since.ns); /* less than that of any open one */
-        add_offsets(&found, stall, "Reading went on afterwards.");
+        add_offsets(&found, stall, "Reading went on afterwards.", "");
         kafka_report(&found, "%s%s left records of %s-%d waiting for %.0f s, then went on",
                      kafka_is_of_group(stall) ? "Group " : "",
                      kafka_is_of_group(stall) ? stall->subject.group : stall->subject.client->label,
