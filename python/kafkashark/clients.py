@@ -20,19 +20,27 @@ EXAMPLES = """examples:
 STATUSES = """exit status: 0 on success, 1 if there is no row, 2 for invalid options,
 3 if some captures could not be read"""
 EMPTY = [b'No clients.\n']
+FINDING = b'{"cause":'
+UNNAMED_TOPICS = FINDING + b'"topic_ids_without_names"'
 
 
 class Table(reading.Run):
-    """The result of one pass."""
+    """The result of one pass. With --topic, findings come before the table, to tell whether all topics have names."""
 
     def __init__(self, arguments: argparse.Namespace, inputs: Inputs, tcp: list[str]) -> None:
         self.lines: list[bytes] = []
+        self.has_unnamed_topics = False
         statistics = ['-zkafka,clients,json' if arguments.json else '-zkafka,clients']
+        if arguments.topic:
+            statistics.append('-zkafka,findings')
         statistics += [f'-zkafka,select,{kind}={value}' for kind in SELECTORS for value in getattr(arguments, kind)]
         super().__init__(inputs, tcp, [*HEADERS_ONLY, '-okafka.find_causes:FALSE', *arguments.decoding, *statistics])
 
     def add(self, line: bytes) -> None:
-        self.lines.append(line)
+        if self.lines or not line.startswith(FINDING):
+            self.lines.append(line)
+        elif line.startswith(UNNAMED_TOPICS):
+            self.has_unnamed_topics = True
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -63,6 +71,8 @@ def list_clients() -> int:
         reading.check_late_tls(table, arguments.decoding)
     for omission in table.transport.omissions():
         program.warn(omission)
+    if table.has_unnamed_topics:
+        program.warn('rows may be left out: the names of some topics are not known; --topic-names supplies them')
     if not has_rows:
         is_selection = any(getattr(arguments, kind) for kind in SELECTORS)
         reason = (

@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import json
+import uuid
 
 import pytest
 
@@ -34,6 +35,26 @@ def capture(tmp_path_factory):
 def test_selectors(kafkashark, capture, options, clients):
     output = kafkashark('clients', '--json', capture, *options)[0]
     assert [json.loads(line)['client_id'] for line in output.splitlines()] == clients
+
+
+@pytest.mark.parametrize('form', [[], ['--json']])
+def test_topic_selector_warns_of_topics_without_names(kafkashark, tmp_path, form):
+    topic = uuid.UUID('6f1c2a34-58d0-4e7b-9a11-0c5de2b7f3a9')
+    path, names = tmp_path / 'traffic.pcap', tmp_path / 'topics.txt'
+    traffic = Traffic()
+    traffic.connect('till').produce(batch(3))
+    reader = traffic.connect('reader')
+    reader.ask('Fetch', 13, ReplicaId=-1, Topics=[{'TopicId': topic.bytes, 'Partitions': [{}]}])
+    reader.answer(Responses=[{'TopicId': topic.bytes, 'Partitions': [{'HighWatermark': 3, 'Records': batch(3)}]}])
+    traffic.write(path)
+    names.write_text(f'{topic} orders\n')
+
+    output, errors = kafkashark('clients', path, '--topic', 'orders', *form)
+    assert output == kafkashark('clients', path, '--client', 'till', *form)[0]
+    assert 'rows may be left out' in errors
+    output, errors = kafkashark('clients', path, '--topic', 'orders', '--topic-names', names, *form)
+    assert 'reader' in output
+    assert not errors
 
 
 def test_table_from_a_pipe(kafkashark, capture):
