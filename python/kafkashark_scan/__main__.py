@@ -15,8 +15,8 @@ EXAMPLES = """examples:
   kafkashark scan /var/captures -o dataset
   kafkashark scan --watch /var/captures -o dataset"""
 STATUSES = 'exit status: 0 on success, 1 if the scan failed, 2 for invalid options, 3 if some captures could not be read'
-INSTALL = ("%s. Scans and reports need Python packages that the tarball and the .deb do not have. Install the wheel: "
-           "pipx install kafkashark-*.whl. For Dask and S3, append [dask,s3] to the name of the wheel")
+INSTALL = ("%s. Scans and reports need further Python packages. In a checkout, run scripts/deps --python. Otherwise "
+           "install the wheel: pipx install kafkashark-*.whl. For Dask and S3, append [dask,s3] to its name")
 PREFERENCE = re.compile(r'(uat|[a-z][\w-]*(\.[\w-]+)+):(?!//)')
 UNITS = {'': 1, 'K': 10**3, 'M': 10**6, 'G': 10**9, 'T': 10**12}
 

@@ -92,3 +92,11 @@ def test_report_with_keys_and_without_pytz(tmp_path):
     arguments = tls / 'java44-key-logs.pcap', '--keys', tls / 'broker.keys', '-o', tmp_path / 'report.html'
     assert report(*arguments, environment={'PYTHONPATH': str(tmp_path)}).returncode == 0
     assert 'Produce v' in (tmp_path / 'report.html').read_text('utf-8')
+
+
+def test_missing_library_names_the_remedy_for_a_checkout(tmp_path):
+    (tmp_path / 'duckdb.py').write_text('raise ImportError("no duckdb")')
+    arguments = Path(kafkatest.ROOT, 'pcaps/demo.pcap'), '-o', tmp_path / 'report.html'
+    result = report(*arguments, environment={'PYTHONPATH': str(tmp_path)})
+    assert result.returncode == 1
+    assert 'no duckdb' in result.stderr and 'scripts/deps --python' in result.stderr
