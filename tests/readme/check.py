@@ -35,7 +35,7 @@ COMMANDS = {
     "tshark -r FILE -V -Y kafka ": (CLASSIC, '^Kafka, ', 82),
     "tshark -r FILE -2 -Y 'kafka.time > 0.5'": ('java44-connect-eager', '', 40),
     "tshark -r FILE -Y 'any kafka.error != 0'": (CLASSIC, r'\t(14|15|79)$', 3),
-    "tshark -r FILE -Y 'kafka.topic_name == \"codecs\"'": (CLASSIC, '', 46 + 2),      # with an incremental Fetch
+    "tshark -r FILE -Y 'kafka.record && kafka.topic_name": (CLASSIC, '', 2),          # two responses have records
     "tshark -r FILE -Y 'kafka.record.value.text matches": (CLASSIC, 'Fetch v18 Response', 2),
     "tshark -r FILE -d tcp.port==19092,kafka": (CLASSIC, '', 82),
     "tshark -q -r FILE -z 'kafka,exchanges,": (TROUBLE, r'\tProduce\t', 6),
