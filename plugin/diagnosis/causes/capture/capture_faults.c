@@ -282,7 +282,7 @@ on_capture_end(const kafka_event *event)
             found.advice = tls_advice(&capture->reasons);
         kafka_add_evidence(&found,
                            "%" PRIu64 " bytes %s, on %" PRIu64 " of %" PRIu64
-                           " connections, first to %s. The examined connections carry %" PRIu64 " bytes.%s%s",
+                           " connections, first to %s. All connections together carry %" PRIu64 " bytes.%s%s",
                            total->amount, kinds[kind].state, total->count, kafka_capture_totals().connections,
                            total->first_connection.broker->label, capture->bytes,
                            kind == ENCRYPTED && capture->reasons.may_lack_keys ? key_log_problem() : "",

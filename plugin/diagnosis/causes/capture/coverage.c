@@ -43,8 +43,7 @@ static kafka_cause not_analyzed = {
                "without its preference",
     .name = "not_analyzed",
     .title = "Part of the capture was not analyzed",
-    .advice = "Use tshark -z kafka,tree and -z expert for this part. Split a very large capture with editcap, or use "
-              "kafkashark scan.",
+    .advice = "Use tshark -z kafka,exchanges and -z expert for this part.",
     .placement = KAFKA_ELSEWHERE,
     .limits_verdict = true,
 };
