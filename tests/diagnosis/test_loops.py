@@ -59,6 +59,13 @@ def test_members_take_turns_at_one_offset(net, alarms, runs, count):
     assert [one['group'] for one in alarms('stuck_offset')] == ['billing'] * count
 
 
+def test_the_harm_of_a_loop_names_its_offset_and_partition(net, alarms):
+    for _ in range(5):
+        run_job(net, 7, 20)
+    [stuck] = alarms('stuck_offset')
+    assert 'could not get past offset 7 of orders-0' in stuck['harm']
+
+
 def test_a_commit_beyond_the_offset_ends_the_loop(net, alarms):
     for committed in (None, None, 20):
         run_job(net, 7, 20, committed)

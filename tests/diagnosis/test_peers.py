@@ -79,6 +79,15 @@ def test_page_lists_peers_only_if_most_is_encrypted(tmp_path):
     assert ' -> ' not in replaying.page(path)
 
 
+def test_page_marks_the_plaintext_among_encrypted_traffic(tmp_path):
+    net = without_keys()
+    net.connect('app', '10.0.0.4').produce(batch())
+    net.write(path := tmp_path / 'traffic.pcap')
+    [marked] = [line for line in replaying.page(path).splitlines() if ' -> ' in line and 'crypted' in line]
+    assert '10.0.0.4' in marked
+    assert '1 connection, not encrypted, ' in marked
+
+
 def test_page_says_whether_tcp_looks_healthy(tmp_path):
     without_keys().write(path := tmp_path / 'traffic.pcap')
     assert 'TCP shows 1 retransmission, 2 failed connections.' in replaying.page(path)

@@ -114,6 +114,8 @@ append_peer(GString *page, const kafka_peer *peer)
     if (peer->failed_tls > 0)
         g_string_append_printf(page, " (%" PRIu64 " failed TLS attempt%s)", peer->failed_tls,
                                KAFKA_PLURAL(peer->failed_tls));
+    if (!peer->is_encrypted && peer->failed_tls == 0 && peer->to_broker + peer->from_broker > 0)
+        g_string_append(page, ", not encrypted");
     append_size(page, peer->to_broker, "out");
     append_size(page, peer->from_broker, "in");
     if (peer->retransmissions > 0)

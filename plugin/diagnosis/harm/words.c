@@ -47,6 +47,11 @@ append_goal(wmem_strbuf_t *text, const kafka_episode *episode, bool is_delay)
         wmem_strbuf_append_printf(text, "find the leader of %s-%d", subject->topic->name, episode->partition);
         return;
     }
+    if (last->habit == KAFKA_REFETCHING && episode->partition != KAFKA_ABSENT) { /* it does receive records */
+        wmem_strbuf_append_printf(text, "get past offset %" PRId64 " of %s-%d", last->offset, subject->topic->name,
+                                  episode->partition);
+        return;
+    }
     if (episode->activity == KAFKA_ADMINISTER)
         wmem_strbuf_append_printf(text, is_delay ? "get %s responses" : "complete %s requests",
                                   kafka_api_name(last->api_key));
