@@ -16,13 +16,18 @@
 #define REFERENCES      (UINT32_MAX - 1)
 #define MAX_OF_CAUSE    MAX(kafka_max_entries / 4, 1) /* findings */
 
+/* A frame's own lists share the entry of its first message, because an entry costs more than an annotation. */
+typedef struct {
+    kafka_annotation *of_message, *of_frame, *references;
+} annotation_lists;
+
 static void free_annotations(void *entry);
 
 /* The address of an entry stands for its key in a longer one. */
 static kafka_table key_parts = KAFKA_TABLE_OF(bool, "subjects", .lifetime = KAFKA_LASTING);
 static kafka_table findings = KAFKA_TABLE_OF(kafka_finding, "findings", .lifetime = KAFKA_LASTING);
 static kafka_table subjects = KAFKA_TABLE_OF(uint64_t, "causes", .lifetime = KAFKA_LASTING); /* counts, by cause */
-static kafka_table annotations = KAFKA_TABLE_OF(kafka_annotation *, "expert infos", .lifetime = KAFKA_LASTING,
+static kafka_table annotations = KAFKA_TABLE_OF(annotation_lists, "expert infos", .lifetime = KAFKA_LASTING,
                                                 .has_owners = true, .conclude = free_annotations);
 static kafka_owner annotated; /* in a single pass, only the frame `annotated_at` has any */
 static uint32_t annotated_at;
@@ -46,13 +51,23 @@ replace_text(char **text, char *replacement)
 /* ------------------------------------------------------------------------------------------------------ annotations */
 
 static void
-free_annotations(void *entry)
+free_list(kafka_annotation *list)
 {
-    for (kafka_annotation *at = *(kafka_annotation **)entry, *next; at; at = next) {
+    for (kafka_annotation *at = list, *next; at; at = next) {
         next = at->next;
         wmem_free(wmem_file_scope(), at->text);
         wmem_free(wmem_file_scope(), at);
     }
+}
+
+static void
+free_annotations(void *entry)
+{
+    const annotation_lists *lists = entry;
+
+    free_list(lists->of_message);
+    free_list(lists->of_frame);
+    free_list(lists->references);
 }
 
 void
@@ -65,15 +80,22 @@ kafka_forget_annotations(void)
 static kafka_key
 annotation_key(uint32_t frame, unsigned ordinal)
 {
-    return (kafka_key){ &annotated, NULL, (int64_t)((uint64_t)frame << 32 | ordinal) };
+    return (kafka_key){ &annotated, NULL, (int64_t)((uint64_t)frame << 32 | (ordinal >= REFERENCES ? 0 : ordinal)) };
+}
+
+static kafka_annotation **
+list_in(annotation_lists *lists, unsigned ordinal)
+{
+    return ordinal == WHOLE_FRAME ? &lists->of_frame : ordinal == REFERENCES ? &lists->references : &lists->of_message;
 }
 
 const kafka_annotation *
 kafka_message_annotations(uint32_t frame, unsigned ordinal)
 {
-    kafka_annotation **list = kafka_table_find(&annotations, annotation_key(frame, ordinal));
+    annotation_lists *lists = kafka_table_find(&annotations, annotation_key(frame, ordinal));
+    const kafka_annotation *list = lists ? *list_in(lists, ordinal) : NULL;
 
-    return list && !kafka_is_removed_frame(frame, (*list)->repeat) ? *list : NULL;
+    return list && !kafka_is_removed_frame(frame, list->repeat) ? list : NULL;
 }
 
 const kafka_annotation *
@@ -115,7 +137,7 @@ add_to_list(const kafka_finding *finding, kafka_moment when, unsigned ordinal)
     *added = (kafka_annotation){
         .next = earlier, .finding = finding, .repeat = when.repeat, .number = earlier ? earlier->number + 1 : 1
     };
-    return *(kafka_annotation **)kafka_table_get(&annotations, annotation_key(when.frame, ordinal)) = added;
+    return *list_in(kafka_table_get(&annotations, annotation_key(when.frame, ordinal)), ordinal) = added;
 }
 
 /* NULL if the occurrence gets none with a text. A finding about the whole capture is not about any frame. */
