@@ -14,7 +14,7 @@
 
 typedef struct {
     int16_t epoch;
-    uint32_t ended_in;
+    uint32_t ended_in, end_repeat;
     uint32_t last_gap; /* it may hide an EndTxn, so earlier batches may belong to an earlier transaction */
     kafka_transaction_outcome requested, outcome;
 } transaction;
@@ -93,19 +93,24 @@ find(entry_kind kind, uint64_t first, uint64_t second)
     return wmem_map_lookup(events.index, &(entry_key){ kind, first, second });
 }
 
-/* Creates the entry as zero if necessary. */
+/* Creates an entry as zero. An earlier one with this key stays valid, but is no longer found. */
+static void *
+add(entry_kind kind, uint64_t first, uint64_t second, size_t size)
+{
+    entry_key *key = wmem_alloc0(events.scope, sizeof *key + size);
+
+    *key = (entry_key){ kind, first, second };
+    wmem_map_insert(events.index, key, key + 1);
+    return key + 1;
+}
+
+/* Creates the entry if necessary. */
 static void *
 get(entry_kind kind, uint64_t first, uint64_t second, size_t size)
 {
     void *entry = find(kind, first, second);
 
-    if (!entry) {
-        entry_key *key = wmem_alloc0(events.scope, sizeof *key + size);
-        *key = (entry_key){ kind, first, second };
-        entry = key + 1;
-        wmem_map_insert(events.index, key, entry);
-    }
-    return entry;
+    return entry ? entry : add(kind, first, second, size);
 }
 
 #define GET(type, kind, first, second) ((type *)get((kind), (uint64_t)(first), (uint64_t)(second), sizeof(type)))
@@ -226,10 +231,11 @@ claim_unplaced(const batch *fetched)
 
 /* ----------------------------------------------------------------------------------------------------------- events */
 
+/* It may have the key of a batch in a frame that a read filter has removed. */
 static batch *
 new_batch(const kafka_batch_event *event)
 {
-    batch *one = GET(batch, BATCHES, message_of(event), event->at);
+    batch *one = add(BATCHES, message_of(event), event->at, sizeof *one);
 
     one->event = event;
     return one;
@@ -242,6 +248,8 @@ index_produced(const kafka_batch_event *event)
     queue *field = GET(queue, REQUESTS, message_of(event), partition_of(event));
     queue *unplaced = GET(queue, UNPLACED, event->fingerprint, 0);
 
+    if (field->first && field->first->event->repeat != event->repeat)
+        field->first = NULL;
     ENQUEUE(field, next, produced);
     ENQUEUE(unplaced, next_open, produced);
     if (!event->is_transactional)
@@ -276,9 +284,11 @@ index_answer(const kafka_batch_event *answer)
 {
     const queue *field = find(REQUESTS, message_of(answer), partition_of(answer));
 
+    if (!field || field->first->event->ns != answer->ns) /* a read filter may have given its number to another */
+        return;
     if (answer->error == KAFKA_CODE_REQUEST_TIMED_OUT || answer->error == KAFKA_CODE_NOT_ENOUGH_REPLICAS_AFTER_APPEND)
         return; /* the leader has written the batch, but does not say where */
-    for (batch *produced = field ? field->first : NULL; produced; produced = produced->next) {
+    for (batch *produced = field->first; produced; produced = produced->next) {
         const kafka_batch_event *event = produced->event;
         produced->lowest_offset = answer->offset;
         produced->is_settled = answer->error != 0 || (answer->offset >= 0 && event->offset >= 0);
@@ -348,6 +358,7 @@ index_end(const kafka_batch_event *request)
     }
     (*ongoing)->last_gap = MAX((*ongoing)->last_gap, request->last_gap);
     (*ongoing)->ended_in = request->frame;
+    (*ongoing)->end_repeat = request->repeat;
     (*ongoing)->requested = request->outcome;
     *GET(transaction *, ENDING, message_of(request), 0) = *ongoing;
 }
@@ -408,6 +419,12 @@ kafka_add_batch_event(const kafka_batch_event *event)
 
 /* ---------------------------------------------------------------------------------------------------------- results */
 
+static bool
+is_removed(const batch *one)
+{
+    return kafka_is_removed_frame(one->event->frame, one->event->repeat);
+}
+
 /* Every attempt of an idempotent producer that got this offset is the same batch. */
 static wmem_array_t *
 deliveries_of(wmem_allocator_t *pool, const batch *produced)
@@ -418,7 +435,7 @@ deliveries_of(wmem_allocator_t *pool, const batch *produced)
     for (const batch *fetched = produced->place->fetched.first; fetched; fetched = fetched->next) {
         bool is_delivered = produced->event->producer_id >= 0 ? is_same_batch(produced->event, fetched->event)
                                                               : origin_of(fetched) == produced;
-        if (is_delivered && fetched->event->frame != last) {
+        if (is_delivered && fetched->event->frame != last && !is_removed(fetched)) {
             last = fetched->event->frame;
             wmem_array_append_one(frames, last);
         }
@@ -440,7 +457,7 @@ kafka_history_of_batch(wmem_allocator_t *pool, uint32_t frame, unsigned ordinal,
     const batch *produced = one->event->kind == KAFKA_BATCH_PRODUCED ? one : origin_of(one);
     if (produced == one && one->place && one->place->fetched.first) {
         history.fetched_in = deliveries_of(pool, one);
-    } else if (produced && produced != one) {
+    } else if (produced && produced != one && !is_removed(produced)) {
         history.produced_in = produced->event->frame;
         history.produced_ns = produced->event->ns;
     }
@@ -452,7 +469,8 @@ kafka_history_of_batch(wmem_allocator_t *pool, uint32_t frame, unsigned ordinal,
     history.outcome = one->place ? one->place->outcome : KAFKA_OUTCOME_UNKNOWN;
     if (own && history.outcome == KAFKA_OUTCOME_UNKNOWN)
         history.outcome = own->outcome;
-    if (own && (own->outcome == KAFKA_OUTCOME_UNKNOWN || own->outcome == history.outcome))
+    if (own && (own->outcome == KAFKA_OUTCOME_UNKNOWN || own->outcome == history.outcome) &&
+        !kafka_is_removed_frame(own->ended_in, own->end_repeat))
         history.ended_in = own->ended_in;
     return history;
 }

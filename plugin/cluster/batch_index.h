@@ -40,11 +40,12 @@ typedef struct kafka_batch_event {
     uint64_t source;            /* fetched: the connection's ID; else a hash of the transactional ID */
     int64_t offset;             /* produced: the number of records before it in its field, or KAFKA_ABSENT */
     int64_t producer_id;
-    int64_t ns;
+    int64_t ns;                 /* of the message that `frame` means */
     uint8_t topic_id[GUID_LEN]; /* zero: none */
     uint32_t topic_name;        /* a hash; 0: none */
     uint32_t endpoint;          /* a hash of the broker's address and port */
     uint32_t frame, ordinal;    /* of the message; for a response without records, of its request */
+    uint32_t repeat;            /* of the frame that has the event: see kafka_moment */
     uint32_t at;                /* byte offset in the message */
     uint32_t last_gap;          /* the last frame that showed bytes of the connection to be missing; 0: none */
     uint32_t crc;

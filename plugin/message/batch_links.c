@@ -63,7 +63,8 @@ event_of(const kafka_dissection *m, kafka_batch_event_kind kind, const kafka_par
         .frame = is_answer ? m->exchange->request_frame : pinfo->num,
         .ordinal = is_answer ? m->exchange->request_ordinal : m->ordinal,
         .last_gap = MAX(connection->last_gap, connection->from_client->faults.missing.last_frame),
-        .ns = kafka_nanoseconds(&pinfo->abs_ts),
+        .repeat = kafka_arrival_of(pinfo).repeat,
+        .ns = kafka_nanoseconds(is_answer ? &m->exchange->request_time : &pinfo->abs_ts),
     };
 
     if (!row)

@@ -228,3 +228,25 @@ def test_one_pass_forgets_only_old_batches(tmp_path):
     fetch(client, 'a', old + recent)
     field = 'kafka.record_batch.produced_in'
     assert traffic.run(tmp_path, '-Y', field, '-Tfields', '-e', field).split() == [produced]
+
+
+def test_a_read_filter_leaves_no_links_to_removed_frames(tmp_path):
+    """A removed frame passes its number on to the next one, so several batches have the same frame and offset."""
+    traffic = Traffic()
+    removed, kept = traffic.connect().heartbeat(), traffic.connect()
+    produce(removed, 'a', batch('a'), 0)
+    removed.ask('Produce', 7, Acks=-1, TopicData=[{'Name': 'a', 'PartitionData': [{'Records': batch('b')}]}])
+    produce(kept, 'a', batch('c'), 1)
+    removed.answer(Responses=[{'Name': 'a', 'PartitionResponses': [{'BaseOffset': 2}]}])
+    for client in removed, removed, kept:
+        fetch(client, 'a', batch('a') + batch('c', 1) + batch('b', 2))
+    produce(kept, 't', batch('t', 0, 1, TRANSACTIONAL), TransactionalId='tx')
+    end(removed, 1, True)
+    kept.heartbeat()
+    fields = '-eframe.number', *(f'-e{field}' for field in FIELDS[: len(LINKS)])
+    lines = traffic.run(tmp_path, '-2', '-Rtcp.stream == 1 && kafka', '-Tfields', *fields).splitlines()
+    assert [line.split('\t') for line in lines if not line.strip().isdigit()] == [
+        ['1', '', '4', '', ''],
+        ['4', '1', '', '', ''],
+        ['5', '', '', COMMITTED, ''],
+    ]
