@@ -31,7 +31,7 @@
 static void
 forget_windows(segment *s)
 {
-    for (unsigned i = 0; i < 2; i++)
+    for (unsigned i = 0; i < G_N_ELEMENTS(s->windows); i++)
         s->windows[i].begin = s->windows[i].end = 0;
 }
 
@@ -39,12 +39,29 @@ forget_windows(segment *s)
 static const uint8_t *
 find(const segment *s, int64_t position, size_t length)
 {
-    for (unsigned i = 0; i < 2; i++) {
+    for (unsigned i = 0; i < G_N_ELEMENTS(s->windows); i++) {
         const segment_window *w = &s->windows[i];
         if (position >= w->begin && position + (int64_t)length <= w->end)
             return w->bytes + (position - w->begin);
     }
     return NULL;
+}
+
+/* Returns the number of bytes read, which is less than `length` only at the end of the file, or -1 after an error. */
+static ssize_t
+read_at(const segment *s, int64_t position, uint8_t *target, size_t length)
+{
+    size_t total = 0;
+
+    while (total < length) {
+        ssize_t count = pread(fileno(s->file), target + total, length - total, (off_t)(position + (int64_t)total));
+        if (count == 0)
+            break;
+        if (count < 0 && errno != EINTR)
+            return -1;
+        total += (size_t)MAX(count, 0);
+    }
+    return (ssize_t)total;
 }
 
 /* `length` bytes from `position` on, zeros behind the end of the file; NULL if it can't be read. */
@@ -57,15 +74,13 @@ peek(segment *s, int64_t position, size_t length)
 
     if (bytes)
         return bytes;
-    s->newest = 1 - s->newest;
+    s->newest = (s->newest + 1) % G_N_ELEMENTS(s->windows);
     segment_window *w = &s->windows[s->newest];
     w->begin = w->end = 0;
-    if (fseeko(s->file, (off_t)position, SEEK_SET) != 0)
+    ssize_t there = read_at(s, position, w->bytes, wanted);
+    if (there < 0)
         return NULL;
-    size_t there = fread(w->bytes, 1, wanted, s->file);
-    if (there < wanted && ferror(s->file))
-        return NULL;
-    memset(w->bytes + there, 0, wanted - there);
+    memset(w->bytes + there, 0, wanted - (size_t)there);
     w->begin = position;
     w->end = position + (int64_t)wanted;
     return w->bytes;
@@ -230,7 +245,6 @@ segment_open(segment *s, const char *path)
     s->is_counted = false;
     if (!s->file)
         return false;
-    setvbuf(s->file, NULL, _IONBF, 0);          /* `windows` are the buffer */
     if (fseeko(s->file, 0, SEEK_END) != 0 || (s->length = ftello(s->file)) < 0) {
         int error = errno;
         segment_close(s);
@@ -378,5 +392,5 @@ segment_read(segment *s, int64_t position, void *target, uint32_t length)
 
     if (bytes)
         memcpy(target, bytes, length);
-    return bytes || (fseeko(s->file, (off_t)position, SEEK_SET) == 0 && fread(target, 1, length, s->file) == length);
+    return bytes || read_at(s, position, target, length) == (ssize_t)length;
 }

@@ -34,7 +34,7 @@ typedef struct {
     int8_t magic;                       /* format of the last batch: later ones have none that is older */
     int64_t effort;                     /* bytes that searches may still look at */
     bool is_counted;                    /* that includes what the file has; to count it takes long if it has holes */
-    segment_window windows[2];          /* what was read last, and what before that */
+    segment_window windows[3];          /* a batch is written after the headers of the next two were read */
     unsigned newest;
 } segment;
 
