@@ -327,11 +327,11 @@ kafka_collect_details(const kafka_usage *usage, kafka_detail detail, GHashTable 
 }
 
 static void
-collect_word(uint64_t word, int64_t index, GHashTable *table)
+collect_word(uint64_t word, int64_t word_number, GHashTable *table)
 {
     for (int bit = 0; bit < WORD_BITS; bit++)
         if (word >> bit & 1)
-            g_hash_table_insert(table, GINT_TO_POINTER((int)index * WORD_BITS + bit), NULL);
+            g_hash_table_insert(table, GINT_TO_POINTER((int)word_number * WORD_BITS + bit), NULL);
 }
 
 void

@@ -104,17 +104,17 @@ acknowledge(const kafka_event *event, suspect *record, int64_t type)
 static int64_t
 type_of_offset(const kafka_field **fields, uint32_t end, int64_t offset)
 {
-    int64_t first = KAFKA_ABSENT, last = KAFKA_ABSENT, index = 0, type = KAFKA_ABSENT;
+    int64_t first = KAFKA_ABSENT, last = KAFKA_ABSENT, position = 0, type = KAFKA_ABSENT;
 
     for (; *fields && (*fields)->value.offset < end; *fields = (*fields)->next) {
         const kafka_field *field = *fields;
         if (field->role == KAFKA_FIRST_OFFSET) {
             first = field->value.number;
-            index = 0;
+            position = 0;
         } else if (field->role == KAFKA_ACKNOWLEDGED_LAST_OFFSET) {
             last = field->value.number;
         } else if (field->role == KAFKA_ACKNOWLEDGE_TYPE && first >= 0 && first <= offset && offset <= last &&
-                   index++ <= offset - first) {
+                   position++ <= offset - first) {
             type = field->value.number;
         }
     }

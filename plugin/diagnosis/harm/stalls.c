@@ -150,13 +150,13 @@ hidden_progress(const situation *now)
 {
     const kafka_subscription *subscription = now->reading->subscription;
     const kafka_account *account = subscription->account;
-    int64_t time = now->reading->source.when.frame == 0 ? account->nameless_fetch : 0;
+    int64_t latest = now->reading->source.when.frame == 0 ? account->nameless_fetch : 0;
 
     if (account->is_ambiguous || !account->has_fetched)
-        time = MAX(time, now->log->read_by_others);
+        latest = MAX(latest, now->log->read_by_others);
     if (account->has_committed && !subscription->has_committed) /* it may pause a topic that it only restores from */
-        time = MAX(time, account->progress);
-    return time;
+        latest = MAX(latest, account->progress);
+    return latest;
 }
 
 /* At a broker, the leader may have moved after the last response that the capture has for the partition. */

@@ -67,7 +67,7 @@ static const char turned_away_advice[] =
 
 /* A slow Fetch response that the end of its connection has cut off. */
 typedef struct {
-    int64_t time;
+    int64_t duration;
     int32_t size; /* 0: there is none to report */
     uint32_t request_frame;
     unsigned ordinal;
@@ -126,10 +126,10 @@ report_cut_fetch(const kafka_event *event)
     kafka_occurrence found = kafka_occurrence_at(event, &slow);
     char text[80];
 
-    snprintf(text, sizeof text, "Slow response: %.3f s %s", kafka_seconds(cut->time), receiving);
+    snprintf(text, sizeof text, "Slow response: %.3f s %s", kafka_seconds(cut->duration), receiving);
     found.expert_text = text;
     found.ordinal = cut->ordinal;
-    found.weight = cut->time;
+    found.weight = cut->duration;
     found.subject.broker = kafka_broker_of(connection);
     found.subject.variant = receiving;
     found.advice = kafka_fit_advice(connection->client, is_abandoned ? ABANDONED_ADVICE : TRANSFER_ADVICE);
@@ -140,7 +140,7 @@ report_cut_fetch(const kafka_event *event)
                        cut->request_frame, cut->size, is_abandoned ? "client" : "broker", connection->closed.frame);
     kafka_report(&found, "%s %s a Fetch response from broker %s after receiving it for %.1f s",
                  connection->client->label, is_abandoned ? "abandons" : "loses",
-                 kafka_broker_label(found.subject.broker).text, kafka_seconds(cut->time));
+                 kafka_broker_label(found.subject.broker).text, kafka_seconds(cut->duration));
     cut->size = 0;
 }
 
