@@ -150,6 +150,7 @@ apply(char *word)
         funnel_set_funnel_ops(&like_tshark);
     } else if (strcmp(word, "--log") == 0) {
         ws_log_set_level(LOG_LEVEL_INFO);
+        setvbuf(stdout, NULL, _IOLBF, 0); /* so that no message of the log lands within a line */
         dup2(STDOUT_FILENO, STDERR_FILENO);
     } else if (g_str_has_prefix(word, "--trials=")) {
         trials = seeded(word);
