@@ -124,10 +124,16 @@ kafka_show_record_text(kafka_reader *r, proto_tree *tree, kafka_role role, const
     if (!kafka_is_referenced(tree, hf))
         return;
 
-    bool is_text = value->length > 0 && value->length <= (int32_t)LARGE_DATA &&
-                   kafka_is_text(kafka_bytes_at(r, value->offset, value->length), (size_t)value->length);
-    proto_item_set_hidden(proto_tree_add_string(tree, hf, r->tvb, (int)value->offset, is_text ? value->length : 0,
-                                                is_text ? kafka_string_of(r, value) : ""));
+    static char text[LARGE_DATA + 1]; /* The item copies it; a copy in the packet's pool would double the memory. */
+    int length = value->length <= (int32_t)LARGE_DATA ? MAX(value->length, 0) : 0;
+    const uint8_t *bytes = length > 0 ? kafka_bytes_at(r, value->offset, length) : NULL;
+
+    if (bytes && kafka_is_text(bytes, (size_t)length))
+        memcpy(text, bytes, (size_t)length);
+    else
+        length = 0;
+    text[length] = '\0';
+    proto_item_set_hidden(proto_tree_add_string(tree, hf, r->tvb, (int)value->offset, length, text));
 }
 
 /* In hex if it is not text: a string would end at a NUL byte, and lose what is not UTF-8. */

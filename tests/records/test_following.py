@@ -217,6 +217,18 @@ def test_bytes_are_the_content(capture):
         assert (int(item.get('size')), item.get('value', '')) == (len(content), content.hex())
 
 
+def test_text_of_a_value_is_whole_or_empty(tmp_path):
+    longest = 'x' * (1 << 20)
+    texts = ['a longer text', 'short', 'größer', longest]
+    others = [b'\xff', b'a\0b', b'', None, longest.encode() + b'x']
+    traffic = Traffic()
+    records = [kafkarecords.record(0, None, value) for value in [*map(str.encode, texts), *others]]
+    produce(traffic.connect(), 'a', kafkarecords.batch(records, crc=0))
+    printed = traffic.run(tmp_path, '-Ykafka.record', '-Tjson', '-ekafka.record.value.text')
+    [packet] = json.loads(printed)
+    assert packet['_source']['layers']['kafka.record.value.text'] == texts + [''] * len(others)
+
+
 def test_one_pass_forgets_only_old_batches(tmp_path):
     traffic = Traffic()
     client = traffic.connect()
