@@ -71,7 +71,7 @@ def in_fetch(batch):
 def records_of_a_mebibyte():
     """Records of some 110 bytes, with a key and without headers, as kcat sends lines of text."""
     found, size = [], 0
-    while size < MEBI:
+    while size < MEBI - 1024:       # with its headers, a request stays within max.request.size
         number = len(found)
         value = b'{"order":%d,"customer":"customer-%d","item":"item-%d","price":%d.%02d,"currency":"EUR"}' % (
             number, number * 7919 % 1009, number * 31 % 97, number % 300, number % 100)
