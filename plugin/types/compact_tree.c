@@ -181,7 +181,7 @@ label_field(proto_node *node)
     kafka_begin_line(&line, item->hfinfo->name);
     kafka_append(&line, ": ");
     if (append_value(&line, item))
-        kafka_set_final_label(node, kafka_line_text(&line));
+        kafka_set_label(node, kafka_line_text(&line));
 }
 
 /* Appends an item's label, or only its value. A field of bits loses their pattern. */
@@ -296,7 +296,7 @@ fold(proto_node *node, field_kind kind)
         kafka_append(&line, kind == ARRAY ? "]" : ")");
     if (line.length > LONGEST_FOLDED)
         return false;
-    kafka_set_final_label(node, kafka_line_text(&line));
+    kafka_set_label(node, kafka_line_text(&line));
     kafka_fold_item(node);
     return true;
 }
@@ -338,7 +338,7 @@ join_numbers(proto_node *parent)
             has_joined = true;
         }
         if (has_joined)
-            kafka_set_final_label(first, kafka_line_text(&line));
+            kafka_set_label(first, kafka_line_text(&line));
     }
 }
 

@@ -33,21 +33,4 @@ kafka_set_label(proto_item *item, const char *text)
     proto_item_set_text(item, "%s", text);
 }
 
-/**
- * The same for a visible item of a finished tree. The label takes only the bytes of its text instead of
- * ITEM_LABEL_LENGTH, so nothing but this function may change it afterwards.
- */
-static inline void
-kafka_set_final_label(proto_item *item, const char *text)
-{
-#if KAFKA_WIRESHARK < 402
-    size_t size = strlen(text) + 1;
-
-    PITEM_FINFO(item)->rep = size <= ITEM_LABEL_LENGTH ? wmem_memdup(PNODE_POOL(item), text, size) : NULL;
-    if (PITEM_FINFO(item)->rep)
-        return;
-#endif
-    proto_item_set_text(item, "%s", text);
-}
-
 #endif
