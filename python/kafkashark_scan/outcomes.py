@@ -125,8 +125,8 @@ def prune(dataset: Dataset) -> None:
         dataset.remove(f'{OUTCOMES}/{one.name}')
 
 
-def table_of(dataset: Dataset, diagnosis: Diagnosis) -> pyarrow.Table:
-    with dataset.filesystem.open(dataset.name(f'{OUTCOMES}/{diagnosis.name}'), 'rb') as file:
+def table_of(dataset: Dataset, name: str) -> pyarrow.Table:
+    with dataset.filesystem.open(dataset.name(f'{OUTCOMES}/{name}'), 'rb') as file:
         table = pyarrow.parquet.ParquetFile(file).read(use_threads=False)
     for field in SCHEMA:
         if field.name not in table.column_names:
@@ -136,13 +136,11 @@ def table_of(dataset: Dataset, diagnosis: Diagnosis) -> pyarrow.Table:
 
 def upgrade(dataset: Dataset) -> None:
     """Add the columns that the files of release 0.3 lack. Their metadata stays."""
-    for diagnosis in stored(dataset):
-        name = f'{OUTCOMES}/{diagnosis.name}'
-        with dataset.filesystem.open(dataset.name(name), 'rb') as file:
-            columns = pyarrow.parquet.read_schema(file).names
-        if set(SCHEMA.names) - set(columns):
-            table = table_of(dataset, diagnosis)
-            with dataset.create(name) as file:
+    for name in dataset.names(OUTCOMES):
+        footer = dataset.footer(f'{OUTCOMES}/{name}')
+        if footer and set(SCHEMA.names) - set(footer.schema.to_arrow_schema().names):
+            table = table_of(dataset, name)
+            with dataset.create(f'{OUTCOMES}/{name}') as file:
                 pyarrow.parquet.write_table(table, file, compression='zstd')
 
 
@@ -150,7 +148,7 @@ def of_captures(dataset: Dataset) -> list[pyarrow.Table]:
     """Return the headlines and peers of each capture. Unlike those of a window, their times span no lost file."""
     has_times = pyarrow.compute.field('type').isin(['headline', 'peer'])
     single = [one for one in current(dataset, stored(dataset)) if len(one.captures) == 1]
-    return [table_of(dataset, one).filter(has_times) for one in single]
+    return [table_of(dataset, one.name).filter(has_times) for one in single]
 
 
 def problems(dataset: Dataset) -> collections.Counter[str]:
@@ -158,7 +156,7 @@ def problems(dataset: Dataset) -> collections.Counter[str]:
     keys = 'severity', 'cause', 'clients', 'brokers', 'topics', 'groups'
     found: collections.Counter[tuple[str, ...]] = collections.Counter()
     for one in widest(current(dataset, stored(dataset))):
-        rows = table_of(dataset, one).to_pylist()
+        rows = table_of(dataset, one.name).to_pylist()
         found |= collections.Counter(tuple(row[key] for key in keys) for row in rows if row['type'] == 'problem')
     return collections.Counter(key[0] for key in found.elements())
 
@@ -174,7 +172,7 @@ def read(dataset: Dataset) -> tuple[list[pyarrow.Table], set[str]]:
     tables = []
     for one in diagnoses:
         if one in judged or one in counted:
-            table = table_of(dataset, one)
+            table = table_of(dataset, one.name)
             if (one in judged) != (one in counted):
                 table = table.filter(is_count if one in counted else ~is_count)
             tables.append(table)

@@ -86,14 +86,19 @@ class Dataset:
                 counts['unpaired'] += len(table['unpaired'].filter(rows.is_unpaired(table)))
             writer.add_key_value_metadata({SOURCE: json.dumps({**origin(), **counts, 'format': FORMAT})})
 
-    def origin(self, name):
-        """What the metadata of a Parquet file says; None if there is no such file, or another's."""
+    def footer(self, name: str) -> pyarrow.parquet.FileMetaData | None:
+        """Return the footer of a Parquet file; None if there is no such file, or if no scan has written it."""
         try:
             with self.filesystem.open(self.name(name), 'rb') as file:
-                text = (pyarrow.parquet.read_metadata(file).metadata or {}).get(SOURCE)
+                footer = pyarrow.parquet.read_metadata(file)
         except (FileNotFoundError, NotADirectoryError, pyarrow.ArrowInvalid):
             return None
-        return json.loads(text) if text else None
+        return footer if (footer.metadata or {}).get(SOURCE) else None
+
+    def origin(self, name):
+        """What the metadata of a Parquet file says; None if there is no such file, or another's."""
+        footer = self.footer(name)
+        return json.loads(footer.metadata[SOURCE]) if footer else None
 
     def origins(self) -> dict[str, dict]:
         """Return the metadata of each file of exchanges. Only those made from a single capture have a `size`."""
