@@ -21,8 +21,8 @@ SEED = int(os.environ.get('SEED', 1))
 FAST = '-okafka.fast_path:TRUE'
 STATISTICS = '-zkafka,findings', '-zkafka,transport', '-zkafka,parts'
 HEADERS_ONLY, NO_ANALYSIS, OUT_OF_ORDER = map(''.join, (wire.HEADERS_ONLY, wire.NO_ANALYSIS, wire.OUT_OF_ORDER))
-TAKEN = re.compile(r'(\d+) frames took the fast path')
-LOGGED = re.compile(r'^ \*\* \(.*\n', re.M)
+TAKEN = re.compile(r'^.*?(\d+) frames took the fast path\n', re.M)
+LOG_PREFIX = re.compile(r'^ \*\* \(\S+\) [\d:.]+ ', re.M)  # the process and the time
 ENHANCED_PACKET = 6
 ETHERNET, SLL, SLL2 = 1, 113, 276
 
@@ -34,9 +34,9 @@ def lines_of(text):
 
 def compare(path, *options):
     """The results, which must be the same with the fast path, and the number of frames that have taken it."""
-    slow = replaying.run('--only-pass', *options, *STATISTICS, path)
+    slow = replaying.run('--only-pass', '--log', *options, *STATISTICS, path)
     fast = replaying.run('--only-pass', '--log', FAST, *options, *STATISTICS, path)
-    assert lines_of(LOGGED.sub('', fast)) == lines_of(slow)
+    assert lines_of(LOG_PREFIX.sub('', TAKEN.sub('', fast))) == lines_of(LOG_PREFIX.sub('', slow))
     return slow, int(TAKEN.search(fast)[1])
 
 
