@@ -10,6 +10,8 @@ project(kafkashark VERSION ${KAFKASHARK_VERSION_NUMBER} LANGUAGES C
 
 find_package(PkgConfig REQUIRED)
 
+option(KAFKASHARK_DIAGNOSIS "Link the diagnosis into the plugin. OFF builds the dissector and nothing else" ON)
+
 # In a source tree of Wireshark, see scripts/in-tree: the plugin alone, with that tree's options.
 if(NOT PROJECT_IS_TOP_LEVEL)
     add_subdirectory(plugin)
@@ -51,7 +53,7 @@ add_custom_target(uninstall-personal
     COMMENT "Removing what scripts/install-personal has installed"
     VERBATIM)
 
-if(KAFKASHARK_PLUGIN_ONLY)
+if(KAFKASHARK_PLUGIN_ONLY OR NOT KAFKASHARK_DIAGNOSIS)
     return()
 endif()
 

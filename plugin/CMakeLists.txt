@@ -38,6 +38,9 @@ target_compile_options(kafka-written PRIVATE    # … and can't be called
     $<$<C_COMPILER_ID:GNU,Clang,AppleClang>:-Werror=implicit-function-declaration>)
 target_link_libraries(kafka-written PUBLIC kafka-generated wiretap PkgConfig::CODECS ${KAFKASHARK_JSON_C})
 target_include_directories(kafka-written SYSTEM PRIVATE ${JSON_C_INCLUDE_DIRS})
+if(KAFKASHARK_DIAGNOSIS)
+    add_subdirectory(${PROJECT_SOURCE_DIR}/diagnosis ${PROJECT_BINARY_DIR}/diagnosis)
+endif()
 
 if(PROJECT_IS_TOP_LEVEL)
     add_library(kafkashark MODULE)
@@ -73,7 +76,9 @@ install(TARGETS kafkashark LIBRARY DESTINATION ${KAFKASHARK_PLUGIN_DIR})
 
 kafkashark_folder(KAFKASHARK_PROFILE_DIR ${wireshark_prefix}/share/wireshark/profiles
     "Where the configuration profile is installed for all users")
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/profile/Kafka DESTINATION ${KAFKASHARK_PROFILE_DIR})
+if(KAFKASHARK_DIAGNOSIS)                # the profile's coloring rules and buttons use its fields
+    install(DIRECTORY ${PROJECT_SOURCE_DIR}/profile/Kafka DESTINATION ${KAFKASHARK_PROFILE_DIR})
+endif()
 
 install(CODE "set(wireshark_series ${wireshark_series})")
 install(SCRIPT ${PROJECT_SOURCE_DIR}/cmake/Installed.cmake)

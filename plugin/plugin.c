@@ -1,72 +1,16 @@
 /* plugin.c
- * The plugin's entry points: version, registration, preferences
+ * The entry points that Wireshark looks for in a plugin
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
 #include <wireshark.h>
 
-#include <epan/packet.h>
-#include <epan/prefs.h>
+#include <epan/proto.h>
 #include <gmodule.h>
 
-#include "diagnosis/analysis.h"
-#include "observer/sampling.h"
-#include "diagnosis/annotations.h"
-#include "diagnosis/core/origins.h"
-#include "diagnosis/causes/analyzers.h"
-#include "compression/budget.h"
-#include "conversation/api_versions.h"
-#include "conversation/connection_table.h"
-#include "conversation/apis.h"
-#include "conversation/topic_ids.h"
-#include "diagnosis/output/cause_list.h"
-#include "diagnosis/output/diagnosis.h"
-#include "diagnosis/output/follow.h"
-#include "diagnosis/output/selection.h"
-#include "diagnosis/output/window.h"
-#include "embedded/embedded.h"
-#include "embedded/group_protocols.h"
-#include "embedded/internal_topics.h"
-#include "embedded/topic_dissectors.h"
-#include "kafka07/message.h"
-#include "message/envelope.h"
-#include "logs/log_packet.h"
-#include "message/message.h"
-#include "message/request_response.h"
-#include "message/snapshot.h"
-#include "message/telemetry.h"
-#include "messages.h"
-#include "records/common.h"
-#include "records/records.h"
-#include "sasl/sasl.h"
-#include "statistics/conversation_filters.h"
-#include "statistics/counts.h"
-#include "statistics/exchanges.h"
-#include "statistics/export_objects.h"
-#include "statistics/flow_graph.h"
-#include "statistics/follow_stream.h"
-#include "statistics/message_lines.h"
-#include "statistics/record_lines.h"
-#include "statistics/response_times.h"
-#include "statistics/transport_summary.h"
-#include "statistics/tree_rows.h"
-#include "statistics/unanswered.h"
-#include "stream/fast_path.h"
-#include "stream/frames.h"
-#include "stream/heuristic.h"
-#include "stream/ports.h"
-#include "stream/stream.h"
-#include "stream/tls.h"
-#include "types/compact_tree.h"
-#include "types/fields.h"
-#include "types/qualified_names.h"
-#include "wireshark/builtin.h"
-#include "wireshark/registrar.h"
+#include "packet-kafka.h"
 #include "wireshark/compat.h"
-#include "wireshark/expert.h"
-#include "wireshark/lazy_fields.h"
-#include "wireshark/preference_order.h"
 
 #ifdef KAFKA_HAVE_PLUGIN_DESCRIBE
 #include <wsutil/plugins.h>
@@ -88,191 +32,10 @@ plugin_describe(void)
 }
 #endif
 
-static kafka_pref_bool desegment = true;
-static kafka_pref_bool deprecated_reassemble = true;
-
-static void
-apply_preferences(void)
-{
-    kafka_set_desegment(desegment && deprecated_reassemble);
-}
-
-static void
-register_preferences(void)
-{
-    module_t *module = kafka_builtin_preferences();
-
-    kafka_register_port_preferences(module);
-    prefs_register_bool_preference(module, "desegment", "Reassemble Kafka messages spanning multiple TCP segments",
-                                   "Whether to reassemble messages spanning multiple TCP segments. To use this "
-                                   "option, you must also enable \"Allow subdissector to reassemble TCP streams\" "
-                                   "in the TCP protocol settings",
-                                   &desegment);
-    prefs_register_bool_preference(module, "headers_only", "Skip records, read headers only",
-                                   "For large files and live captures: messages are not reassembled, and their records "
-                                   "are skipped. Counts, lag, errors and response times stay the same; keys and values "
-                                   "are not shown, and CRCs are not validated",
-                                   &kafka_headers_only);
-    kafka_register_fast_path(module);
-    prefs_register_uint_preference(module, "max_message_size", "Maximum request size (bytes)",
-                                   "A larger size in front of a request is treated as malformed. Set this to the "
-                                   "broker's socket.request.max.bytes, or above", 10, &kafka_max_size);
-    prefs_register_bool_preference(module, "compact_tree", "Compact packet details",
-                                   "Whether to hide sizes, lengths and empty tag counts, and to show a small struct "
-                                   "in one line. Filters and columns are not affected", &kafka_has_compact_tree);
-    prefs_register_bool_preference(module, "check_crc", "Validate record batch and message CRCs",
-                                   "Whether to validate the CRCs of record batches and messages",
-                                   &kafka_check_crc);
-    prefs_register_bool_preference(module, "decompress", "Decompress records",
-                                   "Whether to decompress and decode compressed records", &kafka_decompress_records);
-    prefs_register_uint_preference(module, "decompress_limit", "Decompression limit (MiB)",
-                                   "Maximum decompressed size of a record batch or message; "
-                                   "the limit for a packet is 8 times as much", 10, &kafka_decompress_limit);
-    kafka_register_topic_preferences(module);
-    prefs_register_uint_preference(module, "slow_ms", "Response time of slow responses (ms)",
-                                   "Responses that take longer are marked as slow. Time that the request allows the "
-                                   "broker to wait, such as a Fetch for records, does not count", 10, &kafka_slow_ms);
-    prefs_register_uint_preference(module, "statistics_rows", "Maximum number of rows in statistics",
-                                   "Maximum number of topics, of partitions, of clients and of groups with a row of "
-                                   "their own in statistics; further ones are counted as \"others\"", 10,
-                                   &kafka_most_rows);
-    prefs_register_bool_preference(module, "find_causes", "Look for causes",
-                                   "Whether the diagnosis looks for causes. Without, it reports only who made no "
-                                   "progress, and the faults of the capture", &kafka_finds_causes);
-    prefs_register_bool_preference(module, "check_all_records", "Check all records for protocol violations",
-                                   "Whether the diagnosis checks the CRCs and records of all batches, instead of the "
-                                   "first ones of each client", &kafka_checks_all_records);
-    prefs_register_bool_preference(module, "malformed_values", "Show values of malformed messages in the Info column",
-                                   "Whether the Info column shows what was read before decoding failed. These values "
-                                   "may be wrong", &kafka_shows_malformed_values);
-    prefs_register_uint_preference(module, "analysis_entries", "Maximum number of entries in a table of the diagnosis",
-                                   "If the diagnosis follows more partitions, producers or members at a time, the "
-                                   "least recently used ones give way, and a finding says so", 10, &kafka_max_entries);
-}
-
-static void
-register_deprecated_preferences(void)
-{
-    module_t *module = prefs_find_module("kafka");
-
-    kafka_register_deprecated_port_preferences(module);
-    prefs_register_bool_preference(module, "reassemble", "Reassemble messages (deprecated)",
-                                   "Has the same effect as kafka.desegment; messages are reassembled if both are set",
-                                   &deprecated_reassemble);
-}
-
-static void
-register_schemas(void)
-{
-    for (unsigned i = 0; i < kafka_message_count; i++) {
-        kafka_adopt_fields(kafka_protocol_of(kafka_messages[i]), kafka_messages[i]->fields,
-                           kafka_messages[i]->field_count);
-        proto_register_subtree_array(kafka_messages[i]->trees, (int)kafka_messages[i]->tree_count);
-    }
-    kafka_prefer_fields(proto_kafka, kafka_alias_fields, kafka_alias_field_count);
-    kafka_register_qualified_names(kafka_messages, kafka_message_count);
-}
-
-/*
- * The tree opens down to the first lines that make a choice: topics, partitions, records. Once, before the first file
- * is read: later it would undo what the user folded.
- */
-static void
-expand_trees(void)
-{
-    static bool is_done;
-
-    if (is_done)
-        return;
-    is_done = true;
-    tree_expanded_set(ett_kafka, true);
-    tree_expanded_set(ett_kafka_array, true);
-    tree_expanded_set(ett_kafka_only_element, true);
-    kafka_expand_records();
-    kafka_expand_findings();
-    for (unsigned i = 0; i < kafka_api_count; i++) {
-        if (!kafka_apis[i].name)
-            continue;
-        tree_expanded_set(*kafka_apis[i].request->ett, true);
-        if (kafka_apis[i].response)
-            tree_expanded_set(*kafka_apis[i].response->ett, true);
-    }
-}
-
-static void
-register_statistics(void)
-{
-    kafka_register_unanswered();
-    kafka_register_response_times();
-    kafka_register_counts();
-    kafka_register_exchanges();
-    kafka_register_diagnosis();
-    kafka_register_cause_list();
-    kafka_register_follow();
-    kafka_register_selection();
-    kafka_register_origins();
-    kafka_register_transport_summary();
-    kafka_register_record_lines();
-    kafka_register_message_lines();
-    kafka_register_follow_stream();
-    kafka_register_flow_graph();
-    kafka_register_export_objects();
-    kafka_register_conversation_filters();
-}
-
-static void
-register_kafka(void)
-{
-    register_cleanup_routine(kafka_forget_connections); /* the first one to be registered runs last */
-    kafka_register_protocols();
-    kafka_register_fields();
-    kafka_register_expert();
-    kafka_adopt_fields(proto_kafka, kafka_alias_fields, kafka_alias_field_count);
-    kafka_register_api_versions();
-    kafka_register_topics();
-    kafka_register_sasl();
-    kafka_register_request_response();
-    kafka_register_window();
-    kafka_register_observer(&kafka_analysis);
-    kafka_register_analyzers();
-    kafka_register_message();
-    kafka_register_envelope();
-    register_schemas();
-    kafka_register_records();
-    kafka_register_embedded();
-    kafka_register_group_protocols();
-    kafka_register_telemetry();
-    kafka_register_snapshot();
-    kafka_register_topic_dissectors();
-    kafka_register_content();
-    kafka_register_legacy();
-    kafka_register_log_packet();
-    kafka_add_builtin_value_names();
-    register_statistics();
-    kafka_register_ports(kafka_dissect_stream);
-    register_init_routine(apply_preferences);
-    kafka_register_frames();
-    register_preferences();
-    register_deprecated_preferences();
-}
-
-static void
-handoff_kafka(void)
-{
-    kafka_handoff_sasl();
-    kafka_handoff_tls();
-    kafka_handoff_heuristic();
-    kafka_handoff_topic_dissectors();
-    kafka_handoff_ports();
-    kafka_sort_preferences();
-    register_init_routine(expand_trees);
-    kafka_handoff_lazy_fields();
-}
-
 void
 plugin_register(void)
 {
-    static proto_plugin plugin = { register_kafka, handoff_kafka };
+    static proto_plugin plugin = { proto_register_kafkashark, proto_reg_handoff_kafkashark };
 
     proto_register_plugin(&plugin);
 }

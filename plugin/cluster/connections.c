@@ -7,7 +7,6 @@
 #include "connections.h"
 
 #include "conversation/connection_table.h"
-#include "host_names.h"
 #include "messages.h"
 
 #define MAX_TLS_CLOSE 100                /* bytes of the alerts with which a broker closes a TLS connection */
@@ -20,20 +19,6 @@ kafka_new_learned(const kafka_exchange *exchange, unsigned topic_count)
 
     learned->topic_count = topic_count;
     return ((kafka_exchange *)exchange)->learned = learned;
-}
-
-void
-kafka_identify_connection(kafka_connection *connection)
-{
-    if (connection->broker_side == connection->from_broker)
-        return;
-    connection->client = kafka_client_of(kafka_host_of(connection->from_client), NULL);
-    connection->client_id = NULL;
-    connection->broker =
-        kafka_broker_at(kafka_host_of(connection->from_broker), (uint16_t)connection->from_broker->source_port);
-    connection->broker_side = connection->from_broker;
-    connection->is_foreign = connection->broker->is_foreign && !connection->broker->has_responded;
-    kafka_set_dialed(connection, kafka_name_of_address(connection->broker));
 }
 
 const kafka_connection *

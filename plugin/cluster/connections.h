@@ -70,9 +70,6 @@ typedef struct kafka_learned {
 /** Attaches an empty one to an exchange that has none. */
 kafka_learned *kafka_new_learned(const kafka_exchange *exchange, unsigned topic_count);
 
-/** Sets the client and the broker of a connection, and again if its sides have turned out to be the other way round. */
-void kafka_identify_connection(kafka_connection *connection);
-
 static inline kafka_connection_ref
 kafka_ref(const kafka_connection *connection)
 {

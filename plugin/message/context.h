@@ -17,10 +17,9 @@
 #include "sasl/sasl.h"
 #include "snapshot.h"
 #include "summary/builder.h"
-#include "summary/violations.h"
 
 /** State of the message that is being dissected; the context of its reader's role callback. */
-typedef struct {
+typedef struct kafka_dissection {
     kafka_reader reader;
     proto_tree *tree;
     kafka_conversation *conversation;
@@ -49,9 +48,6 @@ typedef struct {
     const char *forwarded;              /* the same of the forwarded message in an Envelope; NULL: none */
     kafka_info info;                    /* the last member: see kafka_begin_info() */
 } kafka_dissection;
-
-/** Adds a violation to the summary of a dissection: the rule, a topic row or NULL, the offset, and a text. */
-#define KAFKA_VIOLATION(m, ...) kafka_add_violation(&(m)->builder.summary, (m)->reader.pinfo->pool, __VA_ARGS__)
 
 /** For whom kafka_message_on_role() listens to fields that have a role: see kafka_reader.listeners. */
 enum {

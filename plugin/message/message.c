@@ -20,10 +20,10 @@
 #include "lag.h"
 #include "links.h"
 #include "message_json.h"
+#include "other_header.h"
 #include "parties.h"
 #include "records/records.h"
 #include "request_response.h"
-#include "rules.h"
 #include "session_topics.h"
 #include "summary/time_parts.h"
 #include "tap.h"
@@ -407,7 +407,8 @@ choose_listeners(kafka_dissection *m)
         r->listening |= KAFKA_FOR_MESSAGE;
     if (m->is_marked)
         r->listening |= KAFKA_FOR_ERRORS;
-    if (m->is_analyzed || (m->tree && kafka_observing.will_show(r->pinfo->num, m->ordinal)))
+    if (m->is_analyzed ||
+        (m->tree && kafka_observing.will_show && kafka_observing.will_show(r->pinfo->num, m->ordinal)))
         r->listening |= KAFKA_FOR_ANALYSIS | KAFKA_FOR_ASSIGNMENTS;
     if (m->is_shown || m->is_tapped || m->is_analyzed) {
         m->embedded.on_topic = add_embedded;
@@ -441,12 +442,12 @@ end_message(kafka_dissection *m)
     kafka_show_total_lag(m->tree, r->tvb, summary);
     if (m->is_request && summary->is_first_pass)
         m->conversation->request_bytes += KAFKA_SIZE_LENGTH + (uint32_t)summary->size;
-    if (m->is_analyzed && kafka_analysis_is_active() && kafka_finds_causes && !summary->is_second_leg)
-        kafka_check_rules(m);
+    if (m->is_analyzed && kafka_analysis_is_active() && !summary->is_second_leg)
+        KAFKA_NOTIFY(check_message, m);
     if (m->is_analyzed)
         kafka_observe_message(r->pinfo, summary, m->is_tapped);
     if (m->is_marked)
-        kafka_observing.show_message(r->tvb, r->pinfo, m->tree, summary);
+        KAFKA_NOTIFY(show_message, r->tvb, r->pinfo, m->tree, summary);
     if (m->is_tapped) {
         kafka_keep_software(summary, r->pinfo->pool);
         kafka_tap(r->pinfo, summary);

@@ -7,9 +7,9 @@
 #include "observer.h"
 
 #include "cluster/fetch_sessions.h"
-#include "cluster/nodes.h"
 #include "conversation/apis.h"
-#include "sampling.h"
+#include "wireshark/expert.h"
+#include "wireshark/passes.h"
 
 /* What the model reads in all messages, and what it reads in a Fetch. Metadata always has its partitions and leaders.
  */
@@ -23,6 +23,7 @@ static const kafka_role *const fetch_roles =
                 KAFKA_PREFERRED_REPLICA_ID, KAFKA_RECORDS);
 
 kafka_observer kafka_observing;
+bool kafka_analysis_is_unused;
 
 void
 kafka_mark_roles(const kafka_role *roles, uint16_t *listeners, uint16_t listener)
@@ -41,8 +42,22 @@ kafka_mark_observed_roles(int16_t api_key, uint16_t *listeners, uint16_t listene
         kafka_mark_roles(KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS), listeners, listener);
     if (api_key == KAFKA_API_METADATA)
         kafka_mark_roles(KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_LEADER_ID), listeners, listener);
-    kafka_mark_roles(kafka_node_roles(api_key), listeners, listener);
-    kafka_observing.mark_roles(api_key, listeners, listener);
+    KAFKA_NOTIFY(mark_roles, api_key, listeners, listener);
+}
+
+void
+kafka_identify_connection(kafka_connection *connection)
+{
+    if (connection->broker_side == connection->from_broker)
+        return;
+    connection->client = kafka_client_of(kafka_host_of(connection->from_client), NULL);
+    connection->client_id = NULL;
+    connection->broker =
+        kafka_broker_at(kafka_host_of(connection->from_broker), (uint16_t)connection->from_broker->source_port);
+    connection->broker_side = connection->from_broker;
+    connection->is_foreign = connection->broker->is_foreign && !connection->broker->has_responded;
+    kafka_set_dialed(connection, kafka_observing.name_of_address ? kafka_observing.name_of_address(connection->broker)
+                                                                 : connection->broker);
 }
 
 void
@@ -60,7 +75,8 @@ kafka_observe_message(const packet_info *pinfo, const kafka_message_summary *mes
     if (message->is_legacy)
         return;
     if (!message->exchange) {
-        kafka_observing.on_message(pinfo, connection, message, NULL, NULL);
+        if (kafka_analysis_is_active())
+            KAFKA_NOTIFY(on_message, pinfo, connection, message, NULL, NULL);
         return;
     }
     if (message->api && message->exchange->api_key == KAFKA_API_FETCH)
@@ -77,22 +93,20 @@ kafka_observe_message(const packet_info *pinfo, const kafka_message_summary *mes
 
     const kafka_group_state *group = kafka_update_group(connection, message, request);
     if (kafka_analysis_is_active())
-        kafka_update_nodes(connection, message, request);
-    if (kafka_analysis_is_active() || message->violations)
-        kafka_observing.on_message(pinfo, connection, message, request, group);
+        KAFKA_NOTIFY(on_message, pinfo, connection, message, request, group);
 }
 
 void
 kafka_forget_connection(kafka_connection *connection)
 {
-    kafka_observing.on_forgotten(connection);
+    KAFKA_NOTIFY(on_forgotten, connection);
     kafka_drop_requests(connection);
 }
 
 void
 kafka_conclude_connection(kafka_connection *connection)
 {
-    kafka_observing.on_end(connection);
+    KAFKA_NOTIFY(on_end, connection);
     connection->is_concluded = true;
     if (connection->client)
         connection->client->last_gap = MAX(connection->client->last_gap, connection->last_gap);
@@ -104,19 +118,21 @@ void
 kafka_retire_connection(kafka_connection *connection)
 {
     kafka_conclude_connection(connection);
-    kafka_observing.on_retired(connection);
+    KAFKA_NOTIFY(on_retired, connection);
 }
 
 static void
-begin_capture(void)
+decide_activity(epan_dissect_t *first)
 {
-    kafka_forget_names();
-    kafka_reset_sampling();
+    bool are_expert_infos_shown = kafka_is_marked(first->tree, &first->pi);
+
+    kafka_analysis_is_unused =
+        !(kafka_observing.is_needed ? kafka_observing.is_needed(are_expert_infos_shown) : are_expert_infos_shown);
 }
 
 void
-kafka_register_observer(const kafka_observer *observer)
+kafka_register_observation(void)
 {
-    kafka_observing = *observer;
-    register_init_routine(begin_capture);
+    kafka_register_passes(decide_activity);
+    register_init_routine(kafka_forget_names);
 }

@@ -9,7 +9,6 @@
 
 #include "cluster/connections.h"
 #include "cluster/groups.h"
-#include "demand.h"
 #include "messages.h"
 
 #define KAFKA_ROLES(...) ((const kafka_role[]){ __VA_ARGS__, KAFKA_NO_ROLE })
@@ -17,11 +16,25 @@
 /** The roles that make the rows of topics and partitions. */
 #define KAFKA_PARTITION_ROLES KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_PARTITION
 
-/** All members are required. Those from on_message to on_forgotten are called on the first pass only. */
+struct kafka_dissection;
+
+/** All members are NULL in a build without the diagnosis. */
 typedef struct {
     /** Sets `listener` in the entries of `listeners` for the roles that the observer needs from an API. */
     void (*mark_roles)(int16_t api_key, uint16_t *listeners, uint16_t listener);
 
+    /*
+     * The first pass.
+     */
+
+    /** After the first frame of tshark's only pass: does any output need the observer's results? */
+    bool (*is_needed)(bool are_expert_infos_shown);
+    /** With kafka.headers_only: are the records of a message of this size kept for check_message()? */
+    bool (*keeps_records)(const kafka_conversation *conversation, uint32_t size);
+    /** The endpoint that clients know under a host name for this address, or else the address itself. */
+    kafka_broker *(*name_of_address)(kafka_broker *endpoint);
+    /** When the summary is complete, and before the model has it. The observer may add violations to it. */
+    void (*check_message)(struct kafka_dissection *m);
     /** After the model has the message. `request` and `group` are NULL if they are not known. */
     void (*on_message)(const packet_info *pinfo, kafka_connection *connection, const kafka_message_summary *message,
                        const kafka_request *request, const kafka_group_state *group);
@@ -35,26 +48,50 @@ typedef struct {
     /** The observer must free its state of the connection. May be called more than once. */
     void (*on_forgotten)(kafka_connection *connection);
 
-    /** Each frame on each pass, before all else. */
+    /*
+     * Each pass.
+     */
+
+    /** Each frame, before all else. */
     void (*begin_frame)(const packet_info *pinfo);
     /** Has an earlier pass left something for show_message(), which then needs the summary? */
     bool (*will_show)(uint32_t frame, unsigned ordinal);
-    /** Adds to the tree of a message or frame, on each pass. `tree` may be NULL. */
+    /** Adds to the tree of a message or frame. `tree` may be NULL. */
     void (*show_message)(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_message_summary *message);
     void (*show_frame)(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree);
 } kafka_observer;
 
-/** Set by kafka_register_observer(). */
+/** Set by the diagnosis when it is registered, which is before the messages are. */
 extern kafka_observer kafka_observing;
 
-/** Called once, before the messages are registered. */
-void kafka_register_observer(const kafka_observer *observer);
+/** Calls a member of the observer that returns nothing, if there is an observer. */
+#define KAFKA_NOTIFY(member, ...) (kafka_observing.member ? kafka_observing.member(__VA_ARGS__) : (void)0)
+
+/** Use kafka_analysis_is_active(). */
+extern bool kafka_analysis_is_unused;
+
+/**
+ * The model and the observer must see the whole first pass, but somebody may ask for their results only afterwards: in
+ * Wireshark's window, in sharkd, or in the second pass of tshark -2. So they run, unless this is tshark's only pass and
+ * its first frame shows that no filter, column, tree or statistic uses expert infos or findings.
+ */
+static inline bool
+kafka_analysis_is_active(void)
+{
+    return !kafka_analysis_is_unused;
+}
+
+/** Called once. */
+void kafka_register_observation(void);
 
 /** Sets `listener` in the entries of `listeners` for a list of roles, which may be NULL. */
 void kafka_mark_roles(const kafka_role *roles, uint16_t *listeners, uint16_t listener);
 
 /** The same for the roles that the model and the observer need from an API. */
 void kafka_mark_observed_roles(int16_t api_key, uint16_t *listeners, uint16_t listener);
+
+/** Sets the client and the broker of a connection, and again if its sides have turned out to be the other way round. */
+void kafka_identify_connection(kafka_connection *connection);
 
 /** First pass only. If the analysis is not active, this updates only what statistics need. */
 void kafka_observe_message(const packet_info *pinfo, const kafka_message_summary *message, bool is_tapped);

@@ -6,7 +6,7 @@
 
 #include "assembly.h"
 
-#include "observer/sampling.h"
+#include "observer/observer.h"
 #include "conversation/apis.h"
 #include "records/common.h"
 #include "wireshark/passes.h"
@@ -83,8 +83,8 @@ ensure_layout(kafka_assembly *assembly, kafka_call *call)
 
     kafka_layout layout = find_layout(assembly->direction, skeleton->bytes->data + KAFKA_SIZE_LENGTH);
     bool may_be_legacy = !layout.body && !conversation->sure_of_server; /* the first message decides, as a whole */
-    bool is_sample = kafka_headers_only && layout.body && layout.body->has_records &&
-                     kafka_keeps_records_for_check(conversation, skeleton->size);
+    bool is_sample = kafka_headers_only && layout.body && layout.body->has_records && kafka_observing.keeps_records &&
+                     kafka_observing.keeps_records(conversation, skeleton->size);
     kafka_skeleton_set_layout(skeleton, call->pinfo, layout, !kafka_headers_only || may_be_legacy || is_sample);
     skeleton->may_lack_records = is_sample;
 }

@@ -33,10 +33,8 @@ find_direction(packet_info *pinfo, const kafka_tcp_segment *segment)
         return direction;
 
     bool is_from_client = segment->flags & TH_SYN ? !(segment->flags & TH_ACK) : kafka_may_be_broker(pinfo->destport);
-    if (!kafka_may_be_broker(is_from_client ? pinfo->destport : pinfo->srcport)) {
-        kafka_count_other_segment(pinfo);
+    if (!kafka_may_be_broker(is_from_client ? pinfo->destport : pinfo->srcport))
         return NULL;
-    }
     direction = kafka_direction_of_segment(pinfo, segment, true);
     kafka_set_server(&direction->connection->conversation, pinfo, is_from_client);
     return direction;
@@ -59,7 +57,7 @@ follow_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segme
         return;
     kafka_apply_flags(call->direction, segment, kafka_new_bytes(), kafka_moment_of(kafka_arrival_of(call->pinfo)));
     if (kafka_analysis_is_active())
-        kafka_observing.on_segment(call->pinfo, call->direction, segment);
+        KAFKA_NOTIFY(on_segment, call->pinfo, call->direction, segment);
     if (connection->has_ended) {
         kafka_end_connection(connection);
         kafka_conclude_connection(connection);
@@ -93,8 +91,7 @@ follow_frame(kafka_call *call, tvbuff_t *tvb)
         return;
     if (!frame)
         count_skipped_segment(tvb, call->pinfo);
-    kafka_count_cut_frame(call->pinfo, frame ? &segment : NULL);
-    kafka_observing.on_other_frame(call->pinfo, frame ? &segment : NULL);
+    KAFKA_NOTIFY(on_other_frame, call->pinfo, frame ? &segment : NULL);
 }
 
 /* Called through a handle, which adds Kafka to the frame's layers. */
@@ -143,7 +140,7 @@ dissect_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U
     }
 
     kafka_call call = kafka_new_call(tvb, pinfo, tree, true);
-    kafka_observing.begin_frame(pinfo);
+    KAFKA_NOTIFY(begin_frame, pinfo);
     if (!PINFO_FD_VISITED(pinfo))
         follow_frame(&call, tvb);
     else if (kafka_unshown_direction())
@@ -152,7 +149,7 @@ dissect_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U
     kafka_allow_dependents(pinfo, tree, concerns_kafka);
     kafka_complete_dependencies(pinfo, tree);
     if (kafka_analysis_is_active())
-        kafka_observing.show_frame(tvb, pinfo, tree);
+        KAFKA_NOTIFY(show_frame, tvb, pinfo, tree);
     kafka_leave_frame();
     return 0;
 }

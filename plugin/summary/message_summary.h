@@ -175,7 +175,7 @@ typedef struct {
     kafka_error_row *errors;
     kafka_broker_row *brokers;
     kafka_member_row *members;
-    struct kafka_violation *violations; /* see violations.h; only for the analyzers, on the first pass */
+    struct kafka_violation *violations; /* the observer adds them for itself, on the first pass */
 } kafka_message_summary;
 
 /** The first field with this role, from `field` on, that is not in a forwarded message; NULL if there is none. */

@@ -19,7 +19,6 @@ int proto_kafka_expert = -1;
 int proto_kafkashark = -1;
 int ett_kafka = -1;
 
-static bool have_builtin;
 static bool use_plugin = true;
 
 static dissector_t own_dissector;
@@ -34,8 +33,7 @@ kafka_register_protocols(void)
     static int *const trees[] = { &ett_kafka };
     int builtin = proto_get_id_by_filter_name("kafka");
 
-    have_builtin = builtin > 0;
-    proto_kafka = have_builtin ? builtin : proto_register_protocol("Kafka", "Kafka", "kafka");
+    proto_kafka = builtin > 0 ? builtin : proto_register_protocol("Kafka", "Kafka", "kafka");
     proto_kafka_batches = proto_register_protocol("Kafka record batches", "Kafka batches", "kafka_batches");
     proto_kafka_records = proto_register_protocol("Kafka records", "Kafka records", "kafka_records");
     proto_kafka_values = proto_register_protocol("Kafka record values", "Kafka values", "kafka_values");
@@ -50,7 +48,7 @@ kafka_register_protocols(void)
 module_t *
 kafka_builtin_preferences(void)
 {
-    module_t *module = have_builtin ? prefs_find_module("kafka") : NULL;
+    module_t *module = prefs_find_module("kafka");
 
     return module ? module : prefs_register_protocol(proto_kafka, NULL);
 }

@@ -120,7 +120,7 @@ def interface_block(link_type: int) -> bytes:
 
 
 def origin_comment(path: str, frame: int) -> bytes:
-    """Return the options of a packet that begins a run of frames. plugin/diagnosis/core/origins.c reads the comment."""
+    """Return the options of a packet that begins a run of frames. diagnosis/core/origins.c reads the comment."""
     text = f'Frame {frame} of {path}'.encode(errors='replace')[:0xFFFF]
     return struct.pack('<HH', COMMENT, len(text)) + text + PADDINGS[-len(text) % 4] + bytes(4)
 

@@ -84,7 +84,7 @@ def parquet():
 
 
 def causes():
-    source = ''.join(path.read_text(encoding='utf-8') for path in (ROOT / 'plugin').rglob('*.c'))
+    source = ''.join(path.read_text(encoding='utf-8') for path in (ROOT / 'diagnosis').rglob('*.c'))
     return re.findall(r'kafka_cause \w+ = \{[^}]*?\.name = "(\w+)"', source)
 
 

@@ -12,7 +12,7 @@ import kafkatest
 import scenarios
 import test_lookalikes
 
-PLUGIN = pathlib.Path(kafkatest.ROOT, 'plugin')
+DIAGNOSIS = pathlib.Path(kafkatest.ROOT, 'diagnosis')
 LITERAL = r'"((?:[^"\\\n]|\\.)*)"'
 
 # Kafka 4.4 has accepted each of these, with --bootstrap-server. Run a new command there before you add it.
@@ -65,8 +65,8 @@ def texts_of(path):
 
 TEXTS = [
     (path.stem, text)
-    for folder in ('diagnosis/causes', 'diagnosis/harm')
-    for path in sorted((PLUGIN / folder).rglob('*.[ch]'))
+    for folder in ('causes', 'harm')
+    for path in sorted((DIAGNOSIS / folder).rglob('*.[ch]'))
     for text in texts_of(path)
 ]
 

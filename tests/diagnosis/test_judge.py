@@ -13,7 +13,7 @@ from kafkatraffic import Traffic, batch
 from scenarios import findings
 
 NOT_LEADER_OR_FOLLOWER, TOPIC_AUTHORIZATION_FAILED, FENCED_INSTANCE_ID = 6, 29, 82
-DIAGNOSIS = pathlib.Path(__file__).parents[2] / 'plugin' / 'diagnosis'
+DIAGNOSIS = pathlib.Path(__file__).parents[2] / 'diagnosis'
 
 
 def by_cause(build, folder):

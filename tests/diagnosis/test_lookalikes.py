@@ -526,7 +526,7 @@ def test_each_cause_has_a_scenario():
     root = pathlib.Path(kafkatest.ROOT)
     source = ''.join(
         path.read_text(encoding='utf-8')
-        for path in [*root.glob('plugin/diagnosis/causes/*/*.c'), *root.glob('plugin/diagnosis/harm/*.c')]
+        for path in [*root.glob('diagnosis/causes/*/*.c'), *root.glob('diagnosis/harm/*.c')]
     )
     causes = set(re.findall(r'\.name = "(\w+)"', source))
     tests = ''.join(path.read_text(encoding='utf-8') for path in (root / 'tests/diagnosis').glob('test_*.py'))

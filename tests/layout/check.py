@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
 """Checks that source folders are layers, in the order of ARCHITECTURE.md.
 
-    check.py [TREE]...          generator and plugin, if not told otherwise
+    check.py [TREE]...          generator, plugin and diagnosis, if not told otherwise
 
-ARCHITECTURE.md has a table for each tree, below a heading that names it (`generator/`). The first column names its
-folders, and the files beside them, in order. A file may include and use what is in its own folder and in those above
-it; files may not depend on each other in a circle of any length, where X.c and X.h are one file; and every file must be
-in one of the folders.
+ARCHITECTURE.md or the tree's own README.md has a table for each tree, below a heading that names it (`generator/`). The
+first column names its folders, and the files beside them, in order. A file may include and use what is in its own folder
+and in those above it; files may not depend on each other in a circle of any length, where X.c and X.h are one file; and
+every file must be in one of the folders.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -21,8 +21,6 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), '..
 import kafkatest
 
 Need = collections.namedtuple('Need', 'path line what needed')     # "emit/emit.c", 12, 'includes …', "emit/part.h"
-
-WING = 'diagnosis/'         # whatever the order of the folders, the dissector does not depend on it
 
 COMMENT_OR_TEXT = re.compile(r'/\*.*?\*/|//[^\n]*|"(?:\\.|[^"\\\n])*"', re.S)
 INCLUDE = re.compile(r'^\s*#\s*include\s+"([^"]+)"', re.M)
@@ -61,7 +59,7 @@ class Tree:
     def find_includes(self, path):
         """(included path, line) of all that is in this tree; generated headers are not."""
         for match in INCLUDE.finditer(self.texts[path]):
-            for place in (os.path.join(os.path.dirname(path), match[1]), match[1]):
+            for place in (os.path.join(os.path.dirname(path), match[1]), match[1].removeprefix(self.name + '/')):
                 if os.path.normpath(place) in self.texts:
                     yield os.path.normpath(place), line_of(self.texts[path], match.start(1))
                     break
@@ -108,19 +106,17 @@ class Tree:
         rank = {name: number for number, name in enumerate(order)}
 
         def layer(path):
-            return os.path.dirname(path) + '/' if os.path.dirname(path) else path
+            return os.path.dirname(path) + '/' if os.path.dirname(path) else os.path.splitext(path)[0] + '.c'
 
         for path in self.texts:
             if layer(path) not in rank:
-                yield '%s/%s:1: in none of the folders that ARCHITECTURE.md lists for %s/' % (self.name, path, self.name)
+                yield '%s/%s:1: in none of the folders that are listed for %s/' % (self.name, path, self.name)
         for needs in self.needs.values():
             for need in needs.values():
                 here, there = layer(need.path), layer(need.needed)
                 if here in rank and there in rank and rank[there] > rank[here]:
-                    yield '%s/%s:%d: %s, but %s comes after %s in ARCHITECTURE.md' % (
+                    yield '%s/%s:%d: %s, but %s comes after %s in the table of layers' % (
                         self.name, need.path, need.line, need.what, there, here)
-                elif there.startswith(WING) and not here.startswith(WING) and here != 'plugin.c':
-                    yield '%s/%s:%d: %s, but only plugin.c may use %s' % (self.name, need.path, need.line, need.what, WING)
         for circle in self.circles():
             yield 'files that need each other:\n' + '\n'.join(
                 '    %s/%s:%d: %s' % (self.name, need.path, need.line, need.what) for need in circle)
@@ -146,7 +142,8 @@ class Tree:
 
 
 def faults_of(root, tree):
-    order = layers((root / 'ARCHITECTURE.md').read_text(), tree)
+    pages = [root / 'ARCHITECTURE.md', root / tree / 'README.md']
+    order = layers(''.join(page.read_text() for page in pages if page.exists()), tree)
     return list(Tree(root, tree).faults(order)) if order else ['ARCHITECTURE.md has no table for %s/' % tree]
 
 
@@ -176,9 +173,8 @@ FAULTS = {
         't/low/d.h:6: uses f of low/f.c'),
     'a circle of nine files': (
         {'t/low/%d.h' % i: '#include "%d.h"\n' % ((i + 1) % 9) for i in range(9)}, 't/low/8.h:1: includes "low/0.h"'),
-    'a dissector that includes the diagnosis': (
-        {'ARCHITECTURE.md': SOUND['ARCHITECTURE.md'].replace('| `low/`', '| `diagnosis/` | |\n| `low/`'),
-         't/diagnosis/d.h': '', 't/low/e.h': '#include "diagnosis/d.h"\n'}, 't/low/e.h:1: includes "diagnosis/d.h", but only'),
+    'an include the wrong way that names the tree': (
+        {'t/low/a.c': '#include "a.h"\n#include "t/high/b.h"\n'}, 't/low/a.c:2: includes "high/b.h", but high/'),
     'a file in no known folder': ({'t/new/d.c': ''}, 't/new/d.c:1: in none'),
     'a file beside the folders': ({'t/d.c': ''}, 't/d.c:1: in none'),
 }
@@ -198,7 +194,7 @@ def test_itself(report):
 def main():
     report = kafkatest.Report()
     test_itself(report)
-    for tree in sys.argv[1:] or ('generator', 'plugin'):
+    for tree in sys.argv[1:] or ('generator', 'plugin', 'diagnosis'):
         faults = faults_of(pathlib.Path(kafkatest.ROOT), tree)
         report.check(not faults, '\n'.join(faults))
     report.end()

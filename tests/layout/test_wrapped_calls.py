@@ -1,4 +1,4 @@
-"""Functions that differ between systems or versions of Wireshark are used only in plugin/wireshark/.
+"""Functions that differ between systems or versions of Wireshark are used only in the folders named wireshark/.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -12,16 +12,16 @@ import kafkatest
 
 ROOT = Path(kafkatest.ROOT)
 WRAPPERS = {
-    'main_window.c': r'plugin_if\w*',
-    'tvb_search.h': r'tvb_find_(g?uint8|line_end)',
-    'file_status.c': r'g_l?stat|GStatBuf|gstdio',
+    'diagnosis/wireshark/main_window.c': r'plugin_if\w*',
+    'plugin/wireshark/tvb_search.h': r'tvb_find_(g?uint8|line_end)',
+    'plugin/wireshark/file_status.c': r'g_l?stat|GStatBuf|gstdio',
 }
 
 
 @pytest.mark.parametrize(('wrapper', 'names'), WRAPPERS.items())
 def test_only_the_wrapper_is_used(wrapper, names):
-    sources = [*ROOT.glob('plugin/**/*.[ch]'), *ROOT.glob('generated/**/*.[ch]')]
+    sources = [path for tree in ('plugin', 'diagnosis', 'generated') for path in (ROOT / tree).rglob('*.[ch]')]
     pattern = re.compile(rf'\b({names})\b')
     users = {path for path in sources if pattern.search(path.read_text(encoding='utf-8'))}
-    assert ROOT / 'plugin/wireshark' / wrapper in users
-    assert [path for path in users if path.parent != ROOT / 'plugin/wireshark'] == []
+    assert ROOT / wrapper in users
+    assert [path for path in users if path.parent != (ROOT / wrapper).parent] == []

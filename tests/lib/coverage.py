@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Prints which lines of generated/ and plugin/ were run.
+"""Prints which lines of generated/, plugin/ and diagnosis/ were run.
 
     coverage.py BUILD COUNTS
 
@@ -21,7 +21,8 @@ import tempfile
 ROOT = os.path.realpath(os.path.join(os.path.dirname(__file__), '..', '..'))
 EXPLAINED = os.path.join(ROOT, 'tests', 'coverage.md')
 LIMIT = 99.0
-PARTS = ('generated/rpc', 'generated/records', 'generated/data', 'generated/legacy', 'generated', 'plugin')
+PARTS = ('generated/rpc', 'generated/records', 'generated/data', 'generated/legacy', 'generated', 'plugin',
+         'diagnosis')
 
 
 def count(build, counts):
@@ -48,7 +49,7 @@ def count(build, counts):
 def add(lines, report):
     for file in report['files']:
         path = os.path.relpath(os.path.join(report['current_working_directory'], file['file']), ROOT)
-        if path.startswith(('generated/', 'plugin/')):
+        if path.startswith(('generated/', 'plugin/', 'diagnosis/')):
             for line in file['lines']:
                 lines[path][line['line_number']] += line['count']
 

@@ -42,7 +42,8 @@ def mingw(require_tool, tmp_path_factory):
         config = re.sub(pattern, replacement, config)
     (folder / 'glibconfig.h').write_text(config)
 
-    command = [compiler, '-std=c11', '-Werror', '-DKAFKASHARK_VERSION="0"', f'-I{ROOT}/plugin', f'-I{ROOT}/generated']
+    command = [compiler, '-std=c11', '-Werror', '-DKAFKASHARK_VERSION="0"', '-DKAFKASHARK_DIAGNOSIS']
+    command += [f'-I{ROOT}', f'-I{ROOT}/plugin', f'-I{ROOT}/generated']
     command += [f'-isystem{include}' for include in [folder, *includes]]
     precompiled = folder / 'precompiled.h'
     precompiled.write_text('#include <wireshark.h>\n#include <epan/packet.h>\n')
@@ -53,7 +54,7 @@ def mingw(require_tool, tmp_path_factory):
 def test_mingw_accepts_the_plugin(mingw, tmp_path):
     generated = tmp_path / 'generated.c'
     generated.write_text(''.join(f'#include "{path}"\n' for path in sorted(ROOT.glob('generated/**/*.c'))))
-    result = mingw(generated, *sorted(ROOT.glob('plugin/**/*.c')))
+    result = mingw(generated, *sorted(ROOT.glob('plugin/**/*.c')), *sorted(ROOT.glob('diagnosis/**/*.c')))
     assert result.returncode == 0, result.stderr
 
 

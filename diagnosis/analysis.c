@@ -1,0 +1,394 @@
+/* analysis.c
+ * Observes the dissector, and passes events to the analyzers
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "analysis.h"
+
+#include <epan/dissectors/packet-tcp.h>
+
+#include "conversation/apis.h"
+#include "diagnosis/model/handshakes.h"
+#include "diagnosis/model/host_names.h"
+#include "diagnosis/model/liveness.h"
+#include "diagnosis/model/nodes.h"
+#include "diagnosis/model/other_frames.h"
+#include "diagnosis/rules/rules.h"
+#include "diagnosis/rules/sampling.h"
+#include "conversation/connection_table.h"
+#include "diagnosis/core/origins.h"
+#include "diagnosis/core/totals.h"
+#include "diagnosis/harm/greetings.h"
+#include "diagnosis/judge/judge.h"
+#include "diagnosis/wireshark/dns_answers.h"
+#include "wireshark/expert.h"
+#include "wireshark/passes.h"
+#include "diagnosis/wireshark/tls_handshake.h"
+
+#define STATE_ALIGNMENT 8
+
+/* A handler, and where its analyzer's state is in that of a connection. */
+typedef struct subscription {
+    struct subscription *next;
+    kafka_handler handler;
+    size_t state_offset;
+} subscription;
+
+static const kafka_analyzer *const *analyzers;
+static unsigned analyzer_count;
+static size_t state_size;
+static subscription **on_request, **on_response; /* by API key; the last one is for unknown APIs */
+static subscription *on_violation, *on_setback, *on_recovery;
+static const kafka_event *current_event; /* NULL between events */
+static subscription *on_unreadable, *on_open, *on_segment, *on_end, *on_retired, *on_capture_end;
+
+static bool subscribed_with_causes;
+
+static bool has_ended;
+static bool is_end_due; /* the first pass is over, and the capture is not judged yet */
+
+static bool
+wants_api(const kafka_analyzer *analyzer, int api_key)
+{
+    for (const int16_t *api = analyzer->apis; api && *api != KAFKA_ABSENT; api++)
+        if (*api == api_key)
+            return true;
+    return !analyzer->apis;
+}
+
+static void
+mark_analyzed_roles(int16_t api_key, uint16_t *listeners, uint16_t listener)
+{
+    kafka_mark_roles(kafka_node_roles(api_key), listeners, listener);
+    for (unsigned i = 0; i < analyzer_count; i++)
+        if (wants_api(analyzers[i], api_key))
+            kafka_mark_roles(analyzers[i]->roles, listeners, listener);
+}
+
+static void
+subscribe(subscription **list, kafka_handler handler)
+{
+    if (!handler)
+        return;
+    while (*list)
+        list = &(*list)->next;
+    *list = wmem_new(wmem_epan_scope(), subscription);
+    **list = (subscription){ NULL, handler, state_size };
+}
+
+static void
+subscribe_analyzer(const kafka_analyzer *analyzer)
+{
+    for (unsigned api = 0; api <= kafka_api_count; api++) {
+        if (wants_api(analyzer, (int)api)) {
+            subscribe(&on_request[api], analyzer->on_request);
+            subscribe(&on_response[api], analyzer->on_response);
+        }
+    }
+    subscribe(&on_unreadable, analyzer->on_unreadable);
+    subscribe(&on_violation, analyzer->on_violation);
+    subscribe(&on_setback, analyzer->on_setback);
+    subscribe(&on_recovery, analyzer->on_recovery);
+    subscribe(&on_open, analyzer->on_open);
+    subscribe(&on_segment, analyzer->on_segment);
+    subscribe(&on_end, analyzer->on_end);
+    subscribe(&on_retired, analyzer->on_retired);
+    subscribe(&on_capture_end, analyzer->on_capture_end);
+    state_size += (analyzer->state_size + STATE_ALIGNMENT - 1) / STATE_ALIGNMENT * STATE_ALIGNMENT;
+}
+
+/* Before the first event, when the preferences are known. */
+static void
+subscribe_all(void)
+{
+    subscribed_with_causes = kafka_finds_causes;
+    on_unreadable = on_open = on_segment = on_end = on_retired = on_capture_end = NULL;
+    on_violation = on_setback = on_recovery = NULL;
+    state_size = 0;
+    on_request = wmem_alloc0_array(wmem_epan_scope(), subscription *, kafka_api_count + 1);
+    on_response = wmem_alloc0_array(wmem_epan_scope(), subscription *, kafka_api_count + 1);
+    for (unsigned i = 0; i < analyzer_count; i++)
+        if (kafka_finds_causes || analyzers[i]->is_no_explanation)
+            subscribe_analyzer(analyzers[i]);
+}
+
+/* ----------------------------------------------------------------------------------------------------------- events */
+
+static void
+call_handlers(const subscription *first, kafka_event *event, const kafka_connection *connection)
+{
+    const kafka_event *outer = current_event;
+    char *states = connection ? connection->analyzer_state : NULL;
+
+    current_event = event;
+    event->connection = connection;
+    for (const subscription *at = first; at; at = at->next) {
+        event->state = states ? states + at->state_offset : NULL;
+        at->handler(event);
+    }
+    current_event = outer;
+}
+
+static void
+raise_harm(const kafka_episode *episode, const kafka_failure *setback)
+{
+    kafka_event event = current_event ? *current_event : (kafka_event){ .now = kafka_now };
+
+    event.episode = episode;
+    event.setback = setback;
+    call_handlers(setback ? on_setback : on_recovery, &event, event.connection);
+}
+
+static void
+raise_event(const subscription *first, kafka_event *event, kafka_connection *connection)
+{
+    if (connection->is_second_leg || connection->is_foreign)
+        return;
+    if (!connection->analyzer_state)
+        connection->analyzer_state = g_malloc0(state_size);
+    call_handlers(first, event, connection);
+}
+
+/* Messages that are shown late have the packet_info of their own frame. */
+static kafka_moment
+moment_of(const packet_info *pinfo, const kafka_message_summary *message)
+{
+    const kafka_moment *home = message->incomplete ? &message->first_segment : &message->last_segment;
+
+    return (kafka_moment){ pinfo->num, home->repeat, message->last_segment.ns };
+}
+
+static bool
+is_needed(bool are_expert_infos_shown)
+{
+    kafka_annotations_are_unused = !are_expert_infos_shown && !kafka_cause_fields_are_referenced();
+    return !kafka_annotations_are_unused || kafka_findings_are_required();
+}
+
+static void
+check_message(kafka_dissection *m)
+{
+    if (kafka_finds_causes)
+        kafka_check_rules(m);
+}
+
+static void
+analyze_message(const packet_info *pinfo, kafka_connection *connection, const kafka_message_summary *message,
+                const kafka_request *request, const kafka_group_state *group)
+{
+    kafka_event event = { .now = moment_of(pinfo, message), .message = message, .request = request, .group = group };
+
+    if (!on_request)
+        subscribe_all();
+    if (message->exchange)
+        kafka_update_nodes(connection, message, request);
+    if (message->violations)
+        raise_event(on_violation, &event, connection);
+    if (message->exchange) {
+        unsigned api = message->api ? (unsigned)message->exchange->api_key : kafka_api_count;
+        raise_event(message->is_request ? on_request[api] : on_response[api], &event, connection);
+    } else if (message->is_malformed) {
+        raise_event(on_unreadable, &event, connection);
+    }
+}
+
+/* Heuristics may claim any bytes in the middle of a connection, so they count only at its start, or for HTTP. */
+static void
+look_for_other_protocol(const packet_info *pinfo, const kafka_direction *direction, uint32_t new_bytes)
+{
+    kafka_connection *connection = direction->connection;
+    const char *other = direction->content == KAFKA_CONTENT_KAFKA ? NULL : kafka_other_protocol(pinfo);
+    bool is_start = connection->opened.frame != 0 && kafka_is_from_client(direction) &&
+                    kafka_bytes_sent(direction) == new_bytes && !connection->is_dissected;
+
+    if (other && (is_start || g_str_has_prefix(other, "http") || direction->content == KAFKA_CONTENT_TEXT))
+        connection->is_foreign = connection->broker->is_foreign = true;
+}
+
+static void
+analyze_segment(packet_info *pinfo, kafka_direction *direction, const kafka_tcp_segment *segment)
+{
+    kafka_connection *connection = direction->connection;
+    kafka_event event = { .now = kafka_moment_of(kafka_arrival_of(pinfo)),
+                          .segment = segment,
+                          .is_from_client = kafka_is_from_client(direction),
+                          .new_bytes = kafka_new_bytes() };
+
+    if (!on_request)
+        subscribe_all();
+    kafka_identify_connection(connection);
+    if (event.new_bytes > 0 && connection->messages == 0 && !connection->is_foreign)
+        look_for_other_protocol(pinfo, direction, event.new_bytes);
+    if (connection->responses <= 1 && !connection->is_second_leg)
+        kafka_watch_greeting(pinfo, segment, connection->is_dissected);
+    kafka_update_handshake(pinfo, direction, segment);
+    kafka_update_connection(direction, segment, event.new_bytes);
+    kafka_update_liveness(direction, segment, event.new_bytes);
+    if (segment->flags & TH_SYN && direction->segments + direction->peer->segments == 1)
+        raise_event(on_open, &event, connection);
+    raise_event(on_segment, &event, connection);
+}
+
+static void
+analyze_frame(packet_info *pinfo, const kafka_tcp_segment *segment)
+{
+    kafka_dns_answer answer;
+
+    kafka_count_other_frame(pinfo, segment);
+    if (segment)
+        kafka_watch_greeting(pinfo, segment, false);
+    if (kafka_read_dns_answer(pinfo, &answer))
+        kafka_add_dns_answer(&answer);
+}
+
+static void
+raise_end(kafka_connection *connection)
+{
+    if (connection->is_concluded || !connection->analyzer_state)
+        return;
+    kafka_save_for_trial(connection->analyzer_state, state_size);
+    raise_event(on_end, &(kafka_event){ .now = kafka_now }, connection);
+}
+
+static void
+raise_retirement(kafka_connection *connection)
+{
+    if (!connection->broker || connection->is_foreign || !kafka_analysis_is_active())
+        return;
+    kafka_add_to_totals(connection);
+    call_handlers(on_retired, &(kafka_event){ .now = kafka_now }, connection);
+}
+
+static void
+free_state(kafka_connection *connection)
+{
+    g_clear_pointer(&connection->analyzer_state, g_free);
+}
+
+static void
+conclude_all(void)
+{
+    GPtrArray *connections = kafka_list_connections();
+
+    if (!on_request)
+        subscribe_all();
+    for (unsigned i = 0; i < connections->len; i++)
+        raise_end(connections->pdata[i]);
+    for (unsigned i = 0; i < connections->len; i++)
+        raise_retirement(connections->pdata[i]);
+    g_ptr_array_unref(connections);
+    for (const subscription *at = on_capture_end; at; at = at->next)
+        at->handler(&(kafka_event){ .now = kafka_now });
+    kafka_conclude_episodes();
+    kafka_judge(kafka_first_finding(), kafka_first_episode());
+    if (!kafka_is_only_pass)
+        kafka_complete_annotations();
+}
+
+void
+kafka_try_end_of_analysis(void)
+{
+    if (has_ended || kafka_is_in_trial() || !kafka_analysis_is_active())
+        return;
+    kafka_begin_trial();
+    conclude_all();
+}
+
+void
+kafka_end_analysis(void)
+{
+    if (kafka_is_only_pass && !has_ended && !kafka_is_in_trial() && kafka_analysis_is_active()) {
+        has_ended = true; /* no frame can follow, so there is nothing to take back */
+        conclude_all();
+    }
+    kafka_try_end_of_analysis();
+}
+
+/* The second pass of tshark may show no findings at all, so the capture is judged only when a frame asks for them. */
+static void
+end_first_pass(void)
+{
+    is_end_due = kafka_is_tshark() && !kafka_is_only_pass && !kafka_findings_are_required();
+    if (!is_end_due)
+        kafka_end_analysis();
+}
+
+static void
+end_if_due(void)
+{
+    if (is_end_due) {
+        is_end_due = false;
+        kafka_end_analysis();
+    }
+}
+
+static void
+begin_capture(void)
+{
+    has_ended = is_end_due = false;
+    current_event = NULL;
+    if (subscribed_with_causes != kafka_finds_causes)
+        on_request = NULL;
+    kafka_forget_annotations();
+    kafka_reset_sampling();
+}
+
+static bool
+has_annotations(uint32_t frame, unsigned ordinal)
+{
+    end_if_due();
+    return kafka_message_annotations(frame, ordinal) != NULL;
+}
+
+static void
+show_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_message_summary *message)
+{
+    end_if_due();
+    kafka_show_message_findings(tvb, pinfo, tree, message);
+}
+
+static void
+show_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
+{
+    if (is_end_due && (tree || kafka_is_marked(NULL, pinfo)))
+        end_if_due();
+    kafka_show_frame_findings(tvb, pinfo, tree);
+}
+
+static const kafka_observer observer = {
+    .mark_roles = mark_analyzed_roles,
+    .is_needed = is_needed,
+    .keeps_records = kafka_keeps_records_for_check,
+    .name_of_address = kafka_name_of_address,
+    .check_message = check_message,
+    .on_message = analyze_message,
+    .on_segment = analyze_segment,
+    .on_other_frame = analyze_frame,
+    .on_end = raise_end,
+    .on_retired = raise_retirement,
+    .on_forgotten = free_state,
+    .begin_frame = kafka_note_origin,
+    .will_show = has_annotations,
+    .show_message = show_message,
+    .show_frame = show_frame,
+};
+
+void
+kafka_register_analysis(const kafka_analyzer *const *all, unsigned count)
+{
+    kafka_observing = observer;
+    analyzers = all;
+    analyzer_count = count;
+    kafka_listen_to_harm(raise_harm);
+    kafka_register_annotations();
+    kafka_register_tls_handshake();
+    for (unsigned i = 0, rank = 0; i < count; i++) {
+        for (kafka_cause *const *cause = all[i]->causes; cause && *cause; cause++) {
+            (*cause)->rank = rank++;
+            kafka_register_cause(*cause);
+        }
+    }
+    register_init_routine(begin_capture);
+    register_postseq_cleanup_routine(end_first_pass);
+}

@@ -1,0 +1,31 @@
+/* annotations.h
+ * Shows findings as expert infos
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_DIAGNOSIS_ANNOTATIONS_H
+#define KAFKA_DIAGNOSIS_ANNOTATIONS_H
+
+#include "diagnosis/core/findings.h"
+
+/** Registers the expert infos and the field of a cause. */
+void kafka_register_cause(kafka_cause *cause);
+
+/** Registers the fields that all findings share. */
+void kafka_register_annotations(void);
+
+/** Does a filter, a column or -T fields refer to the field of any cause? */
+bool kafka_cause_fields_are_referenced(void);
+
+/** Once the capture is judged: settles the severities, and lets all example frames show their finding. */
+void kafka_complete_annotations(void);
+
+/** Adds the expert infos of a message. `tree` may be NULL. */
+void kafka_show_message_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree,
+                                 const kafka_message_summary *message);
+
+/** Adds the layer "Kafka diagnosis" if the frame has findings. `tree` may be NULL. */
+void kafka_show_frame_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree);
+
+#endif

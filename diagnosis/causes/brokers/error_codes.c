@@ -1,0 +1,329 @@
+/* error_codes.c
+ * Error codes in responses, by the classes in schemas/names.json
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/model/traits.h"
+#include "diagnosis/core/analyzer.h"
+#include "diagnosis/harm/responses.h"
+#include "wireshark/expert.h"
+
+#define MAX_MESSAGE 200 /* bytes of a broker's error message */
+
+/* The advice may be followed by further members. */
+#define OF_ERROR_CODES .explains = KAFKA_REJECTED, .is_by_outcome = true, .placement = KAFKA_ELSEWHERE
+
+static kafka_cause data_loss = {
+    .area = KAFKA_AREA_BROKERS,
+    .on_wire = "An error that means missing or damaged records, and that no retry mends",
+    .chart = KAFKA_CHART_ERRORS,
+    .name = "data_loss",
+    .title = "Records are missing or damaged",
+    .advice = "Check the broker's log and disks, the retention of the topic, and whether there was an unclean leader "
+              "election.",
+    .filter = "(kafka.expert.data_loss || kafka.error == 45)",
+    OF_ERROR_CODES,
+};
+
+static kafka_cause access_denied = {
+    .area = KAFKA_AREA_BROKERS,
+    .on_wire = "An authentication or authorization error",
+    .chart = KAFKA_CHART_ERRORS,
+    .name = "access_denied",
+    .title = "Authentication or authorization failed",
+    .advice = "Compare the client's principal with the output of kafka-acls.sh --bootstrap-server HOST:PORT --list. "
+              "The broker's authorizer log names the denied operation.",
+    .filter = "kafka.expert.access_denied",
+    OF_ERROR_CODES,
+};
+
+static kafka_cause fenced = {
+    .id = KAFKA_CAUSE_FENCED,
+    .area = KAFKA_AREA_BROKERS,
+    .on_wire = "An error that means that another instance has taken over",
+    .chart = KAFKA_CHART_ERRORS,
+    .name = "fenced",
+    .title = "Sender is fenced or not a member",
+    .advice = "The coordinator has removed the member, or the group has rebalanced without it. Look in the client's "
+              "log for a pause or a poll that came later than max.poll.interval.ms.",
+    .filter = "kafka.expert.fenced",
+    OF_ERROR_CODES,
+};
+
+static kafka_cause other_error = {
+    .area = KAFKA_AREA_BROKERS,
+    .on_wire = "Any other error, with the broker's message unless it may repeat a secret",
+    .chart = KAFKA_CHART_ERRORS,
+    .name = "error_code",
+    .title = "Request was rejected",
+    .advice = "Look for the reason in the broker's log, and in the ErrorMessage field of the response if it has one.",
+    .filter = "(kafka.expert.error_code || kafka.error == 1)",
+    OF_ERROR_CODES,
+};
+
+static kafka_cause retriable = {
+    .area = KAFKA_AREA_BROKERS,
+    .on_wire = "An error that clients retry",
+    .chart = KAFKA_CHART_ERRORS,
+    .name = "retriable_error",
+    .title = "Retriable error",
+    .advice = "Clients retry this, and it is normal for a moment after a leader change or for a new topic. If it "
+              "lasts, check the topic with kafka-topics.sh --bootstrap-server HOST:PORT --describe --topic TOPIC.",
+    .filter = "(kafka.expert.retriable_error || kafka.error == 14)",
+    OF_ERROR_CODES,
+};
+
+#define REPLICA_ADVICE                                                                                              \
+    "Fewer replicas are in sync than min.insync.replicas requires. Bring the missing brokers back, and check that " \
+    "the replication factor is above that setting."
+#define PRODUCER_ADVICE                                                                                  \
+    "Either the transaction took longer than transaction.timeout.ms, or another instance uses the same " \
+    "transactional.id. The coordinator logs the first as a rollback due to timeout."
+#define INSTANCE_ADVICE "Give each instance its own group.instance.id, and stop the old one before the new one starts."
+#define IAM_ADVICE                                                                                             \
+    "With AWS_MSK_IAM, Kafka's ACLs have no effect: allow the kafka-cluster actions in the IAM policy of the " \
+    "client's role."
+
+static const string_string advice_by_error[] = {
+    { "NOT_ENOUGH_REPLICAS",
+      REPLICA_ADVICE " In a transaction, this code can also mean a temporary error at the coordinator." },
+    { "NOT_ENOUGH_REPLICAS_AFTER_APPEND", REPLICA_ADVICE },
+    { "SASL_AUTHENTICATION_FAILED", "Check the credentials in sasl.jaas.config (librdkafka: sasl.username and "
+                                    "sasl.password), and that the user exists for this mechanism." },
+    { "COORDINATOR_NOT_AVAILABLE",
+      "This is normal while the internal topic is created. If it lasts, describe __consumer_offsets or "
+      "__transaction_state: if the topic exists, it lacks in-sync replicas, or writes to it time out; if not, "
+      "offsets.topic.replication.factor or transaction.state.log.replication.factor exceeds the number of brokers." },
+    { "COORDINATOR_LOAD_IN_PROGRESS",
+      "A new coordinator reads its partition of the internal topic first. If that takes long, the partition is too "
+      "large: check that the log cleaner runs." },
+    { "KAFKA_STORAGE_ERROR", "A log directory of this broker has failed. Check it for a full or broken disk. Clients "
+                             "retry at the next leader, if the partition has another replica." },
+    { "OFFSET_OUT_OF_RANGE", "The log does not contain this offset. Check the retention of the topic, and "
+                             "auto.offset.reset of the consumer: latest, the default, skips all records that the log "
+                             "still has. A lagging follower that the consumer reads from also returns this error." },
+    { "INVALID_RECORD",
+      "Read the error messages in the response. A compacted topic, for example, rejects records without a key." },
+    { "INVALID_RECORD_STATE",
+      "The acknowledgement came after the lock had expired, so the records are delivered again. Process them sooner, "
+      "or raise share.record.lock.duration.ms of the group." },
+    { "INVALID_PRODUCER_ID_MAPPING",
+      "The transactional ID has expired (transactional.id.expiration.ms). Close the producer, create a new one, and "
+      "send the records of the failed transaction again." },
+    { "INVALID_SESSION_TIMEOUT",
+      "Set session.timeout.ms between the broker's group.min.session.timeout.ms and group.max.session.timeout.ms." },
+    { "INCONSISTENT_GROUP_PROTOCOL", "All members of a group need a common partition.assignment.strategy, and the same "
+                                     "protocol type: a Connect worker and a consumer cannot share a group.id." },
+    { "INVALID_TRANSACTION_TIMEOUT",
+      "Raise the broker's transaction.max.timeout.ms, or lower transaction.timeout.ms. Keep it above the longest time "
+      "that a transaction stays open, including a restart if the application resumes its transactions: the records of "
+      "a transaction that times out are lost." },
+    { "GROUP_MAX_SIZE_REACHED",
+      "The group is full. Raise the broker's group.max.size (group.consumer.max.size with "
+      "group.protocol=consumer, group.share.max.size for a share group), or run fewer members." },
+    { "STALE_BROKER_EPOCH",
+      "The request is for an earlier registration of the broker. This is normal for a moment after a "
+      "restart. If it lasts, check that no second process uses the same node.id or broker.id, and restart "
+      "the broker." },
+    { "STALE_CONTROLLER_EPOCH",
+      "The broker already has this state, or a newer one. This is normal around a change of controller or "
+      "leader. If it lasts, look in the controllers' logs for two that consider themselves active." },
+    { "TRANSACTION_COORDINATOR_FENCED",
+      "Another broker has become the coordinator of this transaction, and completes it. This is normal "
+      "after a leader change in __transaction_state." },
+    { "FENCED_STATE_EPOCH",
+      "The share partition has newer state than this broker knows. This is normal after a leader change or "
+      "a reset of the group's offsets. If it lasts, read the broker's log." },
+    { "STREAMS_TOPOLOGY_FENCED",
+      "This instance runs an older topology than its group. Deploy the same version of the application on "
+      "all instances." },
+    { "INELIGIBLE_REPLICA",
+      "The controller keeps a broker that is fenced or shutting down out of the ISR. This is normal during "
+      "a restart, and the leader tries again." },
+    { "TRANSACTION_ABORTABLE",
+      "The application must abort the transaction and send its records again. If this repeats, read the "
+      "logs of the broker and the transaction coordinator." },
+    { "PRODUCER_FENCED", PRODUCER_ADVICE },
+    { "INVALID_PRODUCER_EPOCH", PRODUCER_ADVICE },
+    { "FENCED_INSTANCE_ID", INSTANCE_ADVICE },
+    { "UNRELEASED_INSTANCE_ID", INSTANCE_ADVICE },
+    { NULL, NULL },
+};
+
+/* What an operator would call the error. */
+static const string_string meanings[] = {
+    { "TOPIC_AUTHORIZATION_FAILED", "Access to the topic is denied" },
+    { "GROUP_AUTHORIZATION_FAILED", "Access to the group is denied" },
+    { "CLUSTER_AUTHORIZATION_FAILED", "Access to the cluster is denied" },
+    { "TRANSACTIONAL_ID_AUTHORIZATION_FAILED", "Access to the transactional ID is denied" },
+    { "SASL_AUTHENTICATION_FAILED", "The login fails" },
+    { "GROUP_MAX_SIZE_REACHED", "The group is full" },
+    { "KAFKA_STORAGE_ERROR", "A log directory of the broker has failed" },
+    { "INVALID_TRANSACTION_TIMEOUT", "The transaction timeout exceeds the broker's limit" },
+    { "INVALID_SESSION_TIMEOUT", "The session timeout is outside the broker's limits" },
+    { "FENCED_INSTANCE_ID", "Another member uses the same group.instance.id" },
+    { "STALE_BROKER_EPOCH", "The broker's registration is out of date" },
+    { NULL, NULL },
+};
+
+static const char outsider_advice[] =
+    "A consumer that uses assign() can commit only for a group without active members. Give it a group.id"
+    " of its own, and copy its offsets there first, or it starts according to auto.offset.reset. A tool "
+    "that sets offsets needs the group to be stopped.";
+
+typedef struct {
+    uint32_t last_write; /* the frame of the last Produce response without an error; 0: none */
+} connection_state;
+
+/* Batches in flight behind a rejected one are out of order too, and are sent again (TransactionManager.canRetry). */
+static bool
+follows_accepted_batch(const kafka_event *event, const kafka_error_row *error)
+{
+    const kafka_connection *connection = event->connection;
+
+    return error->partition && !kafka_was_failing(event, error->partition) &&
+           ((const connection_state *)event->state)->last_write != 0 && connection->last_gap == 0 &&
+           connection->from_client->faults.missing.bytes == 0;
+}
+
+/* NULL for errors that are part of the protocol's routine. */
+static kafka_cause *
+cause_of(const kafka_event *event, const kafka_error_row *error)
+{
+    const kafka_exchange *exchange = event->message->exchange;
+
+    if (error->is_forwarded || kafka_is_expected_error(exchange, error->code))
+        return NULL;
+    if (error->code == KAFKA_CODE_OUT_OF_ORDER_SEQUENCE_NUMBER && follows_accepted_batch(event, error))
+        return &data_loss;
+    if (error->code == KAFKA_CODE_OFFSET_OUT_OF_RANGE && !event->message->api->response->has_records)
+        return &other_error; /* a bad argument */
+    if (error->code == KAFKA_CODE_COORDINATOR_LOAD_IN_PROGRESS)
+        return &retriable; /* routine for a moment, but it can last for minutes */
+    switch (kafka_expert_of_error(error->code)) {
+    case KAFKA_DATA_LOSS:
+        return &data_loss;
+    case KAFKA_ACCESS_DENIED:
+        return &access_denied;
+    case KAFKA_FENCED:
+        return &fenced;
+    case KAFKA_RETRIABLE_ERROR:
+        return &retriable;
+    case KAFKA_ERROR_IN_RESPONSE:
+        return &other_error;
+    default:
+        return NULL;
+    }
+}
+
+/* Brokers echo rejected values, so only the messages of APIs without settings, credentials or tokens are quoted. */
+static bool
+may_quote(int16_t api)
+{
+    return api == KAFKA_API_PRODUCE || api == KAFKA_API_FIND_COORDINATOR || api == KAFKA_API_SASL_AUTHENTICATE ||
+           api == KAFKA_API_SHARE_FETCH || api == KAFKA_API_SHARE_ACKNOWLEDGE || api == KAFKA_API_DELETE_TOPICS ||
+           api == KAFKA_API_CREATE_PARTITIONS || kafka_is_epoch_heartbeat(api);
+}
+
+/* The first error message after the code. */
+static kafka_span
+message_of(const kafka_message_summary *message, const kafka_error_row *error)
+{
+    const kafka_field *field = may_quote(message->exchange->api_key) ? message->fields : NULL;
+
+    for (; field; field = field->next)
+        if ((field->role == KAFKA_ERROR_MESSAGE || field->role == KAFKA_BATCH_INDEX_ERROR_MESSAGE) &&
+            field->value.length > 0 && field->value.offset > error->at)
+            break;
+    return kafka_span_of(message, field && (!error->next || field->value.offset < error->next->at) ? field : NULL);
+}
+
+static void
+describe(const kafka_event *event, const kafka_error_row *error, kafka_occurrence *found)
+{
+    const kafka_sasl_state *sasl = &event->connection->conversation.sasl;
+    const char *transaction = kafka_parties_of(event->message->exchange)->transactional_id;
+    const char *user = found->cause == &access_denied ? kafka_keep_string(sasl->user) : NULL;
+    const char *id = kafka_keep_string(transaction);
+    const char *instance = event->request && event->request->is_static_member ? event->request->member : NULL;
+    const char *party = id ? " for the transactional ID " : instance ? " for the group.instance.id " : "";
+    char *quote = kafka_span_label(NULL, message_of(event->message, error), MAX_MESSAGE);
+
+    kafka_add_evidence(found, "%s returns this error (code %d) in frame %u%s%s%s%s%s%s%s.",
+                       kafka_broker_of(event->connection)->label, error->code, event->now.frame,
+                       user ? " to the user " : "", user ? user : "", party,
+                       id         ? id
+                       : instance ? instance
+                                  : "",
+                       *quote ? ", with the message \"" : "", quote, *quote ? "\"" : "");
+    wmem_free(NULL, quote);
+    if (found->cause == &access_denied && sasl->mechanism && strcmp(sasl->mechanism, "AWS_MSK_IAM") == 0)
+        found->advice = IAM_ADVICE;
+    else if (found->error_name)
+        found->advice = kafka_fit_advice(found->subject.client, try_str_to_str(found->error_name, advice_by_error));
+}
+
+static void
+report(const kafka_event *event, const kafka_error_row *error, kafka_cause *cause)
+{
+    const char *name = kafka_error_name(event->message, error->code);
+    int16_t api = event->message->exchange->api_key;
+    kafka_occurrence found = kafka_occurrence_at(event, cause);
+
+    found.subject.topic = error->topic ? kafka_topic_of(error->topic) : NULL;
+    found.subject.group = error->group   ? kafka_keep_name(kafka_span_of(event->message, error->group))
+                          : event->group ? event->group->name
+                                         : NULL;
+    found.subject.variant = name;
+    found.weight = !kafka_is_bootstrap_api(api);
+
+    found.error_name = name;
+    if (cause == &data_loss && error->code == KAFKA_CODE_OUT_OF_ORDER_SEQUENCE_NUMBER)
+        kafka_rate(&found, KAFKA_ERROR);
+    if (kafka_would_represent(&found))
+        describe(event, error, &found);
+
+    const char *meaning = name ? try_str_to_str(name, meanings) : NULL;
+    if (error->code == KAFKA_CODE_UNKNOWN_MEMBER_ID && api == KAFKA_API_OFFSET_COMMIT && event->request &&
+        !event->request->member && event->request->generation <= 0) {
+        meaning = "The client commits for a group that it has not joined";
+        found.advice = outsider_advice;
+    }
+
+    const char *transaction = kafka_parties_of(event->message->exchange)->transactional_id;
+    if (transaction && *transaction &&
+        (error->code == KAFKA_CODE_INVALID_PRODUCER_EPOCH || error->code == KAFKA_CODE_PRODUCER_FENCED)) {
+        kafka_report(&found,
+                     "%s is fenced, because another producer uses its transactional ID or its transaction timed out: "
+                     "%s in response to %s",
+                     found.subject.client->label, name, kafka_api_name(api));
+        return;
+    }
+    kafka_report(&found, "%s%s%s in response to %s", meaning ? meaning : "", meaning ? ": " : "",
+                 name ? name : "Unknown error", kafka_api_name(api));
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    const kafka_error_row *previous = NULL;
+
+    if (event->message->is_malformed)
+        return;
+    if (!event->message->errors && event->message->exchange->api_key == KAFKA_API_PRODUCE)
+        ((connection_state *)event->state)->last_write = event->now.frame;
+    for (const kafka_error_row *error = event->message->errors; error; previous = error, error = error->next) {
+        kafka_cause *cause = cause_of(event, error);
+        if (cause && !(previous && previous->code == error->code && previous->topic == error->topic &&
+                       previous->group == error->group))
+            report(event, error, cause);
+    }
+}
+
+const kafka_analyzer kafka_error_codes_analyzer = {
+    .causes = KAFKA_CAUSES(&access_denied, &data_loss, &fenced, &other_error, &retriable),
+    .roles = KAFKA_ROLES(KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_ERROR_MESSAGE, KAFKA_BATCH_INDEX_ERROR_MESSAGE),
+    .state_size = sizeof(connection_state),
+    .on_response = on_response,
+};

@@ -1,0 +1,55 @@
+/* replicas.c
+ * Partitions with replicas that are offline or not in sync
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/core/analyzer.h"
+#include "diagnosis/model/partitions.h"
+
+static kafka_cause under_replicated = {
+    .id = KAFKA_CAUSE_UNDER_REPLICATED,
+    .area = KAFKA_AREA_BROKERS,
+    .on_wire = "Metadata lists replicas that are offline or not in sync; marked once per connection",
+    .name = "under_replicated",
+    .title = "Replicas are offline or not in sync",
+    .severity = KAFKA_NOTE,
+    .advice = "This is expected during a restart or a reassignment. Otherwise find the missing broker with "
+              "kafka-topics.sh --bootstrap-server HOST:PORT --describe --under-replicated-partitions.",
+    .filter = "kafka.api_key == 3",
+    .placement = KAFKA_ON_MESSAGE,
+};
+
+/* Reports once for each connection. */
+static void
+on_response(const kafka_event *event)
+{
+    bool *is_reported = event->state;
+    const kafka_partition_row *example = NULL;
+    unsigned count = 0, all = 0;
+
+    for (const kafka_partition_row *row = event->message->partitions; row && !*is_reported; row = row->next, all++) {
+        bool may_lack_fields = event->message->is_partial && !row->next;
+        if (row->replicas && kafka_missing_replicas(row->replicas) != 0 && !may_lack_fields && count++ == 0)
+            example = row;
+    }
+    if (!example)
+        return;
+    *is_reported = true;
+
+    const kafka_topic *topic = kafka_topic_of(example->topic);
+    kafka_occurrence found = kafka_occurrence_at(event, &under_replicated);
+    found.subject = (kafka_subject){ .variant = kafka_cluster_at(event->connection) };
+    found.weight = count;
+    kafka_add_evidence(&found, "This affects %u of %u partitions in the Metadata response of %s in frame %u.", count,
+                       all, event->connection->broker->label, event->now.frame);
+    kafka_report(&found, "%u partition%s with replicas that are offline or not in sync, such as %s-%d", count,
+                 count == 1 ? "" : "s", topic ? topic->name : "", example->partition);
+}
+
+const kafka_analyzer kafka_replicas_analyzer = {
+    .causes = KAFKA_CAUSES(&under_replicated),
+    .apis = KAFKA_APIS(KAFKA_API_METADATA),
+    .state_size = sizeof(bool),
+    .on_response = on_response,
+};

@@ -1,0 +1,306 @@
+/* capture_faults.c
+ * What the capture lacks, or contains twice
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/model/other_frames.h"
+#include "observer/broker_ports.h"
+#include "diagnosis/core/runs.h"
+#include "diagnosis/core/totals.h"
+#include "wireshark/file_status.h"
+#include "wireshark/tcp_preferences.h"
+
+#define MOSTLY                90 /* percent of the bytes: with so many encrypted, there is no verdict */
+#define MIN_ONE_WAY_SEGMENTS  3  /* a connection at the very end of a capture may have fewer without an answer */
+#define MIN_DUPLICATE_PERCENT 10 /* of a connection's segments; retransmissions stay far below this */
+
+static kafka_cause dropped_packets = {
+    .area = KAFKA_AREA_CAPTURE,
+    .on_wire = "Bytes were sent but not captured, and nothing shows that the receiver lacks them too: see "
+               "[capturing.md](capturing.md). An [export of filtered packets](wireshark.md#exports) also causes this",
+    .name = "dropped_packets",
+    .title = "Packets are missing from the capture",
+    .advice = "Capture with a larger buffer (tcpdump -B 262144), a narrower filter and a fast disk: see "
+              "docs/capturing.md. If the gap is between two files of a ring buffer, a file is missing or damaged. An "
+              "export of filtered packets has such gaps too; diagnose the original capture instead. With "
+              "kafka.headers_only, bytes that are missing inside records do not affect the counts.",
+    .limits_verdict = true,
+};
+
+static kafka_cause snaplen = {
+    .area = KAFKA_AREA_CAPTURE,
+    .on_wire = "Packets are truncated. On unknown ports: too little is left of them to recognize Kafka",
+    .name = "snaplen",
+    .title = "Packets are truncated",
+    .advice = "Capture whole packets (tcpdump -s 0).",
+    .limits_verdict = true,
+};
+
+static kafka_cause one_direction = {
+    .area = KAFKA_AREA_CAPTURE,
+    .on_wire = "One side acknowledges data of which no packet was captured",
+    .name = "one_direction",
+    .title = "Only one direction was captured",
+    .advice = "Filter with \"port\", not \"src port\" or \"dst port\", and capture where both directions pass.",
+    .limits_verdict = true,
+};
+
+static kafka_cause not_decrypted = {
+    .area = KAFKA_AREA_CAPTURE,
+    .on_wire = "TLS without keys, or after a missing segment; a warning if that is nearly all traffic: see "
+               "[tls.md](tls.md)",
+    .name = "tls_not_decrypted",
+    .title = "TLS connections remain encrypted",
+    .advice = "Capture from the start of the connections, and pass the key log of the client or broker with "
+              "--keys FILE (tshark: -o tls.keylog_file:FILE; Wireshark: the preferences of TLS). docs/tls.md explains "
+              "how to get one.",
+    .limits_verdict = true,
+};
+
+static kafka_cause late_segments = {
+    .area = KAFKA_AREA_CAPTURE,
+    .on_wire = "Segments inside TLS are out of order, and none is missing",
+    .name = "late_segments",
+    .title = "Segments inside TLS are out of order",
+    .advice =
+        "Give the capture to kafkashark as a file, or read it in tshark with -o tcp.reassemble_out_of_order:TRUE.",
+    .limits_verdict = true,
+};
+
+static kafka_cause duplicates = {
+    .area = KAFKA_AREA_CAPTURE,
+    .on_wire = "Segments appear twice, or connections appear before and after NAT",
+    .name = "duplicate_packets",
+    .title = "Packets were captured more than once",
+    .advice =
+        "Capture on one interface instead of \"any\". Copies of a segment count once; the filter !kafka.second_leg "
+        "leaves out connections that repeat others after NAT or a proxy.",
+    .placement = KAFKA_ELSEWHERE, /* TCP marks the copies */
+};
+
+typedef enum {
+    DROPPED,
+    TRUNCATED,
+    ONE_WAY,
+    ENCRYPTED,
+    LATE,
+    DUPLICATED,
+    FAULT_KINDS
+} fault_kind;
+
+static const struct {
+    kafka_cause *cause;
+    kafka_severity severity; /* of the finding; the expert info is a note, because the frame is not at fault */
+    const char *summary;
+    const char *state; /* of the bytes */
+} kinds[] = {
+    [DROPPED] = { &dropped_packets, KAFKA_WARNING, "The capture has dropped packets, so counts may be too low",
+                  "were sent, but not captured" },
+    [TRUNCATED] = { &snaplen, KAFKA_WARNING, "A snapshot length cuts packets, so fields and records are missing",
+                    "are cut off" },
+    [ONE_WAY] = { &one_direction, KAFKA_WARNING, "One direction is missing, so requests and responses are not paired",
+                  "have no packet in the other direction" },
+    [ENCRYPTED] = { &not_decrypted, KAFKA_NOTE, "TLS is not decrypted, so its requests and responses are not examined",
+                    "remain encrypted" },
+    [LATE] = { &late_segments, KAFKA_WARNING, "Out-of-order TCP segments stop TLS decryption",
+               "remain encrypted, although no segment is missing" },
+    [DUPLICATED] = { &duplicates, KAFKA_NOTE, "The capture has the same traffic more than once",
+                     "are copies or retransmissions" },
+};
+
+/* Why connections remain encrypted. Each reason has another remedy. */
+typedef struct {
+    bool lacks_segments;
+    bool lacks_handshake;
+    bool may_lack_keys;
+} tls_reasons;
+
+typedef struct {
+    kafka_run totals[FAULT_KINDS];
+    tls_reasons reasons;
+    uint64_t bytes;
+} capture_state;
+
+static kafka_table captures = KAFKA_TABLE_OF(capture_state, "captures", .lifetime = KAFKA_LASTING);
+
+static void
+add_tls_reasons(tls_reasons *reasons, const kafka_connection *connection, bool is_damaged)
+{
+    bool has_keys = connection->messages > 0;
+
+    reasons->lacks_segments |= is_damaged;
+    reasons->lacks_handshake |= !has_keys && connection->opened.frame == 0 && !connection->tls.has_client_hello;
+    reasons->may_lack_keys |= !has_keys || !is_damaged;
+}
+
+/* A sentence about the key log that the user has given, if any. */
+static const char *
+key_log_problem(void)
+{
+    const char *path = kafka_key_log_path();
+    kafka_file_status status;
+
+    if (!path || !*path)
+        return "";
+    if (kafka_stat(path, &status) != 0)
+        return " The key log in tls.keylog_file does not exist.";
+    return status.st_size == 0
+               ? " The key log in tls.keylog_file is empty."
+               : " The key log in tls.keylog_file matches none of these connections, or cannot be read.";
+}
+
+static const char *
+tls_advice(const tls_reasons *reasons)
+{
+    static const char segments[] = "Even with the keys, decryption ends at a missing or truncated segment: capture "
+                                   "whole packets, without drops (docs/capturing.md). ";
+    static const char handshake[] = "Connections whose handshake is not captured cannot be decrypted; if it is in an "
+                                    "earlier file, give kafkashark all files, or join them with mergecap. ";
+
+    return g_strchomp(wmem_strconcat(kafka_text_scope(), reasons->may_lack_keys ? not_decrypted.advice : "",
+                                     reasons->may_lack_keys ? " " : "", reasons->lacks_segments ? segments : "",
+                                     reasons->lacks_handshake ? handshake : "", NULL));
+}
+
+static void
+add(kafka_run *total, const kafka_connection *connection, kafka_fault fault)
+{
+    if (fault.bytes == 0)
+        return;
+    kafka_extend_run(total, connection, (kafka_moment){ fault.first_frame, fault.first_repeat, 0 });
+    total->amount += fault.bytes;
+}
+
+static kafka_fault
+sum(kafka_fault a, kafka_fault b)
+{
+    kafka_fault both = a.bytes > 0 ? a : b;
+
+    both.bytes = a.bytes + b.bytes;
+    return both;
+}
+
+/* No better capture would have what the network has dropped, or what Wireshark's IPv6 dissector has skipped. */
+static kafka_fault
+missing_in_capture(const kafka_direction *direction)
+{
+    kafka_fault missing = direction->faults.missing;
+
+    missing.bytes -= MIN(missing.bytes, kafka_bytes_lost_in_network(direction) + direction->faults.skipped.bytes);
+    return missing;
+}
+
+static void
+on_retired(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    const kafka_direction *client = connection->from_client, *broker = connection->from_broker;
+    const kafka_capture_faults faults[] = { client->faults, broker->faults };
+    capture_state *capture = kafka_table_get(&captures, (kafka_key){ 0 });
+    kafka_run *totals = capture->totals;
+    kafka_moment last = client->last_data.frame > broker->last_data.frame ? client->last_data : broker->last_data;
+    const kafka_tls_state *tls = &connection->tls;
+    kafka_fault all = { kafka_bytes_sent(client) + kafka_bytes_sent(broker), last.frame, last.repeat, 0 };
+    kafka_fault missing = sum(missing_in_capture(client), missing_in_capture(broker));
+    kafka_fault truncated = sum(faults[0].truncated, faults[1].truncated);
+    kafka_fault encrypted = sum(faults[0].undecrypted, faults[1].undecrypted);
+    kafka_fault copies = sum(faults[0].duplicated, faults[1].duplicated);
+
+    capture->bytes += all.bytes;
+    add(&totals[TRUNCATED], connection, truncated);
+    if (all.first_frame == 0 || (!connection->is_dissected && !tls->is_used))
+        return;
+    if (client->segments > 0 && broker->segments > 0)
+        add(&totals[DROPPED], connection, missing);
+    else if (client->segments + broker->segments - connection->copied_segments >= MIN_ONE_WAY_SEGMENTS &&
+             (MIN(kafka_bytes_sent(client), kafka_bytes_sent(broker)) > 0 ||
+              connection->opened.frame != 0)) /* the other side has sent something */
+        add(&totals[ONE_WAY], connection,
+            (kafka_fault){ kafka_bytes_sent(client->segments > 0 ? client : broker), last.frame, last.repeat, 0 });
+
+    uint64_t encrypted_before = totals[ENCRYPTED].count;
+    bool is_late = connection->messages > 0 && missing.bytes == 0 && faults[0].late.bytes + faults[1].late.bytes > 0;
+    if (connection->messages > 0 || !tls->is_used)
+        add(&totals[is_late ? LATE : ENCRYPTED], connection, encrypted);
+    else if (!tls->has_client_hello || tls->has_application_data || tls->client.is_lost) /* else it has failed */
+        add(&totals[ENCRYPTED], connection, all);
+    if (totals[ENCRYPTED].count > encrypted_before)
+        add_tls_reasons(&capture->reasons, connection, missing.bytes + truncated.bytes > 0);
+
+    if (connection->is_second_leg)
+        add(&totals[DUPLICATED], connection, all);
+    else if (connection->copied_segments > 1 &&
+             connection->copied_segments * 100 >= (client->segments + broker->segments) * MIN_DUPLICATE_PERCENT)
+        add(&totals[DUPLICATED], connection, copies);
+}
+
+/* Without a known port, only the payload shows which connections are Kafka's. */
+static void
+report_cut_frames(const kafka_event *event)
+{
+    kafka_occurrence found = { .cause = &snaplen, .when = event->now };
+    char port[48] = "";
+
+    if (kafka_busiest_other_port() != 0)
+        snprintf(port, sizeof port, " The busiest port is %u.", kafka_busiest_other_port());
+    kafka_rate(&found, KAFKA_WARNING);
+    kafka_add_evidence(&found, "Too little is left of %" PRIu64 " packet%s to tell which protocol is in use.%s",
+                       kafka_cut_frames(), KAFKA_PLURAL(kafka_cut_frames()), port);
+    kafka_report(&found, "A snapshot length cuts packets before Kafka can be recognized");
+}
+
+/* Only plaintext is recognized on any port. */
+static kafka_label
+other_port_hint(void)
+{
+    uint32_t port = kafka_busiest_other_port();
+    kafka_label hint = { "" };
+
+    if (port != 0 && !kafka_may_be_broker(port))
+        snprintf(hint.text, sizeof hint.text, " Traffic on port %u was not examined; if that is Kafka, add --port %u.",
+                 port, port);
+    return hint;
+}
+
+static void
+on_capture_end(const kafka_event *event)
+{
+    const capture_state *capture = kafka_table_get(&captures, (kafka_key){ 0 });
+
+    if (kafka_cut_frames() > 0 && kafka_capture_totals().messages == 0 && capture->totals[TRUNCATED].count == 0)
+        report_cut_frames(event);
+    for (unsigned kind = 0; kind < FAULT_KINDS; kind++) {
+        const kafka_run *total = &capture->totals[kind];
+        if (total->count == 0)
+            continue;
+        kafka_occurrence found = kafka_occurrence_of_run(total, kinds[kind].cause);
+        found.subject.client = NULL;
+        found.total = 1; /* the run counts connections and their first faults, not occurrences */
+        kafka_rate(&found, kind == ENCRYPTED && total->amount >= capture->bytes * MOSTLY / 100 ? KAFKA_WARNING
+                                                                                               : kinds[kind].severity);
+        if (kind == ENCRYPTED)
+            found.advice = tls_advice(&capture->reasons);
+        kafka_add_evidence(&found,
+                           "%" PRIu64 " bytes %s, on %" PRIu64 " of %" PRIu64
+                           " connections, first to %s. All connections together carry %" PRIu64 " bytes.%s%s",
+                           total->amount, kinds[kind].state, total->count, kafka_capture_totals().connections,
+                           total->first_connection.broker->label, capture->bytes,
+                           kind == ENCRYPTED && capture->reasons.may_lack_keys ? key_log_problem() : "",
+                           kind == ENCRYPTED ? other_port_hint().text : "");
+        if (kind == ENCRYPTED && kafka_capture_totals().messages > 0)
+            kafka_report(&found,
+                         "Requests and responses that stay encrypted on %" PRIu64 " of %" PRIu64
+                         " connections are not examined",
+                         total->count, kafka_capture_totals().connections);
+        else
+            kafka_report(&found, "%s", kinds[kind].summary);
+    }
+}
+
+const kafka_analyzer kafka_capture_faults_analyzer = {
+    .causes = KAFKA_CAUSES(&one_direction, &snaplen, &dropped_packets, &late_segments, &not_decrypted, &duplicates),
+    .is_no_explanation = true,
+    .on_retired = on_retired,
+    .on_capture_end = on_capture_end,
+};

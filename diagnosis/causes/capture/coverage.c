@@ -1,0 +1,314 @@
+/* coverage.c
+ * What the diagnosis could not examine
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/core/analyzer.h"
+#include "diagnosis/model/other_frames.h"
+#include "diagnosis/core/runs.h"
+#include "diagnosis/core/totals.h"
+
+/* None of these is an expert info: most captures that Wireshark opens have no Kafka, and that is no finding there. */
+
+static kafka_cause no_kafka = {
+    .area = KAFKA_AREA_CAPTURE,
+    .on_wire = "No Kafka message, and no other finding",
+    .name = "no_kafka",
+    .title = "No Kafka traffic",
+    .severity = KAFKA_WARNING,
+    .advice =
+        "Check the interface and the capture filter. Name other broker ports with --port PORT (tshark: -d "
+        "tcp.port==PORT,kafka), whether they have TLS or not. In an overlay network such as Flannel or Cilium, the "
+        "VXLAN tunnel must be decoded with tshark's option -d udp.port==8472,vxlan; give it to kafkashark after --.",
+    .placement = KAFKA_ELSEWHERE,
+};
+
+static kafka_cause malformed = {
+    .id = KAFKA_CAUSE_MALFORMED,
+    .area = KAFKA_AREA_BROKERS,
+    .on_wire = "A message does not match its schema",
+    .name = "malformed",
+    .title = "Malformed messages",
+    .severity = KAFKA_WARNING,
+    .advice =
+        "The expert info in the frame names the field. If the capture is intact, the sender's library encodes this "
+        "API version incorrectly.",
+    .placement = KAFKA_ELSEWHERE,
+};
+
+static kafka_cause not_analyzed = {
+    .area = KAFKA_AREA_CAPTURE,
+    .on_wire = "Kafka 0.7, a full table, a clock that steps back, a read filter, or [BIG TCP](capturing.md#big-tcp) "
+               "without its preference",
+    .name = "not_analyzed",
+    .title = "Part of the capture was not analyzed",
+    .advice = "Use tshark -z kafka,exchanges and -z expert for this part.",
+    .placement = KAFKA_ELSEWHERE,
+    .limits_verdict = true,
+};
+
+static kafka_cause partial_view = {
+    .area = KAFKA_AREA_CAPTURE,
+    .on_wire = "Advertised brokers, or the beginnings of connections, are not in the capture",
+    .name = "partial_view",
+    .title = "The capture shows only part of the clients' traffic",
+    .advice =
+        "If the problem is not listed, capture on the client's host, for all brokers, from before the client starts.",
+    .placement = KAFKA_ELSEWHERE,
+    .limits_verdict = true,
+};
+
+/* The Metadata response with the most brokers. */
+typedef struct {
+    kafka_occurrence where;
+    unsigned brokers;
+    const kafka_broker *first;
+} broker_list;
+
+typedef struct {
+    broker_list longest;
+    unsigned endpoints; /* that respond */
+    kafka_run late;     /* connections without their SYN */
+    kafka_run exported; /* connections without any TCP header */
+} coverage;
+
+static kafka_table captures = KAFKA_TABLE_OF(coverage, "captures", .lifetime = KAFKA_LASTING);
+static kafka_table responding = KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING);
+
+static void
+count_brokers(const kafka_event *event)
+{
+    broker_list *longest = &((coverage *)kafka_table_get(&captures, (kafka_key){ 0 }))->longest;
+    unsigned count = 0;
+
+    for (const kafka_broker_row *row = event->message->brokers; row; row = row->next)
+        count++;
+    if (count > longest->brokers)
+        *longest = (broker_list){ kafka_occurrence_at(event, &partial_view), count,
+                                  kafka_advertised_broker(event->message->brokers) };
+}
+
+static void
+report_partial_view(void)
+{
+    const coverage *known = kafka_table_get(&captures, (kafka_key){ 0 });
+    const broker_list *longest = &known->longest;
+    unsigned endpoints = known->endpoints;
+
+    if (longest->first && (longest->brokers > endpoints || (longest->brokers == 1 && !longest->first->has_responded &&
+                                                            g_hostname_is_ip_address(longest->first->host)))) {
+        kafka_occurrence found = longest->where;
+        found.subject = (kafka_subject){ .variant = longest };
+        kafka_add_evidence(&found, "In frame %u, %s advertises %u broker%s, starting with %s.", found.when.frame,
+                           found.connection.broker->label, longest->brokers, KAFKA_PLURAL(longest->brokers),
+                           longest->first->label);
+        if (longest->brokers > endpoints)
+            kafka_report(&found, "This capture shows responses from only %u of %u brokers", endpoints,
+                         longest->brokers);
+        else
+            kafka_report(&found, "This capture shows no traffic with the advertised address %s", longest->first->label);
+    }
+    if (known->late.count > 0) {
+        kafka_occurrence found = { .cause = &partial_view,
+                                   .connection = known->late.first_connection,
+                                   .when = known->late.first };
+        found.when.ns = 0; /* nothing began there */
+        kafka_add_evidence(&found, "The capture lacks the start (SYN) of %" PRIu64 " connection%s.", known->late.count,
+                           KAFKA_PLURAL(known->late.count));
+        kafka_report(&found, "Logins, assignments and timeouts from before the capture are not known");
+    }
+}
+
+static void
+report_exported(void)
+{
+    static const char advice[] = "If the problem is not listed, diagnose the capture that the PDUs were exported from.";
+    const kafka_run *exported = &((const coverage *)kafka_table_get(&captures, (kafka_key){ 0 }))->exported;
+
+    if (exported->count == 0)
+        return;
+
+    kafka_occurrence found = { .cause = &partial_view,
+                               .subject.variant = advice,
+                               .connection = exported->first_connection,
+                               .when = exported->first };
+    found.when.ns = 0; /* nothing began there */
+
+    found.advice = advice;
+    kafka_add_evidence(&found,
+                       "The file has exported PDUs of %" PRIu64 " connection%s. They show no failed connections, TLS "
+                       "handshakes, packet loss or full receive windows.",
+                       exported->count, KAFKA_PLURAL(exported->count));
+    kafka_report(&found, "Without TCP headers, closed connections and network faults cannot be seen");
+}
+
+static void
+report_no_kafka(const kafka_event *event)
+{
+    kafka_occurrence found = { .cause = &no_kafka, .when = event->now };
+    if (kafka_capture_totals().connections > 0)
+        kafka_add_evidence(&found, "There are connections on Kafka's ports, but no message begins in them.");
+    else if (kafka_busiest_other_port() != 0)
+        kafka_add_evidence(&found, "No TCP connection uses a port that is known to be Kafka's. The busiest port is %u.",
+                           kafka_busiest_other_port());
+    else
+        kafka_add_evidence(&found, "The capture has no TCP packets.");
+    kafka_report(&found, "No Kafka request or response was recognized");
+}
+
+static void
+on_message(const kafka_event *event)
+{
+    if (event->message->brokers && event->message->exchange->api_key == KAFKA_API_METADATA)
+        count_brokers(event);
+    if (!event->message->is_malformed)
+        return;
+
+    const kafka_exchange *exchange = event->message->exchange;
+    kafka_occurrence found = kafka_occurrence_at(event, &malformed);
+    found.subject.broker = kafka_broker_of(event->connection);
+    found.subject.variant = event->message->api;
+    kafka_add_evidence(&found, "Decoding stops inside the message in frame %u.", event->now.frame);
+    kafka_report(&found, "%s v%d %s does not match its schema", kafka_api_name(exchange->api_key),
+                 exchange->api_version, event->message->is_request ? "request" : "response");
+}
+
+static void
+on_unreadable(const kafka_event *event)
+{
+    kafka_occurrence found = kafka_occurrence_at(event, &malformed);
+
+    found.subject.broker = kafka_broker_of(event->connection);
+    kafka_add_evidence(&found, "The size in frame %u is too small for a header, or above kafka.max_message_size.",
+                       event->now.frame);
+    kafka_report(&found, "A message with the size %d is not decoded", event->message->size);
+}
+
+static void
+report_skipped(const kafka_connection *connection, const kafka_fault *skipped)
+{
+    static const char advice[] = "In tshark, add -o ipv6.tso_support:TRUE. In Wireshark, choose the profile "
+                                 "Kafka, or turn on that preference of IPv6.";
+    kafka_occurrence found = { .cause = &not_analyzed,
+                               .subject.variant = advice,
+                               .connection = kafka_ref(connection),
+                               .when = { skipped->first_frame, skipped->first_repeat, 0 } };
+    kafka_rate(&found, KAFKA_WARNING);
+    found.advice = advice;
+
+    kafka_add_evidence(&found, "Frame %u has the payload length 0, as with BIG TCP, and ipv6.tso_support is off.",
+                       skipped->first_frame);
+    kafka_report(&found, "Wireshark skips large IPv6 packets, so messages are missing");
+}
+
+static void
+on_retired(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    /* Behind a router for SNI, the name in the ClientHello tells the brokers apart. */
+    const kafka_broker *broker = connection->tls.has_client_hello ? connection->dialed : kafka_broker_of(connection);
+    coverage *known = kafka_table_get(&captures, (kafka_key){ 0 });
+
+    known->endpoints += broker->has_responded && kafka_table_add(&responding, (kafka_key){ .first = broker });
+    if (connection->messages > 0 && !connection->from_client->tcp)
+        kafka_extend_run(&known->exported, connection, connection->first_seen);
+    else if (connection->requests > 0 && connection->opened.frame == 0)
+        kafka_extend_run(&known->late, connection, connection->from_client->last_data);
+    for (unsigned i = 0; i < G_N_ELEMENTS(connection->directions); i++)
+        if (connection->directions[i].faults.skipped.bytes > 0)
+            report_skipped(connection, &connection->directions[i].faults.skipped);
+    if (connection->conversation.framing == KAFKA_FRAMING_LEGACY) {
+        kafka_occurrence found = { .cause = &not_analyzed,
+                                   .connection = kafka_ref(connection),
+                                   .when = connection->from_client->last_data };
+        kafka_add_evidence(&found, "The connection to %s uses that protocol.", broker->label);
+        kafka_report(&found, "Messages of Kafka 0.7 are not analyzed");
+    }
+}
+
+static kafka_occurrence
+omission(const kafka_event *event, const void *variant, const char *advice)
+{
+    return (
+        kafka_occurrence){ .cause = &not_analyzed, .subject.variant = variant, .when = event->now, .advice = advice };
+}
+
+static void
+report_limits(const kafka_event *event)
+{
+    static const char advice[] = "Raise the preference kafka.analysis_entries, or split the capture with editcap.";
+    kafka_occurrence found;
+
+    for (const kafka_table *table = kafka_next_overflowed(NULL); table; table = kafka_next_overflowed(table)) {
+        found = omission(event, table, advice);
+        kafka_rate(&found, KAFKA_WARNING);
+        kafka_add_evidence(
+            &found, "The analysis tracks at most %u %s at a time, and has dropped %" PRIu64 " that were still in use.",
+            kafka_max_entries, table->content, table->evicted);
+        kafka_report(&found, "The analysis has reached its size limit, so findings may be missing");
+    }
+    if (kafka_has_too_many_findings()) {
+        found = omission(event, advice, advice);
+        kafka_add_evidence(&found,
+                           "The remaining ones are counted together in one finding that names no client or topic.");
+        kafka_report(&found, "One cause affects too many clients, brokers or topics to list them all");
+    }
+    if (kafka_next_clock_step(0) != 0) {
+        found = omission(event, "clock",
+                         "Join captures with mergecap without -a, and do not set the clock while capturing.");
+        kafka_add_evidence(
+            &found, "Timestamps go back by more than a second at frame %u. No duration is measured across such a jump.",
+            kafka_next_clock_step(0));
+        kafka_report(&found, "The capture's clock jumps backwards, so some durations are unknown");
+    }
+    if (kafka_removed_frames() > 0) {
+        found = omission(event, "filter", "Leave out -R to see all findings.");
+        kafka_add_evidence(&found,
+                           "The filter removes at least %" PRIu64
+                           " frames. Where evidence would cite one of them, it cites the next frame instead.",
+                           kafka_removed_frames());
+        kafka_report(&found, "A read filter removes frames, so findings on them are left out");
+    }
+}
+
+static bool
+has_harm(void)
+{
+    kafka_conclude_episodes();
+    for (const kafka_episode *episode = kafka_first_episode(); episode; episode = kafka_table_next(episode))
+        if (episode->severity != KAFKA_NOTE)
+            return true;
+    return false;
+}
+
+/* Copies of packets are no reason why no message was recognized. */
+static bool
+has_explanation(void)
+{
+    for (const kafka_finding *finding = kafka_first_finding(); finding; finding = kafka_table_next(finding))
+        if (strcmp(finding->cause->name, "duplicate_packets") != 0)
+            return true;
+    return false;
+}
+
+/* This analyzer is the last one, so all causes have been reported. */
+static void
+on_capture_end(const kafka_event *event)
+{
+    if (!has_harm() && !has_explanation() && kafka_capture_totals().messages == 0)
+        report_no_kafka(event);
+    report_partial_view();
+    report_exported();
+    report_limits(event);
+}
+
+const kafka_analyzer kafka_coverage_analyzer = {
+    .causes = KAFKA_CAUSES(&malformed, &no_kafka, &not_analyzed, &partial_view),
+    .is_no_explanation = true,
+    .on_request = on_message,
+    .on_response = on_message,
+    .on_unreadable = on_unreadable,
+    .on_retired = on_retired,
+    .on_capture_end = on_capture_end,
+};

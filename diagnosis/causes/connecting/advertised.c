@@ -1,0 +1,325 @@
+/* advertised.c
+ * Clients cannot connect to an endpoint, or never try the one that is advertised
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/core/runs.h"
+#include "diagnosis/model/host_names.h"
+#include "other_address.h"
+#include "unresolved.h"
+
+#define MAX_NAMES  1000 /* with one port that are compared with an address */
+#define HTTPS_PORT 443  /* of brokers behind a router for SNI, and of any web server */
+
+#define LISTENER_ADVICE                                                                                            \
+    "Set advertised.listeners of this listener to a host and port that the client can resolve and reach; clients " \
+    "outside a container network need a listener of their own. "
+
+static kafka_cause unreachable = {
+    .id = KAFKA_CAUSE_ADVERTISED_UNREACHABLE,
+    .area = KAFKA_AREA_CONNECTING,
+    .on_wire = "SYNs to an advertised endpoint are refused or not answered",
+    .chart = KAFKA_CHART_RESPONSES,
+    .name = "advertised_unreachable",
+    .title = "Advertised address is not reachable",
+    .severity = KAFKA_ERROR,
+    .advice = LISTENER_ADVICE "If the address is right, that broker is down, or a firewall blocks it.",
+    .explains = KAFKA_NO_SERVICE | KAFKA_IDLE,
+};
+
+static kafka_cause unresolvable = {
+    .id = KAFKA_CAUSE_ADVERTISED_UNRESOLVABLE,
+    .area = KAFKA_AREA_CONNECTING,
+    .on_wire = "DNS has no address for an advertised name, also with search domains. Without DNS in the capture: the "
+               "client looks up the same leader again and again, and never uses it",
+    .chart = KAFKA_CHART_RESPONSES,
+    .name = "advertised_unresolvable",
+    .title = "Advertised host name does not resolve",
+    .severity = KAFKA_ERROR,
+    .advice = LISTENER_ADVICE "Check the name with getent hosts NAME where the client runs.",
+    .explains = KAFKA_IDLE,
+};
+
+static kafka_cause connection_failed = {
+    .id = KAFKA_CAUSE_CONNECTION_FAILED,
+    .area = KAFKA_AREA_CONNECTING,
+    .on_wire = "SYNs fail to a bootstrap address, or to a broker that was reachable at another time",
+    .chart = KAFKA_CHART_RESPONSES,
+    .name = "connection_failed",
+    .title = "Connection attempts fail",
+    .severity = KAFKA_NOTE,
+    .advice = "Check that the broker is running, that its listeners include this address, and that bootstrap.servers "
+              "is right. If SYNs get no answer at all, check routes and firewalls.",
+    .explains = KAFKA_UNREACHABLE,
+};
+
+/* The first response that advertised an endpoint. */
+typedef struct advertisement {
+    const struct advertisement *next; /* with a name and the same port */
+    const kafka_broker *endpoint;
+    kafka_connection_ref connection;
+    kafka_moment when;
+} advertisement;
+
+/* Where neither DNS, SNI nor a node ID shows which address a host name stands for, names are matched by their port. */
+typedef struct {
+    advertisement *first_name, *last_name;
+    unsigned names;
+    unsigned working; /* endpoints that have served more than bootstrap requests */
+    bool accepts[2];  /* over IPv4, over IPv6 */
+    bool has_failures;
+} port_state;
+
+typedef struct {
+    bool has_worked;
+} connection_state;
+
+static void judge_lookups(void *entry);
+static void judge_failures(void *entry);
+
+static kafka_table advertisements =
+    KAFKA_TABLE_OF(advertisement, "endpoints", .lifetime = KAFKA_LASTING); /* by endpoint */
+static kafka_table ports = KAFKA_TABLE_OF(port_state, "ports", .lifetime = KAFKA_LASTING);
+static kafka_table clients =
+    KAFKA_TABLE_OF(kafka_failure, "clients", .conclude = judge_lookups); /* those that only look up brokers */
+static kafka_table failures =
+    KAFKA_TABLE_OF(kafka_run, "failed endpoints",
+                   .conclude = judge_failures); /* by client host and endpoint; `amount` counts resets */
+static kafka_table victims = KAFKA_TABLE_OF(
+    const kafka_client *, "failed endpoints"); /* likewise: who needs it as a leader; the host if several */
+static kafka_table working = KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING); /* by endpoint */
+static kafka_table reached =
+    KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING); /* by client host, with an endpoint or with a port */
+
+static port_state *
+port_of(const kafka_broker *endpoint)
+{
+    return kafka_table_get(&ports, (kafka_key){ .number = endpoint->port });
+}
+
+static bool
+is_ipv6(const kafka_broker *endpoint)
+{
+    return strchr(endpoint->host, ':') != NULL;
+}
+
+static void
+on_request(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    connection_state *state = event->state;
+    int16_t api = event->message->exchange->api_key;
+
+    if (state->has_worked || kafka_is_bootstrap_api(api))
+        return;
+    state->has_worked = true;
+    port_of(connection->broker)->working +=
+        kafka_table_add(&working, (kafka_key){ .first = kafka_broker_of(connection) });
+}
+
+static void
+keep_advertisement(const kafka_event *event, const kafka_broker *endpoint)
+{
+    advertisement *known = kafka_table_get(&advertisements, (kafka_key){ .first = endpoint });
+
+    if (known->endpoint)
+        return;
+    *known = (advertisement){ NULL, endpoint, kafka_ref(event->connection), event->now };
+    if (g_hostname_is_ip_address(endpoint->host))
+        return;
+
+    port_state *port = port_of(endpoint);
+    if (port->names++ == 0)
+        port->first_name = known;
+    else
+        port->last_name->next = known;
+    port->last_name = known;
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    const kafka_message_summary *message = event->message;
+
+    if (message->exchange->api_key != KAFKA_API_FIND_COORDINATOR && message->exchange->api_key != KAFKA_API_METADATA)
+        return;
+    for (const kafka_broker_row *row = message->brokers; row; row = row->next) {
+        const kafka_broker *endpoint = kafka_advertised_broker(row);
+        if (endpoint)
+            keep_advertisement(event, endpoint);
+    }
+    kafka_note_needed_names(event);
+}
+
+/* It is judged last, because failed connections are better evidence. */
+static void
+on_setback(const kafka_event *event)
+{
+    if (event->setback->habit == KAFKA_ONLY_LOOKING_UP)
+        *(kafka_failure *)kafka_table_get(&clients, (kafka_key){ .first = event->setback->subject.client }) =
+            *event->setback;
+    if (event->episode->goal.kind == KAFKA_GOAL_LEADER) {
+        const kafka_subject *subject = &event->setback->subject;
+        const kafka_client **victim =
+            kafka_table_get(&victims, (kafka_key){ subject->client->host, subject->broker, 0 });
+        *victim = *victim ? kafka_client_of(subject->client->host, NULL) : subject->client;
+    }
+}
+
+static void
+on_end(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    kafka_key key = { connection->client->host, connection->broker, 0 };
+    bool is_refused = connection->closed_by == KAFKA_BROKER;
+
+    if (connection->is_established) {
+        port_of(connection->broker)->accepts[is_ipv6(connection->broker)] = true;
+        kafka_table_add(&reached, key);
+        kafka_table_add(&reached, (kafka_key){ connection->client->host, NULL, connection->broker->port });
+    } else if (connection->opened.frame != 0 &&
+               (is_refused || event->now.ns - connection->opened.ns >= KAFKA_MIN_SYN_WAIT)) {
+        kafka_run *attempts = kafka_table_get(&failures, key);
+        kafka_extend_run(attempts, connection, connection->opened);
+        attempts->amount += is_refused;
+    }
+}
+
+/* Then an unknown address is a web server, for all that the capture shows. */
+static bool
+is_shared_with_web(const kafka_broker *endpoint)
+{
+    return endpoint->port == HTTPS_PORT && port_of(endpoint)->working > 0 && !endpoint->is_advertised &&
+           !endpoint->has_responded && !endpoint->alias;
+}
+
+/* The advertisement that made a client try an endpoint; NULL if there is none. */
+static const advertisement *
+origin_of(const kafka_run *attempts)
+{
+    const kafka_broker *endpoint = attempts->last_connection.broker;
+    const port_state *port = port_of(endpoint);
+    const advertisement *origin = kafka_table_find(&advertisements, (kafka_key){ .first = endpoint });
+
+    if (!origin && endpoint->alias)
+        origin = kafka_table_find(&advertisements, (kafka_key){ .first = endpoint->alias });
+    if (!origin && port->working < port->names) {
+        origin = port->first_name;
+        for (unsigned i = 0; origin && i < MAX_NAMES && kafka_is_elsewhere(origin->endpoint, endpoint); i++)
+            origin = origin->next;
+    }
+    return origin && origin->when.frame < attempts->last.frame ? origin : NULL;
+}
+
+static void
+name_victim(kafka_occurrence *found)
+{
+    const kafka_client *const *victim =
+        kafka_table_find(&victims, (kafka_key){ found->connection.client->host, found->connection.broker, 0 });
+
+    if (victim)
+        found->subject.client = *victim;
+}
+
+static void
+report_unreachable(const kafka_run *attempts, const advertisement *origin)
+{
+    const kafka_broker *endpoint = attempts->last_connection.broker;
+    kafka_occurrence found = kafka_occurrence_of_run(attempts, &unreachable);
+    bool is_ambiguous =
+        origin->endpoint != endpoint && origin->endpoint != endpoint->alias && port_of(endpoint)->names > 1;
+
+    port_of(endpoint)->has_failures = true;
+    found.subject.broker = is_ambiguous ? endpoint : origin->endpoint;
+    if (origin->connection.client->host == found.subject.client->host || kafka_is_loopback(endpoint))
+        found.subject.client = origin->connection.client;
+    name_victim(&found);
+    kafka_add_example(&found, origin->connection, origin->when);
+    kafka_add_evidence(&found,
+                       "%s advertised %s%s in frame %u. Attempts to connect to %s: %" PRIu64 " refused, %" PRIu64
+                       " without an answer.",
+                       origin->connection.broker->label, origin->endpoint->label,
+                       is_ambiguous ? " and other names with this port" : "", origin->when.frame, endpoint->label,
+                       attempts->amount, attempts->count - attempts->amount);
+    kafka_report(&found, "%s cannot connect to %s, which the cluster %sadvertises", found.subject.client->label,
+                 found.subject.broker->label, is_ambiguous ? "probably " : "");
+}
+
+static void
+judge_failures(void *entry)
+{
+    const kafka_run *attempts = entry;
+    const kafka_broker *endpoint = attempts->last_connection.broker;
+    const port_state *port = port_of(endpoint);
+    bool was_reached =
+        kafka_table_find(&reached, (kafka_key){ attempts->last_connection.client->host, endpoint, 0 }) != NULL;
+    const advertisement *origin = was_reached ? NULL : origin_of(attempts);
+    kafka_occurrence found = kafka_occurrence_of_run(attempts, &connection_failed);
+
+    found.subject.broker = endpoint;
+    name_victim(&found);
+    if (is_shared_with_web(endpoint) || kafka_report_stale_address(found, attempts))
+        return;
+    if (!endpoint->is_advertised && !port->accepts[is_ipv6(endpoint)] && port->accepts[!is_ipv6(endpoint)]) {
+        kafka_report_ip_version(found, attempts);
+        return;
+    }
+    if (origin) {
+        report_unreachable(attempts, origin);
+        return;
+    }
+
+    bool has_recovered = was_reached && endpoint->last_active > attempts->last.frame;
+    kafka_add_evidence(
+        &found, "Attempts to connect to %s in %.1f s: %" PRIu64 " refused, %" PRIu64 " without an answer.%s",
+        endpoint->label, kafka_run_seconds(attempts), attempts->amount, attempts->count - attempts->amount,
+        has_recovered             ? " It accepted connections afterwards."
+        : endpoint->has_responded ? ""
+                                  : " Only its port suggests that this is a broker.");
+    kafka_report(&found, "%s could not connect to %s", found.subject.client->label, endpoint->label);
+}
+
+static void
+judge_lookups(void *entry)
+{
+    const kafka_failure *setback = entry;
+    const kafka_broker *wanted = setback->subject.broker;
+    kafka_run lookups = kafka_run_of_setback(setback);
+
+    if (port_of(wanted)->has_failures ||
+        (wanted->port != setback->connection.broker->port &&
+         kafka_table_find(&reached, (kafka_key){ setback->subject.client->host, NULL, wanted->port })))
+        return;
+
+    bool is_name = !g_hostname_is_ip_address(wanted->host) && !kafka_is_loopback(wanted) &&
+                   !kafka_lookups_of(wanted)->has_resolved;
+    kafka_occurrence found = kafka_occurrence_of_run(&lookups, is_name ? &unresolvable : &unreachable);
+    found.subject.broker = wanted;
+    kafka_add_evidence(&found,
+                       "In %.1f s, %s referred the client to %s %" PRIu64
+                       " times, but the client never produced, fetched or joined a group. Its connections to that "
+                       "address could also be outside this capture, or it could be a tool that only polls metadata.",
+                       kafka_run_seconds(&lookups), lookups.last_connection.broker->label, wanted->label,
+                       lookups.count);
+    kafka_report(&found, "%s probably cannot %s %s, which the cluster advertises", found.subject.client->label,
+                 is_name ? "resolve" : "connect to", wanted->label);
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    kafka_table_conclude(&failures);
+    kafka_table_conclude(&clients);
+    kafka_report_unresolved(&unresolvable);
+}
+
+const kafka_analyzer kafka_advertised_analyzer = {
+    .causes = KAFKA_CAUSES(&unreachable, &unresolvable, &kafka_stale_address, &connection_failed),
+    .state_size = sizeof(connection_state),
+    .on_request = on_request,
+    .on_response = on_response,
+    .on_setback = on_setback,
+    .on_end = on_end,
+    .on_capture_end = on_capture_end,
+};

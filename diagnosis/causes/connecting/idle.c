@@ -1,0 +1,163 @@
+/* idle.c
+ * A firewall, NAT or load balancer forgets an idle connection
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include <epan/dissectors/packet-tcp.h>
+
+#include "diagnosis/model/traits.h"
+#include "diagnosis/core/analyzer.h"
+
+#define MIN_IDLE            (15 * KAFKA_SECOND) /* below the idle timeouts in use, above heartbeats and long polls */
+#define MIN_RETRANSMISSIONS 3                   /* fewer are ordinary packet loss */
+
+#define BELOW_TIMEOUT " of the client below the idle timeout of the load balancer, NAT or firewall on the path."
+#define KEEP_ALIVE                                                                                                \
+    " socket.keepalive.enable=true helps only if the system's keep-alive time is below that timeout too (Linux: " \
+    "net.ipv4.tcp_keepalive_time, two hours by default)."
+#define ADVICE                                                          \
+    "Set connections.max.idle.ms and metadata.max.age.ms (librdkafka: " \
+    "topic.metadata.refresh.interval.ms)" BELOW_TIMEOUT " librdkafka's" KEEP_ALIVE
+
+static kafka_cause dropped = {
+    .id = KAFKA_CAUSE_IDLE_DROPPED,
+    .area = KAFKA_AREA_CONNECTING,
+    .on_wire = "After a long pause, a request is retransmitted and never acknowledged",
+    .name = "idle_dropped",
+    .title = "Idle connection was dropped silently",
+    .severity = KAFKA_WARNING,
+    .advice = ADVICE,
+    .explains = KAFKA_NO_RESPONSE,
+};
+
+static kafka_cause reset = {
+    .id = KAFKA_CAUSE_IDLE_RESET,
+    .area = KAFKA_AREA_CONNECTING,
+    .on_wire = "After a long pause, RST answers a request on a connection that was not closed",
+    .name = "idle_reset",
+    .title = "Idle connection was reset",
+    .severity = KAFKA_WARNING,
+    .advice = ADVICE,
+    .explains = KAFKA_UNANSWERED,
+};
+
+typedef struct {
+    int64_t last_data;    /* in either direction; 0: none */
+    kafka_moment resumed; /* the client's first data after a long pause, until the broker reacts */
+    int64_t idle;
+    int64_t last_attempt;
+    unsigned retransmissions;
+    kafka_connection_ref connection; /* in `suspects`, like the next one */
+    kafka_moment closed;
+} connection_state;
+
+static void judge(void *entry);
+
+static kafka_table suspects = KAFKA_TABLE_OF(connection_state, "idle connections", .conclude = judge);
+
+static void
+on_segment(const kafka_event *event)
+{
+    connection_state *state = event->state;
+
+    if (!event->is_from_client) {
+        if (!(event->segment->flags & TH_RST))
+            state->resumed.frame = 0;
+    } else if (state->resumed.frame != 0) {
+        if (event->connection->from_client->path.latest == KAFKA_TIMED_OUT_SEGMENT) {
+            state->retransmissions++;
+            state->last_attempt = event->now.ns;
+        }
+    } else if (event->new_bytes > 0 && state->last_data != 0 && event->now.ns - state->last_data >= MIN_IDLE) {
+        *state = (connection_state){ .resumed = event->now,
+                                     .idle = event->now.ns - state->last_data,
+                                     .last_attempt = event->now.ns };
+    }
+    if (event->new_bytes > 0)
+        state->last_data = event->now.ns;
+}
+
+/* A client may write to a connection that the broker has closed. If the FIN was not captured, its ACK shows it. */
+static bool
+was_closed_before(const kafka_connection *connection, kafka_moment resumed)
+{
+    return (connection->closed_by != KAFKA_NOBODY && connection->closed.frame < resumed.frame) ||
+           connection->from_broker->acknowledged == connection->from_broker->sent_end + 1;
+}
+
+static void
+on_end(const kafka_event *event)
+{
+    const connection_state *state = event->state;
+    const kafka_connection *connection = event->connection;
+
+    if (state->resumed.frame == 0 || connection->from_broker->last_data.frame == 0 ||
+        connection->last_gap > state->resumed.frame || was_closed_before(connection, state->resumed) ||
+        (state->retransmissions < MIN_RETRANSMISSIONS && connection->closed_by != KAFKA_BROKER))
+        return;
+
+    connection_state *suspect = kafka_table_get(&suspects, (kafka_key){ .number = (int64_t)connection->id });
+    *suspect = *state;
+    suspect->connection = kafka_ref(connection);
+    suspect->closed = connection->closed;
+}
+
+static void
+report(const connection_state *suspect)
+{
+    const kafka_connection_ref *connection = &suspect->connection;
+    bool is_dropped = suspect->retransmissions >= MIN_RETRANSMISSIONS;
+    const char *afterwards =
+        connection->broker->last_active > suspect->resumed.frame
+            ? "The broker responds on another connection afterwards. A restart of its host would look the same."
+            : "The broker's host could also be down: the capture has no later connection to it.";
+    kafka_occurrence found = {
+        .cause = is_dropped ? &dropped : &reset,
+        .subject = { connection->client, connection->broker, NULL, NULL, NULL },
+        .connection = *connection,
+        .when = suspect->resumed,
+        .weight = -suspect->idle, /* the shortest pause is closest to the timeout */
+        .advice = kafka_for_library(
+            connection->client, "Set connections.max.idle.ms and metadata.max.age.ms" BELOW_TIMEOUT,
+            "Set connections.max.idle.ms and topic.metadata.refresh.interval.ms" BELOW_TIMEOUT KEEP_ALIVE, NULL),
+    };
+
+    if (is_dropped) {
+        kafka_add_evidence(&found, "Frame %u is retransmitted %u times in %.1f s and never acknowledged. %s",
+                           found.when.frame, suspect->retransmissions,
+                           kafka_seconds(suspect->last_attempt - found.when.ns), afterwards);
+    } else {
+        kafka_add_evidence(&found, "Frame %u is answered with RST in frame %u, and no FIN came before it. %s",
+                           found.when.frame, suspect->closed.frame, afterwards);
+        kafka_add_example(&found, *connection, suspect->closed);
+    }
+    kafka_report(
+        &found,
+        "A connection from %s to %s was %s after %.0f s without traffic, probably by a firewall, NAT or load balancer",
+        connection->client->label, connection->broker->label, is_dropped ? "dropped" : "reset",
+        kafka_seconds(suspect->idle));
+}
+
+static void
+judge(void *entry)
+{
+    const connection_state *suspect = entry;
+
+    if (!kafka_went_down(suspect->connection.broker, suspect->resumed.frame))
+        report(suspect);
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    kafka_table_conclude(&suspects);
+}
+
+const kafka_analyzer kafka_idle_analyzer = {
+    .causes = KAFKA_CAUSES(&dropped, &reset),
+    .state_size = sizeof(connection_state),
+    .on_segment = on_segment,
+    .on_end = on_end,
+    .on_capture_end = on_capture_end,
+};

@@ -1,0 +1,84 @@
+/* other_address.c
+ * Connections fail while the same name has another address that works: a part of advertised.c
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "other_address.h"
+
+#include "diagnosis/model/host_names.h"
+#include "diagnosis/harm/connecting.h"
+
+#define MIN_STALE (15 * KAFKA_SECOND) /* from the new DNS answer to the last attempt at the old address */
+#define JVM_CACHE (30 * KAFKA_SECOND) /* networkaddress.cache.ttl by default */
+
+/* The Java client resolves the name again after a failure (ClusterConnectionStates), but through the JVM's cache. */
+kafka_cause kafka_stale_address = {
+    .id = KAFKA_CAUSE_STALE_ADDRESS,
+    .area = KAFKA_AREA_CONNECTING,
+    .on_wire = "SYNs go on to an address that DNS has replaced with one that works",
+    .chart = KAFKA_CHART_RESPONSES,
+    .name = "stale_address",
+    .title = "Client keeps a broker's old address",
+    .severity = KAFKA_NOTE,
+    .advice = "Shorten the client's DNS cache. The Java client resolves the name again after a failure, but the JVM "
+              "caches addresses for networkaddress.cache.ttl seconds: 30 by default, and forever if it is negative, or "
+              "unset under a security manager. Set it in java.security. In librdkafka, see broker.address.ttl. A "
+              "restart clears the cache, but a producer loses the records that it could not send.",
+    .explains = KAFKA_UNREACHABLE,
+};
+
+#define IP_VERSION_ADVICE(version, setting)                                                                        \
+    "Repair the " version " route or firewall rule, or remove the brokers' " version " addresses from DNS. Until " \
+    "then, each attempt over " version " waits for socket.connection.setup.timeout.ms. To avoid it, set " setting "."
+
+/* A cache that expires in the usual time is no fault, once the client has stopped dialing. */
+bool
+kafka_report_stale_address(kafka_occurrence found, const kafka_run *attempts)
+{
+    const kafka_broker *endpoint = found.subject.broker;
+    kafka_move move = kafka_move_from(endpoint);
+    int64_t stale = attempts->last.ns - MAX(move.when.ns, attempts->first.ns);
+
+    if (!move.endpoint || stale < (kafka_now.ns - attempts->last.ns < MIN_STALE ? MIN_STALE : JVM_CACHE))
+        return false;
+    found.cause = &kafka_stale_address;
+    kafka_add_evidence(&found,
+                       "From frame %u on, DNS answers %s for %s, and a broker responds there. %.0f s later, the host "
+                       "still dials the old address. Attempts: %" PRIu64 " refused, %" PRIu64 " without an answer.",
+                       move.when.frame, move.endpoint->host, move.name->host,
+                       kafka_seconds(attempts->last.ns - move.when.ns), attempts->amount,
+                       attempts->count - attempts->amount);
+    kafka_report(&found, "%s keeps dialing %s, although %s has moved to %s", found.subject.client->label,
+                 endpoint->label, move.name->host, move.endpoint->host);
+    return true;
+}
+
+/* After a refusal, a client goes on to the next address at once. */
+void
+kafka_report_ip_version(kafka_occurrence found, const kafka_run *attempts)
+{
+    const kafka_broker *endpoint = found.subject.broker;
+    bool is_ipv6 = strchr(endpoint->host, ':') != NULL;
+    const char *failing = is_ipv6 ? "IPv6" : "IPv4", *working = is_ipv6 ? "IPv4" : "IPv6";
+    kafka_sighting fallback = kafka_fallback_from(endpoint, attempts->first.frame);
+    uint64_t ignored = attempts->count - attempts->amount;
+    char end[200] = "";
+
+    if (ignored == 0)
+        return;
+    if (fallback.when.frame != 0)
+        snprintf(end, sizeof end, " After %.1f s, %s reaches the same name at %s, in frame %u.",
+                 kafka_seconds(fallback.when.ns - attempts->first.ns), fallback.connection.client->label,
+                 fallback.connection.broker->label, fallback.when.frame);
+    kafka_add_example(&found, fallback.connection, fallback.when);
+    found.advice = is_ipv6 ? IP_VERSION_ADVICE("IPv6", "broker.address.family=v4 in librdkafka, or "
+                                                       "-Djava.net.preferIPv4Stack=true in Java")
+                           : IP_VERSION_ADVICE("IPv4", "broker.address.family=v6 in librdkafka, or "
+                                                       "-Djava.net.preferIPv6Addresses=true in Java");
+    kafka_add_evidence(
+        &found, "Attempts to connect without an answer: %" PRIu64 ". No connection to this port works over %s.%s",
+        ignored, failing, end);
+    kafka_report(&found, "%s gets no answer from %s over %s, while %s works", found.subject.client->label,
+                 endpoint->label, failing, working);
+}

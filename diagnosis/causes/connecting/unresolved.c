@@ -1,0 +1,115 @@
+/* unresolved.c
+ * Advertised host names for which DNS has no address: a part of advertised.c
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "unresolved.h"
+
+#include "diagnosis/core/runs.h"
+#include "diagnosis/model/host_names.h"
+
+/*
+ * One failure may be followed by an answer for another search domain, which the capture may lack. Java caches a failure
+ * for ten seconds, and meanwhile refreshes its metadata again and again.
+ */
+#define MIN_LOOKUPS   2
+#define MIN_REFERRALS 3
+#define MIN_RECOVERED 3    /* lookups that fail before one succeeds */
+#define LEADER_BITS   1024 /* node IDs that are equal modulo this are not told apart */
+
+static const value_string codes[] = {
+    { KAFKA_DNS_NOERROR, "no address" },
+    { KAFKA_DNS_SERVFAIL, "SERVFAIL" },
+    { KAFKA_DNS_NXDOMAIN, "NXDOMAIN" },
+    { KAFKA_DNS_REFUSED, "REFUSED" },
+    { 0, NULL },
+};
+
+typedef struct {
+    const kafka_lookups *lookups;
+    kafka_run advertised; /* the last response before the failures, and those during them */
+    uint64_t referrals;   /* how many of the latter name it as a leader or coordinator */
+    bool is_needed;       /* according to the last response */
+} name_state;
+
+static kafka_table names = KAFKA_TABLE_OF(name_state, "endpoints", .lifetime = KAFKA_LASTING); /* by endpoint */
+
+static void
+note_name(const kafka_event *event, const kafka_broker *endpoint, bool is_needed)
+{
+    name_state *name = kafka_table_get(&names, (kafka_key){ .first = endpoint });
+
+    if (!name->lookups)
+        name->lookups = kafka_lookups_of(endpoint);
+
+    bool is_failing = name->lookups->current.lookups > 0;
+    if (!is_failing && name->referrals > 0 && name->lookups->longest.lookups >= MIN_RECOVERED)
+        return; /* keep the outage that is over */
+    if (!is_failing)
+        *name = (name_state){ .lookups = name->lookups };
+    if (!is_failing || is_needed || name->referrals == 0)
+        kafka_extend_run(&name->advertised, event->connection, event->now);
+    name->referrals += is_failing && is_needed;
+    name->is_needed = is_needed;
+}
+
+void
+kafka_note_needed_names(const kafka_event *event)
+{
+    const kafka_message_summary *message = event->message;
+    bool is_coordinator = message->exchange->api_key == KAFKA_API_FIND_COORDINATOR;
+    bool leads[LEADER_BITS] = { false };
+
+    for (const kafka_partition_row *row = message->partitions; row; row = row->next)
+        if (row->leader >= 0)
+            leads[row->leader % LEADER_BITS] = true;
+    for (const kafka_broker_row *row = message->brokers; row; row = row->next) {
+        const kafka_broker *endpoint = kafka_advertised_broker(row);
+        if (endpoint && !g_hostname_is_ip_address(endpoint->host))
+            note_name(event, endpoint, is_coordinator || (row->node_id >= 0 && leads[row->node_id % LEADER_BITS]));
+    }
+}
+
+/* A client also tries brokers that it does not need, for metadata, and one that restarts may lose its name meanwhile.
+ */
+static void
+judge(const name_state *name, kafka_cause *cause)
+{
+    const kafka_broker *endpoint = kafka_key_of(name)->first;
+    const kafka_dns_failures *failures = &name->lookups->current;
+    bool is_lasting =
+        (failures->lookups >= MIN_LOOKUPS || (failures->lookups > 0 && name->referrals >= MIN_REFERRALS)) &&
+        endpoint->last_dialed < failures->last.frame;
+
+    if (!is_lasting)
+        failures = &name->lookups->longest;
+    if (!is_lasting && (failures->lookups < MIN_RECOVERED || name->referrals == 0))
+        return;
+
+    bool is_needed =
+        is_lasting ? name->is_needed || name->referrals >= MIN_REFERRALS : name->referrals >= MIN_REFERRALS;
+    kafka_occurrence found = kafka_occurrence_of_run(&name->advertised, cause);
+    found.subject.broker = endpoint;
+    found.when.ns = MAX(found.when.ns, failures->last.ns);
+    found.weight = INT64_MAX; /* DNS is better evidence than the client's behavior */
+    found.total = failures->lookups;
+
+    kafka_rate(&found, !is_needed ? KAFKA_NOTE : is_lasting ? KAFKA_ERROR : KAFKA_WARNING);
+    kafka_add_evidence(&found, "DNS answered %u lookup%s of the name%s with %s, from frame %u to frame %u. %s%s",
+                       failures->lookups, KAFKA_PLURAL(failures->lookups),
+                       failures->is_exact ? "" : " in its search domains",
+                       val_to_str_const(failures->code, codes, "an error"), failures->first.frame, failures->last.frame,
+                       is_needed ? "Meanwhile the cluster named it as a leader or coordinator."
+                                 : "The client did not seem to need this broker meanwhile.",
+                       is_lasting ? "" : " A later lookup succeeded.");
+    kafka_report(&found, "%s cannot resolve %s, which the cluster advertises", found.subject.client->label,
+                 endpoint->label);
+}
+
+void
+kafka_report_unresolved(kafka_cause *cause)
+{
+    for (const name_state *name = kafka_table_first(&names); name; name = kafka_table_next(name))
+        judge(name, cause);
+}

@@ -1,0 +1,85 @@
+/* fetch_busy_loop.c
+ * An idle consumer fetches without letting the broker wait
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/model/traits.h"
+#include "diagnosis/core/runs.h"
+
+/* The shortest default wait of any client library is 100 ms, which makes ten empty fetches a second. */
+static const kafka_run_limit spinning = { 50, KAFKA_SECOND / 15 };
+
+static kafka_cause busy_loop = {
+    .id = KAFKA_CAUSE_FETCH_BUSY_LOOP,
+    .area = KAFKA_AREA_CONSUMING,
+    .on_wire = "Many empty fetches a second, with a tiny MaxWaitMs or with MinBytes 0, that acknowledge nothing",
+    .name = "fetch_busy_loop",
+    .title = "Consumer polls the broker in a busy loop",
+    .severity = KAFKA_WARNING,
+    .advice = "Set fetch.max.wait.ms (librdkafka: fetch.wait.max.ms) to its default of 500, and fetch.min.bytes to 1. "
+              "This adds no latency: the broker responds as soon as there are records.",
+    .filter = "kafka.api_key in {1, 78}",
+};
+
+typedef struct {
+    kafka_runs empty;
+    int32_t wait_ms, min_bytes; /* of the last request */
+    bool acknowledges;          /* the same: a share consumer does not wait when it only acknowledges or renews locks */
+} connection_state;
+
+static void
+report(const kafka_event *event)
+{
+    const connection_state *state = event->state;
+    const kafka_run *run = &state->empty.longest;
+
+    if (run->count == 0)
+        return;
+
+    kafka_occurrence found = kafka_occurrence_of_run(run, &busy_loop);
+    found.advice = kafka_fit_advice(found.subject.client, busy_loop.advice);
+    kafka_add_evidence(
+        &found, "%" PRIu64 " responses in %.1f s had no records. The requests have MaxWaitMs %d and MinBytes %d.",
+        run->count, kafka_run_seconds(run), state->wait_ms, state->min_bytes);
+    kafka_report(&found, "%s polls in a busy loop: %.0f empty fetches a second", found.subject.client->label,
+                 (double)run->count / kafka_run_seconds(run));
+}
+
+static void
+on_request(const kafka_event *event)
+{
+    connection_state *state = event->state;
+
+    state->wait_ms = event->request->wait_ms;
+    state->min_bytes = (int32_t)kafka_number_in(event->message, KAFKA_MIN_BYTES, 1);
+    state->acknowledges = kafka_find_field(event->message->fields, KAFKA_FIRST_OFFSET) ||
+                          (event->message->is_partial && event->message->exchange->api_key == KAFKA_API_SHARE_FETCH);
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    connection_state *state = event->state;
+    const kafka_message_summary *message = event->message;
+
+    if (!event->request || message->errors || message->is_partial || message->exchange->is_of_follower ||
+        state->acknowledges || state->wait_ms < 0 ||
+        (state->wait_ms * KAFKA_MILLISECOND > spinning.interval && state->min_bytes > 0))
+        return;
+    for (const kafka_partition_row *row = message->partitions; row; row = row->next)
+        if (row->records)
+            return;
+    if (kafka_add_to_run(&state->empty, &spinning, event, 0))
+        report(event);
+}
+
+const kafka_analyzer kafka_fetch_busy_loop_analyzer = {
+    .causes = KAFKA_CAUSES(&busy_loop),
+    .apis = KAFKA_APIS(KAFKA_API_FETCH, KAFKA_API_SHARE_FETCH),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS, KAFKA_MIN_BYTES, KAFKA_FIRST_OFFSET),
+    .state_size = sizeof(connection_state),
+    .on_request = on_request,
+    .on_response = on_response,
+    .on_end = report,
+};

@@ -1,0 +1,109 @@
+/* fetch_min_bytes.c
+ * Records wait at the broker, because they do not fill the MinBytes of a Fetch
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/model/traits.h"
+#include "diagnosis/core/runs.h"
+
+#define MIN_RESPONSES 3
+#define FULL_WAIT     90 /* percent of MaxWaitMs */
+
+/* A note, because this is what the setting is for: only the operator knows whether the delay is wanted. */
+static kafka_cause min_bytes = {
+    .area = KAFKA_AREA_CONSUMING,
+    .on_wire = "Most responses with records take the whole MaxWaitMs, and are smaller than MinBytes. A note, since "
+               "this may be intended",
+    .chart = KAFKA_CHART_WAITS,
+    .name = "fetch_min_bytes",
+    .title = "Records wait for fetch.min.bytes",
+    .severity = KAFKA_NOTE,
+    .advice = "Nothing to do if fewer, larger responses are worth this delay. Otherwise set fetch.min.bytes to 1, or "
+              "lower fetch.max.wait.ms (librdkafka: fetch.wait.max.ms).",
+    .filter = "kafka.api_key in {1, 78}",
+};
+
+typedef struct {
+    int32_t min_bytes; /* of the last request */
+} connection_state;
+
+typedef struct {
+    kafka_run delayed;  /* `amount` counts records */
+    uint64_t responses; /* with records, to requests with a MinBytes above 1 */
+    uint64_t most_bytes;
+    int32_t min_bytes, wait_ms;
+} consumer;
+
+static void judge(void *entry);
+
+static kafka_table consumers = KAFKA_TABLE_OF(consumer, "clients", .conclude = judge);
+
+static void
+on_request(const kafka_event *event)
+{
+    ((connection_state *)event->state)->min_bytes = (int32_t)kafka_number_in(event->message, KAFKA_MIN_BYTES, 1);
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    const connection_state *state = event->state;
+    const kafka_message_summary *message = event->message;
+    const kafka_request *request = event->request;
+    uint64_t bytes = 0;
+
+    if (state->min_bytes <= 1 || !request || request->wait_ms <= 0 || (unsigned)request->wait_ms < kafka_slow_ms ||
+        message->is_partial || message->exchange->is_of_follower)
+        return;
+    for (const kafka_partition_row *row = message->partitions; row; row = row->next)
+        bytes += row->records ? row->records->bytes : 0;
+    if (bytes == 0)
+        return;
+
+    consumer *client = kafka_table_get(&consumers, (kafka_key){ .first = event->connection->client });
+    client->responses++;
+    if (bytes >= (uint64_t)state->min_bytes ||
+        message->first_segment.ns - request->sent.ns < request->wait_ms * KAFKA_MILLISECOND / 100 * FULL_WAIT)
+        return;
+    kafka_extend_run(&client->delayed, event->connection, event->now);
+    client->delayed.amount += (uint64_t)kafka_record_count(message);
+    client->most_bytes = MAX(client->most_bytes, bytes);
+    client->min_bytes = state->min_bytes;
+    client->wait_ms = request->wait_ms;
+}
+
+static void
+judge(void *entry)
+{
+    const consumer *client = entry;
+
+    if (client->delayed.count < MIN_RESPONSES || client->delayed.count * 2 < client->responses)
+        return;
+
+    kafka_occurrence found = kafka_occurrence_of_run(&client->delayed, &min_bytes);
+    found.subject.group = kafka_only_group(found.subject.client);
+    found.advice = kafka_fit_advice(found.subject.client, min_bytes.advice);
+    kafka_add_evidence(&found,
+                       "%" PRIu64 " of %" PRIu64
+                       " responses with records took the whole MaxWaitMs of %d, and had at most %" PRIu64 " bytes.",
+                       client->delayed.count, client->responses, client->wait_ms, client->most_bytes);
+    kafka_report(&found, "%" PRIu64 " records for %s waited up to %.1f s at the broker, because fetch.min.bytes is %d",
+                 client->delayed.amount, found.subject.client->label, client->wait_ms / 1000.0, client->min_bytes);
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    kafka_table_conclude(&consumers);
+}
+
+const kafka_analyzer kafka_fetch_min_bytes_analyzer = {
+    .causes = KAFKA_CAUSES(&min_bytes),
+    .apis = KAFKA_APIS(KAFKA_API_FETCH, KAFKA_API_SHARE_FETCH),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS, KAFKA_MIN_BYTES),
+    .state_size = sizeof(connection_state),
+    .on_request = on_request,
+    .on_response = on_response,
+    .on_capture_end = on_capture_end,
+};

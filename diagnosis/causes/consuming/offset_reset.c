@@ -1,0 +1,110 @@
+/* offset_reset.c
+ * A consumer's offset is out of range, and it continues elsewhere
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/model/traits.h"
+#include "diagnosis/core/analyzer.h"
+
+static kafka_cause offset_reset = {
+    .id = KAFKA_CAUSE_OFFSET_RESET,
+    .area = KAFKA_AREA_CONSUMING,
+    .on_wire = "OFFSET_OUT_OF_RANGE, then a Fetch at another offset; the difference is skipped or read again",
+    .chart = KAFKA_CHART_ERRORS,
+    .name = "offset_reset",
+    .title = "Consumer's offset was reset",
+    .severity = KAFKA_ERROR,
+    .advice = "Raise retention.ms and retention.bytes of the topic, or keep the consumer from falling so far behind. "
+              "auto.offset.reset decides what follows: earliest skips the deleted records, latest skips all records in "
+              "the log, and none (librdkafka: error) reports an error to the application.",
+    .filter = "kafka.api_key == 1",
+};
+
+static const char backward_advice[] =
+    "The offset was beyond the end of the log: the topic was recreated, or truncated by an unclean leader election. "
+    "auto.offset.reset decides what follows: earliest reads the log from its start, latest (the default) skips all "
+    "records in it, and none (librdkafka: error) reports an error to the application.";
+
+typedef struct {
+    kafka_connection_ref connection;
+    int64_t offset;
+    kafka_moment when;
+} refusal;
+
+typedef struct {
+    uint64_t records;
+    unsigned resets;
+} total;
+
+static kafka_table refusals = KAFKA_TABLE_OF(refusal, "refused partitions"); /* by client, topic and partition */
+static kafka_table totals = KAFKA_TABLE_OF(total, "clients");                /* by client, topic and direction */
+
+static void
+on_response(const kafka_event *event)
+{
+    if (!event->request || event->message->exchange->is_of_follower)
+        return;
+    for (const kafka_error_row *error = event->message->errors; error; error = error->next) {
+        const kafka_fetched_partition *partition = error->code == KAFKA_CODE_OFFSET_OUT_OF_RANGE && error->partition
+                                                       ? kafka_fetched(event->connection, error->partition)
+                                                       : NULL;
+        refusal *refused = partition && partition->fetch_offset >= 0
+                               ? kafka_table_get(&refusals, (kafka_key){ event->connection->client, partition->topic,
+                                                                         partition->partition })
+                               : NULL;
+        if (refused)
+            *refused = (refusal){ kafka_ref(event->connection), partition->fetch_offset, event->now };
+    }
+}
+
+static void
+report(const kafka_event *event, const kafka_partition_row *row, const refusal *refused)
+{
+    const kafka_topic *topic = kafka_topic_of(row->topic);
+    bool is_forward = row->offset > refused->offset;
+    total *all = kafka_table_get(&totals, (kafka_key){ event->connection->client, topic, is_forward });
+
+    all->records += (uint64_t)ABS(row->offset - refused->offset);
+
+    kafka_occurrence found = kafka_occurrence_at(event, &offset_reset);
+    found.subject = (kafka_subject){ event->connection->client, NULL, topic,
+                                     kafka_only_group(event->connection->client), is_forward ? NULL : backward_advice };
+    found.weight = ++all->resets;
+    found.advice = kafka_fit_advice(found.subject.client, is_forward ? offset_reset.advice : backward_advice);
+    kafka_add_example(&found, refused->connection, refused->when);
+    kafka_add_evidence(&found,
+                       "The fetch of %s-%d at offset %" PRId64
+                       " was refused with OFFSET_OUT_OF_RANGE in frame %u, and the next one was at %" PRId64
+                       ". %sThe true number may be lower, because of compaction and transaction markers.",
+                       topic->name, row->partition, refused->offset, refused->when.frame, row->offset,
+                       all->resets > 1 ? "The count covers several resets. " : "");
+    kafka_report(&found, "%s %s %" PRIu64 " records of %s after an offset reset", found.subject.client->label,
+                 is_forward ? "skipped" : "went back by", all->records, topic->name);
+}
+
+static void
+on_request(const kafka_event *event)
+{
+    if (!kafka_table_first(&refusals))
+        return;
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
+        refusal *refused = kafka_table_find(
+            &refusals, (kafka_key){ event->connection->client, kafka_topic_of(row->topic), row->partition });
+        if (!refused || row->offset < 0)
+            continue;
+        if (row->offset != refused->offset) {
+            if (refused->connection.id != event->connection->id && kafka_open_connection(refused->connection))
+                continue; /* another consumer with the same client ID */
+            report(event, row, refused);
+        }
+        kafka_table_remove(refused);
+    }
+}
+
+const kafka_analyzer kafka_offset_reset_analyzer = {
+    .causes = KAFKA_CAUSES(&offset_reset),
+    .apis = KAFKA_APIS(KAFKA_API_FETCH),
+    .on_request = on_request,
+    .on_response = on_response,
+};

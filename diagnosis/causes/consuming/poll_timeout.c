@@ -1,0 +1,140 @@
+/* poll_timeout.c
+ * A consumer leaves its group because the application has not polled in time
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/model/traits.h"
+#include "diagnosis/core/analyzer.h"
+
+/* How the reason of the Java client begins (KIP-800). */
+#define REASON "consumer poll timeout has expired"
+
+static kafka_cause poll_timeout = {
+    .id = KAFKA_CAUSE_POLL_TIMEOUT,
+    .area = KAFKA_AREA_CONSUMING,
+    .on_wire = "A consumer leaves with that reason (Java), or leaves after `max.poll.interval.ms` without progress "
+               "and then rejoins",
+    .chart = KAFKA_CHART_MEMBERS,
+    .name = "poll_timeout",
+    .title = "Consumer leaves its group because it has not polled",
+    .severity = KAFKA_WARNING,
+    .advice =
+        "Processing the records of one poll takes too long. Take fewer at once (max.poll.records in Java), or raise "
+        "max.poll.interval.ms.",
+    .placement = KAFKA_ON_FIELD,
+    .explains = KAFKA_IDLE,
+};
+
+/*
+ * Other clients, and all in the newer protocols, give no reason. They send max.poll.interval.ms as their rebalance
+ * timeout, leave after that time without a poll, and rejoin on the same connection at the next one. If the capture has
+ * begun after the member joined, only that second request shows the timeout.
+ */
+typedef struct {
+    int64_t timeout;
+    int64_t last_progress;  /* the last request to join, or commit of new offsets */
+    uint64_t committed;     /* the sum of these offsets */
+    kafka_occurrence leave; /* the last one; `value` is the time without progress */
+} connection_state;
+
+#define COMMIT_INTERVAL                                                                           \
+    (5 * KAFKA_SECOND) /* auto.commit.interval.ms: a commit may follow the last poll by this much \
+                        */
+
+static const char *
+advice_for(const kafka_client *client)
+{
+    return kafka_for_library(
+        client,
+        "Processing the records of one poll takes too long. Lower the Java consumer's max.poll.records, or raise "
+        "max.poll.interval.ms.",
+        "Too much time passes between two polls. Poll more often, with pause() during long work, or raise "
+        "max.poll.interval.ms.",
+        NULL);
+}
+
+static void
+check_reasons(const kafka_event *event)
+{
+    for (const kafka_field *field = event->message->fields; (field = kafka_find_field(field, KAFKA_LEAVE_REASON));
+         field = field->next) {
+        kafka_span reason = kafka_span_of(event->message, field);
+        if (reason.length < strlen(REASON) || memcmp(reason.bytes, REASON, strlen(REASON)) != 0)
+            continue;
+        kafka_occurrence found = kafka_occurrence_at(event, &poll_timeout);
+        found.subject.group = event->group ? event->group->name : NULL;
+        found.at = reason.at;
+        found.advice = advice_for(found.subject.client);
+        kafka_add_evidence(&found, "The LeaveGroup request in frame %u gives the reason \"" REASON "\".",
+                           event->now.frame);
+        kafka_report(&found, "%s left its group: it did not poll within max.poll.interval.ms",
+                     found.subject.client->label);
+    }
+}
+
+static void
+check_rejoin(const kafka_event *event, connection_state *state)
+{
+    int64_t timeout = kafka_number_in(event->message, KAFKA_REBALANCE_TIMEOUT, 0) * KAFKA_MILLISECOND;
+
+    if (state->timeout <= 0)
+        state->timeout = timeout;
+    if (state->leave.cause && state->leave.subject.group == event->group->name && state->timeout > 0 &&
+        state->leave.value >= state->timeout) {
+        kafka_occurrence found = state->leave;
+        found.advice = advice_for(found.subject.client);
+        kafka_add_evidence(
+            &found,
+            "That interval is %.0f s. The member left in frame %u, after %.1f s without progress, and rejoined on the "
+            "same connection in frame %u. An application that unsubscribes and subscribes again would look the same.",
+            kafka_seconds(state->timeout), found.when.frame, kafka_seconds(found.value), event->now.frame);
+        kafka_report(&found, "%s left its group: it probably did not poll within max.poll.interval.ms",
+                     found.subject.client->label);
+    }
+    *state = (connection_state){ .timeout = timeout, .last_progress = event->now.ns };
+}
+
+static void
+check_commit(const kafka_event *event, connection_state *state)
+{
+    uint64_t sum = 0;
+
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next)
+        sum += (uint64_t)row->offset;
+    if (sum != state->committed)
+        state->last_progress = MAX(state->last_progress, event->now.ns - COMMIT_INTERVAL);
+    state->committed = sum;
+}
+
+static void
+on_request(const kafka_event *event)
+{
+    connection_state *state = event->state;
+    int16_t api = event->message->exchange->api_key;
+    bool is_heartbeat = kafka_is_epoch_heartbeat(api);
+
+    if (is_heartbeat &&
+        (event->request->generation > 0 || !kafka_find_field(event->message->fields, KAFKA_MEMBER_EPOCH)))
+        return;
+    if (kafka_string_in(event->message, KAFKA_LEAVE_REASON).length > 0) {
+        check_reasons(event);
+    } else if (api == KAFKA_API_OFFSET_COMMIT) {
+        check_commit(event, state);
+    } else if (event->group && (is_heartbeat ? event->request->generation == 0 : api == KAFKA_API_JOIN_GROUP)) {
+        check_rejoin(event, state);
+    } else if (event->group) {
+        state->leave = kafka_occurrence_at(event, &poll_timeout);
+        state->leave.subject.group = event->group->name;
+        state->leave.value = event->now.ns - MAX(state->last_progress, event->connection->first_seen.ns);
+    }
+}
+
+const kafka_analyzer kafka_poll_timeout_analyzer = {
+    .causes = KAFKA_CAUSES(&poll_timeout),
+    .apis = KAFKA_APIS(KAFKA_API_LEAVE_GROUP, KAFKA_API_JOIN_GROUP, KAFKA_API_OFFSET_COMMIT,
+                       KAFKA_API_CONSUMER_GROUP_HEARTBEAT, KAFKA_API_STREAMS_GROUP_HEARTBEAT),
+    .roles = KAFKA_ROLES(KAFKA_LEAVE_REASON, KAFKA_PARTITION_ROLES, KAFKA_OFFSET),
+    .state_size = sizeof(connection_state),
+    .on_request = on_request,
+};

@@ -1,0 +1,224 @@
+/* rebalance_storm.c
+ * A group rebalances again and again: because it does not settle, or during a deploy
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/model/traits.h"
+#include "diagnosis/core/runs.h"
+#include "diagnosis/model/turnover.h"
+
+/* A restart of one member takes two rebalances. One that keeps exceeding max.poll.interval.ms causes two in five
+ * minutes. */
+static const kafka_run_limit storming = { 5, 300 * KAFKA_SECOND };
+
+#define MIN_RETURNS  2  /* one new instance may fail in a deploy */
+#define MIN_REJOINS  4  /* subscriptions and topics change now and then */
+#define MIN_UNSEEN   10 /* more than a member sees of the deploy of a small group */
+#define MIN_REPLACED 2  /* one is a restart */
+
+#define FIND_MEMBER                                                                                             \
+    "Find the member that keeps leaving or rejoining. If it is slow, raise max.poll.interval.ms or take fewer " \
+    "records in one poll (Java: max.poll.records). If it restarts, fix that"
+
+#define MEMBERSHIP "kafka.api_key in {11..14, 68, 76, 88}" /* JoinGroup to SyncGroup, and the newer heartbeats */
+
+static kafka_cause storm = {
+    .id = KAFKA_CAUSE_REBALANCE_STORM,
+    .area = KAFKA_AREA_CONSUMING,
+    .on_wire = "Repeated rebalances because members return or do not stay, or without a change of members. If the "
+               "members that cause them are not captured, ten rebalances are needed",
+    .chart = KAFKA_CHART_REBALANCES,
+    .name = "rebalance_storm",
+    .title = "Group rebalances again and again",
+    .severity = KAFKA_WARNING,
+    .advice = FIND_MEMBER ", and set group.instance.id so that a restart needs no rebalance.",
+    .filter = MEMBERSHIP,
+    .explains = KAFKA_REJECTED | KAFKA_IDLE,
+};
+
+static kafka_cause deploy = {
+    .id = KAFKA_CAUSE_ROLLING_DEPLOY,
+    .area = KAFKA_AREA_CONSUMING,
+    .on_wire = "Original members leave once each, and new ones stay; with the number and duration of the rebalances",
+    .chart = KAFKA_CHART_REBALANCES,
+    .name = "rolling_deploy",
+    .title = "Members of a group were replaced",
+    .severity = KAFKA_NOTE,
+    .advice = "Nothing to do if this was a deploy.",
+    .filter = MEMBERSHIP,
+};
+
+static const char classic_deploy_advice[] =
+    "Nothing to do if this was a deploy. With group.instance.id, a restart needs no rebalance; with a cooperative "
+    "assignor or group.protocol=consumer, only the partitions that move are paused.";
+
+typedef struct {
+    kafka_runs rebalances;
+    kafka_turnover turnover;      /* as of the last rebalance */
+    uint64_t committer, finisher; /* connections on which a member has committed since then, and then left; 0: none */
+    bool has_cut_list;            /* a JoinGroup response is not fully captured, so the group's size may be unknown */
+} history;
+
+static void judge_deploy(void *entry);
+
+static kafka_table groups = KAFKA_TABLE_OF(history, "groups", .conclude = judge_deploy);
+
+static bool
+is_unsettled(const kafka_turnover *turnover)
+{
+    return turnover->returns >= MIN_RETURNS || turnover->rejoins >= MIN_REJOINS || turnover->unseen >= MIN_UNSEEN;
+}
+
+static void
+judge_deploy(void *entry)
+{
+    const kafka_turnover *turnover = &((const history *)entry)->turnover;
+    const kafka_group_state *group = kafka_key_of(entry)->first;
+    unsigned replaced = MIN(turnover->left, turnover->joined);
+    char cost[80] = "paused only the partitions that move";
+
+    if (replaced < MIN_REPLACED || is_unsettled(turnover))
+        return;
+    if (turnover->rebalance_time > 0)
+        snprintf(cost, sizeof cost, "took %.1f s in total, at most %.1f s each",
+                 kafka_seconds(turnover->rebalance_time), kafka_seconds(turnover->longest));
+
+    kafka_run run = { turnover->rebalances,     0, turnover->first, turnover->last, turnover->first_connection,
+                      turnover->last_connection };
+    kafka_occurrence found = kafka_occurrence_of_run(&run, &deploy);
+    found.subject = (kafka_subject){ .group = group->name, .variant = group };
+    found.advice = group->protocol == KAFKA_CLASSIC_GROUP ? classic_deploy_advice : NULL;
+    kafka_add_evidence(&found, "Within %.0f s, %u of the original members left, each once, and %u new ones joined.",
+                       kafka_run_seconds(&run), turnover->left, turnover->joined);
+    kafka_report(&found, "Probably a deploy: %u members of %s were replaced; %u rebalances %s", replaced, group->name,
+                 turnover->rebalances, cost);
+}
+
+static void
+report_storm(const kafka_group_state *group, const kafka_run *run, const kafka_turnover *turnover)
+{
+    kafka_occurrence found = kafka_occurrence_of_run(run, &storm);
+
+    found.subject = (kafka_subject){ .group = group->name, .variant = group };
+    if (turnover->returns >= MIN_RETURNS) {
+        kafka_add_evidence(&found,
+                           "Within %.0f s, members left and returned, or restarted soon after joining, %u times. "
+                           "The last member to leave: %s.",
+                           kafka_run_seconds(run), turnover->returns,
+                           turnover->last_leaver.client ? turnover->last_leaver.client->label : "none in the capture");
+        kafka_add_example(&found, turnover->last_leaver, turnover->last_leave);
+    } else if (turnover->rejoins >= MIN_REJOINS) {
+        kafka_add_evidence(&found,
+                           "Within %.0f s, the same members rejoined %u times. One of them probably keeps changing "
+                           "its subscription, or the topics keep changing.",
+                           kafka_run_seconds(run), turnover->rejoins);
+    } else {
+        kafka_add_evidence(&found,
+                           "These rebalances came within %.0f s. The members that caused them are not in the capture, "
+                           "so the deploy of a large group would look the same: capture at the coordinator.",
+                           kafka_run_seconds(run));
+    }
+    bool may_be_static = group->protocol != KAFKA_SHARE_GROUP && group->protocol != KAFKA_STREAMS_GROUP;
+    const kafka_client *member = turnover->last_leaver.client ? turnover->last_leaver.client : found.connection.client;
+    found.advice = kafka_fit_advice(member, may_be_static ? storm.advice : FIND_MEMBER ".");
+    kafka_report(&found, "Rebalance storm: group %s rebalanced at least %" PRIu64 " times", group->name, run->count);
+}
+
+/* A Connect worker rejoins while its offset in the config topic differs from the leader's (DistributedHerder). */
+static void
+on_setback(const kafka_event *event)
+{
+    if (event->setback->habit != KAFKA_REJOINING)
+        return;
+
+    kafka_run joins = kafka_run_of_setback(event->setback);
+    kafka_occurrence found = kafka_occurrence_of_run(&joins, &storm);
+    const char *client = event->connection->client->label;
+
+    found.subject = (kafka_subject){ .group = event->group->name, .variant = event->group };
+    found.advice = kafka_spans_equal(kafka_string_in(event->message, KAFKA_PROTOCOL_TYPE), kafka_span_from("connect"))
+                       ? "A Connect worker rejoins until it has read as far in the config topic as the leader. Check "
+                         "that all workers with this group.id have the same config.storage.topic, and that it has one "
+                         "partition. Separate Connect clusters each need their own group.id."
+                       : "Read in this member's log why it rejoins; newer clients also give a reason in JoinGroup. Its "
+                         "subscription or the topics may keep changing, or it may reject its assignment.";
+    kafka_rate(&found, KAFKA_NOTE);
+    kafka_add_evidence(&found,
+                       "The coordinator accepted %" PRIu64 " joins of this member within %.0f s. It committed nothing "
+                       "in between, and no response told it to rejoin.",
+                       joins.count, kafka_run_seconds(&joins));
+    kafka_report(&found, "%s joins the group %s again and again", client, event->group->name);
+}
+
+/* A periodic job is alone in its group, and commits and leaves before its next run connects. */
+static bool
+is_next_run(const kafka_event *event, const history *known)
+{
+    unsigned size = event->group->size, previous = event->group->previous_size;
+
+    return known->finisher != 0 && known->finisher != event->connection->id &&
+           (known->has_cut_list ? size <= 1 && previous <= 1 : size == 1 && previous == 1);
+}
+
+static void
+note_finish(const kafka_event *event, bool is_commit)
+{
+    history *known = event->group && !event->message->errors
+                         ? kafka_table_find(&groups, (kafka_key){ .first = event->group })
+                         : NULL;
+
+    if (known && is_commit)
+        known->committer = event->connection->id;
+    else if (known && known->committer == event->connection->id)
+        known->finisher = known->committer;
+}
+
+static void
+on_message(const kafka_event *event)
+{
+    int16_t api = event->message->exchange->api_key;
+
+    if (!event->message->is_request && (api == KAFKA_API_OFFSET_COMMIT || api == KAFKA_API_LEAVE_GROUP))
+        note_finish(event, api == KAFKA_API_OFFSET_COMMIT);
+    if (api == KAFKA_API_OFFSET_COMMIT)
+        return;
+    if (api == KAFKA_API_JOIN_GROUP && !event->message->is_request && event->message->is_partial && event->group)
+        ((history *)kafka_table_get(&groups, (kafka_key){ .first = event->group }))->has_cut_list = true;
+
+    const kafka_turnover *turnover =
+        event->group && event->request
+            ? kafka_update_turnover(event->connection, event->message, event->request, event->group)
+            : NULL;
+
+    if (!turnover)
+        return;
+
+    history *known = kafka_table_get(&groups, (kafka_key){ .first = event->group });
+    if (turnover->first.frame != known->turnover.first.frame) /* another series has begun */
+        judge_deploy(known);
+    known->turnover = *turnover;
+    if (!is_next_run(event, known))
+        kafka_add_to_run(&known->rebalances, &storming, event, 0);
+    known->committer = known->finisher = 0;
+    if (is_unsettled(turnover) && known->rebalances.longest.last.frame == event->now.frame)
+        report_storm(event->group, &known->rebalances.longest, turnover);
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    kafka_table_conclude(&groups);
+}
+
+const kafka_analyzer kafka_rebalance_storm_analyzer = {
+    .causes = KAFKA_CAUSES(&storm, &deploy),
+    .apis = KAFKA_APIS(KAFKA_API_OFFSET_COMMIT, KAFKA_API_JOIN_GROUP, KAFKA_API_SYNC_GROUP, KAFKA_API_HEARTBEAT,
+                       KAFKA_API_LEAVE_GROUP, KAFKA_API_CONSUMER_GROUP_HEARTBEAT, KAFKA_API_SHARE_GROUP_HEARTBEAT,
+                       KAFKA_API_STREAMS_GROUP_HEARTBEAT),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_ASSIGNED_PARTITIONS, KAFKA_PROTOCOL_TYPE),
+    .on_request = on_message,
+    .on_response = on_message,
+    .on_setback = on_setback,
+    .on_capture_end = on_capture_end,
+};

@@ -1,0 +1,388 @@
+/* broker_down.c
+ * A broker stops: it is killed, falls silent, or shuts down gracefully
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/model/host_names.h"
+#include "diagnosis/model/traits.h"
+#include "diagnosis/harm/connecting.h"
+#include "span.h"
+
+/*
+ * In a controlled shutdown, the leaders move before the port closes, and TLS connections end with close_notify. A
+ * broker that dies remains the leader until its session has expired: broker.session.timeout.ms is 9 s.
+ */
+#define METADATA_DELAY KAFKA_SECOND       /* until all brokers know of a new leader */
+#define MIN_FAILOVER   (3 * KAFKA_SECOND) /* nothing that is over sooner has waited for a session to expire */
+#define LAST_WORK      (2 * KAFKA_SECOND) /* it was a leader when it closed, if it served records this recently */
+#define TEARDOWN       KAFKA_SECOND       /* the kernel may close a dead process's listening socket last */
+#define MIN_SILENCE    (5 * KAFKA_SECOND)
+#define MIN_TIMEOUTS   3
+#define MIN_CLOSED     3            /* connections, if nothing else shows that it has stopped */
+#define MAX_QUIET      KAFKA_MINUTE /* a close without a consequence for this long was that of an idle connection */
+#define MAX_AFTERMATH  (30 * KAFKA_SECOND) /* request.timeout.ms: until the last client has noticed a failover */
+#define MAX_OUTAGES    100                 /* that a Metadata response is compared with */
+
+#define CRASH_ADVICE \
+    "Look for a crash or the OOM killer in the logs of that broker and its host, or for a fault of its network. "
+#define FAILOVER_ADVICE(session_end)                                                                    \
+    CRASH_ADVICE "Its partitions, and writes with acks=all that it replicates, wait until " session_end \
+                 ". Stop brokers with SIGTERM, and give them time to hand over."
+
+static const char *const advice_by_mode[] = {
+    [KAFKA_UNKNOWN_MODE] = FAILOVER_ADVICE("its session has expired and the controller elects new leaders"),
+    [KAFKA_ZOOKEEPER] = FAILOVER_ADVICE("its ZooKeeper session expires after zookeeper.session.timeout.ms"),
+    [KAFKA_KRAFT] = FAILOVER_ADVICE("the controller fences it after broker.session.timeout.ms"),
+};
+
+static const char lone_advice[] = CRASH_ADVICE
+    "The capture shows no other broker. If there is none, nothing can be written or read until this one is back.";
+
+static kafka_cause broker_down = {
+    .id = KAFKA_CAUSE_BROKER_DOWN,
+    .area = KAFKA_AREA_NODES,
+    .on_wire = "A broker closes and refuses connections while it still leads partitions, or its host answers nothing "
+               "while other brokers do. With the length of the failover, if a response shows the new leader",
+    .chart = KAFKA_CHART_RESPONSES,
+    .name = "broker_down",
+    .title = "Broker is down",
+    .severity = KAFKA_WARNING,
+    .advice = CRASH_ADVICE "It is the only broker, so nothing can be written or read until it is back.",
+    .explains = KAFKA_NO_RESPONSE | KAFKA_UNREACHABLE,
+    .is_cluster_wide = true,
+};
+
+static kafka_cause broker_restart = {
+    .id = KAFKA_CAUSE_BROKER_RESTART,
+    .area = KAFKA_AREA_NODES,
+    .on_wire = "A note: its leaders move before it closes, or it ends TLS with close_notify",
+    .chart = KAFKA_CHART_RESPONSES,
+    .name = "broker_restart",
+    .title = "Broker shuts down gracefully",
+    .severity = KAFKA_NOTE,
+    .advice = "This is normal in a rolling restart. Wait until no partition is under-replicated before you stop the "
+              "next broker.",
+    .is_cluster_wide = true,
+};
+
+/* From the first sign that an endpoint has stopped, until it works again. */
+typedef struct {
+    const kafka_broker *endpoint;
+    kafka_sighting began, last, last_failure;
+    kafka_sighting still_leader, failover, unlisted; /* responses of other brokers */
+    unsigned closed, refused;
+    unsigned timeouts, syn_timeouts; /* while other brokers send */
+    unsigned stalled;                /* connections with such timeouts that were in use until it began */
+    unsigned referrals;              /* before it began */
+    bool was_serving, has_handed_over, has_close_notify, lacks_close_notify;
+    bool is_back, is_reported;
+} outage;
+
+typedef struct {
+    bool ends_with_alert;
+    bool has_stalled;
+} connection_state;
+
+static void judge(void *entry);
+
+static kafka_table outages = KAFKA_TABLE_OF(outage, "stopped brokers", .conclude = judge); /* by endpoint */
+
+static bool
+is_silent(const outage *stop)
+{
+    return stop->closed + stop->refused == 0 && stop->timeouts >= MIN_TIMEOUTS &&
+           stop->last.when.ns - stop->began.when.ns >= MIN_SILENCE &&
+           (stop->syn_timeouts > 0 || stop->stalled > 1 || stop->unlisted.when.frame != 0);
+}
+
+static bool
+is_certain(const outage *stop)
+{
+    return stop->refused + stop->syn_timeouts > 0 && stop->closed + stop->refused > 0 &&
+           stop->still_leader.when.frame != 0;
+}
+
+static bool
+is_graceful(const outage *stop)
+{
+    bool has_stopped = stop->refused > 0 || stop->unlisted.when.frame != 0 ||
+                       (stop->has_handed_over && stop->closed >= MIN_CLOSED &&
+                        stop->last.when.ns - stop->began.when.ns >= MIN_FAILOVER && stop->is_back);
+
+    return stop->closed > 0 && has_stopped &&
+           (stop->has_handed_over || stop->has_close_notify ||
+            (stop->unlisted.when.frame != 0 && stop->unlisted.when.ns - stop->began.when.ns < MIN_FAILOVER));
+}
+
+static bool
+is_killed(const outage *stop)
+{
+    return stop->closed > 0 && stop->refused + stop->syn_timeouts > 0 &&
+           (stop->was_serving || stop->lacks_close_notify) &&
+           MAX(stop->last_failure.when.ns, stop->failover.when.ns) - stop->began.when.ns >= MIN_FAILOVER;
+}
+
+static kafka_occurrence
+occurrence_of(const outage *stop, kafka_cause *cause)
+{
+    kafka_occurrence found = kafka_occurrence_between(cause, stop->began, stop->last);
+
+    found.subject = (kafka_subject){ .broker = stop->endpoint, .variant = kafka_variant_of(stop->began) };
+    return found;
+}
+
+static void
+report_down(const outage *stop)
+{
+    kafka_occurrence found = occurrence_of(stop, &broker_down);
+    char failover[80] = "", signs[200], leader[100] = "", end[120] = "It is still down when the capture ends.";
+    const kafka_broker *successor = stop->is_back ? NULL : kafka_move_from(stop->endpoint).endpoint;
+
+    if (stop->failover.when.frame != 0)
+        snprintf(failover, sizeof failover, "; the failover takes %.1f s",
+                 kafka_seconds_between(stop->began, stop->failover));
+    if (stop->still_leader.when.frame != 0)
+        snprintf(leader, sizeof leader, " Metadata in frame %u still names it as a leader.",
+                 stop->still_leader.when.frame);
+    else if (stop->lacks_close_notify)
+        g_strlcpy(leader, " Unlike in a graceful shutdown, it sends no close_notify.", sizeof leader);
+    if (stop->is_back)
+        snprintf(end, sizeof end, "It is back after %.1f s.", kafka_seconds_between(stop->began, stop->last));
+    else if (successor)
+        snprintf(end, sizeof end, "It is back at %s, the new address of its name.", successor->label);
+    if (is_silent(stop))
+        snprintf(signs, sizeof signs,
+                 "After frame %u, its host answers none of %u retransmissions while other endpoints respond.",
+                 stop->began.when.frame, stop->timeouts);
+    else
+        snprintf(signs, sizeof signs, "From frame %u on, it closes %u connection%s and refuses %u.",
+                 stop->began.when.frame, stop->closed, KAFKA_PLURAL(stop->closed), stop->refused);
+
+    kafka_add_example(&found, stop->last_failure.connection, stop->last_failure.when);
+    kafka_add_example(&found, stop->still_leader.connection, stop->still_leader.when);
+    kafka_add_example(&found, stop->failover.connection, stop->failover.when);
+
+    /* Once it is fenced, it leads nothing and is in no ISR, however long clients go on dialing it. */
+    kafka_moment fenced = stop->failover.when.frame != 0 ? stop->failover.when : stop->unlisted.when;
+    found.settled = (kafka_moment){ fenced.frame, fenced.repeat, fenced.ns + MAX_AFTERMATH };
+    if (!kafka_is_only_broker(stop->endpoint))
+        found.advice =
+            kafka_is_only_known_broker(stop->endpoint) ? lone_advice : advice_by_mode[kafka_mode_at(stop->endpoint)];
+    kafka_add_evidence(&found, "%s%s %s", signs, leader, end);
+    kafka_report(&found, "Broker %s %s%s", kafka_broker_label(stop->endpoint).text,
+                 successor          ? "stops answering at this address, and is back at another one"
+                 : is_silent(stop)  ? "is down or cut off from the network"
+                 : is_certain(stop) ? "is down, without a controlled shutdown"
+                                    : "is down, probably without a controlled shutdown",
+                 failover);
+}
+
+static void
+report_restart(const outage *stop)
+{
+    kafka_occurrence found = occurrence_of(stop, &broker_restart);
+    char before[100] = "Its leaders have moved when";
+
+    if (kafka_is_only_broker(stop->endpoint))
+        found.advice = "It is the only broker, so clients wait until it is back. A restart without an interruption "
+                       "takes several brokers and replicated topics.";
+
+    if (stop->referrals > 0)
+        snprintf(before, sizeof before, "It turns away %u request%s as no longer the leader or coordinator before",
+                 stop->referrals, KAFKA_PLURAL(stop->referrals));
+    else if (stop->has_close_notify)
+        g_strlcpy(before, "It sends close_notify when", sizeof before);
+    kafka_add_evidence(&found, "%s it closes %u connection%s, from frame %u on. It then refuses %u.", before,
+                       stop->closed, KAFKA_PLURAL(stop->closed), stop->began.when.frame, stop->refused);
+    if (stop->is_back)
+        kafka_report(&found, "Broker %s restarts gracefully, and is back within %.1f s",
+                     kafka_broker_label(stop->endpoint).text, kafka_seconds_between(stop->began, stop->last));
+    else
+        kafka_report(&found, "Broker %s shuts down gracefully", kafka_broker_label(stop->endpoint).text);
+}
+
+static void
+judge(void *entry)
+{
+    const outage *stop = entry;
+
+    if (is_certain(stop) || is_silent(stop) || (is_killed(stop) && !is_graceful(stop)))
+        report_down(stop);
+    else if (is_graceful(stop))
+        report_restart(stop);
+}
+
+/* A live capture learns of an outage while it lasts. */
+static void
+report_early(outage *stop)
+{
+    if (!stop->is_reported && (is_certain(stop) || is_silent(stop))) {
+        stop->is_reported = true;
+        report_down(stop);
+    }
+}
+
+static void
+end_outage(outage *stop, const kafka_event *event)
+{
+    stop->is_back = true;
+    stop->last = kafka_sighting_at(event);
+    judge(stop);
+    kafka_table_remove(stop);
+}
+
+static bool
+is_stale(const outage *stop, kafka_moment now)
+{
+    return stop->refused + stop->timeouts == 0 && stop->unlisted.when.frame == 0 &&
+           now.ns - stop->last.when.ns > MAX_QUIET;
+}
+
+static outage *
+outage_of(const kafka_event *event, kafka_sighting began)
+{
+    const kafka_broker *endpoint = kafka_broker_of(event->connection);
+    const kafka_liveness *life = endpoint->liveness;
+    outage *stop = kafka_table_get(&outages, (kafka_key){ .first = endpoint });
+
+    if (!stop->endpoint || is_stale(stop, event->now)) {
+        bool has_referred = life->referrals > 0 && began.when.ns - life->last_referral <= KAFKA_HANDOVER;
+        const kafka_moment *replaced = endpoint->node ? &endpoint->node->replaced : NULL;
+        *stop = (outage){
+            .endpoint = endpoint,
+            .began = began,
+            .referrals = has_referred ? life->referrals : 0,
+            .was_serving = life->last_served != 0 && began.when.ns - life->last_served <= LAST_WORK,
+            .has_handed_over =
+                has_referred || (replaced && replaced->frame != 0 && began.when.ns - replaced->ns <= KAFKA_HANDOVER),
+        };
+    }
+    stop->last = kafka_sighting_at(event);
+    return stop;
+}
+
+static void
+on_timeout(const kafka_event *event, const kafka_liveness *life)
+{
+    connection_state *state = event->state;
+    int64_t last_heard = life->last_segment.when.ns;
+
+    if (life->last_segment.when.frame == 0 || life->capture->last_payload - last_heard < KAFKA_MIN_SILENCE)
+        return;
+
+    outage *stop = outage_of(event, life->last_segment);
+    stop->last_failure = stop->last;
+    stop->timeouts++;
+    if (event->segment->flags & TH_SYN)
+        stop->syn_timeouts++;
+    else if (!state->has_stalled && event->connection->from_client->last_data.ns - last_heard < MIN_SILENCE)
+        stop->stalled++;
+    state->has_stalled = true;
+    report_early(stop);
+}
+
+static void
+on_close(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    const connection_state *state = event->state;
+    outage *stop = outage_of(event, kafka_sighting_at(event));
+
+    if (!connection->is_established) {
+        stop->refused++;
+        stop->last_failure = stop->last;
+        report_early(stop);
+        return;
+    }
+    stop->closed++;
+    stop->has_close_notify |= state->ends_with_alert;
+    stop->lacks_close_notify |= kafka_is_opaque(connection) && !state->ends_with_alert && !connection->is_reset &&
+                                connection->from_broker->last_data.frame > connection->last_gap;
+}
+
+static void
+on_segment(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    const kafka_broker *endpoint = kafka_broker_of(connection);
+    connection_state *state = event->state;
+    uint16_t flags = event->segment->flags;
+
+    if (!endpoint->liveness || endpoint->liveness->is_controller)
+        return;
+    if (event->is_from_client) {
+        if (connection->from_client->path.latest == KAFKA_TIMED_OUT_SEGMENT)
+            on_timeout(event, endpoint->liveness);
+        return;
+    }
+    if (event->new_bytes > 0)
+        state->ends_with_alert =
+            (connection->tls.is_used || kafka_is_opaque(connection)) && kafka_is_tls_alert(event->segment);
+
+    outage *stop = kafka_table_first(&outages) ? kafka_table_find(&outages, (kafka_key){ .first = endpoint }) : NULL;
+    bool accepts = flags & TH_SYN && !(stop && stop->refused == 0 && event->now.ns - stop->began.when.ns < TEARDOWN);
+    bool works = accepts || (event->new_bytes > 0 && !state->ends_with_alert);
+    if (stop && (works || (stop->closed + stop->refused == 0 && !(flags & TH_RST))))
+        end_outage(stop, event);
+    if (flags & (TH_FIN | TH_RST) && connection->closed_by == KAFKA_BROKER &&
+        connection->closed.frame == event->now.frame)
+        on_close(event);
+}
+
+/* False if the node is back. */
+static bool
+compare_with_response(outage *stop, const kafka_node *node, const kafka_event *event)
+{
+    const kafka_message_summary *message = event->message;
+    bool is_listed = node->listed.frame == kafka_now.frame;
+    int64_t elapsed = event->now.ns - stop->began.when.ns;
+
+    if (is_listed && stop->unlisted.when.frame != 0 && event->now.ns - stop->unlisted.when.ns >= MIN_FAILOVER)
+        return false;
+    if (node->named_leader.frame == kafka_now.frame && elapsed >= METADATA_DELAY && stop->failover.when.frame == 0 &&
+        stop->unlisted.when.frame == 0 && stop->closed + stop->timeouts > 0 && elapsed <= KAFKA_HANDOVER)
+        stop->still_leader = kafka_sighting_at(event);
+    if (node->replaced.frame == kafka_now.frame && stop->failover.when.frame == 0) {
+        stop->last = stop->failover = kafka_sighting_at(event);
+        stop->has_handed_over |= elapsed < METADATA_DELAY;
+    }
+    if (message->exchange->api_key == KAFKA_API_METADATA && message->brokers && !message->is_partial && !is_listed &&
+        stop->unlisted.when.frame == 0)
+        stop->last = stop->unlisted = kafka_sighting_at(event);
+    report_early(stop);
+    return true;
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    outage *stop = kafka_table_first(&outages), *next;
+
+    if (!stop || (event->message->exchange->api_key != KAFKA_API_METADATA && !kafka_changed_partitions()))
+        return;
+
+    const kafka_broker *source = kafka_broker_of(event->connection);
+    for (unsigned i = 0; stop && i < MAX_OUTAGES; stop = next, i++) {
+        const kafka_node *node = stop->endpoint->node;
+        next = kafka_table_next(stop);
+        if (node && node != source->node && node->cluster == kafka_cluster_of(source) && !is_stale(stop, event->now) &&
+            !compare_with_response(stop, node, event))
+            end_outage(stop, event);
+    }
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    kafka_table_conclude(&outages);
+}
+
+const kafka_analyzer kafka_broker_down_analyzer = {
+    .causes = KAFKA_CAUSES(&broker_down, &broker_restart),
+    .apis = KAFKA_APIS(KAFKA_API_METADATA, KAFKA_API_PRODUCE, KAFKA_API_FETCH),
+    .state_size = sizeof(connection_state),
+    .on_response = on_response,
+    .on_segment = on_segment,
+    .on_capture_end = on_capture_end,
+};

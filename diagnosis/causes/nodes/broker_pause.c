@@ -1,0 +1,267 @@
+/* broker_pause.c
+ * The process of a broker stands still, while its host goes on
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/model/traits.h"
+#include "diagnosis/harm/connecting.h"
+#include "span.h"
+
+/*
+ * An endpoint sends nothing although requests are due on several connections, and then answers them together. At least
+ * one of them must not depend on other brokers: a healthy leader is silent too while all writes wait for a follower.
+ */
+#define MIN_OVERDUE KAFKA_SECOND
+#define TOGETHER    (500 * KAFKA_MILLISECOND)
+#define MAX_BETWEEN KAFKA_MINUTE       /* pauses that are one finding, which explains all waits in its time */
+#define MIN_HANG    (5 * KAFKA_SECOND) /* for a pause whose end is not seen */
+
+/*
+ * In TLS without keys, a long poll on a quiet topic and a producer with acks=0 also wait. But the former sends nothing
+ * while it waits, and the latter is not usually answered at once.
+ */
+#define MIN_QUICK_ANSWERS 3
+#define NEXT_REQUEST      (50 * KAFKA_MILLISECOND) /* segments that are closer may belong to one request */
+
+#define ADVICE                                                                                                         \
+    "Look at that broker at this time: its GC log, swapping, CPU throttling of its container, or a stalled disk that " \
+    "blocks all request handlers."
+
+static kafka_cause broker_pause = {
+    .id = KAFKA_CAUSE_BROKER_PAUSE,
+    .area = KAFKA_AREA_NODES,
+    .on_wire = "It sends nothing for 2 s or more although requests are due on several connections, and TCP "
+               "retransmits nothing",
+    .chart = KAFKA_CHART_WAITS,
+    .name = "broker_pause",
+    .title = "Broker pauses",
+    .severity = KAFKA_WARNING,
+    .advice = ADVICE " Writes with acks=all at other brokers wait for it too.",
+    .explains = KAFKA_NO_RESPONSE,
+    .is_cluster_wide = true,
+};
+
+typedef struct {
+    bool waits_for_followers;
+    uint32_t counted; /* the frame that began the last pause in which it was counted */
+
+    /* In TLS without keys */
+    int64_t first_sent; /* since the broker's last payload; 0: nothing */
+    bool has_sent_again;
+    uint64_t quick_answers, late_answers;
+} connection_state;
+
+typedef struct {
+    uint32_t began; /* frame */
+    unsigned connections;
+    int64_t longest_wait;
+    bool has_proof;
+} endpoint_state;
+
+/* The pauses of a broker that are one finding, on whichever of its listeners they show. */
+typedef struct {
+    kafka_subject subject;
+    const kafka_node *node; /* NULL: unknown */
+    uint64_t pauses;
+    int64_t ended;   /* the last one */
+    int64_t longest; /* of those that have ended */
+    int64_t weight;  /* grows with each report, so that the summary counts all pauses */
+} series;
+
+static kafka_table endpoints = KAFKA_TABLE_OF(endpoint_state, "paused brokers");
+static kafka_table all_series = KAFKA_TABLE_OF(series, "paused brokers"); /* the latest by endpoint, node and host */
+
+/* A host may run several brokers. If their IDs are unknown, only a pause at the same time shows that it is one. */
+static series
+series_of(const kafka_broker *endpoint, const kafka_node *node, kafka_sighting began, int64_t ended)
+{
+    const series *own = kafka_table_find(&all_series, (kafka_key){ .first = node ? (const void *)node : endpoint });
+    const series *of_host = kafka_table_find(&all_series, (kafka_key){ .first = endpoint->host });
+
+    if (of_host && !(node && of_host->node) && began.when.ns < of_host->ended && ended - of_host->ended <= TOGETHER)
+        return *of_host;
+    if (own && began.when.ns - own->ended <= MAX_BETWEEN)
+        return *own;
+    return (series){ .subject = { .broker = endpoint, .variant = kafka_variant_of(began) } };
+}
+
+static void
+report(const kafka_event *event, const kafka_silence *silence, const endpoint_state *pause, kafka_sighting last)
+{
+    const kafka_broker *endpoint = kafka_broker_of(event->connection);
+    const kafka_node *node = kafka_node_of(event->connection);
+    kafka_occurrence found = kafka_occurrence_between(&broker_pause, silence->began, last);
+    bool has_ended = silence->ended.frame != 0, is_opaque = kafka_is_opaque(event->connection);
+    int64_t ended = has_ended ? silence->ended.ns : last.when.ns;
+    series known = series_of(endpoint, node, silence->began, ended);
+
+    known.pauses += ended - known.ended > TOGETHER && silence->began.when.ns >= known.ended - TOGETHER;
+    known.ended = MAX(known.ended, ended);
+    known.longest = MAX(known.longest, has_ended ? ended - silence->began.when.ns : 0);
+    found.weight = ++known.weight;
+    known.node = node ? node : known.node;
+    *(series *)kafka_table_get(&all_series, (kafka_key){ .first = node ? (const void *)node : endpoint }) = known;
+    *(series *)kafka_table_get(&all_series, (kafka_key){ .first = endpoint->host }) = known;
+
+    found.subject = known.subject;
+    found.total = known.pauses;
+    found.advice = kafka_is_only_broker(endpoint) || kafka_is_only_known_broker(endpoint) ? ADVICE : NULL;
+    kafka_add_evidence(&found,
+                       "After frame %u, %s sends no data, and TCP retransmits nothing. Requests on %u connections are "
+                       "overdue by up to %.1f s, and %s.%s",
+                       silence->began.when.frame, endpoint->label, pause->connections,
+                       kafka_seconds(pause->longest_wait),
+                       has_ended ? "are then answered together" : "get no answer although its host acknowledges them",
+                       is_opaque ? " TLS hides whether they wait for one of its followers instead." : "");
+
+    char length[100];
+    double seconds = kafka_seconds(ended - silence->began.when.ns);
+    if (known.pauses <= 1)
+        snprintf(length, sizeof length, "for %s%.1f s", has_ended ? "" : "at least ", seconds);
+    else if (has_ended)
+        snprintf(length, sizeof length, "%" PRIu64 " times, for up to %.1f s", known.pauses,
+                 kafka_seconds(known.longest));
+    else
+        snprintf(length, sizeof length, "%" PRIu64 " times, the last time for at least %.1f s", known.pauses, seconds);
+    kafka_report(&found, "Broker %s %s %s", kafka_broker_label(found.subject.broker).text,
+                 is_opaque ? "probably pauses" : "pauses", length);
+}
+
+static void
+count_wait(const kafka_event *event, const kafka_silence *silence, int64_t wait, bool is_proof, kafka_sighting last)
+{
+    connection_state *state = event->state;
+    uint32_t began = silence->began.when.frame;
+
+    if (wait < MAX(MIN_OVERDUE, kafka_slow_ms * KAFKA_MILLISECOND) || silence->has_retransmissions ||
+        silence->is_of_capture || state->counted == began)
+        return;
+    state->counted = began;
+
+    endpoint_state *pause = kafka_table_get(&endpoints, (kafka_key){ .first = kafka_broker_of(event->connection) });
+    if (pause->began != began)
+        *pause = (endpoint_state){ .began = began };
+    pause->connections++;
+    pause->longest_wait = MAX(pause->longest_wait, wait);
+    pause->has_proof |= is_proof;
+    if (pause->connections > 1 && pause->has_proof)
+        report(event, silence, pause, last);
+}
+
+/* The silence that has just ended; NULL if there is none. */
+static const kafka_silence *
+silence_before(const kafka_connection *connection, int64_t now)
+{
+    const kafka_liveness *life = kafka_broker_of(connection)->liveness;
+
+    return life && life->previous.ended.frame != 0 && now >= life->previous.ended.ns &&
+                   now - life->previous.ended.ns <= TOGETHER
+               ? &life->previous
+               : NULL;
+}
+
+/* A coordinator answers a Heartbeat only when its earlier writes to __consumer_offsets have been replicated. */
+static bool
+needs_no_other_broker(const connection_state *state, int16_t api)
+{
+    return api == KAFKA_API_FETCH || api == KAFKA_API_METADATA || api == KAFKA_API_API_VERSIONS ||
+           api == KAFKA_API_FIND_COORDINATOR || (api == KAFKA_API_PRODUCE && !state->waits_for_followers);
+}
+
+/* How long a request was overdue in a silence, until `now`. */
+static int64_t
+overdue(const kafka_request *request, int64_t allowed, const kafka_silence *silence, int64_t now)
+{
+    return request->wait_ms == KAFKA_ABSENT ? 0 : now - MAX(request->sent.ns + allowed, silence->began.when.ns);
+}
+
+static void
+on_request(const kafka_event *event)
+{
+    connection_state *state = event->state;
+
+    if (event->message->exchange->api_key == KAFKA_API_PRODUCE)
+        state->waits_for_followers = kafka_number_in(event->message, KAFKA_ACKS, -1) < 0;
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    const kafka_message_summary *message = event->message;
+    const kafka_silence *silence = silence_before(event->connection, message->first_segment.ns);
+    connection_state *state = event->state;
+
+    if (silence && event->request && event->connection->last_gap < silence->began.when.frame)
+        count_wait(event, silence, overdue(event->request, event->request->allowed, silence, silence->ended.ns),
+                   needs_no_other_broker(state, message->exchange->api_key), kafka_sighting_at(event));
+}
+
+static void
+on_encrypted_answer(const kafka_event *event, connection_state *state)
+{
+    const kafka_connection *connection = event->connection;
+    const kafka_silence *silence = silence_before(connection, event->now.ns);
+    bool is_usually_quick = state->quick_answers >= MIN_QUICK_ANSWERS * (state->late_answers + 1);
+
+    if (silence && is_usually_quick && connection->last_gap < silence->began.when.frame &&
+        kafka_capture_activity()->last_failed_syn < silence->began.when.ns && !kafka_is_tls_alert(event->segment))
+        count_wait(event, silence, silence->ended.ns - MAX(state->first_sent, silence->began.when.ns),
+                   state->has_sent_again, kafka_sighting_at(event));
+    ++*(event->now.ns - state->first_sent < MIN_OVERDUE ? &state->quick_answers : &state->late_answers);
+    state->first_sent = 0;
+    state->has_sent_again = false;
+}
+
+static void
+on_segment(const kafka_event *event)
+{
+    connection_state *state = event->state;
+
+    if (event->new_bytes == 0 || !kafka_is_opaque(event->connection))
+        return;
+    if (event->is_from_client) {
+        state->has_sent_again |= state->first_sent != 0 && event->now.ns - state->first_sent >= NEXT_REQUEST;
+        state->first_sent = state->first_sent ? state->first_sent : event->now.ns;
+    } else if (state->first_sent != 0) {
+        on_encrypted_answer(event, state);
+    }
+}
+
+static void
+on_end(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    const kafka_liveness *life = kafka_broker_of(connection)->liveness;
+    const kafka_request *request = kafka_unanswered_request(connection);
+
+    if (!life || !request || request->is_cut_by_close || connection->closed_by == KAFKA_BROKER)
+        return;
+
+    bool is_proof = needs_no_other_broker(event->state, request->exchange->api_key);
+    bool may_go_on = kafka_is_interim && connection->closed_by == KAFKA_NOBODY;
+    int64_t allowed = kafka_allowed_time(connection, request);
+    const kafka_silence *silence = may_go_on ? silence_before(connection, event->now.ns) : NULL;
+    if (silence && connection->last_gap < silence->began.when.frame) /* its response is about to follow the others */
+        count_wait(event, silence, overdue(request, allowed, silence, silence->ended.ns), is_proof,
+                   life->current.began);
+    if (life->current.last_acknowledged - life->current.began.when.ns < MIN_OVERDUE)
+        return;
+
+    int64_t end = connection->closed_by == KAFKA_CLIENT ? connection->closed.ns : event->now.ns;
+    int64_t wait = overdue(request, allowed, &life->current, end);
+    kafka_sighting last = life->last_segment;
+    last.when.ns = MAX(last.when.ns, end);
+    if (wait >= MIN_HANG || (may_go_on && end - life->current.began.when.ns >= KAFKA_MIN_SILENCE))
+        count_wait(event, &life->current, wait, is_proof, last);
+}
+
+const kafka_analyzer kafka_broker_pause_analyzer = {
+    .causes = KAFKA_CAUSES(&broker_pause),
+    .roles = KAFKA_ROLES(KAFKA_THROTTLE_TIME, KAFKA_ACKS),
+    .state_size = sizeof(connection_state),
+    .on_request = on_request,
+    .on_response = on_response,
+    .on_segment = on_segment,
+    .on_end = on_end,
+};

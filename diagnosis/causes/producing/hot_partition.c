@@ -1,0 +1,226 @@
+/* hot_partition.c
+ * Most records of a topic go to one partition
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/model/traits.h"
+#include "diagnosis/core/runs.h"
+
+/* A capture may show only some brokers, so a partition without records counts only if its leader has received others.
+ */
+
+#define MIN_RECORDS   500 /* in the partition; fewer are no load */
+#define TIMES_AVERAGE 5   /* of the other partitions */
+#define TIMES_SECOND  3   /* of the next busiest one */
+
+/*
+ * Without keys, partitioners stay with one partition for a batch.size (16 KiB) or for some milliseconds. That is no
+ * skew: it takes several turns of the same partition, or many batches, bytes and seconds in one.
+ */
+#define MIN_TURNS    5
+#define MIN_BATCHES  10
+#define MIN_BYTES    (5 * 16384)
+#define MIN_DURATION KAFKA_SECOND
+
+static kafka_cause hot_partition = {
+    .id = KAFKA_CAUSE_HOT_PARTITION,
+    .area = KAFKA_AREA_PRODUCING,
+    .on_wire = "One partition receives many times the records of the others on the captured brokers",
+    .chart = KAFKA_CHART_LOAD,
+    .name = "hot_partition",
+    .title = "One partition receives most records",
+    .severity = KAFKA_WARNING,
+    .advice =
+        "Look at kafka.record.key in these requests: one key probably dominates, or the application chooses the "
+        "partition. Use a key with more values, or another partitioner.class (librdkafka: partitioner). Either change "
+        "can reorder the records of a key. So does sending records without a key, which compacted topics reject.",
+    .filter = "kafka.api_key == 0",
+};
+
+/* Loads are kept by broker, and added up by cluster only at the end, when the most is known about the brokers. */
+typedef struct {
+    const kafka_broker *previous_broker;
+    int32_t previous_partition;
+} topic_state;
+
+typedef struct {
+    kafka_run batches; /* `amount` counts records */
+    uint64_t bytes, turns;
+    int32_t partition;
+    int32_t leader; /* in the first Metadata response that lists it, plus 1; 0: unknown */
+    const kafka_cluster *cluster;
+} partition_load;
+
+static void judge_topic(void *entry);
+
+static kafka_table topics = KAFKA_TABLE_OF(topic_state, "topics", .conclude = judge_topic);
+static kafka_table loads =
+    KAFKA_TABLE_OF(partition_load, "written partitions", .has_owners = true); /* by topic, broker and partition */
+static kafka_table leaders =
+    KAFKA_TABLE_OF(int32_t, "partitions", .has_owners = true); /* by topic, cluster and partition */
+static kafka_table listed_topics = KAFKA_TABLE_OF(bool, "topics", .has_owners = true); /* by topic and cluster */
+
+static void
+on_response(const kafka_event *event)
+{
+    if (event->message->exchange->api_key != KAFKA_API_METADATA)
+        return;
+
+    const kafka_cluster *cluster = kafka_cluster_at(event->connection);
+    for (const kafka_topic_row *listed = event->message->topics; listed; listed = listed->next) {
+        const kafka_topic *topic = listed->partitions ? kafka_topic_of(listed) : NULL;
+        const kafka_owner *owner =
+            topic ? kafka_owner_of(kafka_table_get(&topics, (kafka_key){ .first = topic })) : NULL;
+        if (!owner || !kafka_table_add(&listed_topics, (kafka_key){ owner, cluster, 0 }))
+            continue;
+        for (const kafka_partition_row *row = listed->partitions; row && row->topic == listed; row = row->next)
+            if (row->leader >= 0 && row->leader < INT32_MAX)
+                *(int32_t *)kafka_table_get(&leaders, (kafka_key){ owner, cluster, row->partition }) = row->leader + 1;
+    }
+}
+
+static void
+on_request(const kafka_event *event)
+{
+    const kafka_broker *broker = kafka_broker_of(event->connection);
+
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
+        const kafka_topic *topic = row->records ? kafka_topic_of(row->topic) : NULL;
+        if (!topic)
+            continue;
+
+        topic_state *state = kafka_table_get(&topics, (kafka_key){ .first = topic });
+        partition_load *load = kafka_table_get(&loads, (kafka_key){ kafka_owner_of(state), broker, row->partition });
+        load->batches.amount += (uint64_t)row->records->count;
+        load->bytes += row->records->bytes;
+        load->turns += state->previous_broker != broker || state->previous_partition != row->partition;
+        *state = (topic_state){ broker, row->partition };
+        kafka_extend_run(&load->batches, event->connection, event->now);
+    }
+}
+
+static int
+compare_loads(const void *first, const void *second)
+{
+    const partition_load *a = first, *b = second;
+
+    if (a->cluster != b->cluster)
+        return g_strcmp0(a->cluster->id, b->cluster->id);
+    return (a->partition > b->partition) - (a->partition < b->partition);
+}
+
+/* The loads of a topic, one for each cluster and partition, in that order. */
+static GArray *
+list_loads(const kafka_owner *topic)
+{
+    GArray *all = g_array_new(false, false, sizeof(partition_load));
+    unsigned count = 0;
+
+    for (const partition_load *load = kafka_first_owned(&loads, topic); load; load = kafka_next_owned(load)) {
+        partition_load copy = *load;
+        copy.cluster = kafka_cluster_of(kafka_key_of(load)->second);
+        copy.partition = (int32_t)kafka_key_of(load)->number;
+
+        const int32_t *leader = kafka_table_find(&leaders, (kafka_key){ topic, copy.cluster, copy.partition });
+        copy.leader = leader ? *leader : 0;
+        g_array_append_val(all, copy);
+    }
+    g_array_sort(all, compare_loads);
+
+    partition_load *sorted = (partition_load *)(void *)all->data;
+    for (unsigned i = 0; i < all->len; i++) {
+        if (count == 0 || compare_loads(&sorted[count - 1], &sorted[i]) != 0) {
+            sorted[count++] = sorted[i];
+        } else {
+            kafka_join_runs(&sorted[count - 1].batches, &sorted[i].batches);
+            sorted[count - 1].bytes += sorted[i].bytes;
+            sorted[count - 1].turns += sorted[i].turns;
+        }
+    }
+    return g_array_set_size(all, count);
+}
+
+/* The partitions with records, and the others of their leaders. */
+static unsigned
+count_partitions(const kafka_owner *topic, const partition_load *all, unsigned count)
+{
+    GHashTable *captured = g_hash_table_new(NULL, NULL);
+    unsigned partitions = 0;
+
+    for (unsigned i = 0; i < count; i++) {
+        partitions += all[i].leader == 0;
+        g_hash_table_add(captured, GINT_TO_POINTER(all[i].leader));
+    }
+    for (const int32_t *leader = kafka_first_owned(&leaders, topic); leader; leader = kafka_next_owned(leader))
+        partitions +=
+            kafka_key_of(leader)->second == all->cluster && g_hash_table_contains(captured, GINT_TO_POINTER(*leader));
+    g_hash_table_unref(captured);
+    return partitions;
+}
+
+static void
+judge_cluster(const topic_state *state, const partition_load *all, unsigned count)
+{
+    const kafka_topic *topic = kafka_key_of(state)->first;
+    const partition_load *hottest = all;
+    uint64_t second = 0, records = all->batches.amount;
+
+    for (const partition_load *load = all + 1; load < all + count; load++) {
+        records += load->batches.amount;
+        second = MAX(second, MIN(load->batches.amount, hottest->batches.amount));
+        if (load->batches.amount > hottest->batches.amount)
+            hottest = load;
+    }
+
+    const kafka_run *hot = &hottest->batches;
+    bool is_sustained = hottest->turns >= MIN_TURNS || (hot->count >= MIN_BATCHES && hottest->bytes >= MIN_BYTES &&
+                                                        hot->last.ns - hot->first.ns >= MIN_DURATION);
+    if (!is_sustained || hot->amount < MIN_RECORDS || hot->amount < TIMES_SECOND * second)
+        return;
+
+    unsigned partitions = count_partitions(kafka_owner_of(state), all, count);
+    if (partitions < 2 || hot->amount * (partitions - 1) < TIMES_AVERAGE * (records - hot->amount))
+        return;
+
+    kafka_occurrence found = kafka_occurrence_of_run(hot, &hot_partition);
+    found.subject = (kafka_subject){ .broker = hot->last_connection.broker, .topic = topic };
+    found.advice = kafka_fit_advice(hot->last_connection.client, hot_partition.advice);
+    kafka_add_evidence(&found,
+                       "It receives %" PRIu64 " of %" PRIu64 " records, most recently from %s. The next busiest of the "
+                       "%u partitions on the captured brokers receives %" PRIu64
+                       ". Producers outside the capture could even this out.",
+                       hot->amount, records, hot->last_connection.client->label, partitions, second);
+    kafka_report(&found, "Hot partition %s-%d receives %.0f%% of the captured records", topic->name, hottest->partition,
+                 100.0 * (double)hot->amount / (double)records);
+}
+
+static void
+judge_topic(void *entry)
+{
+    GArray *list = list_loads(kafka_owner_of(entry));
+    const partition_load *all = (const partition_load *)(void *)list->data;
+
+    for (unsigned first = 0, end = 1; end <= list->len; end++) {
+        if (end == list->len || all[end].cluster != all[first].cluster) {
+            judge_cluster(entry, all + first, end - first);
+            first = end;
+        }
+    }
+    g_array_unref(list);
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    kafka_table_conclude(&topics);
+}
+
+const kafka_analyzer kafka_hot_partition_analyzer = {
+    .causes = KAFKA_CAUSES(&hot_partition),
+    .apis = KAFKA_APIS(KAFKA_API_PRODUCE, KAFKA_API_METADATA),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS, KAFKA_LEADER_ID),
+    .on_request = on_request,
+    .on_response = on_response,
+    .on_capture_end = on_capture_end,
+};

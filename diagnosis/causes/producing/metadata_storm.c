@@ -1,0 +1,102 @@
+/* metadata_storm.c
+ * A client keeps asking for metadata that does not change
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/model/traits.h"
+#include "diagnosis/core/runs.h"
+
+/* Healthy clients ask a few times when they start, and then less than once a second. */
+static const kafka_run_limit storming = { 30, KAFKA_SECOND / 4 };
+
+#define RECENT_ANSWERS 4 /* a client may alternate between sets of topics */
+
+static kafka_cause storm = {
+    .id = KAFKA_CAUSE_METADATA_STORM,
+    .area = KAFKA_AREA_PRODUCING,
+    .on_wire = "Several Metadata requests a second with the same answer",
+    .name = "metadata_storm",
+    .title = "Metadata is requested far too often",
+    .severity = KAFKA_WARNING,
+    .advice = "Do not list topics or partitions before each send. Check metadata.max.age.ms (librdkafka: "
+              "topic.metadata.refresh.interval.ms), which defaults to five minutes.",
+    .filter = "kafka.api_key == 3",
+};
+
+typedef struct {
+    uint32_t recent[RECENT_ANSWERS];
+    unsigned count;
+} connection_state;
+
+static void judge(void *entry);
+
+static kafka_table clients = KAFKA_TABLE_OF(kafka_runs, "clients", .conclude = judge); /* `amount` counts bytes */
+
+/* Independent of the order of topics and partitions, which brokers vary. */
+static uint32_t
+fingerprint(const kafka_message_summary *message)
+{
+    uint32_t sum = (uint32_t)message->size;
+
+    for (const kafka_partition_row *row = message->partitions; row; row = row->next)
+        sum += (g_direct_hash(kafka_topic_of(row->topic)) + (uint32_t)row->partition) * ((uint32_t)row->leader * 2 + 1);
+    return sum;
+}
+
+static bool
+is_repeated(connection_state *state, uint32_t answer)
+{
+    for (unsigned i = 0; i < MIN(state->count, RECENT_ANSWERS); i++)
+        if (state->recent[i] == answer)
+            return true;
+    state->recent[state->count++ % RECENT_ANSWERS] = answer;
+    return false;
+}
+
+static void
+report(const kafka_run *run)
+{
+    kafka_occurrence found = kafka_occurrence_of_run(run, &storm);
+    found.advice = kafka_fit_advice(found.subject.client, storm.advice);
+    kafka_add_evidence(
+        &found, "In %.1f s, %" PRIu64 " responses with %" PRIu64 " bytes repeat the same partitions and leaders.",
+        kafka_run_seconds(run), run->count, run->amount);
+    kafka_report(&found, "%s sends %.0f Metadata requests a second, and keeps getting the same answer",
+                 found.subject.client->label, (double)run->count / kafka_run_seconds(run));
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    if (event->message->errors || event->message->is_partial || !is_repeated(event->state, fingerprint(event->message)))
+        return;
+
+    kafka_runs *runs = kafka_table_get(&clients, (kafka_key){ .first = event->connection->client });
+    if (kafka_add_to_run(runs, &storming, event, (uint64_t)event->message->size))
+        report(&runs->longest);
+}
+
+static void
+judge(void *entry)
+{
+    const kafka_runs *runs = entry;
+
+    if (runs->longest.count > 0)
+        report(&runs->longest);
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    kafka_table_conclude(&clients);
+}
+
+const kafka_analyzer kafka_metadata_storm_analyzer = {
+    .causes = KAFKA_CAUSES(&storm),
+    .apis = KAFKA_APIS(KAFKA_API_METADATA),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_LEADER_ID),
+    .state_size = sizeof(connection_state),
+    .on_response = on_response,
+    .on_capture_end = on_capture_end,
+};

@@ -1,0 +1,114 @@
+/* no_batching.c
+ * A busy producer sends each record in a request of its own
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/model/traits.h"
+#include "diagnosis/core/runs.h"
+
+#define MAX_SIZE    8192 /* bytes: two larger records do not fit into the default batch.size */
+#define MIN_PERCENT 80   /* of the client's requests; a producer that batches has some single records, too */
+#define BUSY_RATE   50   /* requests a second, from which a linger.ms that nobody notices would form batches */
+
+/* A slower producer is limited by its round trips if it sends this soon after each response (linger.ms is 5). */
+#define MAX_PAUSE (10 * KAFKA_MILLISECOND)
+
+/* Below ten requests a second, batching gains nothing, unless a long round trip is what limits the producer. */
+static const kafka_run_limit unbatched = { 100, KAFKA_SECOND / 10 };
+static const kafka_run_limit saturated = { 30, KAFKA_SECOND };
+#define MIN_SATURATION 10 /* seconds */
+
+static kafka_cause no_batching = {
+    .id = KAFKA_CAUSE_NO_BATCHING,
+    .area = KAFKA_AREA_PRODUCING,
+    .on_wire = "One small record per request, at a high rate or synchronously",
+    .name = "no_batching",
+    .title = "One record per Produce request",
+    .severity = KAFKA_WARNING,
+    .advice = "Do not wait for each record with get() or flush(); handle results in a callback, and flush before the "
+              "application exits or treats its input as done, or buffered records can be lost. Set linger.ms to 10 or "
+              "more, and check batch.size (librdkafka: batch.size and batch.num.messages).",
+    .filter = "kafka.api_key == 0",
+};
+
+typedef struct {
+    kafka_runs singles; /* `amount` counts those that directly follow the previous response */
+    kafka_runs chained; /* only such ones, without interruption */
+    uint64_t requests, single_requests;
+    int64_t last_response;
+} producer;
+
+static void judge(void *entry);
+
+static kafka_table producers = KAFKA_TABLE_OF(producer, "clients", .conclude = judge); /* by client */
+
+static void
+judge(void *entry)
+{
+    const producer *client = entry;
+    bool is_saturated =
+        client->singles.longest.count == 0 && kafka_run_seconds(&client->chained.longest) >= MIN_SATURATION;
+    const kafka_run *run = is_saturated ? &client->chained.longest : &client->singles.longest;
+
+    double rate = (double)run->count / kafka_run_seconds(run);
+    bool is_synchronous = run->amount * 2 > run->count;
+
+    if (run->count == 0 || client->single_requests * 100 < client->requests * MIN_PERCENT ||
+        (rate < BUSY_RATE && !is_synchronous))
+        return;
+
+    kafka_occurrence found = kafka_occurrence_of_run(run, &no_batching);
+    found.advice = kafka_fit_advice(found.subject.client, no_batching.advice);
+    kafka_add_evidence(
+        &found, "%" PRIu64 " Produce requests in %.1f s have a single small record.%s", run->count,
+        kafka_run_seconds(run),
+        is_synchronous
+            ? " Most are sent right after the previous response, so the application probably waits for each one."
+            : "");
+    kafka_report(&found, "%s does not batch: it sends %.0f Produce requests a second, with one record each",
+                 found.subject.client->label, rate);
+}
+
+static void
+on_message(const kafka_event *event)
+{
+    const kafka_message_summary *message = event->message;
+    producer *client = kafka_table_get(&producers, (kafka_key){ .first = event->connection->client });
+
+    if (message->is_partial)
+        return;
+    if (!message->is_request) {
+        client->last_response = event->now.ns;
+        if (message->errors) /* retries are not new records */
+            client->singles.current = client->chained.current = (kafka_run){ 0 };
+        return;
+    }
+    client->requests++;
+
+    bool is_single = message->size <= MAX_SIZE && kafka_record_count(message) == 1;
+    bool is_chained =
+        event->connection->outstanding_count == 1 && message->first_segment.ns - client->last_response <= MAX_PAUSE;
+    if (is_single && is_chained)
+        kafka_add_to_run(&client->chained, &saturated, event, 1);
+    else
+        client->chained.current = (kafka_run){ 0 };
+    client->single_requests += is_single;
+    if (is_single)
+        kafka_add_to_run(&client->singles, &unbatched, event, is_chained);
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    kafka_table_conclude(&producers);
+}
+
+const kafka_analyzer kafka_no_batching_analyzer = {
+    .causes = KAFKA_CAUSES(&no_batching),
+    .apis = KAFKA_APIS(KAFKA_API_PRODUCE),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS),
+    .on_request = on_message,
+    .on_response = on_message,
+    .on_capture_end = on_capture_end,
+};

@@ -1,0 +1,204 @@
+/* sequences.c
+ * Repeated and skipped sequence numbers of idempotent producers (KIP-98)
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/model/traits.h"
+#include "diagnosis/core/analyzer.h"
+#include "diagnosis/harm/responses.h"
+
+/*
+ * A capture may lack some batches, or contain clusters with the same producer IDs and topics that it does not tell
+ * apart. So the numbers alone prove nothing: a retry has the same CRC as before, and a gap counts only if the broker
+ * rejects the batch.
+ */
+
+#define SEQUENCE_MASK 0x7fffffff /* sequence numbers wrap around to 0 */
+#define MAX_IN_FLIGHT 5          /* batches per partition that an idempotent producer may have outstanding */
+#define MAX_CLUSTERS  16         /* in which the same producer ID writes to the same partition */
+
+static int retry_id = -1;
+static int gap_id = -1;
+
+static hf_register_info fields[] = {
+    { &retry_id,
+      { "Repeated sequence number", "kafka.producer.retry", FT_INT32, BASE_DEC, NULL, 0,
+        "The idempotent producer sends records again that it has sent before, from this sequence number on", HFILL } },
+    { &gap_id,
+      { "Missing sequence numbers", "kafka.producer.gap", FT_INT32, BASE_DEC, NULL, 0,
+        "How many sequence numbers the idempotent producer has skipped", HFILL } },
+};
+
+static kafka_cause retry = {
+    .id = KAFKA_CAUSE_PRODUCER_RETRY,
+    .area = KAFKA_AREA_PRODUCING,
+    .on_wire = "An idempotent producer repeats a batch; `kafka.producer.retry` is its first sequence number",
+    .name = "producer_retry",
+    .title = "Idempotent producer repeats records",
+    .severity = KAFKA_NOTE,
+    .advice =
+        "The broker discards duplicates. If retries are frequent, look at the first attempt: it received an error, "
+        "lost its connection, or exceeded request.timeout.ms (librdkafka: request.timeout.ms or socket.timeout.ms).",
+    .placement = KAFKA_ON_MESSAGE,
+    .field = &fields[0],
+};
+
+static kafka_cause gap = {
+    .id = KAFKA_CAUSE_PRODUCER_GAP,
+    .area = KAFKA_AREA_PRODUCING,
+    .on_wire = "The broker rejects a batch after skipped sequence numbers; `kafka.producer.gap` counts them",
+    .chart = KAFKA_CHART_ERRORS,
+    .name = "producer_gap",
+    .title = "Idempotent producer skips sequence numbers",
+    .severity = KAFKA_WARNING,
+    .advice = "Records were not written. Look for expired batches in the producer's log, and raise "
+              "delivery.timeout.ms (librdkafka: message.timeout.ms) if there are any.",
+    .placement = KAFKA_ON_MESSAGE,
+    .field = &fields[1],
+};
+
+typedef struct {
+    int32_t sequence;
+    uint32_t crc;
+    uint32_t frame;
+} sent_batch;
+
+/* What the current epoch of a producer sends to a partition. */
+typedef struct {
+    const kafka_broker *broker;
+    uint32_t expected;
+    unsigned count;
+    int16_t epoch;
+    sent_batch recent[MAX_IN_FLIGHT];
+} batch_history;
+
+typedef struct {
+    kafka_producer producer;
+    uint32_t expected;
+} suspected_gap;
+
+/* A broker forgets a producer only after a day, but retries end after delivery.timeout.ms: two minutes by default. */
+static kafka_table producers = KAFKA_TABLE_OF(bool, "idempotent producers");
+static kafka_table histories = KAFKA_TABLE_OF(batch_history, "partitions of idempotent producers", .has_owners = true,
+                                              .lifetime = KAFKA_DEFAULT_LIFETIME);
+/* By connection, topic, and the number of the request with the partition. */
+static kafka_table gaps = KAFKA_TABLE_OF(suspected_gap, "batches", .has_owners = true, .lifetime = 10 * KAFKA_MINUTE);
+
+static kafka_key
+gap_key(const kafka_event *event, const kafka_topic *topic, int32_t partition)
+{
+    return (kafka_key){ &event->connection->owner, topic,
+                        (int64_t)((uint64_t)event->message->exchange->number << 32 | (uint32_t)partition) };
+}
+
+static batch_history *
+history_of(const kafka_broker *broker, const kafka_producer *producer, const kafka_topic *topic, int32_t partition)
+{
+    const kafka_owner *id = kafka_owner_of(kafka_table_get(&producers, (kafka_key){ .number = producer->id }));
+
+    for (int64_t cluster = 0; cluster < MAX_CLUSTERS; cluster++) {
+        int64_t number = cluster << 32 | (uint32_t)partition;
+        batch_history *history = kafka_table_get(&histories, (kafka_key){ id, topic, number });
+        if (history->broker && kafka_clusters_differ(history->broker, broker))
+            continue;
+        if (!history->broker || history->epoch != producer->epoch)
+            *history =
+                (batch_history){ .broker = broker, .epoch = producer->epoch, .expected = (uint32_t)producer->sequence };
+        return history;
+    }
+    return NULL;
+}
+
+static void
+report_retry(const kafka_event *event, const kafka_partition_row *row, const sent_batch *original)
+{
+    kafka_occurrence found = kafka_occurrence_at(event, &retry);
+
+    found.subject.topic = kafka_topic_of(row->topic);
+    found.at = row->records->at;
+    found.value = original->sequence;
+    found.advice = kafka_fit_advice(found.subject.client, retry.advice);
+    kafka_add_evidence(&found, "Frame %u repeats the sequence number and the CRC of frame %u.", event->now.frame,
+                       original->frame);
+    kafka_report(&found, "Producer %" PRId64 " sends records for %s-%d again, from sequence number %d on",
+                 row->records->producer.id, found.subject.topic->name, row->partition, original->sequence);
+}
+
+/* Batches since the last known one may have gone to a former leader, or have been dropped by the capture. */
+static bool
+would_show_batches(const kafka_connection *connection, const batch_history *history)
+{
+    return history->broker == kafka_broker_of(connection) &&
+           connection->from_client->faults.missing.last_frame <=
+               history->recent[(history->count - 1) % MAX_IN_FLIGHT].frame;
+}
+
+static void
+check_batch(const kafka_event *event, const kafka_partition_row *row)
+{
+    const kafka_producer *producer = &row->records->producer;
+    const kafka_topic *topic = kafka_topic_of(row->topic);
+    batch_history *history =
+        topic ? history_of(kafka_broker_of(event->connection), producer, topic, row->partition) : NULL;
+
+    if (!history)
+        return;
+    for (unsigned i = 0; i < MIN(history->count, MAX_IN_FLIGHT); i++) {
+        if (history->recent[i].sequence == producer->sequence && history->recent[i].crc == row->records->crc) {
+            report_retry(event, row, &history->recent[i]);
+            return;
+        }
+    }
+
+    uint32_t ahead = ((uint32_t)producer->sequence - history->expected) & SEQUENCE_MASK;
+    if (ahead > 0 && ahead <= SEQUENCE_MASK / 2 && would_show_batches(event->connection, history)) {
+        suspected_gap *suspected = kafka_table_get(&gaps, gap_key(event, topic, row->partition));
+        *suspected = (suspected_gap){ *producer, history->expected };
+    }
+    history->recent[history->count++ % MAX_IN_FLIGHT] =
+        (sent_batch){ producer->sequence, row->records->crc, event->now.frame };
+    history->broker = kafka_broker_of(event->connection);
+    history->expected = ((uint32_t)producer->sequence + (uint32_t)row->records->count) & SEQUENCE_MASK;
+}
+
+static void
+on_request(const kafka_event *event)
+{
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next)
+        if (row->records && row->records->producer.id >= 0 && row->records->producer.sequence >= 0)
+            check_batch(event, row);
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    for (const kafka_error_row *error = event->message->errors; error; error = error->next) {
+        if (error->code != KAFKA_CODE_OUT_OF_ORDER_SEQUENCE_NUMBER || !error->partition)
+            continue;
+        const kafka_topic *topic = kafka_topic_of(error->partition->topic);
+        const suspected_gap *suspected = kafka_table_find(&gaps, gap_key(event, topic, error->partition->partition));
+        if (!suspected || kafka_was_failing(event, error->partition))
+            continue;
+        kafka_occurrence found = kafka_occurrence_at(event, &gap);
+        found.subject.topic = topic;
+        found.at = error->at;
+        found.value = ((uint32_t)suspected->producer.sequence - suspected->expected) & SEQUENCE_MASK;
+        kafka_rate(&found, KAFKA_ERROR);
+        found.advice = kafka_fit_advice(found.subject.client, gap.advice);
+        kafka_add_evidence(&found, "The broker rejects the batch of frame %u with OUT_OF_ORDER_SEQUENCE_NUMBER.",
+                           event->message->exchange->request_frame);
+        kafka_report(&found,
+                     "Producer %" PRId64 " has skipped %" PRId64 " sequence numbers for %s-%d: %d came instead of %u",
+                     suspected->producer.id, found.value, topic->name, error->partition->partition,
+                     suspected->producer.sequence, suspected->expected);
+    }
+}
+
+const kafka_analyzer kafka_sequences_analyzer = {
+    .causes = KAFKA_CAUSES(&gap, &retry),
+    .apis = KAFKA_APIS(KAFKA_API_PRODUCE),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS),
+    .on_request = on_request,
+    .on_response = on_response,
+};

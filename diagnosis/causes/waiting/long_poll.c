@@ -1,0 +1,90 @@
+/* long_poll.c
+ * Requests wait behind a Fetch that the broker holds on the same connection
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/model/traits.h"
+#include "diagnosis/core/runs.h"
+
+/* With the default wait of 500 ms, this happens now and then to every consumer. It matters if it is long or frequent.
+ */
+#define MIN_WAIT  (100 * KAFKA_MILLISECOND)
+#define LONG_WAIT KAFKA_SECOND
+#define MIN_WAITS 4
+
+static kafka_cause behind_long_poll = {
+    .area = KAFKA_AREA_WAITING,
+    .on_wire = "Requests are sent while a Fetch waits, and answered right after it",
+    .chart = KAFKA_CHART_WAITS,
+    .name = "behind_long_poll",
+    .title = "Requests wait behind a long-poll Fetch",
+    .severity = KAFKA_WARNING,
+    .advice = "Lower fetch.max.wait.ms (librdkafka: fetch.wait.max.ms), or send these requests with a separate client. "
+              "To measure the lag, use the watermarks that Fetch responses already carry instead of querying offsets.",
+};
+
+typedef struct {
+    kafka_moment released; /* the first segment of the last Fetch response that was within its MaxWaitMs */
+    uint32_t counted;      /* the same frame, if a request behind it has been counted */
+    uint32_t fetch_frame;
+    int32_t wait_ms;
+    int64_t longest;
+    kafka_run waits; /* `amount` is their total time */
+} connection_state;
+
+static void
+report(const kafka_event *event, const connection_state *state)
+{
+    const char *api = kafka_api_name(event->message->exchange->api_key);
+    kafka_occurrence found = kafka_occurrence_of_run(&state->waits, &behind_long_poll);
+
+    found.advice = kafka_fit_advice(found.subject.client, behind_long_poll.advice);
+    kafka_add_evidence(&found,
+                       "The request in frame %u follows the Fetch in frame %u (MaxWaitMs %d) on the same connection, "
+                       "and is answered %.0f ms after that Fetch. %" PRIu64 " such wait%s cost %.1f s.",
+                       event->message->exchange->request_frame, state->fetch_frame, state->wait_ms,
+                       1000 * kafka_seconds(event->message->first_segment.ns - state->released.ns), state->waits.count,
+                       KAFKA_PLURAL(state->waits.count), kafka_seconds((int64_t)state->waits.amount));
+    kafka_report(&found, "%s requests of %s wait up to %.2f s behind its long-poll Fetch; the broker is not slow", api,
+                 found.subject.client->label, kafka_seconds(state->longest));
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    connection_state *state = event->state;
+    const kafka_message_summary *message = event->message;
+    int16_t api = message->exchange->api_key;
+
+    if (!event->request)
+        return;
+    if (api == KAFKA_API_FETCH || api == KAFKA_API_SHARE_FETCH) {
+        bool is_on_time =
+            message->times[KAFKA_BROKER_TIME] <= ((int64_t)event->request->wait_ms + kafka_slow_ms) * KAFKA_MILLISECOND;
+        state->released = is_on_time && event->request->wait_ms * KAFKA_MILLISECOND >= MIN_WAIT ? message->first_segment
+                                                                                                : (kafka_moment){ 0 };
+        state->fetch_frame = message->exchange->request_frame;
+        state->wait_ms = event->request->wait_ms;
+        return;
+    }
+
+    /* Clients refresh metadata in the background, where a short wait hurts nobody. */
+    bool is_background = kafka_is_bootstrap_api(api);
+    int64_t waited = state->released.ns - event->request->sent.ns;
+    if (waited < (is_background ? LONG_WAIT : MIN_WAIT) || message->times[KAFKA_BROKER_TIME] > waited ||
+        state->counted == state->released.frame)
+        return;
+    state->counted = state->released.frame;
+    kafka_extend_run(&state->waits, event->connection, event->now);
+    state->waits.amount += (uint64_t)waited;
+    state->longest = MAX(state->longest, waited);
+    if (state->waits.count >= MIN_WAITS || (state->waits.count > 1 && state->longest >= LONG_WAIT))
+        report(event, state);
+}
+
+const kafka_analyzer kafka_long_poll_analyzer = {
+    .causes = KAFKA_CAUSES(&behind_long_poll),
+    .state_size = sizeof(connection_state),
+    .on_response = on_response,
+};

@@ -1,0 +1,133 @@
+/* nagle.c
+ * Nagle's algorithm holds the rest of a request until the broker's delayed ACK
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include <epan/dissectors/packet-tcp.h>
+
+#include "diagnosis/model/traits.h"
+#include "diagnosis/core/runs.h"
+
+/* Beyond the round-trip time. An ACK is delayed by 40 ms on Linux, and by up to 200 ms on Windows. */
+#define MIN_ACK_DELAY (30 * KAFKA_MILLISECOND)
+#define MAX_ACK_DELAY (250 * KAFKA_MILLISECOND)
+#define MAX_REACTION \
+    (5 * KAFKA_MILLISECOND) /* the kernel sends the rest at once; in a capture at the broker, a LAN away */
+
+/* Nagle's algorithm waits only after a segment below the MSS. A sender with much in flight waits for its window. */
+#define MIN_MSS       1200
+#define MAX_IN_FLIGHT (10 * MIN_MSS)
+
+/* An application may happen to write just after an ACK, but not after most of them. */
+#define MIN_STALLS 4
+
+static kafka_cause nagle_delay = {
+    .area = KAFKA_AREA_WAITING,
+    .on_wire = "Part of a request, a delayed ACK, then the rest at once",
+    .chart = KAFKA_CHART_WAITS,
+    .name = "nagle_delay",
+    .title = "Nagle's algorithm delays requests",
+    .severity = KAFKA_WARNING,
+    .advice = "Turn on TCP_NODELAY in the client (librdkafka: socket.nagle.disable=true) and in any proxy or TLS "
+              "tunnel. The Java client always sets it.",
+};
+
+typedef struct {
+    kafka_moment unacknowledged; /* the client's last new segment, until it is acknowledged */
+    kafka_moment delayed_ack;    /* of part of a request, until the client continues */
+    int64_t delay;
+    int64_t round_trip;   /* the shortest wait for an ACK, plus 1; 0: unknown */
+    uint32_t request_end; /* frame */
+    bool may_hold;        /* could Nagle's algorithm hold back what follows the unacknowledged bytes? */
+    uint64_t delayed_acks;
+    kafka_run stalls; /* `amount` is their total time */
+} connection_state;
+
+static void
+on_request(const kafka_event *event)
+{
+    ((connection_state *)event->state)->request_end = event->message->last_segment.frame;
+}
+
+static void
+on_open(const kafka_event *event)
+{
+    if (event->is_from_client)
+        ((connection_state *)event->state)->unacknowledged = event->now;
+}
+
+static void
+on_broker_segment(const kafka_event *event, connection_state *state)
+{
+    int64_t waited = MAX(event->now.ns - state->unacknowledged.ns, 0), delay = waited - state->round_trip;
+    bool is_bare = event->segment->length == 0 && event->segment->window > 0;
+
+    if (!is_bare)
+        state->delayed_ack.frame = 0;
+    if (state->unacknowledged.frame == 0 ||
+        event->segment->acknowledgment != (uint32_t)event->connection->from_client->sent_end)
+        return;
+    if (is_bare && state->may_hold && state->round_trip > 0 && delay >= MIN_ACK_DELAY && delay <= MAX_ACK_DELAY &&
+        state->request_end < state->unacknowledged.frame) {
+        state->delayed_ack = event->now;
+        state->delay = waited;
+        state->delayed_acks++;
+    }
+    if (state->round_trip == 0 || waited < state->round_trip)
+        state->round_trip = waited + 1;
+    state->unacknowledged.frame = 0;
+}
+
+static void
+on_segment(const kafka_event *event)
+{
+    connection_state *state = event->state;
+    const kafka_direction *client = event->connection->from_client;
+
+    if (!event->is_from_client) {
+        on_broker_segment(event, state);
+    } else if (event->new_bytes > 0) {
+        if (state->delayed_ack.frame != 0 && event->now.ns - state->delayed_ack.ns <= MAX_REACTION) {
+            kafka_extend_run(&state->stalls, event->connection, event->now);
+            state->stalls.amount += (uint64_t)state->delay;
+        }
+        state->delayed_ack.frame = 0;
+        state->may_hold = (event->segment->length < MIN_MSS || (state->may_hold && state->unacknowledged.frame != 0)) &&
+                          kafka_bytes_in_flight(client) <= MAX_IN_FLIGHT;
+        state->unacknowledged = event->now;
+    }
+}
+
+static void
+on_end(const kafka_event *event)
+{
+    const connection_state *state = event->state;
+
+    if (state->stalls.count < MIN_STALLS || state->stalls.count * 2 < state->delayed_acks)
+        return;
+
+    double seconds = kafka_seconds((int64_t)state->stalls.amount);
+    kafka_occurrence found = kafka_occurrence_of_run(&state->stalls, &nagle_delay);
+    found.advice = kafka_for_library(
+        found.subject.client,
+        "Turn on TCP_NODELAY in the proxy or TLS tunnel between the client and the broker. The Java client itself "
+        "always sets it.",
+        "Set socket.nagle.disable=true in the client, and turn on TCP_NODELAY in any proxy or TLS tunnel.", NULL);
+    kafka_add_evidence(&found,
+                       "%" PRIu64
+                       " times, the client sends part of a request, waits for a delayed ACK from %s, and then "
+                       "continues at once. This costs %.2f s, which kafka.time does not include: see kafka.time.send.",
+                       state->stalls.count, event->connection->broker->label, seconds);
+    kafka_report(&found, "Nagle's algorithm on %s delays requests by %.0f ms", event->connection->client->host,
+                 1000 * seconds / (double)state->stalls.count);
+}
+
+const kafka_analyzer kafka_nagle_analyzer = {
+    .causes = KAFKA_CAUSES(&nagle_delay),
+    .state_size = sizeof(connection_state),
+    .on_request = on_request,
+    .on_open = on_open,
+    .on_segment = on_segment,
+    .on_end = on_end,
+};

@@ -1,0 +1,271 @@
+/* response_time.c
+ * Responses that take long or never come
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/model/traits.h"
+#include "diagnosis/core/analyzer.h"
+
+/* A single slow response is normal, for example while a coordinator loads. Many are a warning, whoever gets them. */
+#define MIN_REPEATS 10
+
+#define TRANSFER_ADVICE                                                                                            \
+    "Look for retransmissions and zero windows (tcp.analysis.flags). On a link with a long round trip, raise the " \
+    "client's send.buffer.bytes (librdkafka: socket.send.buffer.bytes) and receive.buffer.bytes (librdkafka: "     \
+    "socket.receive.buffer.bytes), and the broker's socket.*.buffer.bytes."
+
+#define LOSS_ADVICE                                                                                                   \
+    "The network has lost packets: check the links and firewalls between the two hosts. kafka.time.retransmit shows " \
+    "the exchanges that have waited."
+
+#define ABANDONED_ADVICE                                                                                              \
+    "Lower fetch.max.bytes and max.partition.fetch.bytes until a response arrives well within the timeout, or raise " \
+    "request.timeout.ms (librdkafka: socket.timeout.ms). A broker always sends at least one whole batch."
+
+/* A consumer that shuts down may leave any response unread, but not after waiting this long. */
+#define MIN_ABANDONED (5 * KAFKA_SECOND)
+
+static const char receiving[] = "receiving it";
+
+static kafka_cause slow = {
+    .id = KAFKA_CAUSE_SLOW,
+    .area = KAFKA_AREA_WAITING,
+    .on_wire = "Sending, the broker or receiving takes longer than `kafka.slow_ms`. Waiting on purpose does not "
+               "count",
+    .chart = KAFKA_CHART_WAITS,
+    .name = "slow",
+    .title = "Slow response",
+    .severity = KAFKA_NOTE,
+    .advice = "Compare RequestQueueTimeMs, LocalTimeMs and RemoteTimeMs in the broker's metrics: a high value means "
+              "too few num.io.threads, a slow disk or slow followers, respectively.",
+    .filter = "kafka.expert.slow",
+    .min_repeats = MIN_REPEATS,
+    .placement = KAFKA_ON_MESSAGE,
+    .explains = KAFKA_LATE,
+};
+
+static kafka_cause unanswered = {
+    .id = KAFKA_CAUSE_UNANSWERED,
+    .area = KAFKA_AREA_WAITING,
+    .on_wire = "The broker closes before it responds, or the client does after waiting that long. Not if the capture "
+               "may lack the response",
+    .name = "unanswered",
+    .title = "Request without a response",
+    .severity = KAFKA_WARNING,
+    .advice = "Look in the broker's log for a restart, a pause or a rejected request at this time; a proxy in between "
+              "could also be responsible. Clients give up after request.timeout.ms (librdkafka: socket.timeout.ms).",
+    .placement = KAFKA_ON_MESSAGE,
+    .explains = KAFKA_NO_SERVICE | KAFKA_UNDELIVERED,
+    .is_by_outcome = true,
+};
+
+static const char turned_away_advice[] =
+    "A broker answers ApiVersions even before a login. If a proxy or load balancer has this address, it is probably "
+    "without a backend: check where it forwards this port, and its health check. Otherwise look in the broker's log "
+    "for a restart, a connection limit, or a listener that expects TLS.";
+
+/* A slow Fetch response that the end of its connection has cut off. */
+typedef struct {
+    int64_t duration;
+    int32_t size; /* 0: there is none to report */
+    uint32_t request_frame;
+    unsigned ordinal;
+} cut_fetch;
+
+/* What harm/waits.c has found in the current event. It is labelled later, so that expert infos keep their order. */
+typedef struct {
+    bool is_late, is_given_up;
+    cut_fetch cut;
+} connection_state;
+
+static void
+on_setback(const kafka_event *event)
+{
+    connection_state *state = event->state;
+
+    if (!state || event->setback->connection.id != event->connection->id)
+        return;
+    state->is_late |= event->setback->kind == KAFKA_LATE;
+    state->is_given_up |= event->setback->kind == KAFKA_UNANSWERED;
+}
+
+static const char *
+advice_for(const kafka_connection *connection, unsigned part)
+{
+    if (part == KAFKA_RETRANSMIT_TIME)
+        return LOSS_ADVICE;
+    if (part != KAFKA_BROKER_TIME)
+        return kafka_fit_advice(connection->client, TRANSFER_ADVICE);
+    return kafka_is_only_broker(kafka_broker_of(connection))
+               ? "Compare RequestQueueTimeMs and LocalTimeMs in the broker's metrics: a high value means too few "
+                 "num.io.threads or a slow disk, respectively."
+               : NULL;
+}
+
+static bool
+is_cut_fetch(const kafka_event *event)
+{
+    const kafka_message_summary *message = event->message;
+
+    return message->exchange->api_key == KAFKA_API_FETCH && !message->exchange->is_of_follower &&
+           message->incomplete == KAFKA_INCOMPLETE_CLOSED && message->times[KAFKA_RECEIVE_TIME] >= MIN_ABANDONED;
+}
+
+/* A reset ends the response before the connection knows who has sent it. The report then waits for on_end(). */
+static void
+report_cut_fetch(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    cut_fetch *cut = &((connection_state *)event->state)->cut;
+
+    if (cut->size == 0 || connection->closed_by == KAFKA_NOBODY)
+        return;
+
+    bool is_abandoned = connection->closed_by == KAFKA_CLIENT;
+    kafka_occurrence found = kafka_occurrence_at(event, &slow);
+    char text[80];
+
+    snprintf(text, sizeof text, "Slow response: %.3f s %s", kafka_seconds(cut->duration), receiving);
+    found.expert_text = text;
+    found.ordinal = cut->ordinal;
+    found.weight = cut->duration;
+    found.subject.broker = kafka_broker_of(connection);
+    found.subject.variant = receiving;
+    found.advice = kafka_fit_advice(connection->client, is_abandoned ? ABANDONED_ADVICE : TRANSFER_ADVICE);
+    kafka_add_evidence(&found,
+                       "The response to the request in frame %u has %d bytes. It was still arriving when the %s "
+                       "closed the connection in frame %u. A consumer discards an incomplete response, and has to "
+                       "fetch the same records again.",
+                       cut->request_frame, cut->size, is_abandoned ? "client" : "broker", connection->closed.frame);
+    kafka_report(&found, "%s %s a Fetch response from broker %s after receiving it for %.1f s",
+                 connection->client->label, is_abandoned ? "abandons" : "loses",
+                 kafka_broker_label(found.subject.broker).text, kafka_seconds(cut->duration));
+    cut->size = 0;
+}
+
+/* Blames the part with the longest time that was not spent on purpose. */
+static void
+check_time(const kafka_event *event, bool is_late)
+{
+    static const char *const names[] = { [KAFKA_SEND_TIME] = "sending the request",
+                                         [KAFKA_BROKER_TIME] = "at the broker",
+                                         [KAFKA_RECEIVE_TIME] = receiving,
+                                         [KAFKA_RETRANSMIT_TIME] = "waiting for retransmissions" };
+    const int64_t *times = event->message->times;
+    unsigned part = times[KAFKA_SEND_TIME] > times[KAFKA_RECEIVE_TIME] ? KAFKA_SEND_TIME : KAFKA_RECEIVE_TIME;
+    int64_t excess = times[part],
+            until_first_byte = event->now.ns - event->request->sent.ns - times[KAFKA_RECEIVE_TIME];
+    bool is_queue_known = times[KAFKA_QUEUE_TIME] != KAFKA_ABSENT && event->request->wait_ms != KAFKA_ABSENT;
+    int64_t allowed =
+        is_queue_known ? kafka_allowed_with_queue(event->request, event->message) : event->request->allowed;
+
+    if (!is_late && excess <= kafka_slow_ms * KAFKA_MILLISECOND)
+        return;
+
+    kafka_occurrence found = kafka_occurrence_at(event, &slow);
+    char waiting[100] = "", text[200];
+    int64_t lost = times[KAFKA_RETRANSMIT_TIME], at_broker = until_first_byte - event->message->retransmit_wait;
+    if (lost > 0 && lost >= excess - (lost - event->message->retransmit_wait)) {
+        part = KAFKA_RETRANSMIT_TIME;
+        excess = lost;
+    }
+    if (is_queue_known && at_broker - allowed >= excess) {
+        part = KAFKA_BROKER_TIME;
+        excess = at_broker - allowed;
+        found.subject.client = NULL;
+        if (allowed >= KAFKA_MILLISECOND)
+            snprintf(waiting, sizeof waiting, ", of which up to %.3f s may be a long poll, queue or throttle",
+                     kafka_seconds(allowed));
+    }
+    found.subject.broker = kafka_broker_of(event->connection);
+    found.subject.variant = names[part];
+    found.weight = excess;
+    found.advice = advice_for(event->connection, part);
+
+    const char *api = kafka_api_name(event->message->exchange->api_key);
+    double seconds = kafka_seconds(part == KAFKA_BROKER_TIME ? at_broker : excess);
+    snprintf(text, sizeof text, "Slow response: %.3f s %s%s", seconds, names[part], waiting);
+    found.expert_text = text;
+    if (part == KAFKA_RECEIVE_TIME && is_cut_fetch(event)) {
+        ((connection_state *)event->state)->cut =
+            (cut_fetch){ excess, event->message->size, event->request->sent.frame, event->message->ordinal };
+        report_cut_fetch(event);
+        return;
+    }
+    kafka_add_evidence(&found,
+                       "The slowest is %s of %s in frame %u: %.3f s to send the request, %.3f s until the response "
+                       "begins%s, and %.3f s to receive it. The times include the network's round trip.",
+                       api, event->connection->client->label, event->now.frame, kafka_seconds(times[KAFKA_SEND_TIME]),
+                       kafka_seconds(until_first_byte), waiting, kafka_seconds(times[KAFKA_RECEIVE_TIME]));
+    kafka_report(&found, "Slow %s response from broker %s: %.1f s %s", api,
+                 kafka_broker_label(found.subject.broker).text, seconds, names[part]);
+}
+
+/* A request that is slow to send is no setback if its response is on time. */
+static void
+on_response(const kafka_event *event)
+{
+    connection_state *state = event->state;
+
+    if (event->request && event->message->has_times)
+        check_time(event, state->is_late);
+    state->is_late = false;
+}
+
+static void
+report_unanswered(const kafka_event *event, const kafka_request *request)
+{
+    const kafka_connection *connection = event->connection;
+    double waited = kafka_seconds(connection->closed.ns - request->sent.ns);
+    kafka_occurrence found = kafka_occurrence_at(event, &unanswered);
+    const char *api = kafka_api_name(request->exchange->api_key);
+    char text[100] = "No response: the broker ended the connection";
+    bool is_turned_away = connection->closed_by == KAFKA_BROKER && connection->responses == 0 &&
+                          request->exchange->api_key == KAFKA_API_API_VERSIONS;
+
+    found.subject.broker = kafka_broker_of(connection);
+    found.when = request->exchange->request_frame == request->sent.frame ? request->sent : request->began;
+    found.when.ns = request->sent.ns;
+    found.ordinal = request->exchange->request_ordinal;
+    found.expert_text = text;
+    found.advice = is_turned_away ? turned_away_advice : kafka_fit_advice(connection->client, unanswered.advice);
+    kafka_add_evidence(
+        &found, "The connection is %s in frame %u, %.3f s after the %s request in frame %u.%s",
+        connection->is_reset ? "reset (RST)" : "closed (FIN)", connection->closed.frame, MAX(waited, 0), api,
+        found.when.frame,
+        connection->closed_by == KAFKA_BROKER && waited >= 1 && waited * 1000 < request->wait_ms
+            ? " The broker could still hold the request on purpose, so a proxy's idle timeout may be too short."
+            : "");
+    if (connection->closed_by == KAFKA_BROKER) {
+        kafka_report(&found, "Broker %s closes the connection without answering %s",
+                     kafka_broker_label(found.subject.broker).text, api);
+    } else {
+        snprintf(text, sizeof text, "No response in %.3f s: the client ended the connection", waited);
+        kafka_report(&found, "Broker %s does not answer %s, and the client gives up after %.1f s",
+                     kafka_broker_label(found.subject.broker).text, api, waited);
+    }
+}
+
+static void
+on_end(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    const kafka_request *oldest = kafka_unanswered_request(connection);
+
+    report_cut_fetch(event);
+    if (connection->closed_by == KAFKA_BROKER) {
+        for (const kafka_request *request = oldest; request; request = request->next)
+            report_unanswered(event, request);
+    } else if (oldest && !oldest->is_cut_by_close && ((const connection_state *)event->state)->is_given_up) {
+        report_unanswered(event, oldest);
+    }
+}
+
+const kafka_analyzer kafka_response_time_analyzer = {
+    .causes = KAFKA_CAUSES(&unanswered, &slow),
+    .state_size = sizeof(connection_state),
+    .on_setback = on_setback,
+    .on_response = on_response,
+    .on_end = on_end,
+};

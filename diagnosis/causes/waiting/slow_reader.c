@@ -1,0 +1,96 @@
+/* slow_reader.c
+ * A client does not read its socket, so that its receive window holds up responses
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis/model/traits.h"
+#include "diagnosis/core/runs.h"
+
+/* A window closes briefly in any bulk transfer. Longer stalls count, once they add up to kafka.slow_ms. */
+#define MIN_STALL (200 * KAFKA_MILLISECOND)
+
+#define BUSY_ADVICE "The client is busy or paused: look for garbage collection and CPU throttling. "
+
+static kafka_cause slow_reader = {
+    .id = KAFKA_CAUSE_SLOW_READER,
+    .area = KAFKA_AREA_WAITING,
+    .on_wire = "The client's TCP window stays at zero",
+    .chart = KAFKA_CHART_WAITS,
+    .name = "slow_reader",
+    .title = "Client does not read its socket",
+    .severity = KAFKA_WARNING,
+    .advice = BUSY_ADVICE "If it reads only when the application polls, poll more often. A larger receive.buffer.bytes "
+                          "(librdkafka: socket.receive.buffer.bytes) bridges short pauses.",
+    .explains = KAFKA_UNDELIVERED,
+};
+
+typedef struct {
+    kafka_moment closed; /* the first zero window of the current stall */
+    int64_t confirmed;   /* the last one */
+    int64_t longest;
+    kafka_run stalls; /* `amount` is their total time */
+} connection_state;
+
+static void
+end_stall(const kafka_event *event, connection_state *state, int64_t end)
+{
+    kafka_moment closed = state->closed;
+
+    state->closed.frame = 0;
+    if (end - closed.ns < MIN_STALL)
+        return;
+    kafka_extend_run(&state->stalls, event->connection, closed);
+    state->stalls.amount += (uint64_t)(end - closed.ns);
+    state->longest = MAX(state->longest, end - closed.ns);
+    if (state->stalls.amount <= kafka_slow_ms * (uint64_t)KAFKA_MILLISECOND)
+        return;
+
+    kafka_occurrence found = kafka_occurrence_of_run(&state->stalls, &slow_reader);
+    found.advice = kafka_for_library(
+        found.subject.client,
+        BUSY_ADVICE
+        "With group.protocol=classic, the Java consumer reads only during poll(), so poll more often, with a lower "
+        "max.poll.records. A larger receive.buffer.bytes bridges short pauses.",
+        "librdkafka reads in a background thread, so the whole process is probably paused: look for CPU throttling and "
+        "swapping. A larger socket.receive.buffer.bytes bridges short pauses.",
+        NULL);
+    kafka_add_evidence(&found,
+                       "Its TCP receive window is zero %" PRIu64 " time%s, for up to %.1f s, so that %s cannot send.",
+                       state->stalls.count, KAFKA_PLURAL(state->stalls.count), kafka_seconds(state->longest),
+                       event->connection->broker->label);
+    kafka_report(&found, "%s does not read its socket, and holds up responses for %.1f s",
+                 event->connection->client->label, kafka_seconds((int64_t)state->stalls.amount));
+}
+
+static void
+on_segment(const kafka_event *event)
+{
+    connection_state *state = event->state;
+
+    if (!event->is_from_client)
+        return;
+    if (event->connection->from_broker->path.window_closed.frame != 0) {
+        if (state->closed.frame == 0)
+            state->closed = event->now;
+        state->confirmed = event->now.ns;
+    } else if (state->closed.frame != 0) {
+        end_stall(event, state, event->connection->last_gap == event->now.frame ? state->confirmed : event->now.ns);
+    }
+}
+
+static void
+on_end(const kafka_event *event)
+{
+    connection_state *state = event->state;
+
+    if (state->closed.frame != 0)
+        end_stall(event, state, state->confirmed);
+}
+
+const kafka_analyzer kafka_slow_reader_analyzer = {
+    .causes = KAFKA_CAUSES(&slow_reader),
+    .state_size = sizeof(connection_state),
+    .on_segment = on_segment,
+    .on_end = on_end,
+};

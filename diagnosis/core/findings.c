@@ -1,0 +1,390 @@
+/* findings.c
+ * Findings: what analyzers report, merged by cause and subject
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "findings.h"
+
+#include "diagnosis/model/demand.h"
+#include "origins.h"
+#include "format.h"
+#include "wireshark/passes.h"
+
+#define MAX_ANNOTATIONS 10 /* of a message or frame, which could otherwise have thousands */
+#define WHOLE_FRAME     UINT32_MAX
+#define REFERENCES      (UINT32_MAX - 1)
+#define MAX_OF_CAUSE    MAX(kafka_max_entries / 4, 1) /* findings */
+
+/* A frame's own lists share the entry of its first message, because an entry costs more than an annotation. */
+typedef struct {
+    kafka_annotation *of_message, *of_frame, *references;
+} annotation_lists;
+
+static void free_annotations(void *entry);
+
+/* The address of an entry stands for its key in a longer one. */
+static kafka_table key_parts = KAFKA_TABLE_OF(bool, "subjects", .lifetime = KAFKA_LASTING);
+static kafka_table findings = KAFKA_TABLE_OF(kafka_finding, "findings", .lifetime = KAFKA_LASTING);
+static kafka_table subjects = KAFKA_TABLE_OF(uint64_t, "causes", .lifetime = KAFKA_LASTING); /* counts, by cause */
+static kafka_table annotations = KAFKA_TABLE_OF(annotation_lists, "expert infos", .lifetime = KAFKA_LASTING,
+                                                .has_owners = true, .conclude = free_annotations);
+static kafka_owner annotated; /* in a single pass, only the frame `annotated_at` has any */
+static uint32_t annotated_at;
+
+/* The result of the last search: an occurrence is looked up for its evidence and again for its report. */
+static struct {
+    const kafka_cause *cause; /* NULL: none */
+    kafka_subject subject;
+    kafka_finding *finding;
+} searched;
+
+/* Text from before a trial has to outlast it. */
+static void
+replace_text(char **text, char *replacement)
+{
+    if (!kafka_is_in_trial())
+        wmem_free(wmem_file_scope(), *text);
+    *text = replacement;
+}
+
+/* ------------------------------------------------------------------------------------------------------ annotations */
+
+static void
+free_list(kafka_annotation *list)
+{
+    for (kafka_annotation *at = list, *next; at; at = next) {
+        next = at->next;
+        wmem_free(wmem_file_scope(), at->text);
+        wmem_free(wmem_file_scope(), at);
+    }
+}
+
+static void
+free_annotations(void *entry)
+{
+    const annotation_lists *lists = entry;
+
+    free_list(lists->of_message);
+    free_list(lists->of_frame);
+    free_list(lists->references);
+}
+
+void
+kafka_forget_annotations(void)
+{
+    annotated = (kafka_owner){ 0 };
+    searched.cause = NULL;
+}
+
+static kafka_key
+annotation_key(uint32_t frame, unsigned ordinal)
+{
+    return (kafka_key){ &annotated, NULL, (int64_t)((uint64_t)frame << 32 | (ordinal >= REFERENCES ? 0 : ordinal)) };
+}
+
+static kafka_annotation **
+list_in(annotation_lists *lists, unsigned ordinal)
+{
+    return ordinal == WHOLE_FRAME ? &lists->of_frame : ordinal == REFERENCES ? &lists->references : &lists->of_message;
+}
+
+const kafka_annotation *
+kafka_message_annotations(uint32_t frame, unsigned ordinal)
+{
+    annotation_lists *lists = kafka_table_find(&annotations, annotation_key(frame, ordinal));
+    const kafka_annotation *list = lists ? *list_in(lists, ordinal) : NULL;
+
+    return list && !kafka_is_removed_frame(frame, list->repeat) ? list : NULL;
+}
+
+const kafka_annotation *
+kafka_frame_annotations(uint32_t frame)
+{
+    return kafka_message_annotations(frame, WHOLE_FRAME);
+}
+
+const kafka_annotation *
+kafka_frame_references(uint32_t frame)
+{
+    return kafka_message_annotations(frame, REFERENCES);
+}
+
+static bool
+is_listed(const kafka_finding *finding, const kafka_annotation *list)
+{
+    while (list && list->finding != finding)
+        list = list->next;
+    return list != NULL;
+}
+
+/* NULL if there is no room or no use for it. */
+static kafka_annotation *
+add_to_list(const kafka_finding *finding, kafka_moment when, unsigned ordinal)
+{
+    if (kafka_annotations_are_unused || kafka_is_removed_frame(when.frame, when.repeat) ||
+        (kafka_is_only_pass && kafka_is_in_trial()))
+        return NULL;
+    if (kafka_is_only_pass && annotated_at != kafka_now.frame)
+        kafka_release_owned(&annotated);
+    annotated_at = kafka_now.frame;
+
+    kafka_annotation *earlier = (kafka_annotation *)kafka_message_annotations(when.frame, ordinal);
+    if (earlier && (earlier->number == MAX_ANNOTATIONS || (ordinal >= REFERENCES && is_listed(finding, earlier))))
+        return NULL;
+
+    kafka_annotation *added = wmem_new(kafka_text_scope(), kafka_annotation);
+    *added = (kafka_annotation){
+        .next = earlier, .finding = finding, .repeat = when.repeat, .number = earlier ? earlier->number + 1 : 1
+    };
+    return *list_in(kafka_table_get(&annotations, annotation_key(when.frame, ordinal)), ordinal) = added;
+}
+
+/* NULL if the occurrence gets none with a text. A finding about the whole capture is not about any frame. */
+static kafka_annotation *
+add_annotation(const kafka_occurrence *occurrence, const kafka_finding *finding)
+{
+    kafka_placement placement = occurrence->cause->placement;
+
+    if (placement == KAFKA_ELSEWHERE) {
+        if (occurrence->connection.id != 0)
+            add_to_list(finding, occurrence->when, REFERENCES);
+        return NULL;
+    }
+
+    kafka_annotation *added =
+        add_to_list(finding, occurrence->when, placement == KAFKA_ON_FRAME ? WHOLE_FRAME : occurrence->ordinal);
+    if (!added)
+        return NULL;
+    added->value = occurrence->value;
+    added->at = occurrence->at;
+
+    kafka_annotation *reference =
+        placement == KAFKA_ON_FRAME ? NULL : add_to_list(finding, occurrence->when, REFERENCES);
+    if (reference)
+        reference->is_in_message = true;
+    return added;
+}
+
+void
+kafka_refer_examples(const kafka_finding *finding)
+{
+    for (unsigned i = 0; i < finding->frame_count && finding->stream_count > 0; i++)
+        if (!is_listed(finding->reported, kafka_frame_annotations(finding->frames[i].frame)))
+            add_to_list(finding->reported, finding->frames[i], REFERENCES);
+}
+
+/* --------------------------------------------------------------------------------------------------------- findings */
+
+static kafka_key
+finding_key(const kafka_cause *cause, const kafka_subject *subject, void *(*look_up)(kafka_table *, kafka_key))
+{
+    return (kafka_key){
+        look_up(&key_parts, (kafka_key){ subject->client, subject->broker, 0 }),
+        look_up(&key_parts, (kafka_key){ subject->topic, subject->group, (intptr_t)subject->variant }),
+        (intptr_t)cause,
+    };
+}
+
+/* NULL if there is none yet. A trial must get each entry from its table, which saves it. */
+static kafka_finding *
+find_finding(const kafka_occurrence *occurrence)
+{
+    const kafka_subject *subject = &occurrence->subject;
+
+    if (kafka_is_in_trial() || searched.cause != occurrence->cause ||
+        memcmp(&searched.subject, subject, sizeof *subject) != 0) {
+        searched.cause = kafka_is_in_trial() ? NULL : occurrence->cause;
+        searched.subject = *subject;
+        searched.finding = kafka_table_find(&findings, finding_key(occurrence->cause, subject, kafka_table_find));
+    }
+    return searched.finding;
+}
+
+static kafka_finding *
+finding_of(const kafka_occurrence *occurrence)
+{
+    const kafka_cause *cause = occurrence->cause;
+    kafka_subject subject = occurrence->subject;
+    kafka_finding *finding = find_finding(occurrence);
+
+    if (finding)
+        return finding;
+    searched.cause = NULL;
+    if (++*(uint64_t *)kafka_table_get(&subjects, (kafka_key){ .first = cause }) > MAX_OF_CAUSE &&
+        (subject.client || subject.broker || subject.topic || subject.group))
+        subject = (kafka_subject){ .variant = &subjects };
+    finding = kafka_table_get(&findings, finding_key(cause, &subject, kafka_table_get));
+    if (!finding->cause) {
+        finding->cause = cause;
+        finding->number = findings.count - 1;
+        finding->subject = subject;
+        finding->first = finding->last = occurrence->when;
+    }
+    return finding;
+}
+
+unsigned
+kafka_finding_count(void)
+{
+    return findings.count;
+}
+
+bool
+kafka_has_too_many_findings(void)
+{
+    return kafka_table_find(&key_parts, (kafka_key){ .number = (intptr_t)&subjects }) != NULL;
+}
+
+/* If there is no room, `replaces_last` makes some. */
+static void
+add_frame(kafka_finding *finding, kafka_moment when, bool replaces_last)
+{
+    unsigned at = finding->frame_count;
+
+    for (unsigned i = 0; i < finding->frame_count; i++) {
+        const kafka_moment *known = &finding->frames[i];
+        if (known->frame == when.frame && known->repeat == when.repeat)
+            return;
+        if (kafka_is_removed_frame(known->frame, known->repeat))
+            at = i;
+    }
+    if (at < KAFKA_FINDING_FRAMES || replaces_last)
+        finding->frames[MIN(at, KAFKA_FINDING_FRAMES - 1)] = when;
+    finding->frame_count += at == finding->frame_count && at < KAFKA_FINDING_FRAMES;
+}
+
+static void
+add_stream(kafka_finding *finding, uint32_t stream, bool replaces_last)
+{
+    for (unsigned i = 0; i < finding->stream_count; i++)
+        if (finding->streams[i] == stream)
+            return;
+    if (finding->stream_count < KAFKA_FINDING_STREAMS)
+        finding->streams[finding->stream_count++] = stream;
+    else if (replaces_last)
+        finding->streams[KAFKA_FINDING_STREAMS - 1] = stream;
+}
+
+static void
+add_example(kafka_finding *finding, kafka_connection_ref connection, kafka_moment when, bool replaces_last)
+{
+    if (when.frame != 0)
+        add_frame(finding, when, replaces_last);
+    if (connection.id == 0)
+        return;
+    if (!finding->first_broker)
+        finding->first_broker = connection.broker;
+    finding->has_several_brokers |= connection.broker != finding->first_broker;
+    finding->has_other_streams |= finding->stream_count == KAFKA_FINDING_STREAMS;
+    finding->has_incomplete |= connection.has_incomplete;
+    add_stream(finding, connection.stream, replaces_last);
+}
+
+static kafka_severity
+severity_of(const kafka_occurrence *occurrence)
+{
+    if (occurrence->has_severity)
+        return occurrence->severity;
+    return occurrence->cause->is_by_outcome ? KAFKA_NOTE : occurrence->cause->severity;
+}
+
+static kafka_severity
+severity_by_count(const kafka_finding *finding)
+{
+    return finding->cause->min_repeats > 0 && finding->count >= finding->cause->min_repeats ? KAFKA_WARNING
+                                                                                            : KAFKA_NOTE;
+}
+
+static bool
+outweighs(const kafka_occurrence *occurrence, const kafka_finding *finding)
+{
+    if (!finding || finding->count == 0)
+        return true;
+    if (MAX(severity_of(occurrence), severity_by_count(finding)) != finding->severity)
+        return severity_of(occurrence) > finding->severity;
+    return occurrence->weight > finding->weight;
+}
+
+bool
+kafka_would_represent(const kafka_occurrence *occurrence)
+{
+    return outweighs(occurrence, find_finding(occurrence));
+}
+
+void
+kafka_add_evidence(kafka_occurrence *occurrence, const char *format, ...)
+{
+    va_list arguments;
+
+    occurrence->evidence = occurrence->marked_evidence = NULL; /* an earlier report has taken them over */
+    if (!kafka_would_represent(occurrence))
+        return;
+    va_start(arguments, format);
+    occurrence->marked_evidence = kafka_mark_arguments(kafka_text_scope(), format, arguments);
+    va_end(arguments);
+    va_start(arguments, format);
+    occurrence->evidence = kafka_format(kafka_text_scope(), format, arguments);
+    va_end(arguments);
+}
+
+void
+kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
+{
+    kafka_finding *finding = finding_of(occurrence);
+    kafka_annotation *annotation = add_annotation(occurrence, finding);
+    bool represents = outweighs(occurrence, finding);
+
+    finding->count = occurrence->total > 0 ? MAX(finding->count, occurrence->total) : finding->count + 1;
+    finding->severity = MAX(finding->severity, severity_by_count(finding));
+    if (occurrence->since.frame != 0) {
+        finding->has_other_streams |=
+            occurrence->first_connection.id != occurrence->connection.id && occurrence->total > 2;
+        if (occurrence->since.frame < finding->first.frame)
+            finding->first = occurrence->since;
+        add_example(finding, occurrence->first_connection, occurrence->since, false);
+    }
+    if (occurrence->when.frame < finding->first.frame)
+        finding->first = occurrence->when;
+    if (occurrence->when.frame > finding->last.frame)
+        finding->last = occurrence->when;
+    add_example(finding, occurrence->connection, occurrence->when, represents);
+    for (unsigned i = 0; represents && i < occurrence->example_count; i++)
+        add_example(finding, occurrence->examples[i].connection, occurrence->examples[i].when, false);
+    if (occurrence->settled.ns > finding->settled.ns)
+        finding->settled = occurrence->settled;
+    if (!represents) { /* it has joined the finding of a cause with too many subjects */
+        wmem_free(kafka_text_scope(), occurrence->evidence);
+        wmem_free(kafka_text_scope(), occurrence->marked_evidence);
+    }
+    if (annotation && occurrence->expert_text) {
+        annotation->text = wmem_strdup(kafka_text_scope(), occurrence->expert_text);
+        annotation = NULL;
+    }
+    if (!annotation && !represents)
+        return;
+
+    va_list arguments;
+    va_start(arguments, format);
+    char *text = kafka_format(kafka_text_scope(), format, arguments);
+    va_end(arguments);
+    if (annotation)
+        annotation->text = represents ? wmem_strdup(kafka_text_scope(), text) : text;
+    if (!represents)
+        return;
+    replace_text(&finding->summary, text);
+    replace_text(&finding->evidence, occurrence->evidence);
+    replace_text(&finding->marked_evidence, occurrence->marked_evidence);
+    finding->weight = occurrence->weight;
+    finding->described = occurrence->since.frame != 0 ? occurrence->since : occurrence->when;
+    finding->severity = MAX(severity_of(occurrence), severity_by_count(finding));
+    finding->advice = occurrence->advice ? occurrence->advice : occurrence->cause->advice;
+    finding->error_name = occurrence->error_name;
+    finding->harm = occurrence->episode;
+}
+
+const kafka_finding *
+kafka_first_finding(void)
+{
+    return kafka_table_first(&findings);
+}

@@ -1,0 +1,108 @@
+/* node_clients.c
+ * The clients that are parts of a broker or controller
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "node_clients.h"
+
+#include <wsutil/strtoi.h>
+
+#include "diagnosis/model/quorum.h"
+#include "messages.h"
+
+typedef enum {
+    NO_PART,
+    BROKER_ITSELF,
+    REPLICA_FETCHER,
+    RAFT_CLIENT
+} node_part;
+
+static kafka_table nodes = KAFKA_TABLE_OF(kafka_sending_node, "nodes", .lifetime = KAFKA_LASTING);
+static kafka_table clients = KAFKA_TABLE_OF(const kafka_sending_node *, "clients", .lifetime = KAFKA_LASTING);
+
+static node_part
+sender_of(const kafka_message_summary *request)
+{
+    switch (request->exchange->api_key) {
+    case KAFKA_API_FETCH:
+        if (!request->exchange->is_of_follower)
+            return NO_PART;
+        return kafka_is_of_quorum(request) ? RAFT_CLIENT : REPLICA_FETCHER;
+    case KAFKA_API_VOTE:
+    case KAFKA_API_BEGIN_QUORUM_EPOCH:
+    case KAFKA_API_END_QUORUM_EPOCH:
+        return RAFT_CLIENT;
+    case KAFKA_API_BROKER_HEARTBEAT:
+    case KAFKA_API_BROKER_REGISTRATION:
+    case KAFKA_API_ALTER_PARTITION:
+    case KAFKA_API_ALLOCATE_PRODUCER_IDS:
+    case KAFKA_API_ENVELOPE:
+    case KAFKA_API_CONTROLLED_SHUTDOWN:
+    case KAFKA_API_LEADER_AND_ISR:
+    case KAFKA_API_UPDATE_METADATA:
+        return BROKER_ITSELF;
+    default:
+        return NO_PART;
+    }
+}
+
+/* Where the request has no field for it, Kafka's client IDs are "3" and "raft-client-3". Negative: unknown. */
+static int64_t
+node_id_of(const kafka_message_summary *request, const char *client_id)
+{
+    int32_t id;
+
+    if (request->exchange->api_key == KAFKA_API_FETCH)
+        return kafka_number_in(request, KAFKA_FETCHING_REPLICA_ID, KAFKA_ABSENT);
+    if (request->exchange->api_key == KAFKA_API_BROKER_HEARTBEAT)
+        return kafka_number_in(request, KAFKA_BROKER_ID, KAFKA_ABSENT);
+    if (g_str_has_prefix(client_id, "raft-client-"))
+        client_id += strlen("raft-client-");
+    return ws_strtoi32(client_id, NULL, &id) ? id : KAFKA_ABSENT;
+}
+
+static void
+set_label(kafka_client *client, const char *kind, int32_t id)
+{
+    client->label = wmem_strdup_printf(wmem_file_scope(), "%s %d (%s)", kind, id, client->host);
+}
+
+void
+kafka_recognize_node(const kafka_connection *connection, const kafka_message_summary *request)
+{
+    node_part part = request->is_malformed ? NO_PART : sender_of(request);
+
+    if (part == NO_PART || !connection->client->id || kafka_node_of_client(connection->client))
+        return;
+
+    int64_t id = node_id_of(request, connection->client->id);
+    if (id < 0 || id > INT32_MAX)
+        return;
+
+    kafka_client *client = kafka_client_of(connection->client->host, connection->client->id);
+    kafka_sending_node *node = kafka_table_get(&nodes, (kafka_key){ client->host, NULL, id });
+    *(const kafka_sending_node **)kafka_table_get(&clients, (kafka_key){ .first = client }) = node;
+    node->id = (int32_t)id;
+    node->is_broker |= part != RAFT_CLIENT;
+    if (part == RAFT_CLIENT)
+        node->raft_client = client;
+    else
+        set_label(client, part == REPLICA_FETCHER ? "the replica fetcher of broker" : "Broker", node->id);
+    if (node->raft_client)
+        set_label(node->raft_client, kafka_kind_of_node(node), node->id);
+}
+
+const kafka_sending_node *
+kafka_node_of_client(const kafka_client *client)
+{
+    const kafka_sending_node *const *node = kafka_table_find(&clients, (kafka_key){ .first = client });
+
+    return node ? *node : NULL;
+}
+
+const char *
+kafka_kind_of_node(const kafka_sending_node *node)
+{
+    return node->is_broker ? "Broker" : "Node";
+}

@@ -1,0 +1,268 @@
+/* connecting.c
+ * Connections that never get as far as a response
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "connecting.h"
+
+#include "diagnosis/model/handshakes.h"
+#include "diagnosis/model/host_names.h"
+#include "goals.h"
+
+#define MAX_REJECTION (5 * KAFKA_SECOND)  /* from the SYN to a close that rejects the client */
+#define MIN_FAILING   (2 * KAFKA_SECOND)  /* with an endpoint that has never served anybody */
+#define MAX_RESTART   KAFKA_MINUTE        /* of one broker of several, while the others serve its clients */
+#define MIN_TURNS     4                   /* in which the broker sends application data: more than a handshake has */
+#define MAX_REDIAL    (10 * KAFKA_SECOND) /* from the loss of a connection to the SYN that is to replace it */
+
+static const char refused[] = "is a SYN that is refused", ignored[] = "is a SYN that gets no answer";
+
+typedef struct {
+    unsigned turns;
+    bool has_client_spoken, is_served, has_follower;
+} connection_state;
+
+/* The last time that a client lost a working connection to an endpoint. */
+typedef struct loss {
+    const struct loss *next; /* of the same host and endpoint */
+    const kafka_client *client;
+    int64_t when;
+} loss;
+
+/* The first and the last time that a connection to an endpoint has begun to work. */
+typedef struct {
+    kafka_sighting first, last;
+} service;
+
+static void look_for_fallback(void *entry);
+
+static kafka_table dead_ends = KAFKA_TABLE_OF(kafka_goal, "failed endpoints", .conclude = look_for_fallback);
+static kafka_table losses = KAFKA_TABLE_OF(loss, "clients", .lifetime = KAFKA_LASTING);
+static kafka_table first_losses = KAFKA_TABLE_OF(const loss *, "hosts", .lifetime = KAFKA_LASTING);
+static kafka_table endpoints = KAFKA_TABLE_OF(service, "endpoints", .lifetime = KAFKA_LASTING);
+static kafka_table families = KAFKA_TABLE_OF(bool, "ports", .lifetime = KAFKA_LASTING); /* with a port that serves */
+static kafka_table lone_brokers = KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING);
+
+/* A SYN has no client ID, so these are the goals of a host. */
+static kafka_goal
+goal_of(const kafka_connection *connection)
+{
+    return (kafka_goal){ KAFKA_CONNECT, kafka_client_of(connection->client->host, NULL), connection->broker, 0,
+                         KAFKA_GOAL_DIALING };
+}
+
+static kafka_key
+family_key(const kafka_broker *endpoint, bool is_other)
+{
+    return (kafka_key){ .number = 2 * endpoint->port + ((strchr(endpoint->host, ':') != NULL) != is_other) };
+}
+
+static void
+note_service(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+
+    ((connection_state *)event->state)->is_served = true;
+
+    service *known = kafka_table_get(&endpoints, (kafka_key){ .first = connection->broker });
+    known->last = kafka_sighting_of(connection, event->now);
+    if (known->first.when.frame == 0)
+        known->first = known->last;
+    kafka_table_add(&families, family_key(connection->broker, false));
+    kafka_succeed_at(goal_of(connection), event->now);
+}
+
+/* Without Metadata, a broker that has followers or refers clients elsewhere is not alone. */
+bool
+kafka_is_only_known_broker(const kafka_broker *endpoint)
+{
+    const bool *is_alone = kafka_table_find(&lone_brokers, (kafka_key){ .first = endpoint });
+
+    if (is_alone)
+        return *is_alone;
+    for (const service *at = kafka_table_first(&endpoints); at; at = kafka_table_next(at)) {
+        const kafka_broker *other = kafka_key_of(at)->first;
+        if (other != endpoint && !(other->liveness && other->liveness->is_controller))
+            return false;
+    }
+    return !endpoint->liveness || endpoint->liveness->referrals == 0;
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    const kafka_broker_row *brokers = event->message->brokers;
+    connection_state *state = event->state;
+
+    if (!state->is_served)
+        note_service(event);
+    if (event->message->exchange->is_of_follower && !state->has_follower) {
+        state->has_follower = true;
+        kafka_table_add(&lone_brokers, (kafka_key){ .first = event->connection->broker });
+    }
+    if (brokers && event->message->exchange->api_key == KAFKA_API_METADATA && !event->message->is_partial) {
+        bool *is_alone = kafka_table_find(&lone_brokers, (kafka_key){ .first = event->connection->broker });
+        if (!is_alone || brokers->next)
+            *(bool *)kafka_table_get(&lone_brokers, (kafka_key){ .first = event->connection->broker }) = !brokers->next;
+    }
+}
+
+/* Inside TLS, a dialog is all that shows progress. */
+static void
+on_segment(const kafka_event *event)
+{
+    connection_state *state = event->state;
+    const kafka_connection *connection = event->connection;
+
+    if (event->new_bytes == 0 || connection->messages > 0 || connection->tls.begins_with_size ||
+        connection->tls.broker.alert.frame != 0)
+        return;
+    if (!event->is_from_client && state->is_served && kafka_is_tls_alert(event->segment))
+        kafka_table_add(&lone_brokers, (kafka_key){ .first = connection->broker }); /* it may have handed over */
+    state->turns += !event->is_from_client && state->has_client_spoken;
+    state->has_client_spoken = event->is_from_client;
+    if (event->is_from_client || state->turns < (connection->tls.has_client_hello ? MIN_TURNS : 1) ||
+        !connection->tls.is_used)
+        return;
+    if (!state->is_served)
+        note_service(event);
+    kafka_keep_busy(connection->client, event->now);
+}
+
+/* NULL if the connection has not failed, such as that of a health check. */
+static const char *
+how_it_failed(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+
+    if (connection->opened.frame == 0 || connection->responses > 0 ||
+        ((const connection_state *)event->state)->is_served)
+        return NULL;
+    if (!connection->is_established && connection->closed_by == KAFKA_BROKER)
+        return refused;
+    if (!connection->is_established)
+        return event->now.ns - connection->opened.ns >= KAFKA_MIN_SYN_WAIT ? ignored : NULL;
+
+    kafka_handshake_end end = kafka_end_of_handshake(connection);
+    if (end == KAFKA_HANDSHAKE_REJECTED)
+        return "opens a connection whose TLS handshake the client aborts";
+    if (end == KAFKA_HANDSHAKE_REFUSED || (connection->tls.begins_with_size && connection->tls.broker.alert.frame != 0))
+        return "opens a connection that the broker answers with a TLS alert";
+    if (end == KAFKA_HANDSHAKE_SUCCEEDED || connection->tls.is_left)
+        return NULL;
+    if (connection->closed_by == KAFKA_BROKER && connection->requests == 0 && connection->last_gap == 0 &&
+        connection->closed.ns - connection->opened.ns <= MAX_REJECTION)
+        return "opens a connection that the broker closes without a response";
+    return NULL;
+}
+
+/* The broker has closed the connection, or left a request unanswered. */
+static void
+note_loss(const kafka_connection *connection)
+{
+    const kafka_client *client = connection->client;
+    bool is_closed = connection->closed_by != KAFKA_NOBODY;
+
+    if (!client->id || (connection->closed_by != KAFKA_BROKER && !kafka_unanswered_request(connection)))
+        return;
+
+    loss *known = kafka_table_get(&losses, (kafka_key){ client, connection->broker, 0 });
+    if (!known->client) {
+        const loss **first = kafka_table_get(&first_losses, (kafka_key){ client->host, connection->broker, 0 });
+        *known = (loss){ .next = *first, .client = client };
+        *first = known;
+    }
+    known->when = MAX(known->when, is_closed ? connection->closed.ns : connection->last_seen.ns);
+}
+
+void
+kafka_add_cut_off_clients(const kafka_episode *episode, GPtrArray *clients)
+{
+    if (episode->last.detail != refused && episode->last.detail != ignored)
+        return;
+
+    const loss *const *first =
+        kafka_table_find(&first_losses, (kafka_key){ episode->goal.client->host, episode->goal.object, 0 });
+    int start = (int)clients->len;
+    for (const loss *at = first ? *first : NULL; at; at = at->next)
+        if (at->when >= episode->began.ns - MAX_REDIAL && at->when <= episode->ended.ns)
+            g_ptr_array_insert(clients, start, (void *)at->client);
+}
+
+static void
+on_end(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    const kafka_broker *broker = connection->broker;
+    kafka_failure failure = kafka_failure_of(event, NULL, KAFKA_UNREACHABLE);
+
+    if (connection->responses > 0)
+        note_loss(connection);
+    failure.detail = how_it_failed(event);
+    if (!failure.detail)
+        return;
+
+    bool has_served = kafka_table_find(&endpoints, (kafka_key){ .first = broker }) != NULL;
+    bool has_other_family = kafka_table_find(&families, family_key(broker, true)) != NULL;
+    failure.since = failure.when = connection->opened;
+    if (!connection->is_established && connection->closed_by == KAFKA_NOBODY)
+        failure.when.ns = connection->last_seen.ns;
+    failure.patience = !has_served                          ? MIN_FAILING
+                       : kafka_is_only_known_broker(broker) ? KAFKA_RETRY_PATIENCE
+                                                            : MAX_RESTART;
+    failure.is_optional = true; /* a client that works has other brokers, or another address of this name */
+    failure.if_busy = has_served || broker->is_advertised || has_other_family ? KAFKA_NOTE : KAFKA_WARNING;
+    /* The client has another address in the other IP version, so its progress there cannot be linked to this one. */
+    failure.has_alternative = failure.has_ceiling =
+        has_other_family && !has_served && !broker->is_advertised && !connection->is_established;
+    failure.ceiling = KAFKA_WARNING;
+    if (connection->tls.client.alert.frame != 0 || connection->tls.broker.alert.frame != 0) { /* no restart does that */
+        failure.patience = MIN_FAILING;
+        failure.is_optional = false;
+    }
+    kafka_fail_at(goal_of(connection), &failure);
+    if (!has_served && !connection->is_established)
+        *(kafka_goal *)kafka_table_get(&dead_ends, kafka_key_of_goal(goal_of(connection))) = goal_of(connection);
+}
+
+kafka_sighting
+kafka_fallback_from(const kafka_broker *endpoint, uint32_t frame)
+{
+    const kafka_broker *name = kafka_name_of_address(kafka_find_broker(endpoint->host, endpoint->port));
+    const kafka_broker *other = name != endpoint ? name->alias : NULL;
+    const service *known = other && family_key(other, true).number == family_key(endpoint, false).number
+                               ? kafka_table_find(&endpoints, (kafka_key){ .first = other })
+                               : NULL;
+
+    if (!known || known->last.when.frame < frame)
+        return (kafka_sighting){ 0 };
+    return known->first.when.frame > frame ? known->first : known->last;
+}
+
+/* A SYN without an answer has no end on the wire, so the fallback may precede the setback. */
+static void
+look_for_fallback(void *entry)
+{
+    const kafka_goal *goal = entry;
+    const kafka_episode *episode = kafka_open_episode(*goal);
+    kafka_moment served = episode ? kafka_fallback_from(goal->object, episode->began.frame).when : (kafka_moment){ 0 };
+
+    if (served.frame != 0)
+        kafka_succeed_at(*goal, served);
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    kafka_table_conclude(&dead_ends);
+}
+
+const kafka_analyzer kafka_connecting_analyzer = {
+    .state_size = sizeof(connection_state),
+    .is_no_explanation = true,
+    .on_response = on_response,
+    .on_segment = on_segment,
+    .on_end = on_end,
+    .on_capture_end = on_capture_end,
+};

@@ -1,0 +1,163 @@
+/* ledger.h
+ * The ledger: how far each partition was written, fetched and committed, and by whom
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_DIAGNOSIS_HARM_LEDGER_H
+#define KAFKA_DIAGNOSIS_HARM_LEDGER_H
+
+#include "diagnosis/model/liveness.h"
+#include "goals.h"
+
+/*
+ * The ledger shows harm where every request succeeds, or none is made. It needs only batch headers. A "reader" is a
+ * group, or a client whose group is unknown. All types are table entries: a reader owns its subscriptions, and each of
+ * those owns its readings. Times are zero, and offsets KAFKA_ABSENT, until they are known.
+ */
+
+/** The end of a partition, from acknowledgments and Fetch responses. It is kept once the capture has a reader. */
+typedef struct {
+    int64_t end;            /* consumers of either isolation level can read up to here */
+    kafka_sighting grown;   /* the response that has last raised it */
+    int64_t confirmed;      /* when a response has last shown it */
+    int64_t read_by_others; /* when a client of no known group has last received records */
+} kafka_log;
+
+typedef struct {
+    const char *group; /* NULL: it is a client */
+    const kafka_cluster *cluster;
+    int64_t progress;       /* the last one in any partition */
+    int64_t blind;          /* the capture may lack some of its messages until then */
+    int64_t longest_wait;   /* from a delivery to its commit, in any partition */
+    uint32_t cut_commit;    /* the last frame with a commit that is not fully captured */
+    int64_t nameless_fetch; /* its last Fetch of a topic whose name is unknown */
+    bool has_fetched, has_committed, has_rack;
+    bool is_adopted; /* see kafka_adopt_fetches() */
+
+    /* See members.h and stalls.h */
+    kafka_sighting heartbeat; /* the last accepted one of any member */
+    uint32_t assigned_in;     /* the frame with the leader's assignment for all members, if it is current; else 0 */
+    int64_t changed;          /* when the partitions of any member may last have changed */
+    int32_t generation;       /* of the classic protocol; else 0 */
+    bool is_ambiguous;        /* a member shares its address and client ID with another group */
+    int64_t checked, longest_stall;
+} kafka_account;
+
+/** A topic that a reader fetches, commits or was assigned. */
+typedef struct {
+    kafka_account *account;
+    const kafka_topic *topic;
+    int64_t used;         /* the last time */
+    uint32_t assigned_in; /* equals that of the account if its assignment has this topic */
+    bool has_committed;
+} kafka_subscription;
+
+typedef struct {
+    kafka_moment when;
+    int64_t lag, end;
+} kafka_lag_sample;
+
+/** The lag of the fetched or the committed offset over time: see pace.c. */
+typedef struct {
+    kafka_lag_sample first, last; /* of the samples that have risen in a row */
+    kafka_lag_sample target;      /* the reader has yet to reach its `end` */
+    kafka_lag_sample onset;       /* from which it has fallen behind; zero: it keeps up */
+    unsigned rises, steps;        /* since `first`, and since `target` */
+    const kafka_client *client;   /* of its episode; NULL: it has none */
+} kafka_pace;
+
+/** What a reader has done with a partition. */
+typedef struct {
+    const kafka_subscription *subscription;
+    int32_t partition;
+    int64_t fetched;       /* the offset after the last delivery, or in the last Fetch request */
+    int64_t delivered;     /* the offset after the last record that its application is to process */
+    int64_t committed;     /* accepted by the coordinator */
+    int64_t committing;    /* in the last request */
+    int64_t limit;         /* the end of the partition according to its own last Fetch response */
+    bool is_held;          /* `limit` is the start of an open transaction */
+    bool is_redirected;    /* that response has an error, or names another replica to read from */
+    bool is_new_commit;    /* the last accepted commit was no repetition */
+    kafka_sighting source; /* its last Fetch request or response */
+    kafka_moment progress; /* when `fetched` or `committed` has last advanced */
+
+    /* The first span of deliveries that is not committed yet. Its records arrived between the two times. */
+    struct {
+        int64_t end, from, until;
+    } due;
+    int64_t last_delivery, last_commit;
+    unsigned waits;        /* commits that have followed a delivery */
+    uint32_t committed_in; /* the frame of the last accepted commit */
+
+    /* An episode of refetching.c that ends with a commit beyond `offset` */
+    struct {
+        kafka_goal goal; /* its client is NULL if there is none */
+        int64_t offset;
+    } loop;
+
+    /* See members.h, stalls.h and pace.h */
+    const char *member;
+    int64_t claimed, owned_since;
+    uint32_t assigned_in;
+    int64_t first_end; /* of the partition, if the reader has never shown its position */
+    int64_t waiting;   /* since when records are known to wait */
+    struct {
+        const kafka_client *client; /* NULL: none is open */
+        int64_t since, until;
+        kafka_habit habit;
+    } stall;
+    unsigned cuts; /* Fetch responses that were cut off since the last progress */
+    int64_t first_cut;
+    kafka_pace fetching, committing_pace;
+} kafka_reading;
+
+/** The reader that a client's fetches belong to. */
+kafka_account *kafka_account_of_client(const kafka_connection *connection);
+
+/** If `group` is NULL, the client is a reader by itself. */
+kafka_account *kafka_account_of_group(const kafka_connection *connection, const char *group);
+
+/** A Fetch names no group. Credits this one with what a client has fetched before its first captured heartbeat. */
+void kafka_adopt_fetches(const kafka_client *client, kafka_account *account);
+
+/** The first reader of the capture; kafka_table_next() finds the others. */
+kafka_account *kafka_first_account(void);
+
+/** These two are created if necessary. */
+kafka_subscription *kafka_subscription_of(kafka_account *account, const kafka_topic *topic);
+kafka_reading *kafka_reading_of(const kafka_subscription *subscription, int32_t partition);
+
+/** These two begin an iteration with kafka_next_owned(). The key of a log has the partition as its `number`. */
+kafka_subscription *kafka_first_subscription(const kafka_account *account);
+const kafka_log *kafka_first_log(const kafka_cluster *cluster, const kafka_topic *topic);
+
+/** The same for the partitions of a subscription. */
+kafka_reading *kafka_first_reading(const kafka_subscription *subscription);
+
+/** NULL if the end of the partition is unknown. */
+const kafka_log *kafka_find_log(const kafka_cluster *cluster, const kafka_topic *topic, int32_t partition);
+
+/** The offset up to which a reader could read now. `log` may be NULL. */
+static inline int64_t
+kafka_end_for(const kafka_reading *reading, const kafka_log *log)
+{
+    return reading->is_held || !log ? reading->limit : MAX(reading->limit, log->end);
+}
+
+/** Applies a Produce response. */
+void kafka_book_writes(const kafka_event *event);
+
+/** Applies a partition of a consumer's Fetch request. True if its position has advanced. */
+bool kafka_book_fetch_request(const kafka_event *event, kafka_reading *reading, const kafka_partition_row *row);
+
+/** Applies a partition of a Fetch response. Returns its log if records were delivered, else NULL. */
+const kafka_log *kafka_book_delivery(const kafka_event *event, kafka_reading *reading, const kafka_partition_row *row);
+
+/** Applies an offset that the coordinator has accepted or reported. True if it has advanced. */
+bool kafka_book_commit(const kafka_event *event, kafka_reading *reading, int64_t offset);
+
+/** A setback for a reading, which is rated by how long it lasts and whether it ends. */
+kafka_failure kafka_failure_of_reading(const kafka_reading *reading, kafka_habit habit, kafka_sighting sighting);
+
+#endif

@@ -1,0 +1,32 @@
+/* quorum.h
+ * The epochs and leaders of the KRaft quorum (KIP-595)
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_DIAGNOSIS_MODEL_QUORUM_H
+#define KAFKA_DIAGNOSIS_MODEL_QUORUM_H
+
+#include "cluster/connections.h"
+
+/** It lasts as long as the capture. */
+typedef struct {
+    int32_t epoch; /* the newest one that has a leader */
+    int32_t leader;
+    int32_t former_leader;
+    unsigned elections;     /* epochs with a leader after the first one that was seen */
+    int32_t resigned_epoch; /* the newest one that its leader has ended itself, as it does when it shuts down */
+    bool follows_resignation;
+    bool has_voters; /* requests between voters were captured, so resignations would be too */
+} kafka_quorum;
+
+/** Is it a message that replicates the metadata log, or that begins or ends an epoch? */
+bool kafka_is_of_quorum(const kafka_message_summary *message);
+
+/** Applies such a message. */
+void kafka_update_quorum(const kafka_connection *connection, const kafka_message_summary *message);
+
+/** The quorum of a connection's cluster. Never NULL. */
+const kafka_quorum *kafka_quorum_of(const kafka_connection *connection);
+
+#endif

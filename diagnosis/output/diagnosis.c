@@ -1,0 +1,151 @@
+/* diagnosis.c
+ * The statistics kafka,diagnosis, kafka,findings, kafka,outcomes and kafka,clients
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "diagnosis.h"
+
+#include <stdio.h>
+
+#include <epan/packet.h>
+#include <epan/stat_tap_ui.h>
+#include <epan/tap.h>
+
+#include "client_table.h"
+#include "diagnosis/analysis.h"
+#include "diagnosis/harm/clients.h"
+#include "diagnosis/judge/judge.h"
+#include "json_lines.h"
+#include "page.h"
+#include "selection.h"
+#include "statistics/exchanges.h"
+#include "wireshark/passes.h"
+
+typedef struct listener {
+    void (*print)(const struct listener *self, const GPtrArray *findings);
+    uint32_t frames;
+    int64_t start, end;
+    bool has_printed;
+} listener;
+
+static GSList *listeners;
+
+static void
+print_findings(const listener *self _U_, const GPtrArray *findings)
+{
+    for (unsigned i = 0; i < findings->len; i++)
+        kafka_print_finding(findings->pdata[i], NULL);
+}
+
+static void
+print_outcomes(const listener *self _U_, const GPtrArray *findings)
+{
+    GPtrArray *entries = kafka_group_findings(findings);
+
+    kafka_print_outcomes(entries);
+    g_ptr_array_unref(entries);
+}
+
+static void
+print_page(const listener *self, const GPtrArray *findings)
+{
+    GPtrArray *entries = kafka_group_findings(findings);
+    char *page = kafka_format_page((kafka_capture_size){ self->frames, self->end - self->start }, entries);
+
+    fputs(page, stdout);
+    g_free(page);
+    g_ptr_array_unref(entries);
+}
+
+static void
+print_client_lines(const listener *self _U_, const GPtrArray *findings _U_)
+{
+    kafka_print_clients();
+}
+
+static void
+print_client_table(const listener *self _U_, const GPtrArray *findings _U_)
+{
+    char *table = kafka_format_clients();
+
+    fputs(table, stdout);
+    g_free(table);
+}
+
+static tap_packet_status
+count_frame(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped _U_, tap_flags_t flags _U_)
+{
+    listener *self = data;
+    int64_t now = kafka_clock_time(pinfo->num, &pinfo->abs_ts);
+
+    self->start = self->frames == 0 ? now : MIN(self->start, now);
+    self->end = self->frames == 0 ? now : MAX(self->end, now);
+    self->frames++;
+    return TAP_PACKET_REDRAW;
+}
+
+static void
+draw(void *data)
+{
+    listener *self = data;
+
+    if (self->has_printed && self->frames == 0)
+        return;
+    kafka_end_analysis();
+
+    GPtrArray *findings = kafka_judged_findings(kafka_is_only_pass ? UINT32_MAX : self->frames);
+    kafka_select_findings(findings);
+    kafka_check_selectors();
+    self->print(self, findings);
+    fflush(stdout);
+    g_ptr_array_unref(findings);
+    self->frames = 0;
+    self->has_printed = true;
+}
+
+/* tshark -M discards all state several times, so each part of the capture gets its own diagnosis. */
+static void
+end_file(void)
+{
+    for (GSList *at = listeners; at; at = at->next)
+        if (((listener *)at->data)->frames > 0)
+            draw(at->data);
+}
+
+static kafka_statistic_result
+start(const char *argument, void *data)
+{
+    listener *self = g_new(listener, 1);
+
+    *self = *(const listener *)data;
+    if (strcmp(argument, "kafka,clients,json") == 0)
+        self->print = print_client_lines;
+    else if (strchr(argument + strlen("kafka,"), ','))
+        kafka_refuse_statistic(argument, "it takes no filter, because its rules need whole connections");
+
+    GString *error = register_tap_listener("frame", self, NULL, TL_REQUIRES_NOTHING, NULL, count_frame, draw, NULL);
+    if (error)
+        kafka_refuse_statistic(argument, error->str);
+    kafka_require_findings();
+    kafka_counts_clients |= self->print != print_findings && self->print != print_outcomes;
+    listeners = g_slist_append(listeners, self);
+    return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
+}
+
+void
+kafka_register_diagnosis_statistics(void)
+{
+    static stat_tap_ui diagnosis = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,diagnosis", start, 0, NULL };
+    static stat_tap_ui findings = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,findings", start, 0, NULL };
+    static stat_tap_ui outcomes = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,outcomes", start, 0, NULL };
+    static stat_tap_ui clients = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,clients", start, 0, NULL };
+    static listener page = { .print = print_page }, json = { .print = print_findings },
+                    episodes = { .print = print_outcomes }, table = { .print = print_client_table };
+
+    register_stat_tap_ui(&diagnosis, &page);
+    register_stat_tap_ui(&findings, &json);
+    register_stat_tap_ui(&outcomes, &episodes);
+    register_stat_tap_ui(&clients, &table);
+    register_cleanup_routine(end_file);
+}

@@ -1,0 +1,298 @@
+/* follow.c
+ * Findings as they happen: -z kafka,follow and -z kafka,follow,json
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "follow.h"
+
+#include <stdio.h>
+
+#include <epan/packet.h>
+#include <epan/stat_tap_ui.h>
+#include <epan/tap.h>
+
+#include "diagnosis/model/liveness.h"
+#include "diagnosis/analysis.h"
+#include "diagnosis/core/analyzer.h"
+#include "diagnosis/judge/judge.h"
+#include "json_lines.h"
+#include "selection.h"
+#include "statistics/exchanges.h"
+
+/*
+ * Now and then, this judges the capture as if it ended, and prints what has changed since. That is a trial, so the
+ * final result is the same as without. Its cost grows with the state, and so does the interval.
+ */
+
+#define ENTRIES_PER_SECOND 2000                /* of the interval */
+#define ENTRIES_PER_FRAME  20                  /* so many frames pay for a trial that a new finding asks for */
+#define QUIET              KAFKA_MINUTE        /* without an occurrence, after which a finding has ended */
+#define HOLD               KAFKA_SECOND        /* for which a change must last before it is printed */
+#define MIN_RECOVERY       (10 * KAFKA_SECOND) /* the same after its harm has ended */
+#define UNEXPLAINED_HOLD   (10 * KAFKA_SECOND) /* harm precedes its cause: a broker is fenced after 9 s */
+#define MAX_LINES          5                   /* of one cause at a time, as text */
+
+/* The pointers of the subject are only compared. */
+typedef struct {
+    const kafka_cause *cause;
+    kafka_subject subject;
+} identity;
+
+/* A finding that has been printed, or is about to be. */
+typedef struct {
+    identity key;
+    kafka_finding copy; /* with its own summary, for when it is withdrawn */
+    unsigned round;
+    bool is_open; /* it was printed, and its end was not */
+    bool has_ended;
+    const char *pending; /* the event that is held back; NULL: none */
+    int64_t pending_since;
+} announcement;
+
+typedef struct {
+    bool is_json, is_at_end;
+    GHashTable *announced;
+    unsigned round, findings, lines;
+    const kafka_cause *last_cause;
+    uint64_t frames;  /* since the last round */
+    uint64_t entries; /* at that time */
+    int64_t last_round;
+} listener;
+
+static GSList *listeners;
+
+static unsigned
+hash_identity(const void *key)
+{
+    return wmem_strong_hash(key, sizeof(identity));
+}
+
+static gboolean
+equal_identities(const void *first, const void *second)
+{
+    const identity *a = first, *b = second;
+
+    return a->cause == b->cause && a->subject.client == b->subject.client && a->subject.broker == b->subject.broker &&
+           a->subject.topic == b->subject.topic && a->subject.group == b->subject.group &&
+           a->subject.variant == b->subject.variant;
+}
+
+static void
+free_announcement(void *data)
+{
+    g_free(((announcement *)data)->copy.summary);
+    g_free(data);
+}
+
+static void
+print_event(listener *self, const kafka_finding *finding, const char *event)
+{
+    const kafka_subject *subject = &finding->subject;
+
+    if (self->is_json) {
+        kafka_print_finding(finding, event);
+        return;
+    }
+    self->lines = self->last_cause == finding->cause ? self->lines + 1 : 1;
+    self->last_cause = finding->cause;
+    if (self->lines > MAX_LINES + 1)
+        return;
+
+    char *now = kafka_format_moment(kafka_now);
+    const char *who = subject->client ? subject->client->label : subject->broker ? subject->broker->label : NULL;
+    /* The harm has ended, whereas a broker may still be down. */
+    bool has_recovered = strcmp(event, "ended") == 0 && finding->harm && finding->harm->outcome == KAFKA_RECOVERED;
+    fprintf(stdout, "%s %s [%s] ", now ? now : "-", event, kafka_severity_name(finding->severity));
+    if (self->lines > MAX_LINES)
+        fprintf(stdout, "More of the same (%s)\n", finding->cause->name);
+    else
+        fprintf(stdout, "%s%s (%s%s%s)\n", finding->summary, has_recovered ? "; clients have recovered" : "",
+                finding->cause->name, who ? ", " : "", who ? who : "");
+    g_free(now);
+}
+
+/* The wire shows its beginning and its end exactly, so neither has to be held back. */
+static bool
+is_pause(const kafka_finding *finding)
+{
+    return finding->cause->id == KAFKA_CAUSE_BROKER_PAUSE && finding->subject.broker;
+}
+
+static bool
+has_ended(const listener *self, const kafka_finding *finding)
+{
+    int64_t quiet = kafka_now.ns - kafka_end_of(finding).ns;
+
+    if (is_pause(finding))
+        return finding->subject.broker->liveness->current.began.when.frame >= finding->last.frame &&
+               kafka_now.ns - finding->last.ns >= HOLD;
+    if (finding->cause->limits_verdict ||
+        (finding->harm && finding->harm->outcome == KAFKA_FAILED && finding->harm->gravity != KAFKA_LOSSY))
+        return false;
+    if (finding->harm && finding->harm->outcome == KAFKA_RECOVERED)
+        return quiet >= (self->is_at_end ? HOLD : MIN_RECOVERY);
+    return quiet >= QUIET;
+}
+
+/* Returns whether the same event has been due for long enough. NULL: none is due. */
+static bool
+has_lasted(const listener *self, announcement *known, const char *event)
+{
+    if (g_strcmp0(event, known->pending) != 0) {
+        known->pending = event;
+        known->pending_since = kafka_now.ns;
+    }
+
+    bool is_unexplained = !known->is_open && strcmp(known->key.cause->name, "no_progress") == 0;
+    return event &&
+           (self->is_at_end || kafka_now.ns - known->pending_since >= (is_unexplained ? UNEXPLAINED_HOLD : HOLD));
+}
+
+/* No later packet refutes it, and none may come: the client has given up. */
+static bool
+is_final(const kafka_finding *finding)
+{
+    return finding->severity == KAFKA_ERROR && finding->harm && finding->harm->gravity >= KAFKA_FATAL;
+}
+
+static void
+compare_finding(listener *self, const kafka_finding *finding)
+{
+    identity key = { finding->cause, finding->subject };
+    announcement *known = g_hash_table_lookup(self->announced, &key);
+    bool is_alarm = finding->severity != KAFKA_NOTE && !finding->symptom_of, is_over = has_ended(self, finding);
+    const char *event = NULL;
+
+    if (!known && !is_alarm)
+        return;
+    if (!known) {
+        known = g_new0(announcement, 1);
+        known->key = key;
+        g_hash_table_add(self->announced, known);
+    }
+    known->round = self->round;
+
+    bool has_recurred = !is_over || (is_pause(finding) && finding->count > known->copy.count);
+    if (!known->is_open && is_alarm && (!known->has_ended || has_recurred))
+        event = "began";
+    else if (known->is_open && finding->severity > known->copy.severity)
+        event = "worse";
+    else if (known->is_open && is_over)
+        event = "ended";
+    if (!has_lasted(self, known, event) && !(event && (is_final(finding) || is_pause(finding))))
+        return;
+    print_event(self, finding, event);
+    known->pending = NULL;
+    known->has_ended = strcmp(event, "ended") == 0;
+    known->is_open = !known->has_ended;
+    g_free(known->copy.summary);
+    known->copy = *finding;
+    known->copy.summary = g_strdup(finding->summary);
+    known->copy.evidence = known->copy.marked_evidence = NULL;
+    known->copy.advice = NULL;
+    known->copy.harm = NULL;
+    known->copy.symptom_of = NULL;
+}
+
+/* Later frames have shown that it was harmless, or that it has another cause. */
+static gboolean
+withdraw(void *key, void *value _U_, void *data)
+{
+    announcement *known = key;
+    listener *self = data;
+
+    if (known->round == self->round || (known->is_open && !has_lasted(self, known, "withdrawn")))
+        return false;
+    if (known->is_open)
+        print_event(self, &known->copy, "withdrawn");
+    return true;
+}
+
+static void
+print_changes(listener *self)
+{
+    GPtrArray *findings = kafka_judged_findings(UINT32_MAX);
+
+    kafka_select_findings(findings);
+    self->round++;
+    self->last_cause = NULL;
+    for (unsigned i = 0; i < findings->len; i++)
+        compare_finding(self, findings->pdata[i]);
+    g_hash_table_foreach_remove(self->announced, withdraw, self);
+    g_ptr_array_unref(findings);
+    fflush(stdout);
+}
+
+static tap_packet_status
+on_frame(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped _U_, tap_flags_t flags _U_)
+{
+    listener *self = data;
+    int64_t elapsed = kafka_now.ns - self->last_round;
+
+    self->frames++;
+    if (self->last_round == 0)
+        self->last_round = kafka_now.ns;
+    if (self->last_round == kafka_now.ns || pinfo->num != kafka_now.frame)
+        return TAP_PACKET_REDRAW;
+    if (elapsed < (int64_t)(1 + self->entries / ENTRIES_PER_SECOND) * KAFKA_SECOND &&
+        (self->findings == kafka_finding_count() || self->frames < self->entries / ENTRIES_PER_FRAME))
+        return TAP_PACKET_REDRAW;
+    kafka_undo_trial(); /* that of another listener */
+    self->findings = kafka_finding_count();
+    self->entries = kafka_entry_count();
+    self->frames = 0;
+    self->last_round = kafka_now.ns;
+    kafka_is_interim = true;
+    kafka_try_end_of_analysis();
+    kafka_is_interim = false;
+    print_changes(self);
+    kafka_undo_trial(); /* this may have been the last frame, and the final result is stricter */
+    return TAP_PACKET_REDRAW;
+}
+
+static void
+on_end(void *data)
+{
+    listener *self = data;
+
+    kafka_end_analysis();
+    self->is_at_end = true;
+    print_changes(self);
+    print_changes(self); /* the end of what was held back until now */
+    self->is_at_end = false;
+}
+
+static void
+end_file(void)
+{
+    for (GSList *at = listeners; at; at = at->next)
+        g_hash_table_remove_all(((listener *)at->data)->announced);
+}
+
+static kafka_statistic_result
+start(const char *argument, void *data _U_)
+{
+    listener *self = g_new0(listener, 1);
+
+    self->is_json = strcmp(argument, "kafka,follow,json") == 0;
+    self->announced = g_hash_table_new_full(hash_identity, equal_identities, free_announcement, NULL);
+    if (!self->is_json && strcmp(argument, "kafka,follow") != 0)
+        kafka_refuse_statistic(argument, "it takes no other argument than json");
+
+    GString *error = register_tap_listener("frame", self, NULL, TL_REQUIRES_NOTHING, NULL, on_frame, on_end, NULL);
+    if (error)
+        kafka_refuse_statistic(argument, error->str);
+    kafka_require_findings();
+    listeners = g_slist_append(listeners, self);
+    return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
+}
+
+void
+kafka_register_follow(void)
+{
+    static stat_tap_ui follow = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,follow", start, 0, NULL };
+
+    register_stat_tap_ui(&follow, NULL);
+    register_cleanup_routine(end_file);
+}

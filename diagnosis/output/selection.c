@@ -1,0 +1,316 @@
+/* selection.c
+ * -z kafka,select: which findings and clients are printed
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "selection.h"
+
+#include <stdio.h>
+
+#include <epan/stat_tap_ui.h>
+#include <epan/tap.h>
+
+#include "diagnosis/judge/matching.h"
+#include "diagnosis/rules/sampling.h"
+#include "diagnosis/causes/analyzers.h"
+#include "statistics/exchanges.h"
+#include "types/text.h"
+
+#define NAME "kafka,select"
+
+typedef enum {
+    CLIENT,
+    TOPIC,
+    GROUP,
+    BROKER,
+    IGNORE,
+    CAUSE,
+    KINDS
+} selector_kind;
+
+static const char *const kind_names[KINDS] = { "client", "topic", "group", "broker", "ignore", "cause" };
+
+typedef struct {
+    const char *given;
+    const char *name; /* escaped, like those of the cluster model */
+    bool has_matched;
+} selector;
+
+/* Symptoms do not count. */
+typedef struct {
+    unsigned count;
+    kafka_severity worst;
+} omissions;
+
+static GSList *selectors[KINDS];
+static omissions ignored_ones, unselected_ones;
+
+/* Is one of the names selected? Any may be NULL. Marks all selectors that match. */
+static bool
+matches(selector_kind kind, const char *const *names, unsigned count)
+{
+    bool found = false;
+
+    for (GSList *at = selectors[kind]; at; at = at->next) {
+        selector *one = at->data;
+        for (unsigned i = 0; i < count; i++)
+            if (g_strcmp0(names[i], one->name) == 0 || g_strcmp0(names[i], one->given) == 0)
+                found = one->has_matched = true;
+    }
+    return found;
+}
+
+static bool
+matches_name(selector_kind kind, const char *name)
+{
+    return matches(kind, &name, 1);
+}
+
+static bool
+matches_client(const kafka_client *client)
+{
+    return client && matches(CLIENT, (const char *[]){ client->id, client->host }, 2);
+}
+
+static bool
+matches_endpoint(const kafka_broker *broker)
+{
+    return broker && matches(BROKER, (const char *[]){ broker->label, broker->host }, 2);
+}
+
+/* A broker is known by its address, by the name that leads there, and by its node ID. */
+static bool
+matches_broker(const kafka_broker *broker)
+{
+    if (!broker)
+        return false;
+
+    const kafka_broker *others[] = { broker->is_shared ? NULL : broker->alias,
+                                     broker->node ? broker->node->advertised : NULL,
+                                     broker->node ? broker->node->address : NULL };
+    char node[sizeof "-2147483648"];
+    bool found = matches_endpoint(broker);
+    for (unsigned i = 0; i < array_length(others); i++)
+        found |= matches_endpoint(others[i]);
+    if (broker->node) {
+        snprintf(node, sizeof node, "%d", broker->node->id);
+        found |= matches_name(BROKER, node);
+    }
+    return found;
+}
+
+static bool
+is_about_selected(const kafka_finding *finding)
+{
+    const kafka_subject *subject = &finding->subject;
+    const char *group = subject->group ? subject->group : subject->client ? subject->client->group : NULL;
+    const kafka_broker *broker =
+        subject->broker || finding->has_several_brokers ? subject->broker : finding->first_broker;
+    const bool found[] = {
+        [CLIENT] = matches_client(subject->client),
+        [TOPIC] = matches_name(TOPIC, subject->topic ? subject->topic->name : NULL),
+        [GROUP] = matches_name(GROUP, group),
+        [BROKER] = matches_broker(broker),
+    };
+
+    /* What concerns the capture itself, such as dropped packets, limits every answer. */
+    if (finding->cause->limits_verdict || (!subject->client && !subject->topic && !subject->group && !subject->broker))
+        return true;
+    for (unsigned kind = 0; kind < array_length(found); kind++)
+        if (selectors[kind] && !found[kind])
+            return false;
+    return true;
+}
+
+static bool
+is_ignored(const kafka_finding *finding)
+{
+    return matches_name(IGNORE, finding->cause->name);
+}
+
+static bool
+has_selected_cause(const kafka_finding *finding)
+{
+    return !selectors[CAUSE] || matches_name(CAUSE, finding->cause->name);
+}
+
+bool
+kafka_is_client_selected(const kafka_client *client)
+{
+    return !selectors[CLIENT] || matches_client(client);
+}
+
+bool
+kafka_is_broker_selected(const kafka_broker *broker)
+{
+    return !selectors[BROKER] || matches_broker(broker);
+}
+
+bool
+kafka_are_names_selected(const kafka_client *client, const char *topic, const GPtrArray *groups)
+{
+    bool has_topic = !selectors[TOPIC] || matches_name(TOPIC, topic);
+    bool has_group = !selectors[GROUP] || matches(GROUP, (const char *const *)groups->pdata, groups->len);
+
+    return has_topic && has_group && kafka_is_client_selected(client);
+}
+
+void
+kafka_select_findings(GPtrArray *findings)
+{
+    unsigned kept = 0;
+
+    ignored_ones = unselected_ones = (omissions){ 0, KAFKA_NOTE };
+    for (unsigned first = 0, end = 0; first < findings->len; first = end) {
+        const kafka_finding *cause = findings->pdata[first];
+        bool is_selected = false;
+        for (; end < findings->len; end++) {
+            const kafka_finding *finding = findings->pdata[end];
+            if (end > first && !finding->symptom_of)
+                break;
+            is_selected |= is_about_selected(finding) && has_selected_cause(finding) && !is_ignored(finding);
+        }
+
+        if (is_ignored(cause) || !is_selected) {
+            omissions *left_out = is_ignored(cause) ? &ignored_ones : &unselected_ones;
+            left_out->count++;
+            left_out->worst = MAX(left_out->worst, cause->severity);
+        } else {
+            for (unsigned i = first; i < end; i++)
+                if (!is_ignored(findings->pdata[i]))
+                    findings->pdata[kept++] = findings->pdata[i];
+        }
+    }
+    g_ptr_array_set_size(findings, (int)kept);
+}
+
+static void
+append_omissions(GString *text, const omissions *left_out, const char *reason)
+{
+    if (left_out->count > 0)
+        g_string_append_printf(text, "%s %u %s finding%s (the worst: %s)",
+                               text->len > 0 ? ", and" : "Left out:", left_out->count, reason,
+                               KAFKA_PLURAL(left_out->count), kafka_severity_name(left_out->worst));
+}
+
+char *
+kafka_describe_left_out(void)
+{
+    GString *text = g_string_new(NULL);
+
+    append_omissions(text, &ignored_ones, "ignored");
+    append_omissions(text, &unselected_ones, "unselected");
+    g_string_append_c(text, '.');
+    return g_string_free(text, ignored_ones.count + unselected_ones.count == 0);
+}
+
+/* ------------------------------------------------------------------------------------------ what the capture holds */
+
+static bool
+is_open(selector_kind kind)
+{
+    for (GSList *at = selectors[kind]; at; at = at->next)
+        if (!((const selector *)at->data)->has_matched)
+            return true;
+    return false;
+}
+
+/* The cluster model keeps only the topics and groups that an analyzer has asked for. */
+static tap_packet_status
+add_message(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
+{
+    const kafka_message_summary *message = tapped;
+
+    for (const kafka_topic_row *row = is_open(TOPIC) ? message->topics : NULL; row; row = row->next)
+        matches_name(TOPIC, kafka_topic_label(pinfo->pool, row, KAFKA_LONGEST_TOPIC));
+    for (const kafka_field *field = is_open(GROUP) ? message->fields : NULL; field; field = field->next)
+        if (field->role == KAFKA_GROUP_ID || field->decided_role == KAFKA_GROUP_ID)
+            matches_name(GROUP, kafka_span_text(pinfo->pool, kafka_span_of(message, field)));
+    if (is_open(GROUP) && message->exchange)
+        matches_name(GROUP, kafka_parties_of(message->exchange)->group_id);
+    return TAP_PACKET_DONT_REDRAW;
+}
+
+void
+kafka_check_selectors(void)
+{
+    GString *missing = g_string_new(NULL);
+
+    for (const kafka_client *client = selectors[CLIENT] ? kafka_first_client() : NULL; client;
+         client = kafka_table_next(client))
+        matches_client(client);
+    for (const kafka_broker *broker = selectors[BROKER] ? kafka_first_broker() : NULL; broker;
+         broker = kafka_table_next(broker))
+        matches_broker(broker);
+    for (unsigned kind = 0; kind < IGNORE; kind++) {
+        for (GSList *at = selectors[kind]; at; at = at->next) {
+            const selector *one = at->data;
+            if (!one->has_matched)
+                g_string_append_printf(missing, "%s no %s \"%s\"", missing->len > 0 ? "," : "the capture has",
+                                       kind_names[kind], one->name);
+        }
+    }
+    if (missing->len > 0)
+        kafka_refuse_statistic(NAME, missing->str);
+    g_string_free(missing, true);
+}
+
+/* --------------------------------------------------------------------------------------------------------- listener */
+
+#define ADDRESS_OF(name) &kafka_##name##_analyzer,
+
+/* Refuses an unknown cause with a list of all causes, in which the command looks for the nearest one. */
+static void
+check_cause(const char *name)
+{
+    static const kafka_analyzer *const analyzers[] = { KAFKA_ANALYZERS(ADDRESS_OF) };
+    wmem_strbuf_t *reason = wmem_strbuf_new(wmem_epan_scope(), "");
+
+    wmem_strbuf_append_printf(reason, "there is no cause \"%s\"\nThe causes are:", name);
+    for (unsigned i = 0; i < array_length(analyzers); i++) {
+        for (kafka_cause *const *cause = analyzers[i]->causes; cause && *cause; cause++) {
+            if (strcmp((*cause)->name, name) == 0)
+                return;
+            wmem_strbuf_append_printf(reason, " %s", (*cause)->name);
+        }
+    }
+    kafka_refuse_statistic(NAME, wmem_strbuf_get_str(reason));
+}
+
+static kafka_statistic_result
+start(const char *argument, void *data _U_)
+{
+    static bool is_listening;
+    char **words = g_strsplit(argument[strlen(NAME)] == ',' ? argument + strlen(NAME ",") : "", "=", 2);
+    unsigned kind = 0;
+
+    while (kind < KINDS && g_strcmp0(words[0], kind_names[kind]) != 0)
+        kind++;
+    if (kind == KINDS || !words[1] || !*words[1])
+        kafka_refuse_statistic(argument, "expected client=, topic=, group=, broker=, ignore= or cause=, and a name");
+    else if (kind == IGNORE || kind == CAUSE)
+        check_cause(words[1]);
+    if (kind == CAUSE && g_strcmp0(words[1], "protocol_violation") == 0)
+        kafka_checks_all_records = true;
+
+    selector *one = g_new0(selector, 1);
+    one->given = g_strdup(words[1]);
+    one->name = kafka_span_label(NULL, kafka_span_from(one->given), KAFKA_LONGEST_NAME);
+    selectors[kind] = g_slist_append(selectors[kind], one);
+    g_strfreev(words);
+    if ((kind == TOPIC || kind == GROUP) && !is_listening) {
+        is_listening = true;
+        if (register_tap_listener("kafka", selectors, NULL, TL_REQUIRES_NOTHING, NULL, add_message, NULL, NULL))
+            ws_assert_not_reached(); /* only a filter could make it fail */
+    }
+    return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
+}
+
+void
+kafka_register_selection(void)
+{
+    static stat_tap_ui selection = { REGISTER_STAT_GROUP_GENERIC, NULL, NAME, start, 0, NULL };
+
+    register_stat_tap_ui(&selection, NULL);
+}

@@ -1,0 +1,394 @@
+/* verdict.c
+ * The sentences about a capture as a whole: who is affected, who is fine, and what could not be seen
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "verdict.h"
+
+#include "diagnosis/core/analyzer.h"
+#include "diagnosis/core/node_clients.h"
+#include "diagnosis/core/totals.h"
+#include "diagnosis/harm/connecting.h"
+#include "diagnosis/harm/peers.h"
+#include "diagnosis/harm/words.h"
+#include "diagnosis/judge/standing.h"
+#include "diagnosis/rules/sampling.h"
+#include "selection.h"
+
+#define MIN_DELAY KAFKA_SECOND /* of a harmless episode that is worth a word */
+#define MAX_NAMED 3            /* clients of one role, or hosts */
+
+/* A client may have several of these, but OTHER_CLIENT only if it has no other. The clients of a node count as one. */
+enum {
+    OTHER_CLIENT = 3,
+    BROKER,
+    QUORUM_NODE
+};
+static const struct {
+    const char *name;
+    unsigned activities;
+} roles[] = {
+    { "producer", 1U << KAFKA_WRITE | 1U << KAFKA_TRANSACT },
+    { "consumer", 1U << KAFKA_READ | 1U << KAFKA_JOIN | 1U << KAFKA_COMMIT },
+    { "follower", 1U << KAFKA_REPLICATE },
+    [OTHER_CLIENT] = { "other client", 0 },
+    [BROKER] = { "broker", 0 },
+    [QUORUM_NODE] = { "KRaft node", 0 },
+};
+
+/* The clients that have one standing. */
+typedef struct {
+    GString *names[array_length(roles)];
+    unsigned counts[array_length(roles)];
+    unsigned total;
+    const kafka_episode *worst;
+} tally;
+
+bool
+kafka_is_problem(const kafka_entry *entry)
+{
+    return entry->lead->severity != KAFKA_NOTE && !entry->lead->cause->limits_verdict;
+}
+
+static void
+add_name(GString **names, unsigned *count, const char *name)
+{
+    if (!*names)
+        *names = g_string_new(NULL);
+    if (++*count <= MAX_NAMED)
+        g_string_append_printf(*names, *count > 1 ? ", %s" : "%s", name);
+}
+
+/* Frees `names`. */
+static void
+append_names(GString *text, GString *names, unsigned count)
+{
+    g_string_append(text, names->str);
+    if (count > MAX_NAMED)
+        g_string_append_printf(text, " and %u more", count - MAX_NAMED);
+    g_string_free(names, true);
+}
+
+/* ---------------------------------------------------------------------------------------------------- one problem */
+
+static char *
+describe_hosts(const kafka_broker *broker)
+{
+    GPtrArray *peers = kafka_list_peers();
+    GString *names = NULL;
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < peers->len; i++)
+        if (((const kafka_peer *)peers->pdata[i])->broker == broker)
+            add_name(&names, &count, ((const kafka_peer *)peers->pdata[i])->host);
+    g_ptr_array_unref(peers);
+    if (!names)
+        return NULL;
+
+    GString *text = g_string_new(NULL);
+    g_string_append(text, "it affects this broker's clients on ");
+    append_names(text, names, count);
+    return g_string_free(text, false);
+}
+
+/* For a fault of a whole group, or of the path of a whole host. */
+static char *
+describe_members(const kafka_finding *finding)
+{
+    const kafka_subject *subject = &finding->subject;
+    bool is_of_host = finding->cause->id == KAFKA_CAUSE_PACKET_LOSS && subject->client;
+    GString *names = NULL;
+    unsigned count = 0;
+
+    for (const kafka_progress *at = kafka_first_progress(); at; at = kafka_table_next(at))
+        if (at->client->id && (is_of_host ? at->client->host == subject->client->host
+                                          : !subject->client && subject->group && at->client->group == subject->group))
+            add_name(&names, &count, at->client->label);
+    if (!names)
+        return is_of_host ? g_strconcat("it affects the clients on ", subject->client->host, NULL) : NULL;
+
+    GString *text = g_string_new(is_of_host ? "it affects " : "its members include ");
+    append_names(text, names, count);
+    return g_string_free(text, false);
+}
+
+/* A SYN has only addresses, but the finding may know who has sent it, and to which name. */
+char *
+kafka_describe_entry_harm(const kafka_entry *entry)
+{
+    kafka_episode harm = *entry->harm;
+    kafka_subject *subject = &harm.last.subject;
+    const kafka_subject *known = &entry->lead->subject;
+
+    if (!subject->client->id && known->client && known->client->host == subject->client->host) {
+        subject->client = known->client;
+        if (known->broker && known->broker->alias == subject->broker && subject->broker)
+            subject->broker = known->broker;
+    }
+    return kafka_describe_harm(NULL, &harm);
+}
+
+/* If the harm has only an address, the entry may know the clients. */
+static char *
+describe_harm_and_clients(const kafka_entry *entry)
+{
+    const kafka_client *client = entry->harm->last.subject.client;
+    unsigned count;
+    char *harm = kafka_describe_entry_harm(entry), *names = kafka_list_subjects(entry, KAFKA_CLIENTS, &count);
+    GPtrArray *named = g_ptr_array_new();
+
+    kafka_add_cut_off_clients(entry->harm, named);
+
+    bool adds_names = !client->id && names && !strstr(harm, names) && count > named->len;
+    char *text = adds_names ? g_strconcat(harm, ". It affects ", names, NULL) : g_strdup(harm);
+
+    g_ptr_array_unref(named);
+    g_free(harm);
+    g_free(names);
+    return text;
+}
+
+/* An address that a port follows is that of a broker. */
+static bool
+mentions(const char *text, const char *names)
+{
+    const char *at = strstr(text, names);
+
+    return at && !g_ascii_isalnum(at[strlen(names)]) && at[strlen(names)] != ':';
+}
+
+char *
+kafka_describe_victims(const kafka_entry *entry, bool is_harm_known)
+{
+    static const struct {
+        kafka_subject_part part;
+        const char *one, *several;
+    } kinds[] = { { KAFKA_CLIENTS, "", "" },
+                  { KAFKA_GROUPS, "the group ", "the groups " },
+                  { KAFKA_TOPICS, "the topic ", "the topics " } };
+
+    if (entry->harm && entry->harm->severity != KAFKA_NOTE && !is_harm_known)
+        return describe_harm_and_clients(entry);
+    for (unsigned i = 0, count; i < array_length(kinds); i++) {
+        char *names = kafka_list_subjects(entry, kinds[i].part, &count);
+        if (names) {
+            const char *one =
+                kinds[i].part == KAFKA_CLIENTS && g_hostname_is_ip_address(names) ? "a client on " : kinds[i].one;
+            char *text = mentions(entry->lead->summary, names)
+                             ? describe_members(entry->lead)
+                             : g_strconcat("it affects ", count > 1 ? kinds[i].several : one, names, NULL);
+            g_free(names);
+            return text;
+        }
+    }
+    return entry->lead->subject.broker ? describe_hosts(entry->lead->subject.broker) : NULL;
+}
+
+/* A cause that labels a habit is reported only when the habit has lasted, which may be at the end of the capture. */
+kafka_moment
+kafka_beginning_of(const kafka_entry *entry)
+{
+    const kafka_episode *harm = entry->harm;
+
+    return harm && harm->last.habit != KAFKA_OTHER_HABIT && harm->began.ns < entry->first.ns ? harm->began
+                                                                                             : entry->first;
+}
+
+/* -------------------------------------------------------------------------------------------------------- clients */
+
+static void
+count_client(tally *clients, const kafka_client_standing *one, GHashTable *counted_nodes)
+{
+    const kafka_sending_node *node = kafka_node_of_client(one->client);
+    bool has_role = false, is_new = !node || g_hash_table_add(counted_nodes, (void *)node);
+
+    if (node && is_new) {
+        unsigned role = node->is_broker ? BROKER : QUORUM_NODE;
+        char name[sizeof "Broker -2147483648"];
+        snprintf(name, sizeof name, "%s %d", kafka_kind_of_node(node), node->id);
+        add_name(&clients->names[role], &clients->counts[role], name);
+    }
+    for (unsigned i = 0; !node && i <= OTHER_CLIENT; i++) {
+        if (i != OTHER_CLIENT ? one->attempted & roles[i].activities : !has_role) {
+            add_name(&clients->names[i], &clients->counts[i], one->client->id ? one->client->id : one->client->host);
+            has_role = true;
+        }
+    }
+    clients->total += is_new;
+    if (!one->worst)
+        return;
+    if (one->standing == KAFKA_CLIENT_HARMED
+            ? kafka_is_worse(one->worst, clients->worst)
+            : one->worst->longest >= (clients->worst ? clients->worst->longest : MIN_DELAY))
+        clients->worst = one->worst;
+}
+
+/* Adds "BEFORE 2 producers (a, b), 1 consumer (c)AFTER" if there are any, and frees the names. */
+static void
+add_clients(GPtrArray *lines, const char *before, tally *clients, const char *after)
+{
+    GString *line = g_string_new(before);
+    const char *separator = "";
+
+    for (unsigned i = 0; i < array_length(roles); i++) {
+        unsigned count = clients->counts[i];
+        if (count == 0)
+            continue;
+        g_string_append_printf(line, "%s%u %s%s (", separator, count,
+                               i == OTHER_CLIENT && !*separator ? "client" : roles[i].name, KAFKA_PLURAL(count));
+        append_names(line, clients->names[i], count);
+        g_string_append_c(line, ')');
+        separator = ", ";
+    }
+    if (*separator)
+        g_ptr_array_add(lines, g_strconcat(line->str, after, NULL));
+    g_string_free(line, true);
+}
+
+/* A node is only as well as the worst of its clients. Returns a table of kafka_standing. */
+static GHashTable *
+judge_nodes(const GArray *clients)
+{
+    GHashTable *nodes = g_hash_table_new(NULL, NULL);
+
+    for (unsigned i = 0; i < clients->len; i++) {
+        const kafka_client_standing *one = &g_array_index(clients, kafka_client_standing, i);
+        const kafka_sending_node *node = kafka_node_of_client(one->client);
+        void *worst;
+        if (node &&
+            (!g_hash_table_lookup_extended(nodes, node, NULL, &worst) || one->standing < GPOINTER_TO_UINT(worst)))
+            g_hash_table_insert(nodes, (void *)node, GUINT_TO_POINTER(one->standing));
+    }
+    return nodes;
+}
+
+/* Returns whether any client has made progress. */
+static bool
+count_clients(const GPtrArray *entries, tally tallies[KAFKA_CLIENT_FINE + 1])
+{
+    GArray *clients = kafka_judge_clients();
+    GHashTable *named = g_hash_table_new(NULL, NULL);
+    GHashTable *nodes = judge_nodes(clients), *counted_nodes = g_hash_table_new(NULL, NULL);
+    bool has_progress = false;
+
+    for (unsigned i = 0; i < entries->len; i++) {
+        const kafka_entry *entry = entries->pdata[i];
+        if (kafka_is_problem(entry) && entry->harm)
+            g_hash_table_add(named, (void *)entry->harm->last.subject.client);
+    }
+    for (unsigned i = 0; i < clients->len; i++) {
+        const kafka_client_standing *one = &g_array_index(clients, kafka_client_standing, i);
+        if (!kafka_is_client_selected(one->client))
+            continue;
+        bool has_worked = one->succeeded & ~(1U << KAFKA_CONNECT);
+        has_progress |= has_worked;
+
+        const kafka_sending_node *node = kafka_node_of_client(one->client);
+        if (node && one->standing != GPOINTER_TO_UINT(g_hash_table_lookup(nodes, node)))
+            continue;
+        if (one->standing != KAFKA_CLIENT_CONCERNED && !g_hash_table_contains(named, one->client) &&
+            (one->standing != KAFKA_CLIENT_FINE || has_worked))
+            count_client(&tallies[one->standing], one, counted_nodes);
+    }
+    g_hash_table_unref(counted_nodes);
+    g_hash_table_unref(nodes);
+    g_hash_table_unref(named);
+    g_array_unref(clients);
+    return has_progress;
+}
+
+/* Those that no problem names. */
+static void
+describe_harmed(kafka_verdict *verdict, tally *clients)
+{
+    if (clients->total == 0)
+        return;
+
+    const char *label = verdict->has_problems ? "Also: " : "";
+    char *harm = kafka_describe_harm(NULL, clients->worst);
+    char *after = g_strdup_printf(" failed or had to wait. Worst: %s.", harm);
+    add_clients(verdict->lines, label, clients, after);
+    if (clients->total == 1) { /* the sentence about its harm says all */
+        g_ptr_array_remove_index(verdict->lines, verdict->lines->len - 1);
+        g_ptr_array_add(verdict->lines, g_strconcat(label, harm, ".", NULL));
+    }
+    g_free(after);
+    g_free(harm);
+}
+
+static void
+describe_clients(kafka_verdict *verdict, tally tallies[KAFKA_CLIENT_FINE + 1])
+{
+    const kafka_episode *delay = tallies[KAFKA_CLIENT_FINE].worst, *open = tallies[KAFKA_CLIENT_UNDECIDED].worst;
+    char *delays = delay ? g_strdup_printf(", with delays of up to %.1f s.", kafka_seconds(delay->longest)) : NULL;
+
+    describe_harmed(verdict, &tallies[KAFKA_CLIENT_HARMED]);
+    add_clients(verdict->lines, "Fine: ", &tallies[KAFKA_CLIENT_FINE], delays ? delays : ".");
+    g_free(delays);
+    add_clients(verdict->unseen, "No response confirms the writes of ", &tallies[KAFKA_CLIENT_UNCONFIRMED],
+                ", because of acks=0.");
+    add_clients(verdict->unseen, "The capture does not show whether ", &tallies[KAFKA_CLIENT_UNDECIDED], " succeeded.");
+    if (open) {
+        char *harm = kafka_describe_harm(NULL, open);
+        g_ptr_array_add(verdict->unseen, g_strconcat(harm, ".", NULL));
+        g_free(harm);
+    }
+}
+
+/* ---------------------------------------------------------------------------------------------------- the whole */
+
+static char *
+headline(const GPtrArray *entries, bool has_problems, bool has_progress, bool is_selection)
+{
+    unsigned counts[KAFKA_ERROR + 1] = { 0 };
+
+    for (unsigned i = 0; i < entries->len; i++)
+        counts[((const kafka_entry *)entries->pdata[i])->lead->severity]++;
+    if (has_problems)
+        return g_strdup_printf("%u error%s, %u warning%s, %u note%s", counts[KAFKA_ERROR],
+                               KAFKA_PLURAL(counts[KAFKA_ERROR]), counts[KAFKA_WARNING],
+                               KAFKA_PLURAL(counts[KAFKA_WARNING]), counts[KAFKA_NOTE],
+                               KAFKA_PLURAL(counts[KAFKA_NOTE]));
+    if (kafka_capture_totals().messages == 0)
+        return g_strdup("No verdict: no Kafka message could be read.");
+    if (counts[KAFKA_ERROR] + counts[KAFKA_WARNING] > 0)
+        return g_strdup("No full verdict: part of the traffic could not be read. The rest shows no known problem.");
+    if (is_selection)
+        return g_strdup("No known problem among the selected findings.");
+    return g_strdup(has_progress ? "No known problem found."
+                                 : "No verdict: the capture shows no successful write, read or other work.");
+}
+
+static void
+add_line(GPtrArray *lines, char *line)
+{
+    if (line)
+        g_ptr_array_add(lines, line);
+}
+
+kafka_verdict
+kafka_make_verdict(const GPtrArray *entries)
+{
+    kafka_verdict verdict = { .lines = g_ptr_array_new_with_free_func(g_free),
+                              .unseen = g_ptr_array_new_with_free_func(g_free) };
+    tally tallies[KAFKA_CLIENT_FINE + 1] = { 0 };
+    char *left_out = kafka_describe_left_out();
+    bool has_progress = count_clients(entries, tallies);
+
+    for (unsigned i = 0; i < entries->len; i++)
+        verdict.has_problems |= kafka_is_problem(entries->pdata[i]);
+    verdict.headline = headline(entries, verdict.has_problems, has_progress, left_out != NULL);
+    describe_clients(&verdict, tallies);
+    add_line(verdict.lines, left_out);
+    add_line(verdict.unseen, kafka_describe_unchecked());
+    return verdict;
+}
+
+void
+kafka_free_verdict(kafka_verdict *verdict)
+{
+    g_free(verdict->headline);
+    g_ptr_array_unref(verdict->lines);
+    g_ptr_array_unref(verdict->unseen);
+}

@@ -1,0 +1,300 @@
+/* rules.c
+ * Checks the pairing, the encoding and the names of a message
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "rules.h"
+
+#include "batch_rules.h"
+#include "cluster/connections.h"
+#include "conversation/apis.h"
+#include "conversation/topic_ids.h"
+#include "message/other_header.h"
+#include "types/omissions.h"
+#include "violations.h"
+
+#define LONGEST_QUOTE 60 /* bytes of an illegal name */
+
+/* ---------------------------------------------------------------------------------------------------------- pairing */
+
+static bool
+has_faults(const kafka_direction *direction)
+{
+    const kafka_capture_faults *faults = &direction->faults;
+
+    return faults->missing.bytes || faults->late.bytes || faults->truncated.bytes || faults->skipped.bytes ||
+           faults->undecrypted.bytes;
+}
+
+/* Is it certain that no message is missing since the first one, and that each was paired correctly? */
+static bool
+is_intact(const kafka_connection *connection)
+{
+    const kafka_direction *client = connection->from_client;
+
+    return client->start != 0 && !connection->conversation.is_out_of_step && !connection->has_incomplete &&
+           !has_faults(client) && !has_faults(connection->from_broker);
+}
+
+/* Has every request that the broker can have received been read? A FIN counts as a byte. */
+static bool
+has_all_requests(const kafka_connection *connection)
+{
+    const kafka_direction *client = connection->from_client;
+
+    return client->has_sent_syn && client->acknowledged <= client->sent_end + (client->fin != 0) &&
+           !connection->conversation.sasl.raw &&
+           (connection->tls.is_used || connection->conversation.request_bytes + 1 >= kafka_bytes_sent(client));
+}
+
+static void
+remember_request(kafka_dissection *m)
+{
+    kafka_conversation *conversation = m->conversation;
+    uint32_t id = (uint32_t)m->exchange->correlation_id;
+
+    if (!m->exchange->no_response)
+        return;
+    if (id - conversation->first_acks0_id != conversation->acks0_ids) {
+        conversation->first_acks0_id = id;
+        conversation->acks0_ids = 0;
+    }
+    conversation->acks0_ids++;
+}
+
+static void
+check_unmatched_response(kafka_dissection *m, const kafka_connection *connection)
+{
+    kafka_conversation *conversation = m->conversation;
+    int32_t id = m->builder.summary.correlation_id;
+
+    /* Its request may come later in the capture, and would then seem to be left without a response. */
+    if (m->reader.failure != KAFKA_FINE || conversation->requests == 0 || !is_intact(connection) ||
+        !has_all_requests(connection)) {
+        conversation->is_out_of_step = true;
+        return;
+    }
+    if ((uint32_t)id - conversation->first_acks0_id < conversation->acks0_ids) {
+        KAFKA_VIOLATION(m, KAFKA_RULE_NO_RESPONSE, NULL, KAFKA_SIZE_LENGTH,
+                        "it answers a Produce request with acks=0 (correlation ID %d)", id);
+        return;
+    }
+    KAFKA_VIOLATION(m, KAFKA_RULE_CORRELATION_ID, NULL, KAFKA_SIZE_LENGTH,
+                    "a response has the correlation ID %d, which no outstanding request has", id);
+    conversation->is_out_of_step = true;
+}
+
+static void
+check_order(kafka_dissection *m, const kafka_connection *connection)
+{
+    const kafka_exchange *due = connection->outstanding ? connection->outstanding->exchange : NULL;
+
+    if (!due || due->number >= m->exchange->number)
+        return;
+
+    /* A request that was not understood may have had acks=0. Where the capture begins, a response may be unread. */
+    const kafka_api *api = kafka_api_of(due->api_key);
+    if (!api || !kafka_has_version(api->request, due->api_version) || connection->last_gap > due->request_frame ||
+        due->correlation_id == m->exchange->correlation_id ||
+        (!connection->from_broker->has_sent_syn && connection->responses == 0))
+        return;
+    KAFKA_VIOLATION(m, KAFKA_RULE_ORDER, NULL, KAFKA_SIZE_LENGTH,
+                    "it responds out of order, to correlation ID %d before the earlier %s request with ID %d",
+                    m->exchange->correlation_id, api->name, due->correlation_id);
+    m->conversation->is_out_of_step = true;
+}
+
+/* --------------------------------------------------------------------------------------------------------- encoding */
+
+/* A client may try any version of ApiVersions (KIP-511). */
+static void
+check_version(kafka_dissection *m)
+{
+    const kafka_exchange *exchange = m->exchange;
+    const kafka_api *api = m->builder.summary.api;
+
+    if (!api || !exchange->broker_versions || exchange->api_key >= KAFKA_OFFERED_APIS || api->response->fallback >= 0)
+        return;
+
+    kafka_offered_range range = kafka_accepted_versions(exchange->broker_versions, exchange->api_key);
+    if (!range.offered)
+        KAFKA_VIOLATION(m, KAFKA_RULE_OFFERED_VERSION, NULL, KAFKA_SIZE_LENGTH,
+                        "it sends %s, which the broker has not offered", api->name);
+    else if (exchange->api_version < range.first || exchange->api_version > range.last)
+        KAFKA_VIOLATION(m, KAFKA_RULE_OFFERED_VERSION, NULL, KAFKA_SIZE_LENGTH + sizeof(int16_t),
+                        "it sends %s v%d, but the broker supports only v%d to v%d", api->name, exchange->api_version,
+                        range.first, range.last);
+}
+
+static bool
+check_header_version(kafka_dissection *m, const kafka_message *body)
+{
+    int16_t version = m->exchange->api_version;
+    uint32_t end;
+    int other = kafka_other_header(m, body, &end);
+
+    if (other >= 0)
+        KAFKA_VIOLATION(m, KAFKA_RULE_HEADER_VERSION, NULL, end - 1, "%s v%d has header v%d instead of v%d", body->name,
+                        version, other, kafka_header_of(body, version));
+    return other >= 0;
+}
+
+static void
+report_excess_size(kafka_dissection *m)
+{
+    const kafka_message_summary *message = &m->builder.summary;
+    uint32_t excess = kafka_wire_length(m->reader.tvb, m->reader.offset, m->reader.end);
+
+    KAFKA_VIOLATION(m, KAFKA_RULE_SIZE, NULL, 0, "the size of a complete %s %s is %d instead of %u%s",
+                    message->api->name, m->is_request ? "request" : "response", message->size,
+                    (uint32_t)message->size - excess, excess == KAFKA_SIZE_LENGTH ? ": it counts its own 4 bytes" : "");
+}
+
+/* "member id" is MemberId in the schema. */
+static const char *
+schema_name(wmem_allocator_t *pool, int hf)
+{
+    char *name = wmem_strdup(pool, kafka_name_of(hf)), *end = name;
+
+    for (const char *label = kafka_name_of(hf), *at = label; *at; at++)
+        if (*at != ' ')
+            *end++ = at == label || at[-1] == ' ' ? g_ascii_toupper(*at) : *at;
+    *end = '\0';
+    return name;
+}
+
+/* Returns whether the values of the message can be trusted. */
+static bool
+check_encoding(kafka_dissection *m, const kafka_message *body)
+{
+    const kafka_reader *r = &m->reader;
+    int16_t version = m->exchange->api_version;
+    bool has_failed = r->failure != KAFKA_FINE;
+
+    if (!has_failed && r->offset == r->end && !r->null_hf)
+        return true;
+    if (!m->is_request && !is_intact(kafka_connection_of(m->conversation))) /* it may answer another request */
+        return false;
+    if (check_header_version(m, body))
+        return false;
+    if (has_failed)
+        KAFKA_VIOLATION(m, KAFKA_RULE_SCHEMA, NULL, r->failure_offset, "%s v%d cannot be decoded from byte %u on",
+                        body->name, version, r->failure_offset);
+    else if (r->null_hf)
+        KAFKA_VIOLATION(m, KAFKA_RULE_NULL, NULL, r->null_end - 1, "%s is null in %s v%d",
+                        schema_name(r->pinfo->pool, r->null_hf), body->name, version);
+    else
+        KAFKA_VIOLATION(m, KAFKA_RULE_TRAILING_BYTES, NULL, r->offset, "%s v%d has %u byte%s after its last field",
+                        body->name, version, left(r), left(r) == 1 ? "" : "s");
+    return !has_failed;
+}
+
+/* ----------------------------------------------------------------------------------------------------------- values */
+
+static bool
+consists_of(kafka_span name, bool allows_underscore)
+{
+    for (uint32_t i = 0; i < name.length; i++) {
+        char c = name.bytes[i];
+        if (!g_ascii_isalnum(c) && c != '.' && c != '-' && !(c == '_' && allows_underscore))
+            return false;
+    }
+    return name.length > 0;
+}
+
+static void
+check_software(kafka_dissection *m, const kafka_field *field, const char *field_name)
+{
+    kafka_span name = kafka_span_of(&m->builder.summary, field);
+
+    if (!consists_of(name, false) || !g_ascii_isalnum(name.bytes[0]) || !g_ascii_isalnum(name.bytes[name.length - 1]))
+        KAFKA_VIOLATION(m, KAFKA_RULE_SOFTWARE_NAME, NULL, field->value.offset - 1, "%s \"%s\" is not a legal name",
+                        field_name, kafka_span_label(m->reader.pinfo->pool, name, LONGEST_QUOTE));
+}
+
+static void
+check_fields(kafka_dissection *m)
+{
+    for (const kafka_field *field = m->builder.summary.fields; field; field = field->next) {
+        if (field->is_forwarded)
+            continue;
+        if (field->role == KAFKA_CLIENT_SOFTWARE_NAME)
+            check_software(m, field, "ClientSoftwareName");
+        else if (field->role == KAFKA_CLIENT_SOFTWARE_VERSION)
+            check_software(m, field, "ClientSoftwareVersion");
+        else if (field->role == KAFKA_ACKS && (field->value.number < -1 || field->value.number > 1))
+            KAFKA_VIOLATION(m, KAFKA_RULE_ACKS, NULL, field->value.offset, "Acks is %" PRId64, field->value.number);
+    }
+}
+
+/* A client with the ID of Kafka's own tools may write to them. */
+static bool
+is_forbidden_topic(const kafka_dissection *m, kafka_span name)
+{
+    static const char *const internal[] = { "__consumer_offsets", "__transaction_state", "__share_group_state" };
+
+    for (unsigned i = 0; name.bytes[0] == '_' && i < array_length(internal); i++)
+        if (kafka_spans_equal(name, kafka_span_from(internal[i])))
+            return g_strcmp0(kafka_parties_of(m->exchange)->client_id, "__admin_client") != 0;
+    return false;
+}
+
+/* Only in requests that create or write to a topic: elsewhere a name may be a pattern, or stand for all topics. */
+static void
+check_topic_names(kafka_dissection *m)
+{
+    int16_t api = m->exchange->api_key;
+
+    if (api != KAFKA_API_PRODUCE && api != KAFKA_API_METADATA && api != KAFKA_API_CREATE_TOPICS)
+        return;
+    for (const kafka_topic_row *topic = m->builder.summary.topics; topic; topic = topic->next) {
+        kafka_span name = topic->name;
+        if (name.at == 0) /* it is empty, or was looked up by the ID */
+            continue;
+        if (!consists_of(name, true) || name.length > KAFKA_LONGEST_TOPIC ||
+            (name.length <= 2 && memcmp(name.bytes, "..", name.length) == 0))
+            KAFKA_VIOLATION(m, KAFKA_RULE_TOPIC_NAME, topic, name.at, "\"%s\" is not a legal topic name",
+                            kafka_span_label(m->reader.pinfo->pool, name, LONGEST_QUOTE));
+        else if (api == KAFKA_API_PRODUCE && is_forbidden_topic(m, name))
+            KAFKA_VIOLATION(m, KAFKA_RULE_INTERNAL_TOPIC, topic, name.at, "it writes to the internal topic %.*s",
+                            (int)name.length, name.bytes);
+    }
+}
+
+/* ------------------------------------------------------------------------------------------------------------------ */
+
+void
+kafka_check_rules(kafka_dissection *m)
+{
+    const kafka_message_summary *message = &m->builder.summary;
+    const kafka_connection *connection = kafka_connection_of(m->conversation);
+    const kafka_reader *r = &m->reader;
+    bool has_request = m->exchange && m->exchange->request_frame != 0;
+
+    if (m->is_request && has_request)
+        remember_request(m);
+    if (m->has_excess_size && has_request && is_intact(connection))
+        report_excess_size(m);
+    if (message->incomplete || r->captured < tvb_reported_length(r->tvb))
+        return;
+    if (!has_request) {
+        if (!m->is_request)
+            check_unmatched_response(m, connection);
+        return;
+    }
+    if (m->is_request)
+        check_version(m);
+    else if (is_intact(connection))
+        check_order(m, connection);
+
+    const kafka_message *body = kafka_whole_body(m);
+    if (!body || !check_encoding(m, body))
+        return;
+    if (m->is_request) {
+        check_fields(m);
+        check_topic_names(m);
+    }
+    if (body->has_records)
+        kafka_check_batch_rules(m);
+}

@@ -1,0 +1,95 @@
+/* sampling.c
+ * Which records are checked for protocol violations
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "sampling.h"
+
+#include "diagnosis/model/demand.h"
+#include "state/table.h"
+
+#define CLIENT_BUDGET  (UINT64_C(1) << 20) /* bytes: the largest batch that a broker accepts by default */
+#define CAPTURE_BUDGET (UINT64_C(8) << 20)
+
+kafka_pref_bool kafka_checks_all_records;
+
+/* Kept bytes have their own account, because they take memory long before they are checked. */
+typedef struct {
+    uint64_t kept, checked;
+} spending;
+
+static struct {
+    spending spent;
+    uint64_t messages, unchecked;
+} capture;
+
+static kafka_table clients = KAFKA_TABLE_OF(spending, "clients whose records are checked");
+
+static spending *
+spending_of(const kafka_conversation *conversation)
+{
+    return kafka_table_get(&clients, (kafka_key){ .first = conversation->client_id });
+}
+
+bool
+kafka_keeps_records_for_check(const kafka_conversation *conversation, uint32_t size)
+{
+    if (kafka_checks_all_records)
+        return true;
+    if (!kafka_findings_are_required() || capture.spent.kept + size > CAPTURE_BUDGET)
+        return false;
+    if (conversation->requests > 0) { /* before that, the client ID is not known */
+        spending *client = spending_of(conversation);
+        if (MAX(client->kept, client->checked) >= CLIENT_BUDGET)
+            return false;
+        client->kept += size;
+    }
+    capture.spent.kept += size;
+    return true;
+}
+
+bool
+kafka_may_check_records(const kafka_conversation *conversation)
+{
+    return kafka_checks_all_records ||
+           (capture.spent.checked < CAPTURE_BUDGET && spending_of(conversation)->checked < CLIENT_BUDGET);
+}
+
+void
+kafka_charge_check(const kafka_conversation *conversation, uint64_t bytes)
+{
+    if (capture.spent.checked < CAPTURE_BUDGET)
+        spending_of(conversation)->checked += bytes;
+    capture.spent.checked += bytes;
+}
+
+void
+kafka_renew_check_budget(const kafka_conversation *conversation)
+{
+    *spending_of(conversation) = (spending){ 0 };
+}
+
+void
+kafka_count_check(bool is_checked)
+{
+    capture.messages++;
+    capture.unchecked += !is_checked;
+}
+
+char *
+kafka_describe_unchecked(void)
+{
+    if (capture.unchecked == 0)
+        return NULL;
+    return g_strdup_printf("The CRCs and records of %" PRIu64 " of %" PRIu64
+                           " messages with batches were not checked%s.",
+                           capture.unchecked, capture.messages,
+                           kafka_checks_all_records ? " in full" : "; --cause protocol_violation checks all");
+}
+
+void
+kafka_reset_sampling(void)
+{
+    memset(&capture, 0, sizeof capture);
+}

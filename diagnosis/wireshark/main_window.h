@@ -1,0 +1,20 @@
+/* main_window.h
+ * Requests to Wireshark's main window
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_DIAGNOSIS_WIRESHARK_MAIN_WINDOW_H
+#define KAFKA_DIAGNOSIS_WIRESHARK_MAIN_WINDOW_H
+
+#include <stdint.h>
+
+/** An empty filter shows all frames. */
+void kafka_apply_display_filter(const char *filter);
+
+void kafka_go_to_frame(uint32_t frame);
+
+/** Returns the last frame of the open file that reaches taps; 0 while a file is being opened or a capture runs. */
+uint32_t kafka_last_tapped_frame(void);
+
+#endif
