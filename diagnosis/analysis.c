@@ -41,7 +41,7 @@ static size_t state_size;
 static subscription **on_request, **on_response; /* by API key; the last one is for unknown APIs */
 static subscription *on_violation, *on_setback, *on_recovery;
 static const kafka_event *current_event; /* NULL between events */
-static subscription *on_unreadable, *on_open, *on_segment, *on_end, *on_retired, *on_capture_end;
+static subscription *on_unreadable, *on_open, *on_segment, *on_end, *on_retired;
 
 static bool subscribed_with_causes;
 
@@ -94,8 +94,13 @@ subscribe_analyzer(const kafka_analyzer *analyzer)
     subscribe(&on_segment, analyzer->on_segment);
     subscribe(&on_end, analyzer->on_end);
     subscribe(&on_retired, analyzer->on_retired);
-    subscribe(&on_capture_end, analyzer->on_capture_end);
     state_size += (analyzer->state_size + STATE_ALIGNMENT - 1) / STATE_ALIGNMENT * STATE_ALIGNMENT;
+}
+
+static bool
+is_enabled(const kafka_analyzer *analyzer)
+{
+    return subscribed_with_causes || analyzer->is_no_explanation;
 }
 
 /* Before the first event, when the preferences are known. */
@@ -103,13 +108,13 @@ static void
 subscribe_all(void)
 {
     subscribed_with_causes = kafka_finds_causes;
-    on_unreadable = on_open = on_segment = on_end = on_retired = on_capture_end = NULL;
+    on_unreadable = on_open = on_segment = on_end = on_retired = NULL;
     on_violation = on_setback = on_recovery = NULL;
     state_size = 0;
     on_request = wmem_alloc0_array(wmem_epan_scope(), subscription *, kafka_api_count + 1);
     on_response = wmem_alloc0_array(wmem_epan_scope(), subscription *, kafka_api_count + 1);
     for (unsigned i = 0; i < analyzer_count; i++)
-        if (kafka_finds_causes || analyzers[i]->is_no_explanation)
+        if (is_enabled(analyzers[i]))
             subscribe_analyzer(analyzers[i]);
 }
 
@@ -267,6 +272,15 @@ free_state(kafka_connection *connection)
 }
 
 static void
+conclude_analyzer(const kafka_analyzer *analyzer)
+{
+    for (kafka_table *const *table = analyzer->concluded; table && *table; table++)
+        kafka_table_conclude(*table);
+    if (analyzer->on_capture_end)
+        analyzer->on_capture_end(&(kafka_event){ .now = kafka_now });
+}
+
+static void
 conclude_all(void)
 {
     GPtrArray *connections = kafka_list_connections();
@@ -278,8 +292,9 @@ conclude_all(void)
     for (unsigned i = 0; i < connections->len; i++)
         raise_retirement(connections->pdata[i]);
     g_ptr_array_unref(connections);
-    for (const subscription *at = on_capture_end; at; at = at->next)
-        at->handler(&(kafka_event){ .now = kafka_now });
+    for (unsigned i = 0; i < analyzer_count; i++)
+        if (is_enabled(analyzers[i]))
+            conclude_analyzer(analyzers[i]);
     kafka_conclude_episodes();
     kafka_judge(kafka_first_finding(), kafka_first_episode());
     if (!kafka_is_only_pass)

@@ -70,12 +70,14 @@ typedef struct {
     /* These two have the members of the event in which harm/ has found them, if any, whatever `apis` says. */
     kafka_handler on_setback;
     kafka_handler on_recovery;
-    kafka_handler on_end;         /* once for each connection: when it or the capture ends */
-    kafka_handler on_retired;     /* later, when its faults are final; also for second legs, and without `state` */
-    kafka_handler on_capture_end; /* after all of these */
+    kafka_handler on_end;          /* once for each connection: when it or the capture ends */
+    kafka_handler on_retired;      /* later, when its faults are final; also for second legs, and without `state` */
+    kafka_table *const *concluded; /* KAFKA_TABLES(): their entries are concluded when the capture ends */
+    kafka_handler on_capture_end;  /* after all of these */
 } kafka_analyzer;
 
 #define KAFKA_CAUSES(...) ((kafka_cause *const[]){ __VA_ARGS__, NULL })
+#define KAFKA_TABLES(...) ((kafka_table *const[]){ __VA_ARGS__, NULL })
 #define KAFKA_APIS(...)   ((const int16_t[]){ __VA_ARGS__, KAFKA_ABSENT })
 
 /** An occurrence in the frame or message of an event, with the client as its subject. */

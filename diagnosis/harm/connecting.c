@@ -252,17 +252,11 @@ look_for_fallback(void *entry)
         kafka_succeed_at(*goal, served);
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    kafka_table_conclude(&dead_ends);
-}
-
 const kafka_analyzer kafka_connecting_analyzer = {
     .state_size = sizeof(connection_state),
     .is_no_explanation = true,
     .on_response = on_response,
     .on_segment = on_segment,
     .on_end = on_end,
-    .on_capture_end = on_capture_end,
+    .concluded = KAFKA_TABLES(&dead_ends),
 };

@@ -109,16 +109,10 @@ judge(void *entry)
                   &failure);
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    kafka_table_conclude(&seekers);
-}
-
 const kafka_analyzer kafka_lookups_analyzer = {
     .state_size = sizeof(connection_state),
     .is_no_explanation = true,
     .on_request = on_request,
     .on_response = on_response,
-    .on_capture_end = on_capture_end,
+    .concluded = KAFKA_TABLES(&seekers),
 };

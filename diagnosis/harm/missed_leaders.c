@@ -133,16 +133,10 @@ judge(void *entry)
     kafka_fail_at((kafka_goal){ known->activity, client, leader, 0, KAFKA_GOAL_LEADER }, &failure);
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    kafka_table_conclude(&needs);
-}
-
 const kafka_analyzer kafka_missed_leaders_analyzer = {
     .state_size = sizeof(connection_state),
     .is_no_explanation = true,
     .on_response = on_response,
     .on_setback = on_setback,
-    .on_capture_end = on_capture_end,
+    .concluded = KAFKA_TABLES(&needs),
 };

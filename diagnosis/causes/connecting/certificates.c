@@ -289,14 +289,8 @@ judge(void *entry)
                  seen.where.subject.broker->label);
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    kafka_table_conclude(&clients);
-}
-
 const kafka_analyzer kafka_certificates_analyzer = {
     .causes = KAFKA_CAUSES(&expired, &name_mismatch, &missing, &untrusted),
     .on_end = on_end,
-    .on_capture_end = on_capture_end,
+    .concluded = KAFKA_TABLES(&clients),
 };

@@ -148,16 +148,10 @@ judge(void *entry)
         report(suspect);
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    kafka_table_conclude(&suspects);
-}
-
 const kafka_analyzer kafka_idle_analyzer = {
     .causes = KAFKA_CAUSES(&dropped, &reset),
     .state_size = sizeof(connection_state),
     .on_segment = on_segment,
     .on_end = on_end,
-    .on_capture_end = on_capture_end,
+    .concluded = KAFKA_TABLES(&suspects),
 };

@@ -169,17 +169,10 @@ judge(void *entry)
                  example->api_version, is_certain ? "" : "probably ", broker->label);
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    kafka_table_conclude(&rejections);
-    kafka_table_conclude(&outdated_clients);
-}
-
 const kafka_analyzer kafka_removed_version_analyzer = {
     .causes = KAFKA_CAUSES(&removed_version, &outdated_version),
     .on_request = on_request,
     .on_response = on_response,
     .on_end = on_end,
-    .on_capture_end = on_capture_end,
+    .concluded = KAFKA_TABLES(&rejections, &outdated_clients),
 };

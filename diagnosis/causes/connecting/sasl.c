@@ -188,12 +188,6 @@ judge(void *entry)
                  kafka_api_name((int16_t)run->amount), broker->label, is_certain ? "requires" : "probably requires");
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    kafka_table_conclude(&closes);
-}
-
 const kafka_analyzer kafka_sasl_analyzer = {
     .causes = KAFKA_CAUSES(&wrong_mechanism, &on_plaintext, &missing),
     .roles = KAFKA_ROLES(KAFKA_SASL_MECHANISM, KAFKA_SASL_MECHANISM_OFFERED, KAFKA_API_VERSIONS_KEY),
@@ -201,5 +195,5 @@ const kafka_analyzer kafka_sasl_analyzer = {
     .on_request = on_request,
     .on_response = on_response,
     .on_end = on_end,
-    .on_capture_end = on_capture_end,
+    .concluded = KAFKA_TABLES(&closes),
 };

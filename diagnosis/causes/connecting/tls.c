@@ -89,14 +89,8 @@ judge(void *entry)
                  broker->label, broker->has_responded ? "" : "probably ");
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    kafka_table_conclude(&ignored);
-}
-
 const kafka_analyzer kafka_tls_analyzer = {
     .causes = KAFKA_CAUSES(&plaintext_on_tls, &tls_on_plaintext),
     .on_end = on_end,
-    .on_capture_end = on_capture_end,
+    .concluded = KAFKA_TABLES(&ignored),
 };

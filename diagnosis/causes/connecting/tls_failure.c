@@ -156,14 +156,8 @@ judge(void *entry)
                  found.subject.broker->label);
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    kafka_table_conclude(&dropped);
-}
-
 const kafka_analyzer kafka_tls_failure_analyzer = {
     .causes = KAFKA_CAUSES(&failed),
     .on_end = on_end,
-    .on_capture_end = on_capture_end,
+    .concluded = KAFKA_TABLES(&dropped),
 };

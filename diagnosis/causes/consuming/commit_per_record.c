@@ -96,17 +96,11 @@ judge(void *entry)
         report(client);
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    kafka_table_conclude(&consumers);
-}
-
 const kafka_analyzer kafka_commit_per_record_analyzer = {
     .causes = KAFKA_CAUSES(&commit_per_record),
     .apis = KAFKA_APIS(KAFKA_API_OFFSET_COMMIT, KAFKA_API_FETCH),
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_OFFSET),
     .on_request = on_request,
     .on_response = on_response,
-    .on_capture_end = on_capture_end,
+    .concluded = KAFKA_TABLES(&consumers),
 };

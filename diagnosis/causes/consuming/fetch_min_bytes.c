@@ -92,12 +92,6 @@ judge(void *entry)
                  client->delayed.amount, found.subject.client->label, client->wait_ms / 1000.0, client->min_bytes);
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    kafka_table_conclude(&consumers);
-}
-
 const kafka_analyzer kafka_fetch_min_bytes_analyzer = {
     .causes = KAFKA_CAUSES(&min_bytes),
     .apis = KAFKA_APIS(KAFKA_API_FETCH, KAFKA_API_SHARE_FETCH),
@@ -105,5 +99,5 @@ const kafka_analyzer kafka_fetch_min_bytes_analyzer = {
     .state_size = sizeof(connection_state),
     .on_request = on_request,
     .on_response = on_response,
-    .on_capture_end = on_capture_end,
+    .concluded = KAFKA_TABLES(&consumers),
 };

@@ -217,15 +217,9 @@ on_recovery(const kafka_event *event)
     ended->last.habit = KAFKA_OTHER_HABIT;
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    kafka_table_conclude(&backlogs);
-}
-
 const kafka_analyzer kafka_growing_lag_analyzer = {
     .causes = KAFKA_CAUSES(&growing_lag),
     .on_setback = on_setback,
     .on_recovery = on_recovery,
-    .on_capture_end = on_capture_end,
+    .concluded = KAFKA_TABLES(&backlogs),
 };

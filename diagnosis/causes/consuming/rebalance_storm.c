@@ -205,12 +205,6 @@ on_message(const kafka_event *event)
         report_storm(event->group, &known->rebalances.longest, turnover);
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    kafka_table_conclude(&groups);
-}
-
 const kafka_analyzer kafka_rebalance_storm_analyzer = {
     .causes = KAFKA_CAUSES(&storm, &deploy),
     .apis = KAFKA_APIS(KAFKA_API_OFFSET_COMMIT, KAFKA_API_JOIN_GROUP, KAFKA_API_SYNC_GROUP, KAFKA_API_HEARTBEAT,
@@ -220,5 +214,5 @@ const kafka_analyzer kafka_rebalance_storm_analyzer = {
     .on_request = on_message,
     .on_response = on_message,
     .on_setback = on_setback,
-    .on_capture_end = on_capture_end,
+    .concluded = KAFKA_TABLES(&groups),
 };

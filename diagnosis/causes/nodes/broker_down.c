@@ -372,17 +372,11 @@ on_response(const kafka_event *event)
     }
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    kafka_table_conclude(&outages);
-}
-
 const kafka_analyzer kafka_broker_down_analyzer = {
     .causes = KAFKA_CAUSES(&broker_down, &broker_restart),
     .apis = KAFKA_APIS(KAFKA_API_METADATA, KAFKA_API_PRODUCE, KAFKA_API_FETCH),
     .state_size = sizeof(connection_state),
     .on_response = on_response,
     .on_segment = on_segment,
-    .on_capture_end = on_capture_end,
+    .concluded = KAFKA_TABLES(&outages),
 };

@@ -187,17 +187,11 @@ on_end(const kafka_event *event)
     *close = (pending_close){ is_unusual ? state->unusual : state->last, kafka_ref(connection), connection->closed };
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    kafka_table_conclude(&closes);
-}
-
 const kafka_analyzer kafka_acks0_loss_analyzer = {
     .causes = KAFKA_CAUSES(&loss),
     .state_size = sizeof(connection_state),
     .on_request = on_request,
     .on_response = on_response,
     .on_end = on_end,
-    .on_capture_end = on_capture_end,
+    .concluded = KAFKA_TABLES(&closes),
 };

@@ -113,12 +113,6 @@ judge(void *entry)
         report(app);
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    kafka_table_conclude(&applications);
-}
-
 const kafka_analyzer kafka_connection_churn_analyzer = {
     .causes = KAFKA_CAUSES(&churn),
     .apis = KAFKA_APIS(KAFKA_API_PRODUCE, KAFKA_API_METADATA, KAFKA_API_API_VERSIONS),
@@ -127,5 +121,5 @@ const kafka_analyzer kafka_connection_churn_analyzer = {
     .on_request = on_message,
     .on_response = on_message,
     .on_end = on_end,
-    .on_capture_end = on_capture_end,
+    .concluded = KAFKA_TABLES(&applications),
 };

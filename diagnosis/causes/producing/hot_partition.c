@@ -210,17 +210,11 @@ judge_topic(void *entry)
     g_array_unref(list);
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    kafka_table_conclude(&topics);
-}
-
 const kafka_analyzer kafka_hot_partition_analyzer = {
     .causes = KAFKA_CAUSES(&hot_partition),
     .apis = KAFKA_APIS(KAFKA_API_PRODUCE, KAFKA_API_METADATA),
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS, KAFKA_LEADER_ID),
     .on_request = on_request,
     .on_response = on_response,
-    .on_capture_end = on_capture_end,
+    .concluded = KAFKA_TABLES(&topics),
 };

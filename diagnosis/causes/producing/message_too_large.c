@@ -125,12 +125,6 @@ on_response(const kafka_event *event)
     }
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    kafka_table_conclude(&rejections);
-}
-
 const kafka_analyzer kafka_message_too_large_analyzer = {
     .causes = KAFKA_CAUSES(&too_large),
     .apis = KAFKA_APIS(KAFKA_API_PRODUCE),
@@ -138,5 +132,5 @@ const kafka_analyzer kafka_message_too_large_analyzer = {
     .state_size = sizeof(connection_state),
     .on_request = on_request,
     .on_response = on_response,
-    .on_capture_end = on_capture_end,
+    .concluded = KAFKA_TABLES(&rejections),
 };

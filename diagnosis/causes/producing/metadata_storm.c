@@ -86,17 +86,11 @@ judge(void *entry)
         report(&runs->longest);
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    kafka_table_conclude(&clients);
-}
-
 const kafka_analyzer kafka_metadata_storm_analyzer = {
     .causes = KAFKA_CAUSES(&storm),
     .apis = KAFKA_APIS(KAFKA_API_METADATA),
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_LEADER_ID),
     .state_size = sizeof(connection_state),
     .on_response = on_response,
-    .on_capture_end = on_capture_end,
+    .concluded = KAFKA_TABLES(&clients),
 };

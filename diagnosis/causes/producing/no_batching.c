@@ -98,17 +98,11 @@ on_message(const kafka_event *event)
         kafka_add_to_run(&client->singles, &unbatched, event, is_chained);
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    kafka_table_conclude(&producers);
-}
-
 const kafka_analyzer kafka_no_batching_analyzer = {
     .causes = KAFKA_CAUSES(&no_batching),
     .apis = KAFKA_APIS(KAFKA_API_PRODUCE),
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS),
     .on_request = on_message,
     .on_response = on_message,
-    .on_capture_end = on_capture_end,
+    .concluded = KAFKA_TABLES(&producers),
 };

@@ -113,17 +113,11 @@ judge(void *entry)
                  found.subject.client->label, known->size, broker->label);
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    kafka_table_conclude(&rejections);
-}
-
 const kafka_analyzer kafka_request_too_large_analyzer = {
     .causes = KAFKA_CAUSES(&too_large),
     .state_size = sizeof(connection_state),
     .on_unreadable = on_unreadable,
     .on_response = on_response,
     .on_end = on_end,
-    .on_capture_end = on_capture_end,
+    .concluded = KAFKA_TABLES(&rejections),
 };

@@ -149,12 +149,6 @@ on_response(const kafka_event *event)
     }
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    kafka_table_conclude(&producers);
-}
-
 const kafka_analyzer kafka_transaction_timeout_analyzer = {
     .causes = KAFKA_CAUSES(&timed_out),
     .apis = KAFKA_APIS(KAFKA_API_PRODUCE, KAFKA_API_INIT_PRODUCER_ID, KAFKA_API_ADD_PARTITIONS_TO_TXN,
@@ -162,5 +156,5 @@ const kafka_analyzer kafka_transaction_timeout_analyzer = {
     .roles = KAFKA_ROLES(KAFKA_TRANSACTION_TIMEOUT),
     .on_request = on_request,
     .on_response = on_response,
-    .on_capture_end = on_capture_end,
+    .concluded = KAFKA_TABLES(&producers),
 };
