@@ -11,11 +11,7 @@
 
 #include "diagnosis/causes/analyzers.h"
 #include "diagnosis/core/origins.h"
-#include "diagnosis/output/cause_list.h"
-#include "diagnosis/output/diagnosis.h"
-#include "diagnosis/output/follow.h"
-#include "diagnosis/output/selection.h"
-#include "diagnosis/output/window.h"
+#include "diagnosis/output/outputs.h"
 #include "diagnosis/rules/sampling.h"
 #include "wireshark/builtin.h"
 

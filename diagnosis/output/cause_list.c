@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "cause_list.h"
+#include "outputs.h"
 
 #include <stdio.h>
 
@@ -13,7 +13,7 @@
 #include <wsutil/json_dumper.h>
 
 #include "diagnosis/causes/analyzers.h"
-#include "statistics/exchanges.h"
+#include "statistics/statistics.h"
 
 #define NAME             "kafka,causes"
 #define ADDRESS_OF(name) &kafka_##name##_analyzer,

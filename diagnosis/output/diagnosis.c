@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "diagnosis.h"
+#include "outputs.h"
 
 #include <stdio.h>
 
@@ -19,7 +19,7 @@
 #include "json_lines.h"
 #include "page.h"
 #include "selection.h"
-#include "statistics/exchanges.h"
+#include "statistics/statistics.h"
 #include "wireshark/passes.h"
 
 typedef struct listener {

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "follow.h"
+#include "outputs.h"
 
 #include <stdio.h>
 
@@ -18,7 +18,7 @@
 #include "diagnosis/judge/judge.h"
 #include "json_lines.h"
 #include "selection.h"
-#include "statistics/exchanges.h"
+#include "statistics/statistics.h"
 
 /*
  * Now and then, this judges the capture as if it ended, and prints what has changed since. That is a trial, so the

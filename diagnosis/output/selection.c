@@ -5,6 +5,7 @@
  */
 
 #include "selection.h"
+#include "outputs.h"
 
 #include <stdio.h>
 
@@ -14,7 +15,7 @@
 #include "diagnosis/judge/matching.h"
 #include "diagnosis/rules/sampling.h"
 #include "diagnosis/causes/analyzers.h"
-#include "statistics/exchanges.h"
+#include "statistics/statistics.h"
 #include "types/text.h"
 
 #define NAME "kafka,select"

@@ -27,7 +27,4 @@ bool kafka_are_names_selected(const kafka_client *client, const char *topic, con
 /** Once the capture has ended and findings are selected: ends tshark if a selector matches nothing in the capture. */
 void kafka_check_selectors(void);
 
-/** Registers the statistic. Called once. */
-void kafka_register_selection(void);
-
 #endif

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "conversation_filters.h"
+#include "statistics.h"
 
 #include <epan/packet.h>
 #include <epan/conversation_filter.h>

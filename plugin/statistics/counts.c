@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "counts.h"
+#include "statistics.h"
 
 #include <epan/stats_tree.h>
 #include <wsutil/to_str.h>

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "exchanges.h"
+#include "statistics.h"
 
 #include <stdio.h>
 
@@ -17,6 +17,15 @@
 #include "cuts.h"
 #include "exchange_columns.h"
 #include "wireshark/compat.h"
+
+/*
+ * `-T fields` has a line for each frame, and does not tell which value is of which of its messages. This has the values
+ * of a request and of its response side by side, separated by tabs, below a line with the names of the columns. Lines
+ * are written as responses come; requests without one follow at the end.
+ *
+ * Elements of lists are separated by commas. Control characters, backslashes, and commas in lists are \xNN. An empty
+ * text is \e; where there is none, there is nothing between the tabs.
+ */
 
 typedef struct {
     GHashTable *waiting;        /* exchange -> kafka_exchange_row */

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "export_objects.h"
+#include "statistics.h"
 
 #include <epan/export_object.h>
 #include <epan/packet.h>

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "flow_graph.h"
+#include "statistics.h"
 
 #include <epan/to_str.h>
 

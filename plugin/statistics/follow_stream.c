@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "follow_stream.h"
+#include "statistics.h"
 
 #include <epan/follow.h>
 #include <epan/to_str.h>

@@ -5,6 +5,7 @@
  */
 
 #include "message_lines.h"
+#include "statistics.h"
 
 #include <stdio.h>
 
@@ -14,7 +15,6 @@
 #include <epan/to_str.h>
 
 #include "cells.h"
-#include "exchanges.h"
 #include "message/message_json.h"
 #include "records/item_json.h"
 #include "types/json_writer.h"

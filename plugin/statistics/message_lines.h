@@ -12,7 +12,4 @@
 /** Appends the members that say what a message is, from `direction` on, each after a comma. */
 void kafka_add_message_kind(wmem_strbuf_t *line, const kafka_message_summary *message);
 
-/** Registers the statistic. */
-void kafka_register_message_lines(void);
-
 #endif

@@ -6,7 +6,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "record_lines.h"
+#include "statistics.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -16,7 +16,6 @@
 #include <epan/tap.h>
 #include <wsutil/report_message.h>
 
-#include "exchanges.h"
 #include "record_json.h"
 
 #define NAME              "kafka,records"

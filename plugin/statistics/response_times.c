@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "response_times.h"
+#include "statistics.h"
 
 #include <epan/srt_table.h>
 

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "transport_summary.h"
+#include "statistics.h"
 
 #include <stdio.h>
 
@@ -17,6 +17,14 @@
 #include "cuts.h"
 #include "wireshark/compat.h"
 #include "wireshark/listeners.h"
+
+/*
+ * Prints JSON lines at the end of the capture. Their `type` is one of:
+ *
+ *   capture        the number of TCP segments, their time span, and whether any Kafka message was decrypted
+ *   reordered_tls  a TLS connection with late or repeated segments, or whose sequence numbers wrap around
+ *   cut            a kafka_cut (see cuts.h), with its frames as ranges
+ */
 
 /* A side of a TLS connection that has sent this often in turn without a message is past the handshake. */
 #define UNREAD_TURNS 4
