@@ -19,10 +19,6 @@
 
 #define FIRST_WITH_BATCHES 3 /* versions of Produce */
 #define FIRST_WITH_ZSTD    7
-#define LOG_APPEND_TIME    0x08 /* bits of the attributes */
-#define TRANSACTIONAL      0x10
-#define CONTROL            0x20
-#define SEQUENCE_OFFSET    53
 #define RECORDS_OFFSET     (KAFKA_BATCH_OVERHEAD + KAFKA_BATCH_MIN_LENGTH)
 #define MAX_SAMPLE         ((size_t)4 << 20) /* decompressed bytes of a message, if there is a budget */
 
@@ -42,25 +38,13 @@ typedef struct {
     KAFKA_VIOLATION((c)->m, rule, (c)->row->topic, (c)->batch.offset + (at), "in partition %d, " format, \
                     (c)->row->partition, __VA_ARGS__)
 
-static unsigned
-codec_of(const check *c)
-{
-    return c->bytes[KAFKA_BATCH_CODEC_OFFSET] & KAFKA_CODEC_MASK;
-}
-
-static int32_t
-int32_at(const check *c, uint32_t offset)
-{
-    return (int32_t)pntoh32(c->bytes + offset);
-}
-
 /* ---------------------------------------------------------------------------------------------------------- records */
 
 static void
 check_crc(check *c)
 {
     bool is_batch = c->batch.magic == KAFKA_BATCH_FORMAT;
-    uint32_t at = is_batch ? KAFKA_BATCH_CRC_OFFSET : KAFKA_BATCH_OVERHEAD, stored = pntoh32(c->bytes + at);
+    uint32_t at = is_batch ? KAFKA_BATCH_CRC_OFFSET : KAFKA_BATCH_OVERHEAD, stored = c->batch.crc;
     const uint8_t *covered = c->bytes + at + sizeof stored;
     unsigned length = c->batch.length - at - (unsigned)sizeof stored;
     uint32_t right = is_batch ? kafka_crc32c(covered, length) : crc32_ccitt(covered, length);
@@ -102,7 +86,7 @@ static void
 check_records(check *c, const uint8_t *records, uint32_t length)
 {
     tvbuff_t *tvb = tvb_new_real_data(records, length, (int)length);
-    int32_t declared = int32_at(c, KAFKA_BATCH_COUNT_OFFSET), last = int32_at(c, KAFKA_BATCH_LAST_DELTA_OFFSET);
+    int32_t declared = c->batch.declared_records, last = c->batch.last_offset_delta;
     int32_t count = 0;
     uint32_t scale = !c->batch.is_compressed; /* decompressed bytes have no offset in the message */
     kafka_value delta = { .number = -1 };
@@ -140,7 +124,7 @@ check_compressed_records(check *c, const uint8_t *data, uint32_t length)
 {
     kafka_decompressed made = { 0 };
     kafka_codec_result result = kafka_decompress_records && c->allowance > 0
-                                    ? kafka_decompress((kafka_codec)codec_of(c), data, length, c->allowance, &made)
+                                    ? kafka_decompress((kafka_codec)c->batch.codec, data, length, c->allowance, &made)
                                     : KAFKA_TOO_LARGE;
 
     c->allowance -= made.length;
@@ -149,8 +133,8 @@ check_compressed_records(check *c, const uint8_t *data, uint32_t length)
         check_records(c, made.data, (uint32_t)made.length);
     else if (result == KAFKA_CORRUPT)
         VIOLATION(c, KAFKA_RULE_COMPRESSION, RECORDS_OFFSET, "the records are not valid %s data",
-                  kafka_codec_name(codec_of(c)));
-    if (result == KAFKA_DECOMPRESSED && codec_of(c) == KAFKA_LZ4 && !kafka_is_lz4_header(data, length))
+                  kafka_codec_name(c->batch.codec));
+    if (result == KAFKA_DECOMPRESSED && c->batch.codec == KAFKA_LZ4 && !kafka_is_lz4_header(data, length))
         VIOLATION(c, KAFKA_RULE_COMPRESSION, RECORDS_OFFSET, "the header of the %s frame has a wrong checksum", "LZ4");
     c->is_partial |= result == KAFKA_TOO_LARGE;
     g_free(made.data);
@@ -180,11 +164,11 @@ check_content(check *c, uint32_t kept)
 static void
 check_producer(check *c, bool is_transactional)
 {
-    int64_t id = (int64_t)pntoh64(c->bytes + KAFKA_BATCH_PRODUCER_OFFSET);
+    int64_t id = c->batch.producer.id;
 
-    if (id >= 0 && int32_at(c, SEQUENCE_OFFSET) < 0)
-        VIOLATION(c, KAFKA_RULE_PRODUCER, SEQUENCE_OFFSET, "a batch with a producer ID has the baseSequence %d",
-                  int32_at(c, SEQUENCE_OFFSET));
+    if (id >= 0 && c->batch.producer.sequence < 0)
+        VIOLATION(c, KAFKA_RULE_PRODUCER, KAFKA_BATCH_SEQUENCE_OFFSET,
+                  "a batch with a producer ID has the baseSequence %d", c->batch.producer.sequence);
     else if (is_transactional && (id < 0 || !kafka_parties_of(c->m->exchange)->transactional_id))
         VIOLATION(c, KAFKA_RULE_PRODUCER, KAFKA_BATCH_PRODUCER_OFFSET, "a transactional batch has no %s ID",
                   id < 0 ? "producer" : "transactional");
@@ -193,8 +177,7 @@ check_producer(check *c, bool is_transactional)
 static void
 check_produced_header(check *c)
 {
-    int32_t count = int32_at(c, KAFKA_BATCH_COUNT_OFFSET), last = int32_at(c, KAFKA_BATCH_LAST_DELTA_OFFSET);
-    uint8_t attributes = c->bytes[KAFKA_BATCH_CODEC_OFFSET];
+    int32_t count = c->batch.declared_records, last = c->batch.last_offset_delta;
     int16_t version = c->m->exchange->api_version;
 
     if (c->batch.base_offset != 0)
@@ -204,13 +187,13 @@ check_produced_header(check *c)
     else if (last != count - 1)
         VIOLATION(c, KAFKA_RULE_RECORD_COUNT, KAFKA_BATCH_LAST_DELTA_OFFSET, "lastOffsetDelta is %d instead of %d",
                   last, count - 1);
-    if (attributes & CONTROL)
+    if (c->batch.is_control)
         VIOLATION(c, KAFKA_RULE_CONTROL, KAFKA_BATCH_CODEC_OFFSET, "the request has a %s batch", "control");
-    if (attributes & LOG_APPEND_TIME)
+    if (c->batch.attributes & KAFKA_BATCH_HAS_LOG_APPEND_TIME)
         VIOLATION(c, KAFKA_RULE_TIMESTAMP_TYPE, KAFKA_BATCH_CODEC_OFFSET, "the timestamp type is %s", "LogAppendTime");
-    if (codec_of(c) == KAFKA_ZSTD && version < FIRST_WITH_ZSTD)
+    if (c->batch.codec == KAFKA_ZSTD && version < FIRST_WITH_ZSTD)
         VIOLATION(c, KAFKA_RULE_COMPRESSION, KAFKA_BATCH_CODEC_OFFSET, "Produce v%d has a batch with zstd", version);
-    check_producer(c, attributes & TRANSACTIONAL);
+    check_producer(c, c->batch.attributes & KAFKA_BATCH_IS_TRANSACTIONAL);
 }
 
 /* `previous` is the header of the batch before this one in the partition; NULL: none. False if it cannot be read. */
@@ -227,9 +210,9 @@ check_header(check *c, const kafka_batch_header *previous)
     }
     if (batch->magic != KAFKA_BATCH_FORMAT)
         return true;
-    if (codec_of(c) > KAFKA_ZSTD)
+    if (c->batch.codec > KAFKA_ZSTD)
         VIOLATION(c, KAFKA_RULE_COMPRESSION, KAFKA_BATCH_CODEC_OFFSET, "a batch has the unknown compression type %u",
-                  codec_of(c));
+                  c->batch.codec);
     if (is_produced && previous)
         VIOLATION(c, KAFKA_RULE_ONE_BATCH, 0, "the request has %s", "more than one batch");
     else if (is_produced)
@@ -250,10 +233,9 @@ check_rest(check *c, uint32_t offset, uint32_t end, bool has_batch)
     if (rest == 0 || kafka_hides_batches(r->tvb, end))
         return;
     c->batch.offset = offset;
-    c->bytes = r->data + offset;
 
     bool has_length = end - offset >= KAFKA_BATCH_OVERHEAD;
-    int32_t length = has_length ? int32_at(c, KAFKA_BATCH_LENGTH_OFFSET) : 0;
+    int32_t length = has_length ? (int32_t)pntoh32(r->data + offset + KAFKA_BATCH_LENGTH_OFFSET) : 0;
     bool is_too_short = has_length && length < KAFKA_BATCH_MIN_LENGTH &&
                         (length < KAFKA_MESSAGE_MIN_LENGTH || (uint32_t)length <= rest - KAFKA_BATCH_OVERHEAD);
     if (is_too_short)

@@ -13,9 +13,7 @@
 #include "wireshark/passes.h"
 #include "wireshark/registrar.h"
 
-#define MAX_LINKS     100  /* from a produced batch: a consumer that is stuck fetches it without end */
-#define TRANSACTIONAL 0x10 /* in the last byte of a batch's attributes */
-#define CONTROL       0x20
+#define MAX_LINKS 100 /* from a produced batch: a consumer that is stuck fetches it without end */
 
 #define FIRST_BROKER_VERSION 4 /* of AddPartitionsToTxn: from here on, only brokers send it (KIP-890) */
 
@@ -140,11 +138,11 @@ apply_aborted(kafka_batch_event *event, wmem_map_t *aborted, bool is_read_commit
 static void
 describe_batch(kafka_batch_event *event, const kafka_reader *r, const kafka_batch_header *header)
 {
-    kafka_producer producer = kafka_producer_of(r, header);
+    kafka_producer producer = header->producer;
     uint64_t hash = kafka_mix(0, (uint32_t)event->partition);
 
     event->at = header->offset;
-    event->crc = kafka_crc_of(r, header);
+    event->crc = header->crc;
     event->producer_id = producer.id;
     event->producer_epoch = producer.epoch;
     if (header->magic != KAFKA_BATCH_FORMAT) {
@@ -152,15 +150,14 @@ describe_batch(kafka_batch_event *event, const kafka_reader *r, const kafka_batc
         return;
     }
 
-    uint8_t attributes = r->data[header->offset + KAFKA_BATCH_CODEC_OFFSET];
-    event->offset_span = (uint32_t)((uint64_t)header->last_offset - (uint64_t)header->base_offset);
+    event->offset_span = (uint32_t)header->last_offset_delta;
     hash = kafka_mix(kafka_mix(hash, (uint64_t)header->first_timestamp), event->offset_span);
     hash = kafka_mix(kafka_mix(hash, (uint64_t)producer.id), (uint16_t)producer.epoch);
     event->fingerprint = kafka_mix(hash, (uint32_t)producer.sequence);
-    hash = kafka_mix(kafka_mix(0, attributes), (uint64_t)header->max_timestamp);
+    hash = kafka_mix(kafka_mix(0, header->attributes), (uint64_t)header->max_timestamp);
     event->rewritable = (uint32_t)kafka_mix(hash, (uint64_t)header->records);
-    event->is_transactional = (attributes & TRANSACTIONAL) != 0;
-    if (attributes & CONTROL && event->kind == KAFKA_BATCH_FETCHED) {
+    event->is_transactional = (header->attributes & KAFKA_BATCH_IS_TRANSACTIONAL) != 0;
+    if (header->is_control && event->kind == KAFKA_BATCH_FETCHED) {
         event->kind = KAFKA_MARKER_FETCHED;
         event->outcome = (uint8_t)outcome_in_marker(r, header);
     }

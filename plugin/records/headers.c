@@ -14,7 +14,6 @@
 #define BATCH_TIMESTAMPS_OFFSET  27 /* of the first timestamp, which the maximum follows */
 #define MESSAGE_CODEC_OFFSET     17
 #define MESSAGE_TIMESTAMP_OFFSET 18
-#define CONTROL_BIT              0x20
 
 uint32_t
 kafka_batch_header_length(int8_t magic)
@@ -45,15 +44,23 @@ kafka_next_batch(const kafka_reader *r, uint32_t *offset, uint32_t end, kafka_ba
     header->base_offset = (int64_t)pntoh64(batch);
     if (is_batch) {
         batch = kafka_bytes_at(r, start, KAFKA_BATCH_OVERHEAD + KAFKA_BATCH_MIN_LENGTH);
-        header->codec = batch[KAFKA_BATCH_CODEC_OFFSET] & KAFKA_CODEC_MASK;
-        header->is_control = (batch[KAFKA_BATCH_CODEC_OFFSET] & CONTROL_BIT) != 0;
-        header->records = MAX((int32_t)pntoh32(batch + KAFKA_BATCH_COUNT_OFFSET), 0);
-        header->last_offset =
-            (int64_t)((uint64_t)header->base_offset + pntoh32(batch + KAFKA_BATCH_LAST_DELTA_OFFSET));
+        header->crc = pntoh32(batch + KAFKA_BATCH_CRC_OFFSET);
+        header->attributes = batch[KAFKA_BATCH_CODEC_OFFSET];
+        header->codec = header->attributes & KAFKA_CODEC_MASK;
+        header->is_control = (header->attributes & KAFKA_BATCH_IS_CONTROL) != 0;
+        header->declared_records = (int32_t)pntoh32(batch + KAFKA_BATCH_COUNT_OFFSET);
+        header->records = MAX(header->declared_records, 0);
+        header->last_offset_delta = (int32_t)pntoh32(batch + KAFKA_BATCH_LAST_DELTA_OFFSET);
+        header->last_offset = (int64_t)((uint64_t)header->base_offset + (uint32_t)header->last_offset_delta);
+        header->producer = (kafka_producer){ (int64_t)pntoh64(batch + KAFKA_BATCH_PRODUCER_OFFSET),
+                                             (int16_t)pntoh16(batch + KAFKA_BATCH_PRODUCER_OFFSET + sizeof(int64_t)),
+                                             (int32_t)pntoh32(batch + KAFKA_BATCH_SEQUENCE_OFFSET) };
         header->first_timestamp = (int64_t)pntoh64(batch + BATCH_TIMESTAMPS_OFFSET);
         header->max_timestamp = (int64_t)pntoh64(batch + BATCH_TIMESTAMPS_OFFSET + sizeof(int64_t));
     } else {
         batch = kafka_bytes_at(r, start, KAFKA_BATCH_OVERHEAD + KAFKA_MESSAGE_MIN_LENGTH);
+        header->crc = pntoh32(batch + KAFKA_BATCH_OVERHEAD);
+        header->producer = (kafka_producer){ -1, -1, -1 };
         header->first_timestamp = magic == 1 ? (int64_t)pntoh64(batch + MESSAGE_TIMESTAMP_OFFSET) : KAFKA_NO_TIMESTAMP;
         header->max_timestamp = header->first_timestamp;
         header->last_offset = header->base_offset;
@@ -65,35 +72,14 @@ kafka_next_batch(const kafka_reader *r, uint32_t *offset, uint32_t end, kafka_ba
     return true;
 }
 
-kafka_producer
-kafka_producer_of(const kafka_reader *r, const kafka_batch_header *header)
-{
-    int at = (int)header->offset + KAFKA_BATCH_PRODUCER_OFFSET;
-
-    if (header->magic != KAFKA_BATCH_FORMAT)
-        return (kafka_producer){ -1, -1, -1 };
-    return (kafka_producer){ tvb_get_ntohi64(r->tvb, at), tvb_get_ntohis(r->tvb, at + 8),
-                             tvb_get_ntohil(r->tvb, at + 10) };
-}
-
-uint32_t
-kafka_crc_of(const kafka_reader *r, const kafka_batch_header *header)
-{
-    int at = header->magic == KAFKA_BATCH_FORMAT ? KAFKA_BATCH_CRC_OFFSET : KAFKA_BATCH_OVERHEAD;
-
-    return tvb_get_ntohl(r->tvb, (int)header->offset + at);
-}
-
 int64_t
-kafka_count_records(const kafka_reader *r, uint32_t offset, uint32_t length, int64_t *first_offset)
+kafka_count_records(const kafka_reader *r, uint32_t offset, uint32_t length)
 {
     uint32_t end = offset + length;
     kafka_batch_header header;
     int64_t count = 0;
 
     while (kafka_next_batch(r, &offset, end, &header)) {
-        if (count == 0)
-            *first_offset = header.base_offset;
         if (header.records < 0)
             return -1;
         count += header.records;

@@ -9,6 +9,13 @@
 
 #include "types/reader.h"
 
+/** Who produced a batch; negative: a producer that is not idempotent, or an older format. */
+typedef struct {
+    int64_t id;
+    int16_t epoch;
+    int32_t sequence; /* of the first record */
+} kafka_producer;
+
 /** What the header of a batch, or of a message of format 0 or 1, says. */
 typedef struct {
     uint32_t offset; /* where it begins in the reader's tvb */
@@ -21,20 +28,13 @@ typedef struct {
     int64_t last_offset;
     int64_t records; /* -1: a compressed message of format 0 or 1 does not say */
     int64_t first_timestamp, max_timestamp; /* milliseconds since 1970; -1: none, as in format 0 */
+    uint32_t crc;
+    kafka_producer producer;
+
+    /* Only in a batch; else 0. The numbers are those on the wire, which may be invalid. */
+    uint8_t attributes; /* the last byte of that field: see KAFKA_BATCH_IS_TRANSACTIONAL */
+    int32_t declared_records, last_offset_delta;
 } kafka_batch_header;
-
-/** Who produced a batch; negative: a producer that is not idempotent, or an older format. */
-typedef struct {
-    int64_t id;
-    int16_t epoch;
-    int32_t sequence; /* of the first record */
-} kafka_producer;
-
-/** -1 for the older formats. Throws if the capture does not hold the header. */
-kafka_producer kafka_producer_of(const kafka_reader *r, const kafka_batch_header *header);
-
-/** The checksum in the header of a batch or message. */
-uint32_t kafka_crc_of(const kafka_reader *r, const kafka_batch_header *header);
 
 /** The number of bytes at the start of a batch or message of this format that kafka_next_batch() needs. */
 uint32_t kafka_batch_header_length(int8_t magic);
@@ -46,9 +46,9 @@ uint32_t kafka_batch_header_length(int8_t magic);
 bool kafka_next_batch(const kafka_reader *r, uint32_t *offset, uint32_t end, kafka_batch_header *header);
 
 /**
- * How many records there are in a records field, by the headers of its batches alone, and the offset of the first one.
- * -1 if that can't be told without decompressing messages of formats 0 and 1. Batches that are cut don't count.
+ * How many records there are in a records field, by the headers of its batches alone. -1 if that can't be told
+ * without decompressing messages of formats 0 and 1. Batches that are cut don't count.
  */
-int64_t kafka_count_records(const kafka_reader *r, uint32_t offset, uint32_t length, int64_t *first_offset);
+int64_t kafka_count_records(const kafka_reader *r, uint32_t offset, uint32_t length);
 
 #endif

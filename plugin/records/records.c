@@ -253,7 +253,7 @@ report_records(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_v
     uint32_t length = (uint32_t)MAX(value->length, 0);
 
     if (r->summary && !kafka_hides_batches(r->tvb, value->offset + length))
-        kafka_summarize_records(r->summary, kafka_count_records(r, value->offset, length, &(int64_t){ 0 }));
+        kafka_summarize_records(r->summary, kafka_count_records(r, value->offset, length));
     kafka_report_role(r, tree, role, value);
 }
 

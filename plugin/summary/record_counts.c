@@ -41,8 +41,8 @@ kafka_fill_record_counts(kafka_record_counts *records, kafka_message_summary *su
     };
     while (kafka_next_batch(r, &offset, end, &header)) {
         if (summary->is_request && header.offset == value->offset) {
-            records->producer = kafka_producer_of(r, &header);
-            records->crc = kafka_crc_of(r, &header);
+            records->producer = header.producer;
+            records->crc = header.crc;
             records->first_timestamp = header.first_timestamp;
         }
         records->max_timestamp = MAX(records->max_timestamp, header.max_timestamp);
