@@ -103,7 +103,7 @@ typedef struct kafka_connection {
     const kafka_direction *broker_side; /* `from_broker` when these were set */
     const char *client_id;              /* as in kafka_parties */
     bool has_incomplete;                /* a message was not captured completely */
-    bool is_second_leg;                 /* see kafka_transport */
+    bool is_second_leg;                 /* see kafka_message_summary */
     bool is_foreign;                    /* it carries another protocol */
     bool is_concluded;                  /* analyzers have seen its end */
     uint64_t messages;                  /* including those that are not analyzed */

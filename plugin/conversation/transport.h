@@ -30,7 +30,7 @@ typedef struct {
     kafka_arrival last;  /* the last of its segments in the capture */
     uint32_t size; /* bytes on the wire, with the size field; the message's tvb is shorter if records are omitted */
     kafka_incomplete incomplete;
-    bool is_second_leg; /* its connection repeats another one of the capture, after NAT or a proxy */
+    uint32_t sequence; /* the TCP sequence number of its first byte; with TLS, that of the connection */
 } kafka_transport;
 
 /** One kind of fault in a direction of a connection. */

@@ -411,7 +411,7 @@ kafka_legacy_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree
     FINALLY {
         kafka_end_message_summary(&m.builder, &m.reader, m.tree);
         show_summary(&m);
-        kafka_show_transport(tvb, pinfo, m.tree, transport);
+        kafka_show_transport(tvb, pinfo, m.tree, &m.builder.summary);
         if (!PINFO_FD_VISITED(pinfo) && kafka_analysis_is_active())
             kafka_observe_message(pinfo, &m.builder.summary, false);
         if (kafka_is_tapped())

@@ -24,6 +24,7 @@ typedef struct kafka_dissection {
     proto_tree *tree;
     kafka_conversation *conversation;
     unsigned ordinal;
+    unsigned earlier_requests;          /* in the conversation; on later passes, all of them */
     kafka_exchange *exchange;           /* NULL: request not captured, or too short for a correlation ID */
     bool is_request;
     bool is_new_request;                /* first pass */

@@ -18,6 +18,7 @@
 #include "conversation/server.h"
 #include "embedded/topic_dissectors.h"
 #include "lag.h"
+#include "legs.h"
 #include "links.h"
 #include "message_json.h"
 #include "other_header.h"
@@ -419,7 +420,7 @@ choose_listeners(kafka_dissection *m)
 
 /* Passes the summary to its readers, also after an exception. */
 static void
-end_message(kafka_dissection *m)
+end_message(kafka_dissection *m, const kafka_transport *transport)
 {
     const kafka_reader *r = &m->reader;
     const kafka_message_summary *summary = &m->builder.summary;
@@ -431,6 +432,11 @@ end_message(kafka_dissection *m)
     if (!m->is_request && r->listening & KAFKA_FOR_OFFSETS && !kafka_is_only_pass)
         kafka_keep_assigned_offsets(m);
     kafka_end_message_summary(&m->builder, r, m->tree);
+    if (summary->is_first_pass &&
+        (kafka_analysis_is_active() || m->is_tapped || kafka_is_json_tapped() ||
+         kafka_second_leg_is_referenced(m->tree)))
+        kafka_compare_legs(m, transport);
+    m->builder.summary.is_second_leg = kafka_is_second_leg(m);
     kafka_end_batch_links(m);
     show_summary(m);
     if (m->exchange && summary->is_first_pass)
@@ -464,6 +470,7 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
     memset(&m, 0, offsetof(kafka_dissection, info));
     kafka_begin_info(&m.info);
     m.conversation = conversation;
+    m.earlier_requests = conversation->requests;
     m.title = "Message";
     kafka_reader_init(&m.reader, tvb, pinfo);
     m.reader.on_role = kafka_message_on_role;
@@ -494,8 +501,8 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
         kafka_show_exception(tvb, pinfo, tree, EXCEPT_CODE, GET_MESSAGE);
     }
     FINALLY {
-        end_message(&m);
-        kafka_show_transport(tvb, pinfo, m.tree, transport);
+        end_message(&m, transport);
+        kafka_show_transport(tvb, pinfo, m.tree, &m.builder.summary);
         if (m.reader.json)
             kafka_end_message_json(&m.reader, &m.builder.summary, m.exchange);
         if (kafka_is_compact(m.tree) && m.reader.failure == KAFKA_FINE) /* lengths explain a malformed message */

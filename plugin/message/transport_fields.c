@@ -42,19 +42,19 @@ static hf_register_info fields[] = {
 };
 
 void
-kafka_show_transport(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_transport *transport)
+kafka_show_transport(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_message_summary *message)
 {
-    if (transport->is_second_leg)
+    if (message->is_second_leg)
         proto_item_set_generated(proto_tree_add_boolean(tree, hf_second_leg, tvb, 0, 0, true));
-    if (!transport->incomplete)
+    if (!message->incomplete)
         return;
 
-    const char *explanation = explanations[transport->incomplete];
-    proto_item *item = proto_tree_add_uint(tree, hf_incomplete, tvb, 0, 0, transport->incomplete);
+    const char *explanation = explanations[message->incomplete];
+    proto_item *item = proto_tree_add_uint(tree, hf_incomplete, tvb, 0, 0, message->incomplete);
     proto_item_set_generated(item);
     kafka_mark_item(item, pinfo, KAFKA_INCOMPLETE_MESSAGE, "Incomplete message: %s", explanation);
     /* Wireshark itself says these two in the Info column. */
-    if (transport->incomplete != KAFKA_INCOMPLETE_SNAPLEN && transport->incomplete != KAFKA_INCOMPLETE_UNREASSEMBLED) {
+    if (message->incomplete != KAFKA_INCOMPLETE_SNAPLEN && message->incomplete != KAFKA_INCOMPLETE_UNREASSEMBLED) {
         col_append_fstr(pinfo->cinfo, COL_INFO, " [Incomplete: %s]", explanation);
         col_set_fence(pinfo->cinfo, COL_INFO);
     }

@@ -7,10 +7,10 @@
 #ifndef KAFKA_MESSAGE_TRANSPORT_FIELDS_H
 #define KAFKA_MESSAGE_TRANSPORT_FIELDS_H
 
-#include "conversation/transport.h"
+#include "summary/message_summary.h"
 
 /** Marks a message that is incomplete or on a second leg, after its summary is in the Info column. */
-void kafka_show_transport(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_transport *transport);
+void kafka_show_transport(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_message_summary *message);
 
 /** Would the mark of a second leg be seen in this tree, which may be NULL? */
 bool kafka_second_leg_is_referenced(proto_tree *tree);

@@ -9,23 +9,19 @@
 #include <epan/dissectors/packet-tcp.h>
 #include <epan/exceptions.h>
 
-#include "observer/observer.h"
 #include "ciphertext.h"
 #include "conversation/heuristics.h"
 #include "kafka07/heuristics.h"
 #include "kafka07/message.h"
-#include "legs.h"
 #include "message/info_column.h"
 #include "message/message.h"
-#include "message/message_json.h"
-#include "message/transport_fields.h"
-#include "message/tap.h"
 #include "pdu_export.h"
 #include "types/fields.h"
 #include "wireshark/builtin.h"
 #include "wireshark/dependencies.h"
 #include "wireshark/expert.h"
 #include "wireshark/item_limit.h"
+#include "wireshark/tcp_state.h"
 
 static void
 show_continuation(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_direction *direction)
@@ -92,10 +88,10 @@ show_piece(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_piece *pie
     if (has_legacy_framing) {
         show_legacy(tvb, pinfo, tree, piece);
     } else {
-        if (!PINFO_FD_VISITED(pinfo) && (kafka_analysis_is_active() || kafka_is_tapped() || kafka_is_json_tapped() ||
-                                         kafka_second_leg_is_referenced(tree)))
-            kafka_compare_legs(piece->direction, tvb, pinfo, piece->position);
-        piece->transport.is_second_leg = kafka_is_second_leg(piece->direction);
+        const kafka_direction *direction = piece->direction;
+        if (!PINFO_FD_VISITED(pinfo))
+            piece->transport.sequence =
+                direction->inner && direction->tcp ? kafka_base_sequence(direction->tcp) : (uint32_t)piece->position;
         kafka_dissect_message(tvb, pinfo, tree, conversation, &piece->transport);
     }
 }

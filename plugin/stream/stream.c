@@ -11,7 +11,7 @@
 #include "conversation/connection_table.h"
 #include "conversation/sequence.h"
 #include "heuristic.h"
-#include "legs.h"
+#include "message/legs.h"
 #include "order.h"
 #include "other_protocols.h"
 #include "pdus.h"

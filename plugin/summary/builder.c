@@ -396,7 +396,6 @@ kafka_begin_message_summary(kafka_summary_builder *builder, const kafka_reader *
     summary->last_segment = kafka_moment_of(transport->last);
     summary->size = (int32_t)(transport->size - KAFKA_SIZE_LENGTH);
     summary->incomplete = transport->incomplete;
-    summary->is_second_leg = transport->is_second_leg;
 }
 
 void

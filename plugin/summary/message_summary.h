@@ -161,7 +161,7 @@ typedef struct {
     int32_t size;                    /* value of the size field */
     int32_t correlation_id;
     kafka_incomplete incomplete;
-    bool is_second_leg; /* see kafka_transport */
+    bool is_second_leg; /* its connection repeats another one of the capture, after NAT or a proxy */
     bool is_request;
     bool is_legacy; /* Kafka 0.7, which has API keys and error codes of its own */
     bool has_times; /* it is a response whose request was captured, and the clock does not step between them */

@@ -4,10 +4,10 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#ifndef KAFKA_STREAM_LEGS_H
-#define KAFKA_STREAM_LEGS_H
+#ifndef KAFKA_MESSAGE_LEGS_H
+#define KAFKA_MESSAGE_LEGS_H
 
-#include "conversation/connection.h"
+#include "context.h"
 
 /*
  * The twin of a request is an identical one on a connection with other endpoints, sent at most a second earlier and not
@@ -18,11 +18,11 @@
  *   same requests, so these count only if the later one comes from the host that the twin went to.
  */
 
-/** Compares the message that fills `tvb` with those of other connections. First pass, before it is dissected. */
-void kafka_compare_legs(kafka_direction *direction, tvbuff_t *tvb, packet_info *pinfo, uint64_t position);
+/** Compares a message with those of other connections, once its summary is complete. First pass only. */
+void kafka_compare_legs(const kafka_dissection *m, const kafka_transport *transport);
 
-/** Is there such a proof for the connection, and do most of its requests have a twin? */
-bool kafka_is_second_leg(const kafka_direction *direction);
+/** Is there such a proof for the message's connection, and do most of its requests have a twin? */
+bool kafka_is_second_leg(const kafka_dissection *m);
 
 /** Forgets all requests when a capture is closed. */
 void kafka_forget_legs(void);

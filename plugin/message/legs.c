@@ -6,16 +6,11 @@
 
 #include "legs.h"
 
-#include <epan/exceptions.h>
-
 #include "cluster/connections.h"
 #include "conversation/apis.h"
 #include "conversation/bootstrap.h"
 #include "conversation/connection_table.h"
-#include "conversation/server.h"
-#include "records/headers.h"
 #include "records/record_batch.h"
-#include "types/walk.h"
 
 #define RECENT_BITS   12
 #define WAYS          4   /* requests that share a slot of the table */
@@ -46,51 +41,27 @@ typedef struct kafka_leg {
 
 static request *recent; /* by hash; a new request displaces the oldest one of its slot */
 
-/* The offset of the first records in a request; 0 if there are none. */
-static uint32_t
-find_records(tvbuff_t *tvb, packet_info *pinfo, const kafka_message *body, int16_t version, kafka_walk *walk)
+/* NULL if the request has no records. */
+static const kafka_record_counts *
+first_records(const kafka_message_summary *message)
 {
-    kafka_reader r;
+    const kafka_partition_row *row = message->api && message->api->request->has_records ? message->partitions : NULL;
 
-    kafka_reader_init(&r, tvb, pinfo);
-    r.quiet = true;
-    r.offset = KAFKA_SIZE_LENGTH;
-    r.walk = walk;
-    TRY
-    {
-        kafka_read_message(&r, NULL, &kafka_request_header, kafka_header_of(body, version));
-        kafka_read_message(&r, NULL, body, version);
-    }
-    CATCH_BOUNDS_ERRORS
-    {
-        walk->records_offset = 0;
-    }
-    ENDTRY;
-    return walk->records_offset;
+    while (row && !row->records)
+        row = row->next;
+    return row ? row->records : NULL;
 }
 
 /* A request with records is hashed up to the CRC of its first batch, which is there even if records are omitted. */
 static uint64_t
-hash_request(tvbuff_t *tvb, packet_info *pinfo, const uint8_t **batch)
+hash_request(const kafka_reader *r, const kafka_record_counts *records)
 {
-    uint32_t captured = tvb_captured_length(tvb);
-    const uint8_t *bytes = tvb_get_ptr(tvb, 0, (int)captured);
-    const kafka_api *api = kafka_api_of((int16_t)pntoh16(bytes + KAFKA_SIZE_LENGTH));
-    int16_t version = (int16_t)pntoh16(bytes + KAFKA_SIZE_LENGTH + 2);
-    uint32_t length = MIN(captured, HASHED_LENGTH);
+    bool has_crc = records && records->at + KAFKA_BATCH_CODEC_OFFSET <= r->captured;
+    uint32_t length = has_crc ? records->at + KAFKA_BATCH_CODEC_OFFSET : MIN(r->captured, HASHED_LENGTH);
     uint64_t hash = 0;
 
-    *batch = NULL;
-    if (api && api->request->has_records && kafka_has_version(api->request, version)) {
-        uint32_t records = find_records(tvb, pinfo, api->request, version, &(kafka_walk){ .depth = 0 });
-        if (records > 0 && records + KAFKA_BATCH_CODEC_OFFSET <= captured) {
-            length = records + KAFKA_BATCH_CODEC_OFFSET;
-            if (records + kafka_batch_header_length((int8_t)bytes[records + KAFKA_MAGIC_OFFSET]) <= captured)
-                *batch = bytes + records;
-        }
-    }
     for (uint32_t at = 0; at < length; at += sizeof hash) {
-        hash = (hash ^ pntoh64(bytes + MIN(at, length - sizeof hash))) * UINT64_C(0x9e3779b97f4a7c15);
+        hash = (hash ^ pntoh64(r->data + MIN(at, length - sizeof hash))) * UINT64_C(0x9e3779b97f4a7c15);
         hash ^= hash >> 32;
     }
     return hash;
@@ -142,17 +113,18 @@ is_twin(const request *earlier, const request *later, const kafka_connection *se
  * one application that write to the same broker.
  */
 static bool
-is_proof(const kafka_connection *first, const kafka_connection *second, bool has_same_sequence, const uint8_t *batch)
+is_proof(const kafka_connection *first, const kafka_connection *second, bool has_same_sequence,
+         const kafka_record_counts *records)
 {
     if (has_same_sequence && first->from_client->source_port == second->from_client->source_port)
         return true;
-    return batch &&
+    return records && records->batches > 0 &&
            ((!have_same_client(first, second) && (has_same_sequence || !have_same_server(first, second))) ||
-            (batch[KAFKA_MAGIC_OFFSET] == KAFKA_BATCH_FORMAT && (int8_t)batch[KAFKA_BATCH_PRODUCER_OFFSET] >= 0));
+            records->producer.id >= 0);
 }
 
 static void
-add_twin(kafka_connection *second, const request *twin, const request *later, const uint8_t *batch)
+add_twin(kafka_connection *second, const request *twin, const request *later, const kafka_record_counts *records)
 {
     const kafka_connection *first = kafka_connection_with_id(twin->connection);
     kafka_leg *leg = second->leg ? second->leg : g_new0(kafka_leg, 1);
@@ -164,28 +136,27 @@ add_twin(kafka_connection *second, const request *twin, const request *later, co
     leg->is_adjacent = !have_same_server(first, second) &&
                        (is_loopback(&first->from_broker->source) ||
                         addresses_equal(&first->from_broker->source, &second->from_client->source));
-    leg->is_proven |= is_proof(first, second, twin->sequence == later->sequence, batch);
+    leg->is_proven |= is_proof(first, second, twin->sequence == later->sequence, records);
 }
 
 static void
-compare_request(kafka_direction *direction, tvbuff_t *tvb, packet_info *pinfo, uint64_t position)
+compare_request(const kafka_dissection *m, kafka_connection *connection, uint32_t sequence)
 {
-    const uint8_t *batch;
-    request later = { hash_request(tvb, pinfo, &batch), direction->connection->id,
-                      direction->connection->conversation.requests + 1,
-                      direction->inner && direction->tcp ? kafka_base_sequence(direction->tcp) : (uint32_t)position,
-                      nstime_to_msec(&pinfo->abs_ts) };
+    const kafka_reader *r = &m->reader;
+    const kafka_record_counts *records = first_records(&m->builder.summary);
+    request later = { hash_request(r, records), connection->id, m->earlier_requests + 1, sequence,
+                      nstime_to_msec(&r->pinfo->abs_ts) };
 
     if (!recent)
         recent = g_new0(request, WAYS << RECENT_BITS);
 
     request *slot = &recent[WAYS * (later.hash >> (64 - RECENT_BITS))], *twin = slot;
-    while (twin < slot + WAYS && !is_twin(twin, &later, direction->connection))
+    while (twin < slot + WAYS && !is_twin(twin, &later, connection))
         twin++;
     if (twin < slot + WAYS) {
-        add_twin(direction->connection, twin, &later, batch);
-        direction->connection->leg->correlation_id = tvb_get_ntohl(tvb, KEY_LENGTH - sizeof(uint32_t));
-        direction->connection->leg->working += !kafka_is_bootstrap_api(tvb_get_ntohis(tvb, KAFKA_SIZE_LENGTH));
+        add_twin(connection, twin, &later, records);
+        connection->leg->correlation_id = tvb_get_ntohl(r->tvb, KEY_LENGTH - sizeof(uint32_t));
+        connection->leg->working += !kafka_is_bootstrap_api(tvb_get_ntohis(r->tvb, KAFKA_SIZE_LENGTH));
     }
     memmove(slot + 1, slot, (WAYS - 1) * sizeof *slot);
     *slot = later;
@@ -202,21 +173,23 @@ compare_response(kafka_leg *leg, tvbuff_t *tvb)
 }
 
 void
-kafka_compare_legs(kafka_direction *direction, tvbuff_t *tvb, packet_info *pinfo, uint64_t position)
+kafka_compare_legs(const kafka_dissection *m, const kafka_transport *transport)
 {
-    if (tvb_captured_length(tvb) < KEY_LENGTH)
+    kafka_connection *connection = kafka_connection_of(m->conversation);
+
+    if (m->reader.captured < KEY_LENGTH)
         return;
-    if (kafka_goes_to_server(&direction->connection->conversation, tvb, pinfo, 0))
-        compare_request(direction, tvb, pinfo, position);
+    if (m->is_request)
+        compare_request(m, connection, transport->sequence);
     else
-        compare_response(direction->connection->leg, tvb);
+        compare_response(connection->leg, m->reader.tvb);
 }
 
 bool
-kafka_is_second_leg(const kafka_direction *direction)
+kafka_is_second_leg(const kafka_dissection *m)
 {
-    const kafka_leg *leg = direction->connection->leg;
-    unsigned requests = direction->connection->conversation.requests;
+    const kafka_leg *leg = kafka_connection_of(m->conversation)->leg;
+    unsigned requests = m->earlier_requests;
 
     if (!leg || leg->twins <= requests / 2)
         return false;
