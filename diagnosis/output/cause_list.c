@@ -6,14 +6,12 @@
 
 #include "outputs.h"
 
-#include <stdio.h>
-
 #include <epan/packet.h>
 #include <epan/stat_tap_ui.h>
-#include <wsutil/json_dumper.h>
 
 #include "diagnosis/causes/analyzers.h"
 #include "statistics/statistics.h"
+#include "types/json_line.h"
 
 #define NAME             "kafka,causes"
 #define ADDRESS_OF(name) &kafka_##name##_analyzer,
@@ -44,20 +42,15 @@ static const char *const charts[] = {
 static void
 print_cause(const kafka_cause *cause)
 {
-    const char *const members[][2] = {
-        { "cause", cause->name },          { "title", cause->title },
-        { "area", areas[cause->area] },    { "on_wire", cause->on_wire },
-        { "chart", charts[cause->chart] }, { "expert", cause->expert ? cause->expert->eiinfo.name : NULL },
-    };
-    json_dumper dumper = { .output_file = stdout };
+    wmem_strbuf_t *line = kafka_new_json_line();
 
-    json_dumper_begin_object(&dumper);
-    for (unsigned i = 0; i < array_length(members); i++) {
-        json_dumper_set_member_name(&dumper, members[i][0]);
-        json_dumper_value_string(&dumper, members[i][1]);
-    }
-    json_dumper_end_object(&dumper);
-    json_dumper_finish(&dumper);
+    kafka_add_json_text(line, "cause", cause->name);
+    kafka_add_json_text(line, "title", cause->title);
+    kafka_add_json_text(line, "area", areas[cause->area]);
+    kafka_add_json_text(line, "on_wire", cause->on_wire);
+    kafka_add_json_text(line, "chart", charts[cause->chart]);
+    kafka_add_json_text(line, "expert", cause->expert ? cause->expert->eiinfo.name : NULL);
+    kafka_print_json_line(line);
 }
 
 static kafka_statistic_result

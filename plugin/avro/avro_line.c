@@ -8,7 +8,7 @@
 
 #include <inttypes.h>
 
-#include "avro/avro_text.h"
+#include "types/json_line.h"
 #include "types/text.h"
 
 #define LONGEST_LINE 200 /* bytes of JSON; Wireshark cuts a line at 240, with the name before it */
@@ -29,7 +29,7 @@ append_place(wmem_strbuf_t *out, const kafka_avro_place *place, kafka_avro_place
         wmem_strbuf_append_len(out, place->field, kafka_length_within(place->field, LONGEST_LINE));
     else if (place->key && style != KAFKA_AVRO_SCHEMA_PLACE) {
         wmem_strbuf_append_c(out, '[');
-        kafka_avro_append_string(out, place->key, place->key_size, LONGEST_KEY);
+        kafka_append_quoted(out, place->key, place->key_size, LONGEST_KEY);
         wmem_strbuf_append_c(out, ']');
     } else if (style != KAFKA_AVRO_SCHEMA_PLACE)
         wmem_strbuf_append_printf(out, "[%" PRIu64 "]", place->number);

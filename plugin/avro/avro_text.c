@@ -11,6 +11,7 @@
 #include <wsutil/pint.h>
 #include <wsutil/to_str.h>
 
+#include "types/json_line.h"
 #include "wireshark/compat.h"
 
 #define LONGEST_TEXT    100   /* bytes of a string that are shown */
@@ -19,53 +20,6 @@
 #define DAY             86400 /* seconds */
 
 /* --------------------------------------------------------------------------------------------------- strings, bytes */
-
-static bool
-is_plain(char c)
-{
-    return c >= ' ' && c <= '~' && c != '"' && c != '\\';
-}
-
-/* Appends the character at `at`, which is not plain, and returns where the next one is. */
-static const char *
-append_character(wmem_strbuf_t *out, const char *at, const char *end)
-{
-    gunichar c = *at ? g_utf8_get_char_validated(at, end - at) : 0;
-
-    if (c >= (gunichar)-2) {            /* no valid UTF-8 */
-        wmem_strbuf_append_unichar(out, 0xfffd);
-        return at + 1;
-    }
-    if (c == '"' || c == '\\') {
-        wmem_strbuf_append_c(out, '\\');
-        wmem_strbuf_append_c(out, (char)c);
-    } else if (c == '\n')
-        wmem_strbuf_append(out, "\\n");
-    else if (g_unichar_isprint(c))
-        wmem_strbuf_append_unichar(out, c);
-    else if (c > 0xffff)                /* JSON has them as two, in the way of UTF-16 */
-        wmem_strbuf_append_printf(out, "\\u%04x\\u%04x", 0xd7c0 + (c >> 10), 0xdc00 + (c & 0x3ff));
-    else
-        wmem_strbuf_append_printf(out, "\\u%04x", c);
-    return c ? g_utf8_next_char(at) : at + 1;
-}
-
-void
-kafka_avro_append_string(wmem_strbuf_t *out, const uint8_t *text, size_t length, size_t longest)
-{
-    const char *at = (const char *)text, *end = at + length, *stop = at + MIN(length, longest);
-
-    wmem_strbuf_append_c(out, '"');
-    while (at < stop) {
-        const char *begin = at;
-        while (at < stop && is_plain(*at))
-            at++;
-        wmem_strbuf_append_len(out, begin, (size_t)(at - begin));
-        if (at < stop)
-            at = append_character(out, at, end);
-    }
-    wmem_strbuf_append(out, at < end ? "...\"" : "\"");
-}
 
 static void
 append_hex(wmem_strbuf_t *out, const uint8_t *bytes, size_t length, size_t longest)
@@ -293,7 +247,7 @@ kafka_avro_append_text(wmem_strbuf_t *out, const kafka_avro_leaf *leaf, size_t l
     case KAFKA_AVRO_DOUBLE:
         return append_real(out, leaf->real, type->kind == KAFKA_AVRO_FLOAT);
     case KAFKA_AVRO_STRING:
-        kafka_avro_append_string(out, leaf->bytes, leaf->size, longest);
+        kafka_append_quoted(out, leaf->bytes, leaf->size, longest);
         return false;
     case KAFKA_AVRO_ENUM:
         wmem_strbuf_append(out, type->symbols[leaf->number]);

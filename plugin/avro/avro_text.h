@@ -25,9 +25,6 @@ typedef struct {
  */
 bool kafka_avro_append_text(wmem_strbuf_t *out, const kafka_avro_leaf *leaf, size_t longest);
 
-/** Appends a text in quotes, with what JSON does not allow in it escaped; at most `longest` bytes of it. */
-void kafka_avro_append_string(wmem_strbuf_t *out, const uint8_t *text, size_t length, size_t longest);
-
 /** A decimal as a floating-point number: exact enough to be compared in a filter. */
 double kafka_avro_decimal(const kafka_avro_leaf *leaf);
 

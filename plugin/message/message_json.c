@@ -64,7 +64,7 @@ static void
 format_value(kafka_json_writer *json, ftenum_t type, const uint8_t *bytes, const kafka_value *value)
 {
     if (type == FT_STRING)
-        kafka_avro_append_string(json->text, bytes, (size_t)value->length, SIZE_MAX);
+        kafka_append_quoted(json->text, bytes, (size_t)value->length, SIZE_MAX);
     else if (type == FT_BYTES)
         kafka_append_base64(json->text, bytes, (size_t)value->length);
     else if (type == FT_GUID)
@@ -86,10 +86,11 @@ add_expert(kafka_expert ei, const expert_field_info *info, const char *message)
                            : info->severity >= PI_WARN ? "warning"
                            : info->severity >= PI_NOTE ? "note"
                                                        : "chat";
-    wmem_strbuf_t *element = wmem_strbuf_new(pool, "");
+    wmem_strbuf_t *element = wmem_strbuf_new(pool, "{");
 
-    wmem_strbuf_append_printf(element, "{\"name\":\"%s\",\"severity\":\"%s\",\"message\":", info->name, severity);
-    kafka_append_json_string(element, message);
+    kafka_add_json_text(element, "name", info->name);
+    kafka_add_json_text(element, "severity", severity);
+    kafka_add_json_text(element, "message", message);
     wmem_strbuf_append_c(element, '}');
     if (!current.experts) {
         current.experts = wmem_strbuf_new(pool, "");

@@ -6,64 +6,57 @@
 
 #include "batch_json.h"
 
-#include "avro/avro_text.h"
 #include "common.h"
 #include "item_json.h"
 #include "messages.h"
 #include "types/text.h"
 
-static void
-add_suffixed(wmem_strbuf_t *json, const char *name, const char *rest)
-{
-    wmem_strbuf_append(json, ",\"");
-    wmem_strbuf_append(json, name);
-    wmem_strbuf_append(json, rest);
-}
+/* The names of the members for a key or a value. */
+typedef struct {
+    const char *content, *format, *schema, *base64;
+} part_names;
 
-/* The value of the member `name`. Text stands alone. Anything else also has NAME_format, to restore the bytes. */
+static const part_names key_names = { "key", "key_format", "key_schema", "key_base64" };
+static const part_names value_names = { "value", "value_format", "value_schema", "value_base64" };
+
+/* Text stands alone. Anything else also has its format, to restore the bytes. */
 static void
-add_part(wmem_strbuf_t *json, const char *name, const kafka_exported_value *part)
+add_part(wmem_strbuf_t *json, const part_names *names, const kafka_exported_value *part)
 {
     if (!part->bytes) {
-        wmem_strbuf_append(json, "null");
+        kafka_add_json(json, names->content, "null");
     } else if (part->decoded) {
-        wmem_strbuf_append(json, part->decoded->json);
-        add_suffixed(json, name, "_format\":\"decoded\"");
-        if (part->decoded->schema && *part->decoded->schema) {
-            add_suffixed(json, name, "_schema\":");
-            kafka_append_json_string(json, part->decoded->schema);
-        }
-        add_suffixed(json, name, "_base64\":");
-        kafka_append_base64(json, part->bytes, part->length);
+        kafka_add_json(json, names->content, part->decoded->json);
+        kafka_add_json_text(json, names->format, "decoded");
+        if (part->decoded->schema && *part->decoded->schema)
+            kafka_add_json_text(json, names->schema, part->decoded->schema);
+        kafka_append_base64(kafka_add_json_name(json, names->base64), part->bytes, part->length);
     } else if (part->length == 0 || kafka_is_text(part->bytes, part->length)) {
-        kafka_avro_append_string(json, part->bytes, part->length, SIZE_MAX);
+        kafka_append_quoted(kafka_add_json_name(json, names->content), part->bytes, part->length, SIZE_MAX);
     } else {
-        kafka_append_base64(json, part->bytes, part->length);
-        add_suffixed(json, name, "_format\":\"base64\"");
+        kafka_append_base64(kafka_add_json_name(json, names->content), part->bytes, part->length);
+        kafka_add_json_text(json, names->format, "base64");
     }
 }
 
 void
 kafka_append_record_content(wmem_strbuf_t *json, const kafka_exported_record *record)
 {
-    if (record->is_control) {
-        wmem_strbuf_append(json, ",\"control\":");
-        kafka_append_json_string(
-            json, val_to_str_ext_const((uint32_t)record->control_type, &kafka_control_record_type_values, "UNKNOWN"));
-    }
-    wmem_strbuf_append(json, ",\"key\":");
-    add_part(json, "key", &record->key);
-    wmem_strbuf_append(json, ",\"headers\":[");
+    if (record->is_control)
+        kafka_add_json_text(
+            json, "control",
+            val_to_str_ext_const((uint32_t)record->control_type, &kafka_control_record_type_values, "UNKNOWN"));
+    add_part(json, &key_names, &record->key);
+    kafka_add_json(json, "headers", "[");
     for (unsigned i = 0; record->headers && i < wmem_array_get_count(record->headers); i++) {
         const kafka_exported_header *header = wmem_array_index(record->headers, i);
-        wmem_strbuf_append(json, i == 0 ? "{\"key\":" : ",{\"key\":");
-        add_part(json, "key", &header->key);
-        wmem_strbuf_append(json, ",\"value\":");
-        add_part(json, "value", &header->value);
+        kafka_add_json(json, NULL, "{");
+        add_part(json, &key_names, &header->key);
+        add_part(json, &value_names, &header->value);
         wmem_strbuf_append_c(json, '}');
     }
-    wmem_strbuf_append(json, "],\"value\":");
-    add_part(json, "value", &record->value);
+    wmem_strbuf_append_c(json, ']');
+    add_part(json, &value_names, &record->value);
 }
 
 void
@@ -83,23 +76,14 @@ kafka_begin_json_records(kafka_json_writer *json, unsigned codec)
     kafka_open_json(json, "records", true);
 }
 
-static void
-add_number(wmem_strbuf_t *text, const char *before, int64_t number)
-{
-    wmem_strbuf_append(text, before);
-    if (number == -1)
-        wmem_strbuf_append(text, "null");
-    else
-        kafka_append_json_number(text, number);
-}
-
 void
 kafka_write_json_record(kafka_json_writer *json, const kafka_exported_record *record, int64_t offset)
 {
     wmem_strbuf_t *text = kafka_begin_json_member(json, "record");
 
-    add_number(text, "{\"offset\":", offset);
-    add_number(text, ",\"timestamp\":", record->timestamp);
+    wmem_strbuf_append_c(text, '{');
+    kafka_add_json_number_or_null(text, "offset", offset, offset != -1);
+    kafka_add_json_number_or_null(text, "timestamp", record->timestamp, record->timestamp != -1);
     kafka_append_record_content(text, record);
     wmem_strbuf_append_c(text, '}');
     json->records++;

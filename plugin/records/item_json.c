@@ -11,6 +11,7 @@
 #include "avro/avro_text.h"
 #include "embedded/embedded.h"
 #include "types/fields.h"
+#include "types/json_line.h"
 #include "types/text.h"
 #include "wireshark/private_tree.h"
 
@@ -62,12 +63,6 @@ kafka_item_value(wmem_allocator_t *scope, const proto_item *item)
     char *text = fvalue_to_string_repr(scope, KAFKA_VALUE_OF(PITEM_FINFO(item)), FTREPR_DISPLAY, BASE_NONE);
 
     return text ? text : wmem_strdup(scope, "");
-}
-
-void
-kafka_append_json_string(wmem_strbuf_t *json, const char *text)
-{
-    kafka_avro_append_string(json, (const uint8_t *)text, strlen(text), SIZE_MAX);
 }
 
 void
@@ -245,7 +240,7 @@ append_untyped(wmem_strbuf_t *json, const proto_item *field, const field_info *v
     const uint8_t *bytes = value->length > 0 ? tvb_get_ptr(value->ds_tvb, value->start, value->length) : NULL;
 
     if (bytes && !kafka_find_child(field, "protobuf.field.type") && kafka_is_text(bytes, (size_t)value->length))
-        kafka_avro_append_string(json, bytes, (size_t)value->length, SIZE_MAX);
+        kafka_append_quoted(json, bytes, (size_t)value->length, SIZE_MAX);
     else
         kafka_append_base64(json, bytes, (size_t)value->length);
 }

@@ -11,6 +11,7 @@
 
 #include "message/message_json.h"
 #include "message_lines.h"
+#include "types/json_line.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
 
@@ -83,10 +84,9 @@ static void
 add_message(follow_info_t *follow, packet_info *pinfo, const kafka_message_json *message)
 {
     const kafka_message_summary *summary = &message->summary;
-    wmem_strbuf_t *json = wmem_strbuf_new(pinfo->pool, "");
+    wmem_strbuf_t *json = wmem_strbuf_new(pinfo->pool, "{");
 
-    wmem_strbuf_append_printf(json, "{\"frame\":%u",
-                              summary->last_segment.frame ? summary->last_segment.frame : pinfo->num);
+    kafka_add_json_number(json, "frame", summary->last_segment.frame ? summary->last_segment.frame : pinfo->num);
     kafka_add_message_kind(json, summary);
     wmem_strbuf_append_c(json, ',');
     wmem_strbuf_append(json, message->text + strlen("{"));

@@ -16,31 +16,33 @@
 
 #include "cells.h"
 #include "message/message_json.h"
-#include "records/item_json.h"
-#include "types/json_writer.h"
-#include "types/safe_text.h"
+#include "types/json_line.h"
+#include "types/line.h"
 
 #define NAME "kafka,messages"
 
-/* `before` is the name of a member, with its punctuation. */
-static void
-add_number(wmem_strbuf_t *line, const char *before, int64_t number, bool is_known)
+void
+kafka_add_time_and_frame(wmem_strbuf_t *line, const packet_info *pinfo, const kafka_message_summary *message)
 {
-    wmem_strbuf_append(line, before);
-    if (is_known)
-        kafka_append_json_number(line, number);
-    else
-        wmem_strbuf_append(line, "null");
+    kafka_moment moment = message->last_segment;
+    nstime_t when = moment.frame ? kafka_nstime(moment.ns) : pinfo->abs_ts;
+    GString *text = g_string_new("");
+
+    kafka_put_time(text, &when, true);
+    kafka_add_json_text(line, "time", text->str);
+    g_string_free(text, true);
+    kafka_add_json_number(line, "frame", moment.frame ? moment.frame : pinfo->num);
 }
 
-static void
-add_string(wmem_strbuf_t *line, const char *before, const char *text)
+void
+kafka_add_broker(wmem_strbuf_t *line, wmem_allocator_t *pool, const address *host, uint32_t port)
 {
-    wmem_strbuf_append(line, before);
-    if (text)
-        kafka_append_json_string(line, text);
-    else
-        wmem_strbuf_append(line, "null");
+    kafka_line text;
+
+    kafka_begin_line(&text, host->type == AT_IPv6 ? "[" : "");
+    kafka_append(&text, address_to_str(pool, host));
+    kafka_append_number(&text, host->type == AT_IPv6 ? "]:" : ":", port);
+    kafka_add_json_text(line, "broker", kafka_line_text(&text));
 }
 
 static void
@@ -48,21 +50,13 @@ add_place(wmem_strbuf_t *line, const packet_info *pinfo, const kafka_message_sum
 {
     const kafka_connection *connection = kafka_connection_of(message->conversation);
     const kafka_direction *client = connection->from_client, *broker = connection->from_broker;
-    kafka_moment moment = message->last_segment;
-    nstime_t when = moment.frame ? kafka_nstime(moment.ns) : pinfo->abs_ts;
-    GString *text = g_string_new("");
 
-    kafka_put_time(text, &when, true);
-    add_string(line, "{\"time\":", text->str);
-    add_number(line, ",\"frame\":", moment.frame ? moment.frame : pinfo->num, true);
-    add_number(line, ",\"stream\":", connection->stream, true);
-    add_string(line, ",\"client\":", address_to_str(pinfo->pool, &client->source));
-    add_number(line, ",\"client_port\":", client->source_port, true);
-    add_string(line, ",\"client_id\":", message->exchange ? kafka_parties_of(message->exchange)->client_id : NULL);
-    g_string_printf(text, broker->source.type == AT_IPv6 ? "[%s]:%u" : "%s:%u",
-                    address_to_str(pinfo->pool, &broker->source), broker->source_port);
-    add_string(line, ",\"broker\":", text->str);
-    g_string_free(text, true);
+    kafka_add_time_and_frame(line, pinfo, message);
+    kafka_add_json_number(line, "stream", connection->stream);
+    kafka_add_json_text(line, "client", address_to_str(pinfo->pool, &client->source));
+    kafka_add_json_number(line, "client_port", client->source_port);
+    kafka_add_json_text(line, "client_id", message->exchange ? kafka_parties_of(message->exchange)->client_id : NULL);
+    kafka_add_broker(line, pinfo->pool, &broker->source, broker->source_port);
 }
 
 void
@@ -71,30 +65,29 @@ kafka_add_message_kind(wmem_strbuf_t *line, const kafka_message_summary *message
     const kafka_exchange *exchange = message->exchange;
     bool has_api = exchange && !(exchange->sasl && exchange->sasl->raw);
 
-    add_string(line, ",\"direction\":", message->is_request ? "request" : "response");
-    add_string(line, ",\"api\":", message->api ? message->api->name : NULL);
-    add_number(line, ",\"api_key\":", has_api ? exchange->api_key : 0, has_api);
-    add_number(line, ",\"api_version\":", has_api ? exchange->api_version : 0, has_api && !message->is_legacy);
+    kafka_add_json_text(line, "direction", message->is_request ? "request" : "response");
+    kafka_add_json_text(line, "api", message->api ? message->api->name : NULL);
+    kafka_add_json_number_or_null(line, "api_key", has_api ? exchange->api_key : 0, has_api);
+    kafka_add_json_number_or_null(line, "api_version", has_api ? exchange->api_version : 0,
+                                  has_api && !message->is_legacy);
     if (!message->is_request)
-        add_number(line, ",\"request_frame\":", exchange ? exchange->request_frame : 0,
-                   exchange && exchange->request_frame != 0);
+        kafka_add_json_number_or_null(line, "request_frame", exchange ? exchange->request_frame : 0,
+                                      exchange && exchange->request_frame != 0);
     if (message->is_legacy)
-        wmem_strbuf_append(line, ",\"legacy\":true");
+        kafka_add_json_flag(line, "legacy", true);
     if (message->is_second_leg)
-        wmem_strbuf_append(line, ",\"second_leg\":true");
+        kafka_add_json_flag(line, "second_leg", true);
 }
 
 static tap_packet_status
 print_messages(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
 {
     for (const kafka_message_json *message = tapped; message; message = message->next) {
-        wmem_strbuf_t *line = wmem_strbuf_new(pinfo->pool, "");
+        wmem_strbuf_t *line = wmem_strbuf_new(pinfo->pool, "{");
         add_place(line, pinfo, &message->summary);
         kafka_add_message_kind(line, &message->summary);
         wmem_strbuf_append_c(line, ',');
-
-        const char *escaped = kafka_escape_separators(pinfo->pool, wmem_strbuf_get_str(line));
-        fputs(escaped ? escaped : wmem_strbuf_get_str(line), stdout);
+        fputs(kafka_finish_json(pinfo->pool, line), stdout);
         puts(message->text + strlen("{"));
     }
     fflush(stdout); /* tshark -l does not flush with -q */

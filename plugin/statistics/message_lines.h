@@ -9,7 +9,13 @@
 
 #include "summary/message_summary.h"
 
-/** Appends the members that say what a message is, from `direction` on, each after a comma. */
+/** Adds the members `time` and `frame`, which are those of the message's last segment. */
+void kafka_add_time_and_frame(wmem_strbuf_t *line, const packet_info *pinfo, const kafka_message_summary *message);
+
+/** Adds the member `broker`: an address with its port. */
+void kafka_add_broker(wmem_strbuf_t *line, wmem_allocator_t *pool, const address *host, uint32_t port);
+
+/** Adds the members that say what a message is, from `direction` on. */
 void kafka_add_message_kind(wmem_strbuf_t *line, const kafka_message_summary *message);
 
 #endif

@@ -17,6 +17,7 @@
 #include <wsutil/report_message.h>
 
 #include "record_json.h"
+#include "types/json_line.h"
 
 #define NAME              "kafka,records"
 #define MAX_WAITING_BYTES (256u << 20) /* of lines; beyond it, the oldest are printed without offsets */
@@ -58,13 +59,16 @@ static void
 print_line(const char *origin, int64_t offset, bool has_offset, const char *note, const char *reason,
            const char *content)
 {
-    fputs(origin, stdout);
-    if (has_offset)
-        fprintf(stdout, ",\"offset\":%" PRId64, offset);
-    else
-        fputs(",\"offset\":null", stdout);
+    static wmem_strbuf_t *middle; /* reused, because there is a line for each record */
+
+    if (!middle)
+        middle = wmem_strbuf_new(wmem_epan_scope(), "");
+    wmem_strbuf_truncate(middle, 0);
+    kafka_add_json_number_or_null(middle, "offset", offset, has_offset);
     if (note)
-        fprintf(stdout, ",\"%s\":\"%s\"", note, reason);
+        kafka_add_json_text(middle, note, reason);
+    fputs(origin, stdout);
+    fputs(wmem_strbuf_get_str(middle), stdout);
     puts(content);
 }
 

@@ -6,8 +6,6 @@
 
 #include "statistics.h"
 
-#include <stdio.h>
-
 #include <epan/dissectors/packet-tcp.h>
 #include <epan/stat_tap_ui.h>
 #include <epan/tap.h>
@@ -15,6 +13,7 @@
 #include <wiretap/wtap.h>
 
 #include "cuts.h"
+#include "types/json_line.h"
 #include "wireshark/compat.h"
 #include "wireshark/listeners.h"
 
@@ -121,36 +120,65 @@ add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
     return TAP_PACKET_DONT_REDRAW;
 }
 
+static wmem_strbuf_t *
+begin_line(const char *type)
+{
+    wmem_strbuf_t *line = kafka_new_json_line();
+
+    kafka_add_json_text(line, "type", type);
+    return line;
+}
+
 static void
 print_cut(const kafka_cut *cut)
 {
-    fprintf(stdout,
-            "{\"type\":\"cut\",\"at\":\"%s\",\"stream\":%u,\"client\":\"%s\",\"client_port\":%u,\"server\":\"%s\","
-            "\"server_port\":%u,\"frames\":[[%u",
-            cut->is_at_end ? "end" : "start", cut->stream, cut->client, cut->client_port, cut->server, cut->server_port,
-            cut->frames[0]);
-    for (unsigned i = 1; i < cut->count; i++) {
-        if (cut->frames[i] > cut->frames[i - 1] + 1)
-            fprintf(stdout, ",%u],[%u", cut->frames[i - 1], cut->frames[i]);
+    wmem_strbuf_t *line = begin_line("cut");
+
+    kafka_add_json_text(line, "at", cut->is_at_end ? "end" : "start");
+    kafka_add_json_number(line, "stream", cut->stream);
+    kafka_add_json_text(line, "client", cut->client);
+    kafka_add_json_number(line, "client_port", cut->client_port);
+    kafka_add_json_text(line, "server", cut->server);
+    kafka_add_json_number(line, "server_port", cut->server_port);
+    kafka_add_json(line, "frames", "[");
+    for (unsigned i = 0; i < cut->count; i++) {
+        kafka_add_json(line, NULL, "[");
+        kafka_add_json_number(line, NULL, cut->frames[i]);
+        while (i + 1 < cut->count && cut->frames[i + 1] <= cut->frames[i] + 1)
+            i++;
+        kafka_add_json_number(line, NULL, cut->frames[i]);
+        wmem_strbuf_append_c(line, ']');
     }
-    fprintf(stdout, ",%u]]}\n", cut->frames[cut->count - 1]);
+    wmem_strbuf_append_c(line, ']');
+    kafka_print_json_line(line);
 }
 
 static void
 print_summary(void *data)
 {
     listener *l = data;
+    wmem_strbuf_t *line = begin_line("capture");
 
-    fprintf(stdout,
-            "{\"type\":\"capture\",\"segments\":%" PRIu64 ",\"begin_ns\":%" PRId64 ",\"end_ns\":%" PRId64
-            ",\"decrypted\":%s,\"messages\":%" PRIu64 ",\"truncated\":%" PRIu64 "}\n",
-            l->segments, l->begin, l->end, l->has_decrypted ? "true" : "false", l->messages, l->truncated);
+    kafka_add_json_number(line, "segments", l->segments);
+    kafka_add_json_number(line, "begin_ns", l->begin);
+    kafka_add_json_number(line, "end_ns", l->end);
+    kafka_add_json_flag(line, "decrypted", l->has_decrypted);
+    kafka_add_json_number(line, "messages", l->messages);
+    kafka_add_json_number(line, "truncated", l->truncated);
+    kafka_print_json_line(line);
     for (unsigned i = 0; i < l->streams->len; i++) {
         const tcp_stream *stream = &g_array_index(l->streams, tcp_stream, i);
-        if (stream->is_tls && stream->is_reordered)
-            fprintf(stdout, "{\"type\":\"reordered_tls\",\"stream\":%u}\n", i);
-        if (stream->is_tls && MAX(stream->unread_turns[0], stream->unread_turns[1]) == UNREAD_TURNS)
-            fprintf(stdout, "{\"type\":\"unread_tls\",\"stream\":%u,\"port\":%u}\n", i, stream->server_port);
+        if (stream->is_tls && stream->is_reordered) {
+            line = begin_line("reordered_tls");
+            kafka_add_json_number(line, "stream", i);
+            kafka_print_json_line(line);
+        }
+        if (stream->is_tls && MAX(stream->unread_turns[0], stream->unread_turns[1]) == UNREAD_TURNS) {
+            line = begin_line("unread_tls");
+            kafka_add_json_number(line, "stream", i);
+            kafka_add_json_number(line, "port", stream->server_port);
+            kafka_print_json_line(line);
+        }
     }
     kafka_report_cuts(l->cuts, print_cut);
 }

@@ -6,8 +6,6 @@
 
 #include "json_writer.h"
 
-#include <wsutil/to_str.h>
-
 #include "fields.h"
 #include "line.h"
 
@@ -35,15 +33,6 @@ kafka_begin_json_member(kafka_json_writer *json, const char *name)
     }
     wmem_strbuf_append_len(json->text, line.text, line.length);
     return json->text;
-}
-
-void
-kafka_append_json_number(wmem_strbuf_t *text, int64_t number)
-{
-    char digits[24], *end = digits + sizeof digits;
-    const char *begin = int64_to_str_back(end, number);
-
-    wmem_strbuf_append_len(text, begin, (size_t)(end - begin));
 }
 
 /* The label of a field in camelCase: TopicId, client_id and MAX_SIZE become topicId, clientId and maxSize. */
@@ -99,7 +88,7 @@ kafka_close_json(kafka_json_writer *json, unsigned depth)
     for (; json->depth > depth; json->depth--) {
         const kafka_json_level *level = &json->levels[json->depth];
         if (level->unknown_tags)
-            wmem_strbuf_append_printf(kafka_begin_json_member(json, "_unknownTaggedFields"), "[%s]",
+            wmem_strbuf_append_printf(kafka_begin_json_member(json, "_unknownTaggedFields"), "%s]",
                                       wmem_strbuf_get_str(level->unknown_tags));
         wmem_strbuf_append_c(json->text, level->is_array ? ']' : '}');
     }
@@ -121,11 +110,12 @@ kafka_write_json_tag(kafka_json_writer *json, const kafka_reader *r, uint32_t ta
     kafka_json_level *level = &json->levels[json->depth];
     char *data = g_base64_encode(kafka_next_bytes(r, left(r)), left(r));
 
-    if (level->unknown_tags)
-        wmem_strbuf_append_c(level->unknown_tags, ',');
-    else
-        level->unknown_tags = wmem_strbuf_new(json->pool, "");
-    wmem_strbuf_append_printf(level->unknown_tags, "{\"tag\":%u,\"data\":\"%s\"}", tag, data);
+    if (!level->unknown_tags)
+        level->unknown_tags = wmem_strbuf_new(json->pool, "[");
+    kafka_add_json(level->unknown_tags, NULL, "{");
+    kafka_add_json_number(level->unknown_tags, "tag", tag);
+    kafka_add_json_text(level->unknown_tags, "data", data);
+    wmem_strbuf_append_c(level->unknown_tags, '}');
     g_free(data);
 }
 

@@ -7,6 +7,7 @@
 #ifndef KAFKA_TYPES_JSON_WRITER_H
 #define KAFKA_TYPES_JSON_WRITER_H
 
+#include "json_line.h"
 #include "reader.h"
 
 /*
@@ -21,7 +22,7 @@
 typedef struct {
     bool is_array;
     bool has_members;
-    wmem_strbuf_t *unknown_tags; /* elements of _unknownTaggedFields, which ends the object; NULL: none */
+    wmem_strbuf_t *unknown_tags; /* the open array _unknownTaggedFields, which ends the object; NULL: none */
 } kafka_json_level;
 
 /** Appends a value of a field of this type. `bytes` are those of the value, which is not null. */
@@ -59,9 +60,6 @@ void kafka_attach_json(kafka_reader *r);
 
 /** Begins a member, which the caller gives a value; in an array, an element. Returns the text. */
 wmem_strbuf_t *kafka_begin_json_member(kafka_json_writer *json, const char *name);
-
-/** Appends a number. */
-void kafka_append_json_number(wmem_strbuf_t *text, int64_t number);
 
 /** Begins a member or element that is an object or an array. Returns the depth before it, for kafka_close_json(). */
 unsigned kafka_open_json(kafka_json_writer *json, const char *name, bool is_array);

@@ -1,0 +1,166 @@
+/* json_line.c
+ * Builds and prints a line of JSON
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "json_line.h"
+
+#include <stdio.h>
+
+#include "line.h"
+#include "safe_text.h"
+
+/* ----------------------------------------------------------------------------------------------------------- values */
+
+static bool
+is_plain(char c)
+{
+    return c >= ' ' && c <= '~' && c != '"' && c != '\\';
+}
+
+/* Appends the character at `at`, which is not plain, and returns where the next one is. */
+static const char *
+append_character(wmem_strbuf_t *out, const char *at, const char *end)
+{
+    gunichar c = *at ? g_utf8_get_char_validated(at, end - at) : 0;
+
+    if (c >= (gunichar)-2) { /* invalid UTF-8 */
+        wmem_strbuf_append_unichar(out, 0xfffd);
+        return at + 1;
+    }
+    if (c == '"' || c == '\\') {
+        wmem_strbuf_append_c(out, '\\');
+        wmem_strbuf_append_c(out, (char)c);
+    } else if (c == '\n')
+        wmem_strbuf_append(out, "\\n");
+    else if (g_unichar_isprint(c))
+        wmem_strbuf_append_unichar(out, c);
+    else if (c > 0xffff) /* as a surrogate pair */
+        wmem_strbuf_append_printf(out, "\\u%04x\\u%04x", 0xd7c0 + (c >> 10), 0xdc00 + (c & 0x3ff));
+    else
+        wmem_strbuf_append_printf(out, "\\u%04x", c);
+    return c ? g_utf8_next_char(at) : at + 1;
+}
+
+void
+kafka_append_quoted(wmem_strbuf_t *out, const uint8_t *text, size_t length, size_t longest)
+{
+    const char *at = (const char *)text, *end = at + length, *stop = at + MIN(length, longest);
+
+    wmem_strbuf_append_c(out, '"');
+    while (at < stop) {
+        const char *begin = at;
+        while (at < stop && is_plain(*at))
+            at++;
+        wmem_strbuf_append_len(out, begin, (size_t)(at - begin));
+        if (at < stop)
+            at = append_character(out, at, end);
+    }
+    wmem_strbuf_append(out, at < end ? "...\"" : "\"");
+}
+
+void
+kafka_append_json_string(wmem_strbuf_t *json, const char *text)
+{
+    kafka_append_quoted(json, (const uint8_t *)text, strlen(text), SIZE_MAX);
+}
+
+void
+kafka_append_json_number(wmem_strbuf_t *json, int64_t number)
+{
+    char digits[24], *end = digits + sizeof digits;
+    const char *begin = int64_to_str_back(end, number);
+
+    wmem_strbuf_append_len(json, begin, (size_t)(end - begin));
+}
+
+/* ---------------------------------------------------------------------------------------------------------- members */
+
+wmem_strbuf_t *
+kafka_add_json_name(wmem_strbuf_t *line, const char *name)
+{
+    char last = wmem_strbuf_get_str(line)[MAX(wmem_strbuf_get_len(line), 1) - 1];
+    kafka_line start;
+
+    kafka_begin_line(&start, last == '{' || last == '[' ? "" : ",");
+    if (name) {
+        kafka_append(&start, "\"");
+        kafka_append(&start, name);
+        kafka_append(&start, "\":");
+    }
+    wmem_strbuf_append_len(line, start.text, start.length);
+    return line;
+}
+
+void
+kafka_add_json(wmem_strbuf_t *line, const char *name, const char *json)
+{
+    wmem_strbuf_append(kafka_add_json_name(line, name), json);
+}
+
+void
+kafka_add_json_text(wmem_strbuf_t *line, const char *name, const char *text)
+{
+    if (text)
+        kafka_append_json_string(kafka_add_json_name(line, name), text);
+    else
+        kafka_add_json(line, name, "null");
+}
+
+void
+kafka_add_json_text_if_any(wmem_strbuf_t *line, const char *name, const char *text)
+{
+    if (text)
+        kafka_add_json_text(line, name, text);
+}
+
+void
+kafka_add_json_number(wmem_strbuf_t *line, const char *name, int64_t number)
+{
+    kafka_append_json_number(kafka_add_json_name(line, name), number);
+}
+
+void
+kafka_add_json_number_or_null(wmem_strbuf_t *line, const char *name, int64_t number, bool is_known)
+{
+    if (is_known)
+        kafka_add_json_number(line, name, number);
+    else
+        kafka_add_json(line, name, "null");
+}
+
+void
+kafka_add_json_flag(wmem_strbuf_t *line, const char *name, bool flag)
+{
+    kafka_add_json(line, name, flag ? "true" : "false");
+}
+
+/* ------------------------------------------------------------------------------------------------------------ lines */
+
+wmem_strbuf_t *
+kafka_new_json_line(void)
+{
+    return wmem_strbuf_new(NULL, "{");
+}
+
+char *
+kafka_finish_json(wmem_allocator_t *scope, wmem_strbuf_t *line)
+{
+    char *escaped = kafka_escape_separators(scope, wmem_strbuf_get_str(line));
+
+    if (!escaped)
+        return wmem_strbuf_finalize(line);
+    wmem_strbuf_destroy(line);
+    return escaped;
+}
+
+void
+kafka_print_json_line(wmem_strbuf_t *line)
+{
+    wmem_strbuf_append_c(line, '}');
+
+    char *text = kafka_finish_json(NULL, line);
+    puts(text);
+    wmem_free(NULL, text);
+}
