@@ -25,7 +25,7 @@ void
 kafka_add_time_and_frame(wmem_strbuf_t *line, const packet_info *pinfo, const kafka_message_summary *message)
 {
     kafka_moment moment = message->last_segment;
-    nstime_t when = moment.frame ? kafka_nstime(moment.ns) : pinfo->abs_ts;
+    nstime_t when = moment.frame ? kafka_nstime(kafka_timestamp_of(moment)) : pinfo->abs_ts;
     GString *text = g_string_new("");
 
     kafka_put_time(text, &when, true);
