@@ -20,7 +20,7 @@ PROGRAM = os.environ.get('KAFKASHARK_REPLAY', replaying.PROGRAM)
 SEED = int(os.environ.get('SEED', 1))
 FOLDER = pathlib.Path(kafkatest.ROOT, 'pcaps')
 CAPTURES = [*sorted(FOLDER.glob('incidents/*.gz'))[SEED % 3 :: 3], *FOLDER.glob('java44-[ts][rx]*.pcap')]
-STATISTICS = '-zkafka,exchanges', '-zkafka,findings'
+STATISTICS = [f'-zkafka,{name}' for name in ('exchanges', 'findings', 'diagnosis', 'clients', 'outcomes', 'follow')]
 
 
 def run(*words):
