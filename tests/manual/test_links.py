@@ -12,7 +12,7 @@ import pytest
 import kafkatest
 
 ROOT = Path(kafkatest.ROOT)
-FOLDERS = ['bench', 'docs', 'pcaps', 'schemas', 'tests']
+FOLDERS = ['bench', 'diagnosis', 'docs', 'pcaps', 'schemas', 'tests']
 PAGES = sorted([*ROOT.glob('*.md'), *(page for folder in FOLDERS for page in (ROOT / folder).rglob('*.md'))])
 
 
