@@ -13,34 +13,24 @@ import signal
 import subprocess
 import sys
 import tempfile
-import threading
-import time
 
 import scanning
 import kafkatest
+from waiting import TIMEOUT, wait_until
 
+import distributed
 import fsspec
 from moto.server import ThreadedMotoServer
 
-SECONDS = 30
-
-# A tshark that never ends, and says who has started it; and one that fails.
+# A tshark that runs as long as its worker, and says who has started it; and one that fails.
 HANGING = """#!/bin/sh
 echo $PPID > "$SAYS_IN/new" && mv "$SAYS_IN/new" "$SAYS_IN/worker"
-exec sleep 600
+while kill -0 $PPID 2>/dev/null; do sleep 1; done
 """
 FAILING = """#!/bin/sh
 touch "$SAYS_IN/failed"
 exit 1
 """
-
-
-def wait_for(path):
-    end = time.monotonic() + SECONDS
-    while not os.path.exists(path):
-        if time.monotonic() > end:
-            sys.exit('%s does not appear' % path)
-        time.sleep(0.05)
 
 
 class Cluster:
@@ -50,13 +40,14 @@ class Cluster:
         self.folder = folder
         self.stack = stack
         self.scheduler = self.start('scheduler', '--port', '0', '--host', '127.0.0.1', '--scheduler-file', self.file())
-        wait_for(self.file())
+        wait_until(self.address, 'the address of the scheduler', self.scheduler)
 
     def file(self):
         return os.path.join(self.folder, 'scheduler.json')
 
     def address(self):
-        with open(self.file(), encoding='utf-8') as file:
+        """None until the scheduler has written all of its file."""
+        with contextlib.suppress(FileNotFoundError, ValueError), open(self.file(), encoding='utf-8') as file:
             return json.load(file)['address']
 
     def start(self, *words, environment=None):
@@ -67,10 +58,24 @@ class Cluster:
         self.stack.callback(process.kill)
         return process
 
-    def worker(self, tshark):
-        return self.start('worker', '--scheduler-file', self.file(), '--nthreads', '1', '--no-nanny',
-                          '--host', '127.0.0.1',
-                          environment={'KAFKASHARK_SCAN_TSHARK': tshark, 'SAYS_IN': self.folder})
+    def add_workers(self, **tsharks):
+        """Starts a worker for each NAME=TSHARK, and waits for all: one that joins late might get no capture."""
+        workers = {name: self.start('worker', '--scheduler-file', self.file(), '--nthreads', '1', '--no-nanny',
+                                    '--host', '127.0.0.1', '--name', name,
+                                    environment={'KAFKASHARK_SCAN_TSHARK': tshark, 'SAYS_IN': self.folder})
+                   for name, tshark in tsharks.items()}
+        with distributed.Client(self.address(), timeout=TIMEOUT, set_as_default=False) as client:
+            def names():
+                return [worker['name'] for worker in client.scheduler_info(n_workers=-1)['workers'].values()]
+            for name, process in workers.items():
+                wait_until(lambda: name in names(), 'the worker ' + name, process)
+
+    def wait_for_hanging_worker(self, scan):
+        """Returns its process ID as soon as it has started its tshark."""
+        path = os.path.join(self.folder, 'worker')
+        wait_until(lambda: os.path.exists(path), 'the hanging tshark', scan)
+        with open(path, encoding='utf-8') as file:
+            return int(file.read())
 
 
 def counted(folder):
@@ -117,19 +122,16 @@ def main():
         report.check(counted(two) == wanted, 'two processes have other rows: %s' % (counted(two) - wanted))
 
         cluster = Cluster(folder, stack)
-        cluster.worker(kafkatest.TSHARK)
-        cluster.worker(failing)
-        cluster.worker(hanging)
+        cluster.add_workers(working=kafkatest.TSHARK, failing=failing, hanging=hanging)
 
-        def kill_worker():
-            wait_for(os.path.join(folder, 'worker'))
-            with open(os.path.join(folder, 'worker'), encoding='utf-8') as file:
-                os.kill(int(file.read()), signal.SIGKILL)
+        def kill_worker(scan):
+            os.kill(cluster.wait_for_hanging_worker(scan), signal.SIGKILL)
 
-        killer = threading.Thread(target=kill_worker)
-        killer.start()
-        complaints = scanning.scan(url, '-o', there, '--scheduler', cluster.address(), *options)
-        killer.join()
+        def kill_scheduler(scan):
+            cluster.wait_for_hanging_worker(scan)
+            cluster.scheduler.kill()
+
+        complaints = scanning.scan(url, '-o', there, '--scheduler', cluster.address(), *options, meanwhile=kill_worker)
         report.check(os.path.exists(os.path.join(folder, 'failed')), 'no worker has failed')
         report.check(not complaints, 'complaints: %s' % complaints)
         report.check(counted(there) == wanted, 'the cluster has other rows: %s' % (counted(there) - wanted))
@@ -140,11 +142,8 @@ def main():
         report.check(f'({wanted.total():,} exchanges)' in made.stderr, 'a report from S3: %s' % made.stderr)
 
         os.remove(os.path.join(folder, 'worker'))
-        cluster.worker(hanging)
-        killer = threading.Thread(target=lambda: (wait_for(os.path.join(folder, 'worker')), cluster.scheduler.kill()))
-        killer.start()
-        complaints = scanning.scan(url, '-o', lost, '--scheduler', cluster.address(), code=1)
-        killer.join()
+        cluster.add_workers(hanging_again=hanging)
+        complaints = scanning.scan(url, '-o', lost, '--scheduler', cluster.address(), code=1, meanwhile=kill_scheduler)
         report.check('scheduler' in complaints and 'is gone' in complaints, 'the scheduler is gone: %s' % complaints)
         complaints = scanning.scan(url, '-o', lost, '--scheduler', cluster.address(), code=1)
         report.check('no Dask scheduler answers' in complaints, 'no scheduler: %s' % complaints)

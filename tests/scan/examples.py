@@ -6,20 +6,22 @@ from a network, it gets the packets of the capture.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+import glob
 import os
 import re
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
 
 import scanning
 import kafkatest
+from waiting import TIMEOUT, running, wait_until
 
 import duckdb
 
 CAPTURE = 'java44-trouble'              # who does what in it is in pcaps/make/scenarios/trouble.py
-SECONDS = 60
 
 # What the text of an example has -> a regular expression, and how many lines of the output match it.
 EXAMPLES = {
@@ -52,7 +54,6 @@ fi''',
     'dumpcap': '''#!/bin/bash
 cat "$CAPTURE" | "$DUMPCAP" -q -i - "${@:6}"''',
     'kafkashark': '''#!/bin/bash
-[[ $2 != --watch ]] || exec timeout --signal INT --preserve-status 3 "${SCAN%/*}/kafkashark" "$@"
 exec "${SCAN%/*}/kafkashark" "$@"''',
     'ssh': '''#!/bin/bash
 [[ $1 == broker-1 && $2 == dumpcap ]] && exec cat "$CAPTURE"''',
@@ -70,12 +71,26 @@ def run_sql(text):
     return ['\t'.join(map(str, row)) for row in connection.execute(text).fetchall()], ''
 
 
+def run_watch(text, environment):
+    """Closes the file that dumpcap has written by adding the next one, and presses Ctrl-C when it has been scanned."""
+    [first] = glob.glob('captures/*')
+    shutil.copy(first, first.replace('_00001_', '_00002_'))
+    with running(['bash', '-c', 'exec ' + text], env=environment, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                 text=True) as process:
+        wait_until(lambda: glob.glob('requests/*_00001_*.parquet'), 'the rows of ' + first, process)
+        process.send_signal(signal.SIGINT)
+        output, errors = process.communicate(timeout=TIMEOUT)
+    return output.splitlines(), 'exit code %d: %s' % (process.returncode, errors) if process.returncode else ''
+
+
 def run(language, text, environment):
     if language == 'sql':
         return run_sql(text)
+    if '--watch' in text:
+        return run_watch(text, environment)
     program = {'bash': ['bash', '-c', 'set -o pipefail\n' + text], 'python': [sys.executable, '-c', text]}[language]
     done = subprocess.run(program, env=environment, capture_output=True, text=True, check=False,
-                          timeout=SECONDS)
+                          timeout=TIMEOUT)
     return done.stdout.splitlines(), done.stderr if done.returncode else ''
 
 
@@ -108,7 +123,6 @@ def main():
             matching = [line for line in lines if re.search(expression, line)]
             report.check(len(matching) == count, '%s: %d lines, not %d:\n%s' % (
                 found[0], len(matching), count, '\n'.join(lines[:12])))
-        report.check(len(os.listdir('captures')) == 1, 'dumpcap has written nothing')
         os.chdir('/')
     report.check(not unused, 'docs/tshark.md no longer has %s' % ', '.join(unused))
     report.end()

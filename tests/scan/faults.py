@@ -13,11 +13,10 @@ import signal
 import socket
 import subprocess
 import tempfile
-import threading
-import time
 
 import scanning
 import kafkatest
+from waiting import TIMEOUT, running, wait_until
 
 import duckdb
 import pyarrow.dataset
@@ -35,7 +34,7 @@ AS_OTHERS = 'setpriv', '--bounding-set=-dac_override,-dac_read_search'
 # A tshark that stops in the middle until told to go on.
 SLOW = """#!/bin/sh
 touch "$SAYS_IN/begun"
-while [ ! -e "$SAYS_IN/go" ]; do sleep 0.1; done
+while [ -e "$SAYS_IN/begun" ] && [ ! -e "$SAYS_IN/go" ]; do sleep 0.1; done
 exec "$TSHARK" "$@"
 """
 
@@ -62,6 +61,9 @@ class Faults:
         with open(self.path(name), 'wb') as file:
             file.write(octets)
         return self.path(name)
+
+    def wait_for_slow_tshark(self, scan):
+        wait_until(lambda: os.path.exists(self.path('begun')), 'the start of tshark', scan)
 
     def expect(self, name, text, path, code=3, **options):
         """A capture that can't be read is left out, the other is there."""
@@ -167,17 +169,13 @@ def check_growth(faults):
     growing = shutil.copy(kafkatest.captures()[OTHER], faults.path('growing.pcap'))
     environment = {'KAFKASHARK_SCAN_TSHARK': slow, 'TSHARK': kafkatest.TSHARK, 'SAYS_IN': faults.folder}
 
-    def grow():
-        while not os.path.exists(faults.path('begun')):
-            time.sleep(0.05)
+    def grow(scan):
+        faults.wait_for_slow_tshark(scan)
         with open(growing, 'ab') as file, open(faults.good, 'rb') as more:
             file.write(more.read()[24:])
         faults.write('go', b'')
 
-    writer = threading.Thread(target=grow)
-    writer.start()
-    faults.expect('growing', 'has changed while it was read', growing, environment=environment)
-    writer.join()
+    faults.expect('growing', 'has changed while it was read', growing, environment=environment, meanwhile=grow)
     scanning.scan(growing, faults.good, '-o', faults.path('growing'))
     faults.report.check(len(scanning.rows(faults.path('growing'))) > faults.rows, 'a second scan has not read it')
 
@@ -234,12 +232,11 @@ def check_interruption(faults):
     done = glob.glob(output + '/*.parquet')[0]
     before = os.stat(done)
     captures = [faults.good, kafkatest.captures()[OTHER]]
-    process = subprocess.Popen([scanning.SCAN, '-q', *captures, '-o', output], env=dict(
-        os.environ, KAFKASHARK_SCAN_TSHARK=faults.path('slow'), TSHARK=kafkatest.TSHARK, SAYS_IN=faults.folder))
-    while not os.path.exists(faults.path('begun')):
-        time.sleep(0.05)
-    process.send_signal(signal.SIGKILL)
-    process.wait()
+    with running([scanning.SCAN, '-q', *captures, '-o', output], env=dict(
+            os.environ, KAFKASHARK_SCAN_TSHARK=faults.path('slow'), TSHARK=kafkatest.TSHARK,
+            SAYS_IN=faults.folder)) as process:
+        faults.wait_for_slow_tshark(process)
+        process.send_signal(signal.SIGKILL)
     faults.write('go', b'')
     faults.report.check(len(scanning.rows(output)) == faults.rows, 'killed: something half written counts')
     scanning.scan(*captures, '-o', output)
@@ -263,13 +260,12 @@ def check_ctrl_c(faults):
     for name in 'begun', 'go':
         with contextlib.suppress(FileNotFoundError):
             os.remove(faults.path(name))
-    process = subprocess.Popen([scanning.SCAN, '-q', faults.good, '-o', faults.path('stopped')], env=dict(
-        os.environ, KAFKASHARK_SCAN_TSHARK=faults.path('slow'), TSHARK=kafkatest.TSHARK, SAYS_IN=faults.folder),
-                               stderr=subprocess.PIPE, text=True)
-    while not os.path.exists(faults.path('begun')):
-        time.sleep(0.05)
-    process.send_signal(signal.SIGINT)
-    complaint = process.communicate()[1]
+    with running([scanning.SCAN, '-q', faults.good, '-o', faults.path('stopped')], env=dict(
+            os.environ, KAFKASHARK_SCAN_TSHARK=faults.path('slow'), TSHARK=kafkatest.TSHARK, SAYS_IN=faults.folder),
+            stderr=subprocess.PIPE, text=True) as process:
+        faults.wait_for_slow_tshark(process)
+        process.send_signal(signal.SIGINT)
+        complaint = process.communicate(timeout=TIMEOUT)[1]
     faults.report.check(process.returncode == 1 and complaint.endswith('interrupted; run it again to go on\n') and
                         complaint.count('\n') == 1, 'Ctrl-C: %d, %s' % (process.returncode, complaint))
     faults.report.check(not scanning.rows(faults.path('stopped')), 'Ctrl-C: something half written counts')

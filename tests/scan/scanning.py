@@ -12,6 +12,7 @@ import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), '..', 'lib'))
 import kafkatest
+from waiting import TIMEOUT, running, wait_until
 
 BUILD = os.environ.get('KAFKASHARK_BUILD') or os.path.join(kafkatest.ROOT, 'build')
 PYTHON = os.path.join(BUILD, 'python', 'bin', 'python')
@@ -29,16 +30,24 @@ except ImportError:
 WITHOUT_FILES = 'exclude (request_file, response_file)'
 
 
-def scan(*arguments, code=0, environment=None, before=()):
+def scan(*arguments, code=0, environment=None, before=(), meanwhile=None):
     """
     Runs it, and returns what it complains of. Ends the program if its exit code is another. `before` is a program that
-    runs it.
+    runs it. `meanwhile` is called with the process while it runs.
     """
-    run = subprocess.run([*before, SCAN, '-q', *arguments], capture_output=True, text=True, check=False,
-                         env={**os.environ, **kafkatest.ENVIRONMENT, **(environment or {})})
-    if run.returncode != code:
-        sys.exit('scan %s: exit code %d, not %d: %s' % (arguments, run.returncode, code, run.stderr))
-    return run.stderr
+    with running([*before, SCAN, '-q', *arguments], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True,
+                 env={**os.environ, **kafkatest.ENVIRONMENT, **(environment or {})}) as process:
+        if meanwhile:
+            meanwhile(process)
+        complaints = process.communicate(timeout=2 * TIMEOUT)[1]        # some tests scan all sample captures
+    if process.returncode != code:
+        sys.exit('scan %s: exit code %d, not %d: %s' % (arguments, process.returncode, code, complaints))
+    return complaints
+
+
+def wait_for_files(dataset, pattern, count, process):
+    """Waits until a running scan has written at least `count` matching files."""
+    wait_until(lambda: len(list(dataset.glob(pattern))) >= count, '%d files %s' % (count, pattern), process)
 
 
 def program(folder, name, text):

@@ -19,6 +19,7 @@ import kafkatest
 import scanning
 from kafkashark_scan import rows
 from kafkashark_scan.output import Dataset
+from waiting import TIMEOUT
 
 CLIENT_ID = '</script><img src=x onerror=alert(1)>'
 TOPIC = """="'<a href="x">&amp;%{x}</a>"""
@@ -33,14 +34,16 @@ def report(*arguments):
 def browser(require_tool):
     chromium = require_tool('chromium')
     with sync_playwright() as playwright:
-        yield playwright.chromium.launch(executable_path=chromium, args=['--host-resolver-rules=MAP * ~NOTFOUND'])
+        yield playwright.chromium.launch(
+            executable_path=chromium, args=['--host-resolver-rules=MAP * ~NOTFOUND'], timeout=1000 * TIMEOUT
+        )
 
 
 @pytest.fixture
 def open_report(browser, tmp_path):
     """Makes a report and opens it. Any console error, dialog or request for another file fails the test."""
     path, page, problems = tmp_path / 'report.html', browser.new_page(offline=True), []
-    page.set_default_timeout(180_000)
+    page.set_default_timeout(1000 * TIMEOUT)
     page.on('console', lambda message: message.type == 'error' and problems.append(message.text))
     page.on('pageerror', lambda error: problems.append(error))
     page.on('dialog', lambda dialog: (problems.append(dialog.message), dialog.dismiss()))

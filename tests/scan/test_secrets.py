@@ -7,7 +7,6 @@ import http.server
 import shutil
 import struct
 import subprocess
-import threading
 import urllib.parse
 import zipfile
 from collections import Counter
@@ -22,6 +21,7 @@ import planted
 import scanning
 from kafkashark_scan import redaction, urls
 from kafkashark_scan.output import OUTCOMES
+from threads import serving
 
 STORED = Path(kafkatest.ROOT, 'tests/compatibility/stored/0.2.0')
 PSK = '--', '-o', 'tls.psk:' + planted.MARK.hex()
@@ -118,10 +118,8 @@ def storage():
         def log_message(self, *_):
             pass
 
-    with http.server.ThreadingHTTPServer(('127.0.0.1', 0), Handler) as server:
-        threading.Thread(target=server.serve_forever, args=[0.01], daemon=True).start()
+    with serving(http.server.ThreadingHTTPServer(('127.0.0.1', 0), Handler)) as server:
         yield {'FSSPEC_HTTP_PROXY': f'http://127.0.0.1:{server.server_port}'}
-        server.shutdown()
 
 
 def signed(name, signature):

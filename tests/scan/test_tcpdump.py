@@ -8,7 +8,6 @@ import gzip
 import re
 import signal
 import subprocess
-import time
 from datetime import UTC, datetime
 from pathlib import Path
 
@@ -22,6 +21,7 @@ from kafkashark_scan import findings, ring_names, summary
 from kafkashark_scan.output import Dataset
 from pcapfiles import exchanges, table, write
 from scanning import SCAN, scan
+from waiting import running
 
 COUNTED = ['b.pcap', 'b.pcap1', 'b.pcap2', 'b.pcap3']
 CASES = Path(__file__).parent / 'captures'
@@ -107,16 +107,12 @@ def test_only_unfinished_exchanges_are_kept_for_the_next_file(tmp_path, parts, e
 
 
 def test_watch_keeps_the_rows_of_overwritten_files(tmp_path, parts, expected):
-    with subprocess.Popen([SCAN, '-q', '--watch', tmp_path, '-o', tmp_path / 'out']) as process:
-        try:
-            for number, part in enumerate([*parts, b'']):
-                write(tmp_path, [f'b.pcap{number % 2}'], [part])
-                deadline = time.monotonic() + 120
-                while len(list(tmp_path.glob('out/b.pcap*.parquet'))) < number:
-                    assert time.monotonic() < deadline and process.poll() is None
-                    time.sleep(0.1)
-        finally:
-            process.send_signal(signal.SIGINT)
+    with running([SCAN, '-q', '--watch', tmp_path, '-o', tmp_path / 'out']) as process:
+        # The last file is valid though it has no packets, because a slow run reads it after 30 quiet seconds.
+        for number, part in enumerate([*parts, parts[0][:24]]):
+            write(tmp_path, [f'b.pcap{number % 2}'], [part])
+            scanning.wait_for_files(tmp_path / 'out', 'b.pcap*.parquet', number, process)
+        process.send_signal(signal.SIGINT)
     assert process.returncode == 0
     assert exchanges(tmp_path / 'out') == expected
 

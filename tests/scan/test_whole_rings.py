@@ -8,7 +8,6 @@ import json
 import shutil
 import signal
 import subprocess
-import time
 from pathlib import Path
 
 import pytest
@@ -19,6 +18,7 @@ import scanning
 from kafkashark_scan import findings, judging
 from kafkashark_scan.output import OUTCOMES, Dataset
 from scanning import scan
+from waiting import running
 
 PCAPS = Path(kafkatest.ROOT, 'pcaps')
 STORED = Path(kafkatest.ROOT, 'tests/compatibility/stored/0.2.0')
@@ -120,14 +120,9 @@ def test_tls_message_that_spans_files(tmp_path):
 def test_watch_finds_a_cause_across_files(tmp_path):
     _, parts = incident(tmp_path, '68-session_timeout')
     pcapfiles.write(tmp_path / 'ring', [*NAMES, 'b.pcap4'], [*parts, b''])
-    with subprocess.Popen([scanning.SCAN, '-q', '--watch', tmp_path / 'ring', '-o', tmp_path / 'out']) as process:
-        try:
-            deadline = time.monotonic() + 120
-            while len(list(tmp_path.glob('out/b.pcap*.parquet'))) < len(parts):
-                assert time.monotonic() < deadline and process.poll() is None
-                time.sleep(0.1)
-        finally:
-            process.send_signal(signal.SIGINT)
+    with running([scanning.SCAN, '-q', '--watch', tmp_path / 'ring', '-o', tmp_path / 'out']) as process:
+        scanning.wait_for_files(tmp_path / 'out', 'b.pcap*.parquet', len(parts), process)
+        process.send_signal(signal.SIGINT)
     assert alarms(tmp_path / 'out')[:1] == ['session_timeout']
 
 

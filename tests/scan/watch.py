@@ -10,14 +10,13 @@ import re
 import signal
 import subprocess
 import tempfile
-import time
 
 import scanning
 import kafkatest
+from waiting import TIMEOUT, running, wait_until
 
 CAPTURE = 'java44-txn'
 EACH = 30                               # frames in a file
-SECONDS = 40
 
 
 def known(row):
@@ -30,12 +29,15 @@ def main():
     with tempfile.TemporaryDirectory() as folder:
         ring, output, whole = (os.path.join(folder, name) for name in ('ring', 'output', 'whole'))
         os.mkdir(ring)
-        for number in 1, 2:                                 # the second one shows that the first is closed
+        # The second file shows that the first is closed. It is valid, because a slow run reads it after 30 quiet seconds.
+        with open(capture, 'rb') as file:
+            header = file.read(24)
+        for number, content in (1, b'no capture'), (2, header):
             with open(os.path.join(ring, 'bad_%05d_20261130120000.pcapng' % number), 'wb') as file:
-                file.write(b'no capture')
+                file.write(content)
         scanning.scan(capture, '-o', whole)
-        with subprocess.Popen([scanning.SCAN, '-q', '--watch', ring, '-o', output], stderr=subprocess.PIPE,
-                              text=True) as watching:
+        with running([scanning.SCAN, '-q', '--watch', ring, '-o', output], stderr=subprocess.PIPE,
+                     text=True) as watching:
             with open(capture, 'rb') as packets:
                 subprocess.run(['dumpcap', '-q', '-i', '-', '-b', 'packets:%d' % EACH, '-w',
                                 os.path.join(ring, 'ring.pcapng')], input=packets.read(), stderr=subprocess.DEVNULL,
@@ -44,15 +46,15 @@ def main():
             open_from = (len(files) - 1) * EACH
             wanted = {known(row) for row in scanning.rows(whole)
                       if max(row['request_frame'] or 0, row['response_frame'] or 0) <= open_from}
-            end, found = time.monotonic() + SECONDS, set()
-            while time.monotonic() < end and not wanted <= found:
-                time.sleep(0.5)
+
+            def has_all_rows():
                 with contextlib.suppress(scanning.duckdb.Error):        # the scan may replace a file during the query
-                    found = {known(row) for row in scanning.rows(output)}
+                    return wanted <= {known(row) for row in scanning.rows(output)}
+            wait_until(has_all_rows, 'the rows of the closed files', watching)
             watching.send_signal(signal.SIGINT)
-            complaints = watching.communicate()[1]
+            complaints = watching.communicate(timeout=TIMEOUT)[1]
         report.check(len(files) > 3, '%d files' % len(files))
-        report.check(wanted and wanted <= found, '%d of %d rows are missing' % (len(wanted - found), len(wanted)))
+        report.check(wanted, 'the closed files have no rows')
         lines = complaints.splitlines()
         report.check(watching.returncode == 3 and len(lines) == 2 and 'bad_00001' in lines[0] and
                      re.search(r' 1 of \d+ captures could not be read$', lines[1]),
