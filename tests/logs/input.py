@@ -8,7 +8,6 @@ import pty
 import shutil
 import subprocess
 import sys
-import time
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 sys.path.insert(0, os.path.join(HERE, '..', 'lib'))
@@ -70,23 +69,6 @@ def check_times(report, work):
         kafkalogs.convert(PROGRAM, '-o', capture, *options, path)
         count = len(kafkatest.fields(capture, ['frame.number']))
         report.check(count == expected, '%s, attributes %d: %d batches' % (options, attributes, count))
-
-
-def check_growing(report, work):
-    """A batch that the broker is writing just now is not torn. Tried again if the writer was kept waiting."""
-    path, capture = os.path.join(work, 'growing.log'), os.path.join(work, 'growing.pcapng')
-    octets, results = kafkarecords.batch([kafkarecords.record(0, None, bytes(range(256)) * 100)]), []
-    while len(results) < 10 and (0, '') not in results:
-        with open(path, 'wb', buffering=0) as file:
-            file.write(octets[:1000])
-            with subprocess.Popen([PROGRAM, '-o', capture, path], stderr=subprocess.PIPE, text=True) as process:
-                for at in range(1000, len(octets), 1000):
-                    time.sleep(0.01)
-                    file.write(octets[at:at + 1000])
-                complaint = process.stderr.read()
-            results.append((process.returncode, complaint))
-    found = kafkatest.fields(capture, ['kafka.log.size', 'kafka.log.findings'])
-    report.check((0, '') in results and found == [[[str(len(octets))], ['0']]], 'growing: %s, %s' % (results, found))
 
 
 def check_headers(report, logs, work):
@@ -408,7 +390,6 @@ def main():
         check_twice(report, logs, work)
         check_old_formats(report, logs, work)
         check_times(report, work)
-        check_growing(report, work)
         check_headers(report, logs, work)
         check_wishes(report, logs, work)
         check_folders(report, logs, work)

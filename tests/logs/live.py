@@ -6,23 +6,24 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import os
 import shutil
 import signal
+import struct
 import subprocess
 import sys
 import tarfile
 import tempfile
-import time
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 sys.path.insert(0, os.path.join(HERE, '..', 'lib'))
 import kafkarecords
 import kafkatest
 from polling import wait_for_poll
+from waiting import TIMEOUT, running, wait_until
 
 PROGRAM = sys.argv[1]
 PARTITION = 'logs/kafka-4.4.0/orders-0'
 PARTITIONS = PARTITION, 'logs/kafka-4.4.0/payments-1'
-PATIENCE = 60               # seconds
 NOBODY = 65534
+ENHANCED_PACKET_BLOCK = 6
 
 
 def batches(capture):
@@ -30,10 +31,17 @@ def batches(capture):
             for row in kafkatest.fields(capture, ['kafka.log.file', 'kafka.log.position', 'kafka.log.size'])]
 
 
-def wait_for(condition):
-    end = time.monotonic() + PATIENCE
-    while not condition() and time.monotonic() < end:
-        time.sleep(0.1)
+def wait_for_packets(capture, number, process):
+    """Counts the complete blocks itself, because tshark fails on a file that ends within one."""
+    def written():
+        with open(capture, 'rb') as file:
+            data, position, found = file.read(), 0, 0
+        while position + 8 <= len(data):
+            kind, length = struct.unpack_from('=II', data, position)
+            position += length
+            found += kind == ENHANCED_PACKET_BLOCK and position <= len(data)
+        return found
+    wait_until(lambda: os.path.exists(capture) and written() >= number, '%d packets in %s' % (number, capture), process)
 
 
 def check_growth(report, work, whole):
@@ -41,21 +49,20 @@ def check_growth(report, work, whole):
     folder, capture = os.path.join(work, 'growing', 'orders-0'), os.path.join(work, 'growing.pcapng')
     os.makedirs(folder)
     segments = sorted(name for name in os.listdir(whole) if name.endswith('.log'))
-    with open(capture, 'wb') as output:
-        process = subprocess.Popen([PROGRAM, '--follow', os.path.join(work, 'growing')], stdout=output,
-                                   stderr=subprocess.PIPE)
-    for name in segments:
-        with open(os.path.join(whole, name), 'rb') as source, open(os.path.join(folder, name), 'wb') as target:
-            octets = source.read()
-            for begin in range(0, len(octets), 1 + len(octets) // 2):       # ends within a batch
-                size = os.path.getsize(capture)
-                target.write(octets[begin:begin + 1 + len(octets) // 2])
-                target.flush()
-                wait_for(lambda: os.path.getsize(capture) > size)
-    os.rename(os.path.join(folder, segments[0]), os.path.join(folder, segments[0] + '.deleted'))
-    wait_for_poll(os.path.dirname(folder))
-    process.send_signal(signal.SIGTERM)
-    complaint = process.communicate(timeout=PATIENCE)[1]
+    with open(capture, 'wb') as output, running([PROGRAM, '--follow', os.path.join(work, 'growing')], stdout=output,
+                                                stderr=subprocess.PIPE) as process:
+        for name in segments:
+            with open(os.path.join(whole, name), 'rb') as source, open(os.path.join(folder, name), 'wb') as target:
+                octets = source.read()
+                for begin in range(0, len(octets), 1 + len(octets) // 2):       # ends within a batch
+                    size = os.path.getsize(capture)
+                    target.write(octets[begin:begin + 1 + len(octets) // 2])
+                    target.flush()
+                    wait_until(lambda: os.path.getsize(capture) > size, 'the next packets of ' + name, process)
+        os.rename(os.path.join(folder, segments[0]), os.path.join(folder, segments[0] + '.deleted'))
+        wait_for_poll(os.path.dirname(folder))
+        process.send_signal(signal.SIGTERM)
+        complaint = process.communicate(timeout=TIMEOUT)[1]
     report.check(process.returncode == 0 and not complaint, 'exit code %d, %s' % (process.returncode, complaint))
 
     expected = os.path.join(work, 'whole.pcapng')
@@ -121,15 +128,15 @@ def check_changes(report, work):
         shutil.rmtree(folder, ignore_errors=True)
         os.makedirs(os.path.dirname(path))
         write(before)
-        process = subprocess.Popen([PROGRAM, '--follow', '-o', capture, *options, folder], stderr=subprocess.PIPE)
-        wait_for(lambda: os.path.exists(capture))
-        wait_for_poll(folder)
-        found = [count(capture)]
-        change()
-        wait_for(lambda: count(capture) >= packets[1])
-        wait_for_poll(folder)
-        process.terminate()
-        complaint = process.communicate(timeout=PATIENCE)[1]
+        with running([PROGRAM, '--follow', '-o', capture, *options, folder], stderr=subprocess.PIPE) as process:
+            wait_for_packets(capture, packets[0], process)
+            wait_for_poll(folder)
+            found = [count(capture)]
+            change()
+            wait_for_packets(capture, packets[1], process)
+            wait_for_poll(folder)
+            process.terminate()
+            complaint = process.communicate(timeout=TIMEOUT)[1]
         found.append(count(capture))
         os.remove(capture)
         report.check(tuple(found) == packets and not complaint, '%s: %s packets, not %s; %s' % (
@@ -142,9 +149,9 @@ def check_own_output(report, work, whole):
     shutil.copytree(whole, folder)
     capture = os.path.join(folder, 'out.log')
     for options, output in (['-o', capture], None), ([], capture):
-        with open(output or os.devnull, 'wb') as file, subprocess.Popen(
+        with open(output or os.devnull, 'wb') as file, running(
                 [PROGRAM, '--follow', *options, folder], stdout=file, stderr=subprocess.PIPE) as process:
-            wait_for(lambda: os.path.exists(capture) and os.path.getsize(capture) > 9999)
+            wait_until(lambda: os.path.exists(capture) and os.path.getsize(capture) > 9999, 'the packets', process)
             wait_for_poll(folder)
             process.terminate()
             complaint = process.stderr.read()
@@ -158,15 +165,14 @@ def check_large_cut(report, work):
     path, capture = os.path.join(work, 'long.log'), os.path.join(work, 'long.pcapng')
     with open(path, 'wb') as file:
         file.write(b''.join(offset.to_bytes(8, 'big') + batch[8:] for offset in range(5000)))
-    process = subprocess.Popen([PROGRAM, '--follow', '-o', capture, path])
-    wait_for(lambda: os.path.exists(capture) and count(capture) >= 5000)
-    with open(path, 'r+b') as file:
-        file.truncate(3000 * len(batch))
-        file.seek(0, os.SEEK_END)
-        file.write((3000).to_bytes(8, 'big') + batch[8:])
-    wait_for(lambda: count(capture) > 5000)
-    process.terminate()
-    process.wait(PATIENCE)
+    with running([PROGRAM, '--follow', '-o', capture, path]) as process:
+        wait_for_packets(capture, 5000, process)
+        with open(path, 'r+b') as file:
+            file.truncate(3000 * len(batch))
+            file.seek(0, os.SEEK_END)
+            file.write((3000).to_bytes(8, 'big') + batch[8:])
+        wait_for_packets(capture, 5001, process)
+        process.terminate()
     report.check(5000 < count(capture) < 5100, 'after a large cut: %d packets' % count(capture))
 
 
@@ -177,12 +183,11 @@ def check_memory(report, work):
     for number in (1000, 500000):
         with open(path, 'wb') as file:
             file.write(b''.join(offset.to_bytes(8, 'big') + batch[8:] for offset in range(number)))
-        process = subprocess.Popen([PROGRAM, '--follow', '-o', capture, '--offset', str(number - 1), path])
-        wait_for(lambda: os.path.exists(capture) and count(capture))
-        with open('/proc/%d/status' % process.pid, encoding='ascii') as file:
-            peaks.append(next(int(line.split()[1]) for line in file if line.startswith('VmHWM')))
-        process.terminate()
-        process.wait(PATIENCE)
+        with running([PROGRAM, '--follow', '-o', capture, '--offset', str(number - 1), path]) as process:
+            wait_for_packets(capture, 1, process)
+            with open('/proc/%d/status' % process.pid, encoding='ascii') as file:
+                peaks.append(next(int(line.split()[1]) for line in file if line.startswith('VmHWM')))
+            process.terminate()
         report.check(count(capture) == 1, 'the last of %d batches is missing' % number)
         os.remove(capture)
     report.check(peaks[1] < peaks[0] + 8192, 'memory for 1000 and 500,000 batches: %s KiB' % peaks)
@@ -190,14 +195,11 @@ def check_memory(report, work):
 
 def check_end_of_reader(report, whole):
     """The program ends with what reads its packets, also if the broker writes nothing more."""
-    with subprocess.Popen([PROGRAM, '--follow', whole], stdout=subprocess.PIPE, stderr=subprocess.PIPE) as process:
+    with running([PROGRAM, '--follow', whole], stdout=subprocess.PIPE, stderr=subprocess.PIPE) as process:
         process.stdout.read(100)
         wait_for_poll(whole)                        # all of the log is written
         process.stdout.close()
-        try:
-            process.wait(PATIENCE)
-        except subprocess.TimeoutExpired:
-            process.kill()
+        process.wait(TIMEOUT)
         complaint = process.stderr.read()
     report.check(process.returncode == 0 and not complaint, 'without a reader: exit code %s, %s' % (
         process.returncode, complaint))
@@ -214,12 +216,12 @@ def check_permissions(report, work, whole):
         os.chmod(path, 0)
     for arguments in (['--follow', folder], ['--capture', '--fifo', '/dev/null', '--folder', os.path.dirname(folder)]):
         run = subprocess.run([PROGRAM, *arguments], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True,
-                             timeout=PATIENCE, check=False, **user)
+                             timeout=TIMEOUT, check=False, **user)
         report.check(run.returncode == 1 and arguments[-1] in run.stderr, '%s: %d, %s' % (
             arguments, run.returncode, run.stderr))
     os.chmod(segments[0], 0o644)
-    with subprocess.Popen([PROGRAM, '--follow', folder], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True,
-                          **user) as process:
+    with running([PROGRAM, '--follow', folder], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True,
+                 **user) as process:
         lines = [process.stderr.readline() for _ in segments[1:]]
         wait_for_poll(folder)
         process.terminate()

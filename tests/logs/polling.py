@@ -8,9 +8,10 @@ import os
 import select
 import struct
 
+from waiting import TIMEOUT
+
 IN_OPEN = 0x20
 EVENT = struct.Struct('iIII')  # struct inotify_event; the last member is the length of the name that follows
-TIMEOUT = 60  # seconds
 
 
 def wait_for_poll(folder):
