@@ -9,9 +9,8 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import argparse
 import os
 import shutil
-import time
 
-from desktop import BUTTON_ROW, LOG, Desktop, plain, require_programs
+from desktop import BUTTON_ROW, LOG, Desktop, require_programs
 import kafkalogs
 import kafkatest
 from kafkatraffic import Traffic, batch
@@ -22,7 +21,6 @@ TREE = '780x390+0+485'  # where the tree is: two columns of text are read as one
 LIST = '1600x480+0+0'
 HEAD = '870x70+0+0'  # three lines of the diagnosis window
 STATUS_BAR = '800x24+800+876'
-SECOND_LOOK = 10  # seconds
 WHEEL_UP = 4  # a mouse button
 MESSAGE_TOO_LARGE, TOPIC_AUTHORIZATION_FAILED = 10, 29
 
@@ -307,25 +305,18 @@ def main():
     parser.add_argument('--pictures', metavar='FOLDER')
     parser.add_argument('windows', metavar='WINDOW', nargs='*', choices=[[], *WINDOWS])
     chosen = parser.parse_args()
-    report = kafkatest.Report()
     require_programs()
     kafkatest.require_plugin()
     with Desktop() as desktop:
         for name in chosen.windows or WINDOWS:
+            print(name, flush=True)
             window, texts, *parts = WINDOWS[name](desktop)
             desktop.settle()
+            desktop.expect_all(window, texts, *parts)
             if chosen.pictures:
                 with open(os.path.join(chosen.pictures, name + '.png'), 'wb') as file:
                     file.write(desktop.picture(window))
-            found = desktop.text(window, *parts)
-            if not all(plain(text) in found for text in texts):  # Wireshark may have waited for another program
-                time.sleep(SECOND_LOOK)
-                found = desktop.text(window, *parts)
-            if chosen.pictures:
                 desktop.close()  # the next picture shows no traces of this one
-            for text in texts:
-                report.check(plain(text) in found, '%s: "%s" can\'t be read there: %s' % (name, text, found))
-    report.end()
 
 
 if __name__ == '__main__':

@@ -15,6 +15,7 @@ import zlib
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), '..', 'lib'))
 import kafkatest
+from waiting import wait_until
 
 PROGRAMS = {'wireshark': 'wireshark', 'Xvfb': 'xvfb', 'openbox': 'openbox', 'xdotool': 'xdotool',
             'import': 'imagemagick', 'tesseract': 'tesseract-ocr'}
@@ -22,7 +23,6 @@ SIZE = (1600, 880)
 FILTER_BAR = (78, 32)                   # its top and its height
 BUTTON_ROW = 42                         # its height
 MAGNIFICATION = 3                       # for OCR
-PATIENCE = 60                           # seconds for a window to open
 CALM = 0.4                              # seconds without a change, after which Wireshark has done what it was told
 NOBODY = 65534
 LOG = os.path.join(os.environ.get('KAFKASHARK_BUILD') or os.path.join(kafkatest.ROOT, 'build'), 'log', 'kafkashark-log')
@@ -37,17 +37,6 @@ def require_programs():
     missing = sorted(package for program, package in PROGRAMS.items() if not shutil.which(program))
     if missing:
         kafkatest.skip('not installed: %s' % ' '.join(missing))
-
-
-def wait_until(condition, what):
-    """The value of condition() as soon as it is true."""
-    end = time.monotonic() + PATIENCE
-    while time.monotonic() < end:
-        value = condition()
-        if value:
-            return value
-        time.sleep(0.1)
-    sys.exit('not within %d seconds: %s' % (PATIENCE, what))
 
 
 class Desktop:
@@ -65,6 +54,7 @@ class Desktop:
                     os.chown(os.path.join(path, name), NOBODY, NOBODY)
         reader, writer = os.pipe()
         self.screen = subprocess.Popen(['Xvfb', '-displayfd', str(writer), '-fbdir', self.folder,
+                                        '-r',       # no auto-repeat: a key whose release is delayed counts once
                                         '-screen', '0', '%dx%dx24' % (SIZE[0], SIZE[1] + 20)],
                                        pass_fds=[writer], stderr=subprocess.DEVNULL)
         os.close(writer)
@@ -92,7 +82,7 @@ class Desktop:
     def window(self, title):
         """The number of the window with this in its title, once it is there."""
         return wait_until(lambda: self.xdotool('search', '--onlyvisible', '--name', title).split()[-1:],
-                          'a window "%s"' % title)[0]
+                          'a window "%s"' % title, self.wireshark)[0]
 
     def close(self):
         """Ends Wireshark."""
@@ -188,18 +178,33 @@ class Desktop:
         are misread too often."""
         return ' '.join(plain(self.recognize(window, part)) for part in parts or ['100%x100%+0+0'])
 
-    def expect(self, window, text, *part):
+    def expect(self, window, text, *parts):
         """Waits until a text can be read."""
-        wait_until(lambda: plain(text) in self.text(window, *part), 'the text "%s"' % text)
+        self.expect_all(window, [text], *parts)
+
+    def expect_all(self, window, texts, *parts):
+        """Waits until all texts can be read at once."""
+        found = ''
+
+        def missing():
+            return [text for text in texts if plain(text) not in found]
+
+        def is_complete():
+            nonlocal found
+            found = self.text(window, *parts)
+            return not missing()
+        wait_until(is_complete, lambda: 'the texts %s in "%s"' % (missing(), found), self.wireshark)
 
     def focus(self, window):
         self.xdotool('windowactivate', '--sync', window)
 
     def click_word(self, window, label, top=0, times=1):
         """Clicks a word in a dialog, below the height `top`."""
-        table = self.recognize(window, '%dx%d+0+%d' % (*SIZE, top), 'tsv').splitlines()
-        words = csv.DictReader(table, delimiter='\t', quoting=csv.QUOTE_NONE)
-        word = next(word for word in words if plain(word['text']) == plain(label))
+        def matches():
+            table = self.recognize(window, '%dx%d+0+%d' % (*SIZE, top), 'tsv').splitlines()
+            words = csv.DictReader(table, delimiter='\t', quoting=csv.QUOTE_NONE)
+            return [word for word in words if plain(word['text']) == plain(label)]
+        word = wait_until(matches, 'the word "%s"' % label, self.wireshark)[0]
         x, y = ((int(word[start]) + int(word[size]) // 2) // MAGNIFICATION
                 for start, size in (('left', 'width'), ('top', 'height')))
         for _ in range(times):
