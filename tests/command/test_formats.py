@@ -6,6 +6,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import bz2
+import contextlib
 import gzip
 import io
 import lzma
@@ -15,7 +16,6 @@ import resource
 import struct
 import subprocess
 import tarfile
-import threading
 import zipfile
 from pathlib import Path
 
@@ -27,6 +27,7 @@ from kafkashark import compression, streams
 from kafkashark.capture_file import read_packets
 from kafkashark.inputs import Inputs
 from kafkashark.program import Failure
+from threads import in_thread
 
 HEADER = struct.pack('<IHHiIII', 0xA1B2C3D4, 2, 4, 0, 0, 65535, 1)
 SKIPPABLE = struct.pack('<II', 0x184D2A50, 5) + b'notes'
@@ -124,9 +125,20 @@ def write(files):
         Path(name).write_bytes(content)
 
 
-def write_pipe(name, content):
-    os.mkfifo(name)
-    threading.Thread(target=Path(name).write_bytes, args=[content], daemon=True).start()
+@pytest.fixture
+def write_pipe():
+    """write_pipe(NAME, CONTENT) creates a named pipe, and writes to it as soon as the test opens it."""
+
+    def feed(path, content):
+        with contextlib.suppress(BrokenPipeError):  # the reader stops at content that it rejects
+            path.write_bytes(content)
+
+    def start(name, content):
+        os.mkfifo(name)
+        writers.enter_context(in_thread(feed, Path(name).absolute(), content))
+
+    with contextlib.ExitStack() as writers:
+        yield start
 
 
 def read(*paths):
@@ -138,7 +150,7 @@ def read(*paths):
 
 
 @pytest.mark.parametrize('packing', PACKINGS)
-def test_packed_capture_alone_and_from_a_pipe(packing, capsys):
+def test_packed_capture_alone_and_from_a_pipe(packing, capsys, write_pipe):
     write({'file': (packed := PACKINGS[packing](WHOLE))})
     write_pipe('pipe', packed)
     for name in 'file', 'pipe':
@@ -249,7 +261,7 @@ def test_unpacking_has_a_limit(monkeypatch):
     ],
     ids=lambda value: value if isinstance(value, str) else '',
 )
-def test_wrong_input_is_named(content, message):
+def test_wrong_input_is_named(content, message, write_pipe):
     write({'file': content})
     write_pipe('pipe', content)
     for name in 'file', 'pipe':
@@ -264,7 +276,7 @@ def test_folder_without_captures_names_its_content():
 
 
 @pytest.mark.parametrize('kind', ['k12text', 'netmon2', 'nokiapcap', 'rh6_1pcap'])
-def test_formats_that_wireshark_reads_only_from_a_file(kind, require_tool):
+def test_formats_that_wireshark_reads_only_from_a_file(kind, require_tool, write_pipe):
     subprocess.run([require_tool('editcap'), '-F', kind, DEMO, 'file'], check=True)
     write_pipe('pipe', Path('file').read_bytes())
     # Wireshark 4.6 misreads the Nokia files that it writes, and the loss must then be reported.
@@ -276,7 +288,7 @@ def test_formats_that_wireshark_reads_only_from_a_file(kind, require_tool):
         assert is_complete == (payloads[0] == payloads[1]) == is_readable
 
 
-def test_picoseconds_become_nanoseconds():
+def test_picoseconds_become_nanoseconds(write_pipe):
     time = 1_750_000_001_000
     content = pcapng(12, block(6, struct.pack('<IIIII', 0, time >> 32, time & 0xFFFFFFFF, 16, 16) + bytes(16)))
     write({'file': content})

@@ -10,7 +10,6 @@ import signal
 import struct
 import subprocess
 import sys
-import time
 from pathlib import Path
 
 import pytest
@@ -18,6 +17,7 @@ import pytest
 import kafkarecords
 import kafkatest
 from kafkatraffic import Traffic, batch
+from waiting import TIMEOUT, running, wait_until
 
 ROOT = Path(kafkatest.ROOT)
 DEMO = ROOT / 'pcaps/demo.pcap'
@@ -37,13 +37,6 @@ subprocess.Popen.__init__ = start_and_signal
 signal.signal(signal.SIGHUP, signal.SIG_DFL)
 runpy.run_module('kafkashark', run_name='__main__')
 """
-
-
-def wait_until(condition):
-    deadline = time.monotonic() + 120
-    while not condition():
-        assert time.monotonic() < deadline
-        time.sleep(0.02)
 
 
 def fake_tshark(folder, script):
@@ -134,7 +127,7 @@ def test_golden_refuses_a_compressed_file_that_is_cut_between_packets(kafkashark
 def test_follow_uses_a_key_log_that_is_created_later(kafkashark, tmp_path):
     command = [*kafkashark.program, '--follow', '--keys', tmp_path / 'keys', '-']
     pipes = dict.fromkeys(['stdin', 'stdout', 'stderr'], subprocess.PIPE)
-    with subprocess.Popen(command, env=kafkashark.environment, **pipes) as process:
+    with running(command, env=kafkashark.environment, **pipes) as process:
         assert b'waiting for this key log' in process.stderr.readline()
         # More than the pipes hold, so tshark runs when this returns.
         capture, padding = TLS.read_bytes(), bytes(8) + (60000).to_bytes(4, 'little') * 2 + bytes(60000)
@@ -172,9 +165,9 @@ def test_hangup_deletes_the_copy_of_a_key_log(kafkashark, tmp_path, command):
     variables = fake_tshark(tmp_path, f'touch "{tmp_path}/begun"; exec sleep 600') | {'TMPDIR': str(temporary)}
     words = [*kafkashark.program, command, DEMO, '--keys', tmp_path / 'keys', *output_options(command, tmp_path)]
     previous = signal.signal(signal.SIGHUP, signal.SIG_DFL)  # the tests may run under nohup
-    with subprocess.Popen(words, env=kafkashark.environment | variables) as process:
+    with running(words, env=kafkashark.environment | variables) as process:
         signal.signal(signal.SIGHUP, previous)
-        wait_until((tmp_path / 'begun').exists)
+        wait_until((tmp_path / 'begun').exists, 'the start of tshark', process)
         assert list(temporary.rglob('*.keys'))
         process.send_signal(signal.SIGHUP)
     assert (process.returncode, list(temporary.iterdir())) == (-signal.SIGHUP, [])
@@ -184,7 +177,7 @@ def test_hangup_deletes_the_copy_of_a_key_log(kafkashark, tmp_path, command):
 def test_signal_while_tshark_starts_leaves_none_running(kafkashark, tmp_path, command):
     variables = kafkashark.environment | fake_tshark(tmp_path, 'exec sleep 600')
     words = [sys.executable, '-c', SIGNAL_IN_POPEN, command, DEMO, *output_options(command, tmp_path)]
-    run = subprocess.run(words, env=variables, capture_output=True, timeout=120)
+    run = subprocess.run(words, env=variables, capture_output=True, timeout=TIMEOUT)
     assert run.returncode == -signal.SIGHUP
     with pytest.raises(ProcessLookupError):
         os.kill(int(run.stdout), 0)

@@ -6,12 +6,12 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import re
 from functools import partial
 from http.server import HTTPServer, SimpleHTTPRequestHandler
-from threading import Thread
 
 import pytest
 
 import interface
 from interface import DEMO, ROOT, run
+from threads import serving
 
 SCHEMAS = r'[{"id": 1, "subject": "a", "version": 1, "schema": "\"long\""}]'
 
@@ -59,13 +59,9 @@ def test_exit_status_of_fetch_schemas(tmp_path, status, answer):
     (tmp_path / 'schemas').write_text(answer)
     if status == 3:
         (tmp_path / 'out' / '1.avsc').mkdir(parents=True)
-    with HTTPServer(('127.0.0.1', 0), partial(SimpleHTTPRequestHandler, directory=tmp_path)) as server:
-        Thread(target=server.serve_forever, args=[0.01], daemon=True).start()
+    with serving(HTTPServer(('127.0.0.1', 0), partial(SimpleHTTPRequestHandler, directory=tmp_path))) as server:
         url = f'http://127.0.0.1:{server.server_port}'
-        try:
-            run('kafkashark-fetch-schemas', url, tmp_path / 'out', status=status, environment={'no_proxy': '*'})
-        finally:
-            server.shutdown()
+        run('kafkashark-fetch-schemas', url, tmp_path / 'out', status=status, environment={'no_proxy': '*'})
 
 
 def test_build_targets(build_dir):

@@ -19,6 +19,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), '..
 import exchanges
 import kafkarecords
 import kafkatest
+from waiting import TIMEOUT, running, wait_until
 
 PROGRAM = os.path.join(kafkatest.ROOT, 'scripts', 'golden')
 RUNS = [os.path.join(kafkatest.ROOT, 'pcaps', 'runs', 'transactions-%d.pcap' % run) for run in (1, 2)]
@@ -29,7 +30,7 @@ INVALID_TXN_STATE = 48
 def run(*arguments, program=PROGRAM, **environment):
     """(exit code, what it prints, what it complains)."""
     done = subprocess.run([program, *arguments], env=dict(os.environ, **environment), capture_output=True, check=False,
-                          timeout=300)
+                          timeout=TIMEOUT)
     return done.returncode, done.stdout.decode(), done.stderr.decode()
 
 
@@ -116,17 +117,16 @@ def check_failures(report, expected, folder):
 def check_ctrl_c(report, folder):
     """It just ends."""
     slow, begun = (os.path.join(folder, name) for name in ('slow', 'begun'))
-    os.mkfifo(begun)
+    open(begun, 'wb').close()
     os.chmod(begun, 0o666)
     with open(slow, 'w', encoding='utf-8') as file:
-        file.write("#!/bin/sh\necho >'%s'\nexec sleep 60\n" % begun)
+        file.write("#!/bin/sh\necho >'%s'\nexec sleep %d\n" % (begun, TIMEOUT))
     os.chmod(slow, 0o755)
-    process = subprocess.Popen([PROGRAM, RUNS[0]], env=dict(os.environ, KAFKASHARK_TSHARK=slow), stdout=subprocess.PIPE,
-                               stderr=subprocess.STDOUT, start_new_session=True)
-    with open(begun, encoding='utf-8') as file:
-        file.read()
-    os.killpg(process.pid, signal.SIGINT)
-    text = process.communicate()[0]
+    with running([PROGRAM, RUNS[0]], env=dict(os.environ, KAFKASHARK_TSHARK=slow), stdout=subprocess.PIPE,
+                 stderr=subprocess.STDOUT, start_new_session=True) as process:
+        wait_until(lambda: os.path.getsize(begun), 'the start of tshark', process)
+        os.killpg(process.pid, signal.SIGINT)
+        text = process.communicate()[0]
     report.check((process.returncode, text) == (-signal.SIGINT, b''), 'Ctrl-C: %d %s' % (process.returncode, text))
 
 
@@ -175,7 +175,7 @@ def check_docs(report, folder):
         file.write(example)
     for command in [*commands, "'%s' -c 'import test_example; test_example.test_kafka_messages()'" % sys.executable]:
         done = subprocess.run(command, shell=True, cwd=folder, env=dict(os.environ, PATH=search_path(folder)),
-                              stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, check=False, timeout=300)
+                              stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, check=False, timeout=TIMEOUT)
         report.check(done.returncode == 0, '%s: %s' % (command, done.stderr.decode()))
 
 

@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 import kafkatest
+from waiting import TIMEOUT
 
 ROOT = Path(kafkatest.ROOT)
 PROGRAMS = ''.join(f'{name}() {{ "$0/scripts/{name}" "$@"; }}\n' for name in ('kafkashark', 'tshark'))
@@ -25,7 +26,9 @@ def test_commands_print_what_the_manual_shows(block, tmp_path):
     for step in re.split(r'^\$ ', block, flags=re.M)[1:]:
         command, *shown = step.splitlines()
         script = PROGRAMS + command.replace('pcaps/', '"$0"/pcaps/')
-        done = subprocess.run(['bash', '-c', script, ROOT], cwd=tmp_path, capture_output=True, check=False, timeout=120)
+        done = subprocess.run(
+            ['bash', '-c', script, ROOT], cwd=tmp_path, capture_output=True, check=False, timeout=TIMEOUT
+        )
         printed = (done.stdout + done.stderr).decode()
         for line in shown:
             assert re.search('.*'.join(map(re.escape, line.split('…'))), printed), printed

@@ -17,6 +17,7 @@ import pytest
 import kafkarecords
 import kafkatest
 from kafkatraffic import Traffic, batch
+from waiting import TIMEOUT
 
 PCAPS = Path(kafkatest.ROOT, 'pcaps')
 UNKNOWN = '_unknownTaggedFields'
@@ -194,6 +195,6 @@ def test_lines_appear_while_a_pipe_is_open(tmp_path):
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as tshark:
         tshark.stdin.write((tmp_path / 'traffic.pcap').read_bytes())
         tshark.stdin.flush()
-        assert select.select([tshark.stdout], [], [], 120)[0]
+        assert select.select([tshark.stdout], [], [], TIMEOUT)[0]
         assert json.loads(tshark.stdout.readline())['api'] == 'Metadata'
         tshark.communicate()

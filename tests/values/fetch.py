@@ -14,12 +14,12 @@ import shlex
 import subprocess
 import sys
 import tempfile
-import threading
 import urllib.parse
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 sys.path.insert(0, os.path.join(HERE, '..', 'lib'))
 import kafkatest
+from threads import serving
 
 FOLDER = os.path.join(kafkatest.ROOT, 'pcaps', 'values')
 SCRIPT = os.path.join(kafkatest.ROOT, 'scripts', 'fetch-schemas')
@@ -192,11 +192,7 @@ def check_names(report, url):
                 report.check([one['id'] for one in json.load(file)] == [1, 2, 3, 4], 'the index is another')
 
 
-def main():
-    report = kafkatest.Report()
-    server = http.server.ThreadingHTTPServer(('127.0.0.1', 0), Handler)
-    threading.Thread(target=server.serve_forever, daemon=True).start()
-    url = 'http://127.0.0.1:%d' % server.server_port
+def check_registry(report, url):
     capture = os.path.join(FOLDER, 'folder.pcap')
     fields = ['kafka.registry.schema', 'kafka.avro.string']
     expected = kafkatest.fields(capture, fields, '-o', 'kafka.schema_folder:' + os.path.join(FOLDER, 'folder.schemas'))
@@ -221,7 +217,12 @@ def main():
     with tempfile.TemporaryDirectory() as work:
         run = fetch(url, work, REGISTRY_TOKEN='wrong')
         report.check(run.returncode == 1 and '401' in run.stderr and 'Traceback' not in run.stderr, run.stderr)
-    server.shutdown()
+
+
+def main():
+    report = kafkatest.Report()
+    with serving(http.server.ThreadingHTTPServer(('127.0.0.1', 0), Handler)) as server:
+        check_registry(report, 'http://127.0.0.1:%d' % server.server_port)
     report.end()
 
 

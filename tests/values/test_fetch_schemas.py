@@ -12,7 +12,6 @@ import json
 import ssl
 import subprocess
 import sys
-import threading
 import time
 import urllib.parse
 from pathlib import Path
@@ -21,6 +20,7 @@ import pytest
 
 from kafkashark import fetch_schemas, schema_registry
 from kafkashark.proto_builtins import BUILTINS
+from threads import serving
 from traffic import Traffic, avro, with_id
 
 
@@ -66,11 +66,9 @@ def proto(number, subject, text, version=1, **more):
 
 @pytest.fixture
 def registry():
-    with http.server.HTTPServer(('127.0.0.1', 0), Handler) as server:
+    with serving(http.server.HTTPServer(('127.0.0.1', 0), Handler)) as server:
         server.entries, server.failures, server.is_apicurio = [entry(1, 'crates-value', avro('weight'))], {}, False
-        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         yield server
-        server.shutdown()
 
 
 @pytest.fixture
