@@ -62,7 +62,7 @@ def test_demo_runs_if_nothing_is_missing(system):
     system.add('cmake', 'echo "$@" >"$HOME/cmake"')  # the plugin is already built
     result = system.run('demo')
     assert (result.returncode, result.stderr) == (0, '')
-    assert 'Kafka, Produce v13 Request' in result.stdout
+    assert 'Kafka, Fetch v18 Request' in result.stdout
     assert (system.home / 'cmake').read_text().endswith(f'--parallel {os.cpu_count()}\n')
 
 

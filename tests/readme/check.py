@@ -21,7 +21,7 @@ CLASSIC = 'java44-consume-classic'      # 41 requests and 41 responses, a messag
 
 # What a command begins with -> the capture, a regular expression, and how many lines match it.
 COMMANDS = {
-    "scripts/demo  ": ('demo', r'^Kafka, |^1\. .*advertised_unreachable', 12 + 1),
+    "scripts/demo  ": ('demo', r'^Kafka, |^1\. .*advertised_unreachable', 2 + 1),
     "scripts/demo FILE": (CLASSIC, r'^Kafka, |^Kafka diagnosis: \d+ frames', 82 + 1),
     "tshark -q -r FILE -z kafka,srt": (TROUBLE, r'^ +\d+  (Produce +155|Metadata +24) ', 2),
     "tshark -q -r FILE -z kafka,tree": (TROUBLE, r'^ +(java-greedy \(apache-kafka-java 4.4.0\)|PRODUCER_FENCED) ', 2),

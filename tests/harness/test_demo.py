@@ -1,0 +1,47 @@
+"""scripts/demo fits two screens with the samples, and prints all of a user's capture.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import re
+import shlex
+import subprocess
+from pathlib import Path
+
+import pytest
+
+import kafkatest
+
+
+@pytest.fixture
+def demo(mocks, tmp_path):
+    def run(*arguments):
+        environment = mocks({'cmake': ':', 'dpkg-query': 'echo installed'})  # the plugin is already built
+        command = [Path(kafkatest.ROOT, 'scripts/demo'), *arguments]
+        return subprocess.check_output(command, cwd=tmp_path, env=environment, text=True)
+
+    return run
+
+
+def test_samples_fit_two_screens(demo):
+    text = demo().partition('\n')[2]  # the first line has the plugin's path
+    assert len(text.splitlines()) < 100
+    assert max(map(len, text.splitlines())) <= 110
+    assert re.findall(r'^Kafka, (\w+ v\d+ \w+)', text, re.M) == ['Fetch v18 Request', 'Fetch v18 Response']
+    assert '[Request in frame: 2]' in text
+    assert re.search(r'tagged_field\[0\]\s+tag: 1\s+size: 13\s+ReplicaState\s+ReplicaId: 1\n', text)
+    assert '1. [error] Advertised address is not reachable' in text
+
+
+def test_printed_commands_can_be_pasted(demo):
+    text = demo()
+    commands = re.findall(r'^\$ (.*)$', text, re.M)
+    assert len(commands) == 2
+    for command in commands:
+        output = subprocess.check_output(shlex.split(command), cwd=kafkatest.ROOT, env=kafkatest.ENVIRONMENT, text=True)
+        assert f'{command}\n{output}' in text
+
+
+def test_own_capture_is_printed_in_full(demo):
+    capture = kafkatest.captures()['demo']
+    assert demo(capture).endswith(kafkatest.tshark('-2', '-V', '-z', 'kafka,diagnosis', '-r', capture))
