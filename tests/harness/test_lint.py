@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import json
+import os
 import shutil
 import subprocess
 import sys
@@ -13,6 +14,7 @@ import pytest
 
 import kafkatest
 
+PROGRAM = 'scripts/lint', 'scripts/tidy_cache.py'
 UNTYPED = 'def double(value):\n    return 2 * value\n'
 FAULTS = {
     'format.c': ('int  value;\n', 'clang-format-violations'),
@@ -26,22 +28,29 @@ FAULTS = {
 }
 
 
+def compile_commands(folder, flags=''):
+    source = str(folder / 'null.c')
+    return json.dumps(
+        [{'directory': str(folder), 'file': source, 'command': f'cc {flags} -I{folder}/tests -c {source}'}]
+    )
+
+
 @pytest.fixture
 def lint(tmp_path, build_dir, require_tool):
     for tool in ('clang-format-19', 'clang-tidy-19', 'shellcheck'):
         require_tool(tool)
     for folder in ('scripts', 'build', 'python', 'tests'):
         (tmp_path / folder).mkdir()
-    for name in ('scripts/lint', '.clang-format', '.clang-tidy', '.mypy.ini', '.ruff.toml', '.shellcheckrc'):
+    for name in (*PROGRAM, '.clang-format', '.clang-tidy', '.mypy.ini', '.ruff.toml', '.shellcheckrc'):
         shutil.copy(Path(kafkatest.ROOT, name), tmp_path / name)
     (tmp_path / 'build/python').symlink_to(build_dir / 'python')
-    commands = [{'directory': str(tmp_path), 'file': 'null.c', 'command': 'cc -c null.c'}]
-    (tmp_path / 'build/compile_commands.json').write_text(json.dumps(commands))
+    (tmp_path / 'build/compile_commands.json').write_text(compile_commands(tmp_path))
 
     def run(files, *arguments, exempt=''):
-        for name, text in {**files, '.lint-exempt': 'scripts/lint\n' + exempt}.items():
+        for name, text in {**files, '.lint-exempt': '\n'.join([*PROGRAM, exempt])}.items():
             (tmp_path / name).write_text(text)
-        environment = dict(kafkatest.ENVIRONMENT, KAFKASHARK_BUILD=str(tmp_path / 'build'))
+        path = f'{tmp_path}/build:{os.environ["PATH"]}'  # where a test may put a linter of its own
+        environment = dict(kafkatest.ENVIRONMENT, KAFKASHARK_BUILD=str(tmp_path / 'build'), PATH=path)
         command = [sys.executable, tmp_path / 'scripts/lint', *arguments]
         return subprocess.run(command, env=environment, capture_output=True, text=True)
 
@@ -71,3 +80,39 @@ def test_stale_and_duplicated_exemptions_fail(lint):
     assert result.returncode == 1
     assert 'deleted.c does not exist' in result.stdout
     assert 'a.c is listed 2 times' in result.stdout
+
+
+DIVISION = '#include "divisor.h"\n\nint\nget(int value)\n{\n    return value / DIVISOR;\n}\n'
+PASSING = {'null.c': DIVISION, 'tests/divisor.h': '#ifndef DIVISOR\n#define DIVISOR 2\n#endif\n'}
+ZERO = '#define DIVISOR 0\n'
+UPPER_CASE_FUNCTIONS = """
+Checks: readability-identifier-naming
+CheckOptions: {readability-identifier-naming.FunctionCase: UPPER_CASE}
+WarningsAsErrors: '*'
+"""
+
+
+def test_unchanged_file_is_checked_again_only_by_another_linter(lint, tmp_path):
+    wrapper, log = tmp_path / 'build/clang-tidy-19', tmp_path / 'calls'
+    script = f'#!/bin/sh\necho "$@" >>"{log}"\nexec {shutil.which("clang-tidy-19")} "$@"\n'
+    wrapper.touch(0o755)
+    for version, checks in ('# 1', 1), ('# 1', 1), ('# 2', 2):
+        assert lint(PASSING | {'build/clang-tidy-19': script + version}, tmp_path / 'null.c').returncode == 0
+        assert log.read_text().count('null.c') == checks
+
+
+@pytest.mark.parametrize('change', ['source', 'header', 'hiding header', 'flags', 'settings'])
+def test_change_after_a_pass_is_found_on_each_run(lint, tmp_path, change):
+    changed = {
+        'source': {'null.c': DIVISION.replace('DIVISOR', '0')},
+        'header': {'tests/divisor.h': ZERO},
+        'hiding header': {'divisor.h': ZERO},
+        'flags': {'build/compile_commands.json': compile_commands(tmp_path, '-DDIVISOR=0')},
+        'settings': {'.clang-tidy': UPPER_CASE_FUNCTIONS},
+    }[change]
+    assert lint(PASSING, tmp_path / 'null.c').returncode == 0
+    assert (tmp_path / 'build/tidy-cache/null.c.json').exists()
+    for _ in range(2):
+        result = lint(changed, tmp_path / 'null.c')
+        assert result.returncode == 1
+        assert '--- clang-tidy-19' in result.stdout and 'warnings-as-errors' in result.stdout
