@@ -163,7 +163,20 @@ set(quick_tests
     command-diagnose command-runner diagnosis-lookalikes diagnosis-outcomes)
 set_property(TEST ${quick_tests} APPEND PROPERTY LABELS quick)
 
-# Long tests start first, so that none of them runs alone at the end.
-get_directory_property(long_tests TESTS)
-list(FILTER long_tests INCLUDE REGEX "^(speed|bounds|fuzz.*|scan-.*|logs-live|loss|order|statistics|oracle-fresh)$")
-set_property(TEST ${long_tests} PROPERTY COST 100)
+# Only `scripts/test --all` runs these. A test belongs here if it takes more than about 25 s, or needs a package that
+# no other test needs. Every folder keeps at least one test that is not long, and the quick tests are never long.
+set(long_tests
+    bounds fuzz-sanitizers gui next-release oracle-fresh portability-builds speed
+    diagnosis-incidents golden-runs logs-live loss oracle-random-1 order passes profile records-random-1 statistics
+    scan-cluster scan-faults scan-first-screen scan-packed scan-report scan-secrets scan-storage scan-tcpdump
+    scan-wheel scan-whole-rings)
+get_directory_property(all_tests TESTS)
+foreach(name ${all_tests})
+    if(name IN_LIST long_tests)
+        set_property(TEST ${name} APPEND PROPERTY LABELS long)
+    endif()
+    # The slowest tests of either tier start first, so that none of them runs alone at the end.
+    if(name IN_LIST long_tests OR name MATCHES "^(lint|fuzz.*|scan-.*)$")
+        set_property(TEST ${name} PROPERTY COST 100)
+    endif()
+endforeach()

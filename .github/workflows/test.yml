@@ -36,7 +36,7 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
-      - run: scripts/test
+      - run: scripts/test --all
       # The lowest versions need not have wheels for a newer Python than Debian 12's.
       - if: matrix.debian == '12'
         run: tests/scan/lowest_versions.py

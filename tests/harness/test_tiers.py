@@ -1,0 +1,78 @@
+"""Which tests scripts/test selects, and what it installs for them.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import json
+import re
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+
+import kafkatest
+
+ROOT = Path(kafkatest.ROOT)
+PROJECT = """
+add_test(small true)
+add_test(medium true)
+add_test(large true)
+set_tests_properties(small PROPERTIES LABELS quick)
+set_tests_properties(large PROPERTIES LABELS long)
+"""
+NOTICE = 'The long tests were left out'
+
+
+@pytest.fixture
+def run(tmp_path):
+    """Runs a script in a checkout that has three tests, and that neither builds nor installs."""
+    for folder in 'scripts', 'build', '.ci':
+        (tmp_path / folder).mkdir()
+    for name in 'scripts/test', 'scripts/common.sh', '.ci/run':
+        shutil.copy(ROOT / name, tmp_path / name)
+    for name in 'build', 'deps', 'tshark':
+        (tmp_path / 'scripts' / name).write_text(f'#!/bin/sh\necho "called {name} $*"\n')
+        (tmp_path / 'scripts' / name).chmod(0o755)
+    (tmp_path / 'build/CTestTestfile.cmake').write_text(PROJECT)
+    environment = dict(kafkatest.ENVIRONMENT, KAFKASHARK_BUILD=str(tmp_path / 'build'))
+    return lambda command: subprocess.check_output(command.split(), cwd=tmp_path, env=environment, text=True)
+
+
+@pytest.mark.parametrize(
+    ('options', 'tests', 'dependencies', 'has_notice'),
+    [
+        ('', 'medium small', '--short-test', True),
+        ('-E small', 'medium', '--short-test', True),
+        ('--all', 'large medium small', '--test', False),
+        ('-E small --all', 'large medium', '--test', False),
+        ('--quick', 'small', '--lint', False),
+        ('--quick -R l', 'small', '--lint', False),
+        ('-R large', 'large', '--test', False),
+        ('-R medium', 'medium', '--short-test', False),
+        ('-L long', 'large', '--test', False),
+    ],
+)
+def test_selection(run, options, tests, dependencies, has_notice):
+    output = run(f'scripts/test {options}')
+    assert sorted(re.findall(r'Test +#\d+: (\w+) .*Passed', output)) == tests.split()
+    assert re.findall(r'called deps (.*)', output) == [dependencies]
+    assert (NOTICE in output) == has_notice
+
+
+def test_ci_runs_everything_and_ends_with_the_summary_of_ctest(run):
+    output = run('.ci/run')
+    assert '0 tests failed out of 3' in output
+    assert output.splitlines()[-1].startswith('Total Test time')
+
+
+def test_every_area_has_a_test_that_is_not_long(build_dir, tmp_path):
+    # ctest writes a log even for a listing, so it must not run in the folder of the ctest that runs this test.
+    (tmp_path / 'CTestTestfile.cmake').write_text(f'subdirs("{build_dir}/tests")\n')
+
+    def areas(*options):
+        listing = subprocess.check_output(['ctest', '--test-dir', tmp_path, '--show-only=json-v1', *options])
+        words = [word for test in json.loads(listing)['tests'] for word in test.get('command', [])]
+        return {match[1] for word in words if (match := re.search(r'/tests/(\w+)/[^/]+$', word))}
+
+    assert {'gui', 'scan', 'bounds'} <= areas('-L', '^long$') <= areas('-LE', '^long$')
