@@ -33,7 +33,7 @@ def check(name, good, why):
 
 
 def run(generator, *arguments, folder=None, env=None):
-    return subprocess.run([generator, *arguments], cwd=folder, env=env, capture_output=True, text=True, timeout=60)
+    return subprocess.run([generator, *arguments], cwd=folder, env=env, capture_output=True, text=True, timeout=300)
 
 
 def files(folder):

@@ -12,6 +12,7 @@
 #include <glib.h>
 #include <lz4frame.h>
 #include <snappy-c.h>
+#include <time.h>
 #include <zlib.h>
 #include <zstd.h>
 
@@ -32,16 +33,16 @@ peak_kibi(void)
     return usage.ru_maxrss;
 }
 
-/* Decompresses what would make a GiB or more; within the limit it must be zeros, in a second and with little memory. */
+/* Decompresses a bomb of a GiB or more. Up to the limit it must give zeros, with little CPU time and memory. */
 static void
 check_bomb(kafka_codec codec, const GByteArray *bomb, kafka_codec_result result, size_t made)
 {
     long before = peak_kibi();
-    int64_t start = g_get_monotonic_time();
+    clock_t start = clock();
     kafka_decompressed out;
 
     g_assert_cmpint(kafka_decompress(codec, bomb->data, bomb->len, LIMIT, &out), ==, result);
-    g_assert_cmpint(g_get_monotonic_time() - start, <, G_USEC_PER_SEC);
+    g_assert_cmpint(clock() - start, <, CLOCKS_PER_SEC);
     g_assert_cmpint(peak_kibi() - before, <, (long)(2 * LIMIT / KIBI + 8 * KIBI));
     g_assert_cmpuint(out.length, ==, made);
     g_assert_true(made == 0 || (out.data[0] == 0 && memcmp(out.data, out.data + 1, made - 1) == 0));
