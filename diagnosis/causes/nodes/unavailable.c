@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include <glib.h> /* Wireshark 4.2 needs it before bits_count_ones.h */
 #include <wsutil/bits_count_ones.h>
 
 #include "span.h"
