@@ -1,7 +1,7 @@
 # Finds Wireshark as it tells CMake itself: a build from source and Debian's wireshark-dev install a package for
 # find_package. Where there is none, pkg-config knows it; CMAKE_DISABLE_FIND_PACKAGE_Wireshark=ON asks that alone.
 # Makes the targets epan and wiretap, and sets wireshark_series (4.0), wireshark_prefix, and the folders of its plugins
-# and extcap programs, wireshark_plugins and wireshark_extcaps.
+# and extcap programs, wireshark_plugins and wireshark_extcaps. epan may be an alias of the target wireshark_target.
 #
 # SPDX-License-Identifier: GPL-2.0-or-later
 
@@ -14,6 +14,7 @@ endfunction()
 find_package(Wireshark CONFIG QUIET)
 if(Wireshark_FOUND)
     kafkashark_check_wireshark(${Wireshark_VERSION})
+    set(wireshark_target epan)
     set(wireshark_version ${Wireshark_VERSION})
     set(wireshark_prefix ${Wireshark_INSTALL_PREFIX})
     set(wireshark_plugins ${Wireshark_PLUGIN_INSTALL_DIR})
@@ -23,6 +24,7 @@ else()
     unset(WIRESHARK_FOUND CACHE)                # or what it was at the first time counts
     pkg_check_modules(WIRESHARK REQUIRED IMPORTED_TARGET wireshark)
     kafkashark_check_wireshark(${WIRESHARK_VERSION})
+    set(wireshark_target PkgConfig::WIRESHARK)
     add_library(epan ALIAS PkgConfig::WIRESHARK)
     # gmodule's --export-dynamic, which is for programs that load plugins
     set_property(TARGET PkgConfig::WIRESHARK PROPERTY INTERFACE_LINK_OPTIONS)
@@ -51,6 +53,8 @@ endif()
 
 # All is compiled anew for another version: its headers may be older than what was compiled with those before.
 add_compile_definitions(KAFKASHARK_FOR_WIRESHARK=${wireshark_version})
+
+include(${CMAKE_CURRENT_LIST_DIR}/SystemHeaders.cmake)
 
 # The folder `name` for installation: what the user has set, or else the default, which may change with Wireshark.
 function(kafkashark_folder name default description)
