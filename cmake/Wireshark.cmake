@@ -54,6 +54,10 @@ endif()
 # All is compiled anew for another version: its headers may be older than what was compiled with those before.
 add_compile_definitions(KAFKASHARK_FOR_WIRESHARK=${wireshark_version})
 
+if(wireshark_series STREQUAL 4.2)               # which does not install one of its headers
+    set_property(TARGET ${wireshark_target} APPEND PROPERTY INTERFACE_INCLUDE_DIRECTORIES
+        ${CMAKE_CURRENT_LIST_DIR}/wireshark-4.2)
+endif()
 include(${CMAKE_CURRENT_LIST_DIR}/SystemHeaders.cmake)
 
 # The folder `name` for installation: what the user has set, or else the default, which may change with Wireshark.

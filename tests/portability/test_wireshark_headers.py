@@ -73,3 +73,9 @@ def test_other_warnings_of_the_headers_stay_hidden(build):
 
 def test_quiet_headers_turn_off_no_warning(build):
     assert 'unused-parameter]' in build(NOISY_HEADER, {}).stdout
+
+
+def test_wireshark_42_without_its_header_dfilter_loc(build):
+    headers = {'epan/dfilter/dfilter.h': '#include "dfilter-loc.h"\nextern df_loc_t location;\n'}
+    result = build('#include <epan/dfilter/dfilter.h>\n', headers, version='4.2.2', werror=True)
+    assert result.returncode == 0, result.stdout
