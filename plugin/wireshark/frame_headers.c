@@ -7,10 +7,10 @@
 #include "frame_headers.h"
 
 #include <epan/etypes.h>
-#include <epan/ipproto.h>
 #include <wsutil/pint.h>
 
 #include "compat.h"
+#include "ip_protocols.h"
 
 #define MAX_VLAN_TAGS 2
 #define VLAN_LENGTH   4
@@ -34,7 +34,7 @@ read_ipv4(const uint8_t *ip, kafka_frame_headers *headers)
 {
     set_address(&headers->source, AT_IPv4, FT_IPv4_LEN, ip + 12);
     set_address(&headers->destination, AT_IPv4, FT_IPv4_LEN, ip + 16);
-    return ip[0] == PLAIN_IPV4 && ip[9] == IP_PROTO_TCP && !(pntoh16(ip + 6) & FRAGMENT_BITS) ? pntoh16(ip + 2) : 0;
+    return ip[0] == PLAIN_IPV4 && ip[9] == KAFKA_IP_TCP && !(pntoh16(ip + 6) & FRAGMENT_BITS) ? pntoh16(ip + 2) : 0;
 }
 
 static uint32_t
@@ -42,7 +42,7 @@ read_ipv6(const uint8_t *ip, kafka_frame_headers *headers)
 {
     set_address(&headers->source, AT_IPv6, FT_IPv6_LEN, ip + 8);
     set_address(&headers->destination, AT_IPv6, FT_IPv6_LEN, ip + 24);
-    return ip[0] >> 4 == 6 && ip[6] == IP_PROTO_TCP ? IPV6_LENGTH + (uint32_t)pntoh16(ip + 4) : 0;
+    return ip[0] >> 4 == 6 && ip[6] == KAFKA_IP_TCP ? IPV6_LENGTH + (uint32_t)pntoh16(ip + 4) : 0;
 }
 
 bool

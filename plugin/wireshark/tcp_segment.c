@@ -6,10 +6,10 @@
 
 #include "tcp_segment.h"
 
-#include <epan/ipproto.h>
 #include <wsutil/pint.h>
 
 #include "compat.h"
+#include "ip_protocols.h"
 
 #define IPV4_SOURCE   12 /* offsets in the IP header */
 #define IPV6_SOURCE   8
@@ -31,11 +31,12 @@ tcp_offset(const uint8_t *ip, uint32_t captured, bool is_ipv4)
     if (is_ipv4 && pntoh16(ip + 6) & FRAGMENT_BITS)
         return 0;
     while (offset + TCP_LENGTH <= captured) {
-        if (next == IP_PROTO_TCP)
+        if (next == KAFKA_IP_TCP)
             return offset;
-        if (next != IP_PROTO_HOPOPTS && next != IP_PROTO_ROUTING && next != IP_PROTO_DSTOPTS && next != IP_PROTO_AH)
+        if (next != KAFKA_IP_HOP_BY_HOP && next != KAFKA_IP_ROUTING && next != KAFKA_IP_DESTINATION &&
+            next != KAFKA_IP_AH)
             break;
-        uint32_t length = 8 + ip[offset + 1] * (next == IP_PROTO_AH ? 4U : 8U);
+        uint32_t length = 8 + ip[offset + 1] * (next == KAFKA_IP_AH ? 4U : 8U);
         next = ip[offset];
         offset += length;
     }

@@ -13,7 +13,6 @@ import kafkatest
 ROOT = Path(kafkatest.ROOT)
 WRAPPERS = {
     'diagnosis/wireshark/main_window.c': r'plugin_if\w*',
-    'plugin/wireshark/tvb_search.h': r'tvb_find_(g?uint8|line_end)',
     'plugin/wireshark/file_status.c': r'g_l?stat|GStatBuf|gstdio',
 }
 
@@ -25,3 +24,10 @@ def test_only_the_wrapper_is_used(wrapper, names):
     users = {path for path in sources if pattern.search(path.read_text(encoding='utf-8'))}
     assert ROOT / wrapper in users
     assert [path for path in users if path.parent != (ROOT / wrapper).parent] == []
+
+
+def test_no_names_that_are_gone_after_wireshark_46():
+    """tvb_search.h and ip_protocols.h in plugin/wireshark/ replace them."""
+    sources = [path for top in ('plugin', 'diagnosis', 'generated', 'log') for path in ROOT.glob(f'{top}/**/*.[ch]')]
+    pattern = re.compile(r'\b(tvb_find_(g?uint(8|16)|line_end)|ipproto\.h|IP_PROTO_\w+)\b')
+    assert [path for path in sources if pattern.search(path.read_text(encoding='utf-8'))] == []
