@@ -89,7 +89,7 @@ kafka_embedded_add_subtree(kafka_embedded *p)
 
     const field_info *field = PITEM_FINFO(p->item);
     if (!is_visible(p->tree) || !field ||
-        (field->length <= p->value->length && !kafka_has_length_item(&p->reader, p->value)))
+        ((int)field->length <= p->value->length && !kafka_has_length_item(&p->reader, p->value)))
         return;
 
     uint32_t prefix = (uint32_t)(field->length - p->value->length);

@@ -179,7 +179,7 @@ kafka_item_address(wmem_allocator_t *pool, const proto_node *item)
     int length = type == FT_IPv4 ? FT_IPv4_LEN : FT_IPv6_LEN;
     address value;
 
-    if ((type != FT_IPv4 && type != FT_IPv6) || item->finfo->length != length || !bytes_of(item->finfo))
+    if ((type != FT_IPv4 && type != FT_IPv6) || (int)item->finfo->length != length || !bytes_of(item->finfo))
         return NULL;
     set_address(&value, type == FT_IPv4 ? AT_IPv4 : AT_IPv6, length, bytes_of(item->finfo));
     return address_to_str(pool, &value);
