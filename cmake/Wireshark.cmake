@@ -58,6 +58,7 @@ if(wireshark_series STREQUAL 4.2)               # which does not install one of 
     set_property(TARGET ${wireshark_target} APPEND PROPERTY INTERFACE_INCLUDE_DIRECTORIES
         ${CMAKE_CURRENT_LIST_DIR}/wireshark-4.2)
 endif()
+include(${CMAKE_CURRENT_LIST_DIR}/WiresharkApi.cmake)
 include(${CMAKE_CURRENT_LIST_DIR}/SystemHeaders.cmake)
 
 # The folder `name` for installation: what the user has set, or else the default, which may change with Wireshark.

@@ -272,7 +272,7 @@ main(int argc, char **argv)
     kafka_log_init("kafkashark-log");
     init_process_policies();
     wmem_init();                        /* the random number of its hashes */
-    wtap_init(FALSE);
+    kafka_wtap_init();
     if (!o.output)
         o.output = "-";
     if (is_precious(o.output, paths)) {

@@ -7,7 +7,13 @@
 #include "main_window.h"
 
 #include <epan/packet.h>
+#if __has_include(<epan/plugin_if.h>)
 #include <epan/plugin_if.h>
+#elif __has_include(<uiqt/plugin_if.h>) /* after 4.6, as installed */
+#include <uiqt/plugin_if.h>
+#else /* after 4.6, in Wireshark's source tree */
+#include <ui/plugins/include/plugin_if.h>
+#endif
 
 void
 kafka_apply_display_filter(const char *filter)

@@ -32,6 +32,24 @@ print_report(const char *format, va_list arguments)
     fputc('\n', stderr);
 }
 
+static bool
+start_epan(void)
+{
+#ifdef KAFKA_HAVE_EPAN_APP_DATA
+    static const char *columns[] = { "No.", "%m", "Time", "%t", "Source", "%s", "Destination", "%d",
+                                     "Protocol", "%p", "Length", "%L", "Info", "%i" };
+    static epan_app_data_t application = { .env_var_prefix = "WIRESHARK",
+                                           .col_fmt = columns,
+                                           .num_cols = G_N_ELEMENTS(columns) / 2,
+                                           .register_func = register_all_protocols,
+                                           .handoff_func = register_all_protocol_handoffs };
+
+    return epan_init(NULL, NULL, false, &application);
+#else
+    return epan_init(NULL, NULL, false);
+#endif
+}
+
 void
 wireshark_start(const char *program, column_info *columns)
 {
@@ -41,22 +59,22 @@ wireshark_start(const char *program, column_info *columns)
     g_setenv("XDG_CONFIG_HOME", "/nonexistent", TRUE);
     g_setenv("HOME", "/nonexistent", TRUE);
     g_setenv("WIRESHARK_ABORT_ON_DISSECTOR_BUG", "1", TRUE);
+    kafka_log_init(program);
+    init_process_policies();
 #if KAFKA_WIRESHARK < 406
-    ws_log_init(program, NULL);
-    init_process_policies();
     g_free(configuration_init(program, NULL));
+#elif defined(KAFKA_HAVE_CONFIGURATION_NAME)
+    g_free(configuration_init(program, "wireshark"));
 #else
-    ws_log_init(NULL);
-    init_process_policies();
     g_free(configuration_init(program));
 #endif
     init_report_message(program, &reports);
     timestamp_set_type(TS_RELATIVE);
     timestamp_set_precision(TS_PREC_FIXED_USEC);
     timestamp_set_seconds_type(TS_SECONDS_DEFAULT);
-    wtap_init(false);
+    kafka_wtap_init();
     plugin_register();                  /* before the library starts: it calls what has been registered */
-    if (!epan_init(NULL, NULL, false)) {
+    if (!start_epan()) {
         fprintf(stderr, "%s: Wireshark's library does not start\n", program);
         exit(2);
     }
