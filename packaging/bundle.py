@@ -61,6 +61,7 @@ SOURCE_FILES = [
     'COPYING',
     'README.md',
     'cmake',
+    'diagnosis',
     'docs/man',
     'generated',
     'generator',

@@ -23,7 +23,7 @@ import time
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 ROUND = 900             # seconds with one seed
-PLACE = re.compile(r'#\d+ 0x[0-9a-f]+ in (\w+) (?:\S*/)?(?:plugin|generated|log)/\S*?([\w.]+):(\d+)')
+PLACE = re.compile(r'#\d+ 0x[0-9a-f]+ in (\w+) (?:\S*/)?(?:plugin|diagnosis|generated|log)/\S*?([\w.]+):(\d+)')
 INPUT = re.compile(r'fuzz: (.*)\nfuzz: input (\d+) of seed')
 COUNT = re.compile(r'fuzz: (\d+) inputs')
 

@@ -26,7 +26,7 @@ VALGRIND = '''#!/bin/sh
 exec valgrind --quiet --leak-check=full --show-leak-kinds=definite --keep-debuginfo=yes --fullpath-after= \
     --num-callers=40 tshark "$@"
 '''
-OURS = re.compile(r'\(\S*(plugin|generated)/\S+\.c:\d+\)')
+OURS = re.compile(r'\(\S*(plugin|diagnosis|generated)/\S+\.c:\d+\)')
 
 
 def complaints(program, *options):
