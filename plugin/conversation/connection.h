@@ -94,7 +94,7 @@ typedef struct kafka_connection {
     uint32_t last_gap;        /* the last frame that showed bytes of the broker to be missing or unread; 0: none */
     uint64_t copied_segments; /* that repeat the previous one of their direction at once */
     kafka_tls_state tls;
-    struct kafka_leg *leg; /* see stream/legs.h */
+    struct kafka_leg *leg; /* see message/legs.h */
 
     /* Of the cluster model: see cluster/connections.h */
     struct kafka_client *client;        /* of the last request; NULL: the model has not seen the connection */

@@ -433,7 +433,7 @@ end_message(kafka_dissection *m, const kafka_transport *transport)
         kafka_keep_assigned_offsets(m);
     kafka_end_message_summary(&m->builder, r, m->tree);
     if (summary->is_first_pass &&
-        (kafka_analysis_is_active() || m->is_tapped || kafka_is_json_tapped() ||
+        (kafka_analysis_is_active() || kafka_is_tapped() || kafka_is_json_tapped() ||
          kafka_second_leg_is_referenced(m->tree)))
         kafka_compare_legs(m, transport);
     m->builder.summary.is_second_leg = kafka_is_second_leg(m);

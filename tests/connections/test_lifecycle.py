@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import csv
 import itertools
 import json
 import random
@@ -213,6 +214,31 @@ def test_other_postdissectors_see_no_frame_after_the_last(tmp_path):
     text = net.run(tmp_path, '-qzkafka,exchanges', f'-Xlua_script:{script}')
     assert text.splitlines().count('frame') == len(net.frames)
     assert 'capture_ended' in text
+
+
+def test_a_second_leg_is_marked_after_raw_sasl_tokens(tmp_path):
+    net = Traffic()
+    legs = net.connect(broker='10.0.0.2'), net.connect(broker='10.0.0.3')
+    for leg in legs:
+        leg.ask('SaslHandshake', 0, Mechanism='SCRAM-SHA-256')
+    for leg in reversed(legs):
+        leg.answer(Mechanisms=['SCRAM-SHA-256'])
+    for request, response in (
+        (b'n,,n=alice,r=abc', b'r=abcxyz,s=c2FsdA==,i=4096'),
+        (b'c=biws,r=abcxyz,p=cA==', b'v=cw=='),
+    ):
+        for leg in legs:
+            leg.stream(True, kafkatest.framed(request))
+        for leg in reversed(legs):
+            leg.stream(False, kafkatest.framed(response))
+    for leg in legs:
+        leg.stream(True, leg.produce_bytes(batch(sequence=0)))
+    for leg in reversed(legs):
+        leg.answer(Responses=[{'Name': 'orders', 'PartitionResponses': [{}]}])
+
+    rows = csv.DictReader(net.run(tmp_path, '-qzkafka,exchanges').splitlines(), delimiter='\t')
+    marks = {row['server']: row['second_leg'] for row in rows if row['api'] == 'Produce'}
+    assert marks == {'10.0.0.2': '', '10.0.0.3': '1'}
 
 
 def test_pods_that_start_together_are_no_second_legs(tmp_path):
