@@ -9,7 +9,7 @@
 
 /**
  * Registers the diagnosis as the observer of the dissector. To be called once: after the protocols are registered, and
- * before the messages and the postdissector are.
+ * before the postdissector is, which must end the capture before the diagnosis judges it.
  */
 void kafka_register_diagnosis(void);
 

@@ -13,7 +13,7 @@
  *                                                        has one line for each field of the schema
  *   kafka_show_record_batch()   records/record_batch.c   checks the CRC, decompresses, and shows the records
  *   kafka_message_on_role()     message/roles.c          collects topics, partitions and errors in a summary
- *   end_message()               message/message.c        gives the summary to the Info column, the taps and the observer
+ *   end_message()               message/message.c        gives the summary to the Info column, taps and the observer
  *
  * ARCHITECTURE.md explains the folders.
  *
@@ -35,6 +35,7 @@
 #include "embedded/internal_topics.h"
 #include "embedded/topic_dissectors.h"
 #include "kafka07/message.h"
+#include "message/context.h"
 #include "message/envelope.h"
 #include "logs/log_packet.h"
 #include "message/message.h"
@@ -175,6 +176,9 @@ register_statistics(void)
     kafka_register_response_times();
     kafka_register_counts();
     kafka_register_exchanges();
+#ifdef KAFKASHARK_DIAGNOSIS
+    kafka_register_diagnosis();
+#endif
     kafka_register_transport_summary();
     kafka_register_record_lines();
     kafka_register_message_lines();
@@ -197,9 +201,6 @@ proto_register_kafkashark(void)
     kafka_register_sasl();
     kafka_register_request_response();
     kafka_register_observation();
-#ifdef KAFKASHARK_DIAGNOSIS
-    kafka_register_diagnosis();
-#endif
     kafka_register_message();
     kafka_register_envelope();
     register_schemas();
@@ -224,6 +225,7 @@ proto_register_kafkashark(void)
 void
 proto_reg_handoff_kafkashark(void)
 {
+    kafka_handoff_message_roles();
     kafka_handoff_sasl();
     kafka_handoff_tls();
     kafka_handoff_heuristic();

@@ -78,8 +78,8 @@ enum {
 /** Who they are by role, for a message of this API; NULL stands for any other. */
 const uint16_t *kafka_message_listeners(const kafka_api *api);
 
-/** Called once, before any packet is seen. */
-void kafka_register_message_roles(void);
+/** Called once, at handoff: the observer must be registered. */
+void kafka_handoff_message_roles(void);
 
 /** Keeps the offsets that a response has assigned to the records of its request. First pass only. */
 void kafka_keep_assigned_offsets(kafka_dissection *m);

@@ -519,7 +519,6 @@ kafka_register_message(void)
     kafka_register_transport_fields();
     kafka_adopt_fields(proto_kafka, fields, array_length(fields));
     proto_register_subtree_array(trees, array_length(trees));
-    kafka_register_message_roles();
     kafka_register_parties();
     kafka_register_lag();
     kafka_register_batch_links();

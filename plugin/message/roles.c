@@ -259,7 +259,7 @@ listen_if(bool listens, unsigned role, unsigned listener)
 }
 
 void
-kafka_register_message_roles(void)
+kafka_handoff_message_roles(void)
 {
     api_listeners = wmem_alloc0_array(wmem_epan_scope(), uint16_t *, kafka_api_count + 1);
     for (unsigned role = 0; role < KAFKA_ROLE_COUNT; role++)

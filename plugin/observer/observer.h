@@ -24,7 +24,7 @@ typedef struct {
     void (*mark_roles)(int16_t api_key, uint16_t *listeners, uint16_t listener);
 
     /*
-     * The first pass.
+     * The first pass. Messages, segments and frames are passed on only while kafka_analysis_is_active().
      */
 
     /** After the first frame of tshark's only pass: does any output need the observer's results? */
@@ -61,7 +61,7 @@ typedef struct {
     void (*show_frame)(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree);
 } kafka_observer;
 
-/** Set by the diagnosis when it is registered, which is before the messages are. */
+/** Set by the diagnosis when it is registered. */
 extern kafka_observer kafka_observing;
 
 /** Calls a member of the observer that returns nothing, if there is an observer. */
