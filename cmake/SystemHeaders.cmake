@@ -2,8 +2,9 @@
 #
 # Wireshark's headers are system headers, and some of them depend on what was included before. GCC and Clang drop all
 # warnings from such headers, even those that -Werror= has turned into errors, and assume a function that returns int.
-# The result fails at the link, or when the plugin is loaded, or truncates a pointer. Only -Wsystem-headers changes that,
-# and it does so for all warnings. Those that the headers themselves cause with this compiler are therefore turned off.
+# The result fails at the link, or when the plugin is loaded, or truncates a pointer. Only -Wsystem-headers changes
+# that, and it does so for all warnings. Those that the headers themselves cause with this compiler are therefore turned
+# off, for our code too, and CMake names them.
 #
 # SPDX-License-Identifier: GPL-2.0-or-later
 
