@@ -160,7 +160,11 @@ kafka_print_json_line(wmem_strbuf_t *line)
 {
     wmem_strbuf_append_c(line, '}');
 
-    char *text = kafka_finish_json(NULL, line);
-    puts(text);
+    char *text = kafka_finish_json(NULL, line), *rest = text;
+    for (char *tag; (tag = strstr(rest, "</")); rest = tag + strlen("</")) {
+        fwrite(rest, 1, (size_t)(tag - rest), stdout);
+        fputs("<\\/", stdout);
+    }
+    puts(rest);
     wmem_free(NULL, text);
 }

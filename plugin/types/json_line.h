@@ -40,7 +40,10 @@ void kafka_add_json_flag(wmem_strbuf_t *line, const char *name, bool flag);
 /** A line that has no member yet. kafka_print_json_line() frees it. */
 wmem_strbuf_t *kafka_new_json_line(void);
 
-/** Closes the outermost object, prints the line to standard output, and frees it. */
+/**
+ * Closes the outermost object, prints the line to standard output, and frees it. A slash after "<" is escaped, as by
+ * Wireshark's JSON writer, so that no name can end a script element of a page.
+ */
 void kafka_print_json_line(wmem_strbuf_t *line);
 
 /**
