@@ -79,8 +79,13 @@ install(TARGETS kafkashark LIBRARY DESTINATION ${KAFKASHARK_PLUGIN_DIR})
 
 kafkashark_folder(KAFKASHARK_PROFILE_DIR ${wireshark_prefix}/share/wireshark/profiles
     "Where the configuration profile is installed for all users")
-if(KAFKASHARK_DIAGNOSIS)                # the profile's coloring rules and buttons use its fields
+# The profile's coloring rules and buttons use fields of the diagnosis. The personal installers look for this file.
+set(no_diagnosis ${PROJECT_BINARY_DIR}/NO_DIAGNOSIS)
+if(KAFKASHARK_DIAGNOSIS)
     install(DIRECTORY ${PROJECT_SOURCE_DIR}/profile/Kafka DESTINATION ${KAFKASHARK_PROFILE_DIR})
+    file(REMOVE ${no_diagnosis})
+else()
+    file(TOUCH ${no_diagnosis})
 endif()
 
 install(CODE "set(wireshark_series ${wireshark_series})")

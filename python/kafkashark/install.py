@@ -190,7 +190,10 @@ def install() -> int:
         profile.remove()
     else:
         install_plugin(target, plugins)
-        profile.install()
+        if (plugins[target.series].parents[3] / 'NO_DIAGNOSIS').exists():  # written by CMake
+            print('The profile Kafka is not installed, because it needs the diagnosis and this build has none')
+        else:
+            profile.install()
         target.check_plugin()
     return 0
 

@@ -53,6 +53,16 @@ def test_install_and_remove(home, capsys):
     assert files(home) == {'other.so': b''}
 
 
+def test_a_build_without_the_diagnosis_installs_no_profile(home, monkeypatch, build_dir, capsys):
+    build = home.parent / 'build'
+    shutil.copytree(build_dir / 'plugins', build / 'plugins')
+    (build / 'NO_DIAGNOSIS').touch()
+    monkeypatch.setenv('KAFKASHARK_BUILD', str(build))
+    assert install.install() == 0
+    assert 'The profile Kafka is not installed' in capsys.readouterr().out
+    assert list(files(home)) == ['kafkashark.so']
+
+
 @pytest.mark.parametrize(('series', 'message'), [('3.6', 'It has one for 3.6'), (None, 'tshark does not load')])
 def test_unusable_plugin(home, monkeypatch, tmp_path, series, message):
     (tmp_path / 'plugin').write_text('no library')
