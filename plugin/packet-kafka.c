@@ -1,19 +1,20 @@
 /* packet-kafka.c
  * Registers the Kafka dissector: its fields, preferences, statistics and ports
  *
- * The way of a Produce request, from the TCP segment to the tree:
+ * The path of a Produce request, from the TCP segment to the tree:
  *
  *   kafka_dissect_stream()      stream/stream.c          receives the payload from TCP or TLS
  *   kafka_order_add()           stream/order.c           passes each byte on once, and in order
  *   kafka_framer_add()          stream/framer.c          cuts the bytes into messages by their size
- *   kafka_display()             stream/display.c         chooses today's framing or that of Kafka 0.7
+ *   kafka_display()             stream/display.c         tells the current protocol from that of Kafka 0.7
  *   kafka_dissect_message()     message/message.c        reads the header, and pairs requests with responses
  *   kafka_read_message()        types/reader.c           calls the generated function of the API
  *   dissect_produce_request()   ../generated/rpc/produce_request.c
- *                                                        has one line for each field of the schema
+ *                                                        has one line for each field, which adds its item to the tree
+ *   kafka_message_on_role()     message/roles.c          is called for each topic, partition, error code and the like,
+ *                                                        and collects them in a summary of the message
  *   kafka_show_record_batch()   records/record_batch.c   checks the CRC, decompresses, and shows the records
- *   kafka_message_on_role()     message/roles.c          collects topics, partitions and errors in a summary
- *   end_message()               message/message.c        gives the summary to the Info column, taps and the observer
+ *   end_message()               message/message.c        passes the summary to the Info column, taps and the diagnosis
  *
  * ARCHITECTURE.md explains the folders.
  *

@@ -76,7 +76,7 @@ def test_the_profile_is_not_installed_because_its_filters_would_be_invalid(tmp_p
     assert [name for _, _, names in os.walk(tmp_path) for name in names] == ['kafkashark.so'] * 2
 
 
-def test_the_way_of_a_produce_request_names_real_functions():
+def test_the_path_of_a_produce_request_names_real_functions():
     comment = (ROOT / 'plugin' / 'packet-kafka.c').read_text(encoding='utf-8').partition('*/')[0]
     steps = re.findall(r'(\w+)\(\) +(\S+\.c)', comment)
     assert len(steps) == 10
