@@ -159,17 +159,21 @@ kafkashark_test(speed ../bench/run --captures traffic --messages 6000 --modes pl
 set(quick_tests
     lint layout regenerate generator-run plugin fields spec cases truncate golden info-column captures
     oracle-smallest oracle-random-2 data records-random-2 records-damage internal-topics values-captures values-cut
-    legacy heuristic streams snaplen tls credentials signs statistics-limits scan-rings logs manual install-personal
-    command-diagnose command-runner diagnosis-lookalikes diagnosis-outcomes)
+    legacy-choice heuristic streams snaplen tls credentials signs statistics-limits scan-examples logs manual
+    install-personal command-diagnose command-runner diagnosis-lookalikes diagnosis-outcomes)
 set_property(TEST ${quick_tests} APPEND PROPERTY LABELS quick)
 
-# Only `scripts/test --all` runs these. A test belongs here if it takes more than about 25 s, or needs a package that
-# no other test needs. Every folder keeps at least one test that is not long, and the quick tests are never long.
+# Only `scripts/test --all` runs these. A test belongs here if it takes more than about 20 s and others cover its area,
+# or if it needs a package that no other test needs. Every folder keeps at least one test that is not long, and the
+# quick tests are never long.
 set(long_tests
-    bounds fuzz-sanitizers gui next-release oracle-fresh portability-builds speed
-    diagnosis-incidents golden-runs logs-live loss oracle-random-1 order passes profile records-random-1 statistics
-    scan-cluster scan-faults scan-first-screen scan-packed scan-report scan-secrets scan-storage scan-tcpdump
-    scan-wheel scan-whole-rings)
+    bounds fuzz fuzz-sanitizers gui layout-dissector-alone next-release oracle-fresh portability-builds speed
+    connections-exports connections-fast-path loss order passes ports
+    diagnosis-clients diagnosis-eviction diagnosis-incidents diagnosis-recovery
+    filters golden-runs legacy logs-findings logs-input logs-live manual-examples oracle-random-1 profile
+    records-compression records-looking records-random-1 statistics values-small
+    scan-cluster scan-faults scan-first-screen scan-packed scan-report scan-rings scan-rows scan-secrets scan-storage
+    scan-tcpdump scan-wheel scan-whole-rings)
 get_directory_property(all_tests TESTS)
 foreach(name ${all_tests})
     if(name IN_LIST long_tests)
