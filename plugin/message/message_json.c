@@ -165,13 +165,6 @@ add_topics(kafka_json_writer *json)
     kafka_close_json(json, 0);
 }
 
-static void
-add_text(kafka_json_writer *json, const char *name, const char *text)
-{
-    if (text)
-        kafka_append_json_string(kafka_begin_json_member(json, name), text);
-}
-
 /* Why the header or body lacks something, and the bytes that were not read. */
 static void
 add_faults(kafka_json_writer *json, const kafka_reader *r, const kafka_message_summary *summary)
@@ -182,13 +175,15 @@ add_faults(kafka_json_writer *json, const kafka_reader *r, const kafka_message_s
     bool is_cut = summary->incomplete || r->captured < tvb_reported_length(r->tvb);
 
     if (!current.has_body)
-        add_text(json, "undecoded", is_token ? "SASL token without a Kafka header" : current.undecoded);
-    add_text(json, "malformed", current.malformed);
+        kafka_add_json_text_if_any(json->text, "undecoded",
+                                   is_token ? "SASL token without a Kafka header" : current.undecoded);
+    kafka_add_json_text_if_any(json->text, "malformed", current.malformed);
     if (is_cut)
-        add_text(json, "incomplete",
-                 kafka_incomplete_name(summary->incomplete ? summary->incomplete : KAFKA_INCOMPLETE_SNAPLEN));
+        kafka_add_json_text_if_any(
+            json->text, "incomplete",
+            kafka_incomplete_name(summary->incomplete ? summary->incomplete : KAFKA_INCOMPLETE_SNAPLEN));
     else if (json->lacks_records && !current.malformed)
-        add_text(json, "incomplete", "records_not_read");
+        kafka_add_json_text_if_any(json->text, "incomplete", "records_not_read");
     if (!is_cut && (read < r->captured || is_token))
         kafka_append_base64(kafka_begin_json_member(json, "data"), r->data + read, r->captured - read);
 }

@@ -21,18 +21,7 @@ kafka_attach_json(kafka_reader *r)
 wmem_strbuf_t *
 kafka_begin_json_member(kafka_json_writer *json, const char *name)
 {
-    kafka_json_level *level = &json->levels[json->depth];
-    kafka_line line;
-
-    kafka_begin_line(&line, level->has_members ? "," : "");
-    level->has_members = true;
-    if (!level->is_array) {
-        kafka_append(&line, "\"");
-        kafka_append(&line, name);
-        kafka_append(&line, "\":");
-    }
-    wmem_strbuf_append_len(json->text, line.text, line.length);
-    return json->text;
+    return kafka_add_json_name(json->text, json->levels[json->depth].is_array ? NULL : name);
 }
 
 /* The label of a field in camelCase: TopicId, client_id and MAX_SIZE become topicId, clientId and maxSize. */

@@ -21,7 +21,6 @@
 /** An object or array that is open. */
 typedef struct {
     bool is_array;
-    bool has_members;
     wmem_strbuf_t *unknown_tags; /* the open array _unknownTaggedFields, which ends the object; NULL: none */
 } kafka_json_level;
 
