@@ -167,6 +167,7 @@ class Bundle:
         self.add_libraries(*target.glob('lib-dynload/*.so'))
         for package in (TOP / 'python').glob('*/__init__.py'):
             shutil.copytree(package.parent, target / package.parent.name, ignore=shutil.ignore_patterns('__pycache__'))
+        shutil.copy(TOP / 'generated/smallest_messages.json', target / 'kafkashark')
         compile_all = ['-m', 'compileall', '-q', '--invalidation-mode', 'checked-hash', '-s', str(self.root)]
         subprocess.run(['/usr/bin/python3', *compile_all, target], check=True)
         self.add_launchers(*PYTHON_PROGRAMS)

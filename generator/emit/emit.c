@@ -179,6 +179,7 @@ emit(const model *m, const names *n, const char *folder, GError **error)
     emit_index(m, n, o);
     emit_contents(m, o);
     emit_roles(n, o);
+    emit_smallest(m, n, o);
     emit_sources(o);
     return output_write(o, EMIT_MARK, error);
 }

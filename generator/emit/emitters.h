@@ -41,4 +41,8 @@ void emit_contents(const model *m, output *o);
 /** roles.h, roles.c */
 void emit_roles(const names *n, output *o);
 
+/* smallest.c */
+/** smallest_messages.json, if the schemas have the headers of requests and responses. */
+void emit_smallest(const model *m, const names *n, output *o);
+
 #endif
