@@ -17,6 +17,7 @@ COMMANDS = {
     'clients': ('kafkashark.clients', 'list who writes and reads what, with progress and lag'),
     'messages': ('kafkashark.message_lines', 'print a JSON line for each request and response'),
     'records': ('kafkashark.records', 'print a JSON line for each produced or fetched record'),
+    'explain': ('kafkashark.explain', 'show every byte of a message with its name, type and offset'),
     'report': ('kafkashark_report.__main__', 'write an HTML report'),
     'scan': ('kafkashark_scan.__main__', 'write the exchanges of many captures as Parquet'),
     'golden': ('kafkashark.golden', 'print messages as stable text, for regression tests'),
@@ -40,6 +41,7 @@ examples:
   kafkashark capture.pcap                           what is wrong?
   kafkashark clients capture.pcap                   who writes and reads what?
   kafkashark records capture.pcap --key order-17    where did this record go?
+  kafkashark explain capture.pcap --frame 54        what does each byte mean?
 
 `kafkashark COMMAND --help` lists the options of a command."""
 NEED_PACKAGES = 'report', 'scan'

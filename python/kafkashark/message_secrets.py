@@ -37,27 +37,31 @@ def has_secret_name(encoded: str) -> bool:
 
 
 class Concealer:
-    """Takes the lines of one capture in their order, because a response may repeat a secret of its request."""
+    """Takes the lines of one capture in their order, because a response may repeat a secret of its request.
 
-    def __init__(self) -> None:
+    Without `sees_requests`, some lines are skipped, so any error message about settings may repeat a secret.
+    """
+
+    def __init__(self, sees_requests: bool = True) -> None:
+        self.replaced: list[tuple[Any, str | int, Any]] = []  # in the latest line: the parent, key and former value
+        self._sees_requests = sees_requests
         self._echoes: collections.deque[str] = collections.deque(maxlen=MAX_ECHOES)
-        self._count = 0
-        self._may_have_secrets = self._quotes_settings = False
+        self.may_have_secrets = self._quotes_settings = False
 
     def conceal(self, line: Json) -> bool:
         """Change a line in place, and return whether it had a secret."""
-        api, count = line.get('api'), self._count
+        api, self.replaced = line.get('api'), []
         is_unframed = 'malformed' in line and line['body'] is None  # such as a SASL token where a header should be
-        self._may_have_secrets = api in secret_apis.NAMES or not secret_apis.is_known(api) or is_unframed
+        self.may_have_secrets = api in secret_apis.NAMES or not secret_apis.is_known(api) or is_unframed
         self._quotes_settings = api in secret_apis.NAMES and api != 'SaslAuthenticate'
         self._visit(line, api == 'FetchSnapshot', False)
-        return self._count > count
+        return bool(self.replaced)
 
     def _replace(self, parent: Any, key: str | int, text: str = MASK) -> None:
         """Null and empty values reveal nothing, and stay."""
         if parent[key] and parent[key] != text:
+            self.replaced.append((parent, key, parent[key]))
             parent[key] = text
-            self._count += 1
 
     def _visit(self, struct: Json, in_metadata: bool, is_marked: bool) -> None:
         """A broker's mark on a setting also applies to the synonyms below it."""
@@ -66,7 +70,7 @@ class Concealer:
             return
         topic = struct.get('topic') or struct.get('name') or struct.get('topicId')
         in_metadata = in_metadata or topic in (secret_apis.METADATA_TOPIC, METADATA_TOPIC_ID)
-        self._may_have_secrets |= in_metadata
+        self.may_have_secrets |= in_metadata
         is_marked = is_marked or bool(struct.get('isSensitive')) or struct.get('configType') == PASSWORD_TYPE
         for key, value in struct.items():
             if isinstance(value, str):
@@ -82,7 +86,7 @@ class Concealer:
 
     def _visit_text(self, struct: Json, key: str, is_marked: bool) -> None:
         field, text = key.lower(), struct[key]
-        if field in CREDENTIALS or field in RAW_BYTES and (self._may_have_secrets or has_secret_name(text)):
+        if field in CREDENTIALS or field in RAW_BYTES and (self.may_have_secrets or has_secret_name(text)):
             self._replace(struct, key)
         elif field == 'value':
             setting = next((struct[name] for name in ('name', 'Name', 'key', 'Key') if name in struct), '')
@@ -92,7 +96,7 @@ class Concealer:
                 self._replace(struct, key)
         else:
             if field == 'errormessage' and self._quotes_settings:
-                text = REJECTED_VALUE.sub(MASK, text)
+                text = REJECTED_VALUE.sub(MASK, text) if self._sees_requests else MASK
                 for echo in sorted(self._echoes, key=len, reverse=True):
                     text = text.replace(echo, MASK)
             self._replace(struct, key, concealed_name(text))
@@ -105,9 +109,9 @@ class Concealer:
                 if in_metadata and part in record:
                     self._replace(record, part)
             elif in_metadata or is_internal(record, part):
-                count = self._count
+                count = len(self.replaced)
                 self._visit(content, in_metadata, False)
-                if self._count > count:
+                if len(self.replaced) > count:
                     record[f'{part}_base64'] = MASK
 
 

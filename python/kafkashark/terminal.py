@@ -26,10 +26,14 @@ def is_terminal(stream: TextIO, with_colours: bool = False) -> bool:
     return os.environ.get('TERM') != 'dumb' and system.is_terminal(stream, with_colours)
 
 
+def has_colours() -> bool:
+    return not os.environ.get('NO_COLOR') and is_terminal(sys.stdout, with_colours=True)
+
+
 def colour(line: bytes) -> bytes:
     """Return a line of the diagnosis, in colour if standard output is a terminal and NO_COLOR is not set."""
     match = LABEL.match(line) or HEADING.match(line)
-    if not match or os.environ.get('NO_COLOR') or not is_terminal(sys.stdout, with_colours=True):
+    if not match or not has_colours():
         return line
     if match.re is LABEL:
         label, text = match.groups()

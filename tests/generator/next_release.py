@@ -5,7 +5,7 @@
 
 Makes a release that has a new API, a new version of Heartbeat and new fields, tagged and not. Its schemas are imported
 into a copy of schemas/, code is generated from that, the plugin is built with it in a folder of its own, and then reads
-a message of each.
+a message of each. `kafkashark explain` must show the new API and the new version.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -159,6 +159,39 @@ def read_messages(report, key):
     report.check(found.count('Probe') == 1, 'the new topic name is not found as kafka.topic_name: %r' % found)
 
 
+def explain(report, key):
+    """Runs a copy of the command, which finds the new release's generated/ beside it."""
+    source = PLACE / 'source'
+    for name in 'python', 'scripts':
+        shutil.rmtree(source / name, ignore_errors=True)
+        shutil.copytree(ROOT / name, source / name, symlinks=True)
+    os.environ['KAFKASHARK_PYTHON'] = sys.executable
+    command = source / 'scripts' / 'kafkashark', 'explain'
+    listed = run(report, *command).stdout
+    report.check(re.search(r'^%d +Probe +0 +0\+$' % key, listed, re.M), 'the new API is not listed:\n' + listed)
+
+    def framed(message):
+        return struct.pack('>i', len(message)) + message
+
+    def request(api_key, version, body):
+        return framed(struct.pack('>hhih', api_key, version, 0, 0) + b'\0' + body)
+
+    expected = {
+        'Probe': (request(key, 0, b'\0\2\1' + bytes(8) + b'\0\0') + framed(bytes(5 + 4)),
+                  ['ProbeRequest message v0 [0x0000, 28B]', 'ProbeDepth int8 = 0 [0x000f, 1B]',
+                   'ProbeTargets []ProbeTarget = 1 element [0x0010, 11B]', 'Weighting float64 = 0 [0x0012, 8B]',
+                   'EchoedDepth int8 = 0 [0x000b, 1B]']),
+        'Heartbeat': (request(HEARTBEAT, 5, b'\1' + bytes(4) + b'\1\1' + bytes(5)) + framed(bytes(5 + 7)),
+                      ['HeartbeatRequest message v5 [0x0000, 27B]', 'CurrentMood int32 = 0 [0x0016, 4B]']),
+    }
+    for api, (octets, rows) in expected.items():
+        shown = run(report, *command, api).stdout
+        layout = ''.join(re.findall(r'^[0-9a-f]{4}  (.*)', shown, re.M))
+        report.check(bytes.fromhex(layout) == octets, 'explain %s shows other bytes:\n%s' % (api, shown))
+        for row in rows:
+            report.check(row in shown, 'explain %s lacks "%s":\n%s' % (api, row, shown))
+
+
 def main():
     report = kafkatest.Report()
     (PLACE / 'source').mkdir(parents=True, exist_ok=True)
@@ -167,6 +200,7 @@ def main():
     generate(report, pathlib.Path(sys.argv[1]).resolve(), key)
     build(report)
     read_messages(report, key)
+    explain(report, key)
     report.end()
 
 

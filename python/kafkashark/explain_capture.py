@@ -1,0 +1,126 @@
+"""Selects the messages of a capture for `kafkashark explain`.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import argparse
+import re
+from collections.abc import Callable
+
+from . import apis, explain_secrets, library, listing, program, reading, tls_passes
+from .explain_layout import Message
+from .inputs import Inputs
+from .message_secrets import Concealer, Json
+from .program import INVALID, Failure, counted
+from .runner import Tshark
+from .terminal import Progress
+
+CHOOSE = """choose the messages to explain: --frame NUMBER, --api NAME, -Y FILTER or --all.
+`kafkashark messages` lists them with their frame numbers"""
+LOOK_AHEAD = 10000  # frames, in the search for the end of a message
+
+
+def api_key(word: str) -> int:
+    """A key needs no API that this release knows."""
+    return int(word) if re.fullmatch('[0-9]{1,5}', word) else apis.require(word).key
+
+
+class Explanation(reading.Run):
+    def __init__(self, arguments: argparse.Namespace) -> None:
+        self._frames: list[range] = arguments.frame
+        self._keys = set(map(api_key, arguments.api))
+        self._filter: str | None = arguments.filter
+        inputs = Inputs(arguments.files)
+        if not (self._frames or self._keys or self._filter or arguments.all or inputs.is_pasted):
+            raise Failure(CHOOSE, INVALID)
+        self._decoding = [
+            *(listing.schema_options(arguments.schemas) if arguments.schemas else []),
+            *arguments.decoding,
+        ]
+        self._progress = Progress(not arguments.quiet, inputs.size)
+        self._is_probed = not inputs.has_pipe and reading.may_have_keys(inputs, self._decoding)
+        tcp = reading.probe(inputs, self._decoding, self._progress).tcp if self._is_probed else tls_passes.ANALYZING
+        unbuffered = ['-l'] if inputs.has_pipe else []
+        super().__init__(inputs, tcp, [*unbuffered, *listing.PREFERENCES, *self._decoding, *self._statistic(inputs)])
+        self._concealer = None if arguments.secrets else Concealer(sees_requests=not (self._frames or self._filter))
+        self._render: Callable[[Message], bytes]
+        self._seen_apis: set[str] = set()
+        self.printed = 0
+
+    def _statistic(self, inputs: Inputs) -> list[str]:
+        """The frames of several files have other numbers in tshark, which are only known once they are read."""
+        selection, stop = '', []
+        if self._frames and len(inputs.names) == 1:
+            last = max(frames[-1] for frames in self._frames)
+            selection, stop = f',frames={min(frames[0] for frames in self._frames)}-{last}', [f'-c{last}']
+        return [*stop, f'-zkafka,wire{selection}' + (f',{self._filter}' if self._filter else '')]
+
+    def _origin(self, line: Json, path: str, frame: int) -> str:
+        if self.inputs.is_pasted:
+            return ''
+        client, broker = f'[{line["client"]}]' if ':' in line['client'] else line['client'], line['broker']
+        client += f':{line["client_port"]}'
+        source, target = (broker, client) if line['direction'] == 'response' else (client, broker)
+        file = f' of {path}' * (len(self.inputs.names) > 1)
+        return f'Frame {frame}{file}, {line["time"]}, from {source} to {target}'
+
+    def add(self, text: bytes) -> None:
+        end = listing.CONTENT.search(text)
+        assert end
+        line = library.decode(text[: end.start()].rstrip(b',') + b'}' if end[0] else text)  # rows are slow to parse
+        path, frame = self.inputs.merged.locate(line['frame']) if self.inputs.merged else ('', line['frame'])
+        if self._frames and not any(frame in frames for frames in self._frames):
+            return
+        self._seen_apis.add(line['api'] or 'unknown')
+        if self._keys and line['api_key'] not in self._keys:
+            return
+        line = library.decode(text)
+        message = Message(line, self._origin(line, path, frame))
+        if self._concealer:
+            explain_secrets.conceal(message, line, self._concealer)
+        self.printed += 1
+        self._progress.write(self._render(message), flush=self.inputs.has_pipe)
+
+    def _where_message_ends(self, frame: int) -> str:
+        """Read the capture again, to say what a frame holds instead of the end of a message."""
+        fields = ['-Tfields', '-eframe.number', '-etcp.len', '-etcp.stream', '-etcp.srcport']
+        wanted = f'-Yframe.number == {frame} || frame.number > {frame} && kafka.len'
+        options = ['-n', *tls_passes.ANALYZING, *self._decoding, f'-c{frame + LOOK_AHEAD}', wanted, *fields]
+        with Tshark(self.inputs.feed, options).output() as output:
+            found = [line.decode().rstrip('\n').split('\t') for line in output]
+        if not found:
+            return ', because the capture ends before it'
+        if found[0][1] in ('', '0'):
+            return ', because it has no TCP payload'
+        following = next((one[0] for one in found[1:] if one[2:] == found[0][2:]), None)
+        return f'. The next message of its sender on that connection ends in frame {following}' if following else ''
+
+    def _nothing_printed(self) -> Failure:
+        if self._seen_apis:
+            where = 'selected frames have' if self._frames or self._filter else 'capture has'
+            return Failure(f'no message matches --api. The {where} these APIs: {", ".join(sorted(self._seen_apis))}')
+        if self._filter:
+            return Failure('no message ends in a frame that matches the filter')
+        if not self._frames:
+            return Failure('no messages were found; `kafkashark diagnose` tells whether the traffic could be read')
+        if (count := sum(map(len, self._frames))) > 1:
+            reason = f'no message ends in these {counted(count, "frame")}'
+        else:
+            frame, can_look = self._frames[0][0], len(self.inputs.names) == 1 and not self.inputs.has_pipe
+            reason = f'no message ends in frame {frame}{self._where_message_ends(frame) if can_look else ""}'
+        return Failure(f'{reason}. A message is in the frame of its last byte; `kafkashark messages` lists the frames')
+
+    def print_all(self, render: Callable[[Message], bytes]) -> int:
+        """Print what `render` returns for each message. Return the exit status, or raise Failure if there is none."""
+        self._render = render
+        self.read(self._progress)
+        if self.tshark.status and not self._seen_apis and not self.tshark.is_truncated:
+            raise self.failure()
+        self.report()
+        if not self._is_probed:
+            reading.check_late_tls(self, self._decoding)
+        for omission in self.transport.omissions():
+            program.warn(omission)
+        if not self.printed:
+            raise self._nothing_printed()
+        return 0 if self.inputs.is_complete else program.INCOMPLETE

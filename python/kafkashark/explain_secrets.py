@@ -1,0 +1,102 @@
+"""Conceals passwords, keys and tokens in the bytes and rows of an explained message.
+
+message_secrets finds them in the message's JSON. This module finds their bytes, and the rows that show those bytes.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import base64
+import contextlib
+import re
+
+from . import secret_apis
+from .explain_layout import MASK, Message, Row, is_on_wire
+from .golden_secrets import MIN_ECHO
+from .message_secrets import Concealer, Json
+
+# The values of parents that cannot repeat a secret
+HARMLESS_SUMMARY = re.compile(r'struct|\d+ (element|RecordBatch|record|byte)(e?s)?')
+CONCEALED = 'Bytes shown as ** and values shown as * may hold a password, key or token; --secrets shows them.'
+WHOLE_BODY = 'The whole body is concealed, because a secret may be anywhere in it.'
+
+
+def encodings(value: object) -> list[bytes]:
+    """Return what a value of the JSON may be on the wire: its text, or the bytes that it gives in base64."""
+    forms = [str(value).encode(errors='replace')]
+    with contextlib.suppress(ValueError):
+        forms.append(base64.b64decode(forms[0], validate=True))
+    return forms
+
+
+def conceal_value(message: Message, field: str, value: object) -> bool:
+    """Conceal a value wherever it occurs, or a short one at the end of rows of its field. Return if it was found."""
+    is_found = False
+    for form in filter(None, encodings(value)):
+        rows = (row for row in message.rows if is_on_wire(row) and row['name'].lower() == field.lower())
+        ends = {row['offset'] + row['size'] for row in rows} if len(form) < MIN_ECHO else None
+        for start, data, _ in message.runs:
+            at = -1
+            while (at := data.find(form, at + 1)) >= 0:
+                if ends is None or start + at + len(form) in ends:
+                    message.paint(start + at, len(form), 'concealed')
+                    is_found = True
+                    at += len(form) - 1 if ends is None else 0
+    return is_found
+
+
+def has_secret_name(row: Row) -> bool:
+    """The JSON lacks what is decoded within byte fields. The user's own records are not inspected."""
+    return row.get('part') != 'record' and bool(secret_apis.IN_NAME.search(row['label']))
+
+
+def masked(row: Row) -> Row:
+    if 'severity' in row:
+        return row | {'label': secret_apis.concealed(row['label'].replace('\\"', '"'))}
+    name = secret_apis.concealed(row['name'])
+    return row | {'name': name, 'label': ' '.join(filter(None, (name, row.get('type'), '=', MASK)))}
+
+
+def conceal_rows(message: Message) -> None:
+    """Mask the rows that overlap concealed bytes. What is decoded from a concealed value is left out."""
+    rows: list[Row] = []
+    is_hidden = [False]  # by depth; a row without bytes of its own follows its parent
+    value: Row | None = None  # the concealed string or bytes that the current row is below
+    for row in message.rows:
+        del is_hidden[row['depth'] :]
+        has_bytes = is_on_wire(row)
+        is_hidden.append(message.has_part(row['offset'], row['size'], 'concealed') if has_bytes else is_hidden[-1])
+        if value and row['depth'] <= value['depth']:
+            value = None
+        if value and 'severity' in row:
+            row = row | {'depth': value['depth'] + 1}
+        elif value and not (row['name'] == 'length' and row['depth'] == value['depth'] + 1):
+            continue
+        elif not value and is_hidden[-1] and re.search('(string|bytes)$', row.get('type', '')):
+            value = None if row['type'].startswith('[]') else row
+        may_tell = is_hidden[-1] and 'value' in row and not HARMLESS_SUMMARY.fullmatch(row['value'])
+        rows.append(masked(row) if may_tell or has_secret_name(row) else row)
+    message.rows = rows
+
+
+def conceal(message: Message, line: Json, concealer: Concealer) -> None:
+    """Change a message, and add a note if it had a secret. Messages must come in the order of the capture."""
+    concealer.conceal({key: line[key] for key in ('api', 'header', 'body', 'data', 'malformed') if key in line})
+    head = (row for row in message.rows if row['depth'] == 1 and is_on_wire(row) and row['part'] in ('frame', 'header'))
+    body_start = max((row['offset'] + row['size'] for row in head), default=0)
+    is_unclear = concealer.may_have_secrets and any(key in line for key in ('malformed', 'incomplete', 'undecoded'))
+    is_compressed = any(row.get('decompressed') for row in message.rows)
+    for parent, field, value in concealer.replaced:
+        if not conceal_value(message, str(field), value) or is_compressed and parent is not line['header']:
+            is_unclear = True
+    if is_unclear:
+        start = 4 if line['body'] is None and 'malformed' in line else body_start
+        message.paint(start, message.size - start, 'concealed')
+    for row, following in zip(message.rows, [*message.rows[1:], None], strict=False):
+        is_leaf = not following or following['depth'] <= row['depth'] or 'string' in row.get('type', '')
+        is_secret = is_leaf and is_on_wire(row) and has_secret_name(row)
+        if is_secret and not message.has_part(row['offset'], row['size'], 'concealed'):
+            message.paint(row['offset'], row['size'], 'concealed')
+    before = message.rows
+    conceal_rows(message)
+    if message.rows != before or message.has_part(0, message.size, 'concealed'):
+        message.notes.append(f'{WHOLE_BODY} {CONCEALED}' if is_unclear else CONCEALED)
