@@ -56,7 +56,7 @@ def parse_arguments() -> argparse.Namespace:
 
 def list_clients() -> int:
     arguments = parse_arguments()
-    inputs = Inputs(arguments.files)
+    inputs = Inputs(arguments.files, arguments.kind)
     progress = Progress(not arguments.quiet, inputs.size)
     table = reading.read_best(lambda tcp: Table(arguments, inputs, tcp), inputs, arguments.decoding, progress)
     if not table.transport.capture:

@@ -42,6 +42,7 @@ class Diagnosis(reading.Run):
             statistics.append('-zkafka,follow,json' if arguments.json else '-zkafka,follow')
         for kind in *SELECTORS, 'cause', 'ignore':
             statistics += [f'-zkafka,select,{kind}={value}' for value in getattr(arguments, kind)]
+        statistics += [f'-zkafka,select,ignore={cause}' for cause in sorted(inputs.unfounded - set(arguments.cause))]
         if len(inputs.names) > 1:
             statistics.append('-zkafka,origins')
         super().__init__(inputs, tcp, [*HEADERS_ONLY, *arguments.decoding, *statistics])
@@ -79,7 +80,7 @@ def parse_arguments() -> argparse.Namespace:
 
 def diagnose() -> int:
     arguments = parse_arguments()
-    inputs = Inputs(arguments.files)
+    inputs = Inputs(arguments.files, arguments.kind)
     progress = Progress(not arguments.quiet, inputs.size)
     diagnosis = reading.read_best(
         lambda tcp: Diagnosis(arguments, inputs, progress, tcp), inputs, arguments.decoding, progress, arguments.follow

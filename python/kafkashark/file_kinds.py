@@ -27,6 +27,8 @@ OLD_HEADER_SIZES = (20, 24)  # of a packet in the pcap files of Nokia and Red Ha
 
 HOW_TO_CAPTURE = 'Capture with tcpdump -w FILE'
 UNPACK = 'Unpack it first'
+TCPDUMP_TEXT = 'the text output of tcpdump, which lacks the packets'
+PLAIN_TEXT = f'text. {HOW_TO_CAPTURE}'
 BINARY_KINDS = {
     rb'7z\xbc\xaf': f'a 7-Zip archive. {UNPACK}',
     rb'Rar!\x1a': f'a RAR archive. {UNPACK}',
@@ -50,13 +52,11 @@ BINARY_KINDS = {
 }
 TEXT_KINDS = {
     r'^(CLIENT_RANDOM|\w+_TRAFFIC_SECRET\w*) [0-9a-fA-F]{64} ': 'a TLS key log. Pass it with --keys',
-    r'^tcpdump: |\d\d:\d\d:\d\d\.\d+ .*(IP6? \S+ > |IP6? \(|ethertype )': (
-        f'the text output of tcpdump, which lacks the packets. {HOW_TO_CAPTURE}'
-    ),
+    r'^tcpdump: |\d\d:\d\d:\d\d\.\d+ .*(IP6? \S+ > |IP6? \(|ethertype )': f'{TCPDUMP_TEXT}. {HOW_TO_CAPTURE}',
     r'\A\+-{9}\+-{15}\+': 'K12 text, which is only read if it has Ethernet frames',
     r'\Aversion https://git-lfs': 'a Git LFS pointer. Fetch the file with git lfs pull',
     r'(?i)\A\s*<(!doctype html|html)': 'a web page',
-    r'': f'text. {HOW_TO_CAPTURE}',
+    r'': PLAIN_TEXT,
 }
 
 
@@ -100,9 +100,12 @@ def needs_seeking(head: bytes) -> bool:
     return head.startswith(NEEDS_SEEKING)
 
 
+def decode(data: bytes) -> str:
+    return data.decode('utf-16' if data.startswith((b'\xff\xfe', b'\xfe\xff')) else 'utf-8-sig', errors='replace')
+
+
 def as_text(head: bytes) -> str | None:
-    encoding = 'utf-16' if head.startswith((b'\xff\xfe', b'\xfe\xff')) else 'utf-8-sig'
-    text = head[: 8 * HEAD_SIZE].decode(encoding, errors='replace')
+    text = decode(head[: 8 * HEAD_SIZE])
     is_binary = re.search(r'[\0-\x06\x0e-\x1a]', text) or text.count('\ufffd') > len(text) // 10 + 1
     return None if is_binary else text
 

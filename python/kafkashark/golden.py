@@ -288,9 +288,10 @@ def compare() -> int:
     parser.add_argument('-o', metavar='PREFERENCE', action='append', default=[],
                         help='set a tshark preference, as NAME:VALUE')
     a = common_options.parse(parser)
-    inputs = Inputs(a.files)
+    inputs = Inputs(a.files, a.kind)
     with as_one_file(inputs) as capture:
         whole = Inputs([capture])
+        whole.unfounded = inputs.unfounded
         transport = reading.probe(whole, a.decoding, Progress(not a.quiet, whole.size))
         for omission in transport.omissions():
             warn(omission)

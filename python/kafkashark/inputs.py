@@ -13,12 +13,13 @@ import sys
 from collections.abc import Iterator
 from typing import IO
 
-from . import archives, file_kinds, file_names, system
+from . import archives, file_kinds, file_names, pasted, system
 from .archives import SEPARATOR, Archive, Member
 from .capture_file import NO_TIMES, UNTIMED, Trait, time_traits
 from .compression import decompressed
 from .merging import Feed, MergedCapture, Part
-from .program import Failure, warn
+from .pasted_framing import Kind
+from .program import INVALID, Failure, warn
 from .streams import TRUNCATED, CaptureError, Spool, Stream, chunks_of, file_region, open_local, reason
 
 CUT_SHORT = 'the compressed file is cut short'
@@ -103,11 +104,14 @@ def in_folder(folder: str) -> list[str]:
 
 
 class Inputs:
-    """Raises Failure or OSError if an input is missing, or if none can be read."""
+    """Raises Failure or OSError if an input is missing, or if none can be read. `kind` names a pasted message."""
 
     feed: Feed
 
-    def __init__(self, paths: list[str]) -> None:
+    def __init__(self, paths: list[str], kind: Kind | None = None) -> None:
+        self.is_pasted = False  # all inputs are text with dumps
+        self.unfounded: frozenset[str] = frozenset()  # the causes for which pasted text is no evidence
+        self._kind = kind
         self.is_complete = True
         self.has_pipe = False
         self.merged: MergedCapture | None = None
@@ -116,17 +120,25 @@ class Inputs:
         self.reported: set[str] = set()  # the inputs that were not read to their end
         self._emptiness = ''  # what an archive without captures holds
         self._spool = Spool()
+        self._pipes: set[str] = set()  # the files that can be read only once
+        self._texts: list[pasted.Text] = []
         self._paths = paths
         found = self._expand()
         for path, status in found.items():
-            if path != '-' and stat.S_ISREG(status.st_mode):
+            if path == '-' and system.is_terminal(sys.stdin):
+                self._add_bytes(path, pasted.read_terminal())
+            elif path != '-' and stat.S_ISREG(status.st_mode):
                 self._add_file(path, status.st_size)
             elif len(found) > 1:
                 self.has_pipe = True
+                self._pipes.add(path)
                 self._files[path] = Member(0, functools.partial(open_input, path))
             elif self._open_pipe(path):
+                self._check_kind()
                 return
+        self._convert_texts()
         parts = self._open_parts()
+        self._check_kind()
         self.names = list(self._files)
         self.size = None if self.has_pipe else sum(member.size for member in self._files.values())
         self.may_have_secrets = any(part.secrets for part in parts)
@@ -143,8 +155,6 @@ class Inputs:
         """Replace folders with their captures, and drop files that are named twice."""
         found: dict[object, tuple[str, os.stat_result]] = {}
         for path in self._paths:
-            if path == '-' and system.is_terminal(sys.stdin):
-                raise Failure('standard input is a terminal, not a capture')
             for member in in_folder(path) if path != '-' and os.path.isdir(path) else [path]:
                 try:
                     status = os.fstat(sys.stdin.fileno()) if member == '-' else os.stat(member)
@@ -168,6 +178,41 @@ class Inputs:
         else:
             self._files[path] = Member(size, functools.partial(open_local, path))
 
+    def _add_bytes(self, name: str, data: bytes) -> None:
+        self._files[name] = Member(len(data), functools.partial(io.BytesIO, data))
+
+    def _check_kind(self) -> None:
+        if self._kind and self._kind.is_request and not self.is_pasted:
+            raise Failure('--request names pasted bytes; in a capture, each request has its header', INVALID)
+
+    def _convert_texts(self) -> None:
+        """Replace the texts among the inputs with one capture."""
+        for name in [name for name in self._files if name not in self._pipes]:
+            is_text = False
+            try:
+                with self._files[name].open() as file:
+                    stream = decompressed(Stream(chunks_of(file)))
+                    if is_text := pasted.is_candidate(stream):
+                        del self._files[name]
+                        self._texts.append(pasted.read_text(shown(name), stream))
+            except (CaptureError, OSError) as error:
+                if is_text:  # otherwise, reading it as a capture reports the error
+                    self._leave_out(name, reason(error))
+        if not self._texts:
+            return
+        name = ' + '.join(text.name for text in self._texts)
+        try:
+            result = pasted.convert(self._texts, self._kind)
+            if self._files and result.unfounded:
+                raise CaptureError('pasted bytes lack the times to be merged with captures; read them alone')
+        except CaptureError as error:
+            self._leave_out(name, str(error))
+            return
+        for note in result.notes:
+            warn(f'{name}: {note}')
+        self.is_pasted, self.unfounded = not self._files, result.unfounded
+        self._add_bytes(name, result.capture)
+
     def _add_archive(self, path: str, archive: Archive) -> None:
         for name in sorted(archive.members, key=natural_order):
             self._files[path + SEPARATOR + name if path != '-' else f'./{name}'] = archive.members[name]
@@ -190,6 +235,9 @@ class Inputs:
             if file_kinds.needs_seeking(pipe.head):
                 region = self._spool.add(pipe.stream.rest())
                 self._files[path] = Member(region.size, region.open)
+                return False
+            if pasted.is_candidate(pipe.stream):
+                self._texts.append(pasted.read_text(shown(path), pipe.stream))
                 return False
             if not file_kinds.is_native(pipe.head) and (refusal := file_kinds.refusal(pipe.head)):
                 raise CaptureError(refusal)

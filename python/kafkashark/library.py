@@ -58,19 +58,33 @@ def read(
         warnings.warn(complaint, stacklevel=2)
 
 
+def naming(request: str | None, response: str | None) -> list[str]:
+    """Return the options that name a pasted message, as in 'Produce:7'."""
+    return [f'--{name}={value}' for name, value in (('request', request), ('response', response)) if value]
+
+
 def messages(
     *paths: Path,
     keys: Path | None = None,
     ports: Iterable[int] = (),
     topic_names: Path | None = None,
     secrets: bool = False,
+    request: str | None = None,
+    response: str | None = None,
 ) -> Iterator[dict[str, Any]]:
     """Yield the lines of `kafkashark messages`. Raises Error if there is none, or after an incomplete result."""
-    return read(['messages', *(['--secrets'] if secrets else [])], paths, keys, ports, topic_names)
+    return read(
+        ['messages', *(['--secrets'] if secrets else []), *naming(request, response)], paths, keys, ports, topic_names
+    )
 
 
 def findings(
-    *paths: Path, keys: Path | None = None, ports: Iterable[int] = (), topic_names: Path | None = None
+    *paths: Path,
+    keys: Path | None = None,
+    ports: Iterable[int] = (),
+    topic_names: Path | None = None,
+    request: str | None = None,
+    response: str | None = None,
 ) -> Iterator[dict[str, Any]]:
     """Yield the lines of `kafkashark diagnose --json`. Raises Error without a result, or after an incomplete one."""
-    return read(['diagnose', '--json'], paths, keys, ports, topic_names)
+    return read(['diagnose', '--json', *naming(request, response)], paths, keys, ports, topic_names)

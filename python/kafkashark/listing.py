@@ -45,7 +45,7 @@ class Listing(reading.Run):
 
     def __init__(self, arguments: argparse.Namespace, statistic: str) -> None:
         self._decoding = [*(schema_options(arguments.schemas) if arguments.schemas else []), *arguments.decoding]
-        inputs = Inputs(arguments.files)
+        inputs = Inputs(arguments.files, arguments.kind)
         self._progress = Progress(not arguments.quiet, inputs.size)
         # A printed line cannot be taken back, so TCP's preferences for TLS are chosen beforehand.
         self._is_probed = not inputs.has_pipe and reading.may_have_keys(inputs, self._decoding)

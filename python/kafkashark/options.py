@@ -10,7 +10,8 @@ import re
 import stat
 import sys
 
-from . import __version__, key_logs, mistakes, system
+from . import __version__, apis, key_logs, mistakes, system
+from .pasted_framing import Kind
 from .program import Failure, warn
 
 DECODING = [
@@ -78,6 +79,9 @@ def create_parser(command: str, usage: str, description: str, examples: str, sta
     add('--keys', action=Once, type=name, metavar='FILE', help='a TLS key log')
     add('--topic-names', action=Once, type=name, metavar='FILE', help='names for topic IDs, from kafka-topics.sh')
     add('--port', action='extend', type=ports, default=[], help='a port of the brokers, if it is not detected')
+    named = parser.add_mutually_exclusive_group().add_argument
+    named('--request', metavar='API:V', help='pasted bytes are this request, with or without size and header')
+    named('--response', metavar='API:V', help='the same for a response; in a capture, for those that lack a request')
     add('--version', action='version', version=f'{command.split()[0]} {__version__}')
     return parser
 
@@ -85,7 +89,7 @@ def create_parser(command: str, usage: str, description: str, examples: str, sta
 def add_files(parser: argparse.ArgumentParser) -> None:
     """Add the arguments of a command that reads its files as one capture."""
     add = parser.add_argument
-    add('files', nargs='+', type=name, metavar='FILE', help='a capture, an archive, a folder, or - for a pipe')
+    add('files', nargs='+', type=name, metavar='FILE', help='a capture, archive, folder, hex dump, or - for a pipe')
     add('-q', '--quiet', action='store_true', help='show no progress')
 
 
@@ -128,7 +132,10 @@ def check_files(decoding: list[str], is_live: bool, optional: list[str]) -> None
 
 
 def parse(parser: argparse.ArgumentParser) -> argparse.Namespace:
-    """Parse the command line. `decoding` becomes the options for tshark, each followed by its value."""
+    """Parse the command line. `decoding` becomes the options for tshark, each followed by its value.
+
+    `kind` becomes what --request or --response names.
+    """
     words, passed = sys.argv[1:], []
     if '--' in words:
         end = words.index('--')
@@ -151,6 +158,11 @@ def parse(parser: argparse.ArgumentParser) -> argparse.Namespace:
     own += [word for option in ('d', 'o') for value in getattr(arguments, option, []) for word in (f'-{option}', value)]
     passed += [f'-otls.keylog_file:{arguments.keys}'] if arguments.keys else []
     passed += [f'-okafka.topic_names:{arguments.topic_names}'] if arguments.topic_names else []
+    arguments.kind = None
+    if (named := arguments.response if arguments.request is None else arguments.request) is not None:
+        api, version = apis.parse(named)
+        arguments.kind = Kind(arguments.request is not None, api.key, version)
+        passed += [f'-okafka.assume_response:{api.name}:{version}'] if arguments.response else []
     arguments.decoding = decoding_options(parser.prog, own + passed)
     check_files(arguments.decoding, bool(getattr(arguments, 'follow', False)), getattr(arguments, 'o', []))
     return arguments

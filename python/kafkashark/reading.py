@@ -80,6 +80,8 @@ class Run:
                 self._check_selectors()
             raise
         self._check_selectors()
+        if 'snaplen' in self.inputs.unfounded:  # an abridged dump, which has been reported as that
+            self.transport.capture.pop('truncated', None)
 
     def _check_selectors(self) -> None:
         if unknown := UNKNOWN_CAUSE.search(self.tshark.errors):

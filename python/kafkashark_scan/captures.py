@@ -9,12 +9,13 @@ import hashlib
 import os
 import posixpath
 import re
+import sys
 from collections.abc import Iterator
 from typing import IO
 
 import fsspec
 
-from kafkashark import file_kinds, file_names, merging, streams, system
+from kafkashark import file_kinds, file_names, merging, pasted, streams, system
 from kafkashark.archives import SEPARATOR
 
 from . import ring_names, storage, urls
@@ -180,11 +181,33 @@ def in_ring(capture: Capture) -> Capture:
     return dataclasses.replace(capture, ring=ring_names.pattern(capture.path))
 
 
+def is_text(capture: Capture) -> bool:
+    """Return whether a local file may hold pasted bytes. Those are in no ring buffer, even if their names are numbered."""
+    if file_names.is_capture_name(capture.path):
+        return False
+    return pasted.is_candidate(streams.Stream([file_names.head_of(capture.path, file_names.open_regular) or b'']))
+
+
+def save_pasted(folder: str) -> str:
+    """Write the text on standard input to a file, and return its path."""
+    is_terminal = system.is_terminal(sys.stdin)
+    stream = streams.Stream([pasted.read_terminal()] if is_terminal else streams.chunks_of(sys.stdin.buffer))
+    if not pasted.is_candidate(stream):
+        raise Unusable(f'standard input: {NO_PIPES}')
+    path = os.path.join(folder, 'standard-input')
+    with reading(), open(path, 'wb') as file:
+        streams.write_limited(stream.rest(), file)
+    return path
+
+
 def with_rings(found: list[Capture], origins: list[dict]) -> list[Capture]:
     """
     Mark the captures that share their name pattern with another, such as the first file of tcpdump -C. If such a file
     was scanned on its own before, it is added, to be scanned again.
     """
+    texts = [dataclasses.replace(one, ring=None) for one in found if is_text(one)]
+    found = [one for one in found if one not in texts]
+    origins = [one for one in origins if all(one.get('path') != text.path for text in texts)]
     paths = {ring_names.uncompressed(one.path) for one in found}
     earlier = {ring_names.uncompressed(one['path']): one for one in origins if 'size' in one}
     counts = collections.Counter(map(ring_names.pattern, paths | earlier.keys()))
@@ -192,7 +215,7 @@ def with_rings(found: list[Capture], origins: list[dict]) -> list[Capture]:
     rings &= set(map(ring_names.pattern, paths))
     added = [unchanged(one, {}) for path, one in earlier.items()
              if path not in paths and not was_in_ring(one) and ring_names.pattern(path) in rings]
-    return [in_ring(one) if ring_names.pattern(one.path) in rings else one for one in found + added if one]
+    return [in_ring(one) if ring_names.pattern(one.path) in rings else one for one in found + added if one] + texts
 
 
 def was_in_ring(origin: dict) -> bool:
@@ -255,8 +278,6 @@ def without_copies(found: list[Capture]) -> list[Capture]:
 
 def absence(argument: str) -> str:
     """Say that an argument names no capture, and what a folder does hold."""
-    if argument == '-':
-        return f'standard input: {NO_PIPES}'
     filesystem, path = locate(argument)
     holdings = '; ' + file_names.holdings(filesystem.find(path)) if filesystem.isdir(path) else ''
     return '%s: no capture is there%s' % (urls.in_message(argument), holdings)

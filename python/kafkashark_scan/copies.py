@@ -5,11 +5,13 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import contextlib
 import os
+import pathlib
 import tempfile
 from collections.abc import Callable, Iterator
 from typing import IO
 
-from kafkashark import capture_file, compression, file_kinds, file_names, merging, streams
+from kafkashark import capture_file, compression, file_kinds, file_names, merging, pasted, streams
+from kafkashark.pasted_framing import Kind
 
 from . import captures, storage
 from .captures import Capture, Unusable, is_local, locate, reading
@@ -64,9 +66,24 @@ def unpack(file: IO[bytes], path: str, target: str, warn: Callable[[str], None])
     return target
 
 
+def convert_text(path: str, kind: Kind | None) -> pasted.Pasted | None:
+    """Return the capture for a file of pasted bytes, or None for any other file."""
+    with open(path, 'rb') as file:
+        stream = compression.decompressed(streams.Stream(streams.chunks_of(file)))
+        return pasted.convert([pasted.read_text(path, stream)], kind) if pasted.is_candidate(stream) else None
+
+
 @contextlib.contextmanager
-def local_copy(capture: Capture, warn: Callable[[str], None] = lambda _: None) -> Iterator[str]:
-    """Return the path of a capture that Wireshark can read: its own, or that of a temporary copy."""
+def local_copy(
+    capture: Capture,
+    warn: Callable[[str], None] = lambda _: None,
+    kind: Kind | None = None,
+    unfounded: set[str] | None = None,
+) -> Iterator[str]:
+    """Return the path of a capture that Wireshark can read: its own, or that of a temporary copy.
+
+    For pasted bytes, `kind` names the message, and the causes for which they are no evidence are added to `unfounded`.
+    """
     with tempfile.TemporaryDirectory(prefix='kafkashark-') as folder:
         with reading():
             path = fetch(capture, os.path.join(folder, 'fetched'))
@@ -76,6 +93,13 @@ def local_copy(capture: Capture, warn: Callable[[str], None] = lambda _: None) -
                 unnamed = 'the file is an archive; give it a name that ends in .zip or .tar'
                 raise Unusable(listing.fault if listing and listing.fault else unnamed)
             if os.path.isfile(path) and os.access(path, os.R_OK):  # otherwise tshark says what is wrong
+                if head and not file_kinds.is_native(head) and (result := convert_text(path, kind)):
+                    path, head = os.path.join(folder, 'pasted'), result.capture[: file_kinds.HEAD_SIZE]
+                    pathlib.Path(path).write_bytes(result.capture)
+                    for note in result.notes:
+                        warn(note)
+                    if unfounded is not None:
+                        unfounded |= result.unfounded
                 with open(path, 'rb') as file:
                     path = unpack(file, path, os.path.join(folder, 'unpacked'), warn)
         try:

@@ -127,6 +127,7 @@ def update(chosen):
     with tempfile.TemporaryDirectory(prefix='kafkashark-') as scratch:
         job = {'output': dataset.url, 'options': decoding, 'keys': options.keys(decoding), 'ports': {}, 'urls': {},
                'memory': chosen.memory, 'watch': bool(chosen.watch), 'scratch': scratch,
+               'kind': chosen.kind,
                'window': getattr(chosen, 'window', None) or (judging.WATCH_WINDOW if chosen.watch else None)}
         return dataset, *update_with(job, dataset, chosen)
 
@@ -140,7 +141,8 @@ def update_with(job, dataset, chosen):
         found, failed = watching.watch(chosen.watch, lambda found: scan(found, dataset, runner, job, quiet=True),
                                        lambda: finish(dataset, runner, job))
     else:
-        found = captures.with_rings(captures.find(chosen.files), list(dataset.origins().values()))
+        files = [captures.save_pasted(job['scratch']) if name == '-' else name for name in chosen.files]
+        found = captures.with_rings(captures.find(files), list(dataset.origins().values()))
         runner = engine(chosen)
         failed = scan(found, dataset, runner, job, chosen.quiet)
         dataset.sweep()

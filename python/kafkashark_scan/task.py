@@ -96,9 +96,11 @@ class Task:
             self.check_unchanged()              # it may be a link to nothing
             raise Unusable(captures.NO_PIPES if pathlib.Path(self.capture.path).is_fifo() else 'the file is empty')
         options.keys(self.job['options'])       # are they here, too?
-        with (copies.local_copy(self.capture, self.warnings.append) as local,
+        unfounded = set()
+        with (copies.local_copy(self.capture, self.warnings.append, self.job.get('kind'), unfounded) as local,
               dissection.dissect(local, self.job) as result):
             self.check_unchanged()
+            result.findings = [one for one in result.findings if one['cause'] not in unfounded]
             self.warnings = list(dict.fromkeys(self.warnings + result.warnings))
             self.archive_overwritten(result)
             self.dataset.write(self.name, self.tables(result, local), lambda: self.origin(result))
