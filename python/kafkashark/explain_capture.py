@@ -30,7 +30,7 @@ class Explanation(reading.Run):
         self._frames: list[range] = arguments.frame
         self._keys = set(map(api_key, arguments.api))
         self._filter: str | None = arguments.filter
-        inputs = Inputs(arguments.files)
+        inputs = Inputs(arguments.files, arguments.kind)
         if not (self._frames or self._keys or self._filter or arguments.all or inputs.is_pasted):
             raise Failure(CHOOSE, INVALID)
         self._decoding = [
