@@ -27,6 +27,7 @@
 #include <epan/prefs.h>
 
 #include "compression/budget.h"
+#include "conversation/assumed_response.h"
 #include "conversation/api_versions.h"
 #include "conversation/connection_table.h"
 #include "conversation/apis.h"
@@ -61,16 +62,20 @@
 #include "types/compact_tree.h"
 #include "types/fields.h"
 #include "types/qualified_names.h"
+#include "types/strings.h"
 #include "wireshark/builtin.h"
 #include "wireshark/registrar.h"
 #include "wireshark/compat.h"
 #include "wireshark/expert.h"
 #include "wireshark/lazy_fields.h"
 #include "wireshark/preference_order.h"
+#include "wireshark/preferences.h"
 
 #ifdef KAFKASHARK_DIAGNOSIS
 #include "diagnosis/diagnosis.h"
 #endif
+
+#define STRING_LENGTHS "show_string_bytes_lengths" /* a preference of the built-in dissector, if there is one */
 
 static kafka_pref_bool desegment = true;
 static kafka_pref_bool deprecated_reassemble = true;
@@ -79,6 +84,7 @@ static void
 apply_preferences(void)
 {
     kafka_set_desegment(desegment && deprecated_reassemble);
+    kafka_has_string_lengths = kafka_preference_is_on("kafka", STRING_LENGTHS);
 }
 
 static void
@@ -104,6 +110,15 @@ register_preferences(void)
     prefs_register_bool_preference(module, "compact_tree", "Compact packet details",
                                    "Whether to hide sizes, lengths and empty tag counts, and to show a small struct "
                                    "in one line. Filters and columns are not affected", &kafka_has_compact_tree);
+    prefs_register_bool_preference(module, "wire_tree", "Show wire types, offsets and sizes",
+                                   "Whether each line of the packet details has the type, the offset and the size of "
+                                   "its bytes, and every length is shown. This overrides the compact packet details",
+                                   &kafka_has_wire_tree);
+    if (!kafka_has_preference(module, STRING_LENGTHS))
+        prefs_register_bool_preference(module, STRING_LENGTHS, "Show the lengths of strings and byte arrays",
+                                       "Whether the length in front of a string or byte array has a line of its own",
+                                       &kafka_has_string_lengths);
+    kafka_register_assumed_response(module);
     prefs_register_bool_preference(module, "check_crc", "Validate record batch and message CRCs",
                                    "Whether to validate the CRCs of record batches and messages",
                                    &kafka_check_crc);
@@ -183,6 +198,7 @@ register_statistics(void)
     kafka_register_transport_summary();
     kafka_register_record_lines();
     kafka_register_message_lines();
+    kafka_register_wire_lines();
     kafka_register_follow_stream();
     kafka_register_flow_graph();
     kafka_register_export_objects();

@@ -9,6 +9,7 @@
 #include "types/record_lengths.h"
 #include "types/numbers.h"
 #include "types/reader.h"
+#include "types/strings.h"
 #include "wireshark/builtin.h"
 #include "wireshark/registrar.h"
 
@@ -93,8 +94,10 @@ kafka_embedded_add_subtree(kafka_embedded *p)
         return;
 
     uint32_t prefix = (uint32_t)(field->length - p->value->length);
-    proto_tree_add_int(p->tree, hf_length, p->reader.tvb, (int)(p->value->offset - prefix), (int)prefix,
-                       p->value->length);
+    proto_item *length = proto_tree_add_int(p->tree, hf_length, p->reader.tvb, (int)(p->value->offset - prefix),
+                                            (int)prefix, p->value->length);
+    if (kafka_shows_string_lengths()) /* another item has it as it is on the wire */
+        proto_item_set_hidden(length);
 }
 
 void

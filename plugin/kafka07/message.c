@@ -26,6 +26,7 @@
 #include "types/fields.h"
 #include "types/json_writer.h"
 #include "types/reader.h"
+#include "types/wire_rows.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
 #include "wireshark/item_limit.h"
@@ -398,6 +399,7 @@ kafka_legacy_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree
     kafka_begin_message_summary(&m.builder, &m.reader, conversation, transport, ordinal, m.is_request);
     m.builder.summary.is_legacy = true;
     kafka_begin_message_json(&m.reader, true);
+    kafka_begin_wire_view(tvb, pinfo, tree);
 
     proto_item *item = kafka_tree_is_full(tree) ? NULL : proto_tree_add_item(tree, proto_kafka, tvb, 0, -1, ENC_NA);
     if (item && kafka_message_is_wanted(tree))
@@ -418,7 +420,9 @@ kafka_legacy_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree
             kafka_tap(pinfo, &m.builder.summary);
         if (m.reader.json)
             kafka_end_message_json(&m.reader, &m.builder.summary, m.exchange);
-        if (kafka_is_compact(m.tree) && m.reader.failure == KAFKA_FINE)
+        if (G_UNLIKELY(kafka_current_wire_view))
+            kafka_finish_wire_view(m.tree);
+        else if (kafka_is_compact(m.tree) && m.reader.failure == KAFKA_FINE)
             kafka_compact_tree(m.tree);
     }
     ENDTRY;

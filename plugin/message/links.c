@@ -6,6 +6,7 @@
 
 #include "links.h"
 
+#include "conversation/assumed_response.h"
 #include "conversation/api_versions.h"
 #include "conversation/apis.h"
 #include "messages.h"
@@ -84,8 +85,10 @@ kafka_show_links(kafka_dissection *m)
         kafka_show_time_parts(m->tree, r->tvb, &m->builder.summary);
     } else {
         kafka_add_expert_info(m->tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_NO_REQUEST,
-                              "%s; API and version determined from the response",
-                              kafka_missing_request(m->conversation));
+                              "%s; API and version %s", kafka_missing_request(m->conversation),
+                              kafka_assume_response(&(int16_t){ 0 }, &(int16_t){ 0 })
+                                  ? "taken from kafka.assume_response"
+                                  : "determined from the response");
     }
 }
 

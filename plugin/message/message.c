@@ -14,6 +14,7 @@
 #include "batch_links.h"
 #include "context.h"
 #include "conversation/apis.h"
+#include "conversation/assumed_response.h"
 #include "conversation/heuristics.h"
 #include "conversation/server.h"
 #include "embedded/topic_dissectors.h"
@@ -34,6 +35,7 @@
 #include "types/omissions.h"
 #include "types/reader.h"
 #include "types/references.h"
+#include "types/wire_rows.h"
 #include "values/schema_frames.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
@@ -209,8 +211,8 @@ can_answer(const kafka_exchange *request, void *data)
 }
 
 /*
- * Finds the response's request. If it was not captured, the API and version are those of the only response that fits,
- * if there is exactly one.
+ * Finds the response's request. If it was not captured, the API and version are those in the preferences, or those of
+ * the only response that fits, if there is exactly one.
  */
 static void
 find_request(kafka_dissection *m)
@@ -224,7 +226,8 @@ find_request(kafka_dissection *m)
     int32_t correlation_id = (int32_t)pntoh32(kafka_bytes_at(r, KAFKA_SIZE_LENGTH, sizeof(int32_t)));
     m->builder.summary.correlation_id = correlation_id;
     m->exchange = kafka_response_seen(m->conversation, r->pinfo, m->ordinal, correlation_id, can_answer, r);
-    if (!m->exchange && !PINFO_FD_VISITED(r->pinfo) && kafka_guess_response(r->tvb, r->pinfo, 0, &key, &version))
+    if (!m->exchange && !PINFO_FD_VISITED(r->pinfo) &&
+        (kafka_assume_response(&key, &version) || kafka_guess_response(r->tvb, r->pinfo, 0, &key, &version)))
         m->exchange = kafka_response_guessed(r->pinfo, m->ordinal, key, version, correlation_id);
 }
 
@@ -478,6 +481,7 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
     m.ordinal = kafka_next_ordinal();
     m.is_request = kafka_goes_to_server(m.conversation, tvb, pinfo, 0);
     kafka_begin_message_json(&m.reader, false);
+    kafka_begin_wire_view(tvb, pinfo, tree);
 
     /* Wherever there is a tree, it has the protocol: for frame.protocols and for Wireshark's protocol hierarchy. */
     proto_item *item =
@@ -505,7 +509,9 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
         kafka_show_transport(tvb, pinfo, m.tree, &m.builder.summary);
         if (m.reader.json)
             kafka_end_message_json(&m.reader, &m.builder.summary, m.exchange);
-        if (kafka_is_compact(m.tree) && m.reader.failure == KAFKA_FINE) /* lengths explain a malformed message */
+        if (G_UNLIKELY(kafka_current_wire_view))
+            kafka_finish_wire_view(m.tree);
+        else if (kafka_is_compact(m.tree) && m.reader.failure == KAFKA_FINE) /* lengths explain a malformed message */
             kafka_compact_tree(m.tree);
     }
     ENDTRY;

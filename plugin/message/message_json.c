@@ -82,14 +82,10 @@ static void
 add_expert(kafka_expert ei, const expert_field_info *info, const char *message)
 {
     wmem_allocator_t *pool = current.json.pool;
-    const char *severity = info->severity >= PI_ERROR  ? "error"
-                           : info->severity >= PI_WARN ? "warning"
-                           : info->severity >= PI_NOTE ? "note"
-                                                       : "chat";
     wmem_strbuf_t *element = wmem_strbuf_new(pool, "{");
 
     kafka_add_json_text(element, "name", info->name);
-    kafka_add_json_text(element, "severity", severity);
+    kafka_add_json_text(element, "severity", kafka_severity_name((uint32_t)info->severity));
     kafka_add_json_text(element, "message", message);
     wmem_strbuf_append_c(element, '}');
     if (!current.experts) {
@@ -210,7 +206,7 @@ kafka_end_message_json(kafka_reader *r, const kafka_message_summary *summary, co
     kafka_json_writer *json = r->json;
     kafka_message_json *message = wmem_new(json->pool, kafka_message_json);
 
-    *message = (kafka_message_json){ .summary = *summary };
+    *message = (kafka_message_json){ .summary = *summary, .wire_view = kafka_current_wire_view };
     message->summary.exchange = exchange;
     r->json = kafka_current_json = NULL;
     kafka_expert_listener = NULL;

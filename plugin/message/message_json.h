@@ -7,7 +7,10 @@
 #ifndef KAFKA_MESSAGE_MESSAGE_JSON_H
 #define KAFKA_MESSAGE_MESSAGE_JSON_H
 
+#include <epan/expert.h>
+
 #include "summary/message_summary.h"
+#include "types/wire_view.h"
 
 /** Messages are written as JSON only while this tap has a listener. Its data is a kafka_message_json. */
 #define KAFKA_JSON_TAP "kafka_messages"
@@ -17,7 +20,15 @@ typedef struct kafka_message_json {
     struct kafka_message_json *next; /* another one of a frame that has too many to be tapped one by one; or NULL */
     kafka_message_summary summary;
     const char *text; /* an object on one line: `header`, `body`, and what docs/statistics.md lists after them */
+    const kafka_wire_view *wire_view; /* NULL: none was requested */
 } kafka_message_json;
+
+/** The name of an expert info's severity, such as "warning" for PI_WARN. */
+static inline const char *
+kafka_severity_name(uint32_t severity)
+{
+    return severity >= PI_ERROR ? "error" : severity >= PI_WARN ? "warning" : severity >= PI_NOTE ? "note" : "chat";
+}
 
 /** Does anybody listen? */
 bool kafka_is_json_tapped(void);

@@ -23,6 +23,7 @@
 #include "types/record_lengths.h"
 #include "types/summary.h"
 #include "types/walk.h"
+#include "types/wire_view.h"
 #include "values/registry.h"
 #include "values/values.h"
 #include "wireshark/item_limit.h"
@@ -282,6 +283,9 @@ records(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullabl
         kafka_show_length(r, subtree, usual_length(r), start, prefix, length);
         if (length == NULL_LENGTH)
             proto_item_append_text(value.item, ": null");
+        if (G_UNLIKELY(kafka_current_wire_view))
+            kafka_set_wire_type(value.item,
+                                (kafka_wire_type){ .name = "records", .form = KAFKA_WIRE_RECORDS, .length = length });
         if (kept < on_wire)
             proto_item_set_generated(proto_tree_add_uint(subtree, hf_omitted, r->tvb, (int)start, 0, on_wire - kept));
     }
@@ -341,6 +345,7 @@ kafka_register_records(void)
     const int in_records_too[] = {
         hf_kafka_length, hf_kafka_compact_length, hf_kafka_struct_marker, hf_kafka_tagged_fields,
         hf_kafka_tagged_fields_count, hf_kafka_tag, hf_kafka_tag_size, hf_kafka_tag_data, hf_kafka_undecoded,
+        hf_kafka_tagged_field, hf_kafka_string_length, hf_kafka_compact_string_length,
     };
 
     kafka_adopt_fields(proto_kafka_batches, fields, array_length(fields));

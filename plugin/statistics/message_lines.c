@@ -15,7 +15,6 @@
 #include <epan/to_str.h>
 
 #include "cells.h"
-#include "message/message_json.h"
 #include "types/json_line.h"
 #include "types/line.h"
 
@@ -79,16 +78,24 @@ kafka_add_message_kind(wmem_strbuf_t *line, const kafka_message_summary *message
         kafka_add_json_flag(line, "second_leg", true);
 }
 
+void
+kafka_begin_message_line(const packet_info *pinfo, const kafka_message_json *message)
+{
+    wmem_strbuf_t *line = wmem_strbuf_new(pinfo->pool, "{");
+
+    add_place(line, pinfo, &message->summary);
+    kafka_add_message_kind(line, &message->summary);
+    wmem_strbuf_append_c(line, ',');
+    fputs(kafka_finish_json(pinfo->pool, line), stdout);
+    fwrite(message->text + strlen("{"), 1, strlen(message->text) - strlen("{}"), stdout);
+}
+
 static tap_packet_status
 print_messages(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
 {
     for (const kafka_message_json *message = tapped; message; message = message->next) {
-        wmem_strbuf_t *line = wmem_strbuf_new(pinfo->pool, "{");
-        add_place(line, pinfo, &message->summary);
-        kafka_add_message_kind(line, &message->summary);
-        wmem_strbuf_append_c(line, ',');
-        fputs(kafka_finish_json(pinfo->pool, line), stdout);
-        puts(message->text + strlen("{"));
+        kafka_begin_message_line(pinfo, message);
+        puts("}");
     }
     fflush(stdout); /* tshark -l does not flush with -q */
     return TAP_PACKET_DONT_REDRAW;

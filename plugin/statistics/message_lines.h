@@ -7,7 +7,7 @@
 #ifndef KAFKA_STATISTICS_MESSAGE_LINES_H
 #define KAFKA_STATISTICS_MESSAGE_LINES_H
 
-#include "summary/message_summary.h"
+#include "message/message_json.h"
 
 /** Adds the members `time` and `frame`, which are those of the message's last segment. */
 void kafka_add_time_and_frame(wmem_strbuf_t *line, const packet_info *pinfo, const kafka_message_summary *message);
@@ -17,5 +17,8 @@ void kafka_add_broker(wmem_strbuf_t *line, wmem_allocator_t *pool, const address
 
 /** Adds the members that say what a message is, from `direction` on. */
 void kafka_add_message_kind(wmem_strbuf_t *line, const kafka_message_summary *message);
+
+/** Prints a line of kafka,messages, without the brace that ends it. */
+void kafka_begin_message_line(const packet_info *pinfo, const kafka_message_json *message);
 
 #endif

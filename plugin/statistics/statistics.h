@@ -48,4 +48,7 @@ void kafka_register_response_times(void);
 /** -z kafka,transport */
 void kafka_register_transport_summary(void);
 
+/** -z kafka,wire */
+void kafka_register_wire_lines(void);
+
 #endif

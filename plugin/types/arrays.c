@@ -15,6 +15,7 @@
 #include "references.h"
 #include "summary.h"
 #include "walk.h"
+#include "wire_view.h"
 #include "wireshark/item_label.h"
 #include "wireshark/item_limit.h"
 
@@ -46,7 +47,8 @@ open_array(kafka_reader *r, proto_tree *tree, int hf, bool nullable, length_kind
             if (count == NULL_LENGTH)
                 proto_item_set_text(open->item, "%s: null", kafka_name_of(hf));
         }
-        if (kind != LENGTH_VARINT || count > 0)         /* most records have no headers: one line says it */
+        /* Most records have no headers, and one line says so. */
+        if (kind != LENGTH_VARINT || count > 0 || kafka_current_wire_view)
             kafka_show_length(r, open->tree, kind, open->start, prefix, count);
     }
     if (G_UNLIKELY(count == NULL_LENGTH)) {
@@ -56,6 +58,12 @@ open_array(kafka_reader *r, proto_tree *tree, int hf, bool nullable, length_kind
     if (r->summary)
         kafka_summarize_count(r->summary, count, kafka_name_of(hf));
     return count;
+}
+
+static void
+set_array_type(const proto_item *item, const char *element_type)
+{
+    kafka_set_wire_type(item, (kafka_wire_type){ .name = element_type, .form = KAFKA_WIRE_ARRAY });
 }
 
 /* Begins the JSON of an array that open_array() has taken. Returns its writer if elements follow, else NULL. */
@@ -102,6 +110,8 @@ any_array(kafka_reader *r, proto_tree *tree, int hf, bool nullable, kafka_elemen
     kafka_summary *summary = r->summary;
     kafka_json_writer *json = open_json_array(r, hf, count);
 
+    if (G_UNLIKELY(kafka_current_wire_view))
+        set_array_type(open.item, kafka_wire_type_of_field(hf_element));
     r->summary = NULL;                  /* it says how many there are */
     for (int32_t i = 0; i < count && r->failure == KAFKA_FINE; i++)
         element(r, kafka_tree_of_element(r, &open), hf_element, role);
@@ -258,6 +268,8 @@ structs(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure
     open_item open;
     int32_t count = open_array(r, tree, hf, nullable, kind, &open);
 
+    if (G_UNLIKELY(kafka_current_wire_view))
+        set_array_type(open.item, structure->name);
     if (G_UNLIKELY(kafka_is_heard(r, structure->role)) && r->failure == KAFKA_FINE)
         r->on_role(r, open.tree, structure->role, &(kafka_value){ r->offset, 0, count, open.item, hf });
     open.tree = kafka_tree_for(r->references, open.tree, r->message, structure->items.first, structure->items.end);
@@ -349,6 +361,8 @@ kafka_structs_rest(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct
 
     open_item open = kafka_open_struct(r, tree, hf, ett_kafka_array);
     kafka_json_writer *json = open_json_array(r, hf, 0);
+    if (G_UNLIKELY(kafka_current_wire_view))
+        set_array_type(open.item, structure->name);
     while (r->offset < r->end && r->offset != before) {
         before = r->offset;
         struct_element(r, &open, structure, count++, false);
@@ -384,6 +398,7 @@ kafka_one_struct(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *
         return;
 
     open_item open = kafka_open_struct(r, tree, hf, *structure->ett);
+    kafka_name_wire_type(open.item, structure->name);
     read_struct(r, open.tree, hf, structure);
     kafka_close_item(r, &open);
 }
@@ -401,6 +416,7 @@ nullable_struct(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *s
     }
 
     open_item open = kafka_open_struct(r, tree, hf, *structure->ett);
+    kafka_name_wire_type(open.item, structure->name);
     kafka_int8(r, open.tree, hf_kafka_struct_marker, KAFKA_NO_ROLE);
     if (marker == 1)
         read_struct(r, open.tree, hf, structure);

@@ -7,15 +7,15 @@
 #ifndef KAFKA_TYPES_COMPACT_TREE_H
 #define KAFKA_TYPES_COMPACT_TREE_H
 
-#include "reader.h"
+#include "wire_view.h"
 
 extern kafka_pref_bool kafka_has_compact_tree;
 
-/** Is `tree` shown, and in the compact form? */
+/** Is `tree` shown, and in the compact form? The wire view takes precedence. */
 static inline bool
 kafka_is_compact(proto_tree *tree)
 {
-    return kafka_has_compact_tree && is_visible(tree);
+    return kafka_has_compact_tree && is_visible(tree) && !kafka_current_wire_view;
 }
 
 /**

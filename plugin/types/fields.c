@@ -14,9 +14,12 @@
 
 int hf_kafka_length = -1;
 int hf_kafka_compact_length = -1;
+int hf_kafka_string_length = -1;
+int hf_kafka_compact_string_length = -1;
 int hf_kafka_struct_marker = -1;
 int hf_kafka_tagged_fields = -1;
 int hf_kafka_tagged_fields_count = -1;
+int hf_kafka_tagged_field = -1;
 int hf_kafka_tag = -1;
 int hf_kafka_tag_size = -1;
 int hf_kafka_tag_data = -1;
@@ -26,6 +29,7 @@ int hf_kafka_undecoded = -1;
 int ett_kafka_array = -1;
 int ett_kafka_only_element = -1;
 int ett_kafka_folded = -1;
+int ett_kafka_string = -1;
 int ett_kafka_tagged_fields = -1;
 int ett_kafka_tagged_field = -1;
 
@@ -43,6 +47,12 @@ static hf_register_info own_fields[] = {
     { &hf_kafka_compact_length,
       { "length", "kafka.compact_length", FT_UINT32, BASE_CUSTOM, CF_FUNC(kafka_format_compact_length), 0,
         "Number of array elements or length of records in bytes, plus 1; 0: null", HFILL } },
+    { &hf_kafka_string_length,
+      { "length", "kafka.string_length", FT_INT32, BASE_DEC, NULL, 0,
+        "Length of a string or byte array; -1: null. Only with kafka.show_string_bytes_lengths", HFILL } },
+    { &hf_kafka_compact_string_length,
+      { "length", "kafka.compact_string_length", FT_UINT32, BASE_CUSTOM, CF_FUNC(kafka_format_compact_length), 0,
+        "Length of a string or byte array, plus 1; 0: null. Only with kafka.show_string_bytes_lengths", HFILL } },
     { &hf_kafka_struct_marker,
       { "marker", "kafka.struct_marker", FT_INT8, BASE_DEC, VALS(struct_markers), 0,
         "Whether the nullable struct is present", HFILL } },
@@ -52,6 +62,9 @@ static hf_register_info own_fields[] = {
     { &hf_kafka_tagged_fields_count,
       { "count", "kafka.tagged_fields.count", FT_UINT32, BASE_DEC, NULL, 0, "Number of tagged fields that follow",
         HFILL } },
+    { &hf_kafka_tagged_field,
+      { "tagged_field", "kafka.tagged_field", FT_NONE, BASE_NONE, NULL, 0,
+        "Optional field with its tag and its size in front", HFILL } },
     { &hf_kafka_tag,
       { "tag", "kafka.tagged_field_tag", FT_UINT64, BASE_HEX, NULL, 0, "Number of a tagged field", HFILL } },
     { &hf_kafka_tag_size,
@@ -69,6 +82,7 @@ static hf_register_info own_fields[] = {
 
 static int *const own_trees[] = {
     &ett_kafka_array, &ett_kafka_only_element, &ett_kafka_folded,
+    &ett_kafka_string,
     &ett_kafka_tagged_fields,
     &ett_kafka_tagged_field,
 };

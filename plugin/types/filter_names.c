@@ -9,7 +9,7 @@
 #include <wsutil/utf8_entities.h>
 
 #include "text.h"
-#include "wireshark/compat.h"
+#include "wireshark/item_label.h"
 #include "wireshark/registrar.h"
 
 int
@@ -35,10 +35,7 @@ kafka_restore_label(proto_item *item, int shown, int hf)
 
     if (shown == hf || !item || !PTREE_DATA(item)->visible || !PITEM_FINFO(item))
         return;
-    if (PITEM_FINFO(item)->rep)
-        g_strlcpy(label, PITEM_FINFO(item)->rep->representation, sizeof label);
-    else
-        kafka_fill_label(PITEM_FINFO(item), label);
+    kafka_get_label(item, label);
 
     const char *name = proto_registrar_get_nth((unsigned)shown)->name, *value = label + strlen(name);
     if (!g_str_has_prefix(label, name))

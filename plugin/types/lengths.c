@@ -7,6 +7,7 @@
 #include "lengths.h"
 
 #include "fields.h"
+#include "wire_view.h"
 
 bool
 kafka_peek_varint(kafka_reader *r, proto_tree *tree, int hf, unsigned bits, uint64_t *value, uint32_t *length)
@@ -57,13 +58,31 @@ kafka_peek_other_length(kafka_reader *r, proto_tree *tree, int hf, length_kind k
     return true;
 }
 
+static void
+show_length(kafka_reader *r, proto_tree *tree, int hf, length_kind kind, uint32_t start, uint32_t prefix,
+            int32_t length)
+{
+    if (!proto_field_is_referenced(tree, hf))
+        return;
+
+    proto_item *item = kind == LENGTH_COMPACT
+                           ? proto_tree_add_uint(tree, hf, r->tvb, (int)start, (int)prefix, (uint32_t)(length + 1))
+                           : proto_tree_add_int(tree, hf, r->tvb, (int)start, (int)prefix, length);
+    if (G_UNLIKELY(kafka_current_wire_view))
+        kafka_name_wire_type(item, kafka_wire_type_of_length(kind));
+}
+
 void
 kafka_show_length(kafka_reader *r, proto_tree *tree, length_kind kind, uint32_t start, uint32_t prefix, int32_t length)
 {
-    if (!proto_field_is_referenced(tree, kind == LENGTH_COMPACT ? hf_kafka_compact_length : hf_kafka_length))
-        return;
-    if (kind == LENGTH_COMPACT)
-        proto_tree_add_uint(tree, hf_kafka_compact_length, r->tvb, (int)start, (int)prefix, (uint32_t)(length + 1));
-    else
-        proto_tree_add_int(tree, hf_kafka_length, r->tvb, (int)start, (int)prefix, length);
+    show_length(r, tree, kind == LENGTH_COMPACT ? hf_kafka_compact_length : hf_kafka_length, kind, start, prefix,
+                length);
+}
+
+void
+kafka_show_string_length(kafka_reader *r, proto_tree *tree, length_kind kind, uint32_t start, uint32_t prefix,
+                         int32_t length)
+{
+    show_length(r, tree, kind == LENGTH_COMPACT ? hf_kafka_compact_string_length : hf_kafka_string_length, kind, start,
+                prefix, length);
 }

@@ -16,6 +16,10 @@ typedef enum { LENGTH_INT16, LENGTH_INT32, LENGTH_VARINT, LENGTH_COMPACT } lengt
 void kafka_show_length(kafka_reader *r, proto_tree *tree, length_kind kind, uint32_t start, uint32_t prefix,
                        int32_t length);
 
+/** Shows the length before a string or a byte array in the same way. */
+void kafka_show_string_length(kafka_reader *r, proto_tree *tree, length_kind kind, uint32_t start, uint32_t prefix,
+                              int32_t length);
+
 /* What follows takes nothing yet: it looks at what is at r->offset. False after a failure. */
 
 /**

@@ -10,6 +10,7 @@
 #include "labels.h"
 #include "lengths.h"
 #include "summary.h"
+#include "wire_view.h"
 
 static inline bool
 is_shown(proto_tree *tree, int hf)
@@ -183,13 +184,24 @@ kafka_uuid(kafka_reader *r, proto_tree *tree, int hf, kafka_role role)
     kafka_field_read(r, tree, role, &(kafka_value){ start, 16, 0, item, hf });
 }
 
+/* `before` was the last item of the tree before the number was added. */
+static inline void
+name_varint(const proto_tree *tree, const proto_item *before, const char *type)
+{
+    if (G_UNLIKELY(kafka_current_wire_view) && tree)
+        kafka_name_wire_type(before ? before->next : tree->first_child, type);
+}
+
 void
 kafka_varint(kafka_reader *r, proto_tree *tree, int hf, kafka_role role)
 {
     uint32_t number, length;
+    const proto_item *before = tree ? tree->last_child : NULL;
 
-    if (peek_uvarint(r, tree, hf, &number, &length))
-        signed_integer(r, tree, hf, role, length, zigzag(number));
+    if (!peek_uvarint(r, tree, hf, &number, &length))
+        return;
+    signed_integer(r, tree, hf, role, length, zigzag(number));
+    name_varint(tree, before, "varint");
 }
 
 void
@@ -197,9 +209,12 @@ kafka_varlong(kafka_reader *r, proto_tree *tree, int hf, kafka_role role)
 {
     uint64_t number;
     uint32_t length;
+    const proto_item *before = tree ? tree->last_child : NULL;
 
-    if (kafka_peek_varint(r, tree, hf, 64, &number, &length))
-        long_integer(r, tree, hf, role, length, zigzag_long(number));
+    if (!kafka_peek_varint(r, tree, hf, 64, &number, &length))
+        return;
+    long_integer(r, tree, hf, role, length, zigzag_long(number));
+    name_varint(tree, before, "varlong");
 }
 
 /* ------------------------------------------------------------------------------------------------------- bits */

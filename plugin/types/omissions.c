@@ -17,6 +17,15 @@ kafka_set_omissions(kafka_omissions omissions)
     return previous;
 }
 
+kafka_omissions
+kafka_copy_omissions(wmem_allocator_t *scope, const tvbuff_t *tvb)
+{
+    if (tvb != current.tvb || current.count == 0)
+        return (kafka_omissions){ 0 };
+    return (kafka_omissions){ tvb, wmem_memdup(scope, current.runs, current.count * sizeof *current.runs),
+                              current.count };
+}
+
 /* The number of runs that end at or before `offset`. */
 static unsigned
 runs_before(uint32_t offset, bool is_wire_offset)

@@ -34,6 +34,9 @@ typedef struct {
 /** Declares the omissions of the message that is read next. Returns the previous ones, which the caller restores. */
 kafka_omissions kafka_set_omissions(kafka_omissions omissions);
 
+/** A copy of the omissions of a tvb, in `scope`. */
+kafka_omissions kafka_copy_omissions(wmem_allocator_t *scope, const tvbuff_t *tvb);
+
 /** The wire offset of the byte at a kept offset. */
 uint32_t kafka_wire_offset(const tvbuff_t *tvb, uint32_t offset);
 

@@ -10,6 +10,7 @@
 #include "fields.h"
 #include "line.h"
 #include "references.h"
+#include "wire_view.h"
 #include "wireshark/item_label.h"
 
 static uint16_t all_roles[KAFKA_ROLE_COUNT];    /* the listeners of kafka_tell_roles() */
@@ -122,6 +123,8 @@ kafka_read_message(kafka_reader *r, proto_tree *tree, const kafka_message *messa
         kafka_begin_line(&label, kafka_name_of(*message->hf));
         kafka_append_number(&label, " v", version);
         kafka_set_label(open.item, kafka_line_text(&label));
+        if (G_UNLIKELY(kafka_current_wire_view))
+            kafka_set_wire_type(open.item, (kafka_wire_type){ .form = KAFKA_WIRE_MESSAGE });
     }
     kafka_read_fields(r, open.tree, message);
     kafka_close_item(r, &open);

@@ -6,6 +6,7 @@
 
 #include "record_lengths.h"
 
+#include "wire_view.h"
 #include "wireshark/registrar.h"
 
 static int hf_key = -1;
@@ -34,8 +35,8 @@ static struct {
 } last_content;
 
 void
-kafka_show_part_length(const kafka_reader *r, proto_tree *tree, kafka_role role, uint32_t start, uint32_t prefix,
-                       int32_t length)
+kafka_show_part_length(const kafka_reader *r, proto_tree *tree, kafka_role role, length_kind kind, uint32_t start,
+                       uint32_t prefix, int32_t length)
 {
     int hf = role == KAFKA_RECORD_KEY          ? hf_key
              : role == KAFKA_RECORD_VALUE      ? hf_value
@@ -45,8 +46,12 @@ kafka_show_part_length(const kafka_reader *r, proto_tree *tree, kafka_role role,
     last_content.tvb = r->tvb;
     last_content.frame = r->pinfo->num;
     last_content.offset = start + prefix;
-    if (proto_field_is_referenced(tree, hf))
-        proto_tree_add_int(tree, hf, r->tvb, (int)start, (int)prefix, length);
+    if (!proto_field_is_referenced(tree, hf))
+        return;
+
+    proto_item *item = proto_tree_add_int(tree, hf, r->tvb, (int)start, (int)prefix, length);
+    if (kind == LENGTH_VARINT)
+        kafka_name_wire_type(item, "varint");
 }
 
 bool

@@ -7,7 +7,7 @@
 #ifndef KAFKA_TYPES_RECORD_LENGTHS_H
 #define KAFKA_TYPES_RECORD_LENGTHS_H
 
-#include "reader.h"
+#include "lengths.h"
 
 /* The item of such a part covers only its content, so that Show Packet Bytes and Export Packet Bytes give just that. */
 
@@ -19,8 +19,8 @@ kafka_is_record_part(kafka_role role)
 }
 
 /** Shows the length of the part with this role, which has `prefix` bytes from `start`. */
-void kafka_show_part_length(const kafka_reader *r, proto_tree *tree, kafka_role role, uint32_t start, uint32_t prefix,
-                            int32_t length);
+void kafka_show_part_length(const kafka_reader *r, proto_tree *tree, kafka_role role, length_kind kind, uint32_t start,
+                            uint32_t prefix, int32_t length);
 
 /** Is this the content whose length was shown last? */
 bool kafka_has_length_item(const kafka_reader *r, const kafka_value *value);

@@ -6,11 +6,14 @@
 
 #include "strings.h"
 
+#include "fields.h"
 #include "filter_names.h"
 #include "lengths.h"
 #include "record_lengths.h"
 #include "summary.h"
 #include "text.h"
+
+kafka_pref_bool kafka_has_string_lengths;
 
 static proto_item *
 show_string(kafka_reader *r, proto_tree *tree, int hf, uint32_t start, uint32_t prefix, int32_t length)
@@ -59,6 +62,18 @@ pass_over(kafka_reader *r, const proto_tree *tree, kafka_role role, length_kind 
     return true;
 }
 
+/* `prefix` is 0 if the length is in front of the item, which then covers only the content. */
+static G_GNUC_NO_INLINE void
+show_encoding(kafka_reader *r, proto_item *item, bool nullable, length_kind kind, uint32_t start, uint32_t prefix,
+              int32_t length)
+{
+    if (prefix > 0)
+        kafka_show_string_length(r, proto_item_add_subtree(item, ett_kafka_string), kind, start, prefix, length);
+    if (kafka_current_wire_view)
+        kafka_set_wire_type(item, (kafka_wire_type){ .form = KAFKA_WIRE_STRING, .length = length,
+                                                     .has_prefix = prefix > 0, .is_nullable = nullable, .kind = kind });
+}
+
 static inline void
 content(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullable, length_kind kind,
         kafka_expert failure, show_content show)
@@ -75,7 +90,7 @@ content(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullabl
     proto_item *item = tree;
     if (tree) {
         if (kafka_is_record_part(role) && length != NULL_LENGTH) {
-            kafka_show_part_length(r, tree, role, start, prefix, length);
+            kafka_show_part_length(r, tree, role, kind, start, prefix, length);
             start += prefix;
             prefix = 0;
         }
@@ -84,6 +99,8 @@ content(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullabl
         if (proto_field_is_referenced(tree, shown))
             item = show(r, tree, shown, start, prefix, length);
         kafka_restore_label(item, shown, hf);
+        if (G_UNLIKELY(kafka_shows_string_lengths()))
+            show_encoding(r, item, nullable, kind, start, prefix, length);
     }
     if (G_UNLIKELY(length == NULL_LENGTH))
         kafka_check_null(r, item, hf, nullable);

@@ -8,6 +8,17 @@
 #define KAFKA_TYPES_STRINGS_H
 
 #include "reader.h"
+#include "wire_view.h"
+
+/** The preference kafka.show_string_bytes_lengths. */
+extern kafka_pref_bool kafka_has_string_lengths;
+
+/** Do the lengths of strings and byte arrays have items of their own? */
+static inline bool
+kafka_shows_string_lengths(void)
+{
+    return kafka_has_string_lengths || kafka_current_wire_view;
+}
 
 /* With a length before them; compact if the version is flexible. The item covers the length and the content. */
 void kafka_string(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);

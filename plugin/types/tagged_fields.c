@@ -6,16 +6,70 @@
 
 #include "tagged_fields.h"
 
+#include <wsutil/utf8_entities.h>
+
 #include "aliases.h"
 #include "arrays.h"
+#include "compact_tree.h"
 #include "fields.h"
 #include "json_writer.h"
 #include "lengths.h"
+#include "text.h"
+#include "wireshark/item_label.h"
 
-#define MAX_CREDIBLE_TAGS 32 /* of a struct; a guess reads the header once for each API and version */
+#define MAX_CREDIBLE_TAGS 32  /* of a struct; a guess reads the header once for each API and version */
+#define LONGEST_LABEL     120 /* bytes of the label of a tagged field, and of the list of their names */
 
+/* The tagged fields of a struct, while they are read. */
+typedef struct {
+    kafka_dissect_tagged dissect;
+    int64_t previous_tag;
+    proto_tree *struct_tree; /* in the compact tree, known fields are shown here, like any other; otherwise NULL */
+    kafka_line names;        /* only for a visible tree */
+} tagged_fields;
+
+static const char *
+within_limit(kafka_line *line)
+{
+    if (line->length > LONGEST_LABEL) {
+        line->length = kafka_length_within(kafka_line_text(line), LONGEST_LABEL);
+        kafka_append(line, UTF8_HORIZONTAL_ELLIPSIS);
+    }
+    return kafka_line_text(line);
+}
+
+/* Labels a tagged field as "Tag 0, ClusterId: value", and adds its name to the list. `content` is NULL if unknown. */
 static void
-tagged_field(kafka_reader *r, proto_tree *tree, kafka_dissect_tagged tagged, int64_t *previous)
+label_field(tagged_fields *all, proto_item *field, uint32_t tag, uint32_t size, const proto_item *content)
+{
+    char shown[ITEM_LABEL_LENGTH];
+    kafka_line label;
+
+    label.length = 0;
+    kafka_append_number(&label, "Tag ", tag);
+    kafka_append(&all->names, all->names.length > 0 ? ", " : "");
+    if (content) {
+        const char *value;
+        kafka_get_label(content, shown);
+        const char *name = kafka_split_label(shown, false, &value);
+        kafka_append(&all->names, name);
+        kafka_append(&label, ", ");
+        kafka_append(&label, name);
+        if (value && !kafka_current_wire_view) {
+            kafka_append(&label, ": ");
+            kafka_append(&label, value);
+        }
+    } else {
+        kafka_append_number(&all->names, "unknown tag ", tag);
+        kafka_append_number(&label, ", unknown: ", size);
+        kafka_append(&label, size == 1 ? " byte" : " bytes");
+    }
+    kafka_set_label(field, within_limit(&label));
+}
+
+/* `tree` is the item of the tagged field, if the tree is visible. */
+static void
+tagged_field(kafka_reader *r, proto_tree *tree, tagged_fields *all)
 {
     uint32_t tag, size, tag_length, size_length, start = r->offset, end = r->end;
     proto_item *item = NULL;
@@ -26,9 +80,10 @@ tagged_field(kafka_reader *r, proto_tree *tree, kafka_dissect_tagged tagged, int
         item =
             proto_tree_add_uint64_format_value(tree, hf_kafka_tag, r->tvb, (int)start, (int)tag_length, tag, "%u", tag);
     r->offset += tag_length;
-    if (tag <= *previous)
-        COMPLAIN(r, item, KAFKA_BAD_TAGGED_FIELD, "Tag %u after tag %" PRId64 ": tags must ascend", tag, *previous);
-    *previous = tag;
+    if (tag <= all->previous_tag)
+        COMPLAIN(r, item, KAFKA_BAD_TAGGED_FIELD, "Tag %u after tag %" PRId64 ": tags must ascend", tag,
+                 all->previous_tag);
+    all->previous_tag = tag;
 
     if (!peek_uvarint(r, tree, hf_kafka_tag_size, &size, &size_length))
         return;
@@ -42,15 +97,21 @@ tagged_field(kafka_reader *r, proto_tree *tree, kafka_dissect_tagged tagged, int
     r->offset += size_length;
 
     r->end = r->offset + size;
-    bool known = tagged && tagged(r, tree, tag);
+    proto_tree *content_tree = tree && all->struct_tree ? all->struct_tree : tree;
+    const proto_item *before = is_visible(tree) ? content_tree->last_child : NULL;
+    bool known = all->dissect && all->dissect(r, content_tree, tag);
     if (!known)
         r->unknown_tag_end = r->end;
     if (r->failure != KAFKA_FINE)
         return;
+    if (before)
+        label_field(all, tree, tag, size, known ? before->next : NULL);
     if (!known && kafka_json_of(r))
         kafka_write_json_tag(r->json, r, tag);
     if (known && left(r) > 0)
         COMPLAIN(r, item, KAFKA_BAD_TAGGED_FIELD, "%u of %u bytes of tagged field %u not decoded", left(r), size, tag);
+    if (known && content_tree != tree && !item->first_child) /* nothing is wrong with its framing */
+        proto_item_set_hidden(tree);
     if (left(r) > 0) {
         start = r->offset;
         take(r, left(r));
@@ -63,12 +124,39 @@ tagged_field(kafka_reader *r, proto_tree *tree, kafka_dissect_tagged tagged, int
     r->end = end;
 }
 
+static G_GNUC_NO_INLINE void
+read_all(kafka_reader *r, proto_tree *struct_tree, open_item *open, kafka_dissect_tagged dissect, uint32_t count)
+{
+    tagged_fields all;
+
+    all.dissect = dissect;
+    all.previous_tag = -1;
+    all.struct_tree = kafka_is_compact(struct_tree) ? struct_tree : NULL;
+    all.names.length = 0;
+    for (uint32_t i = 0; i < count && r->failure == KAFKA_FINE; i++) {
+        open_item field = { .tree = kafka_tree_of_element(r, open) };
+        if (field.tree && proto_field_is_referenced(field.tree, hf_kafka_tagged_field))
+            field = kafka_open_struct(r, field.tree, hf_kafka_tagged_field, ett_kafka_tagged_field);
+        tagged_field(r, field.tree, &all);
+        kafka_close_item(r, &field);
+    }
+    kafka_close_item(r, open);
+    if (all.names.length > 0) {
+        kafka_line label;
+        kafka_begin_line(&label, kafka_name_of(hf_kafka_tagged_fields));
+        kafka_append_number(&label, ": ", count);
+        kafka_append(&label, " (");
+        kafka_append(&label, within_limit(&all.names));
+        kafka_append(&label, ")");
+        kafka_set_label(open->item, kafka_line_text(&label));
+    }
+}
+
 void
 kafka_read_tagged_fields(kafka_reader *r, proto_tree *tree, kafka_dissect_tagged tagged)
 {
     uint32_t count, prefix;
     open_item open = { .start = r->offset, .tree = tree };
-    int64_t previous = -1;
 
     if (!peek_uvarint(r, tree, hf_kafka_tagged_fields, &count, &prefix))
         return;
@@ -89,14 +177,6 @@ kafka_read_tagged_fields(kafka_reader *r, proto_tree *tree, kafka_dissect_tagged
         if (count > 0)
             proto_tree_add_uint(open.tree, hf_kafka_tagged_fields_count, r->tvb, (int)open.start, (int)prefix, count);
     }
-    for (uint32_t i = 0; i < count && r->failure == KAFKA_FINE; i++) {
-        open_item field = { .start = r->offset, .tree = kafka_tree_of_element(r, &open) };
-        if (is_visible(field.tree))
-            field.tree = proto_tree_add_subtree_format(field.tree, r->tvb, (int)r->offset, 0, ett_kafka_tagged_field,
-                                                       &field.item, "tagged_field[%u]", i);
-        tagged_field(r, field.tree, tagged, &previous);
-        kafka_close_item(r, &field);
-    }
     if (count > 0)
-        kafka_close_item(r, &open);
+        read_all(r, tree, &open, tagged, count);
 }

@@ -1,5 +1,5 @@
 /* item_label.h
- * Gives an item a label that is already written
+ * Sets and reads the labels of items
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -31,6 +31,36 @@ kafka_set_label(proto_item *item, const char *text)
     }
 #endif
     proto_item_set_text(item, "%s", text);
+}
+
+/** Copies the label of an item of a visible tree. `label` has room for ITEM_LABEL_LENGTH bytes. */
+static inline void
+kafka_get_label(const proto_item *item, char *label)
+{
+    if (PITEM_FINFO(item)->rep)
+        g_strlcpy(label, PITEM_FINFO(item)->rep->representation, ITEM_LABEL_LENGTH);
+    else
+        kafka_fill_label(PITEM_FINFO(item), label);
+}
+
+/**
+ * Splits a label of the form "NAME: VALUE" in place. Returns the name, without the pattern of a field of bits and
+ * without Wireshark's mark of a truncated label. `value` becomes NULL if there is none.
+ */
+static inline const char *
+kafka_split_label(char *label, bool has_bits, const char **value)
+{
+    char *pattern = has_bits ? strstr(label, " = ") : NULL, *name = pattern ? pattern + strlen(" = ") : label;
+    char *colon = strstr(name, ": ");
+
+    *value = colon ? colon + strlen(": ") : NULL;
+    if (colon)
+        *colon = '\0';
+    if (*name == ' ' && strchr(name, ']')) /* the mark is in front of a label that was set as a whole */
+        name = strchr(name, ']') + 1;
+    if (strstr(name, " ["))
+        *strstr(name, " [") = '\0';
+    return name;
 }
 
 #endif

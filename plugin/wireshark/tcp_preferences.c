@@ -6,18 +6,14 @@
 
 #include "tcp_preferences.h"
 
-#include <epan/prefs.h>
-
-#include <epan/prefs-int.h>
+#include "preferences.h"
 
 kafka_tcp_settings kafka_tcp_preferences;
 
 static bool
 is_on(const char *name)
 {
-    pref_t *preference = prefs_find_preference(prefs_find_module("tcp"), name);
-
-    return preference && prefs_get_bool_value(preference, pref_current);
+    return kafka_preference_is_on("tcp", name);
 }
 
 void

@@ -1,0 +1,185 @@
+/* wire_lines.c
+ * tshark -z kafka,wire: a JSON line for each message, with its bytes and a row for each of its items
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "statistics.h"
+
+#include <stdio.h>
+
+#include <epan/expert.h>
+#include <epan/stat_tap_ui.h>
+#include <epan/tap.h>
+#include <wsutil/strtoi.h>
+#include <wsutil/to_str.h>
+
+#include "cells.h"
+#include "conversation/apis.h"
+#include "message_lines.h"
+#include "types/json_line.h"
+#include "types/wire_rows.h"
+
+#define NAME   "kafka,wire"
+#define FRAMES ",frames="
+
+typedef struct {
+    uint32_t first, last;
+} frame_range;
+
+/* Prints and frees a part of a line, so that the rows of a large message are never all in memory. */
+static void
+print_part(wmem_strbuf_t *json)
+{
+    char *text = kafka_finish_json(NULL, json);
+
+    fputs(text, stdout);
+    wmem_free(NULL, text);
+}
+
+static void
+print_run(const kafka_wire_view *view, uint32_t start, uint32_t end, bool is_first)
+{
+    char hex[2 * 1024];
+
+    printf("%s{\"offset\":%u,\"hex\":\"", is_first ? "" : ",", kafka_wire_offset(view->tvb, start));
+    for (uint32_t length; start < end; start += length) {
+        length = MIN(end - start, (uint32_t)sizeof hex / 2);
+        bytes_to_hexstr(hex, tvb_get_ptr(view->tvb, (int)start, (int)length), length);
+        fwrite(hex, 2, length, stdout);
+    }
+    fputs("\"}", stdout);
+}
+
+static void
+print_bytes(const kafka_wire_view *view)
+{
+    kafka_omissions outer = kafka_set_omissions(view->omissions);
+    uint32_t start = 0, captured = tvb_captured_length(view->tvb);
+
+    printf(",\"size\":%u,\"bytes\":[", kafka_wire_offset(view->tvb, tvb_reported_length(view->tvb)));
+    for (unsigned i = 0; i <= view->omissions.count; i++) {
+        uint32_t end = i < view->omissions.count ? MIN(view->omissions.runs[i].offset, captured) : captured;
+        if (start < end)
+            print_run(view, start, end, start == 0);
+        start = end;
+    }
+    putchar(']');
+    kafka_set_omissions(outer);
+}
+
+static void
+add_field(wmem_strbuf_t *json, const kafka_wire_row *row)
+{
+    const header_field_info *field = PITEM_FINFO(row->item)->hfinfo;
+
+    kafka_add_json_text(json, "name", row->name);
+    kafka_add_json_text_if_any(json, "type", row->type);
+    kafka_add_json_text_if_any(json, "value", row->value);
+    kafka_add_json_text_if_any(json, "summary", row->summary);
+    if (field->id == hf_text_only)
+        return;
+    kafka_add_json_text(json, "field", field->abbrev);
+    kafka_add_json_text_if_any(json, "description", field->blurb);
+}
+
+typedef struct {
+    bool has_rows;
+    bool is_skipping; /* the current child of the message says something about the exchange, not about its bytes */
+} row_list;
+
+static void
+print_row(const kafka_wire_row *row, void *data)
+{
+    row_list *list = (row_list *)data;
+
+    if (row->depth == 1)
+        list->is_skipping = row->is_computed && !row->severity;
+    if (list->is_skipping || row->is_repeated)
+        return;
+
+    wmem_strbuf_t *json = wmem_strbuf_new(NULL, list->has_rows ? ",{" : "{");
+    list->has_rows = true;
+    kafka_add_json_number(json, "depth", row->depth);
+    kafka_add_json_text(json, "label", row->label);
+    if (row->severity)
+        kafka_add_json_text(json, "severity", kafka_severity_name(row->severity));
+    else
+        add_field(json, row);
+    if (row->is_malformed)
+        kafka_add_json_flag(json, "malformed", true);
+    kafka_add_json_text(json, "part", row->part);
+    if (row->is_computed) {
+        kafka_add_json_flag(json, "computed", true);
+    } else {
+        kafka_add_json_number(json, "offset", row->offset);
+        kafka_add_json_number(json, "size", row->size);
+    }
+    if (row->is_decompressed)
+        kafka_add_json_flag(json, "decompressed", true);
+    wmem_strbuf_append_c(json, '}');
+    print_part(json);
+}
+
+static void
+print_title(const kafka_message_summary *message)
+{
+    const kafka_api *api = message->api;
+    const kafka_message *body = !api ? NULL : message->is_request ? api->request : api->response;
+    bool has_header = body && !message->is_legacy;
+    wmem_strbuf_t *json = wmem_strbuf_new(NULL, ",\"title\":");
+
+    kafka_append_json_string(json, body ? body->name : message->is_request ? "Request" : "Response");
+    kafka_add_json_number_or_null(json, "header_version",
+                                  has_header ? kafka_header_of(body, message->exchange->api_version) : 0, has_header);
+    print_part(json);
+}
+
+static tap_packet_status
+print_messages(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
+{
+    const frame_range *frames = (const frame_range *)data;
+
+    if (pinfo->num < frames->first || pinfo->num > frames->last)
+        return TAP_PACKET_DONT_REDRAW;
+    for (const kafka_message_json *message = tapped; message && message->wire_view; message = message->next) {
+        kafka_begin_message_line(pinfo, message);
+        print_title(&message->summary);
+        print_bytes(message->wire_view);
+        fputs(",\"rows\":[", stdout);
+        kafka_read_wire_rows(message->wire_view, print_row, &(row_list){ 0 });
+        puts("]}");
+    }
+    fflush(stdout); /* tshark -l does not flush with -q */
+    return TAP_PACKET_DONT_REDRAW;
+}
+
+static kafka_statistic_result
+start(const char *argument, void *data _U_)
+{
+    frame_range *frames = wmem_new(wmem_epan_scope(), frame_range);
+    const char *rest = argument + strlen(NAME);
+
+    *frames = (frame_range){ 1, UINT32_MAX };
+    if (g_str_has_prefix(rest, FRAMES) &&
+        !(ws_strtou32(rest + strlen(FRAMES), &rest, &frames->first) && *rest == '-' &&
+          ws_strtou32(rest + 1, &rest, &frames->last) && frames->first <= frames->last && frames->first > 0))
+        kafka_refuse_statistic(argument, "the frames are not of the form FIRST-LAST");
+    if (*rest != '\0' && *rest != ',')
+        kafka_refuse_statistic(argument, "the form is " NAME "[,frames=FIRST-LAST][,FILTER]");
+
+    GString *error = register_tap_listener(KAFKA_JSON_TAP, frames, *rest ? rest + 1 : NULL, TL_REQUIRES_PROTO_TREE,
+                                           NULL, print_messages, NULL, NULL);
+    if (error)
+        kafka_refuse_statistic(argument, error->str);
+    kafka_request_wire_views(frames->first, frames->last);
+    return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
+}
+
+void
+kafka_register_wire_lines(void)
+{
+    static stat_tap_ui wire = { REGISTER_STAT_GROUP_GENERIC, NULL, NAME, start, 0, NULL };
+
+    register_stat_tap_ui(&wire, NULL);
+}

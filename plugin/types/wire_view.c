@@ -1,0 +1,105 @@
+/* wire_view.c
+ * Records the wire types of a message's items while it is dissected
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "wire_view.h"
+
+#include "fields.h"
+#include "wireshark/item_limit.h"
+
+kafka_pref_bool kafka_has_wire_tree;
+kafka_wire_view *kafka_current_wire_view;
+
+static uint32_t first_requested = UINT32_MAX, last_requested;
+
+void
+kafka_request_wire_views(uint32_t first_frame, uint32_t last_frame)
+{
+    first_requested = MIN(first_requested, first_frame);
+    last_requested = MAX(last_requested, last_frame);
+}
+
+void
+kafka_begin_wire_view(tvbuff_t *tvb, const packet_info *pinfo, proto_tree *tree)
+{
+    bool is_requested = pinfo->num >= first_requested && pinfo->num <= last_requested;
+
+    kafka_current_wire_view = NULL;
+    if (!tree || !(is_requested || (kafka_has_wire_tree && is_visible(tree))) || kafka_tree_is_full(tree))
+        return;
+
+    kafka_wire_view *view = wmem_new(pinfo->pool, kafka_wire_view);
+    *view = (kafka_wire_view){ .tvb = tvb,
+                               .omissions = kafka_copy_omissions(pinfo->pool, tvb),
+                               .types = wmem_map_new(pinfo->pool, g_direct_hash, g_direct_equal),
+                               .frame_tree = tree,
+                               .was_visible = is_visible(tree) };
+    proto_tree_set_visible(tree, true);
+    kafka_current_wire_view = view;
+}
+
+bool
+kafka_end_wire_view(proto_tree *tree)
+{
+    kafka_wire_view *view = kafka_current_wire_view;
+
+    kafka_current_wire_view = NULL;
+    view->tree = tree;
+    proto_tree_set_visible(view->frame_tree, view->was_visible);
+    return last_requested == 0; /* a listener needs the ordinary labels */
+}
+
+void
+kafka_set_wire_type(const proto_item *item, kafka_wire_type type)
+{
+    kafka_wire_view *view = kafka_current_wire_view;
+
+    if (item && PTREE_DATA(item) == PTREE_DATA(view->frame_tree)) /* the items of a private tree end earlier */
+        wmem_map_insert(view->types, item, wmem_memdup(PNODE_POOL(item), &type, sizeof type));
+}
+
+const char *
+kafka_wire_type_of_field(int hf)
+{
+    if (hf == hf_kafka_tagged_fields || hf == hf_kafka_tagged_fields_count || hf == hf_kafka_tag ||
+        hf == hf_kafka_tag_size)
+        return "uvarint";
+    switch (proto_registrar_get_ftype(hf)) {
+    case FT_BOOLEAN:
+        return "bool";
+    case FT_INT8:
+        return "int8";
+    case FT_INT16:
+        return "int16";
+    case FT_UINT16:
+        return "uint16";
+    case FT_INT32:
+        return "int32";
+    case FT_UINT32:
+        return "uint32";
+    case FT_INT64:
+        return "int64";
+    case FT_DOUBLE:
+        return "float64";
+    case FT_GUID:
+        return "uuid";
+    case FT_STRING:
+        return "string";
+    case FT_BYTES:
+        return "bytes";
+    default:
+        return NULL;
+    }
+}
+
+const char *
+kafka_wire_type_of_length(length_kind kind)
+{
+    static const char *const names[] = {
+        [LENGTH_INT16] = "int16", [LENGTH_INT32] = "int32", [LENGTH_VARINT] = "varint", [LENGTH_COMPACT] = "uvarint"
+    };
+
+    return names[kind];
+}
