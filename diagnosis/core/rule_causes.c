@@ -18,20 +18,33 @@ kafka_cause kafka_protocol_violation = {
     .expert_group = PI_PROTOCOL,
 };
 
+static const char *const remedies[] = {
+    [KAFKA_SENDER] = "The fault is in the sender's library. Upgrade the sender, or report this to its authors.",
+    [KAFKA_APPLICATION] = "The application chooses this, not its library: correct its code or its configuration.",
+    [KAFKA_PRODUCER] = "A broker passes these bytes on as they were written. Upgrade the library of the producer that "
+                       "wrote the batch, or report this to its authors. The stored batch stays as it is.",
+    [KAFKA_DISK] = "The batch was damaged on the broker's disk or on the way, unless the broker is not Apache Kafka "
+                   "and encodes it wrongly. Check the segment with kafkashark log. If it is damaged, check the disk, "
+                   "and make another replica the leader; if not, check the proxies and the network.",
+};
+
 /* The cause has a form for each rule, so that a violation explains only what it can have caused. */
 kafka_cause *
-kafka_cause_of_rule(kafka_rule_id id)
+kafka_cause_of_rule(kafka_rule_id id, bool is_request)
 {
-    static kafka_cause forms[KAFKA_RULES];
+    static kafka_cause forms[KAFKA_RULES][2];
     const kafka_rule *rule = &kafka_rules[id];
-    kafka_cause *form = &forms[id];
+    kafka_cause *form = &forms[id][is_request];
 
     if (form->name)
         return form;
     *form = kafka_protocol_violation;
-    form->advice = wmem_strconcat(wmem_epan_scope(), rule->text, " ", kafka_protocol_violation.advice, NULL);
+    form->advice = wmem_strconcat(wmem_epan_scope(), rule->text, " ",
+                                  remedies[is_request ? rule->of_request : rule->of_response], NULL);
     if (id == KAFKA_RULE_LOGIN) { /* only the close shows it, which sasl_missing explains */
         form->placement = KAFKA_ON_FRAME;
+    } else if (id == KAFKA_RULE_DAMAGE) {
+        form->severity = KAFKA_ERROR;
     } else if (rule->reaction == KAFKA_TOLERATES) {
         form->severity = KAFKA_NOTE;
         form->advice = rule->text;

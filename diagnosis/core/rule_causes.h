@@ -13,7 +13,7 @@
 /** Only for registration. */
 extern kafka_cause kafka_protocol_violation;
 
-/** The form of the cause protocol_violation for a rule. */
-kafka_cause *kafka_cause_of_rule(kafka_rule_id id);
+/** The form of the cause protocol_violation for a rule that a request or a response breaks. */
+kafka_cause *kafka_cause_of_rule(kafka_rule_id id, bool is_request);
 
 #endif

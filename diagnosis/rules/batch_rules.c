@@ -20,6 +20,8 @@
 #define FIRST_WITH_BATCHES 3 /* versions of Produce */
 #define FIRST_WITH_ZSTD    7
 #define RECORDS_OFFSET     (KAFKA_BATCH_OVERHEAD + KAFKA_BATCH_MIN_LENGTH)
+#define LZ4_FLAGS_OFFSET   4
+#define LZ4_IS_INDEPENDENT 0x20
 #define MAX_SAMPLE         ((size_t)4 << 20) /* decompressed bytes of a message, if there is a budget */
 
 typedef struct {
@@ -40,7 +42,8 @@ typedef struct {
 
 /* ---------------------------------------------------------------------------------------------------------- records */
 
-static void
+/* False if a fetched batch is damaged: then nobody is to blame for its content. */
+static bool
 check_crc(check *c)
 {
     bool is_batch = c->batch.magic == KAFKA_BATCH_FORMAT;
@@ -50,12 +53,15 @@ check_crc(check *c)
     uint32_t right = is_batch ? kafka_crc32c(covered, length) : crc32_ccitt(covered, length);
 
     if (stored == right)
-        return;
-    if (stored == (is_batch ? crc32_ccitt(covered, length) : kafka_crc32c(covered, length)))
+        return true;
+    if (stored == (is_batch ? crc32_ccitt(covered, length) : kafka_crc32c(covered, length))) {
         VIOLATION(c, KAFKA_RULE_CRC, at, "the CRC is a %s",
                   is_batch ? "CRC-32 instead of a CRC-32C" : "CRC-32C instead of a CRC-32");
-    else
-        VIOLATION(c, KAFKA_RULE_CRC, at, "the CRC is 0x%08x instead of 0x%08x", stored, right);
+        return true;
+    }
+    VIOLATION(c, c->m->is_request ? KAFKA_RULE_CRC : KAFKA_RULE_DAMAGE, at, "the CRC is 0x%08x instead of 0x%08x",
+              stored, right);
+    return c->m->is_request;
 }
 
 static void
@@ -119,6 +125,23 @@ check_records(check *c, const uint8_t *records, uint32_t length)
     tvb_free(tvb);
 }
 
+/* Kafka reads only the first frame, which is whole. */
+static void
+check_lz4(check *c, const uint8_t *data, uint32_t length, const kafka_decompressed *made, kafka_codec_result result)
+{
+    if (!kafka_is_lz4_header(data, length))
+        VIOLATION(c, KAFKA_RULE_COMPRESSION, RECORDS_OFFSET, "the header of the %s frame has a wrong checksum", "LZ4");
+    if (!(data[LZ4_FLAGS_OFFSET] & LZ4_IS_INDEPENDENT))
+        VIOLATION(c, KAFKA_RULE_LZ4_FRAME, RECORDS_OFFSET + LZ4_FLAGS_OFFSET, "the %s frame has linked blocks", "LZ4");
+    if (made->length > made->first_frame) {
+        VIOLATION(c, KAFKA_RULE_LZ4_FRAME, RECORDS_OFFSET, "the records continue in a second %s frame", "LZ4");
+        return;
+    }
+    if (result == KAFKA_CORRUPT)
+        VIOLATION(c, KAFKA_RULE_AFTER_LZ4, c->batch.length - 1, "other bytes follow the %s frame", "LZ4");
+    check_records(c, made->data, (uint32_t)made->length);
+}
+
 static void
 check_compressed_records(check *c, const uint8_t *data, uint32_t length)
 {
@@ -129,13 +152,13 @@ check_compressed_records(check *c, const uint8_t *data, uint32_t length)
 
     c->allowance -= made.length;
     c->cost += made.length;
-    if (result == KAFKA_DECOMPRESSED)
+    if (made.first_frame > 0)
+        check_lz4(c, data, length, &made, result);
+    else if (result == KAFKA_DECOMPRESSED)
         check_records(c, made.data, (uint32_t)made.length);
     else if (result == KAFKA_CORRUPT)
         VIOLATION(c, KAFKA_RULE_COMPRESSION, RECORDS_OFFSET, "the records are not valid %s data",
                   kafka_codec_name(c->batch.codec));
-    if (result == KAFKA_DECOMPRESSED && c->batch.codec == KAFKA_LZ4 && !kafka_is_lz4_header(data, length))
-        VIOLATION(c, KAFKA_RULE_COMPRESSION, RECORDS_OFFSET, "the header of the %s frame has a wrong checksum", "LZ4");
     c->is_partial |= result == KAFKA_TOO_LARGE;
     g_free(made.data);
 }
@@ -148,8 +171,8 @@ check_content(check *c, uint32_t kept)
         return;
     }
     c->cost += kept;
-    if (kafka_check_crc)
-        check_crc(c);
+    if (kafka_check_crc && !check_crc(c))
+        return;
     c->is_partial |= !kafka_check_crc;
     if (c->batch.magic != KAFKA_BATCH_FORMAT)
         return;
@@ -170,8 +193,8 @@ check_producer(check *c, bool is_transactional)
         VIOLATION(c, KAFKA_RULE_PRODUCER, KAFKA_BATCH_SEQUENCE_OFFSET,
                   "a batch with a producer ID has the baseSequence %d", c->batch.producer.sequence);
     else if (is_transactional && (id < 0 || !kafka_parties_of(c->m->exchange)->transactional_id))
-        VIOLATION(c, KAFKA_RULE_PRODUCER, KAFKA_BATCH_PRODUCER_OFFSET, "a transactional batch has no %s ID",
-                  id < 0 ? "producer" : "transactional");
+        VIOLATION(c, id < 0 ? KAFKA_RULE_TRANSACTION : KAFKA_RULE_PRODUCER, KAFKA_BATCH_PRODUCER_OFFSET,
+                  "a transactional batch has no %s ID", id < 0 ? "producer" : "transactional");
 }
 
 static void
@@ -238,7 +261,10 @@ check_rest(check *c, uint32_t offset, uint32_t end, bool has_batch)
     int32_t length = has_length ? (int32_t)pntoh32(r->data + offset + KAFKA_BATCH_LENGTH_OFFSET) : 0;
     bool is_too_short = has_length && length < KAFKA_BATCH_MIN_LENGTH &&
                         (length < KAFKA_MESSAGE_MIN_LENGTH || (uint32_t)length <= rest - KAFKA_BATCH_OVERHEAD);
-    if (is_too_short)
+    bool has_bad_magic = end - offset > KAFKA_MAGIC_OFFSET && r->data[offset + KAFKA_MAGIC_OFFSET] > KAFKA_BATCH_FORMAT;
+    if (c->m->is_request && has_batch && (is_too_short || has_bad_magic))
+        VIOLATION(c, KAFKA_RULE_AFTER_BATCH, 0, "%u bytes that are no batch follow the batch", rest);
+    else if (is_too_short)
         VIOLATION(c, KAFKA_RULE_BATCH_LENGTH, KAFKA_BATCH_LENGTH_OFFSET,
                   "a batch has the length %d, which is too small", length);
     else if (c->m->is_request && has_batch)

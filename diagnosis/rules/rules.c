@@ -11,6 +11,7 @@
 #include "conversation/apis.h"
 #include "conversation/topic_ids.h"
 #include "message/other_header.h"
+#include "summary/mistakes.h"
 #include "types/omissions.h"
 #include "violations.h"
 
@@ -127,17 +128,18 @@ check_version(kafka_dissection *m)
                         range.first, range.last);
 }
 
-static bool
-check_header_version(kafka_dissection *m, const kafka_message *body)
+static void
+report_mistake(kafka_dissection *m, const kafka_mistake *mistake)
 {
-    int16_t version = m->exchange->api_version;
-    uint32_t end;
-    int other = kafka_other_header(m, body, &end);
+    kafka_rule_id rule = KAFKA_RULE_SCHEMA;
 
-    if (other >= 0)
-        KAFKA_VIOLATION(m, KAFKA_RULE_HEADER_VERSION, NULL, end - 1, "%s v%d has header v%d instead of v%d", body->name,
-                        version, other, kafka_header_of(body, version));
-    return other >= 0;
+    if (mistake->kind == KAFKA_OTHER_HEADER)
+        rule = KAFKA_RULE_HEADER_VERSION;
+    else if (mistake->kind == KAFKA_PLAIN_COUNT)
+        rule = KAFKA_RULE_COMPACT_LENGTH;
+    else if (mistake->kind == KAFKA_ODD_REFUSAL && !mistake->has_failed)
+        rule = KAFKA_RULE_REFUSAL;
+    KAFKA_VIOLATION(m, rule, NULL, mistake->at, "%s", mistake->text);
 }
 
 static void
@@ -151,17 +153,19 @@ report_excess_size(kafka_dissection *m)
                     (uint32_t)message->size - excess, excess == KAFKA_SIZE_LENGTH ? ": it counts its own 4 bytes" : "");
 }
 
-/* "member id" is MemberId in the schema. */
-static const char *
-schema_name(wmem_allocator_t *pool, int hf)
+/* Nothing follows the header of a response, and the size is that of the header and of the size field. */
+static void
+check_size_of_header(kafka_dissection *m)
 {
-    char *name = wmem_strdup(pool, kafka_name_of(hf)), *end = name;
+    const kafka_message_summary *message = &m->builder.summary;
+    uint32_t sent = m->reader.captured - KAFKA_SIZE_LENGTH;
 
-    for (const char *label = kafka_name_of(hf), *at = label; *at; at++)
-        if (*at != ' ')
-            *end++ = at == label || at[-1] == ' ' ? g_ascii_toupper(*at) : *at;
-    *end = '\0';
-    return name;
+    if (!m->is_request && message->api && message->incomplete == KAFKA_INCOMPLETE_CLOSED &&
+        sent <= KAFKA_RESPONSE_FIXED + 1 && (uint32_t)message->size == m->reader.captured)
+        KAFKA_VIOLATION(m, KAFKA_RULE_SIZE, NULL, 0,
+                        "the size of the %s response is %d where %u bytes follow: it counts its own 4 bytes, and the "
+                        "body is missing",
+                        message->api->name, message->size, sent);
 }
 
 /* Returns whether the values of the message can be trusted. */
@@ -176,14 +180,16 @@ check_encoding(kafka_dissection *m, const kafka_message *body)
         return true;
     if (!m->is_request && !is_intact(kafka_connection_of(m->conversation))) /* it may answer another request */
         return false;
-    if (check_header_version(m, body))
+    if (m->builder.summary.mistake) {
+        report_mistake(m, m->builder.summary.mistake);
         return false;
+    }
     if (has_failed)
         KAFKA_VIOLATION(m, KAFKA_RULE_SCHEMA, NULL, r->failure_offset, "%s v%d cannot be decoded from byte %u on",
                         body->name, version, r->failure_offset);
     else if (r->null_hf)
         KAFKA_VIOLATION(m, KAFKA_RULE_NULL, NULL, r->null_end - 1, "%s is null in %s v%d",
-                        schema_name(r->pinfo->pool, r->null_hf), body->name, version);
+                        kafka_field_in_schema(r->pinfo->pool, r->null_hf), body->name, version);
     else
         KAFKA_VIOLATION(m, KAFKA_RULE_TRAILING_BYTES, NULL, r->offset, "%s v%d has %u byte%s after its last field",
                         body->name, version, left(r), left(r) == 1 ? "" : "s");
@@ -276,6 +282,8 @@ kafka_check_rules(kafka_dissection *m)
         remember_request(m);
     if (m->has_excess_size && has_request && is_intact(connection))
         report_excess_size(m);
+    else if (message->incomplete && has_request && is_intact(connection))
+        check_size_of_header(m);
     if (message->incomplete || r->captured < tvb_reported_length(r->tvb))
         return;
     if (!has_request) {

@@ -40,32 +40,49 @@ const kafka_rule kafka_rules[KAFKA_RULES] = {
                                     "(KIP-482), except that an ApiVersions response never has them in its header." },
     [KAFKA_RULE_SCHEMA] = { KAFKA_MISREADS, "",
                             "A message must match the schema of its API version. Kafka closes the connection at a "
-                            "request that it cannot parse." },
+                            "request that it cannot parse, but it accepts any negative length as null, and a wrong "
+                            "size of a tagged field that it knows." },
+    [KAFKA_RULE_COMPACT_LENGTH] = { KAFKA_CLOSES, "",
+                                    "In a flexible version, the count of an array and the length of a string or of "
+                                    "bytes are written as N + 1, because 0 means null (KIP-482). The receiver misreads "
+                                    "all that follows." },
+    /* ApiVersionsResponse.parse */
+    [KAFKA_RULE_REFUSAL] = { KAFKA_TOLERATES, "",
+                             "A broker should refuse a version of ApiVersions with a response of v0 (KIP-511). A client "
+                             "can read the error code of another one, but not the versions that it offers." },
     [KAFKA_RULE_NULL] = { KAFKA_CLOSES, "",
                           "Only a field that is nullable in this version may be null; send an empty value instead. "
                           "Kafka and the Java client cannot parse such a message." },
     [KAFKA_RULE_TRAILING_BYTES] = { KAFKA_TOLERATES, "",
                                     "Nothing should follow the last field of a message, or the batch of a partition. "
-                                    "Kafka and the Java client ignore such bytes." },
+                                    "Kafka and the Java client ignore these bytes." },
     /* ApiVersionsRequest.isValid, Topic.validate, ReplicaManager.isValidRequiredAcks */
     [KAFKA_RULE_SOFTWARE_NAME] = { KAFKA_REJECTS, "INVALID_REQUEST",
                                    "The name and version of the client's software must consist of ASCII letters, "
                                    "digits, '.' and '-', and begin and end with a letter or digit (KIP-511)." },
     [KAFKA_RULE_TOPIC_NAME] = { KAFKA_REJECTS, "INVALID_TOPIC_EXCEPTION UNKNOWN_TOPIC_OR_PARTITION missing_topic",
                                 "A topic name must consist of 1 to 249 ASCII letters, digits, '.', '_' and '-', and "
-                                "must not be \".\" or \"..\"." },
+                                "must not be \".\" or \"..\".",
+                                .of_request = KAFKA_APPLICATION },
     [KAFKA_RULE_INTERNAL_TOPIC] = { KAFKA_REJECTS, "INVALID_TOPIC_EXCEPTION",
-                                    "Only the coordinators may write to Kafka's internal topics." },
-    [KAFKA_RULE_ACKS] = { KAFKA_REJECTS, "INVALID_REQUIRED_ACKS", "Acks must be -1, 0 or 1." },
+                                    "Only the coordinators may write to Kafka's internal topics.",
+                                    .of_request = KAFKA_APPLICATION },
+    [KAFKA_RULE_ACKS] = { KAFKA_REJECTS, "INVALID_REQUIRED_ACKS", "Acks must be -1, 0 or 1.",
+                          .of_request = KAFKA_APPLICATION },
     /* ProduceRequest.validateRecords, ByteBufferLogInputStream */
     [KAFKA_RULE_ONE_BATCH] = { KAFKA_REJECTS, BAD_BATCH,
                                "From v3 on, a Produce request must have exactly one record batch for each partition." },
+    [KAFKA_RULE_AFTER_BATCH] = { KAFKA_REJECTS, BAD_BATCH,
+                                 "Nothing should follow the batch of a partition. Kafka reads such bytes as the header "
+                                 "of a second batch, and rejects the partition if its length or format is invalid." },
     [KAFKA_RULE_BATCH_LENGTH] = { KAFKA_REJECTS, BAD_BATCH,
                                   "The length of a batch must count the bytes after the length field, and a produced "
-                                  "batch must be complete." },
+                                  "batch must be complete.",
+                                  .of_response = KAFKA_DISK },
     [KAFKA_RULE_MAGIC] = { KAFKA_REJECTS, BAD_BATCH,
                            "From v3 on, a Produce request must use message format 2. In earlier versions, all "
-                           "messages of a partition must have the same format: 0, 1 or 2." },
+                           "messages of a partition must have the same format: 0, 1 or 2.",
+                           .of_response = KAFKA_DISK },
     /* UnifiedLog.analyzeAndValidateRecords, LogValidator, KafkaApis.handleProduceRequest */
     [KAFKA_RULE_BASE_OFFSET] = { KAFKA_REJECTS, BAD_BATCH,
                                  "The baseOffset of a produced batch must be 0, because the broker assigns offsets." },
@@ -73,30 +90,54 @@ const kafka_rule kafka_rules[KAFKA_RULES] = {
                                   "A produced batch must have at least one record, and its lastOffsetDelta must be "
                                   "the number of records minus 1." },
     [KAFKA_RULE_CONTROL] = { KAFKA_REJECTS, BAD_BATCH, "Only a broker may write a control batch." },
-    [KAFKA_RULE_TIMESTAMP_TYPE] = { KAFKA_TOLERATES, "",
-                                    "A produced batch should have the timestamp type CreateTime. Kafka replaces it "
-                                    "with the type that the topic is configured for." },
+    [KAFKA_RULE_TIMESTAMP_TYPE] = { KAFKA_REJECTS, "INVALID_TIMESTAMP",
+                                    "A produced batch must have the timestamp type CreateTime. Kafka rejects another "
+                                    "type if the topic has message.timestamp.type=LogAppendTime, and otherwise "
+                                    "accepts the batch and replaces its type." },
     [KAFKA_RULE_PRODUCER] = { KAFKA_REJECTS, BAD_BATCH " TRANSACTIONAL_ID_AUTHORIZATION_FAILED",
-                              "A batch with a producer ID needs a sequence number. A transactional batch also needs "
-                              "a producer ID, and a transactional ID in its request." },
+                              "A batch with a producer ID needs a sequence number. A transactional batch needs a "
+                              "transactional ID in its request." },
+    [KAFKA_RULE_TRANSACTION] = { KAFKA_REJECTS, "UNKNOWN_SERVER_ERROR",
+                                 "A transactional batch needs a producer ID. Kafka accepts a batch without one, but "
+                                 "rejects it if the topic's compression.type makes it rewrite the batch." },
     [KAFKA_RULE_COMPRESSION] = { KAFKA_REJECTS, BAD_BATCH " UNSUPPORTED_COMPRESSION_TYPE",
                                  "Records must be compressed with the codec that the batch names: gzip, snappy, lz4, "
-                                 "or zstd, which needs Produce v7 (KIP-110)." },
+                                 "or zstd, which needs Produce v7 (KIP-110).",
+                                 .of_response = KAFKA_PRODUCER },
+    /* Lz4BlockInputStream, Lz4BlockOutputStream.FLG */
+    [KAFKA_RULE_LZ4_FRAME] = { KAFKA_REJECTS, BAD_BATCH,
+                               "All records of a batch must be in one LZ4 frame with independent blocks. Kafka "
+                               "rejects linked blocks, and does not read a second frame.",
+                               .of_response = KAFKA_PRODUCER },
+    [KAFKA_RULE_AFTER_LZ4] = { KAFKA_MISREADS, "",
+                               "Nothing should follow the LZ4 frame of a batch. Kafka accepts such bytes, but a "
+                               "consumer that reads them as another frame fails.",
+                               .of_response = KAFKA_PRODUCER },
     [KAFKA_RULE_KEY] = { KAFKA_REJECTS, "INVALID_RECORD",
                          "Each record for a topic with cleanup.policy=compact must have a key. Kafka rejects the "
-                         "whole batch otherwise." },
+                         "whole batch otherwise.",
+                         .of_request = KAFKA_APPLICATION, .of_response = KAFKA_APPLICATION },
     [KAFKA_RULE_CRC] = { KAFKA_REJECTS, BAD_BATCH,
                          "A batch must have the CRC-32C (Castagnoli) of its bytes from the attributes on. A message "
                          "of format 0 or 1 must have the CRC-32 of its bytes from the magic byte on." },
+    /* UnifiedLog.analyzeAndValidateRecords, CompletedFetch.maybeEnsureValid */
+    [KAFKA_RULE_DAMAGE] = { KAFKA_MISREADS, "",
+                            "Kafka checks the CRC before it stores a batch, so this one has changed since. The Java "
+                            "consumer fails at it, and does not get past it.",
+                            .of_response = KAFKA_DISK },
     /* DefaultRecordBatch.RecordIterator, DefaultRecord.readFrom */
     [KAFKA_RULE_RECORD_FORMAT] = { KAFKA_REJECTS, BAD_BATCH,
                                    "A batch must contain exactly as many records as it declares, and the fields of "
-                                   "each record must fill its length exactly." },
+                                   "each record must fill its length exactly. Kafka rejects other records, but it "
+                                   "accepts any negative length of a key or value as null.",
+                                   .of_response = KAFKA_PRODUCER },
     /* CompletedFetch.nextFetchedRecord */
     [KAFKA_RULE_OFFSET_DELTAS] = { KAFKA_REJECTS, BAD_BATCH,
                                    "The offset deltas of a batch must ascend, from 0 up to its lastOffsetDelta. Kafka "
-                                   "4.4 rejects other ones only in a compressed batch; otherwise it stores them, and "
-                                   "the Java consumer skips each record whose offset it has passed." },
+                                   "4.4 rejects other ones in a compressed batch that keeps its codec, and renumbers "
+                                   "them if the topic has another codec. Otherwise it accepts and stores them, and the "
+                                   "Java consumer skips each record whose offset it has passed.",
+                                   .of_response = KAFKA_PRODUCER },
     [KAFKA_RULE_BATCH_ORDER] = { KAFKA_MISREADS, "",
                                  "The batches of a fetched partition must have ascending offsets that do not overlap. "
                                  "The Java consumer skips each record whose offset it has passed." },

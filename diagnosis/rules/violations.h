@@ -18,6 +18,8 @@ typedef enum {
     KAFKA_RULE_SIZE,
     KAFKA_RULE_HEADER_VERSION,
     KAFKA_RULE_SCHEMA,
+    KAFKA_RULE_COMPACT_LENGTH,
+    KAFKA_RULE_REFUSAL,
     KAFKA_RULE_NULL,
     KAFKA_RULE_TRAILING_BYTES,
     KAFKA_RULE_SOFTWARE_NAME,
@@ -25,6 +27,7 @@ typedef enum {
     KAFKA_RULE_INTERNAL_TOPIC,
     KAFKA_RULE_ACKS,
     KAFKA_RULE_ONE_BATCH,
+    KAFKA_RULE_AFTER_BATCH,
     KAFKA_RULE_BATCH_LENGTH,
     KAFKA_RULE_MAGIC,
     KAFKA_RULE_BASE_OFFSET,
@@ -32,9 +35,13 @@ typedef enum {
     KAFKA_RULE_CONTROL,
     KAFKA_RULE_TIMESTAMP_TYPE,
     KAFKA_RULE_PRODUCER,
+    KAFKA_RULE_TRANSACTION,
     KAFKA_RULE_COMPRESSION,
+    KAFKA_RULE_LZ4_FRAME,
+    KAFKA_RULE_AFTER_LZ4,
     KAFKA_RULE_KEY,
     KAFKA_RULE_CRC,
+    KAFKA_RULE_DAMAGE,
     KAFKA_RULE_RECORD_FORMAT,
     KAFKA_RULE_OFFSET_DELTAS,
     KAFKA_RULE_BATCH_ORDER,
@@ -49,10 +56,19 @@ typedef enum {
     KAFKA_CLOSES    /* at once, or after it has waited in vain */
 } kafka_reaction;
 
+/** Who can mend a violation. */
+typedef enum {
+    KAFKA_SENDER, /* the library of the client, or the software of the broker */
+    KAFKA_APPLICATION,
+    KAFKA_PRODUCER, /* the library that wrote a batch which is now fetched */
+    KAFKA_DISK
+} kafka_mender;
+
 typedef struct {
     kafka_reaction reaction;
     const char *errors; /* names of the error codes that a violation causes, separated by spaces */
     const char *text;   /* the rule and its consequence, in whole sentences */
+    kafka_mender of_request, of_response;
 } kafka_rule;
 
 extern const kafka_rule kafka_rules[KAFKA_RULES];

@@ -27,6 +27,7 @@ typedef struct {
     size_t length;
     size_t room;
     size_t limit;
+    size_t first_frame;                 /* see kafka_decompressed */
 } output;
 
 /* Makes the room at least `room`, which is not beyond limit + 1; false if there is no memory. */
@@ -225,6 +226,8 @@ decompress_frames(LZ4F_dctx *context, const uint8_t *data, size_t length, output
         data += taken;
         length -= taken;
         between = wanted == 0;
+        if (between && out->first_frame == 0)
+            out->first_frame = out->length;
         if (between && length == 0)
             return KAFKA_DECOMPRESSED;
         if (!between && made == 0 && taken == 0)
@@ -305,7 +308,8 @@ kafka_decompress(kafka_codec codec, const uint8_t *data, size_t length, size_t l
         result = KAFKA_TOO_LARGE;
     }
     /* A packet can have many fields that are small: none keeps more room than it needs. */
-    *out = (kafka_decompressed){ (uint8_t *)g_realloc(made.data, made.length), made.length };
+    *out = (kafka_decompressed){ (uint8_t *)g_realloc(made.data, made.length), made.length,
+                                 made.first_frame <= made.length ? made.first_frame : 0 };
     return result;
 }
 

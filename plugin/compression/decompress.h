@@ -32,6 +32,7 @@ typedef enum {
 typedef struct {
     uint8_t *data;                      /* the caller's, for g_free; NULL if there is nothing */
     size_t length;                      /* in bytes, never more than the limit */
+    size_t first_frame;                 /* bytes from the first LZ4 frame, all that Kafka reads; 0: it is not whole */
 } kafka_decompressed;
 
 /**

@@ -277,9 +277,12 @@ handle_payload_role(kafka_reader *r, proto_tree *tree, kafka_role role, const ka
 
 /* ----------------------------------------------------------------------------------------- metadata and assignments */
 
+/* Members may exchange any bytes. Those that end before the version and the first count deserve no leniency. */
 static bool
 show_as(kafka_embedded *p, unsigned protocol, bool is_assignment, kafka_certainty certainty)
 {
+    if (certainty == KAFKA_LENIENT && left(&p->reader) < sizeof(int16_t) + sizeof(int32_t))
+        certainty = KAFKA_CERTAIN;
     return kafka_embedded_show_versioned(
         p, is_assignment ? protocols[protocol].assignment : protocols[protocol].metadata, certainty);
 }

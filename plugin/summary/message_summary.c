@@ -25,6 +25,23 @@ kafka_first_error(const kafka_message_summary *message)
     return 0;
 }
 
+void
+kafka_withhold_values(kafka_message_summary *message, wmem_allocator_t *pool)
+{
+    const kafka_field *client = message->is_request ? message->fields : NULL; /* the header precedes all faults */
+
+    client = kafka_find_field(client, KAFKA_CLIENT_ID);
+    message->fields = client ? (kafka_field *)wmem_memdup(pool, client, sizeof *client) : NULL;
+    if (message->fields)
+        message->fields->next = NULL;
+    message->topics = NULL;
+    message->partitions = NULL;
+    message->brokers = NULL;
+    message->members = NULL;
+    if (message->is_malformed)
+        message->errors = NULL;
+}
+
 const char *
 kafka_error_name(const kafka_message_summary *message, int16_t code)
 {
@@ -73,6 +90,18 @@ char *
 kafka_span_label(wmem_allocator_t *scope, kafka_span span, uint32_t limit)
 {
     return make_label(scope, span, limit, false);
+}
+
+const char *
+kafka_field_in_schema(wmem_allocator_t *pool, int hf)
+{
+    char *name = wmem_strdup(pool, kafka_name_of(hf)), *end = name;
+
+    for (const char *label = kafka_name_of(hf), *at = label; *at; at++)
+        if (*at != ' ')
+            *end++ = at == label || at[-1] == ' ' ? g_ascii_toupper(*at) : *at;
+    *end = '\0';
+    return name;
 }
 
 kafka_span

@@ -168,6 +168,7 @@ typedef struct {
     bool is_logged;
     bool is_first_pass;
     bool is_malformed;
+    bool is_misread; /* its values are no facts: see kafka_withhold_values() */
     bool is_partial; /* fields may be missing: the message is malformed, not fully captured, or beyond a limit */
     kafka_field *fields;
     kafka_topic_row *topics;
@@ -175,6 +176,7 @@ typedef struct {
     kafka_error_row *errors;
     kafka_broker_row *brokers;
     kafka_member_row *members;
+    const struct kafka_mistake *mistake; /* see mistakes.h; NULL: none is known */
     struct kafka_violation *violations; /* the observer adds them for itself, on the first pass */
 } kafka_message_summary;
 
@@ -228,6 +230,12 @@ kafka_spans_equal(kafka_span a, kafka_span b)
 
 /** The first error code of the message itself; 0 if there is none. */
 int16_t kafka_first_error(const kafka_message_summary *message);
+
+/** Removes all values but the client ID, and the error code of a refusal that is not malformed. */
+void kafka_withhold_values(kafka_message_summary *message, wmem_allocator_t *pool);
+
+/** The name of a field in Kafka's schema, allocated in `pool`: "member id" is MemberId. */
+const char *kafka_field_in_schema(wmem_allocator_t *pool, int hf);
 
 /** Kafka's name for an error code in this message; NULL if the code is unknown. */
 const char *kafka_error_name(const kafka_message_summary *message, int16_t code);

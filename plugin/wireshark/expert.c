@@ -36,6 +36,8 @@ static ei_register_info expert_fields[] = {
       { "kafka.expert.bad_size", PI_MALFORMED, PI_ERROR, "Invalid message size", EXPFILL } },
     { &experts[KAFKA_TRAILING],
       { "kafka.expert.trailing", PI_PROTOCOL, PI_WARN, "Trailing data after the last field", EXPFILL } },
+    { &experts[KAFKA_LIKELY_MISTAKE],
+      { "kafka.expert.likely_mistake", PI_PROTOCOL, PI_WARN, "Likely mistake in the encoding", EXPFILL } },
     { &experts[KAFKA_TOO_MANY_ITEMS],
       { "kafka.expert.too_many_items", PI_UNDECODED, PI_NOTE, "Too many items to show them all", EXPFILL } },
     { &experts[KAFKA_UNKNOWN_API], { "kafka.expert.unknown_api", PI_UNDECODED, PI_NOTE, "Unknown API key", EXPFILL } },

@@ -26,6 +26,7 @@ typedef enum {
     /* About whole messages. */
     KAFKA_BAD_SIZE,
     KAFKA_TRAILING,
+    KAFKA_LIKELY_MISTAKE,               /* see summary/mistakes.h */
     KAFKA_TOO_MANY_ITEMS,
     KAFKA_UNKNOWN_API,
     KAFKA_UNKNOWN_VERSION,

@@ -157,12 +157,14 @@ WARNINGS = [
     ('not valid GZIP data', produce(batch(TWO, attributes=1)), produce(packed(TWO))),
     ('LZ4 frame has a wrong checksum', produce(lz4(False)), produce(lz4(True))),
     ('a CRC-32 instead of a CRC-32C', produce(batch(TWO, crc=zlib.crc32(GOOD[21:]))), produce(GOOD)),
-    ('the CRC is 0x00000001', fetch(message(0, b'k', b'v', crc=1)), fetch(message(0, b'k', b'v'))),
+    ('the CRC is 0x00000001', produce(message(0, b'k', b'v', crc=1), 2), produce(message(0, b'k', b'v'), 2)),
+    ('LogAppendTime', produce(batch(TWO, attributes=8)), fetch(batch(TWO, attributes=8))),
+    ('20 bytes that are no batch', produce(GOOD + b'x' * 20), produce(GOOD)),
     ('record 0 has an invalid length', produce(batch([record(0, b'k', b'v', count=1)])), produce(batch(TWO[:1]))),
     ('declares 3 records and contains 2', produce(batch(TWO, count=3, last_offset_delta=2)), produce(GOOD)),
     ('client: in partition 0, the offsetDelta of record 1 is 0', produce(packed(SAME_DELTAS)), produce(packed(TWO))),
     (
-        'broker: in partition 0, the offsetDelta of record 1 is 0',
+        'producer: in partition 0, the offsetDelta of record 1 is 0',
         fetch(batch(SAME_DELTAS)),
         fetch(batch([TWO[1], record(4, b'k', b'v')], last_offset_delta=6)),
     ),
@@ -171,7 +173,6 @@ WARNINGS = [
 NOTES = [
     ('3 bytes after its last field', edited_request(lambda m: m + bytes(3)), UNCHANGED),
     ('an incomplete batch of length 20', produce(GOOD + GOOD[:20]), produce(GOOD)),
-    ('LogAppendTime', produce(batch(TWO, attributes=8)), fetch(batch(TWO, attributes=8))),
 ]
 
 

@@ -10,6 +10,16 @@
 
 #define NO_KEY "Compacted topic cannot accept message without key" /* LogValidator.validateKey */
 
+static const char *
+culprit_of(const kafka_message_summary *message, const kafka_violation *violation)
+{
+    if (message->is_request)
+        return "client";
+    if (violation->rule == KAFKA_RULE_DAMAGE)
+        return "broker's disk or the network";
+    return kafka_rules[violation->rule].of_response == KAFKA_PRODUCER ? "producer" : "broker";
+}
+
 static void
 on_violation(const kafka_event *event)
 {
@@ -20,7 +30,7 @@ on_violation(const kafka_event *event)
     uint8_t api = exchange && exchange->request_frame != 0 ? (uint8_t)exchange->api_key : 0;
 
     for (const kafka_violation *violation = message->violations; violation; violation = violation->next) {
-        kafka_occurrence found = kafka_occurrence_at(event, kafka_cause_of_rule(violation->rule));
+        kafka_occurrence found = kafka_occurrence_at(event, kafka_cause_of_rule(violation->rule, message->is_request));
         found.subject.topic = violation->topic ? kafka_topic_of(violation->topic) : NULL;
         found.subject.broker = message->is_request ? NULL : broker;
         found.subject.variant = GSIZE_TO_POINTER(GPOINTER_TO_SIZE(violation->format) << 8 | api);
@@ -28,8 +38,7 @@ on_violation(const kafka_event *event)
         kafka_add_evidence(&found, "%s sends this %s to %s in frame %u.", message->is_request ? client : broker->label,
                            message->is_request ? "request" : "response", message->is_request ? broker->label : client,
                            event->now.frame);
-        kafka_report(&found, "Protocol violation by the %s: %s", message->is_request ? "client" : "broker",
-                     violation->text);
+        kafka_report(&found, "Protocol violation by the %s: %s", culprit_of(message, violation), violation->text);
     }
 }
 
@@ -50,7 +59,7 @@ report_missing_keys(const kafka_event *event)
             !error->partition || !g_strstr_len(text.bytes, text.length, NO_KEY))
             continue;
 
-        kafka_occurrence found = kafka_occurrence_at(event, kafka_cause_of_rule(KAFKA_RULE_KEY));
+        kafka_occurrence found = kafka_occurrence_at(event, kafka_cause_of_rule(KAFKA_RULE_KEY, true));
         found.subject.topic = kafka_topic_of(error->partition->topic);
         found.at = error->at;
         kafka_add_evidence(&found, "%s gives this reason for INVALID_RECORD in frame %u.",

@@ -8,6 +8,7 @@
 #include "diagnosis/model/other_frames.h"
 #include "diagnosis/core/runs.h"
 #include "diagnosis/core/totals.h"
+#include "summary/mistakes.h"
 
 /* None of these is an expert info: most captures that Wireshark opens have no Kafka, and that is no finding there. */
 
@@ -164,6 +165,8 @@ on_message(const kafka_event *event)
         count_brokers(event);
     if (!event->message->is_malformed)
         return;
+    if (event->message->violations && event->message->mistake && !event->message->mistake->has_failed)
+        return; /* decoding does not stop, and the violation says more */
 
     const kafka_exchange *exchange = event->message->exchange;
     kafka_occurrence found = kafka_occurrence_at(event, &malformed);

@@ -181,7 +181,7 @@ judge(void *entry)
     kafka_report(&found, "SASL is %srequired on %s, but %s does not log in", is_certain ? "" : "probably ",
                  broker->label, found.subject.client->label);
 
-    found.cause = kafka_cause_of_rule(KAFKA_RULE_LOGIN);
+    found.cause = kafka_cause_of_rule(KAFKA_RULE_LOGIN, true);
     found.advice = NULL;
     kafka_add_evidence(&found, "The broker closes the connection in frame %u.", found.when.frame);
     kafka_report(&found, "Protocol violation by the client: it sends %s without the SASL login that %s %s",

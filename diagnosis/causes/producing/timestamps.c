@@ -5,6 +5,7 @@
  */
 
 #include "diagnosis/core/runs.h"
+#include "diagnosis/rules/violations.h"
 
 /*
  * Old timestamps are normal in mirroring and backfills, and the capture's clock may be the wrong one. So a timestamp
@@ -78,6 +79,16 @@ is_unusual(int64_t timestamp, int64_t now)
     return timestamp >= 0 && (timestamp - now > MAX_AHEAD || (timestamp < YEAR_1971 && now >= YEAR_1971));
 }
 
+/* A batch of the type LogAppendTime gets INVALID_TIMESTAMP whatever its time is; the violation explains that. */
+static bool
+has_wrong_type(const kafka_message_summary *message, const kafka_topic_row *topic)
+{
+    for (const kafka_violation *violation = message->violations; violation; violation = violation->next)
+        if (violation->rule == KAFKA_RULE_TIMESTAMP_TYPE && violation->topic == topic)
+            return true;
+    return false;
+}
+
 static void
 on_request(const kafka_event *event)
 {
@@ -89,7 +100,8 @@ on_request(const kafka_event *event)
     int64_t now = milliseconds_of(event->now);
 
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
-        if (!row->records || row->records->first_timestamp < 0 || row->records->max_timestamp < 0)
+        if (!row->records || row->records->first_timestamp < 0 || row->records->max_timestamp < 0 ||
+            has_wrong_type(event->message, row->topic))
             continue;
 
         int64_t first = row->records->first_timestamp, max = row->records->max_timestamp;

@@ -1,0 +1,34 @@
+/* mistakes.h
+ * Names the likely mistake in a message that does not fit its schema
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_SUMMARY_MISTAKES_H
+#define KAFKA_SUMMARY_MISTAKES_H
+
+#include "message_summary.h"
+
+typedef enum {
+    KAFKA_OTHER_HEADER,
+    KAFKA_OTHER_VERSION,
+    KAFKA_PLAIN_COUNT,   /* a compact count or length is N instead of N + 1 */
+    KAFKA_SHORT_RECORDS, /* the length of a records field is too small */
+    KAFKA_ODD_REFUSAL    /* only the error code of a refusal (KIP-511) can be read */
+} kafka_mistake_kind;
+
+/** In packet scope. */
+typedef struct kafka_mistake {
+    kafka_mistake_kind kind;
+    uint32_t at;      /* offset of the wrong byte, or else of the body */
+    bool has_failed;  /* the message cannot be read to the end of its schema; else it was misread */
+    const char *text; /* without a final period */
+} kafka_mistake;
+
+/**
+ * The mistake in a whole message of a known version that `r` has read, and that does not fit. NULL if no other reading
+ * fits exactly, or if the message is too plain to prove one. The trials read at most 64 KiB and 32 times the message.
+ */
+const kafka_mistake *kafka_find_mistake(const kafka_message_summary *message, const kafka_reader *r);
+
+#endif

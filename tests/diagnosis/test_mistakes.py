@@ -1,0 +1,117 @@
+"""Mistakes of those who write clients and brokers: what is named, who is told to mend it, and what Kafka does.
+
+The tables in faults/ have the verdicts of Kafka 4.4's classes on the batches and requests of judged-*.pcap.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import functools
+import pathlib
+
+import pytest
+
+import kafkatest
+import replaying
+from kafkatraffic import Traffic
+
+FAULTS = pathlib.Path(__file__).parent / 'faults'
+CAUSE = 'protocol_violation'
+MISTAKE = 'kafka.expert.likely_mistake'
+
+
+@functools.cache
+def findings(name):
+    return replaying.findings(FAULTS / f'{name}.pcap', '-okafka.check_all_records:TRUE')
+
+
+def column(path, field, *options):
+    return kafkatest.tshark('-r', str(path), '-Ykafka', '-Tfields', '-e', field, *options).splitlines()
+
+
+@pytest.mark.parametrize(
+    ('name', 'severity', 'summary', 'advice'),
+    [
+        ('count-without-plus-one', 'warning', 'the count of ApiKeys is 1 where 2 (N + 1) is due', 'library'),
+        ('header-v1-false-quota', 'warning', 'has header v1 instead of v0', 'library'),
+        ('records-length-too-small', 'warning', 'the length of the records (2) is too small', 'library'),
+        ('header-only-size-counts-itself', 'warning', 'is 8 where 4 bytes follow', 'library'),
+        ('refusal-with-compact-count', 'note', 'UNSUPPORTED_VERSION, and the rest fits neither v0 nor v3', 'KIP-511'),
+        ('damaged-log', 'error', "broker's disk", 'another replica'),
+        ('stored-deltas', 'warning', 'by the producer', 'library of the producer'),
+        ('log-append-time', 'error', 'the timestamp type is LogAppendTime', 'library'),
+        ('trailing-text', 'error', '35 bytes that are no batch', 'library'),
+        ('linked-lz4', 'error', 'linked blocks', 'library'),
+        ('keyless', 'error', 'has no key', 'application'),
+        ('mistyped-topic', 'error', 'is not a legal topic name', 'application'),
+    ],
+)
+def test_the_violation_is_the_only_cause(name, severity, summary, advice):
+    [found] = [f for f in findings(name) if not f.get('symptom_of')]
+    assert (found['cause'], found['severity']) == (CAUSE, severity)
+    assert summary in found['summary']
+    assert advice in found['advice']
+
+
+def test_a_response_in_an_older_version():
+    [found] = [f for f in findings('response-in-older-version') if f['cause'] == CAUSE]
+    assert 'is a valid v0: the broker may be older' in found['summary']
+
+
+def test_short_group_metadata_is_not_malformed():
+    path = FAULTS / 'own-group-metadata.pcap'
+    assert column(path, 'kafka.expert.malformed') == ['', '']
+    assert column(path, 'kafka.expert.unknown_content')[1]
+
+
+@pytest.mark.parametrize('name', ['count-without-plus-one', 'header-v1-false-quota', 'refusal-with-compact-count'])
+def test_misread_values_are_in_info_only_on_request(name):
+    path = FAULTS / f'{name}.pcap'
+    assert 'throttled' not in column(path, '_ws.col.Info')[1]
+    assert 'throttled' in column(path, '_ws.col.Info', '-okafka.malformed_values:TRUE')[1]
+    assert not any(column(path, 'kafka.expert.throttled', '-okafka.malformed_values:TRUE'))
+    assert column(path, MISTAKE, '-2', '-okafka.find_causes:FALSE')[1]
+
+
+def heartbeat(folder, edit):
+    net = Traffic()
+    client = net.connect()
+    octets = client.request_bytes('Heartbeat', 4, GroupId='billing', MemberId='member', GroupInstanceId=None)
+    client.stream(True, kafkatest.framed(edit(octets[4:])))
+    net.write(folder / 'traffic.pcap', 262144)
+    return folder / 'traffic.pcap'
+
+
+@pytest.mark.parametrize(
+    ('edit', 'phrase'),
+    [
+        (lambda m: m.replace(b'\x07member', b'\x06member'), 'the length of MemberId is 6 where 7'),
+        (lambda m: m.replace(b'\x07member', b'\x06member').replace(b'\x08bill', b'\x07bill'), 'GroupId is 7 where 8'),
+    ],
+)
+def test_a_compact_length_of_n(tmp_path, edit, phrase):
+    assert phrase in column(heartbeat(tmp_path, edit), 'kafka.expert_message')[0]
+
+
+@pytest.mark.parametrize('spare', [b'\0', bytes(3), b'\1\0\0', b'abc'])
+def test_spare_bytes_are_no_mistake(tmp_path, spare):
+    path = heartbeat(tmp_path, lambda m: m + spare)
+    assert column(path, MISTAKE) == ['']
+    assert 'group=billing' in column(path, '_ws.col.Info')[0]
+
+
+def verdicts():
+    undetected = pytest.mark.xfail(strict=True, reason='the reader does not record this fault')
+    for name, first in ('judged-batches', 1), ('judged-requests', 0):
+        for line in (FAULTS / f'{name}.tsv').read_text().splitlines()[first:]:
+            client, *answers = line.split('\t')
+            marks = [undetected] * (client in ('tag-of-later-version', 'name-of-40000-bytes'))
+            yield pytest.param(name, client, answers, id=f'{name}-{client}', marks=marks)
+
+
+@pytest.mark.parametrize(('name', 'client', 'answers'), list(verdicts()))
+def test_the_gate_agrees_with_kafka(name, client, answers):
+    found = [f for f in findings(name) if f['cause'] == CAUSE and f['evidence'].startswith(f'{client} (')]
+    if set(answers) != {'accepted'}:
+        assert any(f['severity'] != 'note' for f in found)
+    if 'accepted' in answers:
+        assert all('accepts' in f['advice'] or 'ignore' in f['advice'] for f in found)
