@@ -48,7 +48,8 @@ const kafka_rule kafka_rules[KAFKA_RULES] = {
                                     "all that follows." },
     /* ApiVersionsResponse.parse */
     [KAFKA_RULE_REFUSAL] = { KAFKA_TOLERATES, "",
-                             "A broker should refuse a version of ApiVersions with a response of v0 (KIP-511). A client "
+                             "A broker should refuse a version of ApiVersions with a response of v0 (KIP-511). A "
+                             "client "
                              "can read the error code of another one, but not the versions that it offers." },
     [KAFKA_RULE_NULL] = { KAFKA_CLOSES, "",
                           "Only a field that is nullable in this version may be null; send an empty value instead. "

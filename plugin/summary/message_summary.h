@@ -177,7 +177,7 @@ typedef struct {
     kafka_broker_row *brokers;
     kafka_member_row *members;
     const struct kafka_mistake *mistake; /* see mistakes.h; NULL: none is known */
-    struct kafka_violation *violations; /* the observer adds them for itself, on the first pass */
+    struct kafka_violation *violations;  /* the observer adds them for itself, on the first pass */
 } kafka_message_summary;
 
 /** The first field with this role, from `field` on, that is not in a forwarded message; NULL if there is none. */

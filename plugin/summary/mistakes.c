@@ -33,9 +33,10 @@ typedef struct {
     uint32_t declared, needed;
 } search;
 
-#define FOUND(s, mistake, offset, ...)                                              \
-    ((s)->found = (kafka_mistake){ mistake, offset, (s)->reader->failure != KAFKA_FINE, \
-                                   wmem_strdup_printf((s)->reader->pinfo->pool, __VA_ARGS__) }, true)
+#define FOUND(s, mistake, offset, ...)                                                          \
+    ((s)->found = (kafka_mistake){ mistake, offset, (s)->reader->failure != KAFKA_FINE,         \
+                                   wmem_strdup_printf((s)->reader->pinfo->pool, __VA_ARGS__) }, \
+     true)
 
 /* Returns the reader as the trial leaves it. Beyond the budget, each trial fails. */
 static kafka_reader
@@ -184,12 +185,11 @@ fits_corrected(search *s, const draft *text, uint32_t at, bool is_count, unsigne
 {
     uint64_t sent = 0;
 
-    s->watched = at + tvb_get_varint(s->reader->tvb, (int)at, MIN(s->reader->captured - at, 5), &sent,
-                                     ENC_VARINT_PROTOBUF);
+    s->watched =
+        at + tvb_get_varint(s->reader->tvb, (int)at, MIN(s->reader->captured - at, 5), &sent, ENC_VARINT_PROTOBUF);
     return fits(s, text->tvb, s->start, s->version) &&
-           FOUND(s, KAFKA_PLAIN_COUNT, at,
-                 "in %s v%d, the %s of %s is %" PRIu64 " where %" PRIu64 " (N + 1) is due%s", s->body->name, s->version,
-                 is_count ? "count" : "length",
+           FOUND(s, KAFKA_PLAIN_COUNT, at, "in %s v%d, the %s of %s is %" PRIu64 " where %" PRIu64 " (N + 1) is due%s",
+                 s->body->name, s->version, is_count ? "count" : "length",
                  s->hf      ? kafka_field_in_schema(s->reader->pinfo->pool, s->hf)
                  : is_count ? "a compact array"
                             : "a compact field",
@@ -200,7 +200,11 @@ fits_corrected(search *s, const draft *text, uint32_t at, bool is_count, unsigne
 static bool
 has_plain_count(search *s)
 {
-    enum { ARRAYS = 1, OTHERS = 2, ONCE = 4 };
+    enum {
+        ARRAYS = 1,
+        OTHERS = 2,
+        ONCE = 4
+    };
     static const unsigned habits[] = { ARRAYS | OTHERS, ARRAYS, OTHERS, ARRAYS | OTHERS | ONCE };
     const kafka_reader *r = s->reader;
 

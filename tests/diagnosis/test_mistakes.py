@@ -75,7 +75,7 @@ def test_misread_values_are_in_info_only_on_request(name):
 def heartbeat(folder, edit):
     net = Traffic()
     client = net.connect()
-    octets = client.request_bytes('Heartbeat', 4, GroupId='billing', MemberId='member', GroupInstanceId=None)
+    octets = client.request_bytes('Heartbeat', 4, GroupId='billing', MemberId='member')
     client.stream(True, kafkatest.framed(edit(octets[4:])))
     net.write(folder / 'traffic.pcap', 262144)
     return folder / 'traffic.pcap'
@@ -85,7 +85,7 @@ def heartbeat(folder, edit):
     ('edit', 'phrase'),
     [
         (lambda m: m.replace(b'\x07member', b'\x06member'), 'the length of MemberId is 6 where 7'),
-        (lambda m: m.replace(b'\x07member', b'\x06member').replace(b'\x08bill', b'\x07bill'), 'GroupId is 7 where 8'),
+        (lambda m: m.replace(b'\7member\1', b'\6member\0').replace(b'\x08bill', b'\7bill'), 'GroupId is 7 where 8'),
     ],
 )
 def test_a_compact_length_of_n(tmp_path, edit, phrase):

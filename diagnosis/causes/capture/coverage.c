@@ -172,7 +172,10 @@ on_message(const kafka_event *event)
     kafka_occurrence found = kafka_occurrence_at(event, &malformed);
     found.subject.broker = kafka_broker_of(event->connection);
     found.subject.variant = event->message->api;
-    kafka_add_evidence(&found, "Decoding stops inside the message in frame %u.", event->now.frame);
+    if (event->message->mistake)
+        kafka_add_evidence(&found, "Likely mistake in frame %u: %s.", event->now.frame, event->message->mistake->text);
+    else
+        kafka_add_evidence(&found, "Decoding stops inside the message in frame %u.", event->now.frame);
     kafka_report(&found, "%s v%d %s does not match its schema", kafka_api_name(exchange->api_key),
                  exchange->api_version, event->message->is_request ? "request" : "response");
 }
