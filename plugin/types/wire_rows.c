@@ -9,6 +9,7 @@
 #include <epan/expert.h>
 #include <wsutil/bits_count_ones.h>
 #include <wsutil/bits_ctz.h>
+#include <wsutil/str_util.h>
 #include <wsutil/utf8_entities.h>
 
 #include "fields.h"
