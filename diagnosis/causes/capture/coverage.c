@@ -8,6 +8,7 @@
 #include "diagnosis/model/other_frames.h"
 #include "diagnosis/core/runs.h"
 #include "diagnosis/core/totals.h"
+#include "summary/mistakes.h"
 
 /* None of these is an expert info: most captures that Wireshark opens have no Kafka, and that is no finding there. */
 
@@ -164,12 +165,17 @@ on_message(const kafka_event *event)
         count_brokers(event);
     if (!event->message->is_malformed)
         return;
+    if (event->message->violations && event->message->mistake && !event->message->mistake->has_failed)
+        return; /* decoding does not stop, and the violation says more */
 
     const kafka_exchange *exchange = event->message->exchange;
     kafka_occurrence found = kafka_occurrence_at(event, &malformed);
     found.subject.broker = kafka_broker_of(event->connection);
     found.subject.variant = event->message->api;
-    kafka_add_evidence(&found, "Decoding stops inside the message in frame %u.", event->now.frame);
+    if (event->message->mistake)
+        kafka_add_evidence(&found, "Likely mistake in frame %u: %s.", event->now.frame, event->message->mistake->text);
+    else
+        kafka_add_evidence(&found, "Decoding stops inside the message in frame %u.", event->now.frame);
     kafka_report(&found, "%s v%d %s does not match its schema", kafka_api_name(exchange->api_key),
                  exchange->api_version, event->message->is_request ? "request" : "response");
 }
