@@ -41,19 +41,21 @@ class Explanation(reading.Run):
         self._is_probed = not inputs.has_pipe and reading.may_have_keys(inputs, self._decoding)
         tcp = reading.probe(inputs, self._decoding, self._progress).tcp if self._is_probed else tls_passes.ANALYZING
         unbuffered = ['-l'] if inputs.has_pipe else []
-        super().__init__(inputs, tcp, [*unbuffered, *listing.PREFERENCES, *self._decoding, *self._statistic(inputs)])
+        super().__init__(inputs, tcp, [*unbuffered, *listing.PREFERENCES, *self._decoding, self._statistic(inputs)])
         self._concealer = None if arguments.secrets else Concealer(sees_requests=not (self._frames or self._filter))
         self._render: Callable[[Message], bytes]
         self._seen_apis: set[str] = set()
         self.printed = 0
 
-    def _statistic(self, inputs: Inputs) -> list[str]:
-        """The frames of several files have other numbers in tshark, which are only known once they are read."""
-        selection, stop = '', []
+    def _statistic(self, inputs: Inputs) -> str:
+        """The frames of several files have other numbers in tshark, which are only known once they are read.
+
+        tshark reads on after the last frame, or a message that continues there would appear as incomplete.
+        """
+        selection = ''
         if self._frames and len(inputs.names) == 1:
-            last = max(frames[-1] for frames in self._frames)
-            selection, stop = f',frames={min(frames[0] for frames in self._frames)}-{last}', [f'-c{last}']
-        return [*stop, f'-zkafka,wire{selection}' + (f',{self._filter}' if self._filter else '')]
+            selection = f',frames={min(one[0] for one in self._frames)}-{max(one[-1] for one in self._frames)}'
+        return f'-zkafka,wire{selection}' + (f',{self._filter}' if self._filter else '')
 
     def _origin(self, line: Json, path: str, frame: int) -> str:
         if self.inputs.is_pasted:

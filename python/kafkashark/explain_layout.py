@@ -46,7 +46,7 @@ def is_on_wire(row: Row) -> bool:
 
 
 def is_fault(row: Row) -> bool:
-    return bool(row.get('malformed')) or row.get('severity') == 'error'
+    return bool(row.get('malformed')) or row.get('severity') in ('warning', 'error')
 
 
 def label_of(row: Row) -> str:
@@ -58,8 +58,10 @@ def label_of(row: Row) -> str:
 
 
 def position_of(row: Row) -> str:
-    if 'offset' not in row or 'severity' in row:
+    if 'severity' in row:
         return ''
+    if 'offset' not in row:
+        return '(computed)'
     position = f'0x{row["offset"]:04x}, {row["size"]}B'
     return f'({position})' if row.get('decompressed') else f'[{position}]'
 
@@ -97,6 +99,9 @@ class Message:
             parts.find(code, max(offset - start, 0), max(offset + size - start, 0)) >= 0
             for start, _, parts in self.runs
         )
+
+    def captured(self, offset: int, size: int) -> bytes:
+        return b''.join(data[max(offset - start, 0) : max(offset + size - start, 0)] for start, data, _ in self.runs)
 
     def legend(self) -> list[str]:
         """Return the parts that the bytes have."""

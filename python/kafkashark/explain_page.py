@@ -10,7 +10,7 @@ from html import escape
 from pathlib import Path
 
 from . import __version__
-from .explain_layout import PARTS, WIDTH, Message, is_fault, is_on_wire, label_of, position_of, printable
+from .explain_layout import PARTS, WIDTH, Message, is_on_wire, label_of, position_of, printable
 
 BYTE_LIMIT = 32768
 HEAD = """<!doctype html>
@@ -81,7 +81,7 @@ class Page:
             ranges.append(f' data-offset="{row["offset"]:d}" data-size="{size:d}"' if is_placed else ranges[-1])
             label = label_of(row)
             if 'severity' in row:
-                text = span('error' if is_fault(row) else row['severity'], label)
+                text = span(row['severity'], label)
             else:
                 text = span(f'name {row["part"]}', label[: len(row['name'])]) + escape(label[len(row['name']) :])
             yield (

@@ -9,7 +9,7 @@ import base64
 import contextlib
 import re
 
-from . import secret_apis
+from . import apis, secret_apis
 from .explain_layout import MASK, Message, Row, is_on_wire
 from .golden_secrets import MIN_ECHO
 from .message_secrets import Concealer, Json
@@ -44,16 +44,40 @@ def conceal_value(message: Message, field: str, value: object) -> bool:
     return is_found
 
 
+def text_type(row: Row) -> str | None:
+    """Return string or bytes for a row of such a type."""
+    match = re.fullmatch('(?:nullable_)?(string|bytes)', row.get('type', ''))
+    return match[1] if match else None
+
+
 def has_secret_name(row: Row) -> bool:
-    """The JSON lacks what is decoded within byte fields. The user's own records are not inspected."""
-    return row.get('part') != 'record' and bool(secret_apis.IN_NAME.search(row['label']))
+    """The user's own records are not inspected."""
+    return row['part'] != 'record' and bool(secret_apis.IN_NAME.search(row['label']))
 
 
 def masked(row: Row) -> Row:
+    """A computed row, or one of a record's decoded content, has its value in its name, after a colon."""
     if 'severity' in row:
         return row | {'label': secret_apis.concealed(row['label'].replace('\\"', '"'))}
-    name = secret_apis.concealed(row['name'])
+    name = secret_apis.concealed(row['name'].partition(': ')[0])
     return row | {'name': name, 'label': ' '.join(filter(None, (name, row.get('type'), '=', MASK)))}
+
+
+def shows_value(row: Row) -> bool:
+    return ': ' in row.get('name', '') or 'value' in row and not HARMLESS_SUMMARY.fullmatch(row['value'])
+
+
+def conceal_unseen(message: Message, may_have_secrets: bool) -> None:
+    """Conceal what the JSON lacks: bytes that are not decoded, and names that are decoded from a byte field."""
+    for row, following in zip(message.rows, [*message.rows[1:], {'depth': 0}], strict=False):
+        kind = text_type(row)
+        is_leaf = kind == 'string' or following['depth'] <= row['depth'] or 'severity' in following
+        if not (kind and is_leaf and is_on_wire(row)) or message.has_part(row['offset'], row['size'], 'concealed'):
+            continue
+        is_opaque = kind == 'bytes' and row['part'] in ('batch', 'undecoded')
+        content = '' if row['part'] == 'record' else message.captured(row['offset'], row['size']).decode('latin-1')
+        if may_have_secrets and is_opaque or secret_apis.IN_NAME.search(content):
+            message.paint(row['offset'], row['size'], 'concealed')
 
 
 def conceal_rows(message: Message) -> None:
@@ -71,10 +95,9 @@ def conceal_rows(message: Message) -> None:
             row = row | {'depth': value['depth'] + 1}
         elif value and not (row['name'] == 'length' and row['depth'] == value['depth'] + 1):
             continue
-        elif not value and is_hidden[-1] and re.search('(string|bytes)$', row.get('type', '')):
-            value = None if row['type'].startswith('[]') else row
-        may_tell = is_hidden[-1] and 'value' in row and not HARMLESS_SUMMARY.fullmatch(row['value'])
-        rows.append(masked(row) if may_tell or has_secret_name(row) else row)
+        elif not value and is_hidden[-1] and text_type(row):
+            value = row
+        rows.append(masked(row) if is_hidden[-1] and shows_value(row) or has_secret_name(row) else row)
     message.rows = rows
 
 
@@ -83,19 +106,18 @@ def conceal(message: Message, line: Json, concealer: Concealer) -> None:
     concealer.conceal({key: line[key] for key in ('api', 'header', 'body', 'data', 'malformed') if key in line})
     head = (row for row in message.rows if row['depth'] == 1 and is_on_wire(row) and row['part'] in ('frame', 'header'))
     body_start = max((row['offset'] + row['size'] for row in head), default=0)
-    is_unclear = concealer.may_have_secrets and any(key in line for key in ('malformed', 'incomplete', 'undecoded'))
+    has_rest = any(row['depth'] == 1 and row['part'] == 'undecoded' for row in message.rows)
+    is_unclear = concealer.may_have_secrets and (has_rest or 'malformed' in line or 'incomplete' in line)
     is_compressed = any(row.get('decompressed') for row in message.rows)
     for parent, field, value in concealer.replaced:
         if not conceal_value(message, str(field), value) or is_compressed and parent is not line['header']:
             is_unclear = True
     if is_unclear:
-        start = 4 if line['body'] is None and 'malformed' in line else body_start
+        api = apis.find(str(line['api_key']))
+        is_token = 'malformed' in line and not (api and line['api_version'] in api.versions)  # read as a header
+        start = 4 if is_token else body_start
         message.paint(start, message.size - start, 'concealed')
-    for row, following in zip(message.rows, [*message.rows[1:], None], strict=False):
-        is_leaf = not following or following['depth'] <= row['depth'] or 'string' in row.get('type', '')
-        is_secret = is_leaf and is_on_wire(row) and has_secret_name(row)
-        if is_secret and not message.has_part(row['offset'], row['size'], 'concealed'):
-            message.paint(row['offset'], row['size'], 'concealed')
+    conceal_unseen(message, concealer.may_have_secrets)
     before = message.rows
     conceal_rows(message)
     if message.rows != before or message.has_part(0, message.size, 'concealed'):

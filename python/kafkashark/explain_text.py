@@ -10,7 +10,7 @@ import unicodedata
 from collections.abc import Iterator
 
 from . import terminal
-from .explain_layout import PARTS, WIDTH, Message, Row, is_fault, label_of, position_of
+from .explain_layout import PARTS, WIDTH, Message, Row, label_of, position_of
 
 STYLES = {
     'frame': '35',
@@ -91,7 +91,7 @@ class Text:
     def _row(self, branches: str, row: Row) -> str:
         label, position = label_of(row), position_of(row)
         if 'severity' in row:
-            return self._styled(branches, 'dim') + self._styled(label, 'error' if is_fault(row) else row['severity'])
+            return self._styled(branches, 'dim') + self._styled(label, row['severity'])
         description = row.get('description', '')
         if self._width:
             room = self._width - columns(f'{branches}{label} {position}'.rstrip()) - 1

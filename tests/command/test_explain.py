@@ -186,6 +186,12 @@ def test_large_message_is_cut_but_not_around_its_fault(kafkashark, tmp_path):
     assert shown_bytes(kafkashark('explain', path, '--all', '--full')[0]) == request
 
 
+def test_likely_mistake_is_marked(kafkashark):
+    output = kafkashark('explain', f'{kafkatest.ROOT}/tests/diagnosis/faults/count-without-plus-one.pcap', '--frame=5')[0]
+    assert marked(output) == [0x0A, 0x10]  # the count, and the trailing data
+    assert '+-- ! warning at 0x000a: Likely mistake' in output
+
+
 def test_bytes_that_were_not_captured_are_shown_as_such(kafkashark, tmp_path):
     net = Traffic()
     client = net.connect()
@@ -261,6 +267,7 @@ def test_secrets_of_damaged_and_compressed_messages_are_concealed(kafkashark, tm
     net.connect().send(True, request.replace(b'\0\0\0\x0b' + planted.KEY, bytes(4) + planted.KEY))
     request = net.connect().request_bytes('AlterConfigs', 1, **planted.ALTER)
     net.connect().send(True, kafkatest.framed(request[4 : request.index(planted.KEY) + 10]))
+    net.connect().send(True, kafkatest.framed(b'\0\0\0' + planted.KEY))  # a token that is read as a Produce header
     records = planted.metadata_batch()[61:]
     for codec, compress in (1, kafkarecords.gzipped), (2, kafkarecords.snappy):
         packed = kafkarecords.batch([], codec, count=3, last_offset_delta=2, payload=compress(records))
@@ -268,7 +275,7 @@ def test_secrets_of_damaged_and_compressed_messages_are_concealed(kafkashark, tm
         client = net.connect().ask('Fetch', 12, Topics=[topic | {'Partitions': [{}]}])
         client.answer(Responses=[topic | {'Partitions': [{'Records': packed}]}])
     output = kafkashark('explain', written(net, tmp_path), '--all', '--full')[0]
-    assert len(titles(output)) == 6
+    assert len(titles(output)) == 7
     assert not has_secret(output)
     assert b'a-hun' not in shown_bytes(output)
     assert b'r2-z' not in shown_bytes(output)
