@@ -83,7 +83,7 @@ def frames(capture, options):
     text = dissect(capture, *options, '-P', '-O', 'kafka', '-o', 'gui.column.format:"No.","%m","Info","%i"',
                    '-okafka.malformed_values:TRUE')
     text = golden_format.HISTORY_OF_RECORDS.sub('', golden_format.VIOLATION_LINES.sub('', text))
-    text = golden_format.RECORD_LENGTH_LINES.sub('', text)
+    text = golden_format.with_numbered_tags(golden_format.RECORD_LENGTH_LINES.sub('', text))
     for frame in text.split('\n\n'):
         summary, *rest = frame.strip('\n').split('\n')
         if summary:

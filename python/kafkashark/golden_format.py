@@ -176,10 +176,10 @@ NEWER_LINES = (
     '    [Time lost to retransmissions: ',
     '    [Second leg: ',
 )
-# The same for the expert info of a protocol violation: its own item, if it has one, and its four lines.
+# The same for the expert info of a protocol violation or a likely mistake: its own item, if any, and its four lines.
 VIOLATION_LINES = re.compile(
-    r'^(?: +Protocol violation by the .*\n)?'
-    r' +\[Expert Info \(\w+/Protocol\): Protocol violation by the .*\n(?:.*\n){3}',
+    r'^(?: +(?:Protocol violation by the|Likely mistake:) .*\n)?'
+    r' +\[Expert Info \(\w+/Protocol\): (?:Protocol violation by the|Likely mistake:) .*\n(?:.*\n){3}',
     re.M,
 )
 # The same for what other frames say of a batch or record: lines of their own, and a mark at the end of its line.
@@ -193,6 +193,21 @@ HISTORY_OF_RECORDS = re.compile(
 # In version 1, the length of a record's key, value or header was part of the item of its content.
 RECORD_LENGTH = re.compile(r'kafka\.record\.(header\.)?(key|value)\.length')
 RECORD_LENGTH_LINES = re.compile(r'^( +)(key|value) length: \d+\n(?=\1\2\b)', re.M)
+TAGGED_LINE = re.compile(r'^( +)(?:(tagged_fields: \d+)(?: \(.*)?|Tag \d+, .*|tagged_field)$', re.M)
+
+
+def with_numbered_tags(text: str) -> str:
+    """Label tagged fields as version 1 does: by their position, without the names that the lines below them have."""
+    positions: dict[int, Iterator[int]] = {}  # by indentation
+
+    def relabel(line: re.Match[str]) -> str:
+        indent, count = line.groups()
+        if count:
+            positions[len(indent) + 4] = itertools.count()
+            return indent + count
+        return f'{indent}tagged_field[{next(positions[len(indent)])}]' if len(indent) in positions else line[0]
+
+    return TAGGED_LINE.sub(relabel, text)
 
 
 def join_record_lengths(pdml: Element) -> Element:
