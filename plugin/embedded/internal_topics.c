@@ -14,6 +14,7 @@
 #include "types/numbers.h"
 #include "types/reader.h"
 #include "types/text.h"
+#include "types/wire_view.h"
 #include "values/header.h"
 #include "values/registry.h"
 #include "wireshark/builtin.h"
@@ -154,6 +155,8 @@ show_frame(kafka_embedded *p, const frame *f)
             proto_tree_add_uint(p->tree, hfs[i], r->tvb, (int)r->offset, (int)f->lengths[i], f->numbers[i]);
         else if (p->tree)
             proto_tree_add_int(p->tree, hfs[i], r->tvb, (int)r->offset, (int)f->lengths[i], (int32_t)f->numbers[i]);
+        if (p->tree)
+            kafka_name_wire_type(p->tree->last_child, "uvarint");
         r->offset += f->lengths[i];
     }
 }

@@ -399,7 +399,7 @@ kafka_legacy_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree
     kafka_begin_message_summary(&m.builder, &m.reader, conversation, transport, ordinal, m.is_request);
     m.builder.summary.is_legacy = true;
     kafka_begin_message_json(&m.reader, true);
-    kafka_begin_wire_view(tvb, pinfo, tree);
+    kafka_begin_wire_view(tvb, tree, transport->last.frame);
 
     proto_item *item = kafka_tree_is_full(tree) ? NULL : proto_tree_add_item(tree, proto_kafka, tvb, 0, -1, ENC_NA);
     if (item && kafka_message_is_wanted(tree))

@@ -481,7 +481,7 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
     m.ordinal = kafka_next_ordinal();
     m.is_request = kafka_goes_to_server(m.conversation, tvb, pinfo, 0);
     kafka_begin_message_json(&m.reader, false);
-    kafka_begin_wire_view(tvb, pinfo, tree);
+    kafka_begin_wire_view(tvb, tree, transport->last.frame);
 
     /* Wherever there is a tree, it has the protocol: for frame.protocols and for Wireshark's protocol hierarchy. */
     proto_item *item =

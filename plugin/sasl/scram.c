@@ -8,6 +8,7 @@
 #include <wsutil/strtoi.h>
 
 #include "mechanisms.h"
+#include "types/wire_view.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
 #include "wireshark/registrar.h"
@@ -79,8 +80,8 @@ show_iterations(const kafka_token *token, kafka_token_range part, uint32_t behin
     uint32_t number;
 
     if (ws_strtou32(text, NULL, &number))
-        proto_tree_add_uint(token->tree, hf_iterations, token->tvb, (int)part.start, (int)(behind - part.start),
-                            number);
+        kafka_name_wire_type(proto_tree_add_uint(token->tree, hf_iterations, token->tvb, (int)part.start,
+                                                 (int)(behind - part.start), number), "text");
     else
         kafka_bad_token(token, part.start, "Iteration count is not a number");
 }

@@ -140,9 +140,10 @@ print_messages(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const vo
 {
     const frame_range *frames = (const frame_range *)data;
 
-    if (pinfo->num < frames->first || pinfo->num > frames->last)
-        return TAP_PACKET_DONT_REDRAW;
-    for (const kafka_message_json *message = tapped; message && message->wire_view; message = message->next) {
+    for (const kafka_message_json *message = tapped; message; message = message->next) {
+        uint32_t frame = message->summary.last_segment.frame;
+        if (!message->wire_view || frame < frames->first || frame > frames->last)
+            continue;
         kafka_begin_message_line(pinfo, message);
         print_title(&message->summary);
         print_bytes(message->wire_view);

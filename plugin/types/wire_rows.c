@@ -157,6 +157,8 @@ describe_field(const walk *w, kafka_wire_row *row, char *label)
 
     row->name = kafka_split_label(label, info->bitmask != 0, &row->value);
     row->type = type && type->name ? type->name : kafka_wire_type_of_field(info->id);
+    if (info->type == FT_STRING && !type) /* a part of a SASL token, without a length */
+        row->type = "text";
     if (info->bitmask)
         row->type = type_of_bits(w->pool, info->bitmask);
 
@@ -224,7 +226,7 @@ pass_on(const walk *w, kafka_wire_row *row, int index)
     const proto_item *item = row->item;
     const header_field_info *info = PITEM_FINFO(item)->hfinfo;
     bool is_text = info->id == hf_text_only;
-    char label[ITEM_LABEL_LENGTH];
+    char *label = wmem_alloc(w->pool, ITEM_LABEL_LENGTH);
 
     locate(w, row, is_expert_info(item) ? item->parent : item);
     kafka_get_label(item, label);

@@ -22,18 +22,18 @@ kafka_request_wire_views(uint32_t first_frame, uint32_t last_frame)
 }
 
 void
-kafka_begin_wire_view(tvbuff_t *tvb, const packet_info *pinfo, proto_tree *tree)
+kafka_begin_wire_view(tvbuff_t *tvb, proto_tree *tree, uint32_t frame)
 {
-    bool is_requested = pinfo->num >= first_requested && pinfo->num <= last_requested;
+    bool is_requested = frame >= first_requested && frame <= last_requested;
 
     kafka_current_wire_view = NULL;
     if (!tree || !(is_requested || (kafka_has_wire_tree && is_visible(tree))) || kafka_tree_is_full(tree))
         return;
 
-    kafka_wire_view *view = wmem_new(pinfo->pool, kafka_wire_view);
+    kafka_wire_view *view = wmem_new(PNODE_POOL(tree), kafka_wire_view);
     *view = (kafka_wire_view){ .tvb = tvb,
-                               .omissions = kafka_copy_omissions(pinfo->pool, tvb),
-                               .types = wmem_map_new(pinfo->pool, g_direct_hash, g_direct_equal),
+                               .omissions = kafka_copy_omissions(PNODE_POOL(tree), tvb),
+                               .types = wmem_map_new(PNODE_POOL(tree), g_direct_hash, g_direct_equal),
                                .frame_tree = tree,
                                .was_visible = is_visible(tree) };
     proto_tree_set_visible(tree, true);

@@ -19,7 +19,13 @@
 /** What an item's field does not say about its bytes. */
 typedef struct {
     const char *name; /* such as "varint", or the name of a struct; for an array, the type of its elements */
-    enum { KAFKA_WIRE_PLAIN, KAFKA_WIRE_MESSAGE, KAFKA_WIRE_ARRAY, KAFKA_WIRE_STRING, KAFKA_WIRE_RECORDS } form;
+    enum {
+        KAFKA_WIRE_PLAIN,
+        KAFKA_WIRE_MESSAGE,
+        KAFKA_WIRE_ARRAY,
+        KAFKA_WIRE_STRING,
+        KAFKA_WIRE_RECORDS
+    } form;
     /* The rest describes a string, a byte array or records. */
     int32_t length;  /* of the content, with which the item ends; -1: null */
     bool has_prefix; /* the item begins with its length */
@@ -45,8 +51,11 @@ extern kafka_wire_view *kafka_current_wire_view;
 /** Requests a view of each message that ends in one of these frames, whether its tree is printed or not. */
 void kafka_request_wire_views(uint32_t first_frame, uint32_t last_frame);
 
-/** Begins a message. If a view was requested, this makes `tree`, which may be NULL, visible until the message ends. */
-void kafka_begin_wire_view(tvbuff_t *tvb, const packet_info *pinfo, proto_tree *tree);
+/**
+ * Begins a message whose last segment is in `frame`; an incomplete one is dissected later than that. If a view was
+ * requested, this makes `tree`, which may be NULL, visible until the message ends.
+ */
+void kafka_begin_wire_view(tvbuff_t *tvb, proto_tree *tree, uint32_t frame);
 
 /** Ends the current view. `tree` is the message's item. Returns true if its labels are to show the view. */
 bool kafka_end_wire_view(proto_tree *tree);
