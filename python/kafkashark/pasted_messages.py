@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import dataclasses
+import itertools
 from collections.abc import Iterator
 
 from .pasted_capture import RAW_IP, Connection, pcap
@@ -17,7 +18,7 @@ OPPOSITES = {'sent': 'received', 'received': 'sent'}
 def pieces(dumps: list[Dump]) -> Iterator[tuple[Dump, bytes]]:
     """Yield each message of a dump whose sizes add up, and other dumps whole. A size that stands alone is joined."""
     size = b''
-    for dump, following in zip(dumps, [*dumps[1:], None], strict=True):
+    for dump, following in itertools.zip_longest(dumps, dumps[1:]):
         data, size = size + dump.data, b''
         if len(data) == 4 and following and size_field(data) == len(following.data) + (following.missing or 0):
             size = data
@@ -162,6 +163,8 @@ class Conversation:
                 self.notes.append((dump, f'left out {len(data):,} bytes that are no request and answer none'))
         elif self.sent or not self._is_alone:
             self.notes.append((dump, f'left out {len(data):,} bytes that are no request and answer none'))
+        elif dump.is_explicit and dump.missing is None:
+            raise TextError(dump.line, f'the dump is abridged, and no request with a size. Print all of it. {NAME_IT}')
         elif dump.is_explicit or self._hint:
             problem = f'the {len(data):,} bytes begin with neither their size nor the header of a request'
             raise TextError(dump.line, f'{problem}. {self._advice(data)}')

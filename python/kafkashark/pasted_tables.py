@@ -9,10 +9,11 @@ from typing import NamedTuple
 
 from .pasted_dumps import MAX_SIZE, Dump, TextError
 
-OFFSET = re.compile(r'(?i)(?<![\w.,+-])(?:0x)?([\da-f]{4,16})h?(:\s{0,9}|\s{0,9}\|\s{0,9}| - |\s{1,9})(?=[\da-f]{2})')
-GROUP = re.compile(r'(?i)(?: {0,3}|-)((?:[\da-f]{2}){1,16})(?!\w)')
+OFFSET = re.compile(r'(?ia)(?<![\w.,+-])(?:0x)?([\da-f]{4,16})h?(:\s{0,9}|\s{0,9}\|\s{0,9}| - |\s{1,9})(?=[\da-f]{2})')
+GROUP = re.compile(r'(?ia)(?: {0,3}|-)((?:[\da-f]{2}){1,16})(?!\w)')
+ESCAPE = re.compile(r'\\[x0]')  # what follows is the content of a string, and no row
 TYPO = re.compile(r' {1,2}(\w{1,4})(?: |$)')
-LAST_OFFSET = re.compile(r'(?i)(?<!\w)[\da-f]{6,8}$')
+LAST_OFFSET = re.compile(r'(?ia)(?<!\w)[\da-f]{6,8}$')
 NOT_ALPHANUMERIC = bytes(byte for byte in range(256) if not bytes([byte]).isalnum())
 MAX_CANDIDATES = 8  # for the offset in a line, as numbers in a log's prefix resemble one
 MAX_GROUPS = 256
@@ -92,7 +93,8 @@ class Tables:
         self._star = 0
 
     def _add_row(self, number: int, line: str) -> bool:
-        offsets = itertools.islice(OFFSET.finditer(line), MAX_CANDIDATES)
+        escape = ESCAPE.search(line)
+        offsets = itertools.islice(OFFSET.finditer(line, 0, escape.start() if escape else len(line)), MAX_CANDIDATES)
         rows = [row for offset in offsets if (row := parse_row(line, offset, self._row))]
         for row in sorted(rows, key=lambda row: (not row.has_text, -len(row.data))):
             side = line[: row.column].isspace()
@@ -104,7 +106,7 @@ class Tables:
             if not is_first and not (is_similar and row.is_at(end)):
                 is_whole = len(row.data) == USUAL_WIDTH and row.offset.endswith('0')
                 is_aligned = is_similar and self._row and row.column == self._row.column and row.offset.endswith('0')
-                if is_whole or is_aligned or (row.has_text and len(row.data) >= 4):
+                if is_whole or is_aligned or (row.has_text and len(letters(row.data)) >= 2):
                     raise TextError(number, f'the offset is {row.offset}, but {end:#x} bytes come before it')
                 continue
             if row.fault:

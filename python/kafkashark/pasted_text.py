@@ -3,7 +3,6 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import itertools
 import re
 from collections.abc import Iterator
 
@@ -12,7 +11,9 @@ from .pasted_literals import ITEM, Literals, numbers
 from .pasted_tables import Tables
 
 # Colours of a terminal, Markdown's fences and quotations, and invisible characters from web pages
-DECORATION = re.compile(r'\x1b\[[\d;]{0,20}m|^ {0,9}(?:```+|~~~+)[a-z]{0,12} *$|`|^(?:> )+|[\u200b\ufeff]', re.M)
+DECORATION = re.compile(
+    r'\x1b\[[\d;]{0,20}m|^ {0,9}(?:```+|~~~+)[a-z]{0,12} *$|^ {0,9}`+|^(?:> )+|[\u200b\ufeff]', re.M
+)
 SEPARATORS = re.compile(r'0[xX]|\\x|[\s,:;|-]')
 BARE_HEX = re.compile(r'(?i)(?:[\da-f\s,:|-]|0x|\\x)+')
 TIME = re.compile(r'(?<![\w:-])(?:\d{4}-\d\d-\d\d|\d\d:\d\d:\d\d)(?![\w:-])')
@@ -23,6 +24,7 @@ HEX_IN_LINE = re.compile(
     r'|[\da-f]{4}(?: [\da-f]{4}(?!\w)){3,}(?: [\da-f]{2}(?!\w))?|[\da-f]{8}(?: (?:[\da-f]{2}){1,4}(?!\w)){2,}'
     r'|(?:0x)?[\da-f]{8}\w*)|(?:\\x[\da-f]{2}){4,}'
 )
+SHORT_ROW = re.compile(r'(?i)(?<!\w)(?:[0-9a-f]{2} ?){1,3}$')  # the last one, after a prefix as long as that above it
 ONLY_NUMBERS = re.compile(r'[\d\s,-]+')
 CONTEXT_LINES = 4  # Netty's frame takes three
 
@@ -47,6 +49,8 @@ def blocks(lines: list[str]) -> Iterator[list[tuple[int, int, str]]]:
     digits, end, word = bytearray(), 0, None  # `end` is where the size fields lead, in digits
     for number, line in enumerate([*lines, ''], 1):
         found = hex_in(line)
+        if block and not found and block[-1][1] and (short := SHORT_ROW.match(line, block[-1][1])):
+            found = short.start(), short[0].strip()
         if block and line.strip() == '*':
             raise TextError(number, 'a * stands for repeated rows, and no offsets say how many; print them with -v')
         while end + 8 <= len(digits) and re.fullmatch(b'[0-9a-fA-F]{8}', size := digits[end : end + 8]):
@@ -71,7 +75,8 @@ def plain_hex(lines: list[str]) -> Iterator[Dump]:
     for block in blocks(lines):
         (first, column, _), (last, start, run) = block[0], block[-1]
         digits = ''.join(digits_of(text) for _, _, text in block)
-        is_explicit = len(digits) >= 8 and not column and len(block) == filled
+        is_bare = not column and not start and len(digits) >= 8
+        is_explicit = is_bare and (len(block) == filled or digits[:2] == '00')
         faults = [
             (number, f'{bad[0][:20]!r} is not a byte in hex')
             for number, _, text in block
@@ -83,9 +88,8 @@ def plain_hex(lines: list[str]) -> Iterator[Dump]:
             faults.append((last, f'the hex from line {first} on has an odd number of digits'))
         if not faults:
             data = bytes.fromhex(digits[: len(digits) & ~1])
-            is_explicit |= not column and not start and resembles_message(data)
             yield Dump(first, last, data, is_explicit, None if is_abridged else 0, column=column)
-        elif len(digits) >= 16 and resembles_message(leading_bytes(digits)):
+        elif len(digits) >= 16 and (not column or digits[:2] == '00') and resembles_message(leading_bytes(digits)):
             raise TextError(*faults[0])
 
 
@@ -103,6 +107,11 @@ def bare_numbers(text: str) -> Dump:
     return Dump(first, last, data)
 
 
+def is_likely(data: bytes) -> bool:
+    """Return whether something within a line of a log may be a message, and is not just a round number."""
+    return resembles_message(data) and (not data[0] or len(data) > 10)
+
+
 def read_dumps(text: str) -> list[Dump]:
     """Return what may be bytes, in the order of the text. Raises TextError."""
     text = DECORATION.sub('', re.sub(r'\r\n?', '\n', text).replace('\xa0', ' '))
@@ -115,9 +124,12 @@ def read_dumps(text: str) -> list[Dump]:
     else:
         literals = Literals(rest)
         dumps += [*literals.dumps, *plain_hex(literals.text.split('\n'))]
+    dumps = [dump for dump in dumps if dump.is_explicit or is_likely(dump.data)]
     dumps.sort(key=lambda dump: (dump.line, dump.column))
-    for before, dump in itertools.pairwise([Dump(0, 0, b''), *dumps]):
-        above = lines[max(before.last_line, dump.line - 1 - CONTEXT_LINES) : dump.line - 1]
+    ends = {True: 0, False: 0}  # the last lines of explicit dumps, and of all
+    for dump in dumps:
+        above = lines[max(ends[dump.is_explicit], dump.line - 1 - CONTEXT_LINES) : dump.line - 1]
         own = lines[dump.line - 1][max(0, dump.column - 200) : dump.column]
         dump.context = '\n'.join([*(line[:1000] for line in above), own])
+        ends[False] = ends[dump.is_explicit] = dump.last_line
     return dumps

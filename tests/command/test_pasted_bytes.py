@@ -1,0 +1,231 @@
+"""Pasted bytes as the input of the commands. tests/fuzz/test_pasted.py has a round trip for every format.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import json
+import os
+import shutil
+import struct
+import subprocess
+from pathlib import Path
+
+import pytest
+
+import kafkatest
+from kafkashark import pasted, pasted_framing
+from kafkashark.inputs import Inputs
+from kafkashark.pasted_text import read_dumps
+from kafkashark.program import Failure
+
+# Produce v7 from the client kiln, with the record k = spelt for loaves-0, and its response with the offset 41
+REQUEST = bytes.fromhex(
+    '00000078000000070000000900046b696c6effff0001000075300000000100066c6f6176657300000001000000000000004a000000000000'
+    '00000000003effffffff02e16f5d78000000000000000001a0c4506c00000001a0c4506c00ffffffffffffffffffffffffffff0000000118'
+    '000000026b0a7370656c7400'
+)
+RESPONSE = bytes.fromhex(
+    '00000036000000090000000100066c6f61766573000000010000000000000000000000000029ffffffffffffffff000000000000000000000000'
+)
+PAIR = [('request', 'Produce', 9), ('response', 'Produce', 9)]
+
+
+def table(data, start=0, prefix=''):
+    return ''.join(f'{prefix}{start + at:08x}  {data[at : at + 16].hex(" ")}\n' for at in range(0, len(data), 16))
+
+
+@pytest.fixture(autouse=True)
+def tshark_with_plugin(kafkashark, monkeypatch):
+    for name, value in kafkashark.environment.items():
+        monkeypatch.setenv(name, value)
+
+
+@pytest.fixture
+def messages(kafkashark):
+    def run(text, *options, status=0):
+        output, errors = kafkashark('messages', '-', *options, stdin=text.encode(), status=status)
+        return [json.loads(line) for line in output.splitlines()], errors
+
+    return run
+
+
+def summary(lines):
+    return [(line['direction'], line['api'], line['header']['correlationId']) for line in lines]
+
+
+@pytest.mark.parametrize(
+    'command',
+    ['xxd', 'xxd -a', 'xxd -p', 'xxd -i', 'xxd -g1 -u -c 32', 'hexdump', 'hexdump -C', 'od -Ax -tx1', 'od -Ax -tx1z',
+     'od -tx1', 'od -An -v -tx1', 'base64'],
+)  # fmt: skip
+def test_output_of_real_tools(command):
+    if not shutil.which(command.split()[0]):
+        pytest.skip(f'{command.split()[0]} is not installed')
+    data = REQUEST + bytes(70) + b'..............ab cd ef 12'
+    text = subprocess.run(command.split(), input=data, capture_output=True, check=True).stdout.decode()
+    assert [dump.data for dump in read_dumps(text)] == [data]
+
+
+@pytest.mark.parametrize(
+    'text',
+    [
+        f'sent: {REQUEST.hex()}\nreceived: {RESPONSE.hex()}\n',
+        f'received: {REQUEST[4:]!r}\nsent: {RESPONSE[4:]!r}\n',
+        f'{REQUEST.hex()}\n{RESPONSE.hex()}\n',
+        (REQUEST + RESPONSE).hex(),
+        f'partitions [0, 0, 1, 1]\nwrite {list(REQUEST)}\nread {list(RESPONSE[:4])}\nread {list(RESPONSE[4:])}\n',
+        table(REQUEST[:40]) + table(REQUEST[40:], 40) + table(RESPONSE, prefix='    '),
+        f'It fails:\r\n```text\r\n{table(REQUEST)}```\r\nand then\r\n```\r\n<<{str(list(RESPONSE))[1:-1]}>>\r\n```\r\n',
+    ],
+    ids=['log', "broker's log without sizes", 'lines', 'one run', 'size apart', 'Follow Stream', 'Markdown'],
+)
+def test_dumps_become_one_connection(messages, text):
+    lines, errors = messages(text)
+    assert summary(lines) == PAIR
+    assert lines[1]['body']['responses'][0]['partitionResponses'][0]['baseOffset'] == 41
+    assert 'made up' in errors
+
+
+@pytest.mark.parametrize('encoding', ['utf-8-sig', 'utf-16'])
+def test_files_become_one_connection(kafkashark, tmp_path, encoding):
+    for name, data in ('1.txt', REQUEST), ('2.txt', RESPONSE):
+        (tmp_path / name).write_text(table(data), encoding, newline='\r\n')
+    assert summary(map(json.loads, kafkashark('messages', *tmp_path.iterdir())[0].splitlines())) == PAIR
+
+
+@pytest.mark.parametrize(
+    ('data', 'added'),
+    [(REQUEST, None), (REQUEST[4:], 'a size\n'), (REQUEST[18:], 'a size and a header'),
+     (kafkatest.framed(REQUEST[18:]), 'a header')],
+)  # fmt: skip
+def test_named_request_gets_what_it_lacks(messages, data, added):
+    (line,), errors = messages(data.hex(), '--request', 'Produce:7')
+    assert line['body']['topicData'][0]['name'] == 'loaves' and 'expert' not in line
+    assert f'added {added}' in errors if added else 'added' not in errors
+
+
+@pytest.mark.parametrize('data', [RESPONSE, RESPONSE[4:], RESPONSE[8:], kafkatest.framed(RESPONSE[8:])])
+def test_framing_of_a_named_response(data):
+    message, _ = pasted_framing.complete(pasted_framing.Kind(False, 0, 7), data, 0, RESPONSE[4:8])
+    assert message == RESPONSE
+
+
+def test_named_response_has_no_invented_request(messages):
+    (line,), errors = messages(str(list(RESPONSE[4:])), '--response', 'Produce:7')
+    assert line['body']['responses'][0]['partitionResponses'][0]['baseOffset'] == 41
+    assert 'added a size' in errors
+
+
+@pytest.mark.parametrize(('data', 'status'), [(RESPONSE, 0), (RESPONSE[4:], 1)])
+def test_lone_response_gets_a_hint(messages, data, status):
+    lines, errors = messages(data.hex(), status=status)
+    assert '--response API:VERSION' in errors and 'Produce:7' in errors
+    assert all(line['direction'] == 'response' for line in lines)
+
+
+@pytest.mark.parametrize(
+    ('size', 'finding'),
+    [(struct.pack('>I', 124), 'counts its own 4 bytes'), (struct.pack('>I', 112), 'does not match its schema'),
+     (struct.pack('<I', 120), 'the size 2013265920')],
+)  # fmt: skip
+@pytest.mark.parametrize('options', [(), ('--request', 'Produce:7')])
+def test_wrong_size_reaches_the_dissector(kafkashark, size, finding, options):
+    page, errors = kafkashark('-', *options, stdin=(size + REQUEST[4:]).hex().encode())
+    assert finding in page and 'but 120 follow' in errors
+
+
+@pytest.mark.parametrize(
+    'text', [f'<Buffer {REQUEST[:50].hex(" ")} ... 74 more bytes>', f'<<{str(list(REQUEST[:50]))[1:-1]}, ...>>']
+)
+def test_abridged_dump_is_said_to_be(messages, kafkashark, text):
+    lines, errors = messages(f'{text}\n{RESPONSE.hex()}')
+    assert summary(lines) == PAIR and 'incomplete' in lines[0]
+    assert 'abridged: its last 74 bytes' in errors and 'snapshot' not in errors
+    assert 'snaplen' not in kafkashark('--json', '-', stdin=text.encode())[0]
+
+
+@pytest.mark.parametrize('response', [RESPONSE, RESPONSE[:7] + b'\x63' + RESPONSE[8:], b''])
+def test_made_up_connection_gives_no_false_finding(kafkashark, response):
+    output, _ = kafkashark('--json', '-', stdin=f'{REQUEST.hex()}\n{response.hex()}'.encode())
+    assert [json.loads(line)['cause'] for line in output.splitlines()] == ['partial_view']
+
+
+def test_other_commands(kafkashark):
+    text = (table(REQUEST) + table(RESPONSE)).encode()
+    for command, expected in ('records', '"value":"spelt"'), ('clients', 'loaves'), ('golden', 'kiln'):
+        assert expected in kafkashark(command, '-', stdin=text)[0]
+
+
+@pytest.mark.parametrize('options', ['-X -tt', '-XX -v -tt', '-x -e -tt'])
+def test_tcpdump_keeps_addresses_and_times(messages, kafkashark, options):
+    if not shutil.which('tcpdump'):
+        pytest.skip('tcpdump is not installed')
+    capture = Path(kafkatest.ROOT, 'pcaps/java44-txn.pcap')
+    text = subprocess.run(['tcpdump', '-n', '-r-', *options.split()], input=capture.read_bytes(), capture_output=True)
+    assert messages(text.stdout.decode())[0] == list(map(json.loads, kafkashark('messages', capture)[0].splitlines()))
+
+
+def test_ipv6_on_any_interface_without_a_date(messages):
+    ip = struct.pack('>IHBB', 6 << 28, 20 + len(REQUEST), 6, 64) + (1).to_bytes(16) + (2).to_bytes(16)
+    frame = b'\x86\xdd' + bytes(18) + ip + struct.pack('>HHIIBBHI', 40000, 9092, 1, 1, 0x50, 0x18, 512, 0) + REQUEST
+    rows = ''.join(f'\t0x{at:04x}:  {frame[at : at + 16].hex(" ", -2)}\n' for at in range(0, len(frame), 16))
+    (line,), errors = messages(f'12:00:01.000002 lo    In  IP6 ::1.40000 > ::2.9092: Flags [P.]\n{rows}')
+    assert (line['client'], line['client_port'], line['time'][11:26]) == ('::1', 40000, '12:00:01.000002')
+    assert 'lack a date' in errors
+
+
+@pytest.mark.parametrize(
+    ('text', 'message'),
+    [
+        (table(REQUEST[:32]) + table(REQUEST[48:], 48), 'line 3: the offset is 00000030, but 0x20 bytes'),
+        (table(REQUEST[16:], 16), 'line 1: the offset is 00000010, but 0x0 bytes'),
+        (table(REQUEST).replace('6c 6e', '6c 6g'), "line 2: '6g' is not a byte"),
+        (table(REQUEST) + '*\n', r'line 9: no offset follows the \*'),
+        (table(REQUEST) + '*\nffffffff\n', 'line 10: .* beyond 32 MiB'),
+        ('00000000: 78000000 07000000 09000000 696b0400  ...x..........ki', 'line 1: .* reversed'),
+        ('\n' + REQUEST.hex()[:-1], 'line 2: .* odd number of digits'),
+        (REQUEST.hex(' ').replace('6b', '6x'), 'line 1: .* is not a byte'),
+        (REQUEST.hex().replace('6b', '6x'), 'line 1: .* is not a byte'),
+        ('[0, 0, 0, 9,\n0, 256, 0, 0]', "line 2: '256' is not a byte"),
+        ('<<0, 0, 0, 9, 0, 1', 'line 1: .* closing bracket'),
+        (repr(REQUEST)[:-1], 'line 1: .* no closing quote'),
+        (r"b'\x00\x00\x0'", 'line 1: .* stands for no byte'),
+        ('0 0 0 20 0 18 0 0 0 0 0 1 0 0', 'line 1: the numbers may be decimal or hex'),
+        ('AAAAeAAAAAcAAAAJA', 'line 1: the base64'),
+        (f'<<{str(list(REQUEST[4:54]))[1:-1]}, ...>>', 'line 1: the dump is abridged, and no request with a size'),
+        ('commit 3f786850e387550fdab836ed7e6dc881de23001b\nreplicas [0, 0, 1, 1, 2, 2]\n', '.*it is text. Capture'),
+    ],
+)
+def test_unreadable_text_names_the_line(tmp_path, text, message):
+    (tmp_path / 'text').write_text(text)
+    with pytest.raises(Failure, match=f'text: {message}'):
+        Inputs([str(tmp_path / 'text')])
+
+
+def test_size_field_decides_between_decimal_and_hex():
+    request = kafkatest.framed(b'\0\x12\0\0\0\0\0\1\0\6' + b'123456')
+    for item in '{:d}', '{:x}':
+        assert read_dumps(f'[{", ".join(map(item.format, request))}]')[0].data == request
+
+
+def test_size_limit(tmp_path, monkeypatch):
+    monkeypatch.setattr(pasted, 'MAX_SIZE', 100)
+    (tmp_path / 'text').write_text(REQUEST.hex())
+    with pytest.raises(Failure, match='above the limit'):
+        Inputs([str(tmp_path / 'text')])
+
+
+def test_request_option_is_refused_for_a_capture(kafkashark):
+    _, errors = kafkashark(Path(kafkatest.ROOT, 'pcaps/demo.pcap'), '--request', 'Produce:7', status=2)
+    assert '--request names pasted bytes' in errors
+
+
+@pytest.mark.skipif(not hasattr(os, 'openpty'), reason='needs a pseudo-terminal')
+def test_paste_into_a_terminal(kafkashark):
+    keyboard, terminal = os.openpty()
+    os.write(keyboard, REQUEST.hex().encode() + b'\n\x04')
+    command = [*kafkashark.program, 'records', '-']
+    run = subprocess.run(command, env=kafkashark.environment, stdin=terminal, capture_output=True, check=True)
+    os.close(keyboard)
+    os.close(terminal)
+    assert b'spelt' in run.stdout and b'Ctrl-D' in run.stderr
