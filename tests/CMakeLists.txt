@@ -168,7 +168,8 @@ set_property(TEST ${quick_tests} APPEND PROPERTY LABELS quick)
 # quick tests are never long.
 set(long_tests
     bounds fuzz fuzz-sanitizers gui layout-dissector-alone next-release oracle-fresh portability-builds speed
-    command-explain-page connections-exports connections-fast-path loss order passes ports
+    command-explain-page command-pasted-bytes
+    connections-exports connections-fast-path loss order passes ports
     diagnosis-clients diagnosis-eviction diagnosis-incidents diagnosis-recovery
     filters golden-runs legacy logs-findings logs-input logs-live manual-examples oracle-random-1 profile
     records-compression records-looking records-random-1 statistics values-small

@@ -203,7 +203,7 @@ class Inputs:
         name = ' + '.join(text.name for text in self._texts)
         try:
             result = pasted.convert(self._texts, self._kind)
-            if self._files and result.unfounded:
+            if self._files and not result.has_clock:
                 raise CaptureError('pasted bytes lack the times to be merged with captures; read them alone')
         except CaptureError as error:
             self._leave_out(name, str(error))

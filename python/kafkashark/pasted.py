@@ -19,8 +19,7 @@ from .streams import CaptureError, Stream
 HEAD_SIZE = 4096  # tcpdump -X has printed a row by then
 MAX_NOTES = 10
 MAX_TERMINAL_LINE = 4095  # Linux drops the rest of a line
-# Causes of the diagnosis that rest on the capture's date, on the time between messages, or on who has cut a message
-NEED_CLOCK = frozenset({'wrong_timestamps'})
+# Causes of the diagnosis that rest on the time between messages, or on who has cut a message
 NEED_TIMES = frozenset({'no_batching', 'metadata_storm', 'commit_per_record', 'fetch_busy_loop', 'behind_long_poll'})
 ABRIDGED = frozenset({'snaplen'})
 # Captures in text that Wireshark reads: K12, NetScreen, IBM i, OpenVMS, Toshiba, CoSine, Ascend, Catapult
@@ -40,6 +39,7 @@ class Pasted(NamedTuple):
     capture: bytes
     notes: list[str]  # on what was added, made up or left out
     unfounded: frozenset[str]  # the causes for which the capture is no evidence
+    has_clock: bool = False  # its times can be compared with those of other captures
 
 
 def is_candidate(stream: Stream) -> bool:
@@ -88,8 +88,7 @@ def from_packets(packets: Packets) -> Pasted:
             if packets.has_times
             else 'the packets have no times, so nothing can be said about durations'
         )
-    unfounded = frozenset() if packets.has_clock else NEED_CLOCK if packets.has_times else NEED_CLOCK | NEED_TIMES
-    return Pasted(packets.capture(), notes, unfounded)
+    return Pasted(packets.capture(), notes, frozenset() if packets.has_times else NEED_TIMES, packets.has_clock)
 
 
 def convert(texts: list[Text], kind: Kind | None) -> Pasted:
@@ -110,5 +109,5 @@ def convert(texts: list[Text], kind: Kind | None) -> Pasted:
     places = file_names.listing([names[dump] + place(dump) for dump in conversation.directions])
     notes.insert(0, f'read the bytes in {places}; the connection, its addresses and its times are made up')
     is_abridged = any(missing for _, _, missing in conversation.sent)
-    unfounded = NEED_CLOCK | NEED_TIMES | (ABRIDGED if is_abridged else frozenset())
+    unfounded = NEED_TIMES | (ABRIDGED if is_abridged else frozenset())
     return Pasted(conversation.capture(), notes, unfounded)

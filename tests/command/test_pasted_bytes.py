@@ -229,3 +229,11 @@ def test_paste_into_a_terminal(kafkashark):
     os.close(keyboard)
     os.close(terminal)
     assert b'spelt' in run.stdout and b'Ctrl-D' in run.stderr
+
+
+@pytest.mark.parametrize(('error', 'causes'), [(0, []), (32, ['wrong_timestamps'])])
+def test_only_the_broker_can_call_a_pasted_timestamp_wrong(kafkashark, error, causes):
+    response = RESPONSE[:28] + struct.pack('>h', error) + RESPONSE[30:]
+    output, _ = kafkashark('diagnose', '--json', '-', stdin=f'{REQUEST.hex()}\n\n{response.hex()}\n'.encode())
+    found = [json.loads(line)['cause'] for line in output.splitlines()]
+    assert [cause for cause in found if cause != 'error_code'] == causes and 'time of capture' not in str(output)

@@ -73,10 +73,11 @@ milliseconds_of(kafka_moment moment)
     return kafka_timestamp_of(moment) / KAFKA_MILLISECOND;
 }
 
+/* A capture of 1970 has no date: it is made from pasted bytes, or its host's clock was never set. */
 static bool
 is_unusual(int64_t timestamp, int64_t now)
 {
-    return timestamp >= 0 && (timestamp - now > MAX_AHEAD || (timestamp < YEAR_1971 && now >= YEAR_1971));
+    return timestamp >= 0 && now >= YEAR_1971 && (timestamp - now > MAX_AHEAD || timestamp < YEAR_1971);
 }
 
 /* A batch of the type LogAppendTime gets INVALID_TIMESTAMP whatever its time is; the violation explains that. */
@@ -142,20 +143,23 @@ static void
 report(const kafka_event *event, const sent_batch *batch, const kafka_run *run, kafka_severity severity,
        const char *fate, const char *remark)
 {
-    double ahead = (double)(batch->timestamp - milliseconds_of(event->request->sent)) / 1000, distance = ABS(ahead);
+    int64_t now = milliseconds_of(event->request->sent);
+    double ahead = (double)(batch->timestamp - now) / 1000, distance = ABS(ahead);
     double unit = distance >= 2 * 86400 ? 86400 : distance >= 3600 ? 3600 : 1;
     kafka_occurrence found = kafka_occurrence_of_run(run, &wrong);
+    char comparison[80] = "";
 
     found.subject.topic = batch->topic;
     found.weight += (int64_t)severity << 40;
     kafka_rate(&found, severity);
-    kafka_add_evidence(&found,
-                       "The batch in frame %u has the timestamp %" PRId64 ", %.1f %s %s the time of capture.%s %s",
-                       event->request->sent.frame, batch->timestamp, distance / unit,
-                       unit > 3600 ? "days"
-                       : unit > 1  ? "h"
-                                   : "s",
-                       ahead > 0 ? "after" : "before", unit_of(batch->timestamp), remark);
+    if (now >= YEAR_1971)
+        snprintf(comparison, sizeof comparison, ", %.1f %s %s the time of capture", distance / unit,
+                 unit > 3600 ? "days"
+                 : unit > 1  ? "h"
+                             : "s",
+                 ahead > 0 ? "after" : "before");
+    kafka_add_evidence(&found, "The batch in frame %u has the timestamp %" PRId64 "%s.%s %s",
+                       event->request->sent.frame, batch->timestamp, comparison, unit_of(batch->timestamp), remark);
     kafka_report(&found, "%" PRIu64 " record%s from %s for %s %s %s", run->amount, KAFKA_PLURAL(run->amount),
                  found.subject.client->label, batch->topic->name, run->amount == 1 ? "is" : "are", fate);
 }
