@@ -236,4 +236,4 @@ def test_only_the_broker_can_call_a_pasted_timestamp_wrong(kafkashark, error, ca
     response = RESPONSE[:28] + struct.pack('>h', error) + RESPONSE[30:]
     output, _ = kafkashark('diagnose', '--json', '-', stdin=f'{REQUEST.hex()}\n\n{response.hex()}\n'.encode())
     found = [json.loads(line)['cause'] for line in output.splitlines()]
-    assert [cause for cause in found if cause != 'error_code'] == causes and 'time of capture' not in str(output)
+    assert [cause for cause in found if cause != 'partial_view'] == causes and 'time of capture' not in str(output)
