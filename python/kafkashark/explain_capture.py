@@ -22,7 +22,7 @@ LOOK_AHEAD = 10000  # frames, in the search for the end of a message
 
 def api_key(word: str) -> int:
     """A key needs no API that this release knows."""
-    return int(word) if re.fullmatch('[0-9]{1,5}', word) else apis.require(word).key
+    return int(word) if re.fullmatch('[0-9]{1,4}', word) else apis.require(word).key
 
 
 class Explanation(reading.Run):
@@ -44,7 +44,6 @@ class Explanation(reading.Run):
         super().__init__(inputs, tcp, [*unbuffered, *listing.PREFERENCES, *self._decoding, self._statistic(inputs)])
         self._concealer = None if arguments.secrets else Concealer(sees_requests=not (self._frames or self._filter))
         self._render: Callable[[Message], bytes]
-        self._seen_apis: set[str] = set()
         self.printed = 0
 
     def _statistic(self, inputs: Inputs) -> str:
@@ -55,7 +54,9 @@ class Explanation(reading.Run):
         selection = ''
         if self._frames and len(inputs.names) == 1:
             selection = f',frames={min(one[0] for one in self._frames)}-{max(one[-1] for one in self._frames)}'
-        return f'-zkafka,wire{selection}' + (f',{self._filter}' if self._filter else '')
+        keys = ' || '.join(f'kafka.api_key == {key}' for key in sorted(self._keys))  # spares the rows of other frames
+        condition = f'({keys}) && ({self._filter})' if keys and self._filter else keys or self._filter
+        return f'-zkafka,wire{selection}' + (f',{condition}' if condition else '')
 
     def _origin(self, line: Json, path: str, frame: int) -> str:
         if self.inputs.is_pasted:
@@ -67,16 +68,12 @@ class Explanation(reading.Run):
         return f'Frame {frame}{file}, {line["time"]}, from {source} to {target}'
 
     def add(self, text: bytes) -> None:
-        end = listing.CONTENT.search(text)
-        assert end
-        line = library.decode(text[: end.start()].rstrip(b',') + b'}' if end[0] else text)  # rows are slow to parse
+        line = library.decode(text)
         path, frame = self.inputs.merged.locate(line['frame']) if self.inputs.merged else ('', line['frame'])
         if self._frames and not any(frame in frames for frames in self._frames):
             return
-        self._seen_apis.add(line['api'] or 'unknown')
         if self._keys and line['api_key'] not in self._keys:
             return
-        line = library.decode(text)
         message = Message(line, self._origin(line, path, frame))
         if self._concealer:
             explain_secrets.conceal(message, line, self._concealer)
@@ -98,9 +95,8 @@ class Explanation(reading.Run):
         return f'. The next message of its sender on that connection ends in frame {following}' if following else ''
 
     def _nothing_printed(self) -> Failure:
-        if self._seen_apis:
-            where = 'selected frames have' if self._frames or self._filter else 'capture has'
-            return Failure(f'no message matches --api. The {where} these APIs: {", ".join(sorted(self._seen_apis))}')
+        if self._keys:
+            return Failure('no message matches --api; `kafkashark messages` lists the messages with their APIs')
         if self._filter:
             return Failure('no message ends in a frame that matches the filter')
         if not self._frames:
@@ -116,7 +112,7 @@ class Explanation(reading.Run):
         """Print what `render` returns for each message. Return the exit status, or raise Failure if there is none."""
         self._render = render
         self.read(self._progress)
-        if self.tshark.status and not self._seen_apis and not self.tshark.is_truncated:
+        if self.tshark.status and not self.printed and not self.tshark.is_truncated:
             raise self.failure()
         self.report()
         if not self._is_probed:

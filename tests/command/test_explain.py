@@ -119,6 +119,7 @@ def test_mistakes_get_advice(kafkashark, words, message):
         (['--api', 'heartbeat'], ['HeartbeatRequest', 'HeartbeatResponse']),
         (['--api', '0', '--frame', '6-8'], ['ProduceResponse']),
         (['-Y', 'kafka.error in {25, 27}'], ['HeartbeatResponse']),
+        (['--api', '12', '-Y', 'kafka.error || udp'], ['HeartbeatResponse']),
         (['--all'], ['ProduceRequest', 'ProduceResponse', 'HeartbeatRequest', 'HeartbeatResponse']),
     ],
 )
@@ -134,7 +135,7 @@ def test_selection(kafkashark, capture, options, expected):
         (['--frame', '4'], 1, 'ends in frame 5.'),
         (['--frame', '2'], 1, 'it has no TCP payload'),
         (['--frame', '9'], 1, 'the capture ends before it'),
-        (['--api', 'Fetch'], 1, 'these APIs: Heartbeat, Produce'),
+        (['--api', 'Fetch'], 1, 'no message matches --api'),
         (['-Y', 'udp'], 1, 'matches the filter'),
         (['-Y', 'kafka.nothing'], 2, 'kafka.nothing'),
     ],
