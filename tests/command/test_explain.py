@@ -188,7 +188,9 @@ def test_large_message_is_cut_but_not_around_its_fault(kafkashark, tmp_path):
 
 
 def test_likely_mistake_is_marked(kafkashark):
-    output = kafkashark('explain', f'{kafkatest.ROOT}/tests/diagnosis/faults/count-without-plus-one.pcap', '--frame=5')[0]
+    output = kafkashark('explain', f'{kafkatest.ROOT}/tests/diagnosis/faults/count-without-plus-one.pcap', '--frame=5')[
+        0
+    ]
     assert marked(output) == [0x0A, 0x10]  # the count, and the trailing data
     assert '+-- ! warning at 0x000a: Likely mistake' in output
 
