@@ -85,7 +85,7 @@ add_field(wmem_strbuf_t *json, const kafka_wire_row *row)
 
 typedef struct {
     bool has_rows;
-    bool is_skipping; /* the current child of the message says something about the exchange, not about its bytes */
+    bool is_skipping; /* the current child of the message is about the exchange; only its expert infos count */
 } row_list;
 
 static void
@@ -95,12 +95,12 @@ print_row(const kafka_wire_row *row, void *data)
 
     if (row->depth == 1)
         list->is_skipping = row->is_computed && !row->severity;
-    if (list->is_skipping || row->is_repeated)
+    if ((list->is_skipping && !row->severity) || row->is_repeated)
         return;
 
     wmem_strbuf_t *json = wmem_strbuf_new(NULL, list->has_rows ? ",{" : "{");
     list->has_rows = true;
-    kafka_add_json_number(json, "depth", row->depth);
+    kafka_add_json_number(json, "depth", list->is_skipping ? 1 : row->depth);
     kafka_add_json_text(json, "label", row->label);
     if (row->severity)
         kafka_add_json_text(json, "severity", kafka_severity_name(row->severity));

@@ -136,7 +136,7 @@ def test_a_fault_is_a_row_at_its_byte(tmp_path):
 def test_a_cut_message_has_the_rows_that_were_captured(tmp_path):
     [line] = wire_lines(write(tmp_path, (True, FETCH), snaplen=54 + 0x1C))
     body = next(row for row in line['rows'] if row.get('name') == 'FetchRequest')
-    assert (line['size'], body['offset'], body['size'], line['rows'][-1]['name']) == (60, 0x12, 8, 'MaxWaitMs')
+    assert (line['size'], body['offset'], body['size'], line['rows'][-2]['name']) == (60, 0x12, 8, 'MaxWaitMs')
 
 
 def test_text_from_the_wire_is_escaped(tmp_path):
@@ -161,6 +161,7 @@ def test_an_incomplete_message_is_selected_by_its_last_segment(tmp_path):
     [[[frame]]] = kafkatest.fields(tmp_path / 'capture.pcap', ['frame.number'], '-Ytcp.len == 40')
     [line] = wire_lines(tmp_path / 'capture.pcap', arguments=f',frames={frame}-{frame}')
     assert (line['incomplete'], line['bytes']) == ('connection_closed', [{'offset': 0, 'hex': FETCH[:40].hex()}])
+    assert (line['rows'][-1]['depth'], line['rows'][-1]['label'][:19]) == (1, 'Incomplete message:')
 
 
 @pytest.mark.parametrize('value', ['Heartbeat:1', 'heartbeat:v1', '12:1'])

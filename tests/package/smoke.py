@@ -25,6 +25,7 @@ def main() -> None:
     expect('loads Kafkashark', 'install')
     expect('advertised_unreachable', 'diagnose', '-', stdin=incident.read_bytes())
     expect('Produce', 'golden', '--keys', PCAPS / 'tls/client.keys', PCAPS / 'tls/java44-key-logs.pcap')
+    expect('ThrottleTimeMs int32', 'explain', 'Heartbeat')
     expect('"Brötchen-1"', 'records', '--schemas', PCAPS / 'values/folder.schemas', PCAPS / 'values/folder.pcap')
     with tempfile.TemporaryDirectory() as folder:
         page = Path(folder, 'мой отчёт.html')
