@@ -32,18 +32,18 @@ dissect_broker_registration_change_record_tagged(kafka_reader *r, proto_tree *tr
         return true;
     case 1:
         if (r->version < 1)
-            return false;
+            return kafka_misplaced_tag(r, tag);
         kafka_int8(r, tree, hf_broker_registration_change_record_in_controlled_shutdown, KAFKA_NO_ROLE);
         return true;
     case 2:
         if (r->version < 2)
-            return false;
+            return kafka_misplaced_tag(r, tag);
         kafka_array(r, tree, hf_broker_registration_change_record_log_dirs_count, kafka_uuid,
                     hf_broker_registration_change_record_log_dirs, KAFKA_NO_ROLE);
         return true;
     case 3:
         if (r->version < 3)
-            return false;
+            return kafka_misplaced_tag(r, tag);
         kafka_nullable_array(r, tree, hf_broker_registration_change_record_cordoned_log_dirs_count, kafka_uuid,
                              hf_broker_registration_change_record_cordoned_log_dirs, KAFKA_NO_ROLE);
         return true;

@@ -66,19 +66,19 @@ dissect_partition_change_record_tagged(kafka_reader *r, proto_tree *tree, uint32
         return true;
     case 6:
         if (r->version < 2)
-            return false;
+            return kafka_misplaced_tag(r, tag);
         kafka_nullable_array(r, tree, hf_partition_change_record_eligible_leader_replicas_count, kafka_int32,
                              hf_partition_change_record_eligible_leader_replicas, KAFKA_REPLICA_ID);
         return true;
     case 7:
         if (r->version < 2)
-            return false;
+            return kafka_misplaced_tag(r, tag);
         kafka_nullable_array(r, tree, hf_partition_change_record_last_known_elr_count, kafka_int32,
                              hf_partition_change_record_last_known_elr, KAFKA_REPLICA_ID);
         return true;
     case 8:
         if (r->version < 1)
-            return false;
+            return kafka_misplaced_tag(r, tag);
         kafka_nullable_array(r, tree, hf_partition_change_record_directories_count, kafka_uuid,
                              hf_partition_change_record_directories, KAFKA_NO_ROLE);
         return true;

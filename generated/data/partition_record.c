@@ -43,13 +43,13 @@ dissect_partition_record_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
         return true;
     case 1:
         if (r->version < 2)
-            return false;
+            return kafka_misplaced_tag(r, tag);
         kafka_nullable_array(r, tree, hf_partition_record_eligible_leader_replicas_count, kafka_int32,
                              hf_partition_record_eligible_leader_replicas, KAFKA_REPLICA_ID);
         return true;
     case 2:
         if (r->version < 2)
-            return false;
+            return kafka_misplaced_tag(r, tag);
         kafka_nullable_array(r, tree, hf_partition_record_last_known_elr_count, kafka_int32,
                              hf_partition_record_last_known_elr, KAFKA_REPLICA_ID);
         return true;

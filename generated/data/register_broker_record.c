@@ -87,13 +87,13 @@ dissect_register_broker_record_tagged(kafka_reader *r, proto_tree *tree, uint32_
     switch (tag) {
     case 0:
         if (r->version < 3)
-            return false;
+            return kafka_misplaced_tag(r, tag);
         kafka_array(r, tree, hf_register_broker_record_log_dirs_count, kafka_uuid, hf_register_broker_record_log_dirs,
                     KAFKA_NO_ROLE);
         return true;
     case 1:
         if (r->version < 4)
-            return false;
+            return kafka_misplaced_tag(r, tag);
         kafka_nullable_array(r, tree, hf_register_broker_record_cordoned_log_dirs_count, kafka_uuid,
                              hf_register_broker_record_cordoned_log_dirs, KAFKA_NO_ROLE);
         return true;

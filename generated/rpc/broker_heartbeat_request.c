@@ -28,13 +28,13 @@ dissect_broker_heartbeat_request_tagged(kafka_reader *r, proto_tree *tree, uint3
     switch (tag) {
     case 0:
         if (r->version < 1)
-            return false;
+            return kafka_misplaced_tag(r, tag);
         kafka_array(r, tree, hf_broker_heartbeat_request_offline_log_dirs_count, kafka_uuid,
                     hf_broker_heartbeat_request_offline_log_dirs, KAFKA_NO_ROLE);
         return true;
     case 1:
         if (r->version < 2)
-            return false;
+            return kafka_misplaced_tag(r, tag);
         kafka_nullable_array(r, tree, hf_broker_heartbeat_request_cordoned_log_dirs_count, kafka_uuid,
                              hf_broker_heartbeat_request_cordoned_log_dirs, KAFKA_NO_ROLE);
         return true;

@@ -73,12 +73,12 @@ dissect_fetch_request_fetch_partition_tagged(kafka_reader *r, proto_tree *tree, 
     switch (tag) {
     case 0:
         if (r->version < 17)
-            return false;
+            return kafka_misplaced_tag(r, tag);
         kafka_uuid(r, tree, hf_fetch_request_fetch_partition_replica_directory_id, KAFKA_NO_ROLE);
         return true;
     case 1:
         if (r->version < 18)
-            return false;
+            return kafka_misplaced_tag(r, tag);
         kafka_int64(r, tree, hf_fetch_request_fetch_partition_high_watermark, KAFKA_HIGH_WATERMARK);
         return true;
     default:
@@ -175,7 +175,7 @@ dissect_fetch_request_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
         return true;
     case 1:
         if (r->version < 15)
-            return false;
+            return kafka_misplaced_tag(r, tag);
         kafka_one_struct(r, tree, hf_fetch_request_replica_state, &fetch_request_replica_state);
         return true;
     default:

@@ -238,7 +238,7 @@ dissect_fetch_response_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
     switch (tag) {
     case 0:
         if (r->version < 16)
-            return false;
+            return kafka_misplaced_tag(r, tag);
         kafka_structs(r, tree, hf_fetch_response_node_endpoints, &fetch_response_node_endpoint);
         return true;
     default:

@@ -54,7 +54,7 @@ dissect_fetch_snapshot_request_partition_snapshot_tagged(kafka_reader *r, proto_
     switch (tag) {
     case 0:
         if (r->version < 1)
-            return false;
+            return kafka_misplaced_tag(r, tag);
         kafka_uuid(r, tree, hf_fetch_snapshot_request_partition_snapshot_replica_directory_id, KAFKA_NO_ROLE);
         return true;
     default:

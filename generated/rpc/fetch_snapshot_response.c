@@ -166,7 +166,7 @@ dissect_fetch_snapshot_response_tagged(kafka_reader *r, proto_tree *tree, uint32
     switch (tag) {
     case 0:
         if (r->version < 1)
-            return false;
+            return kafka_misplaced_tag(r, tag);
         kafka_structs(r, tree, hf_fetch_snapshot_response_node_endpoints, &fetch_snapshot_response_node_endpoint);
         return true;
     default:

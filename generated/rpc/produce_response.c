@@ -87,7 +87,7 @@ dissect_produce_response_partition_produce_response_tagged(kafka_reader *r, prot
     switch (tag) {
     case 0:
         if (r->version < 10)
-            return false;
+            return kafka_misplaced_tag(r, tag);
         kafka_one_struct(r, tree, hf_produce_response_partition_produce_response_current_leader,
                          &produce_response_leader_id_and_epoch);
         return true;
@@ -186,7 +186,7 @@ dissect_produce_response_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
     switch (tag) {
     case 0:
         if (r->version < 10)
-            return false;
+            return kafka_misplaced_tag(r, tag);
         kafka_structs(r, tree, hf_produce_response_node_endpoints, &produce_response_node_endpoint);
         return true;
     default:

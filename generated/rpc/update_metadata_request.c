@@ -176,7 +176,7 @@ dissect_update_metadata_request_tagged(kafka_reader *r, proto_tree *tree, uint32
     switch (tag) {
     case 0:
         if (r->version < 8)
-            return false;
+            return kafka_misplaced_tag(r, tag);
         kafka_int8(r, tree, hf_update_metadata_request_type, KAFKA_TOPIC_INCLUSION_TYPE);
         return true;
     default:

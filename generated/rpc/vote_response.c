@@ -103,7 +103,7 @@ dissect_vote_response_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
     switch (tag) {
     case 0:
         if (r->version < 1)
-            return false;
+            return kafka_misplaced_tag(r, tag);
         kafka_structs(r, tree, hf_vote_response_node_endpoints, &vote_response_node_endpoint);
         return true;
     default:

@@ -224,7 +224,7 @@ emit_case(writer *w, const piece *one, versions known)
     g_autofree char *absent = absent_condition(one->range, known);
     if (absent) {
         writer_line(w, "if (%s)", absent);
-        writer_line(w, "    return false;");
+        writer_line(w, "    return kafka_misplaced_tag(r, tag);");
     }
     emit_read(w, one, known);
     writer_line(w, "return true;");
@@ -250,7 +250,7 @@ emit_shared_case(writer *w, const piece *pieces, unsigned count, versions known)
         if (pieces[i].range.first <= left.first)
             left.first = pieces[i].range.last + 1;
     }
-    writer_line(w, "return false;");
+    writer_line(w, "return kafka_misplaced_tag(r, tag);");
 }
 
 static void

@@ -45,6 +45,9 @@ typedef struct kafka_json_writer kafka_json_writer;
 /** Called for each field that has a role, in the order of the wire, whether there is a tree or not. */
 typedef void (*kafka_role_callback)(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value);
 
+/** Called for each compact length, before it is checked; `failure` tells its kind. Returns the value to use for it. */
+typedef uint32_t (*kafka_length_callback)(kafka_reader *r, int hf, kafka_expert failure, uint32_t sent);
+
 #define KAFKA_NO_OFFSET (-1)
 
 /* In kafka_reader.listeners, of all fields, with a role or not: the summary of the message takes them. */
@@ -64,10 +67,17 @@ struct kafka_reader {
     uint32_t unknown_tag_end;           /* of the last tagged field that the schema does not have; 0: none */
     bool limits_tags;                   /* a trial fails at a struct with more tagged fields than is credible */
     bool quiet;                         /* no expert infos: a trial (see kafka_fits) */
+    bool is_tolerant;                   /* a trial goes on where a reader that is not quiet does: see COMPLAIN */
     kafka_expert failure;               /* KAFKA_FINE: none */
+    int failure_hf;                     /* the field that was not understood; 0: unknown */
     uint32_t failure_offset;            /* of the first byte that was not understood */
     int null_hf;                        /* the first field that is null but not nullable; 0: none */
     uint32_t null_end;                  /* the offset after that field */
+    int long_string_hf;                 /* the first string that is longer than Kafka allows; 0: none */
+    uint32_t long_string_offset;        /* of its length */
+    uint32_t misplaced_tag;             /* the first tag that the schema has only in other versions … */
+    uint32_t misplaced_tag_offset;      /* … and the offset of its content; 0: none */
+    kafka_length_callback on_length;    /* of a trial; may be NULL */
     kafka_role_callback on_role;        /* may be NULL */
     const uint16_t *listeners;          /* by role: who is told of it, each a bit … */
     uint16_t listening;                 /* … and which of them listen to this message; 0: nobody */
@@ -175,6 +185,13 @@ void kafka_read_message(kafka_reader *r, proto_tree *tree, const kafka_message *
  */
 bool kafka_fits(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, const kafka_message *message, int16_t version);
 
+/** Has the reader failed, or left bytes unread? */
+static inline bool
+kafka_is_misfit(const kafka_reader *r)
+{
+    return r->failure != KAFKA_FINE || r->offset < r->end;
+}
+
 /** The bytes from `offset` to `end` of the reader's tvb, as an item; nothing if there are none. `tree` may be NULL. */
 void kafka_show_undecoded(const kafka_reader *r, proto_tree *tree, uint32_t offset, uint32_t end);
 
@@ -203,16 +220,17 @@ bool kafka_fail(kafka_reader *r, kafka_expert failure);
         if ((r)->failure == KAFKA_FINE && !(r)->quiet)                                                 \
             kafka_add_expert_info((tree), (r)->pinfo, (r)->tvb, (r)->offset, 0, (ei), "%s: " format,   \
                                   kafka_name_of(hf), __VA_ARGS__);                                     \
-        kafka_fail((r), (ei));                                                                         \
+        if (kafka_fail((r), (ei)))                                                                     \
+            (r)->failure_hf = (hf);                                                                    \
     } while (0)
 
-/* The field breaks a rule, but all that follows can be read; only a trial fails. */
+/* The field breaks a rule, but all that follows can be read; only a trial fails, unless it is tolerant. */
 #define COMPLAIN(r, item, ei, ...)                                  \
     do {                                                            \
-        if ((r)->quiet)                                             \
-            kafka_fail((r), (ei));                                  \
-        else                                                        \
+        if (!(r)->quiet)                                            \
             kafka_mark_item((item), (r)->pinfo, (ei), __VA_ARGS__); \
+        else if (!(r)->is_tolerant)                                 \
+            kafka_fail((r), (ei));                                  \
     } while (0)
 
 /**

@@ -67,6 +67,16 @@ label_field(tagged_fields *all, proto_item *field, uint32_t tag, uint32_t size, 
     kafka_set_label(field, within_limit(&label));
 }
 
+bool
+kafka_misplaced_tag(kafka_reader *r, uint32_t tag)
+{
+    if (!r->misplaced_tag_offset) {
+        r->misplaced_tag = tag;
+        r->misplaced_tag_offset = r->offset;
+    }
+    return false;
+}
+
 /* `tree` is the item of the tagged field, if the tree is visible. */
 static void
 tagged_field(kafka_reader *r, proto_tree *tree, tagged_fields *all)

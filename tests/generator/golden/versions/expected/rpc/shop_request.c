@@ -104,12 +104,12 @@ dissect_shop_request_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
         return true;
     case 1:
         if (r->version < 7)
-            return false;
+            return kafka_misplaced_tag(r, tag);
         kafka_float64(r, tree, hf_shop_request_weight, KAFKA_NO_ROLE);
         return true;
     case 2:
         if (r->version < 8)
-            return false;
+            return kafka_misplaced_tag(r, tag);
         kafka_nullable_struct_tagged(r, tree, hf_shop_request_refund, &shop_request_money);
         return true;
     case 3:
