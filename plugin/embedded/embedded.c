@@ -127,6 +127,20 @@ kafka_embedded_unknown(const kafka_embedded *p, const char *format, ...)
     va_end(arguments);
 }
 
+/* Can all fields be read but for nulls, and for a byte field that is missing at the end, as pykafka's user data? */
+static bool
+is_readable(const kafka_embedded *p, const kafka_message *message, int16_t version)
+{
+    kafka_reader r = p->reader;
+
+    r.quiet = r.is_tolerant = true;
+    kafka_tell_roles(&r, NULL, NULL);
+    r.offset += VERSION_LENGTH;
+    kafka_read_message(&r, NULL, message, version);
+    return r.failure == KAFKA_FINE || (r.failure_offset == p->reader.end && r.failure_hf > 0 &&
+                                       proto_registrar_get_nth((unsigned)r.failure_hf)->type == FT_BYTES);
+}
+
 /*
  * The version in which to read data that claims to have `version`; negative if none fits. Some clients
  * (confluent-kafka-dotnet, sarama) sent a newer version number than the fields they wrote, so an older version that
@@ -148,18 +162,10 @@ layout_of(const kafka_embedded *p, const kafka_message *message, int16_t version
         return -1;
 
     int16_t newest = MIN(version, message->versions.last);
-    bool reads = kafka_embedded_try(p, VERSION_LENGTH, message, newest, &left_over, &failure);
-    if (reads && left_over == 0)
-        return newest;
-    for (int16_t older = newest - 1; older >= message->versions.first; older--) {
-        kafka_expert other;
-        uint32_t left_of_other;
-        if (kafka_embedded_try(p, VERSION_LENGTH, message, older, &left_of_other, &other) && left_of_other == 0)
-            return older;
-    }
-    /* Fields that are null or missing at the end (pykafka) do not hide the others; the reader adds the expert info. */
-    bool ends_early = failure == KAFKA_TRUNCATED && left_over == 0;
-    return reads || failure == KAFKA_BAD_NULL || ends_early ? newest : -1;
+    for (int16_t layout = newest; layout >= message->versions.first; layout--)
+        if (kafka_embedded_try(p, VERSION_LENGTH, message, layout, &left_over, &failure) && left_over == 0)
+            return layout;
+    return is_readable(p, message, newest) ? newest : -1; /* the reader adds the expert infos */
 }
 
 bool
