@@ -10,7 +10,6 @@
 #include "cluster/connections.h"
 #include "conversation/apis.h"
 #include "conversation/topic_ids.h"
-#include "message/other_header.h"
 #include "summary/mistakes.h"
 #include "types/omissions.h"
 #include "violations.h"
@@ -176,7 +175,7 @@ check_encoding(kafka_dissection *m, const kafka_message *body)
     int16_t version = m->exchange->api_version;
     bool has_failed = r->failure != KAFKA_FINE;
 
-    if (!has_failed && r->offset == r->end && !r->null_hf)
+    if (!has_failed && r->offset == r->end && !r->null_hf && !r->long_string_hf && !r->misplaced_tag_offset)
         return true;
     if (!m->is_request && !is_intact(kafka_connection_of(m->conversation))) /* it may answer another request */
         return false;
@@ -190,6 +189,12 @@ check_encoding(kafka_dissection *m, const kafka_message *body)
     else if (r->null_hf)
         KAFKA_VIOLATION(m, KAFKA_RULE_NULL, NULL, r->null_end - 1, "%s is null in %s v%d",
                         kafka_field_in_schema(r->pinfo->pool, r->null_hf), body->name, version);
+    else if (r->long_string_hf)
+        KAFKA_VIOLATION(m, KAFKA_RULE_STRING_LENGTH, NULL, r->long_string_offset, "%s has more than %d bytes in %s v%d",
+                        kafka_field_in_schema(r->pinfo->pool, r->long_string_hf), INT16_MAX, body->name, version);
+    else if (r->misplaced_tag_offset)
+        KAFKA_VIOLATION(m, KAFKA_RULE_TAG_VERSION, NULL, r->misplaced_tag_offset - 1,
+                        "%s v%d has tag %u, which belongs to other versions", body->name, version, r->misplaced_tag);
     else
         KAFKA_VIOLATION(m, KAFKA_RULE_TRAILING_BYTES, NULL, r->offset, "%s v%d has %u byte%s after its last field",
                         body->name, version, left(r), left(r) == 1 ? "" : "s");
@@ -296,7 +301,7 @@ kafka_check_rules(kafka_dissection *m)
     else if (is_intact(connection))
         check_order(m, connection);
 
-    const kafka_message *body = kafka_whole_body(m);
+    const kafka_message *body = kafka_whole_body(message, r);
     if (!body || !check_encoding(m, body))
         return;
     if (m->is_request) {

@@ -49,11 +49,19 @@ const kafka_rule kafka_rules[KAFKA_RULES] = {
     /* ApiVersionsResponse.parse */
     [KAFKA_RULE_REFUSAL] = { KAFKA_TOLERATES, "",
                              "A broker should refuse a version of ApiVersions with a response of v0 (KIP-511). A "
-                             "client "
-                             "can read the error code of another one, but not the versions that it offers." },
+                             "client can read the error code of another one, but not the versions that it offers." },
     [KAFKA_RULE_NULL] = { KAFKA_CLOSES, "",
                           "Only a field that is nullable in this version may be null; send an empty value instead. "
                           "Kafka and the Java client cannot parse such a message." },
+    /* the generated readers */
+    [KAFKA_RULE_STRING_LENGTH] = { KAFKA_CLOSES, "",
+                                   "A string may have at most 32,767 bytes, also in a flexible version. Kafka and the "
+                                   "Java client cannot parse a message with a longer one.",
+                                   .of_request = KAFKA_APPLICATION },
+    [KAFKA_RULE_TAG_VERSION] = { KAFKA_CLOSES, "",
+                                 "A tagged field may be sent only in the versions that have it. Kafka and the Java "
+                                 "client skip a tag that they do not know, but cannot parse a message with a known tag "
+                                 "in another version." },
     [KAFKA_RULE_TRAILING_BYTES] = { KAFKA_TOLERATES, "",
                                     "Nothing should follow the last field of a message, or the batch of a partition. "
                                     "Kafka and the Java client ignore these bytes." },

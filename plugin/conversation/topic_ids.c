@@ -130,12 +130,15 @@ kafka_depend_on_topic_name(packet_info *pinfo, const uint8_t *id)
         kafka_depend_on(pinfo, learned->frame);
 }
 
-static void
-learn(kafka_reader *r, const kafka_topic_pair *pair)
+bool
+kafka_is_new_topic(const kafka_topic_pair *pair)
 {
-    if (!kafka_is_topic_id(pair->id) || wmem_map_contains(names, pair->id))
-        return;
+    return kafka_is_topic_id(pair->id) && !wmem_map_contains(names, pair->id);
+}
 
+void
+kafka_learn_topic(const kafka_reader *r, const kafka_topic_pair *pair)
+{
     learned_name *learned = wmem_new(wmem_file_scope(), learned_name);
     learned->name = (const char *)tvb_get_string_enc(wmem_file_scope(), r->tvb, (int)pair->name,
                                                      (int)(pair->name_end - pair->name), ENC_UTF_8);
@@ -159,8 +162,6 @@ kafka_topic_seen(kafka_topic_pair *pair, kafka_reader *r, kafka_role role, const
         pair->id_end = value->offset + ID_LENGTH;
         second = pair->name_end != 0 && pair->name_end == value->offset;
     }
-    if (second)
-        learn(r, pair);
     return second;
 }
 

@@ -30,6 +30,12 @@ typedef struct {
  */
 bool kafka_topic_seen(kafka_topic_pair *pair, kafka_reader *r, kafka_role role, const kafka_value *value);
 
+/** Does the pair that kafka_topic_seen() has just completed name an ID that the capture has not named yet? */
+bool kafka_is_new_topic(const kafka_topic_pair *pair);
+
+/** Remembers such a pair. */
+void kafka_learn_topic(const kafka_reader *r, const kafka_topic_pair *pair);
+
 /** Is it the ID (16 bytes) of a topic? Zeros mean that there is none. */
 bool kafka_is_topic_id(const uint8_t *id);
 

@@ -168,7 +168,7 @@ add_batches(void *context, const kafka_reader *r, uint32_t offset, uint32_t leng
 {
     kafka_dissection *m = context;
 
-    if (PINFO_FD_VISITED(r->pinfo) || !m->builder.partition)
+    if (PINFO_FD_VISITED(r->pinfo) || !m->builder.partition || !kafka_is_credible(&m->builder, &m->reader))
         return;
 
     kafka_batch_event common =

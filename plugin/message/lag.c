@@ -29,9 +29,12 @@ static hf_register_info message_fields[] = {
 };
 
 void
-kafka_show_lag(const kafka_reader *r, proto_tree *tree, const kafka_partition_row *row, uint32_t at)
+kafka_show_lag(const kafka_reader *r, proto_tree *tree, kafka_summary_builder *builder, uint32_t at)
 {
-    if (row->lag == KAFKA_ABSENT)
+    const kafka_partition_row *row = builder->partition;
+
+    if (row->lag == KAFKA_ABSENT || !(kafka_is_referenced(tree, hf_lag) || kafka_is_referenced(tree, hf_partition)) ||
+        !kafka_is_credible(builder, r))
         return;
     proto_item_set_generated(proto_tree_add_int64(tree, hf_lag, r->tvb, (int)at, 0, row->lag));
     if (!kafka_is_referenced(tree, hf_partition))

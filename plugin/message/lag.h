@@ -7,10 +7,10 @@
 #ifndef KAFKA_MESSAGE_LAG_H
 #define KAFKA_MESSAGE_LAG_H
 
-#include "summary/message_summary.h"
+#include "summary/builder.h"
 
-/** Adds the lag of a partition in a Fetch response, if it has one, at the byte offset of its records. */
-void kafka_show_lag(const kafka_reader *r, proto_tree *tree, const kafka_partition_row *row, uint32_t at);
+/** Adds the lag of the current partition of a credible Fetch response, if any, at the byte offset of its records. */
+void kafka_show_lag(const kafka_reader *r, proto_tree *tree, kafka_summary_builder *builder, uint32_t at);
 
 /** Adds the sum over the partitions as a hidden item, if any has a lag. `tree` may be NULL. */
 void kafka_show_total_lag(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summary *message);

@@ -22,7 +22,6 @@
 #include "legs.h"
 #include "links.h"
 #include "message_json.h"
-#include "other_header.h"
 #include "parties.h"
 #include "records/records.h"
 #include "request_response.h"
@@ -64,15 +63,22 @@ static int *const trees[] = { &ett_frame };
  * it (KIP-511): with an error code, which comes first in all versions. Negative if neither is known.
  */
 static int16_t
-body_version(const kafka_reader *r, const kafka_message *body, int16_t version)
+body_version(kafka_dissection *m, const kafka_message *body, int16_t version)
 {
+    const kafka_reader *r = &m->reader;
     bool known = kafka_has_version(body, version);
 
-    if (body->fallback >= 0 && version != body->fallback && kafka_holds(r, sizeof(int16_t)) &&
-        pntoh16(kafka_bytes_at(r, r->offset, sizeof(int16_t))) != 0 &&
-        kafka_fits(r->tvb, r->pinfo, r->offset, body, body->fallback) &&
-        !(known && kafka_fits(r->tvb, r->pinfo, r->offset, body, version)))
+    if (body->fallback < 0 || version == body->fallback || !kafka_holds(r, sizeof(int16_t)) ||
+        pntoh16(kafka_bytes_at(r, r->offset, sizeof(int16_t))) == 0 ||
+        (known && kafka_fits(r->tvb, r->pinfo, r->offset, body, version)))
+        return known ? version : -1;
+    if (kafka_fits(r->tvb, r->pinfo, r->offset, body, body->fallback)) {
+        m->builder.is_judged = true;    /* it fits, although not the version of its request */
         return body->fallback;
+    }
+
+    const kafka_mistake *mistake = kafka_verdict_on(&m->builder, r)->mistake;
+    m->ends_at_error = mistake && mistake->kind == KAFKA_ODD_REFUSAL;
     return known ? version : -1;
 }
 
@@ -87,7 +93,7 @@ show_body(kafka_dissection *m, const kafka_api *api, int16_t version)
         return;
     }
 
-    int16_t known = body_version(r, body, version);
+    int16_t known = body_version(m, body, version);
     if (known < 0) {
         kafka_add_expert_info(m->tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_UNKNOWN_VERSION,
                               "Unknown version: %s v%d (known: v%d to v%d)", api->name, version, body->versions.first,
@@ -124,6 +130,12 @@ show_body(kafka_dissection *m, const kafka_api *api, int16_t version)
         kafka_begin_json_part(r, true);
     kafka_read_message(r, m->tree, body, known);
     r->summary = NULL;
+    if (m->ends_at_error) {             /* handle_error_code() has stopped the reader, which is no failure */
+        r->failure = KAFKA_FINE;
+        r->end = tvb_reported_length(r->tvb);
+        kafka_show_undecoded(r, m->tree, r->offset, r->end);
+        return;
+    }
     if (!kafka_is_only_pass && !PINFO_FD_VISITED(r->pinfo)) {
         kafka_depend_on_group(r->pinfo, m->exchange);
         if (body->has_records)
@@ -168,6 +180,14 @@ show_unknown_api(kafka_dissection *m)
     kafka_show_undecoded(&m->reader, m->tree, r->offset, tvb_reported_length(m->reader.tvb));
 }
 
+/* Takes back what the body of a request has told its exchange. */
+static void
+forget_body(kafka_exchange *exchange)
+{
+    exchange->no_response = exchange->is_of_follower = exchange->is_read_committed = false;
+    exchange->decided_role = KAFKA_NO_ROLE;
+}
+
 static void
 show_request(kafka_dissection *m)
 {
@@ -198,6 +218,8 @@ show_request(kafka_dissection *m)
     else
         show_unknown_api(m);
     m->exchange->decided_role = r->decided_role;
+    if (G_UNLIKELY(kafka_is_misfit(r)) && !kafka_is_credible(&m->builder, r))
+        forget_body(m->exchange);
     if (m->exchange->no_response)
         proto_item_set_generated(proto_tree_add_boolean(m->tree, hf_kafka_no_response, r->tvb, 0, 0, true));
 }
@@ -374,13 +396,13 @@ show_summary(kafka_dissection *m)
     kafka_line line;
     write_title(&line, m);
     m->builder.summary.title_length = line.length;
-    bool is_misread = !kafka_shows_malformed_values && m->exchange &&
-                      (m->builder.summary.is_malformed || kafka_has_other_header(m));
+    bool is_misread = !kafka_shows_malformed_values && m->exchange && m->builder.summary.is_malformed;
     if (is_misread)
         kafka_append(&line, " [malformed]");
 
-    const char *text =
-        is_misread ? kafka_line_text(&line) : kafka_info_text(&m->info, &m->builder.summary, &m->reader, &line);
+    const kafka_message_summary *values =
+        kafka_shows_malformed_values && m->builder.as_read ? m->builder.as_read : &m->builder.summary;
+    const char *text = is_misread ? kafka_line_text(&line) : kafka_info_text(&m->info, values, &m->reader, &line);
     if (is_visible(m->tree))
         kafka_info_label(m->tree, text);
     kafka_info_show(m->reader.pinfo, text);
@@ -432,9 +454,9 @@ end_message(kafka_dissection *m, const kafka_transport *transport)
         kafka_show_links(m);
     if (m->is_new_request && !m->exchange->no_response)
         kafka_wait_for_response(m->conversation, m->exchange);
+    kafka_end_message_summary(&m->builder, r, m->tree);
     if (!m->is_request && r->listening & KAFKA_FOR_OFFSETS && !kafka_is_only_pass)
         kafka_keep_assigned_offsets(m);
-    kafka_end_message_summary(&m->builder, r, m->tree);
     if (summary->is_first_pass &&
         (kafka_analysis_is_active() || kafka_is_tapped() || kafka_is_json_tapped() ||
          kafka_second_leg_is_referenced(m->tree)))

@@ -27,6 +27,8 @@ handle_topic(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role 
     bool is_name = role == KAFKA_TOPIC_NAME || role == KAFKA_FORGOTTEN_TOPIC_NAME;
     bool again = kafka_topic_seen(&m->topics, r, is_name ? KAFKA_TOPIC_NAME : KAFKA_TOPIC_ID, value);
 
+    if (again && kafka_is_new_topic(&m->topics) && kafka_is_credible(&m->builder, &m->reader))
+        kafka_learn_topic(r, &m->topics);
     if (is_name) {
         bool is_wanted = (tree && (!r->references || r->references->shows_records)) || kafka_names_schemas(r, value) ||
                          r->json || (m->is_tapped && kafka_are_values_exported());
@@ -83,15 +85,17 @@ expert_of_error(const kafka_exchange *exchange, int64_t code)
 static void
 handle_error_code(kafka_dissection *m, kafka_reader *r, const kafka_value *value)
 {
-    if (kafka_is_marked(value->item, r->pinfo))
+    if (kafka_is_marked(value->item, r->pinfo) && !kafka_verdict_on(&m->builder, &m->reader)->is_malformed)
         kafka_mark_item(value->item, r->pinfo, expert_of_error(m->exchange, value->number), "%s",
                         val_to_str_ext_const((uint32_t)value->number, &kafka_error_values, "Unknown error code"));
+    if (m->ends_at_error)
+        kafka_fail(r, KAFKA_LIKELY_MISTAKE);
 }
 
 static void
 handle_mechanism(kafka_dissection *m, kafka_reader *r, const kafka_value *value)
 {
-    if (!m->is_request || value->length <= 0)
+    if (!m->is_request || value->length <= 0 || !kafka_is_credible(&m->builder, &m->reader))
         return;
     kafka_sasl_handshake(m->conversation, m->exchange, r, value);
     m->info.remark = kafka_string_of(r, value);
@@ -313,7 +317,7 @@ handle_role(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role r
         break;
     case KAFKA_RECORDS:
         if (tree && m->builder.partition)
-            kafka_show_lag(r, tree, m->builder.partition, value->offset);
+            kafka_show_lag(r, tree, &m->builder, value->offset);
         if (value->length > 0)
             export_values(m, r);
         break;

@@ -66,13 +66,7 @@ kafka_observe_message(const packet_info *pinfo, const kafka_message_summary *mes
     kafka_connection *connection = kafka_connection_of(message->conversation);
     kafka_request storage;
     const kafka_request *request = &storage;
-    kafka_message_summary facts;
 
-    if (message->is_misread) { /* kafka.malformed_values may have kept them for the Info column */
-        facts = *message;
-        kafka_withhold_values(&facts, pinfo->pool);
-        message = &facts;
-    }
     kafka_identify_connection(connection);
     connection->messages++;
     connection->has_incomplete |= message->incomplete != KAFKA_COMPLETE;

@@ -6,12 +6,8 @@
 
 #include "builder.h"
 
-#include <epan/prefs-int.h>
-#include <epan/prefs.h>
-
 #include "conversation/apis.h"
 #include "conversation/topic_ids.h"
-#include "mistakes.h"
 #include "record_counts.h"
 #include "types/text.h"
 
@@ -402,37 +398,38 @@ kafka_begin_message_summary(kafka_summary_builder *builder, const kafka_reader *
     summary->incomplete = transport->incomplete;
 }
 
-/* Only a whole message is judged: one that the capture has cut keeps the values that were read. */
-static G_GNUC_NO_INLINE void
-judge_misfit(kafka_message_summary *summary, const kafka_reader *r, proto_tree *tree)
+const kafka_verdict *
+kafka_verdict_on(kafka_summary_builder *builder, const kafka_reader *r)
 {
-    if (!summary->api || summary->is_legacy || summary->incomplete || r->captured < tvb_reported_length(r->tvb) ||
-        !kafka_has_version(summary->is_request ? summary->api->request : summary->api->response,
-                           summary->exchange->api_version))
-        return;
+    if (!builder->is_judged)
+        builder->verdict = kafka_judge_encoding(&builder->summary, r);
+    builder->is_judged = true;
+    return &builder->verdict;
+}
 
-    const kafka_mistake *mistake = summary->mistake = kafka_find_mistake(summary, r);
-    if (mistake) {
+static G_GNUC_NO_INLINE void
+withhold(kafka_summary_builder *builder, const kafka_reader *r, proto_tree *tree)
+{
+    kafka_message_summary *summary = &builder->summary;
+    const kafka_mistake *mistake = summary->mistake = builder->verdict.mistake;
+
+    if (mistake)
         kafka_add_expert_info(tree, r->pinfo, r->tvb, mistake->at, mistake->at < r->captured, KAFKA_LIKELY_MISTAKE,
                               "Likely mistake: %s", mistake->text);
-        summary->is_malformed |= mistake->kind != KAFKA_ODD_REFUSAL;
-    }
-    summary->is_misread = mistake || summary->is_malformed;
-    if (!summary->is_misread)
-        return;
+    summary->is_malformed |= builder->verdict.is_malformed;
     if (!summary->is_request && summary->is_first_pass && summary->api->response->fallback >= 0)
         summary->conversation->broker_versions = NULL;
-    if (!prefs_get_bool_value(prefs_find_preference(prefs_find_module("kafka"), "malformed_values"), pref_current))
-        kafka_withhold_values(summary, r->pinfo->pool);
+    builder->as_read = (const kafka_message_summary *)wmem_memdup(builder->pool, summary, sizeof *summary);
+    kafka_withhold_values(summary, builder->pool);
 }
 
 void
 kafka_end_message_summary(kafka_summary_builder *builder, const kafka_reader *r, proto_tree *tree)
 {
     builder->summary.is_malformed = r->failure != KAFKA_FINE;
-    builder->summary.is_partial |= r->failure != KAFKA_FINE || r->offset < r->end || builder->is_full;
-    if (G_UNLIKELY(r->failure != KAFKA_FINE || r->offset < r->end))
-        judge_misfit(&builder->summary, r, tree);
+    builder->summary.is_partial |= kafka_is_misfit(r) || builder->is_full;
+    if (G_UNLIKELY(kafka_is_misfit(r)) && !kafka_is_credible(builder, r))
+        withhold(builder, r, tree);
     if (builder->is_full)
         kafka_add_expert_info(tree, r->pinfo, r->tvb, 0, 0, KAFKA_TOO_MANY_ITEMS,
                               "The Info column and statistics cover only the first %d entries of this message",

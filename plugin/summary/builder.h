@@ -8,6 +8,7 @@
 #define KAFKA_SUMMARY_BUILDER_H
 
 #include "message_summary.h"
+#include "mistakes.h"
 
 /** Maximum length of each list in a summary. */
 #define KAFKA_MAX_ROWS 250000
@@ -21,6 +22,9 @@ typedef struct {
     kafka_origin origin; /* of the fields that follow; set by the caller */
     bool is_full;        /* a list has reached KAFKA_MAX_ROWS */
     bool may_be_behind;  /* a partition without records may have some: the response is full, or names a replica */
+    bool is_judged;      /* `verdict` is valid */
+    kafka_verdict verdict;
+    const kafka_message_summary *as_read; /* before its values were withheld; NULL: they are facts */
 
     kafka_topic_row *topic;         /* the current one; NULL: none */
     kafka_partition_row *partition; /* the current one; NULL: none */
@@ -54,7 +58,25 @@ void kafka_add_implied_partition(kafka_summary_builder *builder, const char *top
 /** Makes the fields that follow belong to such a partition; `row` may be NULL. */
 void kafka_select_partition(kafka_summary_builder *builder, kafka_partition_row *row);
 
-/** Completes the summary, also after an exception. Adds an expert info to `tree` if a list has reached its limit. */
+/**
+ * The verdict on the message that `r` is reading. The first call reads the whole message in a trial, so ask only when
+ * a value is about to be kept or judged before the summary is complete.
+ */
+const kafka_verdict *kafka_verdict_on(kafka_summary_builder *builder, const kafka_reader *r);
+
+/** Are the values of that message facts? This has the same cost. */
+static inline bool
+kafka_is_credible(kafka_summary_builder *builder, const kafka_reader *r)
+{
+    const kafka_verdict *verdict = kafka_verdict_on(builder, r);
+
+    return !verdict->is_malformed && !verdict->mistake;
+}
+
+/**
+ * Completes the summary, also after an exception, and withholds the values of a message that does not fit. Adds expert
+ * infos to `tree` for its likely mistake, and if a list has reached its limit.
+ */
 void kafka_end_message_summary(kafka_summary_builder *builder, const kafka_reader *r, proto_tree *tree);
 
 #endif

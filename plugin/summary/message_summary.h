@@ -168,7 +168,6 @@ typedef struct {
     bool is_logged;
     bool is_first_pass;
     bool is_malformed;
-    bool is_misread; /* its values are no facts: see kafka_withhold_values() */
     bool is_partial; /* fields may be missing: the message is malformed, not fully captured, or beyond a limit */
     kafka_field *fields;
     kafka_topic_row *topics;

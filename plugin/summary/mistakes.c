@@ -17,19 +17,34 @@
 #define MIN_COST        64 /* of a trial */
 
 #define MIN_EVIDENCE 3 /* bytes of the body other than 0x00 and 0xff: fewer fit many readings */
-#define VARINT_BITS  0x7f
+
+/* Which compact lengths a trial takes for N instead of N + 1. */
+enum {
+    ARRAYS = 1,
+    OTHERS = 2
+};
 
 typedef struct {
-    const kafka_reader *reader; /* of the message */
+    unsigned kinds;    /* all of these are corrected */
+    uint32_t only;     /* and the one at this offset; 0: none */
+    uint32_t previous; /* the offset of the last one before `only` that is not 0; 0: none */
+    unsigned count;    /* of those that were corrected and are not 0; the rest describes the first of them */
+    uint32_t at, sent;
+    int hf;
+    bool is_count;
+} corrections;
+
+typedef struct {
+    const kafka_reader *reader; /* as a tolerant trial of the message has left it */
     const kafka_message *header, *body;
     int16_t version;
     uint32_t start; /* of the body */
     int64_t budget;
     kafka_mistake found;
 
-    /* What the role callbacks of a trial report. */
-    uint32_t watched; /* the offset after a length */
-    int hf;           /* the field that has this length; 0: unknown */
+    /* What the callbacks of a trial report. */
+    corrections lengths;
+    uint32_t records; /* the offset after their length */
     uint32_t declared, needed;
 } search;
 
@@ -38,14 +53,35 @@ typedef struct {
                                    wmem_strdup_printf((s)->reader->pinfo->pool, __VA_ARGS__) }, \
      true)
 
+/* A length of 0 may be an empty field or a null, so it proves nothing. */
+static uint32_t
+correct_length(kafka_reader *r, int hf, kafka_expert failure, uint32_t sent)
+{
+    corrections *c = &((search *)r->context)->lengths;
+    bool is_count = failure == KAFKA_BAD_ARRAY_LENGTH;
+
+    if (sent > 0 && r->offset < c->only)
+        c->previous = r->offset;
+    if (sent == UINT32_MAX || (r->offset != c->only && !(c->kinds & (is_count ? ARRAYS : OTHERS))))
+        return sent;
+    if (sent > 0 && c->count++ == 0) {
+        c->at = r->offset;
+        c->sent = sent;
+        c->hf = hf;
+        c->is_count = is_count;
+    }
+    return sent + 1;
+}
+
 /* Returns the reader as the trial leaves it. Beyond the budget, each trial fails. */
 static kafka_reader
-try_part(search *s, tvbuff_t *tvb, uint32_t offset, const kafka_message *part, int version, kafka_role_callback on_role)
+try_part(search *s, uint32_t offset, const kafka_message *part, int version, kafka_role_callback on_role)
 {
     kafka_reader r;
 
-    kafka_reader_init(&r, tvb, s->reader->pinfo);
+    kafka_reader_init(&r, s->reader->tvb, s->reader->pinfo);
     kafka_tell_roles(&r, on_role, s);
+    r.on_length = s->lengths.kinds || s->lengths.only ? correct_length : NULL;
     r.quiet = r.limits_tags = true;
     r.offset = offset;
     if (s->budget <= 0 || offset == 0)
@@ -59,7 +95,7 @@ try_part(search *s, tvbuff_t *tvb, uint32_t offset, const kafka_message *part, i
 static uint32_t
 end_of_header(search *s, int version)
 {
-    kafka_reader r = try_part(s, s->reader->tvb, KAFKA_SIZE_LENGTH, s->header, version, NULL);
+    kafka_reader r = try_part(s, KAFKA_SIZE_LENGTH, s->header, version, NULL);
 
     return r.failure == KAFKA_FINE ? r.offset : 0;
 }
@@ -68,24 +104,17 @@ end_of_header(search *s, int version)
 static void
 check_name(kafka_reader *r, proto_tree *tree _U_, kafka_role role _U_, const kafka_value *value)
 {
-    search *s = (search *)r->context;
-
-    if (value->hf <= 0)
-        return;
-    if (value->offset == s->watched && !s->hf)
-        s->hf = value->hf;
-    if (value->length > 0 && proto_registrar_get_nth((unsigned)value->hf)->type == FT_STRING &&
+    if (value->hf > 0 && value->length > 0 && proto_registrar_get_nth((unsigned)value->hf)->type == FT_STRING &&
         memchr(r->data + value->offset, 0, (size_t)value->length))
         kafka_fail(r, KAFKA_BAD_STRING_LENGTH);
 }
 
 /* Any bytes fit into an unknown tagged field, so a reading that needs one proves nothing. */
 static bool
-fits(search *s, tvbuff_t *tvb, uint32_t offset, int version)
+fits(search *s, uint32_t offset, int version)
 {
-    s->hf = 0;
+    kafka_reader r = try_part(s, offset, s->body, version, check_name);
 
-    kafka_reader r = try_part(s, tvb, offset, s->body, version, check_name);
     return r.failure == KAFKA_FINE && left(&r) == 0 && !r.unknown_tag_end;
 }
 
@@ -122,7 +151,7 @@ has_other_version(search *s)
 
         int header = kafka_header_of(s->body, other);
         uint32_t start = header == kafka_header_of(s->body, s->version) ? s->start : end_of_header(s, header);
-        if (has_evidence(s->reader, start, MIN_EVIDENCE) && fits(s, s->reader->tvb, start, other))
+        if (has_evidence(s->reader, start, MIN_EVIDENCE) && fits(s, start, other))
             return FOUND(s, KAFKA_OTHER_VERSION, start, "%s v%d does not fit its schema, but is a valid v%d: %s",
                          s->body->name, s->version, other,
                          s->header == &kafka_request_header ? "the header names another version than the body has"
@@ -134,113 +163,32 @@ has_other_version(search *s)
 
 /* -------------------------------------------------------------------------------------------------- compact lengths */
 
-/* A copy of the message that trials may change. */
-typedef struct {
-    tvbuff_t *tvb;
-    uint8_t *bytes;
-} draft;
-
-static draft
-new_draft(const kafka_reader *r)
+static bool
+fits_corrected(search *s, unsigned kinds, uint32_t only)
 {
-    uint8_t *bytes = (uint8_t *)wmem_memdup(r->pinfo->pool, r->data, r->captured);
+    const corrections *c = &s->lengths;
 
-    return (draft){ tvb_new_child_real_data(r->tvb, bytes, r->captured, (int)r->captured), bytes };
+    s->lengths = (corrections){ .kinds = kinds, .only = only };
+    return fits(s, s->start, s->version) && c->count > 0 &&
+           FOUND(s, KAFKA_PLAIN_COUNT, c->at, "in %s v%d, the %s of %s is %u where %u (N + 1) is due%s", s->body->name,
+                 s->version, c->is_count ? "count" : "length", kafka_field_in_schema(s->reader->pinfo->pool, c->hf),
+                 c->sent, c->sent + 1, c->count > 1 ? ", and later ones are too small as well" : "");
 }
 
 /*
- * Finds the next compact length from `*at` on, and returns the failure that an invalid one causes, which tells arrays
- * from strings and bytes; KAFKA_FINE if there is none. A run of 0xff is a valid number of any fixed size but no varint,
- * so a trial stops at the first varint in it.
+ * A sender forgets to add 1 everywhere, or for all arrays, or for all strings and bytes, or in one place. A misreading
+ * seldom lasts long, so that place is sought from the fault backwards.
  */
-static kafka_expert
-next_length(search *s, const draft *text, const draft *probe, uint32_t *at)
-{
-    static const uint8_t largest[] = { 0xff, 0xff, 0xff, 0xff, 0x07 };
-    uint32_t size = s->reader->captured;
-
-    for (; *at < size && s->budget > 0; ++*at) {
-        s->budget -= size / BUDGET_PER_BYTE; /* copying is cheaper than reading */
-        memcpy(probe->bytes, text->bytes, *at);
-        memset(probe->bytes + *at, UINT8_MAX, size - *at);
-
-        kafka_reader r = try_part(s, probe->tvb, s->start, s->body, s->version, NULL);
-        if (r.failure == KAFKA_FINE || r.failure_offset < *at || r.failure_offset + 2 > size)
-            break;
-        *at = r.failure_offset;
-        memcpy(probe->bytes, text->bytes, *at);
-        uint32_t length = MIN((uint32_t)sizeof largest, size - *at);
-        memcpy(probe->bytes + *at, largest, length);
-        probe->bytes[*at + length - 1] = largest[sizeof largest - 1];
-        r = try_part(s, probe->tvb, s->start, s->body, s->version, NULL);
-        if (r.failure_offset == *at && r.failure >= KAFKA_BAD_STRING_LENGTH && r.failure <= KAFKA_BAD_ARRAY_LENGTH)
-            return r.failure;
-    }
-    return KAFKA_FINE;
-}
-
-/* Does the message fit with the lengths that `text` has corrected, of which the first is at `at`? */
-static bool
-fits_corrected(search *s, const draft *text, uint32_t at, bool is_count, unsigned corrected)
-{
-    uint64_t sent = 0;
-
-    s->watched =
-        at + tvb_get_varint(s->reader->tvb, (int)at, MIN(s->reader->captured - at, 5), &sent, ENC_VARINT_PROTOBUF);
-    return fits(s, text->tvb, s->start, s->version) &&
-           FOUND(s, KAFKA_PLAIN_COUNT, at, "in %s v%d, the %s of %s is %" PRIu64 " where %" PRIu64 " (N + 1) is due%s",
-                 s->body->name, s->version, is_count ? "count" : "length",
-                 s->hf      ? kafka_field_in_schema(s->reader->pinfo->pool, s->hf)
-                 : is_count ? "a compact array"
-                            : "a compact field",
-                 sent, sent + 1, corrected > 1 ? ", and later ones are too small as well" : "");
-}
-
-/* A sender forgets to add 1 in one place, or for all arrays, or for all strings and bytes, or everywhere. */
 static bool
 has_plain_count(search *s)
 {
-    enum {
-        ARRAYS = 1,
-        OTHERS = 2,
-        ONCE = 4
-    };
-    static const unsigned habits[] = { ARRAYS | OTHERS, ARRAYS, OTHERS, ARRAYS | OTHERS | ONCE };
-    const kafka_reader *r = s->reader;
-
-    if (s->version < s->body->flexible.first || s->version > s->body->flexible.last ||
-        kafka_wire_offset(r->tvb, r->captured) != r->captured)
+    if (s->version < s->body->flexible.first || s->version > s->body->flexible.last)
         return false;
-
-    draft text = new_draft(r), probe = new_draft(r);
-    for (unsigned i = 0; i < array_length(habits); i++) {
-        uint32_t first = 0;
-        unsigned corrected = 0;
-        bool is_count = false;
-        kafka_expert kind;
-
-        memcpy(text.bytes, r->data, r->captured);
-        for (uint32_t at = s->start; (kind = next_length(s, &text, &probe, &at)) != KAFKA_FINE; at++) {
-            bool is_array = kind == KAFKA_BAD_ARRAY_LENGTH, is_null = r->data[at] == 0;
-            if (habits[i] & (is_array ? ARRAYS : OTHERS) && (r->data[at] & VARINT_BITS) != VARINT_BITS) {
-                text.bytes[at]++;
-                if (!is_null && corrected++ == 0) {
-                    first = at;
-                    is_count = is_array;
-                }
-            }
-            if (habits[i] & ONCE) {
-                if (corrected > 0 && fits_corrected(s, &text, first, is_count, corrected))
-                    return true;
-                text.bytes[at] = r->data[at];
-                corrected = 0;
-            }
-            while (at + 1 < r->captured && r->data[at] > VARINT_BITS)
-                at++;
-        }
-        if (corrected > 0 && fits_corrected(s, &text, first, is_count, corrected))
+    if (fits_corrected(s, ARRAYS | OTHERS, 0) || fits_corrected(s, ARRAYS, 0) || fits_corrected(s, OTHERS, 0))
+        return true;
+    for (uint32_t at = UINT32_MAX; at > 0; at = s->lengths.previous)
+        if (fits_corrected(s, 0, at))
             return true;
-    }
     return false;
 }
 
@@ -263,7 +211,7 @@ check_records(kafka_reader *r, proto_tree *tree _U_, kafka_role role, const kafk
         if (offset - batch.offset != batch.length ||
             kafka_crc32c(r->data + batch.offset + covered, batch.length - covered) != batch.crc)
             break;
-        s->watched = value->offset;
+        s->records = value->offset;
         s->declared = (uint32_t)value->number;
         s->needed = kafka_wire_length(r->tvb, value->offset, offset);
     }
@@ -273,9 +221,9 @@ static bool
 has_short_records(search *s)
 {
     if (s->body->has_records)
-        try_part(s, s->reader->tvb, s->start, s->body, s->version, check_records);
+        try_part(s, s->start, s->body, s->version, check_records);
     return s->needed > s->declared + 1 && /* 1 more is a compact length of N */
-           FOUND(s, KAFKA_SHORT_RECORDS, s->watched - 1,
+           FOUND(s, KAFKA_SHORT_RECORDS, s->records - 1,
                  "in %s v%d, the length of the records (%u) is too small: whole batches of %u bytes follow",
                  s->body->name, s->version, s->declared, s->needed);
 }
@@ -295,18 +243,17 @@ is_odd_refusal(search *s)
                  s->version);
 }
 
-const kafka_mistake *
-kafka_find_mistake(const kafka_message_summary *message, const kafka_reader *r)
+static const kafka_mistake *
+find_mistake(const kafka_message_summary *message, const kafka_reader *r, const kafka_message *header,
+             const kafka_message *body)
 {
     search s = { .reader = r,
-                 .header = message->is_request ? &kafka_request_header : &kafka_response_header,
-                 .body = message->is_request ? message->api->request : message->api->response,
+                 .header = header,
+                 .body = body,
                  .version = message->exchange->api_version,
                  .budget = FREE_BUDGET + (int64_t)BUDGET_PER_BYTE * r->captured };
 
     s.start = end_of_header(&s, kafka_header_of(s.body, s.version));
-    if (s.start > 0 && kafka_fits(r->tvb, r->pinfo, s.start, s.body, s.version)) /* an exception has stopped `r` */
-        return NULL;
 
     /* Zeros after the last field fit many readings, and Kafka ignores them. */
     bool is_padded = r->failure == KAFKA_FINE && !r->null_hf && !has_evidence(r, r->offset, 1);
@@ -315,4 +262,35 @@ kafka_find_mistake(const kafka_message_summary *message, const kafka_reader *r)
                     (may_be_named && (has_short_records(&s) || has_plain_count(&s))) ||
                     (s.start > 0 && is_odd_refusal(&s));
     return is_found ? (const kafka_mistake *)wmem_memdup(r->pinfo->pool, &s.found, sizeof s.found) : NULL;
+}
+
+const kafka_message *
+kafka_whole_body(const kafka_message_summary *message, const kafka_reader *r)
+{
+    if (!message->api || message->is_legacy || message->incomplete || r->captured < tvb_reported_length(r->tvb))
+        return NULL;
+
+    const kafka_message *body = message->is_request ? message->api->request : message->api->response;
+    return kafka_has_version(body, message->exchange->api_version) ? body : NULL;
+}
+
+kafka_verdict
+kafka_judge_encoding(const kafka_message_summary *message, const kafka_reader *r)
+{
+    const kafka_message *header = message->is_request ? &kafka_request_header : &kafka_response_header;
+    const kafka_message *body = kafka_whole_body(message, r);
+    kafka_reader trial;
+
+    if (!body)
+        return (kafka_verdict){ 0 };
+    kafka_reader_init(&trial, r->tvb, r->pinfo);
+    trial.quiet = trial.is_tolerant = true;
+    trial.offset = KAFKA_SIZE_LENGTH;
+    kafka_read_message(&trial, NULL, header, kafka_header_of(body, message->exchange->api_version));
+    kafka_read_message(&trial, NULL, body, message->exchange->api_version);
+    if (!kafka_is_misfit(&trial))
+        return (kafka_verdict){ 0 };
+
+    const kafka_mistake *mistake = find_mistake(message, &trial, header, body);
+    return (kafka_verdict){ mistake, mistake ? mistake->kind != KAFKA_ODD_REFUSAL : trial.failure != KAFKA_FINE };
 }

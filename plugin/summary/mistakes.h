@@ -25,10 +25,19 @@ typedef struct kafka_mistake {
     const char *text; /* without a final period */
 } kafka_mistake;
 
+/** Zero for a message that fits, or that only has spare bytes after its last field. */
+typedef struct {
+    const kafka_mistake *mistake; /* NULL: no other reading fits exactly, or the message is too plain to prove one */
+    bool is_malformed;            /* not even its error codes can be trusted */
+} kafka_verdict;
+
+/** The schema of the body that `r` reads; NULL if the message is incomplete, or its API or version is unknown. */
+const kafka_message *kafka_whole_body(const kafka_message_summary *message, const kafka_reader *r);
+
 /**
- * The mistake in a whole message of a known version that `r` has read, and that does not fit. NULL if no other reading
- * fits exactly, or if the message is too plain to prove one. The trials read at most 64 KiB and 32 times the message.
+ * Judges the message that `r` reads, wherever `r` stands. Only one that has a kafka_whole_body() can be found at fault.
+ * One that fits is read once; for others, the trials read at most 64 KiB and 32 times the message.
  */
-const kafka_mistake *kafka_find_mistake(const kafka_message_summary *message, const kafka_reader *r);
+kafka_verdict kafka_judge_encoding(const kafka_message_summary *message, const kafka_reader *r);
 
 #endif

@@ -7,12 +7,13 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import functools
 import pathlib
+import struct
 
 import pytest
 
 import kafkatest
 import replaying
-from kafkatraffic import Traffic
+from kafkatraffic import Traffic, batch
 
 FAULTS = pathlib.Path(__file__).parent / 'faults'
 CAUSE = 'protocol_violation'
@@ -63,7 +64,7 @@ def test_short_group_metadata_is_not_malformed():
     assert column(path, 'kafka.expert.unknown_content')[1]
 
 
-@pytest.mark.parametrize('name', ['count-without-plus-one', 'header-v1-false-quota', 'refusal-with-compact-count'])
+@pytest.mark.parametrize('name', ['count-without-plus-one', 'header-v1-false-quota'])
 def test_misread_values_are_in_info_only_on_request(name):
     path = FAULTS / f'{name}.pcap'
     assert 'throttled' not in column(path, '_ws.col.Info')[1]
@@ -72,13 +73,26 @@ def test_misread_values_are_in_info_only_on_request(name):
     assert column(path, MISTAKE, '-2', '-okafka.find_causes:FALSE')[1]
 
 
+def test_an_odd_refusal_ends_at_its_error_code():
+    path = FAULTS / 'refusal-with-compact-count.pcap'
+    assert not any(column(path, 'kafka.throttle_time'))
+    assert column(path, 'kafka.error')[1] == '35'
+    assert column(path, 'kafka.undecoded')[1]
+    assert 'fits neither v0 nor v3' in column(path, 'kafka.expert_message')[1]
+    assert 'UNSUPPORTED_VERSION' in column(path, '_ws.col.Info')[1]
+
+
+def written(net, folder):
+    net.write(folder / 'traffic.pcap', 262144)
+    return folder / 'traffic.pcap'
+
+
 def heartbeat(folder, edit):
     net = Traffic()
     client = net.connect()
     octets = client.request_bytes('Heartbeat', 4, GroupId='billing', MemberId='member')
     client.stream(True, kafkatest.framed(edit(octets[4:])))
-    net.write(folder / 'traffic.pcap', 262144)
-    return folder / 'traffic.pcap'
+    return written(net, folder)
 
 
 @pytest.mark.parametrize(
@@ -99,13 +113,87 @@ def test_spare_bytes_are_no_mistake(tmp_path, spare):
     assert 'group=billing' in column(path, '_ws.col.Info')[0]
 
 
+def test_a_field_without_a_role_late_in_a_large_message(tmp_path):
+    net = Traffic()
+    client = net.connect()
+    configs = [{'Name': f'key{i}', 'Value': 'value'} for i in range(3000)] + [{'Name': 'last', 'Value': 'wrong'}]
+    octets = client.request_bytes('AlterConfigs', 2, Resources=[{'ResourceName': 'orders', 'Configs': configs}])
+    client.stream(True, octets.replace(b'\6wrong', b'\5wrong'))
+    assert 'the length of Value is 5 where 6' in column(written(net, tmp_path), 'kafka.expert_message')[-1]
+
+
+@pytest.mark.parametrize(('length', 'is_violation'), [(32767, False), (32768, True)])
+def test_the_longest_string(tmp_path, length, is_violation):
+    net = Traffic()
+    net.connect().ask('LeaveGroup', 5, GroupId='billing', Members=[{'MemberId': 'a', 'Reason': 'x' * length}]).answer()
+    found = [f['summary'] for f in replaying.findings(written(net, tmp_path)) if f['cause'] == CAUSE]
+    assert ['Reason has more than 32767 bytes' in summary for summary in found] == [True] * is_violation
+
+
+# Each of these exchanges passes one message through `edit`, and a field shows what was learnt from that message.
+
+
+def topic_name(client, edit):
+    topic_id = bytes(range(1, 17))
+    octets = client.ask('Metadata', 12).response_bytes(Topics=[{'Name': 'orders', 'TopicId': topic_id}])
+    client.stream(False, edit(octets))
+    client.ask('Fetch', 13, Topics=[{'TopicId': topic_id}])
+
+
+def produced(client, edit, acks=1):
+    topics = [{'Name': 'orders', 'PartitionData': [{'Records': batch(sequence=0)}]}]
+    client.stream(True, edit(client.request_bytes('Produce', 9, Acks=acks, TopicData=topics)))
+
+
+def answered(client, edit, **partition):
+    topics = [{'Name': 'orders', 'PartitionResponses': [partition]}]
+    produced(client, bytes)
+    client.stream(False, edit(client.response_bytes(Responses=topics)))
+
+
+def fetched(client, edit):
+    answered(client, bytes, BaseOffset=41)
+    partition = {'HighWatermark': 50, 'Records': batch(offset=41, sequence=0)}
+    octets = client.ask('Fetch', 12).response_bytes(Responses=[{'Topic': 'orders', 'Partitions': [partition]}])
+    client.stream(False, edit(octets))
+
+
+@pytest.mark.parametrize('options', [(), ('-okafka.malformed_values:TRUE',)])
+@pytest.mark.parametrize(
+    ('exchange', 'condition'),
+    [
+        (topic_name, 'kafka.api_key == 1 && kafka.topic_name == "orders"'),
+        (functools.partial(produced, acks=0), 'kafka.no_response'),
+        (functools.partial(answered, BaseOffset=41), 'kafka.response_frame && kafka.record.offset == 41'),
+        (functools.partial(answered, ErrorCode=29), 'kafka.expert_message contains "AUTHORIZATION"'),
+        (fetched, 'kafka.lag == 8'),
+        (fetched, 'kafka.record_batch.fetched_in'),
+    ],
+)
+def test_nothing_is_learnt_from_a_malformed_message(tmp_path, exchange, condition, options):
+    def matches(edit):
+        net = Traffic()
+        exchange(net.connect(), edit)
+        return kafkatest.tshark('-r', str(written(net, tmp_path)), '-2', '-Y', condition, *options)
+
+    assert matches(bytes)
+    assert not matches(lambda octets: octets[:-1] + b'\x7f')  # 127 tagged fields are missing
+
+
+@pytest.mark.parametrize('length', range(1, 20))
+def test_truncated_group_metadata_is_unknown_content(tmp_path, length):
+    metadata = struct.pack('>hih6sh4si', 0, 2, 6, b'orders', 4, b'bill', -1)[:length]
+    net = Traffic()
+    net.connect().ask('JoinGroup', 4, ProtocolType='consumer', Protocols=[{'Name': 'range', 'Metadata': metadata}])
+    condition = 'kafka.expert.unknown_content && !kafka.expert.malformed && !_ws.malformed'
+    assert kafkatest.tshark('-r', str(written(net, tmp_path)), '-Y', condition)
+
+
 def verdicts():
-    undetected = pytest.mark.xfail(strict=True, reason='the reader does not record this fault')
     for name, first in ('judged-batches', 1), ('judged-requests', 0):
         for line in (FAULTS / f'{name}.tsv').read_text().splitlines()[first:]:
             client, *answers = line.split('\t')
-            marks = [undetected] * (client in ('tag-of-later-version', 'name-of-40000-bytes'))
-            yield pytest.param(name, client, answers, id=f'{name}-{client}', marks=marks)
+            yield pytest.param(name, client, answers, id=f'{name}-{client}')
 
 
 @pytest.mark.parametrize(('name', 'client', 'answers'), list(verdicts()))
