@@ -24,6 +24,7 @@ typedef struct kafka_group kafka_group;
 typedef struct {
     kafka_exchange *exchange;           /* NULL: in a record, or in a message of an unknown API */
     bool is_request;
+    bool is_misread;                    /* the group does not take the type and name from this message */
     bool has_group;                     /* is `group` valid? */
     kafka_group *group;                 /* NULL: unknown */
     kafka_name group_id;

@@ -307,8 +307,10 @@ handle_role(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role r
     case KAFKA_SNAPSHOT_EPOCH:
     case KAFKA_SNAPSHOT_SIZE:
     case KAFKA_SNAPSHOT_POSITION:
+        kafka_snapshot_field(&m->fragment, r, tree, role, value);
+        break;
     case KAFKA_SNAPSHOT_RECORDS:
-        if (kafka_snapshot_field(&m->fragment, r, tree, role, value))
+        if (kafka_is_credible(&m->builder, &m->reader) && kafka_snapshot_field(&m->fragment, r, tree, role, value))
             export_values(m, r);
         break;
     case KAFKA_PARTITION:
@@ -329,9 +331,12 @@ handle_role(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role r
     case KAFKA_SHARE_PARTITION_KEY:
         note_share_partition(r, tree, value);
         break;
-    case KAFKA_GROUP_ID:
     case KAFKA_PROTOCOL_TYPE:
     case KAFKA_PROTOCOL_NAME:
+        m->embedded.is_misread = !PINFO_FD_VISITED(r->pinfo) && !kafka_is_credible(&m->builder, &m->reader);
+        kafka_group_protocol_field(&m->embedded, r, tree, role, value);
+        break;
+    case KAFKA_GROUP_ID:
     case KAFKA_PROTOCOL_METADATA:
     case KAFKA_MEMBER_METADATA:
     case KAFKA_MEMBER_ASSIGNMENT:

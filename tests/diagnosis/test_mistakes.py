@@ -158,6 +158,12 @@ def fetched(client, edit):
     client.stream(False, edit(octets))
 
 
+def protocol_type(client, edit):
+    """The assignment is too short for a consumer's, which is noted only if the group is known to have consumers."""
+    client.stream(True, edit(client.request_bytes('JoinGroup', 6, GroupId='billing', ProtocolType='consumer')))
+    client.ask('SyncGroup', 3, GroupId='billing', Assignments=[{'Assignment': b'\1'}])
+
+
 @pytest.mark.parametrize('options', [(), ('-okafka.malformed_values:TRUE',)])
 @pytest.mark.parametrize(
     ('exchange', 'condition'),
@@ -166,6 +172,7 @@ def fetched(client, edit):
         (functools.partial(produced, acks=0), 'kafka.no_response'),
         (functools.partial(answered, BaseOffset=41), 'kafka.response_frame && kafka.record.offset == 41'),
         (functools.partial(answered, ErrorCode=29), 'kafka.expert_message contains "AUTHORIZATION"'),
+        (protocol_type, 'kafka.expert.unknown_content'),
         (fetched, 'kafka.lag == 8'),
         (fetched, 'kafka.record_batch.fetched_in'),
     ],
