@@ -414,8 +414,8 @@ withhold(kafka_summary_builder *builder, const kafka_reader *r, proto_tree *tree
     const kafka_mistake *mistake = summary->mistake = builder->verdict.mistake;
 
     if (mistake)
-        kafka_add_expert_info(tree, r->pinfo, r->tvb, mistake->at, mistake->at < r->captured, KAFKA_LIKELY_MISTAKE,
-                              "Likely mistake: %s", mistake->text);
+        kafka_add_expert_info(tree, r->pinfo, r->tvb, mistake->at, 0, KAFKA_LIKELY_MISTAKE, "Likely mistake: %s",
+                              mistake->text);
     summary->is_malformed |= builder->verdict.is_malformed;
     if (!summary->is_request && summary->is_first_pass && summary->api->response->fallback >= 0)
         summary->conversation->broker_versions = NULL;

@@ -100,13 +100,17 @@ end_of_header(search *s, int version)
     return r.failure == KAFKA_FINE ? r.offset : 0;
 }
 
-/* A name with a zero byte has taken in the field after it. */
+/* A name with a control character has taken in the field after it. */
 static void
 check_name(kafka_reader *r, proto_tree *tree _U_, kafka_role role _U_, const kafka_value *value)
 {
-    if (value->hf > 0 && value->length > 0 && proto_registrar_get_nth((unsigned)value->hf)->type == FT_STRING &&
-        memchr(r->data + value->offset, 0, (size_t)value->length))
-        kafka_fail(r, KAFKA_BAD_STRING_LENGTH);
+    if (value->hf <= 0 || proto_registrar_get_nth((unsigned)value->hf)->type != FT_STRING)
+        return;
+    for (int32_t i = 0; i < value->length; i++) {
+        uint8_t c = r->data[value->offset + (uint32_t)i];
+        if (g_ascii_iscntrl(c) && !g_ascii_isspace(c))
+            kafka_fail(r, KAFKA_BAD_STRING_LENGTH);
+    }
 }
 
 /* Any bytes fit into an unknown tagged field, so a reading that needs one proves nothing. */

@@ -8,6 +8,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import functools
 import pathlib
 import struct
+import tarfile
 
 import pytest
 
@@ -111,6 +112,25 @@ def test_spare_bytes_are_no_mistake(tmp_path, spare):
     path = heartbeat(tmp_path, lambda m: m + spare)
     assert column(path, MISTAKE) == ['']
     assert 'group=billing' in column(path, '_ws.col.Info')[0]
+
+
+def test_a_message_that_ends_early_has_no_wrong_count(tmp_path):
+    net = Traffic()
+    client = net.connect()
+    octets = client.request_bytes('Fetch', 12, MaxWaitMs=500, MinBytes=1, Topics=[{'Partitions': [{}]}])[4:]
+    for length in range(octets.index(b'\2\1\2'), len(octets)):
+        client.stream(True, kafkatest.framed(octets[:length]))
+    assert 'N + 1' not in ''.join(column(written(net, tmp_path), 'kafka.expert_message'))
+
+
+@pytest.mark.parametrize('run', ['random-1', 'random-2'])
+def test_what_kafka_writes_has_a_right_encoding(tmp_path, run):
+    with tarfile.open(pathlib.Path(kafkatest.ROOT) / 'pcaps' / 'oracle' / f'{run}.tar.xz') as archive:
+        [member] = [m for m in archive if m.name.endswith('cases.pcap')]
+        (tmp_path / 'cases.pcap').write_bytes(archive.extractfile(member).read())
+    texts = ''.join(column(tmp_path / 'cases.pcap', 'kafka.expert_message'))
+    assert 'Protocol violation' in texts  # the rules are checked, and random names are illegal
+    assert not [p for p in ('belongs to other versions', 'more than 32767 bytes', 'Likely mistake') if p in texts]
 
 
 def test_a_field_without_a_role_late_in_a_large_message(tmp_path):
