@@ -100,6 +100,11 @@ class Message:
             for start, _, parts in self.runs
         )
 
+    def spans(self, part: str) -> list[tuple[int, int]]:
+        """Return the offset and size of each stretch of captured bytes that belong to a part."""
+        stretch = re.compile(re.escape(bytes([PART_NAMES.index(part)])) + b'+')
+        return [(start + one.start(), len(one[0])) for start, _, parts in self.runs for one in stretch.finditer(parts)]
+
     def captured(self, offset: int, size: int) -> bytes:
         return b''.join(data[max(offset - start, 0) : max(offset + size - start, 0)] for start, data, _ in self.runs)
 

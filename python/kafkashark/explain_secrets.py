@@ -18,6 +18,8 @@ from .message_secrets import Concealer, Json
 HARMLESS_SUMMARY = re.compile(r'struct|\d+ (element|RecordBatch|record|byte)(e?s)?')
 CONCEALED = 'Bytes shown as ** and values shown as * may hold a password, key or token; --secrets shows them.'
 WHOLE_BODY = 'The whole body is concealed, because a secret may be anywhere in it.'
+CLIENT_ID_OFFSET = 14  # of its content in a request
+LOST_END = b'x' * 60 + b'@'  # completes a token, or the password in a URL, that is cut short
 
 
 def encodings(value: object) -> list[bytes]:
@@ -67,6 +69,11 @@ def shows_value(row: Row) -> bool:
     return ': ' in row.get('name', '') or 'value' in row and not HARMLESS_SUMMARY.fullmatch(row['value'])
 
 
+def is_secret_field(data: bytes) -> bool:
+    """The length in front of a name may be a letter, which would hide the beginning of a word from the pattern."""
+    return any(secret_apis.IN_NAME.search(data[length:].decode('latin-1')) for length in range(3))
+
+
 def conceal_unseen(message: Message, may_have_secrets: bool) -> None:
     """Conceal what the JSON lacks: bytes that are not decoded, and names that are decoded from a byte field."""
     for row, following in zip(message.rows, [*message.rows[1:], {'depth': 0}], strict=False):
@@ -75,9 +82,12 @@ def conceal_unseen(message: Message, may_have_secrets: bool) -> None:
         if not (kind and is_leaf and is_on_wire(row)) or message.has_part(row['offset'], row['size'], 'concealed'):
             continue
         is_opaque = kind == 'bytes' and row['part'] in ('batch', 'undecoded')
-        content = '' if row['part'] == 'record' else message.captured(row['offset'], row['size']).decode('latin-1')
-        if may_have_secrets and is_opaque or secret_apis.IN_NAME.search(content):
+        content = b'' if row['part'] == 'record' else message.captured(row['offset'], row['size'])
+        if may_have_secrets and is_opaque or is_secret_field(content):
             message.paint(row['offset'], row['size'], 'concealed')
+    for offset, size in message.spans('undecoded'):  # a field that the capture has cut has no row
+        if is_secret_field(message.captured(offset, size) + LOST_END):
+            message.paint(offset, size, 'concealed')
 
 
 def conceal_rows(message: Message) -> None:
@@ -115,7 +125,8 @@ def conceal(message: Message, line: Json, concealer: Concealer) -> None:
     if is_unclear:
         api = apis.find(str(line['api_key']))
         is_token = 'malformed' in line and not (api and line['api_version'] in api.versions)  # read as a header
-        start = 4 if is_token else body_start
+        client_id = message.captured(CLIENT_ID_OFFSET, body_start - CLIENT_ID_OFFSET - 1)  # a tag count may follow
+        start = 4 if is_token else CLIENT_ID_OFFSET if b'\0' in client_id else body_start  # it has taken in the body
         message.paint(start, message.size - start, 'concealed')
     conceal_unseen(message, concealer.may_have_secrets)
     before = message.rows

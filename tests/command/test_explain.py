@@ -283,3 +283,25 @@ def test_secrets_of_damaged_and_compressed_messages_are_concealed(kafkashark, tm
     assert b'a-hun' not in shown_bytes(output)
     assert b'r2-z' not in shown_bytes(output)
     assert b'\x1f\x8b' not in shown_bytes(output)
+
+
+def test_secret_in_a_name_that_the_capture_has_cut_is_concealed(kafkashark, tmp_path):
+    net = Traffic()
+    net.connect(f'password={planted.SECRET};user={"u" * 40}').ask('Heartbeat', 2)
+    net.connect().ask('Heartbeat', 2, GroupId=f'amqps://bob:{planted.SECRET}{"u" * 40}@farm.test')
+    net.connect(f'cflt{planted.MARK.decode()}'.ljust(ord('e'), 'A')).ask('Heartbeat', 2)  # its length is a letter
+    output = kafkashark('explain', written(net, tmp_path, snaplen=54 + 48), '--all')[0]
+    assert len(titles(output)) == 3
+    assert not has_secret(output)
+    assert '"app"' in output
+
+
+def test_client_id_that_has_taken_in_a_secret_is_concealed(kafkashark, tmp_path):
+    net = Traffic()
+    client = net.connect()
+    request = bytearray(client.request_bytes('RenewDelegationToken', 1, Hmac=planted.KEY))
+    request[13] += 4 + len(planted.KEY)  # the length of the client ID
+    client.send(True, bytes(request))
+    output = kafkashark('explain', written(net, tmp_path), '--all')[0]
+    assert titles(output) == ['RenewDelegationTokenRequest']
+    assert not has_secret(output)
