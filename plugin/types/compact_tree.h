@@ -7,6 +7,7 @@
 #ifndef KAFKA_TYPES_COMPACT_TREE_H
 #define KAFKA_TYPES_COMPACT_TREE_H
 
+#include "reader.h"
 #include "wire_view.h"
 
 extern kafka_pref_bool kafka_has_compact_tree;

@@ -9,9 +9,6 @@
 
 #include "reader.h"
 
-/** How the length before a field lies on the wire. */
-typedef enum { LENGTH_INT16, LENGTH_INT32, LENGTH_VARINT, LENGTH_COMPACT } length_kind;
-
 /** Shows the length before an array or records as it is on the wire, `prefix` bytes from `start`. */
 void kafka_show_length(kafka_reader *r, proto_tree *tree, length_kind kind, uint32_t start, uint32_t prefix,
                        int32_t length);

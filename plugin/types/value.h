@@ -11,6 +11,9 @@
 
 #include "roles.h"
 
+/** How the length before a field lies on the wire. */
+typedef enum { LENGTH_INT16, LENGTH_INT32, LENGTH_VARINT, LENGTH_COMPACT } length_kind;
+
 /** The value of a field that has a role; which member is set follows from the field's type. */
 typedef struct {
     uint32_t offset;                    /* of the value in the reader's tvb, a string's without its prefix */

@@ -21,13 +21,20 @@ kafka_request_wire_views(uint32_t first_frame, uint32_t last_frame)
     last_requested = MAX(last_requested, last_frame);
 }
 
+/* An exception may keep a message from ending its view. */
+static void
+forget_view(void)
+{
+    kafka_current_wire_view = NULL;
+}
+
 void
 kafka_begin_wire_view(tvbuff_t *tvb, proto_tree *tree, uint32_t frame)
 {
     bool is_requested = frame >= first_requested && frame <= last_requested;
 
     kafka_current_wire_view = NULL;
-    if (!tree || !(is_requested || (kafka_has_wire_tree && is_visible(tree))) || kafka_tree_is_full(tree))
+    if (!tree || !(is_requested || (kafka_has_wire_tree && PTREE_DATA(tree)->visible)) || kafka_tree_is_full(tree))
         return;
 
     kafka_wire_view *view = wmem_new(PNODE_POOL(tree), kafka_wire_view);
@@ -35,7 +42,9 @@ kafka_begin_wire_view(tvbuff_t *tvb, proto_tree *tree, uint32_t frame)
                                .omissions = kafka_copy_omissions(PNODE_POOL(tree), tvb),
                                .types = wmem_map_new(PNODE_POOL(tree), g_direct_hash, g_direct_equal),
                                .frame_tree = tree,
-                               .was_visible = is_visible(tree) };
+                               .is_requested = is_requested,
+                               .was_visible = PTREE_DATA(tree)->visible };
+    register_frame_end_routine(PTREE_DATA(tree)->pinfo, forget_view);
     proto_tree_set_visible(tree, true);
     kafka_current_wire_view = view;
 }
@@ -48,7 +57,7 @@ kafka_end_wire_view(proto_tree *tree)
     kafka_current_wire_view = NULL;
     view->tree = tree;
     proto_tree_set_visible(view->frame_tree, view->was_visible);
-    return last_requested == 0; /* a listener needs the ordinary labels */
+    return !view->is_requested;
 }
 
 void

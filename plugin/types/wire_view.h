@@ -7,8 +7,9 @@
 #ifndef KAFKA_TYPES_WIRE_VIEW_H
 #define KAFKA_TYPES_WIRE_VIEW_H
 
-#include "lengths.h"
 #include "omissions.h"
+#include "value.h"
+#include "wireshark/compat.h"
 
 /*
  * The wire view gives each item of a message its type, offset and size. The preference kafka.wire_tree shows it in
@@ -40,6 +41,7 @@ typedef struct {
     kafka_omissions omissions;
     wmem_map_t *types;      /* kafka_wire_type by item */
     proto_tree *frame_tree; /* of the whole frame */
+    bool is_requested;      /* by a listener, which needs the ordinary labels */
     bool was_visible;       /* the frame's tree, before the message */
 } kafka_wire_view;
 

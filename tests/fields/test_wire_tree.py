@@ -108,7 +108,9 @@ def test_every_byte_has_a_row_with_a_type(name):
 
 
 def test_offsets_in_decompressed_records_are_in_round_brackets():
-    lines = tree(kafkatest.captures()['java44-produce-codecs'], WIRE_TREE, '-Ykafka.record_batch.attributes.compression == 1')
+    lines = tree(
+        kafkatest.captures()['java44-produce-codecs'], WIRE_TREE, '-Ykafka.record_batch.attributes.compression == 1'
+    )
     assert re.match(r'Record\[0\] Record = struct \(0x0000, \d+B\)', next(x for x in lines if x.startswith('Record[')))
 
 

@@ -29,7 +29,7 @@ def test_samples_fit_two_screens(demo):
     assert max(map(len, text.splitlines())) <= 110
     assert re.findall(r'^Kafka, (\w+ v\d+ \w+)', text, re.M) == ['Fetch v18 Request', 'Fetch v18 Response']
     assert '[Request in frame: 2]' in text
-    assert re.search(r'tagged_field\[0\]\s+tag: 1\s+size: 13\s+ReplicaState\s+ReplicaId: 1\n', text)
+    assert re.search(r'Tag 1, ReplicaState\s+tag: 1\s+size: 13\s+ReplicaState\s+ReplicaId: 1\n', text)
     assert '1. [error] Advertised address is not reachable' in text
 
 
