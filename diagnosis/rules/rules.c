@@ -134,6 +134,8 @@ report_mistake(kafka_dissection *m, const kafka_mistake *mistake)
 
     if (mistake->kind == KAFKA_OTHER_HEADER)
         rule = KAFKA_RULE_HEADER_VERSION;
+    else if (mistake->kind == KAFKA_OTHER_VERSION && !mistake->has_failed)
+        rule = KAFKA_RULE_BODY_VERSION;
     else if (mistake->kind == KAFKA_PLAIN_COUNT)
         rule = KAFKA_RULE_COMPACT_LENGTH;
     else if (mistake->kind == KAFKA_ODD_REFUSAL && !mistake->has_failed)
@@ -175,7 +177,8 @@ check_encoding(kafka_dissection *m, const kafka_message *body)
     int16_t version = m->exchange->api_version;
     bool has_failed = r->failure != KAFKA_FINE;
 
-    if (!has_failed && r->offset == r->end && !r->null_hf && !r->long_string_hf && !r->misplaced_tag_offset)
+    if (!has_failed && r->offset == r->end && !r->null_hf && !r->long_string_hf && !r->misplaced_tag_offset &&
+        !m->builder.summary.mistake)
         return true;
     if (!m->is_request && !is_intact(kafka_connection_of(m->conversation))) /* it may answer another request */
         return false;

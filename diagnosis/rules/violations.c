@@ -42,6 +42,9 @@ const kafka_rule kafka_rules[KAFKA_RULES] = {
                             "A message must match the schema of its API version. Kafka closes the connection at a "
                             "request that it cannot parse, but it accepts any negative length as null, and a wrong "
                             "size of a tagged field that it knows." },
+    [KAFKA_RULE_BODY_VERSION] = { KAFKA_MISREADS, "",
+                                  "A message must have the version that the request's header names. Kafka and the Java "
+                                  "client read that version without an error, and ignore the bytes that are left." },
     [KAFKA_RULE_COMPACT_LENGTH] = { KAFKA_CLOSES, "",
                                     "In a flexible version, the count of an array and the length of a string or of "
                                     "bytes are written as N + 1, because 0 means null (KIP-482). The receiver misreads "

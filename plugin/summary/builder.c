@@ -426,9 +426,11 @@ withhold(kafka_summary_builder *builder, const kafka_reader *r, proto_tree *tree
 void
 kafka_end_message_summary(kafka_summary_builder *builder, const kafka_reader *r, proto_tree *tree)
 {
+    bool is_misfit = kafka_is_misfit(r) || builder->verdict.mistake; /* a refusal is read only to its error code */
+
     builder->summary.is_malformed = r->failure != KAFKA_FINE;
-    builder->summary.is_partial |= kafka_is_misfit(r) || builder->is_full;
-    if (G_UNLIKELY(kafka_is_misfit(r)) && !kafka_is_credible(builder, r))
+    builder->summary.is_partial |= is_misfit || builder->is_full;
+    if (G_UNLIKELY(is_misfit) && !kafka_is_credible(builder, r))
         withhold(builder, r, tree);
     if (builder->is_full)
         kafka_add_expert_info(tree, r->pinfo, r->tvb, 0, 0, KAFKA_TOO_MANY_ITEMS,

@@ -88,6 +88,25 @@ def written(net, folder):
     return folder / 'traffic.pcap'
 
 
+def test_a_refusal_with_only_its_error_code_is_a_violation(tmp_path):
+    net = Traffic()
+    client = net.connect()
+    request = client.request_bytes('ApiVersions', 3, ClientSoftwareName='kiln', ClientSoftwareVersion='1')
+    client.stream(True, request)
+    client.stream(False, kafkatest.framed(request[8:12] + struct.pack('>h', 35)))
+    [found] = [f for f in replaying.findings(written(net, tmp_path)) if f['cause'] == CAUSE]
+    assert 'fits neither v0 nor v3' in found['summary']
+
+
+def test_kafka_is_not_said_to_close_at_a_request_that_it_can_read(tmp_path):
+    net = Traffic()
+    client = net.connect()
+    client.stream(True, kafkatest.framed(client.request_bytes('FindCoordinator', 0, Key='billing')[4:] + b'\1'))
+    [found] = [f for f in replaying.findings(written(net, tmp_path)) if f['cause'] == CAUSE]
+    assert 'is a valid v1' in found['summary']
+    assert 'ignore the bytes that are left' in found['advice'] and 'closes' not in found['advice']
+
+
 def heartbeat(folder, edit):
     net = Traffic()
     client = net.connect()
