@@ -22,10 +22,11 @@ kafka_request_wire_views(uint32_t first_frame, uint32_t last_frame)
 }
 
 /* An exception may keep a message from ending its view. */
-static void
-forget_view(void)
+static kafka_pool_result
+forget_view(wmem_allocator_t *pool _U_, wmem_cb_event_t event _U_, void *data _U_)
 {
     kafka_current_wire_view = NULL;
+    return false;
 }
 
 void
@@ -44,7 +45,7 @@ kafka_begin_wire_view(tvbuff_t *tvb, proto_tree *tree, uint32_t frame)
                                .frame_tree = tree,
                                .is_requested = is_requested,
                                .was_visible = PTREE_DATA(tree)->visible };
-    register_frame_end_routine(PTREE_DATA(tree)->pinfo, forget_view);
+    wmem_register_callback(PNODE_POOL(tree), forget_view, NULL);
     proto_tree_set_visible(tree, true);
     kafka_current_wire_view = view;
 }
