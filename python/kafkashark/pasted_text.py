@@ -83,6 +83,8 @@ def plain_hex(lines: list[str]) -> Iterator[Dump]:
             if (bad := re.search(r'(?i)(?<![\w\\])(?!0x)\w(?=[\s,:])|(?<=[\s,:])\w$', text))
             or (bad := re.search('.?[^0-9a-fA-F].?', digits_of(text)))
         ]
+        if run.startswith('\\x') and lines[last - 1].count('\\x') > run.count('\\x'):
+            faults.append((last, 'the escapes are mixed with characters; put quotes around the string'))
         is_abridged = lines[last - 1].partition(run)[2].lstrip().startswith(('...', '\u2026'))
         if len(digits) % 2 and not is_abridged:
             faults.append((last, f'the hex from line {first} on has an odd number of digits'))

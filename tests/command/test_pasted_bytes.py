@@ -15,6 +15,7 @@ import pytest
 import kafkatest
 from kafkashark import pasted, pasted_framing
 from kafkashark.inputs import Inputs
+from kafkashark.pasted_dumps import TextError
 from kafkashark.pasted_text import read_dumps
 from kafkashark.program import Failure
 
@@ -237,3 +238,8 @@ def test_only_the_broker_can_call_a_pasted_timestamp_wrong(kafkashark, error, ca
     output, _ = kafkashark('diagnose', '--json', '-', stdin=f'{REQUEST.hex()}\n\n{response.hex()}\n'.encode())
     found = [json.loads(line)['cause'] for line in output.splitlines()]
     assert [cause for cause in found if cause != 'partial_view'] == causes and 'time of capture' not in str(output)
+
+
+def test_unquoted_escapes_are_not_read_in_part():
+    with pytest.raises(TextError, match='line 1: the escapes are mixed with characters'):
+        read_dumps(repr(REQUEST[:60])[2:-1])
