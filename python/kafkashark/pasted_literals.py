@@ -18,6 +18,7 @@ ESCAPES = dict(zip('abefnrtv\\\'"/', b'\a\b\x1b\f\n\r\t\v\\\'"/', strict=True))
 JOINT = re.compile(r'[\s+\\]*')  # between the parts of one string
 COMMENT = re.compile(r'(?<!\S)(?://|#|%+) .*|/\*[^*\n]*\*/')
 LIST = re.compile(r'(<<|<Buffer |[\[{(<])([^\[\]{}()<>]*(?:\(byte\)[^\[\]{}()<>]*)*)([\]})>]?)')
+QUOTED_NUMBERS = re.compile(r"""(?i)\[\s*(?:['"](?:0x[\da-f]{1,2}|[\da-f]{2})['"][\s,]*){4,}\]""")
 TYPE = re.compile(r'(?i)(?:byte|u8|uint8|buffer|vec!)')
 ITEM = re.compile(r"""\.\.\.(?: (\d{1,9}) more \w+)?|\(byte\)|"([^"\\]*)"|b?'([^'\\])'|[^\s,]+""")
 NUMBER = re.compile(r'(?i)(?:(-?)(?:0x|16#)([\da-f]{1,2})|(-?\d{1,3})|[\da-f]{1,2})(?:_?[ui]8)?')
@@ -55,6 +56,7 @@ class Literals:
         self._parts: list[bytes] = []  # of the last string
         self._take(BYTE_STRING, self._string)
         self._take(COMMENT, lambda match: '\\x' not in match[0] and not match[0].endswith(('"', "'")))
+        self.text = QUOTED_NUMBERS.sub(lambda match: match[0].replace("'", ' ').replace('"', ' '), self.text)
         self._take(LIST, self._list)
         self._take(ANY_STRING, self._string)
         self._take(BASE64, self._base64)

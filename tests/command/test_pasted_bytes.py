@@ -243,3 +243,9 @@ def test_only_the_broker_can_call_a_pasted_timestamp_wrong(kafkashark, error, ca
 def test_unquoted_escapes_are_not_read_in_part():
     with pytest.raises(TextError, match='line 1: the escapes are mixed with characters'):
         read_dumps(repr(REQUEST[:60])[2:-1])
+
+
+@pytest.mark.parametrize('item', [hex, '{:02x}'.format])
+@pytest.mark.parametrize('write', [str, json.dumps])
+def test_list_of_quoted_numbers(item, write):
+    assert [dump.data for dump in read_dumps(write(list(map(item, REQUEST))))] == [REQUEST]
