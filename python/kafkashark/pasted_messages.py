@@ -78,6 +78,10 @@ class Conversation:
                 self._waiting[number] = None
             elif self._waiting.pop(number, True):
                 self._has_stray_response = True
+                if self._waiting and len(number) == 4:
+                    found, due = (int.from_bytes(one, signed=True) for one in (number, next(iter(self._waiting))))
+                    note = f'the correlation ID is {found}, but the oldest unanswered request has {due}'
+                    self.notes.append((dump, note))
             offset += 4 + size
         missing = max(0, offset - len(data)) if dump.missing is None else dump.missing
         if missing > MAX_SIZE:

@@ -249,3 +249,10 @@ def test_unquoted_escapes_are_not_read_in_part():
 @pytest.mark.parametrize('write', [str, json.dumps])
 def test_list_of_quoted_numbers(item, write):
     assert [dump.data for dump in read_dumps(write(list(map(item, REQUEST))))] == [REQUEST]
+
+
+@pytest.mark.parametrize('number', [10, 9 << 24])
+def test_wrong_correlation_id_is_named(messages, number):
+    response = RESPONSE[:4] + number.to_bytes(4) + RESPONSE[8:]
+    _, errors = messages(f'{REQUEST.hex()}\n{response.hex()}\n')
+    assert f'line 2: the correlation ID is {number}, but the oldest unanswered request has 9' in str(errors)
