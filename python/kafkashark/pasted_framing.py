@@ -51,6 +51,12 @@ def request_in(data: bytes) -> Kind | None:
     return Kind(True, key, version) if api and version <= api.versions[-1] + NEWER_VERSIONS and is_text else None
 
 
+def names_api(data: bytes) -> bool:
+    """Return whether the data begins with a known key and version. Those of Produce resemble a correlation ID."""
+    api = apis.find(str(int.from_bytes(data[:2])))
+    return bool(api and api.key and len(data) >= 8 and int.from_bytes(data[2:4]) in api.versions)
+
+
 def sized(message: bytes, missing: int = 0) -> bytes:
     return (len(message) + missing).to_bytes(4) + message
 

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from .pasted_capture import RAW_IP, Connection, pcap
 from .pasted_dumps import MAX_SIZE, Dump, TextError, direction_word, resembles_message, size_field, split_by_sizes
-from .pasted_framing import Kind, complete, guess, has_wrong_size, request_in, sized
+from .pasted_framing import Kind, complete, guess, has_wrong_size, names_api, request_in, sized
 
 NAME_IT = 'Name it with --response API:VERSION or --request API:VERSION'
 OPPOSITES = {'sent': 'received', 'received': 'sent'}
@@ -158,6 +158,7 @@ class Conversation:
             self._add_named(self.kind, dump, data)
         elif is_whole or (dump.is_explicit and (has_wrong_size(data, dump.missing or 0) or self.sent)):
             is_request = bool(is_said) or not self.sent and direction_word(dump.context) == 'sent' and not self._hint
+            is_request |= is_whole and is_said is None and names_api(data[4:])
             if not self._has_stray_response and not is_request and not self._has_request:
                 self.notes.append((dump, f'this seems to be a response without its request. {self._advice(data[4:])}'))
             if is_whole or is_said is not None or not self.sent:

@@ -256,3 +256,9 @@ def test_wrong_correlation_id_is_named(messages, number):
     response = RESPONSE[:4] + number.to_bytes(4) + RESPONSE[8:]
     _, errors = messages(f'{REQUEST.hex()}\n{response.hex()}\n')
     assert f'line 2: the correlation ID is {number}, but the oldest unanswered request has 9' in str(errors)
+
+
+def test_request_with_a_compact_client_id_is_a_request(messages):
+    lines, errors = messages(kafkatest.framed(b'\0\x12\0\4\0\0\0\7\5kiln\0\2a\0021\0').hex())
+    assert [(line['direction'], line['api'], 'malformed' in line) for line in lines] == [('request', 'ApiVersions', True)]
+    assert 'response' not in str(errors)
