@@ -53,6 +53,7 @@ class Conversation:
         likely = [data for dump, data in found if dump.is_explicit] or [data for _, data in found]
         self._is_alone = len([data for data in likely if resembles_message(data)]) < 2
         self._has_explicit = any(dump.is_explicit for dump in dumps)
+        self._continued = {dump.previous for dump in dumps}
         for dump, data in found:
             self._add(dump, data)
         for is_request in self._due:
@@ -67,10 +68,12 @@ class Conversation:
     def _send(self, dump: Dump, is_request: bool, data: bytes, is_continued: bool = False) -> None:
         if not is_continued:
             self._check_size(is_request)
-        offset = self._due[is_request]
+        offset, end = self._due[is_request], len(data)
         while 0 <= offset <= len(data) - 4:
             size = size_field(data, offset)
-            if offset and not is_continued and not (4 <= size <= MAX_SIZE and len(data) - offset >= 12):
+            if offset and not is_continued and not self._begins_message(is_request, data[offset : offset + 1024]):
+                if dump.missing == 0 and dump not in self._continued:
+                    end = offset  # the dissector would show the rest as headers, even if it is a password
                 break
             self._last[is_request] = dump, size
             number = correlation_id(is_request, data[offset : offset + 12])
@@ -78,7 +81,7 @@ class Conversation:
                 self._waiting[number] = None
             elif self._waiting.pop(number, True):
                 self._has_stray_response = True
-                if self._waiting and len(number) == 4:
+                if self._waiting and size >= 4 and len(number) == 4:
                     found, due = (int.from_bytes(one, signed=True) for one in (number, next(iter(self._waiting))))
                     note = f'the correlation ID is {found}, but the oldest unanswered request has {due}'
                     self.notes.append((dump, note))
@@ -89,9 +92,18 @@ class Conversation:
         if missing:
             self.notes.append((dump, f'the dump is abridged: its last {missing:,} bytes were not printed'))
         self._due[is_request] = offset - len(data) - missing if is_request in self._last else 0
+        if end < len(data):
+            self._check_size(is_request)
+            rest = 'bytes, which begin no message' if any(data[end:]) else 'bytes, which are all 0'
+            self.notes.append((dump, f'left out the last {len(data) - end:,} {rest}'))
         self._has_request |= is_request
         self.directions[dump] = is_request
-        self.sent.append((is_request, data, missing))
+        self.sent.append((is_request, data[:end], missing))
+
+    def _begins_message(self, is_request: bool, data: bytes) -> bool:
+        """Return whether another message follows the last one in a dump."""
+        has_size = self._last[is_request][1] >= 4 and 4 <= size_field(data) <= MAX_SIZE and len(data) >= 12
+        return has_size and (not is_request or len(data) < 14 or bool(request_in(data[4:])))
 
     def _is_request(self, message: bytes, missing: int, is_said: bool | None) -> bool:
         """A response with a small correlation ID resembles a Produce request, so the first of these is tried."""

@@ -260,5 +260,24 @@ def test_wrong_correlation_id_is_named(messages, number):
 
 def test_request_with_a_compact_client_id_is_a_request(messages):
     lines, errors = messages(kafkatest.framed(b'\0\x12\0\4\0\0\0\7\5kiln\0\2a\0021\0').hex())
-    assert [(line['direction'], line['api'], 'malformed' in line) for line in lines] == [('request', 'ApiVersions', True)]
+    assert [(line['direction'], line['api'], 'malformed' in line) for line in lines] == [
+        ('request', 'ApiVersions', True)
+    ]
     assert 'response' not in str(errors)
+
+
+def test_size_that_ends_before_a_password(kafkashark):
+    request = b'\0\x24\0\1\0\0\0\2\0\4kiln' + kafkatest.framed(b'\0alice\0hunter2pw')
+    output, errors = kafkashark('explain', '-', stdin=((18).to_bytes(4) + request).hex().encode())
+    assert 'the size field says 18 bytes, but 34 follow' in errors and 'left out the last 16 bytes' in errors
+    assert output.count('bytes on the wire') == 1 and b'hun'.hex(' ')[3:] not in output
+
+
+def test_unused_part_of_a_buffer_is_no_message(messages):
+    lines, errors = messages(str(list(REQUEST.ljust(1024, b'\0'))))
+    assert summary(lines) == PAIR[:1] and 'left out the last 900 bytes, which are all 0' in errors
+
+
+def test_size_0_is_the_one_that_is_reported(messages):
+    lines, errors = messages(f'{REQUEST.hex()}\n{(bytes(4) + RESPONSE[4:]).hex()}\n')
+    assert len(lines) == 2 and 'the size field says 0 bytes, but 54 follow' in errors
