@@ -45,7 +45,7 @@ class Conversation:
         self._due = {True: 0, False: 0}  # bytes that the last size field still promises
         self._last: dict[bool, tuple[Dump, int]] = {}  # where that field is, and its value
         self._has_wrong_size = self._has_stray_response = self._has_request = self._has_unknown_request = False
-        self._is_produce: bool | None = None
+        self._is_produce: dict[int, bool] = {}  # by version
         self._hint = ''
 
     def add_all(self, dumps: list[Dump]) -> None:
@@ -106,14 +106,14 @@ class Conversation:
         return has_size and (not is_request or len(data) < 14 or bool(request_in(data[4:])))
 
     def _is_request(self, message: bytes, missing: int, is_said: bool | None) -> bool:
-        """A response with a small correlation ID resembles a Produce request, so the first of these is tried."""
+        """A response with a small correlation ID resembles a Produce request, so the first of each version is tried."""
         request = request_in(message)
         if not request or request.key or is_said:
             return bool(request)
-        if self._is_produce is None:
+        if request.version not in self._is_produce:
             fits, self._hint = guess(message, missing)
-            self._is_produce = fits or not self._hint
-        return self._is_produce
+            self._is_produce[request.version] = fits or not self._hint
+        return self._is_produce[request.version]
 
     def _add(self, dump: Dump, data: bytes) -> None:
         missing, word = dump.missing or 0, direction_word(dump.context)
