@@ -110,7 +110,9 @@ def complete(kind: Kind, data: bytes, missing: int, correlation_id: bytes) -> tu
     framings.sort(key=lambda one: (not one[3], is_sized and one[2].startswith('a size')))
     fits = fitting(((kind, one[0]) for one in framings), missing)
     _, message, added, _ = framings[fits.index(True) if any(fits) else 0]
-    remarks = [f'added {added}'] * bool(added) + [f'it fits no framing of a {kind}'] * (not any(fits))
+    remarks = [f'added {added}'] * bool(added) + [
+        f'the bytes do not decode as {kind}, with or without size and header'
+    ] * (not any(fits))
     return message, '; '.join(remarks)
 
 

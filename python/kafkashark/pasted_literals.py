@@ -22,7 +22,7 @@ QUOTED_NUMBERS = re.compile(r"""(?i)\[\s*(?:['"](?:0x[\da-f]{1,2}|[\da-f]{2})['"
 TYPE = re.compile(r'(?i)(?:byte|u8|uint8|buffer|vec!)')
 ITEM = re.compile(r"""\.\.\.(?: (\d{1,9}) more \w+)?|\(byte\)|"([^"\\]*)"|b?'([^'\\])'|[^\s,]+""")
 NUMBER = re.compile(r'(?i)(?:(-?)(?:0x|16#)([\da-f]{1,2})|(-?\d{1,3})|[\da-f]{1,2})(?:_?[ui]8)?')
-BASE64 = re.compile(r'(?<![\w+/-])(?:[\w+/-]{60,80}\n(?=[\w+/=-]+$))*[\w+/-]*={0,2}', re.ASCII | re.MULTILINE)
+BASE64 = re.compile(r'(?am)(?<![\w+/-])(?=[\w+/-]{11})(?:[\w+/-]{60,80}\n(?=[\w+/=-]+$))*[\w+/-]*={0,2}')
 
 
 def unescape(body: str, is_rust: bool, line: int) -> bytes:
@@ -116,7 +116,7 @@ class Literals:
             if not match[3]:
                 raise TextError(self._line(match.end() - 1), 'the list of bytes ends without its closing bracket')
         except TextError:
-            if is_explicit or (len(first) == 8 and sum(not item.strip('0x') for item in first[:4]) >= 2):
+            if is_explicit or (len(first) == 8 and sum(not item.strip('0x') for item in first[:4]) in (2, 3)):
                 raise
             return False
         return self._add(match, data, is_explicit, missing)

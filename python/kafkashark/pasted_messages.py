@@ -12,6 +12,8 @@ from .pasted_dumps import MAX_SIZE, Dump, TextError, direction_word, resembles_m
 from .pasted_framing import Kind, complete, guess, has_wrong_size, names_api, request_in, sized
 
 NAME_IT = 'Name it with --response API:VERSION or --request API:VERSION'
+MAX_IN_FLIGHT = 1 << 16  # a correlation ID that is farther from the due one is wrong, not of another request
+RAW_SASL = bytes([0, 17, 0, 0])  # SaslHandshake v0, after which tokens have no header
 OPPOSITES = {'sent': 'received', 'received': 'sent'}
 
 
@@ -47,6 +49,7 @@ class Conversation:
         self._has_wrong_size = self._has_stray_response = self._has_request = self._has_unknown_request = False
         self._is_produce: dict[int, bool] = {}  # by version
         self._hint = ''
+        self._has_raw_tokens = self._has_wrong_id = False
 
     def add_all(self, dumps: list[Dump]) -> None:
         found = list(pieces(dumps))
@@ -79,12 +82,14 @@ class Conversation:
             number = correlation_id(is_request, data[offset : offset + 12])
             if is_request:
                 self._waiting[number] = None
+                self._has_raw_tokens |= data.startswith(RAW_SASL, offset + 4)
             elif self._waiting.pop(number, True):
                 self._has_stray_response = True
                 if self._waiting and size >= 4 and len(number) == 4:
                     found, due = (int.from_bytes(one, signed=True) for one in (number, next(iter(self._waiting))))
                     note = f'the correlation ID is {found}, but the oldest unanswered request has {due}'
                     self.notes.append((dump, note))
+                    self._has_wrong_id |= abs(found - due) > MAX_IN_FLIGHT
             offset += 4 + size
         missing = max(0, offset - len(data)) if dump.missing is None else dump.missing
         if missing > MAX_SIZE:
@@ -145,7 +150,10 @@ class Conversation:
                 if word in OPPOSITES:
                     self._words |= {word: not is_answer, OPPOSITES[word]: is_answer}
                 return self._send(dump, not is_answer, data if start else self._with_size(dump, data))
-        if is_likely:
+        if is_whole and self._has_raw_tokens:  # the client sends the first token, and then they alternate
+            self.directions[dump] = not last if is_said is None else is_said
+            self.sent.append((self.directions[dump], data, missing))
+        elif is_likely:
             self._add_unknown(dump, data, is_whole, is_said if self.sent or word != 'received' else False)
         return None
 
@@ -194,7 +202,8 @@ class Conversation:
         """A handshake makes the dissector accept any size, but would also claim that no request is missing."""
         is_stray = self._has_stray_response
         needs_trust = self._has_unknown_request or any(missing for _, _, missing in self.sent)
-        connection = Connection(self._has_wrong_size or (not self._has_request if is_stray else needs_trust))
+        is_wrong = self._has_wrong_size or self._has_wrong_id
+        connection = Connection(is_wrong or (not self._has_request if is_stray else needs_trust))
         for message in self.sent:
             connection.send(*message)
         return pcap(RAW_IP, connection.packets)

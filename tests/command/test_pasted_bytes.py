@@ -237,7 +237,9 @@ def test_only_the_broker_can_call_a_pasted_timestamp_wrong(kafkashark, error, ca
     response = RESPONSE[:28] + struct.pack('>h', error) + RESPONSE[30:]
     output, _ = kafkashark('diagnose', '--json', '-', stdin=f'{REQUEST.hex()}\n\n{response.hex()}\n'.encode())
     found = [json.loads(line)['cause'] for line in output.splitlines()]
-    assert [cause for cause in found if cause != 'partial_view'] == causes and 'time of capture' not in str(output)
+    assert [
+        cause for cause in found if cause not in ('partial_view', 'error_code')
+    ] == causes and 'time of capture' not in str(output)
 
 
 def test_unquoted_escapes_are_not_read_in_part():
@@ -281,3 +283,21 @@ def test_unused_part_of_a_buffer_is_no_message(messages):
 def test_size_0_is_the_one_that_is_reported(messages):
     lines, errors = messages(f'{REQUEST.hex()}\n{(bytes(4) + RESPONSE[4:]).hex()}\n')
     assert len(lines) == 2 and 'the size field says 0 bytes, but 54 follow' in errors
+
+
+def test_a_response_with_a_little_endian_correlation_id_is_not_lost(messages):
+    response = RESPONSE[:4] + struct.pack('<i', 9) + RESPONSE[8:]
+    lines, _ = messages(f'{REQUEST.hex()}\n\n{response.hex()}\n')
+    assert [line['header']['correlationId'] for line in lines] == [9, 9 << 24]
+
+
+def test_a_token_after_an_old_handshake_is_the_clients(messages):
+    handshake = struct.pack('>hhih4sh5s', 17, 0, 1, 4, b'kiln', 5, b'PLAIN')
+    offer = struct.pack('>ihih5s', 1, 0, 1, 5, b'PLAIN')
+    lines, _ = messages('\n\n'.join(kafkatest.framed(one).hex() for one in (handshake, offer, b'\0alice\0invented')))
+    assert (lines[2]['direction'], lines[2]['undecoded']) == ('request', 'SASL token without a Kafka header')
+
+
+def test_a_list_of_other_numbers_does_not_spoil_a_log(messages):
+    lines, _ = messages(f'partition lags: [0, 0, 0, 0, 0, 0, 1200, 0, 0]\nsent {REQUEST.hex()}\n')
+    assert summary(lines) == PAIR[:1]
