@@ -148,6 +148,9 @@ show_body(kafka_dissection *m, const kafka_api *api, int16_t version)
                           (reason == KAFKA_INCOMPLETE_CAPTURE_END && left(r) == KAFKA_SIZE_LENGTH));
     if (!m->has_excess_size)
         kafka_show_remaining(&m->reader, m->tree);
+    else if (left(r) == KAFKA_SIZE_LENGTH)
+        kafka_add_expert_info(m->tree, r->pinfo, r->tvb, 0, 0, KAFKA_LIKELY_MISTAKE,
+                              "Likely mistake: the message is complete, and its size counts its own 4 bytes");
 }
 
 /* ------------------------------------------------------------------------------------------ requests and responses */

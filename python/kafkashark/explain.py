@@ -81,6 +81,8 @@ def chosen_api(arguments: argparse.Namespace) -> tuple[apis.Api, int] | None:
     is_input = os.path.lexists(first) and not (api and os.path.isdir(first) and not has_selection)
     if is_input or not re.fullmatch(r'\w[\w-]*', name) or not api and (has_selection or versions and len(name) == 1):
         return None
+    if re.fullmatch('[0-9a-fA-F]{16,}', name):
+        raise Failure('bytes are read from a file or from standard input: echo HEX | kafkashark explain -', INVALID)
     if not api:
         raise Failure(f'there is no API or file {name!r}. {apis.suggestion(name)}', INVALID)
     versions += rest

@@ -113,7 +113,10 @@ def conceal_rows(message: Message) -> None:
 
 def conceal(message: Message, line: Json, concealer: Concealer) -> None:
     """Change a message, and add a note if it had a secret. Messages must come in the order of the capture."""
-    concealer.conceal({key: line[key] for key in ('api', 'header', 'body', 'data', 'malformed') if key in line})
+    api = apis.find(str(line['api_key']))
+    may_be_token = not (api and line['api_version'] in api.versions)  # any bytes that were read as a header
+    keys = 'api', 'header', 'body', 'data', *['malformed'] * may_be_token
+    concealer.conceal({key: line[key] for key in keys if key in line})
     head = (row for row in message.rows if row['depth'] == 1 and is_on_wire(row) and row['part'] in ('frame', 'header'))
     body_start = max((row['offset'] + row['size'] for row in head), default=0)
     has_rest = any(row['depth'] == 1 and row['part'] == 'undecoded' for row in message.rows)
@@ -123,10 +126,10 @@ def conceal(message: Message, line: Json, concealer: Concealer) -> None:
         if not conceal_value(message, str(field), value) or is_compressed and parent is not line['header']:
             is_unclear = True
     if is_unclear:
-        api = apis.find(str(line['api_key']))
-        is_token = 'malformed' in line and not (api and line['api_version'] in api.versions)  # read as a header
         client_id = message.captured(CLIENT_ID_OFFSET, body_start - CLIENT_ID_OFFSET - 1)  # a tag count may follow
-        start = 4 if is_token else CLIENT_ID_OFFSET if b'\0' in client_id else body_start  # it has taken in the body
+        start = CLIENT_ID_OFFSET if b'\0' in client_id else body_start  # it has taken in the body
+        if may_be_token and ('malformed' in line or 'incomplete' in line):
+            start = 4
         message.paint(start, message.size - start, 'concealed')
     conceal_unseen(message, concealer.may_have_secrets)
     before = message.rows

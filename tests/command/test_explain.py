@@ -305,3 +305,30 @@ def test_client_id_that_has_taken_in_a_secret_is_concealed(kafkashark, tmp_path)
     output = kafkashark('explain', written(net, tmp_path), '--all')[0]
     assert titles(output) == ['RenewDelegationTokenRequest']
     assert not has_secret(output)
+
+
+def test_bytes_after_a_size_that_is_too_small_are_concealed(kafkashark, tmp_path):
+    net = Traffic()
+    client = net.connect()
+    token = b'\0alice\0invented-password'
+    request = client.request_bytes('SaslAuthenticate', 1, AuthBytes=token)
+    client.send(True, (len(request) - 4 - len(token)).to_bytes(4) + request[4:])
+    output = kafkashark('explain', written(net, tmp_path), '--all')[0]
+    assert b'invent'.hex(' ')[:11] not in output.replace('  ', ' ') and 'concealed' in output
+
+
+def test_a_wrong_header_of_an_api_without_secrets_is_not_concealed(kafkashark, tmp_path):
+    net = Traffic()
+    client = net.connect()
+    request = client.request_bytes('ApiVersions', 4, ClientSoftwareName='lamp', ClientSoftwareVersion='0.1')
+    client.send(True, kafkatest.framed(request[4:].replace(b'app\0', b'app')))
+    output = kafkashark('explain', written(net, tmp_path), '--all')[0]
+    assert 'has header v1 instead of v2' in output and '**' not in output
+
+
+def test_a_size_that_counts_itself_is_named(kafkashark, tmp_path):
+    net = Traffic()
+    client = net.connect()
+    request = client.request_bytes('Heartbeat', 4, GroupId='billing')
+    client.send(True, len(request).to_bytes(4) + request[4:])
+    assert 'its size counts its own 4 bytes' in kafkashark('explain', written(net, tmp_path), '--all')[0]
