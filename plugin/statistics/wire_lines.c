@@ -76,7 +76,6 @@ add_field(wmem_strbuf_t *json, const kafka_wire_row *row)
     kafka_add_json_text(json, "name", row->name);
     kafka_add_json_text_if_any(json, "type", row->type);
     kafka_add_json_text_if_any(json, "value", row->value);
-    kafka_add_json_text_if_any(json, "summary", row->summary);
     if (field->id == hf_text_only)
         return;
     kafka_add_json_text(json, "field", field->abbrev);
