@@ -11,10 +11,13 @@ import subprocess
 import tarfile
 import zipfile
 
+import pytest
+
 import kafkatest
 import pcapfiles
 import scanning
 from kafkarecords import zstd
+from kafkashark import apis
 from kafkashark_scan import captures, summary, watching
 from kafkashark_scan.output import Dataset
 
@@ -112,8 +115,17 @@ def test_folder_without_captures_names_its_content(tmp_path):
     assert captures.absence(str(tmp_path)).endswith('no capture is there; it holds server.log')
 
 
-def test_standard_input_is_refused_with_the_reason():
-    assert captures.absence('-').startswith('standard input: a scan needs files')
+def test_a_capture_on_standard_input_is_refused_with_the_reason(tmp_path, monkeypatch):
+    monkeypatch.setattr('sys.stdin', io.TextIOWrapper(io.BytesIO(PARTS[0])))
+    with pytest.raises(captures.Unusable, match='standard input: a scan needs files'):
+        captures.save_pasted(str(tmp_path))
+
+
+def test_pasted_bytes_are_scanned(tmp_path):
+    request, response = apis.require('Heartbeat').smallest(4)
+    (tmp_path / 'bytes.txt').write_text(f'{request.hex()}\n\n{response.hex()}\n')
+    assert 'made up' in scanning.scan(tmp_path / 'bytes.txt', '-o', tmp_path / 'out')
+    assert [(row['api'], row['unpaired']) for row in pcapfiles.table(tmp_path / 'out')] == [('Heartbeat', None)]
 
 
 def test_report_says_why_it_has_no_exchanges(tmp_path):
