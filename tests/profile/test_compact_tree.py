@@ -17,7 +17,9 @@ import kafkatest
 PCAPS = Path(kafkatest.ROOT) / 'pcaps'
 CAPTURES = [PCAPS / 'java44-consume-classic.pcap', PCAPS / 'java44-trouble.pcap']
 COMPACT = '-okafka.compact_tree:TRUE'
-FRAMING = re.compile(r'(Frame|(size|(key |value )?length|batchLength|messageSize|count|marker): .*|tagged_fields: 0)$')
+FRAMING = re.compile(  # these captures have no unknown tagged fields, which would keep their framing
+    r'(Frame|(size|(key |value )?length|batchLength|messageSize|count|marker|tag|tagged_fields): .*|Tag \d+, .*)$'
+)
 TIME_PART = re.compile(r'\[Time (to|behind|at|lost) ')
 
 
@@ -35,8 +37,11 @@ def items(capture, *options):
 
 @pytest.mark.parametrize('capture', CAPTURES, ids=lambda path: path.stem)
 def test_every_field_keeps_its_value_and_bytes(capture):
+    """The order differs, because a tagged field moves out of its framing."""
+
     def fields(*options):
-        return [[(item.name, item.show, item.start, item.size) for item in row] for row in items(capture, *options)]
+        rows = items(capture, *options)
+        return [collections.Counter((item.name, item.show, item.start, item.size) for item in row) for row in rows]
 
     assert fields()
     assert fields(COMPACT) == fields()
