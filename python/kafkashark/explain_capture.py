@@ -7,13 +7,12 @@ import argparse
 import re
 from collections.abc import Callable
 
-from . import apis, explain_secrets, library, listing, program, reading, tls_passes
+from . import apis, explain_secrets, library, listing, program, tls_passes
 from .explain_layout import Message
 from .inputs import Inputs
 from .message_secrets import Concealer, Json
 from .program import INVALID, Failure, counted
 from .runner import Tshark
-from .terminal import Progress
 
 CHOOSE = """choose the messages to explain: --frame NUMBER, --api NAME, -Y FILTER or --all.
 `kafkashark messages` lists them with their frame numbers"""
@@ -25,7 +24,7 @@ def api_key(word: str) -> int:
     return int(word) if re.fullmatch('[0-9]{1,4}', word) else apis.require(word).key
 
 
-class Explanation(reading.Run):
+class Explanation(listing.Printing):
     def __init__(self, arguments: argparse.Namespace) -> None:
         self._frames: list[range] = arguments.frame
         self._keys = set(map(api_key, arguments.api))
@@ -33,15 +32,7 @@ class Explanation(reading.Run):
         inputs = Inputs(arguments.files, arguments.kind)
         if not (self._frames or self._keys or self._filter or arguments.all or inputs.is_pasted):
             raise Failure(CHOOSE, INVALID)
-        self._decoding = [
-            *(listing.schema_options(arguments.schemas) if arguments.schemas else []),
-            *arguments.decoding,
-        ]
-        self._progress = Progress(not arguments.quiet, inputs.size)
-        self._is_probed = not inputs.has_pipe and reading.may_have_keys(inputs, self._decoding)
-        tcp = reading.probe(inputs, self._decoding, self._progress).tcp if self._is_probed else tls_passes.ANALYZING
-        unbuffered = ['-l'] if inputs.has_pipe else []
-        super().__init__(inputs, tcp, [*unbuffered, *listing.PREFERENCES, *self._decoding, self._statistic(inputs)])
+        super().__init__(arguments, inputs, self._statistic(inputs))
         self._concealer = None if arguments.secrets else Concealer(sees_requests=not (self._frames or self._filter))
         self._render: Callable[[Message], bytes]
         self.printed = 0
@@ -56,7 +47,7 @@ class Explanation(reading.Run):
             selection = f',frames={min(one[0] for one in self._frames)}-{max(one[-1] for one in self._frames)}'
         keys = ' || '.join(f'kafka.api_key == {key}' for key in sorted(self._keys))  # spares the rows of other frames
         condition = f'({keys}) && ({self._filter})' if keys and self._filter else keys or self._filter
-        return f'-zkafka,wire{selection}' + (f',{condition}' if condition else '')
+        return f'kafka,wire{selection}' + (f',{condition}' if condition else '')
 
     def _origin(self, line: Json, path: str, frame: int) -> str:
         if self.inputs.is_pasted:
@@ -115,10 +106,6 @@ class Explanation(reading.Run):
         if self.tshark.status and not self.printed and not self.tshark.is_truncated:
             raise self.failure()
         self.report()
-        if not self._is_probed:
-            reading.check_late_tls(self, self._decoding)
-        for omission in self.transport.omissions():
-            program.warn(omission)
         if not self.printed:
             raise self._nothing_printed()
         return 0 if self.inputs.is_complete else program.INCOMPLETE

@@ -1,4 +1,4 @@
-"""What the commands share that print JSON lines while tshark reads: `records` and `messages`.
+"""What the commands share that print while tshark reads: `records`, `messages` and `explain`.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -38,20 +38,33 @@ def schema_options(folder: str) -> list[str]:
     return [f'-okafka.schema_folder:{folder}', *protobuf]
 
 
-class Listing(reading.Run):
-    """Prints the lines of a statistic that a subclass selects. `noun` is what a line stands for."""
+class Printing(reading.Run):
+    """One pass over the inputs with a statistic whose lines are printed while tshark reads."""
 
-    noun: str
-
-    def __init__(self, arguments: argparse.Namespace, statistic: str) -> None:
+    def __init__(self, arguments: argparse.Namespace, inputs: Inputs, statistic: str) -> None:
         self._decoding = [*(schema_options(arguments.schemas) if arguments.schemas else []), *arguments.decoding]
-        inputs = Inputs(arguments.files, arguments.kind)
         self._progress = Progress(not arguments.quiet, inputs.size)
         # A printed line cannot be taken back, so TCP's preferences for TLS are chosen beforehand.
         self._is_probed = not inputs.has_pipe and reading.may_have_keys(inputs, self._decoding)
         tcp = reading.probe(inputs, self._decoding, self._progress).tcp if self._is_probed else tls_passes.ANALYZING
         unbuffered = ['-l'] if inputs.has_pipe else []
         super().__init__(inputs, tcp, [*unbuffered, *PREFERENCES, *self._decoding, f'-z{statistic}'])
+
+    def report(self) -> None:
+        super().report()
+        if not self._is_probed:
+            reading.check_late_tls(self, self._decoding)
+        for omission in self.transport.omissions():
+            program.warn(omission)
+
+
+class Listing(Printing):
+    """Prints the lines of a statistic that a subclass selects. `noun` is what a line stands for."""
+
+    noun: str
+
+    def __init__(self, arguments: argparse.Namespace, statistic: str) -> None:
+        super().__init__(arguments, Inputs(arguments.files, arguments.kind), statistic)
         self.total = self.printed = 0
 
     def select(self, line: bytes) -> bytes | None:
@@ -89,10 +102,6 @@ class Listing(reading.Run):
         if self.tshark.status and not self.total:
             raise self.failure()
         self.report()
-        if not self._is_probed:
-            reading.check_late_tls(self, self._decoding)
-        for omission in self.transport.omissions():
-            program.warn(omission)
         self.warn_of_selection()
         if not self.total:
             raise Failure(f'no {self.noun}s were found; `kafkashark diagnose` tells whether the traffic could be read')
