@@ -4,11 +4,10 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import json
-from collections.abc import Iterator
 
 from . import apis, pasted_capture, program
 from .explain_layout import Form, Message
-from .merging import Feed
+from .merging import InMemory
 from .program import Failure
 from .runner import Tshark
 
@@ -17,17 +16,6 @@ array has one element, tagged fields are absent, and a records field holds one e
 Sizes include the size field."""
 FLEXIBLE = """In a flexible version such as this, each struct ends with its number of tagged fields, and strings, bytes
 and arrays have a compact length: a uvarint of n + 1."""
-
-
-class InMemory(Feed):
-    bytes_read = 0
-
-    def __init__(self, capture: bytes) -> None:
-        super().__init__()
-        self._capture = capture
-
-    def chunks(self) -> Iterator[bytes]:
-        yield self._capture
 
 
 def list_apis(form: Form) -> str:

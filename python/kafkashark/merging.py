@@ -174,6 +174,19 @@ class Feed(abc.ABC):
             raise failures[0]
 
 
+class InMemory(Feed):
+    """A small capture that the program has made."""
+
+    bytes_read = 0
+
+    def __init__(self, capture: bytes) -> None:
+        super().__init__()
+        self._capture = capture
+
+    def chunks(self) -> Iterator[bytes]:
+        yield self._capture
+
+
 class MergedCapture(Feed):
     """Several files as one pcapng stream. It can be written more than once, unless a part is a pipe."""
 

@@ -4,13 +4,12 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import json
-import os
 import struct
-import tempfile
 from collections.abc import Iterable
 from typing import NamedTuple
 
 from . import apis
+from .merging import InMemory
 from .pasted_capture import CLIENT_PORT, RAW_IP, Connection, pcap
 from .pasted_dumps import size_field
 from .runner import Tshark
@@ -72,16 +71,13 @@ def fitting(candidates: Iterable[tuple[Kind, bytes]], missing: int) -> list[bool
         connection.send(kind.is_request, sized(message, missing), missing)
         packets += connection.packets
     fits = [False] * len(trials)
-    with tempfile.TemporaryDirectory(prefix='kafkashark-') as folder:
-        with open(os.path.join(folder, 'trials'), 'wb') as file:
-            file.write(pcap(RAW_IP, packets))
-        with Tshark(file.name, ['-q', '-n', '-zkafka,messages']).output() as output:
-            for line in (json.loads(text, parse_int=float) for text in output):
-                number = int(line['client_port']) - CLIENT_PORT
-                kind = trials[number][0]
-                if (line['direction'] == 'request') == kind.is_request:
-                    has_rest = any('trailing' in expert['name'] for expert in line.get('expert', []))
-                    fits[number] = line['api_key'] == kind.key and not (has_rest or MISFITS & line.keys())
+    with Tshark(InMemory(pcap(RAW_IP, packets)), ['-q', '-n', '-zkafka,messages']).output() as output:
+        for line in (json.loads(text, parse_int=float) for text in output):
+            number = int(line['client_port']) - CLIENT_PORT
+            kind = trials[number][0]
+            if (line['direction'] == 'request') == kind.is_request:
+                has_rest = any('trailing' in expert['name'] for expert in line.get('expert', []))
+                fits[number] = line['api_key'] == kind.key and not (has_rest or MISFITS & line.keys())
     return fits
 
 
