@@ -6,7 +6,6 @@
 
 #include "embedded.h"
 
-#include "types/record_lengths.h"
 #include "types/numbers.h"
 #include "types/reader.h"
 #include "types/strings.h"
@@ -87,13 +86,11 @@ kafka_embedded_add_subtree(kafka_embedded *p)
     if (!p->item)
         return;
     p->tree = proto_item_add_subtree(p->item, ett_payload);
-
-    const field_info *field = PITEM_FINFO(p->item);
-    if (!is_visible(p->tree) || !field ||
-        ((int)field->length <= p->value->length && !kafka_has_length_item(&p->reader, p->value)))
+    if (p->reader.sized_content != p->value->offset || !proto_field_is_referenced(p->tree, hf_length))
         return;
 
-    uint32_t prefix = (uint32_t)(field->length - p->value->length);
+    /* The item of a record's key or value does not cover the length. In an invisible tree, no position is seen. */
+    uint32_t prefix = is_visible(p->tree) ? (uint32_t)(PITEM_FINFO(p->item)->length - p->value->length) : 0;
     proto_item *length = proto_tree_add_int(p->tree, hf_length, p->reader.tvb, (int)(p->value->offset - prefix),
                                             (int)prefix, p->value->length);
     if (kafka_shows_string_lengths()) /* another item has it as it is on the wire */

@@ -75,6 +75,7 @@ struct kafka_reader {
     uint32_t null_end;                  /* the offset after that field */
     int long_string_hf;                 /* the first string that is longer than Kafka allows; 0: none */
     uint32_t long_string_offset;        /* of its length */
+    uint32_t sized_content;             /* the offset of the last string or bytes that a tree got with its length */
     uint32_t misplaced_tag;             /* the first tag that the schema has only in other versions … */
     uint32_t misplaced_tag_offset;      /* … and the offset of its content; 0: none */
     kafka_length_callback on_length;    /* of a trial; may be NULL */

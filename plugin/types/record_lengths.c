@@ -29,11 +29,6 @@ static hf_register_info fields[] = {
         "Length of the header's value in bytes; absent if it is null", HFILL } },
 };
 
-static struct {
-    const tvbuff_t *tvb;
-    uint32_t frame, offset;
-} last_content;
-
 void
 kafka_show_part_length(const kafka_reader *r, proto_tree *tree, kafka_role role, length_kind kind, uint32_t start,
                        uint32_t prefix, int32_t length)
@@ -43,21 +38,12 @@ kafka_show_part_length(const kafka_reader *r, proto_tree *tree, kafka_role role,
              : role == KAFKA_RECORD_HEADER_KEY ? hf_header_key
                                                : hf_header_value;
 
-    last_content.tvb = r->tvb;
-    last_content.frame = r->pinfo->num;
-    last_content.offset = start + prefix;
     if (!proto_field_is_referenced(tree, hf))
         return;
 
     proto_item *item = proto_tree_add_int(tree, hf, r->tvb, (int)start, (int)prefix, length);
     if (kind == LENGTH_VARINT)
         kafka_name_wire_type(item, "varint");
-}
-
-bool
-kafka_has_length_item(const kafka_reader *r, const kafka_value *value)
-{
-    return last_content.tvb == r->tvb && last_content.frame == r->pinfo->num && last_content.offset == value->offset;
 }
 
 void

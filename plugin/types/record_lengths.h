@@ -22,9 +22,6 @@ kafka_is_record_part(kafka_role role)
 void kafka_show_part_length(const kafka_reader *r, proto_tree *tree, kafka_role role, length_kind kind, uint32_t start,
                             uint32_t prefix, int32_t length);
 
-/** Is this the content whose length was shown last? */
-bool kafka_has_length_item(const kafka_reader *r, const kafka_value *value);
-
 /** Registers the fields. */
 void kafka_register_record_lengths(void);
 

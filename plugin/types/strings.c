@@ -89,6 +89,7 @@ content(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullabl
 
     proto_item *item = tree;
     if (tree) {
+        r->sized_content = start + prefix;
         if (kafka_is_record_part(role) && length != NULL_LENGTH) {
             kafka_show_part_length(r, tree, role, kind, start, prefix, length);
             start += prefix;
