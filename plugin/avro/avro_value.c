@@ -14,6 +14,7 @@
 #include "avro_line.h"
 #include "avro_text.h"
 #include "compression/budget.h"
+#include "types/text.h"
 #include "wireshark/item_limit.h"
 
 #define SHOWN_BYTES 100 /* of a string or of binary data in a line */
@@ -84,7 +85,7 @@ show_leaf(walk *w, proto_tree *tree, const kafka_avro_leaf *leaf, uint32_t start
 {
     if (is_visible(tree) || kafka_avro_line_has_room(&w->line)) {
         wmem_strbuf_truncate(w->leaf_text, 0);
-        bool has_quotes = kafka_avro_append_text(w->leaf_text, leaf, MAX(w->line.longest, SHOWN_BYTES));
+        bool has_quotes = kafka_avro_append_text(w->leaf_text, leaf, MAX(w->line.longest, ITEM_LABEL_LENGTH));
         kafka_avro_line_add(&w->line, has_quotes ? "\"" : "");
         kafka_avro_line_add(&w->line, wmem_strbuf_get_str(w->leaf_text));
         kafka_avro_line_add(&w->line, has_quotes ? "\"" : "");
@@ -94,7 +95,7 @@ show_leaf(walk *w, proto_tree *tree, const kafka_avro_leaf *leaf, uint32_t start
 
     proto_item *item = kafka_avro_show_leaf(&w->r, tree, hf, start, leaf);
     if (is_visible(tree))
-        proto_item_set_text(item, "%s%s: %s", name_of(w, leaf->type, at), what, wmem_strbuf_get_str(w->leaf_text));
+        kafka_set_named_label(item, name_of(w, leaf->type, at), what, wmem_strbuf_get_str(w->leaf_text));
     if (w->has_places)
         kafka_avro_add_place(&w->r, tree, start, kafka_avro_place_text(w->r.pinfo->pool, at, KAFKA_AVRO_SCHEMA_PLACE));
 }
@@ -123,8 +124,7 @@ close_container(walk *w, const open_item *open, const kafka_avro_type *type, con
 {
     kafka_avro_line_add(&w->line, bracket);
     if (open->item && is_visible(open->tree))
-        proto_item_set_text(open->item, "%s: %s", name_of(w, type, at),
-                            kafka_avro_line_text(&w->line, w->r.pinfo->pool));
+        kafka_set_named_label(open->item, name_of(w, type, at), "", kafka_avro_line_text(&w->line, w->r.pinfo->pool));
     kafka_avro_line_close(&w->line, outer);
     kafka_close_item(&w->r, open);
 }

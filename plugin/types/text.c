@@ -90,6 +90,22 @@ kafka_shorten_bytes(proto_item *item, const kafka_reader *r, const uint8_t *byte
                             bytes_to_str_maxlen(r->pinfo->pool, bytes, length, SHOWN_IN_HEX));
 }
 
+void
+kafka_set_named_label(proto_item *item, const char *name, const char *suffix, const char *value)
+{
+    kafka_line label;
+
+    kafka_begin_line(&label, name);
+    kafka_append(&label, suffix);
+    kafka_append(&label, ": ");
+    kafka_append(&label, value);
+    if (label.length >= ITEM_LABEL_LENGTH) {
+        label.length = kafka_length_within(kafka_line_text(&label), ITEM_LABEL_LENGTH - sizeof "...");
+        kafka_append(&label, "...");
+    }
+    kafka_set_label(item, kafka_line_text(&label));
+}
+
 /* The text that a field begins with, not longer than a label shows; its length, or 0. */
 static size_t
 text_for_label(const kafka_reader *r, const kafka_value *value, const uint8_t **text)

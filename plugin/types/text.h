@@ -30,6 +30,9 @@ kafka_string_of(const kafka_reader *r, const kafka_value *value)
 /** How many bytes of a text in UTF-8 there is room for: `longest` at most, and no part of a character. */
 size_t kafka_length_within(const char *text, size_t longest);
 
+/** Sets the label "NAMESUFFIX: VALUE". One that is too long ends in "...", and its name stays as it is. */
+void kafka_set_named_label(proto_item *item, const char *name, const char *suffix, const char *value);
+
 #define KAFKA_LONGEST_TOPIC 249   /* bytes of a topic's name, as brokers allow it: Kafka's class Topic */
 #define KAFKA_LONGEST_NAME  32767 /* of any other name: a string's length was an int16 for long */
 

@@ -302,7 +302,7 @@ kafka_show_matched(kafka_reader *r, proto_tree *tree, proto_item *item, const ka
     else
         line = show_by_other(&data, tree, match);
     if (line && is_visible(tree))
-        proto_item_set_text(item, "%s: %s", PITEM_FINFO(item)->hfinfo->name, line);
+        kafka_set_named_label(item, PITEM_FINFO(item)->hfinfo->name, "", line);
     r->offset = r->end;
     return line;
 }
