@@ -168,7 +168,7 @@ add_expert(const place *where, ei_register_info *expert, kafka_severity severity
 static void
 add_cause(const place *where, const kafka_cause *cause)
 {
-    if (kafka_is_referenced(where->tree, hf_finding))
+    if (kafka_wants_hidden(where->tree, hf_finding))
         proto_item_set_hidden(proto_tree_add_string(where->tree, hf_finding, where->tvb, 0, 0, cause->name));
 }
 

@@ -68,6 +68,7 @@
 #include "wireshark/compat.h"
 #include "wireshark/expert.h"
 #include "wireshark/lazy_fields.h"
+#include "wireshark/output.h"
 #include "wireshark/preference_order.h"
 #include "wireshark/preferences.h"
 
@@ -235,6 +236,7 @@ proto_register_kafkashark(void)
     kafka_register_ports(kafka_dissect_stream);
     register_init_routine(apply_preferences);
     kafka_register_frames();
+    kafka_register_output();
     register_preferences();
     register_deprecated_preferences();
 }

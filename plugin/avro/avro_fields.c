@@ -180,7 +180,7 @@ kafka_avro_show_leaf(const kafka_reader *r, proto_tree *tree, const int *hf, uin
 
     if (own <= 0)
         return proto_field_is_referenced(tree, general) ? add_leaf(r, tree, general, start, leaf) : NULL;
-    if (kafka_is_referenced(tree, general))
+    if (kafka_wants_hidden(tree, general))
         proto_item_set_hidden(add_leaf(r, tree, general, start, leaf));
     return proto_field_is_referenced(tree, own) ? add_leaf(r, tree, own, start, leaf) : NULL;
 }
@@ -188,7 +188,7 @@ kafka_avro_show_leaf(const kafka_reader *r, proto_tree *tree, const int *hf, uin
 bool
 kafka_avro_places_are_wanted(const proto_tree *tree)
 {
-    return kafka_is_referenced(tree, hf_place);
+    return kafka_wants_hidden(tree, hf_place);
 }
 
 void

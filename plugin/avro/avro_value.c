@@ -17,7 +17,6 @@
 #include "types/text.h"
 #include "wireshark/item_limit.h"
 
-#define SHOWN_BYTES 100 /* of a string or of binary data in a line */
 #define DEEPEST     220 /* values in each other, and so items in each other; Wireshark allows 500 */
 
 /*

@@ -33,11 +33,11 @@ kafka_show_lag(const kafka_reader *r, proto_tree *tree, kafka_summary_builder *b
 {
     const kafka_partition_row *row = builder->partition;
 
-    if (row->lag == KAFKA_ABSENT || !(kafka_is_referenced(tree, hf_lag) || kafka_is_referenced(tree, hf_partition)) ||
+    if (row->lag == KAFKA_ABSENT || !(kafka_is_referenced(tree, hf_lag) || kafka_wants_hidden(tree, hf_partition)) ||
         !kafka_is_credible(builder, r))
         return;
     proto_item_set_generated(proto_tree_add_int64(tree, hf_lag, r->tvb, (int)at, 0, row->lag));
-    if (!kafka_is_referenced(tree, hf_partition))
+    if (!kafka_wants_hidden(tree, hf_partition))
         return;
 
     const char *topic = kafka_topic_in_tree(r->pinfo->pool, row->topic, KAFKA_LONGEST_TOPIC);
@@ -51,7 +51,7 @@ kafka_show_total_lag(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summar
     int64_t total = 0;
     bool has_lag = false;
 
-    if (!kafka_is_referenced(tree, hf_total))
+    if (!kafka_wants_hidden(tree, hf_total))
         return;
     for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
         if (row->lag == KAFKA_ABSENT)

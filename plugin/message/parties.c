@@ -144,7 +144,7 @@ kafka_keep_software(const kafka_message_summary *message, wmem_allocator_t *pool
 static void
 show_text(proto_tree *tree, int hf, tvbuff_t *tvb, const char *text)
 {
-    if (text && kafka_is_referenced(tree, hf))
+    if (text && kafka_wants_hidden(tree, hf))
         proto_item_set_hidden(proto_tree_add_string(tree, hf, tvb, 0, 0, text));
 }
 
@@ -162,9 +162,9 @@ broker_label(wmem_allocator_t *pool, const kafka_conversation *conversation)
 void
 kafka_show_parties(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summary *message)
 {
-    if (!kafka_is_any_referenced(tree))
+    if (!kafka_wants_hidden(tree, proto_kafka))
         return;
-    if (kafka_is_referenced(tree, hf_broker))
+    if (kafka_wants_hidden(tree, hf_broker))
         show_text(tree, hf_broker, tvb, broker_label(PTREE_DATA(tree)->pinfo->pool, message->conversation));
     if (!message->exchange)
         return;
@@ -173,7 +173,7 @@ kafka_show_parties(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summary 
     show_text(tree, hf_client_id, tvb, parties->client_id);
     show_text(tree, hf_group_id, tvb, parties->group_id);
     show_text(tree, hf_transactional_id, tvb, parties->transactional_id);
-    if (parties->has_producer && kafka_is_referenced(tree, hf_producer_id))
+    if (parties->has_producer && kafka_wants_hidden(tree, hf_producer_id))
         proto_item_set_hidden(proto_tree_add_int64(tree, hf_producer_id, tvb, 0, 0, parties->producer_id));
 }
 

@@ -108,12 +108,14 @@ kafka_show_time_parts(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summa
     if (folds)
         tree = proto_item_add_subtree(total, ett_kafka_folded);
     for (unsigned part = 0; part < KAFKA_TIME_PARTS && tree && message->has_times; part++) {
-        if (times[part] == KAFKA_ABSENT || !kafka_is_referenced(tree, hf_parts[part]))
+        bool is_hidden = part == KAFKA_RETRANSMIT_TIME ? times[part] == 0 : !is_split;
+        if (times[part] == KAFKA_ABSENT ||
+            !(is_hidden ? kafka_wants_hidden(tree, hf_parts[part]) : kafka_is_referenced(tree, hf_parts[part])))
             continue;
         nstime_t duration = kafka_nstime(times[part]);
         proto_item *item = proto_tree_add_time(tree, hf_parts[part], tvb, 0, 0, &duration);
         proto_item_set_generated(item);
-        if (part == KAFKA_RETRANSMIT_TIME ? times[part] == 0 : !is_split)
+        if (is_hidden)
             proto_item_set_hidden(item);
         else if (folds)
             append_part(&parts, part, &duration);

@@ -200,7 +200,7 @@ kafka_begin_session_topics(kafka_dissection *m)
     bool is_needed_later = m->is_request && !kafka_is_only_pass && !PINFO_FD_VISITED(m->reader.pinfo);
 
     if (m->exchange->api_key == KAFKA_API_FETCH && m->exchange->request_frame != 0 &&
-        (is_needed_later || kafka_is_referenced(m->tree, topic_name_field())))
+        (is_needed_later || kafka_wants_hidden(m->tree, topic_name_field())))
         m->reader.listening |= KAFKA_FOR_SESSION;
 }
 
@@ -221,7 +221,7 @@ kafka_end_session_topics(const kafka_dissection *m)
         if (one)
             apply_request(one, m, epoch);
     }
-    if (one && kafka_is_referenced(m->tree, topic_name_field()))
+    if (one && kafka_wants_hidden(m->tree, topic_name_field()))
         show_topics(one, m);
 }
 

@@ -121,7 +121,7 @@ kafka_show_record_text(kafka_reader *r, proto_tree *tree, kafka_role role, const
 {
     int hf = role == KAFKA_RECORD_KEY ? hf_key_text : role == KAFKA_RECORD_VALUE ? hf_value_text : hf_header_text;
 
-    if (!kafka_is_referenced(tree, hf))
+    if (!kafka_wants_hidden(tree, hf))
         return;
 
     static char text[LARGE_DATA + 1]; /* The item copies it; a copy in the packet's pool would double the memory. */
@@ -157,7 +157,7 @@ text_of(kafka_reader *r, const kafka_value *part)
 void
 kafka_show_header_pair(kafka_reader *r, proto_tree *tree, const kafka_value *key, const kafka_value *value)
 {
-    if (!kafka_is_referenced(tree, hf_header_pair))
+    if (!kafka_wants_hidden(tree, hf_header_pair))
         return;
 
     const char *pair =

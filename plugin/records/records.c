@@ -51,7 +51,7 @@ show_partial(kafka_reader *r, proto_tree *tree, int8_t magic, uint64_t length)
     if (is_visible(tree))
         proto_item_append_text(item, length > 0 ? ": %u of %" PRIu64 " bytes" : ": length %u",
                                kafka_wire_length(r->tvb, start, r->end), length);
-    if (kafka_is_referenced(tree, hf_truncated))
+    if (kafka_wants_hidden(tree, hf_truncated))
         proto_item_set_hidden(proto_tree_add_item(subtree, hf_truncated, r->tvb, (int)start, (int)left(r), ENC_NA));
     if (!r->quiet)                      /* not decompressed to its end */
         kafka_mark_item(item, r->pinfo, KAFKA_PARTIAL_BATCH, "Continues beyond the end of the records");

@@ -17,6 +17,7 @@
 #include "cells.h"
 #include "types/json_line.h"
 #include "types/line.h"
+#include "wireshark/output.h"
 
 #define NAME "kafka,messages"
 
@@ -97,7 +98,7 @@ print_messages(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, cons
         kafka_begin_message_line(pinfo, message);
         puts("}");
     }
-    fflush(stdout); /* tshark -l does not flush with -q */
+    kafka_flush_lines();
     return TAP_PACKET_DONT_REDRAW;
 }
 

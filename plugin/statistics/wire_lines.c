@@ -19,6 +19,7 @@
 #include "message_lines.h"
 #include "types/json_line.h"
 #include "types/wire_rows.h"
+#include "wireshark/output.h"
 
 #define NAME   "kafka,wire"
 #define FRAMES ",frames="
@@ -150,7 +151,7 @@ print_messages(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const vo
         kafka_read_wire_rows(message->wire_view, print_row, &(row_list){ 0 });
         puts("]}");
     }
-    fflush(stdout); /* tshark -l does not flush with -q */
+    kafka_flush_lines();
     return TAP_PACKET_DONT_REDRAW;
 }
 

@@ -58,7 +58,7 @@ add_hidden(proto_tree *tree, const header_field_info *field, tvbuff_t *tvb, cons
 void
 kafka_alias(proto_tree *tree, int hf, tvbuff_t *tvb, const kafka_value *value)
 {
-    if (kafka_is_referenced(tree, hf))
+    if (kafka_wants_hidden(tree, hf))
         add_hidden(tree, proto_registrar_get_nth((unsigned)hf), tvb, value);
 }
 
@@ -68,13 +68,13 @@ kafka_role_alias(proto_tree *tree, kafka_role role, tvbuff_t *tvb, const kafka_v
 {
     const header_field_info *const *alias = kafka_fields_of_role(role);
 
-    if (!*alias || !kafka_is_any_referenced(tree))
+    if (!*alias || !kafka_wants_hidden(tree, proto_kafka))
         return;
 
     const field_info *shown = value->item ? PITEM_FINFO(value->item) : NULL;
     const header_field_info *own = shown ? shown->hfinfo : NULL;
     for (; *alias; alias++)
-        if (!(own && kafka_have_same_name(own, *alias)) && kafka_is_field_referenced(tree, *alias))
+        if (!(own && kafka_have_same_name(own, *alias)) && kafka_wants_hidden(tree, (*alias)->id))
             add_hidden(tree, *alias, tvb, value);
 }
 

@@ -211,7 +211,7 @@ json_field(const proto_tree *tree, const kafka_schema_match *match)
 {
     int hf = match->is_key ? hf_key_json : hf_value_json;
 
-    return kafka_is_referenced(tree, hf) ? hf : 0;
+    return kafka_wants_hidden(tree, hf) ? hf : 0;
 }
 
 static const char *

@@ -194,14 +194,14 @@ kafka_register_expert(void)
 void
 kafka_add_expert_message(proto_tree *tree, const char *text)
 {
-    if (kafka_is_referenced(tree, hf_message))
+    if (kafka_wants_hidden(tree, hf_message))
         proto_item_set_hidden(proto_tree_add_string(tree, hf_message, NULL, 0, 0, text));
 }
 
 static void
 add_alias(proto_tree *tree, tvbuff_t *tvb, uint32_t offset, kafka_expert ei)
 {
-    if (alias[ei] > 0 && kafka_is_referenced(tree, alias[ei]))
+    if (alias[ei] > 0 && kafka_wants_hidden(tree, alias[ei]))
         proto_item_set_hidden(proto_tree_add_item(tree, alias[ei], tvb, (int)offset, 0, ENC_NA));
 }
 
@@ -294,6 +294,6 @@ kafka_mark_item(proto_item *item, packet_info *pinfo, kafka_expert ei, const cha
     kafka_tell_expert_listener(ei, text);
     if (ei != KAFKA_PARTIAL_BATCH)      /* normal at the end of a fetch: not worth a column */
         kafka_add_expert_message(item, text);
-    if (item && alias[ei] > 0 && kafka_is_referenced(item, alias[ei]))
+    if (item && alias[ei] > 0 && kafka_wants_hidden(item, alias[ei]))
         proto_item_set_hidden(proto_tree_add_none_format(item, alias[ei], NULL, 0, 0, "%s", text));
 }

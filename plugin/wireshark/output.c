@@ -1,0 +1,249 @@
+/* output.c
+ * What tshark's output needs of the tree
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "output.h"
+
+#include <epan/packet.h>
+#include <epan/prefs.h>
+#include <stdio.h>
+#include <wsutil/filesystem.h>
+#include <wsutil/ws_getopt.h>
+#include <wsutil/wslog.h>
+#ifdef __APPLE__
+#include <crt_externs.h>
+#endif
+
+#include "compat.h"
+#include "item_limit.h"
+#include "passes.h"
+
+/* The options and the folders of scripts were compared with tshark's source up to this series. */
+#define IS_KNOWN_SERIES (KAFKA_WIRESHARK <= 406)
+
+bool kafka_prints_text;
+
+static struct {
+    bool is_known;             /* the program is tshark, and it has no other options than those of read_options() */
+    bool has[128];             /* by the letter of an option */
+    const char *argument[128]; /* of its last use */
+    GPtrArray *fields;         /* the arguments of -e */
+} options;
+
+static bool is_flushing = true;
+
+/* ----------------------------------------------------------------------------------------------------- command line */
+
+/* The words of this process's command line, which end with NULL; NULL if the system does not tell. */
+static char **
+get_command_line(void)
+{
+#if defined(_WIN32)
+    return g_win32_get_command_line();
+#elif defined(__APPLE__)
+    return g_strdupv(*_NSGetArgv());
+#else
+    char *text;
+    gsize length;
+
+    if (!g_file_get_contents("/proc/self/cmdline", &text, &length, NULL))
+        return NULL;
+
+    GPtrArray *words = g_ptr_array_new();
+    for (gsize at = 0; at < length; at += strlen(text + at) + 1)
+        g_ptr_array_add(words, text + at);
+    g_ptr_array_add(words, NULL);
+    return (char **)g_ptr_array_free(words, false);
+#endif
+}
+
+/* tshark has finished with ws_getopt_long() when it opens a capture. The words are kept until the program ends. */
+static void
+read_options(void)
+{
+    static const struct ws_option long_options[] = {
+        { "read-file", ws_required_argument, NULL, 'r' },
+        { "read-filter", ws_required_argument, NULL, 'R' },
+        { "display-filter", ws_required_argument, NULL, 'Y' },
+        { "interface", ws_required_argument, NULL, 'i' },
+        { "enable-protocol", ws_required_argument, NULL, 'd' },
+        { "disable-protocol", ws_required_argument, NULL, 'd' },
+        { "enable-heuristic", ws_required_argument, NULL, 'd' },
+        { "disable-heuristic", ws_required_argument, NULL, 'd' },
+        { "log-level", ws_required_argument, NULL, 'Q' },
+        { NULL, 0, NULL, 0 },
+    };
+    static char **words;
+
+    if (words || !IS_KNOWN_SERIES || !kafka_is_tshark() || !(words = get_command_line()) || !words[0])
+        return;
+
+    char *program = g_path_get_basename(words[0]);
+    options.is_known = g_ascii_strcasecmp(program, "tshark") == 0 || g_ascii_strcasecmp(program, "tshark.exe") == 0;
+    g_free(program);
+    options.fields = g_ptr_array_new();
+    ws_optreset = 1;
+    ws_opterr = 0;
+    for (int letter; (letter = ws_getopt_long((int)g_strv_length(words), words,
+                                              "+2a:B:c:C:d:e:E:f:i:K:lnN:o:O:pqQr:R:s:S:t:T:u:VxY:z:", long_options,
+                                              NULL)) != -1;) {
+        options.is_known &= letter != '?';
+        options.has[letter] = true;
+        options.argument[letter] = ws_optarg;
+        if (letter == 'e')
+            g_ptr_array_add(options.fields, ws_optarg);
+    }
+}
+
+/* ---------------------------------------------------------------------------------------------------------- scripts */
+
+#if IS_KNOWN_SERIES
+static bool
+has_script(const char *path)
+{
+    GDir *folder = g_dir_open(path, 0, NULL);
+    bool is_found = false;
+
+    if (!folder)
+        return g_regex_match_simple("\\.lua$", path, G_REGEX_CASELESS | G_REGEX_RAW, 0) && file_exists(path);
+    for (const char *name; !is_found && (name = g_dir_read_name(folder));) {
+        char *inner = g_build_filename(path, name, NULL);
+        is_found = has_script(inner);
+        g_free(inner);
+    }
+    g_dir_close(folder);
+    return is_found;
+}
+#endif
+
+/* A Wireshark without Lua lacks the functions that list the scripts, so this looks where they are loaded from. */
+bool
+kafka_may_have_lua(void)
+{
+    read_options();
+    if (!options.is_known) /* as with -X */
+        return true;
+
+    bool is_found = false;
+#if IS_KNOWN_SERIES
+    char *paths[] = { g_strdup(get_plugins_dir()), g_strdup(get_plugins_pers_dir()),
+                      get_persconffile_path("plugins", false), get_persconffile_path("init.lua", false) };
+    for (unsigned i = 0; i < array_length(paths); i++) {
+        is_found = is_found || (paths[i] && has_script(paths[i]));
+        g_free(paths[i]);
+    }
+#endif
+    return is_found;
+}
+
+/* ----------------------------------------------------------------------------------------------------------- fields */
+
+/* The IDs of the fields of -e; NULL if one of them is printed with its label, which an invisible tree lacks. */
+static GArray *
+find_fields(void)
+{
+    GArray *ids = g_array_new(false, false, sizeof(int));
+
+    for (unsigned i = 0; i < options.fields->len; i++) {
+        const char *name = options.fields->pdata[i];
+        const header_field_info *field = proto_registrar_get_byname(name);
+        if (KAFKA_WIRESHARK < 402 && g_str_has_prefix(name, "_ws.col.")) /* these are no fields yet */
+            continue;
+        if (!field || field->type == FT_PROTOCOL || field->parent == -1) {
+            g_array_unref(ids);
+            return NULL;
+        }
+        for (int id = field->id; id != -1; id = proto_registrar_get_nth((unsigned)id)->same_name_prev_id)
+            g_array_append_val(ids, id);
+    }
+    return ids;
+}
+
+/* In an invisible tree, the plugin does not call the dissectors of what it carries, such as JSON, unless it must. */
+static bool
+refers_to_other_protocols(void)
+{
+    static const char *const same_when_invisible[] = { "frame", "eth", "ip", "ipv6", "tcp", "_ws.expert", NULL };
+    void *cookie;
+
+    for (int id = proto_get_first_protocol(&cookie); id != -1; id = proto_get_next_protocol(&cookie)) {
+        const header_field_info *protocol = proto_registrar_get_nth((unsigned)id);
+        if (protocol->ref_type != HF_REF_TYPE_NONE && !g_str_has_prefix(protocol->abbrev, "kafka") &&
+            !g_strv_contains(same_when_invisible, protocol->abbrev))
+            return true;
+    }
+    return proto_registrar_get_byname("frame.protocols")->ref_type != HF_REF_TYPE_NONE;
+}
+
+/* A postdissector. By the first frame, tshark has marked the fields of -e, of the filter and of the columns. */
+static int
+hide_tree(tvbuff_t *tvb _U_, packet_info *pinfo _U_, proto_tree *tree, void *data _U_)
+{
+    static bool is_decided, hides;
+
+    if (!is_decided && !refers_to_other_protocols()) {
+        hides = true;
+        ws_log(KAFKA_LOG_DOMAIN, LOG_LEVEL_INFO, "The tree has only the referenced fields");
+    }
+    is_decided = true;
+    if (hides && tree) /* a live capture gets a new tree for each batch of frames */
+        proto_tree_set_visible(tree, false);
+    return 0;
+}
+
+static void
+mark_fields(void)
+{
+    GArray *ids = find_fields();
+
+    if (!ids)
+        return;
+
+    dissector_handle_t handle = create_dissector_handle(hide_tree, -1);
+    register_postdissector(handle);
+    set_postdissector_wanted_hfids(handle, ids);
+}
+
+/* ------------------------------------------------------------------------------------------------------------------ */
+
+static void
+decide(void)
+{
+    static const char *const field_formats[] = { "fields", "json", "ek", NULL };
+    static bool is_decided;
+
+    read_options();
+    if (!options.is_known || is_decided)
+        return;
+    is_decided = true;
+    is_flushing = options.has['l'] || !options.has['r'] || g_str_equal(options.argument['r'], "-") ||
+                  !g_file_test(options.argument['r'], G_FILE_TEST_IS_REGULAR);
+
+    const char *format = options.has['T'] ? options.argument['T'] : "text";
+    bool is_text = (options.has['V'] || options.has['O']) && g_str_equal(format, "text");
+    /* The second pass would not mark the fields, and -x prints the decompressed records of a visible tree. */
+    bool is_fields = !KAFKA_MARKS_OUTPUT_FIELDS && options.has['e'] && g_strv_contains(field_formats, format) &&
+                     !options.has['2'] && !options.has['x'];
+    if (!(is_text || is_fields) || options.has['z'] || kafka_may_have_lua())
+        return;
+    if (is_fields)
+        mark_fields();
+    kafka_prints_text = is_text && !prefs.display_hidden_proto_items;
+    if (kafka_prints_text)
+        ws_log(KAFKA_LOG_DOMAIN, LOG_LEVEL_INFO, "The tree has no hidden items but the referenced ones");
+}
+
+void
+kafka_flush_lines(void)
+{
+    if (is_flushing)
+        fflush(stdout);
+}
+
+void
+kafka_register_output(void)
+{
+    register_init_routine(decide);
+}

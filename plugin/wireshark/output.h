@@ -1,0 +1,33 @@
+/* output.h
+ * What tshark's output needs of the tree
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_WIRESHARK_OUTPUT_H
+#define KAFKA_WIRESHARK_OUTPUT_H
+
+#include <stdbool.h>
+
+/*
+ * Wireshark gives a dissector the same visible tree for -V, for -T json and, before 4.4, for -T fields. Only tshark's
+ * command line tells them apart. The plugin takes a shortcut only if it knows every option there, and if no script or
+ * statistic can read the tree. In all other cases, and in all other programs, the tree gets everything.
+ *
+ * Before Wireshark 4.4, this module also does for the fields of -e what later versions do themselves: it marks them as
+ * referenced, and makes the tree invisible from the second frame on.
+ */
+
+/** Is the tree only printed as text? Then nobody sees a hidden item, unless its field is referenced. */
+extern bool kafka_prints_text;
+
+/** Can a Lua script be loaded? True if that is unknown. */
+bool kafka_may_have_lua(void);
+
+/** Flushes the lines of a statistic, unless tshark reads a regular file without -l. tshark does not flush with -q. */
+void kafka_flush_lines(void);
+
+/** Called once. */
+void kafka_register_output(void);
+
+#endif
