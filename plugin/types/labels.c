@@ -10,6 +10,7 @@
 #include <inttypes.h>
 
 #include "line.h"
+#include "time_text.h"
 
 const unit_name_string kafka_units_elements = { " element", " elements" };
 const unit_name_string kafka_units_milliseconds = { "ms", NULL };
@@ -37,21 +38,27 @@ kafka_time_of(int64_t ms)
 void
 kafka_format_timestamp(char *out, uint64_t value)
 {
+    static kafka_time_text time;
     int64_t ms = (int64_t)value;
-    nstime_t when = kafka_time_of(ms);
     kafka_line label;
 
     label.length = 0;
     if (ms < 0) {
         kafka_append_digits(&label, ms);
     } else {
-        char *text = abs_time_to_str(NULL, &when, ABSOLUTE_TIME_UTC, true);
-        kafka_append(&label, text);
+        if (!kafka_update_time_text(&time, ms)) {
+            nstime_t when = kafka_time_of(ms);
+            char *text = abs_time_to_str(NULL, &when, ABSOLUTE_TIME_UTC, true);
+            g_strlcpy(time.text, text, sizeof time.text);
+            wmem_free(NULL, text);
+            kafka_keep_time_text(&time, ms);
+        }
+        kafka_append(&label, time.text);
         kafka_append_number(&label, " (", ms);
         kafka_append(&label, ")");
-        wmem_free(NULL, text);
     }
-    g_strlcpy(out, kafka_line_text(&label), ITEM_LABEL_LENGTH);
+    label.length = MIN(label.length, ITEM_LABEL_LENGTH - 1);
+    memcpy(out, kafka_line_text(&label), label.length + 1);
 }
 
 void
