@@ -12,6 +12,7 @@
 #include "messages.h"
 #include "request_response.h"
 #include "types/aliases.h"
+#include "types/number_items.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
 #include "wireshark/registrar.h"
@@ -58,7 +59,7 @@ static void
 show_generated(kafka_dissection *m, int hf, int16_t value)
 {
     if (kafka_is_referenced(m->tree, hf))
-        proto_item_set_generated(proto_tree_add_int(m->tree, hf, m->reader.tvb, 0, 0, value));
+        proto_item_set_generated(kafka_add_int(m->tree, hf, m->reader.tvb, 0, 0, value));
 }
 
 void

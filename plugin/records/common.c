@@ -14,6 +14,7 @@
 #include "messages.h"
 #include "types/json_writer.h"
 #include "types/labels.h"
+#include "types/number_items.h"
 #include "types/summary.h"
 #include "types/text.h"
 #include "wireshark/builtin.h"
@@ -71,11 +72,9 @@ void
 kafka_show_record_position(kafka_reader *r, proto_tree *tree, int64_t offset, int64_t timestamp)
 {
     if (kafka_has_offsets(r) && proto_field_is_referenced(tree, hf_record_offset))
-        proto_item_set_generated(proto_tree_add_int64(tree, hf_record_offset, r->tvb, (int)r->offset, 0, offset));
-    if (timestamp != KAFKA_NO_TIMESTAMP && proto_field_is_referenced(tree, hf_record_timestamp)) {
-        nstime_t when = kafka_time_of(timestamp);
-        proto_item_set_generated(proto_tree_add_time(tree, hf_record_timestamp, r->tvb, (int)r->offset, 0, &when));
-    }
+        proto_item_set_generated(kafka_add_int64(tree, hf_record_offset, r->tvb, r->offset, 0, offset));
+    if (timestamp != KAFKA_NO_TIMESTAMP && proto_field_is_referenced(tree, hf_record_timestamp))
+        proto_item_set_generated(kafka_add_time(tree, hf_record_timestamp, r->tvb, r->offset, timestamp));
 }
 
 bool

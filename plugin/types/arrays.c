@@ -11,6 +11,7 @@
 #include "aliases.h"
 #include "fields.h"
 #include "lengths.h"
+#include "number_items.h"
 #include "numbers.h"
 #include "references.h"
 #include "summary.h"
@@ -38,7 +39,7 @@ open_array(kafka_reader *r, proto_tree *tree, int hf, bool nullable, length_kind
     r->offset += prefix;
     if (tree) {
         if (proto_field_is_referenced(tree, hf))
-            open->item = proto_tree_add_int(tree, hf, r->tvb, (int)open->start, (int)prefix, count);
+            open->item = kafka_add_int(tree, hf, r->tvb, open->start, prefix, count);
         if (G_UNLIKELY(kafka_have_qualified_names))
             kafka_add_qualified_item(tree, r->message, r->structure, r->tvb,
                                      &(kafka_value){ open->start, (int32_t)prefix, count, open->item, hf });

@@ -7,6 +7,7 @@
 #include "lengths.h"
 
 #include "fields.h"
+#include "number_items.h"
 #include "wire_view.h"
 
 bool
@@ -16,6 +17,13 @@ kafka_peek_varint(kafka_reader *r, proto_tree *tree, int hf, unsigned bits, uint
 
     if (!has_bytes(r, tree, hf, 1))
         return false;
+
+    const uint8_t *bytes = r->data + r->offset;
+    if (G_LIKELY(kafka_holds(r, 2) && (bytes[0] < 0x80 || bytes[1] < 0x80))) { /* most have one or two bytes */
+        *length = bytes[0] < 0x80 ? 1 : 2;
+        *value = bytes[0] < 0x80 ? bytes[0] : (bytes[0] & 0x7fU) | (uint32_t)bytes[1] << 7;
+        return true;
+    }
     *length = tvb_get_varint(r->tvb, (int)r->offset, MIN(longest, left(r)), value, ENC_VARINT_PROTOBUF);
     if (*length == 0 && left(r) < longest)
         return has_bytes(r, tree, hf, left(r) + 1);
@@ -72,8 +80,8 @@ show_length(kafka_reader *r, proto_tree *tree, int hf, length_kind kind, uint32_
         return;
 
     proto_item *item = kind == LENGTH_COMPACT
-                           ? proto_tree_add_uint(tree, hf, r->tvb, (int)start, (int)prefix, (uint32_t)(length + 1))
-                           : proto_tree_add_int(tree, hf, r->tvb, (int)start, (int)prefix, length);
+                           ? kafka_add_uint(tree, hf, r->tvb, start, prefix, (uint32_t)(length + 1))
+                           : kafka_add_int(tree, hf, r->tvb, start, prefix, length);
     if (G_UNLIKELY(kafka_current_wire_view))
         kafka_name_wire_type(item, kafka_wire_type_of_length(kind));
 }

@@ -9,6 +9,7 @@
 #include "filter_names.h"
 #include "labels.h"
 #include "lengths.h"
+#include "number_items.h"
 #include "summary.h"
 #include "wire_view.h"
 
@@ -40,7 +41,7 @@ signed_integer(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, uint3
     uint32_t start = r->offset;
     int shown = kafka_name_here(r, tree, hf, role, false);
     bool shows = is_shown(tree, shown) && (role == KAFKA_NO_ROLE || role != r->callback_adds);
-    proto_item *item = shows ? proto_tree_add_int(tree, shown, r->tvb, (int)start, (int)length, number) : tree;
+    proto_item *item = shows ? kafka_add_int(tree, shown, r->tvb, start, length, number) : tree;
     kafka_restore_label(item, shown, hf);
 
     r->offset += length;
@@ -53,7 +54,7 @@ unsigned_integer(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, uin
     uint32_t start = r->offset;
 
     bool shows = is_shown(tree, hf) && (role == KAFKA_NO_ROLE || role != r->callback_adds);
-    proto_item *item = shows ? proto_tree_add_uint(tree, hf, r->tvb, (int)start, (int)length, number) : tree;
+    proto_item *item = shows ? kafka_add_uint(tree, hf, r->tvb, start, length, number) : tree;
 
     r->offset += length;
     kafka_field_read(r, tree, role, &(kafka_value){ start, (int32_t)length, number, item, hf });
@@ -70,7 +71,7 @@ long_integer(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, uint32_
     uint32_t start = r->offset;
     int shown = kafka_name_here(r, tree, hf, role, false);
     proto_item *item = is_shown(tree, shown)
-                           ? proto_tree_add_int64(tree, shown, r->tvb, (int)start, (int)length, number)
+                           ? kafka_add_int64(tree, shown, r->tvb, start, length, number)
                            : tree;
     kafka_restore_label(item, shown, hf);
 
@@ -240,7 +241,7 @@ bits_of(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, const kafka_
 {
     uint32_t start = r->offset;
     proto_item *item =
-        is_shown(tree, hf) ? proto_tree_add_int(tree, hf, r->tvb, (int)start, (int)length, number) : tree;
+        is_shown(tree, hf) ? kafka_add_int(tree, hf, r->tvb, start, length, number) : tree;
     proto_tree *subtree = is_visible(tree) ? proto_item_add_subtree(item, *bits->ett) : tree;
 
     r->offset += length;

@@ -6,6 +6,7 @@
 
 #include "record_lengths.h"
 
+#include "number_items.h"
 #include "wire_view.h"
 #include "wireshark/registrar.h"
 
@@ -41,7 +42,7 @@ kafka_show_part_length(const kafka_reader *r, proto_tree *tree, kafka_role role,
     if (!proto_field_is_referenced(tree, hf))
         return;
 
-    proto_item *item = proto_tree_add_int(tree, hf, r->tvb, (int)start, (int)prefix, length);
+    proto_item *item = kafka_add_int(tree, hf, r->tvb, start, prefix, length);
     if (kind == LENGTH_VARINT)
         kafka_name_wire_type(item, "varint");
 }

@@ -14,6 +14,7 @@
 #include "fields.h"
 #include "json_writer.h"
 #include "lengths.h"
+#include "number_items.h"
 #include "text.h"
 #include "wireshark/item_label.h"
 
@@ -103,7 +104,7 @@ tagged_field(kafka_reader *r, proto_tree *tree, tagged_fields *all)
         return;
     }
     if (tree)
-        proto_tree_add_uint(tree, hf_kafka_tag_size, r->tvb, (int)r->offset, (int)size_length, size);
+        kafka_add_uint(tree, hf_kafka_tag_size, r->tvb, r->offset, size_length, size);
     r->offset += size_length;
 
     r->end = r->offset + size;
@@ -181,11 +182,11 @@ kafka_read_tagged_fields(kafka_reader *r, proto_tree *tree, kafka_dissect_tagged
     }
     r->offset += prefix;
     if (tree) {
-        open.item = proto_tree_add_uint(tree, hf_kafka_tagged_fields, r->tvb, (int)open.start, (int)prefix, count);
+        open.item = kafka_add_uint(tree, hf_kafka_tagged_fields, r->tvb, open.start, prefix, count);
         if (count > 0 && is_visible(tree))
             open.tree = proto_item_add_subtree(open.item, ett_kafka_tagged_fields);
         if (count > 0)
-            proto_tree_add_uint(open.tree, hf_kafka_tagged_fields_count, r->tvb, (int)open.start, (int)prefix, count);
+            kafka_add_uint(open.tree, hf_kafka_tagged_fields_count, r->tvb, open.start, prefix, count);
     }
     if (count > 0)
         read_all(r, tree, &open, tagged, count);

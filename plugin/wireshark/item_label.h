@@ -12,6 +12,20 @@
 
 #include "compat.h"
 
+/** Stores the label of an item of a visible tree as it is. `length` is less than ITEM_LABEL_LENGTH. */
+static inline void
+kafka_copy_label(proto_item *item, const char *text, size_t length)
+{
+    field_info *field = PITEM_FINFO(item);
+
+    if (!field->rep)
+        field->rep = wmem_new(PNODE_POOL(item), item_label_t);
+#if KAFKA_WIRESHARK >= 406
+    field->rep->value_pos = field->rep->value_len = 0;
+#endif
+    memcpy(field->rep->representation, text, length + 1);
+}
+
 /**
  * proto_item_set_text() without a format. Wireshark 4.0 stores a label as it is, so one that fits is copied, which
  * costs a fraction of printf. Later versions escape labels.
@@ -19,18 +33,13 @@
 static inline void
 kafka_set_label(proto_item *item, const char *text)
 {
-#if KAFKA_WIRESHARK < 402
-    field_info *field = item && PTREE_DATA(item)->visible ? PITEM_FINFO(item) : NULL;
     size_t length = strlen(text);
 
-    if (field && !proto_item_is_hidden(item) && length < ITEM_LABEL_LENGTH) {
-        if (!field->rep)
-            field->rep = wmem_new(PNODE_POOL(item), item_label_t);
-        memcpy(field->rep->representation, text, length + 1);
-        return;
-    }
-#endif
-    proto_item_set_text(item, "%s", text);
+    if (KAFKA_WIRESHARK < 402 && item && PTREE_DATA(item)->visible && PITEM_FINFO(item) &&
+        !proto_item_is_hidden(item) && length < ITEM_LABEL_LENGTH)
+        kafka_copy_label(item, text, length);
+    else
+        proto_item_set_text(item, "%s", text);
 }
 
 /** Copies the label of an item of a visible tree. `label` has room for ITEM_LABEL_LENGTH bytes. */

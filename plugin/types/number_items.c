@@ -1,0 +1,80 @@
+/* number_items.c
+ * Adds numbers and times, with their labels if the tree is printed as text
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "number_items.h"
+
+#include <epan/unit_strings.h>
+
+#include "compact_tree.h"
+#include "labels.h"
+#include "line.h"
+#include "time_text.h"
+#include "wireshark/item_label.h"
+
+/* The compact tree takes an item with a label for one that says more than its value. */
+static bool
+is_printed(const proto_item *item)
+{
+    return item && PTREE_DATA(item)->visible && !kafka_has_compact_tree;
+}
+
+/* The name of a value in a plain or extended value_string; NULL if it has none, or if the field has another form. */
+static const char *
+name_of(const header_field_info *field, int64_t number)
+{
+    if (field->type == FT_INT64)
+        return NULL;
+    if (field->display == (BASE_DEC | BASE_EXT_STRING))
+        return try_val_to_str_ext((uint32_t)number, (value_string_ext *)(uintptr_t)field->strings);
+    return field->display == BASE_DEC ? try_val_to_str((uint32_t)number, (const value_string *)field->strings) : NULL;
+}
+
+void
+kafka_label_number(proto_item *item, int64_t number)
+{
+    if (!is_printed(item))
+        return;
+
+    const header_field_info *field = PITEM_FINFO(item)->hfinfo;
+    bool has_unit = field->display == (BASE_DEC | BASE_UNIT_STRING);
+    const char *name = field->strings ? name_of(field, number) : NULL;
+    if (field->bitmask || !(name || has_unit || (field->display == BASE_DEC && !field->strings)))
+        return;
+
+    kafka_line label;
+    kafka_begin_line(&label, field->name);
+    kafka_append(&label, ": ");
+    if (name) {
+        kafka_append(&label, name);
+        kafka_append(&label, " (");
+    }
+    kafka_append_digits(&label, number);
+    if (name)
+        kafka_append(&label, ")");
+    if (has_unit)
+        kafka_append(&label, unit_name_string_get_value64((uint64_t)number, (const unit_name_string *)field->strings));
+    if (label.length < ITEM_LABEL_LENGTH)
+        kafka_copy_label(item, kafka_line_text(&label), label.length);
+}
+
+proto_item *
+kafka_add_time(proto_tree *tree, int hf, tvbuff_t *tvb, uint32_t start, int64_t ms)
+{
+    static kafka_time_text label;
+    static int labelled;
+    nstime_t when = kafka_time_of(ms);
+    proto_item *item = proto_tree_add_time(tree, hf, tvb, (int)start, 0, &when);
+
+    if (!kafka_prints_text || !is_printed(item))
+        return item;
+    if (hf != labelled || !kafka_update_time_text(&label, ms)) {
+        labelled = hf;
+        kafka_fill_label(PITEM_FINFO(item), label.text);
+        kafka_keep_time_text(&label, ms);
+    }
+    kafka_copy_label(item, label.text, strlen(label.text));
+    return item;
+}
