@@ -176,6 +176,9 @@ check_content(check *c, uint32_t kept)
     c->is_partial |= !kafka_check_crc;
     if (c->batch.magic != KAFKA_BATCH_FORMAT)
         return;
+    /* The dissector reads LZ4 frames that Kafka refuses. */
+    if (c->batch.offset - c->row->records->at < c->row->records->sound_bytes && c->batch.codec != KAFKA_LZ4)
+        return;
     if (c->batch.is_compressed && kept > RECORDS_OFFSET)
         check_compressed_records(c, c->bytes + RECORDS_OFFSET, kept - RECORDS_OFFSET);
     else

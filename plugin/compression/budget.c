@@ -47,7 +47,7 @@ kafka_budget_of(packet_info *pinfo)
         budget = wmem_new(pinfo->pool, kafka_budget);
         *budget = (kafka_budget){ KAFKA_LIMITS_OF_PACKET * limit_of_preference(),
                                   MAX(RECORDS_OF_PACKET, prefs.gui_max_tree_items),
-                                  SNAPSHOTS_OF_PACKET, SOURCES_OF_PACKET, VALUES_OF_PACKET, 0, 0, 0 };
+                                  SNAPSHOTS_OF_PACKET, SOURCES_OF_PACKET, VALUES_OF_PACKET, 0, 0, 0, NULL, NULL };
         p_add_proto_data(pinfo->pool, pinfo, proto_kafkashark, BUDGET_KEY, budget);
     }
     return budget;

@@ -47,6 +47,8 @@ typedef struct {
     bool is_control;
     bool is_cut;                        /* the records were not captured or decompressed completely */
     unsigned errors;                    /* number of records with errors */
+    int64_t next_delta;                 /* the lowest offset delta that the next record may have */
+    bool is_sound;                      /* all records were read without a fault, and their offsets ascend */
     wmem_array_t *exported;             /* kafka_exported_record; NULL: nobody exports them */
     int64_t producer_id;
     bool is_transactional;
@@ -233,6 +235,8 @@ show_fields(kafka_reader *r, proto_tree *tree, batch *b)
         b->errors++;
     }
     r->failure = KAFKA_FINE;
+    b->is_sound &= b->has_offset && b->offset_delta >= b->next_delta && b->offset_delta <= b->last_offset_delta;
+    b->next_delta = (int64_t)b->offset_delta + 1;
     if (b->has_offset) {
         r->offset = start;
         show_position(r, tree, b);
@@ -302,6 +306,7 @@ show_records(kafka_reader *r, proto_tree *tree, batch *b)
     uint32_t end = r->end;
     bool goes_on = true;
 
+    b->is_sound = !b->is_cut;
     for (; goes_on && number < b->records_count && left(r) > 0; number += goes_on) {
         if (kafka_tree_is_crowded(tree) || budget->records == 0 || (b->is_cut && number == MAX_RECORDS_OF_CUT)) {
             if (budget->records == 0)
@@ -314,6 +319,7 @@ show_records(kafka_reader *r, proto_tree *tree, batch *b)
         budget->records--;
         goes_on = show_record(r, tree, b, number);
     }
+    b->is_sound &= number == b->records_count && r->offset == end && b->errors == 0 && !r->null_hf;
     if (goes_on && r->offset < end)
         kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_BAD_RECORDS_COUNT,
                               "Trailing data (length %u) after %d records", end - r->offset, b->records_count);
@@ -363,6 +369,17 @@ show_summary(const kafka_reader *r, proto_item *item, const batch *b)
     kafka_set_label(item, kafka_line_text(&line));
 }
 
+/* Saves the rules of the diagnosis from decompressing and reading the records again. */
+static void
+note_sound_batch(const kafka_reader *r)
+{
+    kafka_budget *budget = kafka_budget_of(r->pinfo);
+
+    if (budget->sound_end != r->data + r->offset)
+        budget->sound = r->data + r->offset;
+    budget->sound_end = r->data + r->end;
+}
+
 static void
 show_batch(const kafka_reader *outer, proto_tree *tree, bool opens_records, bool is_whole, bool is_abridged)
 {
@@ -390,6 +407,8 @@ show_batch(const kafka_reader *outer, proto_tree *tree, bool opens_records, bool
         show_compressed_records(&r, open.tree, &b);
     else if (opens_records)
         show_records(&r, open.tree, &b);
+    if (b.is_sound)
+        note_sound_batch(outer);
     if (b.is_control && b.records_count == 1 && is_visible(tree) && kafka_marker_name(b.control_type))
         proto_item_append_text(open.item, ", %s", kafka_marker_name(b.control_type));
     if (kafka_json_of_batches(&r) && is_whole)

@@ -10,12 +10,17 @@
 #include "records/record_batch.h"
 #include "types/omissions.h"
 
-/* Takes what was decompressed since the previous records field. */
+/* Takes what the dissection of the records has found since the previous records field. */
 static void
-add_decompressed(kafka_record_counts *records, packet_info *pinfo)
+add_dissected(kafka_record_counts *records, const kafka_reader *r)
 {
-    kafka_budget *budget = kafka_budget_of(pinfo);
+    kafka_budget *budget = kafka_budget_of(r->pinfo);
 
+    if (budget->sound == r->data + records->at)
+        records->sound_bytes = (uint32_t)(budget->sound_end - budget->sound);
+    budget->sound = budget->sound_end = NULL;
+    if (records->compressed_bytes == 0)
+        return;
     records->ratio = budget->compressed > 0 ? (double)budget->decompressed / (double)budget->compressed : 0;
     records->unpacked_count = budget->messages;
     budget->compressed = budget->decompressed = 0;
@@ -61,8 +66,7 @@ kafka_fill_record_counts(kafka_record_counts *records, kafka_message_summary *su
         records->next_offset = KAFKA_ABSENT;
         summary->is_partial = true;
     }
-    if (records->compressed_bytes > 0)
-        add_decompressed(records, r->pinfo);
+    add_dissected(records, r);
 }
 
 void
