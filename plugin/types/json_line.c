@@ -11,15 +11,18 @@
 #include "line.h"
 #include "safe_text.h"
 
+#define CHUNK 256 /* bytes of a string that are escaped at a time */
+
 /* ----------------------------------------------------------------------------------------------------------- values */
 
-static bool
-is_plain(char c)
+/* wmem_strbuf_append() copies a byte at a time. */
+static void
+append(wmem_strbuf_t *out, const char *text)
 {
-    return c >= ' ' && c <= '~' && c != '"' && c != '\\';
+    wmem_strbuf_append_len(out, text, strlen(text));
 }
 
-/* Appends the character at `at`, which is not plain, and returns where the next one is. */
+/* Appends the character at `at`, which is not printable ASCII, and returns where the next one is. */
 static const char *
 append_character(wmem_strbuf_t *out, const char *at, const char *end)
 {
@@ -29,11 +32,8 @@ append_character(wmem_strbuf_t *out, const char *at, const char *end)
         wmem_strbuf_append_unichar(out, 0xfffd);
         return at + 1;
     }
-    if (c == '"' || c == '\\') {
-        wmem_strbuf_append_c(out, '\\');
-        wmem_strbuf_append_c(out, (char)c);
-    } else if (c == '\n')
-        wmem_strbuf_append(out, "\\n");
+    if (c == '\n')
+        append(out, "\\n");
     else if (g_unichar_isprint(c))
         wmem_strbuf_append_unichar(out, c);
     else if (c > 0xffff) /* as a surrogate pair */
@@ -47,17 +47,22 @@ void
 kafka_append_quoted(wmem_strbuf_t *out, const uint8_t *text, size_t length, size_t longest)
 {
     const char *at = (const char *)text, *end = at + length, *stop = at + MIN(length, longest);
+    char chunk[1 + 2 * CHUNK], *to = chunk;
 
-    wmem_strbuf_append_c(out, '"');
-    while (at < stop) {
-        const char *begin = at;
-        while (at < stop && is_plain(*at))
-            at++;
-        wmem_strbuf_append_len(out, begin, (size_t)(at - begin));
-        if (at < stop)
+    *to++ = '"';
+    do {
+        const char *chunk_end = at + MIN(stop - at, CHUNK);
+        for (; at < chunk_end && *at >= ' ' && *at <= '~'; at++) {
+            if (G_UNLIKELY(*at == '"' || *at == '\\'))
+                *to++ = '\\';
+            *to++ = *at;
+        }
+        wmem_strbuf_append_len(out, chunk, (size_t)(to - chunk));
+        to = chunk;
+        if (at < chunk_end)
             at = append_character(out, at, end);
-    }
-    wmem_strbuf_append(out, at < end ? "...\"" : "\"");
+    } while (at < stop);
+    append(out, at < end ? "...\"" : "\"");
 }
 
 void
@@ -96,7 +101,7 @@ kafka_add_json_name(wmem_strbuf_t *line, const char *name)
 void
 kafka_add_json(wmem_strbuf_t *line, const char *name, const char *json)
 {
-    wmem_strbuf_append(kafka_add_json_name(line, name), json);
+    append(kafka_add_json_name(line, name), json);
 }
 
 void
