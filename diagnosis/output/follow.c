@@ -53,6 +53,7 @@ typedef struct {
 typedef struct {
     bool is_json, is_at_end;
     GHashTable *announced;
+    GQueue in_order; /* the same, as they were found */
     unsigned round, findings, lines;
     const kafka_cause *last_cause;
     uint64_t frames;  /* since the last round */
@@ -170,6 +171,7 @@ compare_finding(listener *self, const kafka_finding *finding)
         known = g_new0(announcement, 1);
         known->key = key;
         g_hash_table_add(self->announced, known);
+        g_queue_push_tail(&self->in_order, known);
     }
     known->round = self->round;
 
@@ -196,17 +198,17 @@ compare_finding(listener *self, const kafka_finding *finding)
 }
 
 /* Later frames have shown that it was harmless, or that it has another cause. */
-static gboolean
-withdraw(void *key, void *value _U_, void *data)
+static void
+withdraw(listener *self, GList *link)
 {
-    announcement *known = key;
-    listener *self = data;
+    announcement *known = link->data;
 
     if (known->round == self->round || (known->is_open && !has_lasted(self, known, "withdrawn")))
-        return false;
+        return;
     if (known->is_open)
         print_event(self, &known->copy, "withdrawn");
-    return true;
+    g_queue_delete_link(&self->in_order, link);
+    g_hash_table_remove(self->announced, known);
 }
 
 static void
@@ -219,7 +221,10 @@ print_changes(listener *self)
     self->last_cause = NULL;
     for (unsigned i = 0; i < findings->len; i++)
         compare_finding(self, findings->pdata[i]);
-    g_hash_table_foreach_remove(self->announced, withdraw, self);
+    for (GList *link = self->in_order.head, *next; link; link = next) {
+        next = link->next;
+        withdraw(self, link);
+    }
     g_ptr_array_unref(findings);
     fflush(stdout);
 }
@@ -266,8 +271,11 @@ on_end(void *data)
 static void
 end_file(void)
 {
-    for (GSList *at = listeners; at; at = at->next)
-        g_hash_table_remove_all(((listener *)at->data)->announced);
+    for (GSList *at = listeners; at; at = at->next) {
+        listener *self = at->data;
+        g_queue_clear(&self->in_order);
+        g_hash_table_remove_all(self->announced);
+    }
 }
 
 static kafka_statistic_result

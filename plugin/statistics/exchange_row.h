@@ -35,6 +35,7 @@ typedef struct {
     const kafka_exchange *exchange; /* held; NULL: unknown */
     const kafka_api *api;           /* NULL: unknown */
     kafka_exchange_connection connection;
+    uint64_t number; /* orders the requests of a frame that get no response */
     const char *software;
     const char *unpaired;
     GArray *topics;          /* kafka_exchange_topic, each once */

@@ -29,6 +29,7 @@
 
 typedef struct {
     GHashTable *waiting;        /* exchange -> kafka_exchange_row */
+    uint64_t requests;          /* that have waited */
     bool has_filter;
     bool matches;               /* does the filter match the current message? */
     kafka_cuts *cuts;           /* NULL: nobody wants them */
@@ -81,6 +82,7 @@ add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
     kafka_add_to_exchange_row(row, pinfo, message);
     row->is_selected |= is_selected;
     if (message->is_request && !exchange->no_response) {
+        row->number = l->requests++;
         g_hash_table_insert(l->waiting, (void *)exchange, row);
         return TAP_PACKET_REDRAW;
     }
@@ -92,11 +94,11 @@ add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
 static int
 compare_requests(const void *a, const void *b)
 {
-    const kafka_exchange *one = *(const kafka_exchange *const *)a, *other = *(const kafka_exchange *const *)b;
+    const kafka_exchange_row *one = a, *other = b;
 
-    if (one->request_frame != other->request_frame)
-        return one->request_frame < other->request_frame ? -1 : 1;
-    return one->request_ordinal < other->request_ordinal ? -1 : one->request_ordinal > other->request_ordinal;
+    if (one->exchange->request_frame != other->exchange->request_frame)
+        return one->exchange->request_frame < other->exchange->request_frame ? -1 : 1;
+    return (one->number > other->number) - (one->number < other->number);
 }
 
 /* The requests that got no response. */
@@ -104,17 +106,13 @@ static void
 print_waiting(void *data)
 {
     listener *l = (listener *)data;
-    unsigned count;
-    void **requests = g_hash_table_get_keys_as_array(l->waiting, &count);
+    GList *rows = g_list_sort(g_hash_table_get_values(l->waiting), compare_requests);
 
-    qsort(requests, count, sizeof *requests, compare_requests);
-    for (unsigned i = 0; i < count; i++) {
-        kafka_exchange_row *row = (kafka_exchange_row *)g_hash_table_lookup(l->waiting, requests[i]);
-        print_row(row, "response not captured");
-    }
+    for (const GList *row = rows; row; row = row->next)
+        print_row(row->data, "response not captured");
     if (l->cuts)
         kafka_report_cuts(l->cuts, print_cut);
-    g_free(requests);
+    g_list_free(rows);
     g_hash_table_remove_all(l->waiting);
     fflush(stdout);
 }
