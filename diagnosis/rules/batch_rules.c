@@ -294,15 +294,11 @@ check_partition(check *c)
     check_rest(c, offset, end, previous.length > 0);
 }
 
-/* Somebody looks at every record anyway, or asks for exactly these expert infos. */
+/* Somebody looks at every record anyway, or a filter or -T fields asks for expert infos. */
 static bool
 are_all_wanted(const kafka_dissection *m)
 {
-    static const header_field_info *field;
-
-    if (!field)
-        field = proto_registrar_get_byname("kafka.expert.protocol_violation");
-    return kafka_checks_all_records || (m->tree && (is_visible(m->tree) || field->ref_type != HF_REF_TYPE_NONE));
+    return kafka_checks_all_records || is_visible(m->tree) || kafka_expert_infos_are_referenced(m->tree);
 }
 
 void

@@ -232,7 +232,7 @@ kafka_expert_infos_are_listed(void)
 }
 
 bool
-kafka_expert_infos_are_wanted(const proto_tree *tree)
+kafka_expert_infos_are_referenced(const proto_tree *tree)
 {
     static int wireshark_expert, malformed;     /* Wireshark adds the latter for those of PI_MALFORMED */
 
@@ -240,9 +240,15 @@ kafka_expert_infos_are_wanted(const proto_tree *tree)
         wireshark_expert = proto_get_id_by_filter_name("_ws.expert");
         malformed = proto_get_id_by_filter_name("_ws.malformed");
     }
-    return kafka_expert_infos_are_listed() || kafka_fields_are_referenced(tree, proto_kafka_expert) ||
+    return kafka_fields_are_referenced(tree, proto_kafka_expert) ||
            (tree && (proto_registrar_get_nth((unsigned)wireshark_expert)->ref_type != HF_REF_TYPE_NONE ||
                      proto_registrar_get_nth((unsigned)malformed)->ref_type != HF_REF_TYPE_NONE));
+}
+
+bool
+kafka_expert_infos_are_wanted(const proto_tree *tree)
+{
+    return kafka_expert_infos_are_listed() || kafka_expert_infos_are_referenced(tree);
 }
 
 bool

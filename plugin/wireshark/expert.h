@@ -95,7 +95,10 @@ struct expert_field *kafka_expert_field(kafka_expert ei);
 /** Are expert infos collected even without a tree: by Wireshark's Expert Information dialog or by tshark -z expert? */
 bool kafka_expert_infos_are_listed(void);
 
-/** Are expert infos collected, or does a filter or column refer to them? */
+/** Does a filter, a column or -T fields refer to expert infos? `tree` may be NULL. */
+bool kafka_expert_infos_are_referenced(const proto_tree *tree);
+
+/** Either of the two. */
 bool kafka_expert_infos_are_wanted(const proto_tree *tree);
 
 /** Is the tree visible, or does something refer to a Kafka field or to expert infos? `tree` may be NULL. */
