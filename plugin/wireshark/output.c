@@ -7,6 +7,8 @@
 #include "output.h"
 
 #include <epan/packet.h>
+
+#include <epan/ex-opt.h> /* needs GLib's types */
 #include <epan/prefs.h>
 #include <stdio.h>
 #include <wsutil/filesystem.h>
@@ -30,6 +32,7 @@ static struct {
     bool has[128];             /* by the letter of an option */
     const char *argument[128]; /* of its last use */
     GPtrArray *fields;         /* the arguments of -e */
+    char **words;              /* which the arguments point into */
 } options;
 
 static bool is_flushing = true;
@@ -59,7 +62,7 @@ get_command_line(void)
 #endif
 }
 
-/* tshark has finished with ws_getopt_long() when it opens a capture. The words are kept until the program ends. */
+/* tshark has finished with ws_getopt_long() when it opens a capture. */
 static void
 read_options(void)
 {
@@ -75,9 +78,9 @@ read_options(void)
         { "log-level", ws_required_argument, NULL, 'Q' },
         { NULL, 0, NULL, 0 },
     };
-    static char **words;
+    char **words = options.words = IS_KNOWN_SERIES && kafka_is_tshark() ? get_command_line() : NULL;
 
-    if (words || !IS_KNOWN_SERIES || !kafka_is_tshark() || !(words = get_command_line()) || !words[0])
+    if (!words || !words[0])
         return;
 
     char *program = g_path_get_basename(words[0]);
@@ -122,11 +125,8 @@ has_script(const char *path)
 bool
 kafka_may_have_lua(void)
 {
-    read_options();
-    if (!options.is_known) /* as with -X */
-        return true;
+    bool is_found = !IS_KNOWN_SERIES || ex_opt_count("lua_script") > 0;
 
-    bool is_found = false;
 #if IS_KNOWN_SERIES
     char *paths[] = { g_strdup(get_plugins_dir()), g_strdup(get_plugins_pers_dir()),
                       get_persconffile_path("plugins", false), get_persconffile_path("init.lua", false) };
@@ -140,7 +140,10 @@ kafka_may_have_lua(void)
 
 /* ----------------------------------------------------------------------------------------------------------- fields */
 
-/* The IDs of the fields of -e; NULL if one of them is printed with its label, which an invisible tree lacks. */
+/*
+ * The IDs of the fields of -e; NULL if one of them needs a visible tree: a protocol or a text, which is printed with
+ * its label, or a part of expert infos, whose order is that of the items that they mark.
+ */
 static GArray *
 find_fields(void)
 {
@@ -151,7 +154,7 @@ find_fields(void)
         const header_field_info *field = proto_registrar_get_byname(name);
         if (KAFKA_WIRESHARK < 402 && g_str_has_prefix(name, "_ws.col.")) /* these are no fields yet */
             continue;
-        if (!field || field->type == FT_PROTOCOL || field->parent == -1) {
+        if (!field || field->type == FT_PROTOCOL || field->parent == -1 || g_str_has_prefix(name, "_ws.expert.")) {
             g_array_unref(ids);
             return NULL;
         }
@@ -214,10 +217,12 @@ decide(void)
     static const char *const field_formats[] = { "fields", "json", "ek", NULL };
     static bool is_decided;
 
-    read_options();
-    if (!options.is_known || is_decided)
+    if (is_decided)
         return;
     is_decided = true;
+    read_options();
+    if (!options.is_known)
+        return;
     is_flushing = options.has['l'] || !options.has['r'] || g_str_equal(options.argument['r'], "-") ||
                   !g_file_test(options.argument['r'], G_FILE_TEST_IS_REGULAR);
 
