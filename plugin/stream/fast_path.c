@@ -16,12 +16,13 @@
 #include "wireshark/frame_headers.h"
 #include "wireshark/item_limit.h"
 #include "wireshark/listeners.h"
+#include "wireshark/output.h"
 #include "wireshark/passes.h"
 
 #define LINK_TABLE    "wtap_encap"
 #define CONTROL_FLAGS (TH_SYN | TH_FIN | TH_RST | TH_URG | TH_ACK)
 
-static kafka_pref_bool is_wanted;
+static kafka_pref_bool is_wanted = true;
 static enum {
     UNDECIDED,
     OPEN,
@@ -36,8 +37,8 @@ is_established(const kafka_direction *direction, const kafka_tcp_segment *segmen
 {
     const kafka_connection *connection = direction->connection;
 
-    return direction->is_followed && !connection->has_ended && connection->conversation.sure_of_server &&
-           connection->conversation.framing != KAFKA_FRAMING_UNKNOWN &&
+    return direction->is_followed && !connection->has_ended && !connection->has_late_syn &&
+           connection->conversation.sure_of_server && connection->conversation.framing != KAFKA_FRAMING_UNKNOWN &&
            (segment->length == 0 ? direction->peer : direction)->content == KAFKA_CONTENT_KAFKA && !direction->inner &&
            direction->faults.undecrypted.bytes + direction->peer->faults.undecrypted.bytes == 0;
 }
@@ -112,14 +113,18 @@ static struct {
     [KAFKA_LINK_SLL2] = { WTAP_ENCAP_SLL2, dissect_sll2, NULL },
 };
 
-/* In a single pass, tshark gives all frames a tree and columns, or none. A filter needs a tree. */
+/*
+ * In a single pass, tshark gives all frames a tree and columns, or none. A filter needs a tree. A Lua dissector needs
+ * neither to see the other layers.
+ */
 void
 kafka_consider_fast_path(const packet_info *pinfo, const proto_tree *tree)
 {
     if (state != UNDECIDED || !is_wanted || !kafka_is_only_pass)
         return;
     state = CLOSED;
-    if (tree || pinfo->cinfo || KAFKA_SEPARATES_STREAMS_BY_LINK || kafka_other_layers_are_tapped())
+    if (tree || pinfo->cinfo || KAFKA_SEPARATES_STREAMS_BY_LINK || kafka_other_layers_are_tapped() ||
+        kafka_may_have_lua())
         return;
     state = OPEN;
     for (unsigned i = 0; i < KAFKA_LINK_COUNT; i++) {
@@ -149,7 +154,7 @@ kafka_register_fast_path(module_t *module)
     prefs_register_bool_preference(module, "fast_path", "Skip the IP and TCP dissectors where possible",
                                    "For Kafka's statistics in tshark -q: established plaintext connections bypass the "
                                    "link, IP and TCP dissectors. The results stay the same. It has no effect with a "
-                                   "packet list, a filter, other statistics or two passes",
+                                   "packet list, a filter, other statistics, Lua scripts or two passes",
                                    &is_wanted);
     register_cleanup_routine(close_path);
 }

@@ -13,13 +13,15 @@ import subprocess
 import pytest
 
 import kafkatest
+import merged
 import replaying
 import wire
 from kafkatraffic import ACK, FIN, Traffic, batch
 
 SEED = int(os.environ.get('SEED', 1))
-FAST = '-okafka.fast_path:TRUE'
-STATISTICS = '-zkafka,findings', '-zkafka,transport', '-zkafka,parts'
+SLOW = '-okafka.fast_path:FALSE'
+STATISTICS = [f'-zkafka,{name}' for name in ('findings', 'transport', 'parts', 'follow', 'outcomes', 'clients')]
+WITH_RECORDS = '-zkafka,messages', '-zkafka,records'
 HEADERS_ONLY, NO_ANALYSIS, OUT_OF_ORDER = map(''.join, (wire.HEADERS_ONLY, wire.NO_ANALYSIS, wire.OUT_OF_ORDER))
 TAKEN = re.compile(r'^.*?(\d+) frames took the fast path\n', re.M)
 LOG_PREFIX = re.compile(r'^ \*\* \(\S+\) [\d:.]+ ', re.M)  # the process and the time
@@ -27,16 +29,11 @@ ENHANCED_PACKET = 6
 ETHERNET, SLL, SLL2 = 1, 113, 276
 
 
-def lines_of(text):
-    """A request without a response is listed when it is given up, so its place among the other lines may differ."""
-    return sorted(text.splitlines(), key=lambda line: line if '\tresponse not captured\t' in line else '')
-
-
 def compare(path, *options):
     """The results, which must be the same with the fast path, and the number of frames that have taken it."""
-    slow = replaying.run('--only-pass', '--log', *options, *STATISTICS, path)
-    fast = replaying.run('--only-pass', '--log', FAST, *options, *STATISTICS, path)
-    assert lines_of(LOG_PREFIX.sub('', TAKEN.sub('', fast))) == lines_of(LOG_PREFIX.sub('', slow))
+    slow = replaying.run('--only-pass', '--log', SLOW, *options, *STATISTICS, path)
+    fast = replaying.run('--only-pass', '--log', *options, *STATISTICS, path)
+    assert LOG_PREFIX.sub('', TAKEN.sub('', fast)).splitlines() == LOG_PREFIX.sub('', slow).splitlines()
     return slow, int(TAKEN.search(fast)[1])
 
 
@@ -44,11 +41,9 @@ def compare(path, *options):
 
 
 @pytest.fixture(scope='module')
-def blocks():
+def blocks(tmp_path_factory):
     """All captures of the project, one after another, as the blocks of a pcapng file."""
-    # demo.pcap repeats the start of another capture, and Wireshark's TCP would reassemble the two as one connection.
-    paths = sorted(path for path in pathlib.Path(kafkatest.ROOT, 'pcaps').glob('**/*.pcap*') if path.stem != 'demo')
-    content = subprocess.run(['mergecap', '-aw-', *paths], capture_output=True, check=True).stdout
+    content = pathlib.Path(merged.write(tmp_path_factory.mktemp('all') / 'all.pcapng')).read_bytes()
     found, at = [], 0
     while at < len(content):
         found.append(content[at : (at := at + struct.unpack_from('=I', content, at + 4)[0])])
@@ -81,6 +76,8 @@ def damaged(blocks, faults):
 @pytest.mark.parametrize(
     ('faults', 'options'),
     [
+        ((), WITH_RECORDS),
+        (('lost', 'reordered', 'duplicated', 'truncated'), WITH_RECORDS),
         ((), (HEADERS_ONLY, NO_ANALYSIS)),
         (('lost', 'reordered', 'duplicated', 'truncated'), (HEADERS_ONLY, NO_ANALYSIS)),
         (('lost', 'reordered', 'duplicated'), (OUT_OF_ORDER,)),
@@ -158,7 +155,7 @@ def test_ordinary_frames_take_it_and_others_do_not(tmp_path, form):
     net.write(path)
     path.write_bytes(path.read_bytes()[:20] + struct.pack('<I', link) + path.read_bytes()[24:])
     text, taken = compare(path)
-    assert (text.count('\tProduce\t'), text.count('"cause":"access_denied"')) == (4, 1)
+    assert (text.count('\tProduce\t'), text.count('{"cause":"access_denied"')) == (4, 1)
     assert taken == (len(net.frames) - 7 if is_ordinary else 0)
 
 
@@ -190,7 +187,54 @@ def test_a_connection_may_alternate_between_both_paths(tmp_path, period):
 )
 def test_it_has_no_effect_where_other_layers_are_seen(tmp_path, options, is_open):
     net = traffic()
-    expected = net.run(tmp_path, *options)
-    text, log = kafkatest.tshark('-r', str(tmp_path / 'traffic.pcap'), FAST, '--log-level=info', *options, stderr=True)
+    expected = net.run(tmp_path, SLOW, *options)
+    text, log = kafkatest.tshark('-r', str(tmp_path / 'traffic.pcap'), '--log-level=info', *options, stderr=True)
     assert text == expected
     assert int(TAKEN.search(log)[1]) == (len(net.frames) - 7 if is_open else 0)
+
+
+OF_THESE_FRAMES = re.compile(
+    r'(.*[,_])?(kafka|eth|ip|tcp|any)\b|(ip_\w+|dests|ptype|plen|io|hosts|expert|credentials)\b'
+)
+ARGUMENTS = {'follow,kafka': ',ascii,0', 'follow,tcp': ',ascii,0', 'io,stat': ',1', 'kafka,select': ',topic=orders'}
+ARGUMENTS |= {f'flow,{name}': ',network' for name in ('any', 'kafka', 'tcp')}
+
+
+def test_every_statistic_prints_the_same(tmp_path):
+    listing = subprocess.run([kafkatest.TSHARK, '-zhelp'], capture_output=True, text=True, check=False)
+    names = re.findall(r'^ {5}(\S+)$', listing.stdout + listing.stderr, re.M)
+    assert {'conv,tcp', 'kafka,tree'} < set(names)
+    traffic().write(tmp_path / 'traffic.pcap')
+
+    def run(name, *options):
+        command = [kafkatest.TSHARK, '-qr', tmp_path / 'traffic.pcap', '-z' + name + ARGUMENTS.get(name, ''), *options]
+        return subprocess.run(command, capture_output=True, text=True, env=kafkatest.ENVIRONMENT, check=False)
+
+    used = set()
+    for name in filter(OF_THESE_FRAMES.match, names):
+        fast = run(name, '--log-level=info')
+        assert fast.returncode == 0, fast.stderr
+        if int(TAKEN.search(fast.stderr)[1]) > 0:
+            used.add(name)
+            assert fast.stdout == run(name, SLOW).stdout
+    assert {'kafka,exchanges', 'kafka,messages'} < used
+    assert not [name for name in used if not re.match('kafka,|plen,', name)]
+
+
+def test_a_lua_dissector_sees_all_layers(tmp_path):
+    kafkatest.require_lua()
+    script = tmp_path / 'plugins' / 'addresses.lua'
+    script.parent.mkdir()
+    script.write_text(
+        'local p = Proto("addresses", "Addresses")\n'
+        'function p.dissector(tvb, pinfo) print(pinfo.dl_src) end\n'
+        'register_postdissector(p)\n'
+    )
+    net = traffic()
+    net.write(tmp_path / 'traffic.pcap')
+    options = '-qr', str(tmp_path / 'traffic.pcap'), '-zkafka,origins', '-n'
+    text = kafkatest.tshark(*options, f'-Xlua_script:{script}')
+    assert text.count('02:00:00:00:00:0') == len(net.frames)
+    (tmp_path / 'wireshark').mkdir()
+    script.parent.rename(tmp_path / 'wireshark' / 'plugins')
+    assert kafkatest.tshark(*options, environment={'KAFKASHARK_HOME': str(tmp_path)}) == text
