@@ -171,7 +171,7 @@ set(long_tests
     command-explain command-explain-page command-pasted-bytes
     connections-exports connections-fast-path loss order passes ports
     diagnosis-clients diagnosis-eviction diagnosis-incidents diagnosis-recovery
-    filters golden-runs legacy logs-findings logs-input logs-live manual-examples oracle-random-1 profile
+    fields-same-values fields-shortcuts filters golden-runs legacy logs-findings logs-input logs-live manual-examples oracle-random-1 profile
     records-compression records-looking records-random-1 statistics values-small
     scan-cluster scan-faults scan-first-screen scan-packed scan-report scan-rings scan-rows scan-secrets scan-storage
     scan-tcpdump scan-wheel scan-whole-rings)

@@ -19,7 +19,6 @@ import kafkatest
 
 CAPTURES = ['java44-admin', 'java44-consume-classic', 'java44-sasl-plain-scram', 'java44-txn', 'kafka07-made',
             'old-1.1.1-mixed-formats', 'java44-remote-log-metadata', 'cases/37-wrong-clients', 'values/registry']
-VISIBLE_ONLY = 'kafka.content.length'           # the length of the item above it
 WIRESHARKS = '_ws.expert', '_ws.malformed'      # fields of its own that come with expert infos
 
 
@@ -37,7 +36,7 @@ def fields_of(path):
     for number, packet in enumerate(kafkatest.packets(path), 1):
         for layer in packet.layers:
             for item in layer.walk():
-                if item.name in WIRESHARKS or (item.name.startswith('kafka.') and item.name != VISIBLE_ONLY):
+                if item.name in WIRESHARKS or item.name.startswith('kafka.'):
                     shown[item.name].add(number)
     return shown
 
