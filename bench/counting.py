@@ -127,10 +127,6 @@ class Bench:
             text = errors.read().decode('utf-8', 'replace')
         return int(re.search(r'I +refs: +([\d,]+)', text).group(1).replace(',', ''))
 
-    def lines(self, plugins, options):
-        """How many lines tshark prints."""
-        return self.run(plugins, options, stdout=subprocess.PIPE)[0].count(b'\n')
-
     def peak(self, plugins, options):
         """The peak of the resident memory, in bytes."""
         return self.run(plugins, options)[1].ru_maxrss * 1024
