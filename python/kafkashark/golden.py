@@ -17,7 +17,7 @@ import tempfile
 import xml.etree.ElementTree as ElementTree
 from collections.abc import Iterator
 
-from . import golden_findings, golden_format, golden_plain, golden_secrets, golden_stable, golden_tree
+from . import golden_findings, golden_format, golden_labels, golden_plain, golden_secrets, golden_stable, golden_tree
 from . import options as common_options, program, reading, runner, system, tls_passes
 from .golden_tree import ID, WIDTH, label, mark_uuids, normalized_value as value
 from .inputs import Inputs
@@ -155,11 +155,14 @@ def exchanges(connection):
     return found
 
 
-def packets(capture: str, options: list[str]) -> ElementTree.Element:
-    """Return the dissection of a capture as PDML."""
+def packets(capture: str, options: list[str], cut_mark: str | None = None) -> ElementTree.Element:
+    """Return the dissection of a capture as PDML. For `cut_mark`, see golden_labels."""
     text = dissect(capture, *options, '-T', 'pdml', '-J', 'tcp exported_pdu kafka')
     text = re.sub('[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]', '\ufffd', text)
-    return golden_format.join_record_lengths(ElementTree.fromstring(text.encode('utf-8')))
+    pdml = golden_format.join_record_lengths(ElementTree.fromstring(text.encode('utf-8')))
+    if cut_mark:
+        golden_labels.cut_items(pdml, cut_mark)
+    return pdml
 
 
 def conceal(pdml: ElementTree.Element) -> int:
@@ -178,9 +181,9 @@ def connections(pdml):
     return sorted(clients, key=lambda pair: ID.sub(r'\1', pair[0]))
 
 
-def alike(capture: str, options: list[str], is_stable: bool = False) -> list[str]:
+def alike(capture: str, options: list[str], is_stable: bool = False, cut_mark: str | None = None) -> list[str]:
     """Return the lines of a capture's text in the current format, or none if it has no messages."""
-    pdml = packets(capture, options)
+    pdml = packets(capture, options, cut_mark)
     conceal(pdml)
     exchanges = golden_tree.exchanges(pdml)
     lines = golden_stable.text(exchanges) if is_stable else golden_plain.text(exchanges)
@@ -233,8 +236,11 @@ def texts(a: argparse.Namespace, capture: str, options: list[str]) -> tuple[list
     kind = '--exact' if a.exact else '--stable' if a.stable else None
     if stored:
         kind = golden_format.kind_to_check(a.check, stored, kind)
+    cut_mark = golden_labels.mark_in(stored or [])
     if kind == '--exact':
         lines = exact(capture, options)
+        if cut_mark:
+            lines = [as_by_all_releases(golden_labels.cut_line(line, cut_mark)) for line in lines]
         if lines == stored:
             return lines, stored
         pdml = packets(capture, options)
@@ -244,10 +250,12 @@ def texts(a: argparse.Namespace, capture: str, options: list[str]) -> tuple[list
         if lines != stored and conceal(pdml):
             warn('--exact shows passwords, keys and tokens, and this capture may have some; do not share the output')
         return lines, stored
+    if cut_mark:
+        warn('%s has only the beginnings of long decoded values; write it again to check them in full' % a.check)
     if kind != 'format 1':
-        return alike(capture, options, kind == '--stable'), stored
+        return alike(capture, options, kind == '--stable', cut_mark), stored
     warn('%s is in format 1, which does not check %s; write it again' % (a.check, golden_format.NOT_IN_VERSION_1))
-    pdml = packets(capture, options)
+    pdml = packets(capture, options, cut_mark)
     revealing = normalized(pdml)
     lines = normalized(pdml) if conceal(pdml) else revealing
     expected = golden_format.without_secrets(stored, revealing, lines)

@@ -76,6 +76,13 @@ def test_exact_golden_text_with_transaction_markers():
     run('kafkashark-golden', capture, *options, '--check', STORED_0_4 / 'transactions.exact.txt')
 
 
+@pytest.mark.parametrize(
+    ('text', 'options'), [('golden', ()), ('stable', ()), ('exact', ('--exact',)), ('wireshark-4.4', ())], ids=str
+)
+def test_golden_texts_in_which_wireshark_has_cut_long_values(text, options):
+    run('kafkashark-golden', STORED_0_4 / 'reviews.pcap', *options, '--check', STORED_0_4 / f'reviews.{text}.txt')
+
+
 @releases_with('schemas')
 def test_schema_folder(tmp_path, stored):
     """An Avro and a Protobuf schema that refer to others, and a JSON schema."""
