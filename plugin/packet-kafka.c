@@ -236,7 +236,7 @@ proto_register_kafkashark(void)
     kafka_register_ports(kafka_dissect_stream);
     register_init_routine(apply_preferences);
     kafka_register_frames();
-    kafka_register_output();
+    kafka_register_output(&kafka_has_wire_tree);
     register_preferences();
     register_deprecated_preferences();
 }

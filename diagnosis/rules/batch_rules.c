@@ -30,8 +30,9 @@ typedef struct {
     kafka_batch_header batch;
     const uint8_t *bytes; /* of the batch */
     bool reads_records;
-    bool is_partial;  /* some records were not checked */
-    size_t allowance; /* bytes that may still be decompressed */
+    bool is_unlimited; /* not a sample */
+    bool is_partial;   /* some records were not checked */
+    size_t allowance;  /* bytes that may still be decompressed */
     uint64_t cost;
 } check;
 
@@ -176,8 +177,9 @@ check_content(check *c, uint32_t kept)
     c->is_partial |= !kafka_check_crc;
     if (c->batch.magic != KAFKA_BATCH_FORMAT)
         return;
-    /* The dissector reads LZ4 frames that Kafka refuses. */
-    if (c->batch.offset - c->row->records->at < c->row->records->sound_bytes && c->batch.codec != KAFKA_LZ4)
+    /* A sample must cost the same whoever has read its records. The dissector reads LZ4 frames that Kafka refuses. */
+    if (c->is_unlimited && c->batch.offset - c->row->records->at < c->row->records->sound_bytes &&
+        c->batch.codec != KAFKA_LZ4)
         return;
     if (c->batch.is_compressed && kept > RECORDS_OFFSET)
         check_compressed_records(c, c->bytes + RECORDS_OFFSET, kept - RECORDS_OFFSET);
@@ -315,9 +317,9 @@ kafka_check_batch_rules(kafka_dissection *m)
             continue;
         }
         if (!has_records) {
-            bool is_unlimited = are_all_wanted(m);
-            c.reads_records = is_unlimited || kafka_may_check_records(m->conversation);
-            c.allowance = MIN((size_t)MIN(kafka_decompress_limit, 1024) << 20, is_unlimited ? SIZE_MAX : MAX_SAMPLE);
+            c.is_unlimited = are_all_wanted(m);
+            c.reads_records = c.is_unlimited || kafka_may_check_records(m->conversation);
+            c.allowance = MIN((size_t)MIN(kafka_decompress_limit, 1024) << 20, c.is_unlimited ? SIZE_MAX : MAX_SAMPLE);
             has_records = true;
         }
         if (!m->is_request && !c.reads_records)

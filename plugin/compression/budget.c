@@ -38,6 +38,8 @@ limit_of_field(size_t length)
     return MIN(limit_of_preference(), MAX(length * MAX_RATIO, MEBI));
 }
 
+bool kafka_has_sound_batches;
+
 kafka_budget *
 kafka_budget_of(packet_info *pinfo)
 {
@@ -45,9 +47,10 @@ kafka_budget_of(packet_info *pinfo)
 
     if (!budget) {
         budget = wmem_new(pinfo->pool, kafka_budget);
-        *budget = (kafka_budget){ KAFKA_LIMITS_OF_PACKET * limit_of_preference(),
-                                  MAX(RECORDS_OF_PACKET, prefs.gui_max_tree_items),
-                                  SNAPSHOTS_OF_PACKET, SOURCES_OF_PACKET, VALUES_OF_PACKET, 0, 0, 0, NULL, NULL };
+        *budget = (kafka_budget){ .bytes = KAFKA_LIMITS_OF_PACKET * limit_of_preference(),
+                                  .records = MAX(RECORDS_OF_PACKET, prefs.gui_max_tree_items),
+                                  .snapshots = SNAPSHOTS_OF_PACKET, .sources = SOURCES_OF_PACKET,
+                                  .values = VALUES_OF_PACKET };
         p_add_proto_data(pinfo->pool, pinfo, proto_kafkashark, BUDGET_KEY, budget);
     }
     return budget;

@@ -32,6 +32,9 @@ typedef struct {
     const uint8_t *sound, *sound_end;   /* the last run of batches whose records were all read without a fault */
 } kafka_budget;
 
+/** Has any packet had `sound` batches? Without a tree none has, and nobody needs to look. */
+extern bool kafka_has_sound_batches;
+
 /** What remains of the limits for the packet, in packet scope. */
 kafka_budget *kafka_budget_of(packet_info *pinfo);
 

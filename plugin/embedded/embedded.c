@@ -38,6 +38,7 @@ void
 kafka_register_embedded(void)
 {
     kafka_adopt_fields(proto_kafka_records, payload_fields, array_length(payload_fields));
+    kafka_share_field(proto_kafka_values, hf_length); /* a value that a schema decodes has one */
     proto_register_subtree_array(payload_trees, array_length(payload_trees));
 }
 

@@ -375,6 +375,7 @@ note_sound_batch(const kafka_reader *r)
 {
     kafka_budget *budget = kafka_budget_of(r->pinfo);
 
+    kafka_has_sound_batches = true;
     if (budget->sound_end != r->data + r->offset)
         budget->sound = r->data + r->offset;
     budget->sound_end = r->data + r->end;

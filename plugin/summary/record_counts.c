@@ -66,7 +66,8 @@ kafka_fill_record_counts(kafka_record_counts *records, kafka_message_summary *su
         records->next_offset = KAFKA_ABSENT;
         summary->is_partial = true;
     }
-    add_dissected(records, r);
+    if (records->compressed_bytes > 0 || kafka_has_sound_batches)
+        add_dissected(records, r);
 }
 
 void

@@ -18,7 +18,6 @@
 #include <crt_externs.h>
 #endif
 
-#include "compat.h"
 #include "item_limit.h"
 #include "passes.h"
 
@@ -32,9 +31,10 @@ static struct {
     bool has[128];             /* by the letter of an option */
     const char *argument[128]; /* of its last use */
     GPtrArray *fields;         /* the arguments of -e */
-    char **words;              /* which the arguments point into */
 } options;
 
+static char **words; /* of the command line */
+static const kafka_pref_bool *needs_visible_tree;
 static bool is_flushing = true;
 
 /* ----------------------------------------------------------------------------------------------------- command line */
@@ -54,11 +54,11 @@ get_command_line(void)
     if (!g_file_get_contents("/proc/self/cmdline", &text, &length, NULL))
         return NULL;
 
-    GPtrArray *words = g_ptr_array_new();
+    GPtrArray *found = g_ptr_array_new();
     for (gsize at = 0; at < length; at += strlen(text + at) + 1)
-        g_ptr_array_add(words, text + at);
-    g_ptr_array_add(words, NULL);
-    return (char **)g_ptr_array_free(words, false);
+        g_ptr_array_add(found, text + at);
+    g_ptr_array_add(found, NULL);
+    return (char **)g_ptr_array_free(found, false);
 #endif
 }
 
@@ -78,9 +78,8 @@ read_options(void)
         { "log-level", ws_required_argument, NULL, 'Q' },
         { NULL, 0, NULL, 0 },
     };
-    char **words = options.words = IS_KNOWN_SERIES && kafka_is_tshark() ? get_command_line() : NULL;
 
-    if (!words || !words[0])
+    if (!IS_KNOWN_SERIES || !kafka_is_tshark() || !words || !words[0])
         return;
 
     char *program = g_path_get_basename(words[0]);
@@ -98,6 +97,7 @@ read_options(void)
         if (letter == 'e')
             g_ptr_array_add(options.fields, ws_optarg);
     }
+    options.is_known &= ws_optind == (int)g_strv_length(words);
 }
 
 /* ---------------------------------------------------------------------------------------------------------- scripts */
@@ -154,7 +154,8 @@ find_fields(void)
         const header_field_info *field = proto_registrar_get_byname(name);
         if (KAFKA_WIRESHARK < 402 && g_str_has_prefix(name, "_ws.col.")) /* these are no fields yet */
             continue;
-        if (!field || field->type == FT_PROTOCOL || field->parent == -1 || g_str_has_prefix(name, "_ws.expert.")) {
+        if (!field || field->type == FT_PROTOCOL || field->parent == -1 || g_str_has_prefix(name, "_ws.expert.") ||
+            g_str_equal(name, "kafka.expert_message")) {
             g_array_unref(ids);
             return NULL;
         }
@@ -182,11 +183,11 @@ refers_to_other_protocols(void)
 
 /* A postdissector. By the first frame, tshark has marked the fields of -e, of the filter and of the columns. */
 static int
-hide_tree(tvbuff_t *tvb _U_, packet_info *pinfo _U_, proto_tree *tree, void *data _U_)
+hide_tree(tvbuff_t *tvb _U_, packet_info *pinfo, proto_tree *tree, void *data _U_)
 {
     static bool is_decided, hides;
 
-    if (!is_decided && !refers_to_other_protocols()) {
+    if (!is_decided && !refers_to_other_protocols() && !col_get_writable(pinfo->cinfo, COL_EXPERT)) {
         hides = true;
         ws_log(KAFKA_LOG_DOMAIN, LOG_LEVEL_INFO, "The tree has only the referenced fields");
     }
@@ -230,7 +231,7 @@ decide(void)
     bool is_text = (options.has['V'] || options.has['O']) && g_str_equal(format, "text");
     /* The second pass would not mark the fields, and -x prints the decompressed records of a visible tree. */
     bool is_fields = !KAFKA_MARKS_OUTPUT_FIELDS && options.has['e'] && g_strv_contains(field_formats, format) &&
-                     !options.has['2'] && !options.has['x'];
+                     !options.has['2'] && !options.has['x'] && !*needs_visible_tree;
     if (!(is_text || is_fields) || options.has['z'] || kafka_may_have_lua())
         return;
     if (is_fields)
@@ -248,7 +249,9 @@ kafka_flush_lines(void)
 }
 
 void
-kafka_register_output(void)
+kafka_register_output(const kafka_pref_bool *changes_visible_tree)
 {
+    needs_visible_tree = changes_visible_tree;
+    words = get_command_line(); /* before tshark splits the arguments of -E where they are */
     register_init_routine(decide);
 }

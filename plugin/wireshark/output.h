@@ -9,6 +9,8 @@
 
 #include <stdbool.h>
 
+#include "compat.h"
+
 /*
  * Wireshark gives a dissector the same visible tree for -V, for -T json and, before 4.4, for -T fields. Only tshark's
  * command line tells them apart. The plugin takes a shortcut only if it knows every option there, and if no script or
@@ -27,7 +29,7 @@ bool kafka_may_have_lua(void);
 /** Flushes the lines of a statistic, unless tshark reads a regular file without -l. tshark does not flush with -q. */
 void kafka_flush_lines(void);
 
-/** Called once. */
-void kafka_register_output(void);
+/** Called once. While the preference `changes_visible_tree` is on, -T fields keeps its visible tree. */
+void kafka_register_output(const kafka_pref_bool *changes_visible_tree);
 
 #endif

@@ -20,8 +20,8 @@ from .streams import reason
 # Linux sends BIG TCP over IPv6 with a payload length of 0. tshark accepts that in IPv4, but in IPv6 only on request.
 COMMON_OPTIONS = ['-oipv6.tso_support:TRUE']
 # With these, memory does not grow with the size of the records, and the findings are the same.
-HEADERS_ONLY = ['-okafka.headers_only:TRUE', '-okafka.fast_path:TRUE', '-otcp.calculate_timestamps:FALSE']
-MISSING_PLUGIN = re.compile(r'Invalid -z argument|kafka\.(headers_only|fast_path|topic_names).*unknown preference')
+HEADERS_ONLY = ['-okafka.headers_only:TRUE', '-otcp.calculate_timestamps:FALSE']
+MISSING_PLUGIN = re.compile(r'Invalid -z argument|kafka\.(headers_only|topic_names).*unknown preference')
 NO_MEMORY_TO_START = re.compile(r'error while loading shared libraries.*map')
 CUT_SHORT = 'cut short in the middle of a packet'
 INVALID_OPTION, CANNOT_EXECUTE = 1, (126, 127)  # exit statuses; that for a bad capture is 2

@@ -62,10 +62,12 @@ def comparable(value, kind):
 
 @pytest.mark.parametrize('group', range(GROUPS))
 def test_fields_have_the_values_of_json(capture, types, shown, group):
-    names = sorted(shown)[group::GROUPS]
+    names = sorted(shown.keys() - {'kafka.expert_message'})[group::GROUPS]  # with that field, the tree stays visible
     options = '-Tfields', '-Eaggregator=\x1f', '-Eseparator=\x1e', '-Equote=n', *('-e' + name for name in names)
     found = collections.defaultdict(dict)
-    for frame, line in enumerate(kafkatest.tshark('-r', capture, *options).split('\n')[:-1], 1):
+    text, log = kafkatest.tshark('-r', capture, '--log-level=info', *options, stderr=True)
+    assert 'only the referenced fields' in log or not kafkatest.builds_whole_tree_for_fields()
+    for frame, line in enumerate(text.split('\n')[:-1], 1):
         if line.strip('\x1e'):
             for name, cell in zip(names, line.split('\x1e'), strict=True):
                 if cell:

@@ -26,8 +26,7 @@ SAMPLE = 'java44-txn', 'java44-values', 'kafka07-made', 'old-1.1.1-mixed-formats
 
 @pytest.fixture(scope='module')
 def shortcut_of_fields():
-    """From 4.4 on, Wireshark itself builds only the fields of -e."""
-    return ONLY_FIELDS if re.search(r' 4\.[02]\.', kafkatest.tshark('--version').split('\n')[0]) else None
+    return ONLY_FIELDS if kafkatest.builds_whole_tree_for_fields() else None
 
 
 @pytest.fixture(scope='module')
@@ -92,7 +91,7 @@ def test_other_trees_are_the_same(some_captures, tmp_path, options):
     [
         FIELDS,
         ('-Tfields', '-e_ws.col.Info', '-e_ws.col.Protocol', '-etcp.stream', '-eip.src'),
-        ('-Tfields', '-ekafka.expert_message', '-Y_ws.expert'),
+        ('-T', 'fields', '-E', 'header=y', '-e', 'kafka.len', '-E', 'separator=,', '-e', 'ip.src', '-Y', '_ws.expert'),
         ('-Tek', '-ekafka.finding', '-ekafka.error', '-Ykafka.api_key != 1'),
     ],
     ids=' '.join,
@@ -112,6 +111,12 @@ def test_the_fields_of_all_captures_are_the_same(all_captures, tmp_path, shortcu
         '-Tfields -ekafka',
         '-Tfields -etext',
         '-Tfields -e_ws.expert.message',
+        '-Tfields -ekafka.expert_message',
+        '-Tfields -e_ws.col.Severity -ogui.column.format:Severity,%a',
+        '-Tfields -ekafka.length -okafka.wire_tree:TRUE',
+        '-Tfields -ekafka.len -E header=y -2',
+        '-V -E header=y -Tjson',
+        '-V kafka',
         '-Tfields -ejson.key',
         '-Tfields -eframe.protocols',
         '-Tfields -ekafka.len -2',
@@ -155,6 +160,16 @@ def test_a_violation_after_many_sound_batches_is_shown(tmp_path, options):
         client.produce(batch(size=500_000))
     client.produce(kafkarecords.batch([kafkarecords.record(delta, None, b'v') for delta in (0, 2, 1)]))
     assert re.search('protocol_violation|offsetDelta of record 2 is 1 after 2', net.run(tmp_path, *options))
+
+
+def test_the_sample_of_the_diagnosis_is_the_same_if_the_records_are_read(tmp_path):
+    net = Traffic()
+    client = net.connect()
+    record = kafkarecords.record(0, None, b'v' * 400_000)
+    for _ in range(5):
+        client.produce(kafkarecords.batch([record], kafkarecords.GZIP, payload=kafkarecords.gzipped(record)))
+    for more in (), ('-zkafka,records',):
+        assert '2 of 5 messages' in ' '.join(net.run(tmp_path, '-qzkafka,diagnosis', *more).split())
 
 
 def test_lines_from_a_pipe_are_not_held_back(tmp_path):

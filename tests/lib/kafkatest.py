@@ -64,6 +64,11 @@ def tshark(*arguments, environment=None, stderr=False):
     return (text, complaint) if stderr else text
 
 
+def builds_whole_tree_for_fields():
+    """Whether -T fields gets a visible tree from Wireshark, as it does before 4.4."""
+    return bool(re.search(r' 4\.[02]\.', tshark('--version').split('\n')[0]))
+
+
 def require_lua():
     """Skips the test where tshark can't run Lua scripts."""
     if not re.search(r'(with\s+|\+)Lua\b', tshark('--version')):
