@@ -150,6 +150,14 @@ may_lack_head(const kafka_direction *direction, uint64_t position)
     return position > framer->position && (position <= framer->message_end || kafka_order_has_wrapped(direction, position));
 }
 
+/* Without reassembly, TCP leaves out the end of the previous message, but not from the sequence number. */
+static bool
+is_rest_of_segment(const kafka_direction *direction, const struct tcpinfo *tcp, tvbuff_t *tvb)
+{
+    return !kafka_tcp_preferences.reassembles && direction->is_followed &&
+           tcp->nxtseq - tcp->seq > tvb_reported_length(tvb) + (tcp->flags & TH_FIN ? 1 : 0);
+}
+
 static void
 receive_from_tcp(kafka_call *call, const struct tcpinfo *tcp)
 {
@@ -234,6 +242,8 @@ kafka_dissect_stream(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *
     const struct tcpinfo *tcp = direction->tcp && kafka_is_over_tcp(pinfo) ? (const struct tcpinfo *)data : NULL;
     if (tcp && kafka_is_text_protocol(direction, tvb, pinfo, tcp->seq))
         return 0;
+    if (tcp && is_rest_of_segment(direction, tcp, tvb))
+        return (int)tvb_captured_length(tvb); /* the postdissector has the whole segment */
 
     kafka_call call = kafka_new_call(tvb, pinfo, tree, false);
     call.direction = direction;

@@ -7,6 +7,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import collections
+import csv
 import itertools
 import os
 import random
@@ -17,6 +18,7 @@ import pytest
 import exchanges
 import kafkatest
 import wire
+from kafkatraffic import Traffic, batch
 
 APIS_WITH_RECORDS = {0, 1, 59, 78}  # Produce, Fetch, FetchSnapshot, ShareFetch
 COLUMNS = (
@@ -125,3 +127,15 @@ def test_headers_only_shows_headers_and_no_records(layouts):
     expected = values(intact)
     assert all(expected)
     assert values(damaged, *wire.HEADERS_ONLY) == expected[: len(same)] + [[]] * len(absent)
+
+
+@pytest.mark.parametrize('options', [(), ('-2',), ('-okafka.fast_path:FALSE',)], ids=str)
+def test_without_reassembly_a_message_may_begin_within_a_segment(tmp_path, options):
+    """TCP then passes only the rest of that segment, with the sequence number of its first byte."""
+    net = Traffic()
+    client = net.connect().metadata()
+    client.SEGMENT = 1000
+    client.stream(True, b''.join(client.produce_bytes(batch(count, size=900)) for count in (2, 3, 4)))
+    text = net.run(tmp_path, '-otcp.desegment_tcp_streams:FALSE', '-qzkafka,exchanges', *options)
+    rows = csv.DictReader(text.splitlines(), delimiter='\t')
+    assert [row['records'] for row in rows if row['api'] == 'Produce'] == ['2', '3', '4']
