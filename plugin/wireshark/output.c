@@ -165,7 +165,10 @@ find_fields(void)
     return ids;
 }
 
-/* In an invisible tree, the plugin does not call the dissectors of what it carries, such as JSON, unless it must. */
+/*
+ * In an invisible tree, the plugin does not call the dissectors of what it carries, such as JSON, unless it must. And
+ * the item of TCP itself has another length there.
+ */
 static bool
 refers_to_other_protocols(void)
 {
@@ -178,7 +181,8 @@ refers_to_other_protocols(void)
             !g_strv_contains(same_when_invisible, protocol->abbrev))
             return true;
     }
-    return proto_registrar_get_byname("frame.protocols")->ref_type != HF_REF_TYPE_NONE;
+    return proto_registrar_get_byname("frame.protocols")->ref_type != HF_REF_TYPE_NONE ||
+           proto_registrar_get_byname("tcp")->ref_type == HF_REF_TYPE_DIRECT;
 }
 
 /* A postdissector. By the first frame, tshark has marked the fields of -e, of the filter and of the columns. */

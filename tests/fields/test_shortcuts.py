@@ -117,6 +117,7 @@ def test_the_fields_of_all_captures_are_the_same(all_captures, tmp_path, shortcu
         '-Tfields -ekafka.len -E header=y -2',
         '-V -E header=y -Tjson',
         '-V kafka',
+        '-Tfields -ekafka.len -Ylen(tcp)>32',
         '-Tfields -ejson.key',
         '-Tfields -eframe.protocols',
         '-Tfields -ekafka.len -2',
