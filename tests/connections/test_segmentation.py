@@ -135,7 +135,7 @@ def test_without_reassembly_a_message_may_begin_within_a_segment(tmp_path, optio
     net = Traffic()
     client = net.connect().metadata()
     client.SEGMENT = 1000
-    client.stream(True, b''.join(client.produce_bytes(batch(count, size=900)) for count in (2, 3, 4)))
+    client.stream(True, b''.join(client.produce_bytes(batch(count, size=1000)) for count in (2, 3, 4)))
     text = net.run(tmp_path, '-otcp.desegment_tcp_streams:FALSE', '-qzkafka,exchanges', *options)
     rows = csv.DictReader(text.splitlines(), delimiter='\t')
     assert [row['records'] for row in rows if row['api'] == 'Produce'] == ['2', '3', '4']
