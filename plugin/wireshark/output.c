@@ -11,6 +11,7 @@
 #include <epan/ex-opt.h> /* needs GLib's types */
 #include <epan/prefs.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <wsutil/filesystem.h>
 #include <wsutil/ws_getopt.h>
 #include <wsutil/wslog.h>
@@ -44,7 +45,12 @@ static char **
 get_command_line(void)
 {
 #if defined(_WIN32)
-    return g_win32_get_command_line();
+    char **found = __wargv ? g_new0(char *, __argc + 1) : NULL;
+
+    for (int i = 0; found && i < __argc; i++)
+        if (!(found[i] = g_utf16_to_utf8(__wargv[i], -1, NULL, NULL, NULL)))
+            g_clear_pointer(&found, g_strfreev);
+    return found;
 #elif defined(__APPLE__)
     return g_strdupv(*_NSGetArgv());
 #else

@@ -36,7 +36,7 @@ def mingw(require_tool, tmp_path_factory):
         (r'\(g(u?)long\)', r'(g\1intptr)'),
         (r'##(U?)L\b', r'##\1LL'),
         (r'"l([iu]?)"', r'"ll\1"'),
-        ('G_OS_UNIX', 'G_OS_WIN32\n#define G_PLATFORM_WIN32'),
+        ('G_OS_UNIX', 'G_OS_WIN32'),
         ('#define GLIB_HAVE_ALLOCA_H', ''),
     ]:
         config = re.sub(pattern, replacement, config)
