@@ -11,6 +11,10 @@
 /* Kafka's releases differ in which of these they return for a bad batch. */
 #define BAD_BATCH "INVALID_RECORD CORRUPT_MESSAGE UNKNOWN_SERVER_ERROR"
 
+/* clang-format off */
+DIAG_OFF_CLANG(missing-field-initializers) /* most rules are for the sender to mend, which is 0 */
+/* clang-format on */
+
 /* The comments name the classes of Kafka that enforce the rules below them. */
 const kafka_rule kafka_rules[KAFKA_RULES] = {
     /* NetworkClient, AbstractResponse.parseResponse */
@@ -154,6 +158,10 @@ const kafka_rule kafka_rules[KAFKA_RULES] = {
                                  "The batches of a fetched partition must have ascending offsets that do not overlap. "
                                  "The Java consumer skips each record whose offset it has passed." },
 };
+
+/* clang-format off */
+DIAG_ON_CLANG(missing-field-initializers)
+/* clang-format on */
 
 void
 kafka_add_violation(kafka_message_summary *message, wmem_allocator_t *pool, kafka_rule_id rule,
