@@ -20,7 +20,7 @@
 
 /** State of the message that is being dissected; the context of its reader's role callback. */
 typedef struct kafka_dissection {
-    kafka_reader reader;
+    kafka_reader reader;                /* the first member: see kafka_reader_init() */
     proto_tree *tree;
     kafka_conversation *conversation;
     unsigned ordinal;

@@ -495,7 +495,7 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
     kafka_dissection m;
     kafka_references references;
 
-    memset(&m, 0, offsetof(kafka_dissection, info));
+    memset(&m.tree, 0, offsetof(kafka_dissection, info) - offsetof(kafka_dissection, tree));
     kafka_begin_info(&m.info);
     m.conversation = conversation;
     m.earlier_requests = conversation->requests;

@@ -68,14 +68,13 @@ kafka_role_alias(proto_tree *tree, kafka_role role, tvbuff_t *tvb, const kafka_v
 {
     const header_field_info *const *alias = kafka_fields_of_role(role);
 
-    if (!*alias || !kafka_wants_hidden(tree, proto_kafka))
-        return;
-
-    const field_info *shown = value->item ? PITEM_FINFO(value->item) : NULL;
-    const header_field_info *own = shown ? shown->hfinfo : NULL;
-    for (; *alias; alias++)
-        if (!(own && kafka_have_same_name(own, *alias)) && kafka_wants_hidden(tree, (*alias)->id))
+    for (; *alias; alias++) {
+        if (!kafka_wants_hidden_field(tree, *alias))
+            continue;
+        const field_info *shown = value->item ? PITEM_FINFO(value->item) : NULL;
+        if (!shown || !kafka_have_same_name(shown->hfinfo, *alias))
             add_hidden(tree, *alias, tvb, value);
+    }
 }
 
 void

@@ -29,11 +29,11 @@ kafka_find_name(const kafka_reader *r, proto_tree *tree, int hf, kafka_role role
 }
 
 void
-kafka_restore_label(proto_item *item, int shown, int hf)
+kafka_replace_name(proto_item *item, int shown, int hf)
 {
     char label[ITEM_LABEL_LENGTH];
 
-    if (shown == hf || !item || !PTREE_DATA(item)->visible || !PITEM_FINFO(item))
+    if (!PITEM_FINFO(item))
         return;
     kafka_get_label(item, label);
 

@@ -29,7 +29,15 @@ kafka_name_here(const kafka_reader *r, proto_tree *tree, int hf, kafka_role role
     return is_own ? hf : kafka_find_name(r, tree, hf, role, is_empty);
 }
 
+/** For kafka_restore_label(). */
+void kafka_replace_name(proto_item *item, int shown, int hf);
+
 /** Gives a visible item that was added as `shown` the label of `hf`, its own field. Nothing if that is the same. */
-void kafka_restore_label(proto_item *item, int shown, int hf);
+static inline void
+kafka_restore_label(proto_item *item, int shown, int hf)
+{
+    if (shown != hf && is_visible(item))
+        kafka_replace_name(item, shown, hf);
+}
 
 #endif

@@ -248,7 +248,7 @@ kafka_expert_infos_are_referenced(const proto_tree *tree)
 bool
 kafka_expert_infos_are_wanted(const proto_tree *tree)
 {
-    return kafka_expert_infos_are_listed() || kafka_expert_infos_are_referenced(tree);
+    return kafka_expert_infos_are_listed() || (tree && kafka_expert_infos_are_referenced(tree));
 }
 
 bool

@@ -33,4 +33,11 @@ kafka_wants_hidden(const proto_tree *tree, int hf)
                     proto_registrar_get_nth((unsigned)hf)->ref_type != HF_REF_TYPE_NONE);
 }
 
+/** The same without looking the field up. */
+static inline bool
+kafka_wants_hidden_field(const proto_tree *tree, const header_field_info *field)
+{
+    return tree && ((PTREE_DATA(tree)->visible && !kafka_prints_text) || field->ref_type != HF_REF_TYPE_NONE);
+}
+
 #endif
