@@ -56,6 +56,9 @@ def usage_cases(tshark: str, kafkashark: str) -> Iterator[Case]:
     tls = ['--keys', f'{FOREIGN}/ключи.keys', f'{FOREIGN}/захват tls.pcap']
     schemas = ['--schemas', f'{FOREIGN}/схемы', f'{FOREIGN}/захват.pcap']
     yield Case('usage-two-passes', [tshark, '-2', '-n', '-r', 'pcaps/java44-txn.pcap', '-O', 'kafka', *STATISTICS])
+    fields = ['-T', 'fields', '-e', 'frame.number', '-E', 'separator=,', '-e', 'kafka.topic_name']
+    yield Case('usage-fields', [tshark, '-n', '-r', f'{FOREIGN}/захват.pcap', *fields])
+    yield Case('usage-tree', [tshark, '-n', '-r', f'{FOREIGN}/захват.pcap', '-O', 'kafka'])
     yield Case('usage-schemas-records', [kafkashark, 'records', *schemas])
     yield Case('usage-schemas-messages', [kafkashark, 'messages', *schemas])
     for command in COMMANDS:
