@@ -112,7 +112,6 @@ def test_the_fields_of_all_captures_are_the_same(all_captures, tmp_path, shortcu
         '-Tfields -etext',
         '-Tfields -e_ws.expert.message',
         '-Tfields -ekafka.expert_message',
-        '-Tfields -e_ws.col.Severity -ogui.column.format:Severity,%a',
         '-Tfields -ekafka.length -okafka.wire_tree:TRUE',
         '-Tfields -ekafka.len -E header=y -2',
         '-V -E header=y -Tjson',
@@ -125,6 +124,10 @@ def test_the_fields_of_all_captures_are_the_same(all_captures, tmp_path, shortcu
 )
 def test_other_outputs_get_the_whole_tree(options):
     assert not shortcut_in(kafkatest.tshark('-r', DEMO, '-c9', '--log-level=info', *options.split(), stderr=True)[1])
+
+
+def test_the_column_of_expert_infos_is_the_same(some_captures, tmp_path):
+    compare(some_captures, ['-ogui.column.format:expert,%a', '-Tfields', '-e_ws.col.expert'], None, tmp_path)
 
 
 @pytest.mark.parametrize('options', [('-V',), FIELDS], ids=['-V', 'fields'])
