@@ -10,11 +10,10 @@ import argparse
 import contextlib
 import os
 import re
-import shutil
 import sys
 from collections.abc import Callable, Iterator
 
-from . import apis, explain_api, options, program
+from . import apis, explain_api, options, program, saving
 from .explain_layout import Form, Message
 from .explain_text import Text
 from .program import INVALID, Failure
@@ -111,24 +110,8 @@ def page_file(path: str, inputs: list[str]) -> Iterator[Write]:
     """An existing page is replaced only by a complete one."""
     if os.path.isfile(path) and any(os.path.exists(one) and os.path.samefile(path, one) for one in inputs):
         raise Failure(f'{path}: the page would replace its input', INVALID)
-    if os.path.exists(path) and not os.path.isfile(path):  # such as /dev/stdout
-        with open(path, 'w', encoding='utf-8', newline='') as file:
-            yield file.write
-        return
-    target = os.path.realpath(path)
-    partial = os.path.join(os.path.dirname(target), f'.kafkashark-{os.urandom(6).hex()}.tmp')
-    try:
-        with open(partial, 'x', encoding='utf-8', newline='') as file:
-            with contextlib.suppress(OSError):
-                shutil.copymode(target, partial)
-            yield file.write
-        os.replace(partial, target)
-    except OSError as error:
-        error.filename = path if error.filename == partial else error.filename
-        raise
-    finally:
-        with contextlib.suppress(OSError):
-            os.remove(partial)
+    with saving.replacing(path) as file:
+        yield lambda text: file.write(text.encode())
 
 
 def print_text(text: str) -> None:
