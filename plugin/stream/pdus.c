@@ -7,6 +7,7 @@
 #include "pdus.h"
 
 #include "conversation/apis.h"
+#include "observer/broker_ports.h"
 
 #define HEAD_LENGTH (KAFKA_SIZE_LENGTH + KAFKA_REQUEST_FIXED)
 
@@ -17,6 +18,17 @@ repeats(const kafka_assembly *open, tvbuff_t *pdu)
 
     return tvb_reported_length(pdu) >= open->skeleton.size &&
            tvb_memeql(pdu, 0, begun->data, MIN(begun->len, HEAD_LENGTH)) == 0;
+}
+
+void
+kafka_match_port_of_pdu(kafka_connection *connection, packet_info *pinfo)
+{
+    if (pinfo->match_uint == pinfo->srcport || pinfo->match_uint == pinfo->destport)
+        return;
+
+    bool is_to_broker = kafka_may_be_broker(pinfo->destport);
+    if (is_to_broker != kafka_may_be_broker(pinfo->srcport))
+        connection->matched_port = pinfo->match_uint = is_to_broker ? pinfo->destport : pinfo->srcport;
 }
 
 uint32_t

@@ -16,4 +16,8 @@
  */
 uint32_t kafka_begin_pdu(kafka_framer *framer, kafka_call *call);
 
+/** A PDU reaches the dissector by its name. If only one of its ports may be a broker's, it counts as matched by that.
+ */
+void kafka_match_port_of_pdu(kafka_connection *connection, packet_info *pinfo);
+
 #endif

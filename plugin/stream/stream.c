@@ -249,9 +249,10 @@ kafka_dissect_stream(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *
     call.direction = direction;
     call.source = tvb;
     call.position = tcp ? kafka_raw_sequence(direction, tcp->seq) : 0;
-    if (is_exported_pdu(direction, pinfo)) { /* unless it completes a message */
+    if (is_exported_pdu(direction, pinfo)) {
+        kafka_match_port_of_pdu(direction->connection, pinfo);
         col_set_str(pinfo->cinfo, COL_PROTOCOL, "Kafka");
-        col_set_str(pinfo->cinfo, COL_INFO, "[Part of a reassembled message]");
+        col_set_str(pinfo->cinfo, COL_INFO, "[Part of a reassembled message]"); /* unless it completes a message */
     }
     if (PINFO_FD_VISITED(pinfo))
         kafka_replay(&call);
