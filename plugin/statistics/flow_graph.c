@@ -81,9 +81,10 @@ static void
 set_texts(kafka_flow_arrow *arrow, packet_info *pinfo, const kafka_message_summary *message)
 {
     const char *info = message->info ? message->info : col_get_text(pinfo->cinfo, COL_INFO);
-    const char *escaped = info ? kafka_escape_separators(pinfo->pool, info) : "";
+    const char *concealed = info ? kafka_conceal_secrets(pinfo->pool, info) : "";
+    const char *escaped = kafka_escape_separators(pinfo->pool, concealed ? concealed : info);
 
-    arrow->comment = g_strdup(escaped ? escaped : info);
+    arrow->comment = g_strdup(escaped ? escaped : concealed ? concealed : info);
     arrow->label = message->api && message->info
                        ? g_strconcat(message->api->name, arrow->comment + message->title_length, NULL)
                        : g_strdup(arrow->comment);

@@ -6,6 +6,8 @@
 
 #include "safe_text.h"
 
+#include <wsutil/utf8_entities.h>
+
 #define LINE_SEPARATOR      "\xe2\x80\xa8"
 #define PARAGRAPH_SEPARATOR "\xe2\x80\xa9"
 #define SEPARATOR_LENGTH    (sizeof LINE_SEPARATOR - 1)
@@ -19,6 +21,9 @@
     "(?:\"\\K[^\"]+|'\\K[^']+|\\K[^;&\\s\"']+?(?=" BEFORE_UUID "|[;&\\s\"']|$))"                           \
     "|://[^/\\s:]*:\\K[^/\\s]+(?=@)"                                                                       \
     "|\\b(?:eyJ(?=[\\w.-]{16})|cflt(?=[\\w+/]{60}))\\K[\\w.+/-]+?(?=" BEFORE_UUID "|[^\\w.+/-]|$)"
+
+/* The beginning of a secret that only its end would give away, before the ellipsis of a name that is cut. */
+#define CUT_SECRET "(?:://[^/\\s:]*:|\\b(?:eyJ|cflt))\\K[^\\s@]+?(?=" UTF8_HORIZONTAL_ELLIPSIS ")"
 
 char *
 kafka_escape_separators(wmem_allocator_t *scope, const char *text)
@@ -44,10 +49,10 @@ kafka_conceal_secrets(wmem_allocator_t *scope, const char *name)
 {
     static GRegex *secret;
 
-    if (!strpbrk(name, "=@") && !strstr(name, "eyJ") && !strstr(name, "cflt")) /* most names */
+    if (!strpbrk(name, "=/") && !strstr(name, "eyJ") && !strstr(name, "cflt")) /* most names */
         return NULL;
     if (!secret)
-        secret = g_regex_new(SECRET, G_REGEX_RAW, 0, NULL);
+        secret = g_regex_new(SECRET "|" CUT_SECRET, G_REGEX_RAW, 0, NULL);
 
     char *replaced = g_regex_replace_literal(secret, name, -1, 0, "*", 0, NULL);
     char *concealed = g_strcmp0(replaced, name) == 0 ? NULL : wmem_strdup(scope, replaced ? replaced : "*");

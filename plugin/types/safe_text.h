@@ -16,8 +16,8 @@
 char *kafka_escape_separators(wmem_allocator_t *scope, const char *text);
 
 /**
- * A copy of a name in which an asterisk replaces each secret, such as the key in a connection string that was
- * configured as a user name or client ID; NULL if it has none. See docs/security.md.
+ * A copy of a name, or of a line of names, in which an asterisk replaces each secret, such as the key in a connection
+ * string that was configured as a user name or client ID; NULL if it has none. See docs/security.md.
  */
 char *kafka_conceal_secrets(wmem_allocator_t *scope, const char *name);
 
