@@ -1,5 +1,5 @@
 /* diagnosis.c
- * The statistics kafka,diagnosis, kafka,findings, kafka,outcomes and kafka,clients
+ * The statistics kafka,diagnosis, kafka,findings, kafka,outcomes, kafka,clients and kafka,brokers
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -73,6 +73,12 @@ print_client_table(const listener *self _U_, const GPtrArray *findings _U_)
     g_free(table);
 }
 
+static void
+print_brokers(const listener *self _U_, const GPtrArray *findings _U_)
+{
+    kafka_print_selected_brokers();
+}
+
 static tap_packet_status
 count_frame(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped _U_, tap_flags_t flags _U_)
 {
@@ -140,6 +146,8 @@ kafka_register_diagnosis_statistics(void)
     static stat_tap_ui findings = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,findings", start, 0, NULL };
     static stat_tap_ui outcomes = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,outcomes", start, 0, NULL };
     static stat_tap_ui clients = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,clients", start, 0, NULL };
+    static stat_tap_ui brokers = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,brokers", start, 0, NULL };
+    static listener endpoints = { .print = print_brokers };
     static listener page = { .print = print_page }, json = { .print = print_findings },
                     episodes = { .print = print_outcomes }, table = { .print = print_client_table };
 
@@ -147,5 +155,6 @@ kafka_register_diagnosis_statistics(void)
     register_stat_tap_ui(&findings, &json);
     register_stat_tap_ui(&outcomes, &episodes);
     register_stat_tap_ui(&clients, &table);
+    register_stat_tap_ui(&brokers, &endpoints);
     register_cleanup_routine(end_file);
 }

@@ -16,6 +16,7 @@
 #include "diagnosis/rules/sampling.h"
 #include "diagnosis/causes/analyzers.h"
 #include "statistics/statistics.h"
+#include "types/json_line.h"
 #include "types/text.h"
 
 #define NAME "kafka,select"
@@ -155,6 +156,19 @@ kafka_are_names_selected(const kafka_client *client, const char *topic, const GP
     bool has_group = !selectors[GROUP] || matches(GROUP, (const char *const *)groups->pdata, groups->len);
 
     return has_topic && has_group && kafka_is_client_selected(client);
+}
+
+void
+kafka_print_selected_brokers(void)
+{
+    for (const kafka_broker *broker = kafka_first_broker(); broker; broker = kafka_table_next(broker)) {
+        if (!kafka_is_broker_selected(broker))
+            continue;
+        wmem_strbuf_t *line = kafka_new_json_line();
+        kafka_add_json_text(line, "type", "broker");
+        kafka_add_json_text(line, "broker", broker->label);
+        kafka_print_json_line(line);
+    }
 }
 
 void

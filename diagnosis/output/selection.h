@@ -24,6 +24,9 @@ bool kafka_is_broker_selected(const kafka_broker *broker);
 /** The same for a client, a topic, which may be NULL, and any of several groups. */
 bool kafka_are_names_selected(const kafka_client *client, const char *topic, const GPtrArray *groups);
 
+/** Prints a JSON line for each address and each advertised name of the selected brokers. */
+void kafka_print_selected_brokers(void);
+
 /** Once the capture has ended and findings are selected: ends tshark if a selector matches nothing in the capture. */
 void kafka_check_selectors(void);
 

@@ -8,6 +8,7 @@
 
 #include "embedded.h"
 #include "messages.h"
+#include "types/json_writer.h"
 #include "types/summary.h"
 #include "types/text.h"
 #include "wireshark/dependencies.h"
@@ -299,6 +300,10 @@ show_of_member(kafka_group_protocol *e, kafka_reader *r, proto_tree *tree, const
     if (!kafka_embedded_open(&p, r, tree, value))
         return;
     kafka_tell_roles(&p.reader, handle_payload_role, &context);
+    if (e->json) {
+        p.reader.json = e->json;
+        kafka_attach_json(&p.reader);
+    }
     for (unsigned i = 0; i < array_length(protocols); i++) {
         bool certain = type && strcmp(type, protocols[i].type) == 0;
         if (certain || !type) {
@@ -330,11 +335,11 @@ kafka_group_protocol_field(kafka_group_protocol *e, kafka_reader *r, proto_tree 
         break;
     case KAFKA_PROTOCOL_METADATA:
     case KAFKA_MEMBER_METADATA:
-        if (tree || e->reads_subscriptions)
+        if (tree || e->reads_subscriptions || e->json)
             show_of_member(e, r, tree, value, false);
         break;
     case KAFKA_MEMBER_ASSIGNMENT:
-        if (tree || e->on_topic)
+        if (tree || e->on_topic || e->json)
             show_of_member(e, r, tree, value, true);
         break;
     case KAFKA_EMBEDDED_PRINCIPAL:

@@ -433,7 +433,7 @@ choose_listeners(kafka_dissection *m)
     r->listeners = kafka_message_listeners(NULL);
     r->listening = KAFKA_FOR_LATER_MESSAGES | (m->is_shown ? KAFKA_FOR_INFO : 0) | (m->is_tapped ? KAFKA_FOR_TAP : 0);
     if (m->tree || m->is_shown || m->is_tapped || r->json)
-        r->listening |= KAFKA_FOR_MESSAGE;
+        r->listening |= KAFKA_FOR_MESSAGE | (r->json ? KAFKA_FOR_PARTIES : 0);
     if (m->is_marked)
         r->listening |= KAFKA_FOR_ERRORS;
     if (m->is_analyzed ||

@@ -26,6 +26,8 @@ static int tap = -1;
 /* Messages do not nest, so there is one writer. All but its text is in packet scope. */
 static struct {
     kafka_json_writer json;
+    kafka_json_writer member;  /* of the current subscription or assignment */
+    wmem_strbuf_t *members[2]; /* the arrays `subscriptions` and `assignments`, still open; NULL: none */
     bool has_header, has_body;
     wmem_array_t *uuids;    /* const uint8_t *; NULL: none */
     wmem_strbuf_t *experts; /* elements of `expert`; NULL: none */
@@ -139,6 +141,31 @@ kafka_begin_json_part(kafka_reader *r, bool is_body)
     *(is_body ? &current.has_body : &current.has_header) = true;
 }
 
+kafka_json_writer *
+kafka_begin_member_json(void)
+{
+    wmem_allocator_t *pool = current.json.pool;
+
+    current.member = (kafka_json_writer){ .text = wmem_strbuf_new(pool, "{"), .pool = pool, .format = format_value };
+    return &current.member;
+}
+
+void
+kafka_end_member_json(bool is_assignment, const char *member_id, const char *protocol)
+{
+    wmem_strbuf_t **array = &current.members[is_assignment], *element = current.member.text;
+
+    if (wmem_strbuf_get_len(element) == strlen("{"))
+        return;
+    kafka_close_json(&current.member, 0);
+    kafka_add_json_text_if_any(element, "member_id", member_id);
+    kafka_add_json_text_if_any(element, "protocol", protocol);
+    wmem_strbuf_append_c(element, '}');
+    if (!*array)
+        *array = wmem_strbuf_new(current.json.pool, "[");
+    kafka_add_json(*array, NULL, wmem_strbuf_get_str(element));
+}
+
 static void
 add_topics(kafka_json_writer *json)
 {
@@ -215,6 +242,10 @@ kafka_end_message_json(kafka_reader *r, const kafka_message_summary *summary, co
         wmem_strbuf_append(kafka_begin_json_member(json, "header"), "null");
     if (!current.has_body)
         wmem_strbuf_append(kafka_begin_json_member(json, "body"), "null");
+    for (unsigned i = 0; i < array_length(current.members); i++)
+        if (current.members[i])
+            wmem_strbuf_append_printf(kafka_begin_json_member(json, i ? "assignments" : "subscriptions"), "%s]",
+                                      wmem_strbuf_get_str(current.members[i]));
     add_topics(json);
     add_faults(json, r, &message->summary);
     if (current.experts)

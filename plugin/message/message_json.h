@@ -39,6 +39,12 @@ void kafka_begin_message_json(kafka_reader *r, bool is_legacy);
 /** What the reader takes next is the header, or the body. Nothing after a failure. Requires r->json. */
 void kafka_begin_json_part(kafka_reader *r, bool is_body);
 
+/** Returns a writer for the fields of a group member's subscription or assignment. Requires a message's writer. */
+kafka_json_writer *kafka_begin_member_json(void);
+
+/** Adds what that writer has taken, if anything, to `subscriptions` or `assignments`. The names may be NULL. */
+void kafka_end_member_json(bool is_assignment, const char *member_id, const char *protocol);
+
 /** Completes the text and passes it to the listeners. The summary of a SASL token lacks its exchange. */
 void kafka_end_message_json(kafka_reader *r, const kafka_message_summary *summary, const kafka_exchange *exchange);
 

@@ -9,6 +9,7 @@
 #include "context.h"
 #include "envelope.h"
 #include "lag.h"
+#include "message_json.h"
 #include "messages.h"
 #include "records/exported.h"
 #include "sasl/sasl.h"
@@ -191,6 +192,7 @@ static const struct {
     { KAFKA_SHARE_PARTITION_KEY, KAFKA_FOR_LATER_MESSAGES },
     { KAFKA_PROTOCOL_TYPE, KAFKA_FOR_LATER_MESSAGES },
     { KAFKA_PROTOCOL_NAME, KAFKA_FOR_LATER_MESSAGES },
+    { KAFKA_MEMBER_ID, KAFKA_FOR_MESSAGE },
     { KAFKA_PROTOCOL_METADATA, KAFKA_FOR_MESSAGE },
     { KAFKA_MEMBER_METADATA, KAFKA_FOR_MESSAGE },
     { KAFKA_MEMBER_ASSIGNMENT, KAFKA_FOR_MESSAGE | KAFKA_FOR_ASSIGNMENTS },
@@ -336,10 +338,20 @@ handle_role(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role r
         m->embedded.is_misread = !PINFO_FD_VISITED(r->pinfo) && !kafka_is_credible(&m->builder, &m->reader);
         kafka_group_protocol_field(&m->embedded, r, tree, role, value);
         break;
-    case KAFKA_GROUP_ID:
+    case KAFKA_MEMBER_ID:
+        m->member_id = *value;
+        break;
     case KAFKA_PROTOCOL_METADATA:
     case KAFKA_MEMBER_METADATA:
     case KAFKA_MEMBER_ASSIGNMENT:
+        m->embedded.json = r->json ? kafka_begin_member_json() : NULL;
+        kafka_group_protocol_field(&m->embedded, r, tree, role, value);
+        if (r->json)
+            kafka_end_member_json(role == KAFKA_MEMBER_ASSIGNMENT,
+                                  m->member_id.length > 0 ? kafka_string_of(r, &m->member_id) : NULL,
+                                  kafka_name_text(&m->embedded.name, r));
+        break;
+    case KAFKA_GROUP_ID:
     case KAFKA_EMBEDDED_PRINCIPAL:
         kafka_group_protocol_field(&m->embedded, r, tree, role, value);
         break;

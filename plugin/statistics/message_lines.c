@@ -19,7 +19,8 @@
 #include "types/line.h"
 #include "wireshark/output.h"
 
-#define NAME "kafka,messages"
+#define NAME  "kafka,messages"
+#define LABEL ",label="
 
 void
 kafka_add_time_and_frame(wmem_strbuf_t *line, const packet_info *pinfo, const kafka_message_summary *message)
@@ -79,6 +80,47 @@ kafka_add_message_kind(wmem_strbuf_t *line, const kafka_message_summary *message
         kafka_add_json_flag(line, "second_leg", true);
 }
 
+/* As in kafka,exchanges. */
+static void
+add_response_time(wmem_strbuf_t *line, const packet_info *pinfo, const kafka_message_summary *message)
+{
+    const kafka_exchange *exchange = message->exchange;
+
+    if (!exchange || exchange->request_frame == 0 || kafka_clock_steps_between(exchange->request_frame, pinfo->num)) {
+        kafka_add_json(line, "response_ms", "null");
+        return;
+    }
+
+    GString *text = g_string_new("");
+    int64_t elapsed = kafka_nanoseconds(&pinfo->abs_ts) - kafka_nanoseconds(&exchange->request_time);
+    kafka_put_milliseconds(text, MAX(elapsed, 0), true);
+    kafka_add_json(line, "response_ms", text->str);
+    g_string_free(text, true);
+}
+
+/* The groups that a message names, or else the one of its request. */
+static void
+add_groups(wmem_strbuf_t *line, wmem_allocator_t *pool, const kafka_message_summary *message)
+{
+    const char *of_request = message->exchange ? kafka_parties_of(message->exchange)->group_id : NULL, *last = NULL;
+
+    for (const kafka_field *field = message->fields; field; field = field->next) {
+        if (field->role != KAFKA_GROUP_ID || field->value.length <= 0)
+            continue;
+        const char *group = kafka_span_text(pool, kafka_span_of(message, field));
+        if (!last)
+            kafka_add_json(line, "groups", "[");
+        if (g_strcmp0(group, last) != 0)
+            kafka_add_json_text(line, NULL, last = group);
+    }
+    if (!last && of_request) {
+        kafka_add_json(line, "groups", "[");
+        kafka_add_json_text(line, NULL, last = of_request);
+    }
+    if (last)
+        wmem_strbuf_append_c(line, ']');
+}
+
 void
 kafka_begin_message_line(const packet_info *pinfo, const kafka_message_json *message)
 {
@@ -86,17 +128,20 @@ kafka_begin_message_line(const packet_info *pinfo, const kafka_message_json *mes
 
     add_place(line, pinfo, &message->summary);
     kafka_add_message_kind(line, &message->summary);
+    if (!message->summary.is_request)
+        add_response_time(line, pinfo, &message->summary);
+    add_groups(line, pinfo->pool, &message->summary);
     wmem_strbuf_append_c(line, ',');
     fputs(kafka_finish_json(pinfo->pool, line), stdout);
     fwrite(message->text + strlen("{"), 1, strlen(message->text) - strlen("{}"), stdout);
 }
 
 static tap_packet_status
-print_messages(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
+print_messages(void *ending, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
 {
     for (const kafka_message_json *message = tapped; message; message = message->next) {
         kafka_begin_message_line(pinfo, message);
-        puts("}");
+        puts(ending);
     }
     kafka_flush_lines();
     return TAP_PACKET_DONT_REDRAW;
@@ -105,10 +150,19 @@ print_messages(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, cons
 static kafka_statistic_result
 start(const char *argument, void *data _U_)
 {
-    const char *filter = strchr(argument + strlen(NAME), ',');
-    GString *error = register_tap_listener(KAFKA_JSON_TAP, NULL, filter ? filter + 1 : NULL, TL_REQUIRES_NOTHING, NULL,
-                                           print_messages, NULL, NULL);
+    const char *rest = argument + strlen(NAME);
+    wmem_strbuf_t *ending = wmem_strbuf_new(wmem_epan_scope(), "");
 
+    if (g_str_has_prefix(rest, LABEL)) {
+        rest += strlen(LABEL);
+        wmem_strbuf_append(ending, ",\"label\":");
+        kafka_append_quoted(ending, (const uint8_t *)rest, strcspn(rest, ","), SIZE_MAX);
+    }
+    wmem_strbuf_append_c(ending, '}');
+
+    const char *filter = strchr(rest, ',');
+    GString *error = register_tap_listener(KAFKA_JSON_TAP, wmem_strbuf_finalize(ending), filter ? filter + 1 : NULL,
+                                           TL_REQUIRES_NOTHING, NULL, print_messages, NULL, NULL);
     if (error)
         kafka_refuse_statistic(argument, error->str);
     return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
