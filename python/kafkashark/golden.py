@@ -1,7 +1,7 @@
 """Writes the Kafka messages of a capture as text, for regression tests of a client or broker: docs/regression-tests.md.
 
 This module has the command line, --exact, and format 1 of the plain text, which only --check still needs. The current
-texts are written by golden_plain and golden_stable.
+texts are read by golden_pdml, and written by golden_plain and golden_stable.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -10,36 +10,36 @@ import collections
 import contextlib
 import decimal
 import difflib
+import functools
+import itertools
 import os
 import re
 import sys
 import tempfile
 import xml.etree.ElementTree as ElementTree
-from collections.abc import Iterator
+from collections.abc import Callable, Iterable, Iterator
 
-from . import golden_findings, golden_format, golden_labels, golden_plain, golden_secrets, golden_stable, golden_tree
-from . import options as common_options, program, reading, runner, system, tls_passes
+from . import golden_findings, golden_format, golden_labels, golden_pdml, golden_plain, golden_secrets, golden_stable
+from . import golden_stored, golden_tree, options as common_options, program, reading, saving, tls_passes
+from .golden_stored import Stored, Text
 from .golden_tree import ID, WIDTH, label, mark_uuids, normalized_value as value
 from .inputs import Inputs
 from .program import Failure
+from .selection import Selection
 from .terminal import Progress
 
 DESCRIPTION = 'Print the Kafka messages of a capture as text that is stable across test runs.'
 EXAMPLES = """examples:
-  kafkashark golden test.pcap --stable >expected.txt
-  kafkashark golden test.pcap --check expected.txt"""
-STATUSES = 'exit status: 0 on success, 1 if --check finds a difference, 2 if an input could not be read'
+  kafkashark golden test.pcap --stable --client shop >expected.txt
+  kafkashark golden test.pcap --check expected.txt
+  kafkashark golden test.pcap --update expected.txt"""
+STATUSES = 'exit status: 0 on success, 1 if --check finds a difference, 2 for any failure'
 
 
 def dissect(capture: str, *options: str) -> str:
-    """Return what tshark prints in two passes. Naming a preference of the plugin makes it fail without the plugin."""
-    with system.default_settings() as settings:     # the same text for everyone, whatever their preferences
-        run = runner.Tshark(capture, ['-2', '-okafka.headers_only:FALSE', *options], variables=settings | {'TZ': 'UTC'})
-        with run.output() as output:
-            text = output.read()
-    if run.status:
-        raise Failure(run.message)
-    return text.decode('utf-8', 'replace')
+    """Return what tshark prints in two passes."""
+    with golden_pdml.output_of(capture, options) as output:
+        return output.read().decode('utf-8', 'replace')
 
 
 # ------------------------------------------------------------------------------------------------------- as it is shown
@@ -56,6 +56,7 @@ CUT = re.compile(r'^([^:]*?) \[(?:truncated|…)\]: (.{,150}).*')
 DURATION = re.compile(r': (\d+\.\d+) (milli|micro|nano)seconds\]$')
 EXPONENT = re.compile(r'(?<=: )-?\d(?:\.\d+)?e\+\d+$|(?<=Number value: )-?\d(?:\.\d+)?[eE]\+?\d+$')
 SMALLER = {'milli': 3, 'micro': 6, 'nano': 9}
+LOST_ELEMENTS = re.compile(r' +\[Remaining (?!records|messages|contents)[a-z ]+ not shown;')
 
 
 def as_by_all_releases(line):
@@ -80,21 +81,32 @@ def layers(lines):
 
 def frames(capture, options):
     """For each frame a line with its number and the Info column, and its layers, as Wireshark shows them."""
-    text = dissect(capture, *options, '-P', '-O', 'kafka', '-o', 'gui.column.format:"No.","%m","Info","%i"',
-                   '-okafka.malformed_values:TRUE')
-    text = golden_format.HISTORY_OF_RECORDS.sub('', golden_format.VIOLATION_LINES.sub('', text))
-    text = golden_format.with_numbered_tags(golden_format.RECORD_LENGTH_LINES.sub('', text))
-    for frame in text.split('\n\n'):
-        summary, *rest = frame.strip('\n').split('\n')
-        if summary:
-            yield (re.sub(r'^ *(\d+) ', r'frame \1: ', summary),
-                   layers([as_by_all_releases(line) for line in rest if not line.startswith(golden_format.NEWER_LINES)]))
+    options = [*options, '-P', '-O', 'kafka', '-o', 'gui.column.format:"No.","%m","Info","%i"',
+               '-okafka.malformed_values:TRUE']
+    with golden_pdml.output_of(capture, options) as output:
+        for _, frame in itertools.groupby(output, key=b'\n'.__eq__):
+            text = b''.join(frame).decode('utf-8', 'replace')
+            text = golden_format.HISTORY_OF_RECORDS.sub('', golden_format.VIOLATION_LINES.sub('', text))
+            text = golden_format.with_numbered_tags(golden_format.RECORD_LENGTH_LINES.sub('', text))
+            summary, *rest = text.strip('\n').split('\n')
+            if summary:
+                yield (re.sub(r'^ *(\d+) ', r'frame \1: ', summary),
+                       layers([as_by_all_releases(line) for line in rest
+                               if not line.startswith(golden_format.NEWER_LINES)]))
+
+
+def exact_lines(capture: str, options: list[str]) -> Iterator[str]:
+    for summary, shown in frames(capture, options):
+        yield summary
+        for line in itertools.chain(*shown):
+            if LOST_ELEMENTS.match(line):
+                raise Failure(golden_tree.INCOMPLETE)
+            yield '    ' + line
 
 
 def exact(capture, options):
     """The lines of a capture's text, with all that Wireshark shows."""
-    return [line for summary, shown in frames(capture, options)
-            for line in (summary, *('    ' + line for layer in shown for line in layer))]
+    return list(exact_lines(capture, options))
 
 
 # ------------------------------------------------------------------------------------------------------------- format 1
@@ -157,9 +169,7 @@ def exchanges(connection):
 
 def packets(capture: str, options: list[str], cut_mark: str | None = None) -> ElementTree.Element:
     """Return the dissection of a capture as PDML. For `cut_mark`, see golden_labels."""
-    text = dissect(capture, *options, '-T', 'pdml', '-J', 'tcp exported_pdu kafka')
-    text = re.sub('[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]', '\ufffd', text)
-    pdml = golden_format.join_record_lengths(ElementTree.fromstring(text.encode('utf-8')))
+    pdml = golden_format.join_record_lengths(collections.deque(golden_pdml.elements(capture, options), 1)[0])
     if cut_mark:
         golden_labels.cut_items(pdml, cut_mark)
     return pdml
@@ -181,13 +191,20 @@ def connections(pdml):
     return sorted(clients, key=lambda pair: ID.sub(r'\1', pair[0]))
 
 
+def current_lines(capture: str, options: list[str], kind: str, cut_mark: str | None = None) -> Iterator[str]:
+    """Return the lines below the first one of a text in a current format."""
+    if kind != '--exact':
+        exchanges = golden_pdml.exchanges(capture, options, cut_mark)
+        return golden_stable.text(exchanges) if kind == '--stable' else golden_plain.text(exchanges)
+    lines = exact_lines(capture, options)
+    return (as_by_all_releases(golden_labels.cut_line(line, cut_mark)) for line in lines) if cut_mark else lines
+
+
 def alike(capture: str, options: list[str], is_stable: bool = False, cut_mark: str | None = None) -> list[str]:
     """Return the lines of a capture's text in the current format, or none if it has no messages."""
-    pdml = packets(capture, options, cut_mark)
-    conceal(pdml)
-    exchanges = golden_tree.exchanges(pdml)
-    lines = golden_stable.text(exchanges) if is_stable else golden_plain.text(exchanges)
-    return lines and [golden_format.FIRST_LINES['--stable' if is_stable else 'plain'], *lines]
+    kind = '--stable' if is_stable else 'plain'
+    lines = list(map(golden_format.without_controls, current_lines(capture, options, kind, cut_mark)))
+    return lines and [golden_format.FIRST_LINES[kind], *lines]
 
 
 def normalized(pdml):
@@ -201,16 +218,17 @@ def normalized(pdml):
                 del lines[-sum(map(len, last)):]
             lines += [line for text in texts for line in text]
             last = texts
-    return golden_tree.numbered(lines)
+    return list(map(golden_format.without_controls, golden_tree.numbered(lines)))
 
 
 # --------------------------------------------------------------------------------------------------------- command line
-def difference(expected, lines, name):
+def difference(expected, lines, name, skipped=0):
     """The lines of a unified difference. Where a part of it begins, it says in which message that is."""
     yield from golden_stable.version_changes(expected, lines)
     for line in difflib.unified_diff(expected, lines, name, 'now', lineterm=''):
         if line.startswith('@@'):
             before = expected[:int(re.match(r'@@ -(\d+)', line)[1])]
+            line = re.sub(r'(?<=[-+])\d+', lambda start: str(int(start[0]) + skipped), line)
             line += ' ' + next((text for text in reversed(before) if not text.startswith(' ')), '')
         yield line
 
@@ -220,48 +238,65 @@ def warn(text: str) -> None:
 
 
 def read(path: str) -> list[str]:
-    try:
-        with open(path, 'rb') as file:
-            lines = golden_format.decode(file.read()).split('\n')
-    except UnicodeDecodeError as error:
-        raise Failure('%s: not a text in UTF-8 or UTF-16' % path) from error
-    while len(lines) > 1 and not lines[-1].strip():         # editors add blank lines at the end
-        lines.pop()
-    return golden_format.without_edits(lines)
+    return list(golden_format.without_edits(Text.of_file(path))) or ['']
 
 
-def texts(a: argparse.Namespace, capture: str, options: list[str]) -> tuple[list[str], list[str] | None]:
-    """Return the text of the capture, and the one to compare it with, if any."""
-    stored = read(a.check) if a.check else None
-    kind = '--exact' if a.exact else '--stable' if a.stable else None
-    if stored:
-        kind = golden_format.kind_to_check(a.check, stored, kind)
-    cut_mark = golden_labels.mark_in(stored or [])
-    if kind == '--exact':
-        lines = exact(capture, options)
-        if cut_mark:
-            lines = [as_by_all_releases(golden_labels.cut_line(line, cut_mark)) for line in lines]
-        if lines == stored:
-            return lines, stored
-        pdml = packets(capture, options)
-        if stored:
-            stored = golden_findings.with_current_findings(stored, lines, golden_findings.diagnosed(pdml))
-            stored = golden_format.with_current_summaries(stored, lines)
-        if lines != stored and conceal(pdml):
-            warn('--exact shows passwords, keys and tokens, and this capture may have some; do not share the output')
-        return lines, stored
-    if cut_mark:
-        warn('%s has only the beginnings of long decoded values; write it again to check them in full' % a.check)
-    if kind != 'format 1':
-        return alike(capture, options, kind == '--stable', cut_mark), stored
-    warn('%s is in format 1, which does not check %s; write it again' % (a.check, golden_format.NOT_IN_VERSION_1))
-    pdml = packets(capture, options, cut_mark)
-    revealing = normalized(pdml)
-    lines = normalized(pdml) if conceal(pdml) else revealing
-    expected = golden_format.without_secrets(stored, revealing, lines)
-    if expected != stored:
-        warn('%s may contain passwords or keys, which are now concealed; write it again' % a.check)
-    return lines, expected
+def inspect(capture: str, options: list[str]) -> tuple[bool, set[str]]:
+    """Return what --exact needs of the fields: whether there are secrets, and the texts of the diagnosis."""
+    secrets = 0
+
+    def concealed_packets() -> Iterator[ElementTree.Element]:
+        nonlocal secrets
+        for packet in golden_pdml.elements(capture, options, warns=False):
+            if packet.tag == 'packet':
+                yield packet
+                secrets += golden_secrets.conceal(packet.findall("proto[@name='kafka']"))
+                packet.clear()
+
+    diagnosed = golden_findings.diagnosed(concealed_packets())
+    return bool(secrets), diagnosed
+
+
+def texts(capture: str, options: list[str], kind: str, first: list[str],
+          stored: Stored | None) -> tuple[Text, Iterable[str]]:
+    """Return the text of the capture, which begins with `first`, and the lines to compare it with."""
+    expected: Iterable[str] = stored.lines(first) if stored else []
+    cut_mark = golden_labels.mark_in(stored.lines([])) if stored else None
+    if stored and cut_mark:
+        warn('%s has only the beginnings of long decoded values; write it again to check them in full' % stored.path)
+    if stored and kind == 'format 1':
+        warn('%s is in format 1, which does not check %s; write it again'
+             % (stored.path, golden_format.NOT_IN_VERSION_1))
+        pdml = packets(capture, options, cut_mark)
+        revealing, as_stored = normalized(pdml), list(expected)
+        concealed = normalized(pdml) if conceal(pdml) else revealing
+        expected = golden_format.without_secrets(as_stored, revealing, concealed)
+        if expected != as_stored:
+            warn('%s may contain passwords or keys, which are now concealed; write it again' % stored.path)
+        return Text.of_lines(concealed), expected
+    return Text.of_lines(itertools.chain(first, current_lines(capture, options, kind, cut_mark))), expected
+
+
+def check(text: Text, expected: Iterable[str], name: str, inspected: Callable[[], tuple[bool, set[str]]] | None) -> int:
+    """Print the difference and return the exit status. `inspected` is given for a text of --exact."""
+    skipped = 0
+    pairs = itertools.zip_longest(golden_stored.blocks(expected), golden_stored.blocks(text), fillvalue=[])
+    for old, new in pairs:
+        if old != new and inspected:
+            old = golden_findings.with_current_findings(old, new, inspected()[1])
+            old = golden_format.with_current_summaries(old, new)
+        if old == new:
+            skipped += len(old)
+            continue
+        if list(map(str.rstrip, old)) == list(map(str.rstrip, new)):
+            warn('the texts differ only in spaces at the ends of lines; if an editor has changed them, write it again')
+        for line in difference(old, new, name, skipped):
+            print(line)
+        if next(pairs, None):
+            warn('the diff ends at line %d of %s, and may show the last lines as changed. For a whole one, use '
+                 '--update and compare the files' % (skipped + len(old), name))
+        return 1
+    return 0
 
 
 @contextlib.contextmanager
@@ -281,38 +316,85 @@ def as_one_file(inputs: Inputs) -> Iterator[str]:
             raise Failure(str(failure).replace(copy.name, inputs.label)) from failure
 
 
-def compare() -> int:
+def parse_arguments() -> argparse.Namespace:
     parser = common_options.create_parser('kafkashark-golden', 'FILE...', DESCRIPTION, EXAMPLES, STATUSES)
     common_options.add_files(parser)
     parser.add_argument('--check', metavar='FILE', help='compare with the text in FILE and print a diff')
+    parser.add_argument('--update', metavar='FILE', nargs='?', const='',
+                        help='write the text to FILE or to that of --check, with the options that are stored in it')
     kinds = parser.add_mutually_exclusive_group()
     kinds.add_argument('--stable', action='store_true',
                        help='print what each client asks for and writes, whatever its connections, batches and retries')
     kinds.add_argument('--exact', action='store_true',
                        help='print the full dissection, including secrets and values that vary between runs')
-    parser.add_argument('-Y', metavar='FILTER', default='kafka', help='include only frames that match a display filter')
+    common_options.add_selectors(parser, 'frames', has_api=True)
+    parser.add_argument('--c', dest='check', help=argparse.SUPPRESS)        # abbreviations that were once unique
+    parser.add_argument('--t', '--to', '--top', '--topi', dest='topic_names', help=argparse.SUPPRESS)
+    parser.add_argument('-Y', metavar='FILTER', help='include only frames that match a display filter')
     parser.add_argument('-d', metavar='PORT,PROTOCOL', action='append', default=[],
                         help='Decode As rule for tshark, such as tcp.port==19092,kafka')
     parser.add_argument('-o', metavar='PREFERENCE', action='append', default=[],
                         help='set a tshark preference, as NAME:VALUE')
     a = common_options.parse(parser)
+    if a.update is not None:
+        if bool(a.check) == bool(a.update):
+            parser.error('name the text once: --update FILE, or --check FILE --update')
+        a.update, a.check = a.update or a.check, None
+    return a
+
+
+def stored_text(a: argparse.Namespace) -> tuple[Stored | None, str]:
+    """Return the text of --check or --update, and the kind of text to write. Add its options to the arguments."""
+    kind = '--exact' if a.exact else '--stable' if a.stable else None
+    if a.check is None and not (a.update and os.path.isfile(a.update)):
+        return None, kind or 'plain'
+    stored = Stored(a.update or a.check)
+    stored.apply_options(a)
+    if a.update and stored.first and not golden_format.kind_of(stored.first):
+        raise Failure('%s is not a golden text that this release knows, and is not replaced' % a.update)
+    if not (a.update and kind):
+        kind = golden_format.kind_to_check(stored.path, [stored.first], kind)
+    return stored, 'plain' if a.update and kind == 'format 1' else kind
+
+
+def tshark_options(a: argparse.Namespace, capture: str, inputs: Inputs) -> list[str]:
+    whole = Inputs([capture])
+    whole.unfounded = inputs.unfounded
+    progress, selection = Progress(not a.quiet, whole.size), Selection(a)
+    transport = reading.probe(whole, a.decoding, progress)
+    for omission in transport.omissions():
+        warn(omission)
+    selection.look_up(whole, a.decoding, progress)
+    conditions = [*selection.display_filters(), a.Y or 'kafka']
+    tcp = transport.tcp if transport.tcp is tls_passes.REORDERING else []
+    return [*tcp, *a.decoding, '-Y', 'kafka' + ''.join(' && (%s)' % condition for condition in conditions)]
+
+
+def compare() -> int:
+    a = parse_arguments()
+    stored, kind = stored_text(a)
+    first = golden_stored.first_lines(kind, a)
     inputs = Inputs(a.files, a.kind)
-    with as_one_file(inputs) as capture:
-        whole = Inputs([capture])
-        whole.unfounded = inputs.unfounded
-        transport = reading.probe(whole, a.decoding, Progress(not a.quiet, whole.size))
-        for omission in transport.omissions():
-            warn(omission)
-        tcp = transport.tcp if transport.tcp is tls_passes.REORDERING else []
-        lines, expected = texts(a, capture, [*tcp, *a.decoding, '-Y', 'kafka && (%s)' % a.Y])
-    if not lines:
-        raise Failure('%s: no Kafka messages' % inputs.label)
-    if expected and lines != expected and list(map(str.rstrip, lines)) == list(map(str.rstrip, expected)):
-        warn('the texts differ only in spaces at the ends of lines; if an editor has changed them, write it again')
     sys.stdout.reconfigure(encoding='utf-8')
-    for line in difference(expected, lines, a.check) if a.check else lines:
-        print(line)
-    return int(bool(a.check) and lines != expected)
+    with as_one_file(inputs) as capture:
+        options = tshark_options(a, capture, inputs)
+        text, expected = texts(capture, options, kind, first, None if a.update else stored)
+        if next(itertools.islice(text, len(first), None), None) is None:
+            selection = golden_stored.described(golden_stored.options_to_store(a))
+            raise Failure('%s: no Kafka messages%s' % (inputs.label, selection and ' with ' + selection))
+        inspected = functools.cache(lambda: inspect(capture, options)) if kind == '--exact' else None
+        status = check(text, expected, a.check, inspected) if a.check else 0
+        if inspected and (status or not a.check) and inspected()[0]:
+            warn('--exact shows passwords, keys and tokens, and this capture may have some; do not share the output')
+    if status and stored and stored.options is not None and stored.options != golden_stored.options_to_store(a):
+        warn('%s does not have the options of this run; it has %s'
+             % (a.check, golden_stored.described(stored.options) or 'none'))
+    if a.update:
+        with saving.replacing(a.update) as file:
+            file.writelines(line.encode() + b'\n' for line in itertools.chain(stored.comments if stored else [], text))
+    elif not a.check:
+        sys.stdout.writelines(line + '\n' for line in text)
+    return status
 
 
 def main():

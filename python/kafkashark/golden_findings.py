@@ -8,6 +8,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import difflib
 import re
+from collections.abc import Iterable
 from xml.etree.ElementTree import Element
 
 from .golden_format import SUMMARY_LINE
@@ -21,16 +22,18 @@ def beginning(text: str) -> str:
     return CUT_MARK.sub('', text).strip(' []')[:COMPARED_LENGTH]
 
 
-def diagnosed(pdml: Element) -> set[str]:
+def diagnosed(packets: Iterable[Element]) -> set[str]:
     """Return the beginnings of the texts of the diagnosis's expert infos."""
-    causes = {f'kafka.expert.{field.get("show")}' for field in pdml.iterfind(".//field[@name='kafka.finding']")}
-    experts = pdml.iterfind(".//field[@name='_ws.expert']")
-    return {
-        beginning(field.get('show', ''))
-        for expert in experts
-        if any(field.get('name') in causes for field in expert)
-        for field in expert.iterfind("field[@name='_ws.expert.message']")
-    }
+    causes: set[str] = set()
+    texts: set[tuple[str, str]] = set()
+    for packet in packets:
+        causes.update(
+            f'kafka.expert.{field.get("show")}' for field in packet.iterfind(".//field[@name='kafka.finding']")
+        )
+        for expert in packet.iterfind(".//field[@name='_ws.expert']"):
+            for message in expert.iterfind("field[@name='_ws.expert.message']"):
+                texts.add((expert[0].get('name', ''), beginning(message.get('show', ''))))
+    return {text for name, text in texts if name in causes}
 
 
 def units(lines: list[str]) -> list[list[str]]:

@@ -6,18 +6,17 @@ that is an item of its own does cover bytes. It is part of the text only if form
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import codecs
 import difflib
-import io
 import itertools
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from xml.etree.ElementTree import Element
 
 from .program import Failure, warn
 
-# Texts of format 1 and of --exact have no such line.
+# Texts of format 1 have no such line, and those of --exact only if they have options.
 FIRST_LINES = {'plain': '# kafkashark golden, format 2', '--stable': '# kafkashark golden --stable, format 2'}
+FIRST_LINE = re.compile(r'# kafkashark golden(?: (--stable|--exact))?( -.*)?, format 2')  # with the options
 COMMENT = re.compile(r'\s*$|\s*#(?! kafkashark golden.*, format )')
 NOT_IN_VERSION_1 = (
     'tagged fields, CRCs, headers, fields named size or length, repeated writes, and messages with lost packets'
@@ -36,37 +35,43 @@ VERSION_1_NAMES = """
 VERSION_1_EXPERTS = frozenset(f'kafka.expert.{name}' for name in VERSION_1_NAMES.split())
 # The values of kafka.incomplete for which a message is part of the text: absent, snaplen and not_reassembled.
 VERSION_1_INCOMPLETE = None, '2', '5'
-# Earlier releases did not escape these characters in the Info column, which --exact prints.
 INFO_COLUMN = re.compile(r'^frame \d+: .*', re.M)
-ESCAPED_IN_INFO = {0x2028: r'\u2028', 0x2029: r'\u2029'}
+# These end a line or reorder it on a terminal. Earlier releases did not escape them, so that is done on reading too.
+CONTROLS = re.compile('[\x80-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]')
 
 
-def decode(stored: bytes) -> str:
-    """Decode a stored text as editors and PowerShell save it: with or without a BOM, with any line ending."""
-    is_utf16 = stored.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    text = io.TextIOWrapper(io.BytesIO(stored), encoding='utf-16' if is_utf16 else 'utf-8-sig').read()
-    return INFO_COLUMN.sub(lambda line: line[0].translate(ESCAPED_IN_INFO), text)
+def without_controls(line: str) -> str:
+    return line if line.isascii() else CONTROLS.sub(lambda control: f'\\u{ord(control[0]):04x}', line)
 
 
-def without_edits(stored: list[str]) -> list[str]:
+def without_edits(stored: Iterable[str]) -> Iterator[str]:
     """Undo what cannot hide a change: comments above the text, blank lines, and the same spaces after every line."""
-    lines = list(itertools.dropwhile(COMMENT.match, stored))
-    if not lines or lines[0].strip() not in FIRST_LINES.values():
-        return lines or ['']
-    spaces = lines[0].removeprefix(lines[0].rstrip())
-    return [line.removesuffix(spaces) for line in lines if line.strip()]
+    lines = itertools.dropwhile(COMMENT.match, stored)
+    first = next(lines, '')
+    is_current = FIRST_LINE.fullmatch(first.strip())
+    spaces = first.removeprefix(first.rstrip()) if is_current else ''
+    blank: list[str] = []  # in the older formats, only those at the end are edits
+    for line in itertools.chain([first], lines):
+        if line.strip():
+            yield from blank
+            yield line.removesuffix(spaces)
+            blank.clear()
+        elif not is_current:
+            blank.append(line)
+
+
+def kind_of(first: str) -> str | None:
+    """Return the kind of the text that begins with this line: plain, format 1, --stable or --exact."""
+    if match := FIRST_LINE.fullmatch(first.strip()):
+        return match[1] or 'plain'
+    return 'format 1' if first.strip().startswith('connection of ') else '--exact' if INFO_COLUMN.match(first) else None
 
 
 def kind_to_check(path: str, stored: list[str], requested: str | None) -> str:
-    """Return the kind of a stored text: plain, format 1, --stable or --exact. An option must not contradict it."""
-    first = stored[0].strip()
-    kind = next((kind for kind, line in FIRST_LINES.items() if line == first), None)
+    """Return the kind of a stored text, of which the first line is enough. An option must not contradict it."""
+    first, kind = stored[0].strip(), kind_of(stored[0])
     if not kind and first.startswith('# kafkashark golden'):
         raise Failure(f'{path}: this release does not know the format of the text; a later one may have written it')
-    if first.startswith('connection of '):
-        kind = 'format 1'
-    elif INFO_COLUMN.match(first):
-        kind = '--exact'
     if first and not kind and requested != '--exact':
         warn(f'warning: {path} names no format: it must begin with the first line that kafkashark golden writes')
     if kind == '--exact' and not requested:  # its diff would show secrets that nobody has asked for
@@ -212,7 +217,7 @@ def with_numbered_tags(text: str) -> str:
 
 def join_record_lengths(pdml: Element) -> Element:
     """Make each such length a part of the item that follows it."""
-    for parent in list(pdml.iter('field')):
+    for parent in [parent for parent in pdml.iter('field') if len(parent) > 1]:
         for length, content in itertools.pairwise(list(parent)):
             if RECORD_LENGTH.fullmatch(length.get('name', '')):
                 content.set('size', str(int(length.get('size', 0)) + int(content.get('size', 0))))

@@ -7,6 +7,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import re
+from collections.abc import Iterable
 from xml.etree.ElementTree import Element
 
 # What Wireshark 4.0 and 4.4 put before the name, and the bytes that the label then has.
@@ -23,7 +24,7 @@ def marked(label: str, mark: str) -> str:
     return (mark + label).encode()[: MARKS[mark]].decode(errors='ignore')
 
 
-def mark_in(stored: list[str]) -> str | None:
+def mark_in(stored: Iterable[str]) -> str | None:
     """Return the mark that the cut values of a stored text have, if there are any."""
     return next((found[1] for found in map(MARKED_LINE.match, stored) if found), None)
 

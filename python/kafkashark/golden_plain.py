@@ -5,9 +5,11 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import collections
 import itertools
+from collections.abc import Iterable, Iterator
 
 from . import golden_tree
 from .golden_tree import Exchange
+from .shelf import Shelf, Shelved
 
 
 def is_superseded(exchange: Exchange, following: Exchange | None) -> bool:
@@ -20,17 +22,20 @@ def is_superseded(exchange: Exchange, following: Exchange | None) -> bool:
     return is_poll or exchange.can_be_retried
 
 
-def text(exchanges: list[Exchange]) -> list[str]:
-    connections = collections.defaultdict(list)
-    for exchange in exchanges:
-        connections[exchange.stream].append(exchange)
-    lines = []
-    for connection in sorted(connections.values(), key=lambda found: golden_tree.ID.sub(r'\1', found[0].client)):
-        lines.append(f'connection of {connection[0].client}')
-        for exchange, following in itertools.zip_longest(connection, connection[1:]):
-            if is_superseded(exchange, following):
-                continue
-            for message in filter(None, (exchange.request, exchange.response)):
-                title, *fields = golden_tree.lines(message)
-                lines += [f'{exchange.client}: {title}', *fields]
-    return golden_tree.numbered(lines)
+def with_ids(exchanges: Iterable[Exchange]) -> Iterator[str]:
+    shelf = Shelf()
+    connections: dict[str, Shelved[Exchange]] = collections.defaultdict(lambda: Shelved(shelf))
+    clients: dict[str, str] = {}
+    for one in exchanges:
+        connections[one.stream].append(one)
+        clients.setdefault(one.stream, one.client)
+    for stream in sorted(clients, key=lambda stream: golden_tree.ID.sub(r'\1', clients[stream])):
+        yield f'connection of {clients[stream]}'
+        for exchange, following in itertools.pairwise(itertools.chain(connections[stream], [None])):
+            if exchange and not is_superseded(exchange, following):
+                for message in filter(None, (exchange.request, exchange.response)):
+                    yield from golden_tree.lines_of(exchange.client, message)
+
+
+def text(exchanges: Iterable[Exchange]) -> Iterator[str]:
+    return golden_tree.numbered(with_ids(exchanges))

@@ -7,11 +7,12 @@ import collections
 import dataclasses
 import itertools
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from . import golden_tree
-from .golden_requests import Path, identity, number, structs
+from .golden_requests import Path, failed_part, identity, number, structs
 from .golden_tree import Exchange, Field
+from .shelf import Shelf, Shelved
 
 # Labels of fields that depend on how records fall into batches
 OF_BATCH = re.compile(r'(base|max)Timestamp|lastOffsetDelta|baseSequence|recordsCount|offset|compression', re.I)
@@ -19,12 +20,14 @@ OF_BATCH = re.compile(r'(base|max)Timestamp|lastOffsetDelta|baseSequence|records
 
 @dataclasses.dataclass
 class Sent:
+    """The consecutive records of a request that have the same partition and settings."""
+
     settings: Field  # those of the request and the batch
-    record: Field
-    response: Field | None
+    records: list[Field]
+    first: int  # the number of the first record among all that the client has sent
     error: str
     is_dropped: bool
-    is_replaced: bool = False
+    rejection: Field | None  # the part of the response that has the error
 
 
 def is_damage(field: Field) -> bool:
@@ -81,68 +84,73 @@ def records_in(field: Field, path: Path = (), values: Path = ()) -> Iterator[tup
             yield from records_in(child, path, values)
 
 
-def codecs(requests: list[Field]) -> Iterator[Field]:
+def codecs(request: Field) -> Iterator[str]:
     """Clients send a batch uncompressed if it would not get smaller, so that says nothing beside another codec."""
-    fields = (field for request in requests for field in request.walk())
-    used = {field.value for field in fields if field.label.lower() == 'compression' and not field.value.endswith('(0)')}
-    if used:
-        yield Field(requests[0].label, '', tuple(Field('compression', codec) for codec in sorted(used)))
+    values = (field.value for field in request.walk() if field.label.lower() == 'compression')
+    return (value for value in values if not value.endswith('(0)'))
 
 
-def transactions(exchanges: list[Exchange]) -> dict[int, int]:
-    """Return for the identity of each exchange the number of the transaction that was open."""
-    ended: collections.Counter[str] = collections.Counter()
-    numbers = {}
-    for exchange in exchanges:
-        if exchange.request and (name := exchange.request.get('TransactionalId')) not in ('', 'null'):
-            numbers[id(exchange)] = ended[name] + 1
-            ended[name] += exchange.api == 'EndTxn' and bool(exchange.response) and not exchange.can_be_retried
-    return numbers
+class Writes:
+    """The requests of one client and API. A record that has failed or got no response is replaced by its retry."""
 
+    def __init__(self, exchanges: Iterable[Exchange], shelf: Shelf) -> None:
+        self._title = ''
+        self._codecs: set[str] = set()
+        self._empty: dict[Field, None] = {}  # the distinct requests without records
+        self._dropped: list[Field] = []  # those of them at which the broker has closed the connection
+        self._sent: dict[Path, Shelved[Sent]] = collections.defaultdict(lambda: Shelved(shelf))
+        self._pending: dict[int, list[int]] = {}  # the numbers of the records that may be retried, by their hash
+        self._is_replaced = bytearray()  # by the number of the record
+        self.rejections: Shelved[Field] = Shelved(shelf)  # for good; complete after lines()
+        for exchange in exchanges:
+            if not exchange.request:
+                continue
+            self._title = self._title or exchange.request.label
+            self._codecs.update(codecs(exchange.request))
+            if golden_tree.has_records(exchange.request):
+                self._add(exchange, exchange.request)
+            else:
+                self._empty[exchange.request] = None
+                self._dropped += [exchange.request.having([golden_tree.DROPPED])] * exchange.is_dropped
 
-def attempts(exchanges: list[Exchange], all_of_client: list[Exchange]) -> dict[Path, list[Sent]]:
-    """Return the records of each partition. One that has failed or got no response is replaced by its retry."""
-    sent: dict[Path, list[Sent]] = collections.defaultdict(list)
-    pending: dict[tuple[Path, Path], collections.deque[Sent]] = collections.defaultdict(collections.deque)
-    numbers = transactions(all_of_client)
-    for exchange in exchanges:
-        if not exchange.request or not golden_tree.has_records(exchange.request):
-            continue
+    def _add(self, exchange: Exchange, request: Field) -> None:
         answers = structs(exchange.response) if exchange.response else ()
         errors = {path: child.value for path, struct in answers for child in struct.children if child.is_error}
-        is_unanswered = not exchange.response and not re.search(r'^$|\b0\)?$', exchange.request.get('Acks'))
-        transaction = [Field('transaction', str(numbers[id(exchange)]))] if id(exchange) in numbers else []
+        is_unanswered = not exchange.response and not re.search(r'^$|\b0\)?$', request.get('Acks'))
+        transaction = [Field('transaction', str(exchange.transaction))] if exchange.transaction else []
         failed = []
-        for whole_path, values, record in records_in(exchange.request):
+        for (whole_path, values), run in itertools.groupby(records_in(request), key=lambda found: found[:2]):
             path = tuple(field for field in whole_path if field.label != 'TransactionalId')
-            settings = exchange.request.having([*values, *transaction])
-            one = Sent(settings, record, exchange.response, errors.get(path, ''), exchange.is_dropped)
-            key = path, tuple(field for field in record.children if field.label != 'sequence')
-            if pending[key]:
-                pending[key].popleft().is_replaced = True
-            if one.error or is_unanswered:
-                failed.append((key, one))
-            sent[path].append(one)
-        for key, one in failed:
-            pending[key].append(one)
-    return sent
+            error, first, records = errors.get(path, ''), len(self._is_replaced), [record for *_, record in run]
+            self._is_replaced += bytes(len(records))
+            for number_of_record, record in enumerate(records, first):
+                key = hash((path, *(field for field in record.children if field.label != 'sequence')))
+                if waiting := self._pending.get(key):
+                    self._is_replaced[waiting.pop(0)] = True
+                if error or is_unanswered:
+                    failed.append((key, number_of_record))
+            rejection = failed_part(exchange.response, {path}) if error and exchange.response else None
+            settings = request.having([*values, *transaction])
+            self._sent[path].append(Sent(settings, records, first, error, exchange.is_dropped, rejection))
+        for key, number_of_record in failed:
+            self._pending.setdefault(key, []).append(number_of_record)
 
+    def _final(self, path: Path) -> Iterator[Sent]:
+        for sent in self._sent[path]:
+            sent.records = [one for index, one in enumerate(sent.records, sent.first) if not self._is_replaced[index]]
+            if sent.records:
+                if sent.rejection:
+                    self.rejections.append(sent.rejection)
+                yield sent
 
-def written(
-    exchanges: list[Exchange], all_of_client: list[Exchange]
-) -> tuple[list[Field], list[tuple[Field, set[Path]]]]:
-    """Return the records of each partition in their order, and the responses that have rejected some for good."""
-    requests = [exchange.request for exchange in exchanges if exchange.request]
-    fields = [*codecs(requests), *dict.fromkeys(one for one in requests if not golden_tree.has_records(one))]
-    dropped = (exchange.request for exchange in exchanges if exchange.is_dropped)
-    fields += [one.having([golden_tree.DROPPED]) for one in dropped if one and not golden_tree.has_records(one)]
-    rejected: dict[tuple[int, Path], tuple[Field, set[Path]]] = {}
-    sent = attempts(exchanges, all_of_client)
-    for path in sorted(sent, key=lambda path: [(number(field.value) or 0, field.value) for field in path]):
-        final = [one for one in sent[path] if not one.is_replaced]
-        runs = itertools.groupby(final, key=lambda one: (one.settings, one.error, one.is_dropped))
-        for (settings, error, is_dropped), run in runs:
-            outcome = [Field('rejected with', error)] if error else [golden_tree.DROPPED] if is_dropped else []
-            fields.append(settings.having([*settings.children, *outcome, *(one.record for one in run)]))
-        rejected |= {(id(one.response), path): (one.response, {path}) for one in final if one.error and one.response}
-    return fields, list(rejected.values())
+    def lines(self, client: str) -> Iterator[str]:
+        """Yield the codecs, the requests without records, and then the records of each partition in their order."""
+        used = Field(self._title, '', tuple(Field('compression', codec) for codec in sorted(self._codecs)))
+        for field in *([used] if used.children else []), *self._empty, *self._dropped:
+            yield from golden_tree.lines_of(client, field)
+        for path in sorted(self._sent, key=lambda path: [(number(field.value) or 0, field.value) for field in path]):
+            runs = itertools.groupby(self._final(path), key=lambda sent: (sent.settings, sent.error, sent.is_dropped))
+            for (settings, error, is_dropped), run in runs:
+                outcome = [Field('rejected with', error)] if error else [golden_tree.DROPPED] if is_dropped else []
+                yield from golden_tree.lines_of(client, settings.having([*settings.children, *outcome]))
+                yield from (line for sent in run for record in sent.records for line in golden_tree.lines(record, 1))

@@ -3,13 +3,16 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import collections
 import dataclasses
+import functools
 import math
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from . import golden_tree
 from .golden_tree import Exchange, Field
+from .shelf import Shelved
 
 Path = tuple[Field, ...]
 
@@ -46,6 +49,16 @@ def structs(field: Field, path: Path = ()) -> Iterator[tuple[Path, Field]]:
             yield from structs(child, path)
 
 
+def failed_part(field: Field, failed: set[Path], path: Path = ()) -> Field | None:
+    """Return a response with only the structs that are at these paths, and those that lead to them."""
+    path += identity(field)
+    if path in failed and any(child.is_error for child in field.children):
+        return field
+    parts = [part for child in field.children if child.children and (part := failed_part(child, failed, path))]
+    context = [child for child in field.children if not child.children or child.name == golden_tree.TAGGED]
+    return field.having(context + parts) if parts else None
+
+
 def number(text: str) -> int | None:
     match = re.match(r'-?\d+', text)
     return int(match[0]) if match else None
@@ -58,12 +71,25 @@ def is_state(field: Field, api: str) -> bool:
 
 
 def without_numbers(field: Field) -> Field:
+    if not field.children and '\0' not in field.value:
+        return field
     value = golden_tree.ID.sub(r'\1', field.value)
     return dataclasses.replace(field, value=value, children=tuple(map(without_numbers, field.children)))
 
 
-def simplified(field: Field, api: str) -> Iterator[Field]:
-    """Yield a field without IDs and state. An array of structs becomes its elements."""
+def simplified(field: Field, api: str) -> Iterable[Field]:
+    """Return a field without IDs and state. An array of structs becomes its elements."""
+    if field.children or len(field.value) > golden_tree.WIDTH:
+        return simplify(field, api)
+    return simplified_value(field.label, field.value, field.name, field.is_transient, api)
+
+
+@functools.lru_cache(maxsize=4096)
+def simplified_value(label: str, value: str, name: str, is_transient: bool, api: str) -> tuple[Field, ...]:
+    return tuple(simplify(Field(label, value, (), name, is_transient), api))
+
+
+def simplify(field: Field, api: str) -> Iterator[Field]:
     if is_state(field, api) or field.value == '0 elements':
         return
     if golden_tree.USER_BYTES.fullmatch(field.name):  # a schema may give its fields any name
@@ -74,7 +100,12 @@ def simplified(field: Field, api: str) -> Iterator[Field]:
         names = [child for child in children if child.label == 'Topic' and child.value not in ('null', '""')]
         if names:
             children = [names[0], *(child for child in children if child.label not in ('Topic', 'TopicId'))]
-    if field.children and all(INDEX.search(child.label) and child.children for child in field.children):
+    is_array = field.children and all(INDEX.search(child.label) and child.children for child in field.children)
+    if (
+        is_array
+        or field.name == golden_tree.DECOMPRESSED
+        and any(child.name == 'kafka.record' for child in field.children)
+    ):
         yield from children
         return
     value = golden_tree.ID.sub(r'\1', field.value)
@@ -84,7 +115,7 @@ def simplified(field: Field, api: str) -> Iterator[Field]:
     label = field.label if field.label.startswith('JoinGroupRequestProtocol') else INDEX.sub('', field.label)
     if children or not field.children:
         label = LABELS.get(field.name, label) if label in SYNONYMS else label
-        yield dataclasses.replace(field, label=label, value=value, children=tuple(children))
+        yield Field(label, value, tuple(children), field.name, field.is_transient)
 
 
 def without_state(exchange: Exchange) -> Exchange:
@@ -124,15 +155,15 @@ def batches(partition: Field) -> Field:
     return next((child for child in partition.children if child.label == 'Records'), partition)
 
 
-def starting_fetches(exchanges: list[Exchange]) -> Iterator[Field]:
+def starting_fetches(exchanges: Iterable[Exchange]) -> Iterator[Field]:
     """Yield the Fetch requests without the offsets that only continue after an earlier response."""
-    reached: set[tuple[Path, int | None]] = set()
+    reached: dict[Path, set[int]] = collections.defaultdict(set)
 
     def convert(field: Field, path: Path) -> Field:
         path += identity(field)
         fields = [child for child in field.children if child.label != 'FetchOffset']
         offset = field.get('FetchOffset')
-        if offset and (path, number(offset)) not in reached:
+        if offset and number(offset) not in reached[path]:
             fields.append(Field('starts at', '', (Field('starts at', offset),)))
         return field.having(convert(child, path) for child in fields)
 
@@ -141,12 +172,12 @@ def starting_fetches(exchanges: list[Exchange]) -> Iterator[Field]:
             yield convert(exchange.request, ())
         if exchange.response:
             for path, struct in partitions(exchange.response).items():
-                reached.update((path, offset) for offset in next_offsets(batches(struct)))
+                reached[path].update(next_offsets(batches(struct)))
 
 
-def last_commits(requests: list[Field]) -> Iterator[Field]:
+def last_commits(exchanges: Shelved[Exchange]) -> Iterator[Field]:
     later: set[Path] = set()
-    for request in reversed(requests):
+    for request in filter(None, (exchange.request for exchange in reversed(exchanges))):
         own = set(partitions(request))
         if not own or own - later:
             yield without(request, later)
@@ -166,17 +197,15 @@ def is_refresh(request: Field) -> bool:
     return not any(field.children or field.label == 'Topics' or not field.value for field in request.children)
 
 
-def intentions(api: str, exchanges: list[Exchange]) -> list[Field]:
+def intentions(api: str, exchanges: Shelved[Exchange]) -> Iterable[Field]:
     """Return the parts of repeated requests that do not depend on when they were sent."""
-    requests = [exchange.request for exchange in exchanges if exchange.request]
-    if api == 'Fetch':
-        requests = list(starting_fetches(exchanges))
+    requests = starting_fetches(exchanges) if api == 'Fetch' else filter(None, (one.request for one in exchanges))
     if api in ('Fetch', 'ShareFetch', 'Metadata'):
-        return [request for request in requests if not is_refresh(request)]
+        return (request for request in requests if not is_refresh(request))
     if api.endswith('OffsetCommit'):
-        return list(last_commits(requests))
+        return last_commits(exchanges)
     if api == 'SyncGroup':
-        return list({identity(request): request for request in requests}.values())
+        return {identity(request): request for request in requests}.values()
     if api.endswith('GroupHeartbeat'):
-        return [settings(request) for request in requests]
+        return map(settings, requests)
     return requests

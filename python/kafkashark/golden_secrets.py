@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import functools
 import re
 from collections.abc import Iterator
 from xml.etree.ElementTree import Element
@@ -20,6 +21,7 @@ CONFIG_NAME = re.compile(r'kafka\.(config_key|config_record\.name|streams_.*\.(k
 CONFIG_VALUE = re.compile(r'kafka\.(config_value|config_record\.value|streams_.*\.(key_value|\w+_config)\.value)')
 SASL_TOKEN = re.compile(r'kafka\.(sasl\.token|sasl_authentication)')
 OF_KAFKA = re.compile(r'kafka\.(?!record\.|avro\.)')  # not the content of the user's own records
+SIGNS = 'kafka.api_key', 'kafka.topic_name'  # these tell whether a message may have secrets
 HARMLESS_BYTES = re.compile(r'.*address')
 
 # Kafka's settings of type PASSWORD, and the usual names of such settings in plugins.
@@ -74,16 +76,38 @@ def is_opaque_token(item: Element) -> bool:
     return bool(SASL_TOKEN.fullmatch(name_of(item))) and next(parts, None) is None
 
 
+def api_in(item: Element) -> str:
+    return item.get('showname', '').partition(': ')[2].partition(' (')[0]
+
+
 def api_of(layer: Element) -> str | None:
     item = layer.find(".//field[@name='kafka.api_key']")
-    return None if item is None else item.get('showname', '').partition(': ')[2].partition(' (')[0]
+    return None if item is None else api_in(item)
 
 
-def find(layer: Element) -> list[Element]:
-    """Return the items of a message that are secret, or that are not decoded and may contain a secret."""
-    api = api_of(layer)
-    topics = (item.get('show') for item in layer.iterfind(".//field[@name='kafka.topic_name']"))
-    may_have_secrets = api in secret_apis.NAMES or secret_apis.METADATA_TOPIC in topics
+def is_sign_of_secrets(item: Element) -> bool:
+    if name_of(item) == 'kafka.api_key':
+        return api_in(item) in secret_apis.NAMES
+    return item.get('show') == secret_apis.METADATA_TOPIC
+
+
+@functools.cache
+def may_be_secret(name: str) -> bool:
+    """Return whether a field can be secret in a message without a sign of secrets."""
+    patterns = CREDENTIAL, CONFIG_VALUE, SASL_TOKEN
+    return name in ('kafka.undecoded', 'kafka.sasl.scram.extension') or any(one.fullmatch(name) for one in patterns)
+
+
+def find(layer: Element, is_part: bool = False) -> list[Element]:
+    """Return the items of a message that are secret, or that are not decoded and may contain a secret.
+
+    With `is_part`, `layer` is a part of a message that has had no sign of secrets.
+    """
+    api = None if is_part else api_of(layer)
+    topics = [] if is_part else layer.iterfind(".//field[@name='kafka.topic_name']")
+    may_have_secrets = api in secret_apis.NAMES or any(map(is_sign_of_secrets, topics))
+    if not may_have_secrets and not any(map(may_be_secret, map(name_of, layer.iter('field')))):
+        return []
 
     def is_secret(item: Element) -> bool:
         name, show = name_of(item), item.get('show', '')
@@ -93,7 +117,7 @@ def find(layer: Element) -> list[Element]:
             return show != 'tokenauth=true'
         if may_have_secrets:
             return bool(BYTES.fullmatch(show)) and not is_decoded(item) and not HARMLESS_BYTES.fullmatch(name)
-        return name == 'kafka.undecoded' and not secret_apis.is_known(api)
+        return name == 'kafka.undecoded' and not is_part and not secret_apis.is_known(api)
 
     found = [*config_values(layer), *filter(is_secret, layer.iter('field'))]
     return [item for item in found if has_content(item)]
@@ -122,21 +146,47 @@ def conceal_in_names(parent: Element) -> Iterator[Element]:
             yield from conceal_in_names(item)
 
 
-def conceal(layers: list[Element]) -> int:
-    """Change the messages of a capture in place. Return the number of values that were concealed."""
-    found = [item for layer in layers for item in find(layer)]
-    values = {item.get('show', '') for item in found if not BYTES.fullmatch(item.get('show', ''))}
-    echoes = sorted((value for value in values if len(value) >= MIN_ECHO), key=len, reverse=True)
-    for item in found:
-        replace(item, MASK)
-    for layer in layers:
-        if api_of(layer) not in secret_apis.NAMES - {'SaslAuthenticate'}:
-            continue
-        for item in layer.iterfind(".//field[@name='kafka.error_message']"):
+def error_messages(layer: Element) -> list[Element]:
+    """Return the error messages that may repeat a secret setting."""
+    if layer.tag != 'proto' or (api := api_of(layer)) not in secret_apis.NAMES or api == 'SaslAuthenticate':
+        return []
+    return [item for item in layer.iterfind(".//field[@name='kafka.error_message']") if item.get('show')]
+
+
+class Concealer:
+    """Changes the messages of a capture in place. `count` is the number of values that it has concealed."""
+
+    def __init__(self) -> None:
+        self.count = 0
+        self._echoes: set[str] = set()
+
+    def mask(self, layer: Element, is_part: bool = False) -> None:
+        """Replace the items that are secret as a whole."""
+        found = find(layer, is_part)
+        values = (item.get('show', '') for item in found)
+        self._echoes.update(value for value in values if len(value) >= MIN_ECHO and not BYTES.fullmatch(value))
+        for item in found:
+            replace(item, MASK)
+        self.count += len(found)
+
+    def finish(self, layer: Element) -> None:
+        """Replace the secrets within names, and those of all masked messages within error messages."""
+        for item in error_messages(layer):
             text = REJECTED_VALUE.sub(MASK, item.get('show', ''))
-            for echo in echoes:
+            for echo in sorted((echo for echo in self._echoes if echo in text), key=len, reverse=True):
                 text = text.replace(echo, MASK)
             if text != item.get('show', ''):
                 replace(item, text)
-                found.append(item)
-    return len(found) + sum(1 for layer in layers for _ in conceal_in_names(layer))
+                self.count += 1
+        if secret_apis.MARK.search(' '.join([item.get('show', '') for item in layer.iter('field')])):
+            self.count += sum(1 for _ in conceal_in_names(layer))
+
+
+def conceal(layers: list[Element]) -> int:
+    """Change the messages of a capture in place. Return the number of values that were concealed."""
+    concealer = Concealer()
+    for layer in layers:
+        concealer.mask(layer)
+    for layer in layers:
+        concealer.finish(layer)
+    return concealer.count

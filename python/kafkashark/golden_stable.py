@@ -10,9 +10,10 @@ import re
 from collections.abc import Iterable, Iterator
 
 from . import golden_records, golden_requests, golden_tree
-from .golden_requests import Path, identity, structs
+from .golden_requests import Path, failed_part, identity, structs
 from .golden_tree import INDENT, Exchange, Field
 from .inputs import natural_order
+from .shelf import Shelf, Shelved
 
 # A timer or a change of leader sends these, so a short run may have none.
 BACKGROUND = re.compile(r'Heartbeat|GetTelemetrySubscriptions|PushTelemetry|OffsetForLeaderEpoch')
@@ -24,19 +25,28 @@ REPEATED = re.compile(
 RESOLVED_ELSEWHERE = re.compile(r'(REBALANCE_IN_PROGRESS|FETCH_SESSION_\w+|INVALID_FETCH_SESSION_EPOCH) .*')
 SUMMARY = 'APIs of '
 
+Union = dict[Field, 'Union']  # structs with only their own values, and all that they have had below them
+
 
 def natural(field: Field) -> list[str | int]:
     return natural_order('\n'.join(golden_tree.lines(field)))
 
 
-def merged(fields: Iterable[Field]) -> list[Field]:
-    """Unite the structs that have the same values, so that it does not matter which request had which partition."""
-    groups: dict[Field, list[Field]] = {}
+def unite(union: Union, fields: Iterable[Field]) -> Union:
     for field in fields:
         is_list = all(child.label == field.label for child in field.children)
-        own = [] if is_list else [child for child in field.children if not child.children]
-        groups.setdefault(field.having(own), []).extend(child for child in field.children if child not in own)
-    return sorted((key.having([*key.children, *merged(rest)]) for key, rest in groups.items()), key=natural)
+        own = field.having(child for child in field.children if not is_list and not child.children)
+        unite(union.setdefault(own, {}), (child for child in field.children if is_list or child.children))
+    return union
+
+
+def in_natural_order(union: Union) -> list[Field]:
+    return sorted((own.having([*own.children, *in_natural_order(rest)]) for own, rest in union.items()), key=natural)
+
+
+def merged(fields: Iterable[Field]) -> list[Field]:
+    """Unite the structs that have the same values, so that it does not matter which request had which partition."""
+    return in_natural_order(unite({}, fields))
 
 
 def in_order(field: Field) -> Field:
@@ -48,26 +58,16 @@ def in_order(field: Field) -> Field:
     return field.having(children)
 
 
-def without_retries(exchanges: list[Exchange]) -> list[Exchange]:
+def without_retries(exchanges: Shelved[Exchange], shelf: Shelf) -> Iterator[Exchange]:
     """Leave out each request that has failed, or got no response, and was sent again."""
-    kept: list[Exchange] = []
-    later: set[Field | None] = set()
+    kept: Shelved[Exchange] = Shelved(shelf)
+    later: set[int] = set()
     for exchange in reversed(exchanges):
         request = exchange.request and in_order(exchange.request)
-        if request not in later or (exchange.response and not exchange.can_be_retried):
+        if hash(request) not in later or (exchange.response and not exchange.can_be_retried):
             kept.append(dataclasses.replace(exchange, request=request))
-        later.add(request)
-    return kept[::-1]
-
-
-def failed_part(field: Field, failed: set[Path], path: Path = ()) -> Field | None:
-    """Return a response with only the structs that are at these paths, and those that lead to them."""
-    path += identity(field)
-    if path in failed and any(child.is_error for child in field.children):
-        return field
-    parts = [part for child in field.children if child.children and (part := failed_part(child, failed, path))]
-    context = [child for child in field.children if not child.children or child.name == golden_tree.TAGGED]
-    return field.having(context + parts) if parts else None
+        later.add(hash(request))
+    return reversed(kept)
 
 
 def errors_of(response: Field | None) -> dict[Path, bool]:
@@ -79,7 +79,7 @@ def errors_of(response: Field | None) -> dict[Path, bool]:
     return found
 
 
-def final_errors(exchanges: list[Exchange]) -> Iterator[Field]:
+def final_errors(exchanges: Shelved[Exchange] | list[Exchange]) -> Iterator[Field]:
     """Yield the errors that are the last answer about their topic, partition or group. A broker's close is one too."""
     answered: set[tuple[Path, Path]] = set()
     repeated: set[Path] = set()
@@ -98,8 +98,9 @@ def final_errors(exchanges: list[Exchange]) -> Iterator[Field]:
 def remarks(api: str, message: Field) -> Iterator[Field]:
     """Yield what matters of a message that is not shown whole: tagged fields unless it has failed, and damage."""
     is_success = not any(field.is_error for field in message.walk())
+    lost = None if golden_tree.has_records(message) else golden_tree.LOST_ITEMS  # fetched records are left out anyway
     for path, struct in structs(message):
-        found = [child for child in struct.children if golden_records.is_damage(child)]
+        found = [child for child in struct.children if golden_records.is_damage(child) or child.name == lost]
         if is_success and struct.name == golden_tree.TAGGED:
             # The known ones of ApiVersions describe the cluster's features, which change while it starts.
             tags = [tag for tag in struct.children if api != 'ApiVersions' or tag.name == golden_tree.TAG]
@@ -108,47 +109,60 @@ def remarks(api: str, message: Field) -> Iterator[Field]:
             yield message.having([*path, *found])
 
 
-def section(api: str, exchanges: list[Exchange], all_of_client: list[Exchange]) -> list[Field]:
-    """Return the requests of one client and API, and what the text has of their responses."""
+def section(client: str, api: str, exchanges: Shelved[Exchange], shelf: Shelf) -> Iterator[str]:
+    """Yield the requests of one client and API, and what the text has of their responses."""
+    requests: Iterable[Field] = ()
+    errors: Iterable[Field] = ()
     if any(golden_tree.has_records(exchange.request) for exchange in exchanges):
-        requests, rejected = golden_records.written(exchanges, all_of_client)
-        errors = [part for response, paths in rejected if (part := failed_part(response, paths))]
+        writes = golden_records.Writes(exchanges, shelf)
+        yield from writes.lines(client)
+        errors = writes.rejections
     elif golden_tree.READS.fullmatch(api) or REPEATED.fullmatch(api):
         requests = [] if BACKGROUND.fullmatch(api) else merged(golden_requests.intentions(api, exchanges))
-        errors = list(final_errors(exchanges))
+        errors = final_errors(exchanges)
     else:
-        requests, errors = [], []
-        for exchange in without_retries(exchanges):
-            requests += filter(None, [exchange.request, *final_errors([exchange])])
-    hidden = [exchange.response for exchange in exchanges]
-    if BACKGROUND.fullmatch(api):
-        hidden += (exchange.request for exchange in exchanges)
-    noted = [remark for message in hidden if message for remark in remarks(api, message)]
-    return [*requests, *merged(errors + noted)]
+        kept = without_retries(exchanges, shelf)
+        requests = (field for one in kept for field in (one.request, *final_errors([one])) if field)
+    is_background = BACKGROUND.fullmatch(api)
+    hidden = (message for one in exchanges for message in (one.response, is_background and one.request) if message)
+    noted = (remark for message in hidden for remark in remarks(api, message))
+    for field in itertools.chain(requests, merged(itertools.chain(errors, noted))):
+        yield from golden_tree.lines_of(client, field)
 
 
-def text(exchanges: list[Exchange]) -> list[str]:
-    clients: dict[str, list[Exchange]] = collections.defaultdict(list)
+def comparable(exchanges: Iterable[Exchange]) -> Iterator[Exchange]:
+    """Yield the exchanges that the capture has from their beginning, without IDs and with their transactions."""
     begun = set()
+    ended: collections.Counter[tuple[str, str]] = collections.Counter()  # transactions, by client and ID
     for exchange in exchanges:
         if exchange.request:
             begun.add(exchange.stream)
+        if exchange.stream not in begun:  # it answers what was sent before the capture began
+            continue
         is_abandoned = exchange.response and golden_records.is_abandoned(exchange.response)
-        whole = dataclasses.replace(exchange, response=None) if is_abandoned else exchange
-        if exchange.stream in begun:  # else it answers what was sent before the capture began
-            clients[golden_tree.ID.sub(r'\1', exchange.client)].append(golden_requests.without_state(whole))
-    summary, details = [], []
-    for client, own in sorted(clients.items()):
-        summary.append(SUMMARY + client)
-        for api in sorted({exchange.api for exchange in own}):
-            of_api = [exchange for exchange in own if exchange.api == api]
-            versions = sorted({exchange.version for exchange in of_api}, key=lambda version: (len(version), version))
+        one = golden_requests.without_state(dataclasses.replace(exchange, response=None) if is_abandoned else exchange)
+        one.client = golden_tree.ID.sub(r'\1', one.client)
+        if one.request and (name := one.request.get('TransactionalId')) not in ('', 'null'):
+            one.transaction = ended[one.client, name] + 1
+            ended[one.client, name] += one.api == 'EndTxn' and bool(one.response) and not one.can_be_retried
+        yield one
+
+
+def text(exchanges: Iterable[Exchange]) -> Iterator[str]:
+    shelf = Shelf()
+    sections: dict[tuple[str, str], Shelved[Exchange]] = collections.defaultdict(lambda: Shelved(shelf))
+    versions: dict[tuple[str, str], set[str]] = collections.defaultdict(set)
+    for exchange in comparable(exchanges):
+        sections[exchange.client, exchange.api].append(exchange)
+        versions[exchange.client, exchange.api].add(exchange.version)
+    for client, keys in itertools.groupby(sorted(sections), key=lambda key: key[0]):
+        yield SUMMARY + client
+        for _, api in keys:
             if not BACKGROUND.fullmatch(api):
-                summary.append(f'{INDENT}{api} {", ".join(versions)}'.rstrip())
-            for field in section(api, of_api, own):
-                title, *rest = golden_tree.lines(field)
-                details += [f'{client}: {title}', *rest]
-    return summary + details
+                used = sorted(versions[client, api], key=lambda version: (len(version), version))
+                yield f'{INDENT}{api} {", ".join(used)}'.rstrip()
+    for client, api in sorted(sections):
+        yield from section(client, api, sections[client, api], shelf)
 
 
 def versions_in(lines: list[str]) -> dict[str, str]:

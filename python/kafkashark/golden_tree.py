@@ -7,11 +7,14 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import collections
 import dataclasses
+import functools
 import re
+import sys
 from collections.abc import Iterable, Iterator
 from xml.etree.ElementTree import Element
 
 from . import golden_format, secret_apis
+from .program import Failure
 
 # Filter names
 LEFT_OUT = re.compile(
@@ -33,6 +36,10 @@ MALFORMED = re.compile(
 )
 RECORD = re.compile(r'kafka\.(record|message|legacy\.(compressed_)?message)')
 COMPRESSED = re.compile(r'kafka\.(record_batch|(legacy\.)?message)\.compressed')
+NOT_DECOMPRESSED = 'kafka.expert.bad_compression', 'kafka.expert.decompression_limit'
+DECOMPRESSED = 'kafka.records.decompressed'
+# The plugin has left out elements at the limit of tree items, or the bytes of more than 1 MiB that it has not decoded.
+LOST_ITEMS, LOST_BYTES = 'kafka.expert.too_many_items', 'kafka.records.much_data'
 
 # The last parts of filter names
 CHANGING = re.compile(r'(\w+_)?(nonce|salt|proof|signature|hmac|password|(producer|session|broker)_epoch)|token')
@@ -66,9 +73,14 @@ READS = re.compile(
 )
 WIDTH = 120
 INDENT = '    '
+FOLDED = 'field'  # the attribute in which fold() leaves the Field of an item
+INCOMPLETE = (
+    'the text would be incomplete, because a message has too many items or more than 1 MiB of undecoded records. '
+    'Raise the limit with -o gui.max_tree_items:100000000, or leave the message out with -Y'
+)
 
 
-@dataclasses.dataclass(frozen=True)
+@dataclasses.dataclass(unsafe_hash=True, slots=True)  # never changed, but a frozen one is slow to create
 class Field:
     label: str
     value: str = ''
@@ -76,13 +88,18 @@ class Field:
     name: str = dataclasses.field(default='', compare=False)  # the filter name
     is_transient: bool = dataclasses.field(default=False, compare=False)  # an error after which clients try again
 
+    def __reduce__(self) -> tuple[type, tuple[object, ...]]:
+        return Field, (self.label, self.value, self.children, self.name, self.is_transient)
+
     def having(self, children: Iterable['Field']) -> 'Field':
-        return dataclasses.replace(self, children=tuple(children))
+        return Field(self.label, self.value, tuple(children), self.name, self.is_transient)
 
     def walk(self) -> Iterator['Field']:
-        yield self
-        for child in self.children:
-            yield from child.walk()
+        """Yield this field and all below it, in any order."""
+        waiting = [self]
+        while waiting:
+            yield (field := waiting.pop())
+            waiting += field.children
 
     def get(self, label: str) -> str:
         return next((child.value for child in self.children if child.label == label), '')
@@ -106,6 +123,7 @@ class Exchange:
     request: Field | None = None
     response: Field | None = None
     is_dropped: bool = False  # the broker has closed the connection instead of responding
+    transaction: int = 0  # the number of the client's transaction that was open, in the stable text
 
     @property
     def can_be_retried(self) -> bool:
@@ -114,7 +132,7 @@ class Exchange:
 
 
 def has_records(message: Field | None) -> bool:
-    return message is not None and any(RECORD.fullmatch(field.name) for field in message.walk())
+    return message is not None and (bool(RECORD.fullmatch(message.name)) or any(map(has_records, message.children)))
 
 
 def label(item: Element) -> tuple[str, str, bool]:
@@ -182,12 +200,16 @@ def ambiguous_string(item: Element) -> str | None:
     return mark_uuids(TIME.sub('*', f'"{escaped(secret_apis.concealed(text))}"'))
 
 
-def is_shown(item: Element) -> bool:
+@functools.cache
+def is_shown_field(name: str, has_bytes: bool) -> bool:
     """Items without bytes are Wireshark's own, and a later release may have more of them."""
-    name = item.get('name', '')
-    if item.get('hide') == 'yes' or LEFT_OUT.fullmatch(name) or golden_format.is_newer_expert(item):
+    return not LEFT_OUT.fullmatch(name) and (has_bytes or bool(CRC_STATUS.fullmatch(name)))
+
+
+def is_shown(item: Element) -> bool:
+    if item.get('hide') == 'yes' or not is_shown_field(item.get('name', ''), item.get('size') != '0'):
         return False
-    return item.get('size') != '0' or bool(CRC_STATUS.fullmatch(name))
+    return not golden_format.is_newer_expert(item)
 
 
 def tagged_fields(item: Element) -> Iterator[Field]:
@@ -203,21 +225,58 @@ def tagged_fields(item: Element) -> Iterator[Field]:
             yield from content
 
 
+def has_expert(item: Element, *names: str) -> bool:
+    """Return whether one of these expert infos is attached to an item, or is an item of its own below it."""
+    for child in filter(len, item):
+        name = child.get('name')
+        if (
+            name == '_ws.expert'
+            and any(one.get('name') in names for one in child)
+            or not name
+            and has_expert(child, *names)
+        ):
+            return True
+    return False
+
+
+def is_decompressed(item: Element) -> bool:
+    return bool(COMPRESSED.fullmatch(item.get('name', ''))) and not has_expert(item, *NOT_DECOMPRESSED)
+
+
 def fields_below(item: Element) -> list[Field]:
-    fields = [convert(child) for child in item if is_shown(child)]
-    if any(COMPRESSED.fullmatch(field.name) for field in fields) and any(map(has_records, fields)):
+    children = list(filter(is_shown, item))
+    fields = list(map(convert, children))
+    if any(is_decompressed(child) for child in children if child.get('name', '').endswith('compressed')) and any(
+        map(has_records, fields)
+    ):
         fields = [field for field in fields if field.children or not COMPRESSED.fullmatch(field.name)]  # it has times
     return [field for field in fields if field.name != TAGGED or field.children]
 
 
 def convert(item: Element) -> Field:
-    name, title = item.get('name', ''), label(item)[0]
-    if name == TAGGED:
-        return Field('tagged fields', '', tuple(tagged_fields(item)), name)
-    children = tuple(fields_below(item))
+    if isinstance(folded := item.get(FOLDED), Field):
+        return folded
+    if not len(item) and len(show := item.get('show', '')) <= WIDTH:
+        return converted_value(item.get('name', ''), item.get('showname', ''), show, item.get('value', ''))
+    return converted(item)
+
+
+@functools.lru_cache(maxsize=4096)
+def converted_value(name: str, showname: str, show: str, value: str) -> Field:
+    """Most values recur, and so share their Field."""
+    return converted(Element('field', name=name, showname=showname, show=show, value=value))
+
+
+def converted(item: Element) -> Field:
+    name, title = sys.intern(item.get('name', '')), sys.intern(label(item)[0])
+    children = tuple(tagged_fields(item) if name == TAGGED else fields_below(item))
     is_decoded_by_us = any(child.name.startswith('kafka.') for child in children)
     if USER_BYTES.fullmatch(name) and BYTES.fullmatch(item.get('show', '')) and not is_decoded_by_us:
         return Field(title, user_bytes(item), name=name)
+    if has_expert(item, LOST_ITEMS) and not any(one.name == 'kafka.records.data' for one in children):
+        children += (Field('', name=LOST_ITEMS),)
+    if name == TAGGED:
+        return Field('tagged fields', '', children, name)
     if children:
         is_bitmask = any(BITS.match(child.get('showname', '')) for child in item)
         return Field(title, other_bits(item) if is_bitmask else '', children, name)
@@ -228,6 +287,16 @@ def convert(item: Element) -> Field:
         value = '*'
     is_transient = name == ERROR and any(field.get('name') in TRANSIENT_ERRORS for field in item.iter('field'))
     return Field(title, value, (), name, is_transient)
+
+
+def fold(item: Element) -> None:
+    """Replace the content of an item with its Field. Only what message() and client_of() look for stays."""
+    field = convert(item)
+    kept = (one for one in item.iter('field') if one.get('name', '').startswith(('kafka.expert.', 'kafka.client_id')))
+    attributes = {one.get('name'): one.attrib | {'hide': 'yes'} for one in reversed(list(kept))}
+    item.clear()
+    item.attrib = {'name': field.name, FOLDED: field}  # type: ignore[dict-item]
+    item.extend([Element('field', one) for one in attributes.values()])
 
 
 def other_bits(item: Element) -> str:
@@ -248,8 +317,15 @@ def shown(element: Element, name: str) -> str | None:
     return None if item is None else item.get('show')
 
 
-def message(title: str, layer: Element) -> Field:
-    fields = []
+def title_of(layer: Element) -> tuple[str, str, str]:
+    """Return the title of a message, such as Fetch v4 Request, its API, and its version."""
+    match = TITLE.match(layer.get('showname', ''))
+    assert match
+    return match[1], match[2] or match[1], match[3] or ''
+
+
+def message(layer: Element) -> Field:
+    title, fields = title_of(layer)[0], []
     if (incomplete := find(layer, 'kafka.incomplete')) is not None:
         fields.append(Field('incomplete', label(incomplete)[1], name='kafka.incomplete'))
     faults = {item.get('name', '') for item in layer.iter('field')} & golden_format.VERSION_1_EXPERTS
@@ -283,35 +359,10 @@ def stream_of(packet: Element) -> str:
     return ' '.join(sorted(endpoints))
 
 
-def exchanges(pdml: Element) -> list[Exchange]:
-    """Return the exchanges of a capture in the order of their requests."""
-    found = []
-    waiting: dict[tuple[str, str | None], collections.deque[Exchange]] = collections.defaultdict(collections.deque)
-    for packet in pdml:
-        stream = stream_of(packet)
-        for layer in packet.findall("proto[@name='kafka']"):
-            match = TITLE.match(layer.get('showname', ''))
-            assert match
-            title = match[1]
-            exchange = Exchange(stream, client_of(layer), match[2] or title, match[3] or '')
-            queue = waiting[stream, shown(layer, 'kafka.correlation_id')]
-            if title.endswith('Request'):
-                exchange.request = message(title, layer)
-                unanswered = find(layer, 'kafka.expert.unanswered')
-                exchange.is_dropped = unanswered is not None and 'the broker ended' in unanswered.get('showname', '')
-                if find(layer, 'kafka.no_response') is None:
-                    queue.append(exchange)
-            elif queue:
-                queue.popleft().response = message(title, layer)
-                continue
-            else:
-                exchange.response = message(title, layer)
-            found.append(exchange)
-    return found
-
-
 def lines(field: Field, depth: int = 0) -> list[str]:
     """Return the lines of a field. One that has only values below it takes one line, if that is not too long."""
+    if field.name in (LOST_ITEMS, LOST_BYTES):
+        raise Failure(INCOMPLETE)
     head = f'{field.label}: {field.value}' if field.value else field.label
     if depth and field.children and not field.value and not any(child.children for child in field.children):
         values = (child.value if child.label == field.label else lines(child)[0] for child in field.children)
@@ -321,7 +372,12 @@ def lines(field: Field, depth: int = 0) -> list[str]:
     return [INDENT * depth + head, *(line for child in field.children for line in lines(child, depth + 1))]
 
 
-def numbered(text: list[str]) -> list[str]:
+def lines_of(client: str, message: Field) -> list[str]:
+    title, *rest = lines(message)
+    return [f'{client}: {title}', *rest]
+
+
+def numbered(text: Iterable[str]) -> Iterator[str]:
     """Replace each ID by its kind and a number, in the order in which they appear."""
     numbers: dict[str, dict[str, int]] = collections.defaultdict(dict)
 
@@ -329,4 +385,4 @@ def numbered(text: list[str]) -> list[str]:
         known = numbers[found[1]]
         return f'{found[1]}-{known.setdefault(found[2], len(known) + 1)}'
 
-    return [ID.sub(number, line) for line in text]
+    return (ID.sub(number, line) for line in text)

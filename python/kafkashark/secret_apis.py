@@ -40,6 +40,7 @@ IN_NAME = re.compile(
     rf'|\b(?:eyJ(?=[\w.-]{{16}})|cflt(?=[\w+/]{{60}}))([\w.+/-]+?)(?={BEFORE_UUID}|[^\w.+/-]|$)',
     re.ASCII,
 )
+MARK = re.compile('=|://|eyJ|cflt')  # is in every match of IN_NAME, and much faster to look for
 
 
 def secrets_in(name: str) -> list[str]:

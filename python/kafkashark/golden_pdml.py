@@ -1,0 +1,151 @@
+"""Reads the messages of a capture from tshark's PDML, one after the other.
+
+PDML takes about a thousand times the memory of the bytes that it describes. So each record and each element of an array
+becomes a Field as soon as it is complete, and each message goes to a temporary file.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import collections
+import contextlib
+import dataclasses
+import itertools
+import re
+from collections.abc import Iterator, Sequence
+from typing import IO, Any
+from xml.etree.ElementTree import Element, XMLPullParser
+
+from . import golden_format, golden_labels, golden_secrets, golden_tree, runner, system
+from .golden_tree import Exchange, Field, find, shown
+from .program import Failure, warn
+from .shelf import Shelf
+
+NOT_IN_XML = re.compile('[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]')
+# Hidden copies of the fields of batches and records, which are much of the PDML
+ALIAS = re.compile(rb' +<field name="kafka\.(?:batch_|message_|record_attr|record\.\S*text")[^>]*? hide="yes" .*/>$')
+ELEMENT = re.compile(r'\w+\[\d+]')
+CHUNK_SIZE = 1 << 16
+NO_MESSAGE = -1  # a position on the shelf
+
+
+@contextlib.contextmanager
+def output_of(capture: str, options: Sequence[str], warns: bool = True) -> Iterator[IO[bytes]]:
+    """Yield what tshark prints in two passes. Naming a preference of the plugin makes it fail without the plugin."""
+    with system.default_settings() as settings:  # the same text for everyone, whatever their preferences
+        run = runner.Tshark(capture, ['-2', '-okafka.headers_only:FALSE', *options], variables=settings | {'TZ': 'UTC'})
+        with run.output() as output:
+            yield output
+    if run.status:
+        raise Failure(run.message)
+    for warning in runner.warnings_in(run.errors) if warns else []:
+        warn(f'warning: {warning}')
+
+
+def elements(capture: str, options: Sequence[str], warns: bool = True) -> Iterator[Element]:
+    """Yield each element of the PDML when it is complete. The last one is the root."""
+    parser: Any = XMLPullParser(['end'])
+    with output_of(capture, [*options, '-T', 'pdml', '-J', 'tcp exported_pdu kafka'], warns) as output:
+        while lines := output.readlines(CHUNK_SIZE):
+            text = b''.join(itertools.filterfalse(ALIAS.match, lines)).decode(errors='replace')
+            parser.feed(NOT_IN_XML.sub('\ufffd', text))
+            for _, element in parser.read_events():
+                yield element
+
+
+@dataclasses.dataclass(slots=True)
+class Entry:
+    """An exchange whose messages are on the shelf."""
+
+    head: tuple[str, str, str, str]  # the first members of an Exchange, which many entries share
+    request: int = NO_MESSAGE
+    response: int = NO_MESSAGE
+    is_dropped: bool = False
+
+
+class Reader:
+    """For `cut_mark`, see golden_labels."""
+
+    def __init__(self, cut_mark: str | None) -> None:
+        self._cut_mark = cut_mark
+        self._concealer = golden_secrets.Concealer()
+        self._shelf = Shelf()
+        self._entries: list[Entry] = []
+        self._heads: dict[tuple[str, str, str, str], tuple[str, str, str, str]] = {}
+        self._waiting: dict[tuple[str, str | None], list[Entry]] = collections.defaultdict(list)
+
+    def read(self, capture: str, options: Sequence[str]) -> None:
+        may_have_secrets = False  # then only the whole message shows what to conceal
+        for element in elements(capture, options):
+            name = element.get('name', '')
+            if element.tag == 'packet':
+                for layer in element.findall("proto[@name='kafka']"):
+                    self._add(golden_tree.stream_of(element), layer)
+                element.clear()
+            elif name == 'kafka':
+                may_have_secrets = False
+            elif name in golden_secrets.SIGNS:
+                may_have_secrets |= golden_secrets.is_sign_of_secrets(element)
+            elif len(element) and not may_have_secrets and is_foldable(element):
+                self._prepare(element)
+                self._concealer.mask(element, is_part=True)
+                self._concealer.finish(element)
+                golden_tree.fold(element)
+
+    def _prepare(self, element: Element) -> None:
+        golden_format.join_record_lengths(element)
+        if self._cut_mark:
+            golden_labels.cut_items(element, self._cut_mark)
+
+    def _store(self, layer: Element) -> int:
+        """An error message is concealed at the end, when all secrets are known that it could repeat."""
+        if golden_secrets.error_messages(layer):
+            return self._shelf.put(layer)
+        self._concealer.finish(layer)
+        return self._shelf.put(golden_tree.message(layer))
+
+    def _load(self, position: int) -> Field | None:
+        stored: Field | Element | None = None if position == NO_MESSAGE else self._shelf.get(position)
+        if not isinstance(stored, Element):
+            return stored
+        self._concealer.finish(stored)
+        return golden_tree.message(stored)
+
+    def _add(self, stream: str, layer: Element) -> None:
+        self._prepare(layer)
+        self._concealer.mask(layer)
+        title, api, version = golden_tree.title_of(layer)
+        position = self._store(layer)
+        key = stream, shown(layer, 'kafka.correlation_id')
+        if not title.endswith('Request') and key in self._waiting:
+            self._waiting[key].pop(0).response = position
+            if not self._waiting[key]:
+                del self._waiting[key]
+            return
+        head = stream, golden_tree.client_of(layer), api, version
+        entry = Entry(self._heads.setdefault(head, head))
+        self._entries.append(entry)
+        if not title.endswith('Request'):
+            entry.response = position
+            return
+        entry.request = position
+        unanswered = find(layer, 'kafka.expert.unanswered')
+        entry.is_dropped = unanswered is not None and 'the broker ended' in unanswered.get('showname', '')
+        if find(layer, 'kafka.no_response') is None:
+            self._waiting[key].append(entry)
+
+    def exchanges(self) -> Iterator[Exchange]:
+        for entry in self._entries:
+            yield Exchange(*entry.head, self._load(entry.request), self._load(entry.response), entry.is_dropped)
+
+
+def is_foldable(item: Element) -> bool:
+    name = item.get('name', '')
+    is_element = golden_tree.RECORD.fullmatch(name) or ELEMENT.match(item.get('showname', ''))
+    return bool(is_element) and name.startswith('kafka.') and not item.get('show') and golden_tree.is_shown(item)
+
+
+def exchanges(capture: str, options: Sequence[str], cut_mark: str | None = None) -> Iterator[Exchange]:
+    """Return the exchanges of a capture in the order of their requests, with their secrets concealed."""
+    reader = Reader(cut_mark)
+    reader.read(capture, options)
+    return reader.exchanges()

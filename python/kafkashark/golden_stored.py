@@ -1,0 +1,142 @@
+"""The file of `golden --check` and `--update`: its options, its lines, and its comparison with a new text.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import argparse
+import codecs
+import io
+import itertools
+import re
+import shlex
+import shutil
+import tempfile
+import weakref
+from collections.abc import Iterable, Iterator
+from typing import IO
+
+from . import golden_format, options, secret_apis
+from .program import Failure, warn
+
+# A text stores the options that select its messages, and the preferences that decode them. Ports and files describe
+# one capture. These are the names in the parsed arguments.
+STORED_OPTIONS = *options.SELECTORS, 'api', 'Y', 'o'
+STORED_PREFERENCE = re.compile(r'(kafka\.(?!topic_names|schema_folder|[\w.]*ports?:)[\w.]+|gui\.max_tree_items):.*')
+BLOCK_LINES = 50_000  # are compared at a time
+
+
+def flag_of(name: str) -> str:
+    return '-' * min(len(name), 2) + name
+
+
+def options_to_store(arguments: argparse.Namespace) -> list[tuple[str, str]]:
+    values = vars(arguments) | {
+        'Y': [re.sub(r'\s*\n\s*', ' ', arguments.Y).strip()] if arguments.Y else [],
+        'o': [preference for preference in arguments.o if STORED_PREFERENCE.fullmatch(preference)],
+    }
+    return [(name, value) for name in STORED_OPTIONS for value in values[name]]
+
+
+def described(stored: list[tuple[str, str]]) -> str:
+    return shlex.join(word for name, value in stored for word in (flag_of(name), secret_apis.concealed(value)))
+
+
+def first_lines(kind: str, arguments: argparse.Namespace) -> list[str]:
+    """Return the line that begins a text. Format 1 has none, and neither has --exact without options."""
+    stored = []
+    for name, value in options_to_store(arguments):
+        if value.isprintable() and secret_apis.concealed(value) == value:
+            stored.append((name, value))
+        elif not arguments.check:
+            warn(f'warning: {flag_of(name)} has a secret or a control character and is not stored; always repeat it')
+    if kind == 'format 1' or kind == '--exact' and not stored:
+        return []
+    return [
+        ' '.join(filter(None, ['# kafkashark golden', kind.removeprefix('plain'), described(stored)])) + ', format 2'
+    ]
+
+
+class Text:
+    """Lines in a temporary file. They can be read any number of times, but by one reader at a time."""
+
+    def __init__(self, file: IO[bytes], name: str = '') -> None:
+        self.name = name
+        file.seek(0)
+        is_utf16 = file.read(2) in (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
+        self._file = io.TextIOWrapper(file, encoding='utf-16' if is_utf16 else 'utf-8-sig')
+        weakref.finalize(self, self._file.close)
+
+    @classmethod
+    def of_lines(cls, lines: Iterable[str]) -> 'Text':
+        file = tempfile.TemporaryFile()  # noqa: SIM115
+        file.writelines(f'{line}\n'.encode() for line in lines)
+        return cls(file)
+
+    @classmethod
+    def of_file(cls, path: str) -> 'Text':
+        """Take a file or a pipe, as editors and PowerShell save it: with or without a BOM, with any line ending."""
+        file = tempfile.TemporaryFile()  # noqa: SIM115
+        with open(path, 'rb') as source:
+            shutil.copyfileobj(source, file)
+        return cls(file, path)
+
+    def __iter__(self) -> Iterator[str]:
+        self._file.seek(0)
+        try:
+            for line in self._file:
+                yield golden_format.without_controls(line.removesuffix('\n'))
+        except UnicodeError as error:
+            raise Failure(f'{self.name}: not a text in UTF-8 or UTF-16') from error
+
+
+class Stored:
+    def __init__(self, path: str) -> None:
+        self.path = path
+        self._text = Text.of_file(path)
+        self.comments = list(itertools.takewhile(golden_format.COMMENT.match, self._text))
+        self.first = next(golden_format.without_edits(self._text), '')
+        match = golden_format.FIRST_LINE.fullmatch(self.first.strip())
+        self.options = self._parse(match[2] or '') if match else None
+
+    def _parse(self, text: str) -> list[tuple[str, str]]:
+        names = {flag_of(name): name for name in STORED_OPTIONS}
+        try:
+            words = shlex.split(text)
+            found = [(names[flag], value) for flag, value in zip(words[::2], words[1::2], strict=True)]
+            if all(name != 'o' or STORED_PREFERENCE.fullmatch(value) for name, value in found):
+                return found
+        except (ValueError, KeyError):
+            pass
+        raise Failure(f'{self.path}: this release cannot use the options in the first line of the text')
+
+    def apply_options(self, arguments: argparse.Namespace) -> None:
+        """Add the stored options. Those of the command line replace the stored ones of the same name."""
+        for name in STORED_OPTIONS:
+            values = [value for stored, value in self.options or [] if stored == name]
+            if name == 'o':
+                given = {preference.partition(':')[0] for preference in arguments.o}
+                values = [preference for preference in values if preference.partition(':')[0] not in given]
+                arguments.o = values + arguments.o
+                arguments.decoding = [word for value in values for word in ('-o', value)] + arguments.decoding
+            elif values and not getattr(arguments, name):
+                setattr(arguments, name, values[-1] if name == 'Y' else values)
+
+    def lines(self, first: list[str]) -> Iterator[str]:
+        """Yield the lines to compare. `first` begins the new text, and takes the place of the line with the options."""
+        lines = golden_format.without_edits(self._text)
+        if self.options is not None:
+            next(lines)
+        if self.options is not None or golden_format.kind_of(self.first):
+            yield from first
+        yield from lines
+
+
+def blocks(lines: Iterable[str]) -> Iterator[list[str]]:
+    """Split a text into lists of whole messages."""
+    block: list[str] = []
+    for line in lines:
+        if len(block) >= BLOCK_LINES and (not line.startswith(' ') or len(block) >= 2 * BLOCK_LINES):
+            yield block
+            block = []
+        block.append(line)
+    yield block

@@ -1,0 +1,50 @@
+"""Sequences that are kept in a temporary file, so that memory does not grow with a capture.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import array
+import os
+import pickle
+import tempfile
+import weakref
+from collections.abc import Iterator
+from typing import Any, Generic, TypeVar
+
+T = TypeVar('T')
+
+
+class Shelf:
+    """A file without a name, which only this process writes and reads."""
+
+    def __init__(self) -> None:
+        self._file = tempfile.TemporaryFile()  # noqa: SIM115
+        weakref.finalize(self, self._file.close)
+
+    def put(self, value: object) -> int:
+        """Store a value, and return its position."""
+        position = self._file.seek(0, os.SEEK_END)
+        pickler = pickle.Pickler(self._file)
+        pickler.fast = True  # the values are trees, and a table of their objects would take as much memory as they do
+        pickler.dump(value)
+        return position
+
+    def get(self, position: int) -> Any:
+        self._file.seek(position)
+        return pickle.load(self._file)
+
+
+class Shelved(Generic[T]):
+    """A list on a shelf, which any number of lists may share."""
+
+    def __init__(self, shelf: Shelf) -> None:
+        self._shelf, self._positions = shelf, array.array('q')
+
+    def append(self, value: T) -> None:
+        self._positions.append(self._shelf.put(value))
+
+    def __iter__(self) -> Iterator[T]:
+        return map(self._shelf.get, self._positions)
+
+    def __reversed__(self) -> Iterator[T]:
+        return map(self._shelf.get, reversed(self._positions))
