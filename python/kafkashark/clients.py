@@ -5,8 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import argparse
 
-from . import options, program, reading
-from .diagnose import SELECTORS
+from . import library, options, program, reading
 from .inputs import Inputs
 from .program import Failure
 from .runner import HEADERS_ONLY
@@ -33,7 +32,7 @@ class Table(reading.Run):
         statistics = ['-zkafka,clients,json' if arguments.json else '-zkafka,clients']
         if arguments.topic:
             statistics.append('-zkafka,findings')
-        statistics += [f'-zkafka,select,{kind}={value}' for kind in SELECTORS for value in getattr(arguments, kind)]
+        statistics += options.plugin_selectors(arguments)
         super().__init__(inputs, tcp, [*HEADERS_ONLY, '-okafka.find_causes:FALSE', *arguments.decoding, *statistics])
 
     def add(self, line: bytes) -> None:
@@ -46,11 +45,8 @@ class Table(reading.Run):
 def parse_arguments() -> argparse.Namespace:
     parser = options.create_parser('kafkashark clients', 'FILE...', DESCRIPTION, EXAMPLES, STATUSES)
     options.add_files(parser)
-    add = parser.add_argument
-    add('--json', action='store_true', help='print a JSON line for each row, with names in full')
-    for kind, text in SELECTORS.items():
-        by = text.removeprefix('a ')
-        add(f'--{kind}', action='append', default=[], type=options.name, help=f'select rows by {by}')
+    parser.add_argument('--json', action='store_true', help='print a JSON line for each row, with names in full')
+    options.add_selectors(parser, 'rows')
     return options.parse(parser)
 
 
@@ -74,12 +70,15 @@ def list_clients() -> int:
     if table.has_unnamed_topics:
         program.warn('rows may be left out: the names of some topics are not known; --topic-names supplies them')
     if not has_rows:
-        is_selection = any(getattr(arguments, kind) for kind in SELECTORS)
+        is_selection = options.plugin_selectors(arguments)
         reason = (
             'no row matches the selectors' if is_selection else "there are no clients; name Kafka's port with --port"
         )
         raise Failure(f'{inputs.label}: {reason}')
     return 0 if inputs.is_complete else program.INCOMPLETE
+
+
+library.make_callable(__name__, library.clients)
 
 
 def main() -> None:

@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import argparse
 import json
+from collections.abc import Collection
 
 from . import options, program, reading, terminal, tls_passes
 from .inputs import Inputs
@@ -22,12 +23,7 @@ STATUSES = """exit status: 0 on success, 1 if there is no diagnosis, 2 for inval
 3 if some captures could not be read, 4 if --fail-on applies"""
 FOUND = 4
 SEVERITIES = ['note', 'warning', 'error']
-SELECTORS = {
-    'client': 'a client ID or address',
-    'topic': 'a topic',
-    'group': 'a group ID',
-    'broker': 'HOST, HOST:PORT or a node ID',
-}
+SELECTORS = options.SELECTORS
 
 
 class Diagnosis(reading.Run):
@@ -40,8 +36,7 @@ class Diagnosis(reading.Run):
         statistics = ['-zkafka,diagnosis', '-zkafka,findings', tls_passes.STATISTIC]
         if arguments.follow:
             statistics.append('-zkafka,follow,json' if arguments.json else '-zkafka,follow')
-        for kind in *SELECTORS, 'cause', 'ignore':
-            statistics += [f'-zkafka,select,{kind}={value}' for value in getattr(arguments, kind)]
+        statistics += options.plugin_selectors(arguments, [*SELECTORS, 'cause', 'ignore'])
         statistics += [f'-zkafka,select,ignore={cause}' for cause in sorted(inputs.unfounded - set(arguments.cause))]
         if len(inputs.names) > 1:
             statistics.append('-zkafka,origins')
@@ -55,7 +50,7 @@ class Diagnosis(reading.Run):
         else:
             (self.findings if line.startswith(b'{') else self.page).append(line)
 
-    def reaches(self, severity: str, causes: list[str]) -> bool:
+    def reaches(self, severity: str, causes: Collection[str] = ()) -> bool:
         """Return whether a finding is this severe. If there are `causes`, only their findings count."""
         return any(
             SEVERITIES.index(finding['severity']) >= SEVERITIES.index(severity)
@@ -70,8 +65,7 @@ def parse_arguments() -> argparse.Namespace:
     add = parser.add_argument
     add('--follow', action='store_true', help='print findings as they happen, and the page at the end or on Ctrl-C')
     add('--json', action='store_true', help='print a JSON line for each finding')
-    for kind, text in SELECTORS.items():
-        add(f'--{kind}', action='append', default=[], type=options.name, help=f'only findings about {text}')
+    options.add_selectors(parser, 'findings')
     add('--cause', action='append', default=[], type=options.name, help='only findings of this cause')
     add('--ignore', action='append', default=[], type=options.name, metavar='CAUSE', help='leave out this cause')
     add('--fail-on', choices=SEVERITIES[1:], help='exit with status 4 if a finding is at least this severe')

@@ -30,7 +30,7 @@ EXAMPLES = """examples:
   kafkashark explain bytes.txt --response Produce:7"""
 STATUSES = """exit status: 0 on success, 1 if nothing was explained, 2 for invalid options or an unknown API,
 3 if some captures could not be read"""
-CAPTURE_OPTIONS = 'frame', 'api', 'filter', 'all', 'request', 'response'
+CAPTURE_OPTIONS = 'frame', 'api', *options.SELECTORS, 'filter', 'all', 'request', 'response'
 MAX_FRAME = 2_000_000_000  # tshark counts packets in 31 bits
 
 
@@ -55,7 +55,7 @@ def parse_arguments() -> argparse.Namespace:
     add = parser.add_argument
     add('files', nargs='*', type=subject, metavar='FILE', help='a capture, pasted bytes, or - for standard input')
     add('--frame', action='extend', default=[], type=frame_ranges, help='the messages that end in frame 54, or 54-60')
-    add('--api', action='append', default=[], type=options.name, help='the messages of this API, by name or key')
+    options.add_selectors(parser, 'messages', has_api=True)
     add('-Y', '--filter', type=options.name, help='the messages in frames that match this display filter')
     add('--all', action='store_true', help='all messages')
     add('--full', action='store_true', help='show all bytes of large messages')

@@ -4,24 +4,19 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import argparse
-import re
 from collections.abc import Callable
 
-from . import apis, explain_secrets, library, listing, program, tls_passes
+from . import explain_secrets, library, listing, options, program, tls_passes
 from .explain_layout import Message
 from .inputs import Inputs
 from .message_secrets import Concealer, Json
 from .program import INVALID, Failure, counted
 from .runner import Tshark
+from .selection import api_key
 
-CHOOSE = """choose the messages to explain: --frame NUMBER, --api NAME, -Y FILTER or --all.
+CHOOSE = """choose the messages to explain: --frame NUMBER, --api NAME, --client NAME, -Y FILTER or --all.
 `kafkashark messages` lists them with their frame numbers"""
 LOOK_AHEAD = 10000  # frames, in the search for the end of a message
-
-
-def api_key(word: str) -> int:
-    """A key needs no API that this release knows."""
-    return int(word) if re.fullmatch('[0-9]{1,4}', word) else apis.require(word).key
 
 
 class Explanation(listing.Printing):
@@ -30,10 +25,12 @@ class Explanation(listing.Printing):
         self._keys = set(map(api_key, arguments.api))
         self._filter: str | None = arguments.filter
         inputs = Inputs(arguments.files, arguments.kind)
-        if not (self._frames or self._keys or self._filter or arguments.all or inputs.is_pasted):
+        is_chosen = self._frames or self._keys or self._filter or options.plugin_selectors(arguments)
+        if not (is_chosen or arguments.all or inputs.is_pasted):
             raise Failure(CHOOSE, INVALID)
-        super().__init__(arguments, inputs, self._statistic(inputs))
-        self._concealer = None if arguments.secrets else Concealer(sees_requests=not (self._frames or self._filter))
+        super().__init__(arguments, inputs, [self._statistic(inputs)], self._filter)
+        sees_requests = not (self._frames or self._filter or arguments.topic or arguments.group)
+        self._concealer = None if arguments.secrets else Concealer(sees_requests)
         self._render: Callable[[Message], bytes]
         self.printed = 0
 
@@ -63,7 +60,7 @@ class Explanation(listing.Printing):
         path, frame = self.inputs.merged.locate(line['frame']) if self.inputs.merged else ('', line['frame'])
         if self._frames and not any(frame in frames for frames in self._frames):
             return
-        if self._keys and line['api_key'] not in self._keys:
+        if not self.selection.matches(line):
             return
         message = Message(line, self._origin(line, path, frame))
         if self._concealer:
@@ -75,8 +72,8 @@ class Explanation(listing.Printing):
         """Read the capture again, to say what a frame holds instead of the end of a message."""
         fields = ['-Tfields', '-eframe.number', '-etcp.len', '-etcp.stream', '-etcp.srcport']
         wanted = f'-Yframe.number == {frame} || frame.number > {frame} && kafka.len'
-        options = ['-n', *tls_passes.ANALYZING, *self._decoding, f'-c{frame + LOOK_AHEAD}', wanted, *fields]
-        with Tshark(self.inputs.feed, options).output() as output:
+        words = ['-n', *tls_passes.ANALYZING, *self._decoding, f'-c{frame + LOOK_AHEAD}', wanted, *fields]
+        with Tshark(self.inputs.feed, words).output() as output:
             found = [line.decode().rstrip('\n').split('\t') for line in output]
         if not found:
             return ', because the capture ends before it'
@@ -86,6 +83,8 @@ class Explanation(listing.Printing):
         return f'. The next message of its sender on that connection ends in frame {following}' if following else ''
 
     def _nothing_printed(self) -> Failure:
+        if self.selection.given.keys() - {'api'}:
+            return Failure(f'no message matches the selectors{self.selection.hint()}')
         if self._keys:
             return Failure('no message matches --api; `kafkashark messages` lists the messages with their APIs')
         if self._filter:

@@ -11,14 +11,19 @@ import os
 import subprocess
 import sys
 import tempfile
+import types
 import warnings
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 Path = str | os.PathLike[str]
+Values = str | int | Iterable[str | int]  # of an option that may be repeated
+Lines = Iterator[dict[str, Any]]
 
 # Imports the package from where this copy is, and nothing from the current folder.
 LAUNCH = 'import sys; sys.path.insert(0, sys.argv.pop(1)); from kafkashark.command import main; main()'
+# The JSON in a record may have numbers that Python would round or refuse. They pass through as strings in these marks.
+NUMBER_MARK = os.urandom(16).hex()
 
 
 class Error(Exception):
@@ -36,11 +41,29 @@ def decode(line: bytes, parse_huge: Callable[[str], object] = decimal.Decimal, *
         return json.loads(line, parse_int=lambda n: parse_huge(n) if len(n) > 100 else int(n), **options)
 
 
-def read(
-    words: list[str], paths: Iterable[Path], keys: Path | None, ports: Iterable[int], topic_names: Path | None
-) -> Iterator[dict[str, Any]]:
-    words += [f'--port={port}' for port in ports]
-    words += [f'--{name}={os.fspath(path)}' for name, path in (('keys', keys), ('topic-names', topic_names)) if path]
+def marked(number: str) -> str:
+    return NUMBER_MARK + number + NUMBER_MARK
+
+
+def encode(value: object) -> str:
+    """Return compact JSON, in which marked numbers are as they were."""
+    text = json.dumps(value, ensure_ascii=False, separators=(',', ':'))
+    return text.replace(f'"{NUMBER_MARK}', '').replace(f'{NUMBER_MARK}"', '')
+
+
+def options_for(arguments: dict[str, Any]) -> Iterator[str]:
+    """Yield the options of a command for the keyword arguments of its function."""
+    for keyword, given in arguments.items():
+        option = '--' + {'ports': 'port'}.get(keyword, keyword).replace('_', '-')
+        if isinstance(given, bool):
+            yield from [option] * given
+        elif given is not None and (given != '' or keyword == 'key'):
+            for value in [given] if isinstance(given, str | bytes | int | os.PathLike) else given:
+                yield f'{option}={value if isinstance(value, int) else os.fsdecode(value)}'
+
+
+def read(words: list[str], paths: Iterable[Path], **arguments: Any) -> Lines:
+    words += options_for(arguments)
     files = [os.path.join('.', path) if os.fspath(path).startswith('-') else path for path in paths]
     command = [sys.executable, '-P', '-c', LAUNCH, os.path.dirname(os.path.dirname(__file__)), *words, *files]
     with (
@@ -58,33 +81,51 @@ def read(
         warnings.warn(complaint, stacklevel=2)
 
 
-def naming(request: str | None, response: str | None) -> list[str]:
-    """Return the options that name a pasted message, as in 'Produce:7'."""
-    return [f'--{name}={value}' for name, value in (('request', request), ('response', response)) if value]
+def common_arguments(
+    *,
+    keys: Path | None = None,
+    ports: Values = (),
+    topic_names: Path | None = None,
+    request: str | None = None,
+    response: str | None = None,
+    client: Values = (),
+    topic: Values = (),
+    group: Values = (),
+    broker: Values = (),
+) -> dict[str, Any]:
+    """Return the keyword arguments that all functions take. Any other one raises TypeError."""
+    return dict(locals())
 
 
 def messages(
     *paths: Path,
-    keys: Path | None = None,
-    ports: Iterable[int] = (),
-    topic_names: Path | None = None,
+    api: Values = (),
+    filter: str | None = None,
+    schemas: Path | None = None,
     secrets: bool = False,
-    request: str | None = None,
-    response: str | None = None,
-) -> Iterator[dict[str, Any]]:
+    **common: Any,
+) -> Lines:
     """Yield the lines of `kafkashark messages`. Raises Error if there is none, or after an incomplete result."""
     return read(
-        ['messages', *(['--secrets'] if secrets else []), *naming(request, response)], paths, keys, ports, topic_names
+        ['messages'], paths, api=api, filter=filter, schemas=schemas, secrets=secrets, **common_arguments(**common)
     )
 
 
-def findings(
-    *paths: Path,
-    keys: Path | None = None,
-    ports: Iterable[int] = (),
-    topic_names: Path | None = None,
-    request: str | None = None,
-    response: str | None = None,
-) -> Iterator[dict[str, Any]]:
+def records(*paths: Path, key: Values = (), schemas: Path | None = None, **common: Any) -> Lines:
+    """Yield the lines of `kafkashark records`. Raises Error if there is none, or after an incomplete result."""
+    return read(['records'], paths, key=key, schemas=schemas, **common_arguments(**common))
+
+
+def clients(*paths: Path, **common: Any) -> Lines:
+    """Yield the lines of `kafkashark clients --json`. Raises Error if there is none, or after an incomplete result."""
+    return read(['clients', '--json'], paths, **common_arguments(**common))
+
+
+def findings(*paths: Path, cause: Values = (), ignore: Values = (), **common: Any) -> Lines:
     """Yield the lines of `kafkashark diagnose --json`. Raises Error without a result, or after an incomplete one."""
-    return read(['diagnose', '--json', *naming(request, response)], paths, keys, ports, topic_names)
+    return read(['diagnose', '--json'], paths, cause=cause, ignore=ignore, **common_arguments(**common))
+
+
+def make_callable(module: str, function: Callable[..., Lines]) -> None:
+    """Let a module stand for the function of the same name. Importing it would replace that function in the package."""
+    sys.modules[module].__class__ = type('Command', (types.ModuleType,), {'__call__': staticmethod(function)})

@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import argparse
+import contextlib
 import json
 import os
 import re
@@ -11,6 +12,7 @@ import re
 from . import options, program, reading, tls_passes
 from .inputs import Inputs
 from .program import Failure, counted
+from .selection import Selection
 from .terminal import Progress
 
 STATUSES = """exit status: 0 on success, 1 if nothing was printed, 2 for invalid options,
@@ -19,11 +21,19 @@ STATUSES = """exit status: 0 on success, 1 if nothing was printed, 2 for invalid
 PREFERENCES = ['-okafka.headers_only:FALSE', '-otcp.calculate_timestamps:FALSE', '-ogui.max_tree_items:1000000000']
 FRAME = re.compile(rb'"(request_|)frame":(\d+)')
 CONTENT = re.compile(rb'"(?:header|body|key)":|$')  # it may have the keys of FRAME too
+# A filter that names only these fields needs no second pass: no later frame changes them.
+ONE_PASS = re.compile(
+    r'kafka(\.(api_key|api_version|request_key|correlation_id|client_id|exchange\.client_id|error|len|time|throttle_time'
+    r'|config_value|request_header|response_header))?|(frame|ip|ipv6)(\.\w+)?|tcp(\.(stream|(src|dst)?port))?'
+    r'|and|or|not|xor|in|any|all|eq|ne|gt|ge|lt|le|contains|matches'
+)
+WORD = re.compile(r'"(?:\\.|[^"\\])*"|(?<![\w.])([a-zA-Z_][\w.]*)')  # of a display filter, outside its strings
 
 
 def create_parser(command: str, description: str, examples: str) -> argparse.ArgumentParser:
     parser = options.create_parser(f'kafkashark {command}', 'FILE...', description, examples, STATUSES)
     options.add_files(parser)
+    options.add_selectors(parser, command, has_api=command == 'messages')
     text = 'the schemas that kafkashark fetch-schemas has saved'
     parser.add_argument('--schemas', type=options.name, metavar='FOLDER', help=text)
     return parser
@@ -38,17 +48,47 @@ def schema_options(folder: str) -> list[str]:
     return [f'-okafka.schema_folder:{folder}', *protobuf]
 
 
-class Printing(reading.Run):
-    """One pass over the inputs with a statistic whose lines are printed while tshark reads."""
+def needs_two_passes(condition: str | None) -> bool:
+    """Return whether a filter may depend on later frames, as on a missing response or on a finding."""
+    return not all(map(ONE_PASS.fullmatch, filter(None, WORD.findall(condition or ''))))
 
-    def __init__(self, arguments: argparse.Namespace, inputs: Inputs, statistic: str) -> None:
+
+class Printing(reading.Run):
+    """Reads the inputs with statistics whose lines are printed while tshark reads. `condition` is the user's filter."""
+
+    noun = 'message'  # what a line stands for
+
+    def __init__(
+        self, arguments: argparse.Namespace, inputs: Inputs, statistics: list[str], condition: str | None = None
+    ) -> None:
         self._decoding = [*(schema_options(arguments.schemas) if arguments.schemas else []), *arguments.decoding]
         self._progress = Progress(not arguments.quiet, inputs.size)
+        self.selection = Selection(arguments)
+        self.selection.look_up(inputs, self._decoding, self._progress, self.noun == 'record')
         # A printed line cannot be taken back, so TCP's preferences for TLS are chosen beforehand.
         self._is_probed = not inputs.has_pipe and reading.may_have_keys(inputs, self._decoding)
         tcp = reading.probe(inputs, self._decoding, self._progress).tcp if self._is_probed else tls_passes.ANALYZING
-        unbuffered = ['-l'] if inputs.has_pipe else []
-        super().__init__(inputs, tcp, [*unbuffered, *PREFERENCES, *self._decoding, f'-z{statistic}'])
+        words = [
+            *(['-l'] if inputs.has_pipe else []),
+            *PREFERENCES,
+            *self._decoding,
+            *(f'-z{one}' for one in statistics),
+        ]
+        self._files = contextlib.ExitStack()
+        file = None
+        if needs_two_passes(condition) and inputs.has_pipe:
+            program.warn(
+                'a pipe is read only once, so the filter misses what later frames show, such as a lost response'
+            )
+        elif needs_two_passes(condition):
+            file = self._files.enter_context(reading.as_file(inputs))
+        with self._files:
+            super().__init__(inputs, tcp, words, file)
+            self._files = self._files.pop_all()
+
+    def read(self, progress: Progress, verb: str = 'Reading') -> None:
+        with self._files:
+            super().read(progress, verb)
 
     def report(self) -> None:
         super().report()
@@ -56,27 +96,24 @@ class Printing(reading.Run):
             reading.check_late_tls(self, self._decoding)
         for omission in self.transport.omissions():
             program.warn(omission)
+        self.selection.warn_of_omissions(self.noun)
 
 
 class Listing(Printing):
-    """Prints the lines of a statistic that a subclass selects. `noun` is what a line stands for."""
+    """Prints the lines of a statistic that a subclass selects."""
 
-    noun: str
-
-    def __init__(self, arguments: argparse.Namespace, statistic: str) -> None:
-        super().__init__(arguments, Inputs(arguments.files, arguments.kind), statistic)
+    def __init__(self, arguments: argparse.Namespace, statistics: list[str], condition: str | None = None) -> None:
+        super().__init__(arguments, Inputs(arguments.files, arguments.kind), statistics, condition)
+        self._is_filtered = bool(condition)
         self.total = self.printed = 0
 
     def select(self, line: bytes) -> bytes | None:
         """Return the line to print, if any."""
         return line
 
-    def warn_of_selection(self) -> None:
-        """Say what the selection has left out for lack of knowledge."""
-
     def hint(self) -> str:
         """Return what to append to the message that nothing matches."""
-        return ''
+        return '' if self._is_filtered else self.selection.hint()
 
     def _locate(self, match: re.Match[bytes]) -> bytes:
         assert self.inputs.merged
@@ -99,10 +136,11 @@ class Listing(Printing):
     def print_all(self) -> int:
         """Return the exit status, or raise Failure if nothing was printed."""
         self.read(self._progress)
-        if self.tshark.status and not self.total:
+        if self.tshark.status and not self.total and not self.transport.capture.get('messages'):
             raise self.failure()
         self.report()
-        self.warn_of_selection()
+        if self._is_filtered:  # the statistic has only the lines that match
+            self.total = self.transport.capture.get('messages') or self.total
         if not self.total:
             raise Failure(f'no {self.noun}s were found; `kafkashark diagnose` tells whether the traffic could be read')
         if not self.printed:

@@ -9,6 +9,7 @@ import os
 import re
 import stat
 import sys
+from collections.abc import Iterable
 
 from . import __version__, apis, key_logs, mistakes, system
 from .pasted_framing import Kind
@@ -28,6 +29,12 @@ DECODING = [
 # tshark goes on without a word if one of these files is missing.
 FILE_PREFERENCE = re.compile(r'((?:tls|ssl)\.keylog_file|kafka\.topic_names): *(.+)')
 KEY_OPTION = re.compile(r'keylog_file|rsa_keys|ssl_keys|keys_list|\.psk')
+SELECTORS = {
+    'client': 'a client ID or address',
+    'topic': 'a topic',
+    'group': 'a group ID',
+    'broker': 'a broker: HOST, HOST:PORT or a node ID',
+}
 EPILOG = """{}
 
 To take a capture: sudo tcpdump -i any -w FILE port 9092
@@ -91,6 +98,17 @@ def add_files(parser: argparse.ArgumentParser) -> None:
     add = parser.add_argument
     add('files', nargs='+', type=name, metavar='FILE', help='a capture, archive, folder, hex dump, or - for a pipe')
     add('-q', '--quiet', action='store_true', help='show no progress')
+
+
+def add_selectors(parser: argparse.ArgumentParser, noun: str, has_api: bool = False) -> None:
+    """Add the options that select among the results of a command. `noun` names those."""
+    for kind, text in (SELECTORS | ({'api': 'an API, by name or key'} if has_api else {})).items():
+        parser.add_argument(f'--{kind}', action='append', default=[], type=name, help=f'only the {noun} of {text}')
+
+
+def plugin_selectors(arguments: argparse.Namespace, kinds: Iterable[str] = SELECTORS) -> list[str]:
+    """Return tshark's options with which the plugin selects findings and clients."""
+    return [f'-zkafka,select,{kind}={value}' for kind in kinds for value in getattr(arguments, kind)]
 
 
 def decoding_options(program: str, words: list[str]) -> list[str]:

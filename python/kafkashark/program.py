@@ -8,6 +8,7 @@ import errno
 import os
 import signal
 import sys
+import traceback
 from collections.abc import Callable
 from typing import NoReturn
 
@@ -15,6 +16,7 @@ from . import system
 
 FAILED, INVALID, INCOMPLETE = 1, 2, 3
 BROKEN_PIPE = 141  # as a shell reports SIGPIPE
+INTERNAL_ERROR = 'internal error:'
 
 name = 'kafkashark'  # begins each message
 
@@ -88,6 +90,12 @@ def call(
         warn(interrupted or 'interrupted')
     except Terminated as ending:
         system.end_by_signal(ending.args[0])
+    except MemoryError:
+        warn('there is not enough memory')
+    except Exception as error:
+        if sys.flags.dev_mode:
+            traceback.print_exc()
+        warn(f'{INTERNAL_ERROR} {error!r:.300}. Please report it, with the output of a run with PYTHONDEVMODE=1')
     return failed or FAILED
 
 

@@ -6,16 +6,19 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import contextlib
 import difflib
 import json
+import os
 import re
 import signal
+import tempfile
 from collections.abc import Callable, Iterator
 from typing import TypeVar
 
-from . import options, tls_passes, wireshark
+from . import file_kinds, options, tls_passes, wireshark
 from .capture_file import TRUNCATED
 from .inputs import Inputs
 from .program import FAILED, INVALID, Failure, counted, warn
-from .runner import HEADERS_ONLY, Crashed, Tshark
+from .runner import HEADERS_ONLY, Crashed, Tshark, warnings_in
+from .streams import CaptureError, write_limited
 from .terminal import Progress
 
 INPUT_FAULT = re.compile(r'^tshark: (The (standard input|file "-")|An error occurred while reading)', re.MULTILINE)
@@ -24,18 +27,42 @@ UNKNOWN_CAUSE = re.compile(r'there is no cause "(.*)"\nThe causes are: (.*)')
 FRAME = re.compile(r'(?<=\b[Ff]rame )\d+\b')  # the plugin's warnings that name a frame have no text from the wire
 
 
+@contextlib.contextmanager
+def as_file(inputs: Inputs) -> Iterator[str]:
+    """Yield the path of a plain file with all inputs, because tshark makes two passes only over a file."""
+    if not inputs.merged and os.path.isfile(inputs.names[0]) and inputs.names != ['-']:
+        with open(inputs.names[0], 'rb') as file:
+            is_plain = file_kinds.is_native(file.read(4))
+        if is_plain:
+            yield os.path.realpath(inputs.names[0])
+            return
+    with tempfile.TemporaryDirectory(prefix='kafkashark-') as folder:
+        with open(os.path.join(folder, 'capture'), 'wb') as copy:
+            try:
+                write_limited(map(bytes, inputs.feed.chunks()), copy)
+            except CaptureError as error:
+                raise Failure(f'{inputs.label}: {error}') from error
+        yield copy.name
+
+
 class Run:
-    """One pass of tshark over the inputs, with the preferences `tcp` of tls_passes. Subclasses take its lines."""
+    """One pass of tshark over the inputs, with the preferences `tcp` of tls_passes. Subclasses take its lines.
+
+    With `file`, which is from as_file(), tshark makes two passes over that.
+    """
 
     ending_signals: tuple[int, ...] = signal.SIGINT, signal.SIGTERM
 
-    def __init__(self, inputs: Inputs, tcp: list[str], options: list[str]) -> None:
+    def __init__(self, inputs: Inputs, tcp: list[str], options: list[str], file: str | None = None) -> None:
         self.inputs = inputs
         self.transport = tls_passes.Transport(tcp)
         # tshark prints the newest statistic first. A caller that needs another order names the statistic itself.
         transport = [] if tls_passes.STATISTIC in options else [tls_passes.STATISTIC]
-        self.tshark = Tshark(inputs.feed, ['-q', '-n', *tcp, *options, *transport])
+        self.tshark = Tshark(file or inputs.feed, ['-q', '-n', *['-2'] * bool(file), *tcp, *options, *transport])
         self.is_interrupted = False
+        self._file = file
+        if file:  # there is no input to end
+            self.ending_signals = ()
 
     def add(self, line: bytes) -> None:
         """Take a line of any statistic but kafka,transport."""
@@ -80,6 +107,8 @@ class Run:
                 self._check_selectors()
             raise
         self._check_selectors()
+        if self._file:
+            self.tshark.errors = self.tshark.errors.replace(self._file, '-')
         if 'snaplen' in self.inputs.unfounded:  # an abridged dump, which has been reported as that
             self.transport.capture.pop('truncated', None)
 
@@ -107,9 +136,8 @@ class Run:
         """Print the warnings of a run that has a result, and note in the inputs whether all was read."""
         inputs, errors = self.inputs, self.tshark.errors
         fault = INPUT_FAULT.search(errors)
-        for line in errors[: fault.start() if fault else None].splitlines():
-            if not wireshark.NOISE.search(line):
-                warn(FRAME.sub(self._cite, line.removeprefix('tshark: ').strip()))
+        for line in warnings_in(errors[: fault.start() if fault else None]):
+            warn(FRAME.sub(self._cite, line))
         inputs.report_parts()
         if self.is_interrupted:
             if not inputs.has_pipe:

@@ -23,6 +23,7 @@ COMMON_OPTIONS = ['-oipv6.tso_support:TRUE']
 HEADERS_ONLY = ['-okafka.headers_only:TRUE', '-otcp.calculate_timestamps:FALSE']
 MISSING_PLUGIN = re.compile(r'Invalid -z argument|kafka\.(headers_only|topic_names).*unknown preference')
 NO_MEMORY_TO_START = re.compile(r'error while loading shared libraries.*map')
+LOG_PREFIX = re.compile(r'^tshark: |^ \*\* \(tshark:\d+\) [\d:.]+ \[Kafka WARNING] -- ')
 CUT_SHORT = 'cut short in the middle of a packet'
 INVALID_OPTION, CANNOT_EXECUTE = 1, (126, 127)  # exit statuses; that for a bad capture is 2
 MAX_ERROR_BYTES = 1 << 16
@@ -58,6 +59,11 @@ def read_errors(file: IO[bytes]) -> str:
         file.seek(size - MAX_ERROR_BYTES)
         file.readline()
     return system.with_line_feeds(head + file.read()).decode(errors='replace')
+
+
+def warnings_in(errors: str) -> list[str]:
+    """Return the lines of standard error that concern the user."""
+    return [LOG_PREFIX.sub('', line).strip() for line in errors.splitlines() if not wireshark.NOISE.search(line)]
 
 
 class Tshark:

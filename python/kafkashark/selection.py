@@ -1,0 +1,192 @@
+"""The selectors of the commands that list messages or records. The plugin applies those of `diagnose` and `clients`.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import argparse
+import base64
+import ipaddress
+import json
+import os
+import re
+import uuid
+from collections import defaultdict, deque
+from collections.abc import Iterator
+from typing import Any
+
+from . import apis, mistakes, options, reading, secret_apis
+from .inputs import Inputs
+from .message_secrets import Json
+from .program import INVALID, Failure, counted, warn
+from .runner import HEADERS_ONLY
+from .terminal import Progress
+
+# Fields that may name a topic. Any other string, such as a group ID, may equal a topic's name by chance.
+TOPIC_FIELD = re.compile(r'(?i:.*topic.*)|name|resourceName')
+NOUNS = {'api': 'APIs', 'client': 'clients', 'topic': 'topics', 'group': 'groups', 'broker': 'brokers'}
+
+
+def topics_in(value: Any, field: str = '') -> Iterator[tuple[str, str]]:
+    """Yield the fields that may hold a topic's name or ID, with their values."""
+    if isinstance(value, str) and TOPIC_FIELD.fullmatch(field):
+        yield field, value
+    elif isinstance(value, dict):
+        for key in value.keys() - {'records'}:
+            yield from topics_in(value[key], key)
+    elif isinstance(value, list):
+        for element in value:
+            yield from topics_in(element, field)
+
+
+def host_of(broker: str) -> str:
+    return re.sub(r'^\[(.*)](:\d+)?$|^([^:]*):\d+$', r'\1\3', broker)
+
+
+def is_address(text: str) -> bool:
+    try:
+        return bool(ipaddress.ip_address(text))
+    except ValueError:
+        return False
+
+
+def quoted(text: str) -> str:
+    """Return a string of a display filter."""
+    return '"' + re.sub(rb'[^\w.:-]', lambda byte: rb'\x%02x' % byte[0][0], os.fsencode(text)).decode() + '"'
+
+
+def api_key(word: str) -> int:
+    """A key needs no API that this release knows."""
+    return int(word) if re.fullmatch('[0-9]{1,4}', word) else apis.require(word).key
+
+
+class Lookup(reading.Probe):
+    """A pass that finds what only the whole capture shows: the members of groups, and the addresses of brokers."""
+
+    def __init__(self, inputs: Inputs, tcp: list[str], statistics: list[str]) -> None:
+        super().__init__(inputs, tcp, [*HEADERS_ONLY, '-okafka.find_causes:FALSE', *statistics])
+        self.lines: list[Json] = []
+
+    def add(self, line: bytes) -> None:
+        self.lines.append(json.loads(line))
+
+
+class Selection:
+    """Takes the lines of one capture in their order. A line must match one value of each kind that is given."""
+
+    def __init__(self, arguments: argparse.Namespace) -> None:
+        self.given = {kind: set(values) for kind in NOUNS if (values := getattr(arguments, kind, None))}
+        self._arguments = arguments
+        self._seen: dict[str, set[str]] = defaultdict(set)  # until a line is selected
+        self._has_selected = False
+        self._readers: set[tuple[str, ...]] = set()  # address, client ID and topic
+        self._unnamed = 0
+        self._legacy_requests: dict[int, deque[tuple[int, bool]]] = defaultdict(deque)  # by stream
+
+    def look_up(self, inputs: Inputs, decoding: list[str], progress: Progress, are_records: bool = False) -> None:
+        """Read the inputs once more if a selector needs that. No record names its group."""
+        kinds = [kind for kind in ('broker', 'group')[: 1 + are_records] if kind in self.given]
+        if inputs.has_pipe:
+            for kind in kinds:
+                if kind == 'group' or not all(is_address(host_of(broker)) for broker in self.given[kind]):
+                    remedy = ', or give the IP address of the broker' * (kind == 'broker')
+                    raise Failure(f'--{kind} needs to read the capture twice; save it to a file{remedy}', INVALID)
+        elif kinds:
+            words = [*decoding, '-zkafka,clients,json', '-zkafka,brokers']
+            words += options.plugin_selectors(self._arguments, kinds)
+            for line in reading.read_best(lambda tcp: Lookup(inputs, tcp, words), inputs, decoding, progress).lines:
+                if line['type'] == 'broker' and 'broker' in kinds:
+                    self.given['broker'].add(line['broker'])
+                elif line.get('direction') == 'fetched':
+                    self._readers.add((line['client'], line['client_id'] or '', line['topic']))
+
+    def _has_topic(self, line: Json) -> bool:
+        wanted = self.given['topic']
+        if 'body' not in line:  # a record
+            names, ids = [line['topic'], line.get('topic_id')], {line['topic']} & {line.get('topic_id')}
+        else:
+            known, found = line.get('topics') or {}, list(topics_in([line['body'], *embedded_in(line)]))
+            names = [*known.values(), *(value for _, value in found)]
+            ids = {value for field, value in found if field == 'topicId' and value.strip('A')} - known.keys()
+        self._unnamed += bool(ids) and wanted.isdisjoint(names)
+        return not wanted.isdisjoint(names)
+
+    def _legacy_has_topic(self, message: Json) -> bool:
+        """In Kafka 0.7, only requests name topics. Responses come in their order, and there are none to writes."""
+        waiting = self._legacy_requests[message['stream']]
+        if message['direction'] == 'request':
+            has_topic = self._has_topic(message)
+            if 'produce' not in str(message['api']).lower():
+                waiting.append((message['frame'], has_topic))
+            return has_topic
+        while waiting and message['request_frame']:
+            frame, has_topic = waiting.popleft()
+            if frame >= message['request_frame']:
+                return has_topic
+        self._unnamed += 1
+        return False
+
+    def _has(self, kind: str, line: Json) -> bool:
+        wanted, names = self.given[kind], []
+        if kind == 'api':
+            names = [line['api'], str(line['api_key'])]
+            wanted = {name for name in names if name and name.lower() in map(str.lower, wanted)}
+        elif kind == 'client':
+            names = [line.get('client_id') or line.get('client'), line.get('client')]
+        elif kind == 'broker' and 'broker' in line:
+            names = [line['broker'], host_of(line['broker'])]
+        elif kind == 'group' and 'body' in line:
+            names = line.get('groups', [])
+        elif kind == 'group' and line['direction'] == 'fetched':
+            client_id = secret_apis.concealed(line['client_id'] or '')
+            return any((line['client'], client_id, line.get(key)) in self._readers for key in ('topic', 'topic_id'))
+        if not self._has_selected:
+            self._seen[kind].update(filter(None, names[:1]))
+        return not wanted.isdisjoint(names)
+
+    def matches(self, line: Json, is_candidate: bool = True) -> bool:
+        """Take a line of kafka,messages, kafka,wire or kafka,records. Another option may have ruled it out already."""
+        is_selected = all([is_candidate, *(self._has(kind, line) for kind in self.given if kind != 'topic')])
+        if 'topic' in line and not self._has_selected:
+            self._seen['topic'].add(line['topic'])
+        if is_selected and 'topic' in self.given:
+            is_selected = self._legacy_has_topic(line) if line.get('legacy') else self._has_topic(line)
+        self._has_selected |= is_selected
+        return is_selected
+
+    def hint(self) -> str:
+        """Return sentences that name what the capture has, for the selectors that match none of that."""
+        seen = {kind: set(map(secret_apis.concealed, self._seen[kind])) for kind in self.given}
+        return ''.join(mistakes.suggestion(self.given[kind], seen[kind], NOUNS[kind]) for kind in self.given)
+
+    def warn_of_omissions(self, noun: str) -> None:
+        if self._unnamed:
+            which = f'{counted(self._unnamed, noun)} {"of" if noun == "record" else "with"} topics'
+            warn(f'left out: {which} whose names were not known; --topic-names supplies them')
+
+    def display_filters(self) -> list[str]:
+        """Return filters that together match the frames of the selected messages."""
+
+        def condition(kind: str, value: str) -> str:
+            if kind == 'api':
+                return f'kafka.api_key == {api_key(value)}'
+            if kind == 'client' and is_address(value):
+                ip = 'ipv6' if ':' in value else 'ip'
+                return (
+                    f'(kafka.request_header && {ip}.src == {value}) || (kafka.response_header && {ip}.dst == {value})'
+                )
+            if kind == 'topic' and re.fullmatch(r'[\w-]{21}[AQgw]', value, re.ASCII):  # it may be an ID
+                topic_id = uuid.UUID(bytes=base64.urlsafe_b64decode(value + '=='))
+                return f'kafka.topic_name == {quoted(value)} || kafka.topic_id == {topic_id}'
+            fields = {
+                'client': ['exchange.client_id'],
+                'topic': ['topic_name'],
+                'group': ['exchange.group_id', 'consumer_group'],
+                'broker': ['broker'],
+            }
+            return ' || '.join(f'kafka.{field} == {quoted(value)}' for field in fields[kind])
+
+        return [' || '.join(condition(kind, value) for value in sorted(values)) for kind, values in self.given.items()]
+
+
+def embedded_in(message: Json) -> list[Json]:
+    return [*message.get('subscriptions', []), *message.get('assignments', [])]
