@@ -295,7 +295,7 @@ main(int argc, char **argv)
             return EXIT_FAILURE;        /* and the output stays as it is */
     }
 
-    output *to = output_open(o.output, o.wishes.headers);
+    output *to = (o.follow ? output_open : output_replace)(o.output, o.wishes.headers);
     if (!to)
         return EXIT_FAILURE;
     if (o.follow)

@@ -18,6 +18,7 @@
 #include <wsutil/pint.h>
 
 #include "logs/packet.h"
+#include "replacement.h"
 #include "reporter.h"
 #include "wireshark/compat.h"
 
@@ -29,6 +30,7 @@ struct output {
     wtap_dumper *dumper;
     const char *path;
     int file;
+    replacement *replacement;           /* NULL if the file is written in place */
     bool has_failed;
     bool headers;
     wtap_rec record;                    /* of the packet that is written */
@@ -43,8 +45,8 @@ complain(const char *path, int error, char *details)
     g_free(details);
 }
 
-output *
-output_open(const char *path, bool headers)
+static output *
+create(const char *path, bool headers, bool is_replaced)
 {
     wtap_dump_params parameters = WTAP_DUMP_PARAMS_INIT;
     int error = 0, type = wtap_pcapng_file_type_subtype();
@@ -55,13 +57,19 @@ output_open(const char *path, bool headers)
     parameters.tsprec = WTAP_TSPREC_MSEC;
     o->path = path;
     o->headers = headers;
-    o->file = strcmp(path, "-") == 0 ? dup(STDOUT_FILENO) : g_open(path, O_WRONLY | O_CREAT | O_TRUNC, 0666);
+    if (strcmp(path, "-") == 0)
+        o->file = dup(STDOUT_FILENO);
+    else if (is_replaced && replacement_is_possible(path))
+        o->replacement = replacement_open(path, &o->file);
+    else
+        o->file = g_open(path, O_WRONLY | O_CREAT | O_TRUNC, 0666);
     if (o->file < 0)
         error = errno;
     else
         o->dumper = wtap_dump_fdopen(o->file, type, WTAP_UNCOMPRESSED, &parameters, &error, &details);
     if (!o->dumper) {
         complain(path, error, details);
+        replacement_free(o->replacement);
         g_free(o);
         return NULL;
     }
@@ -74,6 +82,18 @@ output_open(const char *path, bool headers)
     o->record.presence_flags = WTAP_HAS_TS | WTAP_HAS_CAP_LEN;
     o->record.rec_header.packet_header.pkt_encap = WTAP_ENCAP_WIRESHARK_UPPER_PDU;
     return o;
+}
+
+output *
+output_open(const char *path, bool headers)
+{
+    return create(path, headers, false);
+}
+
+output *
+output_replace(const char *path, bool headers)
+{
+    return create(path, headers, true);
 }
 
 static uint8_t *
@@ -219,6 +239,9 @@ output_close(output *o)
 
     if (!wtap_dump_close(o->dumper, NULL, &error, &details) && !o->has_failed)
         fail(o, error, details);
+    if (o->replacement && !o->has_failed && !replacement_commit(o->replacement))
+        fail(o, errno, NULL);
+    replacement_free(o->replacement);
     wtap_rec_cleanup(&o->record);
     bool has_failed = o->has_failed;
     g_free(o);

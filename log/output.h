@@ -26,6 +26,9 @@ typedef struct {
  */
 output *output_open(const char *path, bool headers);
 
+/** Like output_open(), but an existing file stays as it is unless output_close() succeeds. */
+output *output_replace(const char *path, bool headers);
+
 /**
  * Writes a part of a file, with what is wrong with it, as "exported PDU" packets for the plugin's dissector: one or, if
  * it is too large for that, several; of a batch of more than 100 MiB only the header. A file that was cut or removed
