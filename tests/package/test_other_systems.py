@@ -23,7 +23,7 @@ class System:
         self.home.mkdir()
         self.programs.mkdir()
         self.link('bash')
-        for name in (*POSIX_TOOLS, 'install', 'mktemp'):
+        for name in (*POSIX_TOOLS, 'install', 'mktemp', 'mv'):
             self.add(name, f'for a; do case $a in --?*|-D|-t) exit 99;; esac; done; exec {shutil.which(name)} "$@"')
 
     def link(self, *names):
