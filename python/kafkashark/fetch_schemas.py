@@ -12,10 +12,11 @@ import os
 import ssl
 import sys
 import urllib.parse
+from collections.abc import Container
 from pathlib import Path
 from typing import NoReturn
 
-from . import __version__, system
+from . import __version__, saving, system
 from .proto_builtins import BUILTINS
 from .proto_search_path import HEADER, SearchPath, label_of
 from .schema_folder import contexts_of, index_text, protobuf_schemas, read_index
@@ -71,7 +72,8 @@ def write(folder: Path, files: dict[str, str], reserved: dict[str, str] | None =
             if (reserved or {}).get(path.relative_to(folder).as_posix(), text) != text:
                 raise ValueError('another schema has this name')
             path.parent.mkdir(parents=True, exist_ok=True)
-            path.write_bytes(content)
+            with saving.replacing(path) as file:
+                file.write(content)
         except (OSError, ValueError) as error:
             cause = NAME_ERRORS.get(error.errno or 0) if isinstance(error, OSError) else str(error)
             if not cause:
@@ -87,8 +89,8 @@ def read(path: Path) -> str:
     return ''
 
 
-def clean_search_path(folder: Path) -> None:
-    """Removes the files of earlier runs, and leaves the user's own."""
+def clean_search_path(folder: Path, keep: Container[str] = ()) -> None:
+    """Removes the files of earlier runs, and leaves the user's own and those in `keep`, which will be replaced."""
     # In format version 1, they have no header, but are copies of schemas under the names that the index has.
     names, texts = set(BUILTINS), set(BUILTINS.values())
     with contextlib.suppress(ValueError, KeyError, TypeError, AttributeError):  # no index, or somebody else's
@@ -98,15 +100,15 @@ def clean_search_path(folder: Path) -> None:
                 names.update([name], (reference['name'] for reference in entry.get('references') or []))
                 texts.add(read(folder / name))
     for path in list((folder / 'protobuf').rglob('*')):
-        text = read(path)
-        is_copy = text and text in texts and path.relative_to(folder / 'protobuf').as_posix() in names
-        if text.startswith(HEADER) or is_copy:
+        text, name = read(path), path.relative_to(folder / 'protobuf').as_posix()
+        is_copy = text and text in texts and name in names
+        if name not in keep and (text.startswith(HEADER) or is_copy):
             path.unlink()
 
 
 def export_search_path(search_path: SearchPath, folder: Path) -> int:
     (folder / 'protobuf').mkdir(parents=True, exist_ok=True)
-    clean_search_path(folder)
+    clean_search_path(folder, search_path.files)
     if search_path.files:  # Wireshark loads nothing from a relative path
         option = f'uat:protobuf_search_paths:"{folder.as_posix()}/protobuf","TRUE"'
         print(f'For Protobuf field names: tshark -o {system.quote(option)}')

@@ -1,33 +1,65 @@
-"""Writes a user's file beside the old one and renames it, so that a failure leaves the old one whole.
+"""Writes a user's file or folder beside the old one and renames it, so that a failure leaves the old one whole.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import contextlib
+import errno
 import os
 import shutil
 from collections.abc import Iterator
+from pathlib import Path
 from typing import IO
+
+from . import system
+
+NO_SPACE = errno.ENOSPC, errno.EDQUOT, errno.EFBIG
+DESCRIPTORS = '/dev/std', '/dev/fd/', '/proc/'  # these paths name a file that is already open
 
 
 @contextlib.contextmanager
-def replacing(path: str | os.PathLike[str]) -> Iterator[IO[bytes]]:
-    """Yield a file that takes the place and the mode of `path` if the block ends without an exception."""
-    if os.path.exists(path) and not os.path.isfile(path):  # such as /dev/stdout
-        with open(path, 'wb') as file:
-            yield file
-        return
-    target = os.path.realpath(path)
-    partial = os.path.join(os.path.dirname(target), f'.kafkashark-{os.urandom(6).hex()}.tmp')
+def beside(target: str | Path, shown: str | os.PathLike[str]) -> Iterator[Path]:
+    """Yield an unused path next to `target`, and delete it afterwards. Errors in writing to it name `shown`."""
+    partial = Path(os.path.dirname(target), f'.kafkashark-{os.urandom(6).hex()}.tmp')
     try:
-        with open(partial, 'xb') as file:
-            with contextlib.suppress(OSError):
-                shutil.copymode(target, partial)
-            yield file
-        os.replace(partial, target)
+        yield partial
     except OSError as error:
-        error.filename = os.fspath(path) if error.filename == partial else error.filename
+        if (error.errno in NO_SPACE and not error.filename) or partial.name in f'{error.filename}{error.filename2}':
+            raise OSError(error.errno, error.strerror, os.fspath(shown)) from error
         raise
     finally:
         with contextlib.suppress(OSError):
-            os.remove(partial)
+            shutil.rmtree(partial) if partial.is_dir() else partial.unlink()
+
+
+@contextlib.contextmanager
+def replacing(path: str | os.PathLike[str], follow_symlinks: bool = True) -> Iterator[IO[bytes]]:
+    """Yield a file that takes the place and the mode of `path` if the block ends without an exception."""
+    target = os.path.realpath(path) if follow_symlinks else os.fspath(path)
+    with beside(target, path) as partial:
+        if os.fspath(path).startswith(DESCRIPTORS) or os.path.exists(path) and not os.path.isfile(path):
+            with open(path, 'wb') as file:
+                yield file
+        else:
+            with system.new_file(partial, like=target) as file:
+                yield file
+            os.replace(partial, target)
+
+
+def replace_folder(folder: Path, files: dict[str, bytes]) -> None:
+    """Give a folder exactly these files. A rename cannot replace a folder, so the old one is moved aside first."""
+    with beside(folder, folder) as old, beside(folder, folder) as new:
+        new.mkdir(parents=True)
+        for name, content in files.items():
+            with system.new_file(new / name, like=folder / name) as file:
+                file.write(content)
+        with system.postponed_signals():
+            if folder.exists():
+                shutil.copymode(folder, new)
+                folder.rename(old)
+            try:
+                new.rename(folder)
+            except OSError:
+                if old.exists():
+                    old.rename(folder)
+                raise

@@ -214,6 +214,29 @@ def file_identity(path: str, status: os.stat_result) -> object:
     return (status.st_dev, status.st_ino) if status.st_ino else os.path.normcase(os.path.abspath(path))
 
 
+@contextlib.contextmanager
+def new_file(path: Path, like: str | Path) -> Iterator[IO[bytes]]:
+    """Yield a new file with the mode and, if allowed, the owner of `like`.
+
+    On Linux, it gets its name only at the end of the block, so that a killed process leaves nothing behind.
+    """
+    unnamed = None
+    if sys.platform == 'linux' and os.path.isdir('/proc/self/fd'):
+        with contextlib.suppress(OSError):  # some file systems do not support it
+            unnamed = os.open(path.parent, os.O_TMPFILE | os.O_WRONLY, 0o666)
+    with open(path if unnamed is None else unnamed, 'xb') as file:
+        with contextlib.suppress(OSError):
+            if sys.platform != 'win32':
+                old = os.stat(like)
+                os.fchmod(file.fileno(), stat.S_IMODE(old.st_mode))
+                os.fchown(file.fileno(), -1, old.st_gid)
+                os.fchown(file.fileno(), old.st_uid, -1)
+        yield file
+        if unnamed is not None:
+            file.flush()
+            os.link(f'/proc/self/fd/{unnamed}', path, src_dir_fd=unnamed)  # only with src_dir_fd is the link followed
+
+
 # Standard streams and pipes
 
 

@@ -13,10 +13,10 @@ import duckdb
 import pyarrow
 import tqdm
 
-from kafkashark.program import counted
+from kafkashark import saving
+from kafkashark.program import counted, describe
 from kafkashark_scan import captures, summary, urls
 from kafkashark_scan.captures import Unusable
-from kafkashark_scan.output import Dataset
 
 from . import charts, database, finding_charts, page, sources, tables, timeline, verdict
 
@@ -65,7 +65,7 @@ def write(options: argparse.Namespace, scratch: str) -> int:
         sections = {step.__name__: step(data) for step in steps}
     unjudged = sum(capture['id'] not in data.judged for capture in inputs.captures)
     text = page.render(inputs=inputs, totals=data.totals, axis=data.axis, unjudged=unjudged, **sections)
-    with Dataset(str(output.parent)).create(output.name) as file:
+    with saving.replacing(options.output) as file:
         file.write(text.encode('utf-8', 'replace'))
     for dataset in inputs.datasets:
         reasons = [] if data.totals['exchanges'] else [summary.describe(dataset)[1]]
@@ -83,5 +83,6 @@ def run(options: argparse.Namespace) -> int:
         with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as scratch:
             return write(options, scratch)
     except (Unusable, OSError, pyarrow.ArrowException, duckdb.Error) as error:
-        print(f'kafkashark-report: {urls.in_message(str(error))}', file=sys.stderr)
+        message = describe(error) if isinstance(error, OSError) and error.filename else str(error)
+        print(f'kafkashark-report: {urls.in_message(message)}', file=sys.stderr)
         return 1

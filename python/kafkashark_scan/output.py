@@ -8,6 +8,7 @@ import json
 import os
 import posixpath
 import re
+import shutil
 import uuid
 
 import pyarrow.parquet
@@ -63,6 +64,9 @@ class Dataset:
         try:
             self.filesystem.makedirs(folder, exist_ok=True)
             with self.filesystem.open(temporary, 'wb') as file:
+                if is_local(self.filesystem):
+                    with contextlib.suppress(OSError):
+                        shutil.copymode(path, temporary)
                 yield file
             self.move(temporary, path)
         except BaseException as error:

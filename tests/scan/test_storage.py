@@ -100,3 +100,11 @@ def test_missing_library_names_the_remedy_for_a_checkout(tmp_path):
     result = report(*arguments, environment={'PYTHONPATH': str(tmp_path)})
     assert result.returncode == 1
     assert 'no duckdb' in result.stderr and 'scripts/deps --python' in result.stderr
+
+
+def test_report_keeps_the_mode_of_the_old_one(tmp_path):
+    output = tmp_path / 'report.html'
+    output.touch(0o600)
+    assert report(DEMO, '-o', output).returncode == 0
+    assert (list(tmp_path.iterdir()), output.stat().st_mode & 0o777) == ([output], 0o600)
+    assert '</html>' in output.read_text('utf-8')
