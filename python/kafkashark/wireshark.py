@@ -9,17 +9,14 @@ import shutil
 import sys
 from pathlib import Path
 
-from . import __version__, system
+from . import __version__, installation, system
 from .program import Failure
 
 # What a wheel has besides Python: the plugin and bin/tshark, which loads it. The platform wheel also has Wireshark.
 NATIVE = Path(__file__).with_name('native')
 IS_BUNDLED = (NATIVE / 'runtime').is_dir()
-INSTALL_PLUGIN = (
-    "Install Kafkashark's platform wheel, which includes tshark, or the wireshark-kafkashark package, "
-    'or run scripts/install-personal in a built checkout'
-)
-# After `kafkashark install`, the wheel's tshark finds the plugin twice, and loads the wheel's.
+INSTALL_PLUGIN = installation.GET_PLUGIN
+# If the personal copy of the plugin differs from the wheel's, the wheel's tshark finds both, and loads the wheel's.
 NOISE = re.compile(r"^(Running as user|$)|will continue anyway|'kafkashark\.so' was found in multiple directories")
 
 if IS_BUNDLED:  # editcap and Wireshark's other programs are run by name
@@ -68,7 +65,7 @@ def missing_plugin_message() -> str:
     reason = NATIVE / 'not-built.txt'
     not_built = f'. pip did not build it: {reason.read_text().strip()}' if reason.is_file() else ''
     as_root = ' (as root, it ignores personal plugins)' if system.is_root() else ''
-    remedy = INSTALL_PLUGIN if system.IS_LINUX and not (NATIVE / 'plugins').is_dir() else 'Run `kafkashark install`'
+    remedy = 'Run `kafkashark install`' if (NATIVE / 'plugins').is_dir() else INSTALL_PLUGIN
     return f'{find_tshark()} does not load the Kafkashark plugin {__version__}{as_root}{not_built}. {remedy}'
 
 

@@ -7,7 +7,7 @@ import importlib
 import os
 import re
 
-from kafkashark import options, program, system
+from kafkashark import installation, options, program, system
 
 DESCRIPTION = """Write one row per Kafka request and its response to a folder of Parquet files.
 Run it again to resume an interrupted scan or to add captures. Files that were already scanned are skipped."""
@@ -15,8 +15,7 @@ EXAMPLES = """examples:
   kafkashark scan /var/captures -o dataset
   kafkashark scan --watch /var/captures -o dataset"""
 STATUSES = 'exit status: 0 on success, 1 if the scan failed, 2 for invalid options, 3 if some captures could not be read'
-INSTALL = ("%s. Scans and reports need further Python packages. In a checkout, run scripts/deps --python. Otherwise "
-           "install the wheel: pipx install kafkashark-*.whl. For Dask and S3, append [dask,s3] to its name")
+INSTALL = '%s. Scans and reports need further Python packages. ' + installation.GET_PACKAGES.replace('%', '%%')
 PREFERENCE = re.compile(r'(uat|[a-z][\w-]*(\.[\w-]+)+):(?!//)')
 UNITS = {'': 1, 'K': 10**3, 'M': 10**6, 'G': 10**9, 'T': 10**12}
 

@@ -287,7 +287,7 @@ def check_options(faults):
         faults.report.check(text in complaint, '%s: %r' % (words, complaint))
     scanning.scan(faults.good, '-o', faults.path('options'))
     for words, environment, text in ((('-d', 'x==1,kafka'), {}, 'Unknown layer type -- x'), (
-            (), {'KAFKASHARK_BUILTIN': 'yes'}, 'run scripts/install-personal in a built checkout'), (
+            (), {'KAFKASHARK_BUILTIN': 'yes'}, 'and then `scripts/kafkashark install`'), (
             (), {'KAFKASHARK_SCAN_TSHARK': '/nowhere'}, 'No such file or directory')):
         complaint = scanning.scan(faults.good, kafkatest.captures()[OTHER], '-o', faults.path('options'), '--', *words,
                                   code=1, environment=environment)
