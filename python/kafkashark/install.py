@@ -5,22 +5,18 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import argparse
 import contextlib
-import hashlib
-import json
 import os
 import re
-import shutil
 import subprocess
 from pathlib import Path
 
-from . import __version__, program, runner, system, wireshark
-from .program import Failure, warn
+from . import __version__, installation, program, runner, saving, system, wireshark
+from .personal_profile import Profile
+from .program import Failure
 
 DESCRIPTION = """Install the plugin and the profile Kafka for the current user, and check that tshark loads the plugin.
 Run it again after upgrading Wireshark or Kafkashark. A profile that you have changed stays as it is."""
 CHECKOUT = Path(__file__).resolve().parents[2]
-RECORD = 'kafkashark-profile.json'  # the digests of the installed profile, by which a later release knows it
-WINDOW_STATE = 'recent'  # Wireshark rewrites this file of a profile by itself
 
 
 def sources() -> tuple[dict[str, Path], Path]:
@@ -75,57 +71,6 @@ class Wireshark:
         print(f'Wireshark {self.series} loads Kafkashark {loaded[1]}. Restart Wireshark if it is running')
 
 
-def digests(folder: Path) -> dict[str, str]:
-    return {
-        path.name: hashlib.sha256(path.read_bytes()).hexdigest() if path.is_file() else ''
-        for path in folder.iterdir()
-        if path.name != WINDOW_STATE
-    }
-
-
-class Profile:
-    def __init__(self, settings: Path, source: Path) -> None:
-        self._source = source
-        self._folder = settings / 'profiles' / source.name
-        self._record = settings / RECORD
-
-    def _is_changed(self) -> bool:
-        if not os.path.lexists(self._folder):
-            return False
-        if self._folder.is_symlink() or not self._folder.is_dir():
-            return True
-        originals = [digests(self._source)] if self._source.is_dir() else []
-        with contextlib.suppress(OSError, ValueError):
-            originals.append(json.loads(self._record.read_bytes()))
-        return digests(self._folder) not in originals
-
-    def install(self) -> None:
-        if not self._source.is_dir():
-            warn(f'this installation has no profile: {self._source} is missing')
-        elif self._is_changed():
-            print(
-                f'The profile {self._folder} was changed, and stays. To get the original, rename it and install again'
-            )
-        else:
-            self._folder.mkdir(parents=True, exist_ok=True)
-            for name in digests(self._folder):
-                (self._folder / name).unlink()
-            for path in self._source.iterdir():
-                if not (self._folder / path.name).exists():
-                    shutil.copyfile(path, self._folder / path.name)
-            self._record.write_bytes(json.dumps(digests(self._folder)).encode())
-            print(f'Installed the profile {self._folder}')
-
-    def remove(self) -> None:
-        if self._is_changed():
-            print(f'The profile {self._folder} was changed, and stays')
-        elif self._folder.exists():
-            shutil.rmtree(self._folder)
-            print(f'Removed the profile {self._folder}')
-        self._record.unlink(missing_ok=True)
-        remove_if_empty(self._folder.parent)
-
-
 def in_use(plugin: Path, error: PermissionError) -> Failure:
     return Failure(f'{plugin}: {error.strerror}. If Wireshark is running, close it and try again')
 
@@ -133,7 +78,7 @@ def in_use(plugin: Path, error: PermissionError) -> Failure:
 def install_plugin(target: Wireshark, plugins: dict[str, Path]) -> None:
     if target.series not in plugins:
         reason = wireshark.NATIVE / 'not-built.txt'
-        held = 'It has none to copy. The .deb and `cmake --install` install theirs for all users, without this command'
+        held = installation.GET_PLUGIN
         if plugins:
             held = f'It has one for {" and ".join(plugins)}'
         elif reason.is_file():
@@ -143,14 +88,11 @@ def install_plugin(target: Wireshark, plugins: dict[str, Path]) -> None:
         print(f'Installed already: {target.plugin}')  # Windows cannot replace a plugin that is loaded
         return
     target.plugin.parent.mkdir(parents=True, exist_ok=True)
-    partial = target.plugin.with_suffix('.partial')  # writing into a loaded plugin would crash Wireshark
     try:
-        shutil.copyfile(plugins[target.series], partial)
-        partial.replace(target.plugin)
+        with saving.replacing(target.plugin, follow_symlinks=False) as file:
+            file.write(plugins[target.series].read_bytes())
     except PermissionError as error:
         raise in_use(target.plugin, error) from error
-    finally:
-        partial.unlink(missing_ok=True)
     print(f'Installed {target.plugin}')
 
 

@@ -3,7 +3,9 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import os
 import shutil
+import subprocess
 import sys
 import tempfile
 from pathlib import Path
@@ -111,7 +113,55 @@ def test_command_is_advised_only_if_it_has_a_plugin(monkeypatch, tmp_path, has_p
     monkeypatch.setattr(wireshark, 'NATIVE', tmp_path)
     monkeypatch.setattr(system, 'IS_LINUX', True)
     monkeypatch.setenv('KAFKASHARK_SCAN_TSHARK', 'tshark')
-    assert ('kafkashark install' in wireshark.missing_plugin_message()) == has_plugin
+    assert ('Run `kafkashark install`' in wireshark.missing_plugin_message()) == has_plugin
+
+
+def test_a_fresh_clone_is_told_to_build(home, monkeypatch):
+    monkeypatch.setenv('KAFKASHARK_BUILD', str(home / 'build'))
+    monkeypatch.delenv('KAFKASHARK_SCAN_TSHARK')
+    with pytest.raises(Failure, match='no plugin for Wireshark .* Run scripts/build'):
+        install.install()
+
+
+ADVICE = 'scripts/deps --python', 'export KAFKASHARK_PYTHON=', 'Install the platform wheel', '[dask,s3]'
+
+
+@pytest.mark.parametrize(
+    ('packages', 'marks', 'advice'),
+    [
+        ('kafkashark/python', ['kafkashark/profile/Kafka/recent', 'kafkashark/python/requirements.txt'], ADVICE[0]),
+        ('100%/kafkashark/python', ['100%/kafkashark/python/requirements.txt'], ADVICE[1]),
+        ('runtime/lib/python3.11', ['runtime/bin/ld.so'], ADVICE[2]),
+        ('lib/site-packages', ['lib/site-packages/requirements.txt'], ADVICE[3]),
+    ],
+)
+def test_each_installation_gets_its_own_advice_on_packages(tmp_path, packages, marks, advice):
+    for name in 'kafkashark', 'kafkashark_scan':
+        shutil.copytree(Path(kafkatest.ROOT, 'python', name), tmp_path / packages / name)
+    for mark in marks:
+        (tmp_path / mark).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / mark).touch()
+    command = [sys.executable, '-S', '-m', 'kafkashark', 'scan', 'a.pcap', '-o', 'dataset']
+    errors = subprocess.run(command, cwd=tmp_path / packages, env={}, capture_output=True, text=True).stderr
+    assert [text for text in ADVICE if text in errors] == [advice]
+
+
+@pytest.mark.parametrize('is_current', [True, False])
+def test_tshark_of_pip_loads_one_copy_after_install(home, build_dir, is_current):
+    native, personal = home / 'native', home / '.local/lib/wireshark'
+    for folder in native, personal:
+        shutil.copytree(build_dir / 'plugins', folder / 'plugins')
+    if not is_current:
+        with next(personal.rglob('kafkashark.so')).open('ab') as file:
+            file.write(b'older')
+    (native / 'bin').mkdir()
+    launcher = shutil.copy(Path(kafkatest.ROOT, 'packaging/launcher'), native / 'bin/tshark')
+    user = {'user': 65534, 'group': 65534, 'extra_groups': []} if os.geteuid() == 0 else {}
+    variables = {'HOME': str(home), 'PATH': os.defpath}
+    done = subprocess.run([launcher, '-G', 'plugins'], env=variables, cwd='/', capture_output=True, text=True, **user)
+    (loaded,) = (line for line in done.stdout.splitlines() if line.startswith('kafkashark.so'))
+    assert str(personal if is_current else native) in loaded
+    assert ('multiple directories' in done.stderr) != is_current
 
 
 def test_tshark_without_a_folder_is_on_the_path(monkeypatch, tmp_path):
