@@ -28,9 +28,10 @@ LICENSES = {
     'libc++': 'zig/ziglang/lib/libcxx/LICENSE.TXT',
 }
 INSTRUCTIONS = """Kafkashark {version} for Wireshark {series} on {system.title}. Other series do not load it.
-1. Close Wireshark. Create the folders below if they do not exist.
+1. Close Wireshark. Read all steps first, and create the folders that you need.
 2. Copy the file in plugins to {plugin}
-3. Copy the folder profiles/Kafka to {system.profile} and choose it in Edit > Configuration Profiles.
+3. Copy the folder profiles/Kafka to {system.profile}
+   Choose the profile in Edit > Configuration Profiles.
 4. {system.last_step}
 """
 
@@ -69,7 +70,9 @@ MACOS = System(
     file_name='kafkashark.so',
     series_separator='-',
     plugin='~/.local/lib/wireshark/plugins/{}/epan/kafkashark.so',
-    profile='~/.config/wireshark/profiles/Kafka',
+    profile='~/.config/wireshark/profiles/Kafka\n'
+    '   If you have ~/.wireshark and no ~/.config/wireshark, copy it to ~/.wireshark/profiles/Kafka instead.\n'
+    '   Creating ~/.config/wireshark would hide your preferences and profiles.',
     last_step='Run `xattr -c` on the plugin, to end its quarantine. About Wireshark > Plugins then lists it.',
     licenses=LICENSES,
 )
