@@ -194,8 +194,8 @@ def read_stream(source: Stream, on_secrets: Callable[[Secrets], None], traits: s
         return
     if not file_kinds.is_native(head) or file_kinds.needs_seeking(head):
         traits.add(Trait.CONVERTED)
-        if file_kinds.is_archive(head):
-            raise CaptureError(file_kinds.refusal(head))
+        if file_kinds.is_archive(head) or head.startswith(bytes(file_kinds.HEAD_SIZE)):
+            raise CaptureError(file_kinds.refusal(head) or f'{NO_CAPTURE}: it begins with nothing but zeros')
         count = 0
         with converted(stream, head) as output:
             for packet in read_pcapng(output, on_secrets, traits):

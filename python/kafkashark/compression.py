@@ -112,6 +112,8 @@ def read_with(decoder: bz2.BZ2Decompressor | lzma.LZMADecompressor, source: Stre
             output = decoder.decompress(data, CHUNK_SIZE)
         except (OSError, lzma.LZMAError) as error:
             raise damaged(error) from error
+        except MemoryError as error:  # the header of an LZMA stream may ask for a dictionary of 4 GiB
+            raise CaptureError('there is not enough memory to decompress the file') from error
         yield output
     source.put_back(decoder.unused_data)
 

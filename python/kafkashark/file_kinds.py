@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import re
 import struct
+import tarfile
 
 from .compression import decompressed
 from .streams import Stream
@@ -20,7 +21,8 @@ PCAP_MAGICS = {
     b'\xa1\xb2\x3c\x4d': ('>', 1),
 }
 PCAPNG_MAGIC = b'\x0a\x0d\x0d\x0a'
-ZIP_MAGICS = (b'PK\x03\x04', b'PK\x05\x06')  # the second is that of an empty archive
+# An archive begins with a file, is empty, or was to be split but has fitted into one part.
+ZIP_MAGICS = (b'PK\x03\x04', b'PK\x05\x06', b'PK00PK')
 K12_TEXT = b'+---------+---------------+'
 NEEDS_SEEKING = (b'GMBU', b'RTSS', K12_TEXT)  # the first two are NetMon 2 and 1
 OLD_HEADER_SIZES = (20, 24)  # of a packet in the pcap files of Nokia and Red Hat 6.1
@@ -33,7 +35,6 @@ BINARY_KINDS = {
     rb'7z\xbc\xaf': f'a 7-Zip archive. {UNPACK}',
     rb'Rar!\x1a': f'a RAR archive. {UNPACK}',
     rb'PK\x07\x08': f'part of a split zip archive. {UNPACK}',
-    rb'PK\x03\x04|.{257}ustar': 'an archive, which a pipe can only deliver as the sole input',
     rb'\x1f\x9d': f'compressed with compress. {UNPACK}',
     rb'LZIP': f'compressed with lzip. {UNPACK}',
     rb'\x89LZO': f'compressed with lzop. {UNPACK}',
@@ -69,8 +70,16 @@ def is_zip(head: bytes) -> bool:
     return head.startswith(ZIP_MAGICS)
 
 
+def is_tar(head: bytes) -> bool:
+    """The format of Unix V7 and the volume label of GNU tar have no magic, so their checksum decides."""
+    try:
+        return head[257:262] == b'ustar' or bool(tarfile.TarInfo.frombuf(head[:HEAD_SIZE], 'ascii', 'replace'))
+    except tarfile.HeaderError:
+        return False
+
+
 def is_archive(head: bytes) -> bool:
-    return not is_native(head) and (is_zip(head) or head[257:262] == b'ustar')
+    return not is_native(head) and (is_zip(head) or is_tar(head))
 
 
 def content(source: Stream) -> tuple[Stream, bytes]:
@@ -112,6 +121,8 @@ def as_text(head: bytes) -> str | None:
 
 def refusal(head: bytes) -> str | None:
     """Return the error message for a file of a known kind that is no capture."""
+    if is_archive(head):
+        return f'{NO_CAPTURE}: it is an archive in a pipe beside other inputs, or with an unusual name. {UNPACK}'
     kind = next((kind for magic, kind in BINARY_KINDS.items() if re.match(magic, head, re.DOTALL)), None)
     if not kind and (text := as_text(head)):
         kind = next(kind for pattern, kind in TEXT_KINDS.items() if re.search(pattern, text, re.MULTILINE))

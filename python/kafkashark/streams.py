@@ -21,6 +21,7 @@ ReadAt = Callable[[int, int], bytes]  # takes an offset and a size
 CHUNK_SIZE = 1 << 16
 MAX_OPEN_FILES = 32  # further files are opened again for each read
 MAX_UNPACKED = 64 << 30
+MAX_OFFSET = 1 << 62
 TRUNCATED = 'the file ends in the middle of a packet'
 
 _descriptors = threading.Semaphore(MAX_OPEN_FILES)
@@ -110,7 +111,7 @@ class Region(io.RawIOBase):
 
     def seek(self, offset: int, whence: int = os.SEEK_SET) -> int:
         position = offset + (0, self._position, self.size)[whence]
-        if not 0 <= position < 1 << 62:
+        if not 0 <= position < MAX_OFFSET:
             raise OSError('an offset lies outside the file')
         self._position = position
         return position
@@ -136,6 +137,19 @@ def file_region(path: str) -> Region:
     return Region(read_at, 0, os.path.getsize(path))
 
 
+def forward_region(stream: Stream, size: int = MAX_OFFSET) -> Region:
+    """Return a stream as a region in which no read may begin before the previous one. What is skipped is not kept."""
+    position = 0
+
+    def read_at(offset: int, count: int) -> bytes:
+        nonlocal position
+        while position < offset and (skipped := stream.take(offset - position)):
+            position += len(skipped)
+        return stream.head(count)[:count] if position == offset else b''
+
+    return Region(read_at, 0, size)
+
+
 class CountedFile(io.FileIO):
     def close(self) -> None:
         if not self.closed:
@@ -156,12 +170,15 @@ def open_local(path: str) -> IO[bytes]:
         raise
 
 
-def write_limited(chunks: Iterable[bytes], file: IO[bytes]) -> None:
-    """Append to a temporary file, which may reach MAX_UNPACKED bytes, or half of the space that is free without it."""
-    folder = tempfile.gettempdir()
-    limit = min(MAX_UNPACKED, (shutil.disk_usage(folder).free + file.tell()) // 2)
+def write_limited(chunks: Iterable[bytes], file: IO[bytes], size: int = 0) -> None:
+    """Append to a temporary file, which may reach MAX_UNPACKED bytes, or half of the space that is free without it.
+
+    Nothing is written if the expected `size` does not fit.
+    """
+    folder, start = tempfile.gettempdir(), file.tell()
+    limit = min(MAX_UNPACKED, (shutil.disk_usage(folder).free + start) // 2)
     for chunk in chunks:
-        if file.tell() + len(chunk) > limit:
+        if max(start + size, file.tell() + len(chunk)) > limit:
             raise TooLargeError(
                 f'unpacking needs more than the limit of {limit >> 20} MiB in {folder}; unpack the file yourself'
             )
@@ -185,7 +202,7 @@ class Spool:
             self._file.seek(offset)
             return self._file.read(size)
 
-    def add(self, chunks: Iterable[bytes]) -> Region:
+    def add(self, chunks: Iterable[bytes], size: int = 0) -> Region:
         """Store data, which may be unpacked from an earlier region of this spool."""
 
         def at_end() -> Iterator[bytes]:
@@ -194,5 +211,5 @@ class Spool:
                 yield chunk
 
         start = self._file.seek(0, os.SEEK_END)
-        write_limited(at_end(), self._file)
+        write_limited(at_end(), self._file, size)
         return Region(self._read_at, start, self._file.seek(0, os.SEEK_END) - start)

@@ -24,7 +24,7 @@ def fetch(capture: Capture, target: str) -> str:
     """Return the path of a local file with the bytes of the capture: its own, or `target`."""
     if storage.split(capture.url)[1] is not None:
         with captures.open_capture(capture.url) as member, open(target, 'wb') as file:
-            streams.write_limited(streams.chunks_of(member), file)
+            streams.write_limited(streams.chunks_of(member), file, capture.size)
         return target
     filesystem, path = locate(capture.url)
     if is_local(filesystem):
