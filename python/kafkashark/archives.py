@@ -135,7 +135,8 @@ def zip_members(region: Region) -> Iterator[tuple[str, Member | None]]:
     try:
         archive = zipfile.ZipFile(region.open())
     except ZIP_ERRORS as error:
-        raise CaptureError('the zip archive is damaged or cut short: its directory cannot be read') from error
+        fault = 'split into several files' if region.read_at(0, 4) == b'PK\x07\x08' else 'damaged or cut short'
+        raise CaptureError(f'the zip archive is {fault}: its directory cannot be read') from error
     links = {}
     for entry in archive.infolist():
         member = Member(entry.file_size, functools.partial(open_zip_member, archive, entry))

@@ -21,8 +21,8 @@ PCAP_MAGICS = {
     b'\xa1\xb2\x3c\x4d': ('>', 1),
 }
 PCAPNG_MAGIC = b'\x0a\x0d\x0d\x0a'
-# An archive begins with a file, is empty, or was to be split but has fitted into one part.
-ZIP_MAGICS = (b'PK\x03\x04', b'PK\x05\x06', b'PK00PK')
+# An archive begins with a file, is empty, or has one of the two markers for splitting, even if it has only one part.
+ZIP_MAGICS = (b'PK\x03\x04', b'PK\x05\x06', b'PK00PK', b'PK\x07\x08')
 K12_TEXT = b'+---------+---------------+'
 NEEDS_SEEKING = (b'GMBU', b'RTSS', K12_TEXT)  # the first two are NetMon 2 and 1
 OLD_HEADER_SIZES = (20, 24)  # of a packet in the pcap files of Nokia and Red Hat 6.1
@@ -34,7 +34,6 @@ PLAIN_TEXT = f'text. {HOW_TO_CAPTURE}'
 BINARY_KINDS = {
     rb'7z\xbc\xaf': f'a 7-Zip archive. {UNPACK}',
     rb'Rar!\x1a': f'a RAR archive. {UNPACK}',
-    rb'PK\x07\x08': f'part of a split zip archive. {UNPACK}',
     rb'\x1f\x9d': f'compressed with compress. {UNPACK}',
     rb'LZIP': f'compressed with lzip. {UNPACK}',
     rb'\x89LZO': f'compressed with lzop. {UNPACK}',

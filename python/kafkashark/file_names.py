@@ -53,6 +53,26 @@ def ring_of(path: str) -> tuple[str, str]:
     return os.path.dirname(path), re.sub(r'\d+', '', base_name(path))
 
 
+def extras(paths: Iterable[str]) -> set[str]:
+    """Return those of the selected files that get only a warning if they cannot be read.
+
+    They are NAME.gpg and the like beside NAME, and the archives that are not named like a capture.
+    """
+    names = {path: uncompressed(path) for path in paths}
+    present = set(names.values())
+    rings = {ring_of(name) for name in present if not is_archive_name(name)}
+    found = set()
+    for path, name in names.items():
+        stem, suffix = os.path.splitext(name)
+        is_beside = re.search('[A-Za-z]', suffix) and ARCHIVE.sub('', uncompressed(stem)) in present
+        is_other = any(
+            is_optional(one) and ring_of(ARCHIVE.sub('', uncompressed(one))) not in rings for one in (name, stem)
+        )
+        if (is_beside or is_other) and not is_capture_name(name):
+            found.add(path)
+    return found
+
+
 def open_regular(path: str) -> IO[bytes]:
     """Looking into a named pipe would consume it, or wait forever."""
     return open(path, 'rb') if os.path.isfile(path) else io.BytesIO()

@@ -13,7 +13,7 @@ import sys
 from collections.abc import Iterator
 from typing import IO
 
-from . import archives, file_kinds, file_names, pasted, system
+from . import archives, duplicates, file_kinds, file_names, pasted, system
 from .archives import SEPARATOR, Archive, Member
 from .capture_file import NO_TIMES, UNTIMED, Trait, time_traits
 from .compression import decompressed
@@ -118,6 +118,7 @@ class Inputs:
         self._files: dict[str, Member] = {}
         self._faults: list[tuple[str, str]] = []  # of the inputs that are left out
         self.reported: set[str] = set()  # the inputs that were not read to their end
+        self._extras: set[str] = set()  # the inputs whose faults do not change the exit status
         self._emptiness = ''  # what an archive without captures holds
         self._spool = Spool()
         self._pipes: set[str] = set()  # the files that can be read only once
@@ -155,7 +156,9 @@ class Inputs:
         """Replace folders with their captures, and drop files that are named twice."""
         found: dict[object, tuple[str, os.stat_result]] = {}
         for path in self._paths:
-            for member in in_folder(path) if path != '-' and os.path.isdir(path) else [path]:
+            members = in_folder(path) if path != '-' and os.path.isdir(path) else [path]
+            self._extras |= file_names.extras(members).difference(self._paths)
+            for member in members:
                 try:
                     status = os.fstat(sys.stdin.fileno()) if member == '-' else os.stat(member)
                 except OSError as error:  # a link to nothing, or the ring buffer has gone on
@@ -201,6 +204,8 @@ class Inputs:
         if not self._texts:
             return
         name = ' + '.join(text.name for text in self._texts)
+        if all(text.name in self._extras for text in self._texts):
+            self._extras.add(name)
         try:
             result = pasted.convert(self._texts, self._kind)
             if self._files and not result.has_clock:
@@ -214,8 +219,11 @@ class Inputs:
         self._add_bytes(name, result.capture)
 
     def _add_archive(self, path: str, archive: Archive) -> None:
+        prefix = path + SEPARATOR if path != '-' else './'
         for name in sorted(archive.members, key=natural_order):
-            self._files[path + SEPARATOR + name if path != '-' else f'./{name}'] = archive.members[name]
+            self._files[prefix + name] = archive.members[name]
+        extras = archive.members if path in self._extras else file_names.extras(archive.members)
+        self._extras.update(prefix + name for name in extras)
         for fault in archive.faults:
             self._leave_out(path, fault)
         if not archive.members and not archive.faults:
@@ -254,11 +262,15 @@ class Inputs:
 
     def _open_parts(self) -> list[Part]:
         parts = []
-        for path in self._files:
+        for path, member in list(self._files.items()):
             try:
+                if not member.size and path in self._extras and not file_names.is_capture_name(path):
+                    raise CaptureError('the file is empty')
                 parts.append(Part(path, lambda name: self._files[name].open()))
             except (CaptureError, OSError) as error:
                 self._leave_out(path, reason(error))
+                if path in self._extras:
+                    del self._files[path]
         parts = self._with_usable_times(self._without_copies(parts))
         if not parts and len(self._faults) < 2:
             raise Failure(f'{shown(self._faults[0][0])}: {self._faults[0][1]}' if self._faults else self._emptiness)
@@ -273,24 +285,20 @@ class Inputs:
         return parts
 
     def _without_copies(self, parts: list[Part]) -> list[Part]:
-        """Drop a compressed or archived file whose original is also there, as while tcpdump -z compresses it."""
-        by_path = {part.path: part for part in parts}
-        unpacked = {
-            (file_names.base_name(part.path), part.fingerprint): part
-            for part in reversed(parts)
-            if part.start is not None and SEPARATOR not in part.path
-        }
+        """Drop the files whose packets are all in another. Of equal files, one that needs no unpacking is read."""
+        files = [part for part in parts if part.start is not None and not part.is_pipe]
+        files.sort(key=lambda part: (SEPARATOR in part.path, Trait.COMPRESSED in part.traits))
+        fingerprints = {part.path: part.fingerprint for part in files}
+        copies = duplicates.find(fingerprints, lambda name: self._files[name].open())
         for part in parts:
-            original = by_path.get(file_names.uncompressed(part.path), part)
-            is_unfinished = part.start is None  # bzip2 gives nothing until a whole block is written
-            if original is part or not (is_unfinished or original.fingerprint == part.fingerprint):
-                original = part
-                if SEPARATOR in part.path:
-                    original = unpacked.get((file_names.base_name(part.path), part.fingerprint), part)
-            if original is not part:
-                kind = 'an unfinished copy' if is_unfinished else 'a copy'
-                warn(f'{part.path}: skipped, because it is {kind} of {original.path}')
-                del self._files[part.path]
+            if copy := copies.get(part.path):
+                warn(f'{shown(part.path)}: {copy.warning(shown(copy.original))}')
+            elif part.start is None and (original := file_names.uncompressed(part.path)) in fingerprints:
+                # While tcpdump -z compresses a file, bzip2 gives nothing until a whole block is written.
+                warn(f'{part.path}: skipped, because it has no packets yet, unlike {original}')
+            else:
+                continue
+            del self._files[part.path]
         return [part for part in parts if part.path in self._files]
 
     def _with_usable_times(self, parts: list[Part]) -> list[Part]:
@@ -307,7 +315,7 @@ class Inputs:
         """Warn of a file that was not read to its end. One that is still being written is not a failure."""
         if fault != TRUNCATED:
             warn(f'{name}: {fault}')
-            self.is_complete = False
+            self.is_complete &= name in self._extras
         elif name not in self.reported:
             warn(f'{name}: {fault}; all packets before that one were read')
         self.reported.add(name)

@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import collections
 import contextlib
 import dataclasses
+import functools
 import hashlib
 import os
 import posixpath
@@ -15,7 +16,7 @@ from typing import IO
 
 import fsspec
 
-from kafkashark import file_kinds, file_names, merging, pasted, streams, system
+from kafkashark import duplicates, file_kinds, file_names, merging, pasted, streams, system
 from kafkashark.archives import SEPARATOR
 
 from . import ring_names, storage, urls
@@ -77,7 +78,8 @@ class Capture:
     A capture file. `version` changes if the file does; of a local one, it is the time of that. `identity` is the
     path without links, and before it was compressed: it is the same for what is the same capture. `ring` is the
     name pattern of its ring buffer, or None: see with_rings(). Only `url`, which opens it, may contain credentials.
-    `variant` tells it from another file of the same identity that has other packets: see distinct().
+    `variant` tells it from another file of the same identity that has other packets: see distinct(). If it `is_extra`, a
+    failure to read it is only a warning. `copies` are the files that are skipped because it has all their packets.
     """
     path: str
     size: int
@@ -86,6 +88,8 @@ class Capture:
     ring: str | None = dataclasses.field(default=None, compare=False)
     url: str = dataclasses.field(default='', compare=False, repr=False)
     variant: str = dataclasses.field(default='', compare=False)
+    is_extra: bool = dataclasses.field(default=False, compare=False)
+    copies: tuple[tuple['Capture', duplicates.Copy], ...] = dataclasses.field(default=(), compare=False, repr=False)
 
     @property
     def key(self):
@@ -256,24 +260,36 @@ def unpacked(capture: Capture, is_named: bool) -> list[Capture]:
     if not listing:
         return [capture]
     is_faulty = listing.fault and (is_named or not listing.is_intact or not file_names.is_optional(path))
-    return [in_archive(capture, member) for member in listing.sizes] + ([capture] if is_faulty else [])
+    extras = listing.sizes if capture.is_extra else file_names.extras(listing.sizes)
+    members = [dataclasses.replace(in_archive(capture, name), is_extra=name in extras) for name in listing.sizes]
+    return members + ([capture] if is_faulty else [])
+
+
+@functools.lru_cache(1 << 12)              # a watch asks every second
+def copies_among(group: tuple[Capture, ...]) -> dict[str, duplicates.Copy]:
+    with reading():
+        return duplicates.find({one.url: first_packet(one) for one in group if has_packets(one)}, open_capture)
+
+
+def longest(group: list[Capture]) -> list[Capture]:
+    """Drop the files whose packets are all in another. Of equal files, the first stays."""
+    copies, skipped = copies_among(tuple(group)), collections.defaultdict(tuple)
+    for one in group:
+        if copy := copies.get(one.url):
+            skipped[copy.original] += ((one, copy), *one.copies)
+    return [dataclasses.replace(one, copies=one.copies + skipped[one.url]) for one in group if one.url not in copies]
 
 
 def without_copies(found: list[Capture]) -> list[Capture]:
-    """Drop the members of archives that have also been unpacked: their name and first bytes are the same."""
-    plain = collections.defaultdict(list)
-    for one in found:
-        if SEPARATOR not in one.path:
-            plain[file_names.base_name(one.path)].append(one)
-
-    def is_copy(member: Capture, other: Capture) -> bool:
-        if member.size != other.size and os.path.basename(member.path) == os.path.basename(other.path):
-            return False                    # otherwise, the sizes may differ by compression
-        heads = [file_names.head_of(one.url, open_capture) for one in (member, other)]
-        return bool(heads[0] and heads[1] and heads[0][:file_kinds.HEAD_SIZE] == heads[1][:file_kinds.HEAD_SIZE])
-
-    return [one for one in found if SEPARATOR not in one.path
-            or not any(is_copy(one, other) for other in plain[file_names.base_name(one.path)])]
+    """Compare the members of archives with the other files of their name, and drop the copies among them."""
+    groups = collections.defaultdict(list)
+    for one in sorted(found, key=lambda one: (SEPARATOR in one.path, one.path)):
+        groups[file_names.base_name(one.path)].append(one)
+    shared = {name for name, group in groups.items() if len(group) > 1 and SEPARATOR in group[-1].path}
+    for one in sorted(found, key=lambda one: one.path):
+        if file_names.base_name(one.path) in shared:
+            first_packet(one)               # in this order, each archive is unpacked only once
+    return [one for name, group in groups.items() for one in (longest(group) if name in shared else group)]
 
 
 def absence(argument: str) -> str:
@@ -303,18 +319,19 @@ def named_by(argument):
             return unpacked(at(url_of(argument, path)), is_named=True)
         except FileNotFoundError:
             paths = [one for one in filesystem.glob(path) if filesystem.isfile(one)]
-    found = []
+    found, extras = [], file_names.extras(paths)
     for one in paths:
         if one.endswith('.parquet') or one.split('/')[-2:-1] == [OPEN]:
             continue                                        # a dataset is among the captures
         try:
-            found += unpacked(at(url_of(argument, one)), is_named=False)
+            found += unpacked(dataclasses.replace(at(url_of(argument, one)), is_extra=one in extras), is_named=False)
         except FileNotFoundError:                           # a ring buffer went on, unless it is a link to nothing
             if is_local(filesystem) and is_broken_link(one):
-                found.append(Capture(one, 0, '0', one, url=one))
+                found.append(Capture(one, 0, '0', one, url=one, is_extra=one in extras))
     return found
 
 
+@functools.lru_cache(1 << 16)
 def first_packet(capture: Capture) -> tuple[int, int] | None:
     """Return the time and the hash of the first packet, or None if the file has none yet."""
     try:
@@ -325,21 +342,31 @@ def first_packet(capture: Capture) -> tuple[int, int] | None:
     return None if part.start is None else (part.start, part.fingerprint)
 
 
+def has_packets(capture: Capture) -> bool:
+    return first_packet(capture) not in (None, (0, 0))
+
+
 def distinct(namesakes: list[Capture]) -> list[Capture]:
     """
-    Return the first of the files with one identity, and those that are not copies of it, whole or unfinished. After
-    tcpdump -W -z gzip has wrapped around, NAME.gz has older packets than NAME.
+    Return the files with one identity that are not copies of another, whole or unfinished. After tcpdump -W -z gzip has
+    wrapped around, NAME.gz has older packets than NAME.
     """
-    first, *others = namesakes
-    others = [one for one in others if os.path.realpath(one.path) != os.path.realpath(first.path)]
-    found, seen = [first], {None, first_packet(first) if others else None}
+    files = {}
+    for one in namesakes:
+        files.setdefault(os.path.realpath(one.path), one)
+    if len(files) == 1:
+        return namesakes[:1]
+    first, *others = longest(list(files.values()))
+    if has_packets(first) and file_names.uncompressed(first.path) == first.path:
+        others = list(filter(first_packet, others))         # tcpdump -z has only just begun to compress it
+    elif not first_packet(first) and any(map(has_packets, others)):     # unpacking or capturing has only just begun
+        first = dataclasses.replace(first, is_extra=True)
+    found = [first]
     for one in others:
-        if (packet := first_packet(one)) not in seen:
-            seen.add(packet)
-            variant = hashlib.sha256(b'%d' % packet[0]).hexdigest()[:12]
-            while any(other.variant == f'-{variant}' for other in found):
-                variant = hashlib.sha256(variant.encode()).hexdigest()[:12]
-            found.append(dataclasses.replace(one, variant=f'-{variant}'))
+        variant = hashlib.sha256(b'%d' % (first_packet(one) or (0, 0))[0]).hexdigest()[:12]
+        while any(other.variant == f'-{variant}' for other in found):
+            variant = hashlib.sha256(variant.encode()).hexdigest()[:12]
+        found.append(dataclasses.replace(one, variant=f'-{variant}'))
     return found
 
 
@@ -357,6 +384,7 @@ def find(arguments):
             raise Unusable(message)
         named += captures
     found = collections.defaultdict(list)
-    for one in sorted(named, key=lambda one: (one.path != one.identity, os.path.islink(one.path), one.path)):
+    for one in sorted(named, key=lambda one: (one.path != one.identity, os.path.islink(one.path), one.path,
+                                              one.is_extra)):
         found[one.identity].append(one)
     return sorted(without_copies([one for group in found.values() for one in distinct(group)]), key=lambda one: one.path)

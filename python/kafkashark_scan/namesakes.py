@@ -1,13 +1,14 @@
-"""Keeps a dataset free of doubles when a ring buffer has both NAME and an older NAME.gz.
+"""Keeps a dataset free of doubles when the same packets are scanned under two keys in turn.
 
-The older file has a key of its own only while the newer one is there, so it may be scanned under two keys in turn.
+An older NAME.gz in a ring buffer has a key of its own only while NAME is there. A file that was scanned may also turn
+out to be a copy once a longer one arrives.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import collections
 
-from .captures import OPEN, Capture, key_of
+from .captures import OPEN, Capture, first_packet, key_of
 from .output import Dataset
 
 
@@ -27,6 +28,10 @@ def forget_doubles(scanned: list[Capture], dataset: Dataset) -> None:
         stored[key.rpartition('-')[0]].add(key)
     current = {capture.key for capture in scanned}
     for capture in scanned:
+        for copy, _ in capture.copies:
+            end = dict(times(dataset, copy.key)).get('end') if copy.key not in current else None
+            if end and end >= (first_packet(copy) or (0, 0))[0]:  # otherwise the rows are of an overwritten file
+                dataset.forget(copy.key)
         if others := stored[key_of(capture.identity)] - current:
             own = times(dataset, capture.key)
             for key in others:

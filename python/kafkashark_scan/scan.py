@@ -54,7 +54,8 @@ def run_tasks(found, dataset, runner, job, quiet):
                 tqdm.tqdm.write('%s: warning: %s' % (capture.path, warning), file=sys.stderr)
             if 'error' in result:
                 failed.append(capture)
-                tqdm.tqdm.write('%s: %s' % (capture.path, result['error']), file=sys.stderr)
+                severity = 'warning: ' if capture.is_extra else ''
+                tqdm.tqdm.write('%s: %s%s' % (capture.path, severity, result['error']), file=sys.stderr)
     for capture in failed:
         if not task.reuses_name(capture, job):
             dataset.forget(capture.key)
@@ -89,10 +90,14 @@ def without_empty(found: list[captures.Capture], dataset: Dataset, job: dict) ->
 
 
 def scan(found, dataset, runner, job, quiet):
-    """Scans what is not done yet. Returns the captures that failed."""
+    """Scans what is not done yet. Returns the captures that failed; extras count only if nothing was read."""
     failed = [capture for capture in found if not capture.has_text_path]
     for capture in failed:
         print('%s: the name is not in UTF-8' % os.fsencode(capture.path).decode('utf-8', 'replace'), file=sys.stderr)
+    for capture in found:
+        for skipped, copy in capture.copies:
+            if not copy.is_intact:
+                print(f'{skipped.path}: warning: {copy.warning(capture.path)}', file=sys.stderr)
     found = without_empty(found, dataset, job)
     tried = {}                          # capture -> tshark's options
     while again := left([capture for capture in found if capture not in failed], dataset, job):
@@ -104,7 +109,8 @@ def scan(found, dataset, runner, job, quiet):
         failed += run_tasks(new, dataset, runner, job, quiet)
     scanned = [capture for capture in found if capture not in failed]
     namesakes.forget_doubles(scanned, dataset)
-    return failed + cut_short(scanned, dataset)
+    is_lenient = scanned or job.get('watch')
+    return [capture for capture in failed + cut_short(scanned, dataset) if not (capture.is_extra and is_lenient)]
 
 
 def finish(dataset, runner, job):

@@ -181,7 +181,9 @@ def test_folder_with_companions_and_copies(names, capsys):
     write({f'{third}.sha256': b'0a1b', f'{third}.bak': RING[2], 'ring/logs.zip': zipped({'server.log': b'INFO'})})
     capture, is_complete = read('ring')
     assert is_complete and packets(capture) == packets(WHOLE)
-    assert capsys.readouterr().err.count(f'skipped, because it is a copy of {third}\n') == 2
+    errors = capsys.readouterr().err
+    assert f'{Path(third).name}: skipped, because it is a copy of {third}\n' in errors
+    assert f'.gz: skipped, because it is cut short or damaged, and its readable packets are all in {third}\n' in errors
 
 
 @pytest.mark.parametrize(
@@ -194,11 +196,11 @@ def test_folder_with_companions_and_copies(names, capsys):
         ('k.pcap1.xz', lzma.compress(RING[1])[:9000], 'the compressed file is cut short'),
         ('k.pcap1.zip', zipped({'k.pcap1': RING[1]})[:9000], 'the zip archive is damaged or cut short'),
         ('k.pcap1.zip', zipped({'k.txt': b'Notes'}), 'it holds k.txt'),
-        ('k.zip', zipped({'k.pcap1': RING[1]}, zipfile.ZIP_STORED).replace(bytes(500), b'x' * 500), 'Bad CRC'),
-        ('k.tar', tarred({'k.pcap1': RING[1]})[:9000], 'cut short'),
-        ('k.tar', tarred({'a': b'', 'k.pcap1': RING[1]}).replace(b'k.pcap1', b'damaged'), 'bad checksum'),
-        ('k.tar', tarred({'k.pcap1': '/data/k.pcap1'}), 'k.pcap1 is only a link'),
-        ('k.tgz', gzip.compress(tarred({'k.pcap1': RING[1]}))[:9000], 'cut short'),
+        ('k.pcap.zip', zipped({'k.pcap1': RING[1]}, zipfile.ZIP_STORED).replace(bytes(500), b'x' * 500), 'Bad CRC'),
+        ('k.pcap.tar', tarred({'k.pcap1': RING[1]})[:9000], 'cut short'),
+        ('k.pcap.tar', tarred({'a': b'', 'k.pcap1': RING[1]}).replace(b'k.pcap1', b'damaged'), 'bad checksum'),
+        ('k.pcap.tar', tarred({'k.pcap1': '/data/k.pcap1'}), 'k.pcap1 is only a link'),
+        ('k.pcap.tgz', gzip.compress(tarred({'k.pcap1': RING[1]}))[:9000], 'cut short'),
         ('k.pcap1', pcapng(6, block(3, struct.pack('<I', 16) + bytes(16))), 'the packets have no timestamps'),
         ('trace1', b'\1\2\3\4' * 9, "isn't a capture file"),
     ],

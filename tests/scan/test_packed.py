@@ -48,7 +48,7 @@ def test_compressed_ring_with_unreadable_files(tmp_path):
     errors = scanning.scan(tmp_path / 'ring', '-o', tmp_path / 'out', code=3)
     assert 'b.pcap4: No such file' in errors
     assert "b.pcap3.7z: the file isn't a capture file: it is a 7-Zip archive" in errors
-    assert 'older.zip: the zip archive is damaged or cut short' in errors
+    assert 'older.zip: warning: the zip archive is damaged or cut short' in errors
     assert [row['unpaired'] for row in pcapfiles.table(tmp_path / 'out')] == [None] * EXCHANGES
 
 
