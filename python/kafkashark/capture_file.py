@@ -128,7 +128,10 @@ def field(body: bytes, start: int, size: int) -> bytes:
     return body[start : start + size]
 
 
-def read_pcapng(stream: IO[bytes], on_secrets: Callable[[Secrets], None], traits: set[Trait]) -> Iterator[Packet]:
+def read_pcapng(
+    stream: IO[bytes], on_secrets: Callable[[Secrets], None], traits: set[Trait] | None = None
+) -> Iterator[Packet]:
+    traits = set() if traits is None else traits
     interfaces: list[Interface] = []
     frame = time = 0
     for kind, order, body in read_blocks(stream):
@@ -229,3 +232,7 @@ def time_traits(head: bytes) -> set[Trait]:
         with contextlib.suppress(CaptureError):
             next(read_packets(io.BytesIO(head), lambda _: None, traits), None)
     return traits
+
+
+# Public names for scripts: see docs/compatibility.md.
+GZIP_MAGIC, DECOMPRESSORS = compression.GZIP, {compression.ZSTANDARD: 'zstd', compression.LZ4: 'lz4'}

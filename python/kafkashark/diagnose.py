@@ -98,3 +98,8 @@ def diagnose() -> int:
 
 def main() -> None:
     program.end(program.call(diagnose))
+
+
+# Public names for scripts: see docs/compatibility.md.
+FAST, SMALL_CAPTURE, TRANSPORT = HEADERS_ONLY, tls_passes.SMALL_CAPTURE, tls_passes.LINE
+STREAMING, ANALYZING, REORDERING = tls_passes.STREAMING, tls_passes.ANALYZING, tls_passes.REORDERING

@@ -14,13 +14,14 @@ import functools
 import itertools
 import os
 import re
+import subprocess
 import sys
 import tempfile
 import xml.etree.ElementTree as ElementTree
 from collections.abc import Callable, Iterable, Iterator
 
 from . import golden_findings, golden_format, golden_labels, golden_pdml, golden_plain, golden_secrets, golden_stable
-from . import golden_stored, golden_tree, options as common_options, program, reading, saving, tls_passes
+from . import golden_stored, golden_tree, options as common_options, program, reading, runner, saving, tls_passes, wireshark
 from .golden_stored import Stored, Text
 from .golden_tree import ID, WIDTH, label, mark_uuids, normalized_value as value
 from .inputs import Inputs
@@ -308,7 +309,7 @@ def as_one_file(inputs: Inputs) -> Iterator[str]:
         with open(os.path.join(folder, 'capture'), 'wb') as copy:
             inputs.feed.write(copy)
         inputs.report_parts()
-        if inputs.reported:
+        if inputs.lacks_packets:
             raise Failure('the text would be incomplete')
         try:
             yield copy.name
@@ -399,6 +400,21 @@ def compare() -> int:
 
 def main():
     return program.call(compare, 'kafkashark-golden', failed=2, interrupted=None)
+
+
+# Public names for scripts: see docs/compatibility.md.
+CHANGING, IDS, NONE, CONTROL = golden_tree.CHANGING, golden_tree.IDS, golden_tree.NONE, golden_tree.CONTROL
+UUID, TIME, BYTES = golden_tree.UUID, golden_tree.TIME, golden_tree.BYTES
+ENVIRONMENT = dict(runner.environment(), TZ='UTC', WIRESHARK_CONFIG_DIR='/nonexistent')
+
+
+def tshark(*arguments: str) -> str:
+    """Return what tshark prints with these arguments, whatever the user's preferences are."""
+    run = subprocess.run([wireshark.find_tshark(), *arguments], env=ENVIRONMENT, stdin=subprocess.DEVNULL,
+                         capture_output=True, check=False)
+    if run.returncode:
+        raise Failure(wireshark.error_message(run.stderr.decode('utf-8', 'replace')))
+    return run.stdout.decode('utf-8', 'replace')
 
 
 if __name__ == '__main__':

@@ -6,10 +6,13 @@ that is an item of its own does cover bytes. It is part of the text only if form
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import codecs
 import difflib
+import io
 import itertools
 import re
 from collections.abc import Iterable, Iterator
+from typing import IO
 from xml.etree.ElementTree import Element
 
 from .program import Failure, warn
@@ -38,6 +41,13 @@ VERSION_1_INCOMPLETE = None, '2', '5'
 INFO_COLUMN = re.compile(r'^frame \d+: .*', re.M)
 # These end a line or reorder it on a terminal. Earlier releases did not escape them, so that is done on reading too.
 CONTROLS = re.compile('[\x80-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]')
+
+
+def as_text(file: IO[bytes]) -> IO[str]:
+    file.seek(0)
+    is_utf16 = file.read(2) in (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
+    file.seek(0)
+    return io.TextIOWrapper(file, encoding='utf-16' if is_utf16 else 'utf-8-sig')
 
 
 def without_controls(line: str) -> str:
@@ -224,3 +234,9 @@ def join_record_lengths(pdml: Element) -> Element:
                 content.set('value', length.get('value', '') + content.get('value', ''))
                 parent.remove(length)
     return pdml
+
+
+# Public names for scripts: see docs/compatibility.md.
+def decode(stored: bytes) -> str:
+    """Decode a stored text as editors and PowerShell save it: with or without a BOM, with any line ending."""
+    return as_text(io.BytesIO(stored)).read()

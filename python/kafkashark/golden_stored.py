@@ -4,8 +4,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import argparse
-import codecs
-import io
 import itertools
 import re
 import shlex
@@ -61,9 +59,7 @@ class Text:
 
     def __init__(self, file: IO[bytes], name: str = '') -> None:
         self.name = name
-        file.seek(0)
-        is_utf16 = file.read(2) in (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
-        self._file = io.TextIOWrapper(file, encoding='utf-16' if is_utf16 else 'utf-8-sig')
+        self._file = golden_format.as_text(file)
         weakref.finalize(self, self._file.close)
 
     @classmethod

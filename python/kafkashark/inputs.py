@@ -16,7 +16,7 @@ from typing import IO
 from . import archives, duplicates, file_kinds, file_names, pasted, system
 from .archives import SEPARATOR, Archive, Member
 from .capture_file import NO_TIMES, UNTIMED, Trait, time_traits
-from .compression import decompressed
+from .compression import GZIP, decompressed
 from .merging import Feed, MergedCapture, Part
 from .pasted_framing import Kind
 from .program import INVALID, Failure, warn
@@ -151,6 +151,11 @@ class Inputs:
     @property
     def label(self) -> str:
         return 'the captures' if len(self.names) > 1 else shown(self.names[0])
+
+    @property
+    def lacks_packets(self) -> bool:
+        """Whether a capture was not read to its end, even if it only ends within a packet."""
+        return not self.reported <= self._extras
 
     def _expand(self) -> dict[str, os.stat_result]:
         """Replace folders with their captures, and drop files that are named twice."""
@@ -347,3 +352,26 @@ class Rewritten(MergedCapture):
 
 def shown(path: str) -> str:
     return 'standard input' if path == '-' else path
+
+
+# Public names for scripts: see docs/compatibility.md.
+CAPTURE_NAME = re.compile(r'[^.].*\.p?cap(ng)?[-_.\d]*(\.(gz|zst|lz4))?', re.IGNORECASE)
+CHUNK_SIZE, POLL_SECONDS = system.CHUNK_SIZE, system.POLL_SECONDS
+
+
+def expand(paths: list[str]) -> dict[str, os.stat_result]:
+    """Replace folders with their captures, and drop files that are named twice."""
+    members = [member for path in paths for member in (in_folder(path) if os.path.isdir(path) else [path])]
+    found: dict[object, tuple[str, os.stat_result]] = {}
+    for member in members:
+        if member in paths or not file_names.is_archive_name(member):
+            status = os.fstat(sys.stdin.fileno()) if member == '-' else os.stat(member)
+            found.setdefault(system.file_identity(member, status), (member, status))
+    return dict(sorted(found.values(), key=lambda item: natural_order(item[0])))
+
+
+def is_streamable(path: str) -> bool:
+    """Return whether tshark can read the file from a pipe."""
+    with open(path, 'rb') as file:
+        magic = file.read(4)
+    return file_kinds.is_native(file_names.head_of(path, open_local) or b'' if magic.startswith(GZIP) else magic)

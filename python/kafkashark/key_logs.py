@@ -45,3 +45,10 @@ def converted(options: list[str]) -> Iterator[list[str]]:
             return match[1] + path
 
         yield list(map(convert, options))
+
+
+# Public names for scripts: see docs/compatibility.md.
+def warnings(options: list[str]) -> Iterator[str]:
+    """Name the key logs among tshark's options that have no keys."""
+    paths = (match[2] for match in map(OPTION.fullmatch, options) if match)
+    return (f'{path}: no line has the form of a TLS key log' for path in paths if not has_keys(path))

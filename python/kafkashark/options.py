@@ -9,9 +9,9 @@ import os
 import re
 import stat
 import sys
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 
-from . import __version__, apis, key_logs, mistakes, system
+from . import __version__, apis, key_logs, mistakes, program, system
 from .pasted_framing import Kind
 from .program import Failure, warn
 
@@ -129,6 +129,14 @@ def has_keys(decoding: list[str]) -> bool:
     return any(map(KEY_OPTION.search, decoding))
 
 
+def readable(path: str) -> str:
+    """Return the absolute path of a regular file. Raises Failure or OSError if it is none, or cannot be read."""
+    if not stat.S_ISREG(os.stat(path).st_mode):
+        raise Failure(f'{path}: not a regular file')
+    open(path, 'rb').close()
+    return os.path.abspath(path)
+
+
 def check_files(decoding: list[str], is_live: bool, optional: list[str]) -> None:
     """tshark looks for its key log at each handshake, so in a live capture the client may create it later.
 
@@ -142,9 +150,8 @@ def check_files(decoding: list[str], is_live: bool, optional: list[str]) -> None
         if is_key_log and not os.path.exists(path) and any('keylog' in word for word in optional):
             warn(f'{path}: there is no such key log')
             continue
-        if not stat.S_ISREG(os.stat(path).st_mode) and path != os.path.abspath(os.devnull):
-            raise Failure(f'{path}: not a regular file')
-        open(path, 'rb').close()
+        if path != os.path.abspath(os.devnull):
+            readable(path)
         if is_key_log and not key_logs.has_keys(path):
             warn(f'{path}: no line has the form of a TLS key log')
 
@@ -184,3 +191,12 @@ def parse(parser: argparse.ArgumentParser) -> argparse.Namespace:
     arguments.decoding = decoding_options(parser.prog, own + passed)
     check_files(arguments.decoding, bool(getattr(arguments, 'follow', False)), getattr(arguments, 'o', []))
     return arguments
+
+
+# Public names for scripts: see docs/compatibility.md.
+FAILED, INVALID, INCOMPLETE = program.FAILED, program.INVALID, program.INCOMPLETE
+
+
+def run(command: Callable[[], int]) -> None:
+    """Call a command, report its failure, and exit."""
+    program.end(program.call(command))

@@ -13,7 +13,7 @@ import tempfile
 from collections.abc import Callable, Iterator
 from typing import TypeVar
 
-from . import file_kinds, options, tls_passes, wireshark
+from . import file_kinds, options, runner, system, tls_passes, wireshark
 from .capture_file import TRUNCATED
 from .inputs import Inputs
 from .program import FAILED, INVALID, Failure, counted, warn
@@ -194,3 +194,8 @@ def check_late_tls(run: Run, decoding: list[str]) -> None:
             f'segments are late or repeated in {counted(len(transport.reordered), "TLS connection")}, and decryption '
             f'may end at a late one. {remedy}, or add: -- -o tcp.reassemble_out_of_order:TRUE'
         )
+
+
+# Public names for scripts: see docs/compatibility.md.
+MISSING_PLUGIN, CUT_SHORT, MAX_ERROR_BYTES = runner.MISSING_PLUGIN, runner.CUT_SHORT, runner.MAX_ERROR_BYTES
+TSHARK_INVALID_OPTION, PIPE_SIZE = runner.INVALID_OPTION, system.PIPE_SIZE

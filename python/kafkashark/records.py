@@ -6,6 +6,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import argparse
 import base64
 import os
+import re
 from typing import Any
 
 from . import library, listing, options, program
@@ -58,3 +59,8 @@ library.make_callable(__name__, library.records)
 
 def main() -> None:
     program.end(program.call(list_records))
+
+
+# Public names for scripts: see docs/compatibility.md.
+STATUSES, PREFERENCES, schema_options = listing.STATUSES, listing.PREFERENCES, listing.schema_options
+FRAME = re.compile(rb'"frame":(\d+)')

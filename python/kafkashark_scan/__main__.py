@@ -87,5 +87,9 @@ def main():
                              interrupted='interrupted; run it again to go on'))
 
 
+# Public names for scripts: see docs/compatibility.md.
+name = options.name
+
+
 if __name__ == '__main__':
     main()

@@ -98,3 +98,8 @@ def dissect(path: str | MergedCapture, job: Json) -> Iterator[Dissection]:
             return path.bytes_read if isinstance(path, MergedCapture) else os.path.getsize(path)
 
         yield Dissection(tls_passes.read_all(read, options.has_keys(job['options']), size))
+
+
+# Public names for scripts: see docs/compatibility.md.
+HEADERS_ONLY, SMALL_CAPTURE = runner.HEADERS_ONLY, tls_passes.SMALL_CAPTURE
+STREAMING, REORDERING = tls_passes.STREAMING, tls_passes.REORDERING

@@ -2,10 +2,12 @@
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+import functools
 import hashlib
 import os
 import re
 
+from kafkashark import options as common
 from kafkashark.options import FILE_PREFERENCE
 
 from .captures import Fatal
@@ -39,3 +41,8 @@ def keys(options):
             raise Fatal('%s: %s' % (path, error.strerror)) from error
         found.append([path, state.st_size, state.st_mtime])
     return found
+
+
+# Public names for scripts: see docs/compatibility.md.
+DECODING, KEYS = tuple(common.DECODING), re.compile(r'((?:tls|ssl)\.keylog_file:|kafka\.topic_names:)(.+)')
+parse = functools.partial(common.decoding_options, 'kafkashark-scan')

@@ -6,6 +6,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import posixpath
 import re
 
+from kafkashark import file_names
 from kafkashark.file_names import uncompressed as uncompressed
 
 # dumpcap -b, editcap -c: NAME_00001_20261217165137.pcapng, or with the number last
@@ -49,3 +50,7 @@ def number(path: str) -> int:
 def numbers(path: str) -> list[str]:
     """Return all numbers in the name."""
     return re.findall(r'\d+', posixpath.basename(uncompressed(path)))
+
+
+# Public names for scripts: see docs/compatibility.md.
+COMPRESSED = file_names.COMPRESSED
