@@ -9,6 +9,7 @@ import re
 import pytest
 
 import kafkatest
+import planted
 from kafkatraffic import Traffic, batch
 
 TLS = 'franz-go-tls13'
@@ -93,3 +94,12 @@ def test_preferences_begin_with_ports_and_end_with_deprecated_names():
     names = re.findall(r'(?m)^#?kafka\.([\w.]+):', kafkatest.tshark('-G', 'defaultprefs'))
     assert names.index('tls.port') < names.index('schema_folder') < names.index('max_message_size')
     assert names[-4:] == ['tcp_ports', 'tls_ports', 'legacy_ports', 'reassemble']
+
+
+def test_flow_graph_conceals_secrets_also_in_names_that_it_cuts(tmp_path):
+    net = planted.traffic()[0]
+    for name in f'https://bob:{planted.SECRET:x<120}@farm.test', f'{"a" * 70} cflt{planted.MARK.decode():A<60}':
+        net.connect().ask('InitProducerId', 1, TransactionalId=name).answer()
+    output = net.run(tmp_path, '-qzflow,kafka,standard')
+    assert 'SharedAccessKey=*' in output and 'transaction=https://bob:*' in output
+    assert [line for line in output.splitlines() if planted.has_secret(line.encode())] == []
