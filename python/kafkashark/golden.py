@@ -11,6 +11,7 @@ import contextlib
 import decimal
 import difflib
 import functools
+import gc
 import itertools
 import os
 import re
@@ -373,6 +374,7 @@ def tshark_options(a: argparse.Namespace, capture: str, inputs: Inputs) -> list[
 
 def compare() -> int:
     a = parse_arguments()
+    gc.set_threshold(100_000)       # the trees of fields have millions of objects, and no cycles
     stored, kind = stored_text(a)
     first = golden_stored.first_lines(kind, a)
     inputs = Inputs(a.files, a.kind)

@@ -99,7 +99,10 @@ def simplify(field: Field, api: str) -> Iterator[Field]:
     if any(child.label == 'TopicId' for child in children):
         names = [child for child in children if child.label == 'Topic' and child.value not in ('null', '""')]
         if names:
-            children = [names[0], *(child for child in children if child.label not in ('Topic', 'TopicId'))]
+            children = [
+                *dict.fromkeys(names),
+                *(child for child in children if child.label not in ('Topic', 'TopicId')),
+            ]
     is_array = field.children and all(INDEX.search(child.label) and child.children for child in field.children)
     if (
         is_array

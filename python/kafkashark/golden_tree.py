@@ -10,7 +10,8 @@ import dataclasses
 import functools
 import re
 import sys
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
+from typing import Any
 from xml.etree.ElementTree import Element
 
 from . import golden_format, secret_apis
@@ -27,6 +28,7 @@ CRC_STATUS = re.compile(r'kafka\..*\.(crc|checksum)\.status')
 USER_BYTES = re.compile(r'kafka\.((record(\.header)?|message)\.(key|value)|legacy\.message\.payload)')
 USER_FIELD = re.compile(r'kafka\.avro\..*|(?!kafka\.).*')
 HEADERS = 'kafka.request_header', 'kafka.response_header'
+HEADER_KEY = 'kafka.record.header.key'
 TAGGED = 'kafka.tagged_fields'
 TAG = 'kafka.tagged_field_tag'
 ERROR = 'kafka.error'
@@ -62,6 +64,7 @@ TIME = re.compile(
     r'\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d([.,]\d+)?(Z|[+-]\d\d:?\d\d)?( \(\d+\))?'
 )
 BYTES = re.compile(r'[0-9a-f]{2}(:[0-9a-f]{2})*')
+VARINT = re.compile(rb'^[\x80-\xff]*[\0-\x7f]')
 BITS = re.compile(r'^[.01 ]+ = ')
 CONTROL = re.compile('[\0-\x1f\x7f]')
 ID = re.compile('\0(\\w+) (.*?)\0')  # an ID, until all are known and get their numbers
@@ -88,8 +91,9 @@ class Field:
     name: str = dataclasses.field(default='', compare=False)  # the filter name
     is_transient: bool = dataclasses.field(default=False, compare=False)  # an error after which clients try again
 
-    def __reduce__(self) -> tuple[type, tuple[object, ...]]:
-        return Field, (self.label, self.value, self.children, self.name, self.is_transient)
+    def __reduce__(self) -> tuple[Callable[..., 'Field'], tuple[object, ...]]:
+        load = interned if self.children or len(self.value) > WIDTH else shared
+        return load, (self.label, self.value, self.children, self.name, self.is_transient)
 
     def having(self, children: Iterable['Field']) -> 'Field':
         return Field(self.label, self.value, tuple(children), self.name, self.is_transient)
@@ -107,6 +111,16 @@ class Field:
     @property
     def is_error(self) -> bool:
         return self.name == ERROR and not self.value.endswith('(0)')
+
+
+def interned(label: str, value: str, children: tuple[Field, ...], name: str, is_transient: bool) -> Field:
+    return Field(sys.intern(label), value, children, sys.intern(name), is_transient)
+
+
+@functools.lru_cache(maxsize=4096)
+def shared(*members: Any) -> Field:
+    """Most values recur, and so share their Field."""
+    return interned(*members)
 
 
 DROPPED = Field('no response', 'the broker closed the connection')
@@ -193,6 +207,10 @@ def ambiguous_string(item: Element) -> str | None:
     # a length of 16 bits, and a compact length of one byte or two
     prefixes = [(size - 2) >> 8, (size - 2) & 0xFF], [size], [(size - 1) & 0x7F | 0x80, (size - 1) >> 7]
     content = next((data[len(prefix) :] for prefix in prefixes if list(data[: len(prefix)]) == prefix), b'')
+    if item.get('name') == HEADER_KEY and re.search(
+        '[\0\ufffd]', (key := VARINT.sub(b'', data)).decode(errors='replace')
+    ):
+        content = key
     text = content.decode(errors='replace')
     if text.partition('\0')[0] != show or not re.search(r'[\0\ufffd\\]|^(null|"")$', text):
         return None
@@ -263,7 +281,6 @@ def convert(item: Element) -> Field:
 
 @functools.lru_cache(maxsize=4096)
 def converted_value(name: str, showname: str, show: str, value: str) -> Field:
-    """Most values recur, and so share their Field."""
     return converted(Element('field', name=name, showname=showname, show=show, value=value))
 
 

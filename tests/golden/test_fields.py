@@ -1,4 +1,4 @@
-"""The plain text changes with every field of a message, except those that the manual lists as normalized.
+"""A text changes with every field of a message, except those that the manual lists as normalized or left out.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -9,9 +9,11 @@ import random
 import re
 from pathlib import Path
 
+import pytest
+
 import exchanges
 import kafkatest
-from kafkashark import golden, golden_plain, golden_tree, secret_apis
+from kafkashark import golden, golden_pdml, golden_plain, golden_stable, golden_tree, secret_apis
 
 ROOT = Path(kafkatest.ROOT)
 CHANGES = 500
@@ -33,6 +35,18 @@ NORMALIZED = {
     'correlation IDs': r'correlation_id',
     'throttle times': r'ThrottleTimeMs',
 }
+# The same for the requests of the stable text
+NOT_STABLE = {
+    'leader epochs': r'(Current|Committed)LeaderEpoch|LastFetchedEpoch',
+    'generations': r'GenerationId\w*|MemberEpoch',
+    'owned partitions and tasks': r'\w+GroupHeartbeat (Partitions|SubtopologyId|Partition|Offset)',
+    'acknowledged offsets': r'(First|Last)Offset',
+    'the node in ApiVersions': r'ApiVersions NodeId',
+    'timeouts': r'[Tt]imeoutMs',
+    'Heartbeat, OffsetForLeaderEpoch, telemetry': r'(Heartbeat|OffsetForLeaderEpoch|\w+Telemetry\w*) .*',
+    'Fetch without topics': r'Fetch (IsolationLevel|MaxWaitMs|M..Bytes|ReplicaId|RackId|Topics)',
+    'forgotten topics': r'Fetch (ForgottenTopicsData|Topic|Partitions|data|tagged_fields)',
+}
 
 
 def oracle_exchanges(folder):
@@ -49,11 +63,11 @@ def oracle_exchanges(folder):
     return [pair for pair in pairs if all(len(data) <= LONGEST for data, _ in pair)]
 
 
-def write_changes(path):
+def write_changes(path, sides):
     """Write two connections for each change: the exchange as it was, and with one bit of one field inverted."""
     capture, generator, pairs = kafkatest.Capture(), random.Random(58), oracle_exchanges(path.parent)
     for index in range(CHANGES):
-        pair, side = generator.choice(pairs), generator.randrange(2)
+        pair, side = generator.choice(pairs), generator.randrange(sides)
         start, length = generator.choice(pair[side][1])
         changed = [bytearray(data) for data, _ in pair]
         changed[side][start + length - 1] ^= 1
@@ -72,9 +86,14 @@ def first_difference(before, after):
     return 'no field'
 
 
-def test_one_changed_field_changes_the_text(tmp_path, monkeypatch):
+@pytest.mark.parametrize(
+    ('kind', 'sides', 'left_out'),
+    [(golden_plain, 2, NORMALIZED), (golden_stable, 1, NORMALIZED | NOT_STABLE)],
+    ids=['plain', 'stable'],
+)
+def test_one_changed_field_changes_the_text(tmp_path, monkeypatch, kind, sides, left_out):
     monkeypatch.setenv('KAFKASHARK_SCAN_TSHARK', kafkatest.TSHARK)
-    write_changes(tmp_path / 'changes.pcap')
+    write_changes(tmp_path / 'changes.pcap', sides)
     pdml = golden.packets(str(tmp_path / 'changes.pcap'), ['-Ykafka'])
     fields, found = collections.defaultdict(list), collections.defaultdict(list)
     for packet in pdml:
@@ -82,17 +101,17 @@ def test_one_changed_field_changes_the_text(tmp_path, monkeypatch):
             if item.get('hide') != 'yes' and item.get('size') != '0' and item.get('show') and item.get('name'):
                 stream = int(golden_tree.shown(packet, 'tcp.stream'))
                 fields[stream].append(item.makeelement('field', item.attrib))
-    golden.conceal(pdml)
-    for exchange in golden_tree.exchanges(pdml):
+    for exchange in golden_pdml.exchanges(str(tmp_path / 'changes.pcap'), ['-Ykafka']):
         found[int(exchange.stream)].append(exchange)
     assert len(found) == 2 * CHANGES
 
     hidden = [
         (found[stream][0].api, first_difference(fields[stream], fields[stream + 1]))
         for stream in range(0, 2 * CHANGES, 2)
-        if golden_plain.text(found[stream]) == golden_plain.text(found[stream + 1])
+        if list(kind.text(found[stream])) == list(kind.text(found[stream + 1]))
     ]
     secret = {(api, label) for api in secret_apis.NAMES for label in ('data', 'Value')}
-    assert [one for one in set(hidden) - secret if not re.fullmatch('|'.join(NORMALIZED.values()), one[1])] == []
+    allowed = rf'(\w+ )?({"|".join(left_out.values())})'
+    assert [one for one in set(hidden) - secret if not re.fullmatch(allowed, ' '.join(one))] == []
     manual = (ROOT / 'docs/regression-tests.md').read_text('utf-8')
-    assert [words for words in NORMALIZED if words not in manual] == []
+    assert [words for words in left_out if words not in manual] == []

@@ -10,7 +10,7 @@ import pytest
 import kafkarecords
 import kafkatest
 import kafkatraffic
-from kafkashark import golden, golden_plain, golden_stable, golden_tree
+from kafkashark import golden_pdml, golden_plain, golden_stable
 
 NOT_LEADER, TOO_LARGE, NOT_CONTROLLER, TOPIC_EXISTS, REBALANCING, DENIED = 6, 10, 41, 36, 27, 29
 
@@ -58,6 +58,14 @@ def dropped_write(new):
 
 def joins(group):
     return lambda new: new().ask('JoinGroup', 4, GroupId=group).answer()
+
+
+def asks_by_id(name):
+    def program(new):
+        known = [{'TopicId': b'a' * 16, 'Name': 'a'}]
+        new().ask('Metadata', 12, Topics=[{'TopicId': b'a' * 16, 'Name': name}]).answer(Topics=known)
+
+    return program
 
 
 def tagged_header(new):
@@ -144,6 +152,7 @@ DIFFERENT = {  # the last item is only in the second text
     ),
     'the end of a string': (joins(b'a'), joins(b'a\0b'), r'GroupId: "a\x00b"'),
     'a string that is not UTF-8': (joins(b'a\xfe'), joins(b'a\xff'), r'GroupId: "a\xff"'),
+    'the name beside a topic ID': (asks_by_id('a'), asks_by_id('b'), 'Topic: b'),
     'a tag in a header': (lambda new: new().ask('Heartbeat', 4), tagged_header, 'tag 7: '),
 }
 OTHER = {
@@ -161,11 +170,11 @@ def texts(tmp_path_factory):
     traffic.write(path := tmp_path_factory.mktemp('stable') / 'cases.pcap')
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv('KAFKASHARK_SCAN_TSHARK', kafkatest.TSHARK)
-        exchanges = golden_tree.exchanges(golden.packets(str(path), ['-Ykafka']))
+        exchanges = list(golden_pdml.exchanges(str(path), ['-Ykafka']))
 
     def of_case(name, kind=golden_stable):
         clients = ([one for one in exchanges if one.client == f'{name} {index}'] for index in (0, 1))
-        return [kind.text([dataclasses.replace(one, client='app') for one in own]) for own in clients]
+        return [list(kind.text(dataclasses.replace(one, client='app') for one in own)) for own in clients]
 
     return of_case
 
