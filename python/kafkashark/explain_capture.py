@@ -14,7 +14,7 @@ from .program import INVALID, Failure, counted
 from .runner import Tshark
 from .selection import api_key
 
-CHOOSE = """choose the messages to explain: --frame NUMBER, --api NAME, --client NAME, -Y FILTER or --all.
+CHOOSE = """choose the messages to explain: --client NAME, --frame NUMBER, --api NAME, -Y FILTER or --all.
 `kafkashark messages` lists them with their frame numbers"""
 LOOK_AHEAD = 10000  # frames, in the search for the end of a message
 

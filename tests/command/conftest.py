@@ -24,7 +24,7 @@ class Command:
         run = subprocess.run(
             [*self.program, *map(str, arguments)], env=self.environment | variables, input=stdin, capture_output=True
         )
-        assert run.returncode == status, os.fsdecode(run.stderr)
+        assert run.returncode == status and b'internal error' not in run.stderr, os.fsdecode(run.stderr)
         return run.stdout.decode(), run.stderr.decode()
 
 

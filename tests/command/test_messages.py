@@ -54,7 +54,7 @@ def test_topic_selects_the_responses_of_kafka_07_by_their_requests(kafkashark):
 
 
 def test_selector_without_a_match_names_what_there_is(kafkashark, traffic):
-    assert "these APIs: 'produce', " in kafkashark('messages', traffic, '--api', 'prodcue', status=1)[1]
+    assert "these APIs: 'Produce', " in kafkashark('messages', traffic, '--api', 'prodcue', status=1)[1]
 
 
 def test_secrets_are_concealed_unless_they_are_asked_for(kafkashark, tmp_path):

@@ -4,6 +4,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import importlib
 import json
 import re
 import subprocess
@@ -123,7 +124,20 @@ def modules():
             yield name
 
 
-PARTS = fields, preferences, statistics, causes, keys, parquet, options, modules
+def public_names():
+    """The Python names in the manual, as MODULE NAME."""
+    manual = (ROOT / 'docs' / 'compatibility.md').read_text('utf-8')
+    for module, names in re.findall(r'^\| `(kafkashark[\w.]*)` \| (`.*`) \|$', manual, re.M):
+        yield from (f'{module} {name.strip("`")}' for name in names.split())
+
+
+def python_names():
+    """Those of the public names that exist."""
+    pytest.importorskip('pyarrow')
+    return [line for line in public_names() if hasattr(importlib.import_module(line.split()[0]), line.split()[1])]
+
+
+PARTS = fields, preferences, statistics, causes, keys, parquet, options, modules, python_names
 
 
 def released(part):

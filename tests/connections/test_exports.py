@@ -139,6 +139,16 @@ def test_pdus_of_long_messages(export, tmp_path, layer):
     assert rows(exported, CONTENT, '-Ykafka.len || _ws.unreassembled || _ws.malformed') == before
 
 
+def test_lone_request_of_an_unknown_version_stays_a_request(export, tmp_path):
+    traffic = Traffic()
+    client = traffic.connect()
+    request = client.request_bytes('SaslAuthenticate', 2, AuthBytes=b'token')
+    client.stream(True, request[:6] + b'\0\x09' + request[8:])
+    traffic.write(capture := tmp_path / 'unknown.pcap')
+    line = json.loads(command('messages', export(capture, '-UOSI layer 7')))
+    assert (line['direction'], line['api_version'], line['broker']) == ('request', 9, '10.0.0.2:9092')
+
+
 def test_commands_read_pdus_of_tls(export):
     capture = PCAPS / 'tls/java44-key-logs.pcap'
     exported = export(capture, KEYS, '-UOSI layer 7')

@@ -68,7 +68,8 @@ class Faults:
     def expect(self, name, text, path, code=3, **options):
         """A capture that can't be read is left out, the other is there."""
         complaint = scanning.scan(path, self.good, '-o', self.path(name), code=code, **options)
-        self.report.check(text in complaint and 'Traceback' not in complaint, '%s: %r' % (name, complaint))
+        self.report.check(text in complaint and 'Traceback' not in complaint and 'internal error' not in complaint,
+                          '%s: %r' % (name, complaint))
         self.report.check(len(scanning.rows(self.path(name))) == self.rows, '%s: other rows' % name)
         self.report.check(not left_over(self.path(name)), '%s: %s is left' % (name, left_over(self.path(name))))
 

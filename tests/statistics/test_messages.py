@@ -198,3 +198,35 @@ def test_lines_appear_while_a_pipe_is_open(tmp_path):
         assert select.select([tshark.stdout], [], [], TIMEOUT)[0]
         assert json.loads(tshark.stdout.readline())['api'] == 'Metadata'
         tshark.communicate()
+
+
+@pytest.mark.parametrize('passes', [[], ['-2']])
+def test_response_times_groups_and_members(tmp_path, passes):
+    subscription = struct.pack('>hih6si', 0, 1, 6, b'orders', -1)
+    protocols = [{'Name': 'range', 'Metadata': subscription}, {'Name': 'own', 'Metadata': b'\1'}]
+    net = Traffic()
+    client = net.connect().ask(
+        'JoinGroup', 4, GroupId='billing', MemberId='a', ProtocolType='consumer', Protocols=protocols
+    )
+    net.pause(250)
+    client.answer(ProtocolName='range', Members=[{'MemberId': member, 'Metadata': subscription} for member in 'ab'])
+    client.join(2, partitions=(3, 4)).ask('DescribeGroups', 0, Groups=['x', 'y']).answer().produce(batch())
+    joining, joined, _, _, _, synced, describing, _, producing, _ = messages(net, tmp_path, *passes)
+    decoded = {'version': 0, 'topics': ['orders'], 'userData': None, 'protocol': 'range'}
+    assert joining['subscriptions'] == [decoded | {'member_id': 'a'}]
+    assert joined['subscriptions'] == [decoded | {'member_id': member} for member in 'ab']
+    assert base64.b64decode(joined['body']['members'][0]['metadata']) == subscription
+    assert synced['assignments'][0]['assignedPartitions'] == [{'topic': 'orders', 'partitions': [3, 4]}]
+    assert (joined['response_ms'], synced['response_ms'], 'response_ms' in joining) == (251, 1, False)
+    assert [line.get('groups') for line in (joined, describing, producing)] == [['billing'], ['x', 'y'], None]
+
+
+def test_label_tells_the_lines_of_two_filters_apart(tmp_path):
+    net = Traffic()
+    net.connect().heartbeat(error=27)
+    lines = messages(net, tmp_path, '-zkafka,messages,label=a "b",kafka.error in {1, 27}')
+    assert sorted((line['direction'], line.get('label', '')) for line in lines) == [
+        ('request', ''),
+        ('response', ''),
+        ('response', 'a "b"'),
+    ]

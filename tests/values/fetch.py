@@ -216,7 +216,7 @@ def check_registry(report, url):
     Handler.login = 'Bearer other'
     with tempfile.TemporaryDirectory() as work:
         run = fetch(url, work, REGISTRY_TOKEN='wrong')
-        report.check(run.returncode == 1 and '401' in run.stderr and 'Traceback' not in run.stderr, run.stderr)
+        report.check(run.returncode == 1 and '401' in run.stderr and 'internal error' not in run.stderr, run.stderr)
 
 
 def main():
