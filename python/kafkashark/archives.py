@@ -233,6 +233,7 @@ class Archive:
         self.faults += refusals
         found = labeled(entries)
         names = file_names.select(found, lambda name: found[name].open())
+        self.passed_over = file_names.passed_over(found, names, lambda name: found[name].open()) if names else []
         for name in names or [name for name in found if is_native(found[name])]:
             self._add(name, found[name], spool, depth)
         self.emptiness = f'the archive has no .pcap or .pcapng file; {file_names.holdings(found)}'
@@ -255,6 +256,7 @@ class Archive:
         if inner:
             self.members |= {name + SEPARATOR + path: one for path, one in inner.members.items()}
             self.faults += [f'{name}: {fault}' for fault in inner.faults]
+            self.passed_over += [name + SEPARATOR + path for path in inner.passed_over]
             if not (inner.members or inner.faults or file_names.is_optional(name)):
                 self.faults.append(f'{name}: {inner.emptiness}')
         else:

@@ -25,6 +25,7 @@ OTHER_NAME = re.compile(r'[^.]+|[^.].*(\d|\.(dump|dmp|tcpdump))|[^.].*\.p?cap(ng
 # What people and programs keep next to a capture, under its name
 COMPANION = re.compile(r'\.(bak|orig|old|te?mp|part|swp|idx|sig|png|jpe?g|pdf|xlsx|parquet)$', re.IGNORECASE)
 MAX_LISTED = 5
+PASSED_OVER = 'skipped, because it is not named like a capture; give it the extension .pcap to have it read'
 
 
 def uncompressed(path: str) -> str:
@@ -107,6 +108,12 @@ def select(paths: Iterable[str], opener: Opener | None) -> list[str]:
                 if head is None or file_kinds.as_text(head) is None:
                     chosen.add(path)
     return [path for path in paths if path in chosen]
+
+
+def passed_over(paths: Iterable[str], selected: Iterable[str], opener: Opener) -> list[str]:
+    """Return the captures that their names have kept from being selected. Hidden files are those of other programs."""
+    others = sorted(path for path in set(paths).difference(selected) if not base_name(path).startswith('.'))
+    return [path for path in others if file_kinds.is_native(head_of(path, opener) or b'')]
 
 
 def listing(names: list[str]) -> str:

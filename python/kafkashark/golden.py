@@ -366,7 +366,9 @@ def tshark_options(a: argparse.Namespace, capture: str, inputs: Inputs) -> list[
     transport = reading.probe(whole, a.decoding, progress)
     for omission in transport.omissions():
         warn(omission)
-    selection.look_up(whole, a.decoding, progress)
+    # A mistyped name beside a right one would be stored, and its client never be tested.
+    repeated = [kind for kind in common_options.SELECTORS if len(getattr(a, kind)) > 1 and not a.check]
+    selection.look_up(whole, a.decoding, progress, repeated)
     conditions = [*selection.display_filters(), a.Y or 'kafka']
     tcp = transport.tcp if transport.tcp is tls_passes.REORDERING else []
     return [*tcp, *a.decoding, '-Y', 'kafka' + ''.join(' && (%s)' % condition for condition in conditions)]
@@ -390,7 +392,7 @@ def compare() -> int:
         if inspected and (status or not a.check) and inspected()[0]:
             warn('--exact shows passwords, keys and tokens, and this capture may have some; do not share the output')
     if status and stored and stored.options is not None and stored.options != golden_stored.options_to_store(a):
-        warn('%s does not have the options of this run; it has %s'
+        warn('the difference may be due to the options: %s stores %s'
              % (a.check, golden_stored.described(stored.options) or 'none'))
     if a.update:
         with saving.replacing(a.update) as file:
@@ -406,7 +408,7 @@ def main():
 
 # Public names for scripts: see docs/compatibility.md.
 CHANGING, IDS, NONE, CONTROL = golden_tree.CHANGING, golden_tree.IDS, golden_tree.NONE, golden_tree.CONTROL
-UUID, TIME, BYTES = golden_tree.UUID, golden_tree.TIME, golden_tree.BYTES
+UUID, TIME, BYTES = golden_tree.UUID, golden_tree.TIME, re.compile(r'[0-9a-f]{2}(:[0-9a-f]{2})*')
 ENVIRONMENT = dict(runner.environment(), TZ='UTC', WIRESHARK_CONFIG_DIR='/nonexistent')
 
 

@@ -38,6 +38,7 @@ VERSION_1_NAMES = """
 VERSION_1_EXPERTS = frozenset(f'kafka.expert.{name}' for name in VERSION_1_NAMES.split())
 # The values of kafka.incomplete for which a message is part of the text: absent, snaplen and not_reassembled.
 VERSION_1_INCOMPLETE = None, '2', '5'
+HEX = re.compile('[0-9a-f:]+')
 INFO_COLUMN = re.compile(r'^frame \d+: .*', re.M)
 # These end a line or reorder it on a terminal. Earlier releases did not escape them, so that is done on reading too.
 CONTROLS = re.compile('[\x80-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]')
@@ -168,6 +169,12 @@ def with_current_summaries(stored: list[str], current: list[str]) -> list[str]:
             if stored[index] != line and is_reworded(stored[index], line):
                 converted[index] = line
     return converted
+
+
+def is_bytes(show: str) -> bool:
+    """Return whether a PDML value is like 01:ab. A pattern with a repeated group takes 100 bytes for each of them."""
+    colons = show[2::3]
+    return len(show) % 3 == 2 and show.count(':') == colons.count(':') == len(colons) and bool(HEX.fullmatch(show))
 
 
 def is_newer_expert(item: Element) -> bool:

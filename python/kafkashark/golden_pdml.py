@@ -23,6 +23,8 @@ from .shelf import Shelf
 NOT_IN_XML = re.compile('[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]')
 # Hidden copies of the fields of batches and records, which are much of the PDML
 ALIAS = re.compile(rb' +<field name="kafka\.(?:batch_|message_|record_attr|record\.\S*text")[^>]*? hide="yes" .*/>$')
+# An array repeats all its bytes in hexadecimal. Only those of strings are needed, which have at most 32 KiB.
+LONG_VALUE = re.compile(rb' value="[0-9a-f]{70000,}"')
 ELEMENT = re.compile(r'\w+\[\d+]')
 CHUNK_SIZE = 1 << 16
 NO_MESSAGE = -1  # a position on the shelf
@@ -41,12 +43,16 @@ def output_of(capture: str, options: Sequence[str], warns: bool = True) -> Itera
         warn(f'warning: {warning}')
 
 
+def shortened(line: bytes) -> bytes:
+    return line if len(line) < CHUNK_SIZE else LONG_VALUE.sub(b'', line)
+
+
 def elements(capture: str, options: Sequence[str], warns: bool = True) -> Iterator[Element]:
     """Yield each element of the PDML when it is complete. The last one is the root."""
     parser: Any = XMLPullParser(['end'])
     with output_of(capture, [*options, '-T', 'pdml', '-J', 'tcp exported_pdu kafka'], warns) as output:
         while lines := output.readlines(CHUNK_SIZE):
-            text = b''.join(itertools.filterfalse(ALIAS.match, lines)).decode(errors='replace')
+            text = b''.join(map(shortened, itertools.filterfalse(ALIAS.match, lines))).decode(errors='replace')
             parser.feed(NOT_IN_XML.sub('\ufffd', text))
             for _, element in parser.read_events():
                 yield element

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator
 from xml.etree.ElementTree import Element
 
-from . import secret_apis
+from . import golden_format, secret_apis
 
 MASK = '*'
 
@@ -36,11 +36,15 @@ MARKS_AS_SECRET = {('kafka.config_sensitive', '1'), ('kafka.config_sensitive', '
 # How Kafka's ConfigException and JaasConfig quote what they reject
 REJECTED_VALUE = re.compile(r"(?<=Invalid value ).*(?= for configuration )|(?<=for key ').*(?=' in JAAS config)", re.S)
 MIN_ECHO = 4  # a shorter value is part of too many words to be looked for in error messages
-BYTES = re.compile(r'([0-9a-f]{2}:){2,}[0-9a-f]{2}')
 
 
 def name_of(item: Element) -> str:
     return item.get('name', '')
+
+
+def is_long_bytes(show: str) -> bool:
+    """A number of two digits looks like one byte."""
+    return len(show) >= len('01:02:03') and golden_format.is_bytes(show)
 
 
 def is_decoded(item: Element) -> bool:
@@ -116,7 +120,7 @@ def find(layer: Element, is_part: bool = False) -> list[Element]:
         if name == 'kafka.sasl.scram.extension':  # also what is left of another mechanism's token
             return show != 'tokenauth=true'
         if may_have_secrets:
-            return bool(BYTES.fullmatch(show)) and not is_decoded(item) and not HARMLESS_BYTES.fullmatch(name)
+            return is_long_bytes(show) and not is_decoded(item) and not HARMLESS_BYTES.fullmatch(name)
         return name == 'kafka.undecoded' and not is_part and not secret_apis.is_known(api)
 
     found = [*config_values(layer), *filter(is_secret, layer.iter('field'))]
@@ -164,7 +168,7 @@ class Concealer:
         """Replace the items that are secret as a whole."""
         found = find(layer, is_part)
         values = (item.get('show', '') for item in found)
-        self._echoes.update(value for value in values if len(value) >= MIN_ECHO and not BYTES.fullmatch(value))
+        self._echoes.update(value for value in values if len(value) >= MIN_ECHO and not is_long_bytes(value))
         for item in found:
             replace(item, MASK)
         self.count += len(found)

@@ -20,6 +20,7 @@ from .program import Failure, warn
 # one capture. These are the names in the parsed arguments.
 STORED_OPTIONS = *options.SELECTORS, 'api', 'Y', 'o'
 STORED_PREFERENCE = re.compile(r'(kafka\.(?!topic_names|schema_folder|[\w.]*ports?:)[\w.]+|gui\.max_tree_items):.*')
+WITHHELD = '(not stored)'  # takes the place of a value with a secret or a control character
 BLOCK_LINES = 50_000  # are compared at a time
 
 
@@ -27,26 +28,35 @@ def flag_of(name: str) -> str:
     return '-' * min(len(name), 2) + name
 
 
+def is_storable(name: str, value: str) -> bool:
+    """In a filter, kafka.api_key==0 is no secret."""
+    names = value.replace('==', ' ') if name == 'Y' else value
+    return value.isprintable() and not secret_apis.secrets_in(names)
+
+
 def options_to_store(arguments: argparse.Namespace) -> list[tuple[str, str]]:
     values = vars(arguments) | {
         'Y': [re.sub(r'\s*\n\s*', ' ', arguments.Y).strip()] if arguments.Y else [],
-        'o': [preference for preference in arguments.o if STORED_PREFERENCE.fullmatch(preference)],
+        'o': [
+            preference
+            for preference in arguments.o
+            if STORED_PREFERENCE.fullmatch(preference) and is_storable('o', preference)
+        ],
     }
-    return [(name, value) for name in STORED_OPTIONS for value in values[name]]
+    return [
+        (name, value if is_storable(name, value) else WITHHELD) for name in STORED_OPTIONS for value in values[name]
+    ]
 
 
 def described(stored: list[tuple[str, str]]) -> str:
-    return shlex.join(word for name, value in stored for word in (flag_of(name), secret_apis.concealed(value)))
+    return shlex.join(word for name, value in stored for word in (flag_of(name), value))
 
 
 def first_lines(kind: str, arguments: argparse.Namespace) -> list[str]:
     """Return the line that begins a text. Format 1 has none, and neither has --exact without options."""
-    stored = []
-    for name, value in options_to_store(arguments):
-        if value.isprintable() and secret_apis.concealed(value) == value:
-            stored.append((name, value))
-        elif not arguments.check:
-            warn(f'warning: {flag_of(name)} has a secret or a control character and is not stored; always repeat it')
+    stored = options_to_store(arguments)
+    for name in dict.fromkeys(name for name, value in stored if value == WITHHELD and not arguments.check):
+        warn(f'warning: {flag_of(name)} has a secret or a control character and is not stored; always repeat it')
     if kind == 'format 1' or kind == '--exact' and not stored:
         return []
     return [
@@ -114,6 +124,10 @@ class Stored:
                 values = [preference for preference in values if preference.partition(':')[0] not in given]
                 arguments.o = values + arguments.o
                 arguments.decoding = [word for value in values for word in ('-o', value)] + arguments.decoding
+            elif WITHHELD in values and not getattr(arguments, name):
+                raise Failure(
+                    f'{self.path} was written with a {flag_of(name)} that it does not store; repeat that option'
+                )
             elif values and not getattr(arguments, name):
                 setattr(arguments, name, values[-1] if name == 'Y' else values)
 

@@ -63,7 +63,6 @@ TIME = re.compile(
     r'[A-Z][a-z]{2} [ \d]\d, \d{4} \d\d:\d\d:\d\d(\.\d+)? UTC( \(\d+\))?|'
     r'\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d([.,]\d+)?(Z|[+-]\d\d:?\d\d)?( \(\d+\))?'
 )
-BYTES = re.compile(r'[0-9a-f]{2}(:[0-9a-f]{2})*')
 VARINT = re.compile(rb'^[\x80-\xff]*[\0-\x7f]')
 BITS = re.compile(r'^[.01 ]+ = ')
 CONTROL = re.compile('[\0-\x1f\x7f]')
@@ -79,7 +78,7 @@ INDENT = '    '
 FOLDED = 'field'  # the attribute in which fold() leaves the Field of an item
 INCOMPLETE = (
     'the text would be incomplete, because a message has too many items or more than 1 MiB of undecoded records. '
-    'Raise the limit with -o gui.max_tree_items:100000000, or leave the message out with -Y'
+    'Raise the limit with -o gui.max_tree_items:10000000, or leave the message out with -Y'
 )
 
 
@@ -170,7 +169,7 @@ def whole_value(item: Element) -> str:
     _, text, is_whole = label(item)
     if not is_whole:
         quote = '"' if text.startswith('"') else ''
-        if BYTES.fullmatch(show):
+        if golden_format.is_bytes(show):
             show = show.replace(':', '')
             show = bytes.fromhex(show).decode('utf-8', 'backslashreplace') if quote else show
         text = quote + escaped(show) + quote
@@ -288,7 +287,7 @@ def converted(item: Element) -> Field:
     name, title = sys.intern(item.get('name', '')), sys.intern(label(item)[0])
     children = tuple(tagged_fields(item) if name == TAGGED else fields_below(item))
     is_decoded_by_us = any(child.name.startswith('kafka.') for child in children)
-    if USER_BYTES.fullmatch(name) and BYTES.fullmatch(item.get('show', '')) and not is_decoded_by_us:
+    if USER_BYTES.fullmatch(name) and golden_format.is_bytes(item.get('show', '')) and not is_decoded_by_us:
         return Field(title, user_bytes(item), name=name)
     if has_expert(item, LOST_ITEMS) and not any(one.name == 'kafka.records.data' for one in children):
         children += (Field('', name=LOST_ITEMS),)

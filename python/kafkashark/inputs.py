@@ -103,6 +103,16 @@ def in_folder(folder: str) -> list[str]:
     return found
 
 
+def passed_over(folder: str, selected: list[str]) -> Iterator[tuple[str, str]]:
+    """Yield the captures and the subfolders with captures that a folder has besides these, each with its warning."""
+    paths = [os.path.join(folder, name) for name in sorted(os.listdir(folder))]
+    for path in file_names.passed_over(paths, selected, file_names.open_regular):
+        yield path, file_names.PASSED_OVER
+    for path in filter(os.path.isdir, paths):
+        if any(map(file_names.is_capture_name, next(os.walk(path), ('', [], []))[2])):
+            yield path, 'skipped, because a subfolder is read only if it is named'
+
+
 class Inputs:
     """Raises Failure or OSError if an input is missing, or if none can be read. `kind` names a pasted message."""
 
@@ -163,6 +173,9 @@ class Inputs:
         for path in self._paths:
             members = in_folder(path) if path != '-' and os.path.isdir(path) else [path]
             self._extras |= file_names.extras(members).difference(self._paths)
+            for other, warning in passed_over(path, members) if members != [path] else []:
+                if os.path.abspath(other) not in map(os.path.abspath, self._paths):
+                    warn(f'{other}: {warning}')
             for member in members:
                 try:
                     status = os.fstat(sys.stdin.fileno()) if member == '-' else os.stat(member)
@@ -229,6 +242,8 @@ class Inputs:
             self._files[prefix + name] = archive.members[name]
         extras = archive.members if path in self._extras else file_names.extras(archive.members)
         self._extras.update(prefix + name for name in extras)
+        for name in archive.passed_over:
+            warn(f'{prefix}{name}: {file_names.PASSED_OVER}')
         for fault in archive.faults:
             self._leave_out(path, fault)
         if not archive.members and not archive.faults:

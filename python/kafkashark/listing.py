@@ -64,7 +64,8 @@ class Printing(reading.Run):
         self._decoding = [*(schema_options(arguments.schemas) if arguments.schemas else []), *arguments.decoding]
         self._progress = Progress(not arguments.quiet, inputs.size)
         self.selection = Selection(arguments)
-        self.selection.look_up(inputs, self._decoding, self._progress, self.noun == 'record')
+        # No record names its group.
+        self.selection.look_up(inputs, self._decoding, self._progress, ['group'] * (self.noun == 'record'))
         # A printed line cannot be taken back, so TCP's preferences for TLS are chosen beforehand.
         self._is_probed = not inputs.has_pipe and reading.may_have_keys(inputs, self._decoding)
         tcp = reading.probe(inputs, self._decoding, self._progress).tcp if self._is_probed else tls_passes.ANALYZING

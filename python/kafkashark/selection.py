@@ -11,7 +11,7 @@ import os
 import re
 import uuid
 from collections import defaultdict, deque
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Any
 
 from . import apis, mistakes, options, reading, secret_apis
@@ -78,19 +78,21 @@ class Selection:
         self._arguments = arguments
         self._seen: dict[str, set[str]] = defaultdict(set)  # until a line is selected
         self._has_selected = False
+        self._unmatched = {(kind, value) for kind, values in self.given.items() for value in values}
         self._readers: set[tuple[str, ...]] = set()  # address, client ID and topic
         self._unnamed = 0
         self._legacy_requests: dict[int, deque[tuple[int, bool]]] = defaultdict(deque)  # by stream
 
-    def look_up(self, inputs: Inputs, decoding: list[str], progress: Progress, are_records: bool = False) -> None:
-        """Read the inputs once more if a selector needs that. No record names its group."""
-        kinds = [kind for kind in ('broker', 'group')[: 1 + are_records] if kind in self.given]
+    def look_up(self, inputs: Inputs, decoding: list[str], progress: Progress, others: Iterable[str] = ()) -> None:
+        """Read the inputs once more for brokers and for `others`. Raises Failure for a value that they lack."""
+        kinds = sorted(self.given.keys() & {'broker', *others})
         if inputs.has_pipe:
             for kind in kinds:
                 if kind == 'group' or not all(is_address(host_of(broker)) for broker in self.given[kind]):
                     remedy = ', or give the IP address of the broker' * (kind == 'broker')
                     raise Failure(f'--{kind} needs to read the capture twice; save it to a file{remedy}', INVALID)
         elif kinds:
+            self._unmatched = {(kind, value) for kind, value in self._unmatched if kind not in kinds}
             words = [*decoding, '-zkafka,clients,json', '-zkafka,brokers']
             words += options.plugin_selectors(self._arguments, kinds)
             for line in reading.read_best(lambda tcp: Lookup(inputs, tcp, words), inputs, decoding, progress).lines:
@@ -98,6 +100,10 @@ class Selection:
                     self.given['broker'].add(line['broker'])
                 elif line.get('direction') == 'fetched':
                     self._readers.add((line['client'], line['client_id'] or '', line['topic']))
+
+    def _match(self, kind: str, values: set[str]) -> bool:
+        self._unmatched.difference_update((kind, value) for value in values)
+        return bool(values)
 
     def _has_topic(self, line: Json) -> bool:
         wanted = self.given['topic']
@@ -108,7 +114,7 @@ class Selection:
             names = [*known.values(), *(value for _, value in found)]
             ids = {value for field, value in found if field == 'topicId' and value.strip('A')} - known.keys()
         self._unnamed += bool(ids) and wanted.isdisjoint(names)
-        return not wanted.isdisjoint(names)
+        return self._match('topic', wanted.intersection(names))
 
     def _legacy_has_topic(self, message: Json) -> bool:
         """In Kafka 0.7, only requests name topics. Responses come in their order, and there are none to writes."""
@@ -128,8 +134,10 @@ class Selection:
     def _has(self, kind: str, line: Json) -> bool:
         wanted, names = self.given[kind], []
         if kind == 'api':
-            names = [line['api'], str(line['api_key'])]
-            wanted = {name for name in names if name and name.lower() in map(str.lower, wanted)}
+            names = [
+                line['api'],
+                *(api for api in wanted if api.lower() in (str(line['api']).lower(), str(line['api_key']))),
+            ]
         elif kind == 'client':
             names = [line.get('client_id') or line.get('client'), line.get('client')]
         elif kind == 'broker' and 'broker' in line:
@@ -141,7 +149,7 @@ class Selection:
             return any((line['client'], client_id, line.get(key)) in self._readers for key in ('topic', 'topic_id'))
         if not self._has_selected:
             self._seen[kind].update(filter(None, names[:1]))
-        return not wanted.isdisjoint(names)
+        return self._match(kind, wanted.intersection(names))
 
     def matches(self, line: Json, is_candidate: bool = True) -> bool:
         """Take a line of kafka,messages, kafka,wire or kafka,records. Another option may have ruled it out already."""
@@ -159,6 +167,8 @@ class Selection:
         return ''.join(mistakes.suggestion(self.given[kind], seen[kind], NOUNS[kind]) for kind in self.given)
 
     def warn_of_omissions(self, noun: str) -> None:
+        for kind, value in sorted(self._unmatched) if self._has_selected else []:
+            warn(f'--{kind} {secret_apis.concealed(value)!r} matches none of the selected {noun}s')
         if self._unnamed:
             which = f'{counted(self._unnamed, noun)} {"of" if noun == "record" else "with"} topics'
             warn(f'left out: {which} whose names were not known; --topic-names supplies them')

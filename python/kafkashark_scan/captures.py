@@ -16,7 +16,7 @@ from typing import IO
 
 import fsspec
 
-from kafkashark import duplicates, file_kinds, file_names, merging, pasted, streams, system
+from kafkashark import duplicates, file_kinds, file_names, merging, pasted, program, streams, system
 from kafkashark.archives import SEPARATOR
 
 from . import ring_names, storage, urls
@@ -236,6 +236,20 @@ def is_capture(filesystem: fsspec.AbstractFileSystem, path: str) -> bool:
     return bool(select(filesystem, [path]))
 
 
+@functools.cache                            # a watch finds the same files every second
+def warn_of_passed_over(path: str) -> None:
+    program.warn(f'warning: {urls.in_message(path)}: {file_names.PASSED_OVER}')
+
+
+def check_folders(arguments: list[str]) -> None:
+    """Warn of the captures in local folders that are not named like one, unless they are arguments themselves."""
+    paths = [os.path.join(folder, name) for one in arguments for folder, _, names in os.walk(one) for name in names]
+    selected = file_names.select(paths, file_names.open_regular)
+    for path in file_names.passed_over(paths, selected, file_names.open_regular):
+        if os.path.abspath(path) not in map(os.path.abspath, arguments):
+            warn_of_passed_over(path)
+
+
 def in_folder(filesystem, path):
     """The paths of the captures in a folder, and of the folders there that can't be read."""
     closed = []
@@ -259,6 +273,8 @@ def unpacked(capture: Capture, is_named: bool) -> list[Capture]:
             listing = listing_of(capture)
     if not listing:
         return [capture]
+    for name in listing.passed_over:
+        warn_of_passed_over(capture.path + SEPARATOR + name)
     is_faulty = listing.fault and (is_named or not listing.is_intact or not file_names.is_optional(path))
     extras = listing.sizes if capture.is_extra else file_names.extras(listing.sizes)
     members = [dataclasses.replace(in_archive(capture, name), is_extra=name in extras) for name in listing.sizes]

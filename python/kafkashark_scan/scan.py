@@ -140,6 +140,7 @@ def update(chosen):
 
 def update_with(job, dataset, chosen):
     upgrade.run(dataset)
+    captures.check_folders([chosen.watch] if chosen.watch else chosen.files)
     if chosen.watch:
         if not os.path.isdir(chosen.watch):
             raise Unusable('%s: no folder is there' % chosen.watch)

@@ -25,6 +25,7 @@ class Listing(NamedTuple):
     sizes: dict[str, int]  # by the name of the member
     fault: str  # why captures may be missing, or that there are none
     is_intact: bool
+    passed_over: list[str]  # the captures that are not named like one
 
 
 def locate(url: str) -> tuple[fsspec.AbstractFileSystem, str]:
@@ -78,4 +79,5 @@ def listing(url: str, size: int, version: str) -> Listing | None:
     if not archive:
         return None
     sizes = {name: member.size for name, member in archive.members.items()}
-    return Listing(sizes, '; '.join(archive.faults) or ('' if sizes else archive.emptiness), not archive.faults)
+    fault = '; '.join(archive.faults) or ('' if sizes else archive.emptiness)
+    return Listing(sizes, fault, not archive.faults, archive.passed_over)

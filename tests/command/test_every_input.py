@@ -64,6 +64,20 @@ def test_each_capture_is_read_or_its_file_is_named(seed, capsys):
     assert packing.lost(files, output, capsys.readouterr().err + failure) == []
 
 
+def test_captures_that_their_names_or_places_exclude_are_named(capsys):
+    first, other = capture('a'), capture('b', start=9)
+    write({'a.pcap': first, 'tcpdump.out': other, 'notes.txt': b'text', '._a.pcap': other})
+    write({'b.zip': zipped({'c.pcap': capture('c', start=5), 'kafka.trace': gzip.compress(other)})})
+    for folder, name in ('broker-2', 'b.pcap'), ('logs', 'server.log'):
+        Path('in', folder).mkdir()
+        Path('in', folder, name).write_bytes(other)
+    assert read('in')[1].is_complete
+    named = re.findall('kafkashark: (.*): skipped', capsys.readouterr().err)
+    assert named == ['in/tcpdump.out', 'in/broker-2', 'in/b.zip!/kafka.trace']
+    read('in', 'in/tcpdump.out', 'in/broker-2/')
+    assert 'not named like a capture' in capsys.readouterr().err.splitlines()[0].partition('kafka.trace')[2]
+
+
 def test_command_lists_each_client_or_names_its_file(kafkashark):
     files = packing.Generator(3, Path('in')).write()
     write({'broken.pcap.zip': b'PK\3\4 and no more'})

@@ -63,6 +63,12 @@ def test_a_value_that_the_capture_lacks_is_an_error(kafkashark, traffic, command
     assert output == '' and re.search('matches|has no', errors)
 
 
+@pytest.mark.parametrize('command', ['messages', 'records', 'explain'])
+def test_a_mistyped_value_beside_a_right_one_gets_a_warning(kafkashark, traffic, command):
+    errors = kafkashark(command, traffic, '--client=till', '--client=tilll', '--topic=orders', '--broker=1')[1]
+    assert re.fullmatch("kafkashark: --client 'tilll' matches none of the selected (message|record)s\n", errors)
+
+
 def test_a_pipe_refuses_what_needs_the_whole_capture(kafkashark, traffic):
     data = traffic.read_bytes()
     assert len(parse(kafkashark('records', '-', '--broker', '10.0.0.3', stdin=data)[0])) == 3

@@ -65,14 +65,23 @@ def test_group_topic_and_address_select(capture):
 def test_the_command_line_replaces_a_stored_option_and_a_diff_says_so(capture, tmp_path):
     (stored := tmp_path / 'expected.txt').write_text(run(capture('a.pcap'), '-Ytcp.port == 50000')[0], 'utf-8')
     assert run(capture('a.pcap'), '--check', stored, '-Ytcp.stream == 0') == ('', '')
-    assert "it has -Y 'tcp.port == 50000'" in run(capture('a.pcap'), '--check', stored, '-Ykafka', status=1)[1]
+    assert "stores -Y 'tcp.port == 50000'" in run(capture('a.pcap'), '--check', stored, '-Ykafka', status=1)[1]
 
 
 def test_secrets_and_files_are_not_stored(capture):
     path = capture('a.pcap', client='password=hunter2')
     text, errors = run(path, '--client=password=hunter2', '--port=9092', f'-okafka.schema_folder:{path.parent}')
-    assert text.startswith('# kafkashark golden, format 2\n') and 'hunter2' not in text + errors
+    assert text.startswith("# kafkashark golden --client '(not stored)', format 2\n") and 'hunter2' not in text + errors
     assert '--client has a secret' in errors
+    assert 'repeat that option' in run(path, '--check', '/dev/stdin', input=text, status=2)[1]
+    assert run(path, '--check', '/dev/stdin', '--client=password=hunter2', input=text) == ('', '')
+    assert run(path, '-Ykafka.api_key==0')[0].startswith('# kafkashark golden -Y kafka.api_key==0, format 2\n')
+
+
+def test_a_mistyped_name_is_not_stored_but_a_missing_client_is_a_difference(capture):
+    assert 'has no client "broker-2"' in run(capture('a.pcap'), '--client=shop', '--client=broker-2', status=2)[1]
+    text = run(capture('a.pcap'), '--client=shop', '--client=broker-1')[0]
+    assert '-connection of shop' in run(capture('b.pcap', client='x'), '--check', '/dev/stdin', input=text, status=1)[0]
 
 
 @pytest.mark.parametrize('options', ['-X lua_script:a.lua', '-o tls.debug_file:a', "-Y 'open", '--client'])
