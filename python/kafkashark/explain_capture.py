@@ -4,19 +4,24 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import argparse
+import re
 from collections.abc import Callable
 
-from . import explain_secrets, library, listing, options, program, tls_passes
+from . import apis, explain_secrets, library, listing, options, program, tls_passes
 from .explain_layout import Message
 from .inputs import Inputs
 from .message_secrets import Concealer, Json
 from .program import INVALID, Failure, counted
 from .runner import Tshark
-from .selection import api_key
 
 CHOOSE = """choose the messages to explain: --client NAME, --frame NUMBER, --api NAME, -Y FILTER or --all.
 `kafkashark messages` lists them with their frame numbers"""
 LOOK_AHEAD = 10000  # frames, in the search for the end of a message
+
+
+def api_key(word: str) -> int:
+    """A key needs no API that this release knows."""
+    return int(word) if re.fullmatch('[0-9]{1,4}', word) else apis.require(word).key
 
 
 class Explanation(listing.Printing):

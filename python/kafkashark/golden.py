@@ -17,7 +17,6 @@ import os
 import re
 import subprocess
 import sys
-import tempfile
 import xml.etree.ElementTree as ElementTree
 from collections.abc import Callable, Iterable, Iterator
 
@@ -36,12 +35,6 @@ EXAMPLES = """examples:
   kafkashark golden test.pcap --check expected.txt
   kafkashark golden test.pcap --update expected.txt"""
 STATUSES = 'exit status: 0 on success, 1 if --check finds a difference, 2 for any failure'
-
-
-def dissect(capture: str, *options: str) -> str:
-    """Return what tshark prints in two passes."""
-    with golden_pdml.output_of(capture, options) as output:
-        return output.read().decode('utf-8', 'replace')
 
 
 # ------------------------------------------------------------------------------------------------------- as it is shown
@@ -97,8 +90,11 @@ def frames(capture, options):
                                if not line.startswith(golden_format.NEWER_LINES)]))
 
 
-def exact_lines(capture: str, options: list[str]) -> Iterator[str]:
+def exact_lines(capture: str, options: list[str], selection: Selection | None = None) -> Iterator[str]:
+    is_selected = golden_pdml.frame_test(capture, options, selection)
     for summary, shown in frames(capture, options):
+        if not is_selected(summary.removeprefix('frame ').partition(':')[0]):
+            continue
         yield summary
         for line in itertools.chain(*shown):
             if LOST_ELEMENTS.match(line):
@@ -193,12 +189,13 @@ def connections(pdml):
     return sorted(clients, key=lambda pair: ID.sub(r'\1', pair[0]))
 
 
-def current_lines(capture: str, options: list[str], kind: str, cut_mark: str | None = None) -> Iterator[str]:
+def current_lines(capture: str, options: list[str], kind: str, cut_mark: str | None = None,
+                  selection: Selection | None = None) -> Iterator[str]:
     """Return the lines below the first one of a text in a current format."""
     if kind != '--exact':
-        exchanges = golden_pdml.exchanges(capture, options, cut_mark)
+        exchanges = golden_pdml.exchanges(capture, options, cut_mark, selection)
         return golden_stable.text(exchanges) if kind == '--stable' else golden_plain.text(exchanges)
-    lines = exact_lines(capture, options)
+    lines = exact_lines(capture, options, selection)
     return (as_by_all_releases(golden_labels.cut_line(line, cut_mark)) for line in lines) if cut_mark else lines
 
 
@@ -259,7 +256,7 @@ def inspect(capture: str, options: list[str]) -> tuple[bool, set[str]]:
     return bool(secrets), diagnosed
 
 
-def texts(capture: str, options: list[str], kind: str, first: list[str],
+def texts(capture: str, options: list[str], selection: Selection, kind: str, first: list[str],
           stored: Stored | None) -> tuple[Text, Iterable[str]]:
     """Return the text of the capture, which begins with `first`, and the lines to compare it with."""
     expected: Iterable[str] = stored.lines(first) if stored else []
@@ -269,14 +266,16 @@ def texts(capture: str, options: list[str], kind: str, first: list[str],
     if stored and kind == 'format 1':
         warn('%s is in format 1, which does not check %s; write it again'
              % (stored.path, golden_format.NOT_IN_VERSION_1))
-        pdml = packets(capture, options, cut_mark)
+        pdml, is_selected = packets(capture, options, cut_mark), golden_pdml.frame_test(capture, options, selection)
+        pdml[:] = [packet for packet in pdml if is_selected(find(packet, 'num'))]
         revealing, as_stored = normalized(pdml), list(expected)
         concealed = normalized(pdml) if conceal(pdml) else revealing
         expected = golden_format.without_secrets(as_stored, revealing, concealed)
         if expected != as_stored:
             warn('%s may contain passwords or keys, which are now concealed; write it again' % stored.path)
         return Text.of_lines(concealed), expected
-    return Text.of_lines(itertools.chain(first, current_lines(capture, options, kind, cut_mark))), expected
+    lines = current_lines(capture, options, kind, cut_mark, selection)
+    return Text.of_lines(itertools.chain(first, lines)), expected
 
 
 def check(text: Text, expected: Iterable[str], name: str, inspected: Callable[[], tuple[bool, set[str]]] | None) -> int:
@@ -303,19 +302,17 @@ def check(text: Text, expected: Iterable[str], name: str, inspected: Callable[[]
 
 @contextlib.contextmanager
 def as_one_file(inputs: Inputs) -> Iterator[str]:
-    """Yield the path of a plain copy of all inputs, because tshark makes two passes only over a file."""
-    with tempfile.TemporaryDirectory(prefix='kafkashark-') as folder:
-        if inputs.merged:
-            inputs.merged.has_origin_comments = False       # --exact would show them
-        with open(os.path.join(folder, 'capture'), 'wb') as copy:
-            inputs.feed.write(copy)
+    """Yield the path of a plain file with all inputs, which must be complete."""
+    if inputs.merged:
+        inputs.merged.has_origin_comments = False       # --exact would show them
+    with reading.as_file(inputs) as path:
         inputs.report_parts()
         if inputs.lacks_packets:
             raise Failure('the text would be incomplete')
         try:
-            yield copy.name
+            yield path
         except Failure as failure:
-            raise Failure(str(failure).replace(copy.name, inputs.label)) from failure
+            raise Failure(str(failure).replace(path, inputs.label)) from failure
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -329,7 +326,7 @@ def parse_arguments() -> argparse.Namespace:
                        help='print what each client asks for and writes, whatever its connections, batches and retries')
     kinds.add_argument('--exact', action='store_true',
                        help='print the full dissection, including secrets and values that vary between runs')
-    common_options.add_selectors(parser, 'frames', has_api=True)
+    common_options.add_selectors(parser, 'messages', has_api=True)
     parser.add_argument('--c', dest='check', help=argparse.SUPPRESS)        # abbreviations that were once unique
     parser.add_argument('--t', '--to', '--top', '--topi', dest='topic_names', help=argparse.SUPPRESS)
     parser.add_argument('-Y', metavar='FILTER', help='include only frames that match a display filter')
@@ -359,19 +356,16 @@ def stored_text(a: argparse.Namespace) -> tuple[Stored | None, str]:
     return stored, 'plain' if a.update and kind == 'format 1' else kind
 
 
-def tshark_options(a: argparse.Namespace, capture: str, inputs: Inputs) -> list[str]:
+def tshark_options(a: argparse.Namespace, capture: str, inputs: Inputs, selection: Selection) -> list[str]:
     whole = Inputs([capture])
     whole.unfounded = inputs.unfounded
-    progress, selection = Progress(not a.quiet, whole.size), Selection(a)
+    progress = Progress(not a.quiet, whole.size)
     transport = reading.probe(whole, a.decoding, progress)
     for omission in transport.omissions():
         warn(omission)
-    # A mistyped name beside a right one would be stored, and its client never be tested.
-    repeated = [kind for kind in common_options.SELECTORS if len(getattr(a, kind)) > 1 and not a.check]
-    selection.look_up(whole, a.decoding, progress, repeated)
-    conditions = [*selection.display_filters(), a.Y or 'kafka']
+    selection.look_up(whole, a.decoding, progress)
     tcp = transport.tcp if transport.tcp is tls_passes.REORDERING else []
-    return [*tcp, *a.decoding, '-Y', 'kafka' + ''.join(' && (%s)' % condition for condition in conditions)]
+    return [*tcp, *a.decoding, '-Y', 'kafka && (%s)' % (a.Y or 'kafka')]
 
 
 def compare() -> int:
@@ -379,14 +373,17 @@ def compare() -> int:
     gc.set_threshold(100_000)       # the trees of fields have millions of objects, and no cycles
     stored, kind = stored_text(a)
     first = golden_stored.first_lines(kind, a)
-    inputs = Inputs(a.files, a.kind)
+    inputs, selection = Inputs(a.files, a.kind), Selection(a)
     sys.stdout.reconfigure(encoding='utf-8')
     with as_one_file(inputs) as capture:
-        options = tshark_options(a, capture, inputs)
-        text, expected = texts(capture, options, kind, first, None if a.update else stored)
+        options = tshark_options(a, capture, inputs, selection)
+        text, expected = texts(capture, options, selection, kind, first, None if a.update else stored)
         if next(itertools.islice(text, len(first), None), None) is None:
-            selection = golden_stored.described(golden_stored.options_to_store(a))
-            raise Failure('%s: no Kafka messages%s' % (inputs.label, selection and ' with ' + selection))
+            given = golden_stored.described(golden_stored.options_to_store(a))
+            raise Failure('%s: no Kafka messages%s%s' % (inputs.label, given and ' with ' + given, selection.hint()))
+        if not a.check and (mistyped := selection.unmatched('message')):        # it would be stored, and test nothing
+            raise Failure(mistyped[0])
+        selection.warn_of_omissions('message')
         inspected = functools.cache(lambda: inspect(capture, options)) if kind == '--exact' else None
         status = check(text, expected, a.check, inspected) if a.check else 0
         if inspected and (status or not a.check) and inspected()[0]:

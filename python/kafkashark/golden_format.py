@@ -138,6 +138,7 @@ EARLIER_WORDING = re.compile(
     r'|\b\d+ [a-z ]*(data|statu|status|entity|result|ment|name|filter|s by [a-z0-9 ]+|s with [a-z ]+)(,|$| \[)'
 )
 LATER_WORDING = re.compile(r'\b\d+ [a-z ]+ entr(y|ies)\b|\b\d+ partitions? \(|\bno partitions\b')
+WITH_TOKEN = re.compile(r'SaslAuthenticate v|DelegationToken( v|\[)')  # earlier summaries had a printable token
 LONGEST_SUMMARY = 155  # at least; what follows may be cut in the middle of a later wording
 
 
@@ -149,7 +150,7 @@ def is_reworded(stored: str, current: str) -> bool:
     is_cut = len(new[2].encode()) >= LONGEST_SUMMARY and new[2].startswith(old[2])
     has_later_wording = bool(LATER_WORDING.search(new[2])) and not LATER_WORDING.search(old[2])
     has_earlier_wording = EARLIER_WORDING.findall(old[2]) != EARLIER_WORDING.findall(new[2])
-    return is_cut or has_later_wording or has_earlier_wording
+    return is_cut or has_later_wording or has_earlier_wording or bool(WITH_TOKEN.search(current))
 
 
 def with_current_summaries(stored: list[str], current: list[str]) -> list[str]:

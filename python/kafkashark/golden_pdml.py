@@ -11,13 +11,15 @@ import contextlib
 import dataclasses
 import itertools
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import IO, Any
 from xml.etree.ElementTree import Element, XMLPullParser
 
 from . import golden_format, golden_labels, golden_secrets, golden_tree, runner, system
+from .golden_selection import Selector
 from .golden_tree import Exchange, Field, find, shown
 from .program import Failure, warn
+from .selection import Selection
 from .shelf import Shelf
 
 NOT_IN_XML = re.compile('[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]')
@@ -47,10 +49,10 @@ def shortened(line: bytes) -> bytes:
     return line if len(line) < CHUNK_SIZE else LONG_VALUE.sub(b'', line)
 
 
-def elements(capture: str, options: Sequence[str], warns: bool = True) -> Iterator[Element]:
+def elements(capture: str, options: Sequence[str], warns: bool = True, layers: str = '') -> Iterator[Element]:
     """Yield each element of the PDML when it is complete. The last one is the root."""
     parser: Any = XMLPullParser(['end'])
-    with output_of(capture, [*options, '-T', 'pdml', '-J', 'tcp exported_pdu kafka'], warns) as output:
+    with output_of(capture, [*options, '-T', 'pdml', '-J', f'{layers}tcp exported_pdu kafka'], warns) as output:
         while lines := output.readlines(CHUNK_SIZE):
             text = b''.join(map(shortened, itertools.filterfalse(ALIAS.match, lines))).decode(errors='replace')
             parser.feed(NOT_IN_XML.sub('\ufffd', text))
@@ -66,27 +68,30 @@ class Entry:
     request: int = NO_MESSAGE
     response: int = NO_MESSAGE
     is_dropped: bool = False
+    is_selected: bool = False  # by either message
+    frames: tuple[str | None, ...] = ()  # only if there are selectors
 
 
 class Reader:
     """For `cut_mark`, see golden_labels."""
 
-    def __init__(self, cut_mark: str | None) -> None:
+    def __init__(self, cut_mark: str | None, selection: Selection | None) -> None:
         self._cut_mark = cut_mark
+        self._selector = Selector(selection) if selection and selection.given else None
         self._concealer = golden_secrets.Concealer()
         self._shelf = Shelf()
         self._entries: list[Entry] = []
         self._heads: dict[tuple[str, str, str, str], tuple[str, str, str, str]] = {}
         self._waiting: dict[tuple[str, str | None], list[Entry]] = collections.defaultdict(list)
 
-    def read(self, capture: str, options: Sequence[str]) -> None:
+    def read(self, capture: str, options: Sequence[str], warns: bool = True) -> None:
         may_have_secrets = False  # then only the whole message shows what to conceal
-        for element in elements(capture, options):
+        for element in elements(capture, options, warns, 'ip ipv6 ' if self._selector else ''):
             name = element.get('name', '')
+            if self._selector:
+                self._selector.add_element(element)
             if element.tag == 'packet':
-                for layer in element.findall("proto[@name='kafka']"):
-                    self._add(golden_tree.stream_of(element), layer)
-                element.clear()
+                self._add_packet(element)
             elif name == 'kafka':
                 may_have_secrets = False
             elif name in golden_secrets.SIGNS:
@@ -116,31 +121,44 @@ class Reader:
         self._concealer.finish(stored)
         return golden_tree.message(stored)
 
-    def _add(self, stream: str, layer: Element) -> None:
+    def _add_packet(self, packet: Element) -> None:
+        stream = golden_tree.stream_of(packet)
+        for layer in packet.findall("proto[@name='kafka']"):
+            entry = self._add(stream, layer)
+            entry.is_selected |= not self._selector or self._selector.matches(packet, stream, layer)
+            entry.frames += (shown(packet, 'num'),) if self._selector else ()
+        packet.clear()
+
+    def _add(self, stream: str, layer: Element) -> Entry:
         self._prepare(layer)
         self._concealer.mask(layer)
         title, api, version = golden_tree.title_of(layer)
         position = self._store(layer)
         key = stream, shown(layer, 'kafka.correlation_id')
         if not title.endswith('Request') and key in self._waiting:
-            self._waiting[key].pop(0).response = position
+            entry = self._waiting[key].pop(0)
+            entry.response = position
             if not self._waiting[key]:
                 del self._waiting[key]
-            return
+            return entry
         head = stream, golden_tree.client_of(layer), api, version
         entry = Entry(self._heads.setdefault(head, head))
         self._entries.append(entry)
         if not title.endswith('Request'):
             entry.response = position
-            return
+            return entry
         entry.request = position
         unanswered = find(layer, 'kafka.expert.unanswered')
         entry.is_dropped = unanswered is not None and 'the broker ended' in unanswered.get('showname', '')
         if find(layer, 'kafka.no_response') is None:
             self._waiting[key].append(entry)
+        return entry
+
+    def selected_frames(self) -> set[str | None]:
+        return {frame for entry in self._entries if entry.is_selected for frame in entry.frames}
 
     def exchanges(self) -> Iterator[Exchange]:
-        for entry in self._entries:
+        for entry in (entry for entry in self._entries if entry.is_selected):
             yield Exchange(*entry.head, self._load(entry.request), self._load(entry.response), entry.is_dropped)
 
 
@@ -150,8 +168,19 @@ def is_foldable(item: Element) -> bool:
     return bool(is_element) and name.startswith('kafka.') and not item.get('show') and golden_tree.is_shown(item)
 
 
-def exchanges(capture: str, options: Sequence[str], cut_mark: str | None = None) -> Iterator[Exchange]:
-    """Return the exchanges of a capture in the order of their requests, with their secrets concealed."""
-    reader = Reader(cut_mark)
+def exchanges(
+    capture: str, options: Sequence[str], cut_mark: str | None = None, selection: Selection | None = None
+) -> Iterator[Exchange]:
+    """Return the selected exchanges of a capture in the order of their requests, with their secrets concealed."""
+    reader = Reader(cut_mark, selection)
     reader.read(capture, options)
     return reader.exchanges()
+
+
+def frame_test(capture: str, options: Sequence[str], selection: Selection | None) -> Callable[[str | None], bool]:
+    """Return whether a frame number has a selected message, for the texts that are not made of exchanges."""
+    if not selection or not selection.given:
+        return lambda _: True
+    reader = Reader(None, selection)
+    reader.read(capture, options, warns=False)
+    return reader.selected_frames().__contains__

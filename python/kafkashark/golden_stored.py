@@ -20,6 +20,9 @@ from .program import Failure, warn
 # one capture. These are the names in the parsed arguments.
 STORED_OPTIONS = *options.SELECTORS, 'api', 'Y', 'o'
 STORED_PREFERENCE = re.compile(r'(kafka\.(?!topic_names|schema_folder|[\w.]*ports?:)[\w.]+|gui\.max_tree_items):.*')
+COMPARED_SECRET = re.compile(
+    r'(password|token|hmac|proof|auth_bytes|config_value)\s*([!=~]|(eq|ne|in|contains|matches)\b)'
+)
 WITHHELD = '(not stored)'  # takes the place of a value with a secret or a control character
 BLOCK_LINES = 50_000  # are compared at a time
 
@@ -29,9 +32,9 @@ def flag_of(name: str) -> str:
 
 
 def is_storable(name: str, value: str) -> bool:
-    """In a filter, kafka.api_key==0 is no secret."""
-    names = value.replace('==', ' ') if name == 'Y' else value
-    return value.isprintable() and not secret_apis.secrets_in(names)
+    """In a filter, kafka.api_key==0 is no secret, but what a password is compared with is one."""
+    has_secret = secret_apis.secrets_in(value.replace('==', ' ') if name == 'Y' else value)
+    return value.isprintable() and not has_secret and not (name == 'Y' and COMPARED_SECRET.search(value))
 
 
 def options_to_store(arguments: argparse.Namespace) -> list[tuple[str, str]]:

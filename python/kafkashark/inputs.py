@@ -164,8 +164,9 @@ class Inputs:
 
     @property
     def lacks_packets(self) -> bool:
-        """Whether a capture was not read to its end, even if it only ends within a packet."""
-        return not self.reported <= self._extras
+        """Whether a capture or an archive was not read to its end, even if that leaves the exit status as it is."""
+        harmless = {name for name in self._extras if SEPARATOR not in name and not file_names.is_archive_name(name)}
+        return not self.reported <= harmless
 
     def _expand(self) -> dict[str, os.stat_result]:
         """Replace folders with their captures, and drop files that are named twice."""

@@ -4,17 +4,14 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import argparse
-import base64
 import ipaddress
 import json
-import os
 import re
-import uuid
 from collections import defaultdict, deque
 from collections.abc import Iterable, Iterator
 from typing import Any
 
-from . import apis, mistakes, options, reading, secret_apis
+from . import mistakes, options, reading, secret_apis
 from .inputs import Inputs
 from .message_secrets import Json
 from .program import INVALID, Failure, counted, warn
@@ -49,16 +46,6 @@ def is_address(text: str) -> bool:
         return False
 
 
-def quoted(text: str) -> str:
-    """Return a string of a display filter."""
-    return '"' + re.sub(rb'[^\w.:-]', lambda byte: rb'\x%02x' % byte[0][0], os.fsencode(text)).decode() + '"'
-
-
-def api_key(word: str) -> int:
-    """A key needs no API that this release knows."""
-    return int(word) if re.fullmatch('[0-9]{1,4}', word) else apis.require(word).key
-
-
 class Lookup(reading.Probe):
     """A pass that finds what only the whole capture shows: the members of groups, and the addresses of brokers."""
 
@@ -83,9 +70,9 @@ class Selection:
         self._unnamed = 0
         self._legacy_requests: dict[int, deque[tuple[int, bool]]] = defaultdict(deque)  # by stream
 
-    def look_up(self, inputs: Inputs, decoding: list[str], progress: Progress, others: Iterable[str] = ()) -> None:
-        """Read the inputs once more for brokers and for `others`. Raises Failure for a value that they lack."""
-        kinds = sorted(self.given.keys() & {'broker', *others})
+    def look_up(self, inputs: Inputs, decoding: list[str], progress: Progress, are_records: bool = False) -> None:
+        """Read the inputs once more for brokers, and for groups because no record names its group."""
+        kinds = sorted(self.given.keys() & ({'broker', 'group'} if are_records else {'broker'}))
         if inputs.has_pipe:
             for kind in kinds:
                 if kind == 'group' or not all(is_address(host_of(broker)) for broker in self.given[kind]):
@@ -151,12 +138,13 @@ class Selection:
             self._seen[kind].update(filter(None, names[:1]))
         return self._match(kind, wanted.intersection(names))
 
-    def matches(self, line: Json, is_candidate: bool = True) -> bool:
+    def matches(self, line: Json, is_candidate: bool = True, ignored: Iterable[str] = ()) -> bool:
         """Take a line of kafka,messages, kafka,wire or kafka,records. Another option may have ruled it out already."""
-        is_selected = all([is_candidate, *(self._has(kind, line) for kind in self.given if kind != 'topic')])
+        kinds = self.given.keys() - ignored
+        is_selected = all([is_candidate, *(self._has(kind, line) for kind in kinds if kind != 'topic')])
         if 'topic' in line and not self._has_selected:
             self._seen['topic'].add(line['topic'])
-        if is_selected and 'topic' in self.given:
+        if is_selected and 'topic' in kinds:
             is_selected = self._legacy_has_topic(line) if line.get('legacy') else self._has_topic(line)
         self._has_selected |= is_selected
         return is_selected
@@ -166,36 +154,19 @@ class Selection:
         seen = {kind: set(map(secret_apis.concealed, self._seen[kind])) for kind in self.given}
         return ''.join(mistakes.suggestion(self.given[kind], seen[kind], NOUNS[kind]) for kind in self.given)
 
+    def unmatched(self, noun: str) -> list[str]:
+        """Return a sentence for each value that has matched nothing, although others have."""
+        values = sorted(self._unmatched) if self._has_selected else []
+        return [
+            f'--{kind} {secret_apis.concealed(value)!r} matches none of the selected {noun}s' for kind, value in values
+        ]
+
     def warn_of_omissions(self, noun: str) -> None:
-        for kind, value in sorted(self._unmatched) if self._has_selected else []:
-            warn(f'--{kind} {secret_apis.concealed(value)!r} matches none of the selected {noun}s')
+        for sentence in self.unmatched(noun):
+            warn(sentence)
         if self._unnamed:
             which = f'{counted(self._unnamed, noun)} {"of" if noun == "record" else "with"} topics'
             warn(f'left out: {which} whose names were not known; --topic-names supplies them')
-
-    def display_filters(self) -> list[str]:
-        """Return filters that together match the frames of the selected messages."""
-
-        def condition(kind: str, value: str) -> str:
-            if kind == 'api':
-                return f'kafka.api_key == {api_key(value)}'
-            if kind == 'client' and is_address(value):
-                ip = 'ipv6' if ':' in value else 'ip'
-                return (
-                    f'(kafka.request_header && {ip}.src == {value}) || (kafka.response_header && {ip}.dst == {value})'
-                )
-            if kind == 'topic' and re.fullmatch(r'[\w-]{21}[AQgw]', value, re.ASCII):  # it may be an ID
-                topic_id = uuid.UUID(bytes=base64.urlsafe_b64decode(value + '=='))
-                return f'kafka.topic_name == {quoted(value)} || kafka.topic_id == {topic_id}'
-            fields = {
-                'client': ['exchange.client_id'],
-                'topic': ['topic_name'],
-                'group': ['exchange.group_id', 'consumer_group'],
-                'broker': ['broker'],
-            }
-            return ' || '.join(f'kafka.{field} == {quoted(value)}' for field in fields[kind])
-
-        return [' || '.join(condition(kind, value) for value in sorted(values)) for kind, values in self.given.items()]
 
 
 def embedded_in(message: Json) -> list[Json]:

@@ -75,11 +75,14 @@ def test_secrets_and_files_are_not_stored(capture):
     assert '--client has a secret' in errors
     assert 'repeat that option' in run(path, '--check', '/dev/stdin', input=text, status=2)[1]
     assert run(path, '--check', '/dev/stdin', '--client=password=hunter2', input=text) == ('', '')
+    assert 'hunter2' not in run(path, '-Ykafka || kafka.sasl.password != "hunter2"')[0]
     assert run(path, '-Ykafka.api_key==0')[0].startswith('# kafkashark golden -Y kafka.api_key==0, format 2\n')
 
 
 def test_a_mistyped_name_is_not_stored_but_a_missing_client_is_a_difference(capture):
-    assert 'has no client "broker-2"' in run(capture('a.pcap'), '--client=shop', '--client=broker-2', status=2)[1]
+    assert (
+        "--client 'broker-2' matches none" in run(capture('a.pcap'), '--client=shop', '--client=broker-2', status=2)[1]
+    )
     text = run(capture('a.pcap'), '--client=shop', '--client=broker-1')[0]
     assert '-connection of shop' in run(capture('b.pcap', client='x'), '--check', '/dev/stdin', input=text, status=1)[0]
 
@@ -137,6 +140,30 @@ def written(folder, program):
     program((traffic := Traffic()).connect())
     traffic.write(folder / 'a.pcap')
     return folder / 'a.pcap'
+
+
+def test_selectors_take_whole_exchanges_and_what_is_not_decoded(tmp_path):
+    def program(client):
+        client.stream(True, client.request_bytes('Heartbeat', 2) + client.produce_bytes(batch()))  # in one frame
+        client.answer().answer()
+        client.ask('Fetch', 11, Topics=[{'Topic': 'orders', 'Partitions': [{}]}]).answer(ErrorCode=29)
+        client.stream(True, kafkatest.framed(client.produce_bytes(batch())[4:30]))
+
+    text = run(written(tmp_path, program), '--topic', 'orders')[0]
+    assert 'Heartbeat' not in text and 'TOPIC_AUTHORIZATION_FAILED' in text and 'malformed' in text
+
+
+def test_topic_without_a_name_is_reported_and_can_be_selected_by_its_id(tmp_path):
+    topics = [{'TopicId': b'a' * 16, 'Partitions': [{}]}]
+    path = written(tmp_path, lambda client: client.produce(batch()).ask('Fetch', 13, Topics=topics))
+    assert 'left out: 1 message with topics whose names were not known' in run(path, '--topic', 'orders')[1]
+    assert 'Fetch v13' in run(path, '--topic', 'YWFhYWFhYWFhYWFhYWFhYQ')[0]
+
+
+def test_selectors_of_kafka_07():
+    path = kafkatest.captures()['kafka07-node-0.2.3']
+    text = run(path, '--client', '127.0.0.1', '--broker', '127.0.0.1', '--api', 'LegacyFetch')[0]
+    assert 'FETCH Request' in text and 'FETCH Response' in text and 'PRODUCE' not in text
 
 
 def test_records_beyond_the_limit_are_bytes(tmp_path):
