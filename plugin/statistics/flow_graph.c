@@ -85,9 +85,10 @@ set_texts(kafka_flow_arrow *arrow, packet_info *pinfo, const kafka_message_summa
     const char *escaped = kafka_escape_separators(pinfo->pool, concealed ? concealed : info);
 
     arrow->comment = g_strdup(escaped ? escaped : concealed ? concealed : info);
-    arrow->label = message->api && message->info
-                       ? g_strconcat(message->api->name, arrow->comment + message->title_length, NULL)
-                       : g_strdup(arrow->comment);
+    arrow->label =
+        message->api && message->info
+            ? g_strconcat(message->api->name, arrow->comment + MIN(message->title_length, strlen(arrow->comment)), NULL)
+            : g_strdup(arrow->comment);
 }
 
 static tap_packet_status

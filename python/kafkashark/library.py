@@ -5,6 +5,7 @@ The command runs in a process of its own, so the caller's signals and standard s
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import base64
 import decimal
 import json
 import os
@@ -17,7 +18,7 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 Path = str | os.PathLike[str]
-Values = str | int | Iterable[str | int]  # of an option that may be repeated
+Values = str | bytes | int | Iterable[str | bytes | int]  # of an option that may be repeated
 Lines = Iterator[dict[str, Any]]
 
 # Imports the package from where this copy is, and nothing from the current folder.
@@ -57,8 +58,10 @@ def options_for(arguments: dict[str, Any]) -> Iterator[str]:
         option = '--' + {'ports': 'port'}.get(keyword, keyword).replace('_', '-')
         if isinstance(given, bool):
             yield from [option] * given
-        elif given is not None and (given != '' or keyword == 'key'):
+        elif given is not None and (given != '' or keyword not in ('keys', 'topic_names', 'request', 'response')):
             for value in [given] if isinstance(given, str | bytes | int | os.PathLike) else given:
+                if isinstance(value, bytes) and b'\0' in value:  # no argument can hold such a key
+                    value = base64.b64encode(value)
                 yield f'{option}={value if isinstance(value, int) else os.fsdecode(value)}'
 
 

@@ -24,7 +24,8 @@ CONTENT = re.compile(rb'"(?:header|body|key)":|$')  # it may have the keys of FR
 # A filter that names only these fields needs no second pass: no later frame changes them.
 ONE_PASS = re.compile(
     r'kafka(\.(api_key|api_version|request_key|correlation_id|client_id|exchange\.client_id|error|len|time|throttle_time'
-    r'|config_value|request_header|response_header))?|(frame|ip|ipv6)(\.\w+)?|tcp(\.(stream|(src|dst)?port))?'
+    r'|config_value|request_header|response_header|consumer_group|member_id|transactional_id|partition_id|broker'
+    r'|(?!\w*(fetch|produce))\w+_(request|response)\.[\w.]+))?|(frame|ip|ipv6)(\.\w+)?|tcp(\.(stream|(src|dst)?port))?'
     r'|and|or|not|xor|in|any|all|eq|ne|gt|ge|lt|le|contains|matches'
 )
 WORD = re.compile(r'"(?:\\.|[^"\\])*"|(?<![\w.])([a-zA-Z_][\w.]*)')  # of a display filter, outside its strings
@@ -64,8 +65,7 @@ class Printing(reading.Run):
         self._decoding = [*(schema_options(arguments.schemas) if arguments.schemas else []), *arguments.decoding]
         self._progress = Progress(not arguments.quiet, inputs.size)
         self.selection = Selection(arguments)
-        # No record names its group.
-        self.selection.look_up(inputs, self._decoding, self._progress, ['group'] * (self.noun == 'record'))
+        self.selection.look_up(inputs, self._decoding, self._progress, self.noun == 'record')
         # A printed line cannot be taken back, so TCP's preferences for TLS are chosen beforehand.
         self._is_probed = not inputs.has_pipe and reading.may_have_keys(inputs, self._decoding)
         tcp = reading.probe(inputs, self._decoding, self._progress).tcp if self._is_probed else tls_passes.ANALYZING
@@ -77,12 +77,15 @@ class Printing(reading.Run):
         ]
         self._files = contextlib.ExitStack()
         file = None
-        if needs_two_passes(condition) and inputs.has_pipe:
-            program.warn(
-                'a pipe is read only once, so the filter misses what later frames show, such as a lost response'
-            )
-        elif needs_two_passes(condition):
-            file = self._files.enter_context(reading.as_file(inputs))
+        if needs_two_passes(condition):
+            try:
+                if inputs.has_pipe:
+                    raise Failure('a pipe is read only once')
+                file = self._files.enter_context(reading.as_file(inputs))
+            except Failure as obstacle:
+                program.warn(
+                    f'{obstacle}, so the filter cannot use later frames, as for a lost response or a late name'
+                )
         with self._files:
             super().__init__(inputs, tcp, words, file)
             self._files = self._files.pop_all()

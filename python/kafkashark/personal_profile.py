@@ -56,8 +56,9 @@ class Profile:
             return True
         files, record, current = read_files(folder), self._read_record(), settings_of(read_files(self._source))
         installed = record.get('settings', SETTINGS_0_4_0)
-        # Release 0.4.0 wrote in place, so a failure left files missing or empty.
-        if 'settings' in record and all(files.values()):
+        # Release 0.4.0 wrote in place, so a failure left one file empty and the later ones missing.
+        is_broken = not files.get('preferences') or 'settings' not in record and not all(files.values())
+        if not is_broken and ('settings' in record or not installed.keys() <= files.keys()):
             return settings_of(files) not in (installed, current)
         return any(
             profile_settings.digest(name, content)

@@ -18,7 +18,7 @@ from .capture_file import TRUNCATED
 from .inputs import Inputs
 from .program import FAILED, INVALID, Failure, counted, warn
 from .runner import HEADERS_ONLY, Crashed, Tshark, warnings_in
-from .streams import CaptureError, write_limited
+from .streams import CaptureError, reason, write_limited
 from .terminal import Progress
 
 INPUT_FAULT = re.compile(r'^tshark: (The (standard input|file "-")|An error occurred while reading)', re.MULTILINE)
@@ -37,11 +37,11 @@ def as_file(inputs: Inputs) -> Iterator[str]:
             yield os.path.realpath(inputs.names[0])
             return
     with tempfile.TemporaryDirectory(prefix='kafkashark-') as folder:
-        with open(os.path.join(folder, 'capture'), 'wb') as copy:
-            try:
+        try:
+            with open(os.path.join(folder, 'capture'), 'wb') as copy:
                 write_limited(map(bytes, inputs.feed.chunks()), copy)
-            except CaptureError as error:
-                raise Failure(f'{inputs.label}: {error}') from error
+        except (CaptureError, OSError) as error:
+            raise Failure(f'no copy of {inputs.label} can be written to TMPDIR: {reason(error)}') from error
         yield copy.name
 
 

@@ -96,8 +96,7 @@ def scan(found, dataset, runner, job, quiet):
         print('%s: the name is not in UTF-8' % os.fsencode(capture.path).decode('utf-8', 'replace'), file=sys.stderr)
     for capture in found:
         for skipped, copy in capture.copies:
-            if not copy.is_intact:
-                print(f'{skipped.path}: warning: {copy.warning(capture.path)}', file=sys.stderr)
+            print(f'{skipped.path}: warning: {copy.warning(capture.path)}', file=sys.stderr)
     found = without_empty(found, dataset, job)
     tried = {}                          # capture -> tshark's options
     while again := left([capture for capture in found if capture not in failed], dataset, job):

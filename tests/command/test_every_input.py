@@ -67,7 +67,7 @@ def test_each_capture_is_read_or_its_file_is_named(seed, capsys):
 def test_captures_that_their_names_or_places_exclude_are_named(capsys):
     first, other = capture('a'), capture('b', start=9)
     write({'a.pcap': first, 'tcpdump.out': other, 'notes.txt': b'text', '._a.pcap': other})
-    write({'b.zip': zipped({'c.pcap': capture('c', start=5), 'kafka.trace': gzip.compress(other)})})
+    write({'b.zip': zipped([('c.pcap', capture('c', start=5)), ('kafka.trace', gzip.compress(other))])})
     for folder, name in ('broker-2', 'b.pcap'), ('logs', 'server.log'):
         Path('in', folder).mkdir()
         Path('in', folder, name).write_bytes(other)
@@ -76,6 +76,14 @@ def test_captures_that_their_names_or_places_exclude_are_named(capsys):
     assert named == ['in/tcpdump.out', 'in/broker-2', 'in/b.zip!/kafka.trace']
     read('in', 'in/tcpdump.out', 'in/broker-2/')
     assert 'not named like a capture' in capsys.readouterr().err.splitlines()[0].partition('kafka.trace')[2]
+
+
+def test_golden_accepts_an_encrypted_copy_but_no_damaged_archive(kafkashark):
+    write({'a.pcap': capture('a'), 'a.pcap.gpg': ENCRYPTED})
+    assert 'connection of a' in kafkashark('golden', 'in')[0]
+    for content in b'PK\3\4 and no more', zipped([('b.pcap', capture('b', start=5)[:-3])]):
+        write({'hosts.zip': content})
+        assert 'would be incomplete' in kafkashark('golden', 'in', status=2)[1]
 
 
 def test_command_lists_each_client_or_names_its_file(kafkashark):

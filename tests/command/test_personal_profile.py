@@ -107,10 +107,9 @@ def test_a_changed_setting_protects_the_profile(profile, folder, name, pattern, 
     assert read_files(folder) == before
 
 
-def test_a_deleted_file_is_a_change(tmp_path, folder, source):
-    Profile(tmp_path, source).install()
+def test_a_deleted_file_is_a_change(profile, folder):
     (folder / 'colorfilters').unlink()
-    Profile(tmp_path, source).install()
+    profile.install()
     assert not (folder / 'colorfilters').exists()
 
 

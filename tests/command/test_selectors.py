@@ -122,6 +122,10 @@ def test_functions_take_the_selectors(traffic, monkeypatch):
     assert [line['offset'] for line in library.records(traffic, group='billing', broker=2)] == [0, 1]
     assert [line['records'] for line in library.clients(traffic, client='till', topic='orders')] == [3]
     assert {line['cause'] for line in library.findings(TROUBLE, cause='throttled')} >= {'throttled'}
+    with pytest.raises(library.Error, match='a name is empty'):
+        list(library.messages(traffic, client=''))
+    with pytest.raises(library.Error, match='none of the 6 records'):
+        list(library.records(traffic, key=b'\0\1'))
     with pytest.raises(TypeError, match='api'):
         library.records(traffic, api='Fetch')
 

@@ -59,10 +59,16 @@ def test_scan_has_each_client_or_names_its_file(tmp_path, folder):
 def test_captures_that_their_names_exclude_are_named(tmp_path, folder):
     first, second, third = (packing.capture(tmp_path, [name], start) for start, name in enumerate('abc'))
     (folder / 'tcpdump.out').write_bytes(first)
-    (folder / 'b.zip').write_bytes(packing.zipped({'b.pcap': second, 'kafka.trace': third}))
+    (folder / 'b.zip').write_bytes(packing.zipped([('b.pcap', second), ('kafka.trace', third)]))
     errors = scanning.scan(folder, '-o', tmp_path / 'out')
     assert 'in/tcpdump.out: skipped' in errors and 'b.zip!/kafka.trace: skipped' in errors
     assert 'tcpdump.out: skipped' not in scanning.scan(folder, folder / 'tcpdump.out', '-o', tmp_path / 'out')
+
+
+def test_a_copy_is_named(tmp_path, folder):
+    (folder / 'a.pcap').write_bytes(content := packing.capture(tmp_path, ['a'], 0))
+    (folder / 'a.pcap.gz').write_bytes(gzip.compress(content))
+    assert 'a.pcap.gz: warning: skipped, because it is a copy' in scanning.scan(folder, '-o', tmp_path / 'out')
 
 
 def test_longer_download_replaces_the_rows_of_a_fragment(tmp_path, folder):
