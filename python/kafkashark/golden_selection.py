@@ -71,7 +71,7 @@ class Selector:
             'client': client[0],
             'client_id': self._clients[stream],
             'broker': f'[{host}]:{port}' if ':' in host else f'{host}:{port}',
-            'groups': names['group'],
+            'groups': list(names['group']),
             'body': {
                 'topics': [*names['topic'], *names['ID']],
                 'topicId': [] if any(names['topic']) else [*names['ID']],

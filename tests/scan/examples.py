@@ -25,7 +25,8 @@ CAPTURE = 'java44-trouble'              # who does what in it is in pcaps/make/s
 
 # What the text of an example has -> a regular expression, and how many lines of the output match it.
 EXAMPLES = {
-    'kafkashark messages FILE': (r'^\[{"nodeId":\d+,"host":"[^"]+","port":9092', 24),
+    'FILE --api Metadata': (r'^\[{"nodeId":\d+,"host":"[^"]+","port":9092', 24),
+    '.response_ms > 100': (r'^\[\d+,"\w+",\d{3}|^\["java-member-\d",\[{"topic":"orders"', 25 + 5),
     'kafkashark.messages(': (r"^java-\S+ (\[|None)|^\[.*'access_denied'", 24 + 1),
     'kafkashark scan FILE': (r'', 0),
     'as p99': (r'^(Produce|JoinGroup)\t127\.0\.0\.1\t9092\t', 2),
