@@ -126,8 +126,10 @@ show_body(kafka_dissection *m, const kafka_api *api, int16_t version)
         r->summary = &m->info.fields;
         r->listening |= KAFKA_FOR_SUMMARY;
     }
-    if (r->json)
+    if (r->json) {
+        r->listening |= KAFKA_FOR_PARTIES;  /* a line lists its groups on any pass */
         kafka_begin_json_part(r, true);
+    }
     kafka_read_message(r, m->tree, body, known);
     r->summary = NULL;
     if (m->ends_at_error) {             /* handle_error_code() has stopped the reader, which is no failure */
@@ -433,7 +435,7 @@ choose_listeners(kafka_dissection *m)
     r->listeners = kafka_message_listeners(NULL);
     r->listening = KAFKA_FOR_LATER_MESSAGES | (m->is_shown ? KAFKA_FOR_INFO : 0) | (m->is_tapped ? KAFKA_FOR_TAP : 0);
     if (m->tree || m->is_shown || m->is_tapped || r->json)
-        r->listening |= KAFKA_FOR_MESSAGE | (r->json ? KAFKA_FOR_PARTIES : 0);
+        r->listening |= KAFKA_FOR_MESSAGE;
     if (m->is_marked)
         r->listening |= KAFKA_FOR_ERRORS;
     if (m->is_analyzed ||

@@ -10,6 +10,7 @@
 #include <epan/expert.h>
 
 #include "summary/message_summary.h"
+#include "types/json_writer.h"
 #include "types/wire_view.h"
 
 /** Messages are written as JSON only while this tap has a listener. Its data is a kafka_message_json. */

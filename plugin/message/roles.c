@@ -192,7 +192,6 @@ static const struct {
     { KAFKA_SHARE_PARTITION_KEY, KAFKA_FOR_LATER_MESSAGES },
     { KAFKA_PROTOCOL_TYPE, KAFKA_FOR_LATER_MESSAGES },
     { KAFKA_PROTOCOL_NAME, KAFKA_FOR_LATER_MESSAGES },
-    { KAFKA_MEMBER_ID, KAFKA_FOR_MESSAGE },
     { KAFKA_PROTOCOL_METADATA, KAFKA_FOR_MESSAGE },
     { KAFKA_MEMBER_METADATA, KAFKA_FOR_MESSAGE },
     { KAFKA_MEMBER_ASSIGNMENT, KAFKA_FOR_MESSAGE | KAFKA_FOR_ASSIGNMENTS },
@@ -289,6 +288,18 @@ kafka_handoff_message_roles(void)
     kafka_add_companion(KAFKA_SHARE_PARTITION_KEY, KAFKA_GROUP_ID);
 }
 
+/* Decodes a subscription or an assignment for the JSON of its message, too. */
+static G_GNUC_NO_INLINE void
+write_member(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value)
+{
+    const kafka_value *id = &r->json->member_id;
+
+    m->embedded.json = kafka_begin_member_json();
+    kafka_group_protocol_field(&m->embedded, r, tree, role, value);
+    kafka_end_member_json(role == KAFKA_MEMBER_ASSIGNMENT, id->length > 0 ? kafka_string_of(r, id) : NULL,
+                          kafka_name_text(&m->embedded.name, r));
+}
+
 /* Not inlined: most fields only go to the summary, for which nothing of this has to be prepared. */
 static G_GNUC_NO_INLINE void
 handle_role(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value)
@@ -338,19 +349,14 @@ handle_role(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role r
         m->embedded.is_misread = !PINFO_FD_VISITED(r->pinfo) && !kafka_is_credible(&m->builder, &m->reader);
         kafka_group_protocol_field(&m->embedded, r, tree, role, value);
         break;
-    case KAFKA_MEMBER_ID:
-        m->member_id = *value;
-        break;
     case KAFKA_PROTOCOL_METADATA:
     case KAFKA_MEMBER_METADATA:
     case KAFKA_MEMBER_ASSIGNMENT:
-        m->embedded.json = r->json ? kafka_begin_member_json() : NULL;
-        kafka_group_protocol_field(&m->embedded, r, tree, role, value);
-        if (r->json)
-            kafka_end_member_json(role == KAFKA_MEMBER_ASSIGNMENT,
-                                  m->member_id.length > 0 ? kafka_string_of(r, &m->member_id) : NULL,
-                                  kafka_name_text(&m->embedded.name, r));
-        break;
+        if (G_UNLIKELY(r->json)) {
+            write_member(m, r, tree, role, value);
+            break;
+        }
+        /* fall through */
     case KAFKA_GROUP_ID:
     case KAFKA_EMBEDDED_PRINCIPAL:
         kafka_group_protocol_field(&m->embedded, r, tree, role, value);

@@ -115,6 +115,8 @@ kafka_write_json_field(kafka_json_writer *json, const kafka_reader *r, kafka_rol
 
     if (value->hf == hf_kafka_struct_marker || (type == FT_BYTES && json->batches_depth > 0))
         return; /* the key and value of a message of format 0 or 1 are written as a record */
+    if (role == KAFKA_MEMBER_ID)
+        json->member_id = *value;
     if (value->length == NULL_LENGTH) {
         kafka_write_json_null(json, value->hf);
     } else if (role == KAFKA_LEGACY_MESSAGES) {

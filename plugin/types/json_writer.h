@@ -36,6 +36,7 @@ struct kafka_json_writer {
     bool is_legacy;             /* the schemas of Kafka 0.7 have names in capitals */
     unsigned depth;             /* index of the innermost level; 0 is an object without braces */
     kafka_json_level levels[KAFKA_JSON_DEPTH];
+    kafka_value member_id; /* the last one that was written */
 
     /* Of records: see records/batch_json.h. */
     unsigned batches_depth; /* of the open list of batches; 0: there is none */

@@ -92,10 +92,9 @@ is_topic_id(kafka_role role)
 static bool
 says_something(const kafka_summary *summary, kafka_role role, const header_field_info *field, const kafka_value *value)
 {
-    if (role == KAFKA_TOKEN_HMAC || role == KAFKA_SASL_AUTH_BYTES)      /* the Flow Graph would pass the secret on */
-        return false;
-    if (is_text(field))
-        return value->length > 0 && (!is_topic_id(role) || summary->fields == 0);
+    if (is_text(field))                 /* the Flow Graph would pass a token on */
+        return value->length > 0 && role != KAFKA_TOKEN_HMAC && role != KAFKA_SASL_AUTH_BYTES &&
+               (!is_topic_id(role) || summary->fields == 0);
     if (value->number < 0)              /* it may have a name */
         return role == KAFKA_ERROR_CODE || FIELD_DISPLAY(field->display) == BASE_CUSTOM;
     return value->number > 0 || field->type == FT_DOUBLE || style_of(role)->is_said_if_zero;
