@@ -16,7 +16,6 @@ from . import system
 
 FAILED, INVALID, INCOMPLETE = 1, 2, 3
 BROKEN_PIPE = 141  # as a shell reports SIGPIPE
-INTERNAL_ERROR = 'internal error:'
 
 name = 'kafkashark'  # begins each message
 
@@ -90,12 +89,13 @@ def call(
         warn(interrupted or 'interrupted')
     except Terminated as ending:
         system.end_by_signal(ending.args[0])
-    except MemoryError:
-        warn('there is not enough memory')
     except Exception as error:
         if sys.flags.dev_mode:
             traceback.print_exc()
-        warn(f'{INTERNAL_ERROR} {error!r:.300}. Please report it, with the output of a run with PYTHONDEVMODE=1')
+        if isinstance(error, MemoryError) or "can't start new thread" in str(error):
+            warn('there is not enough memory')
+        else:
+            warn(f'internal error: {error!r:.300}. Please report it, with the output of a run with PYTHONDEVMODE=1')
     return failed or FAILED
 
 
