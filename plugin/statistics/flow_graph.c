@@ -82,9 +82,10 @@ set_texts(kafka_flow_arrow *arrow, packet_info *pinfo, const kafka_message_summa
 {
     const char *info = message->info ? message->info : col_get_text(pinfo->cinfo, COL_INFO);
     const char *concealed = info ? kafka_conceal_secrets(pinfo->pool, info) : "";
-    const char *escaped = kafka_escape_separators(pinfo->pool, concealed ? concealed : info);
+    const char *text = concealed ? concealed : info;
+    const char *escaped = kafka_escape_separators(pinfo->pool, text);
 
-    arrow->comment = g_strdup(escaped ? escaped : concealed ? concealed : info);
+    arrow->comment = g_strdup(escaped ? escaped : text);
     arrow->label =
         message->api && message->info
             ? g_strconcat(message->api->name, arrow->comment + MIN(message->title_length, strlen(arrow->comment)), NULL)

@@ -98,7 +98,7 @@ class Reader:
                 may_have_secrets |= golden_secrets.is_sign_of_secrets(element)
             elif len(element) and not may_have_secrets and is_foldable(element):
                 self._prepare(element)
-                self._concealer.mask(element, is_part=True)
+                self._concealer.mask(element)
                 self._concealer.finish(element)
                 golden_tree.fold(element)
 

@@ -123,7 +123,8 @@ class Writes:
             path = tuple(field for field in whole_path if field.label != 'TransactionalId')
             error, first, records = errors.get(path, ''), len(self._is_replaced), [record for *_, record in run]
             self._is_replaced += bytes(len(records))
-            for number_of_record, record in enumerate(records, first):
+            has_failures = self._pending or error or is_unanswered  # otherwise no record needs a hash
+            for number_of_record, record in enumerate(records if has_failures else [], first):
                 key = hash((path, *(field for field in record.children if field.label != 'sequence')))
                 if waiting := self._pending.get(key):
                     self._is_replaced[waiting.pop(0)] = True

@@ -104,11 +104,8 @@ def simplify(field: Field, api: str) -> Iterator[Field]:
                 *(child for child in children if child.label not in ('Topic', 'TopicId')),
             ]
     is_array = field.children and all(INDEX.search(child.label) and child.children for child in field.children)
-    if (
-        is_array
-        or field.name == golden_tree.DECOMPRESSED
-        and any(child.name == 'kafka.record' for child in field.children)
-    ):
+    is_of_batch = field.name == golden_tree.DECOMPRESSED and any(one.name == 'kafka.record' for one in field.children)
+    if is_array or is_of_batch:
         yield from children
         return
     value = golden_tree.ID.sub(r'\1', field.value)

@@ -102,11 +102,12 @@ def may_be_secret(name: str) -> bool:
     return name in ('kafka.undecoded', 'kafka.sasl.scram.extension') or any(one.fullmatch(name) for one in patterns)
 
 
-def find(layer: Element, is_part: bool = False) -> list[Element]:
+def find(layer: Element) -> list[Element]:
     """Return the items of a message that are secret, or that are not decoded and may contain a secret.
 
-    With `is_part`, `layer` is a part of a message that has had no sign of secrets.
+    `layer` may also be a field of a message that has had no sign of secrets.
     """
+    is_part = layer.tag != 'proto'
     api = None if is_part else api_of(layer)
     topics = [] if is_part else layer.iterfind(".//field[@name='kafka.topic_name']")
     may_have_secrets = api in secret_apis.NAMES or any(map(is_sign_of_secrets, topics))
@@ -164,9 +165,9 @@ class Concealer:
         self.count = 0
         self._echoes: set[str] = set()
 
-    def mask(self, layer: Element, is_part: bool = False) -> None:
+    def mask(self, layer: Element) -> None:
         """Replace the items that are secret as a whole."""
-        found = find(layer, is_part)
+        found = find(layer)
         values = (item.get('show', '') for item in found)
         self._echoes.update(value for value in values if len(value) >= MIN_ECHO and not is_long_bytes(value))
         for item in found:

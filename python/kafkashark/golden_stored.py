@@ -139,7 +139,7 @@ class Stored:
         lines = golden_format.without_edits(self._text)
         if self.options is not None:
             next(lines)
-        if self.options is not None or golden_format.kind_of(self.first):
+        if golden_format.kind_of(self.first):
             yield from first
         yield from lines
 

@@ -246,12 +246,9 @@ def has_expert(item: Element, *names: str) -> bool:
     """Return whether one of these expert infos is attached to an item, or is an item of its own below it."""
     for child in filter(len, item):
         name = child.get('name')
-        if (
-            name == '_ws.expert'
-            and any(one.get('name') in names for one in child)
-            or not name
-            and has_expert(child, *names)
-        ):
+        if name == '_ws.expert' and any(one.get('name') in names for one in child):
+            return True
+        if not name and has_expert(child, *names):
             return True
     return False
 
@@ -263,9 +260,7 @@ def is_decompressed(item: Element) -> bool:
 def fields_below(item: Element) -> list[Field]:
     children = list(filter(is_shown, item))
     fields = list(map(convert, children))
-    if any(is_decompressed(child) for child in children if child.get('name', '').endswith('compressed')) and any(
-        map(has_records, fields)
-    ):
+    if any(map(is_decompressed, children)) and any(map(has_records, fields)):
         fields = [field for field in fields if field.children or not COMPRESSED.fullmatch(field.name)]  # it has times
     return [field for field in fields if field.name != TAGGED or field.children]
 

@@ -20,6 +20,7 @@ from .terminal import Progress
 
 # Fields that may name a topic. Any other string, such as a group ID, may equal a topic's name by chance.
 TOPIC_FIELD = re.compile(r'(?i:.*topic.*)|name|resourceName')
+LOOKUPS = {'broker': '-zkafka,brokers', 'group': '-zkafka,clients,json'}
 NOUNS = {'api': 'APIs', 'client': 'clients', 'topic': 'topics', 'group': 'groups', 'broker': 'brokers'}
 
 
@@ -80,12 +81,11 @@ class Selection:
                     raise Failure(f'--{kind} needs to read the capture twice; save it to a file{remedy}', INVALID)
         elif kinds:
             self._unmatched = {(kind, value) for kind, value in self._unmatched if kind not in kinds}
-            words = [*decoding, '-zkafka,clients,json', '-zkafka,brokers']
-            words += options.plugin_selectors(self._arguments, kinds)
+            words = [*decoding, *(LOOKUPS[kind] for kind in kinds), *options.plugin_selectors(self._arguments, kinds)]
             for line in reading.read_best(lambda tcp: Lookup(inputs, tcp, words), inputs, decoding, progress).lines:
-                if line['type'] == 'broker' and 'broker' in kinds:
+                if line['type'] == 'broker':
                     self.given['broker'].add(line['broker'])
-                elif line.get('direction') == 'fetched':
+                elif line['direction'] == 'fetched':
                     self._readers.add((line['client'], line['client_id'] or '', line['topic']))
 
     def _match(self, kind: str, values: set[str]) -> bool:
