@@ -8,6 +8,7 @@
 
 #include "diagnosis/core/analyzer.h"
 #include "diagnosis/core/node_clients.h"
+#include "diagnosis/core/skipped_checks.h"
 #include "diagnosis/core/totals.h"
 #include "diagnosis/harm/connecting.h"
 #include "diagnosis/harm/peers.h"
@@ -381,6 +382,7 @@ kafka_make_verdict(const GPtrArray *entries)
     verdict.headline = headline(entries, verdict.has_problems, has_progress, left_out != NULL);
     describe_clients(&verdict, tallies);
     add_line(verdict.lines, left_out);
+    kafka_describe_skipped_checks(verdict.unseen, kafka_is_client_selected);
     add_line(verdict.unseen, kafka_describe_unchecked());
     return verdict;
 }
