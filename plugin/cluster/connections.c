@@ -17,6 +17,7 @@ kafka_new_learned(const kafka_exchange *exchange, unsigned topic_count)
 {
     kafka_learned *learned = wmem_alloc0(wmem_file_scope(), sizeof *learned + topic_count * sizeof(int64_t));
 
+    learned->commit_lag = KAFKA_ABSENT;
     learned->topic_count = topic_count;
     return ((kafka_exchange *)exchange)->learned = learned;
 }
@@ -91,13 +92,27 @@ drop_oldest(kafka_connection *connection)
 }
 
 static int
+compare_partitions(const kafka_topic *a_topic, int32_t a, const kafka_topic *b_topic, int32_t b)
+{
+    if (a_topic != b_topic)
+        return (uintptr_t)a_topic < (uintptr_t)b_topic ? -1 : 1;
+    return (a > b) - (a < b);
+}
+
+static int
 compare_batches(const void *first, const void *second)
 {
     const kafka_sent_batch *a = first, *b = second;
 
-    if (a->topic != b->topic)
-        return (uintptr_t)a->topic < (uintptr_t)b->topic ? -1 : 1;
-    return (a->partition > b->partition) - (a->partition < b->partition);
+    return compare_partitions(a->topic, a->partition, b->topic, b->partition);
+}
+
+static int
+compare_offsets(const void *first, const void *second)
+{
+    const kafka_sent_offset *a = first, *b = second;
+
+    return compare_partitions(a->topic, a->partition, b->topic, b->partition);
 }
 
 /* They follow the request in its allocation, sorted, because a response lists partitions in any order. */
@@ -131,6 +146,30 @@ kafka_batch_in(const kafka_request *request, const kafka_partition_row *row)
                : NULL;
 }
 
+/* Likewise. Several commits of a partition may be in flight, and a response does not repeat the offsets. */
+static void
+keep_offsets(kafka_request *kept, const kafka_message_summary *message)
+{
+    kept->offsets = (kafka_sent_offset *)(kept + 1);
+    for (const kafka_partition_row *row = message->partitions; row; row = row->next)
+        if (row->offset >= 0)
+            kept->offsets[kept->offset_count++] =
+                (kafka_sent_offset){ kafka_topic_of(row->topic), row->partition, row->offset };
+    qsort(kept->offsets, kept->offset_count, sizeof *kept->offsets, compare_offsets);
+}
+
+int64_t
+kafka_offset_in(const kafka_request *request, const kafka_partition_row *row)
+{
+    const kafka_sent_offset wanted = { kafka_topic_of(row->topic), row->partition, 0 };
+    const kafka_sent_offset *sent =
+        request->offset_count > 0
+            ? bsearch(&wanted, request->offsets, request->offset_count, sizeof wanted, compare_offsets)
+            : NULL;
+
+    return sent ? sent->offset : KAFKA_ABSENT;
+}
+
 static void
 read_membership(kafka_request *request, const kafka_message_summary *message)
 {
@@ -159,7 +198,7 @@ void
 kafka_add_request(kafka_connection *connection, const kafka_message_summary *message, kafka_request *request)
 {
     const kafka_parties *parties = kafka_parties_of(message->exchange);
-    size_t rows = 0;
+    size_t rows = 0, offsets = 0;
 
     connection->requests++;
     if (parties->client_id && parties->client_id != connection->client_id) {
@@ -190,10 +229,16 @@ kafka_add_request(kafka_connection *connection, const kafka_message_summary *mes
     if (connection->outstanding_count == KAFKA_MAX_OUTSTANDING)
         drop_oldest(connection);
 
-    kafka_request *kept = g_malloc(sizeof *kept + rows * sizeof(kafka_sent_batch));
+    for (const kafka_partition_row *row = message->partitions; row && parties->group_id && rows == 0; row = row->next)
+        offsets += row->offset >= 0;
+
+    kafka_request *kept =
+        g_malloc(sizeof *kept + rows * sizeof(kafka_sent_batch) + offsets * sizeof(kafka_sent_offset));
     *kept = *request;
     if (rows > 0)
         keep_batches(kept, message);
+    else if (offsets > 0)
+        keep_offsets(kept, message);
     kafka_hold_exchange(kept->exchange);
     *(connection->outstanding ? &connection->newest->next : &connection->outstanding) = kept;
     connection->newest = kept;

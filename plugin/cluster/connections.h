@@ -23,6 +23,13 @@ typedef struct {
     kafka_producer producer;
 } kafka_sent_batch;
 
+/** An offset that a request commits. */
+typedef struct {
+    const kafka_topic *topic;
+    int32_t partition;
+    int64_t offset;
+} kafka_sent_offset;
+
 /** What is kept of a request until its response arrives. */
 typedef struct kafka_request {
     struct kafka_request *next;
@@ -31,8 +38,9 @@ typedef struct kafka_request {
     const kafka_topic *topic;       /* of its first partition; NULL: none */
     int32_t partition;
     int64_t records;
-    kafka_sent_batch *batches; /* see kafka_batch_in() */
-    unsigned batch_count;
+    kafka_sent_batch *batches;  /* see kafka_batch_in() */
+    kafka_sent_offset *offsets; /* see kafka_offset_in() */
+    unsigned batch_count, offset_count;
     int64_t allowed; /* once it is answered: see kafka_allowed_time(); includes a throttle that delays the response */
     kafka_moment began; /* its first segment */
     kafka_moment sent;  /* its last segment */
@@ -63,6 +71,7 @@ typedef struct {
 /** What the model has learned from a response, for statistics on any pass. */
 typedef struct kafka_learned {
     kafka_group_change change;
+    int64_t commit_lag; /* of the group, from the observer; or KAFKA_ABSENT */
     unsigned topic_count;
     int64_t topic_lags[]; /* in the fetch session, by topic row; may be KAFKA_ABSENT */
 } kafka_learned;
@@ -95,6 +104,9 @@ bool kafka_take_request(kafka_connection *connection, const kafka_message_summar
 /** The batch that a row of the current response is about; NULL if it is unknown. `request` is the one that it answers.
  */
 const kafka_sent_batch *kafka_batch_in(const kafka_request *request, const kafka_partition_row *row);
+
+/** The same for the offset that a group's request has for the partition; KAFKA_ABSENT if it is unknown. */
+int64_t kafka_offset_in(const kafka_request *request, const kafka_partition_row *row);
 
 /**
  * How long the oldest outstanding request may wait by design: its own wait, and the time until the broker reads it. A
