@@ -21,11 +21,13 @@ static kafka_table clients = KAFKA_TABLE_OF(kafka_client, "clients", .lifetime =
 /* Names that were used recently: comparing one costs far less than its strong hash. */
 static kafka_span recent[1 << RECENT_BITS];
 static GHashTable *with_frames; /* the kept names that may look like the citation of a frame; NULL: none */
+static unsigned nameless_topics;
 
 void
 kafka_forget_names(void)
 {
     memset(recent, 0, sizeof recent);
+    nameless_topics = 0;
     g_clear_pointer(&with_frames, g_hash_table_unref);
 }
 
@@ -102,13 +104,16 @@ find_topic(const kafka_topic_row *row)
     bool has_name = row->name.length > 0;
     const char *name = has_name ? kafka_keep_name(row->name) : keep_id(row->id);
     kafka_topic **entry = (kafka_topic **)kafka_table_get(&topics, (kafka_key){ name, NULL, has_name });
+    bool may_name_id = has_name && row->id && nameless_topics > 0 && (!*entry || row->name.at != 0);
+    kafka_topic **by_id = may_name_id ? kafka_table_find(&topics, (kafka_key){ keep_id(row->id), NULL, false }) : NULL;
+    kafka_topic *unnamed = by_id && !(*by_id)->has_name && !(*by_id)->successor ? *by_id : NULL;
 
+    nameless_topics += (!*entry && !has_name) - (unnamed != NULL);
     if (!*entry) {
-        kafka_topic **unnamed = NULL;
-        if (has_name && row->id)
-            unnamed = (kafka_topic **)kafka_table_find(&topics, (kafka_key){ keep_id(row->id), NULL, false });
-        *entry = unnamed && !(*unnamed)->has_name ? *unnamed : wmem_new(wmem_file_scope(), kafka_topic);
-        **entry = (kafka_topic){ name, has_name };
+        *entry = unnamed ? unnamed : wmem_new(wmem_file_scope(), kafka_topic);
+        **entry = (kafka_topic){ name, has_name, NULL };
+    } else if (unnamed) {
+        *unnamed = (kafka_topic){ name, false, *entry };
     }
     return *entry;
 }

@@ -12,10 +12,20 @@
 /* Everything here is in file scope and exists once, so that addresses can be compared. Strings are escaped. */
 
 /** A topic, whether messages refer to it by name or by ID. */
-typedef struct {
+typedef struct kafka_topic {
     const char *name; /* its ID as long as the name is unknown */
     bool has_name;
+    /* Without `has_name`: messages had used both its ID and its name before one tied them together. Later ones refer to
+     * this other topic, and `name` is the same in both. */
+    const struct kafka_topic *successor;
 } kafka_topic;
+
+/** Can a topic that was first seen by its ID be the one with this name? `named` may be NULL. */
+static inline bool
+kafka_may_be_topic(const kafka_topic *nameless, const kafka_topic *named)
+{
+    return named && !nameless->has_name && (!nameless->successor || nameless->successor == named);
+}
 
 /** A client ID on a host. Several processes may share one. */
 typedef struct kafka_client {
