@@ -19,6 +19,7 @@
 #include "conversation/connection_table.h"
 #include "diagnosis/core/origins.h"
 #include "diagnosis/core/totals.h"
+#include "diagnosis/harm/commit_lag.h"
 #include "diagnosis/harm/greetings.h"
 #include "diagnosis/judge/judge.h"
 #include "diagnosis/wireshark/dns_answers.h"
@@ -168,7 +169,7 @@ static bool
 is_needed(bool are_expert_infos_shown)
 {
     kafka_annotations_are_unused = !are_expert_infos_shown && !kafka_cause_fields_are_referenced();
-    return !kafka_annotations_are_unused || kafka_findings_are_required();
+    return !kafka_annotations_are_unused || kafka_findings_are_required() || kafka_commit_lag_is_referenced();
 }
 
 static void
@@ -360,6 +361,7 @@ static void
 show_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_message_summary *message)
 {
     end_if_due();
+    kafka_show_commit_lag(tvb, tree, message);
     kafka_show_message_findings(tvb, pinfo, tree, message);
 }
 
@@ -397,6 +399,7 @@ kafka_register_analysis(const kafka_analyzer *const *all, unsigned count)
     analyzer_count = count;
     kafka_listen_to_harm(raise_harm);
     kafka_register_annotations();
+    kafka_register_commit_lag();
     kafka_register_tls_handshake();
     for (unsigned i = 0, rank = 0; i < count; i++) {
         for (kafka_cause *const *cause = all[i]->causes; cause && *cause; cause++) {

@@ -9,11 +9,14 @@
 /* A replica that reports a lower end while the leader acknowledges writes is stale. Later, the log was truncated. */
 #define MAX_STALENESS (10 * KAFKA_SECOND)
 
-static kafka_table topics = KAFKA_TABLE_OF(bool, "topics"); /* by cluster and topic; they own the logs */
+/* By cluster and topic. They own the logs, and have the topic ID that is probably the same topic, or NULL. */
+static kafka_table topics = KAFKA_TABLE_OF(const kafka_topic *, "topics");
 static kafka_table logs = KAFKA_TABLE_OF(kafka_log, "partitions", .has_owners = true);
 static kafka_table accounts = KAFKA_TABLE_OF(kafka_account, "consumers"); /* by group name or client, and cluster */
 static kafka_table subscriptions = KAFKA_TABLE_OF(kafka_subscription, "consumed topics", .has_owners = true);
 static kafka_table readings = KAFKA_TABLE_OF(kafka_reading, "consumed partitions", .has_owners = true);
+static kafka_table bindings = KAFKA_TABLE_OF(const char *, "fetching connections", .has_owners = true);  /* the group */
+static kafka_table aliases = KAFKA_TABLE_OF(const kafka_topic *, "consumed topics", .has_owners = true); /* by name */
 
 kafka_account *
 kafka_account_of_group(const kafka_connection *connection, const char *group)
@@ -30,7 +33,17 @@ kafka_account_of_group(const kafka_connection *connection, const char *group)
 kafka_account *
 kafka_account_of_client(const kafka_connection *connection)
 {
-    return kafka_account_of_group(connection, kafka_only_group(connection->client));
+    const char *const *bound = connection->client->has_several_groups
+                                   ? kafka_table_find(&bindings, (kafka_key){ .first = &connection->owner })
+                                   : NULL;
+
+    return kafka_account_of_group(connection, bound ? *bound : kafka_only_group(connection->client));
+}
+
+void
+kafka_bind_fetches(const kafka_connection *connection, const char *group)
+{
+    *(const char **)kafka_table_get(&bindings, (kafka_key){ .first = &connection->owner }) = group;
 }
 
 kafka_account *
@@ -39,9 +52,19 @@ kafka_first_account(void)
     return kafka_table_first(&accounts);
 }
 
+/* The topic ID that was matched with a topic, unless it has turned out to be another one; else the topic itself. */
+static const kafka_topic *
+resolve(const kafka_topic *const *alias, const kafka_topic *topic)
+{
+    return alias && *alias && kafka_may_be_topic(*alias, topic) ? *alias : topic;
+}
+
 kafka_subscription *
 kafka_subscription_of(kafka_account *account, const kafka_topic *topic)
 {
+    if (account->nameless_fetch != 0 && topic->has_name)
+        topic = resolve(kafka_table_find(&aliases, (kafka_key){ kafka_owner_of(account), topic, 0 }), topic);
+
     kafka_subscription *subscription =
         kafka_table_get(&subscriptions, (kafka_key){ kafka_owner_of(account), topic, 0 });
 
@@ -64,17 +87,66 @@ kafka_first_reading(const kafka_subscription *subscription)
 }
 
 kafka_reading *
-kafka_reading_of(const kafka_subscription *subscription, int32_t partition)
+kafka_reading_of(kafka_subscription *subscription, int32_t partition)
 {
     kafka_reading *reading = kafka_table_get(&readings, (kafka_key){ kafka_owner_of(subscription), NULL, partition });
 
     if (!reading->subscription) {
         reading->subscription = subscription;
         reading->partition = partition;
-        reading->fetched = reading->delivered = reading->committed = reading->committing = KAFKA_ABSENT;
+        reading->fetched = reading->delivered = reading->committed = KAFKA_ABSENT;
         reading->limit = reading->first_end = KAFKA_ABSENT;
+        reading->tenure.resumed_from = reading->tenure.accepted = reading->tenure.refused = KAFKA_ABSENT;
     }
     return reading;
+}
+
+const kafka_reading *
+kafka_find_reading(const kafka_subscription *subscription, int32_t partition)
+{
+    return kafka_table_find(&readings, (kafka_key){ kafka_owner_of(subscription), NULL, partition });
+}
+
+kafka_reading *
+kafka_reading_in(kafka_account *account, kafka_subscription **subscription, const kafka_partition_row *row)
+{
+    const kafka_topic *topic = kafka_topic_of(row->topic);
+
+    if (!topic)
+        return NULL;
+    if (!*subscription || (*subscription)->topic != topic)
+        *subscription = kafka_subscription_of(account, topic);
+    return kafka_reading_of(*subscription, row->partition);
+}
+
+void
+kafka_join_topics(kafka_subscription *nameless, kafka_subscription *named)
+{
+    const kafka_account *account = nameless->account;
+
+    for (const kafka_reading *from = kafka_first_reading(named); from; from = kafka_next_owned(from)) {
+        kafka_reading *to = kafka_reading_of(nameless, from->partition);
+        to->committed = from->committed;
+        to->advance = from->advance;
+        to->committed_in = from->committed_in;
+        to->last_commit = from->last_commit;
+        to->tenure.accepted = from->tenure.accepted;
+        to->assigned_in = from->assigned_in;
+        if (to->committed >= to->delivered)
+            to->due.from = 0;
+        if (from->claimed > to->claimed) {
+            to->owned_since = to->member == from->member ? to->owned_since : from->owned_since;
+            to->member = from->member;
+            to->claimed = from->claimed;
+        }
+    }
+    nameless->probable_name = named->topic;
+    nameless->has_committed = named->has_committed;
+    nameless->assigned_in = named->assigned_in;
+    *(const kafka_topic **)kafka_table_get(&aliases, (kafka_key){ kafka_owner_of(account), named->topic, 0 }) =
+        *(const kafka_topic **)kafka_table_get(&topics, (kafka_key){ account->cluster, named->topic, 0 }) =
+            nameless->topic;
+    kafka_table_remove(named);
 }
 
 void
@@ -82,19 +154,28 @@ kafka_adopt_fetches(const kafka_client *client, kafka_account *account)
 {
     kafka_account *own = kafka_table_find(&accounts, (kafka_key){ client, account->cluster, 0 });
 
-    if (!own || own->is_adopted || kafka_only_group(client) != account->group)
+    if (!own || own->adopted_in != 0 || kafka_only_group(client) != account->group)
         return;
-    own->is_adopted = true;
+    own->adopted_in = kafka_now.frame;
     account->has_fetched |= own->has_fetched;
     account->has_rack |= own->has_rack;
     account->nameless_fetch = MAX(account->nameless_fetch, own->nameless_fetch);
     for (const kafka_subscription *topic = kafka_first_subscription(own); topic; topic = kafka_next_owned(topic))
         for (const kafka_reading *from = kafka_first_reading(topic); from; from = kafka_next_owned(from)) {
-            kafka_reading *to = kafka_reading_of(kafka_subscription_of(account, topic->topic), from->partition);
+            kafka_subscription *subscription = kafka_subscription_of(account, topic->topic);
+            kafka_reading *to = kafka_reading_of(subscription, from->partition);
+            subscription->has_fetched = true;
             if (to->source.when.frame != 0)
                 continue;
             to->source = from->source;
+            to->source_topic = from->source_topic;
             to->fetched = from->fetched;
+            to->delivered = from->delivered;
+            to->last_delivery = from->last_delivery;
+            to->tenure.start = from->tenure.start;
+            to->tenure.end = from->tenure.end;
+            to->tenure.first_delivery = from->tenure.first_delivery;
+            to->tenure.last = from->tenure.last;
             to->limit = from->limit;
             to->is_held = from->is_held;
             to->is_redirected = from->is_redirected;
@@ -106,7 +187,7 @@ kafka_adopt_fetches(const kafka_client *client, kafka_account *account)
 const kafka_log *
 kafka_first_log(const kafka_cluster *cluster, const kafka_topic *topic)
 {
-    const bool *owner = kafka_table_find(&topics, (kafka_key){ cluster, topic, 0 });
+    const void *owner = kafka_table_find(&topics, (kafka_key){ cluster, topic, 0 });
 
     return owner ? kafka_first_owned(&logs, kafka_owner_of(owner)) : NULL;
 }
@@ -114,16 +195,26 @@ kafka_first_log(const kafka_cluster *cluster, const kafka_topic *topic)
 const kafka_log *
 kafka_find_log(const kafka_cluster *cluster, const kafka_topic *topic, int32_t partition)
 {
-    const bool *owner = kafka_table_find(&topics, (kafka_key){ cluster, topic, 0 });
+    const void *owner = kafka_table_find(&topics, (kafka_key){ cluster, topic, 0 });
 
     return owner ? kafka_table_find(&logs, (kafka_key){ kafka_owner_of(owner), NULL, partition }) : NULL;
+}
+
+int64_t
+kafka_lag_from(const kafka_reading *reading, int64_t offset)
+{
+    const kafka_subscription *subscription = reading->subscription;
+    int64_t end =
+        kafka_end_for(reading, kafka_find_log(subscription->account->cluster, subscription->topic, reading->partition));
+
+    return offset >= 0 && end >= 0 ? MAX(end - offset, 0) : KAFKA_ABSENT;
 }
 
 /* The latest response counts, so that the end falls when a log is truncated or its topic is created again. */
 static kafka_log *
 set_end(const kafka_event *event, const kafka_topic *topic, int32_t partition, int64_t end)
 {
-    const bool *owner = kafka_table_get(&topics, (kafka_key){ kafka_cluster_at(event->connection), topic, 0 });
+    const void *owner = kafka_table_get(&topics, (kafka_key){ kafka_cluster_at(event->connection), topic, 0 });
     kafka_log *log = kafka_table_get(&logs, (kafka_key){ kafka_owner_of(owner), NULL, partition });
 
     if (end < log->end && log->grown.connection.broker != kafka_broker_of(event->connection) &&
@@ -131,7 +222,12 @@ set_end(const kafka_event *event, const kafka_topic *topic, int32_t partition, i
         return log;
     if (end > log->end)
         log->grown = kafka_sighting_of(event->connection, event->now);
+    if (log->confirmed == 0 || end < log->end) {
+        log->first_end = end;
+        log->first_confirmed = event->now.ns;
+    }
     log->end = end;
+    log->has_writer |= event->message->exchange->api_key == KAFKA_API_PRODUCE;
     log->confirmed = event->now.ns;
     return log;
 }
@@ -145,8 +241,15 @@ kafka_book_writes(const kafka_event *event)
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
         const kafka_sent_batch *sent = kafka_batch_in(event->request, row);
         int64_t count = sent ? sent->count : 1;
-        if (row->error == 0 && row->offset >= 0 && row->offset <= INT64_MAX - count && kafka_topic_of(row->topic))
-            set_end(event, kafka_topic_of(row->topic), row->partition, row->offset + count);
+        const kafka_topic *topic = kafka_topic_of(row->topic);
+        if (row->error != 0 || row->offset < 0 || row->offset > INT64_MAX - count || !topic)
+            continue;
+        set_end(event, topic, row->partition, row->offset + count);
+
+        kafka_key key = { kafka_cluster_at(event->connection), topic, 0 };
+        const kafka_topic *twin = kafka_table_first(&aliases) ? resolve(kafka_table_find(&topics, key), topic) : topic;
+        if (twin != topic)
+            set_end(event, twin, row->partition, row->offset + count);
     }
 }
 
@@ -162,12 +265,13 @@ note_progress(const kafka_event *event, kafka_reading *reading)
 }
 
 static void
-note_source(const kafka_event *event, kafka_reading *reading)
+note_source(const kafka_event *event, kafka_reading *reading, const kafka_partition_row *row)
 {
     kafka_account *account = reading->subscription->account;
 
     reading->source = kafka_sighting_of(event->connection, event->now);
-    account->has_fetched = true;
+    reading->source_topic = kafka_topic_of(row->topic);
+    account->has_fetched = reading->subscription->has_fetched = true;
     if (!reading->subscription->topic->has_name)
         account->nameless_fetch = event->now.ns;
 }
@@ -177,7 +281,7 @@ kafka_book_fetch_request(const kafka_event *event, kafka_reading *reading, const
 {
     bool has_advanced = reading->fetched >= 0 && row->offset > reading->fetched;
 
-    note_source(event, reading);
+    note_source(event, reading, row);
     reading->fetched = row->offset;
     reading->delivered = MIN(reading->delivered, row->offset);
     if (has_advanced)
@@ -200,13 +304,30 @@ add_due(const kafka_event *event, kafka_reading *reading, const kafka_record_cou
     }
 }
 
+static void
+extend_tenure(kafka_reading *reading, const kafka_record_counts *records)
+{
+    kafka_tenure *tenure = &reading->tenure;
+
+    if (records->first_offset < 0 || records->next_offset <= records->first_offset)
+        return;
+    if (tenure->last.when.frame == 0)
+        tenure->start = records->first_offset;
+    if (tenure->first_delivery.frame == 0)
+        tenure->first_delivery = reading->source.when;
+    if (reading->subscription->first_read == 0)
+        reading->subscription->first_read = reading->source.when.ns;
+    tenure->end = records->next_offset;
+    tenure->last = reading->source;
+}
+
 const kafka_log *
 kafka_book_delivery(const kafka_event *event, kafka_reading *reading, const kafka_partition_row *row)
 {
     bool has_stable_end = row->last_stable_offset >= 0 && row->last_stable_offset < row->high_watermark;
     int64_t stable_end = has_stable_end ? row->last_stable_offset : row->high_watermark;
 
-    note_source(event, reading);
+    note_source(event, reading, row);
     reading->is_redirected = row->error != 0 || row->is_redirected;
     if (reading->is_redirected || stable_end < 0)
         return NULL;
@@ -216,9 +337,10 @@ kafka_book_delivery(const kafka_event *event, kafka_reading *reading, const kafk
     kafka_log *log = set_end(event, reading->subscription->topic, row->partition, stable_end);
     if (!row->records || row->records->next_offset < 0)
         return NULL;
-    if (!reading->subscription->account->group)
+    if (!kafka_only_group(event->connection->client))
         log->read_by_others = event->now.ns;
     reading->fetched = row->records->next_offset;
+    extend_tenure(reading, row->records);
     add_due(event, reading, row->records);
     note_progress(event, reading);
     return log;
@@ -230,7 +352,11 @@ kafka_book_commit(const kafka_event *event, kafka_reading *reading, int64_t offs
     kafka_account *account = reading->subscription->account;
     bool has_advanced = offset > reading->committed && (reading->committed >= 0 || reading->due.from != 0);
 
+    reading->advance = reading->committed >= 0 ? offset - reading->committed : KAFKA_ABSENT;
     reading->committed = offset;
+    reading->committed_in = event->now.frame;
+    reading->tenure.accepted = offset;
+    reading->tenure.refused = KAFKA_ABSENT;
     if (has_advanced && reading->due.from != 0) {
         account->longest_wait =
             MAX(account->longest_wait, event->now.ns - MAX(reading->due.from, reading->last_commit));
@@ -250,6 +376,17 @@ kafka_book_commit(const kafka_event *event, kafka_reading *reading, int64_t offs
     return has_advanced;
 }
 
+void
+kafka_book_unconfirmed_commit(const kafka_event *event, kafka_reading *reading, bool has_advanced)
+{
+    reading->committed = KAFKA_ABSENT;
+    reading->advance = has_advanced ? KAFKA_ABSENT : 0;
+    reading->committed_in = event->now.frame;
+    reading->due.from = 0;
+    if (has_advanced)
+        note_progress(event, reading);
+}
+
 kafka_failure
 kafka_failure_of_reading(const kafka_reading *reading, kafka_habit habit, kafka_sighting sighting)
 {
@@ -264,6 +401,9 @@ kafka_failure_of_reading(const kafka_reading *reading, kafka_habit habit, kafka_
         .api_key = KAFKA_ABSENT,
         .patience = INT64_MAX,
         .is_by_outcome = true,
-        .backlog = { .partition = reading->partition, .fetched = reading->fetched, .committed = reading->committed },
+        .backlog = { .partition = reading->partition,
+                     .fetched = reading->fetched,
+                     .committed = reading->committed,
+                     .probable_name = reading->subscription->probable_name },
     };
 }

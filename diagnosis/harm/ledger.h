@@ -22,6 +22,8 @@ typedef struct {
     kafka_sighting grown;   /* the response that has last raised it */
     int64_t confirmed;      /* when a response has last shown it */
     int64_t read_by_others; /* when a client of no known group has last received records */
+    int64_t first_end, first_confirmed;
+    bool has_writer; /* the capture has acknowledgments, so it shows the end even when nobody fetches */
 } kafka_log;
 
 typedef struct {
@@ -33,7 +35,7 @@ typedef struct {
     uint32_t cut_commit;    /* the last frame with a commit that is not fully captured */
     int64_t nameless_fetch; /* its last Fetch of a topic whose name is unknown */
     bool has_fetched, has_committed, has_rack;
-    bool is_adopted; /* see kafka_adopt_fetches() */
+    uint32_t adopted_in; /* the frame: see kafka_adopt_fetches() */
 
     /* See members.h and stalls.h */
     kafka_sighting heartbeat; /* the last accepted one of any member */
@@ -42,6 +44,8 @@ typedef struct {
     int32_t generation;       /* of the classic protocol; else 0 */
     bool is_ambiguous;        /* a member shares its address and client ID with another group */
     int64_t checked, longest_stall;
+    int64_t matched;                /* see topic_matching.h */
+    int64_t lag_measured, lag_cost; /* see commit_lag.h */
 } kafka_account;
 
 /** A topic that a reader fetches, commits or was assigned. */
@@ -49,8 +53,13 @@ typedef struct {
     kafka_account *account;
     const kafka_topic *topic;
     int64_t used;         /* the last time */
+    int64_t first_read;   /* the time of the first delivery */
     uint32_t assigned_in; /* equals that of the account if its assignment has this topic */
-    bool has_committed;
+    bool has_committed, has_fetched;
+    bool is_assigned; /* to a member in the capture */
+
+    /* See topic_matching.h */
+    const kafka_topic *probable_name; /* of a topic that is known only by its ID; NULL: none */
 } kafka_subscription;
 
 typedef struct {
@@ -67,20 +76,31 @@ typedef struct {
     const kafka_client *client;   /* of its episode; NULL: it has none */
 } kafka_pace;
 
+/** What a group has done with a partition since it last resumed it, or since the capture began. */
+typedef struct {
+    int64_t start, end;   /* the delivered offsets; equal if there are none */
+    int64_t resumed_from; /* the committed offset at that time, or KAFKA_ABSENT */
+    int64_t accepted;     /* the offset of the last commit that took effect, or KAFKA_ABSENT */
+    int64_t refused;      /* the offset of the last commit if that failed, or KAFKA_ABSENT */
+    kafka_moment first_delivery, refusal;
+    kafka_sighting last; /* the last delivery, or the request that resumed it; zero: there is neither */
+} kafka_tenure;
+
 /** What a reader has done with a partition. */
 typedef struct {
-    const kafka_subscription *subscription;
+    kafka_subscription *subscription;
     int32_t partition;
-    int64_t fetched;       /* the offset after the last delivery, or in the last Fetch request */
-    int64_t delivered;     /* the offset after the last record that its application is to process */
-    int64_t committed;     /* accepted by the coordinator */
-    int64_t committing;    /* in the last request */
-    int64_t limit;         /* the end of the partition according to its own last Fetch response */
-    bool is_held;          /* `limit` is the start of an open transaction */
-    bool is_redirected;    /* that response has an error, or names another replica to read from */
-    bool is_new_commit;    /* the last accepted commit was no repetition */
-    kafka_sighting source; /* its last Fetch request or response */
-    kafka_moment progress; /* when `fetched` or `committed` has last advanced */
+    int64_t fetched;                 /* the offset after the last delivery, or in the last Fetch request */
+    int64_t delivered;               /* the offset after the last record that its application is to process */
+    int64_t committed;               /* accepted by the coordinator; in a transaction, once that is committed */
+    int64_t advance;                 /* of `committed` by the last commit; KAFKA_ABSENT: there was none before */
+    int64_t limit;                   /* the end of the partition according to its own last Fetch response */
+    bool is_held;                    /* `limit` is the start of an open transaction */
+    bool is_redirected;              /* that response has an error, or names another replica to read from */
+    kafka_sighting source;           /* its last Fetch request or response */
+    const kafka_topic *source_topic; /* in that message: see kafka_join_topics() */
+    kafka_moment progress;           /* when `fetched` or `committed` has last advanced */
+    kafka_tenure tenure;
 
     /* The first span of deliveries that is not committed yet. Its records arrived between the two times. */
     struct {
@@ -112,8 +132,11 @@ typedef struct {
     kafka_pace fetching, committing_pace;
 } kafka_reading;
 
-/** The reader that a client's fetches belong to. */
+/** The reader that the fetches on a connection belong to. */
 kafka_account *kafka_account_of_client(const kafka_connection *connection);
+
+/** The connection fetches for this group, even if processes of several groups share its client ID. */
+void kafka_bind_fetches(const kafka_connection *connection, const char *group);
 
 /** If `group` is NULL, the client is a reader by itself. */
 kafka_account *kafka_account_of_group(const kafka_connection *connection, const char *group);
@@ -126,7 +149,20 @@ kafka_account *kafka_first_account(void);
 
 /** These two are created if necessary. */
 kafka_subscription *kafka_subscription_of(kafka_account *account, const kafka_topic *topic);
-kafka_reading *kafka_reading_of(const kafka_subscription *subscription, int32_t partition);
+kafka_reading *kafka_reading_of(kafka_subscription *subscription, int32_t partition);
+
+/** NULL if there is none. */
+const kafka_reading *kafka_find_reading(const kafka_subscription *subscription, int32_t partition);
+
+/**
+ * From now on, the reader's entries for the topic `named` are those of `nameless`, which it has fetched by its ID.
+ * Frees `named`.
+ */
+void kafka_join_topics(kafka_subscription *nameless, kafka_subscription *named);
+
+/** The reading of a row; NULL if it has no topic. `*subscription` is that of the previous row, or NULL. */
+kafka_reading *kafka_reading_in(kafka_account *account, kafka_subscription **subscription,
+                                const kafka_partition_row *row);
 
 /** These two begin an iteration with kafka_next_owned(). The key of a log has the partition as its `number`. */
 kafka_subscription *kafka_first_subscription(const kafka_account *account);
@@ -134,6 +170,14 @@ const kafka_log *kafka_first_log(const kafka_cluster *cluster, const kafka_topic
 
 /** The same for the partitions of a subscription. */
 kafka_reading *kafka_first_reading(const kafka_subscription *subscription);
+
+/** The topic as the messages of the group have it. */
+static inline const kafka_topic *
+kafka_name_of_subscription(const kafka_subscription *subscription)
+{
+    return kafka_may_be_topic(subscription->topic, subscription->probable_name) ? subscription->probable_name
+                                                                                : subscription->topic;
+}
 
 /** NULL if the end of the partition is unknown. */
 const kafka_log *kafka_find_log(const kafka_cluster *cluster, const kafka_topic *topic, int32_t partition);
@@ -145,6 +189,16 @@ kafka_end_for(const kafka_reading *reading, const kafka_log *log)
     return reading->is_held || !log ? reading->limit : MAX(reading->limit, log->end);
 }
 
+/** The records from an offset of the reader to that end; KAFKA_ABSENT if either is unknown. */
+int64_t kafka_lag_from(const kafka_reading *reading, int64_t offset);
+
+/** The sum of two lags; KAFKA_ABSENT if both are. */
+static inline int64_t
+kafka_add_lags(int64_t a, int64_t b)
+{
+    return a < 0 || b < 0 ? MAX(a, b) : a + MIN(b, INT64_MAX - a);
+}
+
 /** Applies a Produce response. */
 void kafka_book_writes(const kafka_event *event);
 
@@ -154,8 +208,11 @@ bool kafka_book_fetch_request(const kafka_event *event, kafka_reading *reading, 
 /** Applies a partition of a Fetch response. Returns its log if records were delivered, else NULL. */
 const kafka_log *kafka_book_delivery(const kafka_event *event, kafka_reading *reading, const kafka_partition_row *row);
 
-/** Applies an offset that the coordinator has accepted or reported. True if it has advanced. */
+/** Applies an offset that the coordinator has accepted. True if it has advanced. */
 bool kafka_book_commit(const kafka_event *event, kafka_reading *reading, int64_t offset);
+
+/** Applies a commit that may have taken effect out of the capture's view: the committed offset becomes unknown. */
+void kafka_book_unconfirmed_commit(const kafka_event *event, kafka_reading *reading, bool has_advanced);
 
 /** A setback for a reading, which is rated by how long it lasts and whether it ends. */
 kafka_failure kafka_failure_of_reading(const kafka_reading *reading, kafka_habit habit, kafka_sighting sighting);

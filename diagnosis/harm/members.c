@@ -68,6 +68,7 @@ assign(const kafka_event *event, kafka_account *account, const kafka_member *mem
             reading->assigned_in = subscription->assigned_in = account->assigned_in = event->now.frame;
             continue;
         }
+        subscription->is_assigned = true;
         if (reading->member != name_of(member))
             reading->owned_since = event->now.ns;
         reading->member = name_of(member);
@@ -175,6 +176,26 @@ kafka_claim(const kafka_event *event, const kafka_member *member, kafka_reading 
     claim(member, reading, event->now.ns);
 }
 
+/* The member that has the client ID of the last Fetch; NULL if there is none. */
+static const kafka_member *
+fetcher_of(const kafka_reading *reading)
+{
+    const kafka_account *account = reading->subscription->account;
+    const char *const *name = kafka_table_find(&names, key_in(account, reading->source.connection.client));
+
+    return name ? find_member(account, *name) : NULL;
+}
+
+bool
+kafka_is_given_up(const kafka_reading *reading)
+{
+    const kafka_member *member =
+        reading->member ? find_member(reading->subscription->account, reading->member) : fetcher_of(reading);
+
+    return member && member->has_assignment && reading->claimed < member->changed &&
+           reading->source.when.ns < member->changed + REVOCATION_TIME;
+}
+
 kafka_member *
 kafka_owner_of_reading(kafka_reading *reading)
 {
@@ -183,8 +204,7 @@ kafka_owner_of_reading(kafka_reading *reading)
 
     if (!member || reading->claimed < member->changed ||
         reading->source.connection.client != member->heartbeat.connection.client) {
-        const char *const *name = kafka_table_find(&names, key_in(account, reading->source.connection.client));
-        const kafka_member *fetcher = name ? find_member(account, *name) : NULL;
+        const kafka_member *fetcher = fetcher_of(reading);
         if (fetcher && reading->source.when.ns > reading->claimed)
             claim(fetcher, reading, reading->source.when.ns);
         member = find_member(account, reading->member);

@@ -28,6 +28,7 @@ typedef struct {
     int64_t poll_interval;     /* max.poll.interval.ms; 0: unknown */
     int64_t changed;           /* when its partitions may last have changed */
     int64_t worked, worked_on; /* its last commit of new offsets, and the earliest arrival of these records */
+    int64_t moved;             /* its last commit that was not known to be a repetition, even if it was refused */
     uint64_t faults;           /* of the capture, on its connection to the coordinator */
     int32_t generation;        /* of the classic protocol; else 0 */
     bool has_assignment;       /* the capture has its current one */
@@ -55,5 +56,8 @@ void kafka_claim(const kafka_event *event, const kafka_member *member, kafka_rea
 
 /** NULL if it is unknown. If the capture lacks the assignment, a member owns what it commits or its client fetches. */
 kafka_member *kafka_owner_of_reading(kafka_reading *reading);
+
+/** Does the assignment of its last reader lack the partition now? A member outside the capture may have it then. */
+bool kafka_is_given_up(const kafka_reading *reading);
 
 #endif

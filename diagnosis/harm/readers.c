@@ -1,25 +1,16 @@
 /* readers.c
- * Enters the messages of consumers in the ledger, and has its rules examine them
+ * Enters the messages of consumers and of transactions in the ledger, and has its rules examine them
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "commit_lag.h"
+#include "commits.h"
 #include "membership.h"
 #include "pace.h"
+#include "resuming.h"
 #include "stalls.h"
-
-/* The reading of a row; NULL if it has no topic. `*subscription` is that of the previous row, or NULL. */
-static kafka_reading *
-reading_of(kafka_account *account, kafka_subscription **subscription, const kafka_partition_row *row)
-{
-    const kafka_topic *topic = kafka_topic_of(row->topic);
-
-    if (!topic)
-        return NULL;
-    if (!*subscription || (*subscription)->topic != topic)
-        *subscription = kafka_subscription_of(account, topic);
-    return kafka_reading_of(*subscription, row->partition);
-}
+#include "topic_matching.h"
 
 static void
 note_gaps(const kafka_event *event, kafka_account *account)
@@ -34,8 +25,10 @@ on_fetch(const kafka_event *event)
     const kafka_message_summary *message = event->message;
     kafka_subscription *subscription = NULL;
 
-    if (message->is_request)
+    if (message->is_request) {
         kafka_note_fetch_request(event);
+        kafka_bind_resuming_fetches(event);
+    }
     if (!message->partitions && !message->is_partial)
         return;
 
@@ -48,7 +41,7 @@ on_fetch(const kafka_event *event)
     }
     account->has_rack |= message->is_request && kafka_string_in(message, KAFKA_RACK).length > 0;
     for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
-        kafka_reading *reading = row->topic->is_forgotten ? NULL : reading_of(account, &subscription, row);
+        kafka_reading *reading = row->topic->is_forgotten ? NULL : kafka_reading_in(account, &subscription, row);
         if (!reading)
             continue;
 
@@ -60,94 +53,67 @@ on_fetch(const kafka_event *event)
         else if (!message->is_request)
             kafka_check_empty_response(reading);
     }
+    if (message->is_request) {
+        kafka_match_topics(account);
+        kafka_book_resumptions(event, account);
+    }
 }
 
-static void
-accept_commit(const kafka_event *event, kafka_member *member, kafka_reading *reading)
+/* Returns whether the message is a response that has the lag of the group. */
+static bool
+book_group_message(const kafka_event *event, kafka_account *account, int16_t api)
 {
-    const kafka_subscription *subscription = reading->subscription;
-    int64_t arrival = reading->due.from;
+    const kafka_client *client = event->connection->client;
+    bool is_request = event->message->is_request;
 
-    reading->committed_in = event->now.frame;
-    reading->is_new_commit = reading->committing != reading->committed;
-    if (reading->loop.goal.client &&
-        (reading->loop.goal.kind == KAFKA_GOAL_DELIVERY ? reading->committing == reading->delivered
-                                                        : reading->committing > reading->loop.offset)) {
-        kafka_succeed_at(reading->loop.goal, event->now);
-        reading->loop.goal.client = NULL;
+    if (api == KAFKA_API_OFFSET_COMMIT || api == KAFKA_API_TXN_OFFSET_COMMIT) {
+        kafka_book_commit_message(event, account);
+        return !is_request && api == KAFKA_API_OFFSET_COMMIT;
     }
-    if (member) {
-        kafka_claim(event, member, reading);
-        kafka_settle(event, member);
-    }
-    if (!kafka_book_commit(event, reading, reading->committing))
-        return;
-    if (member) {
-        member->worked_on = member->worked == event->now.ns ? MIN(member->worked_on, arrival) : arrival;
-        member->worked = event->now.ns;
-    }
-    kafka_check_resumption(reading, true);
-    kafka_check_pace(event, reading,
-                     kafka_find_log(subscription->account->cluster, subscription->topic, reading->partition), true);
-}
-
-static void
-on_commit(const kafka_event *event, kafka_account *account)
-{
-    kafka_member *member = event->request ? kafka_member_of(event, account) : NULL;
-    kafka_subscription *subscription = NULL;
-
-    if (event->message->is_partial)
-        account->cut_commit = event->now.frame;
-    for (const kafka_partition_row *row = event->message->partitions; row && event->request; row = row->next) {
-        kafka_reading *reading = reading_of(account, &subscription, row);
-        if (reading && event->message->is_request) {
-            reading->committing = row->offset;
-        } else if (reading && row->error == 0 && reading->committing >= 0) {
-            account->has_committed = subscription->has_committed = true;
-            accept_commit(event, member, reading);
+    if (api == KAFKA_API_OFFSET_FETCH) { /* tools also ask for the offsets of groups, and for several at once */
+        if (!is_request && (client->group == account->group || client->has_several_groups)) {
+            kafka_book_committed_offsets(event, account);
+            kafka_book_claims(event, account->group);
         }
+    } else if (is_request) {
+        kafka_book_membership_request(event, account);
+    } else if (event->request) {
+        kafka_member *member = kafka_member_of(event, account);
+        if (!member)
+            return false;
+        kafka_check_membership(event, member);
+        if (kafka_book_membership(event, account, member))
+            kafka_check_stalls(account);
+        return api == KAFKA_API_HEARTBEAT || kafka_is_epoch_heartbeat(api);
     }
-}
-
-/* Tools also ask for the offsets of groups, and may ask for several groups at once. */
-static void
-on_committed_offsets(const kafka_event *event, kafka_account *account)
-{
-    kafka_subscription *subscription = NULL;
-
-    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
-        kafka_reading *reading = row->offset >= 0 ? reading_of(account, &subscription, row) : NULL;
-        if (!reading)
-            continue;
-        account->has_committed = subscription->has_committed = true;
-        reading->committed = row->offset;
-        reading->delivered = MIN(reading->delivered, row->offset);
-        reading->due.from = 0;
-    }
+    return false;
 }
 
 static void
 on_group_message(const kafka_event *event, int16_t api)
 {
     kafka_account *account = kafka_account_of_group(event->connection, event->group->name);
-    bool is_request = event->message->is_request;
 
     note_gaps(event, account);
-    if (api == KAFKA_API_OFFSET_COMMIT || api == KAFKA_API_TXN_OFFSET_COMMIT) {
-        on_commit(event, account);
-    } else if (api == KAFKA_API_OFFSET_FETCH) {
-        if (!is_request && event->connection->client->group == account->group)
-            on_committed_offsets(event, account);
-    } else if (is_request) {
-        kafka_book_membership_request(event, account);
-    } else if (event->request) {
-        kafka_member *member = kafka_member_of(event, account);
-        if (!member)
-            return;
-        kafka_check_membership(event, member);
-        if (kafka_book_membership(event, account, member))
-            kafka_check_stalls(account);
+    if (book_group_message(event, account, api)) {
+        kafka_match_topics(account);
+        kafka_measure_commit_lag(event, account);
+    }
+}
+
+static void
+on_transaction_message(const kafka_event *event, kafka_transactor *producer)
+{
+    kafka_transaction_end end = kafka_book_transaction(event, producer);
+
+    if (end == KAFKA_TXN_GOES_ON)
+        return;
+
+    kafka_account *account = kafka_settle_commits(event, producer, end);
+    kafka_release_owned(kafka_owner_of(producer));
+    if (account && !event->message->is_request) {
+        kafka_match_topics(account);
+        kafka_measure_commit_lag(event, account);
     }
 }
 
@@ -155,14 +121,19 @@ static void
 on_message(const kafka_event *event)
 {
     const kafka_exchange *exchange = event->message->exchange;
+    kafka_transactor *producer = kafka_transactor_of(event);
 
+    if (producer)
+        on_transaction_message(event, producer);
     if (exchange->api_key == KAFKA_API_PRODUCE) {
         if (!event->message->is_request)
             kafka_book_writes(event);
     } else if (exchange->api_key == KAFKA_API_FETCH) {
         if (!exchange->is_of_follower)
             on_fetch(event);
-    } else if (event->group) {
+    } else if (exchange->api_key == KAFKA_API_LIST_OFFSETS) {
+        kafka_book_listed_offsets(event);
+    } else if (event->group && exchange->api_key != KAFKA_API_ADD_OFFSETS_TO_TXN) {
         on_group_message(event, exchange->api_key);
     }
 }
@@ -183,16 +154,21 @@ on_end(const kafka_event *event)
 static void
 on_capture_end(const kafka_event *event _U_)
 {
-    for (kafka_account *account = kafka_first_account(); account; account = kafka_table_next(account))
+    for (kafka_account *account = kafka_first_account(); account; account = kafka_table_next(account)) {
         kafka_conclude_stalls(account);
+        kafka_conclude_matching(account);
+    }
 }
 
 const kafka_analyzer kafka_readers_analyzer = {
     .apis = KAFKA_APIS(KAFKA_API_PRODUCE, KAFKA_API_FETCH, KAFKA_API_OFFSET_COMMIT, KAFKA_API_TXN_OFFSET_COMMIT,
                        KAFKA_API_OFFSET_FETCH, KAFKA_API_JOIN_GROUP, KAFKA_API_SYNC_GROUP, KAFKA_API_HEARTBEAT,
-                       KAFKA_API_LEAVE_GROUP, KAFKA_API_CONSUMER_GROUP_HEARTBEAT, KAFKA_API_STREAMS_GROUP_HEARTBEAT),
-    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_OFFSET, KAFKA_ASSIGNED_PARTITIONS, KAFKA_MEMBER_ASSIGNMENT,
-                         KAFKA_ABORTED_PRODUCER_ID),
+                       KAFKA_API_LEAVE_GROUP, KAFKA_API_CONSUMER_GROUP_HEARTBEAT, KAFKA_API_STREAMS_GROUP_HEARTBEAT,
+                       KAFKA_API_LIST_OFFSETS, KAFKA_API_INIT_PRODUCER_ID, KAFKA_API_ADD_PARTITIONS_TO_TXN,
+                       KAFKA_API_ADD_OFFSETS_TO_TXN, KAFKA_API_END_TXN),
+    .roles =
+        KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_OFFSET, KAFKA_ASSIGNED_PARTITIONS, KAFKA_MEMBER_ASSIGNMENT,
+                    KAFKA_ABORTED_PRODUCER_ID, KAFKA_OFFSET_TIME, KAFKA_TRANSACTION_TIMEOUT, KAFKA_TRANSACTION_RESULT),
     .is_no_explanation = true,
     .on_request = on_message,
     .on_response = on_message,

@@ -85,7 +85,7 @@ failure_of(const kafka_event *event, const kafka_reading *reading, const progres
     kafka_failure failure = kafka_failure_of(event, event->message->exchange, KAFKA_IDLE);
 
     failure.habit = KAFKA_REFETCHING;
-    failure.subject.topic = reading->subscription->topic;
+    failure.subject.topic = reading->source_topic;
     failure.detail = "delivers the same offset again, as the client has asked";
     failure.patience = 0;
     failure.offset = state->offset;
@@ -101,8 +101,7 @@ static void
 judge_return(const kafka_event *event, kafka_reading *reading, const progress *state)
 {
     const kafka_account *account = reading->subscription->account;
-    kafka_goal goal =
-        kafka_goal_of_partition(KAFKA_READ, state->client, reading->subscription->topic, reading->partition);
+    kafka_goal goal = kafka_goal_of_partition(KAFKA_READ, state->client, reading->source_topic, reading->partition);
     kafka_failure failure =
         failure_of(event, reading, state, state->repeats.count > 0 ? &state->repeats : &state->returns);
 
@@ -136,6 +135,7 @@ count_return(const kafka_event *event, const kafka_fetched_partition *partition,
     kafka_reading *reading = kafka_reading_of(
         kafka_subscription_of(kafka_account_of_client(event->connection), partition->topic), partition->partition);
 
+    reading->source_topic = partition->topic;
     if (offset != state->offset || state->returns.count == 0) {
         state->offset = offset;
         state->first_delivery = state->delivered.ns;
@@ -153,7 +153,7 @@ count_return(const kafka_event *event, const kafka_fetched_partition *partition,
     if (is_at_last && reading->subscription->account->cut_commit > state->delivered.frame)
         state->returns = (kafka_run){ 0 };
     if (is_at_last &&
-        (state->repeats.count > 0 || (reading->committing == offset && reading->committed_in > state->delivered.frame)))
+        (state->repeats.count > 0 || (reading->committed == offset && reading->committed_in > state->delivered.frame)))
         kafka_extend_run(&state->repeats, event->connection, event->now);
     else
         state->repeats = (kafka_run){ 0 };

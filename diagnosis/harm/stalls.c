@@ -72,7 +72,8 @@ kafka_check_empty_response(kafka_reading *reading)
             episode->last.has_ceiling |= episode->longest < episode->last.patience;
     } else if (reading->limit <= reading->fetched) { /* responses that were cut off had no records of this partition */
         reading->cuts = 0;
-        if (episode && habit == KAFKA_LOSING_RESPONSES)
+        if (episode &&
+            (habit == KAFKA_LOSING_RESPONSES || (habit == KAFKA_STOPPED_FETCHING && episode->last.backlog.lag == 0)))
             end_stall(reading);
     }
 }
@@ -94,7 +95,7 @@ static void
 find_last_fetch(situation *now)
 {
     const kafka_reading *reading = now->reading;
-    const kafka_topic *topic = reading->subscription->topic;
+    const kafka_topic *topic = reading->source_topic;
     const kafka_connection *source = kafka_open_connection(reading->source.connection);
     const kafka_fetched_partition *fetched = source ? kafka_find_fetched(source, topic, reading->partition) : NULL;
     const int64_t *last = source ? kafka_table_find(&fetchers, (kafka_key){ .first = &source->owner }) : NULL;
@@ -110,6 +111,19 @@ static int64_t
 busy_until(const situation *now, int64_t arrival)
 {
     return now->owner && now->owner->worked_on <= arrival + KAFKA_SECOND ? now->owner->worked : 0;
+}
+
+/* When the only consumer in view stops fetching, nothing may show the end of the partition any more. */
+static int64_t
+guess_unseen_records(const kafka_log *log, int64_t until)
+{
+    if (!log || log->has_writer || until - log->confirmed <= MAX_FETCH_GAP)
+        return 0;
+
+    int64_t growth = log->end - log->first_end, watched = log->confirmed - log->first_confirmed;
+    if (watched < MAX_FETCH_GAP) /* too short for a rate */
+        return MIN(growth, 1);
+    return (int64_t)MIN((double)growth * (double)(until - log->confirmed) / (double)watched + 0.5, INT32_MAX);
 }
 
 static void
@@ -139,6 +153,7 @@ raise_stall(const situation *now, kafka_habit habit, int64_t since, int64_t unti
     failure.ceiling = KAFKA_NOTE;
     failure.backlog.end = end;
     failure.backlog.lag = MAX(end - position, 0);
+    failure.backlog.unseen = guess_unseen_records(now->log, until);
     failure.series.first = reading->source.when;
     failure.series.first_connection = reading->source.connection;
     kafka_fail_at(goal_of(reading, reading->stall.client), &failure);
@@ -218,6 +233,25 @@ check_uncommitted(const situation *now)
     return true;
 }
 
+/*
+ * A consumer that is polled keeps fetching, even if there are no records. If it has stopped altogether while records
+ * were arriving, that needs neither its commits nor a later end of the partition.
+ */
+static bool
+check_not_fetching(const situation *now)
+{
+    const kafka_reading *reading = now->reading;
+    int64_t until = now->witness.when.ns;
+    int64_t fetched = MAX(now->asked, kafka_progress_of(now->witness.connection.client)->last_success[KAFKA_READ]);
+    int64_t since = MAX(MAX(fetched, now->observed), now->owner->worked);
+
+    if (until - since < MIN_STALL || reading->last_delivery == 0 || fetched - reading->last_delivery > MAX_FETCH_GAP ||
+        reading->subscription->account->is_ambiguous || !kafka_open_connection(reading->source.connection))
+        return false;
+    raise_stall(now, KAFKA_STOPPED_FETCHING, since, until, "shows that the member is alive, but it no longer fetches");
+    return true;
+}
+
 /* That the previous owner has fetched the partition shows that its leader is in view. */
 static void
 check_neglected(const situation *now)
@@ -275,7 +309,7 @@ static bool
 may_read_elsewhere(const situation *now)
 {
     const kafka_reading *reading = now->reading;
-    bool only_commits = reading->is_new_commit && reading->source.when.frame == 0;
+    bool only_commits = reading->advance != 0 && reading->source.when.frame == 0;
     bool may_have_other_rack = now->owner && reading->subscription->account->has_rack &&
                                reading->source.connection.client != now->witness.connection.client;
 
@@ -306,12 +340,12 @@ check_partition(kafka_reading *reading, const kafka_log *log)
         (reading->source.when.frame != 0 &&
          (kafka_has_gap_after(reading->source.connection, reading->source.when.frame) ||
           kafka_open_episode(kafka_goal_of_partition(KAFKA_READ, reading->source.connection.client,
-                                                     reading->subscription->topic, reading->partition))))) {
+                                                     reading->source_topic, reading->partition))))) {
         reading->waiting = 0;
         return;
     }
     if (!check_unread(&now, now.owner && member->rejoining ? KAFKA_AWAITING_REBALANCE : habit) && now.owner &&
-        !member->rejoining && !check_uncommitted(&now))
+        !member->rejoining && !check_uncommitted(&now) && !check_not_fetching(&now))
         check_neglected(&now);
 }
 
@@ -340,7 +374,7 @@ check_all(kafka_account *account, void (*check)(kafka_reading *reading, const ka
     if (*balance < -OVERDRAFT)
         return;
     account->checked = kafka_now.ns;
-    for (const kafka_subscription *subscription = kafka_first_subscription(account); subscription;
+    for (kafka_subscription *subscription = kafka_first_subscription(account); subscription;
          subscription = kafka_next_owned(subscription)) {
         --*balance;
         for (const kafka_log *log = kafka_first_log(account->cluster, subscription->topic); log;

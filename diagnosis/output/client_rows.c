@@ -7,7 +7,7 @@
 #include "client_rows.h"
 
 #include "conversation/topic_ids.h"
-#include "diagnosis/harm/ledger.h"
+#include "diagnosis/harm/members.h"
 #include "records/common.h"
 #include "selection.h"
 
@@ -198,25 +198,28 @@ make_row(const kafka_usage *const *parts, unsigned count)
 
 /* -------------------------------------------------------------------------------------------------------------- lag */
 
-/* A partition belongs to the client that has last fetched it. It has two readings if its group became known late. */
+/*
+ * A partition belongs to its owner in the group, or else to the client that has last fetched it. It has two readings if
+ * its group became known late.
+ */
 static void
-assign_reading(const kafka_reading *reading, GHashTable *rows_by_usage)
+assign_reading(kafka_reading *reading, GHashTable *rows_by_usage)
 {
+    const kafka_member *owner = kafka_owner_of_reading(reading);
     const kafka_client *client = reading->source.connection.client;
+    void *partition = GINT_TO_POINTER(reading->partition);
+
+    if (reading->source.when.frame <=
+        reading->subscription->account->adopted_in) /* never fetched, or now of its group */
+        return;
+    if (owner && owner->has_assignment)
+        client = owner->heartbeat.connection.client;
+
     kafka_client_row *row =
-        g_hash_table_lookup(rows_by_usage, kafka_find_usage(client, reading->subscription->topic, KAFKA_FETCHED));
-    void *partition = GINT_TO_POINTER(reading->partition), *other;
-
-    if (row && g_hash_table_lookup_extended(row->partitions, partition, NULL, &other) &&
-        (!other || ((const kafka_reading *)other)->source.when.ns < reading->source.when.ns))
-        g_hash_table_insert(row->partitions, partition, (void *)reading);
-}
-
-static void
-add_distance(int64_t *sum, int64_t from, int64_t to)
-{
-    if (from >= 0 && to >= 0)
-        *sum = MAX(*sum, 0) + MIN(MAX(to - from, 0), INT64_MAX - MAX(*sum, 0));
+        g_hash_table_lookup(rows_by_usage, kafka_find_usage(client, reading->source_topic, KAFKA_FETCHED));
+    const kafka_reading *other = row ? g_hash_table_lookup(row->partitions, partition) : NULL;
+    if (row && (!other || other->source.when.ns <= reading->source.when.ns))
+        g_hash_table_insert(row->partitions, partition, reading);
 }
 
 static void
@@ -225,14 +228,10 @@ add_lag(void *partition _U_, void *value, void *data)
     const kafka_reading *reading = value;
     kafka_client_row *row = data;
 
-    if (!reading)
+    if (!reading || kafka_is_given_up(reading))
         return;
-
-    const kafka_subscription *subscription = reading->subscription;
-    int64_t end =
-        kafka_end_for(reading, kafka_find_log(subscription->account->cluster, subscription->topic, reading->partition));
-    add_distance(&row->lag, reading->fetched, end);
-    add_distance(&row->commit_lag, reading->committed, end);
+    row->lag = kafka_add_lags(row->lag, kafka_lag_from(reading, reading->fetched));
+    row->commit_lag = kafka_add_lags(row->commit_lag, kafka_lag_from(reading, reading->committed));
 }
 
 static void
@@ -241,8 +240,7 @@ add_lags(const GPtrArray *rows, GHashTable *rows_by_usage)
     for (const kafka_account *account = kafka_first_account(); account; account = kafka_table_next(account))
         for (const kafka_subscription *topic = kafka_first_subscription(account); topic;
              topic = kafka_next_owned(topic))
-            for (const kafka_reading *reading = kafka_first_reading(topic); reading;
-                 reading = kafka_next_owned(reading))
+            for (kafka_reading *reading = kafka_first_reading(topic); reading; reading = kafka_next_owned(reading))
                 assign_reading(reading, rows_by_usage);
     for (unsigned i = 0; i < rows->len; i++)
         g_hash_table_foreach(((kafka_client_row *)rows->pdata[i])->partitions, add_lag, rows->pdata[i]);

@@ -9,6 +9,7 @@
 #include "client_rows.h"
 #include "diagnosis/core/origins.h"
 #include "diagnosis/judge/judge.h"
+#include "diagnosis/harm/commit_lag.h"
 #include "diagnosis/harm/leader_moves.h"
 #include "diagnosis/harm/peers.h"
 #include "types/json_line.h"
@@ -164,6 +165,23 @@ print_leader_moves(void)
         add_node(line, "former_broker", move->from);
         kafka_add_json_number(line, "count", move->partitions);
         kafka_print_json_line(line);
+    }
+}
+
+/* The course of a group that never lags says nothing. */
+static void
+print_lags(void)
+{
+    for (const kafka_lag_course *course = kafka_first_lag_course(); course; course = kafka_table_next(course)) {
+        bool has_lag = false;
+        for (unsigned i = 0; i < course->count; i++)
+            has_lag |= course->samples[i].lag > 0;
+        for (unsigned i = 0; has_lag && i < course->count; i++) {
+            wmem_strbuf_t *line = begin_line("lag", course->samples[i].when, course->samples[i].when);
+            kafka_add_json_text(line, "group", course->group);
+            kafka_add_json_number(line, "commit_lag", course->samples[i].lag);
+            kafka_print_json_line(line);
+        }
     }
 }
 
@@ -326,4 +344,5 @@ kafka_print_outcomes(const GPtrArray *entries)
     }
     print_leader_moves();
     print_peers();
+    print_lags();
 }

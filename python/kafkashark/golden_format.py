@@ -198,6 +198,7 @@ NEWER_LINES = (
     '    [Time to receive the response: ',
     '    [Time lost to retransmissions: ',
     '    [Second leg: ',
+    '    [Commit lag of the group: ',
 )
 # The same for the expert info of a protocol violation or a likely mistake: its own item, if any, and its four lines.
 VIOLATION_LINES = re.compile(

@@ -322,9 +322,25 @@ def read(net, client, seconds=7):
 @scenario('read 150 records of orders again', 'fetched it again from 0')
 def reprocessing(net, faulty):
     client = read(net, resume(net.connect().join(1), [-1]))
-    if not faulty:  # the rest was only fetched ahead
-        client.commit(20)
-    resume(client.join(2), [-1 if faulty else 20]).fetch(0 if faulty else 20)
+    if not faulty:
+        client.commit(150)
+    resume(client.join(2), [-1 if faulty else 150]).fetch(0 if faulty else 150)
+
+
+@pytest.mark.parametrize(('committed', 'resumed', 'count'), [(20, 20, 130), (145, 145, None), (150, 0, None)])
+def test_records_beyond_the_last_commit_may_only_have_been_fetched_ahead(net, found, committed, resumed, count):
+    """A few are normal. An offset that nobody in the capture has committed was set from outside."""
+    client = read(net, resume(net.connect().join(1), [-1])).commit(committed)
+    resume(client.join(2), [resumed]).fetch(resumed)
+    summary = f'Group billing fetched {count} records of orders again, because its commits were behind its fetches'
+    assert [(one['severity'], one['summary']) for one in found('reprocessing')] == [('note', summary)] * bool(count)
+
+
+def test_a_group_without_offsets_has_read_since_before_the_capture(net, found):
+    client = net.connect().heartbeat()
+    client.fetch(500, HighWatermark=700, Records=batch(200, 500))
+    resume(client.join(2), [-1]).fetch(0)
+    assert [one['severity'] for one in found('reprocessing')] == ['warning']
 
 
 def test_a_seek_of_the_application_is_no_reprocessing(net, found):

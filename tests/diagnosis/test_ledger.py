@@ -104,7 +104,26 @@ def test_the_stall_is_harm_without_any_cause(shop):
 
 
 def test_an_idle_topic_is_no_stall(shop):
-    assert shop.join().work().run(60).findings() == []
+    assert shop.join().work().run(60, shop.fetch).findings() == []
+
+
+def test_a_member_that_stops_fetching_is_named_without_a_later_end(shop):
+    """20 records came in 9 s, of which the first five only show where the end was."""
+    shop.write = lambda: shop.ends.update({0: 5})
+    [found] = shop.join().work().run(36).findings()
+    assert found['severity'] == 'warning'
+    assert found['summary'].endswith(
+        'reading orders-0 for 39 s; about 65 records would wait at the earlier rate of writes'
+    )
+
+
+def test_a_member_that_fetches_again_has_recovered_without_new_records(shop):
+    [found] = shop.join().work().run(36).run(6, shop.fetch).findings()
+    assert (found['severity'], found['outcome']) == ('note', 'recovered')
+
+
+def test_a_member_may_pause_a_topic_that_has_long_been_idle(shop):
+    assert shop.join().work().run(30, shop.fetch).run(60).findings() == []
 
 
 def test_a_stall_shows_without_the_producer(shop):
@@ -274,8 +293,9 @@ def test_records_that_were_fetched_by_topic_id_do_not_wait(shop, is_written):
     shop.run(6).write()
     shop.fetcher.ask('Fetch', 13, Topics=[{**topic, 'Partitions': [{'FetchOffset': 10}]}])
     shop.fetcher.answer(Responses=[{**topic, 'Partitions': [{'HighWatermark': 15, 'Records': batch(5, 10)}]}])
-    shop.commit(offset=10)
-    assert shop.run(27, *[shop.write] * is_written).severities() == ['warning'] * is_written
+    shop.commit(offset=15)
+    step = shop.write if is_written else lambda: shop.fetcher.ask('Fetch', 13, SessionEpoch=1).answer()
+    assert shop.run(27, step).severities() == ['warning'] * is_written
 
 
 def move_to_broker(shop):
@@ -314,7 +334,7 @@ def test_a_stalled_member_that_fetches_again_is_sent_to_another_broker(shop, pol
     shop.join(poll_interval=poll_interval).work().run(36, shop.write).fetcher.fetch(20, ErrorCode=NOT_LEADER)
     [found] = [one for one in shop.run(60).findings() if one['cause'] == 'growing_lag']
     assert (found['severity'], found['outcome']) == (severity, 'unknown')
-    assert '60 records were waiting after 36 s' in found['summary']
+    assert '60 records were waiting after 39 s' in found['summary']
     assert 'The capture does not show how that ended.' in found['evidence']
 
 

@@ -207,7 +207,7 @@ class Client(kafkatest.Connection):
             7,
             GroupId='billing',
             Topics=[{'Name': 'orders', 'Partitions': [{'CommittedOffset': offset}]}],
-        ).answer()
+        ).answer(Topics=[{'Name': 'orders', 'Partitions': [{}]}])
 
     def join(self, generation, members=('a',), partitions=(0,)):
         """A rebalance, as the group leader "a" sees it."""

@@ -58,8 +58,8 @@ on_capture_end(const kafka_event *event _U_)
     found.subject.client = NULL;
     kafka_add_evidence(
         &found,
-        "Frame %u refers to %s, which no Metadata response in the capture lists. Fetches of such topics cannot be "
-        "compared with commits, so a growing lag may go unnoticed.",
+        "Frame %u refers to %s, which no Metadata response in the capture lists. Fetches of such topics are "
+        "compared with commits only where their offsets show which topic is which.",
         run.last.frame, example->name);
     kafka_report(&found, "No name is known for %" PRIu64 " topic ID%s", run.count, KAFKA_PLURAL(run.count));
 }

@@ -5,6 +5,7 @@
  */
 
 #include "diagnosis/core/runs.h"
+#include "diagnosis/harm/ledger.h"
 #include "auto_commit.h"
 
 /* Automatic commits come every five seconds. A short burst, or a few commits a second, cost little. */
@@ -29,7 +30,6 @@ typedef struct {
 
 static void judge(void *entry);
 
-static kafka_table offsets = KAFKA_TABLE_OF(uint64_t, "committed partitions"); /* by group, topic and partition */
 static kafka_table consumers =
     KAFKA_TABLE_OF(consumer, "committing connections", .conclude = judge); /* by group and connection */
 static kafka_table trickles =
@@ -53,7 +53,7 @@ report(const consumer *client)
 }
 
 static void
-on_response(const kafka_event *event)
+on_fetch(const kafka_event *event)
 {
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
         uint64_t *count = row->records && row->records->count == 1 && row->lag == 0
@@ -65,17 +65,16 @@ on_response(const kafka_event *event)
 }
 
 static void
-on_request(const kafka_event *event)
+on_commit(const kafka_event *event)
 {
+    kafka_account *account = kafka_account_of_group(event->connection, event->group->name);
+    kafka_subscription *subscription = NULL;
     uint64_t advance = 0;
 
-    for (const kafka_partition_row *row = event->message->partitions; row && event->group; row = row->next) {
-        uint64_t *committed =
-            kafka_table_get(&offsets, (kafka_key){ event->group, kafka_topic_of(row->topic), row->partition });
-        if (row->offset >= 0) {
-            advance += (uint64_t)row->offset - *committed;
-            *committed = (uint64_t)row->offset;
-        }
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
+        const kafka_reading *reading = row->error == 0 ? kafka_reading_in(account, &subscription, row) : NULL;
+        if (reading && reading->committed_in == event->now.frame)
+            advance += (uint64_t)MAX(reading->advance, 0);
     }
 
     consumer *client =
@@ -85,6 +84,15 @@ on_request(const kafka_event *event)
         client->group = event->group->name;
         report(client);
     }
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    if (event->message->exchange->api_key == KAFKA_API_FETCH)
+        on_fetch(event);
+    else if (event->group)
+        on_commit(event);
 }
 
 static void
@@ -99,8 +107,7 @@ judge(void *entry)
 const kafka_analyzer kafka_commit_per_record_analyzer = {
     .causes = KAFKA_CAUSES(&commit_per_record),
     .apis = KAFKA_APIS(KAFKA_API_OFFSET_COMMIT, KAFKA_API_FETCH),
-    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_OFFSET),
-    .on_request = on_request,
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES),
     .on_response = on_response,
     .concluded = KAFKA_TABLES(&consumers),
 };

@@ -12,7 +12,8 @@ static kafka_cause growing_lag = {
     .area = KAFKA_AREA_CONSUMING,
     .on_wire =
         "The end of a partition keeps moving away from the fetched or committed offset, or a living group leaves "
-        "records unread or uncommitted for 20 s. A note if it resumes within `max.poll.interval.ms`, or has gone",
+        "records unread or uncommitted, or sends no Fetch, for 20 s. A note if it resumes within "
+        "`max.poll.interval.ms`, or has gone",
     .chart = KAFKA_CHART_LAG,
     .name = "growing_lag",
     .title = "Consumer lags or stops reading",
@@ -59,8 +60,10 @@ static const struct {
                            NEW_PARTITIONS },
     [KAFKA_SILENT_OWNER] = { "does not read",
                              "Its owner sends no more heartbeats, but the group has not rebalanced since.",
-                             "The partitions of a member that has gone without leaving wait for its session timeout. A "
-                             "static member (group.instance.id) never leaves by itself: start it again, or remove it "
+                             "The coordinator removes a silent member after its session timeout, and its partitions "
+                             "wait until then. "
+                             "A static member (group.instance.id) does not leave even when it is closed. To end the "
+                             "wait sooner, start it again, or remove it "
                              "with Admin.removeMembersFromConsumerGroup()." },
     [KAFKA_UNCLAIMED] = { "does not read",
                           "The group sends heartbeats to this broker, but no member fetches or commits the partition.",
@@ -82,7 +85,7 @@ typedef struct {
 
 typedef struct {
     unsigned partitions;
-    int64_t records, longest;
+    int64_t records, unseen, longest;
 } total;
 
 static void report_open(void *entry);
@@ -117,6 +120,18 @@ is_current(const kafka_failure *last)
     return kafka_now.ns - last->when.ns <= KAFKA_MAX_HEARTBEAT_GAP;
 }
 
+/* The end of the evidence, to be freed with g_free(). */
+static char *
+describe_ending(const kafka_failure *failure, const char *ending)
+{
+    const kafka_topic *topic = failure->subject.topic;
+    const kafka_topic *name = topic->has_name || topic->successor ? NULL : failure->backlog.probable_name;
+
+    return name ? g_strdup_printf("%s The topic is probably %s: the group's offsets for it match these fetches.",
+                                  ending, name->name)
+                : g_strdup(ending);
+}
+
 static void
 report_slowness(const kafka_failure *slow, bool is_of_commits)
 {
@@ -124,32 +139,52 @@ report_slowness(const kafka_failure *slow, bool is_of_commits)
     double seconds = kafka_seconds(slow->when.ns - slow->since.ns);
     double written = (double)slow->backlog.end - (double)slow->backlog.first_end;
     int decimals = written / seconds < 10;
+    char *ending = describe_ending(slow, is_current(slow) ? "It had not caught up when the capture ended."
+                                                          : "The capture does not show it catching up afterwards.");
 
     found.weight = slow->backlog.lag - slow->backlog.first_lag;
     kafka_add_evidence(&found, "Over %.0f s, producers wrote %.*f records a second; the consumer %s %.*f a second. %s",
                        seconds, decimals, written / seconds, is_of_commits ? "committed" : "read", decimals,
-                       MAX(written - (double)found.weight, 0) / seconds,
-                       is_current(slow) ? "It had not caught up when the capture ended."
-                                        : "The capture does not show it catching up afterwards.");
+                       MAX(written - (double)found.weight, 0) / seconds, ending);
+    g_free(ending);
     kafka_report(&found, "%s falls behind: its lag grew from %" PRId64 " to %" PRId64 " records in %s-%d",
                  slow->subject.client->label, slow->backlog.first_lag, slow->backlog.lag, slow->subject.topic->name,
                  slow->backlog.partition);
 }
 
 static void
-add_offsets(kafka_occurrence *found, const kafka_failure *stall, const char *reason, const char *ending)
+add_offsets(kafka_occurrence *found, const kafka_failure *stall, const char *reason, const char *outcome)
 {
+    char *ending = describe_ending(stall, outcome);
     char written[80] = "its end is not in the capture", fetched[160] = "", committed[64] = "";
 
     if (stall->series.first.frame != 0 && stall->backlog.fetched >= 0)
         snprintf(fetched, sizeof fetched, " Its last Fetch, in frame %u, had reached offset %" PRId64 ".",
                  stall->series.first.frame, stall->backlog.fetched);
     if (stall->backlog.end >= 0)
-        snprintf(written, sizeof written, "it was written up to offset %" PRId64, stall->backlog.end);
+        snprintf(written, sizeof written, "%s up to offset %" PRId64,
+                 stall->backlog.unseen > 0 ? "when it was last fetched, it was written" : "it was written",
+                 stall->backlog.end);
     if (stall->backlog.committed >= 0)
         snprintf(committed, sizeof committed, " The committed offset is %" PRId64 ".", stall->backlog.committed);
     kafka_add_evidence(found, "Partition %s-%d: %s.%s%s %s%s", stall->subject.topic->name, stall->backlog.partition,
                        written, fetched, committed, reason, ending);
+    g_free(ending);
+}
+
+static void
+describe_total(char *text, size_t size, const total *sum, bool is_now)
+{
+    static const char *const verbs[][2] = { { "s were", " was" }, { "s are", " is" } };
+    int length = sum->records > 0 ? snprintf(text, size, ": %s%" PRId64 " record%s waiting after %.0f s",
+                                             sum->unseen > 0 ? "at least " : "", sum->records,
+                                             verbs[is_now][sum->records == 1], kafka_seconds(sum->longest))
+                                  : snprintf(text, size, " for %.0f s", kafka_seconds(sum->longest));
+
+    if (sum->unseen > MAX(sum->records, (int64_t)sum->partitions))
+        snprintf(text + length, size - (size_t)length,
+                 "; about %" PRId64 " records would wait at the earlier rate of writes",
+                 kafka_add_lags(sum->records, sum->unseen));
 }
 
 /* Each partition adds to the total of its topic, and the last one represents them all. */
@@ -160,21 +195,21 @@ report_stall(const kafka_failure *stall)
     kafka_occurrence found = occurrence_of(stall);
     const char *who = kafka_is_of_group(stall) ? subject->group : subject->client->label;
     total *sum = kafka_table_get(&totals, (kafka_key){ who, subject->topic, stall->habit });
-    static const char *const verbs[][2] = { { "s were", " was" }, { "s are", " is" } };
-    char before[40] = "", after[16] = "";
+    char before[40] = "", after[16] = "", waiting[200];
 
-    sum->records += MIN(stall->backlog.lag, INT64_MAX - sum->records);
+    sum->records = kafka_add_lags(sum->records, stall->backlog.lag);
+    sum->unseen = kafka_add_lags(sum->unseen, stall->backlog.unseen);
     sum->longest = MAX(sum->longest, stall->when.ns - stall->since.ns);
     found.weight = ++sum->partitions;
     if (sum->partitions > 1)
         snprintf(before, sizeof before, "%u partitions of ", sum->partitions);
     else
         snprintf(after, sizeof after, "-%d", stall->backlog.partition);
+    describe_total(waiting, sizeof waiting, sum, is_current(stall));
     add_offsets(&found, stall, stalls[stall->habit].reason,
                 is_current(stall) ? "" : " The capture does not show how that ended.");
-    kafka_report(&found, "%s%s %s %s%s%s: %" PRId64 " record%s waiting after %.0f s",
-                 kafka_is_of_group(stall) ? "Group " : "", who, stalls[stall->habit].verb, before, subject->topic->name,
-                 after, sum->records, verbs[is_current(stall)][sum->records == 1], kafka_seconds(sum->longest));
+    kafka_report(&found, "%s%s %s %s%s%s%s", kafka_is_of_group(stall) ? "Group " : "", who, stalls[stall->habit].verb,
+                 before, subject->topic->name, after, waiting);
 }
 
 static void

@@ -5,7 +5,7 @@
  */
 
 #include "diagnosis/model/traits.h"
-#include "diagnosis/core/analyzer.h"
+#include "diagnosis/harm/members.h"
 
 /* How the reason of the Java client begins (KIP-800). */
 #define REASON "consumer poll timeout has expired"
@@ -33,14 +33,12 @@ static kafka_cause poll_timeout = {
  */
 typedef struct {
     int64_t timeout;
-    int64_t last_progress;  /* the last request to join, or commit of new offsets */
-    uint64_t committed;     /* the sum of these offsets */
+    int64_t joined;         /* the last request to join */
     kafka_occurrence leave; /* the last one; `value` is the time without progress */
 } connection_state;
 
-#define COMMIT_INTERVAL                                                                           \
-    (5 * KAFKA_SECOND) /* auto.commit.interval.ms: a commit may follow the last poll by this much \
-                        */
+/* auto.commit.interval.ms: a commit may follow the last poll by this much */
+#define COMMIT_INTERVAL (5 * KAFKA_SECOND)
 
 static const char *
 advice_for(const kafka_client *client)
@@ -92,19 +90,7 @@ check_rejoin(const kafka_event *event, connection_state *state)
         kafka_report(&found, "%s left its group: it probably did not poll within max.poll.interval.ms",
                      found.subject.client->label);
     }
-    *state = (connection_state){ .timeout = timeout, .last_progress = event->now.ns };
-}
-
-static void
-check_commit(const kafka_event *event, connection_state *state)
-{
-    uint64_t sum = 0;
-
-    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next)
-        sum += (uint64_t)row->offset;
-    if (sum != state->committed)
-        state->last_progress = MAX(state->last_progress, event->now.ns - COMMIT_INTERVAL);
-    state->committed = sum;
+    *state = (connection_state){ .timeout = timeout, .joined = event->now.ns };
 }
 
 static void
@@ -119,22 +105,23 @@ on_request(const kafka_event *event)
         return;
     if (kafka_string_in(event->message, KAFKA_LEAVE_REASON).length > 0) {
         check_reasons(event);
-    } else if (api == KAFKA_API_OFFSET_COMMIT) {
-        check_commit(event, state);
     } else if (event->group && (is_heartbeat ? event->request->generation == 0 : api == KAFKA_API_JOIN_GROUP)) {
         check_rejoin(event, state);
     } else if (event->group) {
+        const kafka_member *member =
+            kafka_member_of(event, kafka_account_of_group(event->connection, event->group->name));
+        int64_t progress = MAX(state->joined, member ? member->moved - COMMIT_INTERVAL : 0);
         state->leave = kafka_occurrence_at(event, &poll_timeout);
         state->leave.subject.group = event->group->name;
-        state->leave.value = event->now.ns - MAX(state->last_progress, event->connection->first_seen.ns);
+        state->leave.value = event->now.ns - MAX(progress, event->connection->first_seen.ns);
     }
 }
 
 const kafka_analyzer kafka_poll_timeout_analyzer = {
     .causes = KAFKA_CAUSES(&poll_timeout),
-    .apis = KAFKA_APIS(KAFKA_API_LEAVE_GROUP, KAFKA_API_JOIN_GROUP, KAFKA_API_OFFSET_COMMIT,
-                       KAFKA_API_CONSUMER_GROUP_HEARTBEAT, KAFKA_API_STREAMS_GROUP_HEARTBEAT),
-    .roles = KAFKA_ROLES(KAFKA_LEAVE_REASON, KAFKA_PARTITION_ROLES, KAFKA_OFFSET),
+    .apis = KAFKA_APIS(KAFKA_API_LEAVE_GROUP, KAFKA_API_JOIN_GROUP, KAFKA_API_CONSUMER_GROUP_HEARTBEAT,
+                       KAFKA_API_STREAMS_GROUP_HEARTBEAT),
+    .roles = KAFKA_ROLES(KAFKA_LEAVE_REASON),
     .state_size = sizeof(connection_state),
     .on_request = on_request,
 };

@@ -5,17 +5,19 @@
  */
 
 #include "diagnosis/model/traits.h"
-#include "diagnosis/core/analyzer.h"
-#include "diagnosis/model/positions.h"
+#include "diagnosis/harm/resuming.h"
 #include "auto_commit.h"
 
 /*
  * Clients fetch ahead, so records that are delivered twice were not always processed twice. They were if the member
- * tried to commit them, and probably if it committed nothing for three intervals of auto.commit.interval.ms.
+ * tried to commit them, and probably if it committed nothing for three intervals of auto.commit.interval.ms, or
+ * has no offset at all although it was already reading when the capture began.
  */
 #define MIN_UNCOMMITTED (15 * KAFKA_SECOND)
 #define MIN_REPEATED    100 /* records; at-least-once delivery repeats a few in many rebalances */
+#define MIN_NOTED       10  /* records, if the group does commit: clients always fetch a few ahead */
 
+#define PREFETCHED "Some records may only have been prefetched."
 #define COMMIT_ADVICE \
     "Unless the group is meant to start over, commit its offsets after processing and when partitions are revoked. "
 
@@ -23,7 +25,7 @@ static kafka_cause reprocessing = {
     .id = KAFKA_CAUSE_REPROCESSING,
     .area = KAFKA_AREA_CONSUMING,
     .on_wire = "After OffsetFetch, a group fetches records that it had received and not committed, or whose commit "
-               "was refused. A note if they are few",
+               "was refused. A note if they are few, or if its commits were only behind",
     .chart = KAFKA_CHART_RECORDS,
     .name = "reprocessing",
     .title = "Group reads records again",
@@ -35,6 +37,10 @@ static kafka_cause reprocessing = {
 static const char refused_advice[] =
     "Commit while the consumer still owns its partitions: within max.poll.interval.ms, and at the latest when they are "
     "revoked. Processing should tolerate duplicates, because a commit can always fail.";
+
+static const char behind_advice[] =
+    "Nothing to do if processing tolerates duplicates, or if these records were only prefetched. Otherwise, finish and "
+    "commit the records in progress when partitions are revoked, and rebalance less often.";
 
 static kafka_cause skipped = {
     .area = KAFKA_AREA_CONSUMING,
@@ -54,13 +60,15 @@ static kafka_cause skipped = {
 typedef enum {
     UNCOMMITTED,
     REFUSED,
+    BEHIND,
     SKIPPED,
     PERHAPS_SKIPPED
 } kind;
 
-static kafka_cause *const cause_of[] = { &reprocessing, &reprocessing, &skipped, &skipped };
+static kafka_cause *const cause_of[] = { &reprocessing, &reprocessing, &reprocessing, &skipped, &skipped };
 
 static kafka_table totals = KAFKA_TABLE_OF(int64_t, "consumed topics"); /* records, by group, topic and kind */
+static kafka_table first_sizes = KAFKA_TABLE_OF(int64_t, "topics");     /* partitions, by topic and cluster */
 
 /* Adds to the records of a finding, and returns an occurrence with their sum as its weight. */
 static kafka_occurrence
@@ -78,62 +86,72 @@ count_records(const kafka_event *event, const kafka_resumption *resumed, kind wh
 static void
 check_repeated(const kafka_event *event, const kafka_resumption *resumed)
 {
-    const kafka_position *before = &resumed->before;
-    bool is_refused = before->refused > resumed->offset;
+    static const char *const reasons[] = { [UNCOMMITTED] = "it had not committed them",
+                                           [REFUSED] = "their commit failed",
+                                           [BEHIND] = "its commits were behind its fetches" };
+    const kafka_tenure *before = &resumed->before;
+    bool has_committed = before->accepted >= 0 && before->accepted != before->resumed_from;
+    kind what = before->refused > resumed->offset ? REFUSED : has_committed ? BEHIND : UNCOMMITTED;
     int64_t from = MAX(resumed->offset, before->start),
-            to = is_refused ? MIN(before->refused, before->end) : before->end;
+            to = what == REFUSED ? MIN(before->refused, before->end) : before->end;
+    int64_t held = event->now.ns - before->first_delivery.ns;
+    bool is_long = held >= MIN_UNCOMMITTED || (resumed->committed < 0 && resumed->offset < before->start);
 
-    if (before->first_delivery.frame == 0 || to <= from)
+    /* If the offset is not the one that the capture shows, a member outside it or an operator has moved it. */
+    if (before->first_delivery.frame == 0 || to <= from || (what == BEHIND && resumed->committed != before->accepted) ||
+        (what == UNCOMMITTED && (resumed->committed != before->resumed_from || !is_long)))
         return;
-    if (!is_refused && (before->has_committed || resumed->committed != before->resumed_from ||
-                        event->now.ns - before->first_delivery.ns < MIN_UNCOMMITTED))
+
+    kafka_occurrence found = count_records(event, resumed, what, to - from);
+    const kafka_client *reader = before->last.connection.client;
+    if (what == BEHIND && found.weight < MIN_NOTED)
         return;
+    found.since = before->last.when;
+    found.first_connection = before->last.connection;
 
-    kafka_occurrence found = count_records(event, resumed, is_refused ? REFUSED : UNCOMMITTED, to - from);
-    found.since = before->last_delivery;
-    found.first_connection = before->reader;
-
-    char reason[160];
-    if (is_refused)
+    char reason[160] = PREFETCHED;
+    if (what == REFUSED)
         snprintf(reason, sizeof reason, "The commit of offset %" PRId64 " was refused in frame %u.", before->refused,
                  before->refusal.frame);
-    else
-        snprintf(reason, sizeof reason,
-                 "No offset was committed for %.0f s. Some records may only have been prefetched.",
-                 kafka_seconds(event->now.ns - before->first_delivery.ns));
-    kafka_rate(&found, found.weight >= MIN_REPEATED ? KAFKA_WARNING : KAFKA_NOTE);
-    found.advice = is_refused ? refused_advice
-                              : kafka_for_library(before->reader.client, COMMIT_ADVICE KAFKA_AUTO_COMMIT_JAVA ".",
-                                                  COMMIT_ADVICE KAFKA_AUTO_COMMIT_LIBRDKAFKA ".", NULL);
+    else if (what == UNCOMMITTED)
+        snprintf(reason, sizeof reason, "No offset was committed for at least %.0f s. " PREFETCHED,
+                 kafka_seconds(held));
+    kafka_rate(&found, found.weight >= MIN_REPEATED && what != BEHIND ? KAFKA_WARNING : KAFKA_NOTE);
+    found.advice = what == REFUSED  ? refused_advice
+                   : what == BEHIND ? behind_advice
+                                    : kafka_for_library(reader, COMMIT_ADVICE KAFKA_AUTO_COMMIT_JAVA ".",
+                                                        COMMIT_ADVICE KAFKA_AUTO_COMMIT_LIBRDKAFKA ".", NULL);
     kafka_add_evidence(&found,
                        "%s %s had received %s-%d up to offset %" PRId64
                        ". After OffsetFetch in frame %u, %s fetched it again from %" PRId64
                        ". The count covers all partitions.",
-                       reason, before->reader.client->label, resumed->topic->name, resumed->partition, before->end,
+                       reason, reader->label, resumed->topic->name, resumed->partition, before->end,
                        resumed->asked.frame, event->connection->client->label, resumed->offset);
-    kafka_report(&found, "Group %s read %" PRId64 " records of %s again, because %s", resumed->group, found.weight,
-                 resumed->topic->name, is_refused ? "their commit failed" : "it had not committed them");
+    kafka_report(&found, "Group %s %s %" PRId64 " record%s of %s again, because %s", resumed->group,
+                 what == BEHIND ? "fetched" : "read", found.weight, KAFKA_PLURAL(found.weight), resumed->topic->name,
+                 reasons[what]);
 }
 
 /* A new group may start at the end on purpose, and a group that never commits may not care what it misses. */
 static void
 check_skipped(const kafka_event *event, const kafka_resumption *resumed)
 {
-    const kafka_position *before = &resumed->before;
-    bool was_read = before->known_at != 0;
+    const kafka_tenure *before = &resumed->before;
+    const int64_t *first_size =
+        kafka_table_find(&first_sizes, (kafka_key){ resumed->topic, kafka_cluster_at(event->connection), 0 });
+    bool was_read = before->last.when.frame != 0, is_added = first_size && resumed->partition >= *first_size;
     int64_t from = was_read ? before->end : 0;
 
     if (!resumed->is_latest || resumed->offset <= from ||
-        (was_read ? kafka_has_gap_after(before->reader, before->known_at)
-                  : !resumed->has_other_offsets && !(resumed->is_added && resumed->was_topic_read)))
+        (was_read ? kafka_has_gap_after(before->last.connection, before->last.when.frame)
+                  : !resumed->has_other_offsets && !(is_added && resumed->was_topic_read)))
         return;
 
-    bool is_certain = was_read ? resumed->has_other_offsets : resumed->is_added;
-    const char *history = was_read ? "The group had already been reading the partition."
-                          : resumed->is_added
-                              ? "The partition was added while the group read the topic."
-                              : "The group has offsets for other partitions, so this one is probably new; it "
-                                "could also have had no records since the group started.";
+    bool is_certain = was_read ? resumed->has_other_offsets : is_added;
+    const char *history = was_read   ? "The group had already been reading the partition."
+                          : is_added ? "The partition was added while the group read the topic."
+                                     : "The group has offsets for other partitions, so this one is probably new; it "
+                                       "could also have had no records since the group started.";
     kafka_occurrence found =
         count_records(event, resumed, is_certain ? SKIPPED : PERHAPS_SKIPPED, resumed->offset - from);
     kafka_rate(&found, is_certain ? KAFKA_ERROR : KAFKA_NOTE);
@@ -148,28 +166,37 @@ check_skipped(const kafka_event *event, const kafka_resumption *resumed)
 }
 
 static void
-on_message(const kafka_event *event)
+on_request(const kafka_event *event)
 {
-    const kafka_message_summary *message = event->message;
     kafka_resumption resumed;
 
-    if (message->exchange->api_key != KAFKA_API_FETCH || !message->is_request) {
-        kafka_update_positions(event->connection, message, event->group);
-        return;
-    }
-    for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
-        if (kafka_resume_position(event->connection, row, event->now, &resumed)) {
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
+        if (kafka_take_resumption(event, row, &resumed)) {
             check_repeated(event, &resumed);
             check_skipped(event, &resumed);
         }
     }
 }
 
+static void
+on_response(const kafka_event *event)
+{
+    if (event->message->exchange->api_key != KAFKA_API_METADATA || event->message->is_partial)
+        return;
+    for (const kafka_topic_row *topic = event->message->topics; topic; topic = topic->next) {
+        kafka_key key = { kafka_topic_of(topic), kafka_cluster_at(event->connection), 0 };
+        int64_t *size = topic->partitions ? kafka_table_get(&first_sizes, key) : NULL;
+        if (!size || *size > 0)
+            continue;
+        for (const kafka_partition_row *row = topic->partitions; row && row->topic == topic; row = row->next)
+            ++*size;
+    }
+}
+
 const kafka_analyzer kafka_resumption_analyzer = {
     .causes = KAFKA_CAUSES(&skipped, &reprocessing),
-    .apis = KAFKA_APIS(KAFKA_API_FETCH, KAFKA_API_METADATA, KAFKA_API_OFFSET_FETCH, KAFKA_API_LIST_OFFSETS,
-                       KAFKA_API_OFFSET_COMMIT),
-    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_OFFSET, KAFKA_OFFSET_TIME),
-    .on_request = on_message,
-    .on_response = on_message,
+    .apis = KAFKA_APIS(KAFKA_API_FETCH, KAFKA_API_METADATA),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES),
+    .on_request = on_request,
+    .on_response = on_response,
 };

@@ -19,9 +19,10 @@
 
 #define HELD_UP "%s held up a rebalance of group %s for %.1f s"
 
-#define FIND_DELAY                                                                                                    \
-    "A member can rejoin only between two calls of poll(). Find out what it is busy with, and take fewer records in " \
-    "one poll (Java: max.poll.records). "
+#define FIND_DELAY                                                                                                \
+    "A member can rejoin only between two calls of poll(), while another thread sends its heartbeats. If the "    \
+    "application no longer polls this consumer, it must close it. If it is busy, take fewer records in one poll " \
+    "(Java: max.poll.records). "
 
 static kafka_cause slow_rebalance = {
     .id = KAFKA_CAUSE_SLOW_REBALANCE,

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "diagnosis/core/analyzer.h"
+#include "diagnosis/harm/transactors.h"
 
 #define MAX_OPEN   (60 * KAFKA_SECOND) /* the default of transaction.timeout.ms, after which the coordinator aborts */
 #define MAX_ENDING (10 * KAFKA_SECOND) /* writing the markers of a transaction takes milliseconds */
@@ -50,7 +50,6 @@ typedef struct {
 
 static void forget_start(void *entry);
 
-static kafka_table producers = KAFKA_TABLE_OF(producer, "transactional producers"); /* by ID and cluster */
 /* By producer, topic and partition: the first offset of its open transaction. */
 static kafka_table starts =
     KAFKA_TABLE_OF(int64_t, "partitions in transactions", .has_owners = true, .conclude = forget_start);
@@ -74,25 +73,17 @@ forget_start(void *entry)
         kafka_table_remove(writer);
 }
 
-static producer *
-producer_of(const kafka_event *event, const char *id)
-{
-    producer *known = kafka_table_get(&producers, (kafka_key){ id, kafka_cluster_at(event->connection), 0 });
-
-    known->id = id;
-    return known;
-}
-
 /* The last stable offset is the first offset of the oldest open transaction, so that offset identifies the producer. */
 static void
-add_writes(const kafka_event *event, const producer *writer)
+add_writes(const kafka_event *event, const kafka_transactor *writer)
 {
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
         kafka_key key = { kafka_owner_of(writer), kafka_topic_of(row->topic), row->partition };
         if (row->error != 0 || row->offset < 0 || kafka_table_find(&starts, key))
             continue;
         *(int64_t *)kafka_table_get(&starts, key) = row->offset;
-        *(producer *)kafka_table_get(&writers, writer_key(key.second, row->partition, row->offset)) = *writer;
+        *(producer *)kafka_table_get(&writers, writer_key(key.second, row->partition, row->offset)) =
+            (producer){ writer->id, writer->timeout };
     }
 }
 
@@ -175,28 +166,13 @@ check_refusal(const kafka_event *event, connection_state *state, const char *id)
 }
 
 static void
-on_request(const kafka_event *event)
-{
-    const kafka_exchange *exchange = event->message->exchange;
-    const char *id = kafka_parties_of(exchange)->transactional_id;
-
-    if (!id || !*id || (exchange->api_key != KAFKA_API_INIT_PRODUCER_ID && exchange->api_key != KAFKA_API_END_TXN))
-        return;
-
-    producer *known = producer_of(event, id);
-    if (exchange->api_key == KAFKA_API_INIT_PRODUCER_ID)
-        known->timeout = kafka_number_in(event->message, KAFKA_TRANSACTION_TIMEOUT, 0) * KAFKA_MILLISECOND;
-    kafka_release_owned(kafka_owner_of(known));
-}
-
-static void
 on_response(const kafka_event *event)
 {
     const kafka_exchange *exchange = event->message->exchange;
     const char *id = kafka_parties_of(exchange)->transactional_id;
 
     if (id && *id && exchange->api_key == KAFKA_API_PRODUCE)
-        add_writes(event, producer_of(event, id));
+        add_writes(event, kafka_transactor_of(event));
     if (id && *id && event->request)
         check_refusal(event, event->state, id);
     else if (exchange->is_read_committed && exchange->api_key == KAFKA_API_FETCH)
@@ -207,8 +183,7 @@ const kafka_analyzer kafka_transactions_analyzer = {
     .causes = KAFKA_CAUSES(&hanging),
     .apis = KAFKA_APIS(KAFKA_API_FETCH, KAFKA_API_PRODUCE, KAFKA_API_INIT_PRODUCER_ID, KAFKA_API_ADD_PARTITIONS_TO_TXN,
                        KAFKA_API_ADD_OFFSETS_TO_TXN, KAFKA_API_TXN_OFFSET_COMMIT, KAFKA_API_END_TXN),
-    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_OFFSET, KAFKA_TRANSACTION_TIMEOUT),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_OFFSET),
     .state_size = sizeof(connection_state),
-    .on_request = on_request,
     .on_response = on_response,
 };

@@ -1,0 +1,135 @@
+/* commits.c
+ * Enters commits in the ledger, once they are confirmed
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "commits.h"
+
+#include "capture_point.h"
+#include "membership.h"
+#include "pace.h"
+#include "stalls.h"
+
+/* The coordinator keeps it aside until the transaction ends (OffsetMetadataManager.replayEndTransactionMarker). */
+typedef struct {
+    const char *group;
+    int64_t offset;
+} pending_offset;
+
+/* By transactional producer, topic and partition */
+static kafka_table pending = KAFKA_TABLE_OF(pending_offset, "partitions in transactions", .has_owners = true);
+
+/* `member` may be NULL. */
+static void
+confirm(const kafka_event *event, kafka_member *member, kafka_reading *reading, int64_t offset)
+{
+    kafka_subscription *subscription = reading->subscription;
+    int64_t arrival = reading->due.from;
+
+    subscription->account->has_committed = subscription->has_committed = true;
+    if (reading->loop.goal.client && (reading->loop.goal.kind == KAFKA_GOAL_DELIVERY ? offset == reading->delivered
+                                                                                     : offset > reading->loop.offset)) {
+        kafka_succeed_at(reading->loop.goal, event->now);
+        reading->loop.goal.client = NULL;
+    }
+    if (!kafka_book_commit(event, reading, offset))
+        return;
+    if (member) {
+        member->worked_on = member->worked == event->now.ns ? MIN(member->worked_on, arrival) : arrival;
+        member->worked = event->now.ns;
+    }
+    kafka_check_resumption(reading, true);
+    kafka_check_pace(event, reading,
+                     kafka_find_log(subscription->account->cluster, subscription->topic, reading->partition), true);
+}
+
+static void
+leave_unconfirmed(const kafka_event *event, kafka_reading *reading, bool has_advanced)
+{
+    kafka_book_unconfirmed_commit(event, reading, has_advanced);
+    if (has_advanced)
+        kafka_check_resumption(reading, true);
+}
+
+/* The coordinator of the transaction is often another broker than that of the group, and may be out of view. */
+static void
+defer(const kafka_event *event, const kafka_transactor *producer, kafka_reading *reading, int64_t offset)
+{
+    pending_offset *known = kafka_table_get(
+        &pending, (kafka_key){ kafka_owner_of(producer), reading->subscription->topic, reading->partition });
+
+    if (producer->coordinator.id == 0 ? known->group || kafka_is_captured_at_broker() : producer->is_committing)
+        leave_unconfirmed(event, reading, !known->group || offset > known->offset);
+    *known = (pending_offset){ reading->subscription->account->group, offset };
+}
+
+void
+kafka_book_commit_message(const kafka_event *event, kafka_account *account)
+{
+    kafka_member *member = event->request ? kafka_member_of(event, account) : NULL;
+    kafka_subscription *subscription = NULL;
+
+    if (event->message->is_partial)
+        account->cut_commit = event->now.frame;
+    if (event->message->is_request || !event->request)
+        return;
+
+    const kafka_transactor *producer = kafka_transactor_of(event);
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
+        int64_t offset = kafka_offset_in(event->request, row);
+        kafka_reading *reading = offset >= 0 ? kafka_reading_in(account, &subscription, row) : NULL;
+        if (!reading)
+            continue;
+        if (member && offset != reading->committed && offset != reading->tenure.refused)
+            member->moved = event->request->sent.ns;
+        if (row->error != 0) {
+            reading->tenure.refused = producer ? KAFKA_ABSENT : offset;
+            reading->tenure.refusal = event->now;
+            continue;
+        }
+        if (member) {
+            kafka_claim(event, member, reading);
+            kafka_settle(event, member);
+        }
+        if (producer)
+            defer(event, producer, reading, offset);
+        else
+            confirm(event, member, reading, offset);
+    }
+}
+
+kafka_account *
+kafka_settle_commits(const kafka_event *event, const kafka_transactor *producer, kafka_transaction_end end)
+{
+    kafka_account *account = NULL;
+
+    for (const pending_offset *at = kafka_first_owned(&pending, kafka_owner_of(producer)); at;
+         at = kafka_next_owned(at)) {
+        const kafka_key *key = kafka_key_of(at);
+        account = kafka_account_of_group(event->connection, at->group);
+
+        kafka_reading *reading = kafka_reading_of(kafka_subscription_of(account, key->second), (int32_t)key->number);
+        if (end == KAFKA_TXN_COMMITTED)
+            confirm(event, kafka_owner_of_reading(reading), reading, at->offset);
+        else if (end == KAFKA_TXN_ENDED)
+            leave_unconfirmed(event, reading, false);
+    }
+    return account;
+}
+
+void
+kafka_book_committed_offsets(const kafka_event *event, kafka_account *account)
+{
+    kafka_subscription *subscription = NULL;
+
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
+        kafka_reading *reading = row->offset >= 0 ? kafka_reading_in(account, &subscription, row) : NULL;
+        if (!reading)
+            continue;
+        account->has_committed = subscription->has_committed = true;
+        reading->committed = row->offset;
+        reading->delivered = MIN(reading->delivered, row->offset);
+        reading->due.from = 0;
+    }
+}

@@ -1,0 +1,105 @@
+/* topic_matching.c
+ * Which topic ID in the fetches of a group is which topic name in its commits
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "topic_matching.h"
+
+#include "capture_point.h"
+#include "diagnosis/core/skipped_checks.h"
+
+#define MAX_CANDIDATES 32 /* of each kind: each is compared with all of the other kind */
+#define INTERVAL       KAFKA_SECOND
+
+typedef enum {
+    NO_FIT,
+    POSSIBLE, /* no committed offset is beyond the fetched one */
+    CLOSE     /* all are among the offsets that the capture shows being fetched */
+} fit;
+
+typedef struct {
+    kafka_subscription *all[MAX_CANDIDATES];
+    unsigned count; /* may be more than `all` holds */
+} candidates;
+
+static void
+list_candidates(const kafka_account *account, candidates *nameless, candidates *named)
+{
+    nameless->count = named->count = 0;
+    for (kafka_subscription *at = kafka_first_subscription(account); at; at = kafka_next_owned(at)) {
+        bool has_name = at->topic->has_name;
+        candidates *list = has_name ? named : nameless;
+        if (has_name ? at->has_fetched : !at->has_fetched || at->has_committed || at->probable_name)
+            continue;
+        if (list->count++ < MAX_CANDIDATES)
+            list->all[list->count - 1] = at;
+    }
+}
+
+static fit
+compare(const kafka_subscription *nameless, const kafka_subscription *named)
+{
+    bool overlaps = false, is_close = false, is_early = false;
+
+    if (!kafka_may_be_topic(nameless->topic, named->topic))
+        return NO_FIT;
+    for (const kafka_reading *at = kafka_first_reading(named); at; at = kafka_next_owned(at)) {
+        const kafka_reading *read = kafka_find_reading(nameless, at->partition);
+        if (at->stall.client) /* its episode could not end any more */
+            return NO_FIT;
+        if (!read || read->fetched < 0)
+            continue;
+        if (at->committed > MAX(read->fetched, read->tenure.end))
+            return NO_FIT;
+        overlaps = true;
+        is_close |= at->committed > 0;
+        is_early |= at->committed >= 0 &&
+                    at->committed < (read->tenure.last.when.frame != 0 ? read->tenure.start : read->fetched);
+    }
+    return !overlaps ? NO_FIT : (is_close && !is_early) || nameless->topic->successor ? CLOSE : POSSIBLE;
+}
+
+/* A broker also sees the commits of topics that are fetched elsewhere. */
+static bool
+is_only_choice(const candidates *nameless, const candidates *named)
+{
+    return nameless->count == 1 && named->count == 1 && (named->all[0]->is_assigned || !kafka_is_captured_at_broker());
+}
+
+void
+kafka_match_topics(kafka_account *account)
+{
+    candidates nameless, named;
+    unsigned ids_of_name[MAX_CANDIDATES] = { 0 }, names_of_id[MAX_CANDIDATES] = { 0 }, chosen[MAX_CANDIDATES] = { 0 };
+
+    if (account->nameless_fetch == 0 || !account->group || kafka_now.ns - account->matched < INTERVAL)
+        return;
+    list_candidates(account, &nameless, &named);
+    if (nameless.count * named.count > 0 || nameless.count + named.count > MAX_CANDIDATES)
+        account->matched = kafka_now.ns;
+    if (nameless.count > MAX_CANDIDATES || named.count > MAX_CANDIDATES)
+        return;
+    for (unsigned id = 0; id < nameless.count; id++) {
+        for (unsigned name = 0; name < named.count; name++) {
+            if (compare(nameless.all[id], named.all[name]) < (is_only_choice(&nameless, &named) ? POSSIBLE : CLOSE))
+                continue;
+            ids_of_name[name]++;
+            names_of_id[id]++;
+            chosen[id] = name;
+        }
+    }
+    for (unsigned id = 0; id < nameless.count; id++)
+        if (names_of_id[id] == 1 && ids_of_name[chosen[id]] == 1)
+            kafka_join_topics(nameless.all[id], named.all[chosen[id]]);
+}
+
+void
+kafka_conclude_matching(const kafka_account *account)
+{
+    candidates nameless, named;
+
+    list_candidates(account, &nameless, &named);
+    if (account->group && account->has_committed && nameless.count > 0 && named.count > 0)
+        kafka_skip_check("growing_lag", (kafka_subject){ .group = account->group }, KAFKA_LACKS_TOPIC_NAMES);
+}

@@ -1,0 +1,80 @@
+/* transactors.c
+ * Transactional producers, and the transaction that each has open
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "transactors.h"
+
+static kafka_table transactors = KAFKA_TABLE_OF(kafka_transactor, "transactional producers");
+
+/* With KIP-890, the leader of a partition sends AddPartitionsToTxn with the producer's transactional ID. */
+kafka_transactor *
+kafka_transactor_of(const kafka_event *event)
+{
+    const kafka_parties *parties = kafka_parties_of(event->message->exchange);
+
+    if (!parties->transactional_id || !*parties->transactional_id ||
+        kafka_goal_of(event->connection, event->message->exchange).activity == KAFKA_ADMINISTER)
+        return NULL;
+
+    kafka_transactor *producer =
+        kafka_table_get(&transactors, (kafka_key){ parties->transactional_id, kafka_cluster_at(event->connection), 0 });
+    producer->id = parties->transactional_id;
+    if (parties->group_id)
+        producer->group = kafka_keep_string(parties->group_id);
+    return producer;
+}
+
+/* InitProducerId aborts an open transaction, but completes one whose commit has reached the coordinator. */
+static kafka_transaction_end
+book_request(const kafka_event *event, kafka_transactor *producer, int16_t api)
+{
+    bool was_committing = producer->is_committing;
+
+    if (api == KAFKA_API_PRODUCE || api == KAFKA_API_TXN_OFFSET_COMMIT)
+        return KAFKA_TXN_GOES_ON;
+    producer->coordinator = kafka_ref(event->connection);
+    if (api == KAFKA_API_END_TXN)
+        producer->is_committing = kafka_number_in(event->message, KAFKA_TRANSACTION_RESULT, 1) != 0;
+    if (api != KAFKA_API_INIT_PRODUCER_ID)
+        return KAFKA_TXN_GOES_ON;
+    producer->timeout = kafka_number_in(event->message, KAFKA_TRANSACTION_TIMEOUT, 0) * KAFKA_MILLISECOND;
+    producer->open = (kafka_transaction){ 0 };
+    producer->is_committing = false;
+    return was_committing ? KAFKA_TXN_ENDED : KAFKA_TXN_ABORTED;
+}
+
+kafka_transaction_end
+kafka_book_transaction(const kafka_event *event, kafka_transactor *producer)
+{
+    int16_t api = event->message->exchange->api_key, error = kafka_first_error(event->message);
+    kafka_transaction *open = &producer->open;
+    bool was_committing = producer->is_committing;
+
+    if (event->message->is_request)
+        return book_request(event, producer, api);
+    if (!event->request || api == KAFKA_API_INIT_PRODUCER_ID)
+        return KAFKA_TXN_GOES_ON;
+    if (error == KAFKA_CODE_INVALID_PRODUCER_EPOCH || error == KAFKA_CODE_PRODUCER_FENCED ||
+        error == KAFKA_CODE_INVALID_TXN_STATE) {
+        producer->is_committing &= api != KAFKA_API_END_TXN;
+        if (open->began.connection.client != event->connection->client) /* it is an earlier instance */
+            return KAFKA_TXN_GOES_ON;
+        producer->fenced = *open;
+        producer->fenced.refused = kafka_sighting_of(event->connection, event->now);
+        producer->fenced.error_name = kafka_error_name(event->message, error);
+        *open = (kafka_transaction){ 0 };
+    } else if (api == KAFKA_API_END_TXN) {
+        *open = (kafka_transaction){ 0 };
+        if (error != 0)
+            return KAFKA_TXN_GOES_ON;
+        producer->is_committing = false;
+        return event->message->is_partial ? KAFKA_TXN_ENDED : was_committing ? KAFKA_TXN_COMMITTED : KAFKA_TXN_ABORTED;
+    } else if (error == 0) {
+        if (open->began.when.frame == 0)
+            open->began = kafka_sighting_of(event->connection, event->request->sent);
+        open->last_accepted = event->request->sent.ns;
+    }
+    return KAFKA_TXN_GOES_ON;
+}

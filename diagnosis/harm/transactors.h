@@ -1,0 +1,47 @@
+/* transactors.h
+ * Transactional producers, and the transaction that each has open
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_DIAGNOSIS_HARM_TRANSACTORS_H
+#define KAFKA_DIAGNOSIS_HARM_TRANSACTORS_H
+
+#include "diagnosis/model/liveness.h"
+#include "goals.h"
+
+typedef struct {
+    kafka_sighting began; /* the first accepted request; zero: no transaction is open */
+    int64_t last_accepted;
+    kafka_sighting refused; /* zero: the producer is not fenced */
+    const char *error_name;
+} kafka_transaction;
+
+/** A table entry, by transactional ID and cluster. The entries that it owns end with its open transaction. */
+typedef struct {
+    const char *id;
+    const char *group;                /* whose offsets it commits; NULL: unknown */
+    int64_t timeout;                  /* from InitProducerId; 0: unknown */
+    kafka_connection_ref coordinator; /* zero: no request to it was captured */
+    kafka_transaction open, fenced;   /* the latter is the last one in which the producer was fenced */
+    bool is_committing;               /* its last EndTxn request is a commit that has not been accepted yet */
+
+    /* See aborts.c */
+    unsigned aborts;
+    kafka_sighting first_abort;
+} kafka_transactor;
+
+typedef enum {
+    KAFKA_TXN_GOES_ON,
+    KAFKA_TXN_COMMITTED,
+    KAFKA_TXN_ABORTED,
+    KAFKA_TXN_ENDED /* the capture does not show how */
+} kafka_transaction_end;
+
+/** The producer that a message is of, created if necessary. NULL if it has no transactional ID, or is a broker. */
+kafka_transactor *kafka_transactor_of(const kafka_event *event);
+
+/** Applies a message. If that ends the transaction, the caller is to release the entries that the producer owns. */
+kafka_transaction_end kafka_book_transaction(const kafka_event *event, kafka_transactor *producer);
+
+#endif
