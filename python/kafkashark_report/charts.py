@@ -65,6 +65,15 @@ LAG = Measure(
     aggregate='max',
     subject=('client', 'client_id', 'topic'),
 )
+COMMIT_LAG = Measure(
+    'Commit lag by group',
+    'offsets',
+    'slot_of(begin_ms), "group", commit_lag',
+    'outcomes',
+    "type = 'lag'",
+    aggregate='max',
+    subject=('group',),
+)
 REBALANCES = Measure(
     'Completed rebalances by group', 'rebalances', 'slot, "group", 1', 'rebalances', subject=('group',)
 )
@@ -218,7 +227,7 @@ def latency(data: Database) -> list[Chart]:
 
 
 def lag(data: Database) -> list[Chart]:
-    return draw_all(data, LAG)
+    return draw_all(data, COMMIT_LAG, LAG)
 
 
 def errors(data: Database) -> list[Chart]:

@@ -72,6 +72,8 @@ def about(measure: Measure, finding: Row) -> tuple[Measure, dict[str, str]]:
 def chart_of(data: Database, finding: Row) -> Chart | None:
     """A cause without a measure of its own gets the requests of its subject, if it has one."""
     measures = [MEASURES[finding['cause']]] if finding['cause'] in MEASURES else []
+    if measures == [charts.LAG] and finding['group']:  # a client that prefetches falls behind only in its commits
+        measures.insert(0, charts.COMMIT_LAG)
     if measures or any(finding[key] for key in charts.EXCHANGES.subject):
         measures.append(charts.EXCHANGES)
     for measure in measures:

@@ -183,6 +183,12 @@ def test_an_outage_in_a_ring_is_captured_time_and_one_problem(tmp_path):
     assert 'not captured' not in section(text, 'timeline') and 'between captures' not in text
 
 
+def test_a_consumer_that_fetches_ahead_has_a_chart_of_its_commit_lag(tmp_path):
+    text = report(tmp_path, Path(kafkatest.ROOT, 'pcaps/incidents/62-growing_lag_prefetched.pcap.gz'))
+    assert 'Commit lag by group' in section(text, 'lag') and 'No lag was recorded' not in text
+    assert 'Commit lag by group: hull-readers' in section(text, 'findings')
+
+
 def test_a_healthy_consumer_has_no_chart_of_lag_or_errors(tmp_path):
     net = Traffic()
     client = net.connect('reader').metadata(BROKERS[:1], leaders=[1])
