@@ -97,7 +97,7 @@ def test_first_screen_of_a_growing_lag(open_report):
     page.set_viewport_size({'width': 1366, 'height': 900})
     what, when, whom = page.locator('.problems tbody td').all_inner_texts()[1:]
     assert 'its lag grew' in what and when == '04:37:02 to 04:37:37' and 'gangway-app' in whom
-    chart = page.locator('[data-cause=growing_lag] figure:has-text("Highest lag") .chart')
+    chart = page.locator('[data-cause=growing_lag] figure:has-text("Commit lag by group") .chart')
     box = chart.bounding_box()
     assert box['y'] + box['height'] < 900
     (span,) = chart.evaluate('chart => chart.layout.shapes')
