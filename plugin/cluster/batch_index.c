@@ -39,6 +39,7 @@ typedef struct place {
     wmem_list_t *produced; /* the newest first; valid only if their `place` is still this one */
     queue fetched;
     kafka_transaction_outcome outcome;
+    bool is_marked; /* `outcome` is that of a marker, which overrules a list of aborted transactions */
 } place;
 
 /* A partition as one connection reads it. A run has no gaps, so no marker is missing from it. */
@@ -327,9 +328,9 @@ index_fetched(const kafka_batch_event *event)
     ENQUEUE(&fetched->place->fetched, next, fetched);
     if (!origin_of(fetched))
         claim_unplaced(fetched);
-    if (event->outcome != KAFKA_OUTCOME_UNKNOWN)
+    if (event->outcome != KAFKA_OUTCOME_UNKNOWN && !fetched->place->is_marked)
         fetched->place->outcome = event->outcome;
-    else if (unmarked)
+    if (unmarked)
         ENQUEUE(unmarked, next_open, fetched);
 }
 
@@ -338,9 +339,12 @@ index_marker(const kafka_batch_event *marker)
 {
     queue *unmarked = read_on(marker);
 
-    for (; unmarked && unmarked->first; unmarked->first = unmarked->first->next_open)
-        if (marker->outcome != KAFKA_OUTCOME_UNKNOWN)
+    for (; unmarked && unmarked->first; unmarked->first = unmarked->first->next_open) {
+        if (marker->outcome != KAFKA_OUTCOME_UNKNOWN) {
             unmarked->first->place->outcome = marker->outcome;
+            unmarked->first->place->is_marked = true;
+        }
+    }
 }
 
 /* A request that fails is repeated, or followed by one that aborts. */

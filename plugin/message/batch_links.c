@@ -92,7 +92,30 @@ outcome_in_marker(const kafka_reader *r, const kafka_batch_header *header)
     return type == 0 ? KAFKA_ABORTED : type == 1 ? KAFKA_COMMITTED : KAFKA_OUTCOME_UNKNOWN;
 }
 
-/* The aborted transactions that the current partition lists: producer ID -> list of first offsets. NULL: none. */
+/* The aborted transactions of one producer. */
+typedef struct {
+    wmem_array_t *first_offsets;
+    unsigned ended; /* by a marker */
+} aborted_list;
+
+static int
+compare_offsets(const void *first, const void *second)
+{
+    int64_t a = *(const int64_t *)first, b = *(const int64_t *)second;
+
+    return (a > b) - (a < b);
+}
+
+static void
+sort_aborted(void *producer _U_, void *list, void *unused _U_)
+{
+    wmem_array_sort(((aborted_list *)list)->first_offsets, compare_offsets);
+}
+
+/*
+ * The aborted transactions that the current partition lists: producer ID -> aborted_list. NULL: none. A read from
+ * tiered storage lists them in no order (RemoteLogManager.addAbortedTransactions).
+ */
 static wmem_map_t *
 take_aborted(kafka_dissection *m)
 {
@@ -107,32 +130,44 @@ take_aborted(kafka_dissection *m)
         if (!aborted)
             aborted = wmem_map_new(pool, wmem_int64_hash, g_int64_equal);
 
-        wmem_list_t *offsets = wmem_map_lookup(aborted, &field->value.number);
-        if (!offsets) {
-            offsets = wmem_list_new(pool);
-            wmem_map_insert(aborted, &field->value.number, offsets);
+        aborted_list *list = wmem_map_lookup(aborted, &field->value.number);
+        if (!list) {
+            list = wmem_new(pool, aborted_list);
+            *list = (aborted_list){ wmem_array_new(pool, sizeof(int64_t)), 0 };
+            wmem_map_insert(aborted, &field->value.number, list);
         }
-        wmem_list_append(offsets, &field->next->value.number);
+        wmem_array_append_one(list->first_offsets, field->next->value.number);
     }
+    if (aborted)
+        wmem_map_foreach(aborted, sort_aborted, NULL);
     m->last_linked_field = m->builder.last_field;
     return aborted;
 }
 
+static bool
+has_begun(const aborted_list *list, int64_t offset)
+{
+    return list && list->ended < wmem_array_get_count(list->first_offsets) &&
+           *(const int64_t *)wmem_array_index(list->first_offsets, list->ended) <= offset;
+}
+
 /*
- * As a consumer does it: a listed transaction lasts from its first offset to its marker. Those of one producer are
- * listed in their order. With read_committed, a broker delivers no open transaction, so all others were committed.
+ * As a consumer does it: a listed transaction lasts from its first offset to its marker. With read_committed, a broker
+ * delivers no open transaction, so all others were committed.
  */
 static void
 apply_aborted(kafka_batch_event *event, wmem_map_t *aborted, bool is_read_committed)
 {
-    wmem_list_t *offsets = aborted ? wmem_map_lookup(aborted, &event->producer_id) : NULL;
-    wmem_list_frame_t *first = offsets ? wmem_list_head(offsets) : NULL;
-    bool has_begun = first && *(const int64_t *)wmem_list_frame_data(first) <= event->offset;
+    aborted_list *list = aborted ? wmem_map_lookup(aborted, &event->producer_id) : NULL;
 
-    if (event->kind == KAFKA_BATCH_FETCHED)
-        event->outcome = has_begun ? KAFKA_ABORTED : is_read_committed ? KAFKA_COMMITTED : KAFKA_OUTCOME_UNKNOWN;
-    else if (has_begun)
-        wmem_list_remove_frame(offsets, first);
+    if (event->kind != KAFKA_BATCH_FETCHED) {
+        while (has_begun(list, event->offset))
+            list->ended++;
+    } else if (has_begun(list, event->offset)) {
+        event->outcome = KAFKA_ABORTED;
+    } else if (is_read_committed) {
+        event->outcome = KAFKA_COMMITTED;
+    }
 }
 
 static void

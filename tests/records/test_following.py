@@ -204,6 +204,24 @@ def test_aborted_records_in_one_pass(capture):
     assert aborted == [('fetched', 'by EndTxn'), ('fetched', 'by list'), ('fetched', 'by marker')]
 
 
+@pytest.mark.parametrize(
+    ('listed', 'has_markers'),
+    [((4, 0, 6), True), ((6, 4, 0), False), ((), True), ((0, 2, 4, 6), True)],
+    ids=['unsorted', 'markers unreadable', 'list too short', 'list too long'],
+)
+def test_aborted_transactions_in_any_order(tmp_path, listed, has_markers):
+    """Of four transactions, only the second is committed. Without their keys, markers only end a transaction."""
+    traffic, records = Traffic(), b''
+    for offset in range(0, 8, 2):
+        records += batch('data', offset, 7, TRANSACTIONAL)
+        unreadable = batch('', offset + 1, 7, TRANSACTIONAL | CONTROL, struct.pack('>hh', 0, 9))
+        records += marker(offset + 1, 7, offset == 2) if has_markers else unreadable
+    aborted = [{'ProducerId': 7, 'FirstOffset': offset} for offset in listed]
+    fetch(traffic.connect(), 'a', records, isolation=1, AbortedTransactions=aborted)
+    rows = map(json.loads, traffic.run(tmp_path, '-qzkafka,records').splitlines())
+    assert [row['offset'] for row in rows if row.get('aborted')] == [0, 4, 6]
+
+
 def test_markers_say_how_the_transaction_ended(capture):
     lines = kafkatest.tshark('-r', capture[0], '-Okafka', '-Ykafka.topic_name == "v"').splitlines()
     marked = [line.strip() for line in lines if line.endswith(', ABORT')]
