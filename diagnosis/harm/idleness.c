@@ -5,6 +5,7 @@
  */
 
 #include "goals.h"
+#include "no_progress.h"
 
 static bool
 is_held(const kafka_event *event, const kafka_fetched_partition *fetched, bool has_records)
@@ -38,7 +39,7 @@ check_partition(const kafka_event *event, const kafka_partition_row *row, bool m
     if (is_withheld) {
         kafka_failure failure = kafka_failure_of(event, event->message->exchange, KAFKA_IDLE);
         failure.subject.topic = fetched->topic;
-        failure.detail = "has no whole batch, although the high watermark is beyond the fetch offset";
+        failure.detail = kafka_records_withheld;
         kafka_fail_at(goal, &failure);
         return;
     }

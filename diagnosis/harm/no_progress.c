@@ -19,10 +19,16 @@ static kafka_cause no_progress = {
               "incomplete here, capture on the client's host, for all brokers and with DNS.",
 };
 
+const char kafka_records_withheld[] = "has no whole batch, although the high watermark is beyond the fetch offset";
+
 /* Where to look next depends on who has the ball. */
 static const char *
 advice_for(const kafka_failure *last)
 {
+    if (last->detail == kafka_records_withheld) /* DelayedRemoteFetch.onComplete() reports no error when it expires */
+        return "The broker does not deliver records that it has, so read its log from that time. If the topic uses "
+               "tiered storage, remote reads probably take longer than the broker's remote.fetch.max.wait.ms (500 ms "
+               "by default): check the remote storage, or raise that setting.";
     switch (last->kind) {
     case KAFKA_UNDELIVERED:
     case KAFKA_UNREACHABLE:

@@ -116,6 +116,34 @@ def test_an_abandoned_fetch_needs_smaller_responses(net, alarms, abandons):
     assert ('buffer.bytes' in found['advice']) != abandons
 
 
+def test_a_broker_that_delivers_nothing_is_the_place_to_look(net, alarms):
+    client = net.connect()
+    for _ in range(30):
+        client.fetch(5, HighWatermark=1000)
+        net.pause(500)
+    [found] = alarms('no_progress')
+    assert 'remote.fetch.max.wait.ms' in found['advice']
+    assert 'thread dump' not in found['advice']
+
+
+def test_the_page_has_abandoned_responses_beside_the_stall_that_they_cause(net, tmp_path):
+    member = net.connect().join(1).fetch(0, HighWatermark=1, Records=batch())
+    for _ in range(5):
+        client = net.connect().ask('Fetch', 11, Topics=[{'Topic': 'orders', 'Partitions': [{'FetchOffset': 1}]}])
+        partition = {'HighWatermark': 41, 'Records': batch(40, 1, size=50)}
+        response = client.response_bytes(Responses=[{'Topic': 'orders', 'Partitions': [partition]}])
+        for start in range(0, 1500, 100):
+            client.send(False, response[start : start + 100])
+            client.control(True)
+            member.heartbeat()
+            net.pause(2000)
+        client.control(True, RST | ACK)
+    net.write(tmp_path / 'traffic.pcap', 262144)
+    page = ' '.join(replaying.page(tmp_path / 'traffic.pcap').split())
+    assert 'gets no whole Fetch response' in page
+    assert 'abandons a Fetch response' in page
+
+
 def deliver(client, offset, count, *types):
     """Delivers a record for each type, and acknowledges them; without a type, one that is not acknowledged."""
     size = max(len(types), 1)
@@ -129,7 +157,7 @@ def deliver(client, offset, count, *types):
         client.ask('ShareAcknowledge', 1, Topics=[{'TopicId': TOPIC_ID, 'Partitions': [own, other]}], **MEMBER).answer()
 
 
-@scenario('Share group billing', 'archived unprocessed', 'offset 7', '5 times')
+@scenario('Share group billing', 'archived unprocessed', 'offset 7', '5 times', "group's share.delivery.count.limit")
 def delivery_limit(net, faulty):
     client = net.connect()
     for count in range(1, 6):
@@ -204,6 +232,7 @@ def test_why_a_member_has_no_partitions(net, alarms, shares, leads, evidence, ad
     [found] = alarms('idle_consumers')
     assert evidence in found['evidence']
     assert advice in found['advice']
+    assert 'sticky' not in found['advice']  # librdkafka cannot offer it together with range
     assert ('fewer members' in found['advice']) == ('more members' in evidence)
 
 

@@ -15,7 +15,9 @@ static kafka_cause delivery_limit = {
     .severity = KAFKA_WARNING,
     .advice = "Find in the consumer's log why it fails on these records. While something that it needs is down, it "
               "should wait rather than release records, because each release uses up a delivery at once. If processing "
-              "is slow, raise the group's share.record.lock.duration.ms. Archived records stay in the topic until its "
+              "is slow, raise the group's share.record.lock.duration.ms. To allow more attempts, raise its "
+              "share.delivery.count.limit. From Kafka 4.4 on, its errors.deadletterqueue.topic.name can name a topic "
+              "for records that fail. Archived records stay in their topic until its "
               "retention ends, so another group can still read them.",
     .filter = "kafka.api_key in {78, 79}",
     .explains = KAFKA_IDLE,
@@ -38,7 +40,8 @@ on_setback(const kafka_event *event)
     kafka_add_evidence(&found,
                        "The record at offset %" PRId64 " of %s-%d was delivered %" PRId64
                        " times, and had not been accepted by frame %u. At the delivery limit "
-                       "(group.share.delivery.count.limit, 5 by default), the broker archives a record: the group "
+                       "(the group's share.delivery.count.limit, or else the broker's "
+                       "group.share.delivery.count.limit, 5 by default), the broker archives a record: the group "
                        "never processes it, and no error is returned.",
                        failure->offset, failure->subject.topic->name, event->episode->goal.number, failure->last_offset,
                        event->now.frame);

@@ -16,10 +16,11 @@
     "subscription. If some members have several, " setting " spreads them better than range. " MORE_PARTITIONS
 
 static const char spare_advice[] = "Unless they are meant as standbys, run fewer members. " MORE_PARTITIONS;
+/* librdkafka has no eager sticky assignor, and refuses to start with both cooperative-sticky and range. */
 static const char range_advice[] =
     "The range assignor divides each topic by itself, so the same members get the first partitions of every topic. "
-    "Set a round-robin or sticky partition.assignment.strategy in all members, and keep range as the second choice "
-    "until all have been restarted. Keep range if the application joins topics by partition number.";
+    "Set a round-robin partition.assignment.strategy in all members, and keep range as the second choice until all "
+    "have been restarted. Keep range if the application joins topics by partition number.";
 static const char uneven_advice[] =
     "Check that all members subscribe to the same topics, and whether the assignor is meant to leave standbys.";
 static const char subscription_advice[] =
@@ -38,7 +39,7 @@ static kafka_cause idle_consumers = {
     .name = "idle_consumers",
     .title = "Consumers without partitions",
     .severity = KAFKA_WARNING,
-    .advice = OPEN_ADVICE("a round-robin or sticky partition.assignment.strategy"),
+    .advice = OPEN_ADVICE("a round-robin partition.assignment.strategy"),
 };
 
 /** How the leader of a classic group has divided the partitions. */
