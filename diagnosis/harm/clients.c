@@ -98,11 +98,13 @@ add_progress(kafka_usage *usage, kafka_moment now)
 
 /* A compressed message of format 0 or 1 has at least one record. */
 static void
-add_records(kafka_usage *usage, const kafka_record_counts *records, kafka_moment now)
+add_records(kafka_usage *usage, const kafka_record_counts *records, const kafka_event *event)
 {
+    kafka_moment now = event->now;
     bool is_same_message = usage->last_records.frame == now.frame;
 
     usage->records += (uint64_t)(records->is_count_partial ? MAX(records->count, records->batches) : records->count);
+    usage->markers += records->markers;
     usage->bytes += records->bytes;
     if (records->batches == 0)
         return;
@@ -112,7 +114,9 @@ add_records(kafka_usage *usage, const kafka_record_counts *records, kafka_moment
     usage->is_idempotent |= records->producer.id >= 0;
     usage->newest_timestamp = MAX(records->max_timestamp, is_same_message ? usage->newest_timestamp : KAFKA_ABSENT);
     usage->last_records = now;
-    if (usage->flow == KAFKA_FETCHED)
+    /* A consumer discards a response that its connection cuts off. */
+    if (usage->flow == KAFKA_FETCHED && event->message->incomplete != KAFKA_INCOMPLETE_CLOSED &&
+        event->message->incomplete != KAFKA_INCOMPLETE_CAPTURE_END)
         add_progress(usage, now);
 }
 
@@ -134,7 +138,7 @@ add_topic(const kafka_event *event, kafka_usage *usage, const kafka_topic_row *t
     for (const kafka_partition_row *row = topic->partitions; row && row->topic == topic; row = row->next) {
         add_partition(usage, row->partition);
         if (row->records)
-            add_records(usage, row->records, event->now);
+            add_records(usage, row->records, event);
         else if (usage->flow == KAFKA_PRODUCED && !message->is_request && row->error == 0 && !message->is_malformed)
             add_progress(usage, event->now);
     }

@@ -47,6 +47,7 @@ typedef struct {
     uint8_t codecs; /* see kafka_record_counts */
     int16_t acks;   /* of the last request */
     uint64_t records, bytes, batches;
+    uint64_t markers;                           /* control records, which are among `records` */
     kafka_moment first_progress, last_progress; /* records were acknowledged or delivered */
     kafka_moment last_records;                  /* the last message with records */
     int64_t newest_timestamp;                   /* in that message, in milliseconds */

@@ -92,6 +92,7 @@ static void
 add_usage(kafka_usage *sum, const kafka_usage *usage)
 {
     sum->records += usage->records;
+    sum->markers += usage->markers;
     sum->bytes += usage->bytes;
     sum->batches += usage->batches;
     sum->codecs |= usage->codecs;

@@ -6,6 +6,8 @@
 
 #include "client_table.h"
 
+#include <unistd.h>
+
 #include "client_rows.h"
 #include "wireshark/passes.h"
 
@@ -57,7 +59,7 @@ format_last_progress(const kafka_usage *sum)
     if (sum->last_progress.frame != 0)
         return g_strdup_printf("%.0f of %.0f s", seconds_into_capture(sum->last_progress),
                                seconds_into_capture(kafka_now));
-    return g_strdup(sum->has_acks && sum->acks == 0 ? "acks=0" : sum->is_partial ? "unknown" : "none");
+    return g_strdup(sum->has_acks && sum->acks == 0 ? "acks=0" : sum->is_partial && !sum->batches ? "unknown" : "none");
 }
 
 static void
@@ -71,7 +73,7 @@ fill_cells(char **cells, const kafka_client_row *row)
     cells[TOPIC] = g_strdup(row->topic);
     cells[GROUP] = kafka_join_texts(row->details[KAFKA_USED_GROUP], MOST_NAMES);
     cells[PARTITIONS] = g_strdup_printf("%u", g_hash_table_size(row->partitions));
-    cells[RECORDS] = g_strdup_printf("%" PRIu64 "%s", sum->records, sum->is_partial ? "+" : "");
+    cells[RECORDS] = g_strdup_printf("%" PRIu64 "%s", sum->records - sum->markers, sum->is_partial ? "+" : "");
     cells[BYTES] = g_strdup_printf("%" PRIu64, sum->bytes);
     if (sum->first_progress.frame != 0)
         cells[FIRST] =
@@ -145,6 +147,14 @@ length_of(const char *cell)
     return cell ? (int)g_utf8_strlen(cell, -1) : 1;
 }
 
+/* Names in a pipe or a file stay whole, so that they can be given to selectors. kafkashark reads tshark through a pipe.
+ */
+static bool
+may_shorten(void)
+{
+    return kafka_has_gui() || isatty(STDOUT_FILENO) || g_getenv("KAFKASHARK_ON_TERMINAL");
+}
+
 /* The widest names give way until the line fits. A column that is left out has the width 0. */
 static void
 choose_widths(int *widths, char *const *cells, unsigned lines, bool is_page)
@@ -157,7 +167,7 @@ choose_widths(int *widths, char *const *cells, unsigned lines, bool is_page)
             widths[column] = MAX(widths[column], length_of(cells[line * COLUMNS + column]));
         excess += widths[column] > 0 ? widths[column] + GAP : 0;
     }
-    for (; excess > 0; excess--) {
+    for (excess = may_shorten() ? excess : 0; excess > 0; excess--) {
         unsigned widest = CLIENT_ID;
         for (unsigned column = 0; column < COLUMNS; column++)
             if (columns[column].is_name && widths[column] > widths[widest])
@@ -183,6 +193,15 @@ append_cell(GString *table, const char *cell, int width, bool is_number)
     g_string_append_printf(table, "%*s", is_number ? 0 : spaces, "");
 }
 
+/* In place of the columns that a client without a topic would leave empty. */
+static void
+append_absence(GString *table, const kafka_client_row *row)
+{
+    g_string_append(table, row->sum.is_partial ? "its requests could not be read" : "no Produce or Fetch request");
+    add_list(table, "group ", row->details[KAFKA_USED_GROUP], MOST_NAMES);
+    g_string_append_c(table, '\n');
+}
+
 static void
 append_table(GString *table, const GPtrArray *rows, unsigned count, bool is_page)
 {
@@ -195,18 +214,23 @@ append_table(GString *table, const GPtrArray *rows, unsigned count, bool is_page
         cells[column] = g_strdup(columns[column].title);
     for (size_t i = 0; i < count; i++) {
         fill_cells(&cells[(i + 1) * COLUMNS], rows->pdata[i]);
-        has_partial |= ((const kafka_client_row *)rows->pdata[i])->sum.is_partial;
+        const kafka_usage *sum = &((const kafka_client_row *)rows->pdata[i])->sum;
+        has_partial |= sum->is_partial && sum->flow != KAFKA_NO_FLOW;
     }
     choose_widths(widths, cells, count + 1, is_page);
     for (size_t i = 0; i < cell_count; i++) {
         size_t column = i % COLUMNS;
         bool is_last = column == COLUMNS - 1;
-        if (widths[column] > 0) {
+        const kafka_client_row *row = i >= COLUMNS ? rows->pdata[i / COLUMNS - 1] : NULL;
+        if (row && !row->topic && row->sum.flow == KAFKA_NO_FLOW && column >= DIRECTION) {
+            if (is_last)
+                append_absence(table, row);
+        } else if (widths[column] > 0) {
             append_cell(table, cells[i], widths[column], column >= PARTITIONS);
             g_string_append_printf(table, "%*s", is_last ? 1 : GAP, is_last ? "\n" : "");
         }
-        if (is_last && i >= COLUMNS && !is_page)
-            append_details(table, rows->pdata[i / COLUMNS - 1]);
+        if (is_last && row && !is_page)
+            append_details(table, row);
         g_free(cells[i]);
     }
     g_free((void *)cells);

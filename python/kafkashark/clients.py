@@ -9,7 +9,7 @@ from . import library, options, program, reading
 from .inputs import Inputs
 from .program import Failure
 from .runner import HEADERS_ONLY
-from .terminal import Progress
+from .terminal import Progress, inform_plugin
 
 DESCRIPTION = """List who writes and reads what: one row for each client, topic and direction, with its software,
 group, records, progress and lag. Several files are read as one capture."""
@@ -52,6 +52,7 @@ def parse_arguments() -> argparse.Namespace:
 
 def list_clients() -> int:
     arguments = parse_arguments()
+    inform_plugin()
     inputs = Inputs(arguments.files, arguments.kind)
     progress = Progress(not arguments.quiet, inputs.size)
     table = reading.read_best(lambda tcp: Table(arguments, inputs, tcp), inputs, arguments.decoding, progress)

@@ -74,6 +74,7 @@ def parse_arguments() -> argparse.Namespace:
 
 def diagnose() -> int:
     arguments = parse_arguments()
+    terminal.inform_plugin()
     inputs = Inputs(arguments.files, arguments.kind)
     progress = Progress(not arguments.quiet, inputs.size)
     diagnosis = reading.read_best(

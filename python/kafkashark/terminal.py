@@ -15,11 +15,11 @@ from . import system
 
 PROGRESS_SECONDS = 0.25
 BOLD, RESET = b'\x1b[1m', b'\x1b[0m'
-COLOURS = {b'error': b'\x1b[1;31m', b'warning': b'\x1b[1;33m', b'note': b'\x1b[1;36m', b'fine:': b'\x1b[1;32m'}
+COLOURS = {b'error': b'\x1b[1;31m', b'warning': b'\x1b[1;33m', b'note': b'\x1b[1;36m', b'stopped:': BOLD}
 # The first line of an entry or a note on the page, or a line of --follow
 HEADING = re.compile(rb'(\S[^[]*)\[(error|warning|note)\](.*)')
-# The label of a problem, or of the clients that are fine, at the top of the page
-LABEL = re.compile(rb'(ERROR|WARNING|Fine:)( .*)')
+# The label of a problem, or of the clients that have stopped, at the top of the page
+LABEL = re.compile(rb'(ERROR|WARNING|Stopped:)( .*)')
 
 
 def is_terminal(stream: TextIO, with_colours: bool = False) -> bool:
@@ -28,6 +28,12 @@ def is_terminal(stream: TextIO, with_colours: bool = False) -> bool:
 
 def has_colours() -> bool:
     return not os.environ.get('NO_COLOR') and is_terminal(sys.stdout, with_colours=True)
+
+
+def inform_plugin() -> None:
+    """Let the plugin shorten names in its tables if they end up on a terminal: tshark itself writes to a pipe."""
+    if is_terminal(sys.stdout):
+        os.environ['KAFKASHARK_ON_TERMINAL'] = '1'
 
 
 def colour(line: bytes) -> bytes:

@@ -42,6 +42,7 @@ SCHEMA = pyarrow.schema(
         *((name, TIME) for name in CLIENT_TIMES),
         ('records_per_batch', pyarrow.float64()),
         ('removed_versions', pyarrow.list_(pyarrow.string())),
+        ('markers', pyarrow.int64()),
     ]
 )
 EPOCH = datetime.fromtimestamp(0, UTC)

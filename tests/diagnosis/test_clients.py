@@ -11,6 +11,7 @@ import uuid
 
 import pytest
 
+import kafkarecords
 import kafkatest
 import replaying
 from kafkatraffic import Traffic, batch
@@ -139,6 +140,23 @@ def test_clients_that_do_nothing_have_a_row(net, path):
     net.connect('spare').join(1, partitions=())
     found = [pick(row, 'client_id', 'group', 'topic', 'direction', 'records') for row in rows_of(path())]
     assert found == [[None, None, None, None, 0], ['probe', None, None, None, 0], ['spare', 'billing', None, None, 0]]
+    lines = replaying.run('--only-pass', '-zkafka,clients', path()).splitlines()
+    assert lines[3].split(None, 2) == ['spare', '10.0.0.1', 'no Produce or Fetch request; group billing']
+
+
+def test_the_table_does_not_count_markers(net, path):
+    marker = kafkarecords.batch([kafkarecords.record(0, b'\0\0\0\1', bytes(6))], attributes=0x30, base_offset=7)
+    net.connect().fetch(0, HighWatermark=8, Records=batch(7) + marker)
+    assert [pick(row, 'records', 'markers') for row in rows_of(path())] == [[8, 1]]
+    assert replaying.run('--only-pass', '-zkafka,clients', path()).splitlines()[1].split()[6] == '7'
+
+
+def test_a_response_that_is_cut_off_is_no_progress(net, path):
+    client = net.connect().ask('Fetch', 11, Topics=[{'Topic': 'orders', 'Partitions': [{}]}])
+    partitions = [{'PartitionIndex': i, 'HighWatermark': 5, 'Records': batch(5, size=50)} for i in range(2)]
+    client.send(False, client.response_bytes(Responses=[{'Topic': 'orders', 'Partitions': partitions}])[:-100])
+    client.close()
+    assert [pick(row, 'batches', 'first_progress', 'last_progress') for row in rows_of(path())] == [[2, None, None]]
 
 
 def test_a_topic_id_whose_name_comes_late_has_one_row(net, path):
@@ -181,7 +199,7 @@ def outdated_version(net, faulty):
     client.answer()
 
 
-def test_names_stay_text_and_fit_the_table(net, path):
+def test_names_stay_text_and_fit_a_terminal(net, path):
     client = net.connect('\x1b[2J\n' + 'é' * 5000)
     token = b'\0Endpoint=sb://bus.example/;SharedAccessKey=c2VjcmV0c2VjcmV0\0password'
     client.ask('SaslHandshake', 1, Mechanism='PLAIN').answer().ask('SaslAuthenticate', 0, AuthBytes=token).answer()
@@ -189,7 +207,9 @@ def test_names_stay_text_and_fit_the_table(net, path):
     (row,) = rows_of(path())
     assert row['user'].endswith('SharedAccessKey=*')
     assert row['client_id'].isprintable()
-    lines = replaying.run('--only-pass', '-zkafka,clients', path()).splitlines()
+    assert replaying.run('--only-pass', '-zkafka,clients', path()).splitlines()[1].startswith(row['client_id'] + ' ')
+    terminal = {'KAFKASHARK_ON_TERMINAL': '1'}
+    lines = kafkatest.tshark('-r', str(path()), '-qzkafka,clients', environment=terminal).splitlines()
     assert len(lines) == 3
     assert all(line.isprintable() and len(line) <= 150 and 'c2Vj' not in line for line in lines)
 
