@@ -29,6 +29,7 @@
     X(missed_leaders)      \
     X(lookups)             \
     X(clients)             \
+    X(continuity)          \
     X(acknowledged_loss)   \
     X(not_a_broker)        \
     X(tls)                 \

@@ -206,11 +206,11 @@ append_problem(GString *page, const kafka_entry *entry, const kafka_entry *previ
 static void
 append_verdict_line(GString *page, const char *line)
 {
-    static const char *const labels[] = { "Also: ", "Fine: " };
+    static const char *const labels[] = { "Also: ", "Stopped: ", "Active: ", "Finished: " };
 
     for (unsigned i = 0; i < array_length(labels); i++) {
         if (g_str_has_prefix(line, labels[i])) {
-            append_wrapped(page, labels[i], MARGIN, line + strlen(labels[i]));
+            append_wrapped(page, labels[i], MAX(MARGIN, (int)strlen(labels[i])), line + strlen(labels[i]));
             return;
         }
     }

@@ -1,5 +1,5 @@
 /* verdict.c
- * The sentences about a capture as a whole: who is affected, who is fine, and what could not be seen
+ * The sentences about a capture as a whole: who is affected, who is active, and what could not be seen
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -17,8 +17,10 @@
 #include "diagnosis/rules/sampling.h"
 #include "selection.h"
 
-#define MIN_DELAY KAFKA_SECOND /* of a harmless episode that is worth a word */
-#define MAX_NAMED 3            /* clients of one role, or hosts */
+#define MIN_DELAY   KAFKA_SECOND /* of a harmless episode that is worth a word */
+#define MAX_NAMED   3            /* clients of one role, or hosts */
+#define MAX_LINES   5            /* about single clients, under one label */
+#define OLD_RECORDS (10 * KAFKA_SECOND)
 
 /* A client may have several of these, but OTHER_CLIENT only if it has no other. The clients of a node count as one. */
 enum {
@@ -38,13 +40,22 @@ static const struct {
     [QUORUM_NODE] = { "KRaft node", 0 },
 };
 
-/* The clients that have one standing. */
+/* The clients of one line. */
 typedef struct {
     GString *names[array_length(roles)];
     unsigned counts[array_length(roles)];
     unsigned total;
     const kafka_episode *worst;
+    int64_t last; /* work of any of them */
 } tally;
+
+typedef struct {
+    tally by_standing[KAFKA_CLIENT_UNHARMED];
+    tally by_state[KAFKA_NO_WORK + 1]; /* the unharmed ones */
+    GArray *detailed;                  /* kafka_client_standing: those that have a line of their own */
+    GHashTable *namesakes;             /* client IDs that several hosts use */
+    bool has_progress;
+} census;
 
 bool
 kafka_is_problem(const kafka_entry *entry)
@@ -199,12 +210,12 @@ kafka_beginning_of(const kafka_entry *entry)
 /* -------------------------------------------------------------------------------------------------------- clients */
 
 static void
-count_client(tally *clients, const kafka_client_standing *one, GHashTable *counted_nodes)
+count_client(tally *clients, const kafka_client_standing *one)
 {
     const kafka_sending_node *node = kafka_node_of_client(one->client);
-    bool has_role = false, is_new = !node || g_hash_table_add(counted_nodes, (void *)node);
+    bool has_role = false;
 
-    if (node && is_new) {
+    if (node) {
         unsigned role = node->is_broker ? BROKER : QUORUM_NODE;
         char name[sizeof "Broker -2147483648"];
         snprintf(name, sizeof name, "%s %d", kafka_kind_of_node(node), node->id);
@@ -216,7 +227,8 @@ count_client(tally *clients, const kafka_client_standing *one, GHashTable *count
             has_role = true;
         }
     }
-    clients->total += is_new;
+    clients->total++;
+    clients->last = MAX(clients->last, one->continuity.last);
     if (!one->worst)
         return;
     if (one->standing == KAFKA_CLIENT_HARMED
@@ -247,56 +259,147 @@ add_clients(GPtrArray *lines, const char *before, tally *clients, const char *af
     g_string_free(line, true);
 }
 
-/* A node is only as well as the worst of its clients. Returns a table of kafka_standing. */
+/*
+ * Returns a table from each node to the kafka_client_standing of its worst client. That gets the continuity of the most
+ * recently active one, because fetchers and channels to the controller are used only while they are needed.
+ */
 static GHashTable *
-judge_nodes(const GArray *clients)
+judge_nodes(GArray *clients)
 {
     GHashTable *nodes = g_hash_table_new(NULL, NULL);
 
     for (unsigned i = 0; i < clients->len; i++) {
-        const kafka_client_standing *one = &g_array_index(clients, kafka_client_standing, i);
+        kafka_client_standing *one = &g_array_index(clients, kafka_client_standing, i);
         const kafka_sending_node *node = kafka_node_of_client(one->client);
-        void *worst;
-        if (node &&
-            (!g_hash_table_lookup_extended(nodes, node, NULL, &worst) || one->standing < GPOINTER_TO_UINT(worst)))
-            g_hash_table_insert(nodes, (void *)node, GUINT_TO_POINTER(one->standing));
+        kafka_client_standing *other = g_hash_table_lookup(nodes, node);
+        if (!node || !kafka_is_client_selected(one->client))
+            continue;
+        if (other)
+            one->continuity = other->continuity =
+                (one->continuity.last > other->continuity.last ? one : other)->continuity;
+        if (!other || one->standing < other->standing ||
+            (one->standing == other->standing && one->worst && kafka_is_worse(one->worst, other->worst)))
+            g_hash_table_insert(nodes, (void *)node, one);
     }
     return nodes;
 }
 
-/* Returns whether any client has made progress. */
-static bool
-count_clients(const GPtrArray *entries, tally tallies[KAFKA_CLIENT_FINE + 1])
+/* Returns a table from the clients and groups that problems name to whether the harm of that client is described. */
+static GHashTable *
+find_named_clients(const GPtrArray *entries)
 {
-    GArray *clients = kafka_judge_clients();
     GHashTable *named = g_hash_table_new(NULL, NULL);
-    GHashTable *nodes = judge_nodes(clients), *counted_nodes = g_hash_table_new(NULL, NULL);
-    bool has_progress = false;
 
     for (unsigned i = 0; i < entries->len; i++) {
         const kafka_entry *entry = entries->pdata[i];
+        for (unsigned j = 0; kafka_is_problem(entry) && j < entry->findings->len; j++) {
+            const kafka_subject *subject = &((const kafka_finding *)entry->findings->pdata[j])->subject;
+            void *key = subject->client ? (void *)subject->client : (void *)subject->group;
+            if (key)
+                g_hash_table_insert(named, key, g_hash_table_lookup(named, key));
+        }
         if (kafka_is_problem(entry) && entry->harm)
-            g_hash_table_add(named, (void *)entry->harm->last.subject.client);
+            g_hash_table_insert(named, (void *)entry->harm->last.subject.client, GINT_TO_POINTER(true));
     }
+    return named;
+}
+
+/* That a client has stopped is said even if a problem names it. */
+static void
+count_clients(const GPtrArray *entries, census *all)
+{
+    GArray *clients = kafka_judge_clients();
+    GHashTable *named = find_named_clients(entries), *nodes = judge_nodes(clients), *ids = g_hash_table_new(NULL, NULL);
+
     for (unsigned i = 0; i < clients->len; i++) {
         const kafka_client_standing *one = &g_array_index(clients, kafka_client_standing, i);
+        if (!g_hash_table_add(ids, (void *)one->client->id))
+            g_hash_table_add(all->namesakes, (void *)one->client->id);
         if (!kafka_is_client_selected(one->client))
             continue;
         bool has_worked = one->succeeded & ~(1U << KAFKA_CONNECT);
-        has_progress |= has_worked;
+        all->has_progress |= has_worked;
 
         const kafka_sending_node *node = kafka_node_of_client(one->client);
-        if (node && one->standing != GPOINTER_TO_UINT(g_hash_table_lookup(nodes, node)))
+        if (node && one != g_hash_table_lookup(nodes, node))
             continue;
-        if (one->standing != KAFKA_CLIENT_CONCERNED && !g_hash_table_contains(named, one->client) &&
-            (one->standing != KAFKA_CLIENT_FINE || has_worked))
-            count_client(&tallies[one->standing], one, counted_nodes);
+
+        kafka_continuity_state state = one->continuity.state;
+        bool is_old = one->continuity.record_age >= OLD_RECORDS;
+        bool is_named = g_hash_table_contains(named, one->client) ||
+                        (state == KAFKA_NO_WORK && g_hash_table_contains(named, one->client->group));
+        if (state == KAFKA_STOPPED || (!is_named && (state == KAFKA_SLOWED || is_old)))
+            g_array_append_val(all->detailed, *one);
+        if (one->standing == KAFKA_CLIENT_HARMED ? g_hash_table_lookup(named, one->client) != NULL : is_named)
+            continue;
+        if (one->standing != KAFKA_CLIENT_UNHARMED)
+            count_client(&all->by_standing[one->standing], one);
+        else if (state == KAFKA_NO_WORK ? has_worked && one->client->id
+                                        : state > KAFKA_SLOWED && !(is_old && state == KAFKA_ACTIVE))
+            count_client(&all->by_state[state], one);
     }
-    g_hash_table_unref(counted_nodes);
+    g_hash_table_unref(ids);
     g_hash_table_unref(nodes);
     g_hash_table_unref(named);
     g_array_unref(clients);
-    return has_progress;
+}
+
+static double
+second_of(int64_t time)
+{
+    return kafka_seconds(MAX(time - kafka_clock_start, 0));
+}
+
+/* Clients that are still there come first, because those that are gone may just have been replaced. */
+static int
+compare_stops(const void *first, const void *second)
+{
+    const kafka_continuity *a = &((const kafka_client_standing *)first)->continuity;
+    const kafka_continuity *b = &((const kafka_client_standing *)second)->continuity;
+
+    return a->is_gone != b->is_gone ? a->is_gone - b->is_gone : (a->last > b->last) - (a->last < b->last);
+}
+
+static char *
+describe_continuity(const census *all, const kafka_client_standing *one, const char *label)
+{
+    const kafka_continuity *work = &one->continuity;
+    const kafka_client *client = one->client;
+    bool is_unique = client->id && !kafka_node_of_client(client) && !g_hash_table_contains(all->namesakes, client->id);
+    GString *line = g_string_new(NULL);
+
+    g_string_printf(line, "%s%s: ", label, is_unique ? client->id : client->label);
+    if (work->state == KAFKA_STOPPED)
+        g_string_append_printf(line, "last %s at %.0f of %.0f s; %s; ", work->work, second_of(work->last),
+                               second_of(kafka_now.ns), work->since);
+    if (work->state == KAFKA_SLOWED)
+        g_string_append_printf(line, "slowed down from %.0f to %.1f records/s; ", work->earlier_rate, work->rate);
+    if (work->record_age >= OLD_RECORDS)
+        g_string_append_printf(line, "its last records were %.0f s old when it sent them; ",
+                               kafka_seconds(work->record_age));
+    g_string_append_c(g_string_truncate(line, line->len - strlen("; ")), '.');
+    return g_string_free(line, false);
+}
+
+/* A line for each of the first few clients that have stopped, or of the others with details, and one for the rest. */
+static void
+describe_each(kafka_verdict *verdict, const census *all, bool are_stopped)
+{
+    tally rest = { 0 };
+
+    for (unsigned i = 0, count = 0; i < all->detailed->len; i++) {
+        const kafka_client_standing *one = &g_array_index(all->detailed, kafka_client_standing, i);
+        if ((one->continuity.state == KAFKA_STOPPED) != are_stopped)
+            continue;
+        if (are_stopped)
+            g_ptr_array_add(verdict->stopped, (void *)one->client);
+        if (++count <= MAX_LINES)
+            g_ptr_array_add(verdict->lines, describe_continuity(all, one, are_stopped ? "Stopped: " : "Also: "));
+        else
+            count_client(&rest, one);
+    }
+    add_clients(verdict->lines, are_stopped ? "Stopped: also " : "Also: ", &rest,
+                are_stopped ? "." : " slowed down or sent old records.");
 }
 
 /* Those that no problem names. */
@@ -319,17 +422,31 @@ describe_harmed(kafka_verdict *verdict, tally *clients)
 }
 
 static void
-describe_clients(kafka_verdict *verdict, tally tallies[KAFKA_CLIENT_FINE + 1])
+describe_clients(kafka_verdict *verdict, census *all)
 {
-    const kafka_episode *delay = tallies[KAFKA_CLIENT_FINE].worst, *open = tallies[KAFKA_CLIENT_UNDECIDED].worst;
-    char *delays = delay ? g_strdup_printf(", with delays of up to %.1f s.", kafka_seconds(delay->longest)) : NULL;
+    tally *active = &all->by_state[KAFKA_ACTIVE], *finished = &all->by_state[KAFKA_FINISHED];
+    const kafka_episode *open = all->by_standing[KAFKA_CLIENT_UNDECIDED].worst;
+    char after[80] = ".";
 
-    describe_harmed(verdict, &tallies[KAFKA_CLIENT_HARMED]);
-    add_clients(verdict->lines, "Fine: ", &tallies[KAFKA_CLIENT_FINE], delays ? delays : ".");
-    g_free(delays);
-    add_clients(verdict->unseen, "No response confirms the writes of ", &tallies[KAFKA_CLIENT_UNCONFIRMED],
+    describe_harmed(verdict, &all->by_standing[KAFKA_CLIENT_HARMED]);
+    g_array_sort(all->detailed, compare_stops);
+    describe_each(verdict, all, false);
+    describe_each(verdict, all, true);
+    if (active->worst)
+        snprintf(after, sizeof after, ", with delays of up to %.1f s.", kafka_seconds(active->worst->longest));
+    add_clients(verdict->lines, "Active: ", active, after);
+    snprintf(after, sizeof after, ", %s %.0f of %.0f s.", finished->total > 1 ? "the last at" : "at",
+             second_of(finished->last), second_of(kafka_now.ns));
+    add_clients(verdict->lines, "Finished: ", finished, after);
+    add_clients(verdict->unseen, "The capture does not show how ", &all->by_state[KAFKA_OUT_OF_VIEW],
+                " went on: later requests may have gone to another broker, or could not be read.");
+    add_clients(verdict->unseen, "The capture is too short to show whether ", &all->by_state[KAFKA_PAUSED],
+                " paused or stopped.");
+    add_clients(verdict->unseen, "The capture shows no write or read of ", &all->by_state[KAFKA_NO_WORK], ".");
+    add_clients(verdict->unseen, "No response confirms the writes of ", &all->by_standing[KAFKA_CLIENT_UNCONFIRMED],
                 ", because of acks=0.");
-    add_clients(verdict->unseen, "The capture does not show whether ", &tallies[KAFKA_CLIENT_UNDECIDED], " succeeded.");
+    add_clients(verdict->unseen, "The capture does not show whether ", &all->by_standing[KAFKA_CLIENT_UNDECIDED],
+                " succeeded.");
     if (open) {
         char *harm = kafka_describe_harm(NULL, open);
         g_ptr_array_add(verdict->unseen, g_strconcat(harm, ".", NULL));
@@ -372,15 +489,19 @@ kafka_verdict
 kafka_make_verdict(const GPtrArray *entries)
 {
     kafka_verdict verdict = { .lines = g_ptr_array_new_with_free_func(g_free),
+                              .stopped = g_ptr_array_new(),
                               .unseen = g_ptr_array_new_with_free_func(g_free) };
-    tally tallies[KAFKA_CLIENT_FINE + 1] = { 0 };
+    census all = { .detailed = g_array_new(false, false, sizeof(kafka_client_standing)),
+                   .namesakes = g_hash_table_new(NULL, NULL) };
     char *left_out = kafka_describe_left_out();
-    bool has_progress = count_clients(entries, tallies);
 
+    count_clients(entries, &all);
     for (unsigned i = 0; i < entries->len; i++)
         verdict.has_problems |= kafka_is_problem(entries->pdata[i]);
-    verdict.headline = headline(entries, verdict.has_problems, has_progress, left_out != NULL);
-    describe_clients(&verdict, tallies);
+    verdict.headline = headline(entries, verdict.has_problems, all.has_progress, left_out != NULL);
+    describe_clients(&verdict, &all);
+    g_array_unref(all.detailed);
+    g_hash_table_unref(all.namesakes);
     add_line(verdict.lines, left_out);
     kafka_describe_skipped_checks(verdict.unseen, kafka_is_client_selected);
     add_line(verdict.unseen, kafka_describe_unchecked());
@@ -392,5 +513,6 @@ kafka_free_verdict(kafka_verdict *verdict)
 {
     g_free(verdict->headline);
     g_ptr_array_unref(verdict->lines);
+    g_ptr_array_unref(verdict->stopped);
     g_ptr_array_unref(verdict->unseen);
 }

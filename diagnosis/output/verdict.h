@@ -1,5 +1,5 @@
 /* verdict.h
- * The sentences about a capture as a whole: who is affected, who is fine, and what could not be seen
+ * The sentences about a capture as a whole: who is affected, who is active, and what could not be seen
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -11,9 +11,10 @@
 
 typedef struct {
     bool has_problems;
-    char *headline;    /* the counts if there are problems, else a sentence */
-    GPtrArray *lines;  /* what follows the problems; "Also:" and "Fine:" are labels */
-    GPtrArray *unseen; /* what the capture does not show, apart from the entries about that */
+    char *headline;     /* the counts if there are problems, else a sentence */
+    GPtrArray *lines;   /* what follows the problems; see `labels` in page.c */
+    GPtrArray *stopped; /* the selected kafka_client that have stopped, in the order of the page */
+    GPtrArray *unseen;  /* what the capture does not show, apart from the entries about that */
 } kafka_verdict;
 
 /** About the entries of a capture that has ended. */

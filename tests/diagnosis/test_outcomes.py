@@ -208,7 +208,7 @@ def held_by_a_transaction(folder):
 def test_the_verdict_has_the_wait_for_a_transaction(tmp_path):
     page = replaying.page(held_by_a_transaction(tmp_path))
     assert 'could not read orders for 24 s' in page.split('What could not be seen:')[1]
-    assert 'Fine:' not in page
+    assert 'Active:' not in page
 
 
 @pytest.mark.xfail(strict=True, reason='within a minute, a dead producer looks like one that commits at checkpoints')
@@ -219,12 +219,12 @@ def test_a_dead_producer_is_noticed_at_the_consumer_within_a_minute(tmp_path):
 def test_the_verdict_counts_who_was_harmed(tmp_path):
     net = Traffic()
     for name in 'abc':
-        net.connect(name).produce(batch())
+        net.connect(name).produce(batch()).close()
     fail_for(net, net.connect('d'), 24)
     page = ' '.join(replaying.page(written(net, tmp_path)).split())
     overview = page.split('Kafka diagnosis:')[0]
     assert 'From 22:13:20 UTC: d (10.0.0.1) could not write to orders for 23 s, and had not recovered' in overview
-    assert overview.endswith('Fine: 3 producers (a, b, c). ')
+    assert overview.endswith('Finished: 3 producers (a, b, c), the last at 0 of 23 s. ')
     assert page.count('could not write') == 1
 
 
@@ -236,22 +236,22 @@ def test_the_verdict_does_not_count_refused_syns_as_another_client(tmp_path):
         net.pause(1000)
     page = replaying.page(written(net, tmp_path))
     assert 'could not connect to 10.0.0.9:9092' in ' '.join(page.split())
-    assert 'Also:' not in page and 'Fine:' not in page
+    assert 'Also:' not in page and 'Active:' not in page
 
 
 def test_the_verdict_does_not_clear_a_client_that_has_an_alarm(tmp_path):
     net = Traffic()
-    net.connect('current').produce(batch())
-    behind = net.connect('behind')
+    current, behind = net.connect('current'), net.connect('behind')
     for second in range(40):
+        current.produce(batch(), partition=1)
         behind.fetch(second, HighWatermark=1000 * (second + 1), Records=batch(offset=second))
         net.pause(1000)
     page = replaying.page(written(net, tmp_path))
     assert '(growing_lag)' in page
-    assert 'Fine:    1 producer (current).' in page
+    assert 'Active:  1 producer (current).' in page
     ignoring = net.run(tmp_path, '-qzkafka,diagnosis', '-zkafka,select,ignore=growing_lag')
     assert '(growing_lag)' not in ignoring
-    assert 'Fine:    1 producer (current).' in ignoring
+    assert 'Active:  1 producer (current).' in ignoring
 
 
 def test_the_verdict_does_not_clear_the_members_of_a_group_that_has_an_alarm(tmp_path):
@@ -261,7 +261,7 @@ def test_the_verdict_does_not_clear_the_members_of_a_group_that_has_an_alarm(tmp
         client.join(generation, 'ab'[: 1 + generation % 2])
     page = replaying.page(written(net, tmp_path))
     assert '(rebalance_storm)' in page
-    assert 'Fine:' not in page
+    assert 'Active:' not in page
 
 
 def test_no_problem_needs_progress(tmp_path):
@@ -278,7 +278,7 @@ def test_the_verdict_does_not_vouch_for_writes_without_responses(tmp_path):
     net.connect().ask('Produce', 7, Acks=0, TopicData=data)
     page = replaying.page(written(net, tmp_path))
     assert 'No response confirms the writes of 1 producer (app), because of acks=0.' in page
-    assert 'Fine:' not in page
+    assert 'Active:' not in page
 
 
 def test_one_outage_is_one_entry(tmp_path):
@@ -302,7 +302,7 @@ def test_outcomes_list_the_verdict_and_each_episode(tmp_path):
     text = replaying.run('--only-pass', '-zkafka,outcomes', written(net, tmp_path))
     headline, verdict, episode, _peer = map(json.loads, text.splitlines())
     assert headline['text'] == 'No known problem found.'
-    assert verdict['text'] == 'Fine: 1 producer (app), with delays of up to 3.0 s.'
+    assert verdict['text'] == 'Active: 1 producer (app), with delays of up to 3.0 s.'
     assert (episode['error'], episode['topic'], episode['outcome']) == ('KAFKA_STORAGE_ERROR', 'orders', 'recovered')
 
 

@@ -1,4 +1,4 @@
-"""The page begins with the problems and calls nobody fine whom they concern; --follow prints each change once.
+"""The page begins with the problems and lists nobody as active whom they name; --follow prints each change once.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -28,8 +28,8 @@ def written(net, folder):
     return folder / 'traffic.pcap'
 
 
-def fine_clients(lines):
-    text = ''.join(one['text'] for one in lines if one.get('type') == 'verdict' and one['text'].startswith('Fine:'))
+def active_clients(lines):
+    text = ''.join(one['text'] for one in lines if one.get('type') == 'verdict' and one['text'].startswith('Active:'))
     return {name for names in re.findall(r'\((.*?)(?: and \d+ more)?\)', text) for name in names.split(', ')}
 
 
@@ -42,9 +42,9 @@ def test_the_overview_agrees_with_the_findings(name):
     alarms = [one for one in lines if one.get('severity', 'note') != 'note' and one.get('cause') not in OF_CAPTURE]
     problems = [one for one in alarms if one.get('type') == 'problem']
 
-    fine = fine_clients(lines)
-    assert not fine & {one.get('client_id', one.get('client')) for one in alarms}
-    assert not (fine and any(one.get('cause') == 'broker_down' for one in alarms))
+    active = active_clients(lines)
+    assert not active & {one.get('client_id', one.get('client')) for one in alarms}
+    assert not (active and any(one.get('cause') == 'broker_down' for one in alarms))
     if problems:
         first = problems[0]
         assert page.startswith(' '.join([first['severity'].upper(), *first['text'].split()]))
@@ -53,7 +53,7 @@ def test_the_overview_agrees_with_the_findings(name):
         assert page.startswith('No ')
 
 
-def test_a_client_of_a_slow_broker_is_not_fine(tmp_path):
+def test_a_client_of_a_slow_broker_is_not_listed_as_active(tmp_path):
     net = Traffic()
     client = net.connect()
     for _ in range(12):
@@ -63,10 +63,10 @@ def test_a_client_of_a_slow_broker_is_not_fine(tmp_path):
     page = replaying.page(written(net, tmp_path))
     assert page.startswith('WARNING  ')
     assert '10.0.0.1' in page.split('Kafka diagnosis: ')[0]
-    assert 'Fine:' not in page
+    assert 'Active:' not in page
 
 
-def test_a_client_that_worked_until_its_broker_died_is_not_fine(tmp_path):
+def test_a_client_that_worked_until_its_broker_died_is_not_listed_as_active(tmp_path):
     net = Traffic()
     net.connect().metadata().produce(batch()).close(by_client=False)
     for _ in range(24):
@@ -74,7 +74,7 @@ def test_a_client_that_worked_until_its_broker_died_is_not_fine(tmp_path):
         net.pause(1000)
     page = replaying.page(written(net, tmp_path))
     assert page.startswith(('ERROR', 'WARNING'))
-    assert 'Fine:' not in page
+    assert 'Active:' not in page
 
 
 def test_a_pause_is_one_line_when_it_begins_and_one_when_it_ends(tmp_path):

@@ -82,10 +82,10 @@ def test_the_clients_of_a_broker_count_as_that_broker(net, tmp_path):
     net.connect('broker-1-fetcher-0').fetch(0, request={'ReplicaId': 1})
     net.connect('1').ask('BrokerHeartbeat', 0, BrokerId=1).answer()
     net.connect('broker-2-fetcher-0').fetch(0)  # only a name
-    assert 'Fine: 1 consumer (broker-2-fetcher-0), 1 broker (Broker 1).' in page_of(net, tmp_path)
+    assert 'Active: 1 consumer (broker-2-fetcher-0), 1 broker (Broker 1).' in page_of(net, tmp_path)
 
 
-def test_a_broker_whose_fetcher_fails_is_not_fine(net, tmp_path):
+def test_a_broker_whose_fetcher_fails_is_not_listed_as_active(net, tmp_path):
     net.connect('1').ask('BrokerHeartbeat', 0, BrokerId=1).answer()
     follower = net.connect('broker-1-fetcher-0')
     for _ in range(15):
@@ -93,7 +93,7 @@ def test_a_broker_whose_fetcher_fails_is_not_fine(net, tmp_path):
         net.pause(1000)
     page = page_of(net, tmp_path)
     assert 'The replica fetcher of broker 1 (10.0.0.1) could not replicate orders' in page
-    assert 'Fine:' not in page
+    assert 'Active:' not in page
     assert replaying.findings(tmp_path / 'traffic.pcap')[0]['client_id'] == 'broker-1-fetcher-0'
 
 

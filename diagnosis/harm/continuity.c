@@ -1,0 +1,294 @@
+/* continuity.c
+ * Whether a client works until the capture ends, slows down, stops or finishes
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "continuity.h"
+
+#include "members.h"
+
+#define SLACK       KAFKA_SECOND        /* events this close together count as simultaneous */
+#define MIN_SILENCE (5 * KAFKA_SECOND)  /* of a client that has stopped */
+#define WINDOW      (10 * KAFKA_SECOND) /* the least time over which a rate is measured */
+#define SLOWDOWN    5                   /* the factor by which the rate must fall */
+#define MIN_RECORDS 100                 /* before that */
+
+/* Work is a successful Produce or Fetch, even an empty one, or a commit of other offsets than the previous one. */
+typedef enum {
+    WRITING,
+    READING,
+    ADMINISTERING,
+    KINDS
+} work_kind;
+
+typedef struct {
+    int64_t time, records;
+} sample;
+
+/* Times are zero until they are known. */
+typedef struct {
+    const char *name;
+    int64_t named; /* the last work that has this name */
+    int64_t first, last, longest_gap;
+    int64_t asked, referred; /* its last request, and when it last had reason to use another broker */
+    int64_t records;
+    sample older, newer;           /* at least WINDOW apart */
+    double weighted_rate;          /* until `newer`: the sum, over all records, of the rate in their window */
+    bool is_open, is_long_polling; /* when the capture ends */
+    int64_t unanswered;            /* the last end of a connection with such a request outstanding */
+} rhythm;
+
+typedef struct {
+    rhythm work[KINDS];
+    int64_t request, heartbeat, commit, left; /* the last of each */
+    int64_t newest, record_age;               /* in milliseconds */
+    uint64_t offsets;                         /* the sum of those in its last commit */
+    bool has_readings, has_unread, has_uncommitted;
+} history;
+
+typedef struct {
+    int64_t worked[KINDS], request;
+} connection_state;
+
+static kafka_table histories = KAFKA_TABLE_OF(history, "clients", .lifetime = KAFKA_LASTING);
+
+static history *
+history_of(const kafka_client *client)
+{
+    return kafka_table_get(&histories, (kafka_key){ .first = client });
+}
+
+/* KINDS if it is no work. */
+static work_kind
+kind_of(kafka_activity activity)
+{
+    if (activity == KAFKA_READ || activity == KAFKA_REPLICATE)
+        return READING;
+    return activity == KAFKA_WRITE ? WRITING : activity == KAFKA_ADMINISTER ? ADMINISTERING : KINDS;
+}
+
+static void
+add_work(const kafka_event *event, history *known, work_kind kind, bool is_commit)
+{
+    static const char *const names[] = { "write", "Fetch", "request" };
+    rhythm *work = &known->work[kind];
+    int64_t now = MAX(event->now.ns, work->last);
+
+    if (work->first == 0) { /* a connection from before the capture has been silent since its start */
+        work->first = now;
+        work->last = event->connection->opened.frame == 0 ? kafka_clock_start : now;
+    }
+    work->longest_gap = MAX(work->longest_gap, now - work->last);
+    work->last = ((connection_state *)event->state)->worked[kind] = now;
+    if (!is_commit || work->name != names[kind]) {
+        work->name = is_commit ? "commit" : names[kind];
+        work->named = event->request ? event->request->sent.ns : now;
+    }
+    if (now - work->newer.time >= WINDOW) {
+        double count = (double)(work->records - work->newer.records);
+        work->weighted_rate += count * count / kafka_seconds(now - work->newer.time);
+        work->older = work->newer;
+        work->newer = (sample){ now, work->records };
+    }
+    work->records += kind == WRITING && event->request ? event->request->records : kafka_record_count(event->message);
+}
+
+static void
+on_request(const kafka_event *event)
+{
+    if (!kafka_findings_are_required())
+        return;
+
+    const kafka_exchange *exchange = event->message->exchange;
+    kafka_activity activity = kafka_goal_of(event->connection, exchange).activity;
+    history *known = history_of(event->connection->client);
+    int16_t api = exchange->api_key;
+    uint64_t offsets = 0;
+
+    known->request = ((connection_state *)event->state)->request = event->now.ns;
+    if (kind_of(activity) != KINDS && kafka_achieves_goal(exchange))
+        known->work[kind_of(activity)].asked = event->now.ns;
+    if (exchange->no_response)
+        add_work(event, known, WRITING, false);
+    if (api == KAFKA_API_LEAVE_GROUP || (kafka_is_epoch_heartbeat(api) && event->request->generation < 0))
+        known->left = event->now.ns;
+    else if (api == KAFKA_API_HEARTBEAT || kafka_is_epoch_heartbeat(api))
+        known->heartbeat = event->now.ns;
+    if (api != KAFKA_API_PRODUCE && api != KAFKA_API_OFFSET_COMMIT)
+        return;
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
+        offsets += (uint64_t)row->offset;
+        if (row->records && row->records->max_timestamp > known->newest) {
+            known->newest = row->records->max_timestamp;
+            known->record_age = kafka_timestamp_of(event->now) / KAFKA_MILLISECOND - known->newest;
+        }
+    }
+    if (api == KAFKA_API_OFFSET_COMMIT) { /* a consumer may work through what it has fetched ahead */
+        if (known->commit != 0 && offsets != known->offsets)
+            add_work(event, known, READING, true);
+        known->offsets = offsets;
+        known->commit = event->now.ns;
+    }
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    /* A response from before the first request of its connection belongs to a client whose ID is not known yet. */
+    if (!kafka_findings_are_required() || event->connection->requests == 0)
+        return;
+
+    kafka_activity activity = kafka_goal_of(event->connection, event->message->exchange).activity;
+    work_kind kind = kind_of(activity);
+    if (kind == KINDS)
+        return;
+
+    history *known = history_of(event->connection->client);
+    if (kafka_progress_of(event->connection->client)->last_success[activity] == event->now.ns)
+        add_work(event, known, kind, false);
+    if (event->message->exchange->api_key == KAFKA_API_SHARE_FETCH) { /* the ledger has no share groups */
+        known->has_readings = true;
+        known->has_uncommitted = kafka_record_count(event->message) > 0;
+    }
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next)
+        if (row->is_redirected || row->error == KAFKA_CODE_NOT_LEADER_OR_FOLLOWER ||
+            row->error == KAFKA_CODE_FENCED_LEADER_EPOCH)
+            known->work[kind].referred = event->now.ns;
+}
+
+static void
+on_end(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    const connection_state *state = event->state;
+    const kafka_request *request = connection->outstanding;
+    work_kind pending = request ? kind_of(kafka_goal_of(connection, request->exchange).activity) : KINDS;
+    bool is_open = connection->closed.frame == 0;
+    int64_t end = is_open ? kafka_now.ns : connection->closed.ns, sent = connection->from_client->last_data.ns;
+
+    for (work_kind kind = 0; kind < KINDS; kind++) {
+        if (state->worked[kind] == 0 && kind != pending)
+            continue;
+        rhythm *work = &history_of(connection->client)->work[kind];
+        work->is_open |= is_open;
+        if (kind == pending) {
+            work->unanswered = MAX(work->unanswered, end);
+            work->is_long_polling |=
+                is_open && kind == READING && end - request->sent.ns <= kafka_allowed_time(connection, request) + SLACK;
+        }
+        if (connection->closed_by == KAFKA_BROKER || (is_open && sent > state->request + SLACK))
+            work->referred = MAX(work->referred, end);
+    }
+}
+
+/* What counts is the end of a partition as the consumer last saw it: a job finishes although later records arrive. */
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    for (const kafka_account *account = kafka_first_account(); account; account = kafka_table_next(account))
+        for (const kafka_subscription *topic = kafka_first_subscription(account); topic && account->adopted_in == 0;
+             topic = kafka_next_owned(topic))
+            for (const kafka_reading *at = kafka_first_reading(topic); at; at = kafka_next_owned(at)) {
+                if (!at->source.connection.client)
+                    continue;
+                history *known = history_of(at->source.connection.client);
+                known->has_readings = true;
+                known->has_unread |= at->limit > at->fetched;
+                known->has_uncommitted |= account->group && at->delivered > at->committed;
+            }
+}
+
+const kafka_analyzer kafka_continuity_analyzer = {
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS), /* readers.c asks for the offsets of commits */
+    .state_size = sizeof(connection_state),
+    .is_no_explanation = true,
+    .on_request = on_request,
+    .on_response = on_response,
+    .on_end = on_end,
+    .on_capture_end = on_capture_end,
+};
+
+/* ---------------------------------------------------------------------------------------------------------- results */
+
+static bool
+has_slowed(const rhythm *work, kafka_continuity *found)
+{
+    sample from = kafka_now.ns - work->newer.time >= WINDOW ? work->newer : work->older;
+
+    if (from.records < MIN_RECORDS)
+        return false;
+    found->rate = (double)(work->records - from.records) / kafka_seconds(kafka_now.ns - from.time);
+    found->earlier_rate = work->weighted_rate / (double)work->newer.records;
+    return found->rate * SLOWDOWN < found->earlier_rate;
+}
+
+static const char *
+describe_remainder(const history *known, const rhythm *work, bool has_left)
+{
+    int64_t recent = MAX(work->last + SLACK, kafka_now.ns - KAFKA_MAX_HEARTBEAT_GAP);
+
+    if (has_left)
+        return "it left its group";
+    if (work->asked > work->last + SLACK)
+        return "later ones did not succeed";
+    if (known->heartbeat > recent)
+        return "heartbeats go on";
+    if (known->request > recent)
+        return "other requests go on";
+    return work->is_open ? "its connection stays open" : "its connection is closed";
+}
+
+static kafka_continuity
+judge_work(const history *known, work_kind kind)
+{
+    const rhythm *work = &known->work[kind];
+    int64_t silence = kafka_now.ns - work->last;
+    bool has_left = kind == READING && known->left > MAX(known->heartbeat, work->last - SLACK) &&
+                    (silence > SLACK || !work->is_open); /* other processes may share its client ID */
+    bool is_referred = work->referred > work->last - MIN_SILENCE && !has_left;
+    bool is_settled = work->asked <= work->last && work->unanswered < work->last;
+    bool is_done = kind == READING ? known->has_readings && !known->has_unread && !known->has_uncommitted : is_settled;
+    /* A consumer that has caught up gets fewer records, and so does a broker whose leaders have moved. */
+    bool may_slow = (kind == WRITING || known->has_unread) && work->referred == 0;
+    kafka_continuity found = { .last = work->named,
+                               .work = work->name,
+                               .since = describe_remainder(known, work, has_left),
+                               .is_gone = has_left || (!work->is_open && !is_referred) };
+
+    if (kind == READING && !has_left && known->heartbeat > work->last + SLACK) /* only its fetcher has closed */
+        found.is_gone = false;
+    if (found.is_gone) /* unless it has left its group, it may be about to reconnect */
+        found.state = is_done ? KAFKA_FINISHED : has_left || silence >= MIN_SILENCE ? KAFKA_STOPPED : KAFKA_PAUSED;
+    else if (silence <= 2 * work->longest_gap + SLACK || work->is_long_polling)
+        found.state = may_slow && has_slowed(work, &found) ? KAFKA_SLOWED : KAFKA_ACTIVE;
+    else if (kind == ADMINISTERING) /* an application keeps its admin client until it needs it again */
+        found.state = KAFKA_NO_WORK;
+    else if (is_referred)
+        found.state = KAFKA_OUT_OF_VIEW;
+    else if (silence < MIN_SILENCE || (kind == WRITING && work->last - work->first < SLACK) ||
+             (work->unanswered == kafka_now.ns && kafka_now.ns - work->asked < SLACK))
+        found.state = KAFKA_PAUSED;
+    else
+        found.state = KAFKA_STOPPED;
+    return found;
+}
+
+/* Lookups of offsets and the like are work only for a tool or a node, which has no group. */
+kafka_continuity
+kafka_continuity_of(const kafka_client *client)
+{
+    const history *known = kafka_table_find(&histories, (kafka_key){ .first = client });
+    kafka_continuity found = { .state = KAFKA_NO_WORK };
+
+    for (work_kind kind = 0; known && kind < KINDS; kind++) {
+        if (known->work[kind].first == 0 ||
+            (kind == ADMINISTERING && (known->heartbeat || known->work[WRITING].asked || known->work[READING].asked)))
+            continue;
+        kafka_continuity one = judge_work(known, kind);
+        if (one.state < found.state)
+            found = one;
+    }
+    found.record_age = known ? CLAMP(known->record_age, 0, INT64_MAX / KAFKA_MILLISECOND) * KAFKA_MILLISECOND : 0;
+    return found;
+}
