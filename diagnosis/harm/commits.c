@@ -99,6 +99,21 @@ kafka_book_commit_message(const kafka_event *event, kafka_account *account)
     }
 }
 
+uint64_t
+kafka_advance_of_commit(const kafka_event *event)
+{
+    kafka_account *account = event->group ? kafka_account_of_group(event->connection, event->group->name) : NULL;
+    kafka_subscription *subscription = NULL;
+    uint64_t advance = 0;
+
+    for (const kafka_partition_row *row = event->message->partitions; row && account; row = row->next) {
+        const kafka_reading *reading = row->error == 0 ? kafka_reading_in(account, &subscription, row) : NULL;
+        if (reading && reading->committed_in == event->now.frame)
+            advance += (uint64_t)MAX(reading->advance, 0);
+    }
+    return advance;
+}
+
 kafka_account *
 kafka_settle_commits(const kafka_event *event, const kafka_transactor *producer, kafka_transaction_end end)
 {

@@ -6,7 +6,7 @@
 
 #include "continuity.h"
 
-#include "members.h"
+#include "commits.h"
 
 #define SLACK       KAFKA_SECOND        /* events this close together count as simultaneous */
 #define MIN_SILENCE (5 * KAFKA_SECOND)  /* of a client that has stopped */
@@ -14,7 +14,7 @@
 #define SLOWDOWN    5                   /* the factor by which the rate must fall */
 #define MIN_RECORDS 100                 /* before that */
 
-/* Work is a successful Produce or Fetch, even an empty one, or a commit of other offsets than the previous one. */
+/* Work is a successful Produce or Fetch, even an empty one, or a commit that moves the group forward. */
 typedef enum {
     WRITING,
     READING,
@@ -41,9 +41,8 @@ typedef struct {
 
 typedef struct {
     rhythm work[KINDS];
-    int64_t request, heartbeat, commit, left; /* the last of each */
-    int64_t newest, record_age;               /* in milliseconds */
-    uint64_t offsets;                         /* the sum of those in its last commit */
+    int64_t request, heartbeat, left; /* the last of each */
+    int64_t newest, record_age;       /* in milliseconds */
     bool has_readings, has_unread, has_uncommitted;
 } history;
 
@@ -104,7 +103,6 @@ on_request(const kafka_event *event)
     kafka_activity activity = kafka_goal_of(event->connection, exchange).activity;
     history *known = history_of(event->connection->client);
     int16_t api = exchange->api_key;
-    uint64_t offsets = 0;
 
     known->request = ((connection_state *)event->state)->request = event->now.ns;
     if (kind_of(activity) != KINDS && kafka_achieves_goal(exchange))
@@ -115,20 +113,13 @@ on_request(const kafka_event *event)
         known->left = event->now.ns;
     else if (api == KAFKA_API_HEARTBEAT || kafka_is_epoch_heartbeat(api))
         known->heartbeat = event->now.ns;
-    if (api != KAFKA_API_PRODUCE && api != KAFKA_API_OFFSET_COMMIT)
+    if (api != KAFKA_API_PRODUCE)
         return;
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
-        offsets += (uint64_t)row->offset;
         if (row->records && row->records->max_timestamp > known->newest) {
             known->newest = row->records->max_timestamp;
             known->record_age = kafka_timestamp_of(event->now) / KAFKA_MILLISECOND - known->newest;
         }
-    }
-    if (api == KAFKA_API_OFFSET_COMMIT) { /* a consumer may work through what it has fetched ahead */
-        if (known->commit != 0 && offsets != known->offsets)
-            add_work(event, known, READING, true);
-        known->offsets = offsets;
-        known->commit = event->now.ns;
     }
 }
 
@@ -141,6 +132,8 @@ on_response(const kafka_event *event)
 
     kafka_activity activity = kafka_goal_of(event->connection, event->message->exchange).activity;
     work_kind kind = kind_of(activity);
+    if (event->message->exchange->api_key == KAFKA_API_OFFSET_COMMIT && kafka_advance_of_commit(event) > 0)
+        add_work(event, history_of(event->connection->client), READING, true); /* on what it has fetched ahead */
     if (kind == KINDS)
         return;
 
@@ -200,7 +193,7 @@ on_capture_end(const kafka_event *event _U_)
 }
 
 const kafka_analyzer kafka_continuity_analyzer = {
-    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS), /* readers.c asks for the offsets of commits */
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS),
     .state_size = sizeof(connection_state),
     .is_no_explanation = true,
     .on_request = on_request,

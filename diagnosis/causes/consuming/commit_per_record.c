@@ -5,7 +5,7 @@
  */
 
 #include "diagnosis/core/runs.h"
-#include "diagnosis/harm/ledger.h"
+#include "diagnosis/harm/commits.h"
 #include "auto_commit.h"
 
 /* Automatic commits come every five seconds. A short burst, or a few commits a second, cost little. */
@@ -67,19 +67,10 @@ on_fetch(const kafka_event *event)
 static void
 on_commit(const kafka_event *event)
 {
-    kafka_account *account = kafka_account_of_group(event->connection, event->group->name);
-    kafka_subscription *subscription = NULL;
-    uint64_t advance = 0;
-
-    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
-        const kafka_reading *reading = row->error == 0 ? kafka_reading_in(account, &subscription, row) : NULL;
-        if (reading && reading->committed_in == event->now.frame)
-            advance += (uint64_t)MAX(reading->advance, 0);
-    }
-
     consumer *client =
-        advance == 1 ? kafka_table_get(&consumers, (kafka_key){ event->group, NULL, (int64_t)event->connection->id })
-                     : NULL;
+        kafka_advance_of_commit(event) == 1
+            ? kafka_table_get(&consumers, (kafka_key){ event->group, NULL, (int64_t)event->connection->id })
+            : NULL;
     if (client && kafka_add_to_run(&client->singles, &committing, event, 0)) {
         client->group = event->group->name;
         report(client);
@@ -91,7 +82,7 @@ on_response(const kafka_event *event)
 {
     if (event->message->exchange->api_key == KAFKA_API_FETCH)
         on_fetch(event);
-    else if (event->group)
+    else
         on_commit(event);
 }
 
