@@ -63,10 +63,11 @@ def client_rows(data: Database) -> list[Row]:
     """The plugin's table of clients, added up over all diagnoses. The lag is that of the last one."""
     return data.query(f"""
         with added as (
-            select client, client_id, topic, direction, sum(records) as records, sum(bytes) as bytes,
-                sum(batches) as batches, max(partitions) as partitions, bool_or(partial) as partial,
-                bool_or(follower) as follower, bool_or(idempotent) as idempotent, arg_max(acks, contact_ms) as acks,
-                arg_max(lag, contact_ms) as lag, arg_max(commit_lag, contact_ms) as commit_lag,
+            select client, client_id, topic, direction, sum(records - coalesce(markers, 0)) as records,
+                sum(bytes) as bytes, sum(batches) as batches, max(partitions) as partitions,
+                bool_or(partial) as partial, bool_or(follower) as follower, bool_or(idempotent) as idempotent,
+                arg_max(acks, contact_ms) as acks, arg_max(lag, contact_ms) as lag,
+                arg_max(commit_lag, contact_ms) as commit_lag,
                 min(begin_ms) as begin_ms, max(end_ms) as end_ms, texts(list("group")) as groups,
                 texts(list(software)) as software, texts(list("user")) as users,
                 texts(list(transactional_id)) as transactional_ids, texts(list(rack)) as racks,
