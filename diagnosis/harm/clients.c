@@ -22,6 +22,7 @@ static kafka_table racks = KAFKA_TABLE_OF(const char *, "racks", .lifetime = KAF
 static kafka_table details = KAFKA_TABLE_OF(bool, "details of clients", .has_owners = true);
 static kafka_table removed = KAFKA_TABLE_OF(bool, "removed versions", .has_owners = true);
 static kafka_table high_partitions = KAFKA_TABLE_OF(uint64_t, "partitions of clients", .has_owners = true);
+static kafka_table early_usages = KAFKA_TABLE_OF(bool, "topics of clients", .has_owners = true); /* by connection */
 
 static kafka_usage *
 usage_of(const kafka_client *client, const kafka_topic *topic, kafka_flow flow)
@@ -61,7 +62,7 @@ meet(const kafka_client *client, const kafka_connection *connection)
 
     if (own->first_contact.frame == 0 || connection->first_seen.ns < own->first_contact.ns)
         own->first_contact = connection->first_seen;
-    own->is_active |= connection->is_established || connection->messages > 0;
+    own->is_active |= (connection->is_established && connection->opened.frame != 0) || connection->messages > 0;
     return own;
 }
 
@@ -154,20 +155,43 @@ has_records(const kafka_message_summary *message)
     return row != NULL;
 }
 
-/* Records whose request was not captured have no client ID, as in -z kafka,records. */
+/*
+ * A capture from the middle begins with the response to a long poll. The next request will show whose it was, so it
+ * gets a usage of its own until then.
+ */
+static void
+add_early_response(const kafka_event *event, kafka_flow flow)
+{
+    for (const kafka_topic_row *topic = event->message->topics; topic; topic = topic->next) {
+        if (!kafka_topic_of(topic))
+            continue;
+        kafka_usage *usage =
+            kafka_table_get(&usages, (kafka_key){ NULL, kafka_topic_of(topic), (int64_t)event->connection->id });
+        *usage = (kafka_usage){ event->connection->client, kafka_topic_of(topic), flow,
+                                .is_partial = event->message->is_partial || event->message->incomplete };
+        add_topic(event, usage, topic);
+        kafka_table_add(&early_usages, (kafka_key){ &event->connection->owner, usage, 0 });
+    }
+}
+
 static void
 add_traffic(const kafka_event *event, kafka_flow flow)
 {
     const kafka_message_summary *message = event->message;
-    const kafka_client *client = event->connection->client;
+    const kafka_connection *connection = event->connection;
+    const kafka_client *client = connection->client;
     const char *id = kafka_parties_of(message->exchange)->client_id;
     const kafka_field *acks = flow == KAFKA_PRODUCED ? kafka_find_field(message->fields, KAFKA_ACKS) : NULL;
     bool is_unread = message->is_request == (flow == KAFKA_PRODUCED) && (message->is_partial || message->incomplete);
 
-    if (id != event->connection->client_id && (id || has_records(message)))
+    if (id && id != connection->client_id)
         client = kafka_client_of(client->host, id);
-    else if (!id && !event->request && !has_records(message) && !client->id)
+    if (!event->request && !has_records(message) && !client->id)
         return;
+    if (connection->requests == 0 && connection->responses == 1 && connection->opened.frame == 0) {
+        add_early_response(event, flow);
+        return;
+    }
 
     kafka_usage *own = own_usage(event, client);
     own->has_flow[flow] = true;
@@ -234,6 +258,10 @@ on_request(const kafka_event *event)
         return;
 
     kafka_usage *own = own_usage(event, event->connection->client);
+    if (event->connection->requests == 1)
+        for (const void *at = kafka_first_owned(&early_usages, &event->connection->owner); at;
+             at = kafka_next_owned(at))
+            ((kafka_usage *)kafka_key_of(at)->second)->client = own->client;
     if (exchange->api_key == KAFKA_API_API_VERSIONS && !message->is_malformed && !state->software)
         state->software = software_in(message);
     add_connection(own, event->connection);
@@ -296,6 +324,7 @@ on_retired(const kafka_event *event)
     own->is_legacy |= is_legacy;
     own->has_unread[KAFKA_NO_FLOW] |=
         is_legacy || connection->tls.has_application_data || connection->from_client->faults.undecrypted.bytes > 0;
+    own->is_active |= own->has_unread[KAFKA_NO_FLOW];
 }
 
 const kafka_analyzer kafka_clients_analyzer = {

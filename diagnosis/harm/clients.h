@@ -38,7 +38,7 @@ typedef struct {
     const kafka_client *client;
     const kafka_topic *topic;
     kafka_flow flow;
-    bool is_active;     /* with a topic: more than offsets were exchanged. Without: a connection was established */
+    bool is_active;     /* with a topic: more than offsets were exchanged. Without: it has connected, or sent data */
     bool is_partial;    /* there were more or fewer records than the batch headers say */
     bool is_idempotent; /* a batch had a producer ID */
     bool is_follower;   /* it is a broker that replicates */

@@ -285,7 +285,7 @@ compare_rows(const void *first, const void *second)
     return order != 0 ? order : compare_subjects(&a->sum, a->topic, &b->sum, b->topic);
 }
 
-/* A client without topics has one row. Failed attempts to connect have none if their host has named clients. */
+/* A client without topics has one row. Failed or silent connections have none if their host has named clients. */
 static GPtrArray *
 list_usages(void)
 {

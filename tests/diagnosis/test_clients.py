@@ -144,6 +144,18 @@ def test_clients_that_do_nothing_have_a_row(net, path):
     assert lines[3].split(None, 2) == ['spare', '10.0.0.1', 'no Produce or Fetch request; group billing']
 
 
+def test_a_response_from_before_the_first_request_belongs_to_the_client_of_its_connection(net, path):
+    net.connect(late=True).close()
+    for name, offset in ('first', 10), ('second', 20):
+        reader = net.connect(name, late=True)
+        reader.request_bytes('Fetch', 11)
+        partition = {'HighWatermark': offset + 1, 'Records': batch(1, offset)}
+        reader.answer(Responses=[{'Topic': 'orders', 'Partitions': [partition]}])
+        reader.fetch(offset + 1, HighWatermark=offset + 3, Records=batch(2, offset + 1))
+    found = [pick(row, 'client_id', 'records', 'lag') for row in rows_of(path())]
+    assert sorted(found) == [['first', 3, 10], ['second', 3, 0]]
+
+
 def test_the_table_does_not_count_markers(net, path):
     marker = kafkarecords.batch([kafkarecords.record(0, b'\0\0\0\1', bytes(6))], attributes=0x30, base_offset=7)
     net.connect().fetch(0, HighWatermark=8, Records=batch(7) + marker)
