@@ -19,8 +19,9 @@
 #define MIN_MSS       1200
 #define MAX_IN_FLIGHT (10 * MIN_MSS)
 
-/* An application may happen to write just after an ACK, but not after most of them. */
-#define MIN_STALLS 4
+/* An application may happen to write just after an ACK, but not after most of them, or many in a row. */
+#define MIN_STALLS   4
+#define MIN_IN_A_ROW 10
 
 static kafka_cause nagle_delay = {
     .area = KAFKA_AREA_WAITING,
@@ -41,7 +42,8 @@ typedef struct {
     uint32_t request_end; /* frame */
     bool may_hold;        /* could Nagle's algorithm hold back what follows the unacknowledged bytes? */
     uint64_t delayed_acks;
-    kafka_run stalls; /* `amount` is their total time */
+    uint64_t in_a_row; /* stalls; it stays once it has reached MIN_IN_A_ROW */
+    kafka_run stalls;  /* `amount` is their total time */
 } connection_state;
 
 static void
@@ -91,6 +93,9 @@ on_segment(const kafka_event *event)
         if (state->delayed_ack.frame != 0 && event->now.ns - state->delayed_ack.ns <= MAX_REACTION) {
             kafka_extend_run(&state->stalls, event->connection, event->now);
             state->stalls.amount += (uint64_t)state->delay;
+            state->in_a_row++;
+        } else if (state->delayed_ack.frame != 0 && state->in_a_row < MIN_IN_A_ROW) {
+            state->in_a_row = 0;
         }
         state->delayed_ack.frame = 0;
         state->may_hold = (event->segment->length < MIN_MSS || (state->may_hold && state->unacknowledged.frame != 0)) &&
@@ -104,7 +109,8 @@ on_end(const kafka_event *event)
 {
     const connection_state *state = event->state;
 
-    if (state->stalls.count < MIN_STALLS || state->stalls.count * 2 < state->delayed_acks)
+    if (state->stalls.count < MIN_STALLS ||
+        (state->stalls.count * 2 < state->delayed_acks && state->in_a_row < MIN_IN_A_ROW))
         return;
 
     double seconds = kafka_seconds((int64_t)state->stalls.amount);
