@@ -72,8 +72,8 @@ is_too_weighty(const kafka_finding *symptom, const kafka_finding *cause)
 {
     bool is_by_harm = symptom->harm && symptom->harm->severity == symptom->severity;
 
-    return symptom->severity > cause->severity && (cause->severity == KAFKA_NOTE || cause->symptom_of ||
-                                                   !(is_by_harm || kafka_advice_discards_data(symptom->cause->id)));
+    return symptom->severity > cause->severity &&
+           (cause->severity == KAFKA_NOTE || !(is_by_harm || kafka_advice_discards_data(symptom->cause->id)));
 }
 
 /* Other causes may show only after their symptoms, but the time of a rejection or of a close is known. */
@@ -86,12 +86,22 @@ comes_too_late(const kafka_finding *cause, const kafka_finding *symptom)
     return is_timed && !kafka_periods_overlap(kafka_period_of(cause), (kafka_period){ 0, symptom->first.ns });
 }
 
-/* Members without partitions explain why the others are overloaded, but not why one of them stops. */
+/* Some edges of the graph hold only for one form of the cause or of the symptom. */
 static bool
-is_other_lag(const kafka_finding *symptom, const kafka_finding *cause)
+is_other_form(const kafka_finding *symptom, const kafka_finding *cause)
 {
-    return cause->cause->id == KAFKA_CAUSE_IDLE_CONSUMERS &&
-           (!symptom->harm || symptom->harm->last.habit != KAFKA_FALLING_BEHIND);
+    const kafka_episode *harm = symptom->harm;
+
+    switch (cause->cause->id) {
+    case KAFKA_CAUSE_IDLE_CONSUMERS: /* they explain why the others are overloaded, but not why one of them stops */
+        return !harm || harm->last.habit != KAFKA_FALLING_BEHIND;
+    case KAFKA_CAUSE_DUPLICATE_RECORDS: /* only the stall that has led to the retries */
+        return !symptom->error_name && !(harm && harm->activity == KAFKA_WRITE && harm->last.kind & KAFKA_NO_RESPONSE);
+    case KAFKA_CAUSE_SLOW: /* only a group's coordinator, and only the removal of members that have waited for it */
+        return !cause->subject.group || (!symptom->error_name && !symptom->subject.broker);
+    default:
+        return false;
+    }
 }
 
 static bool
@@ -101,14 +111,16 @@ try_symptom(void *item, void *data)
 
     if (symptom->symptom_of || is_too_weighty(symptom, cause) || root_of(cause) == symptom ||
         !kafka_reaches(cause, &symptom->subject, symptom->harm) || is_elsewhere(symptom, cause) ||
-        comes_too_late(cause, symptom) || is_other_lag(symptom, cause) ||
+        comes_too_late(cause, symptom) || is_other_form(symptom, cause) ||
         !kafka_periods_overlap(kafka_period_of(cause),
                                symptom->harm ? kafka_period_of_episode(symptom->harm) : kafka_period_of(symptom)))
         return false;
     symptom->symptom_of = cause;
-    cause->severity = MAX(cause->severity, symptom->severity);
-    if (symptom->harm && kafka_is_worse(symptom->harm, cause->harm))
-        cause->harm = symptom->harm;
+    for (; cause; cause = (kafka_finding *)cause->symptom_of) { /* all are the judge's own copies */
+        cause->severity = MAX(cause->severity, symptom->severity);
+        if (symptom->harm && kafka_is_worse(symptom->harm, cause->harm))
+            cause->harm = symptom->harm;
+    }
     return false;
 }
 
