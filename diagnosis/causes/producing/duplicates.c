@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "conversation/connection_table.h"
 #include "diagnosis/core/runs.h"
 
 /*
@@ -11,7 +12,8 @@
  * Without a response, only a gap before the next base offset shows that the batch was appended.
  *
  * Java repeats a batch unchanged. librdkafka builds a new one, which begins with the same record and may contain
- * more. Equal batches are no retry unless the earlier one has failed.
+ * more. Equal batches are no retry unless the earlier one has failed. For the client, it has also failed if the
+ * broker's response never arrives.
  */
 
 #define MAX_BATCHES    32                  /* that are remembered of a partition until they succeed */
@@ -20,8 +22,8 @@
 static kafka_cause duplicates = {
     .id = KAFKA_CAUSE_DUPLICATE_RECORDS,
     .area = KAFKA_AREA_PRODUCING,
-    .on_wire = "A producer without idempotence repeats a batch that was appended, as the offset in the error "
-               "response or a gap in the offsets shows. A note if other producers hide that gap",
+    .on_wire = "A producer without idempotence repeats a batch that was appended, as an error response, a response "
+               "that never arrives, or a gap in the offsets shows. A note if other producers hide that gap",
     .chart = KAFKA_CHART_RECORDS,
     .name = "duplicate_records",
     .title = "Records are written twice",
@@ -37,6 +39,7 @@ typedef struct {
     int64_t possible;   /* records whose fate no response has shown */
     kafka_moment since; /* the first attempt */
     kafka_connection_ref connection;
+    bool is_response_lost; /* of the last attempt */
 } copies;
 
 typedef struct {
@@ -47,7 +50,8 @@ typedef struct {
     int64_t count;
     uint32_t crc;
     bool has_failed;
-    copies earlier; /* once it has failed, including its own */
+    uint64_t response_end; /* TCP position after a response without an error; 0: there is none */
+    copies earlier;        /* once it has failed or is answered, including its own */
 } attempt;
 
 /* What a client writes to a partition. It owns the attempts. */
@@ -114,15 +118,34 @@ may_contain(const attempt *batch, const attempt *failed)
            failed->max_timestamp <= batch->max_timestamp && failed->count < batch->count;
 }
 
+/* A successful attempt is kept until the client's TCP acknowledges the response. False if it is removed. */
+static bool
+check_delivery(attempt *answered, const attempt *batch)
+{
+    const kafka_connection *connection = kafka_connection_with_id(answered->connection.id);
+
+    if (!connection || connection->from_broker->acknowledged >= answered->response_end) {
+        kafka_table_remove(answered);
+        return false;
+    }
+    answered->has_failed = answered->earlier.is_response_lost =
+        connection->id != batch->connection.id &&
+        (connection->closed_by != KAFKA_NOBODY || connection->from_broker->path.oldest.attempts > 0);
+    return true;
+}
+
 /* The failed attempt with which a batch begins; NULL if it is no retry. Notices attempts that the client has left. */
 static attempt *
 find_original(partition_state *partition, const attempt *batch)
 {
     attempt *original = NULL;
 
-    for (attempt *at = kafka_first_owned(&attempts, kafka_owner_of(partition)); at; at = kafka_next_owned(at)) {
-        if (!at->has_failed && at->connection.id != batch->connection.id && !kafka_open_connection(at->connection) &&
-            !kafka_has_gap_after(at->connection, at->sent.frame))
+    for (attempt *at = kafka_first_owned(&attempts, kafka_owner_of(partition)), *next; at; at = next) {
+        next = kafka_next_owned(at);
+        if (at->response_end != 0 && !check_delivery(at, batch))
+            continue;
+        if (!at->has_failed && at->response_end == 0 && at->connection.id != batch->connection.id &&
+            !kafka_open_connection(at->connection) && !kafka_has_gap_after(at->connection, at->sent.frame))
             fail_unanswered(partition, at);
         if (at->has_failed && (is_same(batch, at) ||
                                (!original && at->first_timestamp == batch->first_timestamp && may_contain(batch, at))))
@@ -210,8 +233,10 @@ report(const kafka_event *event, const kafka_partition_row *row, const attempt *
         "The producer is not idempotent: it has no producer ID. Frame %u repeats the records of frame %u, and they are "
         "appended to %s-%d at offset %" PRId64 ". %s",
         batch->sent.frame, earlier->since.frame, topic->name, row->partition, row->offset,
-        earlier->known > 0 ? "The response to the earlier attempt has a lower offset for them."
-        : is_proven        ? "The earlier attempt was not confirmed, but the offsets have advanced by its records."
+        earlier->is_response_lost
+            ? "The broker had confirmed them at a lower offset, but that response did not reach the client."
+        : earlier->known > 0 ? "The response to the earlier attempt has a lower offset for them."
+        : is_proven          ? "The earlier attempt was not confirmed, but the offsets have advanced by its records."
                     : "The earlier attempt was not confirmed, and the offsets do not show whether it was written.");
     kafka_report(&found, "Retries of %s %s %" PRIu64 " duplicate record%s to %s", found.subject.client->label,
                  !is_proven         ? "may have written"
@@ -268,7 +293,10 @@ answer(partition_state *partition, const kafka_event *event, const kafka_partiti
         settle(partition, event, row, batch);
     else if (has_offset || has_waited) /* the next leader may lack the batch */
         fail_unanswered(partition, batch);
-    if (!batch->has_failed || batch->earlier.known + batch->earlier.possible == 0)
+    if (!batch->has_failed)
+        batch->response_end = event->connection->from_broker->sent_end;
+    if (batch->has_failed ? batch->earlier.known + batch->earlier.possible == 0
+                          : !has_offset || batch->response_end == 0)
         kafka_table_remove(batch);
 }
 
@@ -283,7 +311,7 @@ on_response(const kafka_event *event)
         while (batch &&
                (batch->connection.id != event->connection->id || batch->request != event->message->exchange->number))
             batch = kafka_next_owned(batch);
-        if (batch && !batch->has_failed)
+        if (batch && !batch->has_failed && batch->response_end == 0)
             answer(partition, event, row, batch);
     }
 }
