@@ -4,6 +4,8 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "conversation/connection_table.h"
+#include "diagnosis/model/liveness.h"
 #include "diagnosis/core/analyzer.h"
 
 /* The default of group.min.session.timeout.ms, for members whose own timeout is not in the capture. */
@@ -11,7 +13,7 @@
 #define MAX_SESSION (30 * KAFKA_MINUTE) /* the default of group.max.session.timeout.ms */
 
 #define FIND_SILENCE                                                                                                 \
-    "Find out why the process was silent: a crash, garbage collection, CPU throttling, a blocked event loop or the " \
+    "Find out why its heartbeats stopped: a crash, garbage collection, CPU throttling, a blocked event loop or the " \
     "network. "
 #define ON_BROKERS(type)                                                          \
     FIND_SILENCE "The brokers set the timeout: group." type                       \
@@ -21,7 +23,7 @@
 static kafka_cause session_timeout = {
     .id = KAFKA_CAUSE_SESSION_TIMEOUT,
     .area = KAFKA_AREA_CONSUMING,
-    .on_wire = "A member is silent beyond its timeout, and is then unknown or missing from the member list",
+    .on_wire = "A member has no heartbeat within its timeout, and is then unknown or missing from the member list",
     .chart = KAFKA_CHART_MEMBERS,
     .name = "session_timeout",
     .title = "Member was removed after its session timeout",
@@ -39,12 +41,18 @@ static const char static_advice[] =
     FIND_SILENCE "A static member also falls silent, without leaving, when it exceeds max.poll.interval.ms: then take "
                  "fewer records in one poll, or raise that setting. Otherwise raise session.timeout.ms.";
 
+static const char waiting_advice[] =
+    "Find out why the coordinator did not answer in time: look at its log, the replicas of __consumer_offsets and the "
+    "network. A member sends no further heartbeat while one is waiting, and its commits share that connection.";
+
 typedef struct {
     kafka_connection_ref connection; /* of the last contact */
     kafka_moment contact;
-    const char *advice; /* for its protocol; NULL: that of the cause */
-    int32_t timeout_ms; /* 0: unknown */
-    bool is_accepted;   /* it was heard from, without an error, since the last member list */
+    kafka_sighting asked; /* since when it waits for the response to a heartbeat or commit; zero: it does not */
+    int64_t waited;       /* the sum of such waits that were slow, since its last successful contact */
+    const char *advice;   /* for its protocol; NULL: that of the cause */
+    int32_t timeout_ms;   /* 0: unknown */
+    bool is_accepted;     /* it was heard from, without an error, since the last member list */
 } member;
 
 static kafka_table groups = KAFKA_TABLE_OF(bool, "groups");
@@ -55,6 +63,18 @@ static kafka_key
 key_of(const kafka_event *event, const char *id)
 {
     return (kafka_key){ kafka_owner_of(kafka_table_get(&groups, (kafka_key){ .first = event->group })), id, 0 };
+}
+
+/* Ends the member's wait. If `goes_on`, another one begins on the connection of the event. */
+static void
+count_wait(member *known, const kafka_event *event, bool goes_on)
+{
+    const kafka_connection *connection = kafka_connection_with_id(known->asked.connection.id);
+    int64_t end = connection && connection->closed_by != KAFKA_NOBODY ? connection->closed.ns : event->now.ns;
+
+    if (connection && end - known->asked.when.ns > kafka_slow_ms * KAFKA_MILLISECOND)
+        known->waited += end - known->asked.when.ns;
+    known->asked = goes_on ? kafka_sighting_of(event->connection, event->now) : (kafka_sighting){ 0 };
 }
 
 /* `how` completes a sentence about the frame of the event. */
@@ -78,12 +98,22 @@ check_removed(const kafka_event *event, const char *id, int64_t until, const cha
     found.subject = (kafka_subject){ .client = known->connection.client, .group = event->group->name };
     found.since = known->contact;
     found.first_connection = known->connection;
-    found.advice = known->advice;
-    kafka_add_evidence(&found,
-                       "After frame %u, member %s sent no heartbeat for %.1f s and did not leave. Frame %u %s. %s",
-                       known->contact.frame, id, kafka_seconds(silence), event->now.frame, how, timeout);
-    kafka_report(&found, "%s was removed from group %s %safter a session timeout", found.subject.client->label,
-                 event->group->name, known->timeout_ms > 0 ? "" : "probably ");
+    count_wait(known, event, false);
+    if (known->waited >= (known->timeout_ms > 0 ? known->timeout_ms * KAFKA_MILLISECOND / 2 : MIN_TIMEOUT)) {
+        found.subject.broker = known->connection.broker;
+        found.advice = waiting_advice;
+        kafka_add_evidence(&found,
+                           "After its last successful heartbeat, member %s waited %.1f s for responses. Frame %u %s.",
+                           id, kafka_seconds(known->waited), event->now.frame, how);
+    } else {
+        found.advice = known->advice;
+        kafka_add_evidence(&found,
+                           "After frame %u, member %s sent no heartbeat for %.1f s and did not leave. Frame %u %s. %s",
+                           known->contact.frame, id, kafka_seconds(silence), event->now.frame, how, timeout);
+    }
+    kafka_report(&found, "%s was removed from group %s %safter a session timeout%s", found.subject.client->label,
+                 event->group->name, known->timeout_ms > 0 ? "" : "probably ",
+                 found.subject.broker ? ", while its requests waited for the coordinator" : "");
     kafka_table_remove(known);
 }
 
@@ -103,11 +133,25 @@ check_member_list(const kafka_event *event)
     }
 }
 
+/* Only heartbeats and commits count: a coordinator holds JoinGroup and SyncGroup on purpose. */
+static void
+track_wait(const kafka_event *event, int16_t api)
+{
+    const kafka_request *request = event->request, *next = event->connection->outstanding;
+    member *known = event->group && request ? kafka_table_find(&members, key_of(event, request->member)) : NULL;
+    bool is_request = event->message->is_request;
+
+    if (known && api != KAFKA_API_JOIN_GROUP && api != KAFKA_API_SYNC_GROUP &&
+        is_request != (known->asked.connection.id == event->connection->id))
+        count_wait(known, event, is_request || (next && next->member == request->member));
+}
+
 static void
 on_request(const kafka_event *event)
 {
     int16_t api = event->message->exchange->api_key;
 
+    track_wait(event, api);
     if (api != KAFKA_API_LEAVE_GROUP && !(kafka_is_epoch_heartbeat(api) && event->request->generation < 0))
         return;
     for (const kafka_field *field = event->message->fields; field; field = field->next) {
@@ -126,6 +170,7 @@ on_response(const kafka_event *event)
     const kafka_request *request = event->request;
     int16_t api = event->message->exchange->api_key, error = kafka_first_error(event->message);
 
+    track_wait(event, api);
     if (!event->group || !request || request->generation < 0 || api == KAFKA_API_LEAVE_GROUP)
         return;
 
@@ -151,6 +196,8 @@ on_response(const kafka_event *event)
         check_member_list(event);
     }
     known->is_accepted |= error == 0;
+    if (error == 0 || error == KAFKA_CODE_REBALANCE_IN_PROGRESS)
+        known->waited = 0;
 }
 
 const kafka_analyzer kafka_session_timeout_analyzer = {

@@ -65,6 +65,11 @@ static const char turned_away_advice[] =
     "without a backend: check where it forwards this port, and its health check. Otherwise look in the broker's log "
     "for a restart, a connection limit, or a listener that expects TLS.";
 
+static const char coordinator_advice[] =
+    "A coordinator answers once all in-sync replicas of its partition of __consumer_offsets have the write, and gives "
+    "up after offsets.commit.timeout.ms. Describe that topic, and look for a follower that is slow or cannot reach "
+    "this broker.";
+
 /* A slow Fetch response that the end of its connection has cut off. */
 typedef struct {
     int64_t duration;
@@ -193,13 +198,25 @@ check_time(const kafka_event *event, bool is_late)
         report_cut_fetch(event);
         return;
     }
+    /* A group coordinator reports a write that has timed out as COORDINATOR_NOT_AVAILABLE. */
+    if (part == KAFKA_BROKER_TIME && event->group && event->message->exchange->api_key != KAFKA_API_FIND_COORDINATOR &&
+        kafka_first_error(event->message) == KAFKA_CODE_COORDINATOR_NOT_AVAILABLE) {
+        found.subject.group = event->group->name;
+        found.advice = coordinator_advice;
+    }
     kafka_add_evidence(&found,
                        "The slowest is %s of %s in frame %u: %.3f s to send the request, %.3f s until the response "
                        "begins%s, and %.3f s to receive it. The times include the network's round trip.",
                        api, event->connection->client->label, event->now.frame, kafka_seconds(times[KAFKA_SEND_TIME]),
                        kafka_seconds(until_first_byte), waiting, kafka_seconds(times[KAFKA_RECEIVE_TIME]));
-    kafka_report(&found, "Slow %s response from broker %s: %.1f s %s", api,
-                 kafka_broker_label(found.subject.broker).text, seconds, names[part]);
+    if (found.subject.group)
+        kafka_report(&found,
+                     "Broker %s, the coordinator of group %s, takes %.1f s to fail a request: it probably cannot write "
+                     "to __consumer_offsets",
+                     kafka_broker_label(found.subject.broker).text, found.subject.group, kafka_seconds(excess));
+    else
+        kafka_report(&found, "Slow %s response from broker %s: %.1f s %s", api,
+                     kafka_broker_label(found.subject.broker).text, seconds, names[part]);
 }
 
 /* A request that is slow to send is no setback if its response is on time. */
