@@ -24,7 +24,8 @@ typedef struct {
     uint64_t acknowledged;
     unsigned probes; /* retransmissions, or zero windows */
     bool is_reported;
-    kafka_goal goal; /* if so */
+    uint64_t awaited; /* the stall lasts until the bytes before this position have arrived; 0: none was reported */
+    kafka_goal goal;  /* if one was */
 } stall;
 
 typedef struct {
@@ -126,9 +127,11 @@ report_stall(const kafka_event *event, stall *bytes, const char *detail)
     failure.detail = detail;
     failure.patience = MIN(failure.patience, MAX_STALL);
     failure.api_key = (int16_t)(state->has_request ? state->api_key : KAFKA_ABSENT);
-    if (!bytes->is_reported)
+    if (bytes->awaited == 0)
         bytes->goal = goal_of_wait(event->connection, state->last_work, KAFKA_UNDELIVERED);
     bytes->is_reported = true;
+    bytes->awaited =
+        (bytes == &state->stalls[true] ? event->connection->from_client : event->connection->from_broker)->sent_end;
     kafka_fail_at(bytes->goal, &failure);
 }
 
@@ -152,9 +155,11 @@ watch_delivery(const kafka_event *event)
     stall *sent = &state->stalls[event->is_from_client], *received = &state->stalls[!event->is_from_client];
 
     if (own->peer->acknowledged != received->acknowledged) {
-        if (received->is_reported)
+        uint64_t awaited = own->peer->acknowledged < received->awaited ? received->awaited : 0;
+        bool is_shared = sent->awaited != 0 && sent->goal.activity == received->goal.activity; /* both have to end */
+        if (received->awaited != 0 && awaited == 0 && !is_shared)
             kafka_succeed_at(received->goal, event->now);
-        *received = (stall){ .acknowledged = own->peer->acknowledged };
+        *received = (stall){ .acknowledged = own->peer->acknowledged, .awaited = awaited, .goal = received->goal };
         if (kafka_bytes_in_flight(own->peer) > 0)
             received->since = event->now;
     } else if (!received->is_reported && received->since.frame != 0 &&
@@ -238,7 +243,7 @@ is_still_waiting(const kafka_event *event, const kafka_request *request)
 static void
 abandon(const stall *bytes)
 {
-    kafka_episode *episode = bytes->is_reported ? kafka_open_episode(bytes->goal) : NULL;
+    kafka_episode *episode = bytes->awaited != 0 ? kafka_open_episode(bytes->goal) : NULL;
 
     if (episode) {
         episode->last.is_optional = true;

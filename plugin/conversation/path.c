@@ -298,6 +298,15 @@ kafka_bytes_lost_in_network(const kafka_direction *direction)
     return is_lacking && path->unseen_end > direction->acknowledged ? direction->sent_end - direction->acknowledged : 0;
 }
 
+bool
+kafka_is_repairing(const kafka_direction *direction)
+{
+    const GArray *stalls = direction->path.stalls;
+
+    return direction->path.is_lacking ||
+           (stalls && g_array_index(stalls, kafka_stall, stalls->len - 1).repaired == direction->last_acknowledgment);
+}
+
 void
 kafka_free_path(kafka_path *path)
 {

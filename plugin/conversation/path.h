@@ -41,6 +41,9 @@ int64_t kafka_stalled_time(const kafka_direction *direction, uint64_t end, int64
 /** Of the bytes that were not captured, those that the receiver has not got either; an upper bound. */
 uint64_t kafka_bytes_lost_in_network(const kafka_direction *direction);
 
+/** Does the receiver report a hole, or was its last ACK for a retransmission? It then lacks the bytes in flight. */
+bool kafka_is_repairing(const kafka_direction *direction);
+
 void kafka_free_path(kafka_path *path);
 
 #endif

@@ -186,8 +186,10 @@ static kafka_fault
 missing_in_capture(const kafka_direction *direction)
 {
     kafka_fault missing = direction->faults.missing;
+    uint64_t lost =
+        kafka_is_repairing(direction) ? kafka_bytes_in_flight(direction) : kafka_bytes_lost_in_network(direction);
 
-    missing.bytes -= MIN(missing.bytes, kafka_bytes_lost_in_network(direction) + direction->faults.skipped.bytes);
+    missing.bytes -= MIN(missing.bytes, lost + direction->faults.skipped.bytes);
     return missing;
 }
 
