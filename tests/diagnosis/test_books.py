@@ -150,6 +150,17 @@ def test_the_course_of_the_lag_is_short_and_keeps_its_peak(net):
     assert (max(lags), lags[-1]) == (999, 10)
 
 
+@pytest.mark.parametrize('backlog', [0, 150])
+def test_single_commits_are_judged_by_the_records_that_came_just_before(net, backlog):
+    client = net.connect()
+    for offset in range(400):
+        client.fetch(offset, HighWatermark=offset + 1, Records=batch(1, offset)).commit(offset + 1)
+    client.fetch(400, HighWatermark=550, Records=batch(150, 400))
+    for offset in range(400, 400 + backlog):
+        client.commit(offset + 1)
+    assert len(net.findings('commit_per_record')) == bool(backlog)
+
+
 # Captures from the middle: Fetch has topic IDs, OffsetCommit has names, and no Metadata ties them together.
 
 

@@ -11,6 +11,10 @@
 /* Automatic commits come every five seconds. A short burst, or a few commits a second, cost little. */
 static const kafka_run_limit committing = { 50, KAFKA_SECOND / 5 };
 
+/* A consumer that keeps up gets single records, and may commit once per poll. Each such record excuses two commits. */
+#define EXCUSED     2
+#define MAX_EXCUSED 50
+
 static kafka_cause commit_per_record = {
     .id = KAFKA_CAUSE_COMMIT_PER_RECORD,
     .area = KAFKA_AREA_CONSUMING,
@@ -32,18 +36,14 @@ static void judge(void *entry);
 
 static kafka_table consumers =
     KAFKA_TABLE_OF(consumer, "committing connections", .conclude = judge); /* by group and connection */
-static kafka_table trickles =
-    KAFKA_TABLE_OF(uint64_t, "clients"); /* by client: fetched records that came alone, without lag */
+static kafka_table excuses = KAFKA_TABLE_OF(unsigned, "clients"); /* by client: a number of commits */
 
 static void
 report(const consumer *client)
 {
     const kafka_run *run = &client->singles.longest;
     kafka_occurrence found = kafka_occurrence_of_run(run, &commit_per_record);
-    const uint64_t *trickled = kafka_table_find(&trickles, (kafka_key){ .first = found.subject.client });
 
-    if (trickled && *trickled * 2 > run->count) /* it commits once per poll, and keeps up */
-        return;
     found.subject.group = client->group;
     kafka_add_evidence(&found,
                        "%" PRIu64 " OffsetCommit requests in %.1f s each advanced the group's offsets by exactly one.",
@@ -56,22 +56,24 @@ static void
 on_fetch(const kafka_event *event)
 {
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
-        uint64_t *count = row->records && row->records->count == 1 && row->lag == 0
-                              ? kafka_table_get(&trickles, (kafka_key){ .first = event->connection->client })
-                              : NULL;
-        if (count)
-            ++*count;
+        if (!row->records || row->records->count != 1 || row->lag != 0)
+            continue;
+        unsigned *excused = kafka_table_get(&excuses, (kafka_key){ .first = event->connection->client });
+        *excused = MIN(*excused + EXCUSED, MAX_EXCUSED);
     }
 }
 
 static void
 on_commit(const kafka_event *event)
 {
-    consumer *client =
-        kafka_advance_of_commit(event) == 1
-            ? kafka_table_get(&consumers, (kafka_key){ event->group, NULL, (int64_t)event->connection->id })
-            : NULL;
-    if (client && kafka_add_to_run(&client->singles, &committing, event, 0)) {
+    if (kafka_advance_of_commit(event) != 1)
+        return;
+
+    unsigned *excused = kafka_table_get(&excuses, (kafka_key){ .first = event->connection->client });
+    consumer *client = kafka_table_get(&consumers, (kafka_key){ event->group, NULL, (int64_t)event->connection->id });
+    if (*excused > 0) {
+        --*excused;
+    } else if (kafka_add_to_run(&client->singles, &committing, event, 0)) {
         client->group = event->group->name;
         report(client);
     }
