@@ -21,19 +21,17 @@ static kafka_table checks = KAFKA_TABLE_OF(skipped_check, "skipped checks", .lif
 void
 kafka_skip_check(const char *cause, kafka_subject subject, kafka_lack lack)
 {
-    const void *whom = subject.group ? (const void *)subject.group : subject.client;
+    kafka_key key = { subject.group ? (const void *)subject.group : subject.client, cause, lack };
 
-    if (whom)
-        *(skipped_check *)kafka_table_get(&checks, (kafka_key){ whom, cause, lack }) =
-            (skipped_check){ cause, subject, lack };
+    if (key.first)
+        *(skipped_check *)kafka_table_get(&checks, key) = (skipped_check){ cause, subject, lack };
 }
 
 static bool
 was_found(const skipped_check *check)
 {
     for (const kafka_finding *at = kafka_first_finding(); at; at = kafka_table_next(at))
-        if ((check->subject.group ? at->subject.group == check->subject.group
-                                  : at->subject.client == check->subject.client) &&
+        if ((at->subject.group == kafka_key_of(check)->first || at->subject.client == kafka_key_of(check)->first) &&
             strcmp(at->cause->name, check->cause) == 0)
             return true;
     return false;
