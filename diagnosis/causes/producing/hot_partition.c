@@ -6,6 +6,7 @@
 
 #include "diagnosis/model/traits.h"
 #include "diagnosis/core/runs.h"
+#include "diagnosis/core/skipped_checks.h"
 
 /* A capture may show only some brokers, so a partition without records counts only if its leader has received others.
  */
@@ -22,6 +23,9 @@
 #define MIN_BATCHES  10
 #define MIN_BYTES    (5 * 16384)
 #define MIN_DURATION KAFKA_SECOND
+
+#define BALANCE_INTERVAL (5 * KAFKA_SECOND)
+#define MIN_RECENT       (15 * KAFKA_SECOND) /* for a skew that follows a balanced time with as many records */
 
 static kafka_cause hot_partition = {
     .id = KAFKA_CAUSE_HOT_PARTITION,
@@ -42,6 +46,8 @@ static kafka_cause hot_partition = {
 typedef struct {
     const kafka_broker *previous_broker;
     int32_t previous_partition;
+    int64_t next_comparison;
+    uint64_t forgotten; /* records */
 } topic_state;
 
 typedef struct {
@@ -80,6 +86,24 @@ on_response(const kafka_event *event)
     }
 }
 
+/* A balanced time must not hide a skew that follows it. */
+static void
+forget_if_balanced(topic_state *state)
+{
+    partition_load *first = kafka_first_owned(&loads, kafka_owner_of(state)), *hottest = first;
+    bool is_balanced = false;
+
+    for (partition_load *load = first; load; load = kafka_next_owned(load))
+        hottest = load->batches.amount > hottest->batches.amount ? load : hottest;
+    for (const partition_load *load = first; load; load = kafka_next_owned(load))
+        is_balanced |= kafka_key_of(load)->number != kafka_key_of(hottest)->number &&
+                       hottest->batches.amount < TIMES_SECOND * load->batches.amount;
+    for (partition_load *load = first; load && is_balanced; load = kafka_next_owned(load)) {
+        state->forgotten += load->batches.amount;
+        *load = (partition_load){ 0 };
+    }
+}
+
 static void
 on_request(const kafka_event *event)
 {
@@ -91,11 +115,15 @@ on_request(const kafka_event *event)
             continue;
 
         topic_state *state = kafka_table_get(&topics, (kafka_key){ .first = topic });
+        if (event->now.ns >= state->next_comparison) {
+            forget_if_balanced(state);
+            state->next_comparison = event->now.ns + BALANCE_INTERVAL;
+        }
         partition_load *load = kafka_table_get(&loads, (kafka_key){ kafka_owner_of(state), broker, row->partition });
         load->batches.amount += (uint64_t)row->records->count;
         load->bytes += row->records->bytes;
         load->turns += state->previous_broker != broker || state->previous_partition != row->partition;
-        *state = (topic_state){ broker, row->partition };
+        *state = (topic_state){ broker, row->partition, state->next_comparison, state->forgotten };
         kafka_extend_run(&load->batches, event->connection, event->now);
     }
 }
@@ -132,7 +160,7 @@ list_loads(const kafka_owner *topic)
     for (unsigned i = 0; i < all->len; i++) {
         if (count == 0 || compare_loads(&sorted[count - 1], &sorted[i]) != 0) {
             sorted[count++] = sorted[i];
-        } else {
+        } else if (sorted[i].batches.count > 0) {
             kafka_join_runs(&sorted[count - 1].batches, &sorted[i].batches);
             sorted[count - 1].bytes += sorted[i].bytes;
             sorted[count - 1].turns += sorted[i].turns;
@@ -176,10 +204,14 @@ judge_cluster(const topic_state *state, const partition_load *all, unsigned coun
     const kafka_run *hot = &hottest->batches;
     bool is_sustained = hottest->turns >= MIN_TURNS || (hot->count >= MIN_BATCHES && hottest->bytes >= MIN_BYTES &&
                                                         hot->last.ns - hot->first.ns >= MIN_DURATION);
-    if (!is_sustained || hot->amount < MIN_RECORDS || hot->amount < TIMES_SECOND * second)
+    if (!is_sustained || hot->amount < MIN_RECORDS || hot->amount < TIMES_SECOND * second ||
+        (hot->amount < state->forgotten && hot->last.ns - hot->first.ns < MIN_RECENT))
         return;
 
     unsigned partitions = count_partitions(kafka_owner_of(state), all, count);
+    kafka_subject writer = { .client = hot->last_connection.client };
+    if (partitions < 2 && hottest->leader == 0) /* the topic may have others, which get nothing */
+        kafka_skip_check(hot_partition.name, writer, KAFKA_LACKS_METADATA);
     if (partitions < 2 || hot->amount * (partitions - 1) < TIMES_AVERAGE * (records - hot->amount))
         return;
 
@@ -191,8 +223,8 @@ judge_cluster(const topic_state *state, const partition_load *all, unsigned coun
                        "%u partitions on the captured brokers receives %" PRIu64
                        ". Producers outside the capture could even this out.",
                        hot->amount, records, hot->last_connection.client->label, partitions, second);
-    kafka_report(&found, "Hot partition %s-%d receives %.0f%% of the captured records", topic->name, hottest->partition,
-                 100.0 * (double)hot->amount / (double)records);
+    kafka_report(&found, "Hot partition %s-%d receives %.0f%% of the %s records", topic->name, hottest->partition,
+                 100.0 * (double)hot->amount / (double)records, state->forgotten > 0 ? "most recent" : "captured");
 }
 
 static void
