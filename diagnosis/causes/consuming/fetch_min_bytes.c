@@ -62,6 +62,8 @@ on_response(const kafka_event *event)
         return;
 
     consumer *client = kafka_table_get(&consumers, (kafka_key){ .first = event->connection->client });
+    if (client->delayed.count * 2 < client->responses) /* a busy time must not hide a quiet one that follows */
+        *client = (consumer){ 0 };
     client->responses++;
     if (bytes >= (uint64_t)state->min_bytes ||
         message->first_segment.ns - request->sent.ns < request->wait_ms * KAFKA_MILLISECOND / 100 * FULL_WAIT)
