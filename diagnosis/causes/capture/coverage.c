@@ -7,6 +7,7 @@
 #include "diagnosis/core/analyzer.h"
 #include "diagnosis/model/other_frames.h"
 #include "diagnosis/core/runs.h"
+#include "diagnosis/core/skipped_checks.h"
 #include "diagnosis/core/totals.h"
 #include "summary/mistakes.h"
 
@@ -208,6 +209,18 @@ report_skipped(const kafka_connection *connection, const kafka_fault *skipped)
     kafka_report(&found, "Wireshark skips large IPv6 packets, so messages are missing");
 }
 
+/* A member that does not even commit for auto.commit.interval.ms may have no partitions, or use other brokers. */
+static void
+check_assignment(const kafka_connection *connection)
+{
+    const kafka_client *client = connection->client;
+
+    if (connection->requests > 0 && connection->opened.frame == 0 && client->group &&
+        connection->from_client->last_data.ns - connection->first_seen.ns >= 5 * KAFKA_SECOND &&
+        !(kafka_progress_of(client)->attempted & (1U << KAFKA_READ | 1U << KAFKA_COMMIT)))
+        kafka_skip_check("idle_consumers", (kafka_subject){ client, .group = client->group }, KAFKA_LACKS_JOIN);
+}
+
 static void
 on_retired(const kafka_event *event)
 {
@@ -221,6 +234,7 @@ on_retired(const kafka_event *event)
         kafka_extend_run(&known->exported, connection, connection->first_seen);
     else if (connection->requests > 0 && connection->opened.frame == 0)
         kafka_extend_run(&known->late, connection, connection->from_client->last_data);
+    check_assignment(connection);
     for (unsigned i = 0; i < G_N_ELEMENTS(connection->directions); i++)
         if (connection->directions[i].faults.skipped.bytes > 0)
             report_skipped(connection, &connection->directions[i].faults.skipped);

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "diagnosis/core/skipped_checks.h"
 #include "span.h"
 #include "types/labels.h"
 
@@ -86,6 +87,9 @@ on_error(const kafka_event *event, const kafka_topic_row *row)
     const kafka_topic *topic = kafka_topic_of(row);
     topic_state *state = kafka_table_find(&topics, (kafka_key){ kafka_cluster_at(event->connection), topic, 0 });
 
+    if (!state && topic && row->partitions && !kafka_partition_of(event->connection, row->partitions))
+        kafka_skip_check(topic_recreated.name, (kafka_subject){ .client = event->connection->client },
+                         topic->has_name ? KAFKA_LACKS_METADATA : KAFKA_LACKS_TOPIC_NAMES);
     if (!state)
         return;
 

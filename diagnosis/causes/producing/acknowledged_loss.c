@@ -4,7 +4,9 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "diagnosis/core/skipped_checks.h"
 #include "diagnosis/harm/acknowledgments.h"
+#include "diagnosis/model/partitions.h"
 
 #define RESEND "The producer was not told, so the application must send these records again. "
 
@@ -30,6 +32,13 @@ static const char sequence_advice[] =
     RESEND "This is a bug in the client library: each new batch needs new sequence numbers. Upgrade the library. Until "
            "then, wait for each send before the next one, or turn off idempotence, with which retries can write "
            "duplicates.";
+
+typedef struct {
+    int64_t offset;
+    uint32_t frame;
+} acknowledgment;
+
+static kafka_table latest = KAFKA_TABLE_OF(acknowledgment, "written partitions"); /* by client, topic and partition */
 
 static void
 report_false_retry(const kafka_event *event, const kafka_loss *loss, kafka_occurrence *found)
@@ -91,7 +100,25 @@ on_setback(const kafka_event *event)
         report_truncation(event, loss, &found);
 }
 
+/* Without Metadata, a log that has become shorter looks like that of a new topic, or of another cluster. */
+static void
+on_response(const kafka_event *event)
+{
+    for (const kafka_partition_row *row = event->message->partitions; row && event->request; row = row->next) {
+        if (row->error == 0 && row->offset >= 0 && !kafka_partition_of(event->connection, row)) {
+            kafka_key key = { event->connection->client, kafka_topic_of(row->topic), row->partition };
+            acknowledgment *last = kafka_table_get(&latest, key);
+            if (event->request->sent.frame > last->frame && row->offset < last->offset)
+                kafka_skip_check(acknowledged_loss.name, (kafka_subject){ .client = key.first }, KAFKA_LACKS_METADATA);
+            *last = (acknowledgment){ row->offset, event->now.frame };
+        }
+    }
+}
+
 const kafka_analyzer kafka_acknowledged_loss_analyzer = {
     .causes = KAFKA_CAUSES(&acknowledged_loss),
+    .apis = KAFKA_APIS(KAFKA_API_PRODUCE),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_OFFSET),
+    .on_response = on_response,
     .on_setback = on_setback,
 };
