@@ -6,6 +6,7 @@
  *
  *    -oNAME:VALUE, -zSTATISTIC, -dtcp.port==PORT,kafka     as for tshark
  *    --only-pass       behaves like tshark without -2, which frees state; otherwise like Wireshark's window
+ *    --no-close        leaves the capture open, which saves most of the time of a small one; no other may follow
  *    --log             prints the log from the level "info" on
  *    --trials=SEED     judges the end of the capture at random frames, as a live capture may
  *    --pauses=SEED     inserts pauses of up to two days at random frames
@@ -42,6 +43,7 @@
 static column_info columns;
 static GRand *trials, *pauses;
 static nstime_t first_time;
+static bool stays_open;
 
 static void
 fail(const char *word, const char *what)
@@ -118,6 +120,8 @@ read_capture(const char *path)
         postseq_cleanup_all_protocols();
     draw_tap_listeners(true);
     fflush(stdout);
+    if (stays_open)
+        return;
     epan_dissect_free(dissection);
     epan_free(session);
     wtap_close(file);
@@ -148,6 +152,8 @@ apply(char *word)
                               find_dissector("kafkashark"));
     } else if (strcmp(word, "--only-pass") == 0) {
         funnel_set_funnel_ops(&like_tshark);
+    } else if (strcmp(word, "--no-close") == 0) {
+        stays_open = true;
     } else if (strcmp(word, "--log") == 0) {
         ws_log_set_level(LOG_LEVEL_INFO);
         setvbuf(stdout, NULL, _IOLBF, 0); /* so that no message of the log lands within a line */

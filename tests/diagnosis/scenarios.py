@@ -1,10 +1,12 @@
 """A small capture for each cause, and a harmless capture that differs from it in one respect.
 
 A scenario has the name of its cause, and builds the lookalike if `faulty` is false. It may return a snapshot length.
+Both are also built in the forms of forms.py, and form_checks.py says what the diagnosis must then find.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import form_checks
 import replaying
 from kafkatraffic import Traffic
 
@@ -46,7 +48,12 @@ def scenario(*phrases):
                 once, thrice = verdict(build, faulty, tmp_path), verdict(tripled, faulty, tmp_path)
                 assert once == thrice, (once, thrice)
 
+        def test_in_other_forms(tmp_path):
+            failures = form_checks.failures(build, tmp_path)
+            assert not failures, failures
+
         build.__globals__['test_' + build.__name__] = test
+        build.__globals__[f'test_{build.__name__}_in_other_forms'] = test_in_other_forms
         return build
 
     return register

@@ -112,7 +112,7 @@ def removed_version(net, faulty):
 
 @scenario('after 300 s', '3 times')
 def idle_dropped(net, faulty):
-    client = net.connect().metadata()
+    client = net.connect().metadata().produce(batch())
     net.pause(300000)
     client.ask('Metadata', 4)
     for timeout in 200, 400, 800:
@@ -124,7 +124,7 @@ def idle_dropped(net, faulty):
 
 @scenario('after 300 s')
 def idle_reset(net, faulty):
-    client = net.connect().metadata()
+    client = net.connect().metadata().produce(batch())
     net.pause(300000)
     client.ask('Metadata', 4).control(False, RST)
     if faulty:
@@ -152,12 +152,12 @@ def connection_churn(net, faulty):
         client.close()
 
 
-@scenario('120 Produce requests')
+@scenario('700 Produce requests')
 def no_batching(net, faulty):
     client = net.connect()
-    for _ in range(120):
+    for _ in range(700):
         client.produce(batch())
-        net.pause(0 if faulty else 50)
+        net.pause(14 if faulty else 50)
 
 
 @scenario('orders-0', '600 of 600', '3 partitions')
@@ -166,7 +166,7 @@ def hot_partition(net, faulty):
     records = batch(50, size=150)
     for _ in range(12):
         client.produce(records)
-        net.pause(200)
+        net.pause(2000)
 
 
 @scenario('39 responses')
@@ -202,13 +202,14 @@ def idle_consumers(net, faulty):
     client = net.connect().join(1, 'ab', partitions=())
     if not faulty:
         client.join(2, 'ab')
-    net.pause(6000)
-    client.heartbeat(1 if faulty else 2)
+    for _ in range(3):
+        net.pause(3000)
+        client.heartbeat(1 if faulty else 2)
 
 
 @scenario('member a sent no heartbeat', '10000 ms')
 def session_timeout(net, faulty):
-    client = net.connect().join(1)
+    client = net.connect().join(1).heartbeat()
     net.pause(11000 if faulty else 3000)
     client.heartbeat(error=25)
 
@@ -395,7 +396,7 @@ def dropped_packets(net, faulty):
 @scenario('cut off')
 def snaplen(net, faulty):
     net.connect().produce(batch(size=1000 if faulty else 10))
-    return 256
+    return 900
 
 
 @scenario('1 of 1 connections')

@@ -56,7 +56,7 @@ def found(build, tmp_path, *options):
 
 @scenario('between 10.0.0.1 and 10.0.0.2:9092', '12 of them by the client', 'wait 2.4 s')
 def packet_loss(net, faulty):
-    client = net.connect()
+    client = net.connect().produce(batch())  # without a handshake, this shows the round trip
     for _ in range(12):
         client.ask('Metadata', 4)
         repeat(net, net.frames[-1], 200 if faulty else 0)  # else a copy from another interface

@@ -274,6 +274,6 @@ def producer_backlog(net, faulty):
     client = metadata(net.connect('writer'), 1, 0)
     for i in range(30):
         net.pause(600)
-        send(client, batch(1000 * (net.START + i) + 600 - 500 * i * faulty))
+        send(client, batch(1000 * (Traffic.START + i) + 600 - 500 * i * faulty))
         net.pause(400)
         answer(client, 5 * i)
