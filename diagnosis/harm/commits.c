@@ -138,6 +138,7 @@ kafka_book_committed_offsets(const kafka_event *event, kafka_account *account)
 {
     kafka_subscription *subscription = NULL;
 
+    account->matched = 0; /* the next Fetch may resume a topic by its ID */
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
         kafka_reading *reading = row->offset >= 0 ? kafka_reading_in(account, &subscription, row) : NULL;
         if (!reading)

@@ -150,7 +150,7 @@ kafka_join_topics(kafka_subscription *nameless, kafka_subscription *named)
 }
 
 void
-kafka_adopt_fetches(const kafka_client *client, kafka_account *account)
+kafka_adopt_fetches(const kafka_client *client, kafka_account *account, bool has_joined)
 {
     kafka_account *own = kafka_table_find(&accounts, (kafka_key){ client, account->cluster, 0 });
 
@@ -162,6 +162,8 @@ kafka_adopt_fetches(const kafka_client *client, kafka_account *account)
     account->nameless_fetch = MAX(account->nameless_fetch, own->nameless_fetch);
     for (const kafka_subscription *topic = kafka_first_subscription(own); topic; topic = kafka_next_owned(topic))
         for (const kafka_reading *from = kafka_first_reading(topic); from; from = kafka_next_owned(from)) {
+            if (has_joined && !kafka_open_connection(from->source.connection))
+                continue;
             kafka_subscription *subscription = kafka_subscription_of(account, topic->topic);
             kafka_reading *to = kafka_reading_of(subscription, from->partition);
             subscription->has_fetched = true;

@@ -141,8 +141,11 @@ void kafka_bind_fetches(const kafka_connection *connection, const char *group);
 /** If `group` is NULL, the client is a reader by itself. */
 kafka_account *kafka_account_of_group(const kafka_connection *connection, const char *group);
 
-/** A Fetch names no group. Credits this one with what a client has fetched before its first captured heartbeat. */
-void kafka_adopt_fetches(const kafka_client *client, kafka_account *account);
+/**
+ * A Fetch names no group. Credits this one with what a client has fetched before its first captured heartbeat. If the
+ * client has just joined, closed connections were those of another process.
+ */
+void kafka_adopt_fetches(const kafka_client *client, kafka_account *account, bool has_joined);
 
 /** The first reader of the capture; kafka_table_next() finds the others. */
 kafka_account *kafka_first_account(void);

@@ -99,8 +99,8 @@ note_heartbeat(const kafka_event *event, kafka_account *account, kafka_member *m
 {
     const kafka_connection *connection = event->connection;
 
-    if (member->heartbeat.when.frame == 0 && !member->has_assignment)
-        kafka_adopt_fetches(connection->client, account);
+    if (member->heartbeat.when.frame == 0)
+        kafka_adopt_fetches(connection->client, account, member->has_assignment);
     if (event->now.ns - account->heartbeat.when.ns > KAFKA_MAX_HEARTBEAT_GAP)
         account->blind = event->now.ns;
     if (event->now.ns - member->heartbeat.when.ns > KAFKA_MAX_HEARTBEAT_GAP)

@@ -39,6 +39,7 @@ typedef struct {
 /* A capture that was suspended lacks the responses and the closes of that time. This is the last frame that shows it.
  */
 static kafka_table blackouts = KAFKA_TABLE_OF(uint32_t, "captures", .lifetime = KAFKA_LASTING);
+static kafka_table old_connections = KAFKA_TABLE_OF(bool, "captures", .lifetime = KAFKA_LASTING); /* has one been seen? */
 
 /* Waits add up by broker, whatever the partitions are. */
 static kafka_goal
@@ -186,11 +187,16 @@ watch_delivery(const kafka_event *event)
     }
 }
 
-/* A quiet time is no blackout, unless bytes are missing afterwards, a connection lacks its start, or a file ends. */
+/*
+ * A quiet time is no blackout, unless bytes are missing afterwards, a file ends, or a connection lacks its start. The
+ * last is no sign in a capture from the middle, where an old connection may wake up at any time.
+ */
 static bool
 follows_blackout(const kafka_event *event, int64_t previous)
 {
     const kafka_connection *connection = event->connection;
+    bool is_first_without_start =
+        previous == 0 && !(event->segment->flags & TH_SYN) && kafka_table_add(&old_connections, (kafka_key){ 0 });
 
     if (previous != 0 && event->now.ns - previous < KAFKA_MIN_PAUSE)
         return false;
@@ -200,7 +206,7 @@ follows_blackout(const kafka_event *event, int64_t previous)
 
     const kafka_capture_liveness *capture = kafka_capture_activity();
     return capture->pause_ended.frame == event->now.frame &&
-           ((previous == 0 && !(event->segment->flags & TH_SYN)) ||
+           (is_first_without_start ||
             (event->now.ns - capture->pause_began.ns >= MIN_INTERVAL &&
              kafka_origin_of(event->now.frame).path != kafka_origin_of(capture->pause_began.frame).path));
 }

@@ -25,6 +25,9 @@ MORE_GENERAL = {
     'wrong_broker': 'retriable_error',
 }
 
+# These causes are only a note, which says "probably", if the capture lacks a fact.
+LESS_CERTAIN = {'skipped_to_latest': 'only earlier Metadata shows that the partition is new, and not merely quiet'}
+
 # These scenarios lose the rest of their beginning, but keep the exchanges that are the incident.
 INCIDENT_IN_SETUP = {
     'advertised_unreachable': ['Metadata'],  # only it shows that the refused port is Kafka's
@@ -84,7 +87,7 @@ def failures(build, folder):
     cause, plain, wrong = build.__name__, folder / 'Plain.pcap', []
     for form, path in variants(build, True, folder):
         found = causes(path)
-        is_same = cause in found and (found[cause] or not causes(plain)[cause])
+        is_same = cause in found and (found[cause] or cause in LESS_CERTAIN or not causes(plain)[cause])
         if not (is_same or MORE_GENERAL.get(cause) in found or is_said_to_be_skipped(cause, path)):
             wrong.append(f'{form} gives {found}')
     for form, path in variants(build, False, folder):

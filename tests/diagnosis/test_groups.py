@@ -361,7 +361,10 @@ def test_a_refused_commit_shows_what_was_processed(net, found):
 
 @scenario('skipped 151 records of orders', 'was added')
 def skipped_to_latest(net, faulty):
-    client = net.connect().metadata().join(1).metadata(leaders=(1, 1))
+    client = net.connect().metadata().join(1)
+    if faulty:
+        client.fetch(330, HighWatermark=340, Records=batch(10, 330))
+    client.metadata(leaders=(1, 1)).join(2, partitions=(0, 1))
     resume(client, [340 if faulty else -1, -1], 1, timestamp=-1, listed=151)  # else the group is new
     client.fetch(151, PartitionIndex=1)
 
