@@ -8,6 +8,7 @@
 
 #include "wireshark/builtin.h"
 #include "wireshark/expert.h"
+#include "wireshark/tcp_segment.h"
 #include "wireshark/registrar.h"
 
 static int hf_incomplete = -1;
@@ -49,12 +50,16 @@ kafka_show_transport(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const 
     if (!message->incomplete)
         return;
 
-    const char *explanation = explanations[message->incomplete];
+    kafka_tcp_segment segment;
+    bool is_cut_off = message->incomplete == KAFKA_INCOMPLETE_SNAPLEN && pinfo->fd->cap_len == pinfo->fd->pkt_len &&
+                      kafka_find_tcp_segment(pinfo, &segment) && segment.cut_off > 0;
+    const char *explanation = is_cut_off ? "cut before the capture" : explanations[message->incomplete];
     proto_item *item = proto_tree_add_uint(tree, hf_incomplete, tvb, 0, 0, message->incomplete);
     proto_item_set_generated(item);
     kafka_mark_item(item, pinfo, KAFKA_INCOMPLETE_MESSAGE, "Incomplete message: %s", explanation);
     /* Wireshark itself says these two in the Info column. */
-    if (message->incomplete != KAFKA_INCOMPLETE_SNAPLEN && message->incomplete != KAFKA_INCOMPLETE_UNREASSEMBLED) {
+    if (is_cut_off ||
+        (message->incomplete != KAFKA_INCOMPLETE_SNAPLEN && message->incomplete != KAFKA_INCOMPLETE_UNREASSEMBLED)) {
         col_append_fstr(pinfo->cinfo, COL_INFO, " [Incomplete: %s]", explanation);
         col_set_fence(pinfo->cinfo, COL_INFO);
     }

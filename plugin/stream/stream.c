@@ -292,8 +292,10 @@ receive_payload(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segm
     bool has_proxy_header = direction->after_proxy_header - (uint32_t)position - 1 < chunk.length;
     if (new_bytes < chunk.length && chunk.length > 1 && !has_proxy_header) /* a keep-alive repeats one byte */
         kafka_count_fault(&direction->faults.duplicated, chunk.length - new_bytes, chunk.arrival);
-    if (new_bytes > 0)
-        kafka_count_fault(&direction->faults.truncated, chunk.length - chunk.captured, chunk.arrival);
+    if (new_bytes > 0 && chunk.captured < chunk.length) {
+        kafka_count_fault(&direction->faults.truncated, chunk.length - chunk.captured - segment->cut_off, chunk.arrival);
+        kafka_count_fault(&direction->faults.cut_off, segment->cut_off, chunk.arrival);
+    }
     if (new_bytes > 0 && direction->content == KAFKA_CONTENT_TLS)
         kafka_count_ciphertext(direction, call->pinfo, chunk.data, chunk.captured, new_bytes);
     if (segment->flags & TH_FIN) {
@@ -331,7 +333,7 @@ static bool
 precedes_first_bytes(kafka_call *call, const kafka_tcp_segment *segment)
 {
     if (!kafka_tcp_preferences.reassembles_out_of_order || segment->length == 0 ||
-        dissector_get_uint_handle(find_dissector_table("tcp.port"), call->pinfo->destport) != kafka_handle())
+        !kafka_has_port(call->pinfo->destport))
         return false;
     call->pinfo->match_uint = call->pinfo->destport;
     call->direction = kafka_direction_of(call->pinfo);

@@ -134,6 +134,12 @@ kafka_handle(void)
     return outer_handle;
 }
 
+bool
+kafka_has_port(uint32_t port)
+{
+    return dissector_get_uint_handle(find_dissector_table("tcp.port"), port) == outer_handle;
+}
+
 int
 kafka_dissect_inner(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {

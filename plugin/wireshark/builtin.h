@@ -67,6 +67,9 @@ bool kafka_plugin_is_chosen(void);
 /** The handle in the port tables; valid after kafka_register_dissector(). */
 dissector_handle_t kafka_handle(void);
 
+/** Is that handle at this port in the table tcp.port? */
+bool kafka_has_port(uint32_t port);
+
 /** Calls `dissector` directly, if the protocol's layer has already been added. */
 int kafka_dissect_inner(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data);
 

@@ -49,9 +49,9 @@ kafka_read_segment(const uint8_t *ip, uint32_t offset, uint32_t captured, uint32
     const uint8_t *tcp = ip + offset;
     bool is_ipv4 = ip[0] >> 4 == 4;
     uint32_t header = (tcp[12] >> 4) * 4U, start = offset + header, length = pntoh16(ip + (is_ipv4 ? 2 : 4));
+    uint32_t sent = length > 0 ? (is_ipv4 ? 0 : IPV6_LENGTH) + length : end; /* it is 0 with segmentation offload */
 
-    if (length > 0) /* it is 0 with segmentation offload */
-        end = MIN(end, (is_ipv4 ? 0 : IPV6_LENGTH) + length);
+    end = MIN(end, sent);
     if (header < TCP_LENGTH || start > end)
         return false;
     *segment = (kafka_tcp_segment){
@@ -59,7 +59,8 @@ kafka_read_segment(const uint8_t *ip, uint32_t offset, uint32_t captured, uint32
         .acknowledgment = pntoh32(tcp + 8),
         .flags = tcp[13],
         .window = pntoh16(tcp + 14),
-        .length = end - start,
+        .length = sent - start,
+        .cut_off = sent - end,
         .captured = MIN(end, captured) - MIN(start, captured),
         .payload = ip + MIN(start, captured),
         .options = tcp + TCP_LENGTH,

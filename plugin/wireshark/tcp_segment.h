@@ -19,6 +19,7 @@ typedef struct {
     uint16_t window;
     uint32_t length;   /* of the payload on the wire */
     uint32_t captured; /* bytes at `payload` */
+    uint32_t cut_off;  /* bytes of `length` that the frame lacked before it was captured, as in a mirror's tunnel */
     const uint8_t *payload;
     const uint8_t *options;
     uint8_t options_length; /* as far as they were captured */
@@ -30,7 +31,7 @@ const uint8_t *kafka_tcp_option(const kafka_tcp_segment *segment, uint8_t kind, 
 
 /**
  * Reads the segment whose header is at `offset` of an IP packet; its first 20 bytes must be captured. `captured` and
- * `end` are the bytes from `ip` on in the capture and on the wire. False if the lengths contradict each other.
+ * `end` are the bytes from `ip` on in the capture and on the wire. False if the headers do not fit in them.
  */
 bool kafka_read_segment(const uint8_t *ip, uint32_t offset, uint32_t captured, uint32_t end,
                         kafka_tcp_segment *segment);

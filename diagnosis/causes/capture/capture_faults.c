@@ -30,7 +30,8 @@ static kafka_cause dropped_packets = {
 
 static kafka_cause snaplen = {
     .area = KAFKA_AREA_CAPTURE,
-    .on_wire = "Packets are truncated. On unknown ports: too little is left of them to recognize Kafka",
+    .on_wire = "Packets are truncated, by the capture or before a mirror's tunnel. On unknown ports: too little is "
+               "left of them to recognize Kafka",
     .name = "snaplen",
     .title = "Packets are truncated",
     .advice = "Capture whole packets (tcpdump -s 0).",
@@ -82,6 +83,7 @@ static kafka_cause duplicates = {
 typedef enum {
     DROPPED,
     TRUNCATED,
+    CUT_OFF,
     ONE_WAY,
     ENCRYPTED,
     LATE,
@@ -93,12 +95,18 @@ static const struct {
     kafka_cause *cause;
     kafka_severity severity; /* of the finding; the expert info is a note, because the frame is not at fault */
     const char *summary;
-    const char *state; /* of the bytes */
+    const char *state;  /* of the bytes */
+    const char *advice; /* NULL: that of the cause */
 } kinds[] = {
     [DROPPED] = { &dropped_packets, KAFKA_WARNING, "The capture has dropped packets, so counts may be too low",
                   "were sent, but not captured" },
     [TRUNCATED] = { &snaplen, KAFKA_WARNING, "A snapshot length cuts packets, so fields and records are missing",
                     "are cut off" },
+    [CUT_OFF] = { &snaplen, KAFKA_WARNING, "Packets were cut before they reached the capture, so records are missing",
+                  "are missing from packets whose IP length exceeds what their tunnel or frame carries",
+                  "A mirror (VXLAN, GENEVE, ERSPAN) cuts packets that do not fit its MTU together with the tunnel's "
+                  "headers. Lower the MTU of the mirrored interface or raise that of the mirror's target, and turn off "
+                  "any truncation in the mirror session. The options of tcpdump make no difference." },
     [ONE_WAY] = { &one_direction, KAFKA_WARNING, "One direction is missing, so requests and responses are not paired",
                   "have no packet in the other direction" },
     [ENCRYPTED] = { &not_decrypted, KAFKA_NOTE, "TLS is not decrypted, so its requests and responses are not examined",
@@ -206,11 +214,13 @@ on_retired(const kafka_event *event)
     kafka_fault all = { kafka_bytes_sent(client) + kafka_bytes_sent(broker), last.frame, last.repeat, 0 };
     kafka_fault missing = sum(missing_in_capture(client), missing_in_capture(broker));
     kafka_fault truncated = sum(faults[0].truncated, faults[1].truncated);
+    kafka_fault cut_off = sum(faults[0].cut_off, faults[1].cut_off);
     kafka_fault encrypted = sum(faults[0].undecrypted, faults[1].undecrypted);
     kafka_fault copies = sum(faults[0].duplicated, faults[1].duplicated);
 
     capture->bytes += all.bytes;
     add(&totals[TRUNCATED], connection, truncated);
+    add(&totals[CUT_OFF], connection, cut_off);
     if (all.first_frame == 0 || (!connection->is_dissected && !tls->is_used))
         return;
     if (client->segments > 0 && broker->segments > 0)
@@ -228,7 +238,7 @@ on_retired(const kafka_event *event)
     else if (!tls->has_client_hello || tls->has_application_data || tls->client.is_lost) /* else it has failed */
         add(&totals[ENCRYPTED], connection, all);
     if (totals[ENCRYPTED].count > encrypted_before)
-        add_tls_reasons(&capture->reasons, connection, missing.bytes + truncated.bytes > 0);
+        add_tls_reasons(&capture->reasons, connection, missing.bytes + truncated.bytes + cut_off.bytes > 0);
 
     if (connection->is_second_leg)
         add(&totals[DUPLICATED], connection, all);
@@ -281,8 +291,8 @@ on_capture_end(const kafka_event *event)
         found.total = 1; /* the run counts connections and their first faults, not occurrences */
         kafka_rate(&found, kind == ENCRYPTED && total->amount >= capture->bytes * MOSTLY / 100 ? KAFKA_WARNING
                                                                                                : kinds[kind].severity);
-        if (kind == ENCRYPTED)
-            found.advice = tls_advice(&capture->reasons);
+        found.weight = (int64_t)total->amount;
+        found.advice = kind == ENCRYPTED ? tls_advice(&capture->reasons) : kinds[kind].advice;
         kafka_add_evidence(&found,
                            "%" PRIu64 " bytes %s, on %" PRIu64 " of %" PRIu64
                            " connections, first to %s. All connections together carry %" PRIu64 " bytes.%s%s",
