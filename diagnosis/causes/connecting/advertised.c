@@ -19,7 +19,8 @@
 static kafka_cause unreachable = {
     .id = KAFKA_CAUSE_ADVERTISED_UNREACHABLE,
     .area = KAFKA_AREA_CONNECTING,
-    .on_wire = "SYNs to an advertised endpoint are refused or not answered",
+    .on_wire = "SYNs to an advertised endpoint are refused or not answered. Or a proxy rewrites a broker's address in "
+               "Metadata, but not in NodeEndpoints",
     .chart = KAFKA_CHART_RESPONSES,
     .name = "advertised_unreachable",
     .title = "Advertised address is not reachable",
@@ -142,6 +143,8 @@ on_response(const kafka_event *event)
 {
     const kafka_message_summary *message = event->message;
 
+    if (message->brokers)
+        kafka_compare_node_endpoints(event, &unreachable);
     if (message->exchange->api_key != KAFKA_API_FIND_COORDINATOR && message->exchange->api_key != KAFKA_API_METADATA)
         return;
     for (const kafka_broker_row *row = message->brokers; row; row = row->next) {
@@ -321,5 +324,6 @@ const kafka_analyzer kafka_advertised_analyzer = {
     .on_response = on_response,
     .on_setback = on_setback,
     .on_end = on_end,
+    .concluded = KAFKA_TABLES(&kafka_leaked_addresses),
     .on_capture_end = on_capture_end,
 };

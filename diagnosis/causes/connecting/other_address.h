@@ -19,4 +19,8 @@ bool kafka_report_stale_address(kafka_occurrence found, const kafka_run *attempt
 /** Reports them, if they cost time, when their port works with the other IP version. */
 void kafka_report_ip_version(kafka_occurrence found, const kafka_run *attempts);
 
+/** leaked_address.c: compares a response's NodeEndpoints with Metadata. The table reports differences as `cause`. */
+void kafka_compare_node_endpoints(const kafka_event *event, kafka_cause *cause);
+extern kafka_table kafka_leaked_addresses;
+
 #endif
