@@ -227,7 +227,7 @@ analyze_segment(packet_info *pinfo, kafka_direction *direction, const kafka_tcp_
     if (event.new_bytes > 0 && connection->messages == 0 && !connection->is_foreign)
         look_for_other_protocol(pinfo, direction, event.new_bytes);
     if (connection->responses <= 1 && !connection->is_second_leg)
-        kafka_watch_greeting(pinfo, segment, connection->is_dissected);
+        kafka_watch_greeting(kafka_view_from(direction, pinfo), segment, connection->is_dissected);
     kafka_update_handshake(pinfo, direction, segment);
     kafka_update_connection(direction, segment, event.new_bytes);
     kafka_update_liveness(direction, segment, event.new_bytes);

@@ -13,6 +13,7 @@
 #include <wsutil/filesystem.h>
 
 #include "cluster/names.h"
+#include "conversation/connection_table.h"
 #include "summary/message_summary.h"
 #include "wireshark/listeners.h"
 
@@ -176,10 +177,17 @@ kafka_cite_frames(const char *plain, const char *marked)
 }
 
 void
-kafka_append_stream_filter(wmem_strbuf_t *filter, const uint32_t *streams, unsigned count)
+kafka_append_stream_filter(wmem_strbuf_t *filter, const uint32_t *connections, unsigned connection_count)
 {
+    uint32_t *streams = g_new(uint32_t, (size_t)2 * connection_count);
+    unsigned count = 0;
     bool names_ports = is_merged();
 
+    for (unsigned i = 0; i < connection_count; i++) {
+        streams[count++] = connections[i];
+        if (kafka_paired_stream(connections[i]) != connections[i])
+            streams[count++] = kafka_paired_stream(connections[i]);
+    }
     for (unsigned i = 0; i < count; i++)
         names_ports = names_ports && streams[i] < ports->len;
     if (!names_ports) {
@@ -187,15 +195,16 @@ kafka_append_stream_filter(wmem_strbuf_t *filter, const uint32_t *streams, unsig
         for (unsigned i = 0; i < count; i++)
             wmem_strbuf_append_printf(filter, i == 0 ? "%u" : ", %u", streams[i]);
         wmem_strbuf_append(filter, count == 1 ? "" : "}");
-        return;
+    } else {
+        wmem_strbuf_append(filter, count == 1 ? "" : "(");
+        for (unsigned i = 0; i < count; i++) {
+            const uint16_t *pair = g_array_index(ports, stream_ports, streams[i]).ports;
+            wmem_strbuf_append_printf(filter, "%s(tcp.port == %u && tcp.port == %u)", i == 0 ? "" : " || ", pair[0],
+                                      pair[1]);
+        }
+        wmem_strbuf_append(filter, count == 1 ? "" : ")");
     }
-    wmem_strbuf_append(filter, count == 1 ? "" : "(");
-    for (unsigned i = 0; i < count; i++) {
-        const uint16_t *pair = g_array_index(ports, stream_ports, streams[i]).ports;
-        wmem_strbuf_append_printf(filter, "%s(tcp.port == %u && tcp.port == %u)", i == 0 ? "" : " || ", pair[0],
-                                  pair[1]);
-    }
-    wmem_strbuf_append(filter, count == 1 ? "" : ")");
+    g_free(streams);
 }
 
 static kafka_statistic_result

@@ -40,8 +40,8 @@ char *kafka_mark_arguments(wmem_allocator_t *scope, const char *format, va_list 
  */
 char *kafka_cite_frames(const char *plain, const char *marked);
 
-/** Appends a display filter for TCP streams. In a merged capture it names their ports, so that it suits each file. */
-void kafka_append_stream_filter(wmem_strbuf_t *filter, const uint32_t *streams, unsigned count);
+/** Appends a display filter for connections, by tcp.stream. In a merged capture it names ports, to suit each file. */
+void kafka_append_stream_filter(wmem_strbuf_t *filter, const uint32_t *connections, unsigned connection_count);
 
 /** Registers the statistic. Called once. */
 void kafka_register_origins(void);

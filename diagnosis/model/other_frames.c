@@ -7,7 +7,8 @@
 #include "other_frames.h"
 
 #include "demand.h"
-#include "state/table.h"
+#include "conversation/connection_table.h"
+#include "conversation/sequence.h"
 #include "wireshark/builtin.h"
 
 #define MIN_PAYLOAD 64 /* bytes of a request that usually include its client ID, which the heuristic needs */
@@ -27,7 +28,8 @@ kafka_count_other_frame(const packet_info *pinfo, const kafka_tcp_segment *segme
     if (is_cut)
         ++*(uint64_t *)kafka_table_get(&cut_frames, (kafka_key){ 0 });
     if (segment && kafka_plugin_is_chosen())
-        ++*(uint64_t *)kafka_table_get(&other_ports, (kafka_key){ .number = MIN(pinfo->srcport, pinfo->destport) });
+        *(uint64_t *)kafka_table_get(&other_ports, (kafka_key){ .number = MIN(pinfo->srcport, pinfo->destport) }) +=
+            !(segment->flags & TH_SYN);
 }
 
 uint32_t
@@ -38,7 +40,8 @@ kafka_busiest_other_port(void)
     for (const uint64_t *count = busiest; count; count = kafka_table_next(count))
         if (*count > *busiest)
             busiest = count;
-    return busiest ? (uint32_t)kafka_key_of(busiest)->number : 0;
+    /* SYNs alone may be those of Kafka's connections, on their way to a sidecar. */
+    return busiest && (*busiest > 0 || !kafka_has_connections()) ? (uint32_t)kafka_key_of(busiest)->number : 0;
 }
 
 uint64_t

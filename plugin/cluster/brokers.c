@@ -52,6 +52,15 @@ kafka_broker_at(const char *host, uint16_t port)
     return kafka_endpoint_at(host, port);
 }
 
+void
+kafka_forget_broker_port(const kafka_broker *proxy)
+{
+    bool *known = kafka_table_find(&ports, (kafka_key){ .number = proxy->port });
+
+    if (known && !proxy->has_responded && !proxy->is_advertised)
+        kafka_table_remove(known);
+}
+
 kafka_broker *
 kafka_advertised_broker(const kafka_broker_row *row)
 {

@@ -55,6 +55,9 @@ kafka_broker *kafka_broker_at(const char *host, uint16_t port);
 /** The same, without taking its port for one of Kafka's. */
 kafka_broker *kafka_endpoint_at(const char *host, uint16_t port);
 
+/** An endpoint has turned out to be the target of a redirect, so its port also carries other protocols. */
+void kafka_forget_broker_port(const kafka_broker *proxy);
+
 /** The endpoint in a row; NULL if it is not a valid one. */
 kafka_broker *kafka_advertised_broker(const kafka_broker_row *row);
 

@@ -13,6 +13,8 @@ kafka_set_server(kafka_conversation *conversation, const packet_info *pinfo, boo
 {
     kafka_connection *connection = kafka_connection_of(conversation);
 
+    if (connection->redirect)
+        return;
     connection->from_broker = &connection->directions[kafka_direction_index(pinfo) ^ receiver];
     connection->from_client = connection->from_broker->peer;
 }

@@ -81,6 +81,7 @@ typedef struct kafka_connection {
     uint32_t syn_port;                          /* to which the SYN went; 0: unknown */
     uint32_t matched_port;                      /* that led to the dissector: pinfo->match_uint */
     bool is_dissected;                          /* Kafka's dissector has received bytes of it */
+    struct kafka_connection *redirect; /* see connection_table.h; NULL: both directions are in one TCP stream */
 
     /* Of TCP: see sequence.h */
     kafka_moment opened; /* the first SYN, if it was captured */
@@ -122,6 +123,7 @@ typedef struct kafka_connection {
 
     /* Private to connection_table.c */
     struct kafka_connection *earlier, *later; /* with the same addresses and ports */
+    struct kafka_connection *joined;          /* of a `redirect`: the connection that it stands for */
     GList link;
     GQueue *queue; /* that has the link; NULL: it is retired */
     uint8_t addresses[];
@@ -134,12 +136,24 @@ kafka_connection_of(const kafka_conversation *conversation)
     return (kafka_connection *)conversation;
 }
 
-/** The direction of the packet in its connection: 0 or 1. */
+/** The direction of the packet in its TCP stream: 0 or 1. */
 static inline unsigned
 kafka_direction_index(const packet_info *pinfo)
 {
     return pinfo->srcport != pinfo->destport ? pinfo->srcport < pinfo->destport
                                              : cmp_address(&pinfo->src, &pinfo->dst) < 0;
+}
+
+/** The direction of a packet of the connection. */
+static inline kafka_direction *
+kafka_direction_in(kafka_connection *connection, const packet_info *pinfo)
+{
+    if (G_LIKELY(!connection->redirect))
+        return &connection->directions[kafka_direction_index(pinfo)];
+
+    kafka_direction *client = connection->from_client;
+    return pinfo->srcport == client->source_port && addresses_equal(&pinfo->src, &client->source) ? client
+                                                                                                  : client->peer;
 }
 
 static inline bool
@@ -152,10 +166,10 @@ kafka_is_from_client(const kafka_direction *direction)
 static inline bool
 kafka_to_server(const kafka_conversation *conversation, const packet_info *pinfo)
 {
-    return kafka_is_from_client(&kafka_connection_of(conversation)->directions[kafka_direction_index(pinfo)]);
+    return kafka_is_from_client(kafka_direction_in(kafka_connection_of(conversation), pinfo));
 }
 
-/** Sets the server: the packet's destination if `receiver`, else its source. */
+/** Sets the server: the packet's destination if `receiver`, else its source. That of a redirect stays. */
 void kafka_set_server(kafka_conversation *conversation, const packet_info *pinfo, bool receiver);
 
 /** Does the packet have the addresses and ports of this direction? */

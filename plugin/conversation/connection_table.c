@@ -6,7 +6,9 @@
 
 #include "connection_table.h"
 
+#include "redirect.h"
 #include "sequence.h"
+#include "wireshark/builtin.h"
 #include "wireshark/passes.h"
 
 #define LINGER   KAFKA_MINUTE /* TIME_WAIT on Linux */
@@ -17,6 +19,7 @@ typedef struct {
     uint8_t has_ended : 1;
     uint8_t broker_index : 1;
     uint8_t content : 3;
+    uint32_t paired; /* of a redirect: the other stream, plus 1 */
 } remains;
 
 /* The key of the table. A connection has it at the start of its member `addresses`. */
@@ -79,14 +82,10 @@ endpoints_of(const packet_info *pinfo)
                : (endpoints){ pinfo->dst, pinfo->src, { pinfo->destport, pinfo->srcport } };
 }
 
-/* The connection that was the newest with the packet's endpoints at its frame. */
+/* The entry that was the newest with the packet's endpoints at its frame. */
 static kafka_connection *
-look_up(const packet_info *pinfo)
+find_entry(const packet_info *pinfo)
 {
-    if (previous && !previous->connection->later && previous->connection->first_seen.frame <= pinfo->num &&
-        kafka_is_in_direction(&previous->connection->directions[kafka_direction_index(pinfo)], pinfo))
-        return previous->connection;
-
     const endpoints key = endpoints_of(pinfo);
     kafka_connection *last = by_endpoints ? g_hash_table_lookup(by_endpoints, &key) : NULL, *found = last;
 
@@ -97,6 +96,19 @@ look_up(const packet_info *pinfo)
     if (found != last)
         g_hash_table_replace(by_endpoints, found->addresses, found);
     return found;
+}
+
+static kafka_connection *
+look_up(const packet_info *pinfo)
+{
+    kafka_connection *last = previous ? previous->connection : NULL;
+
+    if (last && !last->later && !last->redirect && last->first_seen.frame <= pinfo->num &&
+        kafka_is_in_direction(&last->directions[kafka_direction_index(pinfo)], pinfo))
+        return last;
+
+    kafka_connection *found = find_entry(pinfo);
+    return found && found->joined ? found->joined : found;
 }
 
 static void
@@ -167,11 +179,11 @@ allocate(const packet_info *pinfo)
     return connection;
 }
 
+/* Adds an entry for the packet's endpoints, and ends the connection that had them. */
 static kafka_connection *
-begin_connection(packet_info *pinfo, const kafka_tcp_segment *segment, kafka_connection *earlier)
+add_entry(const packet_info *pinfo)
 {
-    kafka_connection *connection = allocate(pinfo);
-    bool is_syn = segment && segment->flags & TH_SYN;
+    kafka_connection *connection = allocate(pinfo), *earlier = find_entry(pinfo), *replaced = look_up(pinfo);
 
     if (!by_endpoints) {
         seed = (uint64_t)g_random_int() << 32 | g_random_int() | 1;
@@ -179,20 +191,29 @@ begin_connection(packet_info *pinfo, const kafka_tcp_segment *segment, kafka_con
         by_id = g_hash_table_new(NULL, NULL);
         streams = g_array_new(false, true, sizeof(remains));
     }
-    if (earlier && earlier->queue == &open_ones) {
-        kafka_end_connection(earlier);
-        hooks->on_replaced(earlier);
+    if (replaced && replaced->queue == &open_ones) {
+        kafka_end_connection(replaced);
+        hooks->on_replaced(replaced);
     }
-    connection->id = ++last_id;
     connection->first_seen = (kafka_moment){ pinfo->num, kafka_now.repeat, kafka_now.ns };
-    connection->link.data = connection;
     connection->earlier = earlier;
     if (earlier)
         earlier->later = connection;
+    g_hash_table_replace(by_endpoints, connection->addresses, connection);
+    return connection;
+}
+
+static kafka_connection *
+begin_connection(packet_info *pinfo, const kafka_tcp_segment *segment)
+{
+    kafka_connection *connection = add_entry(pinfo);
+    bool is_syn = segment && segment->flags & TH_SYN;
+
+    connection->id = ++last_id;
+    connection->link.data = connection;
     connection->begins_with_syn = is_syn;
     if (is_syn)
         connection->opened = kafka_moment_of(kafka_arrival_of(pinfo));
-    g_hash_table_replace(by_endpoints, connection->addresses, connection);
     g_hash_table_insert(by_id, GSIZE_TO_POINTER(connection->id), connection);
     enqueue(connection, &open_ones);
 
@@ -206,13 +227,80 @@ begin_connection(packet_info *pinfo, const kafka_tcp_segment *segment, kafka_con
     return connection;
 }
 
+/* -------------------------------------------------------------------------------------------------------- redirects */
+
+/*
+ * Adds the stream of the packet `added` to the connection of the packet `own`. Responses come from the address that the
+ * client has dialed, unless they are captured before the translation is reversed: then only requests have Kafka's port.
+ */
+static void
+join(kafka_connection *connection, packet_info *own, packet_info *added, bool adds_requests)
+{
+    kafka_connection *redirect = add_entry(added);
+    packet_info *request = adds_requests ? added : own, *response = adds_requests ? own : added;
+    bool requests_have_broker = kafka_has_port(request->destport) && !kafka_has_port(response->srcport);
+
+    kafka_set_server(&connection->conversation, own, !adds_requests);
+    kafka_set_server(&redirect->conversation, added, adds_requests);
+    if (adds_requests == requests_have_broker) {
+        const kafka_direction proxy = *connection->from_broker;
+        connection->from_broker->source = redirect->from_broker->source;
+        connection->from_broker->source_port = redirect->from_broker->source_port;
+        redirect->from_broker->source = proxy.source;
+        redirect->from_broker->source_port = proxy.source_port;
+    }
+    redirect->joined = connection;
+    connection->redirect = redirect;
+    connection->conversation.sure_of_server = true;
+    connection->broker_side = NULL;
+    connection->from_client->tcp = kafka_tcp_flow_of(request);
+    connection->from_broker->tcp = kafka_tcp_flow_of(response);
+    connection->stream = kafka_tcp_conversation_of(request).stream;
+    redirect->stream = kafka_tcp_conversation_of(response).stream;
+    remains_of(connection->stream)->paired = redirect->stream + 1;
+    remains_of(redirect->stream)->paired = connection->stream + 1;
+}
+
+uint32_t
+kafka_paired_stream(uint32_t stream)
+{
+    return streams && remains_of(stream)->paired != 0 ? remains_of(stream)->paired - 1 : stream;
+}
+
+/* The connection whose other direction a segment is, although its server differs; NULL if there is none. */
+static kafka_connection *
+join_other_half(packet_info *pinfo, const kafka_tcp_segment *segment, bool may_begin)
+{
+    kafka_half half;
+
+    if (!kafka_find_other_half(pinfo, segment, &half))
+        return NULL;
+
+    kafka_connection *connection = look_up(half.packet);
+    if (connection && connection->last_seen.frame >= half.when.frame) {
+        if (connection->queue != &open_ones || connection->redirect ||
+            kafka_direction_in(connection, half.packet)->peer->segments > 0)
+            return NULL;
+        join(connection, half.packet, pinfo, !half.is_from_client);
+        return connection;
+    }
+    if (!may_begin || !half.is_syn)
+        return NULL;
+    connection = begin_connection(pinfo, segment); /* the SYN came before anything showed that this is Kafka */
+    join(connection, pinfo, half.packet, half.is_from_client);
+    if (half.is_from_client)
+        connection->opened = half.when;
+    return connection;
+}
+
 /* ---------------------------------------------------------------------------------------------------------- packets */
 
 static bool
 is_current(const packet_info *pinfo)
 {
     return current && current->connection->last_seen.frame == pinfo->num && !PINFO_FD_VISITED(pinfo) &&
-           kafka_is_in_direction(current, pinfo);
+           (kafka_is_in_direction(current, pinfo) ||
+            (kafka_direction_in(current->connection, pinfo) == current && look_up(pinfo) == current->connection));
 }
 
 kafka_direction *
@@ -222,7 +310,7 @@ kafka_find_direction(packet_info *pinfo)
         return current;
 
     kafka_connection *connection = look_up(pinfo);
-    return connection ? &connection->directions[kafka_direction_index(pinfo)] : NULL;
+    return connection ? kafka_direction_in(connection, pinfo) : NULL;
 }
 
 /* On a reused port, TCP begins another stream with a SYN even if a later segment has overtaken it. */
@@ -230,7 +318,7 @@ static bool
 begins_another(const kafka_direction *direction, packet_info *pinfo, const kafka_tcp_segment *segment)
 {
     return kafka_is_of_later_connection(direction, segment) ||
-           (segment->flags & TH_SYN && direction->connection->opened.frame == 0 &&
+           (segment->flags & TH_SYN && direction->connection->opened.frame == 0 && !direction->connection->redirect &&
             kafka_tcp_conversation_of(pinfo).stream != direction->connection->stream);
 }
 
@@ -254,14 +342,17 @@ kafka_direction_of_segment(packet_info *pinfo, const kafka_tcp_segment *segment,
         return current;
 
     kafka_connection *connection = look_up(pinfo);
-    unsigned side = kafka_direction_index(pinfo);
-    bool is_usable = connection && connection->queue;
+    kafka_direction *direction = connection && connection->queue ? kafka_direction_in(connection, pinfo) : NULL;
 
-    if (!is_usable && !may_begin)
-        return NULL;
-    if (!is_usable || (segment && begins_another(&connection->directions[side], pinfo, segment)))
-        connection = begin_connection(pinfo, segment, connection);
-    return add_packet(&connection->directions[side], segment);
+    if (direction && !(segment && begins_another(direction, pinfo, segment)))
+        return add_packet(direction, segment);
+
+    /* A reused port leads to Kafka again, unless it goes to a proxy that takes all traffic. */
+    may_begin = may_begin || (direction && kafka_is_in_direction(direction, pinfo));
+    connection = segment ? join_other_half(pinfo, segment, may_begin) : NULL;
+    if (!connection && may_begin)
+        connection = begin_connection(pinfo, segment);
+    return connection ? add_packet(kafka_direction_in(connection, pinfo), segment) : NULL;
 }
 
 kafka_direction *
@@ -304,12 +395,15 @@ kafka_direction_of(packet_info *pinfo)
     }
 
     kafka_connection *connection = direction->connection;
-    if (!connection->is_dissected) {
-        connection->is_dissected = true;
+    if (connection->redirect) {
+        connection->matched_port = connection->from_broker->source_port;
+        direction->tcp = kafka_tcp_flow_of(pinfo); /* relative sequence numbers differ between the streams */
+    } else if (!connection->is_dissected) {
         connection->matched_port = pinfo->match_uint;
         if (connection->first_seen.frame != pinfo->num) /* TCP may have begun another conversation at the SYN-ACK */
             bind_to_tcp(direction, pinfo);
     }
+    connection->is_dissected = true;
     return direction;
 }
 
@@ -362,9 +456,12 @@ kafka_end_connection(kafka_connection *connection)
     if (connection->queue != &open_ones)
         return;
     enqueue(connection, &ended_ones);
+    if (connection->redirect) /* the next connection to the proxy may be for any server */
+        return;
     *remains_of(connection->stream) =
         (remains){ true, connection->from_broker == &connection->directions[1],
-                   content == KAFKA_CONTENT_KAFKA || content == KAFKA_CONTENT_TLS ? content : KAFKA_CONTENT_UNKNOWN };
+                   content == KAFKA_CONTENT_KAFKA || content == KAFKA_CONTENT_TLS ? content : KAFKA_CONTENT_UNKNOWN,
+                   0 };
 }
 
 static void
@@ -379,6 +476,22 @@ free_connection(kafka_connection *connection)
 }
 
 static void
+remove_entry(kafka_connection *connection)
+{
+    kafka_connection *other = connection->later ? connection->later : connection->earlier;
+
+    if (connection->earlier)
+        connection->earlier->later = connection->later;
+    if (connection->later)
+        connection->later->earlier = connection->earlier;
+    if (other)
+        g_hash_table_replace(by_endpoints, other->addresses, other);
+    else
+        g_hash_table_remove(by_endpoints, connection->addresses);
+    free_connection(connection);
+}
+
+static void
 retire(kafka_connection *connection)
 {
     kafka_end_connection(connection);
@@ -389,17 +502,9 @@ retire(kafka_connection *connection)
     g_hash_table_remove(by_id, GSIZE_TO_POINTER(connection->id));
     if (!kafka_is_only_pass)
         return;
-
-    kafka_connection *other = connection->later ? connection->later : connection->earlier;
-    if (connection->earlier)
-        connection->earlier->later = connection->later;
-    if (connection->later)
-        connection->later->earlier = connection->earlier;
-    if (other)
-        g_hash_table_replace(by_endpoints, other->addresses, other);
-    else
-        g_hash_table_remove(by_endpoints, connection->addresses);
-    free_connection(connection);
+    if (connection->redirect)
+        remove_entry(connection->redirect);
+    remove_entry(connection);
 }
 
 static void
@@ -457,6 +562,7 @@ kafka_forget_connections(void)
     g_queue_init(&ended_ones);
     current = NULL;
     last_id = 0;
+    kafka_forget_halves();
     kafka_reset_tables();
     kafka_reset_clock();
 }

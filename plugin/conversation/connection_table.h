@@ -13,6 +13,10 @@
  * A connection begins with the first packet of its addresses and ports, or with one that cannot belong to the previous
  * connection with them. It is retired a minute after it has ended, when no more late segments are expected, or after a
  * day without a packet. A retired connection keeps only what later passes need; in a single pass it is freed.
+ *
+ * A redirected connection (redirect.h) has the broker's address, and the tcp.stream of its requests. Its member
+ * `redirect` is a placeholder in the table for the second pair of endpoints, whose directions have the proxy's address.
+ * The placeholder's `is_dissected` says that TCP passes both streams to the right dissector.
  */
 
 /** The direction of a packet; NULL if the packet has no connection yet. */
@@ -41,6 +45,9 @@ kafka_connection *kafka_connection_with_id(uint64_t id);
 
 /** The connections that are not retired, in the order of their IDs. To be freed with g_ptr_array_unref(). */
 GPtrArray *kafka_list_connections(void);
+
+/** The tcp.stream with the other direction of a redirected connection; `stream` itself for any other. */
+uint32_t kafka_paired_stream(uint32_t stream);
 
 /** Has any connection begun? */
 bool kafka_has_connections(void);

@@ -97,6 +97,24 @@ have_same_client(const kafka_connection *a, const kafka_connection *b)
     return addresses_equal(&a->from_client->source, &b->from_client->source);
 }
 
+/* Only a redirect leads from another address to a loopback address. That shows before the broker's first segment. */
+static bool
+is_redirected(const kafka_connection *connection)
+{
+    return connection->redirect ||
+           (is_loopback(&connection->from_broker->source) && !is_loopback(&connection->from_client->source));
+}
+
+/* A redirect spares only the connections of its proxy. At a broker, Istio's proxy connects from a loopback address. */
+static bool
+is_of_sidecar(const kafka_connection *first, const kafka_connection *second)
+{
+    if (have_same_client(first, second))
+        return is_redirected(first) && !is_redirected(second);
+    return is_loopback(&second->from_client->source) && !is_loopback(&first->from_client->source) &&
+           (is_redirected(first) || have_same_server(first, second));
+}
+
 static bool
 is_twin(const request *earlier, const request *later, const kafka_connection *second)
 {
@@ -105,7 +123,8 @@ is_twin(const request *earlier, const request *later, const kafka_connection *se
         return false;
 
     const kafka_connection *first = kafka_connection_with_id(earlier->connection);
-    return first->closed_by == KAFKA_NOBODY && !(have_same_client(first, second) && have_same_server(first, second));
+    return first->closed_by == KAFKA_NOBODY &&
+           (!have_same_client(first, second) || !have_same_server(first, second) || is_of_sidecar(first, second));
 }
 
 /*
@@ -116,7 +135,8 @@ static bool
 is_proof(const kafka_connection *first, const kafka_connection *second, bool has_same_sequence,
          const kafka_record_counts *records)
 {
-    if (has_same_sequence && first->from_client->source_port == second->from_client->source_port)
+    if (is_of_sidecar(first, second) ||
+        (has_same_sequence && first->from_client->source_port == second->from_client->source_port))
         return true;
     return records && records->batches > 0 &&
            ((!have_same_client(first, second) && (has_same_sequence || !have_same_server(first, second))) ||

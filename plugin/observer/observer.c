@@ -50,8 +50,12 @@ kafka_identify_connection(kafka_connection *connection)
 {
     if (connection->broker_side == connection->from_broker)
         return;
-    connection->client = kafka_client_of(kafka_host_of(connection->from_client), NULL);
-    connection->client_id = NULL;
+    if (connection->redirect && connection->broker) { /* it began with the proxy's address */
+        kafka_forget_broker_port(connection->broker);
+    } else {
+        connection->client = kafka_client_of(kafka_host_of(connection->from_client), NULL);
+        connection->client_id = NULL;
+    }
     connection->broker =
         kafka_broker_at(kafka_host_of(connection->from_broker), (uint16_t)connection->from_broker->source_port);
     connection->broker_side = connection->from_broker;

@@ -10,7 +10,7 @@
 #include <epan/conversation_filter.h>
 #include <wsutil/str_util.h>
 
-#include "conversation/connection.h"
+#include "conversation/connection_table.h"
 #include "wireshark/compat.h"
 
 /* kafka.exchange.FIELD == "TEXT", to be freed; NULL if the message has no such text. */
@@ -28,7 +28,10 @@ filter_for(const char *field, const char *text)
 static char *
 by_connection(packet_info *pinfo, const kafka_exchange *message _U_)
 {
-    return g_strdup_printf("kafka && tcp.stream == %u", kafka_tcp_conversation_of(pinfo).stream);
+    uint32_t stream = kafka_tcp_conversation_of(pinfo).stream, other = kafka_paired_stream(stream);
+
+    return other == stream ? g_strdup_printf("kafka && tcp.stream == %u", stream)
+                           : g_strdup_printf("kafka && tcp.stream in {%u, %u}", stream, other);
 }
 
 static char *

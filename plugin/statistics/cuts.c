@@ -34,7 +34,7 @@ typedef struct {
 } direction;
 
 typedef struct {
-    direction directions[2]; /* by kafka_direction_index() */
+    direction directions[2]; /* as in its kafka_connection */
     unsigned to_server;      /* index of that direction; a guess until the first message */
     uint32_t stream;
     uint32_t awaited;        /* the frame of the last request, as long as it waits for its response */
@@ -62,13 +62,10 @@ free_connection(void *data)
 }
 
 static connection *
-new_connection(const kafka_connection *shared, const tcp_info_t *tcp, unsigned index)
+new_connection(const kafka_connection *shared)
 {
     connection *c = g_new0(connection, 1);
 
-    c->stream = tcp->th_stream;
-    c->directions[index] = (direction){ .address = address_to_str(NULL, &tcp->ip_src), .port = tcp->th_sport };
-    c->directions[!index] = (direction){ .address = address_to_str(NULL, &tcp->ip_dst), .port = tcp->th_dport };
     c->has_syn = shared->opened.frame != 0;
     for (unsigned i = 0; i < G_N_ELEMENTS(c->directions); i++)
         c->directions[i].tail = g_array_new(FALSE, FALSE, sizeof(segment));
@@ -157,15 +154,21 @@ add_segment(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
     if (!shared || !shared->connection->is_dissected || !tcp->th_have_seglen)
         return TAP_PACKET_DONT_REDRAW;
 
-    unsigned index = kafka_direction_index(pinfo);
+    unsigned index = (unsigned)(shared - shared->connection->directions);
     connection *c = (connection *)g_hash_table_lookup(cuts->connections, GSIZE_TO_POINTER(shared->connection->id));
     if (!c) {
-        c = new_connection(shared->connection, tcp, index);
+        c = new_connection(shared->connection);
         g_hash_table_insert(cuts->connections, GSIZE_TO_POINTER(shared->connection->id), c);
     }
 
     direction *d = &c->directions[index];
     c->to_server = kafka_is_from_client(shared) ? index : !index;
+    for (unsigned i = 0; i < 2 && !d->has_packets; i++) { /* the second direction may show a redirect */
+        wmem_free(NULL, c->directions[i].address);
+        c->directions[i].address = address_to_str(NULL, &shared->connection->directions[i].source);
+        c->directions[i].port = (uint16_t)shared->connection->directions[i].source_port;
+        c->stream = shared->connection->stream;
+    }
     d->has_packets = true;
     d->has_fin |= (tcp->th_flags & TH_FIN) != 0;
     c->is_reset |= (tcp->th_flags & TH_RST) != 0;

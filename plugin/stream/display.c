@@ -96,9 +96,23 @@ show_piece(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_piece *pie
     }
 }
 
-void
-kafka_display(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_piece *piece)
+/* Takes over what dissectors have added to a copy of the packet: lists that Wireshark frees. */
+static void
+take_back(packet_info *pinfo, const packet_info *copy)
 {
+    pinfo->proto_data = copy->proto_data;
+    pinfo->data_src = copy->data_src;
+    pinfo->frame_end_routines = copy->frame_end_routines;
+    pinfo->curr_layer_num = copy->curr_layer_num;
+    KAFKA_DEPENDENCIES(pinfo) = KAFKA_DEPENDENCIES(copy);
+}
+
+/* Statistics read the broker's address in the packet, so they get a copy of one that goes to a proxy. */
+void
+kafka_display(tvbuff_t *tvb, packet_info *packet, proto_tree *tree, kafka_piece *piece)
+{
+    packet_info *volatile pinfo =
+        piece->direction->connection->redirect ? kafka_view_from(piece->direction, packet) : packet;
     const char *protocol = pinfo->current_proto;
 
     pinfo->current_proto = "Kafka";
@@ -114,6 +128,8 @@ kafka_display(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_piece *
     }
     ENDTRY;
     pinfo->current_proto = protocol;
+    if (pinfo != packet)
+        take_back(packet, pinfo);
 }
 
 /* No exception may pass through the framer, and tcp_dissect_pdus() does not catch that of a truncated packet. */
@@ -166,9 +182,5 @@ kafka_display_deferred(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafk
     kafka_display(tvb, own, tree, piece);
 
     *proto_data = own->fd->pfd;
-    pinfo->proto_data = own->proto_data; /* lists that Wireshark frees */
-    pinfo->data_src = own->data_src;
-    pinfo->frame_end_routines = own->frame_end_routines;
-    pinfo->curr_layer_num = own->curr_layer_num;
-    KAFKA_DEPENDENCIES(pinfo) = KAFKA_DEPENDENCIES(own);
+    take_back(pinfo, own);
 }

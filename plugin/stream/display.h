@@ -18,7 +18,7 @@ typedef struct {
 } kafka_piece;
 
 /** Shows the piece that fills `tvb`. Exceptions are handled. */
-void kafka_display(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_piece *piece);
+void kafka_display(tvbuff_t *tvb, packet_info *packet, proto_tree *tree, kafka_piece *piece);
 
 /** The same for a piece at `offset` of a tvb that TCP or TLS has passed, which may end before the piece does. */
 void kafka_display_within(tvbuff_t *tvb, uint32_t offset, packet_info *pinfo, proto_tree *tree, kafka_piece *piece);

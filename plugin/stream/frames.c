@@ -6,9 +6,12 @@
 
 #include "frames.h"
 
+#include <epan/conversation.h>
+
 #include "observer/observer.h"
 #include "observer/broker_ports.h"
 #include "conversation/connection_table.h"
+#include "conversation/redirect.h"
 #include "conversation/sequence.h"
 #include "fast_path.h"
 #include "statistics/unanswered.h"
@@ -23,14 +26,18 @@ static dissector_handle_t replay_handle;
 static kafka_connection *ending;   /* whose streams are flushed at the end of the capture */
 static kafka_connection *replaced; /* by the connection of the current frame */
 
-/* The analysis needs connections from their SYN on. The stream layer needs them once TCP may withhold segments. */
+/* The analysis needs connections from their SYN on, as does a redirect. Others, once TCP may withhold segments. */
 static kafka_direction *
 find_direction(packet_info *pinfo, const kafka_tcp_segment *segment)
 {
     kafka_direction *direction = kafka_direction_of_segment(pinfo, segment, false);
+    kafka_half half;
 
-    if (direction || !kafka_plugin_is_chosen() || !(kafka_analysis_is_active() || kafka_has_connections()))
+    if (direction || !kafka_plugin_is_chosen())
         return direction;
+    if (!kafka_analysis_is_active() && !kafka_has_connections() &&
+        !(segment->flags & TH_SYN && kafka_find_other_half(pinfo, segment, &half)))
+        return NULL;
 
     bool is_from_client = segment->flags & TH_SYN ? !(segment->flags & TH_ACK) : kafka_may_be_broker(pinfo->destport);
     if (!kafka_may_be_broker(is_from_client ? pinfo->destport : pinfo->srcport))
@@ -38,6 +45,23 @@ find_direction(packet_info *pinfo, const kafka_tcp_segment *segment)
     direction = kafka_direction_of_segment(pinfo, segment, true);
     kafka_set_server(&direction->connection->conversation, pinfo, is_from_client);
     return direction;
+}
+
+/* TCP chooses a dissector for each stream, and the port of a proxy does not lead to Kafka's. */
+static void
+share_dissector(packet_info *pinfo, const kafka_connection *connection)
+{
+    conversation_t *proxy = find_or_create_conversation(kafka_view_from(connection->redirect->from_client, pinfo));
+    conversation_t *broker = find_or_create_conversation(kafka_view_from(connection->from_client, pinfo));
+
+    if (connection->from_client->content == KAFKA_CONTENT_KAFKA ||
+        connection->from_broker->content == KAFKA_CONTENT_KAFKA) {
+        conversation_set_dissector_from_frame_number(proxy, pinfo->num, kafka_handle());
+        conversation_set_dissector_from_frame_number(broker, pinfo->num, kafka_handle());
+    } else if (!conversation_get_dissector(proxy, pinfo->num) && kafka_has_port(connection->from_broker->source_port)) {
+        conversation_set_dissector(proxy, kafka_handle()); /* TLS may replace it */
+    }
+    connection->redirect->is_dissected = connection->is_dissected;
 }
 
 static void
@@ -49,10 +73,15 @@ follow_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segme
         kafka_conclude_connection(g_steal_pointer(&replaced));
     }
     kafka_follow_segment(call, frame, segment);
+    if (call->direction ? call->direction->peer->segments == 0 : segment->flags & TH_SYN)
+        kafka_note_half(call->pinfo, segment,
+                        call->direction ? kafka_is_from_client(call->direction) : !(segment->flags & TH_ACK));
     if (!call->direction)
         return;
 
     kafka_connection *connection = call->direction->connection;
+    if (connection->redirect && !connection->redirect->is_dissected)
+        share_dissector(call->pinfo, connection);
     if (connection->has_ended)
         return;
     kafka_apply_flags(call->direction, segment, kafka_new_bytes(), kafka_moment_of(kafka_arrival_of(call->pinfo)));

@@ -26,6 +26,18 @@ kafka_tcp_conversation_of(packet_info *pinfo)
     return known;
 }
 
+const kafka_tcp_flow *
+kafka_tcp_flow_of(packet_info *pinfo)
+{
+    return (const kafka_tcp_flow *)get_tcp_conversation_data(NULL, pinfo)->fwd;
+}
+
+bool
+kafka_tcp_has_reverse(packet_info *pinfo)
+{
+    return get_tcp_conversation_data(NULL, pinfo)->rev->window != UINT32_MAX; /* its value until the first segment */
+}
+
 bool
 kafka_has_base_sequence(const kafka_tcp_flow *flow)
 {

@@ -83,6 +83,7 @@ class Reader:
         self._entries: list[Entry] = []
         self._heads: dict[tuple[str, str, str, str], tuple[str, str, str, str]] = {}
         self._waiting: dict[tuple[str, str | None], list[Entry]] = collections.defaultdict(list)
+        self._streams = golden_tree.Streams()
 
     def read(self, capture: str, options: Sequence[str], warns: bool = True) -> None:
         may_have_secrets = False  # then only the whole message shows what to conceal
@@ -122,8 +123,8 @@ class Reader:
         return golden_tree.message(stored)
 
     def _add_packet(self, packet: Element) -> None:
-        stream = golden_tree.stream_of(packet)
         for layer in packet.findall("proto[@name='kafka']"):
+            stream = self._streams.of(packet, layer)
             entry = self._add(stream, layer)
             entry.is_selected |= not self._selector or self._selector.matches(packet, stream, layer)
             entry.frames += (shown(packet, 'num'),) if self._selector else ()

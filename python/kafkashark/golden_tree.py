@@ -370,6 +370,20 @@ def stream_of(packet: Element) -> str:
     return ' '.join(sorted(endpoints))
 
 
+class Streams:
+    """Identifies connections by the stream of their requests. After a redirect, responses are in another one."""
+
+    def __init__(self) -> None:
+        self._awaited: dict[tuple[str | None, str | None], str] = {}  # by the response's frame and correlation ID
+
+    def of(self, packet: Element, layer: Element) -> str:
+        stream, correlation_id = stream_of(packet), shown(layer, 'kafka.correlation_id')
+        if response := shown(layer, 'kafka.response_frame'):
+            self._awaited[response, correlation_id] = stream
+            return stream
+        return self._awaited.pop((shown(packet, 'num'), correlation_id), stream)
+
+
 def lines(field: Field, depth: int = 0) -> list[str]:
     """Return the lines of a field. One that has only values below it takes one line, if that is not too long."""
     if field.name in (LOST_ITEMS, LOST_BYTES):

@@ -1,0 +1,113 @@
+/* redirect.c
+ * Finds the two one-directional TCP streams of a redirected connection
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "redirect.h"
+
+#include "sequence.h"
+#include "wireshark/compat.h"
+
+#define SLOT_BITS 12
+
+typedef struct {
+    uint8_t source[FT_IPv6_LEN], destination[FT_IPv6_LEN];
+    int address_length; /* 0: the slot is empty */
+    uint16_t source_port, destination_port, flags;
+    bool is_from_client;
+    uint32_t next_sequence, acknowledgment;
+    kafka_moment when;
+} noted_segment;
+
+static noted_segment *slots; /* by the client's address and port; a new segment displaces the previous one */
+
+static bool
+is_ip(const packet_info *pinfo)
+{
+    return (pinfo->src.type == AT_IPv4 || pinfo->src.type == AT_IPv6) && pinfo->dst.type == pinfo->src.type;
+}
+
+static noted_segment *
+slot_of(const address *client, uint32_t port)
+{
+    uint32_t host = pntoh32((const uint8_t *)client->data + client->len - sizeof host);
+
+    return &slots[(host * 0x10001U + port) * 0x9e3779b1U >> (32 - SLOT_BITS)];
+}
+
+void
+kafka_note_half(const packet_info *pinfo, const kafka_tcp_segment *segment, bool is_from_client)
+{
+    if (!is_ip(pinfo))
+        return;
+    if (!slots)
+        slots = g_new0(noted_segment, 1U << SLOT_BITS);
+
+    noted_segment *slot = is_from_client ? slot_of(&pinfo->src, pinfo->srcport) : slot_of(&pinfo->dst, pinfo->destport);
+    *slot = (noted_segment){
+        .address_length = pinfo->src.len,
+        .source_port = (uint16_t)pinfo->srcport,
+        .destination_port = (uint16_t)pinfo->destport,
+        .flags = segment->flags,
+        .is_from_client = is_from_client,
+        .next_sequence = kafka_payload_sequence(segment) + segment->length + (segment->flags & TH_FIN ? 1 : 0),
+        .acknowledgment = segment->acknowledgment,
+        .when = kafka_moment_of(kafka_arrival_of(pinfo)),
+    };
+    memcpy(slot->source, pinfo->src.data, (size_t)pinfo->src.len);
+    memcpy(slot->destination, pinfo->dst.data, (size_t)pinfo->dst.len);
+}
+
+/* One pair of numbers may differ by bytes that are in flight, or missing from the capture. A SYN has no other pair. */
+static bool
+numbers_fit(const noted_segment *noted, const kafka_tcp_segment *segment)
+{
+    uint32_t unacknowledged = noted->next_sequence - segment->acknowledgment;
+    uint32_t unseen = segment->sequence - noted->acknowledgment, distance = unacknowledged + unseen;
+
+    if (!(noted->flags & TH_ACK))
+        return unacknowledged == 0;
+    return (unacknowledged == 0 || unseen == 0) && MIN(distance, 0 - distance) < KAFKA_MAX_UNSEEN;
+}
+
+/* Does the packet go the other way, with the same client and another server? */
+static bool
+endpoints_fit(const noted_segment *noted, const packet_info *pinfo)
+{
+    size_t length = (size_t)pinfo->src.len;
+    bool has_source = noted->source_port == pinfo->destport && memcmp(noted->source, pinfo->dst.data, length) == 0;
+    bool has_destination =
+        noted->destination_port == pinfo->srcport && memcmp(noted->destination, pinfo->src.data, length) == 0;
+
+    return noted->address_length == pinfo->src.len && has_source != has_destination &&
+           has_source == noted->is_from_client;
+}
+
+bool
+kafka_find_other_half(packet_info *pinfo, const kafka_tcp_segment *segment, kafka_half *half)
+{
+    if (!slots || !(segment->flags & TH_ACK) || !is_ip(pinfo))
+        return false;
+
+    const noted_segment *noted = slot_of(&pinfo->dst, pinfo->destport);
+    if (!numbers_fit(noted, segment) || !endpoints_fit(noted, pinfo))
+        noted = slot_of(&pinfo->src, pinfo->srcport);
+    if (!numbers_fit(noted, segment) || !endpoints_fit(noted, pinfo))
+        return false;
+
+    packet_info *packet = wmem_memdup(pinfo->pool, pinfo, sizeof *pinfo);
+    alloc_address_wmem(pinfo->pool, &packet->src, pinfo->src.type, pinfo->src.len, noted->source);
+    alloc_address_wmem(pinfo->pool, &packet->dst, pinfo->dst.type, pinfo->dst.len, noted->destination);
+    packet->srcport = noted->source_port;
+    packet->destport = noted->destination_port;
+    *half = (kafka_half){ packet, noted->when, noted->is_from_client, (noted->flags & TH_SYN) != 0 };
+    /* A capture on both sides of NAT has the same numbers in two complete streams: see message/legs.h. */
+    return !kafka_tcp_has_reverse(pinfo) && !kafka_tcp_has_reverse(packet);
+}
+
+void
+kafka_forget_halves(void)
+{
+    g_clear_pointer(&slots, g_free);
+}
