@@ -161,6 +161,16 @@ def test_single_commits_are_judged_by_the_records_that_came_just_before(net, bac
     assert len(net.findings('commit_per_record')) == bool(backlog)
 
 
+def test_a_producer_that_commits_for_a_member_is_no_idle_member(net):
+    producer = net.connect('tx', late=True)
+    for offset in range(10):
+        reply(commit(producer, offset, 'TxnOffsetCommit', 3, TransactionalId='t', MemberId='a'))
+        end(producer, True)
+        net.pause(1000)
+    texts = [row['text'] for row in net.lines('outcomes', 'verdict')]
+    assert texts and not any('idle_consumers' in text for text in texts)
+
+
 # Captures from the middle: Fetch has topic IDs, OffsetCommit has names, and no Metadata ties them together.
 
 

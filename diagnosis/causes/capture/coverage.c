@@ -217,7 +217,8 @@ check_assignment(const kafka_connection *connection)
 
     if (connection->requests > 0 && connection->opened.frame == 0 && client->group &&
         connection->from_client->last_data.ns - connection->first_seen.ns >= 5 * KAFKA_SECOND &&
-        !(kafka_progress_of(client)->attempted & (1U << KAFKA_READ | 1U << KAFKA_COMMIT)))
+        (kafka_progress_of(client)->attempted & (1U << KAFKA_JOIN | 1U << KAFKA_READ | 1U << KAFKA_COMMIT)) ==
+            1U << KAFKA_JOIN)
         kafka_skip_check("idle_consumers", (kafka_subject){ client, .group = client->group }, KAFKA_LACKS_JOIN);
 }
 

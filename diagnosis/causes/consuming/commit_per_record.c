@@ -11,9 +11,8 @@
 /* Automatic commits come every five seconds. A short burst, or a few commits a second, cost little. */
 static const kafka_run_limit committing = { 50, KAFKA_SECOND / 5 };
 
-/* A consumer that keeps up gets single records, and may commit once per poll. Each such record excuses two commits. */
-#define EXCUSED     2
-#define MAX_EXCUSED 50
+/* A consumer that keeps up gets single records, and may commit once per poll. Each such record excuses one commit. */
+#define MAX_EXCUSED 25
 
 static kafka_cause commit_per_record = {
     .id = KAFKA_CAUSE_COMMIT_PER_RECORD,
@@ -59,7 +58,7 @@ on_fetch(const kafka_event *event)
         if (!row->records || row->records->count != 1 || row->lag != 0)
             continue;
         unsigned *excused = kafka_table_get(&excuses, (kafka_key){ .first = event->connection->client });
-        *excused = MIN(*excused + EXCUSED, MAX_EXCUSED);
+        *excused = MIN(*excused + 1, MAX_EXCUSED);
     }
 }
 
@@ -71,9 +70,12 @@ on_commit(const kafka_event *event)
 
     unsigned *excused = kafka_table_get(&excuses, (kafka_key){ .first = event->connection->client });
     consumer *client = kafka_table_get(&consumers, (kafka_key){ event->group, NULL, (int64_t)event->connection->id });
-    if (*excused > 0) {
-        --*excused;
-    } else if (kafka_add_to_run(&client->singles, &committing, event, 0)) {
+    kafka_run *run = &client->singles.current;
+    bool is_excused = *excused > 0;
+    *excused -= is_excused;
+    if (run->count + 1 >= committing.count && run->amount * 2 > run->count) /* harmless so far: it starts over */
+        *run = (kafka_run){ 0 };
+    if (kafka_add_to_run(&client->singles, &committing, event, is_excused)) {
         client->group = event->group->name;
         report(client);
     }
