@@ -42,7 +42,6 @@ static const char http[] = "HTTP/1.";
 /* An ApiVersions request that waits for the first byte of its answer. */
 typedef struct {
     kafka_connection_ref connection;
-    kafka_moment when;
     uint32_t correlation_id;
     uint32_t answer_sequence;
     bool is_dissected;
@@ -120,7 +119,6 @@ keep_greeting(packet_info *pinfo, const kafka_tcp_segment *segment, bool is_diss
                         .client = kafka_client_of(host, kafka_keep_name(id)),
                         .broker = kafka_endpoint_at(server, (uint16_t)pinfo->destport),
                         .stream = kafka_tcp_conversation_of(pinfo).stream },
-        .when = kafka_now,
         .correlation_id = pntoh32(segment->payload + CORRELATION_AT),
         .answer_sequence = segment->acknowledgment,
         .is_dissected = is_dissected,

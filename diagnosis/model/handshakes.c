@@ -103,11 +103,9 @@ collect(flight *sent, const kafka_tcp_segment *segment)
 static kafka_tls_handshake
 read_flight(packet_info *pinfo, const flight *sent)
 {
-    kafka_tls_handshake facts = { 0 };
-
-    if (sent->bytes)
-        kafka_read_tls_handshake(pinfo, wmem_array_get_raw(sent->bytes), wmem_array_get_count(sent->bytes), &facts);
-    return facts;
+    if (!sent->bytes)
+        return (kafka_tls_handshake){ 0 };
+    return kafka_read_tls_handshake(pinfo, wmem_array_get_raw(sent->bytes), wmem_array_get_count(sent->bytes));
 }
 
 static void

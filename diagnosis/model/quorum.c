@@ -10,16 +10,10 @@
 
 static kafka_table quorums = KAFKA_TABLE_OF(kafka_quorum, "clusters", .lifetime = KAFKA_LASTING);
 
-static kafka_quorum *
-quorum_of(const kafka_connection *connection)
-{
-    return kafka_table_get(&quorums, (kafka_key){ .first = kafka_cluster_at(connection) });
-}
-
-const kafka_quorum *
+kafka_quorum *
 kafka_quorum_of(const kafka_connection *connection)
 {
-    return quorum_of(connection);
+    return kafka_table_get(&quorums, (kafka_key){ .first = kafka_cluster_at(connection) });
 }
 
 bool
@@ -36,7 +30,7 @@ void
 kafka_update_quorum(const kafka_connection *connection, const kafka_message_summary *message)
 {
     const kafka_partition_row *row = message->partitions;
-    kafka_quorum *quorum = quorum_of(connection);
+    kafka_quorum *quorum = kafka_quorum_of(connection);
     int16_t api = message->exchange->api_key;
 
     quorum->has_voters |= api != KAFKA_API_FETCH;

@@ -27,6 +27,6 @@ bool kafka_is_of_quorum(const kafka_message_summary *message);
 void kafka_update_quorum(const kafka_connection *connection, const kafka_message_summary *message);
 
 /** The quorum of a connection's cluster. Never NULL. */
-const kafka_quorum *kafka_quorum_of(const kafka_connection *connection);
+kafka_quorum *kafka_quorum_of(const kafka_connection *connection);
 
 #endif

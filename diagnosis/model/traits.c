@@ -15,6 +15,14 @@
 #define UNFIT_FOR_JAVA       "() \\(librdkafka: [^)]*\\)"
 #define UNFIT_FOR_LIBRDKAFKA "\\S+ \\(librdkafka: ([^)]*)\\)| \\(Java: [^)]*\\)"
 
+/* According to the ApiVersions requests of a client (KIP-511). */
+typedef enum {
+    KAFKA_UNKNOWN_LIBRARY,
+    KAFKA_JAVA,
+    KAFKA_LIBRDKAFKA, /* and the clients that are built on it */
+    KAFKA_OTHER_LIBRARY
+} kafka_library;
+
 typedef struct {
     kafka_library library;
     bool has_several; /* processes with different libraries share the client ID */
@@ -99,8 +107,8 @@ kafka_update_traits(const kafka_connection *connection, const kafka_message_summ
         traits_at(connection)->mode = KAFKA_ZOOKEEPER;
 }
 
-kafka_library
-kafka_library_of(const kafka_client *client)
+static kafka_library
+library_of(const kafka_client *client)
 {
     const client_traits *known = kafka_table_find(&clients, (kafka_key){ .first = client });
 
@@ -110,7 +118,7 @@ kafka_library_of(const kafka_client *client)
 const char *
 kafka_for_library(const kafka_client *client, const char *java, const char *librdkafka, const char *neutral)
 {
-    kafka_library library = kafka_library_of(client);
+    kafka_library library = library_of(client);
 
     return library == KAFKA_JAVA ? java : library == KAFKA_LIBRDKAFKA ? librdkafka : neutral;
 }
@@ -119,7 +127,7 @@ const char *
 kafka_fit_advice(const kafka_client *client, const char *advice)
 {
     static GHashTable *fitted[KAFKA_LIBRDKAFKA + 1]; /* by the address of the text */
-    kafka_library library = kafka_library_of(client);
+    kafka_library library = library_of(client);
 
     if (!advice || (library != KAFKA_JAVA && library != KAFKA_LIBRDKAFKA))
         return advice;

@@ -10,13 +10,6 @@
 #include "cluster/connections.h"
 
 typedef enum {
-    KAFKA_UNKNOWN_LIBRARY,
-    KAFKA_JAVA,
-    KAFKA_LIBRDKAFKA, /* and the clients that are built on it */
-    KAFKA_OTHER_LIBRARY
-} kafka_library;
-
-typedef enum {
     KAFKA_UNKNOWN_MODE,
     KAFKA_ZOOKEEPER,
     KAFKA_KRAFT
@@ -25,10 +18,7 @@ typedef enum {
 /** Applies a message that is not malformed. */
 void kafka_update_traits(const kafka_connection *connection, const kafka_message_summary *message, bool is_of_quorum);
 
-/** According to its ApiVersions requests (KIP-511). `client` may be NULL. */
-kafka_library kafka_library_of(const kafka_client *client);
-
-/** Selects a text for a client's library; `neutral` is for other and unknown ones. */
+/** Selects a text for a client's library; `neutral` is for other and unknown ones. `client` may be NULL. */
 const char *kafka_for_library(const kafka_client *client, const char *java, const char *librdkafka,
                               const char *neutral);
 

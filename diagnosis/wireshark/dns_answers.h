@@ -11,11 +11,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Query types and response codes: RFC 1035, 3.2.2 and 4.1.1; RFC 3596, 2.1 */
-enum {
-    KAFKA_DNS_A = 1,
-    KAFKA_DNS_AAAA = 28
-};
+/* Query types and response codes: RFC 1035, 3.2.2 and 4.1.1 */
+#define KAFKA_DNS_A 1
 enum {
     KAFKA_DNS_NOERROR = 0,
     KAFKA_DNS_SERVFAIL = 2,

@@ -133,8 +133,6 @@ read_message(packet_info *pinfo, const uint8_t *message, uint32_t length, kafka_
         read = read_certificates;
     else if (message[0] == SSL_HND_CERT_REQUEST)
         facts->has_certificate_request = true;
-    else if (message[0] == SSL_HND_SVR_HELLO_DONE)
-        facts->has_server_hello_done = true;
 
     if (read == read_certificates)
         select_tls12(pinfo);
@@ -144,44 +142,38 @@ read_message(packet_info *pinfo, const uint8_t *message, uint32_t length, kafka_
 
 /* Copies the contents of the handshake records to `messages`, and returns their length. */
 static uint32_t
-join_records(const uint8_t *records, uint32_t length, uint8_t *messages, bool *is_cut)
+join_records(const uint8_t *records, uint32_t length, uint8_t *messages)
 {
     uint32_t joined = 0;
 
     for (uint32_t at = 0; at < length;) {
         kafka_tls_record record = kafka_tls_record_at(records + at, length - at);
-        if (record.type != KAFKA_TLS_HANDSHAKE && record.type != KAFKA_TLS_ALERT) {
-            *is_cut = length - at < KAFKA_TLS_HEADER_LENGTH;
+        if (record.type != KAFKA_TLS_HANDSHAKE && record.type != KAFKA_TLS_ALERT)
             break;
-        }
 
         uint32_t present = MIN(record.length, length - at);
         if (record.type == KAFKA_TLS_HANDSHAKE) {
             memcpy(messages + joined, records + at + KAFKA_TLS_HEADER_LENGTH, present - KAFKA_TLS_HEADER_LENGTH);
             joined += present - KAFKA_TLS_HEADER_LENGTH;
         }
-        *is_cut = present < record.length;
         at += present;
     }
     return joined;
 }
 
-bool
-kafka_read_tls_handshake(packet_info *pinfo, const uint8_t *records, uint32_t length, kafka_tls_handshake *facts)
+kafka_tls_handshake
+kafka_read_tls_handshake(packet_info *pinfo, const uint8_t *records, uint32_t length)
 {
     uint8_t *messages = (uint8_t *)wmem_alloc(pinfo->pool, length);
-    uint32_t at = 0;
+    uint32_t joined = join_records(records, length, messages);
+    kafka_tls_handshake facts = { 0 };
 
-    *facts = (kafka_tls_handshake){ 0 };
-
-    uint32_t joined = join_records(records, length, messages, &facts->is_cut);
-    while (joined - at >= MESSAGE_HEADER) {
+    for (uint32_t at = 0; joined - at >= MESSAGE_HEADER;) {
         uint32_t size = MESSAGE_HEADER + (pntoh32(messages + at) & 0xffffff); /* after one byte of type */
         if (size > joined - at)
             break;
-        read_message(pinfo, messages + at, size, facts);
+        read_message(pinfo, messages + at, size, &facts);
         at += size;
     }
-    facts->is_cut |= at < joined;
-    return at > 0;
+    return facts;
 }

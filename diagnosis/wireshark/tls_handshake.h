@@ -25,13 +25,10 @@ typedef struct {
     bool has_server_hello; /* or a HelloRetryRequest */
     uint16_t version;      /* the selected one */
     bool has_certificate_request;
-    bool has_server_hello_done;
 
     bool has_certificate_message;
     unsigned certificate_count;    /* 0 only if the list is empty; decoding may end at a malformed certificate */
     kafka_certificate certificate; /* the first, which is the sender's own */
-
-    bool is_cut; /* the plaintext ends within a record or a message; an incomplete message is not read */
 } kafka_tls_handshake;
 
 /** To be called once, when the protocol is registered. */
@@ -40,8 +37,8 @@ void kafka_register_tls_handshake(void);
 /**
  * Reads the bytes that one side of a connection has sent, from its first record and without a gap. Skips alerts, and
  * stops at ChangeCipherSpec, application data or anything that is no record. The bytes need not belong to the current
- * frame. Calls are independent. False if there is no complete handshake message; `facts` is always set.
+ * frame. Calls are independent. An incomplete message is not read.
  */
-bool kafka_read_tls_handshake(packet_info *pinfo, const uint8_t *records, uint32_t length, kafka_tls_handshake *facts);
+kafka_tls_handshake kafka_read_tls_handshake(packet_info *pinfo, const uint8_t *records, uint32_t length);
 
 #endif
