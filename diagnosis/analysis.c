@@ -354,7 +354,7 @@ static bool
 has_annotations(uint32_t frame, unsigned ordinal)
 {
     end_if_due();
-    return kafka_message_annotations(frame, ordinal) != NULL;
+    return kafka_annotations_at(frame, ordinal) != NULL;
 }
 
 static void

@@ -207,7 +207,7 @@ item_at(proto_tree *tree, tvbuff_t *tvb, uint32_t at)
 void
 kafka_show_message_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_message_summary *message)
 {
-    for (const kafka_annotation *annotation = kafka_message_annotations(pinfo->num, message->ordinal); annotation;
+    for (const kafka_annotation *annotation = kafka_annotations_at(pinfo->num, message->ordinal); annotation;
          annotation = annotation->next) {
         const kafka_field *field = annotation->finding->cause->placement == KAFKA_ON_FIELD ? message->fields : NULL;
         while (field && field->value.offset != annotation->at)
@@ -304,7 +304,8 @@ kafka_show_frame_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
     if (!tree && !is_in_column && !kafka_is_marked(NULL, pinfo))
         return;
 
-    const kafka_annotation *lists[] = { kafka_frame_annotations(pinfo->num), kafka_frame_references(pinfo->num) };
+    const kafka_annotation *lists[] = { kafka_annotations_at(pinfo->num, KAFKA_WHOLE_FRAME),
+                                        kafka_annotations_at(pinfo->num, KAFKA_REFERENCES) };
     const kafka_finding *weightiest = NULL;
     for (unsigned i = 0; i < array_length(lists); i++) {
         for (const kafka_annotation *at = lists[i]; at && !kafka_tree_is_full(tree); at = at->next) {

@@ -11,9 +11,7 @@
 #include "format.h"
 #include "wireshark/passes.h"
 
-#define MAX_ANNOTATIONS 10 /* of a message or frame, which could otherwise have thousands */
-#define WHOLE_FRAME     UINT32_MAX
-#define REFERENCES      (UINT32_MAX - 1)
+#define MAX_ANNOTATIONS 10                            /* of a message or frame, which could otherwise have thousands */
 #define MAX_OF_CAUSE    MAX(kafka_max_entries / 4, 1) /* findings */
 
 /* A frame's own lists share the entry of its first message, because an entry costs more than an annotation. */
@@ -80,34 +78,25 @@ kafka_forget_annotations(void)
 static kafka_key
 annotation_key(uint32_t frame, unsigned ordinal)
 {
-    return (kafka_key){ &annotated, NULL, (int64_t)((uint64_t)frame << 32 | (ordinal >= REFERENCES ? 0 : ordinal)) };
+    return (kafka_key){ &annotated, NULL,
+                        (int64_t)((uint64_t)frame << 32 | (ordinal >= KAFKA_REFERENCES ? 0 : ordinal)) };
 }
 
 static kafka_annotation **
 list_in(annotation_lists *lists, unsigned ordinal)
 {
-    return ordinal == WHOLE_FRAME ? &lists->of_frame : ordinal == REFERENCES ? &lists->references : &lists->of_message;
+    return ordinal == KAFKA_WHOLE_FRAME  ? &lists->of_frame
+           : ordinal == KAFKA_REFERENCES ? &lists->references
+                                         : &lists->of_message;
 }
 
 const kafka_annotation *
-kafka_message_annotations(uint32_t frame, unsigned ordinal)
+kafka_annotations_at(uint32_t frame, unsigned ordinal)
 {
     annotation_lists *lists = kafka_table_find(&annotations, annotation_key(frame, ordinal));
     const kafka_annotation *list = lists ? *list_in(lists, ordinal) : NULL;
 
     return list && !kafka_is_removed_frame(frame, list->repeat) ? list : NULL;
-}
-
-const kafka_annotation *
-kafka_frame_annotations(uint32_t frame)
-{
-    return kafka_message_annotations(frame, WHOLE_FRAME);
-}
-
-const kafka_annotation *
-kafka_frame_references(uint32_t frame)
-{
-    return kafka_message_annotations(frame, REFERENCES);
 }
 
 static bool
@@ -129,8 +118,8 @@ add_to_list(const kafka_finding *finding, kafka_moment when, unsigned ordinal)
         kafka_release_owned(&annotated);
     annotated_at = kafka_now.frame;
 
-    kafka_annotation *earlier = (kafka_annotation *)kafka_message_annotations(when.frame, ordinal);
-    if (earlier && (earlier->number == MAX_ANNOTATIONS || (ordinal >= REFERENCES && is_listed(finding, earlier))))
+    kafka_annotation *earlier = (kafka_annotation *)kafka_annotations_at(when.frame, ordinal);
+    if (earlier && (earlier->number == MAX_ANNOTATIONS || (ordinal >= KAFKA_REFERENCES && is_listed(finding, earlier))))
         return NULL;
 
     kafka_annotation *added = wmem_new(kafka_text_scope(), kafka_annotation);
@@ -148,19 +137,19 @@ add_annotation(const kafka_occurrence *occurrence, const kafka_finding *finding)
 
     if (placement == KAFKA_ELSEWHERE) {
         if (occurrence->connection.id != 0)
-            add_to_list(finding, occurrence->when, REFERENCES);
+            add_to_list(finding, occurrence->when, KAFKA_REFERENCES);
         return NULL;
     }
 
     kafka_annotation *added =
-        add_to_list(finding, occurrence->when, placement == KAFKA_ON_FRAME ? WHOLE_FRAME : occurrence->ordinal);
+        add_to_list(finding, occurrence->when, placement == KAFKA_ON_FRAME ? KAFKA_WHOLE_FRAME : occurrence->ordinal);
     if (!added)
         return NULL;
     added->value = occurrence->value;
     added->at = occurrence->at;
 
     kafka_annotation *reference =
-        placement == KAFKA_ON_FRAME ? NULL : add_to_list(finding, occurrence->when, REFERENCES);
+        placement == KAFKA_ON_FRAME ? NULL : add_to_list(finding, occurrence->when, KAFKA_REFERENCES);
     if (reference)
         reference->is_in_message = true;
     return added;
@@ -170,8 +159,8 @@ void
 kafka_refer_examples(const kafka_finding *finding)
 {
     for (unsigned i = 0; i < finding->frame_count && finding->stream_count > 0; i++)
-        if (!is_listed(finding->reported, kafka_frame_annotations(finding->frames[i].frame)))
-            add_to_list(finding->reported, finding->frames[i], REFERENCES);
+        if (!is_listed(finding->reported, kafka_annotations_at(finding->frames[i].frame, KAFKA_WHOLE_FRAME)))
+            add_to_list(finding->reported, finding->frames[i], KAFKA_REFERENCES);
 }
 
 /* --------------------------------------------------------------------------------------------------------- findings */

@@ -166,14 +166,11 @@ bool kafka_has_too_many_findings(void);
 /** To be called before each capture. */
 void kafka_forget_annotations(void);
 
+#define KAFKA_WHOLE_FRAME UINT32_MAX       /* as an ordinal: the annotations with the placement KAFKA_ON_FRAME */
+#define KAFKA_REFERENCES  (UINT32_MAX - 1) /* likewise one for each other finding about the frame, without a text */
+
 /** The annotations of a message, newest first; NULL if there are none. */
-const kafka_annotation *kafka_message_annotations(uint32_t frame, unsigned ordinal);
-
-/** The same for those with the placement KAFKA_ON_FRAME. */
-const kafka_annotation *kafka_frame_annotations(uint32_t frame);
-
-/** References to the other findings that concern a frame: one for each, without a text. */
-const kafka_annotation *kafka_frame_references(uint32_t frame);
+const kafka_annotation *kafka_annotations_at(uint32_t frame, unsigned ordinal);
 
 /** Adds a reference to each example frame of a judged finding that has none and no annotation. */
 void kafka_refer_examples(const kafka_finding *finding);

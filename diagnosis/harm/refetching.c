@@ -173,12 +173,11 @@ on_response(const kafka_event *event)
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
         const kafka_fetched_partition *partition =
             row->records && row->records->next_offset > 0 ? kafka_fetched(event->connection, row) : NULL;
-        progress *state = partition && partition->fetch_offset >= 0
-                              ? kafka_table_get(&readers, (kafka_key){ &event->connection->owner, partition->topic,
-                                                                       partition->partition })
-                              : NULL;
-        if (!state)
+        if (!partition || partition->fetch_offset < 0)
             continue;
+
+        progress *state =
+            kafka_table_get(&readers, (kafka_key){ &event->connection->owner, partition->topic, partition->partition });
         bool is_new_connection = state->delivered_end == 0;
         if (is_new_connection)
             inherit(event->connection, partition, state);

@@ -104,9 +104,14 @@ on_end(const kafka_event *event)
 }
 
 static void
-report(const connection_state *suspect)
+judge(void *entry)
 {
+    const connection_state *suspect = entry;
     const kafka_connection_ref *connection = &suspect->connection;
+
+    if (kafka_went_down(connection->broker, suspect->resumed.frame))
+        return;
+
     bool is_dropped = suspect->retransmissions >= MIN_RETRANSMISSIONS;
     const char *afterwards =
         connection->broker->last_active > suspect->resumed.frame
@@ -137,15 +142,6 @@ report(const connection_state *suspect)
         "A connection from %s to %s was %s after %.0f s without traffic, probably by a firewall, NAT or load balancer",
         connection->client->label, connection->broker->label, is_dropped ? "dropped" : "reset",
         kafka_seconds(suspect->idle));
-}
-
-static void
-judge(void *entry)
-{
-    const connection_state *suspect = entry;
-
-    if (!kafka_went_down(suspect->connection.broker, suspect->resumed.frame))
-        report(suspect);
 }
 
 const kafka_analyzer kafka_idle_analyzer = {

@@ -49,12 +49,10 @@ on_response(const kafka_event *event)
         const kafka_fetched_partition *partition = error->code == KAFKA_CODE_OFFSET_OUT_OF_RANGE && error->partition
                                                        ? kafka_fetched(event->connection, error->partition)
                                                        : NULL;
-        refusal *refused = partition && partition->fetch_offset >= 0
-                               ? kafka_table_get(&refusals, (kafka_key){ event->connection->client, partition->topic,
-                                                                         partition->partition })
-                               : NULL;
-        if (refused)
-            *refused = (refusal){ kafka_ref(event->connection), partition->fetch_offset, event->now };
+        if (partition && partition->fetch_offset >= 0)
+            *(refusal *)kafka_table_get(
+                &refusals, (kafka_key){ event->connection->client, partition->topic, partition->partition }) =
+                (refusal){ kafka_ref(event->connection), partition->fetch_offset, event->now };
     }
 }
 

@@ -65,11 +65,15 @@ on_message(const kafka_event *event)
 }
 
 static void
-report(const application *app)
+judge(void *entry)
 {
+    const application *app = entry;
     const kafka_run *run = &app->producing.longest;
-    kafka_occurrence found = kafka_occurrence_of_run(run, &churn);
 
+    if (run->count == 0)
+        return;
+
+    kafka_occurrence found = kafka_occurrence_of_run(run, &churn);
     found.subject.client = run->first_connection.client;
     kafka_add_evidence(&found,
                        "Within %.1f s, the client closes each of them after at most %d Produce requests. Including "
@@ -102,15 +106,6 @@ on_end(const kafka_event *event)
 
     kafka_event closing = { .now = connection->closed, .connection = connection };
     kafka_add_to_run(&app->producing, &churning, &closing, state->records);
-}
-
-static void
-judge(void *entry)
-{
-    const application *app = entry;
-
-    if (app->producing.longest.count > 0)
-        report(app);
 }
 
 const kafka_analyzer kafka_connection_churn_analyzer = {

@@ -55,8 +55,13 @@ is_repeated(connection_state *state, uint32_t answer)
 }
 
 static void
-report(const kafka_run *run)
+judge(void *entry)
 {
+    const kafka_run *run = &((const kafka_runs *)entry)->longest;
+
+    if (run->count == 0)
+        return;
+
     kafka_occurrence found = kafka_occurrence_of_run(run, &storm);
     found.advice = kafka_fit_advice(found.subject.client, storm.advice);
     kafka_add_evidence(
@@ -74,16 +79,7 @@ on_response(const kafka_event *event)
 
     kafka_runs *runs = kafka_table_get(&clients, (kafka_key){ .first = event->connection->client });
     if (kafka_add_to_run(runs, &storming, event, (uint64_t)event->message->size))
-        report(&runs->longest);
-}
-
-static void
-judge(void *entry)
-{
-    const kafka_runs *runs = entry;
-
-    if (runs->longest.count > 0)
-        report(&runs->longest);
+        judge(runs);
 }
 
 const kafka_analyzer kafka_metadata_storm_analyzer = {
