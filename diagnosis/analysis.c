@@ -169,7 +169,7 @@ static bool
 is_needed(bool are_expert_infos_shown)
 {
     kafka_annotations_are_unused = !are_expert_infos_shown && !kafka_cause_fields_are_referenced();
-    return !kafka_annotations_are_unused || kafka_findings_are_required() || kafka_commit_lag_is_referenced();
+    return !kafka_annotations_are_unused || kafka_findings_are_required || kafka_commit_lag_is_referenced();
 }
 
 static void
@@ -325,7 +325,7 @@ kafka_end_analysis(void)
 static void
 end_first_pass(void)
 {
-    is_end_due = kafka_is_tshark() && !kafka_is_only_pass && !kafka_findings_are_required();
+    is_end_due = kafka_is_tshark() && !kafka_is_only_pass && !kafka_findings_are_required;
     if (!is_end_due)
         kafka_end_analysis();
 }

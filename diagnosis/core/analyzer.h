@@ -27,12 +27,6 @@
  * kafka_connection_ref or a number instead of a pointer to them.
  */
 
-/** The preference: a wait of more than this many milliseconds is slow. */
-extern unsigned kafka_slow_ms;
-
-/** The end of the capture is judged for kafka,follow, and will be taken back: what is unfinished goes on. */
-extern bool kafka_is_interim;
-
 /** Members that do not apply to an event are zero. */
 typedef struct {
     kafka_moment now;

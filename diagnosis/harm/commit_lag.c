@@ -67,7 +67,7 @@ kafka_measure_commit_lag(const kafka_event *event, kafka_account *account)
 
     const kafka_exchange *exchange = event->message->exchange;
     (exchange->learned ? exchange->learned : kafka_new_learned(exchange, 0))->commit_lag = total;
-    if (kafka_findings_are_required()) {
+    if (kafka_findings_are_required) {
         kafka_lag_course *course = kafka_table_get(&courses, (kafka_key){ account->group, account->cluster, 0 });
         course->group = account->group;
         add_sample(course, event->now, total);

@@ -96,7 +96,7 @@ add_work(const kafka_event *event, history *known, work_kind kind, bool is_commi
 static void
 on_request(const kafka_event *event)
 {
-    if (!kafka_findings_are_required())
+    if (!kafka_findings_are_required)
         return;
 
     const kafka_exchange *exchange = event->message->exchange;
@@ -127,7 +127,7 @@ static void
 on_response(const kafka_event *event)
 {
     /* A response from before the first request of its connection belongs to a client whose ID is not known yet. */
-    if (!kafka_findings_are_required() || event->connection->requests == 0)
+    if (!kafka_findings_are_required || event->connection->requests == 0)
         return;
 
     kafka_activity activity = kafka_goal_of(event->connection, event->message->exchange).activity;

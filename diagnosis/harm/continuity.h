@@ -30,7 +30,7 @@ typedef struct {
     int64_t record_age;        /* of the last new records that it sent; 0: there were none */
 } kafka_continuity;
 
-/** Once the capture has ended. It needs kafka_require_findings(). */
+/** Once the capture has ended. It needs kafka_findings_are_required. */
 kafka_continuity kafka_continuity_of(const kafka_client *client);
 
 #endif

@@ -1,5 +1,5 @@
 /* demand.h
- * Whether anybody can see the results of the analyzers
+ * What the preferences and the outputs ask of the analysis
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -11,16 +11,19 @@
 
 #include "wireshark/compat.h"
 
+/** The preference: a wait of more than this many milliseconds is slow. */
+extern unsigned kafka_slow_ms;
+
 /** The preference: do the analyzers of causes run? Harm and the faults of the capture are found without them. */
 extern kafka_pref_bool kafka_finds_causes;
 
 /** Is this the only pass, and does nothing show expert infos or the fields of findings? */
 extern bool kafka_annotations_are_unused;
 
-/** A statistic or the diagnosis window will list the findings. To be called before the first frame. */
-void kafka_require_findings(void);
+/** Will a statistic or the diagnosis window list the findings? To be set before the first frame. */
+extern bool kafka_findings_are_required;
 
-/** Was that called? */
-bool kafka_findings_are_required(void);
+/** The end of the capture is judged for kafka,follow, and will be taken back: what is unfinished goes on. */
+extern bool kafka_is_interim;
 
 #endif

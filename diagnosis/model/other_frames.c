@@ -20,7 +20,7 @@ static kafka_table other_ports = KAFKA_TABLE_OF(uint64_t, "ports", .lifetime = K
 void
 kafka_count_other_frame(const packet_info *pinfo, const kafka_tcp_segment *segment)
 {
-    if (!kafka_findings_are_required())
+    if (!kafka_findings_are_required)
         return;
 
     bool is_cut = segment ? segment->captured < MIN(segment->length, MIN_PAYLOAD)

@@ -133,7 +133,7 @@ start(const char *argument, void *data)
     GString *error = register_tap_listener("frame", self, NULL, TL_REQUIRES_NOTHING, NULL, count_frame, draw, NULL);
     if (error)
         kafka_refuse_statistic(argument, error->str);
-    kafka_require_findings();
+    kafka_findings_are_required = true;
     kafka_counts_clients |= self->print != print_findings && self->print != print_outcomes;
     listeners = g_slist_append(listeners, self);
     return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */

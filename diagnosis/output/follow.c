@@ -291,7 +291,7 @@ start(const char *argument, void *data _U_)
     GString *error = register_tap_listener("frame", self, NULL, TL_REQUIRES_NOTHING, NULL, on_frame, on_end, NULL);
     if (error)
         kafka_refuse_statistic(argument, error->str);
-    kafka_require_findings();
+    kafka_findings_are_required = true;
     listeners = g_slist_append(listeners, self);
     return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
 }

@@ -189,7 +189,7 @@ begin_capture(void)
 {
     is_capture_open = true;
     if (kafka_has_gui()) {
-        kafka_require_findings();
+        kafka_findings_are_required = true;
         kafka_counts_clients = true;
     }
 }

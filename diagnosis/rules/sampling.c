@@ -37,7 +37,7 @@ kafka_keeps_records_for_check(const kafka_conversation *conversation, uint32_t s
 {
     if (kafka_checks_all_records)
         return true;
-    if (!kafka_findings_are_required() || capture.spent.kept + size > CAPTURE_BUDGET)
+    if (!kafka_findings_are_required || capture.spent.kept + size > CAPTURE_BUDGET)
         return false;
     if (conversation->requests > 0) { /* before that, the client ID is not known */
         spending *client = spending_of(conversation);
