@@ -404,6 +404,7 @@ kafka_register_analysis(const kafka_analyzer *const *all, unsigned count)
     for (unsigned i = 0, rank = 0; i < count; i++) {
         for (kafka_cause *const *cause = all[i]->causes; cause && *cause; cause++) {
             (*cause)->rank = rank++;
+            (*cause)->symptoms = kafka_symptoms_of((*cause)->name);
             kafka_register_cause(*cause);
         }
     }

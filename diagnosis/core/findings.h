@@ -11,7 +11,6 @@
 
 #include "episodes.h"
 #include "presentation.h"
-#include "symptoms.h"
 
 #define KAFKA_FINDING_FRAMES  5  /* example frames of a finding */
 #define KAFKA_FINDING_STREAMS 20 /* connections in its display filter */
@@ -27,7 +26,6 @@ typedef enum {
 
 /** A kind of finding. Analyzers define theirs statically. */
 typedef struct {
-    kafka_cause_id id; /* its place in the graph of symptoms, if it has one */
     kafka_area area;
     const char *on_wire; /* its row in docs/diagnosis.md, in Markdown: scripts/update-causes copies it there */
     kafka_chart chart;
@@ -35,13 +33,13 @@ typedef struct {
     const char *title; /* summary of the expert info */
     kafka_severity severity;
     const char *advice;
-    const char *filter; /* narrows the display filter, and must match each reported frame; NULL: whole connections */
-    const char *error_names; /* the error codes that it explains besides those in symptoms.c, separated by spaces */
-    unsigned explains;       /* the kafka_setback bits of the harm that it accounts for: see harm.h */
+    const char *filter;   /* narrows the display filter, and must match each reported frame; NULL: whole connections */
+    unsigned explains;    /* the kafka_setback bits of the harm that it accounts for: see harm.h */
     bool is_by_outcome;   /* a finding is a note unless it explains harm; `severity` is only that of the expert info */
     unsigned min_repeats; /* a finding with this many occurrences is at least a warning; 0: no such rule */
     bool limits_verdict;  /* it is about what the capture lacks */
     bool is_cluster_wide; /* it explains the harm and the symptoms of any subject in its cluster */
+    bool advice_discards_data; /* so a finding that is a symptom gets the advice of its cause instead */
     kafka_placement placement;
     int expert_group;        /* 0: PI_SEQUENCE */
     hf_register_info *field; /* an FT_INT32 or FT_RELATIVE_TIME that shows an occurrence's `value`; NULL: none */
@@ -49,7 +47,20 @@ typedef struct {
     ei_register_info *expert;       /* set at registration; NULL for KAFKA_ELSEWHERE */
     ei_register_info *layer_expert; /* the same: the one for the layer "Kafka diagnosis" */
     unsigned rank;                  /* the same: the order among causes of equal severity */
+    const char *symptoms;           /* the same: see kafka_symptoms_of() */
 } kafka_cause;
+
+static inline bool
+kafka_is_cause(const kafka_cause *cause, const char *name)
+{
+    return strcmp(cause->name, name) == 0;
+}
+
+/** The causes and error codes that symptoms.c lists for the cause with this name, separated by spaces; NULL: none. */
+const char *kafka_symptoms_of(const char *name);
+
+/** Is the cause or error code with this name a symptom of a cause? */
+bool kafka_has_symptom(const kafka_cause *cause, const char *name);
 
 typedef struct {
     kafka_connection_ref connection;

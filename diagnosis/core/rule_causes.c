@@ -7,7 +7,6 @@
 #include "rule_causes.h"
 
 kafka_cause kafka_protocol_violation = {
-    .id = KAFKA_CAUSE_PROTOCOL_VIOLATION,
     .area = KAFKA_AREA_BROKERS,
     .on_wire = "A client or a broker breaks [a rule of the protocol](#protocol-violations)",
     .name = "protocol_violation",
@@ -49,12 +48,12 @@ kafka_cause_of_rule(kafka_rule_id id, bool is_request)
         form->severity = KAFKA_NOTE;
         form->advice = rule->text;
     } else if (rule->reaction == KAFKA_REJECTS) { /* with acks=0, a broker closes the connection instead */
-        form->id = KAFKA_CAUSE_REJECTED_VIOLATION;
-        form->error_names = rule->errors;
+        form->symptoms =
+            wmem_strconcat(wmem_epan_scope(), kafka_symptoms_of("rejected_violation"), " ", rule->errors, NULL);
         form->explains = KAFKA_REJECTED;
     } else if (rule->reaction == KAFKA_CLOSES) {
-        form->id = KAFKA_CAUSE_CLOSING_VIOLATION;
-        form->error_names = rule->errors;
+        form->symptoms =
+            wmem_strconcat(wmem_epan_scope(), kafka_symptoms_of("closing_violation"), " ", rule->errors, NULL);
         form->explains = KAFKA_REJECTED | KAFKA_NO_SERVICE | KAFKA_WAITING;
     }
     return form;

@@ -32,7 +32,7 @@ was_found(const skipped_check *check)
 {
     for (const kafka_finding *at = kafka_first_finding(); at; at = kafka_table_next(at))
         if ((at->subject.group == kafka_key_of(check)->first || at->subject.client == kafka_key_of(check)->first) &&
-            strcmp(at->cause->name, check->cause) == 0)
+            kafka_is_cause(at->cause, check->cause))
             return true;
     return false;
 }

@@ -4,150 +4,109 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "symptoms.h"
-
-#include <string.h>
-
-#include "cluster/error_codes.h"
-
-typedef struct {
-    kafka_cause_id cause;
-    int code; /* only there so that the compiler checks the name */
-    const char *error_name;
-} edge;
-
-/* clang-format off */
-#define CAUSE(name)         { .cause = KAFKA_CAUSE_##name }
-#define CODE(name)          { .code = KAFKA_CODE_##name, .error_name = #name }
-#define EXPLAINS(name, ...) [KAFKA_CAUSE_##name] = (const edge[]){ __VA_ARGS__, { 0 } }
-
-/* The forms of protocol_violation, by how a broker reacts. */
-#define VIOLATIONS CAUSE(PROTOCOL_VIOLATION), CAUSE(REJECTED_VIOLATION), CAUSE(CLOSING_VIOLATION)
+#include "findings.h"
 
 /* While partitions and coordinators move to other brokers. */
-#define FAILOVER_ERRORS CODE(NOT_LEADER_OR_FOLLOWER), CODE(FENCED_LEADER_EPOCH), CODE(UNKNOWN_LEADER_EPOCH), \
-    CODE(NOT_COORDINATOR), CODE(COORDINATOR_NOT_AVAILABLE), CODE(COORDINATOR_LOAD_IN_PROGRESS)
+#define FAILOVER_ERRORS                                                                                          \
+    "NOT_LEADER_OR_FOLLOWER FENCED_LEADER_EPOCH UNKNOWN_LEADER_EPOCH NOT_COORDINATOR COORDINATOR_NOT_AVAILABLE " \
+    "COORDINATOR_LOAD_IN_PROGRESS"
 
 /* Requests arrive at another broker than the client meant. */
-#define MISROUTING CAUSE(STALE_LEADER), CAUSE(PRODUCER_RETRY), CAUSE(METADATA_STORM), CAUSE(CONNECTION_CHURN), \
-    CAUSE(ADVERTISED_UNRESOLVABLE), CODE(NOT_LEADER_OR_FOLLOWER), CODE(NOT_COORDINATOR), \
-    CODE(UNKNOWN_TOPIC_OR_PARTITION), CODE(REBOOTSTRAP_REQUIRED)
+#define MISROUTING                                                                                                \
+    "stale_leader producer_retry metadata_storm connection_churn advertised_unresolvable NOT_LEADER_OR_FOLLOWER " \
+    "NOT_COORDINATOR UNKNOWN_TOPIC_OR_PARTITION REBOOTSTRAP_REQUIRED"
 
-static const edge *const graph[KAFKA_CAUSE_IDS] = {
-    EXPLAINS(ACKNOWLEDGED_LOSS, CAUSE(PRODUCER_GAP), CAUSE(TRUNCATION), CODE(OUT_OF_ORDER_SEQUENCE_NUMBER)),
-    EXPLAINS(ACKS0_LOSS, CAUSE(UNANSWERED), CAUSE(CONNECTION_CHURN)),
-    EXPLAINS(ADVERTISED_UNREACHABLE, CAUSE(METADATA_STORM), CAUSE(CONNECTION_FAILED), CAUSE(PLAINTEXT_ON_TLS),
-             CAUSE(TLS_ON_PLAINTEXT), CAUSE(SASL_MISSING)),
-    EXPLAINS(ADVERTISED_UNRESOLVABLE, CAUSE(METADATA_STORM)),
-    EXPLAINS(BROKER_DOWN, CAUSE(CONNECTION_FAILED), CAUSE(ADVERTISED_UNREACHABLE), CAUSE(UNANSWERED), CAUSE(SLOW),
-             CAUSE(PRODUCER_RETRY), CAUSE(METADATA_STORM), CAUSE(UNDER_REPLICATED), CAUSE(LEADER_CHANGE),
-             CAUSE(IDLE_RESET), CAUSE(IDLE_DROPPED), CAUSE(BROKER_FENCED), FAILOVER_ERRORS),
-    EXPLAINS(BROKER_FENCED, CAUSE(PRODUCER_RETRY), CAUSE(CONNECTION_FAILED), CAUSE(UNANSWERED), CAUSE(SLOW),
-             CAUSE(UNDER_REPLICATED), CAUSE(LEADER_CHANGE), CAUSE(STALE_LEADER), FAILOVER_ERRORS),
-    EXPLAINS(BROKER_PAUSE, CAUSE(SLOW), CAUSE(UNANSWERED), CAUSE(PRODUCER_RETRY), CAUSE(SLOW_FOLLOWER),
-             CAUSE(BROKER_FENCED)),
-    EXPLAINS(BROKER_RESTART, CAUSE(CONNECTION_FAILED), CAUSE(UNANSWERED), CAUSE(UNDER_REPLICATED),
-             CAUSE(PRODUCER_RETRY), FAILOVER_ERRORS),
-    EXPLAINS(CERTIFICATE_NAME_MISMATCH, CAUSE(UNTRUSTED_CERTIFICATE)),
-    EXPLAINS(CLIENT_CERTIFICATE_MISSING, CAUSE(TLS_HANDSHAKE_FAILED)),
-    EXPLAINS(CLOSING_VIOLATION, CAUSE(UNANSWERED), CAUSE(MALFORMED)),
-    EXPLAINS(COMMIT_PER_RECORD, CAUSE(SLOW_READER), CAUSE(GROWING_LAG)),
-    EXPLAINS(CONNECTION_CHURN, CAUSE(NO_BATCHING), CAUSE(METADATA_STORM)),
-    EXPLAINS(CONNECTION_FAILED, CAUSE(UNANSWERED), CAUSE(METADATA_STORM)),
-    EXPLAINS(CONNECTION_LIMIT, CAUSE(UNANSWERED), CAUSE(CONNECTION_CHURN), CAUSE(METADATA_STORM),
-             CAUSE(TLS_ON_PLAINTEXT), CAUSE(TLS_HANDSHAKE_FAILED)),
-    EXPLAINS(CONTROLLER_ELECTIONS, CAUSE(SLOW), CAUSE(UNANSWERED), CAUSE(CONNECTION_FAILED), CAUSE(TRUNCATION),
-             CAUSE(CONTROLLER_CHANGE), CODE(NOT_CONTROLLER)),
-    EXPLAINS(DUPLICATE_RECORDS, CAUSE(NO_PROGRESS), CODE(REQUEST_TIMED_OUT), CODE(NOT_ENOUGH_REPLICAS_AFTER_APPEND)),
-    EXPLAINS(EXPIRED_CERTIFICATE, CAUSE(UNTRUSTED_CERTIFICATE), CAUSE(TLS_HANDSHAKE_FAILED)),
-    EXPLAINS(FENCED, CAUSE(STUCK_OFFSET), CAUSE(REPROCESSING)),
-    EXPLAINS(HANGING_TRANSACTION, CAUSE(GROWING_LAG), CODE(CONCURRENT_TRANSACTIONS)),
-    EXPLAINS(IDLE_CONSUMERS, CAUSE(GROWING_LAG)),
-    EXPLAINS(IDLE_DROPPED, CAUSE(UNANSWERED), CAUSE(PRODUCER_RETRY)),
-    EXPLAINS(IDLE_RESET, CAUSE(UNANSWERED), CAUSE(PRODUCER_RETRY), CAUSE(REQUEST_TOO_LARGE)),
-    EXPLAINS(INCONSISTENT_ASSIGNORS, CODE(INCONSISTENT_GROUP_PROTOCOL)),
-    EXPLAINS(LEADER_IMBALANCE, CAUSE(HOT_PARTITION)),
-    EXPLAINS(MALFORMED, CAUSE(UNANSWERED), VIOLATIONS),
-    EXPLAINS(MESSAGE_TOO_LARGE, CAUSE(PRODUCER_RETRY), CODE(MESSAGE_TOO_LARGE), CODE(OUT_OF_ORDER_SEQUENCE_NUMBER)),
-    EXPLAINS(MISSING_TOPIC, CAUSE(METADATA_STORM), CODE(UNKNOWN_TOPIC_OR_PARTITION)),
-    EXPLAINS(MTU_BLACK_HOLE, CAUSE(UNANSWERED), CAUSE(SLOW), CAUSE(PRODUCER_RETRY), CAUSE(PACKET_LOSS),
-             CAUSE(GROWING_LAG), CAUSE(SESSION_TIMEOUT)),
-    EXPLAINS(NO_COORDINATOR, CAUSE(METADATA_STORM), CODE(COORDINATOR_NOT_AVAILABLE)),
-    EXPLAINS(NOT_A_BROKER, CAUSE(UNANSWERED), CAUSE(MALFORMED), CAUSE(CONNECTION_CHURN), VIOLATIONS),
-    EXPLAINS(NOT_ENOUGH_REPLICAS, CAUSE(PRODUCER_RETRY), CAUSE(METADATA_STORM), CAUSE(UNDER_REPLICATED),
-             CODE(NOT_ENOUGH_REPLICAS), CODE(NOT_ENOUGH_REPLICAS_AFTER_APPEND)),
-    EXPLAINS(OFFLINE_PARTITION, CODE(KAFKA_STORAGE_ERROR), CAUSE(METADATA_STORM), CAUSE(UNDER_REPLICATED), CODE(LEADER_NOT_AVAILABLE),
-             CODE(NOT_LEADER_OR_FOLLOWER)),
-    EXPLAINS(OFFSET_RESET, CODE(OFFSET_OUT_OF_RANGE)),
-    EXPLAINS(PACKET_LOSS, CAUSE(SLOW), CAUSE(UNANSWERED), CAUSE(PRODUCER_RETRY), CAUSE(GROWING_LAG)),
-    EXPLAINS(PLAINTEXT_ON_TLS, CAUSE(UNANSWERED)),
-    EXPLAINS(POLL_TIMEOUT, CAUSE(REBALANCE), CAUSE(REBALANCE_STORM), CAUSE(SLOW_READER), CAUSE(STUCK_OFFSET),
-             CAUSE(GROWING_LAG), CAUSE(SLOW_REBALANCE), CAUSE(REPROCESSING), CODE(UNKNOWN_MEMBER_ID),
-             CODE(ILLEGAL_GENERATION)),
-    EXPLAINS(PRODUCER_BACKLOG, CAUSE(SLOW), CAUSE(UNANSWERED), CAUSE(CONNECTION_CHURN), CAUSE(PRODUCER_RETRY),
-             CAUSE(PRODUCER_GAP), CODE(OUT_OF_ORDER_SEQUENCE_NUMBER)),
-    EXPLAINS(PRODUCER_GAP, CODE(OUT_OF_ORDER_SEQUENCE_NUMBER)),
-    EXPLAINS(REBALANCE_STORM, CAUSE(REBALANCE), CAUSE(ROLLING_DEPLOY), CAUSE(GROWING_LAG), CAUSE(REPROCESSING),
-             CODE(UNKNOWN_MEMBER_ID), CODE(ILLEGAL_GENERATION), CODE(REBALANCE_IN_PROGRESS), CODE(MEMBER_ID_REQUIRED),
-             CODE(FENCED_MEMBER_EPOCH)),
-    EXPLAINS(REJECTED_VIOLATION, CAUSE(ACKS0_LOSS), CAUSE(PRODUCER_RETRY)),
-    EXPLAINS(REMOVED_VERSION, CAUSE(UNANSWERED), CAUSE(REQUEST_TOO_LARGE), CAUSE(METADATA_STORM), VIOLATIONS),
-    EXPLAINS(REQUEST_TOO_LARGE, CAUSE(UNANSWERED), CAUSE(PRODUCER_RETRY), CAUSE(MALFORMED)),
-    EXPLAINS(ROLLING_DEPLOY, CAUSE(REBALANCE)),
-    EXPLAINS(SAME_ADVERTISED_ADDRESS, CAUSE(WRONG_BROKER), MISROUTING),
-    EXPLAINS(SASL_MISSING, CAUSE(UNANSWERED), VIOLATIONS),
-    EXPLAINS(SASL_ON_PLAINTEXT, CAUSE(UNANSWERED), CODE(ILLEGAL_SASL_STATE)),
-    EXPLAINS(SASL_SESSION_EXPIRED, CAUSE(UNANSWERED), CAUSE(PRODUCER_RETRY), CAUSE(CONNECTION_CHURN)),
-    EXPLAINS(SASL_WRONG_MECHANISM, CAUSE(UNANSWERED), CODE(UNSUPPORTED_SASL_MECHANISM)),
-    EXPLAINS(SESSION_TIMEOUT, CAUSE(STUCK_OFFSET),
-             CAUSE(REBALANCE_STORM), CAUSE(SLOW_READER), CAUSE(GROWING_LAG), CAUSE(SLOW_REBALANCE),
-             CAUSE(REPROCESSING), CODE(UNKNOWN_MEMBER_ID), CODE(ILLEGAL_GENERATION), CODE(FENCED_MEMBER_EPOCH)),
-    EXPLAINS(SLOW, CAUSE(SESSION_TIMEOUT), CODE(COORDINATOR_NOT_AVAILABLE)),
-    EXPLAINS(SLOW_FOLLOWER, CAUSE(SLOW), CAUSE(PRODUCER_BACKLOG), CAUSE(PRODUCER_RETRY), CODE(REQUEST_TIMED_OUT)),
-    EXPLAINS(SLOW_READER, CAUSE(SLOW), CAUSE(GROWING_LAG)),
-    EXPLAINS(SLOW_REBALANCE, CAUSE(REBALANCE), CAUSE(GROWING_LAG), CODE(REBALANCE_IN_PROGRESS)),
-    EXPLAINS(SMALL_WINDOW, CAUSE(SLOW), CAUSE(PRODUCER_BACKLOG), CAUSE(GROWING_LAG)),
-    EXPLAINS(STALE_ADDRESS, CAUSE(BROKER_DOWN), CAUSE(METADATA_STORM)),
-    EXPLAINS(STALE_LEADER, CAUSE(PRODUCER_RETRY), CAUSE(METADATA_STORM), CODE(NOT_LEADER_OR_FOLLOWER)),
-    EXPLAINS(STUCK_OFFSET, CAUSE(GROWING_LAG), CAUSE(REBALANCE_STORM), CAUSE(REBALANCE), CAUSE(REPROCESSING)),
-    EXPLAINS(THROTTLED, CAUSE(SLOW), CAUSE(PRODUCER_BACKLOG), CAUSE(GROWING_LAG)),
-    EXPLAINS(TOPIC_RECREATED, CAUSE(MISSING_TOPIC), CAUSE(OFFSET_RESET), CAUSE(METADATA_STORM), CAUSE(FETCH_BUSY_LOOP),
-             CODE(UNKNOWN_TOPIC_ID), CODE(INCONSISTENT_TOPIC_ID), CODE(UNKNOWN_TOPIC_OR_PARTITION)),
-    EXPLAINS(TRANSACTION_TIMEOUT, CAUSE(HANGING_TRANSACTION), CODE(PRODUCER_FENCED), CODE(INVALID_PRODUCER_EPOCH),
-             CODE(INVALID_TXN_STATE), CAUSE(REPROCESSING), CAUSE(STUCK_OFFSET), CAUSE(GROWING_LAG)),
-    EXPLAINS(UNANSWERED, CAUSE(PRODUCER_RETRY), CAUSE(METADATA_STORM)),
-    EXPLAINS(WRONG_BROKER, MISROUTING),
-    EXPLAINS(WRONG_TIMESTAMPS, CODE(INVALID_TIMESTAMP)),
+/* closing_violation and rejected_violation are forms of protocol_violation: see rule_causes.c. */
+static const string_string graph[] = {
+    { "acknowledged_loss", "producer_gap truncation OUT_OF_ORDER_SEQUENCE_NUMBER" },
+    { "acks0_loss", "unanswered connection_churn" },
+    { "advertised_unreachable", "metadata_storm connection_failed plaintext_on_tls tls_on_plaintext sasl_missing" },
+    { "advertised_unresolvable", "metadata_storm" },
+    { "broker_down", "connection_failed advertised_unreachable unanswered slow producer_retry metadata_storm "
+                     "under_replicated leader_change idle_reset idle_dropped broker_fenced " FAILOVER_ERRORS },
+    { "broker_fenced",
+      "producer_retry connection_failed unanswered slow under_replicated leader_change stale_leader " FAILOVER_ERRORS },
+    { "broker_pause", "slow unanswered producer_retry slow_follower broker_fenced" },
+    { "broker_restart", "connection_failed unanswered under_replicated producer_retry " FAILOVER_ERRORS },
+    { "certificate_name_mismatch", "untrusted_certificate" },
+    { "client_certificate_missing", "tls_handshake_failed" },
+    { "closing_violation", "unanswered malformed" },
+    { "commit_per_record", "slow_reader growing_lag" },
+    { "connection_churn", "no_batching metadata_storm" },
+    { "connection_failed", "unanswered metadata_storm" },
+    { "connection_limit", "unanswered connection_churn metadata_storm tls_on_plaintext tls_handshake_failed" },
+    { "controller_elections", "slow unanswered connection_failed truncation controller_change NOT_CONTROLLER" },
+    { "duplicate_records", "no_progress REQUEST_TIMED_OUT NOT_ENOUGH_REPLICAS_AFTER_APPEND" },
+    { "expired_certificate", "untrusted_certificate tls_handshake_failed" },
+    { "fenced", "stuck_offset reprocessing" },
+    { "hanging_transaction", "growing_lag CONCURRENT_TRANSACTIONS" },
+    { "idle_consumers", "growing_lag" },
+    { "idle_dropped", "unanswered producer_retry" },
+    { "idle_reset", "unanswered producer_retry request_too_large" },
+    { "inconsistent_assignors", "INCONSISTENT_GROUP_PROTOCOL" },
+    { "leader_imbalance", "hot_partition" },
+    { "malformed", "unanswered protocol_violation" },
+    { "message_too_large", "producer_retry MESSAGE_TOO_LARGE OUT_OF_ORDER_SEQUENCE_NUMBER" },
+    { "missing_topic", "metadata_storm UNKNOWN_TOPIC_OR_PARTITION" },
+    { "mtu_black_hole", "unanswered slow producer_retry packet_loss growing_lag session_timeout" },
+    { "no_coordinator", "metadata_storm COORDINATOR_NOT_AVAILABLE" },
+    { "not_a_broker", "unanswered malformed connection_churn protocol_violation" },
+    { "not_enough_replicas",
+      "producer_retry metadata_storm under_replicated NOT_ENOUGH_REPLICAS NOT_ENOUGH_REPLICAS_AFTER_APPEND" },
+    { "offline_partition",
+      "metadata_storm under_replicated KAFKA_STORAGE_ERROR LEADER_NOT_AVAILABLE NOT_LEADER_OR_FOLLOWER" },
+    { "offset_reset", "OFFSET_OUT_OF_RANGE" },
+    { "packet_loss", "slow unanswered producer_retry growing_lag" },
+    { "plaintext_on_tls", "unanswered" },
+    { "poll_timeout", "rebalance rebalance_storm slow_reader stuck_offset growing_lag slow_rebalance reprocessing "
+                      "UNKNOWN_MEMBER_ID ILLEGAL_GENERATION" },
+    { "producer_backlog", "slow unanswered connection_churn producer_retry producer_gap OUT_OF_ORDER_SEQUENCE_NUMBER" },
+    { "producer_gap", "OUT_OF_ORDER_SEQUENCE_NUMBER" },
+    { "rebalance_storm", "rebalance rolling_deploy growing_lag reprocessing UNKNOWN_MEMBER_ID ILLEGAL_GENERATION "
+                         "REBALANCE_IN_PROGRESS MEMBER_ID_REQUIRED FENCED_MEMBER_EPOCH" },
+    { "rejected_violation", "acks0_loss producer_retry" },
+    { "removed_version", "unanswered request_too_large metadata_storm protocol_violation" },
+    { "request_too_large", "unanswered producer_retry malformed" },
+    { "rolling_deploy", "rebalance" },
+    { "same_advertised_address", "wrong_broker " MISROUTING },
+    { "sasl_missing", "unanswered protocol_violation" },
+    { "sasl_on_plaintext", "unanswered ILLEGAL_SASL_STATE" },
+    { "sasl_session_expired", "unanswered producer_retry connection_churn" },
+    { "sasl_wrong_mechanism", "unanswered UNSUPPORTED_SASL_MECHANISM" },
+    { "session_timeout", "stuck_offset rebalance_storm slow_reader growing_lag slow_rebalance reprocessing "
+                         "UNKNOWN_MEMBER_ID ILLEGAL_GENERATION FENCED_MEMBER_EPOCH" },
+    { "slow", "session_timeout COORDINATOR_NOT_AVAILABLE" },
+    { "slow_follower", "slow producer_backlog producer_retry REQUEST_TIMED_OUT" },
+    { "slow_reader", "slow growing_lag" },
+    { "slow_rebalance", "rebalance growing_lag REBALANCE_IN_PROGRESS" },
+    { "small_window", "slow producer_backlog growing_lag" },
+    { "stale_address", "broker_down metadata_storm" },
+    { "stale_leader", "producer_retry metadata_storm NOT_LEADER_OR_FOLLOWER" },
+    { "stuck_offset", "growing_lag rebalance_storm rebalance reprocessing" },
+    { "throttled", "slow producer_backlog growing_lag" },
+    { "topic_recreated", "missing_topic offset_reset metadata_storm fetch_busy_loop UNKNOWN_TOPIC_ID "
+                         "INCONSISTENT_TOPIC_ID UNKNOWN_TOPIC_OR_PARTITION" },
+    { "transaction_timeout", "hanging_transaction reprocessing stuck_offset growing_lag PRODUCER_FENCED "
+                             "INVALID_PRODUCER_EPOCH INVALID_TXN_STATE" },
+    { "unanswered", "producer_retry metadata_storm" },
+    { "wrong_broker", MISROUTING },
+    { "wrong_timestamps", "INVALID_TIMESTAMP" },
+    { NULL, NULL },
 };
-/* clang-format on */
 
-bool
-kafka_has_symptoms(kafka_cause_id cause)
+const char *
+kafka_symptoms_of(const char *name)
 {
-    return graph[cause] != NULL;
+    return try_str_to_str(name, graph);
 }
 
 bool
-kafka_explains_cause(kafka_cause_id cause, kafka_cause_id symptom)
+kafka_has_symptom(const kafka_cause *cause, const char *name)
 {
-    for (const edge *at = graph[cause]; at && (at->cause || at->error_name); at++)
-        if (!at->error_name && at->cause == symptom)
+    size_t length = strlen(name);
+
+    for (const char *at = cause->symptoms; at && (at = strstr(at, name)); at += length)
+        if ((at == cause->symptoms || at[-1] == ' ') && (at[length] == ' ' || at[length] == '\0'))
             return true;
     return false;
-}
-
-bool
-kafka_explains_error(kafka_cause_id cause, const char *error_name)
-{
-    for (const edge *at = graph[cause]; at && (at->cause || at->error_name); at++)
-        if (at->error_name && strcmp(at->error_name, error_name) == 0)
-            return true;
-    return false;
-}
-
-bool
-kafka_advice_discards_data(kafka_cause_id cause)
-{
-    return cause == KAFKA_CAUSE_STUCK_OFFSET || cause == KAFKA_CAUSE_HANGING_TRANSACTION ||
-           cause == KAFKA_CAUSE_OFFLINE_PARTITION;
 }

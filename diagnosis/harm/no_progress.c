@@ -10,7 +10,6 @@
 #include "words.h"
 
 static kafka_cause no_progress = {
-    .id = KAFKA_CAUSE_NO_PROGRESS,
     .area = KAFKA_AREA_WAITING,
     .on_wire = "A client fails or stalls, and no other cause explains it",
     .name = "no_progress",

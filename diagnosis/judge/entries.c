@@ -49,7 +49,7 @@ have_same_error(const kafka_finding *a, const kafka_finding *b)
 {
     if (a->error_name == b->error_name)
         return true;
-    return a->cause->id == KAFKA_CAUSE_FENCED && a->harm && b->harm && a->harm->last.name &&
+    return kafka_is_cause(a->cause, "fenced") && a->harm && b->harm && a->harm->last.name &&
            a->harm->last.name == b->harm->last.name;
 }
 
@@ -63,7 +63,7 @@ have_same_place(const kafka_finding *a, const kafka_finding *b)
         return a->subject.variant == b->subject.variant || a->error_name != b->error_name;
     if (!first || !second)
         return false;
-    if (a->cause->id == KAFKA_CAUSE_WRONG_BROKER)
+    if (kafka_is_cause(a->cause, "wrong_broker"))
         return !kafka_clusters_differ(first, second);
     return a->cause->is_cluster_wide && first->node && first->node == second->node;
 }

@@ -60,17 +60,6 @@ kafka_is_worse(const kafka_episode *a, const kafka_episode *b)
     return !b || (a->severity != b->severity ? a->severity > b->severity : a->duration > b->duration);
 }
 
-bool
-kafka_has_symptom(const kafka_cause *cause, const char *name)
-{
-    size_t length = strlen(name);
-
-    for (const char *at = cause->error_names; at && (at = strstr(at, name)); at += length)
-        if ((at == cause->error_names || at[-1] == ' ') && (at[length] == ' ' || at[length] == '\0'))
-            return true;
-    return kafka_explains_error(cause->id, name);
-}
-
 /* Whoever and whenever they are about: can findings like this one explain episodes like that one? */
 static bool
 can_explain(const kafka_finding *finding, const kafka_failure *last)
@@ -80,7 +69,7 @@ can_explain(const kafka_finding *finding, const kafka_failure *last)
     if (last->kind != KAFKA_REJECTED)
         return true;
     if (!last->error_name)
-        return !finding->error_name && !kafka_has_symptoms(finding->cause->id);
+        return !finding->error_name && !finding->cause->symptoms;
     return finding->error_name == last->error_name || kafka_has_symptom(finding->cause, last->error_name);
 }
 

@@ -39,9 +39,6 @@ bool kafka_reaches(const kafka_finding *finding, const kafka_subject *subject, c
 /** Is the first one worse? The second may be NULL. */
 bool kafka_is_worse(const kafka_episode *a, const kafka_episode *b);
 
-/** Is the error code with this name a symptom of a cause? */
-bool kafka_has_symptom(const kafka_cause *cause, const char *name);
-
 /**
  * Sets `worst`, by the number of each finding, to the worst episode that it explains. Returns the set of the episodes
  * above a note that none explains, to be freed with g_hash_table_unref().

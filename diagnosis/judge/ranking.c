@@ -59,8 +59,7 @@ is_elsewhere(const kafka_finding *symptom, const kafka_finding *cause)
 static bool
 can_be_symptom(const kafka_finding *symptom, const kafka_cause *cause)
 {
-    return symptom->error_name ? kafka_has_symptom(cause, symptom->error_name)
-                               : kafka_explains_cause(cause->id, symptom->cause->id);
+    return kafka_has_symptom(cause, symptom->error_name ? symptom->error_name : symptom->cause->name);
 }
 
 /*
@@ -73,7 +72,7 @@ is_too_weighty(const kafka_finding *symptom, const kafka_finding *cause)
     bool is_by_harm = symptom->harm && symptom->harm->severity == symptom->severity;
 
     return symptom->severity > cause->severity &&
-           (cause->severity == KAFKA_NOTE || !(is_by_harm || kafka_advice_discards_data(symptom->cause->id)));
+           (cause->severity == KAFKA_NOTE || !(is_by_harm || symptom->cause->advice_discards_data));
 }
 
 /* Other causes may show only after their symptoms, but the time of a rejection or of a close is known. */
@@ -81,7 +80,7 @@ static bool
 comes_too_late(const kafka_finding *cause, const kafka_finding *symptom)
 {
     bool is_timed = cause->error_name ||
-                    (cause->cause->id == KAFKA_CAUSE_UNANSWERED && symptom->cause->id == KAFKA_CAUSE_METADATA_STORM);
+                    (kafka_is_cause(cause->cause, "unanswered") && kafka_is_cause(symptom->cause, "metadata_storm"));
 
     return is_timed && !kafka_periods_overlap(kafka_period_of(cause), (kafka_period){ 0, symptom->first.ns });
 }
@@ -92,16 +91,16 @@ is_other_form(const kafka_finding *symptom, const kafka_finding *cause)
 {
     const kafka_episode *harm = symptom->harm;
 
-    switch (cause->cause->id) {
-    case KAFKA_CAUSE_IDLE_CONSUMERS: /* they explain why the others are overloaded, but not why one of them stops */
+    /* they explain why the others are overloaded, but not why one of them stops */
+    if (kafka_is_cause(cause->cause, "idle_consumers"))
         return !harm || harm->last.habit != KAFKA_FALLING_BEHIND;
-    case KAFKA_CAUSE_DUPLICATE_RECORDS: /* only the stall that has led to the retries */
+    /* only the stall that has led to the retries */
+    if (kafka_is_cause(cause->cause, "duplicate_records"))
         return !symptom->error_name && !(harm && harm->activity == KAFKA_WRITE && harm->last.kind & KAFKA_NO_RESPONSE);
-    case KAFKA_CAUSE_SLOW: /* only a group's coordinator, and only the removal of members that have waited for it */
+    /* only a group's coordinator, and only the removal of members that have waited for it */
+    if (kafka_is_cause(cause->cause, "slow"))
         return !cause->subject.group || (!symptom->error_name && !symptom->subject.broker);
-    default:
-        return false;
-    }
+    return false;
 }
 
 static bool
@@ -133,12 +132,11 @@ find_symptoms(const GPtrArray *all)
 
     for (unsigned i = all->len; i-- > 0;) {
         const kafka_finding *finding = all->pdata[i];
-        if (finding->cause->id || finding->error_name)
-            kafka_add_to_catalog(catalog, (uintptr_t)finding->cause, finding->error_name, finding, &finding->subject);
+        kafka_add_to_catalog(catalog, (uintptr_t)finding->cause, finding->error_name, finding, &finding->subject);
     }
     for (unsigned i = 0; i < all->len; i++) {
         kafka_finding *cause = all->pdata[i];
-        if (!kafka_has_symptoms(cause->cause->id))
+        if (!cause->cause->symptoms)
             continue;
         if (cause->cause != chooser) {
             chooser = cause->cause;
@@ -165,7 +163,7 @@ kafka_rank(GPtrArray *findings)
         if (!finding->symptom_of)
             continue;
         finding->symptom_of = root_of(finding);
-        if (kafka_advice_discards_data(finding->cause->id))
+        if (finding->cause->advice_discards_data)
             finding->advice = finding->symptom_of->advice;
     }
     g_ptr_array_sort(findings, compare_findings);

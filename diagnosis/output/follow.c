@@ -117,7 +117,7 @@ print_event(listener *self, const kafka_finding *finding, const char *event)
 static bool
 is_pause(const kafka_finding *finding)
 {
-    return finding->cause->id == KAFKA_CAUSE_BROKER_PAUSE && finding->subject.broker;
+    return kafka_is_cause(finding->cause, "broker_pause") && finding->subject.broker;
 }
 
 static bool
@@ -145,7 +145,7 @@ has_lasted(const listener *self, announcement *known, const char *event)
         known->pending_since = kafka_now.ns;
     }
 
-    bool is_unexplained = !known->is_open && strcmp(known->key.cause->name, "no_progress") == 0;
+    bool is_unexplained = !known->is_open && kafka_is_cause(known->key.cause, "no_progress");
     return event &&
            (self->is_at_end || kafka_now.ns - known->pending_since >= (is_unexplained ? UNEXPLAINED_HOLD : HOLD));
 }

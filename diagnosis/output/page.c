@@ -96,7 +96,7 @@ append_places(GString *page, const kafka_entry *entry)
 static bool
 is_only_harm(const kafka_entry *entry)
 {
-    return entry->harm && strcmp(entry->lead->cause->name, "no_progress") == 0;
+    return entry->harm && kafka_is_cause(entry->lead->cause, "no_progress");
 }
 
 /* `harm` is NULL on the page, whose overview has it. */

@@ -109,7 +109,7 @@ static char *
 describe_members(const kafka_finding *finding)
 {
     const kafka_subject *subject = &finding->subject;
-    bool is_of_host = finding->cause->id == KAFKA_CAUSE_PACKET_LOSS && subject->client;
+    bool is_of_host = kafka_is_cause(finding->cause, "packet_loss") && subject->client;
     GString *names = NULL;
     unsigned count = 0;
 

@@ -25,10 +25,15 @@ def page_of(net, folder):
     return replaying.page(folder / 'traffic.pcap')
 
 
-def test_each_place_in_the_graph_of_symptoms_has_one_cause():
-    places = re.findall(r'KAFKA_CAUSE_(\w+),', (DIAGNOSIS / 'core' / 'symptoms.h').read_text())
+def test_the_graph_of_symptoms_and_the_judge_name_only_causes_and_error_codes():
     source = ''.join(path.read_text() for path in DIAGNOSIS.rglob('*.c'))
-    assert sorted(re.findall(r'[.>]id = KAFKA_CAUSE_(\w+)', source)) == sorted(set(places) - {'UNRELATED'})
+    causes = set(re.findall(r'\.name = "(\w+)"', source))
+    forms = set(re.findall(r'kafka_symptoms_of\("(\w+)"', source))
+    codes = set(re.findall(r'"([A-Z_]+)"', (DIAGNOSIS.parent / 'generated' / 'values.c').read_text()))
+    graph = (DIAGNOSIS / 'core' / 'symptoms.c').read_text().partition('.h"')[2]
+    names = set(' '.join(re.findall(r'"(.*?)"', graph)).split())
+    assert names - causes - codes == forms
+    assert set(re.findall(r'kafka_is_cause\([^,]+,\s+"(\w+)"', source)) <= causes
 
 
 @pytest.mark.parametrize('is_fenced_first', [True, False])

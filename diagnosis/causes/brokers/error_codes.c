@@ -39,7 +39,6 @@ static kafka_cause access_denied = {
 };
 
 static kafka_cause fenced = {
-    .id = KAFKA_CAUSE_FENCED,
     .area = KAFKA_AREA_BROKERS,
     .on_wire = "An error that means that another instance has taken over",
     .chart = KAFKA_CHART_ERRORS,

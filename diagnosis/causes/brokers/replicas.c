@@ -8,7 +8,6 @@
 #include "diagnosis/model/partitions.h"
 
 static kafka_cause under_replicated = {
-    .id = KAFKA_CAUSE_UNDER_REPLICATED,
     .area = KAFKA_AREA_BROKERS,
     .on_wire = "Metadata lists replicas that are offline or not in sync; marked once per connection",
     .name = "under_replicated",

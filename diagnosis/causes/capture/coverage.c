@@ -27,7 +27,6 @@ static kafka_cause no_kafka = {
 };
 
 static kafka_cause malformed = {
-    .id = KAFKA_CAUSE_MALFORMED,
     .area = KAFKA_AREA_BROKERS,
     .on_wire = "A message does not match its schema",
     .name = "malformed",
@@ -308,7 +307,7 @@ static bool
 has_explanation(void)
 {
     for (const kafka_finding *finding = kafka_first_finding(); finding; finding = kafka_table_next(finding))
-        if (strcmp(finding->cause->name, "duplicate_packets") != 0)
+        if (!kafka_is_cause(finding->cause, "duplicate_packets"))
             return true;
     return false;
 }

@@ -17,7 +17,6 @@
     "outside a container network need a listener of their own. "
 
 static kafka_cause unreachable = {
-    .id = KAFKA_CAUSE_ADVERTISED_UNREACHABLE,
     .area = KAFKA_AREA_CONNECTING,
     .on_wire = "SYNs to an advertised endpoint are refused or not answered. Or a proxy rewrites a broker's address in "
                "Metadata, but not in NodeEndpoints",
@@ -30,7 +29,6 @@ static kafka_cause unreachable = {
 };
 
 static kafka_cause unresolvable = {
-    .id = KAFKA_CAUSE_ADVERTISED_UNRESOLVABLE,
     .area = KAFKA_AREA_CONNECTING,
     .on_wire = "DNS has no address for an advertised name, also with search domains. Without DNS in the capture: the "
                "client looks up the same leader again and again, and never uses it",
@@ -43,7 +41,6 @@ static kafka_cause unresolvable = {
 };
 
 static kafka_cause connection_failed = {
-    .id = KAFKA_CAUSE_CONNECTION_FAILED,
     .area = KAFKA_AREA_CONNECTING,
     .on_wire = "SYNs fail to a bootstrap address, or to a broker that was reachable at another time",
     .chart = KAFKA_CHART_RESPONSES,

@@ -15,7 +15,6 @@
 #define MIN_ATTEMPTS 2 /* without an alert, one abandoned handshake could be a restart of the client */
 
 static kafka_cause expired = {
-    .id = KAFKA_CAUSE_EXPIRED_CERTIFICATE,
     .area = KAFKA_AREA_CONNECTING,
     .on_wire = "The alert certificate_expired, or the rejection of a certificate outside its period of validity; "
                "also that of a client",
@@ -30,7 +29,6 @@ static kafka_cause expired = {
 };
 
 static kafka_cause name_mismatch = {
-    .id = KAFKA_CAUSE_CERTIFICATE_NAME_MISMATCH,
     .area = KAFKA_AREA_CONNECTING,
     .on_wire = "The client rejects a certificate that lacks the name in its ClientHello, or the address if there is "
                "no name",
@@ -44,7 +42,6 @@ static kafka_cause name_mismatch = {
 };
 
 static kafka_cause missing = {
-    .id = KAFKA_CAUSE_CLIENT_CERTIFICATE_MISSING,
     .area = KAFKA_AREA_CONNECTING,
     .on_wire = "The client answers a CertificateRequest with an empty list, and the broker sends an alert",
     .name = "client_certificate_missing",
@@ -56,7 +53,6 @@ static kafka_cause missing = {
 };
 
 static kafka_cause untrusted = {
-    .id = KAFKA_CAUSE_UNTRUSTED_CERTIFICATE,
     .area = KAFKA_AREA_CONNECTING,
     .on_wire = "The client sends an alert, or closes, after the broker's handshake",
     .name = "untrusted_certificate",

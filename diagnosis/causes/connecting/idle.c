@@ -21,7 +21,6 @@
     "topic.metadata.refresh.interval.ms)" BELOW_TIMEOUT " librdkafka's" KEEP_ALIVE
 
 static kafka_cause dropped = {
-    .id = KAFKA_CAUSE_IDLE_DROPPED,
     .area = KAFKA_AREA_CONNECTING,
     .on_wire = "After a long pause, a request is retransmitted and never acknowledged",
     .name = "idle_dropped",
@@ -32,7 +31,6 @@ static kafka_cause dropped = {
 };
 
 static kafka_cause reset = {
-    .id = KAFKA_CAUSE_IDLE_RESET,
     .area = KAFKA_AREA_CONNECTING,
     .on_wire = "After a long pause, RST answers a request on a connection that was not closed",
     .name = "idle_reset",

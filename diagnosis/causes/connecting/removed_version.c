@@ -11,7 +11,6 @@
 #define MIN_CLOSES     2   /* if the broker's ApiVersions response is not known: one close could be a restart */
 
 static kafka_cause removed_version = {
-    .id = KAFKA_CAUSE_REMOVED_VERSION,
     .area = KAFKA_AREA_CONNECTING,
     .on_wire = "The broker closes at a request whose version it has removed (KIP-896)",
     .name = "removed_version",

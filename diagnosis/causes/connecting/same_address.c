@@ -7,7 +7,6 @@
 #include "diagnosis/core/analyzer.h"
 
 static kafka_cause same_address = {
-    .id = KAFKA_CAUSE_SAME_ADVERTISED_ADDRESS,
     .area = KAFKA_AREA_CONNECTING,
     .on_wire = "Two node IDs have one host and port, and requests reach the wrong broker",
     .chart = KAFKA_CHART_RESPONSES,

@@ -11,7 +11,6 @@
 #define MIN_CLOSES 2 /* one close could be a restart, unless other clients authenticate on this listener */
 
 static kafka_cause missing = {
-    .id = KAFKA_CAUSE_SASL_MISSING,
     .area = KAFKA_AREA_CONNECTING,
     .on_wire = "The broker closes at the first request after ApiVersions, and serves nobody without SASL",
     .name = "sasl_missing",
@@ -23,7 +22,6 @@ static kafka_cause missing = {
 };
 
 static kafka_cause wrong_mechanism = {
-    .id = KAFKA_CAUSE_SASL_WRONG_MECHANISM,
     .area = KAFKA_AREA_CONNECTING,
     .on_wire = "UNSUPPORTED_SASL_MECHANISM, with the mechanisms on offer",
     .name = "sasl_wrong_mechanism",
@@ -35,7 +33,6 @@ static kafka_cause wrong_mechanism = {
 };
 
 static kafka_cause on_plaintext = {
-    .id = KAFKA_CAUSE_SASL_ON_PLAINTEXT,
     .area = KAFKA_AREA_CONNECTING,
     .on_wire = "The first SaslHandshake gets ILLEGAL_SASL_STATE",
     .name = "sasl_on_plaintext",

@@ -10,7 +10,6 @@
 #define MIN_ATTEMPTS 2 /* unless the port is known to be plaintext: one close could be a restart or a limit */
 
 static kafka_cause tls_on_plaintext = {
-    .id = KAFKA_CAUSE_TLS_ON_PLAINTEXT,
     .area = KAFKA_AREA_CONNECTING,
     .on_wire = "The broker closes after the ClientHello, without sending a byte: repeatedly, or on a port that "
                "answers plaintext",
@@ -28,7 +27,6 @@ static const char known_plaintext_advice[] =
     "SASL_PLAINTEXT, which exposes records and passwords to the network.";
 
 static kafka_cause plaintext_on_tls = {
-    .id = KAFKA_CAUSE_PLAINTEXT_ON_TLS,
     .area = KAFKA_AREA_CONNECTING,
     .on_wire = "A TLS alert answers a plaintext request",
     .name = "plaintext_on_tls",

@@ -15,7 +15,6 @@ static const kafka_run_limit committing = { 50, KAFKA_SECOND / 5 };
 #define MAX_EXCUSED 25
 
 static kafka_cause commit_per_record = {
-    .id = KAFKA_CAUSE_COMMIT_PER_RECORD,
     .area = KAFKA_AREA_CONSUMING,
     .on_wire = "Many commits a second that each advance by one offset, although the consumer has more records",
     .name = "commit_per_record",
@@ -35,7 +34,7 @@ static void judge(void *entry);
 
 static kafka_table consumers =
     KAFKA_TABLE_OF(consumer, "committing connections", .conclude = judge); /* by group and connection */
-static kafka_table excuses = KAFKA_TABLE_OF(unsigned, "clients"); /* by client: a number of commits */
+static kafka_table excuses = KAFKA_TABLE_OF(unsigned, "clients");          /* by client: a number of commits */
 
 static void
 report(const consumer *client)

@@ -8,7 +8,6 @@
 #include "diagnosis/harm/members.h"
 
 static kafka_cause growing_lag = {
-    .id = KAFKA_CAUSE_GROWING_LAG,
     .area = KAFKA_AREA_CONSUMING,
     .on_wire =
         "The end of a partition keeps moving away from the fetched or committed offset, or a living group leaves "

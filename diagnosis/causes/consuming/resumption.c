@@ -22,7 +22,6 @@
     "Unless the group is meant to start over, commit its offsets after processing and when partitions are revoked. "
 
 static kafka_cause reprocessing = {
-    .id = KAFKA_CAUSE_REPROCESSING,
     .area = KAFKA_AREA_CONSUMING,
     .on_wire = "After OffsetFetch, a group fetches records that it had received and not committed, or whose commit "
                "was refused. A note if they are few, or if its commits were only behind",

@@ -17,7 +17,6 @@
 #define UP_TO_NEXT "that record, and any before it that it has not processed. NEXT_OFFSET is the record's offset plus 1"
 
 static kafka_cause stuck_offset = {
-    .id = KAFKA_CAUSE_STUCK_OFFSET,
     .area = KAFKA_AREA_CONSUMING,
     .on_wire = "The fetch offset keeps returning to one that was delivered. After a crash or a rebalance, the record "
                "that fails can be a later one, and the advice gives the range",
@@ -28,6 +27,7 @@ static kafka_cause stuck_offset = {
     .advice = ADVICE(IN_LOG ".", "GROUP", "TOPIC:PARTITION", "NEXT_OFFSET", UP_TO_NEXT),
     .filter = "kafka.api_key == 1",
     .explains = KAFKA_IDLE,
+    .advice_discards_data = true,
 };
 
 typedef struct {

@@ -10,7 +10,6 @@
 #define MAX_DELAY  (30 * KAFKA_SECOND) /* a write that is accepted later has another problem: see stale_leader.c */
 
 static kafka_cause leader_change = {
-    .id = KAFKA_CAUSE_LEADER_CHANGE,
     .area = KAFKA_AREA_NODES,
     .on_wire = "A note: partitions get another leader, with the writes that were retried and their delay",
     .chart = KAFKA_CHART_RESPONSES,

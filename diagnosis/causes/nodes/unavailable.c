@@ -13,7 +13,6 @@
 #define MIN_OFFLINE    (3 * KAFKA_SECOND) /* an election among replicas that are in sync takes less */
 
 static kafka_cause offline_partition = {
-    .id = KAFKA_CAUSE_OFFLINE_PARTITION,
     .area = KAFKA_AREA_NODES,
     .on_wire = "Metadata has no leader for a partition whose replicas are offline, or has none for seconds",
     .chart = KAFKA_CHART_ERRORS,
@@ -25,10 +24,10 @@ static kafka_cause offline_partition = {
               "this replica lacks. As a last resort, run kafka-leader-election.sh --bootstrap-server HOST:PORT "
               "--election-type unclean --topic TOPIC --partition PARTITION.",
     .filter = "kafka.api_key == 3",
+    .advice_discards_data = true,
 };
 
 static kafka_cause not_enough_replicas = {
-    .id = KAFKA_CAUSE_NOT_ENOUGH_REPLICAS,
     .area = KAFKA_AREA_NODES,
     .on_wire = "NOT_ENOUGH_REPLICAS repeatedly for a partition, with the replicas that Metadata shows to be missing",
     .chart = KAFKA_CHART_ERRORS,

@@ -31,7 +31,6 @@ static hf_register_info fields[] = {
 };
 
 static kafka_cause retry = {
-    .id = KAFKA_CAUSE_PRODUCER_RETRY,
     .area = KAFKA_AREA_PRODUCING,
     .on_wire = "An idempotent producer repeats a batch; `kafka.producer.retry` is its first sequence number",
     .name = "producer_retry",
@@ -45,7 +44,6 @@ static kafka_cause retry = {
 };
 
 static kafka_cause gap = {
-    .id = KAFKA_CAUSE_PRODUCER_GAP,
     .area = KAFKA_AREA_PRODUCING,
     .on_wire = "The broker rejects a batch after skipped sequence numbers; `kafka.producer.gap` counts them",
     .chart = KAFKA_CHART_ERRORS,

@@ -12,7 +12,6 @@
 #define SCAN_RATE  100 /* partitions of a fetch session that are examined per response, so that the cost is bounded */
 
 static kafka_cause hanging = {
-    .id = KAFKA_CAUSE_HANGING_TRANSACTION,
     .area = KAFKA_AREA_PRODUCING,
     .on_wire = "A transaction holds a `read_committed` consumer for a minute, or keeps its producer from beginning "
                "the next one. A note if the capture shows that it is within its own timeout, as Flink's are between "
@@ -29,6 +28,7 @@ static kafka_cause hanging = {
               "aborted by hand; that discards its records in one partition at a time.",
     .placement = KAFKA_ON_MESSAGE,
     .explains = KAFKA_REJECTED,
+    .advice_discards_data = true,
 };
 
 typedef struct {

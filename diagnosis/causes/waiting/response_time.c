@@ -29,7 +29,6 @@
 static const char receiving[] = "receiving it";
 
 static kafka_cause slow = {
-    .id = KAFKA_CAUSE_SLOW,
     .area = KAFKA_AREA_WAITING,
     .on_wire = "Sending, the broker or receiving takes longer than `kafka.slow_ms`. Waiting on purpose does not "
                "count",
@@ -46,7 +45,6 @@ static kafka_cause slow = {
 };
 
 static kafka_cause unanswered = {
-    .id = KAFKA_CAUSE_UNANSWERED,
     .area = KAFKA_AREA_WAITING,
     .on_wire = "The broker closes before it responds, or the client does after waiting that long. Not if the capture "
                "may lack the response",
