@@ -401,13 +401,9 @@ kafka_register_analysis(const kafka_analyzer *const *all, unsigned count)
     kafka_register_annotations();
     kafka_register_commit_lag();
     kafka_register_tls_handshake();
-    for (unsigned i = 0, rank = 0; i < count; i++) {
-        for (kafka_cause *const *cause = all[i]->causes; cause && *cause; cause++) {
-            (*cause)->rank = rank++;
-            (*cause)->symptoms = kafka_symptoms_of((*cause)->name);
+    for (unsigned i = 0; i < count; i++)
+        for (kafka_cause *const *cause = all[i]->causes; cause && *cause; cause++)
             kafka_register_cause(*cause);
-        }
-    }
     register_init_routine(begin_capture);
     register_postseq_cleanup_routine(end_first_pass);
 }

@@ -36,6 +36,8 @@ static hf_register_info fields[] = {
 
 static const int severities[] = { [KAFKA_NOTE] = PI_NOTE, [KAFKA_WARNING] = PI_WARN, [KAFKA_ERROR] = PI_ERROR };
 
+GPtrArray *kafka_causes;
+
 static wmem_list_t *cause_fields; /* hf_register_info */
 
 /* Only before the first file is read: later it would undo what the user has collapsed. */
@@ -56,6 +58,7 @@ kafka_register_annotations(void)
 
     kafka_adopt_fields(proto_kafka_expert, fields, array_length(fields));
     proto_register_subtree_array(trees, array_length(trees));
+    kafka_causes = g_ptr_array_new();
     cause_fields = wmem_list_new(wmem_epan_scope());
     register_init_routine(expand_findings);
 }
@@ -80,6 +83,9 @@ register_expert(const kafka_cause *cause, const char *prefix, const char *descri
 void
 kafka_register_cause(kafka_cause *cause)
 {
+    cause->rank = kafka_causes->len;
+    cause->symptoms = kafka_symptoms_of(cause->name);
+    g_ptr_array_add(kafka_causes, cause);
     if (cause->placement != KAFKA_ELSEWHERE)
         cause->expert = register_expert(cause, "kafka.expert.", NULL);
     if (cause->placement == KAFKA_ON_FRAME)

@@ -9,7 +9,10 @@
 
 #include "diagnosis/core/findings.h"
 
-/** Registers the expert infos and the field of a cause. */
+/** The registered kafka_cause, by rank. */
+extern GPtrArray *kafka_causes;
+
+/** Registers a cause with its expert infos and its field. */
 void kafka_register_cause(kafka_cause *cause);
 
 /** Registers the fields that all findings share. */

@@ -9,11 +9,16 @@
 #include <epan/packet.h>
 #include <epan/prefs.h>
 
+#include "analysis.h"
 #include "diagnosis/causes/analyzers.h"
 #include "diagnosis/core/origins.h"
 #include "diagnosis/output/outputs.h"
 #include "diagnosis/rules/sampling.h"
 #include "wireshark/builtin.h"
+
+#define ADDRESS_OF(name) &kafka_##name##_analyzer,
+
+static const kafka_analyzer *const analyzers[] = { KAFKA_ANALYZERS(ADDRESS_OF) };
 
 static void
 register_preferences(void)
@@ -42,7 +47,7 @@ void
 kafka_register_diagnosis(void)
 {
     kafka_register_window();
-    kafka_register_analyzers();
+    kafka_register_analysis(analyzers, array_length(analyzers));
     kafka_register_diagnosis_statistics();
     kafka_register_cause_list();
     kafka_register_follow();

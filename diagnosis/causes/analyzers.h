@@ -106,7 +106,4 @@
 #define KAFKA_DECLARE_ANALYZER(name) extern const kafka_analyzer kafka_##name##_analyzer;
 KAFKA_ANALYZERS(KAFKA_DECLARE_ANALYZER)
 
-/** Registers all of them. */
-void kafka_register_analyzers(void);
-
 #endif

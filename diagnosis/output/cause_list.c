@@ -9,12 +9,11 @@
 #include <epan/packet.h>
 #include <epan/stat_tap_ui.h>
 
-#include "diagnosis/causes/analyzers.h"
+#include "diagnosis/annotations.h"
 #include "statistics/statistics.h"
 #include "types/json_line.h"
 
-#define NAME             "kafka,causes"
-#define ADDRESS_OF(name) &kafka_##name##_analyzer,
+#define NAME "kafka,causes"
 
 static const char *const areas[] = {
     [KAFKA_AREA_CONNECTING] = "Connecting",
@@ -56,13 +55,10 @@ print_cause(const kafka_cause *cause)
 static kafka_statistic_result
 start(const char *argument, void *data _U_)
 {
-    static const kafka_analyzer *const analyzers[] = { KAFKA_ANALYZERS(ADDRESS_OF) };
-
     if (strcmp(argument, NAME) != 0)
         kafka_refuse_statistic(argument, "it takes no arguments");
-    for (unsigned i = 0; i < array_length(analyzers); i++)
-        for (kafka_cause *const *cause = analyzers[i]->causes; cause && *cause; cause++)
-            print_cause(*cause);
+    for (unsigned i = 0; i < kafka_causes->len; i++)
+        print_cause(kafka_causes->pdata[i]);
     return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
 }
 

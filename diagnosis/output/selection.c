@@ -14,7 +14,7 @@
 
 #include "diagnosis/judge/matching.h"
 #include "diagnosis/rules/sampling.h"
-#include "diagnosis/causes/analyzers.h"
+#include "diagnosis/analysis.h"
 #include "statistics/statistics.h"
 #include "types/json_line.h"
 #include "types/text.h"
@@ -273,22 +273,18 @@ kafka_check_selectors(void)
 
 /* --------------------------------------------------------------------------------------------------------- listener */
 
-#define ADDRESS_OF(name) &kafka_##name##_analyzer,
-
 /* Refuses an unknown cause with a list of all causes, in which the command looks for the nearest one. */
 static void
 check_cause(const char *name)
 {
-    static const kafka_analyzer *const analyzers[] = { KAFKA_ANALYZERS(ADDRESS_OF) };
     wmem_strbuf_t *reason = wmem_strbuf_new(wmem_epan_scope(), "");
 
     wmem_strbuf_append_printf(reason, "there is no cause \"%s\"\nThe causes are:", name);
-    for (unsigned i = 0; i < array_length(analyzers); i++) {
-        for (kafka_cause *const *cause = analyzers[i]->causes; cause && *cause; cause++) {
-            if (strcmp((*cause)->name, name) == 0)
-                return;
-            wmem_strbuf_append_printf(reason, " %s", (*cause)->name);
-        }
+    for (unsigned i = 0; i < kafka_causes->len; i++) {
+        const kafka_cause *cause = kafka_causes->pdata[i];
+        if (kafka_is_cause(cause, name))
+            return;
+        wmem_strbuf_append_printf(reason, " %s", cause->name);
     }
     kafka_refuse_statistic(NAME, wmem_strbuf_get_str(reason));
 }
