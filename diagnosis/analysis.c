@@ -36,7 +36,7 @@ typedef struct subscription {
     size_t state_offset;
 } subscription;
 
-static const kafka_analyzer *const *analyzers;
+static const kafka_analyzer_row *analyzers;
 static unsigned analyzer_count;
 static size_t state_size;
 static subscription **on_request, **on_response; /* by API key; the last one is for unknown APIs */
@@ -63,8 +63,8 @@ mark_analyzed_roles(int16_t api_key, uint16_t *listeners, uint16_t listener)
 {
     kafka_mark_roles(kafka_node_roles(api_key), listeners, listener);
     for (unsigned i = 0; i < analyzer_count; i++)
-        if (wants_api(analyzers[i], api_key))
-            kafka_mark_roles(analyzers[i]->roles, listeners, listener);
+        if (wants_api(analyzers[i].analyzer, api_key))
+            kafka_mark_roles(analyzers[i].analyzer->roles, listeners, listener);
 }
 
 static void
@@ -98,10 +98,11 @@ subscribe_analyzer(const kafka_analyzer *analyzer)
     state_size += (analyzer->state_size + STATE_ALIGNMENT - 1) / STATE_ALIGNMENT * STATE_ALIGNMENT;
 }
 
+/* Those that measure harm or examine the capture run without kafka.find_causes too. */
 static bool
-is_enabled(const kafka_analyzer *analyzer)
+is_enabled(kafka_area folder)
 {
-    return subscribed_with_causes || analyzer->is_no_explanation;
+    return subscribed_with_causes || folder == KAFKA_AREA_HARM || folder == KAFKA_AREA_CAPTURE;
 }
 
 /* Before the first event, when the preferences are known. */
@@ -115,8 +116,8 @@ subscribe_all(void)
     on_request = wmem_alloc0_array(wmem_epan_scope(), subscription *, kafka_api_count + 1);
     on_response = wmem_alloc0_array(wmem_epan_scope(), subscription *, kafka_api_count + 1);
     for (unsigned i = 0; i < analyzer_count; i++)
-        if (is_enabled(analyzers[i]))
-            subscribe_analyzer(analyzers[i]);
+        if (is_enabled(analyzers[i].folder))
+            subscribe_analyzer(analyzers[i].analyzer);
 }
 
 /* ----------------------------------------------------------------------------------------------------------- events */
@@ -294,8 +295,8 @@ conclude_all(void)
         raise_retirement(connections->pdata[i]);
     g_ptr_array_unref(connections);
     for (unsigned i = 0; i < analyzer_count; i++)
-        if (is_enabled(analyzers[i]))
-            conclude_analyzer(analyzers[i]);
+        if (is_enabled(analyzers[i].folder))
+            conclude_analyzer(analyzers[i].analyzer);
     kafka_conclude_episodes();
     kafka_judge(kafka_first_finding(), kafka_first_episode());
     if (!kafka_is_only_pass)
@@ -392,7 +393,7 @@ static const kafka_observer observer = {
 };
 
 void
-kafka_register_analysis(const kafka_analyzer *const *all, unsigned count)
+kafka_register_analysis(const kafka_analyzer_row *all, unsigned count)
 {
     kafka_observing = observer;
     analyzers = all;
@@ -402,8 +403,8 @@ kafka_register_analysis(const kafka_analyzer *const *all, unsigned count)
     kafka_register_commit_lag();
     kafka_register_tls_handshake();
     for (unsigned i = 0; i < count; i++)
-        for (kafka_cause *const *cause = all[i]->causes; cause && *cause; cause++)
-            kafka_register_cause(*cause);
+        for (kafka_cause *const *cause = all[i].analyzer->causes; cause && *cause; cause++)
+            kafka_register_cause(*cause, all[i].folder);
     register_init_routine(begin_capture);
     register_postseq_cleanup_routine(end_first_pass);
 }

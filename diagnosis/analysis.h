@@ -12,8 +12,13 @@
 #include "observer/observer.h"
 #include "wireshark/compat.h"
 
+typedef struct {
+    kafka_area folder;
+    const kafka_analyzer *analyzer;
+} kafka_analyzer_row;
+
 /** Registers analyzers and their causes, and becomes the observer. Called once; the array is kept. */
-void kafka_register_analysis(const kafka_analyzer *const *all, unsigned count);
+void kafka_register_analysis(const kafka_analyzer_row *all, unsigned count);
 
 /**
  * The capture has ended, or has been filtered while it is live: Wireshark signals both alike. Further calls do nothing

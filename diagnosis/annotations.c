@@ -81,8 +81,9 @@ register_expert(const kafka_cause *cause, const char *prefix, const char *descri
 }
 
 void
-kafka_register_cause(kafka_cause *cause)
+kafka_register_cause(kafka_cause *cause, kafka_area folder)
 {
+    cause->area = cause->area ? cause->area : folder;
     cause->rank = kafka_causes->len;
     cause->symptoms = kafka_symptoms_of(cause->name);
     g_ptr_array_add(kafka_causes, cause);

@@ -13,7 +13,7 @@
 extern GPtrArray *kafka_causes;
 
 /** Registers a cause with its expert infos and its field. */
-void kafka_register_cause(kafka_cause *cause);
+void kafka_register_cause(kafka_cause *cause, kafka_area folder);
 
 /** Registers the fields that all findings share. */
 void kafka_register_annotations(void);

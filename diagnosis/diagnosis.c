@@ -16,9 +16,9 @@
 #include "diagnosis/rules/sampling.h"
 #include "wireshark/builtin.h"
 
-#define ADDRESS_OF(name) &kafka_##name##_analyzer,
+#define ROW(folder, name) { KAFKA_AREA_##folder, &kafka_##name##_analyzer },
 
-static const kafka_analyzer *const analyzers[] = { KAFKA_ANALYZERS(ADDRESS_OF) };
+static const kafka_analyzer_row analyzers[] = { KAFKA_ANALYZERS(ROW) };
 
 static void
 register_preferences(void)

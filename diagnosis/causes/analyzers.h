@@ -10,100 +10,100 @@
 #include "diagnosis/core/analyzer.h"
 
 /*
- * Findings of equal severity are listed in this order. X(name) refers to kafka_NAME_analyzer, in NAME.c. The first
- * ones, in harm/, have measured the harm of an event before the others see it.
+ * Findings of equal severity are listed in this order. X(FOLDER, name) refers to kafka_NAME_analyzer, in FOLDER/NAME.c.
+ * The first ones, in harm/, have measured the harm of an event before the others see it.
  */
-#define KAFKA_ANALYZERS(X) \
-    X(responses)           \
-    X(waits)               \
-    X(connecting)          \
-    X(refetching)          \
-    X(idleness)            \
-    X(redelivery)          \
-    X(capture_point)       \
-    X(readers)             \
-    X(acknowledgments)     \
-    X(record_age)          \
-    X(aborts)              \
-    X(greetings)           \
-    X(missed_leaders)      \
-    X(lookups)             \
-    X(clients)             \
-    X(continuity)          \
-    X(acknowledged_loss)   \
-    X(not_a_broker)        \
-    X(tls)                 \
-    X(certificates)        \
-    X(tls_failure)         \
-    X(sasl_session)        \
-    X(sasl)                \
-    X(removed_version)     \
-    X(violations)          \
-    X(same_address)        \
-    X(wrong_broker)        \
-    X(advertised)          \
-    X(connection_limit)    \
-    X(mtu_black_hole)      \
-    X(broker_down)         \
-    X(broker_pause)        \
-    X(broker_fenced)       \
-    X(elections)           \
-    X(slow_follower)       \
-    X(unavailable)         \
-    X(no_coordinator)      \
-    X(topic_recreated)     \
-    X(idle)                \
-    X(request_too_large)   \
-    X(acks0_loss)          \
-    X(timestamps)          \
-    X(duplicates)          \
-    X(message_too_large)   \
-    X(stale_leader)        \
-    X(offset_reset)        \
-    X(stuck_offset)        \
-    X(delivery_limit)      \
-    X(assignors)           \
-    X(poll_timeout)        \
-    X(session_timeout)     \
-    X(rebalance_storm)     \
-    X(slow_rebalance)      \
-    X(resumption)          \
-    X(streams_status)      \
-    X(transaction_timeout) \
-    X(transactions)        \
-    X(leader_change)       \
-    X(truncation)          \
-    X(missing_topic)       \
-    X(producer_backlog)    \
-    X(sequences)           \
-    X(error_codes)         \
-    X(no_progress)         \
-    X(throttling)          \
-    X(packet_loss)         \
-    X(slow_reader)         \
-    X(small_window)        \
-    X(nagle)               \
-    X(connection_churn)    \
-    X(hot_partition)       \
-    X(metadata_storm)      \
-    X(commit_per_record)   \
-    X(fetch_busy_loop)     \
-    X(fetch_min_bytes)     \
-    X(long_poll)           \
-    X(growing_lag)         \
-    X(idle_consumers)      \
-    X(no_batching)         \
-    X(response_time)       \
-    X(capture_faults)      \
-    X(leader_imbalance)    \
-    X(replicas)            \
-    X(rebalance)           \
-    X(topic_names)         \
-    X(peers)               \
-    X(leader_moves)        \
-    X(coverage)
+#define KAFKA_ANALYZERS(X)            \
+    X(HARM, responses)                \
+    X(HARM, waits)                    \
+    X(HARM, connecting)               \
+    X(HARM, refetching)               \
+    X(HARM, idleness)                 \
+    X(HARM, redelivery)               \
+    X(HARM, capture_point)            \
+    X(HARM, readers)                  \
+    X(HARM, acknowledgments)          \
+    X(HARM, record_age)               \
+    X(HARM, aborts)                   \
+    X(HARM, greetings)                \
+    X(HARM, missed_leaders)           \
+    X(HARM, lookups)                  \
+    X(HARM, clients)                  \
+    X(HARM, continuity)               \
+    X(PRODUCING, acknowledged_loss)   \
+    X(CONNECTING, not_a_broker)       \
+    X(CONNECTING, tls)                \
+    X(CONNECTING, certificates)       \
+    X(CONNECTING, tls_failure)        \
+    X(CONNECTING, sasl_session)       \
+    X(CONNECTING, sasl)               \
+    X(CONNECTING, removed_version)    \
+    X(BROKERS, violations)            \
+    X(CONNECTING, same_address)       \
+    X(NETWORK, wrong_broker)          \
+    X(CONNECTING, advertised)         \
+    X(NETWORK, connection_limit)      \
+    X(NETWORK, mtu_black_hole)        \
+    X(NODES, broker_down)             \
+    X(NODES, broker_pause)            \
+    X(NODES, broker_fenced)           \
+    X(NODES, elections)               \
+    X(NODES, slow_follower)           \
+    X(NODES, unavailable)             \
+    X(NODES, no_coordinator)          \
+    X(NODES, topic_recreated)         \
+    X(CONNECTING, idle)               \
+    X(PRODUCING, request_too_large)   \
+    X(PRODUCING, acks0_loss)          \
+    X(PRODUCING, timestamps)          \
+    X(PRODUCING, duplicates)          \
+    X(PRODUCING, message_too_large)   \
+    X(PRODUCING, stale_leader)        \
+    X(CONSUMING, offset_reset)        \
+    X(CONSUMING, stuck_offset)        \
+    X(CONSUMING, delivery_limit)      \
+    X(CONSUMING, assignors)           \
+    X(CONSUMING, poll_timeout)        \
+    X(CONSUMING, session_timeout)     \
+    X(CONSUMING, rebalance_storm)     \
+    X(CONSUMING, slow_rebalance)      \
+    X(CONSUMING, resumption)          \
+    X(CONSUMING, streams_status)      \
+    X(PRODUCING, transaction_timeout) \
+    X(PRODUCING, transactions)        \
+    X(NODES, leader_change)           \
+    X(BROKERS, truncation)            \
+    X(BROKERS, missing_topic)         \
+    X(PRODUCING, producer_backlog)    \
+    X(PRODUCING, sequences)           \
+    X(BROKERS, error_codes)           \
+    X(HARM, no_progress)              \
+    X(WAITING, throttling)            \
+    X(NETWORK, packet_loss)           \
+    X(WAITING, slow_reader)           \
+    X(NETWORK, small_window)          \
+    X(WAITING, nagle)                 \
+    X(PRODUCING, connection_churn)    \
+    X(PRODUCING, hot_partition)       \
+    X(PRODUCING, metadata_storm)      \
+    X(CONSUMING, commit_per_record)   \
+    X(CONSUMING, fetch_busy_loop)     \
+    X(CONSUMING, fetch_min_bytes)     \
+    X(WAITING, long_poll)             \
+    X(CONSUMING, growing_lag)         \
+    X(CONSUMING, idle_consumers)      \
+    X(PRODUCING, no_batching)         \
+    X(WAITING, response_time)         \
+    X(CAPTURE, capture_faults)        \
+    X(NODES, leader_imbalance)        \
+    X(BROKERS, replicas)              \
+    X(CONSUMING, rebalance)           \
+    X(CAPTURE, topic_names)           \
+    X(HARM, peers)                    \
+    X(HARM, leader_moves)             \
+    X(CAPTURE, coverage)
 
-#define KAFKA_DECLARE_ANALYZER(name) extern const kafka_analyzer kafka_##name##_analyzer;
+#define KAFKA_DECLARE_ANALYZER(folder, name) extern const kafka_analyzer kafka_##name##_analyzer;
 KAFKA_ANALYZERS(KAFKA_DECLARE_ANALYZER)
 
 #endif

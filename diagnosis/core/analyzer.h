@@ -53,7 +53,6 @@ typedef struct {
     const int16_t *apis;        /* KAFKA_APIS(): whose messages it receives; NULL: all */
     const kafka_role *roles;    /* KAFKA_ROLES(): what their summaries must have beyond `model_roles` in observer.c */
     size_t state_size;
-    bool is_no_explanation; /* it measures harm or examines the capture, so it runs without kafka.find_causes too */
 
     kafka_handler on_request;
     kafka_handler on_response;

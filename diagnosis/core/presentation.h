@@ -7,8 +7,9 @@
 #ifndef KAFKA_DIAGNOSIS_CORE_PRESENTATION_H
 #define KAFKA_DIAGNOSIS_CORE_PRESENTATION_H
 
-/** The tables of causes in docs/diagnosis.md. */
+/** The folders of analyzers. Each in causes/ has a table in the manual. */
 typedef enum {
+    KAFKA_AREA_HARM,
     KAFKA_AREA_CONNECTING,
     KAFKA_AREA_NETWORK,
     KAFKA_AREA_PRODUCING,

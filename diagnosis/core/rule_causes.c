@@ -7,7 +7,6 @@
 #include "rule_causes.h"
 
 kafka_cause kafka_protocol_violation = {
-    .area = KAFKA_AREA_BROKERS,
     .on_wire = "A client or a broker breaks [a rule of the protocol](#protocol-violations)",
     .name = "protocol_violation",
     .title = "Protocol violation",

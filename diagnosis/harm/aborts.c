@@ -44,6 +44,5 @@ on_request(const kafka_event *event)
 
 const kafka_analyzer kafka_aborts_analyzer = {
     .apis = KAFKA_APIS(KAFKA_API_END_TXN),
-    .is_no_explanation = true,
     .on_request = on_request,
 };

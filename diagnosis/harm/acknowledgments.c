@@ -256,6 +256,5 @@ on_response(const kafka_event *event)
 const kafka_analyzer kafka_acknowledgments_analyzer = {
     .apis = KAFKA_APIS(KAFKA_API_PRODUCE, KAFKA_API_METADATA),
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS, KAFKA_OFFSET, KAFKA_ACKS),
-    .is_no_explanation = true,
     .on_response = on_response,
 };

@@ -45,4 +45,4 @@ on_request(const kafka_event *event)
     }
 }
 
-const kafka_analyzer kafka_capture_point_analyzer = { .is_no_explanation = true, .on_request = on_request };
+const kafka_analyzer kafka_capture_point_analyzer = { .on_request = on_request };

@@ -331,7 +331,6 @@ const kafka_analyzer kafka_clients_analyzer = {
     .roles = KAFKA_ROLES(KAFKA_CLIENT_SOFTWARE_NAME, KAFKA_CLIENT_SOFTWARE_VERSION, KAFKA_RACK, KAFKA_ACKS,
                          KAFKA_PARTITION_ROLES, KAFKA_RECORDS),
     .state_size = sizeof(connection_state),
-    .is_no_explanation = true,
     .on_request = on_request,
     .on_response = on_response,
     .on_retired = on_retired,

@@ -254,7 +254,6 @@ look_for_fallback(void *entry)
 
 const kafka_analyzer kafka_connecting_analyzer = {
     .state_size = sizeof(connection_state),
-    .is_no_explanation = true,
     .on_response = on_response,
     .on_segment = on_segment,
     .on_end = on_end,

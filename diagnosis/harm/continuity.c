@@ -195,7 +195,6 @@ on_capture_end(const kafka_event *event _U_)
 const kafka_analyzer kafka_continuity_analyzer = {
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS),
     .state_size = sizeof(connection_state),
-    .is_no_explanation = true,
     .on_request = on_request,
     .on_response = on_response,
     .on_end = on_end,

@@ -259,7 +259,6 @@ judge(void *entry)
 
 const kafka_analyzer kafka_greetings_analyzer = {
     .state_size = sizeof(connection_state),
-    .is_no_explanation = true,
     .on_request = on_request,
     .on_response = on_response,
     .on_end = on_end,

@@ -74,6 +74,5 @@ on_response(const kafka_event *event)
 
 const kafka_analyzer kafka_idleness_analyzer = {
     .apis = KAFKA_APIS(KAFKA_API_FETCH),
-    .is_no_explanation = true,
     .on_response = on_response,
 };

@@ -30,7 +30,6 @@ on_response(const kafka_event *event)
 
 const kafka_analyzer kafka_leader_moves_analyzer = {
     .apis = KAFKA_APIS(KAFKA_API_METADATA, KAFKA_API_PRODUCE, KAFKA_API_FETCH),
-    .is_no_explanation = true,
     .on_response = on_response,
 };
 

@@ -111,7 +111,6 @@ judge(void *entry)
 
 const kafka_analyzer kafka_lookups_analyzer = {
     .state_size = sizeof(connection_state),
-    .is_no_explanation = true,
     .on_request = on_request,
     .on_response = on_response,
     .concluded = KAFKA_TABLES(&seekers),

@@ -135,7 +135,6 @@ judge(void *entry)
 
 const kafka_analyzer kafka_missed_leaders_analyzer = {
     .state_size = sizeof(connection_state),
-    .is_no_explanation = true,
     .on_response = on_response,
     .on_setback = on_setback,
     .concluded = KAFKA_TABLES(&needs),

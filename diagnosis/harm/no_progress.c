@@ -76,4 +76,4 @@ kafka_report_no_progress(const kafka_episode *episode)
     g_free(what);
 }
 
-const kafka_analyzer kafka_no_progress_analyzer = { .causes = KAFKA_CAUSES(&no_progress), .is_no_explanation = true };
+const kafka_analyzer kafka_no_progress_analyzer = { .causes = KAFKA_CAUSES(&no_progress) };

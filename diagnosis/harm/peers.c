@@ -68,7 +68,7 @@ on_retired(const kafka_event *event)
     peer->is_encrypted |= (connection->tls.is_used && !is_failed_tls(connection)) || undecrypted > 0;
 }
 
-const kafka_analyzer kafka_peers_analyzer = { .is_no_explanation = true, .on_retired = on_retired };
+const kafka_analyzer kafka_peers_analyzer = { .on_retired = on_retired };
 
 static int
 compare_peers(const void *first, const void *second)

@@ -169,7 +169,6 @@ const kafka_analyzer kafka_readers_analyzer = {
     .roles =
         KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_OFFSET, KAFKA_ASSIGNED_PARTITIONS, KAFKA_MEMBER_ASSIGNMENT,
                     KAFKA_ABORTED_PRODUCER_ID, KAFKA_OFFSET_TIME, KAFKA_TRANSACTION_TIMEOUT, KAFKA_TRANSACTION_RESULT),
-    .is_no_explanation = true,
     .on_request = on_message,
     .on_response = on_message,
     .on_end = on_end,

@@ -101,7 +101,6 @@ const kafka_analyzer kafka_record_age_analyzer = {
     .apis = KAFKA_APIS(KAFKA_API_PRODUCE),
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS),
     .state_size = sizeof(connection_state),
-    .is_no_explanation = true,
     .on_request = on_request,
     .on_response = on_response,
 };

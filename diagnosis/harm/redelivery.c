@@ -156,7 +156,6 @@ const kafka_analyzer kafka_redelivery_analyzer = {
     .roles =
         KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS, KAFKA_ACQUIRED_FIRST_OFFSET, KAFKA_ACQUIRED_DELIVERY_COUNT,
                     KAFKA_FIRST_OFFSET, KAFKA_ACKNOWLEDGED_LAST_OFFSET, KAFKA_ACKNOWLEDGE_TYPE),
-    .is_no_explanation = true,
     .on_request = on_request,
     .on_response = on_response,
 };

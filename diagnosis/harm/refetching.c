@@ -195,6 +195,5 @@ on_response(const kafka_event *event)
 
 const kafka_analyzer kafka_refetching_analyzer = {
     .apis = KAFKA_APIS(KAFKA_API_FETCH, KAFKA_API_OFFSET_FETCH),
-    .is_no_explanation = true,
     .on_response = on_response,
 };

@@ -331,7 +331,6 @@ on_request(const kafka_event *event)
 const kafka_analyzer kafka_responses_analyzer = {
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS, KAFKA_TRANSACTION_RESULT),
     .state_size = sizeof(connection_state),
-    .is_no_explanation = true,
     .on_request = on_request,
     .on_response = on_response,
     .on_setback = on_setback,

@@ -39,7 +39,8 @@ typedef struct {
 /* A capture that was suspended lacks the responses and the closes of that time. This is the last frame that shows it.
  */
 static kafka_table blackouts = KAFKA_TABLE_OF(uint32_t, "captures", .lifetime = KAFKA_LASTING);
-static kafka_table old_connections = KAFKA_TABLE_OF(bool, "captures", .lifetime = KAFKA_LASTING); /* has one been seen? */
+static kafka_table old_connections =
+    KAFKA_TABLE_OF(bool, "captures", .lifetime = KAFKA_LASTING); /* has one been seen? */
 
 /* Waits add up by broker, whatever the partitions are. */
 static kafka_goal
@@ -309,7 +310,6 @@ on_end(const kafka_event *event)
 const kafka_analyzer kafka_waits_analyzer = {
     .roles = KAFKA_ROLES(KAFKA_FETCHING_REPLICA_ID),
     .state_size = sizeof(connection_state),
-    .is_no_explanation = true,
     .on_request = on_request,
     .on_response = on_response,
     .on_segment = on_segment,

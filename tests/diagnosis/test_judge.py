@@ -25,6 +25,12 @@ def page_of(net, folder):
     return replaying.page(folder / 'traffic.pcap')
 
 
+def test_the_table_of_analyzers_has_the_folder_of_each():
+    rows = re.findall(r'^    X\((\w+), (\w+)\)', (DIAGNOSIS / 'causes' / 'analyzers.h').read_text(), re.M)
+    files = [path for path in DIAGNOSIS.rglob('*.c') if f'kafka_{path.stem}_analyzer =' in path.read_text()]
+    assert sorted(rows) == sorted((path.parent.name.upper(), path.stem) for path in files)
+
+
 def test_the_graph_of_symptoms_and_the_judge_name_only_causes_and_error_codes():
     source = ''.join(path.read_text() for path in DIAGNOSIS.rglob('*.c'))
     causes = set(re.findall(r'\.name = "(\w+)"', source))

@@ -11,13 +11,11 @@
 
 #define MAX_MESSAGE 200 /* bytes of a broker's error message */
 
-/* The advice may be followed by further members. */
-#define OF_ERROR_CODES .explains = KAFKA_REJECTED, .is_by_outcome = true, .placement = KAFKA_ELSEWHERE
+#define OF_ERROR_CODES \
+    .chart = KAFKA_CHART_ERRORS, .explains = KAFKA_REJECTED, .is_by_outcome = true, .placement = KAFKA_ELSEWHERE
 
 static kafka_cause data_loss = {
-    .area = KAFKA_AREA_BROKERS,
     .on_wire = "An error that means missing or damaged records, and that no retry mends",
-    .chart = KAFKA_CHART_ERRORS,
     .name = "data_loss",
     .title = "Records are missing or damaged",
     .advice = "Check the broker's log and disks, the retention of the topic, and whether there was an unclean leader "
@@ -27,9 +25,7 @@ static kafka_cause data_loss = {
 };
 
 static kafka_cause access_denied = {
-    .area = KAFKA_AREA_BROKERS,
     .on_wire = "An authentication or authorization error",
-    .chart = KAFKA_CHART_ERRORS,
     .name = "access_denied",
     .title = "Authentication or authorization failed",
     .advice = "Compare the client's principal with the output of kafka-acls.sh --bootstrap-server HOST:PORT --list. "
@@ -39,9 +35,7 @@ static kafka_cause access_denied = {
 };
 
 static kafka_cause fenced = {
-    .area = KAFKA_AREA_BROKERS,
     .on_wire = "An error that means that another instance has taken over",
-    .chart = KAFKA_CHART_ERRORS,
     .name = "fenced",
     .title = "Sender is fenced or not a member",
     .advice = "The coordinator has removed the member, or the group has rebalanced without it. Look in the client's "
@@ -51,9 +45,7 @@ static kafka_cause fenced = {
 };
 
 static kafka_cause other_error = {
-    .area = KAFKA_AREA_BROKERS,
     .on_wire = "Any other error, with the broker's message unless it may repeat a secret",
-    .chart = KAFKA_CHART_ERRORS,
     .name = "error_code",
     .title = "Request was rejected",
     .advice = "Look for the reason in the broker's log, and in the ErrorMessage field of the response if it has one.",
@@ -62,9 +54,7 @@ static kafka_cause other_error = {
 };
 
 static kafka_cause retriable = {
-    .area = KAFKA_AREA_BROKERS,
     .on_wire = "An error that clients retry",
-    .chart = KAFKA_CHART_ERRORS,
     .name = "retriable_error",
     .title = "Retriable error",
     .advice = "Clients retry this, and it is normal for a moment after a leader change or for a new topic. If it "

@@ -10,7 +10,6 @@
 #define MIN_REQUESTS 5
 
 static kafka_cause missing_topic = {
-    .area = KAFKA_AREA_BROKERS,
     .on_wire = "Repeated Metadata requests for a topic that does not exist",
     .chart = KAFKA_CHART_ERRORS,
     .name = "missing_topic",

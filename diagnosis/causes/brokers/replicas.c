@@ -8,7 +8,6 @@
 #include "diagnosis/model/partitions.h"
 
 static kafka_cause under_replicated = {
-    .area = KAFKA_AREA_BROKERS,
     .on_wire = "Metadata lists replicas that are offline or not in sync; marked once per connection",
     .name = "under_replicated",
     .title = "Replicas are offline or not in sync",

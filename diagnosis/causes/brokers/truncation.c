@@ -13,7 +13,6 @@
  */
 
 static kafka_cause truncation = {
-    .area = KAFKA_AREA_BROKERS,
     .on_wire = "A replica has records that differ from the leader's, and removes them (KIP-595); a note unless the "
                "capture shows that they were acknowledged or read",
     .name = "truncation",

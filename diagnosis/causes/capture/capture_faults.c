@@ -16,7 +16,6 @@
 #define MIN_DUPLICATE_PERCENT 10 /* of a connection's segments; retransmissions stay far below this */
 
 static kafka_cause dropped_packets = {
-    .area = KAFKA_AREA_CAPTURE,
     .on_wire = "Bytes were sent but not captured, and nothing shows that the receiver lacks them too: see "
                "[capturing.md](capturing.md). An [export of filtered packets](wireshark.md#exports) also causes this",
     .name = "dropped_packets",
@@ -29,7 +28,6 @@ static kafka_cause dropped_packets = {
 };
 
 static kafka_cause snaplen = {
-    .area = KAFKA_AREA_CAPTURE,
     .on_wire = "Packets are truncated, by the capture or before a mirror's tunnel. On unknown ports: too little is "
                "left of them to recognize Kafka",
     .name = "snaplen",
@@ -39,7 +37,6 @@ static kafka_cause snaplen = {
 };
 
 static kafka_cause one_direction = {
-    .area = KAFKA_AREA_CAPTURE,
     .on_wire = "One side acknowledges data of which no packet was captured",
     .name = "one_direction",
     .title = "Only one direction was captured",
@@ -48,7 +45,6 @@ static kafka_cause one_direction = {
 };
 
 static kafka_cause not_decrypted = {
-    .area = KAFKA_AREA_CAPTURE,
     .on_wire = "TLS without keys, or after a missing segment; a warning if that is nearly all traffic: see "
                "[tls.md](tls.md)",
     .name = "tls_not_decrypted",
@@ -60,7 +56,6 @@ static kafka_cause not_decrypted = {
 };
 
 static kafka_cause late_segments = {
-    .area = KAFKA_AREA_CAPTURE,
     .on_wire = "Segments inside TLS are out of order, and none is missing",
     .name = "late_segments",
     .title = "Segments inside TLS are out of order",
@@ -70,7 +65,6 @@ static kafka_cause late_segments = {
 };
 
 static kafka_cause duplicates = {
-    .area = KAFKA_AREA_CAPTURE,
     .on_wire = "Segments appear twice, or connections appear before and after NAT",
     .name = "duplicate_packets",
     .title = "Packets were captured more than once",
@@ -312,7 +306,6 @@ on_capture_end(const kafka_event *event)
 
 const kafka_analyzer kafka_capture_faults_analyzer = {
     .causes = KAFKA_CAUSES(&one_direction, &snaplen, &dropped_packets, &late_segments, &not_decrypted, &duplicates),
-    .is_no_explanation = true,
     .on_retired = on_retired,
     .on_capture_end = on_capture_end,
 };

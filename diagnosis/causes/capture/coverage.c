@@ -14,7 +14,6 @@
 /* None of these is an expert info: most captures that Wireshark opens have no Kafka, and that is no finding there. */
 
 static kafka_cause no_kafka = {
-    .area = KAFKA_AREA_CAPTURE,
     .on_wire = "No Kafka message, and no other finding",
     .name = "no_kafka",
     .title = "No Kafka traffic",
@@ -39,7 +38,6 @@ static kafka_cause malformed = {
 };
 
 static kafka_cause not_analyzed = {
-    .area = KAFKA_AREA_CAPTURE,
     .on_wire = "Kafka 0.7, a full table, a clock that steps back, a read filter, or [BIG TCP](capturing.md#big-tcp) "
                "without its preference",
     .name = "not_analyzed",
@@ -50,7 +48,6 @@ static kafka_cause not_analyzed = {
 };
 
 static kafka_cause partial_view = {
-    .area = KAFKA_AREA_CAPTURE,
     .on_wire = "Advertised brokers, or the beginnings of connections, are not in the capture",
     .name = "partial_view",
     .title = "The capture shows only part of the clients' traffic",
@@ -325,7 +322,6 @@ on_capture_end(const kafka_event *event)
 
 const kafka_analyzer kafka_coverage_analyzer = {
     .causes = KAFKA_CAUSES(&malformed, &no_kafka, &not_analyzed, &partial_view),
-    .is_no_explanation = true,
     .on_request = on_message,
     .on_response = on_message,
     .on_unreadable = on_unreadable,

@@ -8,7 +8,6 @@
 #include "conversation/topic_ids.h"
 
 static kafka_cause unnamed_topics = {
-    .area = KAFKA_AREA_CAPTURE,
     .on_wire = "No Metadata names a topic ID: see [Topic names](capturing.md#topic-names)",
     .name = "topic_ids_without_names",
     .title = "Topic IDs without names",
@@ -66,7 +65,6 @@ on_capture_end(const kafka_event *event _U_)
 
 const kafka_analyzer kafka_topic_names_analyzer = {
     .causes = KAFKA_CAUSES(&unnamed_topics),
-    .is_no_explanation = true,
     .apis = KAFKA_APIS(KAFKA_API_PRODUCE, KAFKA_API_FETCH, KAFKA_API_SHARE_FETCH),
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES),
     .on_request = on_message,

@@ -17,7 +17,6 @@
     "outside a container network need a listener of their own. "
 
 static kafka_cause unreachable = {
-    .area = KAFKA_AREA_CONNECTING,
     .on_wire = "SYNs to an advertised endpoint are refused or not answered. Or a proxy rewrites a broker's address in "
                "Metadata, but not in NodeEndpoints",
     .chart = KAFKA_CHART_RESPONSES,
@@ -29,7 +28,6 @@ static kafka_cause unreachable = {
 };
 
 static kafka_cause unresolvable = {
-    .area = KAFKA_AREA_CONNECTING,
     .on_wire = "DNS has no address for an advertised name, also with search domains. Without DNS in the capture: the "
                "client looks up the same leader again and again, and never uses it",
     .chart = KAFKA_CHART_RESPONSES,
@@ -41,7 +39,6 @@ static kafka_cause unresolvable = {
 };
 
 static kafka_cause connection_failed = {
-    .area = KAFKA_AREA_CONNECTING,
     .on_wire = "SYNs fail to a bootstrap address, or to a broker that was reachable at another time",
     .chart = KAFKA_CHART_RESPONSES,
     .name = "connection_failed",

@@ -15,7 +15,6 @@
 #define MIN_ATTEMPTS 2 /* without an alert, one abandoned handshake could be a restart of the client */
 
 static kafka_cause expired = {
-    .area = KAFKA_AREA_CONNECTING,
     .on_wire = "The alert certificate_expired, or the rejection of a certificate outside its period of validity; "
                "also that of a client",
     .name = "expired_certificate",
@@ -29,7 +28,6 @@ static kafka_cause expired = {
 };
 
 static kafka_cause name_mismatch = {
-    .area = KAFKA_AREA_CONNECTING,
     .on_wire = "The client rejects a certificate that lacks the name in its ClientHello, or the address if there is "
                "no name",
     .name = "certificate_name_mismatch",
@@ -42,7 +40,6 @@ static kafka_cause name_mismatch = {
 };
 
 static kafka_cause missing = {
-    .area = KAFKA_AREA_CONNECTING,
     .on_wire = "The client answers a CertificateRequest with an empty list, and the broker sends an alert",
     .name = "client_certificate_missing",
     .title = "Listener requires a client certificate",
@@ -53,7 +50,6 @@ static kafka_cause missing = {
 };
 
 static kafka_cause untrusted = {
-    .area = KAFKA_AREA_CONNECTING,
     .on_wire = "The client sends an alert, or closes, after the broker's handshake",
     .name = "untrusted_certificate",
     .title = "Client rejects the broker's certificate",

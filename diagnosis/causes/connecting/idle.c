@@ -21,7 +21,6 @@
     "topic.metadata.refresh.interval.ms)" BELOW_TIMEOUT " librdkafka's" KEEP_ALIVE
 
 static kafka_cause dropped = {
-    .area = KAFKA_AREA_CONNECTING,
     .on_wire = "After a long pause, a request is retransmitted and never acknowledged",
     .name = "idle_dropped",
     .title = "Idle connection was dropped silently",
@@ -31,7 +30,6 @@ static kafka_cause dropped = {
 };
 
 static kafka_cause reset = {
-    .area = KAFKA_AREA_CONNECTING,
     .on_wire = "After a long pause, RST answers a request on a connection that was not closed",
     .name = "idle_reset",
     .title = "Idle connection was reset",

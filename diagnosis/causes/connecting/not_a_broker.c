@@ -7,7 +7,6 @@
 #include "diagnosis/core/runs.h"
 
 static kafka_cause not_a_broker = {
-    .area = KAFKA_AREA_CONNECTING,
     .on_wire = "ApiVersions, on any port, is answered in HTTP or by a KRaft controller",
     .name = "not_a_broker",
     .title = "Address is not that of a broker",

@@ -14,7 +14,6 @@
 
 /* The Java client resolves the name again after a failure (ClusterConnectionStates), but through the JVM's cache. */
 kafka_cause kafka_stale_address = {
-    .area = KAFKA_AREA_CONNECTING,
     .on_wire = "SYNs go on to an address that DNS has replaced with one that works",
     .chart = KAFKA_CHART_RESPONSES,
     .name = "stale_address",

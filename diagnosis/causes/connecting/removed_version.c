@@ -11,7 +11,6 @@
 #define MIN_CLOSES     2   /* if the broker's ApiVersions response is not known: one close could be a restart */
 
 static kafka_cause removed_version = {
-    .area = KAFKA_AREA_CONNECTING,
     .on_wire = "The broker closes at a request whose version it has removed (KIP-896)",
     .name = "removed_version",
     .title = "API version was removed from the broker",
@@ -22,7 +21,6 @@ static kafka_cause removed_version = {
 };
 
 static kafka_cause outdated_version = {
-    .area = KAFKA_AREA_CONNECTING,
     .on_wire = "The broker accepts a version that the newest Kafka has removed",
     .name = "outdated_version",
     .title = "Client uses API versions that newer brokers reject",

@@ -7,7 +7,6 @@
 #include "diagnosis/core/analyzer.h"
 
 static kafka_cause same_address = {
-    .area = KAFKA_AREA_CONNECTING,
     .on_wire = "Two node IDs have one host and port, and requests reach the wrong broker",
     .chart = KAFKA_CHART_RESPONSES,
     .name = "same_advertised_address",

@@ -11,7 +11,6 @@
 #define MIN_CLOSES 2 /* one close could be a restart, unless other clients authenticate on this listener */
 
 static kafka_cause missing = {
-    .area = KAFKA_AREA_CONNECTING,
     .on_wire = "The broker closes at the first request after ApiVersions, and serves nobody without SASL",
     .name = "sasl_missing",
     .title = "Client without SASL on a SASL listener",
@@ -22,7 +21,6 @@ static kafka_cause missing = {
 };
 
 static kafka_cause wrong_mechanism = {
-    .area = KAFKA_AREA_CONNECTING,
     .on_wire = "UNSUPPORTED_SASL_MECHANISM, with the mechanisms on offer",
     .name = "sasl_wrong_mechanism",
     .title = "SASL mechanism is not enabled",
@@ -33,7 +31,6 @@ static kafka_cause wrong_mechanism = {
 };
 
 static kafka_cause on_plaintext = {
-    .area = KAFKA_AREA_CONNECTING,
     .on_wire = "The first SaslHandshake gets ILLEGAL_SASL_STATE",
     .name = "sasl_on_plaintext",
     .title = "SASL client on a listener without SASL",

@@ -14,7 +14,6 @@
 #define MAX_REACTION (5 * KAFKA_SECOND) /* from the request to the close */
 
 static kafka_cause expired = {
-    .area = KAFKA_AREA_CONNECTING,
     .on_wire = "The broker closes at the first request after the session's lifetime (KIP-368)",
     .name = "sasl_session_expired",
     .title = "SASL session ends without re-authentication",

@@ -10,7 +10,6 @@
 #define MIN_ATTEMPTS 2 /* unless the port is known to be plaintext: one close could be a restart or a limit */
 
 static kafka_cause tls_on_plaintext = {
-    .area = KAFKA_AREA_CONNECTING,
     .on_wire = "The broker closes after the ClientHello, without sending a byte: repeatedly, or on a port that "
                "answers plaintext",
     .name = "tls_on_plaintext",
@@ -27,7 +26,6 @@ static const char known_plaintext_advice[] =
     "SASL_PLAINTEXT, which exposes records and passwords to the network.";
 
 static kafka_cause plaintext_on_tls = {
-    .area = KAFKA_AREA_CONNECTING,
     .on_wire = "A TLS alert answers a plaintext request",
     .name = "plaintext_on_tls",
     .title = "Plaintext client on a TLS listener",

@@ -14,7 +14,6 @@
 #define TLS_1_3         0x0304
 
 static kafka_cause failed = {
-    .area = KAFKA_AREA_CONNECTING,
     .on_wire = "Any other fatal alert, or the broker repeatedly ends handshakes that it has answered",
     .name = "tls_handshake_failed",
     .title = "TLS handshake fails",

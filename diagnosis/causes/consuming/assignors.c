@@ -13,7 +13,6 @@
     "auto.offset.reset is earliest."
 
 static kafka_cause inconsistent = {
-    .area = KAFKA_AREA_CONSUMING,
     .on_wire = "JoinGroup gets INCONSISTENT_GROUP_PROTOCOL; with the assignors and protocol types of both sides",
     .chart = KAFKA_CHART_ERRORS,
     .name = "inconsistent_assignors",

@@ -15,7 +15,6 @@ static const kafka_run_limit committing = { 50, KAFKA_SECOND / 5 };
 #define MAX_EXCUSED 25
 
 static kafka_cause commit_per_record = {
-    .area = KAFKA_AREA_CONSUMING,
     .on_wire = "Many commits a second that each advance by one offset, although the consumer has more records",
     .name = "commit_per_record",
     .title = "One offset commit per record",

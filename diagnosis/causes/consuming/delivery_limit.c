@@ -7,7 +7,6 @@
 #include "diagnosis/core/runs.h"
 
 static kafka_cause delivery_limit = {
-    .area = KAFKA_AREA_CONSUMING,
     .on_wire = "A share group's record is delivered five times and not accepted",
     .chart = KAFKA_CHART_RECORDS,
     .name = "delivery_limit",

@@ -11,7 +11,6 @@
 static const kafka_run_limit spinning = { 50, KAFKA_SECOND / 15 };
 
 static kafka_cause busy_loop = {
-    .area = KAFKA_AREA_CONSUMING,
     .on_wire = "Many empty fetches a second, with a tiny MaxWaitMs or with MinBytes 0, that acknowledge nothing",
     .name = "fetch_busy_loop",
     .title = "Consumer polls the broker in a busy loop",

@@ -12,7 +12,6 @@
 
 /* A note, because this is what the setting is for: only the operator knows whether the delay is wanted. */
 static kafka_cause min_bytes = {
-    .area = KAFKA_AREA_CONSUMING,
     .on_wire = "Most responses with records take the whole MaxWaitMs, and are smaller than MinBytes. A note, since "
                "this may be intended",
     .chart = KAFKA_CHART_WAITS,

@@ -8,7 +8,6 @@
 #include "diagnosis/harm/members.h"
 
 static kafka_cause growing_lag = {
-    .area = KAFKA_AREA_CONSUMING,
     .on_wire =
         "The end of a partition keeps moving away from the fetched or committed offset, or a living group leaves "
         "records unread or uncommitted, or sends no Fetch, for 20 s. A note if it resumes within "

@@ -32,7 +32,6 @@ static const char pattern_advice[] =
     "broker also skips topics that the user may not describe.";
 
 static kafka_cause idle_consumers = {
-    .area = KAFKA_AREA_CONSUMING,
     .on_wire = "An empty assignment outlasts the rebalance",
     .chart = KAFKA_CHART_RECORDS,
     .name = "idle_consumers",

@@ -8,7 +8,6 @@
 #include "diagnosis/core/analyzer.h"
 
 static kafka_cause offset_reset = {
-    .area = KAFKA_AREA_CONSUMING,
     .on_wire = "OFFSET_OUT_OF_RANGE, then a Fetch at another offset; the difference is skipped or read again",
     .chart = KAFKA_CHART_ERRORS,
     .name = "offset_reset",

@@ -11,7 +11,6 @@
 #define REASON "consumer poll timeout has expired"
 
 static kafka_cause poll_timeout = {
-    .area = KAFKA_AREA_CONSUMING,
     .on_wire = "A consumer leaves with that reason (Java), or leaves after `max.poll.interval.ms` without progress "
                "and then rejoins",
     .chart = KAFKA_CHART_MEMBERS,

@@ -17,7 +17,6 @@ static hf_register_info time_field = {
 #define IF_INTENDED "Nothing to do if members were started or stopped on purpose."
 
 static kafka_cause rebalance = {
-    .area = KAFKA_AREA_CONSUMING,
     .on_wire = "A new generation, with who joined and left and `kafka.rebalance.time`; or a new member epoch",
     .chart = KAFKA_CHART_REBALANCES,
     .name = "rebalance",

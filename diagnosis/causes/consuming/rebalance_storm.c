@@ -24,7 +24,6 @@ static const kafka_run_limit storming = { 5, 300 * KAFKA_SECOND };
 #define MEMBERSHIP "kafka.api_key in {11..14, 68, 76, 88}" /* JoinGroup to SyncGroup, and the newer heartbeats */
 
 static kafka_cause storm = {
-    .area = KAFKA_AREA_CONSUMING,
     .on_wire = "Repeated rebalances because members return or do not stay, or without a change of members. If the "
                "members that cause them are not captured, ten rebalances are needed",
     .chart = KAFKA_CHART_REBALANCES,
@@ -37,7 +36,6 @@ static kafka_cause storm = {
 };
 
 static kafka_cause deploy = {
-    .area = KAFKA_AREA_CONSUMING,
     .on_wire = "Original members leave once each, and new ones stay; with the number and duration of the rebalances",
     .chart = KAFKA_CHART_REBALANCES,
     .name = "rolling_deploy",

@@ -22,7 +22,6 @@
     "Unless the group is meant to start over, commit its offsets after processing and when partitions are revoked. "
 
 static kafka_cause reprocessing = {
-    .area = KAFKA_AREA_CONSUMING,
     .on_wire = "After OffsetFetch, a group fetches records that it had received and not committed, or whose commit "
                "was refused. A note if they are few, or if its commits were only behind",
     .chart = KAFKA_CHART_RECORDS,
@@ -42,7 +41,6 @@ static const char behind_advice[] =
     "commit the records in progress when partitions are revoked, and rebalance less often.";
 
 static kafka_cause skipped = {
-    .area = KAFKA_AREA_CONSUMING,
     .on_wire = "A group has no offset for a partition, and starts at its end. An error if the partition was added "
                "during the capture, or was being read by a group that commits; else a note",
     .chart = KAFKA_CHART_RECORDS,

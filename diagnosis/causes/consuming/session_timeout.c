@@ -21,7 +21,6 @@
                  ".max.session.timeout.ms first, or their configuration is invalid."
 
 static kafka_cause session_timeout = {
-    .area = KAFKA_AREA_CONSUMING,
     .on_wire = "A member has no heartbeat within its timeout, and is then unknown or missing from the member list",
     .chart = KAFKA_CHART_MEMBERS,
     .name = "session_timeout",

@@ -25,7 +25,6 @@
     "(Java: max.poll.records). "
 
 static kafka_cause slow_rebalance = {
-    .area = KAFKA_AREA_CONSUMING,
     .on_wire = "A member is asked to rejoin or to give up partitions, and takes many seconds; or JoinGroup waits far "
                "longer than a heartbeat interval",
     .chart = KAFKA_CHART_WAITS,

@@ -15,7 +15,6 @@
 #define MAX_CREATION (30 * KAFKA_SECOND) /* the broker creates internal topics within a heartbeat or two, if it can */
 
 static kafka_cause not_ready = {
-    .area = KAFKA_AREA_CONSUMING,
     .on_wire = "Source topics are missing or wrongly partitioned, internal topics stay missing, or a member requests "
                "a shutdown (KIP-1071)",
     .name = "streams_not_ready",

@@ -17,7 +17,6 @@
 #define UP_TO_NEXT "that record, and any before it that it has not processed. NEXT_OFFSET is the record's offset plus 1"
 
 static kafka_cause stuck_offset = {
-    .area = KAFKA_AREA_CONSUMING,
     .on_wire = "The fetch offset keeps returning to one that was delivered. After a crash or a rebalance, the record "
                "that fails can be a later one, and the advice gives the range",
     .chart = KAFKA_CHART_LAG,

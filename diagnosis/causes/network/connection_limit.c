@@ -20,7 +20,6 @@
 #define MIN_IDLE_ONES   5            /* open connections of a host that suggest a leak, even if none is in use */
 
 static kafka_cause connection_limit = {
-    .area = KAFKA_AREA_NETWORK,
     .on_wire = "The broker closes or ignores a host's new connections without sending a byte, and serves old ones",
     .chart = KAFKA_CHART_RESPONSES,
     .name = "connection_limit",

@@ -13,7 +13,6 @@
 #define MAX_NAMED    3                   /* hosts of brokers */
 
 static kafka_cause black_hole = {
-    .area = KAFKA_AREA_NETWORK,
     .on_wire = "A large segment never arrives, however often it is sent, while smaller ones do",
     .name = "mtu_black_hole",
     .title = "Large packets are dropped on the path",

@@ -15,7 +15,6 @@
 #define MAX_PER_CHANGE 3 /* losses in a row with one peer, on average, if several peers are affected */
 
 static kafka_cause packet_loss = {
-    .area = KAFKA_AREA_NETWORK,
     .on_wire = "At least 1% of the segments of a host or broker are sent again because the receiver lacks them. A "
                "note for bytes that never arrive",
     .chart = KAFKA_CHART_WAITS,

@@ -31,7 +31,6 @@
                     "-1 (librdkafka: 0)")
 
 static kafka_cause small_window = {
-    .area = KAFKA_AREA_NETWORK,
     .on_wire = "On a link with a round trip of 10 ms or more, each round trip carries one receive window, or a burst "
                "of the same size",
     .chart = KAFKA_CHART_WAITS,

@@ -13,7 +13,6 @@
 #define MAX_PAUSE         (30 * KAFKA_SECOND) /* request.timeout.ms; a later refusal is for another election */
 
 static kafka_cause wrong_broker = {
-    .area = KAFKA_AREA_NETWORK,
     .on_wire = "For seconds, an endpoint refuses what fresh metadata or its own leader hint says it should serve, or "
                "answers REBOOTSTRAP_REQUIRED",
     .chart = KAFKA_CHART_ERRORS,

@@ -40,7 +40,6 @@ static const char lone_advice[] = CRASH_ADVICE
     "The capture shows no other broker. If there is none, nothing can be written or read until this one is back.";
 
 static kafka_cause broker_down = {
-    .area = KAFKA_AREA_NODES,
     .on_wire = "A broker closes and refuses connections while it still leads partitions, or its host answers nothing "
                "while other brokers do. With the length of the failover, if a response shows the new leader",
     .chart = KAFKA_CHART_RESPONSES,
@@ -53,7 +52,6 @@ static kafka_cause broker_down = {
 };
 
 static kafka_cause broker_restart = {
-    .area = KAFKA_AREA_NODES,
     .on_wire = "A note: its leaders move before it closes, or it ends TLS with close_notify",
     .chart = KAFKA_CHART_RESPONSES,
     .name = "broker_restart",

@@ -16,7 +16,6 @@
 #define MAX_SHUTDOWN    (10 * KAFKA_SECOND) /* a controlled shutdown closes this soon after the broker was fenced */
 
 static kafka_cause broker_fenced = {
-    .area = KAFKA_AREA_NODES,
     .on_wire = "No heartbeat of a broker reaches the controller for 9 s, or Metadata drops a broker that keeps "
                "responding",
     .chart = KAFKA_CHART_RESPONSES,

@@ -29,7 +29,6 @@
     "blocks all request handlers."
 
 static kafka_cause broker_pause = {
-    .area = KAFKA_AREA_NODES,
     .on_wire = "It sends nothing for 2 s or more although requests are due on several connections, and TCP "
                "retransmits nothing",
     .chart = KAFKA_CHART_WAITS,

@@ -16,7 +16,6 @@
 #define MAX_INTERVAL            (5 * KAFKA_MINUTE)
 
 static kafka_cause controller_elections = {
-    .area = KAFKA_AREA_NODES,
     .on_wire = "Elections in the KRaft quorum without a resignation, or in which the same node resigns again; a note "
                "unless there are three or they do harm. A capture at a broker needs four elections",
     .name = "controller_elections",
@@ -30,7 +29,6 @@ static kafka_cause controller_elections = {
 };
 
 static kafka_cause controller_change = {
-    .area = KAFKA_AREA_NODES,
     .on_wire = "A note for each election",
     .name = "controller_change",
     .title = "New active controller",

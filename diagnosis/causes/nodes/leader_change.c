@@ -10,7 +10,6 @@
 #define MAX_DELAY  (30 * KAFKA_SECOND) /* a write that is accepted later has another problem: see stale_leader.c */
 
 static kafka_cause leader_change = {
-    .area = KAFKA_AREA_NODES,
     .on_wire = "A note: partitions get another leader, with the writes that were retried and their delay",
     .chart = KAFKA_CHART_RESPONSES,
     .name = "leader_change",
@@ -21,7 +20,6 @@ static kafka_cause leader_change = {
 };
 
 static kafka_cause reassignment = {
-    .area = KAFKA_AREA_NODES,
     .on_wire = "A note: partitions get other replicas",
     .chart = KAFKA_CHART_RESPONSES,
     .name = "reassignment",

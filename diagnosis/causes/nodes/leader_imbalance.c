@@ -12,7 +12,6 @@
 #define MIN_LASTING   (10 * KAFKA_MINUTE) /* twice leader.imbalance.check.interval.seconds */
 
 static kafka_cause leader_imbalance = {
-    .area = KAFKA_AREA_NODES,
     .on_wire = "One broker leads a quarter of the listed partitions in place of preferred replicas that are in sync; "
                "a warning after ten minutes",
     .chart = KAFKA_CHART_LOAD,

@@ -13,7 +13,6 @@
 #define DEFAULT_REPLICAS 3 /* of the internal topics */
 
 static kafka_cause no_coordinator = {
-    .area = KAFKA_AREA_NODES,
     .on_wire = "FindCoordinator gets COORDINATOR_NOT_AVAILABLE for longer than it takes to create the internal topic",
     .chart = KAFKA_CHART_ERRORS,
     .name = "no_coordinator",

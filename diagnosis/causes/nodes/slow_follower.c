@@ -17,7 +17,6 @@
 #define MAX_PAUSE   KAFKA_MINUTE       /* between the writes of a series */
 
 static kafka_cause slow_follower = {
-    .area = KAFKA_AREA_NODES,
     .on_wire = "Slow writes are answered right after the late Fetch requests of one follower. Capture at the leader",
     .chart = KAFKA_CHART_WAITS,
     .name = "slow_follower",

@@ -12,7 +12,6 @@
 #define MAX_PAUSE KAFKA_MINUTE /* between the errors of a series */
 
 static kafka_cause topic_recreated = {
-    .area = KAFKA_AREA_NODES,
     .on_wire = "A name gets another topic ID in the same cluster; a note unless clients were using the topic",
     .chart = KAFKA_CHART_ERRORS,
     .name = "topic_recreated",

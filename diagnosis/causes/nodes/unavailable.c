@@ -13,7 +13,6 @@
 #define MIN_OFFLINE    (3 * KAFKA_SECOND) /* an election among replicas that are in sync takes less */
 
 static kafka_cause offline_partition = {
-    .area = KAFKA_AREA_NODES,
     .on_wire = "Metadata has no leader for a partition whose replicas are offline, or has none for seconds",
     .chart = KAFKA_CHART_ERRORS,
     .name = "offline_partition",
@@ -28,7 +27,6 @@ static kafka_cause offline_partition = {
 };
 
 static kafka_cause not_enough_replicas = {
-    .area = KAFKA_AREA_NODES,
     .on_wire = "NOT_ENOUGH_REPLICAS repeatedly for a partition, with the replicas that Metadata shows to be missing",
     .chart = KAFKA_CHART_ERRORS,
     .name = "not_enough_replicas",

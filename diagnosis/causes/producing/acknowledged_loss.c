@@ -11,7 +11,6 @@
 #define RESEND "The producer was not told, so the application must send these records again. "
 
 static kafka_cause acknowledged_loss = {
-    .area = KAFKA_AREA_PRODUCING,
     .on_wire = "Two different batches are acknowledged at one offset: by a new leader, or with one sequence number",
     .chart = KAFKA_CHART_RECORDS,
     .name = "acknowledged_loss",

@@ -19,7 +19,6 @@
 #define UNUSUAL_RATIO 2                         /* of a request's size to the largest earlier one */
 
 static kafka_cause loss = {
-    .area = KAFKA_AREA_PRODUCING,
     .on_wire = "The broker closes right after a Produce with acks=0, and serves on. The count is an estimate, since "
                "the wire does not show which request was rejected",
     .chart = KAFKA_CHART_RECORDS,

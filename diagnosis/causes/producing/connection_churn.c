@@ -14,7 +14,6 @@
 static const kafka_run_limit churning = { 10, 5 * KAFKA_SECOND };
 
 static kafka_cause churn = {
-    .area = KAFKA_AREA_PRODUCING,
     .on_wire = "One short connection after another, each with a few Produce requests",
     .name = "connection_churn",
     .title = "New connection for every few records",

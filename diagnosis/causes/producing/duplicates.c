@@ -20,7 +20,6 @@
 #define RETRY_LIFETIME (10 * KAFKA_MINUTE) /* librdkafka gives up after five minutes by default, Java after two */
 
 static kafka_cause duplicates = {
-    .area = KAFKA_AREA_PRODUCING,
     .on_wire = "A producer without idempotence repeats a batch that was appended, as an error response, a response "
                "that never arrives, or a gap in the offsets shows. A note if other producers hide that gap",
     .chart = KAFKA_CHART_RECORDS,

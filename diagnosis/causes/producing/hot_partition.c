@@ -28,7 +28,6 @@
 #define MIN_RECENT       (15 * KAFKA_SECOND) /* for a skew that follows a balanced time with as many records */
 
 static kafka_cause hot_partition = {
-    .area = KAFKA_AREA_PRODUCING,
     .on_wire = "One partition receives many times the records of the others on the captured brokers",
     .chart = KAFKA_CHART_LOAD,
     .name = "hot_partition",

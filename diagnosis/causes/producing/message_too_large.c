@@ -8,7 +8,6 @@
 #include "diagnosis/core/analyzer.h"
 
 static kafka_cause too_large = {
-    .area = KAFKA_AREA_PRODUCING,
     .on_wire = "MESSAGE_TOO_LARGE",
     .chart = KAFKA_CHART_ERRORS,
     .name = "message_too_large",

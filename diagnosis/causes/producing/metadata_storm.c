@@ -13,7 +13,6 @@ static const kafka_run_limit storming = { 30, KAFKA_SECOND / 4 };
 #define RECENT_ANSWERS 4 /* a client may alternate between sets of topics */
 
 static kafka_cause storm = {
-    .area = KAFKA_AREA_PRODUCING,
     .on_wire = "Several Metadata requests a second with the same answer",
     .name = "metadata_storm",
     .title = "Metadata is requested far too often",

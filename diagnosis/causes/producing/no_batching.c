@@ -20,7 +20,6 @@ static const kafka_run_limit saturated = { 30, KAFKA_SECOND };
 #define MIN_SUSTAINED 10 /* seconds, from which a series counts whatever the client does before or after it */
 
 static kafka_cause no_batching = {
-    .area = KAFKA_AREA_PRODUCING,
     .on_wire = "One small record per request, at a high rate or synchronously",
     .name = "no_batching",
     .title = "One record per Produce request",

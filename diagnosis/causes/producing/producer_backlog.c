@@ -16,7 +16,6 @@
     ", or give the producer a faster link. Longer timeouts and larger queues only bridge a burst. " EXPIRY
 
 static kafka_cause backlog = {
-    .area = KAFKA_AREA_PRODUCING,
     .on_wire = "A producer's records were fresh when sent, and then stay 10 s older",
     .chart = KAFKA_CHART_WAITS,
     .name = "producer_backlog",

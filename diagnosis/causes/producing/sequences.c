@@ -31,7 +31,6 @@ static hf_register_info fields[] = {
 };
 
 static kafka_cause retry = {
-    .area = KAFKA_AREA_PRODUCING,
     .on_wire = "An idempotent producer repeats a batch; `kafka.producer.retry` is its first sequence number",
     .name = "producer_retry",
     .title = "Idempotent producer repeats records",
@@ -44,7 +43,6 @@ static kafka_cause retry = {
 };
 
 static kafka_cause gap = {
-    .area = KAFKA_AREA_PRODUCING,
     .on_wire = "The broker rejects a batch after skipped sequence numbers; `kafka.producer.gap` counts them",
     .chart = KAFKA_CHART_ERRORS,
     .name = "producer_gap",

@@ -13,7 +13,6 @@
 #define MAX_PAUSE      (30 * KAFKA_SECOND) /* request.timeout.ms; a later rejection is for another leader change */
 
 static kafka_cause stale_leader = {
-    .area = KAFKA_AREA_PRODUCING,
     .on_wire = "NOT_LEADER_OR_FOLLOWER from the same broker, for seconds",
     .chart = KAFKA_CHART_ERRORS,
     .name = "stale_leader",

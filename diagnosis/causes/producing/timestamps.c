@@ -22,7 +22,6 @@
 #define MIN_MICROS  INT64_C(1000000000000000) /* the same in microseconds */
 
 static kafka_cause wrong = {
-    .area = KAFKA_AREA_PRODUCING,
     .on_wire = "INVALID_TIMESTAMP; or accepted timestamps that are in the wrong unit, over an hour ahead, or of 1970 "
                "and deleted at once",
     .name = "wrong_timestamps",

@@ -16,7 +16,6 @@
 #define MAX_OVERDUE     (20 * KAFKA_SECOND) /* twice transaction.abort.timed.out.transaction.cleanup.interval.ms */
 
 static kafka_cause timed_out = {
-    .area = KAFKA_AREA_PRODUCING,
     .on_wire = "A producer is fenced in a transaction that has been open for longer than its `transaction.timeout.ms`",
     .chart = KAFKA_CHART_ERRORS,
     .name = "transaction_timeout",

@@ -12,7 +12,6 @@
 #define SCAN_RATE  100 /* partitions of a fetch session that are examined per response, so that the cost is bounded */
 
 static kafka_cause hanging = {
-    .area = KAFKA_AREA_PRODUCING,
     .on_wire = "A transaction holds a `read_committed` consumer for a minute, or keeps its producer from beginning "
                "the next one. A note if the capture shows that it is within its own timeout, as Flink's are between "
                "checkpoints",

@@ -14,7 +14,6 @@
 #define MIN_WAITS 4
 
 static kafka_cause behind_long_poll = {
-    .area = KAFKA_AREA_WAITING,
     .on_wire = "Requests are sent while a Fetch waits, and answered right after it",
     .chart = KAFKA_CHART_WAITS,
     .name = "behind_long_poll",

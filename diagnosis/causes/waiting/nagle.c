@@ -24,7 +24,6 @@
 #define MIN_IN_A_ROW 10
 
 static kafka_cause nagle_delay = {
-    .area = KAFKA_AREA_WAITING,
     .on_wire = "Part of a request, a delayed ACK, then the rest at once",
     .chart = KAFKA_CHART_WAITS,
     .name = "nagle_delay",

@@ -29,7 +29,6 @@
 static const char receiving[] = "receiving it";
 
 static kafka_cause slow = {
-    .area = KAFKA_AREA_WAITING,
     .on_wire = "Sending, the broker or receiving takes longer than `kafka.slow_ms`. Waiting on purpose does not "
                "count",
     .chart = KAFKA_CHART_WAITS,
@@ -45,7 +44,6 @@ static kafka_cause slow = {
 };
 
 static kafka_cause unanswered = {
-    .area = KAFKA_AREA_WAITING,
     .on_wire = "The broker closes before it responds, or the client does after waiting that long. Not if the capture "
                "may lack the response",
     .name = "unanswered",

@@ -13,7 +13,6 @@
 #define BUSY_ADVICE "The client is busy or paused: look for garbage collection and CPU throttling. "
 
 static kafka_cause slow_reader = {
-    .area = KAFKA_AREA_WAITING,
     .on_wire = "The client's TCP window stays at zero",
     .chart = KAFKA_CHART_WAITS,
     .name = "slow_reader",

@@ -7,7 +7,6 @@
 #include "diagnosis/core/analyzer.h"
 
 static kafka_cause throttled = {
-    .area = KAFKA_AREA_WAITING,
     .on_wire = "A response has a throttle time: the client exceeds a quota",
     .chart = KAFKA_CHART_WAITS,
     .name = "throttled",
