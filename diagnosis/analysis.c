@@ -6,8 +6,6 @@
 
 #include "analysis.h"
 
-#include <epan/dissectors/packet-tcp.h>
-
 #include "conversation/apis.h"
 #include "diagnosis/model/handshakes.h"
 #include "diagnosis/model/host_names.h"
@@ -42,7 +40,7 @@ static size_t state_size;
 static subscription **on_request, **on_response; /* by API key; the last one is for unknown APIs */
 static subscription *on_violation, *on_setback, *on_recovery;
 static const kafka_event *current_event; /* NULL between events */
-static subscription *on_unreadable, *on_open, *on_segment, *on_end, *on_retired;
+static subscription *on_unreadable, *on_segment, *on_end, *on_retired;
 
 static bool subscribed_with_causes;
 
@@ -91,7 +89,6 @@ subscribe_analyzer(const kafka_analyzer *analyzer)
     subscribe(&on_violation, analyzer->on_violation);
     subscribe(&on_setback, analyzer->on_setback);
     subscribe(&on_recovery, analyzer->on_recovery);
-    subscribe(&on_open, analyzer->on_open);
     subscribe(&on_segment, analyzer->on_segment);
     subscribe(&on_end, analyzer->on_end);
     subscribe(&on_retired, analyzer->on_retired);
@@ -110,7 +107,7 @@ static void
 subscribe_all(void)
 {
     subscribed_with_causes = kafka_finds_causes;
-    on_unreadable = on_open = on_segment = on_end = on_retired = NULL;
+    on_unreadable = on_segment = on_end = on_retired = NULL;
     on_violation = on_setback = on_recovery = NULL;
     state_size = 0;
     on_request = wmem_alloc0_array(wmem_epan_scope(), subscription *, kafka_api_count + 1);
@@ -232,8 +229,6 @@ analyze_segment(packet_info *pinfo, kafka_direction *direction, const kafka_tcp_
     kafka_update_handshake(pinfo, direction, segment);
     kafka_update_connection(direction, segment, event.new_bytes);
     kafka_update_liveness(direction, segment, event.new_bytes);
-    if (segment->flags & TH_SYN && direction->segments + direction->peer->segments == 1)
-        raise_event(on_open, &event, connection);
     raise_event(on_segment, &event, connection);
 }
 
@@ -398,7 +393,7 @@ kafka_register_analysis(const kafka_analyzer_row *all, unsigned count)
     kafka_observing = observer;
     analyzers = all;
     analyzer_count = count;
-    kafka_listen_to_harm(raise_harm);
+    kafka_harm_listener = raise_harm;
     kafka_register_annotations();
     kafka_register_commit_lag();
     kafka_register_tls_handshake();

@@ -58,7 +58,6 @@ typedef struct {
     kafka_handler on_response;
     kafka_handler on_unreadable; /* a malformed message without a header, which has no exchange */
     kafka_handler on_violation;  /* first, a message of any API that has `violations`; it may have no exchange */
-    kafka_handler on_open;       /* the first SYN of a connection */
     kafka_handler on_segment;
     /* These two have the members of the event in which harm/ has found them, if any, whatever `apis` says. */
     kafka_handler on_setback;

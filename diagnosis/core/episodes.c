@@ -32,13 +32,7 @@ static kafka_table counters = KAFKA_TABLE_OF(int64_t, "counters", .lifetime = KA
 static kafka_table clients = KAFKA_TABLE_OF(kafka_progress, "clients", .lifetime = KAFKA_LASTING);
 static kafka_table hosts = KAFKA_TABLE_OF(int64_t, "hosts", .lifetime = KAFKA_LASTING); /* times of progress */
 
-static kafka_harm_listener notify;
-
-void
-kafka_listen_to_harm(kafka_harm_listener listener)
-{
-    notify = listener;
-}
+void (*kafka_harm_listener)(const kafka_episode *episode, const kafka_failure *setback);
 
 /* --------------------------------------------------------------------------------------------------------- progress */
 
@@ -83,8 +77,9 @@ kafka_make_progress(kafka_progress *progress, kafka_activity activity, kafka_mom
         kafka_keep_busy(progress->client, when);
 }
 
-bool
-kafka_is_busy_since(const kafka_client *client, int64_t since)
+/* Does the host of a client make progress at or after this time? */
+static bool
+is_busy_since(const kafka_client *client, int64_t since)
 {
     const int64_t *last = kafka_table_find(&hosts, host_key(client));
 
@@ -146,7 +141,7 @@ archive(const kafka_episode *episode, bool has_recovered)
     if (last->has_ceiling)
         kept->severity = MIN(kept->severity, last->ceiling);
     if (last->is_optional &&
-        kafka_is_busy_since(last->subject.client, episode->began.ns + MIN(episode->longest / 2, MAX_BACKOFF)))
+        is_busy_since(last->subject.client, episode->began.ns + MIN(episode->longest / 2, MAX_BACKOFF)))
         kept->severity = MIN(kept->severity, last->if_busy);
     kept->outcome = kept->severity == KAFKA_ERROR ? KAFKA_FAILED : has_recovered ? KAFKA_RECOVERED : KAFKA_UNKNOWN_END;
 }
@@ -234,7 +229,7 @@ kafka_fail_at(kafka_goal goal, const kafka_failure *failure)
     episode->attempts++;
     episode->closes += failure->kind == KAFKA_UNANSWERED;
     episode->duration = episode->longest = known->waited + (episode->attempts >= MIN_ATTEMPTS ? known->paused : 0);
-    notify(episode, failure);
+    kafka_harm_listener(episode, failure);
 }
 
 kafka_episode *
@@ -260,7 +255,7 @@ kafka_succeed_at(kafka_goal goal, kafka_moment when)
         ending->duration = ending->longest += retry;
         ending->ended = when;
     }
-    notify(ending, NULL);
+    kafka_harm_listener(ending, NULL);
     if (past->count == 0) {
         *past = *ending;
     } else {

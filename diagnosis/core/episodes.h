@@ -213,13 +213,8 @@ void kafka_make_progress(kafka_progress *progress, kafka_activity activity, kafk
 /** The host of a client makes progress in an unknown activity. */
 void kafka_keep_busy(const kafka_client *client, kafka_moment when);
 
-/** Does the host of a client make progress at or after this time? */
-bool kafka_is_busy_since(const kafka_client *client, int64_t since);
-
 /** Receives each setback with its episode, and each episode that ends in success with NULL. */
-typedef void (*kafka_harm_listener)(const kafka_episode *episode, const kafka_failure *setback);
-
-void kafka_listen_to_harm(kafka_harm_listener listener);
+extern void (*kafka_harm_listener)(const kafka_episode *episode, const kafka_failure *setback);
 
 /** Begins or continues an episode. */
 void kafka_fail_at(kafka_goal goal, const kafka_failure *failure);

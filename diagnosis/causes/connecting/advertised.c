@@ -306,8 +306,6 @@ judge_lookups(void *entry)
 static void
 on_capture_end(const kafka_event *event _U_)
 {
-    kafka_table_conclude(&failures);
-    kafka_table_conclude(&clients);
     kafka_report_unresolved(&unresolvable);
 }
 
@@ -318,6 +316,6 @@ const kafka_analyzer kafka_advertised_analyzer = {
     .on_response = on_response,
     .on_setback = on_setback,
     .on_end = on_end,
-    .concluded = KAFKA_TABLES(&kafka_leaked_addresses),
+    .concluded = KAFKA_TABLES(&kafka_leaked_addresses, &failures, &clients),
     .on_capture_end = on_capture_end,
 };

@@ -52,13 +52,6 @@ on_request(const kafka_event *event)
 }
 
 static void
-on_open(const kafka_event *event)
-{
-    if (event->is_from_client)
-        ((connection_state *)event->state)->unacknowledged = event->now;
-}
-
-static void
 on_broker_segment(const kafka_event *event, connection_state *state)
 {
     int64_t waited = MAX(event->now.ns - state->unacknowledged.ns, 0), delay = waited - state->round_trip;
@@ -86,6 +79,8 @@ on_segment(const kafka_event *event)
     connection_state *state = event->state;
     const kafka_direction *client = event->connection->from_client;
 
+    if (event->is_from_client && event->segment->flags & TH_SYN && client->segments + client->peer->segments == 1)
+        state->unacknowledged = event->now; /* the handshake shows the round trip */
     if (!event->is_from_client) {
         on_broker_segment(event, state);
     } else if (event->new_bytes > 0) {
@@ -132,7 +127,6 @@ const kafka_analyzer kafka_nagle_analyzer = {
     .causes = KAFKA_CAUSES(&nagle_delay),
     .state_size = sizeof(connection_state),
     .on_request = on_request,
-    .on_open = on_open,
     .on_segment = on_segment,
     .on_end = on_end,
 };
