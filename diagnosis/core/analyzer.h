@@ -11,6 +11,7 @@
 #include "cluster/error_codes.h"
 #include "conversation/bootstrap.h"
 #include "diagnosis/model/demand.h"
+#include "diagnosis/model/nodes.h"
 #include "findings.h"
 #include "messages.h"
 #include "observer/observer.h"
@@ -83,6 +84,40 @@ kafka_occurrence_at(const kafka_event *event, kafka_cause *cause)
         .when = event->now,
         .ordinal = event->message ? event->message->ordinal : 0,
     };
+}
+
+/** An occurrence without a subject that counts once however often it is reported. The longest represents them. */
+static inline kafka_occurrence
+kafka_occurrence_between(kafka_cause *cause, kafka_sighting first, kafka_sighting last)
+{
+    return (kafka_occurrence){
+        .cause = cause,
+        .connection = last.connection,
+        .when = last.when,
+        .weight = last.when.ns - first.when.ns,
+        .total = 1,
+        .since = first,
+    };
+}
+
+/** A variant that makes each event a finding of its own, with its own times. */
+static inline const void *
+kafka_variant_of(kafka_sighting first)
+{
+    return GUINT_TO_POINTER(first.when.frame);
+}
+
+/** The frame of an event. */
+static inline kafka_sighting
+kafka_sighting_at(const kafka_event *event)
+{
+    return kafka_sighting_of(event->connection, event->now);
+}
+
+static inline double
+kafka_seconds_between(kafka_sighting first, kafka_sighting last)
+{
+    return kafka_seconds(last.when.ns - first.when.ns);
 }
 
 /** The number of records in a message, according to its batch headers. */

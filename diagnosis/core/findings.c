@@ -326,12 +326,12 @@ kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
 
     finding->count = occurrence->total > 0 ? MAX(finding->count, occurrence->total) : finding->count + 1;
     finding->severity = MAX(finding->severity, severity_by_count(finding));
-    if (occurrence->since.frame != 0) {
+    if (occurrence->since.when.frame != 0) {
         finding->has_other_streams |=
-            occurrence->first_connection.id != occurrence->connection.id && occurrence->total > 2;
-        if (occurrence->since.frame < finding->first.frame)
-            finding->first = occurrence->since;
-        add_example(finding, occurrence->first_connection, occurrence->since, false);
+            occurrence->since.connection.id != occurrence->connection.id && occurrence->total > 2;
+        if (occurrence->since.when.frame < finding->first.frame)
+            finding->first = occurrence->since.when;
+        add_example(finding, occurrence->since.connection, occurrence->since.when, false);
     }
     if (occurrence->when.frame < finding->first.frame)
         finding->first = occurrence->when;
@@ -365,7 +365,7 @@ kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
     replace_text(&finding->evidence, occurrence->evidence);
     replace_text(&finding->marked_evidence, occurrence->marked_evidence);
     finding->weight = occurrence->weight;
-    finding->described = occurrence->since.frame != 0 ? occurrence->since : occurrence->when;
+    finding->described = occurrence->since.when.frame != 0 ? occurrence->since.when : occurrence->when;
     finding->severity = MAX(severity_of(occurrence), severity_by_count(finding));
     finding->advice = occurrence->advice ? occurrence->advice : occurrence->cause->advice;
     finding->error_name = occurrence->error_name;

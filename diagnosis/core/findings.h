@@ -9,6 +9,7 @@
 
 #include <epan/expert.h>
 
+#include "diagnosis/model/liveness.h"
 #include "episodes.h"
 #include "presentation.h"
 
@@ -62,11 +63,6 @@ const char *kafka_symptoms_of(const char *name);
 /** Is the cause or error code with this name a symptom of a cause? */
 bool kafka_has_symptom(const kafka_cause *cause, const char *name);
 
-typedef struct {
-    kafka_connection_ref connection;
-    kafka_moment when;
-} kafka_example;
-
 /**
  * One occurrence of a cause: all that an analyzer has to say about it. Only `cause` and `when` are required. The first
  * occurrence with the highest severity, and among those the highest weight, gives the finding its severity, summary,
@@ -90,12 +86,11 @@ typedef struct {
     const char *error_name;           /* if it is about one error code */
     const kafka_episode *episode;     /* the harm that it explains for certain; NULL: none */
     kafka_moment settled;             /* see kafka_finding */
-    kafka_example examples[KAFKA_FINDING_FRAMES];
+    kafka_sighting examples[KAFKA_FINDING_FRAMES];
     unsigned example_count;
 
     uint64_t total; /* if not 0, it sums up a series of this many, which began as follows */
-    kafka_moment since;
-    kafka_connection_ref first_connection;
+    kafka_sighting since;
 } kafka_occurrence;
 
 /** The occurrences of one cause and subject. In file scope; only findings.c changes it. */
@@ -150,10 +145,10 @@ kafka_rate(kafka_occurrence *occurrence, kafka_severity severity)
 
 /** Adds a frame that the evidence cites. It is left out if the occurrence has enough. */
 static inline void
-kafka_add_example(kafka_occurrence *occurrence, kafka_connection_ref connection, kafka_moment when)
+kafka_add_example(kafka_occurrence *occurrence, kafka_sighting example)
 {
     if (occurrence->example_count < KAFKA_FINDING_FRAMES)
-        occurrence->examples[occurrence->example_count++] = (kafka_example){ connection, when };
+        occurrence->examples[occurrence->example_count++] = example;
 }
 
 /** Would its texts be used if it were reported now? Its subject, severity and weight must be final. */

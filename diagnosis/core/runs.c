@@ -69,8 +69,7 @@ kafka_occurrence_of_run(const kafka_run *run, kafka_cause *cause)
         .when = run->last,
         .weight = (int64_t)run->count,
         .total = run->count,
-        .since = run->first,
-        .first_connection = run->first_connection,
+        .since = { run->first, run->first_connection },
     };
 }
 

@@ -210,7 +210,7 @@ book(const kafka_event *event, const kafka_partition_row *row, const kafka_sent_
         kafka_table_get(&histories, (kafka_key){ kafka_cluster_at(event->connection), sent->topic, row->partition });
     const kafka_partition *known = kafka_partition_of(event->connection, row);
     const kafka_node *node = kafka_node_of(event->connection);
-    stored_batch batch = { *sent, row->offset, kafka_sighting_of(event->connection, event->now),
+    stored_batch batch = { *sent, row->offset, kafka_sighting_at(event),
                            !event->message->errors && event->now.ns - event->request->began.ns < MAX_PROMPT };
 
     if (known && log->topic_id != 0 && known->topic_id != log->topic_id)

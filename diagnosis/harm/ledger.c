@@ -223,7 +223,7 @@ set_end(const kafka_event *event, const kafka_topic *topic, int32_t partition, i
         event->now.ns - log->grown.when.ns < MAX_STALENESS)
         return log;
     if (end > log->end)
-        log->grown = kafka_sighting_of(event->connection, event->now);
+        log->grown = kafka_sighting_at(event);
     if (log->confirmed == 0 || end < log->end) {
         log->first_end = end;
         log->first_confirmed = event->now.ns;
@@ -271,7 +271,7 @@ note_source(const kafka_event *event, kafka_reading *reading, const kafka_partit
 {
     kafka_account *account = reading->subscription->account;
 
-    reading->source = kafka_sighting_of(event->connection, event->now);
+    reading->source = kafka_sighting_at(event);
     reading->source_topic = kafka_topic_of(row->topic);
     account->has_fetched = reading->subscription->has_fetched = true;
     if (!reading->subscription->topic->has_name)

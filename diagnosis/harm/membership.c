@@ -107,7 +107,7 @@ check_assignment(const kafka_event *event, kafka_member *member)
         end_idleness(event, member); /* or the capture may lack a newer assignment */
     if (idle->since.when.frame == 0) {
         if (!message->is_partial && has_assignment(message) && !has_partitions(message))
-            *idle = (kafka_idleness){ .since = kafka_sighting_of(event->connection, event->now),
+            *idle = (kafka_idleness){ .since = kafka_sighting_at(event),
                                       .generation = event->request->generation,
                                       .last_heartbeat = event->now.ns };
         return;

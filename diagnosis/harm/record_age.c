@@ -80,7 +80,7 @@ on_request(const kafka_event *event)
             if (queue->seconds >= MIN_SECONDS)
                 kafka_succeed_at(goal, event->now);
             *queue = (kafka_send_queue){ .least_age = was_fresh ? CLAMP(age, -MAX_FRESH_AGE, queue->least_age) : age,
-                                         .fresh = kafka_sighting_of(event->connection, event->now),
+                                         .fresh = kafka_sighting_at(event),
                                          .fresh_age = age };
         } else if (was_fresh && !kafka_clock_steps_between(queue->fresh.when.frame, event->now.frame)) {
             check_old_batch(event, queue, goal, row, age);

@@ -62,7 +62,7 @@ kafka_book_transaction(const kafka_event *event, kafka_transactor *producer)
         if (open->began.connection.client != event->connection->client) /* it is an earlier instance */
             return KAFKA_TXN_GOES_ON;
         producer->fenced = *open;
-        producer->fenced.refused = kafka_sighting_of(event->connection, event->now);
+        producer->fenced.refused = kafka_sighting_at(event);
         producer->fenced.error_name = kafka_error_name(event->message, error);
         *open = (kafka_transaction){ 0 };
     } else if (api == KAFKA_API_END_TXN) {

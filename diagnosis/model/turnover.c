@@ -97,8 +97,7 @@ count_leave(history *known, member *leaver, kafka_moment when)
     else if (kafka_now.ns - leaver->joined < SHORT_STAY)
         current->short_stays++;
     if (leaver->connection.id != 0) {
-        current->counts.last_leave = when;
-        current->counts.last_leaver = leaver->connection;
+        current->counts.last_leave = (kafka_sighting){ when, leaver->connection };
         kafka_table_add(&vacated, vacancy_key(known, leaver->connection));
     }
     known->has_changed = true;

@@ -8,6 +8,7 @@
 #define KAFKA_DIAGNOSIS_MODEL_TURNOVER_H
 
 #include "cluster/groups.h"
+#include "liveness.h"
 
 /*
  * A restarted process has a new member ID, and may have a new address, or share its client ID with others. So a deploy
@@ -25,8 +26,7 @@ typedef struct {
     int64_t rebalance_time, longest; /* their sum and maximum; 0 in the newer protocols, which do not stop the group */
     kafka_moment first, last;        /* of these rebalances */
     kafka_connection_ref first_connection, last_connection;
-    kafka_moment last_leave;
-    kafka_connection_ref last_leaver; /* zero if its connection is not in the capture */
+    kafka_sighting last_leave; /* zero if its connection is not in the capture */
 } kafka_turnover;
 
 /**

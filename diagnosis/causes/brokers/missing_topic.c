@@ -43,8 +43,7 @@ on_response(const kafka_event *event)
         kafka_occurrence found = kafka_occurrence_at(event, &missing_topic);
         found.subject.topic = topic;
         found.at = row->name.at;
-        found.since = failed->first;
-        found.first_connection = found.connection;
+        found.since = kafka_sighting_of(event->connection, failed->first);
         kafka_add_evidence(
             &found, "%s answers at least %d Metadata requests with UNKNOWN_TOPIC_OR_PARTITION, from frame %u on.",
             event->connection->broker->label, MIN_REQUESTS, failed->first.frame);

@@ -53,8 +53,7 @@ static kafka_cause connection_failed = {
 typedef struct advertisement {
     const struct advertisement *next; /* with a name and the same port */
     const kafka_broker *endpoint;
-    kafka_connection_ref connection;
-    kafka_moment when;
+    kafka_sighting response;
 } advertisement;
 
 /* Where neither DNS, SNI nor a node ID shows which address a host name stands for, names are matched by their port. */
@@ -120,7 +119,7 @@ keep_advertisement(const kafka_event *event, const kafka_broker *endpoint)
 
     if (known->endpoint)
         return;
-    *known = (advertisement){ NULL, endpoint, kafka_ref(event->connection), event->now };
+    *known = (advertisement){ NULL, endpoint, kafka_sighting_at(event) };
     if (g_hostname_is_ip_address(endpoint->host))
         return;
 
@@ -206,7 +205,7 @@ origin_of(const kafka_run *attempts)
         for (unsigned i = 0; origin && i < MAX_NAMES && kafka_is_elsewhere(origin->endpoint, endpoint); i++)
             origin = origin->next;
     }
-    return origin && origin->when.frame < attempts->last.frame ? origin : NULL;
+    return origin && origin->response.when.frame < attempts->last.frame ? origin : NULL;
 }
 
 static void
@@ -229,16 +228,16 @@ report_unreachable(const kafka_run *attempts, const advertisement *origin)
 
     port_of(endpoint)->has_failures = true;
     found.subject.broker = is_ambiguous ? endpoint : origin->endpoint;
-    if (origin->connection.client->host == found.subject.client->host || kafka_is_loopback(endpoint))
-        found.subject.client = origin->connection.client;
+    if (origin->response.connection.client->host == found.subject.client->host || kafka_is_loopback(endpoint))
+        found.subject.client = origin->response.connection.client;
     name_victim(&found);
-    kafka_add_example(&found, origin->connection, origin->when);
+    kafka_add_example(&found, origin->response);
     kafka_add_evidence(&found,
                        "%s advertised %s%s in frame %u. Attempts to connect to %s: %" PRIu64 " refused, %" PRIu64
                        " without an answer.",
-                       origin->connection.broker->label, origin->endpoint->label,
-                       is_ambiguous ? " and other names with this port" : "", origin->when.frame, endpoint->label,
-                       attempts->amount, attempts->count - attempts->amount);
+                       origin->response.connection.broker->label, origin->endpoint->label,
+                       is_ambiguous ? " and other names with this port" : "", origin->response.when.frame,
+                       endpoint->label, attempts->amount, attempts->count - attempts->amount);
     kafka_report(&found, "%s cannot connect to %s, which the cluster %sadvertises", found.subject.client->label,
                  found.subject.broker->label, is_ambiguous ? "probably " : "");
 }

@@ -131,7 +131,7 @@ judge(void *entry)
     } else {
         kafka_add_evidence(&found, "Frame %u is answered with RST in frame %u, and no FIN came before it. %s",
                            found.when.frame, suspect->closed.frame, afterwards);
-        kafka_add_example(&found, *connection, suspect->closed);
+        kafka_add_example(&found, (kafka_sighting){ suspect->closed, *connection });
     }
     kafka_report(
         &found,

@@ -11,7 +11,7 @@
 /* The address of a node in a response. A broker takes both kinds from the listener of the request (KIP-951). */
 typedef struct {
     const kafka_broker *endpoint;
-    kafka_example response;
+    kafka_sighting response;
 } listing;
 
 typedef struct {
@@ -34,7 +34,7 @@ judge(void *entry)
     found.advice = "Make the proxy rewrite NodeEndpoints (KIP-951) in Produce, Fetch, ShareFetch and ShareAcknowledge "
                    "responses, or limit the versions that it offers to Produce v9 and Fetch v15. Clients use that "
                    "address after a leader change, and bypass the proxy.";
-    kafka_add_example(&found, metadata->response.connection, metadata->response.when);
+    kafka_add_example(&found, metadata->response);
     kafka_add_evidence(&found, "Node %d is %s in Metadata (frame %u), but %s in NodeEndpoints (frame %u).%s",
                        (int)kafka_key_of(entry)->number, metadata->endpoint->label, metadata->response.when.frame,
                        leaked->label, found.when.frame,
@@ -66,7 +66,7 @@ kafka_compare_node_endpoints(const kafka_event *event, kafka_cause *cause)
 
     for (const kafka_broker_row *row = event->message->brokers; row && !event->message->is_malformed; row = row->next) {
         kafka_key key = { event->connection->client, kafka_cluster_at(event->connection), row->node_id };
-        listing seen = { kafka_advertised_broker(row), { kafka_ref(event->connection), event->now } };
+        listing seen = { kafka_advertised_broker(row), kafka_sighting_at(event) };
         const listing *known = kafka_table_find(&listings, key);
         leak *earlier = kafka_table_find(&kafka_leaked_addresses, key);
 

@@ -69,7 +69,7 @@ kafka_report_ip_version(kafka_occurrence found, const kafka_run *attempts)
         snprintf(end, sizeof end, " After %.1f s, %s reaches the same name at %s, in frame %u.",
                  kafka_seconds(fallback.when.ns - attempts->first.ns), fallback.connection.client->label,
                  fallback.connection.broker->label, fallback.when.frame);
-    kafka_add_example(&found, fallback.connection, fallback.when);
+    kafka_add_example(&found, fallback);
     found.advice = is_ipv6 ? IP_VERSION_ADVICE("IPv6", "broker.address.family=v4 in librdkafka, or "
                                                        "-Djava.net.preferIPv4Stack=true in Java")
                            : IP_VERSION_ADVICE("IPv4", "broker.address.family=v6 in librdkafka, or "

@@ -25,8 +25,7 @@ typedef struct {
 /* What a client has received. A proxy that routes by request may share an address, so it takes an error, too. */
 typedef struct {
     const kafka_broker *endpoint;
-    kafka_connection_ref connection;
-    kafka_moment when;
+    kafka_sighting response;
     int32_t node_ids[2];
 } collision;
 
@@ -45,8 +44,7 @@ find_collision(const kafka_event *event)
             known->node_id != row->node_id) {
             collision *found = kafka_table_get(&collisions, (kafka_key){ .first = event->connection->client });
             *found = (collision){ endpoint,
-                                  kafka_ref(event->connection),
-                                  event->now,
+                                  kafka_sighting_at(event),
                                   { MIN(known->node_id, row->node_id), MAX(known->node_id, row->node_id) } };
         }
         *known = (endpoint_state){ event->connection->id, event->message->exchange->number, row->node_id };
@@ -72,9 +70,9 @@ on_response(const kafka_event *event)
 
     kafka_occurrence found = kafka_occurrence_at(event, &same_address);
     found.subject.broker = kafka_broker_of(event->connection);
-    kafka_add_example(&found, shared->connection, shared->when);
+    kafka_add_example(&found, shared->response);
     kafka_add_evidence(&found, "The Metadata response in frame %u lists both. The %s response in frame %u has %s.",
-                       shared->when.frame, kafka_api_name(event->message->exchange->api_key), event->now.frame,
+                       shared->response.when.frame, kafka_api_name(event->message->exchange->api_key), event->now.frame,
                        kafka_error_name(event->message, code));
     kafka_report(&found, "Brokers %d and %d both advertise %s, so requests reach the wrong one", shared->node_ids[0],
                  shared->node_ids[1], shared->endpoint->label);

@@ -107,8 +107,7 @@ on_end(const kafka_event *event)
     const char *user = kafka_keep_string(connection->conversation.sasl.user);
     kafka_occurrence found = kafka_occurrence_at(event, &expired);
     found.when = connection->closed;
-    found.since = sent;
-    found.first_connection = found.connection;
+    found.since = kafka_sighting_of(event->connection, sent);
     kafka_add_evidence(&found,
                        "%s closes the connection at the %s request in frame %u, %.1f s after the login in frame %u. %s",
                        kafka_broker_of(connection)->label, kafka_api_name(api), sent.frame,

@@ -98,15 +98,14 @@ occurrence_of(const kafka_failure *failure)
                                .subject = failure->subject,
                                .connection = failure->connection,
                                .when = failure->when,
-                               .since = failure->since,
-                               .first_connection = failure->connection };
+                               .since = { failure->since, failure->connection } };
 
     if (failure->habit == KAFKA_FALLING_BEHIND)
         return found;
     if (kafka_is_of_group(failure) && failure->habit != KAFKA_SILENT_OWNER)
         found.subject.client = NULL;
     if (failure->series.first.frame != 0)
-        kafka_add_example(&found, failure->series.first_connection, failure->series.first);
+        kafka_add_example(&found, (kafka_sighting){ failure->series.first, failure->series.first_connection });
     found.subject.variant = found.advice = stalls[failure->habit].advice;
     return found;
 }

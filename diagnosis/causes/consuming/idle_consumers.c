@@ -152,7 +152,7 @@ on_setback(const kafka_event *event)
     found.weight = ++*count;
     if (group->size > *count)
         snprintf(size, sizeof size, " of %u", group->size);
-    kafka_add_example(&found, idle->series.first_connection, idle->since);
+    kafka_add_example(&found, (kafka_sighting){ idle->since, idle->series.first_connection });
     kafka_add_evidence(&found, "%s received an empty assignment in frame %u, and kept it for at least %.0f s. %s",
                        event->connection->client->label, idle->since.frame,
                        kafka_seconds(event->now.ns - idle->since.ns), reason);

@@ -25,9 +25,8 @@ static const char backward_advice[] =
     "records in it, and none (librdkafka: error) reports an error to the application.";
 
 typedef struct {
-    kafka_connection_ref connection;
+    kafka_sighting response;
     int64_t offset;
-    kafka_moment when;
 } refusal;
 
 typedef struct {
@@ -50,7 +49,7 @@ on_response(const kafka_event *event)
         if (partition && partition->fetch_offset >= 0)
             *(refusal *)kafka_table_get(
                 &refusals, (kafka_key){ event->connection->client, partition->topic, partition->partition }) =
-                (refusal){ kafka_ref(event->connection), partition->fetch_offset, event->now };
+                (refusal){ kafka_sighting_at(event), partition->fetch_offset };
     }
 }
 
@@ -68,12 +67,12 @@ report(const kafka_event *event, const kafka_partition_row *row, const refusal *
                                      kafka_only_group(event->connection->client), is_forward ? NULL : backward_advice };
     found.weight = ++all->resets;
     found.advice = kafka_fit_advice(found.subject.client, is_forward ? offset_reset.advice : backward_advice);
-    kafka_add_example(&found, refused->connection, refused->when);
+    kafka_add_example(&found, refused->response);
     kafka_add_evidence(&found,
                        "The fetch of %s-%d at offset %" PRId64
                        " was refused with OFFSET_OUT_OF_RANGE in frame %u, and the next one was at %" PRId64
                        ". %sThe true number may be lower, because of compaction and transaction markers.",
-                       topic->name, row->partition, refused->offset, refused->when.frame, row->offset,
+                       topic->name, row->partition, refused->offset, refused->response.when.frame, row->offset,
                        all->resets > 1 ? "The count covers several resets. " : "");
     kafka_report(&found, "%s %s %" PRIu64 " records of %s after an offset reset", found.subject.client->label,
                  is_forward ? "skipped" : "went back by", all->records, topic->name);
@@ -90,7 +89,8 @@ on_request(const kafka_event *event)
         if (!refused || row->offset < 0)
             continue;
         if (row->offset != refused->offset) {
-            if (refused->connection.id != event->connection->id && kafka_open_connection(refused->connection))
+            if (refused->response.connection.id != event->connection->id &&
+                kafka_open_connection(refused->response.connection))
                 continue; /* another consumer with the same client ID */
             report(event, row, refused);
         }

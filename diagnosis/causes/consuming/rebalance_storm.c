@@ -94,6 +94,7 @@ judge_deploy(void *entry)
 static void
 report_storm(const kafka_group_state *group, const kafka_run *run, const kafka_turnover *turnover)
 {
+    const kafka_client *leaver = turnover->last_leave.connection.client;
     kafka_occurrence found = kafka_occurrence_of_run(run, &storm);
 
     found.subject = (kafka_subject){ .group = group->name, .variant = group };
@@ -101,9 +102,8 @@ report_storm(const kafka_group_state *group, const kafka_run *run, const kafka_t
         kafka_add_evidence(&found,
                            "Within %.0f s, members left and returned, or restarted soon after joining, %u times. "
                            "The last member to leave: %s.",
-                           kafka_run_seconds(run), turnover->returns,
-                           turnover->last_leaver.client ? turnover->last_leaver.client->label : "none in the capture");
-        kafka_add_example(&found, turnover->last_leaver, turnover->last_leave);
+                           kafka_run_seconds(run), turnover->returns, leaver ? leaver->label : "none in the capture");
+        kafka_add_example(&found, turnover->last_leave);
     } else if (turnover->rejoins >= MIN_REJOINS) {
         kafka_add_evidence(&found,
                            "Within %.0f s, the same members rejoined %u times. One of them probably keeps changing "
@@ -116,8 +116,8 @@ report_storm(const kafka_group_state *group, const kafka_run *run, const kafka_t
                            kafka_run_seconds(run));
     }
     bool may_be_static = group->protocol != KAFKA_SHARE_GROUP && group->protocol != KAFKA_STREAMS_GROUP;
-    const kafka_client *member = turnover->last_leaver.client ? turnover->last_leaver.client : found.connection.client;
-    found.advice = kafka_fit_advice(member, may_be_static ? storm.advice : FIND_MEMBER ".");
+    found.advice =
+        kafka_fit_advice(leaver ? leaver : found.connection.client, may_be_static ? storm.advice : FIND_MEMBER ".");
     kafka_report(&found, "Rebalance storm: group %s rebalanced at least %" PRIu64 " times", group->name, run->count);
 }
 

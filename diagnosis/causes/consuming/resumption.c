@@ -103,8 +103,7 @@ check_repeated(const kafka_event *event, const kafka_resumption *resumed)
     const kafka_client *reader = before->last.connection.client;
     if (what == BEHIND && found.weight < MIN_NOTED)
         return;
-    found.since = before->last.when;
-    found.first_connection = before->last.connection;
+    found.since = before->last;
 
     char reason[160] = PREFETCHED;
     if (what == REFUSED)

@@ -44,13 +44,12 @@ static const char waiting_advice[] =
     "network. A member sends no further heartbeat while one is waiting, and its commits share that connection.";
 
 typedef struct {
-    kafka_connection_ref connection; /* of the last contact */
-    kafka_moment contact;
-    kafka_sighting asked; /* since when it waits for the response to a heartbeat or commit; zero: it does not */
-    int64_t waited;       /* the sum of such waits that were slow, since its last successful contact */
-    const char *advice;   /* for its protocol; NULL: that of the cause */
-    int32_t timeout_ms;   /* 0: unknown */
-    bool is_accepted;     /* it was heard from, without an error, since the last member list */
+    kafka_sighting contact; /* the last one */
+    kafka_sighting asked;   /* since when it waits for the response to a heartbeat or commit; zero: it does not */
+    int64_t waited;         /* the sum of such waits that were slow, since its last successful contact */
+    const char *advice;     /* for its protocol; NULL: that of the cause */
+    int32_t timeout_ms;     /* 0: unknown */
+    bool is_accepted;       /* it was heard from, without an error, since the last member list */
 } member;
 
 static kafka_table groups = KAFKA_TABLE_OF(bool, "groups");
@@ -72,7 +71,7 @@ count_wait(member *known, const kafka_event *event, bool goes_on)
 
     if (connection && end - known->asked.when.ns > kafka_slow_ms * KAFKA_MILLISECOND)
         known->waited += end - known->asked.when.ns;
-    known->asked = goes_on ? kafka_sighting_of(event->connection, event->now) : (kafka_sighting){ 0 };
+    known->asked = goes_on ? kafka_sighting_at(event) : (kafka_sighting){ 0 };
 }
 
 /* `how` completes a sentence about the frame of the event. */
@@ -81,11 +80,11 @@ check_removed(const kafka_event *event, const char *id, int64_t until, const cha
 {
     member *known = kafka_table_find(&members, key_of(event, id));
 
-    if (!known || kafka_has_gap_after(known->connection, known->contact.frame))
+    if (!known || kafka_has_gap_after(known->contact.connection, known->contact.when.frame))
         return;
 
     /* The coordinator's timer starts shortly before its response. */
-    int64_t silence = until - known->contact.ns;
+    int64_t silence = until - known->contact.when.ns;
     if (silence < (known->timeout_ms > 0 ? known->timeout_ms * KAFKA_MILLISECOND : MIN_TIMEOUT) / 100 * 98)
         return;
 
@@ -93,12 +92,11 @@ check_removed(const kafka_event *event, const char *id, int64_t until, const cha
     if (known->timeout_ms > 0)
         snprintf(timeout, sizeof timeout, "Its session timeout is %d ms.", known->timeout_ms);
     kafka_occurrence found = kafka_occurrence_at(event, &session_timeout);
-    found.subject = (kafka_subject){ .client = known->connection.client, .group = event->group->name };
+    found.subject = (kafka_subject){ .client = known->contact.connection.client, .group = event->group->name };
     found.since = known->contact;
-    found.first_connection = known->connection;
     count_wait(known, event, false);
     if (known->waited >= (known->timeout_ms > 0 ? known->timeout_ms * KAFKA_MILLISECOND / 2 : MIN_TIMEOUT)) {
-        found.subject.broker = known->connection.broker;
+        found.subject.broker = known->contact.connection.broker;
         found.advice = waiting_advice;
         kafka_add_evidence(&found,
                            "After its last successful heartbeat, member %s waited %.1f s for responses. Frame %u %s.",
@@ -107,7 +105,7 @@ check_removed(const kafka_event *event, const char *id, int64_t until, const cha
         found.advice = known->advice;
         kafka_add_evidence(&found,
                            "After frame %u, member %s sent no heartbeat for %.1f s and did not leave. Frame %u %s. %s",
-                           known->contact.frame, id, kafka_seconds(silence), event->now.frame, how, timeout);
+                           known->contact.when.frame, id, kafka_seconds(silence), event->now.frame, how, timeout);
     }
     kafka_report(&found, "%s was removed from group %s %safter a session timeout%s", found.subject.client->label,
                  event->group->name, known->timeout_ms > 0 ? "" : "probably ",
@@ -126,7 +124,7 @@ check_member_list(const kafka_event *event)
         known->is_accepted = false;
         if (was_accepted && !kafka_is_member(event->group, id))
             check_removed(event, id, event->now.ns, "lists the members without it");
-        else if (!kafka_is_member(event->group, id) && event->now.ns - known->contact.ns > MAX_SESSION)
+        else if (!kafka_is_member(event->group, id) && event->now.ns - known->contact.when.ns > MAX_SESSION)
             kafka_table_remove(known);
     }
 }
@@ -183,8 +181,7 @@ on_response(const kafka_event *event)
         return;
 
     member *known = kafka_table_get(&members, key_of(event, id));
-    known->connection = kafka_ref(event->connection);
-    known->contact = event->now;
+    known->contact = kafka_sighting_at(event);
     known->advice =
         request->is_static_member && !kafka_is_epoch_heartbeat(api) ? static_advice : advice[event->group->protocol];
     if (request->session_timeout_ms > 0)

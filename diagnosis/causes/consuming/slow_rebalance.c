@@ -36,8 +36,7 @@ static kafka_cause slow_rebalance = {
 };
 
 typedef struct {
-    kafka_moment told; /* when it was asked to rejoin, or to give up partitions; frame 0: it was not */
-    kafka_connection_ref told_on;
+    kafka_sighting told;  /* when it was asked to rejoin, or to give up partitions; frame 0: it was not */
     int32_t generation;   /* at that time */
     int64_t last_contact; /* the last Heartbeat or SyncGroup response; 0: none */
     int64_t partitions;
@@ -46,8 +45,7 @@ typedef struct {
 typedef struct {
     int64_t interval; /* between the last two heartbeats of a member; 0: unknown */
     int64_t reported_at;
-    kafka_moment last_join;
-    kafka_connection_ref last_joiner; /* zero if that was a new member, for which nobody waits */
+    kafka_sighting last_join; /* zero if that was a new member, for which nobody waits */
     const char *last_member;
 } group_state;
 
@@ -61,14 +59,13 @@ state_of(const kafka_event *event)
 }
 
 static kafka_occurrence
-occurrence_since(const kafka_event *event, kafka_moment since, kafka_connection_ref connection)
+occurrence_since(const kafka_event *event, kafka_sighting since)
 {
     kafka_occurrence found = kafka_occurrence_at(event, &slow_rebalance);
 
     found.subject.group = event->group->name;
     found.since = since;
-    found.first_connection = connection;
-    found.weight = event->now.ns - since.ns;
+    found.weight = event->now.ns - since.when.ns;
     state_of(event)->reported_at = event->now.ns;
     return found;
 }
@@ -79,16 +76,16 @@ check_delay(const kafka_event *event, const member *late, const char *action)
 {
     bool is_classic = event->group->protocol == KAFKA_CLASSIC_GROUP;
 
-    if (late->told.frame == 0 || event->now.ns - late->told.ns < MIN_DELAY)
+    if (late->told.when.frame == 0 || event->now.ns - late->told.when.ns < MIN_DELAY)
         return;
 
-    kafka_occurrence found = occurrence_since(event, late->told, late->told_on);
+    kafka_occurrence found = occurrence_since(event, late->told);
     found.advice = kafka_fit_advice(
         event->connection->client,
         is_classic ? slow_rebalance.advice
                    : FIND_DELAY "Also check what it does when partitions are revoked (Java: onPartitionsRevoked).");
     kafka_add_evidence(&found, "In frame %u, member %s was asked to %s. In frame %u, it %s. Meanwhile, %s.",
-                       late->told.frame, event->request->member, is_classic ? "rejoin" : "give up partitions",
+                       late->told.when.frame, event->request->member, is_classic ? "rejoin" : "give up partitions",
                        event->now.frame, action,
                        is_classic ? "no member could receive an assignment" : "no other member could read them");
     kafka_report(&found, HELD_UP, event->connection->client->label, event->group->name, kafka_seconds(found.weight));
@@ -97,8 +94,7 @@ check_delay(const kafka_event *event, const member *late, const char *action)
 static void
 tell(const kafka_event *event, member *known)
 {
-    known->told = event->now;
-    known->told_on = kafka_ref(event->connection);
+    known->told = kafka_sighting_at(event);
     known->generation = event->request->generation;
 }
 
@@ -118,14 +114,14 @@ on_request(const kafka_event *event)
 
     member *known = kafka_table_find(&members, (kafka_key){ event->group, event->request->member, 0 });
     group_state *group = state_of(event);
-    group->last_join = event->now;
-    group->last_joiner = was_member(known, event->request) ? kafka_ref(event->connection) : (kafka_connection_ref){ 0 };
+    group->last_join = was_member(known, event->request) ? kafka_sighting_at(event) : (kafka_sighting){ 0 };
     group->last_member = event->request->member;
     if (!known)
         return;
-    if (known->generation >= event->group->generation && !kafka_has_gap_after(known->told_on, known->told.frame))
+    if (known->generation >= event->group->generation &&
+        !kafka_has_gap_after(known->told.connection, known->told.when.frame))
         check_delay(event, known, "rejoined");
-    known->told.frame = 0;
+    known->told.when.frame = 0;
 }
 
 /* A member that sends no heartbeats while it is busy, or is outside the capture, shows only in the wait of the others.
@@ -138,7 +134,7 @@ check_wait(const kafka_event *event)
     int64_t wait = event->now.ns - request->sent.ns;
     int64_t interval =
         (request->session_timeout_ms > 0 ? request->session_timeout_ms * KAFKA_MILLISECOND : USUAL_SESSION) / 3;
-    bool is_named = group->last_joiner.id != 0 && event->now.ns - group->last_join.ns <= MAX_RELEASE;
+    bool is_named = group->last_join.connection.id != 0 && event->now.ns - group->last_join.when.ns <= MAX_RELEASE;
     bool had_members =
         is_named || was_member(kafka_table_find(&members, (kafka_key){ event->group, request->member, 0 }), request);
 
@@ -148,14 +144,15 @@ check_wait(const kafka_event *event)
         wait < (had_members ? interval + MIN_DELAY : MIN_FIRST_WAIT))
         return;
 
-    kafka_occurrence found = occurrence_since(event, request->sent, kafka_ref(event->connection));
-    found.subject.client = group->last_joiner.client;
+    kafka_occurrence found = occurrence_since(event, kafka_sighting_of(event->connection, request->sent));
+    found.subject.client = group->last_join.connection.client;
     if (is_named) {
-        kafka_add_example(&found, group->last_joiner, group->last_join);
+        kafka_add_example(&found, group->last_join);
         kafka_add_evidence(
             &found, "The JoinGroup request of %s in frame %u was answered as soon as member %s joined, in frame %u.",
-            event->connection->client->label, request->sent.frame, group->last_member, group->last_join.frame);
-        kafka_report(&found, HELD_UP, group->last_joiner.client->label, event->group->name, kafka_seconds(wait));
+            event->connection->client->label, request->sent.frame, group->last_member, group->last_join.when.frame);
+        kafka_report(&found, HELD_UP, group->last_join.connection.client->label, event->group->name,
+                     kafka_seconds(wait));
         return;
     }
     found.subject.client = NULL;
@@ -171,8 +168,8 @@ static void
 apply_heartbeat(const kafka_event *event, member *known, int16_t error)
 {
     if (error != KAFKA_CODE_REBALANCE_IN_PROGRESS)
-        known->told.frame = 0;
-    else if (known->told.frame == 0 || known->generation != event->request->generation)
+        known->told.when.frame = 0;
+    else if (known->told.when.frame == 0 || known->generation != event->request->generation)
         tell(event, known);
     if (error == 0 && known->last_contact != 0)
         state_of(event)->interval = event->now.ns - known->last_contact;
@@ -188,8 +185,8 @@ apply_epoch(const kafka_event *event, member *known)
     bool is_same_epoch = epoch > 0 && epoch == event->request->generation;
 
     if (!is_same_epoch || epoch != known->generation || partitions > known->partitions)
-        known->told.frame = 0;
-    if (is_same_epoch && epoch == known->generation && known->told.frame == 0 && partitions != KAFKA_ABSENT &&
+        known->told.when.frame = 0;
+    if (is_same_epoch && epoch == known->generation && known->told.when.frame == 0 && partitions != KAFKA_ABSENT &&
         partitions < known->partitions)
         tell(event, known);
     if (partitions != KAFKA_ABSENT)

@@ -42,8 +42,7 @@ report(const kafka_event *event, const kafka_field *status, kafka_moment since)
 
     found.subject = (kafka_subject){ .group = event->group ? event->group->name : NULL, .variant = name };
     found.at = status->value.offset;
-    found.since = since;
-    found.first_connection = found.connection;
+    found.since = kafka_sighting_of(event->connection, since);
 
     if (status->value.number == MISSING_INTERNAL_TOPICS) {
         found.advice = internal_advice;

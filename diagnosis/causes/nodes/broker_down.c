@@ -7,7 +7,7 @@
 #include "diagnosis/model/host_names.h"
 #include "diagnosis/model/traits.h"
 #include "diagnosis/harm/connecting.h"
-#include "span.h"
+#include "diagnosis/core/analyzer.h"
 
 /*
  * In a controlled shutdown, the leaders move before the port closes, and TLS connections end with close_notify. A
@@ -155,9 +155,9 @@ report_down(const outage *stop)
         snprintf(signs, sizeof signs, "From frame %u on, it closes %u connection%s and refuses %u.",
                  stop->began.when.frame, stop->closed, KAFKA_PLURAL(stop->closed), stop->refused);
 
-    kafka_add_example(&found, stop->last_failure.connection, stop->last_failure.when);
-    kafka_add_example(&found, stop->still_leader.connection, stop->still_leader.when);
-    kafka_add_example(&found, stop->failover.connection, stop->failover.when);
+    kafka_add_example(&found, stop->last_failure);
+    kafka_add_example(&found, stop->still_leader);
+    kafka_add_example(&found, stop->failover);
 
     /* Once it is fenced, it leads nothing and is in no ISR, however long clients go on dialing it. */
     kafka_moment fenced = stop->failover.when.frame != 0 ? stop->failover.when : stop->unlisted.when;

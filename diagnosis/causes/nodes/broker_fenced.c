@@ -5,7 +5,7 @@
  */
 
 #include "diagnosis/model/traits.h"
-#include "span.h"
+#include "diagnosis/core/analyzer.h"
 
 /*
  * A heartbeat that arrives ends the fencing, so no response says IsFenced. A broker that restarts has a new epoch, and

@@ -6,7 +6,7 @@
 
 #include "diagnosis/model/traits.h"
 #include "diagnosis/harm/connecting.h"
-#include "span.h"
+#include "diagnosis/core/analyzer.h"
 
 /*
  * An endpoint sends nothing although requests are due on several connections, and then answers them together. At least

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "span.h"
+#include "diagnosis/core/analyzer.h"
 
 /*
  * A controller that shuts down resigns with EndQuorumEpoch. Only voters receive that, so at a broker a rolling restart

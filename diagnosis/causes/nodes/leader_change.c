@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "span.h"
+#include "diagnosis/core/analyzer.h"
 
 #define SAME_EVENT (5 * KAFKA_SECOND)  /* clients learn of the changes of one election within this */
 #define MAX_DELAY  (30 * KAFKA_SECOND) /* a write that is accepted later has another problem: see stale_leader.c */

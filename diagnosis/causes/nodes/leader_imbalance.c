@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "span.h"
+#include "diagnosis/core/analyzer.h"
 
 /* Among the partitions of a Metadata response, which may be only those of one client. */
 #define MIN_DISPLACED 4

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "span.h"
+#include "diagnosis/core/runs.h"
 
 /* The first FindCoordinator of a cluster creates the internal topic, which takes a few seconds. */
 #define MIN_FAILURES     5

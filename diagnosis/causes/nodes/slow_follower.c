@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "span.h"
+#include "diagnosis/core/analyzer.h"
 
 /*
  * Some follower is always the last one. It is to blame if it took long from the leader's response to its next request,
@@ -105,7 +105,7 @@ count_delay(const kafka_event *event, const kafka_partition_row *row, const late
     kafka_occurrence found = kafka_occurrence_between(&slow_follower, series->first, kafka_sighting_at(event));
     found.subject = (kafka_subject){ .broker = leader, .variant = follower->host };
     found.total = series->writes;
-    kafka_add_example(&found, fetch->request.connection, fetch->request.when);
+    kafka_add_example(&found, fetch->request);
     kafka_add_evidence(&found,
                        "The leader %s answers %" PRIu64 " slow write%s right after a Fetch request of this follower. "
                        "For %s-%d, that is frame %u, which comes %.3f s after the leader's previous response.",

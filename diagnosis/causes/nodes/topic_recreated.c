@@ -5,7 +5,7 @@
  */
 
 #include "diagnosis/core/skipped_checks.h"
-#include "span.h"
+#include "diagnosis/core/analyzer.h"
 #include "types/labels.h"
 
 #define ID_LENGTH 16
@@ -48,7 +48,7 @@ report(const kafka_event *event, const kafka_topic *topic, const topic_state *st
     kafka_format_uuid(current, state->id);
     found.subject.topic = topic;
     found.weight = (int64_t)state->errors;
-    kafka_add_example(&found, state->recreated.connection, state->recreated.when);
+    kafka_add_example(&found, state->recreated);
     kafka_rate(&found, state->errors > 0 ? KAFKA_WARNING : KAFKA_NOTE);
     kafka_add_evidence(&found,
                        "Metadata in frame %u gives it the ID %s in place of %s. %" PRIu64

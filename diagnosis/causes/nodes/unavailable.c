@@ -7,7 +7,7 @@
 #include <glib.h> /* Wireshark 4.2 needs it before bits_count_ones.h */
 #include <wsutil/bits_count_ones.h>
 
-#include "span.h"
+#include "diagnosis/core/runs.h"
 
 #define MIN_REJECTIONS 3                  /* in a row; the ISR may be too small for a moment while a leader moves */
 #define MIN_OFFLINE    (3 * KAFKA_SECOND) /* an election among replicas that are in sync takes less */

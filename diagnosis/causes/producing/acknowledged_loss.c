@@ -89,8 +89,7 @@ on_setback(const kafka_event *event)
     kafka_occurrence found = kafka_occurrence_at(event, &acknowledged_loss);
     found.subject = event->setback->subject;
     found.subject.variant = loss->is_false_retry ? sequence_advice : NULL;
-    found.since = loss->earlier.when;
-    found.first_connection = loss->earlier.connection;
+    found.since = loss->earlier;
     found.weight = loss->records;
     if (loss->is_false_retry)
         report_false_retry(event, loss, &found);

@@ -52,8 +52,7 @@ on_setback(const kafka_event *event)
     kafka_occurrence found = kafka_occurrence_at(event, &backlog);
 
     found.subject = event->setback->subject;
-    found.since = queue->fresh.when;
-    found.first_connection = queue->fresh.connection;
+    found.since = queue->fresh;
     found.weight = queue->age + (is_link_full || is_lossy ? KAFKA_HOUR : 0);
     found.advice =
         kafka_fit_advice(found.subject.client, is_lossy ? loss_advice : advice_for(event->message, is_link_full));

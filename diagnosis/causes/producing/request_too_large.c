@@ -100,7 +100,7 @@ judge(void *entry)
     kafka_occurrence found = kafka_occurrence_of_run(closes, &too_large);
     found.subject.broker = broker;
     found.advice = kafka_fit_advice(found.subject.client, too_large.advice);
-    kafka_add_example(&found, closes->first_connection, known->first_close);
+    kafka_add_example(&found, (kafka_sighting){ known->first_close, closes->first_connection });
     kafka_add_evidence(
         &found,
         "The broker closes %" PRIu64 " connection%s %s, first in frame %u. It answers smaller requests, of up to %d "

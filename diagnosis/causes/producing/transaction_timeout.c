@@ -50,8 +50,7 @@ judge(void *entry)
                                .subject.group = known->group,
                                .connection = aborted->refused.connection,
                                .when = aborted->refused.when,
-                               .since = aborted->began.when,
-                               .first_connection = aborted->began.connection,
+                               .since = aborted->began,
                                .weight = age };
     kafka_add_evidence(&found,
                        "The transaction of %s is open from frame %u on, and the producer gets %s in frame %u. No other "
