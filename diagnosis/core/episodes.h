@@ -123,6 +123,14 @@ typedef enum {
     KAFKA_LOSSY       /* records are lost, whatever follows */
 } kafka_gravity;
 
+/** A series of events: see runs.h. */
+typedef struct {
+    uint64_t count;
+    uint64_t amount; /* the sum of what the analyzer has counted with each event */
+    kafka_moment first, last;
+    kafka_connection_ref first_connection, last_connection;
+} kafka_run;
+
 /** A setback. */
 typedef struct {
     kafka_setback kind;
@@ -143,11 +151,7 @@ typedef struct {
     bool is_by_outcome;   /* the episode is a warning unless it ends within `patience`, and never an error */
     kafka_habit habit;
     int64_t last_offset;
-    struct {
-        uint64_t count;
-        kafka_moment first;
-        kafka_connection_ref first_connection;
-    } series; /* the repetitions that show the habit; for a stall, `first` is the last Fetch */
+    kafka_run series; /* the repetitions that show the habit; for a stall, `first` is the last Fetch */
     struct {
         int32_t partition;
         int64_t fetched, committed, end, lag; /* the first three are offsets, and may be KAFKA_ABSENT */

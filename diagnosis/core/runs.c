@@ -26,11 +26,11 @@ kafka_join_runs(kafka_run *run, const kafka_run *other)
 }
 
 void
-kafka_extend_run(kafka_run *run, const kafka_connection *connection, kafka_moment when)
+kafka_extend_run(kafka_run *run, const kafka_connection *connection, kafka_moment when, uint64_t amount)
 {
     kafka_connection_ref ref = kafka_ref(connection);
 
-    kafka_join_runs(run, &(kafka_run){ 1, 0, when, when, ref, ref });
+    kafka_join_runs(run, &(kafka_run){ 1, amount, when, when, ref, ref });
 }
 
 bool
@@ -42,8 +42,7 @@ kafka_add_to_run(kafka_runs *runs, const kafka_run_limit *limit, const kafka_eve
     if (event->now.ns > runs->deadline)
         *run = (kafka_run){ 0 };
     runs->deadline = run->count == 0 ? latest : MIN(runs->deadline + limit->interval, latest);
-    kafka_extend_run(run, event->connection, event->now);
-    run->amount += amount;
+    kafka_extend_run(run, event->connection, event->now, amount);
     if (run->count < 2 || run->count < limit->count || run->count <= runs->longest.count ||
         (run->last.ns - run->first.ns) / (int64_t)(run->count - 1) > limit->interval)
         return false;

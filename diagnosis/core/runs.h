@@ -15,13 +15,6 @@ typedef struct {
     int64_t interval; /* at most this far apart, on average */
 } kafka_run_limit;
 
-typedef struct {
-    uint64_t count;
-    uint64_t amount; /* the sum of what the analyzer has counted with each event */
-    kafka_moment first, last;
-    kafka_connection_ref first_connection, last_connection;
-} kafka_run;
-
 /** Initially zero. */
 typedef struct {
     kafka_run current;
@@ -45,6 +38,6 @@ kafka_run kafka_run_of_setback(const kafka_failure *setback);
 void kafka_join_runs(kafka_run *run, const kafka_run *other);
 
 /** Extends a series without regard to its rate. */
-void kafka_extend_run(kafka_run *run, const kafka_connection *connection, kafka_moment when);
+void kafka_extend_run(kafka_run *run, const kafka_connection *connection, kafka_moment when, uint64_t amount);
 
 #endif

@@ -249,7 +249,7 @@ judge(void *entry)
         .api_key = KAFKA_API_API_VERSIONS,
         .has_ceiling = kafka_table_find(&served, (kafka_key){ .first = client }) != NULL,
         .ceiling = KAFKA_NOTE,
-        .series = { run->count, run->first, run->first_connection },
+        .series = *run,
     };
 
     if (known->is_certain || (run->count >= MIN_ATTEMPTS && known->until - run->first.ns >= KAFKA_RETRY_PATIENCE))

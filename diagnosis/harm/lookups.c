@@ -96,9 +96,8 @@ judge(void *entry)
         kafka_progress_of(failure.subject.client)->open_episodes > 0)
         return;
     failure.habit = KAFKA_ONLY_LOOKING_UP;
-    failure.since = failure.series.first = run->first;
-    failure.series.count = run->count;
-    failure.series.first_connection = run->first_connection;
+    failure.since = run->first;
+    failure.series = *run;
     failure.when = run->last;
     failure.connection = run->last_connection;
     failure.detail = "refers the client to that broker once more, but the client never sends a request there; a tool "

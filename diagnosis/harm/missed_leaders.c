@@ -49,7 +49,7 @@ note_referrals(const kafka_event *event)
         need *known = kafka_table_get(&needs, (kafka_key){ client, kafka_node_in(cluster, row->leader), 0 });
         if (known->referrals.last.frame == event->now.frame)
             continue;
-        kafka_extend_run(&known->referrals, event->connection, event->now);
+        kafka_extend_run(&known->referrals, event->connection, event->now, 0);
         known->topic = topic;
         known->activity = *activity;
     }

@@ -46,7 +46,7 @@ give_up(const kafka_event *event, suspect *record)
     if (record->failed.count == 0)
         record->client = event->connection->client;
     if (!record->is_counted)
-        kafka_extend_run(&record->failed, event->connection, event->now);
+        kafka_extend_run(&record->failed, event->connection, event->now, 0);
     record->is_counted = true;
     failure.habit = KAFKA_REDELIVERED;
     failure.subject.topic = kafka_key_of(record)->second;
@@ -56,9 +56,7 @@ give_up(const kafka_event *event, suspect *record)
     failure.is_by_outcome = true;
     failure.offset = record->offset;
     failure.last_offset = record->count;
-    failure.series.count = record->failed.count;
-    failure.series.first = record->failed.first;
-    failure.series.first_connection = record->failed.first_connection;
+    failure.series = record->failed;
     kafka_fail_at(goal_of(record), &failure);
 }
 

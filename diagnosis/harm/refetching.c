@@ -91,9 +91,7 @@ failure_of(const kafka_event *event, const kafka_reading *reading, const progres
     failure.offset = state->offset;
     /* An application seeks to the record that has failed. After a crash or a rebalance, it can be any later one. */
     failure.last_offset = state->has_resumed ? state->furthest_end - 1 : state->offset;
-    failure.series.count = series->count;
-    failure.series.first = series->first;
-    failure.series.first_connection = series->first_connection;
+    failure.series = *series;
     return failure;
 }
 
@@ -146,7 +144,7 @@ count_return(const kafka_event *event, const kafka_fetched_partition *partition,
     state->has_resumed |= has_resumed;
     state->has_restarted |= is_new_connection;
     state->furthest_end = MAX(state->furthest_end, state->delivered_end);
-    kafka_extend_run(&state->returns, event->connection, event->now);
+    kafka_extend_run(&state->returns, event->connection, event->now, 0);
 
     /* The capture may lack one commit of such a series. Without any, the two habits cannot be told apart. */
     bool is_at_last = has_resumed && offset == state->data_end - 1;
@@ -154,7 +152,7 @@ count_return(const kafka_event *event, const kafka_fetched_partition *partition,
         state->returns = (kafka_run){ 0 };
     if (is_at_last &&
         (state->repeats.count > 0 || (reading->committed == offset && reading->committed_in > state->delivered.frame)))
-        kafka_extend_run(&state->repeats, event->connection, event->now);
+        kafka_extend_run(&state->repeats, event->connection, event->now, 0);
     else
         state->repeats = (kafka_run){ 0 };
     judge_return(event, reading, state);

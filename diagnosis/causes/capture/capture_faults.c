@@ -170,8 +170,7 @@ add(kafka_run *total, const kafka_connection *connection, kafka_fault fault)
 {
     if (fault.bytes == 0)
         return;
-    kafka_extend_run(total, connection, (kafka_moment){ fault.first_frame, fault.first_repeat, 0 });
-    total->amount += fault.bytes;
+    kafka_extend_run(total, connection, (kafka_moment){ fault.first_frame, fault.first_repeat, 0 }, fault.bytes);
 }
 
 static kafka_fault

@@ -228,9 +228,9 @@ on_retired(const kafka_event *event)
 
     known->endpoints += broker->has_responded && kafka_table_add(&responding, (kafka_key){ .first = broker });
     if (connection->messages > 0 && !connection->from_client->tcp)
-        kafka_extend_run(&known->exported, connection, connection->first_seen);
+        kafka_extend_run(&known->exported, connection, connection->first_seen, 0);
     else if (connection->requests > 0 && connection->opened.frame == 0)
-        kafka_extend_run(&known->late, connection, connection->from_client->last_data);
+        kafka_extend_run(&known->late, connection, connection->from_client->last_data, 0);
     check_assignment(connection);
     for (unsigned i = 0; i < G_N_ELEMENTS(connection->directions); i++)
         if (connection->directions[i].faults.skipped.bytes > 0)

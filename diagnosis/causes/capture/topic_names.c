@@ -32,7 +32,7 @@ on_message(const kafka_event *event)
         unnamed *known = topic ? kafka_table_get(&topics, (kafka_key){ .first = topic }) : NULL;
         if (known && !known->topic) {
             *known = (unnamed){ .topic = topic };
-            kafka_extend_run(&known->first, event->connection, event->now);
+            kafka_extend_run(&known->first, event->connection, event->now, 0);
             memcpy(known->id, row->id, GUID_LEN);
         }
     }

@@ -177,8 +177,7 @@ on_end(const kafka_event *event)
     } else if (connection->opened.frame != 0 &&
                (is_refused || event->now.ns - connection->opened.ns >= KAFKA_MIN_SYN_WAIT)) {
         kafka_run *attempts = kafka_table_get(&failures, key);
-        kafka_extend_run(attempts, connection, connection->opened);
-        attempts->amount += is_refused;
+        kafka_extend_run(attempts, connection, connection->opened, is_refused);
     }
 }
 

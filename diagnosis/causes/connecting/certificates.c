@@ -246,8 +246,7 @@ on_end(const kafka_event *event)
     attempts *known = kafka_table_get(&clients, (kafka_key){ connection->client->host, connection->broker, 0 });
     known->has_succeeded |= end == KAFKA_HANDSHAKE_SUCCEEDED;
     if (end == KAFKA_HANDSHAKE_ABANDONED) {
-        kafka_extend_run(&known->abandoned, connection, connection->closed);
-        known->abandoned.amount += connection->tls.is_finished;
+        kafka_extend_run(&known->abandoned, connection, connection->closed, connection->tls.is_finished);
         known->content = kafka_handshake_of(connection);
     }
 }

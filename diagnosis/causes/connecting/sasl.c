@@ -148,7 +148,7 @@ on_end(const kafka_event *event)
         return;
 
     kafka_run *run = kafka_table_get(&closes, (kafka_key){ connection->client, connection->broker, 0 });
-    kafka_extend_run(run, connection, connection->closed);
+    kafka_extend_run(run, connection, connection->closed, 0);
     run->amount = (uint16_t)request->exchange->api_key;
 }
 

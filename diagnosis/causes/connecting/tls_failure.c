@@ -129,7 +129,7 @@ on_end(const kafka_event *event)
             known->closes.amount++;
         known->has_alert = tls->broker.alert.frame != 0;
         known->hint = hint_for(connection);
-        kafka_extend_run(&known->closes, connection, known->has_alert ? tls->broker.alert : connection->closed);
+        kafka_extend_run(&known->closes, connection, known->has_alert ? tls->broker.alert : connection->closed, 0);
     }
 }
 

@@ -67,8 +67,7 @@ on_response(const kafka_event *event)
     if (bytes >= (uint64_t)state->min_bytes ||
         message->first_segment.ns - request->sent.ns < request->wait_ms * KAFKA_MILLISECOND / 100 * FULL_WAIT)
         return;
-    kafka_extend_run(&client->delayed, event->connection, event->now);
-    client->delayed.amount += (uint64_t)kafka_record_count(message);
+    kafka_extend_run(&client->delayed, event->connection, event->now, (uint64_t)kafka_record_count(message));
     client->most_bytes = MAX(client->most_bytes, bytes);
     client->min_bytes = state->min_bytes;
     client->wait_ms = request->wait_ms;

@@ -57,7 +57,7 @@ refuse(const kafka_event *event, refusals *known, bool is_confirmed)
     if (run->count > 0 &&
         (run->last_connection.broker != kafka_broker_of(event->connection) || event->now.ns - run->last.ns > MAX_PAUSE))
         *known = (refusals){ 0 };
-    kafka_extend_run(run, event->connection, event->now);
+    kafka_extend_run(run, event->connection, event->now, 0);
     known->node = kafka_node_of(event->connection);
     known->confirmations += is_confirmed || known->is_referred;
     known->is_referred = false;

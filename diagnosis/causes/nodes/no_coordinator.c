@@ -65,7 +65,7 @@ on_response(const kafka_event *event)
     bool has_failed = kept && kafka_first_error(message) == KAFKA_CODE_COORDINATOR_NOT_AVAILABLE;
     kafka_run *run = has_failed ? kafka_table_get(&failures, key) : kafka_table_find(&failures, key);
     if (has_failed) {
-        kafka_extend_run(run, event->connection, event->now);
+        kafka_extend_run(run, event->connection, event->now, 0);
         report(event, run, parties->group_id ? kept : NULL, kept);
     } else if (run) {
         kafka_table_remove(run);

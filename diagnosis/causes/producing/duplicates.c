@@ -200,13 +200,6 @@ on_request(const kafka_event *event)
 /* -------------------------------------------------------------------------------------------------------- responses */
 
 static void
-extend(kafka_run *run, const kafka_event *event, const copies *earlier, int64_t records)
-{
-    kafka_join_runs(run, &(kafka_run){ 1, (uint64_t)records, earlier->since, event->now, earlier->connection,
-                                       kafka_ref(event->connection) });
-}
-
-static void
 report(const kafka_event *event, const kafka_partition_row *row, const attempt *batch, int64_t inferred,
        int64_t possible)
 {
@@ -220,7 +213,9 @@ report(const kafka_event *event, const kafka_partition_row *row, const attempt *
     sum->is_inferred |= inferred > 0;
 
     kafka_run *run = is_proven ? &sum->proven : &sum->possible;
-    extend(run, event, earlier, is_proven ? earlier->known + inferred : possible);
+    uint64_t records = (uint64_t)(is_proven ? earlier->known + inferred : possible);
+    kafka_join_runs(
+        run, &(kafka_run){ 1, records, earlier->since, event->now, earlier->connection, kafka_ref(event->connection) });
 
     kafka_occurrence found = kafka_occurrence_of_run(run, &duplicates);
     found.subject.topic = topic;

@@ -118,11 +118,10 @@ on_request(const kafka_event *event)
             state->next_comparison = event->now.ns + BALANCE_INTERVAL;
         }
         partition_load *load = kafka_table_get(&loads, (kafka_key){ kafka_owner_of(state), broker, row->partition });
-        load->batches.amount += (uint64_t)row->records->count;
         load->bytes += row->records->bytes;
         load->turns += state->previous_broker != broker || state->previous_partition != row->partition;
         *state = (topic_state){ broker, row->partition, state->next_comparison, state->forgotten };
-        kafka_extend_run(&load->batches, event->connection, event->now);
+        kafka_extend_run(&load->batches, event->connection, event->now, (uint64_t)row->records->count);
     }
 }
 

@@ -78,8 +78,7 @@ on_end(const kafka_event *event)
     if (known) {
         if (known->closes.count == 0)
             known->first_close = connection->closed;
-        kafka_extend_run(&known->closes, connection, request->began);
-        known->closes.amount += request->is_cut_by_close;
+        kafka_extend_run(&known->closes, connection, request->began, request->is_cut_by_close);
         known->size = MAX(known->size, request->size);
     }
 }

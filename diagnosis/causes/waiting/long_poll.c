@@ -75,8 +75,7 @@ on_response(const kafka_event *event)
         state->counted == state->released.frame)
         return;
     state->counted = state->released.frame;
-    kafka_extend_run(&state->waits, event->connection, event->now);
-    state->waits.amount += (uint64_t)waited;
+    kafka_extend_run(&state->waits, event->connection, event->now, (uint64_t)waited);
     state->longest = MAX(state->longest, waited);
     if (state->waits.count >= MIN_WAITS || (state->waits.count > 1 && state->longest >= LONG_WAIT))
         report(event, state);

@@ -85,8 +85,7 @@ on_segment(const kafka_event *event)
         on_broker_segment(event, state);
     } else if (event->new_bytes > 0) {
         if (state->delayed_ack.frame != 0 && event->now.ns - state->delayed_ack.ns <= MAX_REACTION) {
-            kafka_extend_run(&state->stalls, event->connection, event->now);
-            state->stalls.amount += (uint64_t)state->delay;
+            kafka_extend_run(&state->stalls, event->connection, event->now, (uint64_t)state->delay);
             state->in_a_row++;
         } else if (state->delayed_ack.frame != 0 && state->in_a_row < MIN_IN_A_ROW) {
             state->in_a_row = 0;

@@ -38,8 +38,7 @@ end_stall(const kafka_event *event, connection_state *state, int64_t end)
     state->closed.frame = 0;
     if (end - closed.ns < MIN_STALL)
         return;
-    kafka_extend_run(&state->stalls, event->connection, closed);
-    state->stalls.amount += (uint64_t)(end - closed.ns);
+    kafka_extend_run(&state->stalls, event->connection, closed, (uint64_t)(end - closed.ns));
     state->longest = MAX(state->longest, end - closed.ns);
     if (state->stalls.amount <= kafka_slow_ms * (uint64_t)KAFKA_MILLISECOND)
         return;
