@@ -120,6 +120,13 @@ kafka_seconds_between(kafka_sighting first, kafka_sighting last)
     return kafka_seconds(last.when.ns - first.when.ns);
 }
 
+/** The key of a row's partition, for a client, a cluster or anything else. */
+static inline kafka_key
+kafka_key_of_row(const void *first, const kafka_partition_row *row)
+{
+    return (kafka_key){ first, kafka_topic_of(row->topic), row->partition };
+}
+
 /** The number of records in a message, according to its batch headers. */
 static inline int64_t
 kafka_record_count(const kafka_message_summary *message)

@@ -165,8 +165,7 @@ kafka_watch_greeting(packet_info *pinfo, const kafka_tcp_segment *segment, bool 
     greeting *asked = kafka_table_find(&greetings, key_of(pinfo, pinfo->destport));
     if (asked && segment->sequence == asked->answer_sequence)
         read_answer(asked, segment);
-    if (asked)
-        kafka_table_remove(asked);
+    kafka_table_remove(asked);
 }
 
 /* ------------------------------------------------------------------------------------------- on a controller's port */

@@ -69,9 +69,7 @@ on_response(const kafka_event *event)
         return;
     state->next_contact = event->now.ns + KAFKA_SECOND;
 
-    need *met = kafka_table_find(&needs, (kafka_key){ connection->client, kafka_node_of(connection), 0 });
-    if (met)
-        kafka_table_remove(met);
+    kafka_table_remove(kafka_table_find(&needs, (kafka_key){ connection->client, kafka_node_of(connection), 0 }));
     if ((api != KAFKA_API_PRODUCE && api != KAFKA_API_FETCH) || message->exchange->is_of_follower)
         return;
     for (const kafka_partition_row *row = message->partitions; row; row = row->next)

@@ -119,12 +119,6 @@ type_of_offset(const kafka_field **fields, uint32_t end, int64_t offset)
     return type;
 }
 
-static kafka_key
-key_of(const kafka_event *event, const kafka_partition_row *row)
-{
-    return (kafka_key){ event->group, kafka_topic_of(row->topic), row->partition };
-}
-
 static void
 on_request(const kafka_event *event)
 {
@@ -133,7 +127,7 @@ on_request(const kafka_event *event)
     if (!event->group || !kafka_table_first(&suspects))
         return;
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
-        suspect *record = kafka_table_find(&suspects, key_of(event, row));
+        suspect *record = kafka_table_find(&suspects, kafka_key_of_row(event->group, row));
         int64_t type = type_of_offset(&fields, row->next ? row->next->at : UINT32_MAX,
                                       record && record->count > 0 ? record->offset : KAFKA_ABSENT);
         if (record)
@@ -146,7 +140,7 @@ on_response(const kafka_event *event)
 {
     for (const kafka_partition_row *row = event->message->partitions; row && event->group; row = row->next)
         if (row->records && row->records->delivery_count >= MIN_DELIVERIES && kafka_topic_of(row->topic))
-            deliver(event, kafka_table_get(&suspects, key_of(event, row)), row->records);
+            deliver(event, kafka_table_get(&suspects, kafka_key_of_row(event->group, row)), row->records);
 }
 
 const kafka_analyzer kafka_redelivery_analyzer = {

@@ -23,19 +23,13 @@ typedef struct {
 static kafka_table claims = KAFKA_TABLE_OF(claim, "consumed partitions");
 static kafka_table resumptions = KAFKA_TABLE_OF(kafka_resumption, "fetched partitions", .has_owners = true);
 
-static kafka_key
-key_of(const void *first, const kafka_partition_row *row)
-{
-    return (kafka_key){ first, kafka_topic_of(row->topic), row->partition };
-}
-
 void
 kafka_book_claims(const kafka_event *event, const char *group)
 {
     if (event->message->is_partial || event->message->errors)
         return;
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next)
-        *(claim *)kafka_table_get(&claims, key_of(event->connection->client, row)) =
+        *(claim *)kafka_table_get(&claims, kafka_key_of_row(event->connection->client, row)) =
             (claim){ group, MAX(row->offset, KAFKA_ABSENT), KAFKA_ABSENT, KAFKA_ABSENT, 0, event->now };
 }
 
@@ -47,7 +41,7 @@ kafka_book_listed_offsets(const kafka_event *event)
     const kafka_field *timestamp = kafka_find_field(message->fields, KAFKA_OFFSET_TIME);
 
     for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
-        claim *claimed = kafka_table_find(&claims, key_of(event->connection->client, row));
+        claim *claimed = kafka_table_find(&claims, kafka_key_of_row(event->connection->client, row));
         if (claimed && !message->is_request && row->error == 0 &&
             (claimed->timestamp == LATEST || claimed->timestamp == EARLIEST))
             *(claimed->timestamp == LATEST ? &claimed->latest : &claimed->earliest) = row->offset;
@@ -98,18 +92,19 @@ kafka_book_resumptions(const kafka_event *event, kafka_account *account)
         claim *claimed = reading ? find_claim(event, kafka_name_of_subscription(subscription), row) : NULL;
         if (!claimed || claimed->group != account->group)
             continue;
-        *(kafka_resumption *)kafka_table_get(&resumptions, key_of(&event->connection->owner, row)) = (kafka_resumption){
-            .group = account->group,
-            .topic = subscription->topic,
-            .partition = row->partition,
-            .offset = row->offset,
-            .committed = claimed->committed,
-            .is_latest = row->offset == claimed->latest && row->offset != claimed->earliest,
-            .has_other_offsets = subscription->has_committed,
-            .was_topic_read = subscription->first_read != 0 && subscription->first_read < claimed->asked.ns,
-            .asked = claimed->asked,
-            .before = reading->tenure,
-        };
+        *(kafka_resumption *)kafka_table_get(&resumptions, kafka_key_of_row(&event->connection->owner, row)) =
+            (kafka_resumption){
+                .group = account->group,
+                .topic = subscription->topic,
+                .partition = row->partition,
+                .offset = row->offset,
+                .committed = claimed->committed,
+                .is_latest = row->offset == claimed->latest && row->offset != claimed->earliest,
+                .has_other_offsets = subscription->has_committed,
+                .was_topic_read = subscription->first_read != 0 && subscription->first_read < claimed->asked.ns,
+                .asked = claimed->asked,
+                .before = reading->tenure,
+            };
         reading->tenure = (kafka_tenure){ .start = row->offset,
                                           .end = row->offset,
                                           .resumed_from = claimed->committed,
@@ -123,8 +118,9 @@ kafka_book_resumptions(const kafka_event *event, kafka_account *account)
 bool
 kafka_take_resumption(const kafka_event *event, const kafka_partition_row *row, kafka_resumption *resumption)
 {
-    kafka_resumption *found =
-        kafka_table_first(&resumptions) ? kafka_table_find(&resumptions, key_of(&event->connection->owner, row)) : NULL;
+    kafka_resumption *found = kafka_table_first(&resumptions)
+                                  ? kafka_table_find(&resumptions, kafka_key_of_row(&event->connection->owner, row))
+                                  : NULL;
 
     if (found) {
         *resumption = *found;

@@ -71,8 +71,7 @@ count_join(history *known, member *joiner)
     series *current = &known->current;
     bool *vacancy = kafka_table_find(&vacated, vacancy_key(known, joiner->connection));
 
-    if (vacancy)
-        kafka_table_remove(vacancy);
+    kafka_table_remove(vacancy);
     current->counts.returns += vacancy || current->short_stays > 0;
     current->short_stays -= current->short_stays > 0;
     current->counts.joined += current->first_leave != 0;
@@ -161,8 +160,7 @@ apply_join(const kafka_connection *connection, const kafka_message_summary *mess
         if (is_new && (has_applied || known->list != 0))
             count_join(known, joiner);
     }
-    if (has_applied)
-        kafka_table_remove(has_applied);
+    kafka_table_remove(has_applied);
     if (message->members && !message->is_partial &&
         kafka_number_in(message, KAFKA_GENERATION_ID, 0) == group->generation)
         apply_list(known, message, group->list);

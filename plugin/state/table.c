@@ -251,9 +251,11 @@ kafka_table_add(kafka_table *table, kafka_key key)
 void
 kafka_table_remove(void *entry)
 {
-    node *removed = node_of(entry);
+    if (!entry)
+ return;
 
-    kafka_release_owned(&removed->owned);
+ node *removed = node_of(entry);
+ kafka_release_owned(&removed->owned);
 
     node **link = bucket_of(removed->table, &removed->key);
     while (*link != removed)

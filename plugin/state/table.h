@@ -65,7 +65,7 @@ void *kafka_table_get(kafka_table *table, kafka_key key);
 /** Uses a table as a set. True if the key is new. */
 bool kafka_table_add(kafka_table *table, kafka_key key);
 
-/** Ends an entry and those that it owns, without concluding it. */
+/** Ends an entry and those that it owns, without concluding it. `entry` may be NULL. */
 void kafka_table_remove(void *entry);
 
 /** Iterates from the least recently used entry on; NULL at the end. The table must not be searched meanwhile. */

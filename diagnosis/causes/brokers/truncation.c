@@ -42,16 +42,10 @@ is_same_node(const kafka_broker *a, const kafka_broker *b)
     return a->node && b->node ? a->node == b->node : a == b || (a->host == b->host && !kafka_is_loopback(a));
 }
 
-static kafka_key
-key_of(const kafka_event *event, const kafka_partition_row *row)
-{
-    return (kafka_key){ kafka_cluster_at(event->connection), kafka_topic_of(row->topic), row->partition };
-}
-
 static void
 keep_promise(const kafka_event *event, const kafka_partition_row *row, int64_t end)
 {
-    partition_state *state = kafka_table_get(&partitions, key_of(event, row));
+    partition_state *state = kafka_table_get(&partitions, kafka_key_of_row(kafka_cluster_at(event->connection), row));
     const kafka_broker *broker = kafka_broker_of(event->connection);
 
     if (state->current.broker && is_same_node(state->current.broker, broker)) {
@@ -66,7 +60,8 @@ keep_promise(const kafka_event *event, const kafka_partition_row *row, int64_t e
 static int64_t
 promised_by_follower(const kafka_event *event, const kafka_partition_row *row)
 {
-    const partition_state *state = kafka_table_find(&partitions, key_of(event, row));
+    const partition_state *state =
+        kafka_table_find(&partitions, kafka_key_of_row(kafka_cluster_at(event->connection), row));
     const kafka_follower *follower = kafka_follower_on(event->connection);
 
     for (unsigned i = 0; state && follower && i < 2; i++) {

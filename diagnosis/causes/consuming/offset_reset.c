@@ -84,8 +84,7 @@ on_request(const kafka_event *event)
     if (!kafka_table_first(&refusals))
         return;
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
-        refusal *refused = kafka_table_find(
-            &refusals, (kafka_key){ event->connection->client, kafka_topic_of(row->topic), row->partition });
+        refusal *refused = kafka_table_find(&refusals, kafka_key_of_row(event->connection->client, row));
         if (!refused || row->offset < 0)
             continue;
         if (row->offset != refused->offset) {

@@ -154,9 +154,7 @@ on_request(const kafka_event *event)
         if (field->role != KAFKA_MEMBER_ID && field->role != KAFKA_GROUP_INSTANCE_ID)
             continue;
         const char *id = kafka_keep_name(kafka_span_of(event->message, field));
-        member *known = kafka_table_find(&members, key_of(event, id));
-        if (known)
-            kafka_table_remove(known);
+        kafka_table_remove(kafka_table_find(&members, key_of(event, id)));
     }
 }
 

@@ -109,8 +109,7 @@ static void
 on_metadata(const kafka_event *event)
 {
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
-        refusals *known = kafka_table_find(
-            &partitions, (kafka_key){ event->connection->client, kafka_topic_of(row->topic), row->partition });
+        refusals *known = kafka_table_find(&partitions, kafka_key_of_row(event->connection->client, row));
         if (known && is_at(known, row->leader, event->message))
             known->is_referred = true;
         else if (known)
@@ -162,14 +161,12 @@ on_coordinator_response(const kafka_event *event)
     kafka_key key = { .first = event->connection->client };
     refusals *known;
 
-    if (!event->message->errors || event->message->errors->code != KAFKA_CODE_NOT_COORDINATOR) {
-        if ((known = kafka_table_find(&coordinators, key)))
-            kafka_table_remove(known);
-    } else if (refuse(event, known = kafka_table_get(&coordinators, key), false)) {
+    if (!event->message->errors || event->message->errors->code != KAFKA_CODE_NOT_COORDINATOR)
+        kafka_table_remove(kafka_table_find(&coordinators, key));
+    else if (refuse(event, known = kafka_table_get(&coordinators, key), false))
         report(event, known, false,
                g_strdup("it answers with NOT_COORDINATOR, although FindCoordinator keeps sending the client there. A "
                         "coordinator that has failed to load its partition would look the same"));
-    }
 }
 
 /* One such error is routine after a broker has moved: the client bootstraps again, and finds it. */
@@ -179,15 +176,13 @@ on_api_versions(const kafka_event *event, int32_t node_id)
     kafka_key key = { event->connection->client, NULL, node_id };
     refusals *known;
 
-    if (kafka_first_error(event->message) != KAFKA_CODE_REBOOTSTRAP_REQUIRED) {
-        if ((known = kafka_table_find(&nodes, key)))
-            kafka_table_remove(known);
-    } else if (refuse(event, known = kafka_table_get(&nodes, key), true)) {
+    if (kafka_first_error(event->message) != KAFKA_CODE_REBOOTSTRAP_REQUIRED)
+        kafka_table_remove(kafka_table_find(&nodes, key));
+    else if (refuse(event, known = kafka_table_get(&nodes, key), true))
         report(event, known, true,
                g_strdup_printf("the client expects broker %d there, but another broker answers with "
                                "REBOOTSTRAP_REQUIRED",
                                node_id));
-    }
 }
 
 static void

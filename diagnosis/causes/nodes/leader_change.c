@@ -112,7 +112,7 @@ add_change(const kafka_event *event, const kafka_cluster *cluster, const kafka_c
 static change *
 follow_write(const kafka_event *event, const kafka_cluster *cluster, const kafka_partition_row *row)
 {
-    kafka_key key = { event->connection->client, kafka_topic_of(row->topic), row->partition };
+    kafka_key key = kafka_key_of_row(event->connection->client, row);
 
     if (row->error == KAFKA_CODE_NOT_LEADER_OR_FOLLOWER) {
         rejection *rejected = kafka_table_get(&rejections, key);

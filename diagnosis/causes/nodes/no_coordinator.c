@@ -62,13 +62,12 @@ on_response(const kafka_event *event)
 
     const char *kept = kafka_keep_string(name);
     kafka_key key = { event->connection->client, kept, 0 };
-    bool has_failed = kept && kafka_first_error(message) == KAFKA_CODE_COORDINATOR_NOT_AVAILABLE;
-    kafka_run *run = has_failed ? kafka_table_get(&failures, key) : kafka_table_find(&failures, key);
-    if (has_failed) {
+    if (kept && kafka_first_error(message) == KAFKA_CODE_COORDINATOR_NOT_AVAILABLE) {
+        kafka_run *run = kafka_table_get(&failures, key);
         kafka_extend_run(run, event->connection, event->now, 0);
         report(event, run, parties->group_id ? kept : NULL, kept);
-    } else if (run) {
-        kafka_table_remove(run);
+    } else {
+        kafka_table_remove(kafka_table_find(&failures, key));
     }
 }
 

@@ -49,7 +49,7 @@ static kafka_table followers = KAFKA_TABLE_OF(delays, "followers");             
 static kafka_key
 key_of(const kafka_event *event, const kafka_partition_row *row)
 {
-    return (kafka_key){ event->connection->broker->host, kafka_topic_of(row->topic), row->partition };
+    return kafka_key_of_row(event->connection->broker->host, row);
 }
 
 /* Brokers send each other no Metadata, so a follower's topic IDs often have no name. Its offset then takes its place.

@@ -57,7 +57,7 @@ count(kafka_table *table, const kafka_event *event, const kafka_partition_row *r
     if ((!has_failed && !kafka_table_first(table)) || !kafka_topic_of(row->topic))
         return NULL;
 
-    kafka_key key = { kafka_cluster_at(event->connection), kafka_topic_of(row->topic), row->partition };
+    kafka_key key = kafka_key_of_row(kafka_cluster_at(event->connection), row);
     kafka_run *run = has_failed ? kafka_table_get(table, key) : kafka_table_find(table, key);
     if (has_failed)
         kafka_extend_run(run, event->connection, event->now, 0);
@@ -130,8 +130,7 @@ check_write(const kafka_event *event, const kafka_partition_row *row)
     const kafka_run *run = count(&rejections, event, row, is_rejected);
 
     if (row->error == KAFKA_CODE_KAFKA_STORAGE_ERROR)
-        kafka_table_add(&storage_errors,
-                        (kafka_key){ kafka_cluster_at(event->connection), kafka_topic_of(row->topic), row->partition });
+        kafka_table_add(&storage_errors, kafka_key_of_row(kafka_cluster_at(event->connection), row));
     if (!run || run->count < MIN_REJECTIONS)
         return;
 

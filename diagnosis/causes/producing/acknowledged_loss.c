@@ -103,7 +103,7 @@ on_response(const kafka_event *event)
 {
     for (const kafka_partition_row *row = event->message->partitions; row && event->request; row = row->next) {
         if (row->error == 0 && row->offset >= 0 && !kafka_partition_of(event->connection, row)) {
-            kafka_key key = { event->connection->client, kafka_topic_of(row->topic), row->partition };
+            kafka_key key = kafka_key_of_row(event->connection->client, row);
             acknowledgment *last = kafka_table_get(&latest, key);
             if (event->request->sent.frame > last->frame && row->offset < last->offset)
                 kafka_skip_check(acknowledged_loss.name, (kafka_subject){ .client = key.first }, KAFKA_LACKS_METADATA);

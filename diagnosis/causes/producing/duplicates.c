@@ -72,12 +72,6 @@ static kafka_table partitions = KAFKA_TABLE_OF(partition_state, "partitions of p
 static kafka_table attempts = KAFKA_TABLE_OF(attempt, "batches", .has_owners = true, .lifetime = RETRY_LIFETIME);
 static kafka_table tallies = KAFKA_TABLE_OF(tally, "topics of producers"); /* by client and topic */
 
-static kafka_key
-partition_key(const kafka_event *event, const kafka_partition_row *row)
-{
-    return (kafka_key){ event->connection->client, kafka_topic_of(row->topic), row->partition };
-}
-
 static void
 add_copies(copies *sum, const copies *more)
 {
@@ -180,7 +174,7 @@ on_request(const kafka_event *event)
         if (!records || records->producer.id >= 0 || records->count == 0 || !kafka_topic_of(row->topic))
             continue;
 
-        partition_state *partition = kafka_table_get(&partitions, partition_key(event, row));
+        partition_state *partition = kafka_table_get(&partitions, kafka_key_of_row(event->connection->client, row));
         attempt batch = { .connection = kafka_ref(event->connection),
                           .request = event->message->exchange->number,
                           .sent = event->now,
@@ -299,7 +293,7 @@ on_response(const kafka_event *event)
     if (!kafka_table_first(&attempts) || event->message->is_partial)
         return;
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
-        partition_state *partition = kafka_table_find(&partitions, partition_key(event, row));
+        partition_state *partition = kafka_table_find(&partitions, kafka_key_of_row(event->connection->client, row));
         attempt *batch = partition ? kafka_first_owned(&attempts, kafka_owner_of(partition)) : NULL;
         while (batch &&
                (batch->connection.id != event->connection->id || batch->request != event->message->exchange->number))

@@ -87,8 +87,7 @@ on_request(const kafka_event *event)
 
     *producer_of(event) = first && first->records ? first->records->producer : (kafka_producer){ .id = KAFKA_ABSENT };
     for (const kafka_partition_row *row = first; row && kafka_table_first(&rejections); row = row->next) {
-        rejection *known = kafka_table_find(
-            &rejections, (kafka_key){ event->connection->client, kafka_topic_of(row->topic), row->partition });
+        rejection *known = kafka_table_find(&rejections, kafka_key_of_row(event->connection->client, row));
         const kafka_producer *producer = row->records ? &row->records->producer : NULL;
         if (known && producer && producer->id >= 0 && producer->id == known->producer.id &&
             producer->epoch == known->producer.epoch &&

@@ -60,12 +60,10 @@ on_response(const kafka_event *event)
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
         const kafka_topic *topic = kafka_topic_of(row->topic);
         kafka_key key = { event->connection->client, topic, row->partition };
-        bool is_rejected = topic && row->error == KAFKA_CODE_NOT_LEADER_OR_FOLLOWER;
-        kafka_run *run = is_rejected ? kafka_table_get(&rejections, key) : kafka_table_find(&rejections, key);
-        if (is_rejected)
-            reject(event, run, topic, row->partition);
-        else if (run)
-            kafka_table_remove(run);
+        if (topic && row->error == KAFKA_CODE_NOT_LEADER_OR_FOLLOWER)
+            reject(event, kafka_table_get(&rejections, key), topic, row->partition);
+        else
+            kafka_table_remove(kafka_table_find(&rejections, key));
     }
 }
 

@@ -66,10 +66,8 @@ static void
 forget_start(void *entry)
 {
     const kafka_key *key = kafka_key_of(entry);
-    producer *writer = kafka_table_find(&writers, writer_key(key->second, key->number, *(const int64_t *)entry));
 
-    if (writer)
-        kafka_table_remove(writer);
+    kafka_table_remove(kafka_table_find(&writers, writer_key(key->second, key->number, *(const int64_t *)entry)));
 }
 
 /* The last stable offset is the first offset of the oldest open transaction, so that offset identifies the producer. */
@@ -77,7 +75,7 @@ static void
 add_writes(const kafka_event *event, const kafka_transactor *writer)
 {
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
-        kafka_key key = { kafka_owner_of(writer), kafka_topic_of(row->topic), row->partition };
+        kafka_key key = kafka_key_of_row(kafka_owner_of(writer), row);
         if (row->error != 0 || row->offset < 0 || kafka_table_find(&starts, key))
             continue;
         *(int64_t *)kafka_table_get(&starts, key) = row->offset;
