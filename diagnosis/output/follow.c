@@ -72,11 +72,7 @@ hash_identity(const void *key)
 static gboolean
 equal_identities(const void *first, const void *second)
 {
-    const identity *a = first, *b = second;
-
-    return a->cause == b->cause && a->subject.client == b->subject.client && a->subject.broker == b->subject.broker &&
-           a->subject.topic == b->subject.topic && a->subject.group == b->subject.group &&
-           a->subject.variant == b->subject.variant;
+    return memcmp(first, second, sizeof(identity)) == 0;
 }
 
 static void

@@ -10,7 +10,7 @@
 #include "diagnosis/core/analyzer.h"
 #include "diagnosis/core/origins.h"
 #include "diagnosis/judge/judge.h"
-#include "diagnosis/core/totals.h"
+#include "diagnosis/model/totals.h"
 #include "diagnosis/harm/peers.h"
 #include "verdict.h"
 

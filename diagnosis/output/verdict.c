@@ -9,7 +9,7 @@
 #include "diagnosis/core/analyzer.h"
 #include "diagnosis/core/node_clients.h"
 #include "diagnosis/core/skipped_checks.h"
-#include "diagnosis/core/totals.h"
+#include "diagnosis/model/totals.h"
 #include "diagnosis/harm/connecting.h"
 #include "diagnosis/harm/peers.h"
 #include "diagnosis/harm/words.h"

@@ -4,10 +4,9 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "diagnosis/model/other_frames.h"
+#include "diagnosis/model/totals.h"
 #include "observer/broker_ports.h"
 #include "diagnosis/core/runs.h"
-#include "diagnosis/core/totals.h"
 #include "wireshark/file_status.h"
 #include "wireshark/tcp_preferences.h"
 
@@ -251,7 +250,7 @@ report_cut_frames(const kafka_event *event)
         snprintf(port, sizeof port, " The busiest port is %u.", kafka_busiest_other_port());
     kafka_rate(&found, KAFKA_WARNING);
     kafka_add_evidence(&found, "Too little is left of %" PRIu64 " packet%s to tell which protocol is in use.%s",
-                       kafka_cut_frames(), KAFKA_PLURAL(kafka_cut_frames()), port);
+                       kafka_capture_totals().cut_frames, KAFKA_PLURAL(kafka_capture_totals().cut_frames), port);
     kafka_report(&found, "A snapshot length cuts packets before Kafka can be recognized");
 }
 
@@ -273,7 +272,8 @@ on_capture_end(const kafka_event *event)
 {
     const capture_state *capture = kafka_table_get(&captures, (kafka_key){ 0 });
 
-    if (kafka_cut_frames() > 0 && kafka_capture_totals().messages == 0 && capture->totals[TRUNCATED].count == 0)
+    if (kafka_capture_totals().cut_frames > 0 && kafka_capture_totals().messages == 0 &&
+        capture->totals[TRUNCATED].count == 0)
         report_cut_frames(event);
     for (unsigned kind = 0; kind < FAULT_KINDS; kind++) {
         const kafka_run *total = &capture->totals[kind];

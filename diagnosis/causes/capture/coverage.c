@@ -5,10 +5,9 @@
  */
 
 #include "diagnosis/core/analyzer.h"
-#include "diagnosis/model/other_frames.h"
+#include "diagnosis/model/totals.h"
 #include "diagnosis/core/runs.h"
 #include "diagnosis/core/skipped_checks.h"
-#include "diagnosis/core/totals.h"
 #include "summary/mistakes.h"
 
 /* None of these is an expert info: most captures that Wireshark opens have no Kafka, and that is no finding there. */

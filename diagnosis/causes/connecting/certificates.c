@@ -79,15 +79,11 @@ static void judge(void *entry);
 
 static kafka_table clients = KAFKA_TABLE_OF(attempts, "TLS clients", .conclude = judge);
 
-typedef struct {
-    char text[sizeof "2000-01-01 00:00:00 UTC"];
-} date;
-
-static date
+static kafka_label
 date_of(int64_t seconds)
 {
     GDateTime *time = g_date_time_new_from_unix_utc(seconds);
-    date written = { "an invalid date" };
+    kafka_label written = { "an invalid date" };
 
     if (time) {
         char *text = g_date_time_format(time, "%Y-%m-%d %H:%M:%S UTC");
@@ -98,14 +94,10 @@ date_of(int64_t seconds)
     return written;
 }
 
-typedef struct {
-    char text[100];
-} sentence;
-
-static sentence
+static kafka_label
 reaction_in(const rejection *seen)
 {
-    sentence written;
+    kafka_label written;
 
     if (seen->alert == KAFKA_ENCRYPTED_ALERT)
         snprintf(written.text, sizeof written.text, "The client ends the handshake in frame %u.",

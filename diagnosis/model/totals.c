@@ -1,10 +1,10 @@
-/* other_frames.c
- * Counts the frames of no known connection, to say why no Kafka traffic was found
+/* totals.c
+ * What the capture adds up to: its connections, and the other frames, which say why no Kafka traffic was found
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "other_frames.h"
+#include "totals.h"
 
 #include "demand.h"
 #include "conversation/connection_table.h"
@@ -14,8 +14,25 @@
 #define MIN_PAYLOAD 64 /* bytes of a request that usually include its client ID, which the heuristic needs */
 #define MAX_HEADERS 88 /* bytes of a Linux cooked header, two VLAN tags, IPv6, and TCP without options */
 
-static kafka_table cut_frames = KAFKA_TABLE_OF(uint64_t, "captures", .lifetime = KAFKA_LASTING);
+static kafka_table totals = KAFKA_TABLE_OF(kafka_totals, "captures", .lifetime = KAFKA_LASTING);
+static kafka_table endpoints = KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING);
 static kafka_table other_ports = KAFKA_TABLE_OF(uint64_t, "ports", .lifetime = KAFKA_LASTING); /* numbers of segments */
+
+void
+kafka_add_to_totals(const kafka_connection *connection)
+{
+    kafka_totals *all = kafka_table_get(&totals, (kafka_key){ 0 });
+
+    all->connections++;
+    all->messages += connection->messages;
+    all->endpoints += kafka_table_add(&endpoints, (kafka_key){ .first = connection->broker });
+}
+
+kafka_totals
+kafka_capture_totals(void)
+{
+    return *(const kafka_totals *)kafka_table_get(&totals, (kafka_key){ 0 });
+}
 
 void
 kafka_count_other_frame(const packet_info *pinfo, const kafka_tcp_segment *segment)
@@ -26,7 +43,7 @@ kafka_count_other_frame(const packet_info *pinfo, const kafka_tcp_segment *segme
     bool is_cut = segment ? segment->captured < MIN(segment->length, MIN_PAYLOAD)
                           : pinfo->ptype != PT_UDP && pinfo->fd->cap_len < MIN(pinfo->fd->pkt_len, MAX_HEADERS);
     if (is_cut)
-        ++*(uint64_t *)kafka_table_get(&cut_frames, (kafka_key){ 0 });
+        ((kafka_totals *)kafka_table_get(&totals, (kafka_key){ 0 }))->cut_frames++;
     if (segment && kafka_plugin_is_chosen())
         *(uint64_t *)kafka_table_get(&other_ports, (kafka_key){ .number = MIN(pinfo->srcport, pinfo->destport) }) +=
             !(segment->flags & TH_SYN);
@@ -42,12 +59,4 @@ kafka_busiest_other_port(void)
             busiest = count;
     /* SYNs alone may be those of Kafka's connections, on their way to a sidecar. */
     return busiest && (*busiest > 0 || !kafka_has_connections()) ? (uint32_t)kafka_key_of(busiest)->number : 0;
-}
-
-uint64_t
-kafka_cut_frames(void)
-{
-    const uint64_t *count = kafka_table_first(&cut_frames);
-
-    return count ? *count : 0;
 }
