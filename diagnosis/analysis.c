@@ -17,7 +17,7 @@
 #include "conversation/connection_table.h"
 #include "diagnosis/core/origins.h"
 #include "diagnosis/harm/commit_lag.h"
-#include "diagnosis/harm/greetings.h"
+#include "diagnosis/harm/harm.h"
 #include "diagnosis/judge/judge.h"
 #include "diagnosis/wireshark/dns_answers.h"
 #include "wireshark/expert.h"

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "acknowledgments.h"
+#include "harm.h"
 
 #include "diagnosis/model/partitions.h"
 

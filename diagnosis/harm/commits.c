@@ -6,10 +6,8 @@
 
 #include "commits.h"
 
-#include "capture_point.h"
-#include "membership.h"
-#include "pace.h"
-#include "stalls.h"
+#include "harm.h"
+#include "ledger_rules.h"
 
 /* The coordinator keeps it aside until the transaction ends (OffsetMetadataManager.replayEndTransactionMarker). */
 typedef struct {

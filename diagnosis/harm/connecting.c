@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "connecting.h"
+#include "harm.h"
 
 #include "diagnosis/model/handshakes.h"
 #include "diagnosis/model/host_names.h"

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "greetings.h"
+#include "harm.h"
 
 #include <epan/dissectors/packet-tcp.h>
 #include <epan/to_str.h>

@@ -5,7 +5,7 @@
  */
 
 #include "goals.h"
-#include "no_progress.h"
+#include "harm.h"
 
 static bool
 is_held(const kafka_event *event, const kafka_fetched_partition *fetched, bool has_records)

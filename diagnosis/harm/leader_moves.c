@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "leader_moves.h"
+#include "harm.h"
 
 #include "diagnosis/core/analyzer.h"
 #include "diagnosis/model/partitions.h"

@@ -37,14 +37,14 @@ typedef struct {
     bool has_fetched, has_committed, has_rack;
     uint32_t adopted_in; /* the frame: see kafka_adopt_fetches() */
 
-    /* See members.h and stalls.h */
+    /* See members.h and stalls.c */
     kafka_sighting heartbeat; /* the last accepted one of any member */
     uint32_t assigned_in;     /* the frame with the leader's assignment for all members, if it is current; else 0 */
     int64_t changed;          /* when the partitions of any member may last have changed */
     int32_t generation;       /* of the classic protocol; else 0 */
     bool is_ambiguous;        /* a member shares its address and client ID with another group */
     int64_t checked, longest_stall;
-    int64_t matched;                /* see topic_matching.h */
+    int64_t matched;                /* see topic_matching.c */
     int64_t lag_measured, lag_cost; /* see commit_lag.h */
 } kafka_account;
 
@@ -58,7 +58,7 @@ typedef struct {
     bool has_committed, has_fetched;
     bool is_assigned; /* to a member in the capture */
 
-    /* See topic_matching.h */
+    /* See topic_matching.c */
     const kafka_topic *probable_name; /* of a topic that is known only by its ID; NULL: none */
 } kafka_subscription;
 
@@ -116,7 +116,7 @@ typedef struct {
         int64_t offset;
     } loop;
 
-    /* See members.h, stalls.h and pace.h */
+    /* See members.h, stalls.c and pace.c */
     const char *member;
     int64_t claimed, owned_since;
     uint32_t assigned_in;

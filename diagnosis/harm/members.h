@@ -34,7 +34,7 @@ typedef struct {
     bool has_assignment;       /* the capture has its current one */
     int64_t rejoining;         /* since when it waits for a rebalance, if the capture ends meanwhile */
 
-    /* See membership.h */
+    /* See membership.c */
     kafka_run joins;
     kafka_idleness idle;
 } kafka_member;

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "membership.h"
+#include "ledger_rules.h"
 
 #define MIN_JOINS   10 /* a healthy MirrorMaker joins five times while it starts */
 #define JOIN_WINDOW KAFKA_MINUTE

@@ -4,10 +4,9 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "no_progress.h"
+#include "harm.h"
 
 #include "diagnosis/core/analyzer.h"
-#include "words.h"
 
 static kafka_cause no_progress = {
     .area = KAFKA_AREA_WAITING,

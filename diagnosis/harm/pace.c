@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "pace.h"
+#include "ledger_rules.h"
 
 /*
  * Lag rises and falls with each batch, and jumps with a burst. On a busy topic, a trend is several rising samples in a

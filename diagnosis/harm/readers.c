@@ -6,11 +6,8 @@
 
 #include "commit_lag.h"
 #include "commits.h"
-#include "membership.h"
-#include "pace.h"
+#include "ledger_rules.h"
 #include "resuming.h"
-#include "stalls.h"
-#include "topic_matching.h"
 
 static void
 note_gaps(const kafka_event *event, kafka_account *account)

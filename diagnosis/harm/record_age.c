@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "record_age.h"
+#include "harm.h"
 
 /*
  * Timestamps are set by the application. Those of a backfill or a wrong clock are never fresh, or age faster than the

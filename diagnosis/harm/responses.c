@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "responses.h"
+#include "harm.h"
 
 #include "goals.h"
 #include "wireshark/expert.h"

@@ -4,9 +4,9 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "stalls.h"
+#include "ledger_rules.h"
 
-#include "capture_point.h"
+#include "harm.h"
 
 #define MIN_STALL      (20 * KAFKA_SECOND) /* a deploy of static members stops a partition for some seconds */
 #define MIN_ABSENCE    (10 * KAFKA_SECOND) /* of a whole group, while records are written */

@@ -4,9 +4,9 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "topic_matching.h"
+#include "ledger_rules.h"
 
-#include "capture_point.h"
+#include "harm.h"
 #include "diagnosis/core/skipped_checks.h"
 
 #define MAX_CANDIDATES 32 /* of each kind: each is compared with all of the other kind */

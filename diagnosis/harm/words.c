@@ -4,9 +4,8 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "words.h"
+#include "harm.h"
 
-#include "connecting.h"
 #include "diagnosis/core/analyzer.h"
 #include "diagnosis/core/node_clients.h"
 

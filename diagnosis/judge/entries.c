@@ -6,7 +6,7 @@
 
 #include "entries.h"
 
-#include "diagnosis/harm/connecting.h"
+#include "diagnosis/harm/harm.h"
 
 #define MAX_LISTED 3  /* names */
 #define MAX_TRIED  64 /* earlier entries that a finding is compared with; those of its cause are the last ones */

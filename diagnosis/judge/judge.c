@@ -7,7 +7,7 @@
 #include "judge.h"
 
 #include "diagnosis/core/origins.h"
-#include "diagnosis/harm/no_progress.h"
+#include "diagnosis/harm/harm.h"
 #include "ranking.h"
 
 typedef struct {

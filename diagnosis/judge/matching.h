@@ -8,7 +8,7 @@
 #define KAFKA_DIAGNOSIS_JUDGE_MATCHING_H
 
 #include "diagnosis/core/findings.h"
-#include "diagnosis/harm/words.h"
+#include "diagnosis/harm/harm.h"
 
 /*
  * A finding explains an episode if their subjects match, their times overlap, and the last setback is of a kind that

@@ -10,8 +10,7 @@
 #include "diagnosis/core/origins.h"
 #include "diagnosis/judge/judge.h"
 #include "diagnosis/harm/commit_lag.h"
-#include "diagnosis/harm/leader_moves.h"
-#include "diagnosis/harm/peers.h"
+#include "diagnosis/harm/harm.h"
 #include "types/json_line.h"
 #include "verdict.h"
 

@@ -11,7 +11,7 @@
 #include "diagnosis/core/origins.h"
 #include "diagnosis/judge/judge.h"
 #include "diagnosis/model/totals.h"
-#include "diagnosis/harm/peers.h"
+#include "diagnosis/harm/harm.h"
 #include "verdict.h"
 
 #define PAGE_WIDTH    100

@@ -6,7 +6,7 @@
 
 #include "diagnosis/model/traits.h"
 #include "diagnosis/core/analyzer.h"
-#include "diagnosis/harm/responses.h"
+#include "diagnosis/harm/harm.h"
 #include "wireshark/expert.h"
 
 #define MAX_MESSAGE 200 /* bytes of a broker's error message */

@@ -7,7 +7,7 @@
 #include "other_address.h"
 
 #include "diagnosis/model/host_names.h"
-#include "diagnosis/harm/connecting.h"
+#include "diagnosis/harm/harm.h"
 
 #define MIN_STALE (15 * KAFKA_SECOND) /* from the new DNS answer to the last attempt at the old address */
 #define JVM_CACHE (30 * KAFKA_SECOND) /* networkaddress.cache.ttl by default */

@@ -6,7 +6,7 @@
 
 #include "diagnosis/model/host_names.h"
 #include "diagnosis/model/traits.h"
-#include "diagnosis/harm/connecting.h"
+#include "diagnosis/harm/harm.h"
 #include "diagnosis/core/analyzer.h"
 
 /*

@@ -5,7 +5,7 @@
  */
 
 #include "diagnosis/model/traits.h"
-#include "diagnosis/harm/connecting.h"
+#include "diagnosis/harm/harm.h"
 #include "diagnosis/core/analyzer.h"
 
 /*

@@ -5,7 +5,7 @@
  */
 
 #include "diagnosis/model/traits.h"
-#include "diagnosis/harm/record_age.h"
+#include "diagnosis/harm/harm.h"
 
 #define EXPIRY "Records that wait for longer than delivery.timeout.ms (librdkafka: message.timeout.ms) are dropped."
 #define BATCH_ADVICE(compression)                                                                                     \

@@ -6,7 +6,7 @@
 
 #include "diagnosis/model/traits.h"
 #include "diagnosis/core/analyzer.h"
-#include "diagnosis/harm/responses.h"
+#include "diagnosis/harm/harm.h"
 
 /*
  * A capture may lack some batches, or contain clusters with the same producer IDs and topics that it does not tell

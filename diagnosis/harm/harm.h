@@ -1,0 +1,140 @@
+/* harm.h
+ * What the analyzers of harm tell each other, the causes and the outputs, apart from the ledger
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_DIAGNOSIS_HARM_HARM_H
+#define KAFKA_DIAGNOSIS_HARM_HARM_H
+
+#include "goals.h"
+
+/* acknowledgments.c */
+
+/** What proves a setback of the kind KAFKA_DROPPED. */
+typedef struct {
+    bool is_false_retry; /* the later batch is lost, which has the sequence number of the earlier; else the earlier */
+    kafka_sighting earlier; /* the acknowledgment that the current response contradicts */
+    int32_t partition;
+    int64_t offset, end;         /* that the later batch has got, and up to which the partition had been acknowledged */
+    int64_t records;             /* at least this many are lost; false retries add up for a client and a topic */
+    kafka_producer producer;     /* of the later batch */
+    int32_t former_epoch, epoch; /* of the leader; KAFKA_ABSENT: unknown */
+    bool has_acks_all;           /* the earlier batch */
+} kafka_loss;
+
+/** For on_setback. */
+const kafka_loss *kafka_loss_of(const kafka_episode *episode);
+
+/* capture_point.c */
+
+/**
+ * True if exactly one host takes part in all Kafka connections so far, and that host is a broker. The capture then
+ * shows all clients of that broker, but none of their traffic with other brokers.
+ */
+bool kafka_is_captured_at_broker(void);
+
+/* connecting.c */
+
+/** Does the capture show no other broker that could take over from this one? It may still have some out of view. */
+bool kafka_is_only_known_broker(const kafka_broker *endpoint);
+
+/**
+ * A SYN has no client ID. If an episode consists of failed SYNs, this adds the kafka_client of its host that lost their
+ * connections to the endpoint when it began.
+ */
+void kafka_add_cut_off_clients(const kafka_episode *episode, GPtrArray *clients);
+
+/** The address of the same name in the other IP version, if it has served a connection after this frame; or zero. */
+kafka_sighting kafka_fallback_from(const kafka_broker *endpoint, uint32_t frame);
+
+/* greetings.c */
+
+/**
+ * Looks for an ApiVersions request or its answer in the bytes of a segment, because on a port such as 80 the dissector
+ * never gets them. If it does get them, which `is_dissected` says, only an answer in HTTP is of interest here.
+ */
+void kafka_watch_greeting(packet_info *pinfo, const kafka_tcp_segment *segment, bool is_dissected);
+
+/* leader_moves.c */
+
+/** The changes between two nodes that responses have shown within one second of the clock. */
+typedef struct {
+    const kafka_node *from, *to;
+    kafka_moment first, last;
+    unsigned partitions;
+} kafka_leader_move;
+
+/** The first one; kafka_table_next() finds the others. */
+const kafka_leader_move *kafka_first_leader_move(void);
+
+/* no_progress.c */
+
+/** The `detail` of a setback in which the broker, not the consumer, holds up the reading. */
+extern const char kafka_records_withheld[];
+
+/** For the judge, which knows that no finding explains this episode. */
+void kafka_report_no_progress(const kafka_episode *episode);
+
+/* peers.c */
+
+/** The connections from a client host to a broker endpoint. Bytes are TCP payload, without retransmissions. */
+typedef struct {
+    const char *host;
+    const kafka_broker *broker;
+    kafka_moment first, last; /* packets */
+    uint64_t connections;
+    uint64_t failed_connections; /* the client's SYN was refused or not answered */
+    uint64_t failed_tls;         /* connections that ended after a ClientHello, without any data from the broker */
+    uint64_t resets;             /* of established connections, from the side of the broker */
+    uint64_t to_broker, from_broker;
+    uint64_t undecrypted; /* of these bytes */
+    uint64_t retransmissions;
+    uint64_t stalls;   /* connections on which bytes have waited long for a retransmission or a zero window */
+    bool is_encrypted; /* any of the connections uses TLS, apart from `failed_tls` */
+} kafka_peer;
+
+/** Once the capture has ended: all kafka_peer, the busiest first. To be freed with g_ptr_array_unref(). */
+GPtrArray *kafka_list_peers(void);
+
+/** If most bytes are not decrypted, appends to the page whether TCP looks healthy, and the busiest ones. */
+void kafka_append_encrypted_peers(GString *page, bool has_problems);
+
+/* record_age.c */
+
+/** What a client sends to a topic. An age is that of the newest record in a batch. */
+typedef struct {
+    int64_t least_age;
+    kafka_sighting fresh; /* the last request that was about as fresh as that; zero: none */
+    int64_t fresh_age;
+
+    /* Since then */
+    int64_t age, newest;        /* of the last old batch that was counted, and its timestamp */
+    int64_t counted;            /* when that was */
+    unsigned seconds;           /* with such a batch */
+    uint64_t bytes;             /* of all batches */
+    int64_t sending, at_broker; /* the times of their exchanges, summed over all connections */
+} kafka_send_queue;
+
+/** For on_setback, with the kind KAFKA_QUEUED. */
+const kafka_send_queue *kafka_send_queue_of(const kafka_episode *episode);
+
+/* responses.c */
+
+/** Is this error code, in this exchange, an answer that the client expects and counts as no failure? */
+bool kafka_is_expected_error(const kafka_exchange *exchange, int16_t code);
+
+/** Had the partition of a Produce response a setback before this response, with no success since? */
+bool kafka_was_failing(const kafka_event *event, const kafka_partition_row *row);
+
+/* words.c */
+
+/** A sentence without its period: who could not do what for how long, and how that ended. */
+char *kafka_describe_harm(wmem_allocator_t *scope, const kafka_episode *episode);
+
+/** Names for JSON. */
+const char *kafka_activity_name(kafka_activity activity);
+const char *kafka_outcome_name(kafka_outcome outcome);
+const char *kafka_severity_name(kafka_severity severity);
+
+#endif
