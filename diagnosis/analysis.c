@@ -12,7 +12,7 @@
 #include "diagnosis/model/liveness.h"
 #include "diagnosis/model/nodes.h"
 #include "diagnosis/model/totals.h"
-#include "diagnosis/rules/rules.h"
+#include "diagnosis/rules/checks.h"
 #include "diagnosis/rules/sampling.h"
 #include "conversation/connection_table.h"
 #include "diagnosis/core/origins.h"

@@ -11,10 +11,35 @@
 
 #include "diagnosis/model/liveness.h"
 #include "episodes.h"
-#include "presentation.h"
 
 #define KAFKA_FINDING_FRAMES  5  /* example frames of a finding */
 #define KAFKA_FINDING_STREAMS 20 /* connections in its display filter */
+
+/** The folders of analyzers. Each in causes/ has a table in the manual. */
+typedef enum {
+    KAFKA_AREA_HARM,
+    KAFKA_AREA_CONNECTING,
+    KAFKA_AREA_NETWORK,
+    KAFKA_AREA_PRODUCING,
+    KAFKA_AREA_CONSUMING,
+    KAFKA_AREA_WAITING,
+    KAFKA_AREA_NODES,
+    KAFKA_AREA_BROKERS,
+    KAFKA_AREA_CAPTURE
+} kafka_area;
+
+/** The charts of python/kafkashark_report/finding_charts.py. */
+typedef enum {
+    KAFKA_CHART_REQUESTS, /* of the finding's subject, if it has one */
+    KAFKA_CHART_LAG,
+    KAFKA_CHART_REBALANCES,
+    KAFKA_CHART_ERRORS,
+    KAFKA_CHART_RESPONSES, /* by broker */
+    KAFKA_CHART_WAITS,     /* the longest response times */
+    KAFKA_CHART_MEMBERS,   /* the requests of a group, by client */
+    KAFKA_CHART_RECORDS,   /* by client */
+    KAFKA_CHART_LOAD       /* records by broker */
+} kafka_chart;
 
 /** Where the expert info of a cause appears. */
 typedef enum {
@@ -35,7 +60,7 @@ typedef struct {
     kafka_severity severity;
     const char *advice;
     const char *filter;   /* narrows the display filter, and must match each reported frame; NULL: whole connections */
-    unsigned explains;    /* the kafka_setback bits of the harm that it accounts for: see harm.h */
+    unsigned explains;    /* the kafka_setback bits of the harm that it accounts for: see judge/matching.h */
     bool is_by_outcome;   /* a finding is a note unless it explains harm; `severity` is only that of the expert info */
     unsigned min_repeats; /* a finding with this many occurrences is at least a warning; 0: no such rule */
     bool limits_verdict;  /* it is about what the capture lacks */

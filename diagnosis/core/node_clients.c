@@ -8,7 +8,7 @@
 
 #include <wsutil/strtoi.h>
 
-#include "diagnosis/model/quorum.h"
+#include "diagnosis/model/replication.h"
 #include "messages.h"
 
 typedef enum {

@@ -8,7 +8,7 @@
 
 #include "diagnosis/core/origins.h"
 #include "diagnosis/harm/harm.h"
-#include "ranking.h"
+#include "matching.h"
 
 typedef struct {
     const kafka_episode **worst; /* by the number of a finding, as is the next one */

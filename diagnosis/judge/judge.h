@@ -1,5 +1,5 @@
 /* judge.h
- * Decides the severity, harm and cause of each finding
+ * Decides the severity, harm and cause of each finding, and how each client has fared
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -7,6 +7,7 @@
 #ifndef KAFKA_DIAGNOSIS_JUDGE_JUDGE_H
 #define KAFKA_DIAGNOSIS_JUDGE_JUDGE_H
 
+#include "diagnosis/harm/continuity.h"
 #include "entries.h"
 
 /*
@@ -30,5 +31,26 @@ GPtrArray *kafka_judged_findings(uint32_t frames);
 
 /** The judged copy of a reported finding; the finding itself until the capture is judged. */
 const kafka_finding *kafka_as_judged(const kafka_finding *finding);
+
+typedef enum {
+    KAFKA_CLIENT_HARMED,      /* it has an episode that is a warning or an error */
+    KAFKA_CLIENT_UNDECIDED,   /* the capture does not show that it succeeded */
+    KAFKA_CLIENT_UNCONFIRMED, /* it writes with acks=0 */
+    KAFKA_CLIENT_UNHARMED
+} kafka_standing;
+
+typedef struct {
+    const kafka_client *client;
+    kafka_standing standing;
+    unsigned attempted, succeeded; /* a bit for each activity */
+    const kafka_episode *worst;    /* NULL: it has none */
+    kafka_continuity continuity;
+} kafka_client_standing;
+
+/**
+ * Once findings are ranked: a kafka_client_standing for each client that has tried anything, whatever is selected.
+ * To be freed with g_array_unref().
+ */
+GArray *kafka_judge_clients(void);
 
 #endif

@@ -1,5 +1,5 @@
 /* matching.h
- * Which finding explains which episode
+ * Which finding explains which episode, and which other finding
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -44,5 +44,11 @@ bool kafka_is_worse(const kafka_episode *a, const kafka_episode *b);
  * above a note that none explains, to be freed with g_hash_table_unref().
  */
 GHashTable *kafka_match_harm(const kafka_finding *findings, const kafka_episode *episodes, const kafka_episode **worst);
+
+/**
+ * Finds the symptoms among the judge's copies, passes their harm on, and sorts the array. The copies lie in one block,
+ * whose order decides ties.
+ */
+void kafka_rank(GPtrArray *findings);
 
 #endif

@@ -4,10 +4,9 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "ranking.h"
+#include "matching.h"
 
 #include "catalog.h"
-#include "matching.h"
 
 #define COMPARE(a, b) (((a) > (b)) - ((a) < (b)))
 

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "standing.h"
+#include "judge.h"
 
 #include "matching.h"
 

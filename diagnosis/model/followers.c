@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "followers.h"
+#include "replication.h"
 
 static kafka_table followers = KAFKA_TABLE_OF(kafka_follower, "followers", .has_owners = true);
 

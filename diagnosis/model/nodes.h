@@ -7,10 +7,9 @@
 #ifndef KAFKA_DIAGNOSIS_MODEL_NODES_H
 #define KAFKA_DIAGNOSIS_MODEL_NODES_H
 
-#include "followers.h"
+#include "replication.h"
 #include "liveness.h"
 #include "partitions.h"
-#include "quorum.h"
 #include "traits.h"
 
 /** The roles that this part of the model reads in an API, up to KAFKA_NO_ROLE; NULL: none. */

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "quorum.h"
+#include "replication.h"
 
 #include "messages.h"
 

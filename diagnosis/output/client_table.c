@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "client_table.h"
+#include "formats.h"
 
 #include <unistd.h>
 

@@ -12,12 +12,10 @@
 #include <epan/stat_tap_ui.h>
 #include <epan/tap.h>
 
-#include "client_table.h"
+#include "formats.h"
 #include "diagnosis/analysis.h"
 #include "diagnosis/harm/clients.h"
 #include "diagnosis/judge/judge.h"
-#include "json_lines.h"
-#include "page.h"
 #include "selection.h"
 #include "statistics/statistics.h"
 #include "wireshark/passes.h"

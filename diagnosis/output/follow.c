@@ -16,7 +16,7 @@
 #include "diagnosis/analysis.h"
 #include "diagnosis/core/analyzer.h"
 #include "diagnosis/judge/judge.h"
-#include "json_lines.h"
+#include "formats.h"
 #include "selection.h"
 #include "statistics/statistics.h"
 

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "json_lines.h"
+#include "formats.h"
 
 #include "client_rows.h"
 #include "diagnosis/core/origins.h"

@@ -26,4 +26,10 @@ void kafka_register_selection(void);
 /** To be called before the analysis is registered: at the end of a pass, the routine registered first runs last. */
 void kafka_register_window(void);
 
+/**
+ * After a changed preference, Decode As or profile, Wireshark repeats the first pass, but not all versions call the
+ * "postseq" routines after that. This judges the capture after the last frame of such a pass, then calls `on_judged`.
+ */
+void kafka_register_redissection(void (*on_judged)(void));
+
 #endif

@@ -4,9 +4,8 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "page.h"
+#include "formats.h"
 
-#include "client_table.h"
 #include "diagnosis/core/analyzer.h"
 #include "diagnosis/core/origins.h"
 #include "diagnosis/judge/judge.h"

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "redissection.h"
+#include "outputs.h"
 
 #include <epan/packet.h>
 #include <epan/tap.h>

@@ -11,7 +11,7 @@
 #include "diagnosis/core/skipped_checks.h"
 #include "diagnosis/model/totals.h"
 #include "diagnosis/harm/harm.h"
-#include "diagnosis/judge/standing.h"
+#include "diagnosis/judge/judge.h"
 #include "diagnosis/rules/sampling.h"
 #include "selection.h"
 

@@ -8,12 +8,10 @@
 
 #include <epan/packet.h>
 
-#include "client_table.h"
+#include "formats.h"
 #include "diagnosis/analysis.h"
 #include "diagnosis/harm/clients.h"
 #include "diagnosis/judge/judge.h"
-#include "page.h"
-#include "redissection.h"
 #include "text_window.h"
 #include "wireshark/builtin.h"
 #include "diagnosis/wireshark/main_window.h"

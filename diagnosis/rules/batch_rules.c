@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "batch_rules.h"
+#include "checks.h"
 
 #include <wsutil/crc32.h>
 

@@ -4,9 +4,8 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "rules.h"
+#include "checks.h"
 
-#include "batch_rules.h"
 #include "cluster/connections.h"
 #include "conversation/apis.h"
 #include "conversation/topic_ids.h"

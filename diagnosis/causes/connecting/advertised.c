@@ -6,8 +6,7 @@
 
 #include "diagnosis/core/runs.h"
 #include "diagnosis/model/host_names.h"
-#include "other_address.h"
-#include "unresolved.h"
+#include "advertised_parts.h"
 
 #define MAX_NAMES  1000 /* with one port that are compared with an address */
 #define HTTPS_PORT 443  /* of brokers behind a router for SNI, and of any web server */

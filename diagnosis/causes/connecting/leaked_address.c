@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "other_address.h"
+#include "advertised_parts.h"
 
 #define MIN_RESTART (2 * KAFKA_SECOND) /* no broker comes back at another address and leads a partition sooner */
 

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "other_address.h"
+#include "advertised_parts.h"
 
 #include "diagnosis/model/host_names.h"
 #include "diagnosis/harm/harm.h"

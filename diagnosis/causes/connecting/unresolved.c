@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "unresolved.h"
+#include "advertised_parts.h"
 
 #include "diagnosis/core/runs.h"
 #include "diagnosis/model/host_names.h"

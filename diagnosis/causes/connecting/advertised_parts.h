@@ -1,13 +1,23 @@
-/* other_address.h
- * Connections fail while the same name has another address that works: a part of advertised.c
+/* advertised_parts.h
+ * What advertised.c leaves to other files
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#ifndef KAFKA_DIAGNOSIS_CAUSES_CONNECTING_OTHER_ADDRESS_H
-#define KAFKA_DIAGNOSIS_CAUSES_CONNECTING_OTHER_ADDRESS_H
+#ifndef KAFKA_DIAGNOSIS_CAUSES_CONNECTING_ADVERTISED_PARTS_H
+#define KAFKA_DIAGNOSIS_CAUSES_CONNECTING_ADVERTISED_PARTS_H
 
 #include "diagnosis/core/runs.h"
+
+/* unresolved.c */
+
+/** Notes the names in a Metadata or FindCoordinator response, and which of them are leaders or coordinators. */
+void kafka_note_needed_names(const kafka_event *event);
+
+/** Reports the names whose lookups have failed. To be called at the end of the capture. */
+void kafka_report_unresolved(kafka_cause *cause);
+
+/* other_address.c */
 
 extern kafka_cause kafka_stale_address;
 
@@ -19,7 +29,9 @@ bool kafka_report_stale_address(kafka_occurrence found, const kafka_run *attempt
 /** Reports them, if they cost time, when their port works with the other IP version. */
 void kafka_report_ip_version(kafka_occurrence found, const kafka_run *attempts);
 
-/** leaked_address.c: compares a response's NodeEndpoints with Metadata. The table reports differences as `cause`. */
+/* leaked_address.c */
+
+/** Compares a response's NodeEndpoints with Metadata. The table reports differences as `cause`. */
 void kafka_compare_node_endpoints(const kafka_event *event, kafka_cause *cause);
 extern kafka_table kafka_leaked_addresses;
 
