@@ -9,8 +9,6 @@
 #include "conversation/apis.h"
 #include "diagnosis/model/handshakes.h"
 #include "diagnosis/model/host_names.h"
-#include "diagnosis/model/liveness.h"
-#include "diagnosis/model/nodes.h"
 #include "diagnosis/model/totals.h"
 #include "diagnosis/rules/checks.h"
 #include "diagnosis/rules/sampling.h"

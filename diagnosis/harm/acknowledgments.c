@@ -6,8 +6,6 @@
 
 #include "harm.h"
 
-#include "diagnosis/model/partitions.h"
-
 /*
  * An offset below the acknowledged end is usually harmless. Responses on different connections overtake each other; a
  * broker answers the retry of an idempotent batch with its first offset; a new topic or another cluster has the same

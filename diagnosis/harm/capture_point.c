@@ -6,8 +6,6 @@
 
 #include "harm.h"
 
-#include "diagnosis/core/analyzer.h"
-
 /* The two hosts of the first connection. One that a later connection lacks becomes NULL. */
 typedef struct {
     const char *hosts[2];

@@ -8,7 +8,6 @@
 
 #include "diagnosis/model/handshakes.h"
 #include "diagnosis/model/host_names.h"
-#include "goals.h"
 
 #define MAX_REJECTION (5 * KAFKA_SECOND)  /* from the SYN to a close that rejects the client */
 #define MIN_FAILING   (2 * KAFKA_SECOND)  /* with an endpoint that has never served anybody */

@@ -13,7 +13,6 @@
 #include "conversation/sequence.h"
 #include "diagnosis/core/node_clients.h"
 #include "diagnosis/core/runs.h"
-#include "goals.h"
 #include "wireshark/compat.h"
 
 /*

@@ -6,9 +6,6 @@
 
 #include "harm.h"
 
-#include "diagnosis/core/analyzer.h"
-#include "diagnosis/model/partitions.h"
-
 static kafka_table moves =
     KAFKA_TABLE_OF(kafka_leader_move, "leader changes", .lifetime = KAFKA_LASTING - 1); /* by both nodes and second */
 

@@ -6,8 +6,6 @@
 
 #include "harm.h"
 
-#include "diagnosis/core/analyzer.h"
-
 static kafka_cause no_progress = {
     .area = KAFKA_AREA_WAITING,
     .on_wire = "A client fails or stalls, and no other cause explains it",

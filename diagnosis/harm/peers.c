@@ -6,8 +6,6 @@
 
 #include "harm.h"
 
-#include "diagnosis/core/analyzer.h"
-
 #define MAX_ON_PAGE 5
 
 static kafka_table peers =

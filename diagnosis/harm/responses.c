@@ -6,7 +6,6 @@
 
 #include "harm.h"
 
-#include "goals.h"
 #include "wireshark/expert.h"
 
 /* These errors are steps of the protocol. A rebalance, for one, may wait for a session timeout of 45 s. */

@@ -7,7 +7,6 @@
 #ifndef KAFKA_DIAGNOSIS_HARM_TRANSACTORS_H
 #define KAFKA_DIAGNOSIS_HARM_TRANSACTORS_H
 
-#include "diagnosis/model/liveness.h"
 #include "goals.h"
 
 typedef struct {

@@ -4,7 +4,6 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "diagnosis/model/liveness.h"
 #include "diagnosis/core/node_clients.h"
 #include "diagnosis/core/origins.h"
 #include "goals.h"

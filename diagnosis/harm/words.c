@@ -6,7 +6,6 @@
 
 #include "harm.h"
 
-#include "diagnosis/core/analyzer.h"
 #include "diagnosis/core/node_clients.h"
 
 #define MAX_NAMED 3 /* clients */

@@ -7,7 +7,6 @@
 #include "matching.h"
 
 #include "catalog.h"
-#include "diagnosis/core/analyzer.h"
 
 #define MAX_DISTANCE (5 * KAFKA_SECOND) /* a heartbeat interval or a backoff may lie between cause and effect */
 

@@ -7,7 +7,6 @@
 #ifndef KAFKA_DIAGNOSIS_JUDGE_MATCHING_H
 #define KAFKA_DIAGNOSIS_JUDGE_MATCHING_H
 
-#include "diagnosis/core/findings.h"
 #include "diagnosis/harm/harm.h"
 
 /*

@@ -12,9 +12,7 @@
 #include <epan/stat_tap_ui.h>
 #include <epan/tap.h>
 
-#include "diagnosis/model/liveness.h"
 #include "diagnosis/analysis.h"
-#include "diagnosis/core/analyzer.h"
 #include "diagnosis/judge/judge.h"
 #include "formats.h"
 #include "selection.h"

@@ -6,7 +6,6 @@
 
 #include "formats.h"
 
-#include "diagnosis/core/analyzer.h"
 #include "diagnosis/core/origins.h"
 #include "diagnosis/judge/judge.h"
 #include "diagnosis/model/totals.h"

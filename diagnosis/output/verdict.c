@@ -6,7 +6,6 @@
 
 #include "verdict.h"
 
-#include "diagnosis/core/analyzer.h"
 #include "diagnosis/core/node_clients.h"
 #include "diagnosis/core/skipped_checks.h"
 #include "diagnosis/model/totals.h"

@@ -5,7 +5,6 @@
  */
 
 #include "diagnosis/core/analyzer.h"
-#include "diagnosis/model/partitions.h"
 
 static kafka_cause under_replicated = {
     .on_wire = "Metadata lists replicas that are offline or not in sync; marked once per connection",

@@ -5,7 +5,6 @@
  */
 
 #include "diagnosis/core/analyzer.h"
-#include "diagnosis/model/nodes.h"
 
 /*
  * After any leader change, the former leader removes what it had appended but not replicated. Records are lost only if

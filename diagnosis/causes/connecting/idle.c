@@ -6,7 +6,6 @@
 
 #include <epan/dissectors/packet-tcp.h>
 
-#include "diagnosis/model/traits.h"
 #include "diagnosis/core/analyzer.h"
 
 #define MIN_IDLE            (15 * KAFKA_SECOND) /* below the idle timeouts in use, above heartbeats and long polls */

@@ -4,7 +4,6 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "diagnosis/model/traits.h"
 #include "diagnosis/core/runs.h"
 
 /* The shortest default wait of any client library is 100 ms, which makes ten empty fetches a second. */

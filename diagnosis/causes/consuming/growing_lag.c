@@ -4,7 +4,6 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "diagnosis/core/analyzer.h"
 #include "diagnosis/harm/members.h"
 
 static kafka_cause growing_lag = {

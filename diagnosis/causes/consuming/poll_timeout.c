@@ -4,7 +4,6 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "diagnosis/model/traits.h"
 #include "diagnosis/harm/members.h"
 
 /* How the reason of the Java client begins (KIP-800). */

@@ -5,7 +5,6 @@
  */
 
 #include "conversation/connection_table.h"
-#include "diagnosis/model/liveness.h"
 #include "diagnosis/core/analyzer.h"
 
 /* The default of group.min.session.timeout.ms, for members whose own timeout is not in the capture. */

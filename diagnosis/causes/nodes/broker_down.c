@@ -5,9 +5,7 @@
  */
 
 #include "diagnosis/model/host_names.h"
-#include "diagnosis/model/traits.h"
 #include "diagnosis/harm/harm.h"
-#include "diagnosis/core/analyzer.h"
 
 /*
  * In a controlled shutdown, the leaders move before the port closes, and TLS connections end with close_notify. A

@@ -4,9 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "diagnosis/model/traits.h"
 #include "diagnosis/harm/harm.h"
-#include "diagnosis/core/analyzer.h"
 
 /*
  * An endpoint sends nothing although requests are due on several connections, and then answers them together. At least

@@ -6,7 +6,6 @@
 
 #include "diagnosis/core/skipped_checks.h"
 #include "diagnosis/harm/harm.h"
-#include "diagnosis/model/partitions.h"
 
 #define RESEND "The producer was not told, so the application must send these records again. "
 

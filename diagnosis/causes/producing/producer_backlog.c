@@ -4,7 +4,6 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "diagnosis/model/traits.h"
 #include "diagnosis/harm/harm.h"
 
 #define EXPIRY "Records that wait for longer than delivery.timeout.ms (librdkafka: message.timeout.ms) are dropped."

@@ -4,7 +4,6 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "diagnosis/model/traits.h"
 #include "diagnosis/core/runs.h"
 
 /* After a leader change, the five requests in flight fail, and the client has new metadata within a second or two. */

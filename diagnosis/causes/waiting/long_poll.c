@@ -4,7 +4,6 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "diagnosis/model/traits.h"
 #include "diagnosis/core/runs.h"
 
 /* With the default wait of 500 ms, this happens now and then to every consumer. It matters if it is long or frequent.

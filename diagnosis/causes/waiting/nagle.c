@@ -6,7 +6,6 @@
 
 #include <epan/dissectors/packet-tcp.h>
 
-#include "diagnosis/model/traits.h"
 #include "diagnosis/core/runs.h"
 
 /* Beyond the round-trip time. An ACK is delayed by 40 ms on Linux, and by up to 200 ms on Windows. */

@@ -4,7 +4,6 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "diagnosis/model/traits.h"
 #include "diagnosis/core/analyzer.h"
 
 /* A single slow response is normal, for example while a coordinator loads. Many are a warning, whoever gets them. */

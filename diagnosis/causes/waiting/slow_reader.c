@@ -4,7 +4,6 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "diagnosis/model/traits.h"
 #include "diagnosis/core/runs.h"
 
 /* A window closes briefly in any bulk transfer. Longer stalls count, once they add up to kafka.slow_ms. */
