@@ -6,7 +6,6 @@
 
 #include "analysis.h"
 
-#include "conversation/apis.h"
 #include "diagnosis/model/handshakes.h"
 #include "diagnosis/model/host_names.h"
 #include "diagnosis/model/totals.h"

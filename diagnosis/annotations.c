@@ -6,7 +6,6 @@
 
 #include "annotations.h"
 
-#include "diagnosis/judge/matching.h"
 #include "diagnosis/judge/judge.h"
 #include "wireshark/item_limit.h"
 #include "wireshark/passes.h"

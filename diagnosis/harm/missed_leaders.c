@@ -5,7 +5,6 @@
  */
 
 #include "diagnosis/core/runs.h"
-#include "goals.h"
 
 /*
  * A SYN has no client ID, and a client need not use all partitions of its topic. The one that is cut off shows itself

@@ -6,7 +6,6 @@
 
 #include "judge.h"
 
-#include "diagnosis/core/origins.h"
 #include "diagnosis/harm/harm.h"
 #include "matching.h"
 

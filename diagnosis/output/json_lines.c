@@ -8,7 +8,6 @@
 
 #include "client_rows.h"
 #include "diagnosis/core/origins.h"
-#include "diagnosis/judge/judge.h"
 #include "diagnosis/harm/commit_lag.h"
 #include "diagnosis/harm/harm.h"
 #include "types/json_line.h"

@@ -7,7 +7,6 @@
 #include "formats.h"
 
 #include "diagnosis/core/origins.h"
-#include "diagnosis/judge/judge.h"
 #include "diagnosis/model/totals.h"
 #include "diagnosis/harm/harm.h"
 #include "verdict.h"

@@ -8,7 +8,6 @@
 
 #include "cluster/connections.h"
 #include "conversation/apis.h"
-#include "conversation/topic_ids.h"
 #include "summary/mistakes.h"
 #include "types/omissions.h"
 #include "violations.h"
