@@ -167,8 +167,10 @@ add_early_response(const kafka_event *event, kafka_flow flow)
             continue;
         kafka_usage *usage =
             kafka_table_get(&usages, (kafka_key){ NULL, kafka_topic_of(topic), (int64_t)event->connection->id });
-        *usage = (kafka_usage){ event->connection->client, kafka_topic_of(topic), flow,
-                                .is_partial = event->message->is_partial || event->message->incomplete };
+        usage->client = event->connection->client;
+        usage->topic = kafka_topic_of(topic);
+        usage->flow = flow;
+        usage->is_partial |= event->message->is_partial || event->message->incomplete;
         add_topic(event, usage, topic);
         kafka_table_add(&early_usages, (kafka_key){ &event->connection->owner, usage, 0 });
     }

@@ -56,6 +56,8 @@ kafka_measure_commit_lag(const kafka_event *event, kafka_account *account)
     account->lag_cost = 0;
     account->lag_measured = event->now.ns;
     for (const kafka_subscription *topic = kafka_first_subscription(account); topic; topic = kafka_next_owned(topic)) {
+        if (account->has_committed && !topic->has_committed && !topic->topic->has_name) /* it counts under its name */
+            continue;
         for (const kafka_reading *at = kafka_first_reading(topic); at; at = kafka_next_owned(at), account->lag_cost++) {
             int64_t lag = kafka_lag_from(at, at->committed >= 0 ? at->committed : MAX(at->fetched, at->first_end));
             if (lag >= 0 && !kafka_is_given_up(at))

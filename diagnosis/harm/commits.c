@@ -18,7 +18,17 @@ typedef struct {
 /* By transactional producer, topic and partition */
 static kafka_table pending = KAFKA_TABLE_OF(pending_offset, "partitions in transactions", .has_owners = true);
 
-/* `member` may be NULL. */
+/* A commit has moved the group forward. `member` may be NULL. */
+static void
+note_work(const kafka_event *event, kafka_member *member, kafka_reading *reading, int64_t arrival)
+{
+    if (member) {
+        member->worked_on = member->worked == event->now.ns ? MIN(member->worked_on, arrival) : arrival;
+        member->worked = event->now.ns;
+    }
+    kafka_check_resumption(reading, true);
+}
+
 static void
 confirm(const kafka_event *event, kafka_member *member, kafka_reading *reading, int64_t offset)
 {
@@ -33,11 +43,7 @@ confirm(const kafka_event *event, kafka_member *member, kafka_reading *reading, 
     }
     if (!kafka_book_commit(event, reading, offset))
         return;
-    if (member) {
-        member->worked_on = member->worked == event->now.ns ? MIN(member->worked_on, arrival) : arrival;
-        member->worked = event->now.ns;
-    }
-    kafka_check_resumption(reading, true);
+    note_work(event, member, reading, arrival);
     kafka_check_pace(event, reading,
                      kafka_find_log(subscription->account->cluster, subscription->topic, reading->partition), true);
 }
@@ -47,7 +53,7 @@ leave_unconfirmed(const kafka_event *event, kafka_reading *reading, bool has_adv
 {
     kafka_book_unconfirmed_commit(event, reading, has_advanced);
     if (has_advanced)
-        kafka_check_resumption(reading, true);
+        note_work(event, kafka_owner_of_reading(reading), reading, 0);
 }
 
 /* The coordinator of the transaction is often another broker than that of the group, and may be out of view. */
@@ -57,7 +63,8 @@ defer(const kafka_event *event, const kafka_transactor *producer, kafka_reading 
     pending_offset *known = kafka_table_get(
         &pending, (kafka_key){ kafka_owner_of(producer), reading->subscription->topic, reading->partition });
 
-    if (producer->coordinator.id == 0 ? known->group || kafka_is_captured_at_broker() : producer->is_committing)
+    bool is_in_view = !producer->has_moved && kafka_open_connection(producer->coordinator);
+    if (is_in_view ? producer->is_committing : known->group || kafka_is_captured_at_broker())
         leave_unconfirmed(event, reading, !known->group || offset > known->offset);
     *known = (pending_offset){ reading->subscription->account->group, offset };
 }

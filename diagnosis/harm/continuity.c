@@ -30,7 +30,7 @@ typedef struct {
 typedef struct {
     const char *name;
     int64_t named; /* the last work that has this name */
-    int64_t first, last, longest_gap;
+    int64_t first, last, longest_gap, second_gap;
     int64_t asked, referred; /* its last request, and when it last had reason to use another broker */
     int64_t records;
     sample older, newer;           /* at least WINDOW apart */
@@ -78,6 +78,7 @@ add_work(const kafka_event *event, history *known, work_kind kind, bool is_commi
         work->first = now;
         work->last = event->connection->opened.frame == 0 ? kafka_clock_start : now;
     }
+    work->second_gap = MAX(work->second_gap, MIN(work->longest_gap, now - work->last));
     work->longest_gap = MAX(work->longest_gap, now - work->last);
     work->last = ((connection_state *)event->state)->worked[kind] = now;
     if (!is_commit || work->name != names[kind]) {
@@ -187,6 +188,11 @@ on_capture_end(const kafka_event *event _U_)
                     continue;
                 history *known = history_of(at->source.connection.client);
                 known->has_readings = true;
+                if (kafka_is_given_up(at))
+                    continue;
+                if (at->fetched > at->committed &&
+                    known->heartbeat > at->source.when.ns) /* a producer may commit for it */
+                    known->work[READING].last = MAX(known->work[READING].last, MIN(at->progress.ns, known->heartbeat));
                 known->has_unread |= at->limit > at->fetched;
                 known->has_uncommitted |= account->group && at->delivered > at->committed;
             }
@@ -241,6 +247,7 @@ judge_work(const history *known, work_kind kind)
     bool is_referred = work->referred > work->last - MIN_SILENCE && !has_left;
     bool is_settled = work->asked <= work->last && work->unanswered < work->last;
     bool is_done = kind == READING ? known->has_readings && !known->has_unread && !known->has_uncommitted : is_settled;
+    is_done &= kind != READING || known->heartbeat == 0 || has_left; /* a member that is killed does not leave */
     /* A consumer that has caught up gets fewer records, and so does a broker whose leaders have moved. */
     bool may_slow = (kind == WRITING || known->has_unread) && work->referred == 0;
     kafka_continuity found = { .last = work->named,
@@ -252,13 +259,14 @@ judge_work(const history *known, work_kind kind)
         found.is_gone = false;
     if (found.is_gone) /* unless it has left its group, it may be about to reconnect */
         found.state = is_done ? KAFKA_FINISHED : has_left || silence >= MIN_SILENCE ? KAFKA_STOPPED : KAFKA_PAUSED;
-    else if (silence <= 2 * work->longest_gap + SLACK || work->is_long_polling)
+    else if (silence <= MAX(2 * work->second_gap, work->longest_gap) + SLACK || work->is_long_polling)
         found.state = may_slow && has_slowed(work, &found) ? KAFKA_SLOWED : KAFKA_ACTIVE;
     else if (kind == ADMINISTERING) /* an application keeps its admin client until it needs it again */
         found.state = KAFKA_NO_WORK;
     else if (is_referred)
         found.state = KAFKA_OUT_OF_VIEW;
-    else if (silence < MIN_SILENCE || (kind == WRITING && work->last - work->first < SLACK) ||
+    else if (silence < MAX(MIN_SILENCE, 2 * work->longest_gap) ||
+             (kind == WRITING && work->last - work->first < SLACK) ||
              (work->unanswered == kafka_now.ns && kafka_now.ns - work->asked < SLACK))
         found.state = KAFKA_PAUSED;
     else

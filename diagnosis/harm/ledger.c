@@ -59,10 +59,20 @@ resolve(const kafka_topic *const *alias, const kafka_topic *topic)
     return alias && *alias && kafka_may_be_topic(*alias, topic) ? *alias : topic;
 }
 
+static kafka_subscription *
+find_subscription(const kafka_account *account, const kafka_topic *topic)
+{
+    return kafka_table_find(&subscriptions, (kafka_key){ kafka_owner_of(account), topic, 0 });
+}
+
 kafka_subscription *
 kafka_subscription_of(kafka_account *account, const kafka_topic *topic)
 {
-    if (account->nameless_fetch != 0 && topic->has_name)
+    kafka_subscription *earlier = topic->predecessor ? find_subscription(account, topic->predecessor) : NULL;
+
+    if (earlier && earlier->probable_name != topic && !kafka_is_in_trial())
+        kafka_join_topics(earlier, topic);
+    if (topic->has_name && kafka_table_first(&aliases))
         topic = resolve(kafka_table_find(&aliases, (kafka_key){ kafka_owner_of(account), topic, 0 }), topic);
 
     kafka_subscription *subscription =
@@ -94,6 +104,7 @@ kafka_reading_of(kafka_subscription *subscription, int32_t partition)
     if (!reading->subscription) {
         reading->subscription = subscription;
         reading->partition = partition;
+        reading->goal_topic = subscription->topic;
         reading->fetched = reading->delivered = reading->committed = KAFKA_ABSENT;
         reading->limit = reading->first_end = KAFKA_ABSENT;
         reading->tenure.resumed_from = reading->tenure.accepted = reading->tenure.refused = KAFKA_ABSENT;
@@ -119,33 +130,47 @@ kafka_reading_in(kafka_account *account, kafka_subscription **subscription, cons
     return kafka_reading_of(*subscription, row->partition);
 }
 
-void
-kafka_join_topics(kafka_subscription *nameless, kafka_subscription *named)
+/* What the group has committed and claimed under the name of a topic, unless it has since done so under its ID. */
+static void
+join_readings(kafka_reading *to, const kafka_reading *from)
 {
-    const kafka_account *account = nameless->account;
-
-    for (const kafka_reading *from = kafka_first_reading(named); from; from = kafka_next_owned(from)) {
-        kafka_reading *to = kafka_reading_of(nameless, from->partition);
+    if (from->committed >= 0 && from->committed_in >= to->committed_in) {
         to->committed = from->committed;
         to->advance = from->advance;
         to->committed_in = from->committed_in;
         to->last_commit = from->last_commit;
+        to->waits = from->waits;
         to->tenure.accepted = from->tenure.accepted;
-        to->assigned_in = from->assigned_in;
-        if (to->committed >= to->delivered)
-            to->due.from = 0;
-        if (from->claimed > to->claimed) {
-            to->owned_since = to->member == from->member ? to->owned_since : from->owned_since;
-            to->member = from->member;
-            to->claimed = from->claimed;
-        }
+        to->due.from = to->committed >= to->delivered ? 0 : MAX(to->due.from, to->last_commit);
     }
-    nameless->probable_name = named->topic;
-    nameless->has_committed = named->has_committed;
-    nameless->assigned_in = named->assigned_in;
-    *(const kafka_topic **)kafka_table_get(&aliases, (kafka_key){ kafka_owner_of(account), named->topic, 0 }) =
-        *(const kafka_topic **)kafka_table_get(&topics, (kafka_key){ account->cluster, named->topic, 0 }) =
-            nameless->topic;
+    if (!to->stall.client && !to->fetching.client && to->committing_pace.first.when.frame == 0) {
+        to->stall = from->stall;
+        to->committing_pace = from->committing_pace;
+        to->goal_topic = from->goal_topic;
+    }
+    to->assigned_in = MAX(to->assigned_in, from->assigned_in);
+    if (from->claimed > to->claimed) {
+        to->owned_since = to->member == from->member ? to->owned_since : from->owned_since;
+        to->member = from->member;
+        to->claimed = from->claimed;
+    }
+}
+
+void
+kafka_join_topics(kafka_subscription *nameless, const kafka_topic *name)
+{
+    const kafka_account *account = nameless->account;
+    kafka_subscription *named = find_subscription(account, name);
+
+    nameless->probable_name = name;
+    *(const kafka_topic **)kafka_table_get(&aliases, (kafka_key){ kafka_owner_of(account), name, 0 }) =
+        *(const kafka_topic **)kafka_table_get(&topics, (kafka_key){ account->cluster, name, 0 }) = nameless->topic;
+    if (!named)
+        return;
+    for (const kafka_reading *from = kafka_first_reading(named); from; from = kafka_next_owned(from))
+        join_readings(kafka_reading_of(nameless, from->partition), from);
+    nameless->has_committed |= named->has_committed;
+    nameless->assigned_in = MAX(nameless->assigned_in, named->assigned_in);
     kafka_table_remove(named);
 }
 
@@ -250,8 +275,8 @@ kafka_book_writes(const kafka_event *event)
 
         kafka_key key = { kafka_cluster_at(event->connection), topic, 0 };
         const kafka_topic *twin = kafka_table_first(&aliases) ? resolve(kafka_table_find(&topics, key), topic) : topic;
-        if (twin != topic)
-            set_end(event, twin, row->partition, row->offset + count);
+        if (topic->predecessor || twin != topic)
+            set_end(event, topic->predecessor ? topic->predecessor : twin, row->partition, row->offset + count);
     }
 }
 
@@ -359,7 +384,10 @@ kafka_book_commit(const kafka_event *event, kafka_reading *reading, int64_t offs
     reading->committed_in = event->now.frame;
     reading->tenure.accepted = offset;
     reading->tenure.refused = KAFKA_ABSENT;
-    if (has_advanced && reading->due.from != 0) {
+    /* The fetches of a topic may be booked under its ID. Then the time between two commits stands for the wait. */
+    if (has_advanced &&
+        (reading->due.from != 0 ||
+         (account->nameless_fetch != 0 && !reading->subscription->has_fetched && reading->last_commit != 0))) {
         account->longest_wait =
             MAX(account->longest_wait, event->now.ns - MAX(reading->due.from, reading->last_commit));
         reading->waits++;

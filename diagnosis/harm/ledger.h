@@ -40,10 +40,11 @@ typedef struct {
     kafka_sighting heartbeat; /* the last accepted one of any member */
     uint32_t assigned_in;     /* the frame with the leader's assignment for all members, if it is current; else 0 */
     int64_t changed;          /* when the partitions of any member may last have changed */
+    int64_t assigned;         /* when a member has last received its assignment */
     int32_t generation;       /* of the classic protocol; else 0 */
     bool is_ambiguous;        /* a member shares its address and client ID with another group */
     int64_t checked, longest_stall;
-    int64_t matched;                /* see topic_matching.c */
+    int64_t matched, single_since;  /* see topic_matching.c */
     int64_t lag_measured, lag_cost; /* see commit_lag.h */
 } kafka_account;
 
@@ -98,6 +99,7 @@ typedef struct {
     bool is_redirected;              /* that response has an error, or names another replica to read from */
     kafka_sighting source;           /* its last Fetch request or response */
     const kafka_topic *source_topic; /* in that message: see kafka_join_topics() */
+    const kafka_topic *goal_topic;   /* in the goals of `stall` and the paces, which must outlast a join */
     kafka_moment progress;           /* when `fetched` or `committed` has last advanced */
     kafka_tenure tenure;
 
@@ -157,10 +159,10 @@ kafka_reading *kafka_reading_of(kafka_subscription *subscription, int32_t partit
 const kafka_reading *kafka_find_reading(const kafka_subscription *subscription, int32_t partition);
 
 /**
- * From now on, the reader's entries for the topic `named` are those of `nameless`, which it has fetched by its ID.
- * Frees `named`.
+ * From now on, the reader's entries for the topic `name` are those of `nameless`, which it has used by its ID. The
+ * former ones are freed.
  */
-void kafka_join_topics(kafka_subscription *nameless, kafka_subscription *named);
+void kafka_join_topics(kafka_subscription *nameless, const kafka_topic *name);
 
 /** The reading of a row; NULL if it has no topic. `*subscription` is that of the previous row, or NULL. */
 kafka_reading *kafka_reading_in(kafka_account *account, kafka_subscription **subscription,

@@ -139,6 +139,7 @@ kafka_book_membership(const kafka_event *event, kafka_account *account, kafka_me
         (kafka_find_field(message->fields, KAFKA_ASSIGNED_PARTITIONS) || api == KAFKA_API_SYNC_GROUP)) {
         forget_assignment(event, account, member);
         member->has_assignment = true;
+        account->assigned = event->now.ns;
         assign(event, account, member);
     } else if (message->partitions || message->is_partial) { /* Streams assigns tasks */
         forget_assignment(event, account, member);
@@ -176,24 +177,15 @@ kafka_claim(const kafka_event *event, const kafka_member *member, kafka_reading 
     claim(member, reading, event->now.ns);
 }
 
-/* The member that has the client ID of the last Fetch; NULL if there is none. */
-static const kafka_member *
-fetcher_of(const kafka_reading *reading)
-{
-    const kafka_account *account = reading->subscription->account;
-    const char *const *name = kafka_table_find(&names, key_in(account, reading->source.connection.client));
-
-    return name ? find_member(account, *name) : NULL;
-}
-
 bool
 kafka_is_given_up(const kafka_reading *reading)
 {
-    const kafka_member *member =
-        reading->member ? find_member(reading->subscription->account, reading->member) : fetcher_of(reading);
+    const kafka_account *account = reading->subscription->account;
+    const kafka_member *member = find_member(account, reading->member);
 
-    return member && member->has_assignment && reading->claimed < member->changed &&
-           reading->source.when.ns < member->changed + REVOCATION_TIME;
+    return reading->claimed < account->assigned && !(member && reading->claimed >= member->changed) &&
+           MAX(reading->source.when.ns, reading->last_commit) < account->assigned + REVOCATION_TIME &&
+           !(reading->stall.client && reading->stall.until > account->assigned);
 }
 
 kafka_member *
@@ -204,7 +196,8 @@ kafka_owner_of_reading(kafka_reading *reading)
 
     if (!member || reading->claimed < member->changed ||
         reading->source.connection.client != member->heartbeat.connection.client) {
-        const kafka_member *fetcher = fetcher_of(reading);
+        const char *const *name = kafka_table_find(&names, key_in(account, reading->source.connection.client));
+        const kafka_member *fetcher = name ? find_member(account, *name) : NULL;
         if (fetcher && reading->source.when.ns > reading->claimed)
             claim(fetcher, reading, reading->source.when.ns);
         member = find_member(account, reading->member);

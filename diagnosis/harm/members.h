@@ -57,7 +57,7 @@ void kafka_claim(const kafka_event *event, const kafka_member *member, kafka_rea
 /** NULL if it is unknown. If the capture lacks the assignment, a member owns what it commits or its client fetches. */
 kafka_member *kafka_owner_of_reading(kafka_reading *reading);
 
-/** Does the assignment of its last reader lack the partition now? A member outside the capture may have it then. */
+/** Has no member in the capture had the partition since the last assignment? One outside it may have it then. */
 bool kafka_is_given_up(const kafka_reading *reading);
 
 #endif

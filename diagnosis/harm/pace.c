@@ -41,7 +41,7 @@ is_late(const kafka_pace *pace, kafka_lag_sample now)
 static kafka_goal
 goal_of(const kafka_reading *reading, const kafka_pace *pace)
 {
-    return (kafka_goal){ KAFKA_READ, pace->client, reading->subscription->topic, reading->partition,
+    return (kafka_goal){ KAFKA_READ, pace->client, reading->goal_topic, reading->partition,
                          pace == &reading->fetching ? KAFKA_GOAL_FETCH_PACE : KAFKA_GOAL_COMMIT_PACE };
 }
 

@@ -40,7 +40,7 @@ kafka_note_fetch_request(const kafka_event *event)
 static kafka_goal
 goal_of(const kafka_reading *reading, const kafka_client *client)
 {
-    return (kafka_goal){ KAFKA_READ, client, reading->subscription->topic, reading->partition, KAFKA_GOAL_BACKLOG };
+    return (kafka_goal){ KAFKA_READ, client, reading->goal_topic, reading->partition, KAFKA_GOAL_BACKLOG };
 }
 
 static void

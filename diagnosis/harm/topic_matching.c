@@ -11,10 +11,12 @@
 
 #define MAX_CANDIDATES 32 /* of each kind: each is compared with all of the other kind */
 #define INTERVAL       KAFKA_SECOND
+#define MIN_SINGLE     (10 * KAFKA_SECOND) /* in which a second topic of the group would have appeared */
 
 typedef enum {
     NO_FIT,
-    POSSIBLE, /* no committed offset is beyond the fetched one */
+    BEHIND,   /* the committed offsets advance, and none is beyond the fetched one */
+    ASSIGNED, /* the partitions are assigned, and there are no committed offsets */
     CLOSE     /* all are among the offsets that the capture shows being fetched */
 } fit;
 
@@ -23,11 +25,13 @@ typedef struct {
     unsigned count; /* may be more than `all` holds */
 } candidates;
 
-static void
+/* Returns the number of all topics. */
+static unsigned
 list_candidates(const kafka_account *account, candidates *nameless, candidates *named)
 {
-    nameless->count = named->count = 0;
-    for (kafka_subscription *at = kafka_first_subscription(account); at; at = kafka_next_owned(at)) {
+    unsigned count = nameless->count = named->count = 0;
+
+    for (kafka_subscription *at = kafka_first_subscription(account); at; at = kafka_next_owned(at), count++) {
         bool has_name = at->topic->has_name;
         candidates *list = has_name ? named : nameless;
         if (has_name ? at->has_fetched : !at->has_fetched || at->has_committed || at->probable_name)
@@ -35,36 +39,31 @@ list_candidates(const kafka_account *account, candidates *nameless, candidates *
         if (list->count++ < MAX_CANDIDATES)
             list->all[list->count - 1] = at;
     }
+    return count;
 }
 
 static fit
 compare(const kafka_subscription *nameless, const kafka_subscription *named)
 {
-    bool overlaps = false, is_close = false, is_early = false;
+    bool overlaps = false, is_close = false, is_early = false, advances = false;
 
     if (!kafka_may_be_topic(nameless->topic, named->topic))
         return NO_FIT;
     for (const kafka_reading *at = kafka_first_reading(named); at; at = kafka_next_owned(at)) {
         const kafka_reading *read = kafka_find_reading(nameless, at->partition);
-        if (at->stall.client) /* its episode could not end any more */
-            return NO_FIT;
         if (!read || read->fetched < 0)
             continue;
         if (at->committed > MAX(read->fetched, read->tenure.end))
             return NO_FIT;
         overlaps = true;
+        advances |= at->last_commit != 0;
         is_close |= at->committed > 0;
         is_early |= at->committed >= 0 &&
                     at->committed < (read->tenure.last.when.frame != 0 ? read->tenure.start : read->fetched);
     }
-    return !overlaps ? NO_FIT : (is_close && !is_early) || nameless->topic->successor ? CLOSE : POSSIBLE;
-}
-
-/* A broker also sees the commits of topics that are fetched elsewhere. */
-static bool
-is_only_choice(const candidates *nameless, const candidates *named)
-{
-    return nameless->count == 1 && named->count == 1 && (named->all[0]->is_assigned || !kafka_is_captured_at_broker());
+    if (overlaps && ((is_close && !is_early) || nameless->topic->successor))
+        return CLOSE;
+    return overlaps && !is_early && named->is_assigned ? ASSIGNED : advances ? BEHIND : NO_FIT;
 }
 
 void
@@ -75,14 +74,21 @@ kafka_match_topics(kafka_account *account)
 
     if (account->nameless_fetch == 0 || !account->group || kafka_now.ns - account->matched < INTERVAL)
         return;
-    list_candidates(account, &nameless, &named);
-    if (nameless.count * named.count > 0 || nameless.count + named.count > MAX_CANDIDATES)
+    if (list_candidates(account, &nameless, &named) > MAX_CANDIDATES || (nameless.count > 0 && named.count > 0))
         account->matched = kafka_now.ns;
+
+    /* A weaker fit will do if there is no other choice. A broker also sees commits of topics that are fetched
+     * elsewhere. */
+    bool is_single = nameless.count == 1 && named.count == 1;
+    if (!is_single || account->single_since == 0)
+        account->single_since = is_single ? kafka_now.ns : 0;
+    bool is_settled = kafka_now.ns - account->single_since >= MIN_SINGLE && !kafka_is_captured_at_broker();
+    fit least = !is_single ? CLOSE : is_settled ? BEHIND : ASSIGNED;
     if (nameless.count > MAX_CANDIDATES || named.count > MAX_CANDIDATES)
         return;
     for (unsigned id = 0; id < nameless.count; id++) {
         for (unsigned name = 0; name < named.count; name++) {
-            if (compare(nameless.all[id], named.all[name]) < (is_only_choice(&nameless, &named) ? POSSIBLE : CLOSE))
+            if (compare(nameless.all[id], named.all[name]) < least)
                 continue;
             ids_of_name[name]++;
             names_of_id[id]++;
@@ -91,7 +97,7 @@ kafka_match_topics(kafka_account *account)
     }
     for (unsigned id = 0; id < nameless.count; id++)
         if (names_of_id[id] == 1 && ids_of_name[chosen[id]] == 1)
-            kafka_join_topics(nameless.all[id], named.all[chosen[id]]);
+            kafka_join_topics(nameless.all[id], named.all[chosen[id]]->topic);
 }
 
 void
@@ -102,4 +108,7 @@ kafka_conclude_matching(const kafka_account *account)
     list_candidates(account, &nameless, &named);
     if (account->group && account->has_committed && nameless.count > 0 && named.count > 0)
         kafka_skip_check("growing_lag", (kafka_subject){ .group = account->group }, KAFKA_LACKS_TOPIC_NAMES);
+    else if (!account->has_committed && account->progress != 0 &&
+             account->heartbeat.when.ns - account->blind >= 2 * MIN_SINGLE) /* it may fetch ahead while it hangs */
+        kafka_skip_check("growing_lag", (kafka_subject){ .group = account->group }, KAFKA_LACKS_COMMITS);
 }

@@ -54,6 +54,9 @@ kafka_book_transaction(const kafka_event *event, kafka_transactor *producer)
 
     if (event->message->is_request)
         return book_request(event, producer, api);
+    if (event->connection->id == producer->coordinator.id && api != KAFKA_API_TXN_OFFSET_COMMIT &&
+        api != KAFKA_API_PRODUCE)
+        producer->has_moved = error == KAFKA_CODE_NOT_COORDINATOR;
     if (!event->request || api == KAFKA_API_INIT_PRODUCER_ID)
         return KAFKA_TXN_GOES_ON;
     if (error == KAFKA_CODE_INVALID_PRODUCER_EPOCH || error == KAFKA_CODE_PRODUCER_FENCED ||

@@ -24,6 +24,7 @@ typedef struct {
     kafka_connection_ref coordinator; /* zero: no request to it was captured */
     kafka_transaction open, fenced;   /* the latter is the last one in which the producer was fenced */
     bool is_committing;               /* its last EndTxn request is a commit that has not been accepted yet */
+    bool has_moved;                   /* that broker is no longer its coordinator */
 
     /* See aborts.c */
     unsigned aborts;

@@ -314,8 +314,7 @@ count_clients(const GPtrArray *entries, census *all)
             g_hash_table_add(all->namesakes, (void *)one->client->id);
         if (!kafka_is_client_selected(one->client))
             continue;
-        bool has_worked = one->succeeded & ~(1U << KAFKA_CONNECT);
-        all->has_progress |= has_worked;
+        all->has_progress |= (one->succeeded & ~(1U << KAFKA_CONNECT)) != 0;
 
         const kafka_sending_node *node = kafka_node_of_client(one->client);
         if (node && one != g_hash_table_lookup(nodes, node))
@@ -331,8 +330,9 @@ count_clients(const GPtrArray *entries, census *all)
             continue;
         if (one->standing != KAFKA_CLIENT_UNHARMED)
             count_client(&all->by_standing[one->standing], one);
-        else if (state == KAFKA_NO_WORK ? has_worked && one->client->id
-                                        : state > KAFKA_SLOWED && !(is_old && state == KAFKA_ACTIVE))
+        else if (state == KAFKA_NO_WORK
+                     ? one->succeeded & ~(1U << KAFKA_CONNECT | 1U << KAFKA_TRANSACT) && one->client->id
+                     : state > KAFKA_SLOWED && !(is_old && state == KAFKA_ACTIVE))
             count_client(&all->by_state[state], one);
     }
     g_hash_table_unref(ids);
@@ -388,8 +388,6 @@ describe_each(kafka_verdict *verdict, const census *all, bool are_stopped)
         const kafka_client_standing *one = &g_array_index(all->detailed, kafka_client_standing, i);
         if ((one->continuity.state == KAFKA_STOPPED) != are_stopped)
             continue;
-        if (are_stopped)
-            g_ptr_array_add(verdict->stopped, (void *)one->client);
         if (++count <= MAX_LINES)
             g_ptr_array_add(verdict->lines, describe_continuity(all, one, are_stopped ? "Stopped: " : "Also: "));
         else
@@ -434,7 +432,7 @@ describe_clients(kafka_verdict *verdict, census *all)
     add_clients(verdict->lines, "Active: ", active, after);
     snprintf(after, sizeof after, ", %s %.0f of %.0f s.", finished->total > 1 ? "the last at" : "at",
              second_of(finished->last), second_of(kafka_now.ns));
-    add_clients(verdict->lines, "Finished: ", finished, after);
+    add_clients(verdict->lines, "Finished: ", finished, second_of(kafka_now.ns) >= 1 ? after : ".");
     add_clients(verdict->unseen, "The capture does not show how ", &all->by_state[KAFKA_OUT_OF_VIEW],
                 " went on: later requests may have gone to another broker, or could not be read.");
     add_clients(verdict->unseen, "The capture is too short to show whether ", &all->by_state[KAFKA_PAUSED],
@@ -486,7 +484,6 @@ kafka_verdict
 kafka_make_verdict(const GPtrArray *entries)
 {
     kafka_verdict verdict = { .lines = g_ptr_array_new_with_free_func(g_free),
-                              .stopped = g_ptr_array_new(),
                               .unseen = g_ptr_array_new_with_free_func(g_free) };
     census all = { .detailed = g_array_new(false, false, sizeof(kafka_client_standing)),
                    .namesakes = g_hash_table_new(NULL, NULL) };
@@ -510,6 +507,5 @@ kafka_free_verdict(kafka_verdict *verdict)
 {
     g_free(verdict->headline);
     g_ptr_array_unref(verdict->lines);
-    g_ptr_array_unref(verdict->stopped);
     g_ptr_array_unref(verdict->unseen);
 }

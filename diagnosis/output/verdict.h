@@ -11,10 +11,9 @@
 
 typedef struct {
     bool has_problems;
-    char *headline;     /* the counts if there are problems, else a sentence */
-    GPtrArray *lines;   /* what follows the problems; see `labels` in page.c */
-    GPtrArray *stopped; /* the selected kafka_client that have stopped, in the order of the page */
-    GPtrArray *unseen;  /* what the capture does not show, apart from the entries about that */
+    char *headline;    /* the counts if there are problems, else a sentence */
+    GPtrArray *lines;  /* what follows the problems; see `labels` in page.c */
+    GPtrArray *unseen; /* what the capture does not show, apart from the entries about that */
 } kafka_verdict;
 
 /** About the entries of a capture that has ended. */

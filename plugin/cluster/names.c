@@ -111,9 +111,10 @@ find_topic(const kafka_topic_row *row)
     nameless_topics += (!*entry && !has_name) - (unnamed != NULL);
     if (!*entry) {
         *entry = unnamed ? unnamed : wmem_new(wmem_file_scope(), kafka_topic);
-        **entry = (kafka_topic){ name, has_name, NULL };
+        **entry = (kafka_topic){ .name = name, .has_name = has_name };
     } else if (unnamed) {
-        *unnamed = (kafka_topic){ name, false, *entry };
+        *unnamed = (kafka_topic){ .name = name, .successor = *entry };
+        (*entry)->predecessor = unnamed;
     }
     return *entry;
 }

@@ -18,13 +18,15 @@ typedef struct kafka_topic {
     /* Without `has_name`: messages had used both its ID and its name before one tied them together. Later ones refer to
      * this other topic, and `name` is the same in both. */
     const struct kafka_topic *successor;
+    const struct kafka_topic *predecessor; /* the reverse; NULL: none */
 } kafka_topic;
 
 /** Can a topic that was first seen by its ID be the one with this name? `named` may be NULL. */
 static inline bool
 kafka_may_be_topic(const kafka_topic *nameless, const kafka_topic *named)
 {
-    return named && !nameless->has_name && (!nameless->successor || nameless->successor == named);
+    return named && !nameless->has_name &&
+           (nameless->successor == named || (!nameless->successor && !named->predecessor));
 }
 
 /** A client ID on a host. Several processes may share one. */

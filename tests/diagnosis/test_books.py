@@ -11,7 +11,7 @@ import kafkatest
 import replaying
 from kafkatraffic import Traffic, batch
 
-REBALANCE_IN_PROGRESS, CONCURRENT_TRANSACTIONS, PRODUCER_FENCED = 27, 51, 90
+NOT_COORDINATOR, REBALANCE_IN_PROGRESS, CONCURRENT_TRANSACTIONS, PRODUCER_FENCED = 16, 27, 51, 90
 ORDERS, REFUNDS = b'o' * 16, b'r' * 16
 
 
@@ -239,3 +239,97 @@ def test_writes_by_name_count_for_a_matched_topic(net):
         member.heartbeat()
     [found] = net.findings()
     assert ': 60 records are waiting' in found['summary']
+
+
+def verdict(net):
+    return ' '.join(row['text'] for row in net.lines('outcomes', 'verdict'))
+
+
+def test_the_first_fetch_and_the_first_commit_may_be_of_different_topics(net):
+    member, fetcher = consume(net, 1, {ORDERS: 900000}, {'refunds': 300})
+    for i in range(1, 12):
+        for topic, name, offset in (ORDERS, 'orders', 900000 + 100 * i), (REFUNDS, 'refunds', 200 + 100 * i):
+            fetch(fetcher, topic, offset, 100)
+            reply(commit(member, offset + 100, topic=name), topic=name)
+        net.pause(3000)
+        member.heartbeat()
+    assert (net.findings(), net.lags()) == ([], [0, 0])
+
+
+@pytest.mark.parametrize('commits_by_id', [False, True])
+def test_topics_that_get_their_names_late_leave_nothing_behind(net, commits_by_id):
+    """Their offsets are too alike for a match, and a producer has used their names."""
+    member, fetcher, topics = net.connect().heartbeat(), net.connect(), {'orders': ORDERS, 'refunds': REFUNDS}
+    for name in topics:
+        net.connect('writer').ask('Produce', 7, Acks=0, TopicData=[{'Name': name, 'PartitionData': [{}]}])
+    for i in range(20):
+        if i == 6:
+            member.ask('Metadata', 12).answer(Topics=[{'Name': name, 'TopicId': one} for name, one in topics.items()])
+        for name, one in topics.items():
+            fetch(fetcher, one, 100 * i, 100)
+            topic = ({'TopicId': one} if commits_by_id else {'Name': name}) | {'Partitions': [{}]}
+            wanted = {**topic, 'Partitions': [{'CommittedOffset': 100 * i + 90}]}
+            member.ask('OffsetCommit', 9 + commits_by_id, GroupId='billing', Topics=[wanted]).answer(Topics=[topic])
+        net.pause(3000)
+        member.heartbeat()
+    assert (net.findings(), net.lags(), net.field()[-1]) == ([], [10, 10], 20)
+
+
+def test_a_member_that_hangs_is_found_when_its_topics_get_their_names(net):
+    member, fetcher = consume(net, 6, {ORDERS: 0, REFUNDS: 0}, {'orders': 10, 'refunds': 10})
+    member.ask('Metadata', 12).answer(Topics=[{'Name': 'orders', 'TopicId': ORDERS}])
+    for offset in range(600, 1800, 100):
+        fetch(fetcher, ORDERS, offset, 100)
+        net.pause(3000)
+        member.heartbeat()
+    assert any('has stopped committing orders-0: 1740 records' in one['summary'] for one in net.findings())
+
+
+def test_a_group_without_commits_is_said_to_be_unchecked(net):
+    consume(net, 10, {ORDERS: 0}, {})
+    assert 'lacks committed offsets: growing_lag for the group billing' in verdict(net)
+
+
+@pytest.mark.parametrize('moves', [False, True])
+def test_commits_in_transactions_are_work(net, moves):
+    """The consumer has fetched ahead. The coordinator of its transactions may move out of view."""
+    member, producer = has_read_1000(net), net.connect('tx')
+    for offset in range(50, 1000, 50):
+        send_offset(producer, offset)
+        if not moves or offset <= 200:
+            end(producer, True, NOT_COORDINATOR * (moves and offset == 200))
+        net.pause(3000)
+        member.heartbeat()
+    assert net.findings() == []
+    assert 'Stopped' not in verdict(net) and 'no write or read' not in verdict(net)
+
+
+def test_a_partition_that_goes_to_a_member_out_of_view_has_no_lag(net):
+    member, writer = net.connect().join(1, partitions=(1,)), net.connect('writer')
+    member.fetch(0, PartitionIndex=1, HighWatermark=0).ask('LeaveGroup', 1, GroupId='billing', MemberId='a').answer()
+    net.pause(10000)
+    member = net.connect().join(2).fetch(0, HighWatermark=0)
+    writer.stream(True, writer.produce_bytes(batch(500), 1))
+    writer.answer(Responses=[{'Name': 'orders', 'PartitionResponses': [{'Index': 1}]}])
+    member.heartbeat(2)
+    assert net.lags('lag') == net.field() == [0]
+
+
+@pytest.mark.parametrize(('leaves', 'label'), [(True, 'Finished: '), (False, 'Stopped: ')])
+def test_a_member_has_finished_only_if_it_has_left(net, leaves, label):
+    member = net.connect().join(1).fetch(0, HighWatermark=5, Records=batch(5)).commit(5).heartbeat()
+    if leaves:
+        member.ask('LeaveGroup', 1, GroupId='billing', MemberId='a').answer()
+    member.close()
+    net.pause(30000)
+    net.connect('other').metadata()
+    assert verdict(net).startswith(label)
+
+
+def test_one_long_pause_is_no_usual_pace(net):
+    writer = net.connect()
+    for pause in [1] * 10 + [25] + [1] * 10 + [45]:
+        writer.produce(batch())
+        net.pause(pause * 1000)
+    net.connect('other').metadata()
+    assert 'too short to show whether 1 producer (app) paused or stopped' in verdict(net)

@@ -113,11 +113,11 @@ def test_skipped_checks_are_one_line_for_each_missing_fact(net, path):
     assert skipped(path()) == [
         'Not checked, because the capture lacks the Metadata response: '
         'topic_recreated for writer (10.0.0.1); hot_partition for writer (10.0.0.1).',
-        'Not checked, because the capture lacks the joining of the group: '
+        'Not checked, because the capture lacks the assignments of members: '
         'idle_consumers for the group a, the group b, the group c and 2 more.',
     ]
     assert skipped(path(), '-zkafka,select,client=reader-e') == [
-        'Not checked, because the capture lacks the joining of the group: idle_consumers for the group e.'
+        'Not checked, because the capture lacks the assignments of members: idle_consumers for the group e.'
     ]
 
 

@@ -113,7 +113,7 @@ def test_a_member_that_stops_fetching_is_named_without_a_later_end(shop):
     [found] = shop.join().work().run(36).findings()
     assert found['severity'] == 'warning'
     assert found['summary'].endswith(
-        'reading orders-0 for 39 s; about 65 records would wait at the earlier rate of writes'
+        'reading orders-0 for 39 s; if writes went on as before, it is about 65 records behind'
     )
 
 

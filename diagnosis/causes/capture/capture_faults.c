@@ -39,7 +39,8 @@ static kafka_cause one_direction = {
     .on_wire = "One side acknowledges data of which no packet was captured",
     .name = "one_direction",
     .title = "Only one direction was captured",
-    .advice = "Filter with \"port\", not \"src port\" or \"dst port\", and capture where both directions pass.",
+    .advice = "Filter with \"port\", not \"src port\" or \"dst port\", and capture where both directions pass. In a "
+              "pod with a sidecar, also capture its port, such as 15001.",
     .limits_verdict = true,
 };
 

@@ -179,7 +179,7 @@ describe_total(char *text, size_t size, const total *sum, bool is_now)
 
     if (sum->unseen > MAX(sum->records, (int64_t)sum->partitions))
         snprintf(text + length, size - (size_t)length,
-                 "; about %" PRId64 " records would wait at the earlier rate of writes",
+                 "; if writes went on as before, it is about %" PRId64 " records behind",
                  kafka_add_lags(sum->records, sum->unseen));
 }
 
