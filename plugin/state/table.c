@@ -252,10 +252,10 @@ void
 kafka_table_remove(void *entry)
 {
     if (!entry)
- return;
+        return;
 
- node *removed = node_of(entry);
- kafka_release_owned(&removed->owned);
+    node *removed = node_of(entry);
+    kafka_release_owned(&removed->owned);
 
     node **link = bucket_of(removed->table, &removed->key);
     while (*link != removed)
