@@ -76,7 +76,7 @@ const kafka_rule kafka_rules[KAFKA_RULES] = {
     [KAFKA_RULE_SOFTWARE_NAME] = { KAFKA_REJECTS, "INVALID_REQUEST",
                                    "The name and version of the client's software must consist of ASCII letters, "
                                    "digits, '.' and '-', and begin and end with a letter or digit (KIP-511)." },
-    [KAFKA_RULE_TOPIC_NAME] = { KAFKA_REJECTS, "INVALID_TOPIC_EXCEPTION UNKNOWN_TOPIC_OR_PARTITION",
+    [KAFKA_RULE_TOPIC_NAME] = { KAFKA_REJECTS, "INVALID_TOPIC_EXCEPTION UNKNOWN_TOPIC_OR_PARTITION missing_topic",
                                 "A topic name must consist of 1 to 249 ASCII letters, digits, '.', '_' and '-', and "
                                 "must not be \".\" or \"..\".",
                                 .of_request = KAFKA_APPLICATION },

@@ -335,3 +335,14 @@ def test_the_expert_info_is_at_the_field_and_not_in_golden_texts(tmp_path):
     assert 'lastOffsetDelta: 2' in text
     assert 'violation' not in text
     assert '[malformed]' not in text
+
+
+def test_an_illegal_name_explains_why_its_topic_is_missing(tmp_path):
+    net, topic = Traffic(), {'Name': 'orders, payments'}
+    client = net.connect()
+    for _ in range(20):
+        client.ask('Metadata', 4, Topics=[topic]).answer(Topics=[{**topic, 'ErrorCode': 3}])
+        net.pause(1000)
+    net.write(tmp_path / 'traffic.pcap')
+    found = {one['cause']: one.get('symptom_of') for one in replaying.findings(tmp_path / 'traffic.pcap')}
+    assert found['missing_topic'] == CAUSE
