@@ -4,8 +4,6 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "commits.h"
-
 #include "harm.h"
 #include "ledger_rules.h"
 

@@ -4,9 +4,8 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "continuity.h"
-
-#include "commits.h"
+#include "harm.h"
+#include "ledger_rules.h"
 
 #define SLACK       KAFKA_SECOND        /* events this close together count as simultaneous */
 #define MIN_SILENCE (5 * KAFKA_SECOND)  /* of a client that has stopped */

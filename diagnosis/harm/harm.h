@@ -48,6 +48,32 @@ void kafka_add_cut_off_clients(const kafka_episode *episode, GPtrArray *clients)
 /** The address of the same name in the other IP version, if it has served a connection after this frame; or zero. */
 kafka_sighting kafka_fallback_from(const kafka_broker *endpoint, uint32_t frame);
 
+/* continuity.c */
+
+/** A client that both writes and reads has the earlier of its two states. */
+typedef enum {
+    KAFKA_STOPPED,
+    KAFKA_SLOWED,
+    KAFKA_OUT_OF_VIEW, /* it was sent to another broker, or its later requests cannot be read */
+    KAFKA_PAUSED,      /* the capture is too short to tell its silence from its usual pace */
+    KAFKA_ACTIVE,
+    KAFKA_FINISHED,
+    KAFKA_NO_WORK /* it only connects, looks up, or keeps up its membership */
+} kafka_continuity_state;
+
+typedef struct {
+    kafka_continuity_state state;
+    int64_t last;              /* the time of its last successful work */
+    const char *work;          /* what that was: "write", "Fetch", "commit" or "request" */
+    const char *since;         /* a phrase about what it has done since, if it has stopped */
+    bool is_gone;              /* it has left its group or closed its connections */
+    double rate, earlier_rate; /* records per second, if it has slowed down */
+    int64_t record_age;        /* of the last new records that it sent; 0: there were none */
+} kafka_continuity;
+
+/** Once the capture has ended. It needs kafka_findings_are_required. */
+kafka_continuity kafka_continuity_of(const kafka_client *client);
+
 /* greetings.c */
 
 /**

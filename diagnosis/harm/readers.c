@@ -5,7 +5,6 @@
  */
 
 #include "commit_lag.h"
-#include "commits.h"
 #include "ledger_rules.h"
 #include "resuming.h"
 

@@ -7,7 +7,7 @@
 #ifndef KAFKA_DIAGNOSIS_JUDGE_JUDGE_H
 #define KAFKA_DIAGNOSIS_JUDGE_JUDGE_H
 
-#include "diagnosis/harm/continuity.h"
+#include "diagnosis/harm/harm.h"
 #include "entries.h"
 
 /*

@@ -5,7 +5,7 @@
  */
 
 #include "diagnosis/core/runs.h"
-#include "diagnosis/harm/commits.h"
+#include "diagnosis/harm/ledger_rules.h"
 #include "auto_commit.h"
 
 /* Automatic commits come every five seconds. A short burst, or a few commits a second, cost little. */
