@@ -147,13 +147,26 @@ def test_a_partition_becomes_hot_after_a_balanced_time(net, path, seconds, expec
 
 
 @pytest.mark.parametrize(
-    ('delayed', 'is_found'), [([False] * 20 + [True] * 4, True), ([False, False, True] * 8, False)]
+    ('delayed', 'expected'),
+    [
+        pytest.param([0] * 20 + [1] * 10, [10], id='busy, then quiet'),
+        pytest.param([1] * 10 + [0] * 50 + [1] * 2, [10], id='quiet, then busy'),
+        pytest.param([1] * 10 + [0] * 11 + [1] * 2, [10], id='mostly quiet'),
+        pytest.param([1] * 4 + [0] * 5 + [1], [4], id='half of all'),
+        pytest.param([0] * 500 + [1] * 3, [], id='the load ends'),
+        pytest.param([0, 0, 1] * 12, [], id='a third of all'),
+    ],
 )
-def test_a_busy_time_does_not_hide_the_wait_for_fetch_min_bytes(net, path, delayed, is_found):
+def test_a_busy_time_does_not_hide_the_wait_for_fetch_min_bytes(net, path, delayed, expected):
+    frames = []
     client = net.connect()
     for offset, is_delayed in enumerate(delayed):
         client.ask('Fetch', 11, MaxWaitMs=5000, MinBytes=1000)
         net.pause(5000 * is_delayed)
         records = batch(1, offset, 1 if is_delayed else 1000)
         client.answer(Responses=[{'Topic': 'orders', 'Partitions': [{'Records': records}]}])
-    assert ('fetch_min_bytes' in [one['cause'] for one in replaying.findings(path())]) == is_found
+        frames += [len(net.frames)] * is_delayed
+    found = [one['evidence'] for one in replaying.findings(path()) if one['cause'] == 'fetch_min_bytes']
+    assert [text.partition(' responses')[0] for text in found] == [
+        f'From frame {frames[0]} to frame {frames[n - 1]}, {n} of {n}' for n in expected
+    ]

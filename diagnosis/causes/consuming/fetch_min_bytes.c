@@ -7,6 +7,7 @@
 #include "diagnosis/core/runs.h"
 
 #define MIN_RESPONSES 3
+#define MIN_STRETCH   10 /* responses, if most others are not delayed; fewer are only a pause in the load */
 #define FULL_WAIT     90 /* percent of MaxWaitMs */
 
 /* A note, because this is what the setting is for: only the operator knows whether the delay is wanted. */
@@ -23,12 +24,8 @@ static kafka_cause min_bytes = {
 };
 
 typedef struct {
-    int32_t min_bytes; /* of the last request */
-} connection_state;
-
-typedef struct {
-    kafka_run delayed;  /* `amount` counts records */
-    uint64_t responses; /* with records, to requests with a MinBytes above 1 */
+    kafka_run delayed, longest; /* of the current stretch and of the longest; `amount` counts records */
+    uint64_t responses, longest_responses, all_responses, all_delayed; /* with records, and a MinBytes above 1 */
     uint64_t most_bytes;
     int32_t min_bytes, wait_ms;
 } consumer;
@@ -40,18 +37,18 @@ static kafka_table consumers = KAFKA_TABLE_OF(consumer, "clients", .conclude = j
 static void
 on_request(const kafka_event *event)
 {
-    ((connection_state *)event->state)->min_bytes = (int32_t)kafka_number_in(event->message, KAFKA_MIN_BYTES, 1);
+    *(int32_t *)event->state = (int32_t)kafka_number_in(event->message, KAFKA_MIN_BYTES, 1);
 }
 
 static void
 on_response(const kafka_event *event)
 {
-    const connection_state *state = event->state;
+    int32_t wanted = *(const int32_t *)event->state;
     const kafka_message_summary *message = event->message;
     const kafka_request *request = event->request;
     uint64_t bytes = 0;
 
-    if (state->min_bytes <= 1 || !request || request->wait_ms <= 0 || (unsigned)request->wait_ms < kafka_slow_ms ||
+    if (wanted <= 1 || !request || request->wait_ms <= 0 || (unsigned)request->wait_ms < kafka_slow_ms ||
         message->is_partial || message->exchange->is_of_follower)
         return;
     for (const kafka_partition_row *row = message->partitions; row; row = row->next)
@@ -60,16 +57,24 @@ on_response(const kafka_event *event)
         return;
 
     consumer *client = kafka_table_get(&consumers, (kafka_key){ .first = event->connection->client });
-    if (client->delayed.count * 2 < client->responses) /* a busy time must not hide a quiet one that follows */
-        *client = (consumer){ 0 };
+    if (client->delayed.count * 2 < client->responses) { /* a busy time must not hide a quiet one that follows */
+        client->delayed = (kafka_run){ 0 };
+        client->responses = 0;
+    }
     client->responses++;
-    if (bytes >= (uint64_t)state->min_bytes ||
+    client->all_responses++;
+    if (bytes >= (uint64_t)wanted ||
         message->first_segment.ns - request->sent.ns < request->wait_ms * KAFKA_MILLISECOND / 100 * FULL_WAIT)
         return;
     kafka_extend_run(&client->delayed, event->connection, event->now, (uint64_t)kafka_record_count(message));
     client->most_bytes = MAX(client->most_bytes, bytes);
-    client->min_bytes = state->min_bytes;
+    client->min_bytes = wanted;
     client->wait_ms = request->wait_ms;
+    client->all_delayed++;
+    if (client->delayed.count > client->longest.count) {
+        client->longest = client->delayed;
+        client->longest_responses = client->responses;
+    }
 }
 
 static void
@@ -77,25 +82,26 @@ judge(void *entry)
 {
     const consumer *client = entry;
 
-    if (client->delayed.count < MIN_RESPONSES || client->delayed.count * 2 < client->responses)
+    if (client->longest.count < (client->all_delayed * 2 < client->all_responses ? MIN_STRETCH : MIN_RESPONSES))
         return;
 
-    kafka_occurrence found = kafka_occurrence_of_run(&client->delayed, &min_bytes);
+    kafka_occurrence found = kafka_occurrence_of_run(&client->longest, &min_bytes);
     found.subject.group = kafka_only_group(found.subject.client);
     found.advice = kafka_fit_advice(found.subject.client, min_bytes.advice);
     kafka_add_evidence(&found,
-                       "%" PRIu64 " of %" PRIu64
+                       "From frame %u to frame %u, %" PRIu64 " of %" PRIu64
                        " responses with records took the whole MaxWaitMs of %d, and had at most %" PRIu64 " bytes.",
-                       client->delayed.count, client->responses, client->wait_ms, client->most_bytes);
+                       found.since.when.frame, found.when.frame, client->longest.count, client->longest_responses,
+                       client->wait_ms, client->most_bytes);
     kafka_report(&found, "%" PRIu64 " records for %s waited up to %.1f s at the broker, because fetch.min.bytes is %d",
-                 client->delayed.amount, found.subject.client->label, client->wait_ms / 1000.0, client->min_bytes);
+                 client->longest.amount, found.subject.client->label, client->wait_ms / 1000.0, client->min_bytes);
 }
 
 const kafka_analyzer kafka_fetch_min_bytes_analyzer = {
     .causes = KAFKA_CAUSES(&min_bytes),
     .apis = KAFKA_APIS(KAFKA_API_FETCH, KAFKA_API_SHARE_FETCH),
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS, KAFKA_MIN_BYTES),
-    .state_size = sizeof(connection_state),
+    .state_size = sizeof(int32_t), /* the MinBytes of the last request */
     .on_request = on_request,
     .on_response = on_response,
     .concluded = KAFKA_TABLES(&consumers),
