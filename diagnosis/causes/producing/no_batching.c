@@ -16,7 +16,8 @@
 /* Below ten requests a second, batching gains nothing, unless a long round trip is what limits the producer. */
 static const kafka_run_limit unbatched = { 100, KAFKA_SECOND / 10 };
 static const kafka_run_limit saturated = { 30, KAFKA_SECOND };
-#define MIN_SUSTAINED 10 /* seconds, from which a series counts whatever the client does before or after it */
+#define MIN_SUSTAINED 10   /* seconds, from which a series counts whatever the client does before or after it */
+#define MIN_MANY      1000 /* requests, from which a shorter series does, too */
 
 static kafka_cause no_batching = {
     .on_wire = "One small record per request, at a high rate or synchronously",
@@ -30,23 +31,17 @@ static kafka_cause no_batching = {
 };
 
 typedef struct {
-    kafka_runs singles;      /* `amount` counts those that directly follow the previous response */
+    kafka_runs singles;      /* the current block; `amount` counts those that directly follow the previous response */
     kafka_runs chained;      /* only such ones, without interruption */
-    kafka_run worst;         /* the longest series of singles that was busy or synchronous */
-    uint64_t batched;        /* other requests during the current series of singles */
-    uint64_t requests, fine; /* in all, and those that were batched or in a harmless series */
+    kafka_run series, worst; /* consecutive blocks that were busy or synchronous: the latest, and the longest */
+    uint64_t batched;        /* other requests during the current block */
+    uint64_t requests, fine; /* in all, and those that were batched or in a harmless block */
     int64_t last_response;
 } producer;
 
 static void judge(void *entry);
 
 static kafka_table producers = KAFKA_TABLE_OF(producer, "clients", .conclude = judge); /* by client */
-
-static double
-rate_of(const kafka_run *run)
-{
-    return (double)run->count / kafka_run_seconds(run);
-}
 
 static bool
 is_synchronous(const kafka_run *run)
@@ -61,7 +56,7 @@ judge(void *entry)
     bool is_typical = client->fine * 100 <= client->requests * (100 - MIN_PERCENT);
     const kafka_run *run = &client->worst;
 
-    if (run->count == 0 || (!is_typical && kafka_run_seconds(run) < MIN_SUSTAINED)) {
+    if (run->count == 0 || (!is_typical && run->count < MIN_MANY && kafka_run_seconds(run) < MIN_SUSTAINED)) {
         run = &client->chained.longest;
         if (kafka_run_seconds(run) < MIN_SUSTAINED)
             return;
@@ -69,35 +64,39 @@ judge(void *entry)
 
     kafka_occurrence found = kafka_occurrence_of_run(run, &no_batching);
     found.advice = kafka_fit_advice(found.subject.client, no_batching.advice);
-    kafka_add_evidence(
-        &found, "%" PRIu64 " Produce requests in %.1f s have a single small record.%s", run->count,
-        kafka_run_seconds(run),
-        is_synchronous(run)
-            ? " Most are sent right after the previous response, so the application probably waits for each one."
-            : "");
+    const char *wait =
+        " Most are sent right after the previous response, so the application probably waits for each one.";
+    kafka_add_evidence(&found, "%" PRIu64 " Produce requests in %.1f s have a single small record.%s", run->count,
+                       kafka_run_seconds(run), is_synchronous(run) ? wait : "");
     kafka_report(&found, "%s does not batch: it sends %.0f Produce requests a second, with one record each",
-                 found.subject.client->label, rate_of(run));
+                 found.subject.client->label, (double)run->count / kafka_run_seconds(run));
 }
 
-/* A series starts over as soon as it proves harmless, so that healthy traffic does not dilute what follows it. */
+/* Each block of 100 singles is judged by itself, so that a fault and the healthy traffic around it are not averaged. */
 static void
 extend_singles(producer *client, const kafka_event *event, bool is_single, bool is_chained)
 {
-    kafka_run *run = &client->singles.current;
+    kafka_run *block = &client->singles.current;
+    bool is_prompt = is_chained || event->now.ns - block->last.ns <= KAFKA_SECOND / BUSY_RATE;
 
-    if (is_single)
-        kafka_add_to_run(&client->singles, &unbatched, event, is_chained);
-    client->batched = is_single && run->count == 1 ? 0 : client->batched + !is_single;
     client->fine += !is_single;
-    if (run->count * 100 < (run->count + client->batched) * MIN_PERCENT) {
-        *run = (kafka_run){ 0 };
-    } else if (run->count >= unbatched.count && rate_of(run) < BUSY_RATE && !is_synchronous(run)) {
-        client->fine += run->count;
-        *run = (kafka_run){ 0 };
-    } else if (client->singles.longest.count > client->worst.count) {
-        client->worst = client->singles.longest;
+    client->batched = block->count > 0 ? client->batched + !is_single : 0;
+    if (event->now.ns > client->singles.deadline || client->batched * MIN_PERCENT > 100 * (100 - MIN_PERCENT))
+        *block = client->series = (kafka_run){ 0 };
+    if (!is_single)
+        return;
+    kafka_add_to_run(&client->singles, &unbatched, event, is_chained);
+
+    bool is_bad = (double)block->count >= BUSY_RATE * kafka_run_seconds(block) || is_synchronous(block);
+    kafka_run joined = client->series;
+    kafka_join_runs(&joined, block);
+    if (is_bad && is_prompt && joined.count >= unbatched.count && joined.count > client->worst.count)
+        client->worst = joined;
+    if (block->count == unbatched.count) {
+        client->fine += is_bad ? 0 : block->count;
+        client->series = is_bad ? joined : (kafka_run){ 0 };
+        *block = (kafka_run){ 0 };
     }
-    client->singles.longest = client->worst;
 }
 
 static void
@@ -111,7 +110,7 @@ on_message(const kafka_event *event)
     if (!message->is_request) {
         client->last_response = event->now.ns;
         if (message->errors) /* retries are not new records */
-            client->singles.current = client->chained.current = (kafka_run){ 0 };
+            client->singles.current = client->series = client->chained.current = (kafka_run){ 0 };
         return;
     }
     client->requests++;
