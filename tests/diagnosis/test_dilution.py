@@ -65,6 +65,65 @@ def test_a_short_burst_of_single_records_is_harmless(tmp_path, healthy):
     assert 'no_batching' not in found(build, tmp_path)
 
 
+@pytest.mark.parametrize('burst', [150, 250, 290, 400])
+def test_a_burst_is_not_averaged_with_the_low_rate_after_it(tmp_path, burst):
+    def build(net):
+        client = net.connect()
+        produce(client, burst, SINGLE, 0)
+        produce(client, 3000, SINGLE, 48)
+
+    assert 'no_batching' not in found(build, tmp_path)
+
+
+@pytest.mark.parametrize('count', [2000, 2070])
+def test_no_batching_has_the_numbers_of_the_fault(tmp_path, count):
+    def build(net):
+        client = net.connect()
+        produce(client, count - 1, SINGLE, 0)
+        produce(client, 3000, SINGLE, 48)  # the first of them still follows at once
+
+    finding = found(build, tmp_path)['no_batching']
+    assert ' 500 Produce requests a second' in finding['summary']
+    assert finding['evidence'].startswith(f'{count} Produce requests in {count / 500:.1f} s')
+
+
+@pytest.mark.parametrize(
+    'turns',
+    [
+        pytest.param([((0,), 40), ((1,), 40), ((2,), 40)], id='three partitions'),
+        pytest.param([((i,), 30) for i in range(6)], id='six partitions'),
+        pytest.param([((0,), 30), ((1,), 30), ((2,), 60)], id='the last is larger'),
+        pytest.param([((i % 3,), 30) for i in range(7)], id='several rounds'),
+        pytest.param([((0, 1), 30), ((2,), 30)], id='two at a time'),
+    ],
+)
+def test_partitions_that_are_written_in_turn_are_not_hot(tmp_path, turns):
+    def build(net):
+        client = net.connect().metadata(leaders=(1,) * 6)
+        for partitions, seconds in turns:
+            for _ in range(seconds):
+                for partition in partitions:
+                    client.produce(batch(100, size=50), partition)
+                net.pause(1000)
+
+    assert 'hot_partition' not in found(build, tmp_path)
+
+
+def test_a_hot_partition_says_from_which_frame_it_counts(tmp_path):
+    frames = []
+
+    def build(net):
+        client = net.connect().metadata(leaders=(1, 1, 1))
+        for i in range(30):
+            client.produce(batch(50), i % 3)
+        net.pause(6000)
+        frames.append(len(net.frames) + 1)
+        produce(client, 40, batch(50, size=50), 1000)
+
+    evidence = found(build, tmp_path)['hot_partition']['evidence']
+    assert evidence.startswith(f'From frame {frames[0]} on, it receives 2000 of 2000 records')
+
+
 @pytest.mark.parametrize(('prompt', 'is_nagle'), [(range(48, 60), True), (range(0, 60, 5), False)])
 def test_nagle_after_pauses_of_the_application(tmp_path, prompt, is_nagle):
     def build(net):

@@ -7,8 +7,7 @@
 #include "diagnosis/core/runs.h"
 #include "diagnosis/core/skipped_checks.h"
 
-/* A capture may show only some brokers, so a partition without records counts only if its leader has received others.
- */
+/* A capture may lack some brokers, so a partition without records counts only if its leader has received others. */
 
 #define MIN_RECORDS   500 /* in the partition; fewer are no load */
 #define TIMES_AVERAGE 5   /* of the other partitions */
@@ -44,12 +43,13 @@ typedef struct {
     const kafka_broker *previous_broker;
     int32_t previous_partition;
     int64_t next_comparison;
-    uint64_t forgotten; /* records */
+    uint64_t forgotten, forgotten_turns; /* the records and turns before the frame `since` */
+    uint32_t since;
 } topic_state;
 
 typedef struct {
-    kafka_run batches; /* `amount` counts records */
-    uint64_t bytes, turns;
+    kafka_run batches;              /* `amount` counts records */
+    uint64_t bytes, turns, earlier; /* `earlier` counts the forgotten records */
     int32_t partition;
     int32_t leader; /* in the first Metadata response that lists it, plus 1; 0: unknown */
     const kafka_cluster *cluster;
@@ -84,7 +84,7 @@ on_response(const kafka_event *event)
 }
 
 /* A balanced time must not hide a skew that follows it. */
-static void
+static bool
 forget_if_balanced(topic_state *state)
 {
     partition_load *first = kafka_first_owned(&loads, kafka_owner_of(state)), *hottest = first;
@@ -97,8 +97,10 @@ forget_if_balanced(topic_state *state)
                        hottest->batches.amount < TIMES_SECOND * load->batches.amount;
     for (partition_load *load = first; load && is_balanced; load = kafka_next_owned(load)) {
         state->forgotten += load->batches.amount;
-        *load = (partition_load){ 0 };
+        state->forgotten_turns += load->turns;
+        *load = (partition_load){ .earlier = load->earlier + load->batches.amount };
     }
+    return is_balanced;
 }
 
 static void
@@ -113,13 +115,14 @@ on_request(const kafka_event *event)
 
         topic_state *state = kafka_table_get(&topics, (kafka_key){ .first = topic });
         if (event->now.ns >= state->next_comparison) {
-            forget_if_balanced(state);
+            state->since = forget_if_balanced(state) || !state->since ? event->now.frame : state->since;
             state->next_comparison = event->now.ns + BALANCE_INTERVAL;
         }
         partition_load *load = kafka_table_get(&loads, (kafka_key){ kafka_owner_of(state), broker, row->partition });
         load->bytes += row->records->bytes;
         load->turns += state->previous_broker != broker || state->previous_partition != row->partition;
-        *state = (topic_state){ broker, row->partition, state->next_comparison, state->forgotten };
+        state->previous_broker = broker;
+        state->previous_partition = row->partition;
         kafka_extend_run(&load->batches, event->connection, event->now, (uint64_t)row->records->count);
     }
 }
@@ -156,8 +159,10 @@ list_loads(const kafka_owner *topic)
     for (unsigned i = 0; i < all->len; i++) {
         if (count == 0 || compare_loads(&sorted[count - 1], &sorted[i]) != 0) {
             sorted[count++] = sorted[i];
-        } else if (sorted[i].batches.count > 0) {
-            kafka_join_runs(&sorted[count - 1].batches, &sorted[i].batches);
+        } else {
+            if (sorted[i].batches.count > 0)
+                kafka_join_runs(&sorted[count - 1].batches, &sorted[i].batches);
+            sorted[count - 1].earlier += sorted[i].earlier;
             sorted[count - 1].bytes += sorted[i].bytes;
             sorted[count - 1].turns += sorted[i].turns;
         }
@@ -186,7 +191,6 @@ count_partitions(const kafka_owner *topic, const partition_load *all, unsigned c
 static void
 judge_cluster(const topic_state *state, const partition_load *all, unsigned count)
 {
-    const kafka_topic *topic = kafka_key_of(state)->first;
     const partition_load *hottest = all;
     uint64_t second = 0, records = all->batches.amount;
 
@@ -198,29 +202,35 @@ judge_cluster(const topic_state *state, const partition_load *all, unsigned coun
     }
 
     const kafka_run *hot = &hottest->batches;
+    const kafka_client *writer = hot->last_connection.client;
     bool is_sustained = hottest->turns >= MIN_TURNS || (hot->count >= MIN_BATCHES && hottest->bytes >= MIN_BYTES &&
                                                         hot->last.ns - hot->first.ns >= MIN_DURATION);
     if (!is_sustained || hot->amount < MIN_RECORDS || hot->amount < TIMES_SECOND * second ||
         (hot->amount < state->forgotten && hot->last.ns - hot->first.ns < MIN_RECENT))
         return;
+    /* A backfill writes the partitions in turn: the last one has a turn of the usual length, or only catches up. */
+    for (const partition_load *load = all; load < all + count; load++)
+        if (hot->amount * state->forgotten_turns < TIMES_SECOND * state->forgotten ||
+            (load != hottest && hottest->earlier + hot->amount / 2 < load->earlier + load->batches.amount))
+            return;
 
     unsigned partitions = count_partitions(kafka_owner_of(state), all, count);
-    kafka_subject writer = { .client = hot->last_connection.client };
     if (partitions < 2 && hottest->leader == 0) /* the topic may have others, which get nothing */
-        kafka_skip_check(hot_partition.name, writer, KAFKA_LACKS_METADATA);
+        kafka_skip_check(hot_partition.name, (kafka_subject){ .client = writer }, KAFKA_LACKS_METADATA);
     if (partitions < 2 || hot->amount * (partitions - 1) < TIMES_AVERAGE * (records - hot->amount))
         return;
 
     kafka_occurrence found = kafka_occurrence_of_run(hot, &hot_partition);
-    found.subject = (kafka_subject){ .broker = hot->last_connection.broker, .topic = topic };
-    found.advice = kafka_fit_advice(hot->last_connection.client, hot_partition.advice);
+    found.subject = (kafka_subject){ .broker = hot->last_connection.broker, .topic = kafka_key_of(state)->first };
+    found.advice = kafka_fit_advice(writer, hot_partition.advice);
     kafka_add_evidence(&found,
-                       "It receives %" PRIu64 " of %" PRIu64 " records, most recently from %s. The next busiest of the "
-                       "%u partitions on the captured brokers receives %" PRIu64
+                       "From frame %u on, it receives %" PRIu64 " of %" PRIu64 " records, most recently from %s. The "
+                       "next busiest of the %u partitions on the captured brokers receives %" PRIu64
                        ". Producers outside the capture could even this out.",
-                       hot->amount, records, hot->last_connection.client->label, partitions, second);
-    kafka_report(&found, "Hot partition %s-%d receives %.0f%% of the %s records", topic->name, hottest->partition,
-                 100.0 * (double)hot->amount / (double)records, state->forgotten > 0 ? "most recent" : "captured");
+                       state->since, hot->amount, records, writer->label, partitions, second);
+    kafka_report(&found, "Hot partition %s-%d receives %.0f%% of the %s records", found.subject.topic->name,
+                 hottest->partition, 100.0 * (double)hot->amount / (double)records,
+                 state->forgotten > 0 ? "most recent" : "captured");
 }
 
 static void
