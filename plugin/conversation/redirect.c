@@ -9,7 +9,8 @@
 #include "sequence.h"
 #include "wireshark/compat.h"
 
-#define SLOT_BITS 12
+#define SLOT_BITS   12
+#define HASH_FACTOR 0x9e3779b1U
 
 typedef struct {
     uint8_t source[FT_IPv6_LEN], destination[FT_IPv6_LEN];
@@ -22,28 +23,70 @@ typedef struct {
 
 static noted_segment *slots; /* by the client's address and port; a new segment displaces the previous one */
 
+/*
+ * The directions that have had a segment, including those without a connection. TCP knows this only if it analyzes
+ * sequence numbers. The sequence number tells a direction from an earlier one with the same endpoints.
+ */
+static struct {
+    uint32_t key, sequence; /* key 0: the slot is empty */
+} directions[1U << SLOT_BITS];
+
 static bool
 is_ip(const packet_info *pinfo)
 {
     return (pinfo->src.type == AT_IPv4 || pinfo->src.type == AT_IPv6) && pinfo->dst.type == pinfo->src.type;
 }
 
+static uint32_t
+hash_of(const address *host, uint32_t port)
+{
+    uint32_t tail = pntoh32((const uint8_t *)host->data + host->len - sizeof tail);
+
+    return (tail * 0x10001U + port) * HASH_FACTOR;
+}
+
 static noted_segment *
 slot_of(const address *client, uint32_t port)
 {
-    uint32_t host = pntoh32((const uint8_t *)client->data + client->len - sizeof host);
+    return &slots[hash_of(client, port) >> (32 - SLOT_BITS)];
+}
 
-    return &slots[(host * 0x10001U + port) * 0x9e3779b1U >> (32 - SLOT_BITS)];
+static uint32_t
+key_of(const address *source, uint32_t source_port, const address *destination, uint32_t destination_port)
+{
+    return (hash_of(source, source_port) * HASH_FACTOR + hash_of(destination, destination_port)) | 1;
+}
+
+static bool
+is_near(uint32_t distance)
+{
+    return MIN(distance, 0 - distance) < KAFKA_MAX_UNSEEN;
+}
+
+/* Has there been a segment against the direction of the packet, near this sequence number? */
+static bool
+has_reverse(const packet_info *pinfo, uint32_t sequence)
+{
+    uint32_t key = key_of(&pinfo->dst, pinfo->destport, &pinfo->src, pinfo->srcport), at = key >> (32 - SLOT_BITS);
+
+    return directions[at].key == key && is_near(directions[at].sequence - sequence);
 }
 
 void
-kafka_note_half(const packet_info *pinfo, const kafka_tcp_segment *segment, bool is_from_client)
+kafka_note_half(const packet_info *pinfo, const kafka_tcp_segment *segment, const kafka_direction *direction)
 {
     if (!is_ip(pinfo))
+        return;
+
+    uint32_t key = key_of(&pinfo->src, pinfo->srcport, &pinfo->dst, pinfo->destport), at = key >> (32 - SLOT_BITS);
+    directions[at].key = key;
+    directions[at].sequence = segment->sequence;
+    if (!direction && !(segment->flags & TH_SYN))
         return;
     if (!slots)
         slots = g_new0(noted_segment, 1U << SLOT_BITS);
 
+    bool is_from_client = direction ? kafka_is_from_client(direction) : !(segment->flags & TH_ACK);
     noted_segment *slot = is_from_client ? slot_of(&pinfo->src, pinfo->srcport) : slot_of(&pinfo->dst, pinfo->destport);
     *slot = (noted_segment){
         .address_length = pinfo->src.len,
@@ -64,11 +107,11 @@ static bool
 numbers_fit(const noted_segment *noted, const kafka_tcp_segment *segment)
 {
     uint32_t unacknowledged = noted->next_sequence - segment->acknowledgment;
-    uint32_t unseen = segment->sequence - noted->acknowledgment, distance = unacknowledged + unseen;
+    uint32_t unseen = segment->sequence - noted->acknowledgment;
 
     if (!(noted->flags & TH_ACK))
         return unacknowledged == 0;
-    return (unacknowledged == 0 || unseen == 0) && MIN(distance, 0 - distance) < KAFKA_MAX_UNSEEN;
+    return (unacknowledged == 0 || unseen == 0) && is_near(unacknowledged + unseen);
 }
 
 /* Does the packet go the other way, with the same client and another server? */
@@ -103,11 +146,12 @@ kafka_find_other_half(packet_info *pinfo, const kafka_tcp_segment *segment, kafk
     packet->destport = noted->destination_port;
     *half = (kafka_half){ packet, noted->when, noted->is_from_client, (noted->flags & TH_SYN) != 0 };
     /* A capture on both sides of NAT has the same numbers in two complete streams: see message/legs.h. */
-    return !kafka_tcp_has_reverse(pinfo) && !kafka_tcp_has_reverse(packet);
+    return !has_reverse(pinfo, segment->acknowledgment) && !has_reverse(packet, segment->sequence);
 }
 
 void
 kafka_forget_halves(void)
 {
     g_clear_pointer(&slots, g_free);
+    memset(directions, 0, sizeof directions);
 }

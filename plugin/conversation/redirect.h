@@ -7,6 +7,7 @@
 #ifndef KAFKA_CONVERSATION_REDIRECT_H
 #define KAFKA_CONVERSATION_REDIRECT_H
 
+#include "connection.h"
 #include "state/clock.h"
 #include "wireshark/tcp_segment.h"
 
@@ -24,8 +25,8 @@ typedef struct {
     bool is_from_client, is_syn;
 } kafka_half;
 
-/** Remembers a SYN, a SYN-ACK, or a segment of a connection that has had only one direction. */
-void kafka_note_half(const packet_info *pinfo, const kafka_tcp_segment *segment, bool is_from_client);
+/** Remembers a segment of a connection that has had only one direction, or of none: then `direction` is NULL. */
+void kafka_note_half(const packet_info *pinfo, const kafka_tcp_segment *segment, const kafka_direction *direction);
 
 /** Finds the remembered segment that this one answers from another stream. False if there is none. */
 bool kafka_find_other_half(packet_info *pinfo, const kafka_tcp_segment *segment, kafka_half *half);

@@ -73,9 +73,8 @@ follow_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segme
         kafka_conclude_connection(g_steal_pointer(&replaced));
     }
     kafka_follow_segment(call, frame, segment);
-    if (call->direction ? call->direction->peer->segments == 0 : segment->flags & TH_SYN)
-        kafka_note_half(call->pinfo, segment,
-                        call->direction ? kafka_is_from_client(call->direction) : !(segment->flags & TH_ACK));
+    if (!call->direction || call->direction->peer->segments == 0)
+        kafka_note_half(call->pinfo, segment, call->direction);
     if (!call->direction)
         return;
 

@@ -33,12 +33,6 @@ kafka_tcp_flow_of(packet_info *pinfo)
 }
 
 bool
-kafka_tcp_has_reverse(packet_info *pinfo)
-{
-    return get_tcp_conversation_data(NULL, pinfo)->rev->window != UINT32_MAX; /* its value until the first segment */
-}
-
-bool
 kafka_has_base_sequence(const kafka_tcp_flow *flow)
 {
     return (((const tcp_flow_t *)flow)->static_flags & BASE_SEQ_SET) != 0;

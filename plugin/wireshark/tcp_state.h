@@ -28,9 +28,6 @@ kafka_tcp_conversation kafka_tcp_conversation_of(packet_info *pinfo);
 /** The flow in the direction of a TCP packet. */
 const kafka_tcp_flow *kafka_tcp_flow_of(packet_info *pinfo);
 
-/** Has TCP's analysis seen a segment against the direction of the packet? False if the analysis is turned off. */
-bool kafka_tcp_has_reverse(packet_info *pinfo);
-
 /** Does TCP know where the sequence numbers of the flow begin? */
 bool kafka_has_base_sequence(const kafka_tcp_flow *flow);
 

@@ -18,6 +18,7 @@ from kafkatraffic import ACK, RST, SYN, Traffic, batch
 SOURCE, DESTINATION = (slice(26, 30), slice(34, 36)), (slice(30, 34), slice(36, 38))  # address and port in a frame
 SEQUENCE, ACKNOWLEDGMENT = slice(38, 42), slice(42, 46)
 ISTIO, LINKERD, INBOUND = ('127.0.0.1', 15001), ('127.0.0.1', 4140), ('10.0.0.2', 15006)
+ANALYSIS = '-otcp.analyze_sequence_numbers:TRUE', '-otcp.analyze_sequence_numbers:FALSE'
 
 
 def with_endpoint(frame, end, host, port):
@@ -40,6 +41,10 @@ def redirect(net, proxy=ISTIO, first=0):
 def shifted(frame, place, distance):
     number = (int.from_bytes(frame[place], 'big') + distance) % 2**32
     return frame[: place.start] + struct.pack('>I', number) + frame[place.stop :]
+
+
+def renumbered(frames, distance):
+    return [shifted(shifted(frame, SEQUENCE, distance), ACKNOWLEDGMENT, distance) for frame in frames]
 
 
 def in_ipv6(frame):
@@ -81,6 +86,13 @@ def pairs(path, *options):
 
 def causes(path):
     return [line['cause'] for line in replaying.findings(path) if 'cause' in line]
+
+
+def diagnosis(path, *options):
+    """The causes, and the page."""
+    lines = kafkatest.tshark('-r', path, '-q', '-zkafka,findings', '-zkafka,diagnosis', *options).splitlines()
+    found = [json.loads(line) for line in lines if line.startswith('{')]
+    return [line['cause'] for line in found if 'cause' in line], '\n'.join(lines)
 
 
 def records_written(path):
@@ -132,10 +144,7 @@ def test_reused_client_port(tmp_path, pause):
     net = Traffic()
     for number, broker in enumerate(('10.0.0.2', '10.0.0.3', '10.0.0.2')):
         net.pause(pause)
-        net.frames += [
-            shifted(shifted(frame, SEQUENCE, number * 10**6), ACKNOWLEDGMENT, number * 10**6)
-            for frame in produced(1, broker=broker).frames
-        ]
+        net.frames += renumbered(produced(1, broker=broker).frames, number * 10**6)
     redirect(net)
     path = written(net, tmp_path)
     assert pairs(path) == pairs(path, '-2') == [(4, 5), (11, 12), (18, 19)]
@@ -163,14 +172,43 @@ def test_streams_of_other_clients_stay_apart(tmp_path):
     assert pairs(written(net, tmp_path)) == []
 
 
-def test_complete_streams_on_both_sides_of_nat_stay_apart(tmp_path):
-    net, frames = produced(), []
+def on_both_sides_of_nat(net, port):
+    frames = []
     for frame in net.frames:
         end = DESTINATION if is_from_client(frame) else SOURCE
-        copies = [with_endpoint(frame, end, '10.96.0.5', 30092), frame]
+        copies = [with_endpoint(frame, end, '10.96.0.5', port), frame]
         frames += copies if is_from_client(frame) else copies[::-1]
     net.frames = frames
+    return net
+
+
+def test_complete_streams_on_both_sides_of_nat_stay_apart(tmp_path):
+    net = on_both_sides_of_nat(produced(), 30092)
     assert sorted(brokers(written(net, tmp_path))) == ['10.0.0.2:9092'] * 3 + ['10.96.0.5:30092'] * 3
+
+
+@pytest.mark.parametrize('skipped', range(1, 10))
+@pytest.mark.parametrize(('outer', 'inner'), [(30092, 9092), (9092, 29092)])
+def test_capture_on_both_sides_of_nat_begins_anywhere(tmp_path, outer, inner, skipped):
+    """From frame 7 on, each exchange has the outer request, the inner one, the inner response and the outer one."""
+    net = on_both_sides_of_nat(produced(port=inner), outer)
+    del net.frames[:skipped]
+    path = written(net, tmp_path)
+    everything = [pair for first in (7, 11, 15) for pair in ((first + 1, first + 2), (first, first + 3))]
+    expected = [(request - skipped, response - skipped) for request, response in everything if request > skipped]
+    for analysis in ANALYSIS:
+        options = analysis, '--disable-protocol=smpp'  # its heuristic takes a first response on an unknown port
+        assert pairs(path, *options) == expected
+        assert '2 connections to 2 endpoints' in diagnosis(path, *options)[1]
+
+
+@pytest.mark.parametrize('analysis', ANALYSIS)
+def test_redirect_from_the_port_of_an_earlier_direct_connection(tmp_path, analysis):
+    """The proxy connects from the same address as the application."""
+    net = produced(1)
+    net.frames += renumbered(produced(1).frames, 2**30)
+    redirect(net, first=7)
+    assert pairs(written(net, tmp_path), analysis) == [(4, 5), (11, 12)]
 
 
 def test_filter_of_a_finding_matches_both_streams(tmp_path):
@@ -220,7 +258,7 @@ def test_records_count_once_beside_a_sidecar(tmp_path, proxy, source, late):
     if proxy:
         redirect(net, proxy)
     inner = [with_endpoint(frame, SOURCE if is_from_client(frame) else DESTINATION, source, 41000) for frame in inner]
-    inner = [shifted(shifted(frame, SEQUENCE, 10**9), ACKNOWLEDGMENT, 10**9) for frame in inner]
+    inner = renumbered(inner, 10**9)
     outer, first = net.frames, 0 if late else 3
     net.frames = outer[:first] + inner[:first]
     for at in range(first, len(outer), 2):
