@@ -124,6 +124,7 @@ typedef struct kafka_connection {
     /* Private to connection_table.c */
     struct kafka_connection *earlier, *later; /* with the same addresses and ports */
     struct kafka_connection *joined;          /* of a `redirect`: the connection that it stands for */
+    uint32_t detached_frame; /* from which the endpoints of a proxy serve another connection; 0: none */
     GList link;
     GQueue *queue; /* that has the link; NULL: it is retired */
     uint8_t addresses[];

@@ -108,7 +108,9 @@ look_up(const packet_info *pinfo)
         return last;
 
     kafka_connection *found = find_entry(pinfo);
-    return found && found->joined ? found->joined : found;
+    if (!found || (found->detached_frame != 0 && found->detached_frame <= pinfo->num))
+        return NULL;
+    return found->joined ? found->joined : found;
 }
 
 static void
@@ -179,11 +181,20 @@ allocate(const packet_info *pinfo)
     return connection;
 }
 
+static void
+replace(kafka_connection *connection)
+{
+    if (connection && connection->queue == &open_ones) {
+        kafka_end_connection(connection);
+        hooks->on_replaced(connection);
+    }
+}
+
 /* Adds an entry for the packet's endpoints, and ends the connection that had them. */
 static kafka_connection *
 add_entry(const packet_info *pinfo)
 {
-    kafka_connection *connection = allocate(pinfo), *earlier = find_entry(pinfo), *replaced = look_up(pinfo);
+    kafka_connection *connection = allocate(pinfo), *earlier = find_entry(pinfo);
 
     if (!by_endpoints) {
         seed = (uint64_t)g_random_int() << 32 | g_random_int() | 1;
@@ -191,10 +202,7 @@ add_entry(const packet_info *pinfo)
         by_id = g_hash_table_new(NULL, NULL);
         streams = g_array_new(false, true, sizeof(remains));
     }
-    if (replaced && replaced->queue == &open_ones) {
-        kafka_end_connection(replaced);
-        hooks->on_replaced(replaced);
-    }
+    replace(look_up(pinfo));
     connection->first_seen = (kafka_moment){ pinfo->num, kafka_now.repeat, kafka_now.ns };
     connection->earlier = earlier;
     if (earlier)
@@ -348,7 +356,12 @@ kafka_direction_of_segment(packet_info *pinfo, const kafka_tcp_segment *segment,
         return add_packet(direction, segment);
 
     /* A reused port leads to Kafka again, unless it goes to a proxy that takes all traffic. */
-    may_begin = may_begin || (direction && kafka_is_in_direction(direction, pinfo));
+    if (direction && kafka_is_in_direction(direction, pinfo)) {
+        may_begin = true;
+    } else if (direction && segment->flags & TH_SYN) {
+        replace(connection);
+        find_entry(pinfo)->detached_frame = pinfo->num;
+    }
     connection = segment ? join_other_half(pinfo, segment, may_begin) : NULL;
     if (!connection && may_begin)
         connection = begin_connection(pinfo, segment);

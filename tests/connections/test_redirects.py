@@ -211,6 +211,43 @@ def test_redirect_from_the_port_of_an_earlier_direct_connection(tmp_path, analys
     assert pairs(written(net, tmp_path), analysis) == [(4, 5), (11, 12)]
 
 
+@pytest.mark.parametrize('analysis', ANALYSIS)
+@pytest.mark.parametrize('is_closed', [False, True])
+@pytest.mark.parametrize('late', [False, True])
+def test_client_port_reused_for_another_protocol(tmp_path, late, is_closed, analysis):
+    net, web = produced(late=late), Traffic()
+    if not is_closed:
+        del net.frames[-2:]
+    client = web.connect(broker='10.0.0.9', port=80)
+    client.send(True, b'GET / HTTP/1.1\r\nHost: web.example\r\n\r\n')
+    client.send(False, b'HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n')
+    client.close()
+    net.pause(5000)
+    net.frames += renumbered(web.frames, 10**6)
+    redirect(net)
+    path = written(net, tmp_path)
+    for passes in ((), ('-2',)):
+        found, page = diagnosis(path, analysis, *passes)
+        assert found == ['partial_view'] * late
+        assert '1 connection to 1 endpoint' in page
+        assert kafkatest.tshark('-r', path, '-Tfields', '-ehttp.host', analysis, *passes).split() == ['web.example']
+
+
+@pytest.mark.parametrize('analysis', ANALYSIS)
+def test_redirect_replaces_two_open_connections(tmp_path, analysis):
+    """One has its requests' endpoints, the other those of its responses. Both end in the middle of a request."""
+    net = Traffic()
+    for number, broker in enumerate(('10.0.0.2', '10.0.0.3')):
+        net.frames += renumbered(produced(1, size=70000, broker=broker).frames[:4], number * 2**30)
+    net.frames += renumbered(produced(1).frames, 2**31)
+    redirect(net, first=4)
+    path = written(net, tmp_path)
+    for passes, frames in (((), (9, 10)), (('-2',), (4, 8))):  # a single pass shows them at the SYN and the SYN-ACK
+        shown = kafkatest.tshark('-r', path, '-Ykafka.incomplete', '-Tfields', '-eframe.number', analysis, *passes)
+        assert tuple(map(int, shown.split())) == frames
+        assert pairs(path, analysis, *passes) == [(12, 13)]
+
+
 def test_filter_of_a_finding_matches_both_streams(tmp_path):
     net = produced(error=29)  # TOPIC_AUTHORIZATION_FAILED
     redirect(net)
