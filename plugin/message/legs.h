@@ -13,7 +13,7 @@
  * The twin of a request is an identical one on a connection with other endpoints, sent at most a second earlier and not
  * yet answered. Two clients with the same configuration also send twins, so a second leg needs one of these proofs:
  * - the twin has the same client port and TCP sequence number (NAT);
- * - the twin was redirected to the host that the later request comes from, which was not (a sidecar);
+ * - the twin was redirected to a proxy, and the later request leaves the proxy's host without a redirect (a sidecar);
  * - it has the same record batch, between other addresses or with a producer ID;
  * - the later request was always answered first, at least twice (a proxy). Instances of one application start with the
  *   same requests, so these count only if the later one comes from the host that the twin went to.

@@ -165,6 +165,13 @@ def test_streams_with_other_numbers_stay_apart(tmp_path, sequence, acknowledgmen
     assert 'one_direction' in causes(path)
 
 
+def test_streams_stay_apart_after_a_gap_in_both_directions(tmp_path):
+    net = produced(late=True)
+    redirect(net)
+    del net.frames[1:3]
+    assert 'one_direction' in causes(written(net, tmp_path))
+
+
 def test_streams_of_other_clients_stay_apart(tmp_path):
     net = produced()
     net.frames = [f if is_from_client(f) else with_endpoint(f, DESTINATION, '10.0.0.7', 50000) for f in net.frames]
