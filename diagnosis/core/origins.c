@@ -190,20 +190,16 @@ kafka_append_stream_filter(wmem_strbuf_t *filter, const uint32_t *connections, u
     }
     for (unsigned i = 0; i < count; i++)
         names_ports = names_ports && streams[i] < ports->len;
-    if (!names_ports) {
-        wmem_strbuf_append(filter, count == 1 ? "tcp.stream == " : "tcp.stream in {");
-        for (unsigned i = 0; i < count; i++)
-            wmem_strbuf_append_printf(filter, i == 0 ? "%u" : ", %u", streams[i]);
-        wmem_strbuf_append(filter, count == 1 ? "" : "}");
-    } else {
-        wmem_strbuf_append(filter, count == 1 ? "" : "(");
-        for (unsigned i = 0; i < count; i++) {
-            const uint16_t *pair = g_array_index(ports, stream_ports, streams[i]).ports;
+    wmem_strbuf_append(filter, count == 1 ? "" : names_ports ? "(" : "tcp.stream in {");
+    for (unsigned i = 0; i < count; i++) {
+        const uint16_t *pair = names_ports ? g_array_index(ports, stream_ports, streams[i]).ports : NULL;
+        if (pair)
             wmem_strbuf_append_printf(filter, "%s(tcp.port == %u && tcp.port == %u)", i == 0 ? "" : " || ", pair[0],
                                       pair[1]);
-        }
-        wmem_strbuf_append(filter, count == 1 ? "" : ")");
+        else
+            wmem_strbuf_append_printf(filter, "%s%u", count == 1 ? "tcp.stream == " : i > 0 ? ", " : "", streams[i]);
     }
+    wmem_strbuf_append(filter, count == 1 ? "" : names_ports ? ")" : "}");
     g_free(streams);
 }
 

@@ -175,14 +175,6 @@ const kafka_log *kafka_first_log(const kafka_cluster *cluster, const kafka_topic
 /** The same for the partitions of a subscription. */
 kafka_reading *kafka_first_reading(const kafka_subscription *subscription);
 
-/** The topic as the messages of the group have it. */
-static inline const kafka_topic *
-kafka_name_of_subscription(const kafka_subscription *subscription)
-{
-    return kafka_may_be_topic(subscription->topic, subscription->probable_name) ? subscription->probable_name
-                                                                                : subscription->topic;
-}
-
 /** NULL if the end of the partition is unknown. */
 const kafka_log *kafka_find_log(const kafka_cluster *cluster, const kafka_topic *topic, int32_t partition);
 

@@ -55,43 +55,30 @@ on_fetch(const kafka_event *event)
     }
 }
 
-/* Returns whether the message is a response that has the lag of the group. */
-static bool
-book_group_message(const kafka_event *event, kafka_account *account, int16_t api)
+static void
+on_group_message(const kafka_event *event, int16_t api)
 {
+    kafka_account *account = kafka_account_of_group(event->connection, event->group->name);
     const kafka_client *client = event->connection->client;
     bool is_request = event->message->is_request;
+    kafka_member *member;
 
+    note_gaps(event, account);
     if (api == KAFKA_API_OFFSET_COMMIT || api == KAFKA_API_TXN_OFFSET_COMMIT) {
         kafka_book_commit_message(event, account);
-        return !is_request && api == KAFKA_API_OFFSET_COMMIT;
-    }
-    if (api == KAFKA_API_OFFSET_FETCH) { /* tools also ask for the offsets of groups, and for several at once */
+    } else if (api == KAFKA_API_OFFSET_FETCH) { /* tools also ask for the offsets of groups, and for several at once */
         if (!is_request && (client->group == account->group || client->has_several_groups)) {
             kafka_book_committed_offsets(event, account);
             kafka_book_claims(event, account->group);
         }
     } else if (is_request) {
         kafka_book_membership_request(event, account);
-    } else if (event->request) {
-        kafka_member *member = kafka_member_of(event, account);
-        if (!member)
-            return false;
+    } else if (event->request && (member = kafka_member_of(event, account)) != NULL) {
         kafka_check_membership(event, member);
         if (kafka_book_membership(event, account, member))
             kafka_check_stalls(account);
-        return api == KAFKA_API_HEARTBEAT || kafka_is_epoch_heartbeat(api);
     }
-    return false;
-}
-
-static void
-on_group_message(const kafka_event *event, int16_t api)
-{
-    kafka_account *account = kafka_account_of_group(event->connection, event->group->name);
-
-    note_gaps(event, account);
-    if (book_group_message(event, account, api)) {
+    if (!is_request && (api == KAFKA_API_OFFSET_COMMIT || api == KAFKA_API_HEARTBEAT || kafka_is_epoch_heartbeat(api))) {
         kafka_match_topics(account);
         kafka_measure_commit_lag(event, account);
     }

@@ -89,7 +89,10 @@ kafka_book_resumptions(const kafka_event *event, kafka_account *account)
     for (const kafka_partition_row *row = event->message->partitions; row && kafka_table_first(&claims);
          row = row->next) {
         kafka_reading *reading = row->topic->is_forgotten ? NULL : kafka_reading_in(account, &subscription, row);
-        claim *claimed = reading ? find_claim(event, kafka_name_of_subscription(subscription), row) : NULL;
+        const kafka_topic *topic = kafka_topic_of(row->topic); /* OffsetFetch may have had its name */
+        if (reading && kafka_may_be_topic(topic, subscription->probable_name))
+            topic = subscription->probable_name;
+        claim *claimed = reading ? find_claim(event, topic, row) : NULL;
         if (!claimed || claimed->group != account->group)
             continue;
         *(kafka_resumption *)kafka_table_get(&resumptions, kafka_key_of_row(&event->connection->owner, row)) =

@@ -42,17 +42,12 @@ static const char intended_advice[] = "Nothing to do if the delay is acceptable.
                                       "more often; if it commits at checkpoints, shorten their interval. Leave the "
                                       "transaction and its timeout alone: ending it early can lose records.";
 
-typedef struct {
-    const char *id;
-    int64_t timeout; /* from InitProducerId; 0: unknown */
-} producer;
-
 static void forget_start(void *entry);
 
 /* By producer, topic and partition: the first offset of its open transaction. */
 static kafka_table starts =
     KAFKA_TABLE_OF(int64_t, "partitions in transactions", .has_owners = true, .conclude = forget_start);
-static kafka_table writers = KAFKA_TABLE_OF(producer, "partitions in transactions"); /* see writer_key() */
+static kafka_table writers = KAFKA_TABLE_OF(kafka_transactor, "partitions in transactions"); /* see writer_key() */
 static kafka_table reported = KAFKA_TABLE_OF(bool, "fetched partitions",
                                              .has_owners = true); /* by partition of a session and last stable offset */
 
@@ -79,8 +74,7 @@ add_writes(const kafka_event *event, const kafka_transactor *writer)
         if (row->error != 0 || row->offset < 0 || kafka_table_find(&starts, key))
             continue;
         *(int64_t *)kafka_table_get(&starts, key) = row->offset;
-        *(producer *)kafka_table_get(&writers, writer_key(key.second, row->partition, row->offset)) =
-            (producer){ writer->id, writer->timeout };
+        *(kafka_transactor *)kafka_table_get(&writers, writer_key(key.second, row->partition, row->offset)) = *writer;
     }
 }
 
@@ -93,7 +87,7 @@ check_partition(const kafka_event *event, const kafka_fetched_partition *partiti
         !kafka_is_in_session(event->connection, partition))
         return;
 
-    const producer *writer = kafka_table_find(&writers, writer_key(partition->topic, partition->partition, stable));
+    const kafka_transactor *writer = kafka_table_find(&writers, writer_key(partition->topic, partition->partition, stable));
     bool is_intended = writer && open_for < writer->timeout;
     if (!kafka_table_add(&reported,
                          (kafka_key){ kafka_owner_of(partition), is_intended ? intended_advice : NULL, stable }))
