@@ -78,7 +78,8 @@ on_group_message(const kafka_event *event, int16_t api)
         if (kafka_book_membership(event, account, member))
             kafka_check_stalls(account);
     }
-    if (!is_request && (api == KAFKA_API_OFFSET_COMMIT || api == KAFKA_API_HEARTBEAT || kafka_is_epoch_heartbeat(api))) {
+    if (!is_request &&
+        (api == KAFKA_API_OFFSET_COMMIT || api == KAFKA_API_HEARTBEAT || kafka_is_epoch_heartbeat(api))) {
         kafka_match_topics(account);
         kafka_measure_commit_lag(event, account);
     }

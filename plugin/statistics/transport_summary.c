@@ -44,6 +44,7 @@ typedef struct {
     uint64_t segments;
     uint64_t messages;
     uint64_t truncated;                    /* segments, by the snapshot length */
+    uint64_t truncated_messages;           /* by that, or before the capture */
     uint32_t segment_frame, message_frame; /* the latest of each; a frame may deliver them in either order */
     uint32_t last_stream;
     int64_t begin, end;
@@ -112,6 +113,7 @@ add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
     if (pinfo->rec && pinfo->rec->rec_header.packet_header.pkt_encap == WTAP_ENCAP_WIRESHARK_UPPER_PDU)
         count_segment(l, pinfo); /* an exported PDU takes the place of one */
     l->messages++;
+    l->truncated_messages += ((const kafka_message_summary *)tapped)->incomplete == KAFKA_INCOMPLETE_SNAPLEN;
     l->message_frame = pinfo->num;
     if (l->segment_frame == pinfo->num)
         g_array_index(l->streams, tcp_stream, l->last_stream).unread_turns[kafka_direction_index(pinfo)] = 0;
@@ -165,6 +167,7 @@ print_summary(void *data)
     kafka_add_json_flag(line, "decrypted", l->has_decrypted);
     kafka_add_json_number(line, "messages", l->messages);
     kafka_add_json_number(line, "truncated", l->truncated);
+    kafka_add_json_number(line, "truncated_messages", l->truncated_messages);
     kafka_print_json_line(line);
     for (unsigned i = 0; i < l->streams->len; i++) {
         const tcp_stream *stream = &g_array_index(l->streams, tcp_stream, i);

@@ -59,7 +59,9 @@ class Transport:
         """Return warnings of the traffic that has given no messages."""
         truncated = self.capture.get('truncated', 0)
         snaplen = f'the snapshot length has cut {counted(truncated, "packet")} short; capture without -s'
-        return self.unread_tls() + [snaplen] * bool(truncated)
+        cut = self.capture.get('truncated_messages', 0) if self.capture.get('truncated') == 0 else 0
+        mirror = f'packets of {counted(cut, "message")} were cut before the capture; check the MTU of the mirror'
+        return self.unread_tls() + [snaplen] * bool(truncated) + [mirror] * bool(cut)
 
     @property
     def is_decrypted(self) -> bool:

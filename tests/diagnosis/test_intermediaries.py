@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import struct
+import subprocess
 
 import pytest
 
@@ -44,11 +45,20 @@ def test_packets_cut_before_a_tunnel(tmp_path, tunnel):
     net, lost = mirrored(tunnel, 1450)
     [finding] = findings(net, tmp_path)
     assert finding['cause'] == 'snaplen'
-    assert finding['evidence'].startswith(f'{lost} bytes are missing from packets whose IP length exceeds')
+    assert finding['evidence'].startswith(
+        f'{lost} bytes are missing from packets that are shorter than their IP header'
+    )
     assert 'MTU' in finding['advice']
     for passes in (), ('-2',):
         listing = kafkatest.tshark('-r', str(tmp_path / 'traffic.pcap'), '-Ykafka.incomplete == 2', *passes)
         assert listing.count('1 record client=app [Incomplete: cut before the capture]') == 3
+
+
+def test_the_list_of_messages_warns_of_a_mirror_that_cuts(tmp_path):
+    mirrored('vxlan', 1450)[0].write(tmp_path / 'traffic.pcap', 262144)
+    command = [f'{kafkatest.ROOT}/scripts/kafkashark', 'messages', tmp_path / 'traffic.pcap']
+    done = subprocess.run(command, capture_output=True, text=True, env=kafkatest.ENVIRONMENT, check=True)
+    assert 'packets of 3 messages were cut before the capture' in done.stderr
 
 
 def test_snapshot_length_in_a_tunnel_is_not_blamed_on_the_mirror(tmp_path):

@@ -97,8 +97,8 @@ static const struct {
     [TRUNCATED] = { &snaplen, KAFKA_WARNING, "A snapshot length cuts packets, so fields and records are missing",
                     "are cut off" },
     [CUT_OFF] = { &snaplen, KAFKA_WARNING, "Packets were cut before they reached the capture, so records are missing",
-                  "are missing from packets whose IP length exceeds what their tunnel or frame carries",
-                  "A mirror (VXLAN, GENEVE, ERSPAN) cuts packets that do not fit its MTU together with the tunnel's "
+                  "are missing from packets that are shorter than their IP header says",
+                  "Usually, a mirror (VXLAN, GENEVE, ERSPAN) has cut packets that do not fit its MTU with the tunnel's "
                   "headers. Lower the MTU of the mirrored interface or raise that of the mirror's target, and turn off "
                   "any truncation in the mirror session. The options of tcpdump make no difference." },
     [ONE_WAY] = { &one_direction, KAFKA_WARNING, "One direction is missing, so requests and responses are not paired",

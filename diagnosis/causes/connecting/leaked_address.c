@@ -38,7 +38,7 @@ judge(void *entry)
     kafka_add_evidence(&found, "Node %d is %s in Metadata (frame %u), but %s in NodeEndpoints (frame %u).%s",
                        (int)kafka_key_of(entry)->number, metadata->endpoint->label, metadata->response.when.frame,
                        leaked->label, found.when.frame,
-                       is_confirmed ? "" : " No later Metadata response rules out that the broker has moved.");
+                       is_confirmed ? "" : " The broker may also have moved: no later Metadata response is captured.");
     kafka_report(&found, "A proxy %ssends %s to %s, because it does not rewrite NodeEndpoints",
                  is_confirmed ? "" : "probably ", found.connection.client->label, leaked->label);
 }

@@ -87,7 +87,8 @@ check_partition(const kafka_event *event, const kafka_fetched_partition *partiti
         !kafka_is_in_session(event->connection, partition))
         return;
 
-    const kafka_transactor *writer = kafka_table_find(&writers, writer_key(partition->topic, partition->partition, stable));
+    const kafka_transactor *writer =
+        kafka_table_find(&writers, writer_key(partition->topic, partition->partition, stable));
     bool is_intended = writer && open_for < writer->timeout;
     if (!kafka_table_add(&reported,
                          (kafka_key){ kafka_owner_of(partition), is_intended ? intended_advice : NULL, stable }))
