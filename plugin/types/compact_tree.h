@@ -26,7 +26,7 @@ kafka_is_compact(proto_tree *tree)
 void kafka_fold_item(proto_item *item);
 
 /**
- * Hides the framing below `tree` and folds what is small. It only hides items and changes labels, so filters and
+ * Hides the framing below `tree` and folds what is small. It only hides, moves and labels items, so filters and
  * columns see the same fields. An item that has an expert info is left as it is.
  */
 void kafka_compact_tree(proto_tree *tree);

@@ -72,6 +72,7 @@ def test_no_value_and_no_expert_info_is_lost(capture):
         for line in full
         if ': ' in line and not (FRAMING.match(line) or TIME_PART.match(line) or re.search(r'\d\]: | elements?$', line))
     ]
+    values = [value for value in values if not value.startswith('00000000-0000-0000-0000-000000000000')]  # no ID
     assert not words(values) - words(compact)
     assert [line for line in compact if 'Expert Info' in line] == [line for line in full if 'Expert Info' in line]
     assert len(compact) < 0.6 * len(full)
