@@ -320,6 +320,8 @@ end_first_pass(void)
     is_end_due = kafka_is_tshark() && !kafka_is_only_pass && !kafka_findings_are_required;
     if (!is_end_due)
         kafka_end_analysis();
+    if (kafka_has_gui())
+        kafka_raise_status_light();
 }
 
 static void
@@ -347,6 +349,13 @@ has_annotations(uint32_t frame, unsigned ordinal)
 {
     end_if_due();
     return kafka_annotations_at(frame, ordinal) != NULL;
+}
+
+static int
+severity_of_error(const packet_info *pinfo, const char *error_name)
+{
+    end_if_due();
+    return kafka_severity_of_error(pinfo, error_name);
 }
 
 static void
@@ -379,6 +388,7 @@ static const kafka_observer observer = {
     .on_forgotten = free_state,
     .begin_frame = kafka_note_origin,
     .will_show = has_annotations,
+    .severity_of_error = severity_of_error,
     .show_message = show_message,
     .show_frame = show_frame,
 };

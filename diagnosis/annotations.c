@@ -6,22 +6,30 @@
 
 #include "annotations.h"
 
+#include <epan/exceptions.h>
+
 #include "diagnosis/judge/judge.h"
 #include "wireshark/item_limit.h"
 #include "wireshark/passes.h"
 #include "wireshark/registrar.h"
 
-#define LINE_LENGTH 88 /* of evidence and advice: labels do not wrap, and must fit half of a window of 1600 pixels */
+#define LINE_LENGTH 76 /* of evidence and advice: labels do not wrap, and must fit half of a window of 1366 pixels */
+
+#define MAX_IN_LAYER (2 * KAFKA_MAX_ANNOTATIONS)
 
 static int hf_finding = -1;
+static int hf_summary = -1;
 static int hf_harm = -1;
 static int hf_evidence = -1;
 static int hf_advice = -1;
 static int ett_diagnosis = -1;
+static int ett_further = -1;
 
 static hf_register_info fields[] = {
     { &hf_finding,
       { "Finding", "kafka.finding", FT_STRING, BASE_NONE, NULL, 0, "Cause of a finding of the diagnosis", HFILL } },
+    { &hf_summary,
+      { "What", "kafka.finding.summary", FT_STRING, BASE_NONE, NULL, 0, "A line of the summary of a finding", HFILL } },
     { &hf_harm,
       { "Harm", "kafka.finding.harm", FT_STRING, BASE_NONE, NULL, 0, "A line about the harm that a finding explains",
         HFILL } },
@@ -53,7 +61,7 @@ expand_findings(void)
 void
 kafka_register_annotations(void)
 {
-    static int *const trees[] = { &ett_diagnosis };
+    static int *const trees[] = { &ett_diagnosis, &ett_further };
 
     kafka_adopt_fields(proto_kafka_expert, fields, array_length(fields));
     proto_register_subtree_array(trees, array_length(trees));
@@ -130,18 +138,71 @@ kafka_complete_annotations(void)
     g_ptr_array_unref(findings);
 }
 
-/* Until the capture is judged, only the usual severity of the cause is known. */
-static kafka_severity
-severity_of(const kafka_finding *finding)
+static const kafka_finding *
+root_of(const kafka_finding *finding)
 {
-    return finding->reported ? finding->severity : finding->cause->severity;
+    return kafka_root_of(kafka_as_judged(finding));
 }
 
-/* The texts that users have stored with kafkashark-golden contain the severities of the expert infos in messages. */
-static kafka_severity
-severity_in_message(const kafka_finding *finding)
+/* Writes the annotations that the layer of a frame shows, and returns their number. */
+static unsigned
+list_annotations(uint32_t frame, const kafka_annotation *all[MAX_IN_LAYER])
 {
-    return kafka_has_gui() || kafka_expert_infos_are_listed() ? severity_of(finding) : finding->cause->severity;
+    unsigned count = 0;
+
+    for (const kafka_annotation *at = kafka_annotations_at(frame, KAFKA_WHOLE_FRAME); at; at = at->next)
+        all[count++] = at;
+    for (const kafka_annotation *at = kafka_annotations_at(frame, KAFKA_REFERENCES); at; at = at->next)
+        all[count++] = at;
+    return count;
+}
+
+/*
+ * In a frame, a cause and its symptoms are one event, with the highest severity among them. Until the capture is
+ * judged, only the usual severity is known. While the window loads a file, that one could set the status light too
+ * high, and the light never goes down.
+ */
+static int
+severity_of(const kafka_finding *finding, const packet_info *pinfo)
+{
+    const kafka_annotation *all[MAX_IN_LAYER];
+
+    finding = kafka_as_judged(finding);
+    if (!finding->reported || !kafka_has_judged_severities)
+        return severities[!PINFO_FD_VISITED(pinfo) && kafka_has_gui() ? finding->severity : finding->cause->severity];
+
+    kafka_severity severity = finding->severity;
+    for (unsigned i = list_annotations(pinfo->num, all); i-- > 0;)
+        if (root_of(all[i]->finding) == kafka_root_of(finding))
+            severity = MAX(severity, kafka_as_judged(all[i]->finding)->severity);
+    return severities[severity];
+}
+
+/* The dissector marks the error code, so the finding needs no expert info of its own. */
+static bool
+is_of_error_code(const kafka_finding *finding)
+{
+    return finding->cause->placement == KAFKA_ELSEWHERE && finding->cause->is_by_outcome;
+}
+
+/* A note about the capture: no frame is at fault. */
+static bool
+is_remark(const kafka_finding *finding)
+{
+    return finding->severity == KAFKA_NOTE && finding->cause->placement == KAFKA_ELSEWHERE &&
+           !is_of_error_code(finding);
+}
+
+int
+kafka_severity_of_error(const packet_info *pinfo, const char *error_name)
+{
+    int severity = 0;
+
+    for (const kafka_annotation *at = kafka_annotations_at(pinfo->num, KAFKA_REFERENCES); at; at = at->next)
+        if (kafka_has_judged_severities && kafka_as_judged(at->finding)->reported && is_of_error_code(at->finding) &&
+            g_strcmp0(at->finding->error_name, error_name) == 0)
+            severity = MAX(severity, severity_of(at->finding, pinfo));
+    return severity;
 }
 
 /* Where an expert info goes: on `item`, or if that is NULL, into `tree` as an item of its own. */
@@ -154,21 +215,43 @@ typedef struct {
     bool is_in_json; /* of the message: only protocol violations are */
 } place;
 
-/* Wireshark takes the severity from the registration. One that the user has set in the preferences stays. */
 static void
-add_expert(const place *where, ei_register_info *expert, kafka_severity severity, const char *text)
+add_expert(const place *where, ei_register_info *expert, const kafka_finding *finding, const char *text)
 {
-    int configured = expert->eiinfo.severity;
+    int configured = kafka_override_severity(&expert->eiinfo, severity_of(finding, where->pinfo));
 
-    if (configured == expert->eiinfo.orig_severity)
-        expert->eiinfo.severity = severities[severity];
-    if (where->item)
-        expert_add_info_format(where->pinfo, where->item, expert->ids, "%s", text);
-    else
-        proto_tree_add_expert_format(where->tree, where->pinfo, expert->ids, where->tvb, where->at, 0, "%s", text);
-    if (where->is_in_json && kafka_expert_listener)
-        kafka_expert_listener(KAFKA_FINE, &expert->eiinfo, text);
-    expert->eiinfo.severity = configured;
+    TRY
+    {
+        if (where->item || !where->tvb)
+            expert_add_info_format(where->pinfo, where->item, expert->ids, "%s", text);
+        else
+            proto_tree_add_expert_format(where->tree, where->pinfo, expert->ids, where->tvb, where->at, 0, "%s", text);
+        if (where->is_in_json && kafka_expert_listener)
+            kafka_expert_listener(KAFKA_FINE, &expert->eiinfo, text);
+        kafka_add_expert_fields(where->tree, &expert->eiinfo, text);
+    }
+    FINALLY
+    {
+        expert->eiinfo.severity = configured;
+    }
+    ENDTRY;
+}
+
+/* Wireshark has no other way to set the light than an expert info. No frame is being dissected, so nothing lists it. */
+void
+kafka_raise_status_light(void)
+{
+    GPtrArray *findings = kafka_judged_findings(UINT32_MAX);
+    frame_data frame = { .num = 1, .visited = true };
+    packet_info pinfo = { .num = 1, .fd = &frame, .pool = wmem_allocator_new(WMEM_ALLOCATOR_SIMPLE) };
+
+    for (unsigned i = 0; i < findings->len; i++) {
+        const kafka_finding *finding = findings->pdata[i];
+        if (finding->frame_count > 0 && finding->stream_count > 0 && !is_remark(finding))
+            add_expert(&(place){ .pinfo = &pinfo }, finding->cause->layer_expert, finding, "");
+    }
+    wmem_destroy_allocator(pinfo.pool);
+    g_ptr_array_unref(findings);
 }
 
 static void
@@ -179,7 +262,7 @@ add_cause(const place *where, const kafka_cause *cause)
 }
 
 static void
-show(const kafka_annotation *annotation, place where, kafka_severity severity)
+show(const kafka_annotation *annotation, place where)
 {
     const kafka_cause *cause = annotation->finding->cause;
 
@@ -187,8 +270,7 @@ show(const kafka_annotation *annotation, place where, kafka_severity severity)
     where.is_in_json = cause->placement == KAFKA_ON_BYTE;
     if (cause->field && annotation->value != KAFKA_ABSENT)
         show_value(annotation, where.tvb, where.tree, where.at);
-    add_expert(&where, cause->expert, severity, annotation->text);
-    kafka_add_expert_message(where.tree, annotation->text);
+    add_expert(&where, cause->expert, annotation->finding, annotation->text);
     add_cause(&where, cause);
 }
 
@@ -221,105 +303,126 @@ kafka_show_message_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree,
         proto_item *item = annotation->finding->cause->placement == KAFKA_ON_BYTE ? item_at(tree, tvb, annotation->at)
                            : field                                                ? field->value.item
                                                                                   : NULL;
-        show(annotation, (place){ tvb, pinfo, tree, item, 0, false },
-             severity_in_message(kafka_as_judged(annotation->finding)));
+        show(annotation, (place){ tvb, pinfo, tree, item, 0, false });
     }
 }
 
 static void
-show_paragraph(proto_tree *tree, int hf, tvbuff_t *tvb, packet_info *pinfo, const char *text)
+show_paragraph(const place *where, int hf, const char *text)
 {
     for (const char *rest = text; rest && *rest;) {
         const char *start = rest;
-        const char *line = kafka_span_text(pinfo->pool, kafka_take_line(&rest, LINE_LENGTH));
-        proto_item *item = proto_tree_add_string(tree, hf, tvb, 0, 0, line);
+        const char *line = kafka_span_text(where->pinfo->pool, kafka_take_line(&rest, LINE_LENGTH));
+        proto_item *item = proto_tree_add_string(where->tree, hf, where->tvb, 0, 0, line);
         if (start != text)
             proto_item_set_text(item, "    %s", line);
     }
 }
 
-/* Adds an expert info only if that of the message does not say the same. */
-static void
-show_reference(const kafka_annotation *reference, const place *where)
-{
-    const kafka_finding *finding = kafka_as_judged(reference->finding);
-    bool is_remark = finding->severity == KAFKA_NOTE && finding->cause->placement == KAFKA_ELSEWHERE &&
-                     !finding->cause->is_by_outcome; /* about the capture: no frame is at fault */
-
-    if (finding->reported && !is_remark &&
-        !(reference->is_in_message && severity_in_message(finding) == finding->severity))
-        add_expert(where, finding->cause->layer_expert, finding->severity, finding->summary);
-    if (!reference->is_in_message)
-        add_cause(where, finding->cause);
-}
-
-/* Below a message, whose tree is open, the layer would be out of sight. */
-static void
-move_before_messages(proto_tree *tree, proto_item *layer)
-{
-    for (proto_node *node = tree->first_child; node && node->next; node = node->next) {
-        if (PNODE_FINFO(node->next) && PNODE_FINFO(node->next)->hfinfo->id == proto_kafka) {
-            proto_tree_move_item(tree, node, layer);
-            return;
-        }
-    }
-}
-
-static void
-show_layer(const kafka_annotation *annotation, tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
+/* Returns whether it has added a line with the finding's summary. */
+static bool
+show_occurrence(const kafka_annotation *annotation, const place *where)
 {
     const kafka_finding *finding = kafka_as_judged(annotation->finding);
-    proto_item *item = proto_tree_add_protocol_format(tree, proto_kafka_expert, tvb, 0, 0, "Kafka diagnosis: %s",
-                                                      finding->cause->title);
-    place where = { tvb, pinfo, proto_item_add_subtree(item, ett_diagnosis), NULL, 0, false };
-    const char *protocol = pinfo->current_proto;
+    ei_register_info *expert = finding->cause->layer_expert;
 
-    pinfo->current_proto = "Kafka"; /* in the list of expert infos */
-    if (annotation->text)
-        show(annotation, where, severity_of(finding));
-    else
-        show_reference(annotation, &where);
-    pinfo->current_proto = protocol;
-    if (!tree)
-        return;
-    if (kafka_has_gui() && PTREE_DATA(tree)->visible)
-        move_before_messages(tree, item);
-
-    const char *harm =
-        finding->harm && finding->harm->severity != KAFKA_NOTE ? kafka_describe_harm(pinfo->pool, finding->harm) : NULL;
-    if (g_strcmp0(harm, finding->summary) != 0)
-        show_paragraph(where.tree, hf_harm, tvb, pinfo, harm);
-    show_paragraph(where.tree, hf_evidence, tvb, pinfo, finding->evidence);
-    show_paragraph(where.tree, hf_advice, tvb, pinfo, finding->advice);
+    if (annotation->text) {
+        show(annotation, *where);
+        return true;
+    }
+    if (!annotation->is_in_message)
+        add_cause(where, finding->cause);
+    if (!finding->reported || is_remark(finding))
+        return false;
+    if (!annotation->is_in_message && !is_of_error_code(finding)) {
+        add_expert(where, expert, finding, finding->summary);
+        return true;
+    }
+    if (kafka_wants_hidden(where->tree, expert->ids->hf))
+        proto_item_set_hidden(proto_tree_add_item(where->tree, expert->ids->hf, where->tvb, 0, 0, ENC_NA));
+    return false;
 }
 
-/* A cause comes before its symptoms. */
-static bool
-is_weightier(const kafka_finding *a, const kafka_finding *b)
+/* A symptom has neither harm nor advice: those of its cause apply. */
+static void
+show_texts(const kafka_finding *finding, const place *where, bool has_summary)
 {
-    if (!a->symptom_of != !b->symptom_of && severity_of(a->symptom_of ? b : a) != KAFKA_NOTE)
-        return !a->symptom_of;
-    return severity_of(a) != severity_of(b) ? severity_of(a) > severity_of(b) : a->cause->rank < b->cause->rank;
+    if (!where->tree)
+        return;
+
+    bool is_harmful = finding->harm && finding->harm->severity != KAFKA_NOTE && !finding->symptom_of;
+    const char *harm = is_harmful ? kafka_describe_harm(where->pinfo->pool, finding->harm) : NULL;
+    show_paragraph(where, hf_summary, has_summary ? NULL : finding->summary);
+    show_paragraph(where, hf_harm, g_strcmp0(harm, finding->summary) != 0 ? harm : NULL);
+    show_paragraph(where, hf_evidence, finding->evidence);
+    show_paragraph(where, hf_advice, finding->symptom_of ? NULL : finding->advice);
+}
+
+/* Shows a finding other than the one that the layer is about, in a subtree that is collapsed at first. */
+static void
+show_further(const kafka_annotation *annotation, const kafka_finding *lead, place where)
+{
+    const kafka_finding *finding = kafka_as_judged(annotation->finding), *root = root_of(finding);
+
+    where.tree = proto_tree_add_subtree_format(where.tree, where.tvb, 0, 0, ett_further, NULL, "%s: %s",
+                                               root == lead ? "Symptom" : "Also", finding->cause->title);
+    show_texts(finding, &where, show_occurrence(annotation, &where));
+    if (root != lead && root != finding)
+        proto_item_append_text(where.tree, " (a symptom of: %s)", root->cause->title);
+}
+
+/* The most severe finding of the annotations, of which there is at least one. */
+static const kafka_finding *
+find_weightiest(const kafka_annotation *const *annotations, unsigned count, const packet_info *pinfo)
+{
+    const kafka_finding *weightiest = annotations[0]->finding;
+
+    for (unsigned i = 1; i < count; i++) {
+        const kafka_finding *other = annotations[i]->finding;
+        int difference = severity_of(other, pinfo) - severity_of(weightiest, pinfo);
+        if (difference > 0 || (difference == 0 && root_of(other)->cause->rank < root_of(weightiest)->cause->rank))
+            weightiest = other;
+    }
+    return weightiest;
+}
+
+/* The layer is about the cause of the weightiest finding, even if the frame has only a symptom. Returns that cause. */
+static const kafka_finding *
+show_layer(const kafka_annotation *const *annotations, unsigned count, place where)
+{
+    const kafka_finding *weightiest = find_weightiest(annotations, count, where.pinfo), *lead = root_of(weightiest);
+    proto_item *item = proto_tree_add_protocol_format(where.tree, proto_kafka_expert, where.tvb, 0, 0,
+                                                      "Kafka diagnosis: %s", lead->cause->title);
+    bool has_summary = false;
+
+    where.tree = proto_item_add_subtree(item, ett_diagnosis);
+    if (is_visible(where.tree) && !is_remark(lead)) /* its color, also if the expert info is in the message */
+        FI_SET_FLAG(PITEM_FINFO(item), (uint32_t)severity_of(weightiest, where.pinfo));
+    for (unsigned i = 0; i < count; i++)
+        if (kafka_as_judged(annotations[i]->finding) == lead)
+            has_summary = show_occurrence(annotations[i], &where);
+    show_texts(lead, &where, has_summary);
+    for (unsigned i = 0; i < count && !kafka_tree_is_full(where.tree); i++)
+        if (kafka_as_judged(annotations[i]->finding) != lead)
+            show_further(annotations[i], lead, where);
+    return lead;
 }
 
 void
 kafka_show_frame_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
 {
     bool is_in_column = kafka_has_gui() && col_get_writable(pinfo->cinfo, COL_INFO);
+    const kafka_annotation *annotations[MAX_IN_LAYER];
+    unsigned count =
+        tree || is_in_column || kafka_is_marked(NULL, pinfo) ? list_annotations(pinfo->num, annotations) : 0;
 
-    if (!tree && !is_in_column && !kafka_is_marked(NULL, pinfo))
+    if (count == 0 || kafka_tree_is_full(tree))
         return;
 
-    const kafka_annotation *lists[] = { kafka_annotations_at(pinfo->num, KAFKA_WHOLE_FRAME),
-                                        kafka_annotations_at(pinfo->num, KAFKA_REFERENCES) };
-    const kafka_finding *weightiest = NULL;
-    for (unsigned i = 0; i < array_length(lists); i++) {
-        for (const kafka_annotation *at = lists[i]; at && !kafka_tree_is_full(tree); at = at->next) {
-            show_layer(at, tvb, pinfo, tree);
-            if (!weightiest || is_weightier(kafka_as_judged(at->finding), weightiest))
-                weightiest = kafka_as_judged(at->finding);
-        }
-    }
-    if (weightiest && is_in_column) /* not in tshark, whose Info column scripts and golden texts rely on */
-        col_prepend_fence_fstr(pinfo->cinfo, COL_INFO, "[%s] ", weightiest->cause->title);
+    const char *protocol = pinfo->current_proto;
+    pinfo->current_proto = "Kafka"; /* in the list of expert infos */
+    const kafka_finding *lead = show_layer(annotations, count, (place){ .tvb = tvb, .pinfo = pinfo, .tree = tree });
+    pinfo->current_proto = protocol;
+    if (is_in_column) /* not in tshark, whose Info column scripts and golden texts rely on */
+        col_prepend_fence_fstr(pinfo->cinfo, COL_INFO, "[%s] ", lead->cause->title);
 }

@@ -24,6 +24,12 @@ bool kafka_cause_fields_are_referenced(void);
 /** Once the capture is judged: settles the severities, and lets all example frames show their finding. */
 void kafka_complete_annotations(void);
 
+/** Then, for the window: its status light shows the highest severity of any expert info that has been added so far. */
+void kafka_raise_status_light(void);
+
+/** See kafka_observer. */
+int kafka_severity_of_error(const packet_info *pinfo, const char *error_name);
+
 /** Adds the expert infos of a message. `tree` may be NULL. */
 void kafka_show_message_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree,
                                  const kafka_message_summary *message);

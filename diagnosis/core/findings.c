@@ -11,8 +11,7 @@
 #include "format.h"
 #include "wireshark/passes.h"
 
-#define MAX_ANNOTATIONS 10                            /* of a message or frame, which could otherwise have thousands */
-#define MAX_OF_CAUSE    MAX(kafka_max_entries / 4, 1) /* findings */
+#define MAX_OF_CAUSE MAX(kafka_max_entries / 4, 1) /* findings */
 
 /* A frame's own lists share the entry of its first message, because an entry costs more than an annotation. */
 typedef struct {
@@ -119,7 +118,8 @@ add_to_list(const kafka_finding *finding, kafka_moment when, unsigned ordinal)
     annotated_at = kafka_now.frame;
 
     kafka_annotation *earlier = (kafka_annotation *)kafka_annotations_at(when.frame, ordinal);
-    if (earlier && (earlier->number == MAX_ANNOTATIONS || (ordinal >= KAFKA_REFERENCES && is_listed(finding, earlier))))
+    if (earlier &&
+        (earlier->number == KAFKA_MAX_ANNOTATIONS || (ordinal >= KAFKA_REFERENCES && is_listed(finding, earlier))))
         return NULL;
 
     kafka_annotation *added = wmem_new(kafka_text_scope(), kafka_annotation);

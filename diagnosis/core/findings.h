@@ -13,6 +13,7 @@
 #include "episodes.h"
 
 #define KAFKA_FINDING_FRAMES  5  /* example frames of a finding */
+#define KAFKA_MAX_ANNOTATIONS 10 /* of a message or frame, which could otherwise have thousands */
 #define KAFKA_FINDING_STREAMS 20 /* connections in its display filter */
 
 /** The folders of analyzers. Each in causes/ has a table in the manual. */
@@ -147,6 +148,15 @@ typedef struct kafka_finding {
     const struct kafka_finding *reported;   /* in a copy that the judge has made: the original */
     const struct kafka_finding *symptom_of; /* in such a copy: its cause; NULL: none */
 } kafka_finding;
+
+/** The finding that heads this one's entry on the page: the first cause of a symptom, or else the finding itself. */
+static inline const kafka_finding *
+kafka_root_of(const kafka_finding *finding)
+{
+    while (finding->symptom_of)
+        finding = finding->symptom_of;
+    return finding;
+}
 
 /** An expert info that is kept for later passes. */
 typedef struct kafka_annotation {

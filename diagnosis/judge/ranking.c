@@ -22,21 +22,13 @@ compare_weights(const kafka_finding *a, const kafka_finding *b)
     return COMPARE(a, b);
 }
 
-static const kafka_finding *
-root_of(const kafka_finding *finding)
-{
-    while (finding->symptom_of)
-        finding = finding->symptom_of;
-    return finding;
-}
-
 static int
 compare_findings(const void *first, const void *second)
 {
     const kafka_finding *a = *(const kafka_finding *const *)first, *b = *(const kafka_finding *const *)second;
 
-    if (root_of(a) != root_of(b))
-        return compare_weights(root_of(a), root_of(b));
+    if (kafka_root_of(a) != kafka_root_of(b))
+        return compare_weights(kafka_root_of(a), kafka_root_of(b));
     if (!a->symptom_of || !b->symptom_of)
         return COMPARE(a->symptom_of != NULL, b->symptom_of != NULL);
     return compare_weights(a, b);
@@ -107,7 +99,7 @@ try_symptom(void *item, void *data)
 {
     kafka_finding *symptom = item, *cause = data;
 
-    if (symptom->symptom_of || is_too_weighty(symptom, cause) || root_of(cause) == symptom ||
+    if (symptom->symptom_of || is_too_weighty(symptom, cause) || kafka_root_of(cause) == symptom ||
         !kafka_reaches(cause, &symptom->subject, symptom->harm) || is_elsewhere(symptom, cause) ||
         comes_too_late(cause, symptom) || is_other_form(symptom, cause) ||
         !kafka_periods_overlap(kafka_period_of(cause),
@@ -161,7 +153,7 @@ kafka_rank(GPtrArray *findings)
         kafka_finding *finding = findings->pdata[i];
         if (!finding->symptom_of)
             continue;
-        finding->symptom_of = root_of(finding);
+        finding->symptom_of = kafka_root_of(finding);
         if (finding->cause->advice_discards_data)
             finding->advice = finding->symptom_of->advice;
     }

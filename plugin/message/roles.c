@@ -82,13 +82,22 @@ expert_of_error(const kafka_exchange *exchange, int64_t code)
                                                                               : kafka_expert_of_error(code);
 }
 
+static void
+mark_error_code(const kafka_dissection *m, packet_info *pinfo, const kafka_value *value)
+{
+    const char *name = try_val_to_str_ext((uint32_t)value->number, &kafka_error_values);
+    int severity = kafka_observing.severity_of_error ? kafka_observing.severity_of_error(pinfo, name) : 0;
+
+    kafka_mark_with_severity(value->item, pinfo, expert_of_error(m->exchange, value->number), severity,
+                             name ? name : "Unknown error code");
+}
+
 /* An error code other than 0. */
 static void
 handle_error_code(kafka_dissection *m, kafka_reader *r, const kafka_value *value)
 {
     if (kafka_is_marked(value->item, r->pinfo) && !kafka_verdict_on(&m->builder, &m->reader)->is_malformed)
-        kafka_mark_item(value->item, r->pinfo, expert_of_error(m->exchange, value->number), "%s",
-                        val_to_str_ext_const((uint32_t)value->number, &kafka_error_values, "Unknown error code"));
+        mark_error_code(m, r->pinfo, value);
     if (m->ends_at_error)
         kafka_fail(r, KAFKA_LIKELY_MISTAKE);
 }

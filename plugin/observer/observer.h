@@ -56,6 +56,8 @@ typedef struct {
     void (*begin_frame)(const packet_info *pinfo);
     /** Has an earlier pass left something for show_message(), which then needs the summary? */
     bool (*will_show)(uint32_t frame, unsigned ordinal);
+    /** The severity of the findings about an error code in a frame, such as PI_WARN; 0: there is none yet. */
+    int (*severity_of_error)(const packet_info *pinfo, const char *error_name);
     /** Adds to the tree of a message or frame. `tree` may be NULL. */
     void (*show_message)(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_message_summary *message);
     void (*show_frame)(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree);

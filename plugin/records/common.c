@@ -201,7 +201,8 @@ kafka_show_checksum(kafka_reader *r, proto_tree *tree, int hf, int hf_status, ui
                             ENC_BIG_ENDIAN, computes ? PROTO_CHECKSUM_VERIFY : PROTO_CHECKSUM_NO_FLAGS);
     bool is_good = !computes || computed == pntoh32(kafka_bytes_at(r, offset, sizeof computed));
     if (!is_good)
-        kafka_add_expert_message(tree, wmem_strdup_printf(r->pinfo->pool, "Bad CRC [should be 0x%08x]", computed));
+        kafka_add_expert_message(tree, KAFKA_BAD_CRC,
+                                 wmem_strdup_printf(r->pinfo->pool, "Bad CRC [should be 0x%08x]", computed));
     if (computes && r->json) {
         r->json->crc_status = is_good ? "good" : "bad";
         if (!is_good)

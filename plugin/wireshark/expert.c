@@ -6,6 +6,7 @@
 
 #include "expert.h"
 
+#include <epan/exceptions.h>
 #include <epan/expert.h>
 #include <epan/tap.h>
 
@@ -170,12 +171,23 @@ static hf_register_info alias_fields[] = {
         "Alias of kafka.expert.bad_compression", HFILL } },
 };
 
+kafka_pref_bool kafka_has_judged_severities = true;
+
 static int hf_message = -1;
+static int hf_severity = -1;
+
+static const value_string severities[] = {
+    { PI_COMMENT, "Comment" }, { PI_CHAT, "Chat" }, { PI_NOTE, "Note" }, { PI_WARN, "Warning" }, { PI_ERROR, "Error" },
+    { 0, NULL },
+};
 
 static hf_register_info message_field[] = {
     { &hf_message,
       { "Message", "kafka.expert_message", FT_STRING, BASE_NONE, NULL, 0,
         "Text of an expert info about Kafka, without those of TCP and others", HFILL } },
+    { &hf_severity,
+      { "Severity", "kafka.expert_severity", FT_UINT32, BASE_NONE, VALS(severities), 0,
+        "Severity of an expert info about Kafka, without those of TCP and others", HFILL } },
 };
 
 void
@@ -191,11 +203,40 @@ kafka_register_expert(void)
     kafka_adopt_fields(proto_kafka_expert, message_field, array_length(message_field));
 }
 
+static expert_field_info *
+info_of(kafka_expert ei)
+{
+    static expert_field_info *infos[KAFKA_EXPERTS];
+
+    for (unsigned i = 0; !infos[ei] && i < array_length(expert_fields); i++)
+        if (expert_fields[i].ids == &experts[ei])
+            infos[ei] = &expert_fields[i].eiinfo;
+    return infos[ei];
+}
+
 void
-kafka_add_expert_message(proto_tree *tree, const char *text)
+kafka_add_expert_fields(proto_tree *tree, const expert_field_info *info, const char *text)
 {
     if (kafka_wants_hidden(tree, hf_message))
         proto_item_set_hidden(proto_tree_add_string(tree, hf_message, NULL, 0, 0, text));
+    if (tree && kafka_is_named(hf_severity))
+        proto_item_set_hidden(proto_tree_add_uint(tree, hf_severity, NULL, 0, 0, (uint32_t)info->severity));
+}
+
+void
+kafka_add_expert_message(proto_tree *tree, kafka_expert ei, const char *text)
+{
+    kafka_add_expert_fields(tree, info_of(ei), text);
+}
+
+int
+kafka_override_severity(expert_field_info *info, int severity)
+{
+    int configured = info->severity;
+
+    if (severity != 0 && configured == info->orig_severity)
+        info->severity = severity;
+    return configured;
 }
 
 static void
@@ -210,9 +251,8 @@ void (*kafka_expert_listener)(kafka_expert ei, const struct expert_field_info *i
 void
 kafka_tell_expert_listener(kafka_expert ei, const char *text)
 {
-    for (unsigned i = 0; kafka_expert_listener && i < array_length(expert_fields); i++)
-        if (expert_fields[i].ids == &experts[ei])
-            kafka_expert_listener(ei, &expert_fields[i].eiinfo, text);
+    if (kafka_expert_listener && info_of(ei))
+        kafka_expert_listener(ei, info_of(ei), text);
 }
 
 struct expert_field *
@@ -275,7 +315,7 @@ kafka_add_expert_info(proto_tree *tree, packet_info *pinfo, tvbuff_t *tvb, uint3
     proto_tree_add_expert_format(tree, pinfo, &experts[ei], tvb, (int)offset, (int)length, "%s", text);
     kafka_tell_expert_listener(ei, text);
     add_alias(tree, tvb, offset, ei);
-    kafka_add_expert_message(tree, text);
+    kafka_add_expert_message(tree, ei, text);
 }
 
 bool
@@ -299,7 +339,21 @@ kafka_mark_item(proto_item *item, packet_info *pinfo, kafka_expert ei, const cha
     expert_add_info_format(pinfo, item, &experts[ei], "%s", text);
     kafka_tell_expert_listener(ei, text);
     if (ei != KAFKA_PARTIAL_BATCH)      /* normal at the end of a fetch: not worth a column */
-        kafka_add_expert_message(item, text);
+        kafka_add_expert_message(item, ei, text);
     if (item && alias[ei] > 0 && kafka_wants_hidden(item, alias[ei]))
         proto_item_set_hidden(proto_tree_add_none_format(item, alias[ei], NULL, 0, 0, "%s", text));
+}
+
+void
+kafka_mark_with_severity(proto_item *item, packet_info *pinfo, kafka_expert ei, int severity, const char *text)
+{
+    int configured = kafka_override_severity(info_of(ei), severity);
+
+    TRY {
+        kafka_mark_item(item, pinfo, ei, "%s", text);
+    }
+    FINALLY {
+        info_of(ei)->severity = configured;
+    }
+    ENDTRY;
 }

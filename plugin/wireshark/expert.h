@@ -86,8 +86,18 @@ void kafka_register_expert(void);
 void kafka_add_expert_info(proto_tree *tree, packet_info *pinfo, tvbuff_t *tvb, uint32_t offset, uint32_t length,
                            kafka_expert ei, const char *format, ...) G_GNUC_PRINTF(7, 8);
 
-/** Adds kafka.expert_message for an expert info that is not listed above. `tree` may be NULL. */
-void kafka_add_expert_message(proto_tree *tree, const char *text);
+/** Adds kafka.expert_message and kafka.expert_severity for an expert info that the caller adds. `tree` may be NULL. */
+void kafka_add_expert_fields(proto_tree *tree, const struct expert_field_info *info, const char *text);
+void kafka_add_expert_message(proto_tree *tree, kafka_expert ei, const char *text);
+
+/** The preference kafka.judged_severities: an expert info takes the severity that the observer gives its event. */
+extern kafka_pref_bool kafka_has_judged_severities;
+
+/**
+ * Wireshark takes a severity from the registration, so this changes it there, unless `severity` is 0 or the user has
+ * set one in the preferences. Returns the value that the caller must restore.
+ */
+int kafka_override_severity(struct expert_field_info *info, int severity);
 
 /** For Wireshark's functions that add the expert info themselves. */
 struct expert_field *kafka_expert_field(kafka_expert ei);
@@ -110,5 +120,8 @@ bool kafka_is_marked(const proto_item *item, packet_info *pinfo);
 /** Adds an expert info to an item, which may be NULL. Does nothing if it would not be shown anywhere. */
 void kafka_mark_item(proto_item *item, packet_info *pinfo, kafka_expert ei, const char *format, ...)
     G_GNUC_PRINTF(4, 5);
+
+/** Like kafka_mark_item(), with another severity than the usual one unless `severity` is 0. */
+void kafka_mark_with_severity(proto_item *item, packet_info *pinfo, kafka_expert ei, int severity, const char *text);
 
 #endif

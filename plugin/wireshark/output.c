@@ -161,7 +161,7 @@ find_fields(void)
         if (KAFKA_WIRESHARK < 402 && g_str_has_prefix(name, "_ws.col.")) /* these are no fields yet */
             continue;
         if (!field || field->type == FT_PROTOCOL || field->parent == -1 || g_str_has_prefix(name, "_ws.expert.") ||
-            g_str_equal(name, "kafka.expert_message")) {
+            g_str_has_prefix(name, "kafka.expert_")) {
             g_array_unref(ids);
             return NULL;
         }
@@ -249,6 +249,15 @@ decide(void)
     kafka_prints_text = is_text && !prefs.display_hidden_proto_items;
     if (kafka_prints_text)
         ws_log(KAFKA_LOG_DOMAIN, LOG_LEVEL_INFO, "The tree has no hidden items but the referenced ones");
+}
+
+bool
+kafka_is_named(int hf)
+{
+    const header_field_info *field = proto_registrar_get_nth((unsigned)hf);
+
+    return field->ref_type != HF_REF_TYPE_NONE ||
+           (options.fields && g_ptr_array_find_with_equal_func(options.fields, field->abbrev, g_str_equal, NULL));
 }
 
 void

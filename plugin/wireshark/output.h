@@ -32,4 +32,7 @@ void kafka_flush_lines(void);
 /** Called once. While the preference `changes_visible_tree` is on, -T fields keeps its visible tree. */
 void kafka_register_output(const kafka_pref_bool *changes_visible_tree);
 
+/** Does a filter, a column or -e name the field? For hidden fields that -T json and pdml should not have. */
+bool kafka_is_named(int hf);
+
 #endif

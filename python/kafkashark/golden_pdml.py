@@ -36,7 +36,8 @@ NO_MESSAGE = -1  # a position on the shelf
 def output_of(capture: str, options: Sequence[str], warns: bool = True) -> Iterator[IO[bytes]]:
     """Yield what tshark prints in two passes. Naming a preference of the plugin makes it fail without the plugin."""
     with system.default_settings() as settings:  # the same text for everyone, whatever their preferences
-        run = runner.Tshark(capture, ['-2', '-okafka.headers_only:FALSE', *options], variables=settings | {'TZ': 'UTC'})
+        fixed = ['-2', '-okafka.headers_only:FALSE', '-okafka.judged_severities:FALSE']
+        run = runner.Tshark(capture, [*fixed, *options], variables=settings | {'TZ': 'UTC'})
         with run.output() as output:
             yield output
     if run.status:

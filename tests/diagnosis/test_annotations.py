@@ -20,8 +20,10 @@ def shown(element, name):
 
 
 def severities(packet, cause):
-    """Those of the expert infos of a cause."""
+    """Those of the expert infos of a cause. A retriable error may be one that is routine for a moment."""
     names = {f'kafka.expert.{cause}', f'kafka.finding.{cause}'}
+    if cause == 'retriable_error':
+        names.add('kafka.expert.routine_error')
     return {
         field.get('showname').removeprefix('Severity level: ').lower()
         for expert in packet.iter('field')
@@ -43,9 +45,13 @@ def test_frames_of_each_finding_have_its_severity_evidence_and_advice(capture):
     for finding in findings:
         for packet in (packets[frame] for frame in finding['frames']):
             assert finding['cause'] in shown(packet, 'kafka.finding')
-            assert finding['severity'] in severities(packet, finding['cause'])
+            causes = shown(packet, 'kafka.finding')
+            if finding.get('symptom_of') not in causes:  # or else it has the severity of that cause
+                assert finding['severity'] in severities(packet, finding['cause'])
             assert finding['evidence'] in ' '.join(shown(packet, 'kafka.finding.evidence'))
-            assert finding['advice'] in ' '.join(shown(packet, 'kafka.finding.advice'))
+            advice = ' '.join(shown(packet, 'kafka.finding.advice'))
+            assert (finding['advice'] in advice) == ('symptom_of' not in finding)  # that of the cause applies
+            assert advice
 
 
 def test_expert_information_lists_a_finding_under_its_own_severity():
@@ -53,7 +59,8 @@ def test_expert_information_lists_a_finding_under_its_own_severity():
     text = kafkatest.tshark('-2', '-r', str(TROUBLE), '-qzexpert,note')
     errors, _, rest = text.partition('\nWarns (')
     warnings, _, notes = rest.partition('\nNotes (')
-    assert 'TOPIC_AUTHORIZATION_FAILED in response to Metadata' in errors
+    assert 'TOPIC_AUTHORIZATION_FAILED' in errors
+    assert text.count('TOPIC_AUTHORIZATION_FAILED') == 1
     assert 'Topic gone does not exist' in notes
     assert 'Topic gone does not exist' not in warnings
 
