@@ -346,7 +346,8 @@ kafka_info_text(kafka_info *info, const kafka_message_summary *message, const ka
     memset(&shown, 0, offsetof(selection, values));
     shown.message = message;
     for (const kafka_field *field = message->fields; field; field = field->next)
-        add_field(&shown, r, field);
+        if (field->role != KAFKA_CLIENT_ID || field->is_forwarded || !info->omits_client)
+            add_field(&shown, r, field);
     append_errors(line, message);
     if (info->remark)
         append_part(line, kafka_escape(r, info->remark, KAFKA_INFO_LENGTH));

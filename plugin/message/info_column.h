@@ -21,6 +21,7 @@
 /** What the Info column says besides the message summary. */
 typedef struct {
     bool has_records;                   /* the message has a field for records, if only an empty one */
+    bool omits_client;
     const char *remark;                 /* added at the end; NULL: none. In packet scope */
     kafka_summary fields;               /* of a message without such roles: its first few fields */
 } kafka_info;
@@ -29,7 +30,7 @@ typedef struct {
 static inline void
 kafka_begin_info(kafka_info *info)
 {
-    info->has_records = false;
+    info->has_records = info->omits_client = false;
     info->remark = NULL;
     kafka_begin_summary(&info->fields, true);
 }

@@ -1,17 +1,19 @@
 /* lag.c
- * The field kafka.lag
+ * The field kafka.lag, and the totals of a message
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
 #include "lag.h"
 
+#include "types/summary.h"
 #include "types/text.h"
 #include "wireshark/registrar.h"
 
 static int hf_lag = -1;
 static int hf_partition = -1;
 static int hf_total = -1;
+static int hf_records = -1;
 
 static hf_register_info fields[] = {
     { &hf_lag,
@@ -26,6 +28,9 @@ static hf_register_info fields[] = {
 static hf_register_info message_fields[] = {
     { &hf_total,
       { "Total lag", "kafka.lag.total", FT_INT64, BASE_DEC, NULL, 0, "Sum of the lags in a Fetch response", HFILL } },
+    { &hf_records,
+      { "Total records", "kafka.records_total", FT_INT64, BASE_DEC, NULL, 0,
+        "Records in the complete batches of a message, without transaction markers", HFILL } },
 };
 
 void
@@ -37,6 +42,8 @@ kafka_show_lag(const kafka_reader *r, proto_tree *tree, kafka_summary_builder *b
         !kafka_is_credible(builder, r))
         return;
     proto_item_set_generated(proto_tree_add_int64(tree, hf_lag, r->tvb, (int)at, 0, row->lag));
+    if (r->summary && row->lag > 0)
+        kafka_summarize_lag(r->summary, row->lag);
     if (!kafka_wants_hidden(tree, hf_partition))
         return;
 
@@ -45,12 +52,25 @@ kafka_show_lag(const kafka_reader *r, proto_tree *tree, kafka_summary_builder *b
     proto_item_set_hidden(proto_tree_add_string(tree, hf_partition, r->tvb, (int)at, 0, name));
 }
 
+static void
+show_total_records(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summary *message)
+{
+    int64_t total = 0;
+
+    for (const kafka_partition_row *row = message->partitions; row; row = row->next)
+        total += row->records ? kafka_delivered_records(row->records) : 0;
+    if (total > 0)
+        proto_item_set_hidden(proto_tree_add_int64(tree, hf_records, tvb, 0, 0, total));
+}
+
 void
-kafka_show_total_lag(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summary *message)
+kafka_show_totals(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summary *message)
 {
     int64_t total = 0;
     bool has_lag = false;
 
+    if (tree && kafka_is_named(hf_records))
+        show_total_records(tree, tvb, message);
     if (!kafka_wants_hidden(tree, hf_total))
         return;
     for (const kafka_partition_row *row = message->partitions; row; row = row->next) {

@@ -12,8 +12,8 @@
 /** Adds the lag of the current partition of a credible Fetch response, if any, at the byte offset of its records. */
 void kafka_show_lag(const kafka_reader *r, proto_tree *tree, kafka_summary_builder *builder, uint32_t at);
 
-/** Adds the sum over the partitions as a hidden item, if any has a lag. `tree` may be NULL. */
-void kafka_show_total_lag(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summary *message);
+/** Adds the lag and the records of all partitions as hidden items, if there are any. `tree` may be NULL. */
+void kafka_show_totals(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summary *message);
 
 /** Registers the fields. */
 void kafka_register_lag(void);

@@ -18,6 +18,7 @@
 #include "conversation/heuristics.h"
 #include "conversation/server.h"
 #include "embedded/topic_dissectors.h"
+#include "frame_parties.h"
 #include "lag.h"
 #include "legs.h"
 #include "links.h"
@@ -405,6 +406,9 @@ show_summary(kafka_dissection *m)
     if (is_misread)
         kafka_append(&line, " [malformed]");
 
+    m->info.omits_client = /* the packet list has it in a column of its own */
+        !is_visible(m->tree) && !m->is_tapped && kafka_has_gui() && kafka_is_named(hf_kafka_frame_client);
+
     const kafka_message_summary *values =
         kafka_shows_malformed_values && m->builder.as_read ? m->builder.as_read : &m->builder.summary;
     const char *text = is_misread ? kafka_line_text(&line) : kafka_info_text(&m->info, values, &m->reader, &line);
@@ -475,7 +479,7 @@ end_message(kafka_dissection *m, const kafka_transport *transport)
         kafka_depend_on(r->pinfo, m->conversation->client_id_frame);
     kafka_show_parties(m->tree, r->tvb, summary);
     kafka_end_session_topics(m);
-    kafka_show_total_lag(m->tree, r->tvb, summary);
+    kafka_show_totals(m->tree, r->tvb, summary);
     if (m->is_request && summary->is_first_pass)
         m->conversation->request_bytes += KAFKA_SIZE_LENGTH + (uint32_t)summary->size;
     if (m->is_analyzed && kafka_analysis_is_active() && !summary->is_second_leg)
@@ -553,6 +557,7 @@ kafka_register_message(void)
     kafka_adopt_fields(proto_kafka, fields, array_length(fields));
     proto_register_subtree_array(trees, array_length(trees));
     kafka_register_parties();
+    kafka_register_frame_parties();
     kafka_register_lag();
     kafka_register_batch_links();
     kafka_register_session_topics();

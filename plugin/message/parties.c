@@ -9,6 +9,7 @@
 #include <epan/to_str.h>
 
 #include "cluster/connections.h"
+#include "frame_parties.h"
 #include "types/text.h"
 #include "wireshark/builtin.h"
 #include "wireshark/referenced.h"
@@ -171,6 +172,8 @@ kafka_show_parties(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summary 
 
     const kafka_parties *parties = kafka_parties_of(message->exchange);
     show_text(tree, hf_client_id, tvb, parties->client_id);
+    if (parties->client_id && *parties->client_id && kafka_is_named(hf_kafka_frame_client))
+        show_text(tree, hf_kafka_frame_client, tvb, parties->client_id);
     show_text(tree, hf_group_id, tvb, parties->group_id);
     show_text(tree, hf_transactional_id, tvb, parties->transactional_id);
     if (parties->has_producer && kafka_wants_hidden(tree, hf_producer_id))

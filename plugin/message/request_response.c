@@ -16,6 +16,7 @@ int hf_kafka_request_frame = -1;
 int hf_kafka_response_frame = -1;
 int hf_kafka_no_response = -1;
 static int hf_time = -1;
+static int hf_time_ms = -1;
 static int hf_parts[KAFKA_TIME_PARTS] = { -1, -1, -1, -1, -1 };
 
 static hf_register_info fields[] = {
@@ -28,6 +29,9 @@ static hf_register_info fields[] = {
     { &hf_time,
       { "Time from request", "kafka.time", FT_RELATIVE_TIME, BASE_NONE, NULL, 0,
         "Time between the request and the response", HFILL } },
+    { &hf_time_ms,
+      { "Response time (ms)", "kafka.time_ms", FT_DOUBLE, BASE_NONE, NULL, 0,
+        "kafka.time in milliseconds, rounded to one decimal", HFILL } },
     { &hf_parts[KAFKA_SEND_TIME],
       { "Time to send the request", "kafka.time.send", FT_RELATIVE_TIME, BASE_NONE, NULL, 0,
         "Time from the first to the last segment of the request; not part of kafka.time", HFILL } },
@@ -71,11 +75,16 @@ kafka_show_time(proto_tree *tree, tvbuff_t *tvb, const packet_info *pinfo, const
                               "The response time is unknown: the capture's clock steps between request and response");
         return;
     }
-    if (!kafka_is_referenced(tree, hf_time))
+    if (!kafka_is_referenced(tree, hf_time) && !kafka_is_referenced(tree, hf_time_ms))
         return;
     nstime_delta(&delta, &pinfo->abs_ts, &exchange->request_time);
     if (delta.secs < 0 || delta.nsecs < 0) /* frames of different interfaces may be slightly out of order */
         nstime_set_zero(&delta);
+    if (kafka_is_named(hf_time_ms)) {
+        int tenths = (delta.nsecs + 50000) / 100000;
+        proto_item_set_hidden(
+            proto_tree_add_double(tree, hf_time_ms, tvb, 0, 0, ((double)delta.secs * 10000 + tenths) / 10));
+    }
     proto_item_set_generated(proto_tree_add_time(tree, hf_time, tvb, 0, 0, &delta));
 }
 

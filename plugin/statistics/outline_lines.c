@@ -148,8 +148,7 @@ add_partition(wmem_strbuf_t *line, wmem_allocator_t *pool, const kafka_partition
     kafka_add_json(line, NULL, "{");
     kafka_add_json_text(line, "topic", row->topic->name.length ? kafka_span_text(pool, row->topic->name) : id);
     kafka_add_json_number(line, "partition", row->partition);
-    kafka_add_json_number(
-        line, "count", counts->acquired ? counts->acquired : counts->count + counts->unpacked_count - counts->markers);
+    kafka_add_json_number(line, "count", kafka_delivered_records(counts));
     kafka_add_json_number(line, "batches", counts->batches);
     kafka_add_json_number(line, "bytes", counts->bytes);
     kafka_add_json_number(line, "next", counts->next_offset);

@@ -14,6 +14,7 @@
 #include "conversation/redirect.h"
 #include "conversation/sequence.h"
 #include "fast_path.h"
+#include "message/frame_parties.h"
 #include "statistics/unanswered.h"
 #include "stream.h"
 #include "values/registry_http.h"
@@ -174,6 +175,7 @@ dissect_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U
     else if (kafka_unshown_direction())
         call_dissector_only(replay_handle, tvb, pinfo, tree, &call);
     kafka_end_frame();
+    kafka_show_frame_parties(tvb, pinfo, tree);
     kafka_allow_dependents(pinfo, tree, concerns_kafka);
     kafka_complete_dependencies(pinfo, tree);
     if (kafka_analysis_is_active())

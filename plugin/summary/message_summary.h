@@ -80,6 +80,13 @@ typedef struct {
     int64_t max_timestamp;     /* of all records; negative: none */
 } kafka_record_counts;
 
+/** The records that the receiver gets to read: no markers, and in a share group only those that it has acquired. */
+static inline int64_t
+kafka_delivered_records(const kafka_record_counts *counts)
+{
+    return counts->acquired ? counts->acquired : counts->count + counts->unpacked_count - counts->markers;
+}
+
 #define KAFKA_MAX_REPLICAS 12 /* of a partition; further ones are left out */
 
 /** The replicas of a partition, the preferred leader first. */

@@ -202,19 +202,34 @@ kafka_summarize_count(kafka_summary *summary, int64_t count, const char *name)
     end_field(summary, true);
 }
 
-void
-kafka_summarize_records(kafka_summary *summary, int64_t count)
+/* Inserts a text after the first field, and after what was inserted before. */
+static void
+insert_after_first(kafka_summary *summary, const char *before, int64_t number, const char *after)
 {
     kafka_line *line = &summary->line, rest;
 
     kafka_begin_line(&rest, kafka_line_text(line) + summary->first);
     line->length = summary->first;
-    kafka_append(line, summary->fields > 0 ? ", " : "");
-    if (count > 0)
-        kafka_append_digits(line, count);
-    kafka_append(line, count < 0 ? "compressed records" : count == 0 ? "no records" : count == 1 ? " record" : " records");
+    kafka_append(line, before);
+    if (number > 0)
+        kafka_append_digits(line, number);
+    kafka_append(line, after);
+    summary->first = line->length;
     kafka_append(line, kafka_line_text(&rest));
-    end_field(summary, false);
+    summary->fields++;
+}
+
+void
+kafka_summarize_records(kafka_summary *summary, int64_t count)
+{
+    insert_after_first(summary, summary->fields > 0 ? ", " : "", count,
+                       count < 0 ? "compressed records" : count == 0 ? "no records" : count == 1 ? " record" : " records");
+}
+
+void
+kafka_summarize_lag(kafka_summary *summary, int64_t lag)
+{
+    insert_after_first(summary, " [lag ", lag, "]");
 }
 
 void

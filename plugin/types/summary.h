@@ -75,4 +75,7 @@ void kafka_summarize_count(kafka_summary *summary, int64_t count, const char *na
 /** Adds the number of records behind the first field, since it tells which partition to open; -1: not known. */
 void kafka_summarize_records(kafka_summary *summary, int64_t count);
 
+/** Adds the lag after the number of records, in the brackets of a computed value. */
+void kafka_summarize_lag(kafka_summary *summary, int64_t lag);
+
 #endif

@@ -207,10 +207,11 @@ VIOLATION_LINES = re.compile(
     re.M,
 )
 # The same for what other frames say of a batch or record: lines of their own, and a mark at the end of its line.
-# The type at the end of a transaction marker's lines is as new.
+# The type at the end of a transaction marker's lines is as new, and so is the lag in the line of a partition.
 HISTORY_OF_RECORDS = re.compile(
     r'^ +\[(?:Produced in|Time since Produce|Fetched in|Transaction outcome|EndTxn in|Aborted): .*\]\n'
     r'| \[aborted\]$(?=\n +(?:baseOffset|length): )'
+    r'| \[lag \d+\](?=(?:,.*)?\n +Partition(?:Index)?: )'
     r'|[,:] (?:COMMIT|ABORT)$(?=\n +(?:baseOffset: |length: .*\n +attributes: ))',
     re.M,
 )
