@@ -7,6 +7,7 @@ import contextlib
 import hashlib
 import json
 import os
+import re
 from pathlib import Path
 from typing import Any
 
@@ -15,6 +16,8 @@ from .program import warn
 
 RECORD = 'kafkashark-profile.json'  # the digests of the installed settings, by which a later release knows them
 WINDOW_STATE = 'recent'  # Wireshark rewrites this file of a profile by itself
+COLUMN_WIDTHS = re.compile(rb'^column\.width:.*(?:\n[ \t].*)*', re.MULTILINE)
+CUSTOM_COLUMN = re.compile(rb'"%Cus:[^":]+')
 # The digests of the settings of release 0.4.0. Its record has only the digests of the bytes.
 SETTINGS_0_4_0 = {
     'colorfilters': '5c37b12074d25b5f94758d56a69b3972d93bbb6bf88e27f349dab034b57fa305',
@@ -31,6 +34,14 @@ def read_files(folder: Path) -> dict[str, bytes]:
 def settings_of(files: dict[str, bytes]) -> dict[str, str]:
     digests = {name: profile_settings.digest(name, content) for name, content in files.items()}
     return {name: digest for name, digest in digests.items() if digest and name != WINDOW_STATE}
+
+
+def with_new_columns(state: bytes, original: bytes) -> bytes:
+    """Return the user's window state, with the original widths if it lacks one of the profile's columns."""
+    widths = COLUMN_WIDTHS.search(original)
+    if not widths or set(CUSTOM_COLUMN.findall(widths[0])) <= set(CUSTOM_COLUMN.findall(state)):
+        return state
+    return COLUMN_WIDTHS.sub(lambda _: widths[0], state)
 
 
 class Profile:
@@ -83,7 +94,7 @@ class Profile:
             print(f'Installed already: the profile {self._folder}')
         else:
             if old.get(WINDOW_STATE):
-                new[WINDOW_STATE] = old[WINDOW_STATE]
+                new[WINDOW_STATE] = with_new_columns(old[WINDOW_STATE], new.get(WINDOW_STATE, b''))
             new['preferences'] += b''.join(profile_settings.FONT.findall(old.get('preferences', b'')))
             saving.replace_folder(self._folder, new)
             print(f'Installed the profile {self._folder}')

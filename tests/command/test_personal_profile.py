@@ -79,6 +79,20 @@ def test_a_rewritten_profile_is_upgraded_and_keeps_the_window_state_and_font(pro
     assert os.listdir(folder.parent) == ['Kafka']
 
 
+def test_new_columns_get_their_widths_and_later_the_users_widths_stay(tmp_path, folder):
+    source = shutil.copytree(Path(__file__).parents[2] / 'profile' / 'Kafka', tmp_path / 'new' / 'Kafka')
+    shutil.copytree(RELEASED, folder)
+    edit(folder / 'recent', rb'\Z', b'gui.zoom_level: 2\n')
+    Profile(tmp_path, source).install()
+    state = (folder / 'recent').read_bytes()
+    assert b'"%Cus:kafka.column.client", 175' in state
+    assert state.endswith(b'%i, 500\ngui.zoom_level: 2\n')
+    edit(folder / 'recent', b'175', b'300')
+    edit(source / 'preferences', rb'\Z', b'kafka.newer: TRUE\n')
+    Profile(tmp_path, source).install()
+    assert (folder / 'recent').read_bytes() == state.replace(b'175', b'300')
+
+
 def test_a_rewritten_profile_is_removed(profile, tmp_path, folder):
     rewrite_as_wireshark(folder)
     profile.remove()

@@ -17,11 +17,12 @@ from kafkatraffic import Traffic, batch
 
 TROUBLE = 'java44-trouble'
 HEALTHY = 'java44-consume-classic'
-TREE = '780x390+0+485'  # where the tree is: two columns of text are read as one
-LIST = '1600x480+0+0'
+TREE = '668x305+0+428'  # where the tree is: two columns of text are read as one
+LIST = '1366x410+0+0'
 HEAD = '870x70+0+0'  # three lines of the diagnosis window
-STATUS_BAR = '800x24+800+876'
-WHEEL_UP = 4  # a mouse button
+STATUS_BAR = '683x24+683+744'
+HEADER = '1366x20+0+108'  # of the packet list
+WHEEL_UP, WHEEL_DOWN = 4, 5  # mouse buttons
 MESSAGE_TOO_LARGE, TOPIC_AUTHORIZATION_FAILED = 10, 29
 
 
@@ -32,8 +33,8 @@ def packets(desktop):
     return (
         'root',
         [
-            'Response time',
-            'Findings',
+            'Resp. ms',
+            'Kafka Findings',
             '[Client throttled because of a quota] Produce',
             'throttled 2047ms',
             'java-greedy 127.0.0.1:9092',
@@ -52,10 +53,10 @@ def lag(desktop):
 
 
 def open_diagnosis(desktop):
-    """Statistics → Kafka Diagnosis, the 11th entry of the menu; moves it over the packet bytes."""
+    """Statistics → Kafka Diagnosis, the 11th entry of the menu; moves it out of the way."""
     desktop.keys('alt+s', *['Down'] * 10, 'Return')
     window = desktop.window('Kafka Diagnosis')
-    desktop.xdotool('windowmove', window, 730, 405)
+    desktop.xdotool('windowmove', window, 490, 280)
     desktop.settle()
     return window
 
@@ -64,7 +65,7 @@ def diagnosis_window(desktop):
     """The verdict and the first finding"""
     desktop.open(TROUBLE)
     window = open_diagnosis(desktop)
-    desktop.xdotool('windowmove', window, 0, 0, 'windowsize', window, 870, 800)
+    desktop.xdotool('windowmove', window, 0, 0, 'windowsize', window, 870, 720)
     return (
         window,
         [
@@ -79,6 +80,12 @@ def diagnosis_window(desktop):
     )
 
 
+def scroll_tree(desktop, wheel):
+    """To the top or the bottom"""
+    desktop.xdotool('mousemove', 400, 700, 'click', '--repeat', 30, '--delay', 1, wheel, 'mousemove', 0, 0)
+    desktop.settle()
+
+
 def finding(desktop):
     """From the first finding to its packet, which shows the evidence and advice"""
     desktop.open(TROUBLE)
@@ -86,7 +93,10 @@ def finding(desktop):
     desktop.press(window, 'Next')
     desktop.expect(window, 'Finding 1 of', HEAD)
     desktop.expect('root', 'Displayed: 1 (0.1%)', STATUS_BAR)
-    return 'root', ['Frame 109', 'Harm: java-denied', 'returns this error (code 29)', 'kafka-acls.sh'], TREE
+    desktop.keys('Escape')
+    desktop.expect('root', 'Frame 109', TREE)
+    scroll_tree(desktop, WHEEL_DOWN)
+    return 'root', ['Kafka diagnosis: Authentication', 'Harm: java-denied', 'returns this error (code 29)', 'kafka-acls.sh'], TREE
 
 
 def diagnosis_updates(desktop):
@@ -132,7 +142,9 @@ def ignored_frame(desktop):
     desktop.keys('ctrl+d')
     desktop.expect('root', 'Ignored: 1', STATUS_BAR)
     go_to_frame(desktop, 40)
-    return 'root', ['Frame 40', 'Harm: denied', 'these records were not written'], TREE
+    desktop.expect('root', 'Frame 40', TREE)
+    scroll_tree(desktop, WHEEL_DOWN)
+    return 'root', ['Harm: denied', 'these records were not written'], TREE
 
 
 def diagnosis_numbers(desktop):
@@ -215,9 +227,47 @@ def finding_client(desktop):
 
 
 def tree(desktop):
-    """The tree of a Fetch response, which opens by itself down to the topics."""
+    """The tree of a Fetch response, which opens by itself."""
     desktop.open('java44-consume-classic', '-Y', 'frame.number == 54')
-    return 'root', ['FetchResponse v18', 'Responses: 1 element', 'codecs, 1 partition', 'codecs-0: 225 records'], TREE
+    return 'root', ['FetchResponse v18', 'codecs, 1 partition', 'codecs-0: 225 records'], TREE
+
+
+def first_record(desktop):
+    """A Produce request shows its first record without scrolling, and Info does not repeat the client's column."""
+    desktop.open('demo', '-Y', 'kafka.produce_request')
+    assert 'c11ent' not in desktop.text('root', '770x20+596+128')
+    return 'root', ['Frame 26', 'Acks: ALL', 'Header: producerId: 0', 'Record[0]', 'Record[2]'], TREE
+
+
+def added_column(desktop):
+    """Apply as Column on a field below a collapsed line adds a column that is in sight, before Info."""
+    desktop.close()
+    desktop.open('demo', '-Y', 'kafka.produce_request')
+    desktop.click_word('root', 'Acks', 430)
+    desktop.keys('Right', 'Down', 'Down', 'Down', 'ctrl+shift+i')
+    desktop.arguments = None  # the next case needs the original columns
+    desktop.expect('root', 'Lag TimeoutMs Info', HEADER)
+    return 'root', ['30000'], '98x15+596+128'
+
+
+def status_light(desktop):
+    """The light is red as soon as the file is loaded, although no error is among the first rows."""
+    desktop.close()
+    desktop.open(TROUBLE)
+    red, green, _ = desktop.picture('root', 'rgb')[3 * (757 * SIZE[0] + 17) :][:3]
+    assert red > 1.5 * green, (red, green)
+    return 'root', ['Profile: Kafka'], STATUS_BAR
+
+
+def graphs(desktop):
+    """Statistics → I/O Graphs, for a consumer whose commits fall behind by 2,765 records"""
+    desktop.open(os.path.join(kafkatest.ROOT, 'pcaps', 'incidents', '62-growing_lag_prefetched.pcap.gz'))
+    desktop.keys('alt+s', 'i')
+    window = desktop.window('I/O Graphs')
+    desktop.xdotool('windowmove', window, 0, 0, 'windowsize', window, *SIZE)
+    desktop.settle()
+    desktop.expect(window, '2500', '100x450+0+0')  # only the lag takes the axis that far
+    return window, ['Records produced', 'Records fetched', 'Commit lag (records)', 'Fetch lag'], '140x110+1190+60'
 
 
 def response_times(desktop):
@@ -281,7 +331,7 @@ def links(desktop):
     follow_link(desktop, 'Fetched in: 321')
     desktop.keys('ctrl+f', 'ctrl+a')
     follow_link(desktop, 'Produced in')
-    desktop.xdotool('mousemove', 400, 700, 'click', '--repeat', 30, '--delay', 1, WHEEL_UP)
+    scroll_tree(desktop, WHEEL_UP)
     return 'root', ['Frame 54:', 'Produce v13 Request'], TREE
 
 
@@ -311,13 +361,13 @@ def colours(desktop):
     """View → Coloring Rules"""
     desktop.open(TROUBLE)
     desktop.keys('alt+v', 'c')
-    return desktop.window('Coloring Rules'), ['Kafka: throttled', 'Kafka: no response', 'kafka.expert.rebalance']
+    return desktop.window('Coloring Rules'), ['Kafka: error', 'Kafka: warning', 'kafka.expert.rebalance']
 
 
 def encrypted(desktop):
     """Kafka over TLS, with the keys that are in the capture."""
     desktop.open('franz-go-tls13', '-Y', 'kafka')
-    return 'root', ['ApiVersions v5 Request', 'Decrypted TLS'], '1600x80+0+110', '800x36+800+838'
+    return 'root', ['ApiVersions v5 Request', 'Decrypted TLS'], '1366x80+0+110', '683x36+683+708'
 
 
 def interfaces(desktop):
@@ -334,6 +384,7 @@ def logs(desktop):
 
 # Neighbors with the same capture share a start of Wireshark.
 WINDOWS = {
+    'status-light': status_light,
     'packets': packets,
     'lag': lag,
     'finding': finding,
@@ -352,6 +403,9 @@ WINDOWS = {
     'client-rows': client_rows,
     'finding-client': finding_client,
     'tree': tree,
+    'first-record': first_record,
+    'added-column': added_column,
+    'graphs': graphs,
     'response-times': response_times,
     'tls': encrypted,
     'interfaces': interfaces,

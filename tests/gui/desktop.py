@@ -19,7 +19,7 @@ from waiting import wait_until
 
 PROGRAMS = {'wireshark': 'wireshark', 'Xvfb': 'xvfb', 'openbox': 'openbox', 'xdotool': 'xdotool',
             'import': 'imagemagick', 'tesseract': 'tesseract-ocr'}
-SIZE = (1600, 880)
+SIZE = (1366, 748)                      # a screen of 1366 by 768, without the title bar
 FILTER_BAR = (78, 32)                   # its top and its height
 BUTTON_ROW = 42                         # its height
 MAGNIFICATION = 3                       # for OCR
@@ -103,7 +103,7 @@ class Desktop:
         self.keys('ctrl+slash', 'ctrl+a', 'BackSpace', 'Return')
 
     def open(self, capture, *options):
-        """Opens a capture of pcaps/, any other file or none (None) over the whole screen. With the same arguments as
+        """Opens a capture of pcaps/, any other file or none (None); the profile maximizes. With the same arguments as
         before, Wireshark is not started again."""
         if self.arguments == (capture, options):
             self.tidy()
@@ -119,7 +119,6 @@ class Desktop:
         self.wireshark = subprocess.Popen([kafkatest.TSHARK, '-C', 'Kafka', *file, *options], env=self.environment,
                                           stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         window = self.window('^%s$' % re.escape(os.path.basename(path)) if path else 'The Wireshark Network Analyzer')
-        self.xdotool('windowsize', window, *SIZE, 'windowmove', window, 0, 0)
         self.settle()
         self.arguments, self.main_window = (capture, options), window
         return window
@@ -127,7 +126,7 @@ class Desktop:
     def tall_window(self, title):
         """Like window(), and makes it as tall as the screen."""
         window = self.window(title)
-        self.xdotool('windowmove', window, 0, 0, 'windowsize', window, SIZE[0] // 2, SIZE[1] - 20)
+        self.xdotool('windowmove', window, 0, 0, 'windowsize', window, 800, SIZE[1] - 20)
         return window
 
     def keys(self, *keys):

@@ -19,6 +19,9 @@ ROOT = Path(kafkatest.ROOT)
 PROFILE = ROOT / 'profile' / 'Kafka'
 TROUBLE = ROOT / 'pcaps' / 'java44-trouble.pcap'
 UNREACHABLE = ROOT / 'pcaps' / 'incidents' / '01-advertised_unreachable.pcap.gz'
+PREFETCHED = ROOT / 'pcaps' / 'incidents' / '62-growing_lag_prefetched.pcap.gz'
+REPLICAS = ROOT / 'pcaps' / 'incidents' / '114-not_enough_replicas.pcap.gz'
+GRAPHS = {row[1]: row for row in csv.reader((PROFILE / 'io_graphs').read_text('utf-8').splitlines())}
 BUTTONS = {row[1]: row[2] for row in csv.reader((PROFILE / 'dfilter_buttons').read_text('utf-8').splitlines())}
 
 
@@ -43,12 +46,22 @@ def packet_list(tshark, capture, display_filter):
     return [{title.text: cell.text or '' for title, cell in zip(titles, packet, strict=True)} for packet in packets]
 
 
-def test_lag_button_shows_the_lag_and_no_note_on_the_partial_batch(tshark):
+def fields(tshark, capture, display_filter, *names):
+    output = tshark(capture, '-Y', display_filter, '-T', 'fields', *(f'-e{name}' for name in names))
+    return [line.split('\t') for line in output.splitlines()]
+
+
+def test_lag_button_shows_the_lag(tshark):
     """java-slow reads the six records of orders-0 one at a time."""
     rows = packet_list(tshark, TROUBLE, BUTTONS['Lag'])
-    assert [(row['Client'], row['Broker'], row['Lag'], row['Expert info']) for row in rows] == [
-        ('java-slow', '127.0.0.1:9092', lag, '') for lag in '54321'
+    assert [(row['Client'], row['Broker'], row['Lag']) for row in rows] == [
+        ('java-slow', '127.0.0.1:9092', lag) for lag in '54321'
     ]
+    assert fields(tshark, TROUBLE, BUTTONS['Lag'], 'kafka.expert_message') == [['']] * 5  # none on the partial batch
+
+
+def test_lag_column_has_the_commit_lag(tshark):
+    assert max(int(row['Lag']) for row in packet_list(tshark, PREFETCHED, BUTTONS['Lag'])) >= 2700
 
 
 def test_lag_column_sums_the_partitions_without_overflow(tshark, tmp_path):
@@ -76,18 +89,106 @@ def test_findings_button_shows_every_finding(tshark, capture):
     assert [finding['cause'] for finding in findings if not shown.issuperset(finding['frames'])] == []
 
 
-def test_only_the_expert_info_follows_the_info_column(tshark):
+def test_info_is_the_last_column_so_that_new_ones_come_before_it(tshark):
     (row,) = packet_list(tshark, TROUBLE, 'frame.number == 109')
-    assert list(row)[-2:] == ['Info', 'Expert info']
+    assert list(row) == ['No.', 'Time', 'Client', 'Broker', 'Resp. ms', 'Lag', 'Info']
 
 
 def test_finding_takes_the_place_of_its_error_code(tshark):
-    (row,) = packet_list(tshark, TROUBLE, 'kafka.expert.missing_topic')
-    assert row['Expert info'].startswith('Topic gone does not exist')
+    for (texts,) in fields(tshark, TROUBLE, 'kafka.expert.missing_topic', 'kafka.expert_message'):
+        assert texts.startswith('UNKNOWN_TOPIC_OR_PARTITION,Topic gone does not exist')
+
+
+def test_every_row_has_its_client_and_broker(tshark):
+    rows = packet_list(tshark, UNREACHABLE, 'frame')
+    assert all(row['Client'] and row['Broker'] for row in rows)
+    refused = packet_list(tshark, UNREACHABLE, 'tcp.port == 9097')
+    assert len(refused) > 1
+    assert {(row['Client'], row['Broker']) for row in refused} == {('127.0.0.1', '(127.0.0.1:9097)')}
+
+
+def test_response_time_is_in_milliseconds(tshark):
+    rows = fields(tshark, TROUBLE, 'kafka.time', 'kafka.time', 'kafka.time_ms')
+    assert len(rows) > 100
+    for seconds, milliseconds in rows:
+        assert abs(float(seconds.split(',')[0]) * 1000 - float(milliseconds.split(',')[0])) <= 0.0501
+        assert len(milliseconds.split(',')[0].partition('.')[2]) <= 1
+
+
+def graph_values(tshark, capture, name):
+    _, _, display_filter, _, _, _, field, *_ = GRAPHS[name]
+    rows = fields(tshark, capture, f'({display_filter}) && {field or "frame"}', field or 'frame.number')
+    return [float(value) for (values,) in rows for value in values.split(',')]
+
+
+def test_graphs_count_records_without_markers_and_partial_batches(tshark):
+    """The fetches of both captures have more batches than that: the one has markers, the other cut batches."""
+    for capture in TROUBLE, ROOT / 'pcaps' / 'runs' / 'transactions-1.pcap':
+        for name, kind in ('Records produced', 'produce_request'), ('Records fetched', 'fetch_response'):
+            rows = fields(tshark, capture, f'kafka.{kind}', 'kafka.record.length', 'kafka.control_record_key.type')
+            records, markers = (sum(len(row[i].split(',')) for row in rows if row[i]) for i in (0, 1))
+            assert sum(graph_values(tshark, capture, name)) == records - markers > 0
+
+
+@pytest.mark.parametrize('name', GRAPHS)
+def test_every_graph_has_values(tshark, name):
+    assert graph_values(tshark, PREFETCHED if name.startswith('Commit') else TROUBLE, name)
+
+
+def test_graphs_that_are_on_at_first_share_one_unit():
+    assert all('records' in name.lower() for name, row in GRAPHS.items() if row[0] == 'Enabled')
+
+
+@pytest.mark.parametrize('capture', [TROUBLE, REPLICAS], ids=lambda path: path.name)
+def test_an_event_has_one_severity_and_its_color(tshark, capture):
+    """Each frame of these captures is about one event."""
+    names = {'error': '8388608', 'warning': '6291456', 'note': '4194304'}
+    rows = fields(tshark, capture, 'kafka.finding', 'frame.number', 'kafka.expert_severity', 'frame.coloring_rule.name')
+    shown = {int(frame): (set(severities.split(',')) - {'2097152'}, rule) for frame, severities, rule in rows}
+    findings = [json.loads(line) for line in tshark(capture, '-q', '-z', 'kafka,findings').splitlines()]
+    for finding in findings:
+        rules = [f'Kafka: {finding["severity"]}'] + ['Kafka: rebalance'] * (finding['severity'] == 'note')
+        for frame in finding['frames']:
+            severities, rule = shown[frame]
+            assert severities == {names[finding['severity']]}, (frame, finding)
+            assert rule in rules, (frame, finding)
+    assert all(len(severities) == 1 for severities, _ in shown.values())
+
+
+def test_a_denied_request_is_listed_once(tshark):
+    assert fields(tshark, TROUBLE, 'frame.number == 109 && kafka.finding.access_denied', '_ws.expert.message') == [
+        ['TOPIC_AUTHORIZATION_FAILED']
+    ]
+
+
+def test_the_preference_brings_back_the_usual_severity(tshark):
+    usual = 'frame.number == 109 && kafka.expert_severity == "Warning"'
+    assert not tshark(TROUBLE, '-Y', usual)
+    assert tshark(TROUBLE, '-Y', usual, '-okafka.judged_severities:FALSE')
+
+
+def test_equal_responses_have_one_layer_with_the_cause_below_the_message(tshark):
+    frames = tshark(REPLICAS, '-V', '-Y', 'kafka.error == NOT_ENOUGH_REPLICAS').strip().split('\n\n')
+    assert len(frames) == 23
+    for frame in frames:
+        layers = [line for line in frame.splitlines() if line.startswith('Kafka')]
+        assert layers[0].startswith('Kafka, Produce')
+        assert layers[1:] == ['Kafka diagnosis: Too few replicas in sync for acks=all']
+        assert (frame.count('Harm: '), frame.count('Advice: '), frame.count('Symptom: Retriable error')) == (1, 1, 1)
+
+
+def test_a_line_begins_with_the_name_and_has_no_zero_uuid(tshark):
+    tree = tshark(ROOT / 'pcaps' / 'demo.pcap', '-V', '-Y', 'frame.number == 8')
+    assert ' MetadataRequestTopic[0]: Name: codecs\n' in tree
+
+
+def test_the_line_of_a_partition_has_its_lag(tshark):
+    tree = tshark(TROUBLE, '-V', '-Y', 'kafka.lag == 5')
+    assert 'PartitionData[0]: partition 0, 1 record [lag 5], high watermark 6' in tree
 
 
 def test_finding_on_a_tcp_frame_is_colored_and_all_buttons_compile(tshark):
     any_button = ' || '.join(f'({button})' for button in BUTTONS.values())
     display_filter = f'kafka.expert.advertised_unreachable && ({any_button})'
     rules = tshark(UNREACHABLE, '-Y', display_filter, '-T', 'fields', '-e', 'frame.coloring_rule.name')
-    assert set(rules.splitlines()) == {'Kafka: finding, error'}
+    assert set(rules.splitlines()) == {'Kafka: error'}

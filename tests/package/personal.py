@@ -48,7 +48,7 @@ def main():
         report.check(not os.path.exists(os.path.join(home, '.config')), "the user's settings are hidden by new ones")
         capture = shutil.copy(kafkatest.captures()['java44-consume-classic'], home)
         line = run('tshark', '-C', 'Kafka', '-r', capture, '-Y', 'frame.number == 12').stdout
-        report.check('java-consumer 127.0.0.1:9092 0.033791000 FindCoordinator v6 Response COORDINATOR_NOT' in
+        report.check('java-consumer 127.0.0.1:9092 33.8 FindCoordinator v6 Response COORDINATOR_NOT' in
                      ' '.join(line.split()), 'with the profile, tshark prints %s' % line)
         report.check('Kafka log directory' in run('tshark', '-D').stdout, 'the interface is not listed')
         with open(os.path.join(home, 'tshark'), 'w', encoding='utf-8') as file:
