@@ -191,7 +191,7 @@ add_message(stats_tree *tree, packet_info *pinfo, epan_dissect_t *edt _U_, const
         add(tree, RESPONSES, 1);
     count_errors(tree, pinfo->pool, message);
     if (message->partitions)
-        kafka_count_topics(tree, add(tree, TOPICS, 0), pinfo, message);
+        add(tree, TOPICS, (int)kafka_count_topics(tree, add(tree, TOPICS, 0), pinfo, message));
     if (message->exchange && kafka_parties_of(message->exchange)->group_id)
         count_group(tree, pinfo->pool, message);
     return TAP_PACKET_REDRAW;

@@ -11,6 +11,7 @@
 #include "messages.h"
 #include "tree_rows.h"
 #include "types/text.h"
+#include "wireshark/stats_tree_rows.h"
 
 #define MIB_SHIFT 20
 
@@ -26,7 +27,7 @@ typedef struct {
     int parent;
     const char *topic;
     const char *leaf; /* a partition or a client */
-    bool has_hosts;   /* the leaf has rows below it */
+    const char *host; /* below a client; NULL below a partition */
 } position;
 
 /* Wireshark's counters are an int. */
@@ -36,26 +37,25 @@ shown(uint64_t total, unsigned shift)
     return (int)MIN((total + ((UINT64_C(1) << shift) >> 1)) >> shift, INT_MAX);
 }
 
-/* Rows in MiB appear when they round to at least 1. Returns the node of the leaf. */
-static int
+/* Rows in MiB appear when they round to at least 1. */
+static void
 count(const position *at, const char *measure, int64_t amount, unsigned shift)
 {
-    const char *path[] = { measure, at->topic, at->leaf };
+    const char *path[] = { measure, at->topic, at->leaf, at->host };
+    unsigned levels = at->host ? 4 : 3;
     uint64_t *total = NULL;
     int node = at->parent;
 
-    for (unsigned level = 0; level < array_length(path); level++) {
+    for (unsigned level = 0; level < levels; level++) {
         total = kafka_row_total(at->tree, total, path[level]);
         int before = shown(*total, shift);
         *total += (uint64_t)amount;
         int after = shown(*total, shift);
         if (after > 0 || shift == 0)
-            node = increase_stat_node(at->tree, path[level], node, level + 1 < array_length(path) || at->has_hosts,
-                                      after - before);
+            node = increase_stat_node(at->tree, path[level], node, level + 1 < levels, after - before);
         if (level == 0 && after == INT_MAX && before < INT_MAX)
             zero_stat_node(at->tree, "(2147483647 means at least that: see the rows in MiB)", node, FALSE);
     }
-    return node;
 }
 
 /* The average over the records fields that were decompressed anyway, as for a tree. */
@@ -101,8 +101,7 @@ relation_of(const kafka_message_summary *message, const kafka_topic_row *topic)
     return message->exchange->is_of_follower ? "Followers (records)" : "Consumers (records)";
 }
 
-/* Records are counted by client ID, so that no count depends on the point of capture. Its addresses are listed below
- * it. */
+/* Records are counted by client ID first, because its addresses depend on the point of capture. */
 static void
 count_client(position at, packet_info *pinfo, const kafka_message_summary *message, const char *relation,
              int64_t records)
@@ -111,15 +110,15 @@ count_client(position at, packet_info *pinfo, const kafka_message_summary *messa
     const char *host = address_to_str(pinfo->pool, message->is_request ? &pinfo->src : &pinfo->dst);
 
     at.leaf = kafka_row_name(at.tree, KAFKA_CLIENT_ID_ROW, id);
-    at.has_hosts = true;
-    zero_stat_node(at.tree,
-                   kafka_row_name(at.tree, KAFKA_HOST_ROW, wmem_strconcat(pinfo->pool, id, " at ", host, NULL)),
-                   count(&at, relation, records, 0), FALSE);
+    at.host = kafka_row_name(at.tree, KAFKA_HOST_ROW, wmem_strconcat(pinfo->pool, id, " at ", host, NULL));
+    count(&at, relation, records, 0);
 }
 
-void
+unsigned
 kafka_count_topics(stats_tree *tree, int topics, packet_info *pinfo, const kafka_message_summary *message)
 {
+    unsigned new_topics = 0;
+
     for (const kafka_topic_row *topic = message->topics; topic; topic = topic->next) {
         if (topic->origin != KAFKA_IN_BODY || topic->is_forgotten || !topic->partitions)
             continue;
@@ -128,7 +127,7 @@ kafka_count_topics(stats_tree *tree, int topics, packet_info *pinfo, const kafka
             continue;
         const char *name = kafka_topic_label(pinfo->pool, topic, KAFKA_LONGEST_TOPIC);
         name = name ? name : "(unknown topic)";
-        position at = { tree, topics, kafka_row_name(tree, KAFKA_TOPIC_ROW, name), NULL, false };
+        position at = { tree, topics, kafka_row_name(tree, KAFKA_TOPIC_ROW, name), NULL, NULL };
         int64_t records = 0;
         for (const kafka_partition_row *row = topic->partitions; row && row->topic == topic; row = row->next) {
             if (!row->records)
@@ -140,5 +139,9 @@ kafka_count_topics(stats_tree *tree, int topics, packet_info *pinfo, const kafka
         }
         if (relation)
             count_client(at, pinfo, message, relation, records);
+        if ((relation || at.leaf) && (*kafka_row_total(tree, NULL, at.topic))++ == 0)
+            new_topics++;
     }
+    kafka_omit_percentages(tree, topics); /* records and bytes are no share of the number of topics */
+    return new_topics;
 }

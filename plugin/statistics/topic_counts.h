@@ -11,7 +11,7 @@
 
 #include "summary/message_summary.h"
 
-/** Counts the topics of a message below the node `topics`. */
-void kafka_count_topics(stats_tree *tree, int topics, packet_info *pinfo, const kafka_message_summary *message);
+/** Counts the topics of a message below the node `topics`. Returns how many of them had no row before. */
+unsigned kafka_count_topics(stats_tree *tree, int topics, packet_info *pinfo, const kafka_message_summary *message);
 
 #endif

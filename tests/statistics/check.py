@@ -53,6 +53,9 @@ def main():
         statistics.add_packets(kafkatest.packets(path, *options, '-Y', expected.ALL))
         wanted = {path: count for path, count in statistics.tree.items() if count}
         text = kafkatest.tshark('-2', '-q', '-r', path, *options, '-z', 'kafka,tree', '-z', 'kafka,srt')
+        topics = {path[2] for path in counts_in(text, with_zeros=True) if path[0] == 'Topics' and len(path) == 3}
+        if topics:                                      # also those whose consumers got no records
+            wanted['Topics',] = len(topics)
         compare(report, name, counts_in(text), wanted)
         compare(report, name, times_in(text), expected_times(statistics))
     report.end()

@@ -46,8 +46,9 @@ def epoch_of(message):
 class Message:
     """What is counted of a message."""
 
-    def __init__(self, layer):
+    def __init__(self, layer, source, destination):
         self.is_request = any(item.name == 'kafka.request_header' for item in layer.items)
+        self.host = source if self.is_request else destination
         keys, versions = layer.find('kafka.api_key'), layer.find('kafka.api_version')
         self.key = int(keys[0].show) if keys else None
         self.api = re.match(r'\w+: (.*) \(', keys[0].label)[1] if keys else 'Unknown API'
@@ -121,7 +122,9 @@ class Statistics:
         for packet in packets:
             stream, frame = (next(item.show for layer in packet.layers for item in layer.items if item.name == name)
                              for name in ('tcp.stream', 'frame.number'))
-            messages += [(Message(layer), stream, frame) for layer in packet.messages()
+            hosts = [next(item.show for layer in reversed(packet.layers) for item in layer.items
+                          if item.name in ('ip.' + end, 'ipv6.' + end)) for end in ('src', 'dst')]
+            messages += [(Message(layer, *hosts), stream, frame) for layer in packet.messages()
                          if layer.find('kafka.request_header') or layer.find('kafka.response_header')]
         for message, stream, _ in messages:
             name, version = (field(message.layer, 'ClientSoftware' + part) for part in ('Name', 'Version'))
@@ -177,8 +180,9 @@ class Statistics:
         kind = 'Producers' if message.is_request else 'Followers' if exchange and exchange.is_follower else 'Consumers'
         client = exchange and exchange.client or '(no client ID)'
         for topic, _, records, _, _ in message.records:
-            for length in range(2, 5):
-                self.tree[('Topics', kind + ' (records)', topic, client)[:length]] += records
+            path = ('Topics', kind + ' (records)', topic, client, '%s at %s' % (client, message.host))
+            for length in range(2, 6):
+                self.tree[path[:length]] += records
 
     def add_group(self, message):
         action = {JOIN_GROUP: 'Joins', SYNC_GROUP: 'Syncs', HEARTBEAT: 'Heartbeats'}.get(message.key)

@@ -4,8 +4,8 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 
-def counts_in(text):
-    """Path -> count of each node with a count other than 0 in what -z kafka,tree prints."""
+def counts_in(text, with_zeros=False):
+    """Path -> count of each node in what -z kafka,tree prints; by default only those other than 0."""
     lines = text.split('\n')
     header = next(i for i, line in enumerate(lines) if line.startswith('Topic / Item'))
     column = lines[header].index('Count')
@@ -18,7 +18,7 @@ def counts_in(text):
         depth = len(name) - len(name.lstrip())
         path[depth:] = [name.lstrip()]
         count = int(octets[column:].split()[0])
-        if count:
+        if count or with_zeros:
             found[tuple(path)] = count
     return found
 

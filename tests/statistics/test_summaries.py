@@ -121,6 +121,27 @@ def test_producers_and_consumers_of_a_topic(tmp_path):
         assert re.search(rf' {kind} .*\n +orders .*\n +{client} +{records} .*\n +{client} at 10\.0\.0\.1 ', text)
 
 
+def test_topics_and_addresses_of_clients_have_counts(tmp_path):
+    net = Traffic()
+    client = net.connect('writer').produce(batch(3)).produce(batch(2), partition=1)
+    client.ask('Produce', 7, TopicData=[{'Name': 'refunds', 'PartitionData': [{'Records': batch(4)}]}])
+    net.CLIENT = bytes([10, 0, 0, 9])
+    net.connect('writer').produce(batch(1))
+    net.connect('reader').fetch(0, Records=batch(3))
+    text = net.run(tmp_path, '-qzkafka,tree')
+    counts = counts_in(text)
+    assert counts['Topics',] == 2
+    assert {path[2:]: count for path, count in counts.items() if ' at ' in path[-1]} == {
+        ('orders', 'writer', 'writer at 10.0.0.1'): 3 + 2,
+        ('orders', 'writer', 'writer at 10.0.0.9'): 1,
+        ('refunds', 'writer', 'writer at 10.0.0.1'): 4,
+        ('orders', 'reader', 'reader at 10.0.0.9'): 3,
+    }
+    measures = re.findall(r'(?m)^ (?:Records|Bytes|Producers|Consumers) .*', text)
+    assert len(measures) == 6
+    assert [row for row in measures if '%' in row] == []  # they are no share of the two topics
+
+
 def test_kafka_07_is_counted(tmp_path):
     net = Traffic()
     client = net.connect()
