@@ -401,7 +401,6 @@ show_summary(kafka_dissection *m)
 
     kafka_line line;
     write_title(&line, m);
-    m->builder.summary.title_length = line.length;
     bool is_misread = !kafka_shows_malformed_values && m->exchange && m->builder.summary.is_malformed;
     if (is_misread)
         kafka_append(&line, " [malformed]");

@@ -9,6 +9,7 @@
 #include <epan/to_str.h>
 
 #include "cluster/brokers.h"
+#include "message/places.h"
 #include "summary/message_summary.h"
 #include "types/safe_text.h"
 #include "wireshark/builtin.h"
@@ -16,6 +17,7 @@
 
 #define NAMED_LANES       (KAFKA_FLOW_LANES - 2) /* the last two are for all other clients and brokers */
 #define LONGEST_CLIENT_ID 200                    /* bytes; those of Kafka Streams differ only at their end */
+#define LONGEST_LABEL     36                     /* bytes; about 40 characters fit between neighboring lanes */
 
 /* The set of the lanes' names. Wireshark tells a listener of a new graph only by its empty list of arrows. */
 static wmem_map_t *
@@ -76,20 +78,104 @@ set_ends(kafka_flow_arrow *arrow, wmem_map_t *lanes, wmem_allocator_t *pool, con
     arrow->destination_port = (uint16_t)(is_request ? broker : client)->source_port;
 }
 
-/* There is little room on an arrow, so its label has no version, and its head shows the direction. */
+/* Appends a part of a label if there is room for all of it. */
+static bool
+add_if_fits(kafka_line *label, const char *part)
+{
+    bool fits = label->length + strlen(part) <= LONGEST_LABEL;
+
+    if (fits)
+        kafka_append(label, part);
+    return fits;
+}
+
+/* The topics and partitions as in the Info column, or else the number of records. */
+static void
+add_contents(kafka_line *label, wmem_allocator_t *pool, const kafka_message_summary *message)
+{
+    kafka_line places;
+    int64_t records = 0;
+
+    kafka_begin_line(&places, "");
+    if (kafka_append_places(&places, message, pool) && add_if_fits(label, kafka_line_text(&places)))
+        return;
+    for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
+        if (row->records && row->records->is_count_partial)
+            return;
+        records += row->records ? row->records->count : 0;
+    }
+    if (records > 0)
+        add_if_fits(label, wmem_strdup_printf(pool, " %" PRId64 " record%s", records, plurality(records, "", "s")));
+}
+
+/*
+ * The API and what tells the message from its neighbors, the most important first. The group, transaction and client
+ * are the same on many arrows, so only the comment has them. The arrow's head shows the direction.
+ */
+static const char *
+write_label(kafka_line *label, wmem_allocator_t *pool, const kafka_message_summary *message)
+{
+    static const struct {
+        kafka_role role;
+        int64_t min, max;
+        const char *text; /* if it ends with a space, the number follows */
+    } parts[] = {
+        { KAFKA_THROTTLE_TIME, 1, INT64_MAX, " throttled" },
+        { KAFKA_TRANSACTION_RESULT, 0, 0, " ABORT" },
+        { KAFKA_TRANSACTION_RESULT, 1, 1, " COMMIT" },
+        { KAFKA_VOTE_GRANTED, 0, 0, " refused" },
+        { KAFKA_VOTE_GRANTED, 1, 1, " granted" },
+        { KAFKA_GENERATION_ID, 0, INT64_MAX, " generation " },
+        { KAFKA_MEMBER_EPOCH, 0, INT64_MAX, " epoch " },
+        { KAFKA_PRODUCER_EPOCH, 0, INT64_MAX, " epoch " },
+    };
+
+    kafka_begin_line(label, message->api->name);
+    if (message->is_malformed) {
+        kafka_append(label, " [malformed]");
+        return kafka_line_text(label);
+    }
+    if (message->errors) {
+        const char *name = kafka_error_name(message, message->errors->code);
+        if (!name)
+            kafka_append_number(label, " error ", message->errors->code);
+        else if (!add_if_fits(label, wmem_strconcat(pool, " ", name, NULL)))
+            kafka_begin_line(label, name); /* the request's arrow has the API */
+        return kafka_line_text(label);
+    }
+    for (unsigned i = 0; i < array_length(parts); i++) {
+        const kafka_field *field = kafka_find_field(message->fields, parts[i].role);
+        while (field && (field->value.number < parts[i].min || field->value.number > parts[i].max))
+            field = kafka_find_field(field->next, parts[i].role);
+        if (field && g_str_has_suffix(parts[i].text, " "))
+            add_if_fits(label, wmem_strdup_printf(pool, "%s%" PRId64, parts[i].text, field->value.number));
+        else if (field)
+            add_if_fits(label, parts[i].text);
+    }
+    add_contents(label, pool, message);
+    return kafka_line_text(label);
+}
+
+/* A copy for Wireshark, without secrets and separators of lines. */
+static char *
+safe_copy(wmem_allocator_t *pool, const char *original)
+{
+    const char *concealed = kafka_conceal_secrets(pool, original);
+    const char *text = concealed ? concealed : original;
+    const char *escaped = kafka_escape_separators(pool, text);
+
+    return g_strdup(escaped ? escaped : text);
+}
+
 static void
 set_texts(kafka_flow_arrow *arrow, packet_info *pinfo, const kafka_message_summary *message)
 {
     const char *info = message->info ? message->info : col_get_text(pinfo->cinfo, COL_INFO);
-    const char *concealed = info ? kafka_conceal_secrets(pinfo->pool, info) : "";
-    const char *text = concealed ? concealed : info;
-    const char *escaped = kafka_escape_separators(pinfo->pool, text);
+    kafka_line label;
 
-    arrow->comment = g_strdup(escaped ? escaped : text);
+    arrow->comment = safe_copy(pinfo->pool, info ? info : "");
     arrow->label =
-        message->api && message->info
-            ? g_strconcat(message->api->name, arrow->comment + MIN(message->title_length, strlen(arrow->comment)), NULL)
-            : g_strdup(arrow->comment);
+        message->api ? safe_copy(pinfo->pool, write_label(&label, pinfo->pool, message)) : g_strdup(arrow->comment);
 }
 
 static tap_packet_status

@@ -161,7 +161,6 @@ typedef struct {
     const kafka_api *api;             /* NULL: unknown */
     const char *bytes;                /* the message, in which the fields have their strings */
     const char *info;                 /* its text in the Info column, for taps that require columns; or NULL */
-    size_t title_length;              /* of the beginning of `info` that says what it is: "Fetch v17 Request" */
     kafka_moment first_segment;
     kafka_moment last_segment;
     int64_t times[KAFKA_TIME_PARTS]; /* if `has_times`; any may be KAFKA_ABSENT */

@@ -15,6 +15,8 @@ from kafkatraffic import Traffic, batch
 TLS = 'franz-go-tls13'
 AWKWARD_ID = 'a"{[,:\\ü'
 NOT_LEADER_OR_FOLLOWER = 6
+REBALANCE_IN_PROGRESS = 27
+TRANSACTIONAL_ID_AUTHORIZATION_FAILED = 53
 LANE_WIDTH = 20  # characters
 
 
@@ -79,6 +81,54 @@ def test_flow_has_lanes_for_clients_and_brokers_that_share_an_address(tmp_path):
     assert ''.join(re.findall('[<>]', output)) == '><><<>'
     assert 'Produce NOT_LEADER' in output
     assert '|Produce v7 Response NOT_LEADER_OR_FOLLOWER' in output
+
+
+def distant_client(net):
+    """tshark cuts a label to its arrow, so three other clients have their lanes between this one and the broker."""
+    for name in 'a', 'b', 'c':
+        net.connect(name).ask('ApiVersions', 0)
+    return net.connect()
+
+
+def labels(net, folder):
+    """The texts on the arrows of the distant client. Each arrow has two lines, as has the heading."""
+    lines = net.run(folder, '-qzflow,kafka,standard').splitlines()[2 * 4 :: 2]
+    return [''.join(line.split('|')[2:-1]).strip() for line in lines]
+
+
+def test_flow_arrows_of_a_rebalance_are_not_filled_by_the_group(tmp_path):
+    net = Traffic()
+    distant_client(net).join(7).heartbeat(7, error=REBALANCE_IN_PROGRESS)
+    assert labels(net, tmp_path) == [
+        'JoinGroup',
+        'JoinGroup generation 7',
+        'SyncGroup generation 7',
+        'SyncGroup orders-0',
+        'Heartbeat generation 7',
+        'Heartbeat REBALANCE_IN_PROGRESS',
+    ]
+
+
+def test_flow_arrows_tell_commit_from_abort(tmp_path):
+    net = Traffic()
+    client = distant_client(net)
+    client.ask('EndTxn', 1, TransactionalId='payments', ProducerEpoch=4, Committed=True).answer(ThrottleTimeMs=9)
+    client.ask('EndTxn', 1, TransactionalId='payments', ProducerEpoch=5, Committed=False)
+    client.answer(ErrorCode=TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
+    assert labels(net, tmp_path) == [
+        'EndTxn COMMIT epoch 4',
+        'EndTxn throttled',
+        'EndTxn ABORT epoch 5',
+        'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
+    ]
+
+
+def test_flow_arrows_count_the_records_of_a_topic_whose_name_is_too_long(tmp_path):
+    net = Traffic()
+    client = distant_client(net)
+    for topic in 'orders', 'orders-of-all-european-warehouses':
+        client.ask('Produce', 7, TopicData=[{'Name': topic, 'PartitionData': [{'Index': 2, 'Records': batch(3)}]}])
+    assert labels(net, tmp_path) == ['Produce orders-2: 3 records', 'Produce 3 records']
 
 
 def test_flow_gathers_the_clients_for_which_wireshark_has_no_lane(tmp_path):
