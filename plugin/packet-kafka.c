@@ -206,6 +206,7 @@ register_statistics(void)
     kafka_register_outline_lines();
     kafka_register_connection_lines();
     kafka_register_follow_stream();
+    kafka_register_follow_window();
     kafka_register_flow_graph();
     kafka_register_export_objects();
     kafka_register_conversation_filters();

@@ -9,7 +9,7 @@
 #include <epan/follow.h>
 #include <epan/to_str.h>
 
-#include "message/message_json.h"
+#include "follow_stream.h"
 #include "message_lines.h"
 #include "types/json_line.h"
 #include "wireshark/builtin.h"
@@ -80,8 +80,8 @@ indent(const char *json)
     return g_string_append_c(text, '\n');
 }
 
-static void
-add_message(follow_info_t *follow, packet_info *pinfo, const kafka_message_json *message)
+GString *
+kafka_followed_text(packet_info *pinfo, const kafka_message_json *message)
 {
     const kafka_message_summary *summary = &message->summary;
     wmem_strbuf_t *json = wmem_strbuf_new(pinfo->pool, "{");
@@ -90,12 +90,18 @@ add_message(follow_info_t *follow, packet_info *pinfo, const kafka_message_json 
     kafka_add_message_kind(json, summary);
     wmem_strbuf_append_c(json, ',');
     wmem_strbuf_append(json, message->text + strlen("{"));
+    return indent(wmem_strbuf_get_str(json));
+}
 
+static void
+add_message(follow_info_t *follow, packet_info *pinfo, const kafka_message_json *message)
+{
     follow_record_t *record = g_new0(follow_record_t, 1);
-    GString *text = indent(wmem_strbuf_get_str(json));
+    GString *text = kafka_followed_text(pinfo, message);
     size_t length = text->len;
+
     record->data = g_byte_array_new_take((uint8_t *)g_string_free(text, false), length);
-    record->is_server = !summary->is_request;
+    record->is_server = !message->summary.is_request;
     record->packet_num = pinfo->num;
     record->abs_ts = pinfo->abs_ts;
     follow->bytes_written[record->is_server] += record->data->len;

@@ -39,6 +39,9 @@ void kafka_register_flow_graph(void);
 /** Follow Stream, and -z follow,kafka. */
 void kafka_register_follow_stream(void);
 
+/** Tools -> Follow Kafka Stream, where the Follow menu lists no plugins. */
+void kafka_register_follow_window(void);
+
 /** -z kafka,messages */
 void kafka_register_message_lines(void);
 

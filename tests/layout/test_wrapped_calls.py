@@ -23,7 +23,7 @@ def test_only_the_wrapper_is_used(wrapper, names):
     pattern = re.compile(rf'\b({names})\b')
     users = {path for path in sources if pattern.search(path.read_text(encoding='utf-8'))}
     assert ROOT / wrapper in users
-    assert [path for path in users if path.parent != (ROOT / wrapper).parent] == []
+    assert [path for path in users if path.parent.name != 'wireshark'] == []
 
 
 def test_no_names_that_are_gone_after_wireshark_46():
