@@ -151,7 +151,7 @@ kafka_register_fast_path(module_t *module)
 {
     for (unsigned i = 0; i < KAFKA_LINK_COUNT; i++)
         links[i].handle = create_dissector_handle(links[i].dissect, -1);
-    prefs_register_bool_preference(module, "fast_path", "Skip the IP and TCP dissectors where possible",
+    prefs_register_bool_preference(module, "fast_path", "For tshark only: skip the IP and TCP dissectors",
                                    "For Kafka's statistics in tshark -q: established plaintext connections bypass the "
                                    "link, IP and TCP dissectors. The results stay the same. It has no effect with a "
                                    "packet list, a filter, other statistics, Lua scripts or two passes",
