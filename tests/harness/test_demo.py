@@ -33,6 +33,13 @@ def test_samples_fit_two_screens(demo):
     assert '1. [error] Advertised address is not reachable' in text
 
 
+def test_last_line_says_what_to_try_next(demo):
+    explain, own_capture = re.findall(r'"(.*?)"', demo().splitlines()[-1])
+    assert own_capture == 'scripts/demo FILE'
+    output = subprocess.check_output(shlex.split(explain), cwd=kafkatest.ROOT, env=kafkatest.ENVIRONMENT, text=True)
+    assert 'Produce' in output
+
+
 def test_printed_commands_can_be_pasted(demo):
     text = demo()
     commands = re.findall(r'^\$ (.*)$', text, re.M)
