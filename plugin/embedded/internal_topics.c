@@ -261,6 +261,17 @@ kafka_may_have_content(const kafka_reader *r, const kafka_value *value, bool is_
     return internal_topic(r->topic) || kafka_topic_dissectors_are_chosen();
 }
 
+kafka_format
+kafka_format_of(const kafka_reader *r, const kafka_value *value, bool is_key, kafka_reader *content)
+{
+    kafka_embedded p;
+
+    if (!kafka_topic_dissectors_are_chosen() || internal_topic(r->topic) || !kafka_embedded_open(&p, r, NULL, value))
+        return KAFKA_NO_FORMAT;
+    *content = p.reader;
+    return kafka_declared_format(content, r->topic ? r->topic : "", is_key ? KAFKA_KEY_PART : KAFKA_VALUE_PART);
+}
+
 void
 kafka_register_content(void)
 {

@@ -7,6 +7,7 @@
 #ifndef KAFKA_EMBEDDED_INTERNAL_TOPICS_H
 #define KAFKA_EMBEDDED_INTERNAL_TOPICS_H
 
+#include "formats.h"
 #include "types/reader.h"
 
 /** What precedes the schema's fields in the records of an internal topic. */
@@ -47,6 +48,9 @@ const char *kafka_show_value(kafka_reader *r, proto_tree *tree, const char *topi
 
 /** False if these functions would show nothing but the bytes or text of the key or value. Much cheaper than they. */
 bool kafka_may_have_content(const kafka_reader *r, const kafka_value *value, bool is_key);
+
+/** The format in which these functions read the key or value, if any. `content` becomes a reader of those bytes. */
+kafka_format kafka_format_of(const kafka_reader *r, const kafka_value *value, bool is_key, kafka_reader *content);
 
 /** Registers the fields of internal topics. */
 void kafka_register_content(void);

@@ -10,18 +10,23 @@
 #include <epan/prefs.h>
 
 #include "embedded.h"
+#include "formats.h"
 
 typedef enum { KAFKA_VALUE_PART, KAFKA_KEY_PART } kafka_record_part;
 
 /**
- * Dissects a key or value with the dissector that is assigned to its topic, by Decode As (table kafka.topic, only
- * values) or by the preference table. The header of a schema registry is removed if the preference table says that
- * there is one. Without such a dissector: by the schema that it names (values/), or because it is JSON or XML and the
- * preference for that is on. `record` is the reader of the record, behind the key or value; `topic` may be NULL. False
- * if none of these applies: then no items are added.
+ * Dissects a key or value in the format of the preferences for all topics, or with the dissector or format that is
+ * assigned to its topic, by Decode As (tables kafka.topic and kafka.topic_key) or by the preference table. The header
+ * of a schema registry is removed if the preference table says that there is one. Without such an assignment: by the
+ * schema that it names (values/), or because it is JSON or XML and the preference for that is on. `record` is the
+ * reader of the record, behind the key or value; `topic` may be NULL. False if none of these applies: then no items are
+ * added, but for an expert info.
  */
 bool kafka_show_by_topic_dissector(kafka_embedded *p, const kafka_reader *record, const char *topic,
                                    kafka_record_part part);
+
+/** The format that is declared for the key or value that `r` has to read. If there is one, `r` skips a header. */
+kafka_format kafka_declared_format(kafka_reader *r, const char *topic, kafka_record_part part);
 
 /** Sets the topic for Decode As: that of the last records in the packet. */
 void kafka_set_decode_as_topic(packet_info *pinfo, const char *topic);
@@ -35,7 +40,7 @@ bool kafka_topic_dissectors_are_chosen(void);
  */
 bool kafka_subdissectors_are_wanted(proto_tree *tree);
 
-/** Registers the fields, the dissector table kafka.topic and Decode As. */
+/** Registers the fields, the dissector tables and Decode As. */
 void kafka_register_topic_dissectors(void);
 
 /** Registers the preferences. */

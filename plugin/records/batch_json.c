@@ -7,17 +7,17 @@
 #include "batch_json.h"
 
 #include "common.h"
-#include "item_json.h"
 #include "messages.h"
+#include "types/json_line.h"
 #include "types/text.h"
 
 /* The names of the members for a key or a value. */
 typedef struct {
-    const char *content, *format, *schema, *base64;
+    const char *content, *format, *schema, *base64, *note;
 } part_names;
 
-static const part_names key_names = { "key", "key_format", "key_schema", "key_base64" };
-static const part_names value_names = { "value", "value_format", "value_schema", "value_base64" };
+static const part_names key_names = { "key", "key_format", "key_schema", "key_base64", "key_note" };
+static const part_names value_names = { "value", "value_format", "value_schema", "value_base64", "value_note" };
 
 /* Text stands alone. Anything else also has its format, to restore the bytes. */
 static void
@@ -25,7 +25,7 @@ add_part(wmem_strbuf_t *json, const part_names *names, const kafka_exported_valu
 {
     if (!part->bytes) {
         kafka_add_json(json, names->content, "null");
-    } else if (part->decoded) {
+    } else if (part->decoded && part->decoded->json) {
         kafka_add_json(json, names->content, part->decoded->json);
         kafka_add_json_text(json, names->format, "decoded");
         if (part->decoded->schema && *part->decoded->schema)
@@ -37,6 +37,8 @@ add_part(wmem_strbuf_t *json, const part_names *names, const kafka_exported_valu
         kafka_append_base64(kafka_add_json_name(json, names->content), part->bytes, part->length);
         kafka_add_json_text(json, names->format, "base64");
     }
+    if (part->decoded)
+        kafka_add_json_text_if_any(json, names->note, part->decoded->note);
 }
 
 void

@@ -70,6 +70,15 @@ kafka_decode_part(kafka_reader *r, kafka_role role, const kafka_value *value, co
     if (!control_type && !kafka_may_have_content(r, value, role == KAFKA_RECORD_KEY))
         return NULL;
 
+    kafka_reader content;
+    kafka_format format =
+        control_type ? KAFKA_NO_FORMAT : kafka_format_of(r, value, role == KAFKA_RECORD_KEY, &content);
+    if (format != KAFKA_NO_FORMAT) {
+        kafka_formatted read = kafka_read_formatted(&content, format);
+        const kafka_decoded declared = { read.json, kafka_formats[format].name, read.note };
+        return wmem_memdup(r->pinfo->pool, &declared, sizeof declared);
+    }
+
     epan_dissect_t *scratch = kafka_new_private_tree(r->pinfo);
     const kafka_decoded *volatile decoded = NULL;
     TRY

@@ -9,16 +9,17 @@
 
 #include "types/reader.h"
 
-/** A key or value that was decoded by a schema. In packet scope. */
+/** A key or value that was decoded by a schema or in a declared format. In packet scope. */
 typedef struct {
-    const char *json;   /* on one line */
+    const char *json;   /* on one line; NULL: it does not have its declared format */
     const char *schema; /* the name of its type; NULL: it has none */
+    const char *note;   /* why there is no JSON, or NULL */
 } kafka_decoded;
 
 /**
- * Decodes the key or value that `r` has just read, in the same way as for the packet details: by the schema of a
- * registry, by Kafka's own schemas, or as Protobuf. NULL if none of these applies or fits. `key` may be NULL.
- * `control_type` is NULL unless it is a control record; the key sets it, and the value needs it.
+ * Decodes the key or value that `r` has just read, in the same way as for the packet details: in its declared
+ * format, by the schema of a registry, by Kafka's own schemas, or as Protobuf. NULL if none of these applies or fits.
+ * `key` may be NULL. `control_type` is NULL unless it is a control record; the key sets it, and the value needs it.
  */
 const kafka_decoded *kafka_decode_part(kafka_reader *r, kafka_role role, const kafka_value *value,
                                        const kafka_value *key, int32_t *control_type);

@@ -65,17 +65,6 @@ kafka_item_value(wmem_allocator_t *scope, const proto_item *item)
     return text ? text : wmem_strdup(scope, "");
 }
 
-void
-kafka_append_base64(wmem_strbuf_t *json, const uint8_t *bytes, size_t length)
-{
-    char *text = g_base64_encode(bytes, length);
-
-    wmem_strbuf_append_c(json, '"');
-    wmem_strbuf_append(json, text);
-    wmem_strbuf_append_c(json, '"');
-    g_free(text);
-}
-
 /* NaN and the infinities are strings, as in Avro's values. */
 static void
 append_real(wmem_strbuf_t *json, const proto_item *item)

@@ -33,7 +33,4 @@ void kafka_append_structure(wmem_strbuf_t *json, const proto_item *item);
  */
 void kafka_append_protobuf(wmem_strbuf_t *json, const proto_item *message);
 
-/** Appends bytes as a JSON string in base64. */
-void kafka_append_base64(wmem_strbuf_t *json, const uint8_t *bytes, size_t length);
-
 #endif

@@ -33,6 +33,8 @@ typedef struct {
     bool log_append_time;
     kafka_value key;
     kafka_value value;
+    const char *key_line;               /* what they are in a declared format; NULL: there is none */
+    const char *value_line;
     kafka_value set;                    /* a compressed message set */
     kafka_exported_record *record;      /* NULL: nobody exports it */
 } entry;
@@ -41,6 +43,15 @@ static uint32_t
 crc32(const uint8_t *bytes, unsigned length)
 {
     return crc32_ccitt(bytes, length);
+}
+
+/* Stored golden texts have no line from a schema in these message formats. */
+static const char *
+if_declared(const kafka_reader *r, const kafka_value *value, bool is_key, const char *line)
+{
+    kafka_reader content;
+
+    return line && kafka_format_of(r, value, is_key, &content) != KAFKA_NO_FORMAT ? line : NULL;
 }
 
 static void
@@ -66,13 +77,13 @@ handle_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_valu
         break;
     case KAFKA_RECORD_KEY:
         if (e->opens_records)
-            kafka_show_key(r, tree, r->topic, value);
+            e->key_line = if_declared(r, value, true, kafka_show_key(r, tree, r->topic, value));
         kafka_show_record_text(r, tree, role, value);
         e->key = *value;
         break;
     case KAFKA_RECORD_VALUE:
         if (e->opens_records)
-            kafka_show_value(r, tree, r->topic, &e->key, value);
+            e->value_line = if_declared(r, value, false, kafka_show_value(r, tree, r->topic, &e->key, value));
         kafka_show_record_text(r, tree, role, value);
         e->value = *value;
         break;
@@ -152,8 +163,8 @@ show_position(kafka_reader *r, proto_tree *tree, proto_item *item, const entry *
         kafka_line line;
         kafka_begin_line(&line, kafka_name_of(*kafka_message_set_entry.hf));
         kafka_append_number(&line, " v", r->version);
-        kafka_label_record(r, item, &line, offset,
-                           (kafka_described_part){ &e->key, NULL }, (kafka_described_part){ &e->value, NULL });
+        kafka_label_record(r, item, &line, offset, (kafka_described_part){ &e->key, e->key_line },
+                           (kafka_described_part){ &e->value, e->value_line });
     }
 }
 

@@ -72,6 +72,17 @@ kafka_append_json_string(wmem_strbuf_t *json, const char *text)
 }
 
 void
+kafka_append_base64(wmem_strbuf_t *json, const uint8_t *bytes, size_t length)
+{
+    char *text = g_base64_encode(bytes, length);
+
+    wmem_strbuf_append_c(json, '"');
+    wmem_strbuf_append(json, text);
+    wmem_strbuf_append_c(json, '"');
+    g_free(text);
+}
+
+void
 kafka_append_json_number(wmem_strbuf_t *json, int64_t number)
 {
     char digits[24], *end = digits + sizeof digits;

@@ -64,4 +64,7 @@ void kafka_append_json_string(wmem_strbuf_t *json, const char *text);
 /** Appends `length` bytes as such a string. After `longest` bytes, the string ends with "...". */
 void kafka_append_quoted(wmem_strbuf_t *out, const uint8_t *text, size_t length, size_t longest);
 
+/** Appends bytes as a JSON string in base64. */
+void kafka_append_base64(wmem_strbuf_t *json, const uint8_t *bytes, size_t length);
+
 #endif

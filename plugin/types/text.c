@@ -71,6 +71,17 @@ kafka_is_text(const uint8_t *bytes, size_t length)
 }
 
 bool
+kafka_is_utf8(const uint8_t *bytes, size_t length)
+{
+    const char *at = (const char *)bytes, *end = at + length;
+
+    while (!g_utf8_validate(at, end - at, &at))
+        if (*at++ != '\0')
+            return false;
+    return true;
+}
+
+bool
 kafka_is_topic(const uint8_t *name, int32_t length)
 {
     if (length > KAFKA_LONGEST_TOPIC)

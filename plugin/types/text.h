@@ -14,6 +14,9 @@
 /** Is it UTF-8 without control characters other than tabs, line ends and escapes? Not if it is empty. */
 bool kafka_is_text(const uint8_t *bytes, size_t length);
 
+/** Is it UTF-8? Unlike text, it may have any control character, also NUL. */
+bool kafka_is_utf8(const uint8_t *bytes, size_t length);
+
 /**
  * The length of the text that the bytes are, without a last character that was cut if they are not the whole of it.
  * 0 if they are no text.

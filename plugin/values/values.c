@@ -40,10 +40,10 @@ static hf_register_info fields[] = {
         "Data whose schema is not known, or cannot be used", HFILL } },
     { &hf_key_json,
       { "key as JSON", "kafka.record.key.json", FT_STRING, BASE_NONE, NULL, 0,
-        "Whole key as JSON, if it has an Avro or JSON schema and fits it", HFILL } },
+        "Whole key as JSON, if it fits its Avro or JSON schema or its declared format", HFILL } },
     { &hf_value_json,
       { "value as JSON", "kafka.record.value.json", FT_STRING, BASE_NONE, NULL, 0,
-        "Whole value as JSON, if it has an Avro or JSON schema and fits it", HFILL } },
+        "Whole value as JSON, if it fits its Avro or JSON schema or its declared format", HFILL } },
 };
 
 bool

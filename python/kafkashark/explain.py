@@ -61,6 +61,7 @@ def parse_arguments() -> argparse.Namespace:
     add('--full', action='store_true', help='show all bytes of large messages')
     add('--secrets', action='store_true', help='show passwords, keys and tokens')
     add('--schemas', type=options.name, metavar='FOLDER', help='the schemas that kafkashark fetch-schemas has saved')
+    options.add_formats(parser)
     add('-o', '--output', type=options.name, metavar='PAGE', help='write an HTML page instead of text')
     add('-q', '--quiet', action='store_true', help='show no progress')
     arguments = options.parse(parser)

@@ -20,7 +20,7 @@ import sys
 import xml.etree.ElementTree as ElementTree
 from collections.abc import Callable, Iterable, Iterator
 
-from . import golden_findings, golden_format, golden_labels, golden_pdml, golden_plain, golden_secrets, golden_stable
+from . import __version__, golden_findings, golden_format, golden_labels, golden_pdml, golden_plain, golden_secrets, golden_stable
 from . import golden_stored, golden_tree, options as common_options, program, reading, runner, saving, tls_passes, wireshark
 from .golden_stored import Stored, Text
 from .golden_tree import ID, WIDTH, label, mark_uuids, normalized_value as value
@@ -327,8 +327,11 @@ def parse_arguments() -> argparse.Namespace:
     kinds.add_argument('--exact', action='store_true',
                        help='print the full dissection, including secrets and values that vary between runs')
     common_options.add_selectors(parser, 'messages', has_api=True)
+    common_options.add_formats(parser)
     parser.add_argument('--c', dest='check', help=argparse.SUPPRESS)        # abbreviations that were once unique
     parser.add_argument('--t', '--to', '--top', '--topi', dest='topic_names', help=argparse.SUPPRESS)
+    parser.add_argument('--k', '--ke', '--key', dest='keys', action=common_options.Once, help=argparse.SUPPRESS)
+    parser.add_argument('--v', action='version', version='kafkashark-golden ' + __version__, help=argparse.SUPPRESS)
     parser.add_argument('-Y', metavar='FILTER', help='include only frames that match a display filter')
     parser.add_argument('-d', metavar='PORT,PROTOCOL', action='append', default=[],
                         help='Decode As rule for tshark, such as tcp.port==19092,kafka')
@@ -365,7 +368,7 @@ def tshark_options(a: argparse.Namespace, capture: str, inputs: Inputs, selectio
         warn(omission)
     selection.look_up(whole, a.decoding, progress)
     tcp = transport.tcp if transport.tcp is tls_passes.REORDERING else []
-    return [*tcp, *a.decoding, '-Y', 'kafka && (%s)' % (a.Y or 'kafka')]
+    return [*tcp, *a.decoding, *common_options.plugin_formats(a), '-Y', 'kafka && (%s)' % (a.Y or 'kafka')]
 
 
 def compare() -> int:

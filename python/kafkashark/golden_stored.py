@@ -18,7 +18,7 @@ from .program import Failure, warn
 
 # A text stores the options that select its messages, and the preferences that decode them. Ports and files describe
 # one capture. These are the names in the parsed arguments.
-STORED_OPTIONS = *options.SELECTORS, 'api', 'Y', 'o'
+STORED_OPTIONS = *options.SELECTORS, 'api', *options.FORMAT_OPTIONS, 'Y', 'o'
 STORED_PREFERENCE = re.compile(r'(kafka\.(?!topic_names|schema_folder|[\w.]*ports?:)[\w.]+|gui\.max_tree_items):.*')
 COMPARED_SECRET = re.compile(
     r'(password|token|hmac|proof|auth_bytes|config_value)\s*([!=~]|(eq|ne|in|contains|matches)\b)'
@@ -28,7 +28,7 @@ BLOCK_LINES = 50_000  # are compared at a time
 
 
 def flag_of(name: str) -> str:
-    return '-' * min(len(name), 2) + name
+    return '-' * min(len(name), 2) + name.replace('_', '-')
 
 
 def is_storable(name: str, value: str) -> bool:

@@ -26,6 +26,7 @@ LEFT_OUT = re.compile(
 IN_TITLE = re.compile(r'kafka\.(api_key|api_version|request_key|request\.version|client_id)')
 CRC_STATUS = re.compile(r'kafka\..*\.(crc|checksum)\.status')
 USER_BYTES = re.compile(r'kafka\.((record(\.header)?|message)\.(key|value)|legacy\.message\.payload)')
+DECLARED = re.compile(r'kafka\.record\.(key|value)\.(number|float|uuid|json)')  # visible only in a declared format
 USER_FIELD = re.compile(r'kafka\.avro\..*|(?!kafka\.).*')
 HEADERS = 'kafka.request_header', 'kafka.response_header'
 HEADER_KEY = 'kafka.record.header.key'
@@ -282,6 +283,9 @@ def converted(item: Element) -> Field:
     name, title = sys.intern(item.get('name', '')), sys.intern(label(item)[0])
     children = tuple(tagged_fields(item) if name == TAGGED else fields_below(item))
     is_decoded_by_us = any(child.name.startswith('kafka.') for child in children)
+    if any(DECLARED.fullmatch(child.name) for child in children):
+        json = next(child.get('show', '') for child in item if child.get('name', '').endswith('.json'))
+        return Field(title, mark_uuids(TIME.sub('*', json)), name=name)
     if USER_BYTES.fullmatch(name) and golden_format.is_bytes(item.get('show', '')) and not is_decoded_by_us:
         return Field(title, user_bytes(item), name=name)
     if has_expert(item, LOST_ITEMS) and not any(one.name == 'kafka.records.data' for one in children):

@@ -18,7 +18,7 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 Path = str | os.PathLike[str]
-Values = str | bytes | int | Iterable[str | bytes | int]  # of an option that may be repeated
+Values = str | bytes | float | Iterable[str | bytes | float]  # of an option that may be repeated
 Lines = Iterator[dict[str, Any]]
 
 # Imports the package from where this copy is, and nothing from the current folder.
@@ -59,10 +59,10 @@ def options_for(arguments: dict[str, Any]) -> Iterator[str]:
         if isinstance(given, bool):
             yield from [option] * given
         elif given is not None and (given != '' or keyword not in ('keys', 'topic_names', 'request', 'response')):
-            for value in [given] if isinstance(given, str | bytes | int | os.PathLike) else given:
+            for value in [given] if isinstance(given, str | bytes | int | float | os.PathLike) else given:
                 if isinstance(value, bytes) and b'\0' in value:  # no argument can hold such a key
                     value = base64.b64encode(value)
-                yield f'{option}={value if isinstance(value, int) else os.fsdecode(value)}'
+                yield f'{option}={value if isinstance(value, int | float) else os.fsdecode(value)}'
 
 
 def read(words: list[str], paths: Iterable[Path], **arguments: Any) -> Lines:
@@ -107,16 +107,27 @@ def messages(
     schemas: Path | None = None,
     secrets: bool = False,
     connections: bool = False,
+    key_format: str | None = None,
+    value_format: str | None = None,
     **common: Any,
 ) -> Lines:
     """Yield the lines of `kafkashark messages`. Raises Error if there is none, or after an incomplete result."""
     own = {'api': api, 'filter': filter, 'schemas': schemas, 'secrets': secrets, 'connections': connections}
+    own |= {'key_format': key_format, 'value_format': value_format}
     return read(['messages'], paths, **own, **common_arguments(**common))
 
 
-def records(*paths: Path, key: Values = (), schemas: Path | None = None, **common: Any) -> Lines:
+def records(
+    *paths: Path,
+    key: Values = (),
+    schemas: Path | None = None,
+    key_format: str | None = None,
+    value_format: str | None = None,
+    **common: Any,
+) -> Lines:
     """Yield the lines of `kafkashark records`. Raises Error if there is none, or after an incomplete result."""
-    return read(['records'], paths, key=key, schemas=schemas, **common_arguments(**common))
+    own = {'key': key, 'schemas': schemas, 'key_format': key_format, 'value_format': value_format}
+    return read(['records'], paths, **own, **common_arguments(**common))
 
 
 def clients(*paths: Path, **common: Any) -> Lines:

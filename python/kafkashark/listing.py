@@ -37,6 +37,7 @@ def create_parser(command: str, description: str, examples: str) -> argparse.Arg
     options.add_selectors(parser, command, has_api=command == 'messages')
     text = 'the schemas that kafkashark fetch-schemas has saved'
     parser.add_argument('--schemas', type=options.name, metavar='FOLDER', help=text)
+    options.add_formats(parser)
     return parser
 
 
@@ -73,6 +74,7 @@ class Printing(reading.Run):
             *(['-l'] if inputs.has_pipe else []),
             *PREFERENCES,
             *self._decoding,
+            *options.plugin_formats(arguments),
             *(f'-z{one}' for one in statistics),
         ]
         self._files = contextlib.ExitStack()

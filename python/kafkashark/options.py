@@ -35,6 +35,8 @@ SELECTORS = {
     'group': 'a group ID',
     'broker': 'a broker: HOST, HOST:PORT or a node ID',
 }
+FORMATS = 'string', 'int16', 'int32', 'int64', 'float', 'double', 'uuid', 'msgpack', 'cbor'
+FORMAT_OPTIONS = 'key_format', 'value_format'  # also the names of the plugin's preferences
 EPILOG = """{}
 
 To take a capture: sudo tcpdump -i any -w FILE port 9092
@@ -104,6 +106,18 @@ def add_selectors(parser: argparse.ArgumentParser, noun: str, has_api: bool = Fa
     """Add the options that select among the results of a command. `noun` names those."""
     for kind, text in (SELECTORS | ({'api': 'an API, by name or key'} if has_api else {})).items():
         parser.add_argument(f'--{kind}', action='append', default=[], type=name, help=f'only the {noun} of {text}')
+
+
+def add_formats(parser: argparse.ArgumentParser) -> None:
+    """Add the options of a command that shows records. If one is repeated, the last value counts."""
+    for part, text in ('key', f'read keys as {", ".join(FORMATS)}'), ('value', 'the same for values'):
+        parser.add_argument(
+            f'--{part}-format', action='append', default=[], choices=FORMATS, metavar='FORMAT', help=text
+        )
+
+
+def plugin_formats(arguments: argparse.Namespace) -> list[str]:
+    return [f'-okafka.{option}:{value}' for option in FORMAT_OPTIONS for value in getattr(arguments, option, [])]
 
 
 def plugin_selectors(arguments: argparse.Namespace, kinds: Iterable[str] = SELECTORS) -> list[str]:

@@ -1,0 +1,27 @@
+/* binary_json.h
+ * Converts MessagePack and CBOR (RFC 8949) to JSON
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_EMBEDDED_BINARY_JSON_H
+#define KAFKA_EMBEDDED_BINARY_JSON_H
+
+#include <epan/packet.h>
+#include <stdbool.h>
+
+/**
+ * Appends the one value that the bytes must be. Binary data is a string in base64, and a map's key that is no string
+ * becomes one that holds its JSON. Returns NULL, or a constant text that says what is wrong; the JSON is then unusable.
+ * `is_misread` is set if Wireshark's dissector would show another value, or only a part of it.
+ */
+const char *kafka_append_binary_json(wmem_strbuf_t *json, bool is_cbor, const uint8_t *bytes, uint32_t length,
+                                     bool *is_misread);
+
+/**
+ * Appends an IEEE 754 number of 2, 4 or 8 bytes with the fewest digits that identify it, in any locale. NaN and the
+ * infinities are strings. Returns the number that was written.
+ */
+double kafka_append_ieee754(wmem_strbuf_t *json, uint64_t bits, unsigned size);
+
+#endif
