@@ -94,7 +94,7 @@ kafka_embedded_add_subtree(kafka_embedded *p)
     uint32_t prefix = is_visible(p->tree) ? (uint32_t)(PITEM_FINFO(p->item)->length - p->value->length) : 0;
     proto_item *length = proto_tree_add_int(p->tree, hf_length, p->reader.tvb, (int)(p->value->offset - prefix),
                                             (int)prefix, p->value->length);
-    if (kafka_shows_string_lengths()) /* another item has it as it is on the wire */
+    if (prefix == 0 || kafka_shows_string_lengths()) /* another item has it as it is on the wire */
         proto_item_set_hidden(length);
 }
 

@@ -43,7 +43,7 @@ bool kafka_embedded_try(const kafka_embedded *p, uint32_t skipped, const kafka_m
 /** Does the remaining content decode as `message`, to the last byte? */
 bool kafka_embedded_fits(const kafka_embedded *p, const kafka_message *message, int16_t version);
 
-/** Adds a subtree to the field's item, with its length as an item. To be called before items are added below it. */
+/** Adds a subtree to the field's item, with its length unless another item shows that. Precedes items below it. */
 void kafka_embedded_add_subtree(kafka_embedded *p);
 
 /** Dissects a structure at the reader's offset, and shows what follows it as bytes. */

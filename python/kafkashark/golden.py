@@ -82,7 +82,7 @@ def frames(capture, options):
         for _, frame in itertools.groupby(output, key=b'\n'.__eq__):
             text = b''.join(frame).decode('utf-8', 'replace')
             text = golden_format.HISTORY_OF_RECORDS.sub('', golden_format.VIOLATION_LINES.sub('', text))
-            text = golden_format.with_numbered_tags(golden_format.RECORD_LENGTH_LINES.sub('', text))
+            text = golden_format.with_numbered_tags(golden_format.with_lengths_inside(text, options))
             summary, *rest = text.strip('\n').split('\n')
             if summary:
                 yield (re.sub(r'^ *(\d+) ', r'frame \1: ', summary),

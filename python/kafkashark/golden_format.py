@@ -218,7 +218,16 @@ HISTORY_OF_RECORDS = re.compile(
 # In version 1, the length of a record's key, value or header was part of the item of its content.
 RECORD_LENGTH = re.compile(r'kafka\.record\.(header\.)?(key|value)\.length')
 RECORD_LENGTH_LINES = re.compile(r'^( +)(key|value) length: \d+\n(?=\1\2\b)', re.M)
+# There, a decoded key or value had its length as its first item.
+DECODED_PART = re.compile(r'^( +)(key|value) length: (\d+)\n\1\2\b.*\n(?=\1    (?!\[Expert Info))', re.M)
 TAGGED_LINE = re.compile(r'^( +)(?:(tagged_fields: \d+)(?: \(.*)?|Tag \d+, .*|tagged_field)$', re.M)
+
+
+def with_lengths_inside(text: str, options: list[str]) -> str:
+    """Show the lengths of keys and values as version 1 does. With the preference for all lengths, it has none."""
+    if not any(re.search(r'(?i)kafka\.show_string_bytes_lengths: *true', option) for option in options):
+        text = DECODED_PART.sub(r'\g<0>\1    length: \3\n', text)
+    return RECORD_LENGTH_LINES.sub('', text)
 
 
 def with_numbered_tags(text: str) -> str:
