@@ -17,8 +17,10 @@
 #include "types/number_items.h"
 #include "types/summary.h"
 #include "types/text.h"
+#include "types/wire_view.h"
 #include "wireshark/builtin.h"
 #include "wireshark/item_label.h"
+#include "wireshark/passes.h"
 #include "wireshark/referenced.h"
 #include "wireshark/registrar.h"
 
@@ -29,7 +31,7 @@ kafka_pref_bool kafka_check_crc = true;
 static int hf_data = -1;
 static int hf_record_offset = -1;
 static int hf_record_timestamp = -1;
-static int hf_key_text = -1;            /* hidden */
+static int hf_key_text = -1;            /* hidden in tshark */
 static int hf_value_text = -1;
 static int hf_header_text = -1;
 static int hf_header_pair = -1;
@@ -115,6 +117,27 @@ kafka_label_record(const kafka_reader *r, proto_item *item, kafka_line *line, in
     kafka_set_label(item, kafka_line_text(line));
 }
 
+/*
+ * Apply as Filter and Apply as Column take the field of the selected line. So the item of the text takes over the line
+ * of the bytes, with the items below it. The bytes stay in the tree for filters.
+ */
+static void
+take_over_line(proto_item *text, proto_item *bytes)
+{
+    char label[ITEM_LABEL_LENGTH];
+
+    kafka_get_label(bytes, label);
+    kafka_copy_label(text, label, strlen(label));
+    for (proto_node *child = bytes->first_child; child; child = child->next)
+        child->parent = text;
+    text->first_child = g_steal_pointer(&bytes->first_child);
+    text->last_child = g_steal_pointer(&bytes->last_child);
+    PITEM_FINFO(text)->tree_type = PITEM_FINFO(bytes)->tree_type;
+    PITEM_FINFO(bytes)->tree_type = -1;
+    FI_SET_FLAG(PITEM_FINFO(text), FI_GET_FLAG(PITEM_FINFO(bytes), PI_SEVERITY_MASK | PI_GROUP_MASK));
+    proto_item_set_hidden(bytes);
+}
+
 void
 kafka_show_record_text(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value)
 {
@@ -132,7 +155,12 @@ kafka_show_record_text(kafka_reader *r, proto_tree *tree, kafka_role role, const
     else
         length = 0;
     text[length] = '\0';
-    proto_item_set_hidden(proto_tree_add_string(tree, hf, r->tvb, (int)value->offset, length, text));
+
+    proto_item *item = proto_tree_add_string(tree, hf, r->tvb, (int)value->offset, length, text);
+    if (length > 0 && is_visible(tree) && !kafka_is_tshark() && !kafka_current_wire_view)
+        take_over_line(item, value->item);
+    else
+        proto_item_set_hidden(item);
 }
 
 /* In hex if it is not text: a string would end at a NUL byte, and lose what is not UTF-8. */

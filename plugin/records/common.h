@@ -56,7 +56,8 @@ void kafka_label_record(const kafka_reader *r, proto_item *item, kafka_line *lin
 
 /**
  * Shows a part of a record, that with the role, under a filter name for text, too. It is empty if the part is no text or
- * longer than 1 MiB, so that tshark prints as many texts as there are records.
+ * longer than 1 MiB, so that tshark prints as many texts as there are records. In programs whose lines can be selected,
+ * a text is shown in place of the item of its bytes.
  */
 void kafka_show_record_text(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value);
 

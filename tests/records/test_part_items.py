@@ -22,3 +22,35 @@ def test_decoded_value_shows_its_length_once(name: str) -> None:
     assert re.search(r'^( +)value length: \d+\n\1value: .*\n\1    \w', tree, re.M)
     assert not re.search(r'^( +)(key|value): .*\n\1    length: ', tree, re.M)
     assert kafkatest.tshark('-2', '-r', path, '-Ykafka.record && kafka.content.length > 0')
+
+
+def visible(nodes: list[Any]) -> Iterator[Any]:
+    for node in nodes:
+        if not node.get('v'):
+            yield node
+            yield from visible(node.get('n', []))
+
+
+def test_apply_as_filter_on_a_text_is_readable(tmp_path: Path, require_tool: Any) -> None:
+    require_tool('sharkd')
+    traffic, path = Traffic(), str(tmp_path / 'text.pcap')
+    records = [
+        kafkarecords.record(0, b'acct-2', b'{"a":1}', [(b'h', 'é "x"\n'.encode())]),
+        kafkarecords.record(1, b'\0\1', None),
+    ]
+    traffic.connect().produce(kafkarecords.batch(records))
+    traffic.write(path)
+    frame = int(kafkatest.tshark('-r', path, '-Ykafka.record.key == 61:63:63:74:2d:32', '-Tfields', '-eframe.number'))
+    with kafkatest.Sharkd() as sharkd:
+        sharkd.ask('setconf', name='kafka.json', value='TRUE')
+        sharkd.ask('load', file=path)
+        nodes = visible(sharkd.ask('frame', frame=frame, proto=True)['tree'])
+        parts = [node for node in nodes if re.match('(key|value): (?!null|h$)', node['l'])]
+        key, value, header, binary = parts
+        assert (key['l'], key['f']) == ('key: "acct-2"', 'kafka.record.key.text == "acct-2"')
+        assert value['f'] == r'kafka.record.value.text == "{\"a\":1}"'
+        assert 'json' in [node['f'] for node in value['n']]
+        assert header['f'].startswith('kafka.record.header.value.text == "')
+        assert binary['f'] == 'kafka.record.key == 00:01'
+        for condition in [*(node['f'] for node in parts), 'kafka.record.key == "acct-2"']:
+            assert [row['num'] for row in sharkd.ask('frames', filter=condition)] == [frame]
