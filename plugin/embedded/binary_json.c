@@ -134,6 +134,7 @@ append_string(parser *p, const uint8_t *bytes, uint64_t length, bool is_text)
 {
     if (p->problem)
         return;
+    p->is_misread |= is_text && memchr(bytes, '\0', (size_t)length);
     if (!is_text)
         kafka_append_base64(p->json, bytes, (size_t)length);
     else if (kafka_is_utf8(bytes, (size_t)length))
@@ -192,7 +193,7 @@ read_msgpack_string(parser *p, uint64_t length, bool is_text)
     const uint8_t *bytes = take_bytes(p, length);
 
     for (uint64_t i = 0; bytes && is_text && !p->is_misread && i < length; i++)
-        p->is_misread = bytes[i] == 0 || bytes[i] > 0x7f;
+        p->is_misread = bytes[i] > 0x7f;
     append_string(p, bytes, length, is_text);
 }
 

@@ -193,3 +193,22 @@ def test_golden_text_stores_the_formats(kafkashark: Any, tmp_path: Path, kind: l
     assert kafkashark('golden', path, *kind, '--check', text) == ('', '')
     path = capture(tmp_path, batch((NUMBERS[0], struct.pack('>q', 13))))
     assert 'value: 13' in kafkashark('golden', path, *kind, '--check', text, status=1)[0]
+
+
+def test_topic_without_a_name_has_the_format(kafkashark: Any, tmp_path: Path) -> None:
+    traffic, path = Traffic(), str(tmp_path / 'ids.pcap')
+    client = traffic.connect()
+    client.ask('Fetch', 13, Topics=[{'TopicId': ID.bytes, 'Partitions': [{}]}])
+    client.answer(Responses=[{'TopicId': ID.bytes, 'Partitions': [{'Records': batch(NUMBERS)}]}])
+    traffic.write(path)
+    [record] = parse(kafkashark('records', path, *OPTIONS)[0])
+    assert (record['topic'], record['key'], record['value']) == (record['topic_id'], 4711, -12)
+
+
+def test_saved_decode_as_entry(tmp_path: Path) -> None:
+    (tmp_path / 'wireshark').mkdir()
+    (tmp_path / 'wireshark/decode_as_entries').write_text(
+        'decode_as_entry: kafka.topic_key,orders,(none),Kafka int32\n'
+    )
+    options = '-r', capture(tmp_path, batch(NUMBERS)), '-Ykafka.record.key.number == 4711'
+    assert kafkatest.tshark(*options, environment={'KAFKASHARK_HOME': str(tmp_path)})

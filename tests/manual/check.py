@@ -89,6 +89,7 @@ def main():
 
     # Every filter name in the manual exists
     fields = {line.split('\t')[2] for line in kafkatest.tshark('-G', 'fields').splitlines() if line.startswith('F')}
+    fields |= {line.split('\t')[0] for line in kafkatest.tshark('-G', 'dissector-tables').splitlines()}
     for name in sorted(set(names_in(documents)) - set(expected) - UNLISTED_PREFERENCES):
         report.check(name in fields, 'the manual names %s, which does not exist' % name)
 
