@@ -34,6 +34,9 @@ void kafka_set_decode_as_topic(packet_info *pinfo, const char *topic);
 /** Is any dissector assigned, so that records have to be decoded? */
 bool kafka_topic_dissectors_are_chosen(void);
 
+/** Must records be opened for them? For the preferences for JSON and XML, only if something refers to those. */
+bool kafka_topic_dissectors_are_wanted(proto_tree *tree);
+
 /**
  * Could a filter refer to fields of another dissector: one that is assigned to a topic, or one for SASL tokens, client
  * metrics and the like?

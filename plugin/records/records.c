@@ -155,7 +155,7 @@ show_batches(kafka_reader *r, proto_tree *tree, bool opens_records, const kafka_
 static bool
 is_content_wanted(proto_tree *tree)
 {
-    return kafka_fields_are_referenced(tree, proto_kafka_records) || kafka_topic_dissectors_are_chosen() ||
+    return kafka_fields_are_referenced(tree, proto_kafka_records) || kafka_topic_dissectors_are_wanted(tree) ||
            kafka_values_are_wanted(tree);
 }
 

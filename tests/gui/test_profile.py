@@ -177,6 +177,10 @@ def test_equal_responses_have_one_layer_with_the_cause_below_the_message(tshark)
         assert (frame.count('Harm: '), frame.count('Advice: '), frame.count('Symptom: Retriable error')) == (1, 1, 1)
 
 
+def test_json_values_can_be_filtered(tshark):
+    assert fields(tshark, ROOT / 'pcaps' / 'demo.pcap', 'json.value.string == "customer-7"', 'frame.number') == [['26']]
+
+
 def test_a_line_begins_with_the_name_and_has_no_zero_uuid(tshark):
     tree = tshark(ROOT / 'pcaps' / 'demo.pcap', '-V', '-Y', 'frame.number == 8')
     assert ' MetadataRequestTopic[0]: Name: codecs\n' in tree
