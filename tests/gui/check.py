@@ -316,6 +316,57 @@ def flow_graph(desktop):
     )
 
 
+def open_follow(desktop):
+    """Tools → Follow Kafka Stream, the second entry from the end of the menu"""
+    desktop.keys('alt+t', 'Up', 'Up', 'Return')
+    window = desktop.window('Follow Kafka Stream')
+    desktop.settle()
+    return window
+
+
+def follow_stream(desktop):
+    """The connection of the selected packet, without the messages of others"""
+    open_writers(desktop)
+    go_to_frame(desktop, 9)  # the first request of b
+    return open_follow(desktop), ['4 Kafka messages in tcp.stream eq 1', '"clientId": "b"', '"api": "Produce"']
+
+
+def follow_tls(desktop):
+    """Inside decrypted TLS, and with a display filter"""
+    desktop.open('franz-go-tls13', '-Y', 'kafka')
+    return open_follow(desktop), ['Kafka messages in tcp.stream eq 0', '"api": "ApiVersions"']
+
+
+def follow_no_kafka(desktop):
+    """The selected packet is a SYN."""
+    open_writers(desktop)
+    go_to_frame(desktop, 1)
+    return open_follow(desktop), ['No Kafka packet is selected']
+
+
+def follow_long_stream(desktop):
+    """Of a text of several MB, the part from the selected packet on"""
+    net = Traffic()
+    client = net.connect()
+    for _ in range(4000):
+        client.produce(batch())
+    path = os.path.join(desktop.folder, 'long.pcap')
+    net.write(path)
+    desktop.open(path)
+    go_to_frame(desktop, 4003)
+    return open_follow(desktop), ['8000 Kafka messages', 'cut to at most 1 MB', 'selected frame 4003', '"frame": 4003']
+
+
+def text_key(desktop):
+    """Apply as Column on a key that is text shows the text, as Apply as Filter writes it."""
+    desktop.close()
+    desktop.open('demo', '-Y', 'kafka.produce_request')
+    desktop.click_word('root', 'Header', 600)
+    desktop.keys('Down', 'Down', 'Right', *['Down'] * 4, 'ctrl+shift+i')
+    desktop.arguments = None
+    return 'root', ['kafka.record.key.text'], '683x24+0+744'
+
+
 def follow_link(desktop, label):
     """With the search bar focused, finds the next item with a label. Then Go → Go to Linked Packet."""
     desktop.xdotool('type', label)
@@ -402,12 +453,17 @@ WINDOWS = {
     'clients-window': clients_window,
     'client-rows': client_rows,
     'finding-client': finding_client,
+    'follow-stream': follow_stream,
+    'follow-no-kafka': follow_no_kafka,
+    'follow-long-stream': follow_long_stream,
     'tree': tree,
     'first-record': first_record,
     'added-column': added_column,
+    'text-key': text_key,
     'graphs': graphs,
     'response-times': response_times,
     'tls': encrypted,
+    'follow-tls': follow_tls,
     'interfaces': interfaces,
     'logs': logs,
 }
