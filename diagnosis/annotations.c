@@ -386,11 +386,11 @@ find_weightiest(const kafka_annotation *const *annotations, unsigned count, cons
     return weightiest;
 }
 
-/* The layer is about the cause of the weightiest finding, even if the frame has only a symptom. Returns that cause. */
-static const kafka_finding *
-show_layer(const kafka_annotation *const *annotations, unsigned count, place where)
+/* The layer is about the cause of the weightiest finding, even if the frame has only a symptom. */
+static void
+show_layer(const kafka_annotation *const *annotations, unsigned count, const kafka_finding *weightiest, place where)
 {
-    const kafka_finding *weightiest = find_weightiest(annotations, count, where.pinfo), *lead = root_of(weightiest);
+    const kafka_finding *lead = root_of(weightiest);
     proto_item *item = proto_tree_add_protocol_format(where.tree, proto_kafka_expert, where.tvb, 0, 0,
                                                       "Kafka diagnosis: %s", lead->cause->title);
     bool has_summary = false;
@@ -405,7 +405,15 @@ show_layer(const kafka_annotation *const *annotations, unsigned count, place whe
     for (unsigned i = 0; i < count && !kafka_tree_is_full(where.tree); i++)
         if (kafka_as_judged(annotations[i]->finding) != lead)
             show_further(annotations[i], lead, where);
-    return lead;
+}
+
+/* A title always has the same color, so a symptom that is less severe than its cause keeps its own. */
+static const char *
+title_in_column(const kafka_finding *finding, const packet_info *pinfo)
+{
+    const kafka_finding *root = root_of(finding);
+
+    return (severity_of(finding, pinfo) == severity_of(root, pinfo) ? root : finding)->cause->title;
 }
 
 void
@@ -419,10 +427,11 @@ kafka_show_frame_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
     if (count == 0 || kafka_tree_is_full(tree))
         return;
 
+    const kafka_finding *weightiest = find_weightiest(annotations, count, pinfo);
     const char *protocol = pinfo->current_proto;
     pinfo->current_proto = "Kafka"; /* in the list of expert infos */
-    const kafka_finding *lead = show_layer(annotations, count, (place){ .tvb = tvb, .pinfo = pinfo, .tree = tree });
+    show_layer(annotations, count, weightiest, (place){ .tvb = tvb, .pinfo = pinfo, .tree = tree });
     pinfo->current_proto = protocol;
     if (is_in_column) /* not in tshark, whose Info column scripts and golden texts rely on */
-        col_prepend_fence_fstr(pinfo->cinfo, COL_INFO, "[%s] ", lead->cause->title);
+        col_prepend_fence_fstr(pinfo->cinfo, COL_INFO, "[%s] ", title_in_column(weightiest, pinfo));
 }

@@ -147,11 +147,8 @@ def test_an_event_has_one_severity_and_its_color(tshark, capture):
     shown = {int(frame): (set(severities.split(',')) - {'2097152'}, rule) for frame, severities, rule in rows}
     findings = [json.loads(line) for line in tshark(capture, '-q', '-z', 'kafka,findings').splitlines()]
     for finding in findings:
-        rules = [f'Kafka: {finding["severity"]}'] + ['Kafka: rebalance'] * (finding['severity'] == 'note')
         for frame in finding['frames']:
-            severities, rule = shown[frame]
-            assert severities == {names[finding['severity']]}, (frame, finding)
-            assert rule in rules, (frame, finding)
+            assert shown[frame] == ({names[finding['severity']]}, f'Kafka: {finding["severity"]}'), finding
     assert all(len(severities) == 1 for severities, _ in shown.values())
 
 
