@@ -44,15 +44,18 @@ kafka_show_frame_parties(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
     if (!tree || !(kafka_is_named(hf_kafka_frame_client) || kafka_is_named(hf_broker)) || pinfo->dst.type == AT_NONE)
         return;
 
-    const kafka_direction *direction = kafka_find_direction(pinfo);
+    /* An ICMP error leaves the ports of the packet that it quotes, whose sender is the one who gets the error. */
+    bool is_error = pinfo->ptype != PT_NONE && (proto_is_frame_protocol(pinfo->layers, "icmp") ||
+                                                proto_is_frame_protocol(pinfo->layers, "icmpv6"));
+    const kafka_direction *direction = is_error ? NULL : kafka_find_direction(pinfo);
     const kafka_connection *connection = direction ? direction->connection : NULL;
-    bool is_from_client = connection ? direction == connection->from_client : goes_to_server(pinfo);
+    bool is_from_client = connection ? direction == connection->from_client : !is_error && goes_to_server(pinfo);
     const char *client = address_to_str(pinfo->pool, is_from_client ? &pinfo->src : &pinfo->dst);
     const char *server = address_to_str(pinfo->pool, is_from_client ? &pinfo->dst : &pinfo->src);
 
     if (connection && connection->broker)
         server = connection->broker->label;
-    else if (pinfo->ptype != PT_NONE)
+    else if (pinfo->ptype != PT_NONE && !is_error)
         server = kafka_endpoint_label(pinfo->pool, server, is_from_client ? pinfo->destport : pinfo->srcport);
     if (!connection || !connection->is_dissected)
         server = wmem_strconcat(pinfo->pool, "(", server, ")", NULL);

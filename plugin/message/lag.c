@@ -52,6 +52,12 @@ kafka_show_lag(const kafka_reader *r, proto_tree *tree, kafka_summary_builder *b
     proto_item_set_hidden(proto_tree_add_string(tree, hf_partition, r->tvb, (int)at, 0, name));
 }
 
+bool
+kafka_wants_total_records(const proto_tree *tree)
+{
+    return tree && kafka_is_named(hf_records);
+}
+
 static void
 show_total_records(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summary *message)
 {
@@ -69,7 +75,7 @@ kafka_show_totals(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summary *
     int64_t total = 0;
     bool has_lag = false;
 
-    if (tree && kafka_is_named(hf_records))
+    if (kafka_wants_total_records(tree))
         show_total_records(tree, tvb, message);
     if (!kafka_wants_hidden(tree, hf_total))
         return;

@@ -117,7 +117,8 @@ show_body(kafka_dissection *m, const kafka_api *api, int16_t version)
         r->listening |= KAFKA_FOR_LATER_TOPICS;
     if (body->fallback >= 0)            /* with an error, its versions are none of the broker */
         r->listening |= KAFKA_FOR_ERRORS;
-    if (body->has_records && (m->is_request ? !PINFO_FD_VISITED(r->pinfo) : m->tree != NULL))
+    if (body->has_records && (m->is_request ? !PINFO_FD_VISITED(r->pinfo) || kafka_wants_total_records(m->tree)
+                                            : m->tree != NULL))
         r->listening |= KAFKA_FOR_RECORDS;
     kafka_begin_batch_links(m, api);
     kafka_begin_session_topics(m);

@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import csv
 import json
+import re
 import shutil
 import struct
 from pathlib import Path
@@ -107,6 +108,20 @@ def test_every_row_has_its_client_and_broker(tshark):
     assert {(row['Client'], row['Broker']) for row in refused} == {('127.0.0.1', '(127.0.0.1:9097)')}
 
 
+def test_icmp_error_has_its_sender_in_the_place_of_the_broker(tshark, tmp_path):
+    """A router tells the client that the broker's host is unreachable."""
+
+    def ip(source, destination, protocol, payload):
+        addresses = bytes([10, 0, 0, source, 10, 0, 0, destination])
+        return struct.pack('>BxHxxxxBBxx', 0x45, 20 + len(payload), 64, protocol) + addresses + payload
+
+    packet = ip(254, 1, 1, struct.pack('>BB6x', 3, 1) + ip(1, 2, 6, struct.pack('>HHI', 40000, 9092, 1)))
+    header = struct.pack('<IHH8xII', 0xA1B2C3D4, 2, 4, 65535, 101) + struct.pack('<8xII', len(packet), len(packet))
+    (tmp_path / 'icmp.pcap').write_bytes(header + packet)
+    (row,) = packet_list(tshark, tmp_path / 'icmp.pcap', 'icmp')
+    assert (row['Client'], row['Broker']) == ('10.0.0.1', '(10.0.0.254)')
+
+
 def test_response_time_is_in_milliseconds(tshark):
     rows = fields(tshark, TROUBLE, 'kafka.time', 'kafka.time', 'kafka.time_ms')
     assert len(rows) > 100
@@ -128,6 +143,12 @@ def test_graphs_count_records_without_markers_and_partial_batches(tshark):
             rows = fields(tshark, capture, f'kafka.{kind}', 'kafka.record.length', 'kafka.control_record_key.type')
             records, markers = (sum(len(row[i].split(',')) for row in rows if row[i]) for i in (0, 1))
             assert sum(graph_values(tshark, capture, name)) == records - markers > 0
+
+
+def test_records_are_counted_without_a_visible_tree_and_without_columns(tshark):
+    """As for a graph. The one Produce request of the capture has 40 records."""
+    table = tshark(ROOT / 'pcaps' / 'demo.pcap', '-qz', 'io,stat,0,SUM(kafka.records_total)kafka.records_total')
+    assert re.search(r'<>.*\| +40 \|', table)
 
 
 @pytest.mark.parametrize('name', GRAPHS)
@@ -158,10 +179,16 @@ def test_a_denied_request_is_listed_once(tshark):
     ]
 
 
-def test_the_preference_brings_back_the_usual_severity(tshark):
+def test_the_preference_leaves_the_judged_severity_to_the_layer(tshark):
     usual = 'frame.number == 109 && kafka.expert_severity == "Warning"'
     assert not tshark(TROUBLE, '-Y', usual)
-    assert tshark(TROUBLE, '-Y', usual, '-okafka.judged_severities:FALSE')
+    assert tshark(TROUBLE, '-Y', usual + ' && kafka.expert_severity == "Error"', '-okafka.judged_severities:FALSE')
+
+
+def test_equal_events_have_one_severity(tshark):
+    capture = ROOT / 'pcaps' / 'incidents' / '44-removed_version.pcap.gz'
+    summary = tshark(capture, '-qz', 'expert')
+    assert summary.count('No response: ') == 1
 
 
 def test_equal_responses_have_one_layer_with_the_cause_below_the_message(tshark):
