@@ -144,45 +144,32 @@ root_of(const kafka_finding *finding)
     return kafka_root_of(kafka_as_judged(finding));
 }
 
-/* Writes the annotations that the layer of a frame shows, and returns their number. */
-static unsigned
-list_annotations(uint32_t frame, const kafka_annotation *all[MAX_IN_LAYER])
-{
-    unsigned count = 0;
-
-    for (const kafka_annotation *at = kafka_annotations_at(frame, KAFKA_WHOLE_FRAME); at; at = at->next)
-        all[count++] = at;
-    for (const kafka_annotation *at = kafka_annotations_at(frame, KAFKA_REFERENCES); at; at = at->next)
-        all[count++] = at;
-    return count;
-}
-
-/*
- * In a frame, a cause and its symptoms are one event, with the highest severity among them. Until the capture is
- * judged, only the usual severity is known. While the window loads a file, that one could set the status light too
- * high, and the light never goes down.
- */
-static int
-severity_of(const kafka_finding *finding, const packet_info *pinfo)
-{
-    const kafka_annotation *all[MAX_IN_LAYER];
-
-    finding = kafka_as_judged(finding);
-    if (!finding->reported || !kafka_has_judged_severities)
-        return severities[!PINFO_FD_VISITED(pinfo) && kafka_has_gui() ? finding->severity : finding->cause->severity];
-
-    kafka_severity severity = finding->severity;
-    for (unsigned i = list_annotations(pinfo->num, all); i-- > 0;)
-        if (root_of(all[i]->finding) == kafka_root_of(finding))
-            severity = MAX(severity, kafka_as_judged(all[i]->finding)->severity);
-    return severities[severity];
-}
-
 /* The dissector marks the error code, so the finding needs no expert info of its own. */
 static bool
 is_of_error_code(const kafka_finding *finding)
 {
     return finding->cause->placement == KAFKA_ELSEWHERE && finding->cause->is_by_outcome;
+}
+
+/*
+ * An error code that is a symptom is how its cause shows on the wire, so it has that severity.
+ *
+ * Until the capture is judged, only the usual severity is known. While the window loads a file, that one could set the
+ * status light too high, and the light never goes down.
+ */
+static int
+severity_of(const kafka_finding *finding, const packet_info *pinfo)
+{
+    finding = is_of_error_code(finding) && kafka_has_judged_severities ? root_of(finding) : kafka_as_judged(finding);
+    return severities[finding->reported || (!PINFO_FD_VISITED(pinfo) && kafka_has_gui()) ? finding->severity
+                                                                                         : finding->cause->severity];
+}
+
+/* The texts that users have stored with kafkashark-golden contain the usual severities of messages. */
+static int
+severity_in_message(const kafka_finding *finding, const packet_info *pinfo)
+{
+    return kafka_has_judged_severities ? severity_of(finding, pinfo) : severities[finding->cause->severity];
 }
 
 /* A note about the capture: no frame is at fault. */
@@ -216,9 +203,9 @@ typedef struct {
 } place;
 
 static void
-add_expert(const place *where, ei_register_info *expert, const kafka_finding *finding, const char *text)
+add_expert(const place *where, ei_register_info *expert, int severity, const char *text)
 {
-    int configured = kafka_override_severity(&expert->eiinfo, severity_of(finding, where->pinfo));
+    int configured = kafka_override_severity(&expert->eiinfo, severity);
 
     TRY
     {
@@ -248,7 +235,7 @@ kafka_raise_status_light(void)
     for (unsigned i = 0; i < findings->len; i++) {
         const kafka_finding *finding = findings->pdata[i];
         if (finding->frame_count > 0 && finding->stream_count > 0 && !is_remark(finding))
-            add_expert(&(place){ .pinfo = &pinfo }, finding->cause->layer_expert, finding, "");
+            add_expert(&(place){ .pinfo = &pinfo }, finding->cause->layer_expert, severity_of(finding, &pinfo), "");
     }
     wmem_destroy_allocator(pinfo.pool);
     g_ptr_array_unref(findings);
@@ -262,7 +249,7 @@ add_cause(const place *where, const kafka_cause *cause)
 }
 
 static void
-show(const kafka_annotation *annotation, place where)
+show(const kafka_annotation *annotation, place where, int severity)
 {
     const kafka_cause *cause = annotation->finding->cause;
 
@@ -270,7 +257,7 @@ show(const kafka_annotation *annotation, place where)
     where.is_in_json = cause->placement == KAFKA_ON_BYTE;
     if (cause->field && annotation->value != KAFKA_ABSENT)
         show_value(annotation, where.tvb, where.tree, where.at);
-    add_expert(&where, cause->expert, annotation->finding, annotation->text);
+    add_expert(&where, cause->expert, severity, annotation->text);
     add_cause(&where, cause);
 }
 
@@ -303,7 +290,7 @@ kafka_show_message_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree,
         proto_item *item = annotation->finding->cause->placement == KAFKA_ON_BYTE ? item_at(tree, tvb, annotation->at)
                            : field                                                ? field->value.item
                                                                                   : NULL;
-        show(annotation, (place){ tvb, pinfo, tree, item, 0, false });
+        show(annotation, (place){ tvb, pinfo, tree, item, 0, false }, severity_in_message(annotation->finding, pinfo));
     }
 }
 
@@ -325,17 +312,20 @@ show_occurrence(const kafka_annotation *annotation, const place *where)
 {
     const kafka_finding *finding = kafka_as_judged(annotation->finding);
     ei_register_info *expert = finding->cause->layer_expert;
+    int severity = severity_of(finding, where->pinfo);
+    bool is_rated_in_message = annotation->is_in_message ? severity_in_message(finding, where->pinfo) == severity
+                                                         : is_of_error_code(finding) && kafka_has_judged_severities;
 
     if (annotation->text) {
-        show(annotation, *where);
+        show(annotation, *where, severity);
         return true;
     }
     if (!annotation->is_in_message)
         add_cause(where, finding->cause);
     if (!finding->reported || is_remark(finding))
         return false;
-    if (!annotation->is_in_message && !is_of_error_code(finding)) {
-        add_expert(where, expert, finding, finding->summary);
+    if (!is_rated_in_message) {
+        add_expert(where, expert, severity, finding->summary);
         return true;
     }
     if (kafka_wants_hidden(where->tree, expert->ids->hf))
@@ -369,6 +359,19 @@ show_further(const kafka_annotation *annotation, const kafka_finding *lead, plac
     show_texts(finding, &where, show_occurrence(annotation, &where));
     if (root != lead && root != finding)
         proto_item_append_text(where.tree, " (a symptom of: %s)", root->cause->title);
+}
+
+/* Writes the annotations that the layer of a frame shows, and returns their number. */
+static unsigned
+list_annotations(uint32_t frame, const kafka_annotation *all[MAX_IN_LAYER])
+{
+    unsigned count = 0;
+
+    for (const kafka_annotation *at = kafka_annotations_at(frame, KAFKA_WHOLE_FRAME); at; at = at->next)
+        all[count++] = at;
+    for (const kafka_annotation *at = kafka_annotations_at(frame, KAFKA_REFERENCES); at; at = at->next)
+        all[count++] = at;
+    return count;
 }
 
 /* The most severe finding of the annotations, of which there is at least one. */

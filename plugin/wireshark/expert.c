@@ -325,6 +325,16 @@ kafka_is_marked(const proto_item *item, packet_info *pinfo)
            col_get_writable(pinfo->cinfo, COL_EXPERT);
 }
 
+static void
+mark(proto_item *item, packet_info *pinfo, kafka_expert ei, const char *text)
+{
+    expert_add_info_format(pinfo, item, &experts[ei], "%s", text);
+    if (ei != KAFKA_PARTIAL_BATCH)      /* normal at the end of a fetch: not worth a column */
+        kafka_add_expert_message(item, ei, text);
+    if (item && alias[ei] > 0 && kafka_wants_hidden(item, alias[ei]))
+        proto_item_set_hidden(proto_tree_add_none_format(item, alias[ei], NULL, 0, 0, "%s", text));
+}
+
 void
 kafka_mark_item(proto_item *item, packet_info *pinfo, kafka_expert ei, const char *format, ...)
 {
@@ -336,21 +346,18 @@ kafka_mark_item(proto_item *item, packet_info *pinfo, kafka_expert ei, const cha
     va_start(arguments, format);
     vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
-    expert_add_info_format(pinfo, item, &experts[ei], "%s", text);
     kafka_tell_expert_listener(ei, text);
-    if (ei != KAFKA_PARTIAL_BATCH)      /* normal at the end of a fetch: not worth a column */
-        kafka_add_expert_message(item, ei, text);
-    if (item && alias[ei] > 0 && kafka_wants_hidden(item, alias[ei]))
-        proto_item_set_hidden(proto_tree_add_none_format(item, alias[ei], NULL, 0, 0, "%s", text));
+    mark(item, pinfo, ei, text);
 }
 
 void
 kafka_mark_with_severity(proto_item *item, packet_info *pinfo, kafka_expert ei, int severity, const char *text)
 {
-    int configured = kafka_override_severity(info_of(ei), severity);
+    kafka_tell_expert_listener(ei, text); /* JSON is the same in one pass and in two */
 
+    int configured = kafka_override_severity(info_of(ei), severity);
     TRY {
-        kafka_mark_item(item, pinfo, ei, "%s", text);
+        mark(item, pinfo, ei, text);
     }
     FINALLY {
         info_of(ei)->severity = configured;

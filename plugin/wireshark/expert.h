@@ -121,7 +121,7 @@ bool kafka_is_marked(const proto_item *item, packet_info *pinfo);
 void kafka_mark_item(proto_item *item, packet_info *pinfo, kafka_expert ei, const char *format, ...)
     G_GNUC_PRINTF(4, 5);
 
-/** Like kafka_mark_item(), with another severity than the usual one unless `severity` is 0. */
+/** The same for an item that kafka_is_marked(), with another severity than the usual one unless `severity` is 0. */
 void kafka_mark_with_severity(proto_item *item, packet_info *pinfo, kafka_expert ei, int severity, const char *text);
 
 #endif

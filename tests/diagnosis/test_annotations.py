@@ -45,13 +45,19 @@ def test_frames_of_each_finding_have_its_severity_evidence_and_advice(capture):
     for finding in findings:
         for packet in (packets[frame] for frame in finding['frames']):
             assert finding['cause'] in shown(packet, 'kafka.finding')
-            causes = shown(packet, 'kafka.finding')
-            if finding.get('symptom_of') not in causes:  # or else it has the severity of that cause
+            if 'symptom_of' not in finding or finding['cause'] != 'retriable_error':  # see the next test
                 assert finding['severity'] in severities(packet, finding['cause'])
             assert finding['evidence'] in ' '.join(shown(packet, 'kafka.finding.evidence'))
             advice = ' '.join(shown(packet, 'kafka.finding.advice'))
             assert (finding['advice'] in advice) == ('symptom_of' not in finding)  # that of the cause applies
             assert advice
+
+
+def test_an_error_code_has_the_severity_of_its_cause():
+    """Two brokers advertise one address, which is an error. By itself, the retriable code would be a note."""
+    capture = PCAPS / 'incidents' / '29-same_advertised_address.pcap.gz'
+    output = kafkatest.tshark('-2', '-r', str(capture), '-Ykafka.error == NOT_LEADER_OR_FOLLOWER', '-Tpdml')
+    assert {'error'} == set().union(*(severities(one, 'retriable_error') for one in ElementTree.fromstring(output)))
 
 
 def test_expert_information_lists_a_finding_under_its_own_severity():
