@@ -196,7 +196,10 @@ def current_lines(capture: str, options: list[str], kind: str, cut_mark: str | N
         exchanges = golden_pdml.exchanges(capture, options, cut_mark, selection)
         return golden_stable.text(exchanges) if kind == '--stable' else golden_plain.text(exchanges)
     lines = exact_lines(capture, options, selection)
-    return (as_by_all_releases(golden_labels.cut_line(line, cut_mark)) for line in lines) if cut_mark else lines
+    if not cut_mark:
+        return lines
+    return (line if (cut := golden_labels.cut_line(line, cut_mark)) == line else as_by_all_releases(cut)
+            for line in lines)
 
 
 def alike(capture: str, options: list[str], is_stable: bool = False, cut_mark: str | None = None) -> list[str]:
