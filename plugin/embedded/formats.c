@@ -9,6 +9,7 @@
 #include "formats.h"
 
 #include <epan/to_str.h>
+#include <math.h>
 #include <wsutil/sign_ext.h>
 #include <wsutil/str_util.h>
 
@@ -16,7 +17,9 @@
 #include "compression/budget.h"
 #include "types/json_line.h"
 #include "types/text.h"
+#include "types/wire_view.h"
 #include "wireshark/builtin.h"
+#include "wireshark/passes.h"
 #include "wireshark/referenced.h"
 #include "wireshark/registrar.h"
 #include "wireshark/subdissector.h"
@@ -46,8 +49,13 @@ static dissector_handle_t handles[KAFKA_FORMAT_COUNT];
 
 /* Of the value and of the key. */
 static int hf_number[] = { -1, -1 }, hf_float[] = { -1, -1 }, hf_uuid[] = { -1, -1 }, hf_json[2];
+static int hf_misread = -1;
 
 static hf_register_info fields[] = {
+    { &hf_misread,
+      { "Wireshark's own fields may be wrong or missing for this value", "kafka.record.misread", FT_NONE, BASE_NONE,
+        NULL, 0, "The MessagePack or CBOR dissector of Wireshark 4.0 misreads this value, but its JSON is right",
+        HFILL } },
     { &hf_number[true],
       { "key as number", "kafka.record.key.number", FT_INT64, BASE_DEC, NULL, 0,
         "Key that is an integer in its declared format", HFILL } },
@@ -151,6 +159,19 @@ kafka_read_formatted(const kafka_reader *r, kafka_format format)
     return value;
 }
 
+/* Apply as Filter takes the field of the selected line. So that line gets the value, and the one below it the bytes. */
+static void
+exchange_lines(proto_item *outer, proto_item *inner)
+{
+    field_info *bytes = outer->finfo, *value = inner->finfo;
+
+    outer->finfo = value;
+    inner->finfo = bytes;
+    value->rep = g_steal_pointer(&bytes->rep);
+    value->tree_type = bytes->tree_type;
+    bytes->tree_type = -1;
+}
+
 void
 kafka_show_formatted(kafka_embedded *p, kafka_format format, const kafka_formatted *value, bool is_key)
 {
@@ -159,9 +180,10 @@ kafka_show_formatted(kafka_embedded *p, kafka_format format, const kafka_formatt
     proto_item *typed = NULL, *json = NULL;
     gint64 number;
 
+    /* In a filter of Wireshark 4.0, NaN would equal every number. */
     if (format == KAFKA_FORMAT_UUID)
         typed = proto_tree_add_guid(p->tree, hf_uuid[is_key], r->tvb, start, length, &value->uuid);
-    else if (format == KAFKA_FORMAT_FLOAT || format == KAFKA_FORMAT_DOUBLE)
+    else if ((format == KAFKA_FORMAT_FLOAT || format == KAFKA_FORMAT_DOUBLE) && !isnan(value->real))
         typed = proto_tree_add_double(p->tree, hf_float[is_key], r->tvb, start, length, value->real);
     else if (g_ascii_string_to_signed(value->json, 10, INT64_MIN, INT64_MAX, &number, NULL))
         typed = proto_tree_add_int64(p->tree, hf_number[is_key], r->tvb, start, length, number);
@@ -176,7 +198,12 @@ kafka_show_formatted(kafka_embedded *p, kafka_format format, const kafka_formatt
                       ? NULL
                       : value->json;
     }
-    if (format >= KAFKA_FORMAT_MSGPACK && !value->is_misread)
+    if (typed && is_visible(p->tree) && !kafka_is_tshark() && !kafka_current_wire_view)
+        exchange_lines(p->item, typed);
+    if (value->is_misread)
+        proto_item_set_generated(proto_tree_add_item(p->tree, hf_misread, r->tvb, start, 0, ENC_NA));
+    /* The CBOR dissector would call the frame malformed. */
+    if (format == KAFKA_FORMAT_MSGPACK || (format == KAFKA_FORMAT_CBOR && !value->is_misread))
         kafka_call_subdissector(kafka_formats[format].name, tvb_new_subset_length(r->tvb, start, length), r->pinfo,
                                 p->tree, NULL);
 }

@@ -287,7 +287,9 @@ def converted(item: Element) -> Field:
         json = next(child.get('show', '') for child in item if child.get('name', '').endswith('.json'))
         return Field(title, mark_uuids(TIME.sub('*', json)), name=name)
     if USER_BYTES.fullmatch(name) and golden_format.is_bytes(item.get('show', '')) and not is_decoded_by_us:
-        return Field(title, user_bytes(item), name=name)
+        notes = (one.get('show', '') for one in item.iterfind("field/field[@name='_ws.expert.message']"))
+        note = ''.join(f' ({text})' for text in notes if text.startswith('Not decoded as '))
+        return Field(title, user_bytes(item) + note, name=name)
     if has_expert(item, LOST_ITEMS) and not any(one.name == 'kafka.records.data' for one in children):
         children += (Field('', name=LOST_ITEMS),)
     if name == TAGGED:

@@ -5,12 +5,14 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import argparse
 import base64
+import collections
 import contextlib
 import os
 import re
 from typing import Any
 
 from . import library, listing, options, program
+from .program import counted
 
 DESCRIPTION = """Print a JSON line for each record that was produced or fetched, with its topic, partition, offset, key,
 headers and decoded value. Several files are read as one capture."""
@@ -36,14 +38,12 @@ class Records(listing.Listing):
         self.keys: list[str] = arguments.key
         self.key_bytes = set(map(os.fsencode, self.keys))
         self.key_numbers = set(map(number_in, self.keys)) - {None}
-        self._key_hint = ''
+        self._has_binary_keys = False
+        self._warnings: collections.Counter[str] = collections.Counter()  # the number of records for each
+        self._notes: dict[str, str] = {}  # the first note that goes with a warning
 
     def has_key(self, record: dict[str, Any]) -> bool:
         key, form = record['key'], record.get('key_format')
-        if 'key_note' in record:
-            self._key_hint = f'. Not all keys have their format. {record["key_note"]}'
-        elif form == 'base64' and self.key_numbers and not self._key_hint:
-            self._key_hint = '. If keys are binary numbers, add --key-format with int16, int32, int64, float or double'
         if form == 'base64':
             return key in self.keys or base64.b64decode(key) in self.key_bytes
         if form == 'decoded':
@@ -54,16 +54,40 @@ class Records(listing.Listing):
             return is_number or text in self.keys or record['key_base64'] in self.keys
         return key is not None and key.encode() in self.key_bytes
 
+    def doubts(self, record: dict[str, Any], has_key: bool) -> dict[str, str]:
+        """Return the warnings and their notes for a record that is printed, or that is left out for its key."""
+        if has_key or 'key_note' in record:
+            parts = [part for part in ('key', 'value') if f'{part}_note' in record]
+            return {f'the {part} stays bytes': f'. {record[f"{part}_note"]}' for part in parts}
+        key = base64.b64decode(record['key']) if record.get('key_format') == 'base64' else b''
+        self._has_binary_keys |= bool(key)
+        if len(key) in (2, 4, 8) and int.from_bytes(key, 'big', signed=True) in self.key_numbers:
+            return {f'the key is this number in binary; add --key-format int{8 * len(key)} to select it': ''}
+        return {}
+
     def select(self, line: bytes) -> bytes | None:
-        if not self.keys and not self.selection.given:
+        if not self.keys and not self.selection.given and b'_note":' not in line:
             return line
         record = library.decode(line, library.marked)
-        return line if self.selection.matches(record, not self.keys or self.has_key(record)) else None
+        has_key = not self.keys or self.has_key(record)
+        doubts = self.doubts(record, has_key)
+        if not self.selection.matches(record, has_key or bool(doubts)):
+            return None
+        self._warnings.update(doubts.keys())
+        self._notes = doubts | self._notes
+        return line if has_key else None
+
+    def report(self) -> None:
+        super().report()
+        for text, count in self._warnings.items():
+            program.warn(f'in {counted(count, self.noun)}, {text}{self._notes[text]}')
 
     def hint(self) -> str:
         if any(map(os.path.isfile, self.keys)):
             return '. --key selects records; a TLS key log is named with --keys'
-        return super().hint() or self._key_hint
+        if self._has_binary_keys and self.key_numbers and not self._warnings and not super().hint():
+            return '. If keys are binary numbers, add --key-format with int16, int32, int64, float or double'
+        return super().hint()
 
 
 def list_records() -> int:

@@ -174,9 +174,29 @@ def test_floats_and_uuids_in_filters(tmp_path: Path) -> None:
     assert fields(path, *options, condition, '-ekafka.registry.schema_id') == ['0']
 
 
-def test_wireshark_gets_only_the_messagepack_that_it_reads_correctly(tmp_path: Path) -> None:
-    path = capture(tmp_path, batch((None, b'\x91\x05'), (None, b'\x92\x06\xfb')))
-    assert fields(path, '-dkafka.topic==orders,msgpack', '-Ykafka.record', '-emsgpack.integer.u8') == ['5']
+def test_wireshark_gets_all_messagepack_with_a_caution_where_it_misreads(tmp_path: Path) -> None:
+    """Wireshark 4.0 shows -5 as 251."""
+    for value, is_misread in (b'\x91\xa3rye', False), (b'\x92\xa3rye\xfb', True):
+        path, option = capture(tmp_path, batch((None, value))), '-dkafka.topic==orders,msgpack'
+        assert any(fields(path, option, '-Ymsgpack.string == "rye"', '-eframe.number'))
+        assert any(fields(path, option, '-Ykafka.record.misread', '-eframe.number')) == is_misread
+
+
+def test_nan_equals_no_number(tmp_path: Path) -> None:
+    path = capture(tmp_path, batch((None, struct.pack('>d', float('nan')))))
+    assert not any(fields(path, '-okafka.value_format:double', '-Ykafka.record.value.float == 1', '-eframe.number'))
+
+
+def test_a_wrong_or_missing_format_does_not_pass_in_silence(kafkashark: Any, tmp_path: Path) -> None:
+    path = capture(tmp_path, batch((b'4711', b'text'), (struct.pack('>i', 4711), b'number')))
+    output, errors = kafkashark('records', path, '--key', '4711')
+    assert output.count('\n') == 1
+    assert 'in 1 record, the key is this number in binary; add --key-format int32' in errors
+    errors = kafkashark('records', path, '--key-format', 'int64')[1]
+    assert 'in 2 records, the key stays bytes. Not decoded as int64: its length is 4, not 8' in errors
+    for kind in [], ['--stable']:
+        text = kafkashark('golden', path, '--key-format', 'int64', *kind)[0]
+        assert 'key: 00001267 (Not decoded as int64: its length is 4, not 8)' in text
 
 
 def test_messages_and_explain(kafkashark: Any, tmp_path: Path) -> None:

@@ -54,3 +54,19 @@ def test_apply_as_filter_on_a_text_is_readable(tmp_path: Path, require_tool: Any
         assert binary['f'] == 'kafka.record.key == 00:01'
         for condition in [*(node['f'] for node in parts), 'kafka.record.key == "acct-2"']:
             assert [row['num'] for row in sharkd.ask('frames', filter=condition)] == [frame]
+
+
+def test_apply_as_filter_on_a_number_has_the_number(tmp_path: Path, require_tool: Any) -> None:
+    require_tool('sharkd')
+    traffic, path = Traffic(), str(tmp_path / 'number.pcap')
+    traffic.connect().produce(kafkarecords.batch([kafkarecords.record(0, (4711).to_bytes(4, 'big'), None)]))
+    traffic.write(path)
+    frame = int(kafkatest.tshark('-r', path, '-Ykafka.record', '-Tfields', '-eframe.number'))
+    with kafkatest.Sharkd() as sharkd:
+        sharkd.ask('setconf', name='kafka.key_format', value='int32')
+        sharkd.ask('load', file=path)
+        nodes = visible(sharkd.ask('frame', frame=frame, proto=True)['tree'])
+        assert [(node['l'], node['f']) for node in nodes if node['l'].startswith('key: ')] == [
+            ('key: 4711', 'kafka.record.key.number == 4711'),
+            ('key: 00001267', 'kafka.record.key == 00:00:12:67'),
+        ]
