@@ -110,7 +110,10 @@ def diagnosis_updates(desktop):
     desktop.focus(window)
     desktop.expect(window, 'cannot connect to localhost:9097')
     desktop.focus(main_window)
-    desktop.click_word(open_preferences(desktop), 'causes')
+    dialog = open_preferences(desktop)
+    desktop.xdotool('mousemove', '--window', dialog, 760, 300, 'click', '--repeat', 10, '--delay', 1, WHEEL_DOWN)
+    desktop.settle()
+    desktop.click_word(dialog, 'causes')
     desktop.keys('Return')
     desktop.focus(window)
     desktop.expect(window, 'Client makes no progress')
@@ -404,7 +407,8 @@ def preferences(desktop):
     return open_preferences(desktop), [
         'Dissectors for record keys and values',
         'Response time of slow responses',
-        'Maximum number of rows in statistics',
+        'Format of the keys of all topics',
+        'For tshark only: skip the IP and TCP dissectors',
     ]
 
 

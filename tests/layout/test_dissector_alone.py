@@ -46,7 +46,7 @@ def test_nothing_of_the_diagnosis_is_compiled():
 def test_its_tree_lacks_only_the_findings():
     values = kafkatest.tshark('-r', ROOT / 'pcaps' / 'demo.pcap', '-Tfields', '-ekafka.topic_name', environment=ALONE)
     assert 'codecs' in re.split(r'[,\s]', values)
-    alone, whole = both('-2Vr', ROOT / 'pcaps' / 'demo.pcap')
+    alone, whole = both('-2Vr', ROOT / 'pcaps' / 'demo.pcap', '-okafka.judged_severities:FALSE')
     assert 'Record[0]' in alone
     assert alone == re.sub(r'^Kafka diagnosis.*\n( .*\n)*', '', whole, flags=re.MULTILINE)
 
