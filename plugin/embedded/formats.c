@@ -202,10 +202,14 @@ kafka_show_formatted(kafka_embedded *p, kafka_format format, const kafka_formatt
         exchange_lines(p->item, typed);
     if (value->is_misread)
         proto_item_set_generated(proto_tree_add_item(p->tree, hf_misread, r->tvb, start, 0, ENC_NA));
-    /* The CBOR dissector would call the frame malformed. */
-    if (format == KAFKA_FORMAT_MSGPACK || (format == KAFKA_FORMAT_CBOR && !value->is_misread))
-        kafka_call_subdissector(kafka_formats[format].name, tvb_new_subset_length(r->tvb, start, length), r->pinfo,
-                                p->tree, NULL);
+    if (format < KAFKA_FORMAT_MSGPACK)
+        return;
+
+    tvbuff_t *bytes = tvb_new_subset_length(r->tvb, start, length);
+    if (!value->is_misread)
+        kafka_call_subdissector(kafka_formats[format].name, bytes, r->pinfo, p->tree, NULL);
+    else if (format == KAFKA_FORMAT_MSGPACK) /* the CBOR dissector would add an expert info "Malformed" */
+        kafka_call_for_valid_bytes(kafka_format_handle(format), bytes, r->pinfo, p->tree);
 }
 
 /* The handles only name a choice: the items belong to a key or a value, which a dissector would not know. */

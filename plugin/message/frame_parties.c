@@ -44,9 +44,8 @@ kafka_show_frame_parties(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
     if (!tree || !(kafka_is_named(hf_kafka_frame_client) || kafka_is_named(hf_broker)) || pinfo->dst.type == AT_NONE)
         return;
 
-    /* An ICMP error leaves the ports of the packet that it quotes, whose sender is the one who gets the error. */
-    bool is_error = pinfo->ptype != PT_NONE && (proto_is_frame_protocol(pinfo->layers, "icmp") ||
-                                                proto_is_frame_protocol(pinfo->layers, "icmpv6"));
+    /* The client is the one who gets an ICMP error. Wireshark 4.0 leaves the ports of the packet that it quotes. */
+    bool is_error = proto_is_frame_protocol(pinfo->layers, "icmp") || proto_is_frame_protocol(pinfo->layers, "icmpv6");
     const kafka_direction *direction = is_error ? NULL : kafka_find_direction(pinfo);
     const kafka_connection *connection = direction ? direction->connection : NULL;
     bool is_from_client = connection ? direction == connection->from_client : !is_error && goes_to_server(pinfo);

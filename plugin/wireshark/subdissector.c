@@ -37,7 +37,7 @@ take_room(packet_info *pinfo, size_t length)
 
 /* Leaves all but the tree as it was, also the layers of the packet, of which Wireshark allows 500. */
 static bool
-call(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const char *data)
+call(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const char *data, bool is_valid)
 {
     uint16_t can_desegment = pinfo->can_desegment;
     int desegment_offset = pinfo->desegment_offset;
@@ -53,7 +53,8 @@ call(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinfo, proto_tree *t
         taken = call_dissector_only(handle, tvb, pinfo, tree, (void *)data);
     }
     CATCH_BOUNDS_AND_DISSECTOR_ERRORS {
-        kafka_show_exception(tvb, pinfo, tree, EXCEPT_CODE, GET_MESSAGE);
+        if (!is_valid || EXCEPT_CODE == DissectorError)
+            kafka_show_exception(tvb, pinfo, tree, EXCEPT_CODE, GET_MESSAGE);
         taken = 1;
     }
     ENDTRY;
@@ -71,7 +72,7 @@ bool
 kafka_call_handle(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const char *data)
 {
     if (take_room(pinfo, tvb_captured_length(tvb)))
-        return call(handle, tvb, pinfo, tree, data);
+        return call(handle, tvb, pinfo, tree, data, false);
     kafka_warn_of_item_limit(pinfo);
     kafka_add_expert_info(tree, pinfo, tvb, 0, 0, KAFKA_TOO_MANY_ITEMS, KAFKA_NOT_SHOWN, "contents");
     return false;
@@ -80,7 +81,14 @@ kafka_call_handle(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinfo, 
 void
 kafka_show_data(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
 {
-    call(find_dissector("data"), tvb, pinfo, tree, NULL);
+    call(find_dissector("data"), tvb, pinfo, tree, NULL, false);
+}
+
+void
+kafka_call_for_valid_bytes(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
+{
+    if (handle && take_room(pinfo, tvb_captured_length(tvb)))
+        call(handle, tvb, pinfo, tree, NULL, true);
 }
 
 bool

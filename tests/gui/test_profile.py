@@ -23,7 +23,10 @@ UNREACHABLE = ROOT / 'pcaps' / 'incidents' / '01-advertised_unreachable.pcap.gz'
 PREFETCHED = ROOT / 'pcaps' / 'incidents' / '62-growing_lag_prefetched.pcap.gz'
 REPLICAS = ROOT / 'pcaps' / 'incidents' / '114-not_enough_replicas.pcap.gz'
 GRAPHS = {row[1]: row for row in csv.reader((PROFILE / 'io_graphs').read_text('utf-8').splitlines())}
-BUTTONS = {row[1]: row[2] for row in csv.reader((PROFILE / 'dfilter_buttons').read_text('utf-8').splitlines())}
+BUTTONS = {
+    row[1]: row[2].replace(r'\x22', '"')
+    for row in csv.reader((PROFILE / 'dfilter_buttons').read_text('utf-8').splitlines())
+}
 
 
 @pytest.fixture
