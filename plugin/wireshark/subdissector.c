@@ -18,10 +18,11 @@
 #define BYTES_OF_ITEM 2   /* some dissectors take a KiB of memory for each byte */
 #define ROOM_KEY      UINT32_C(0xfffffffc) /* key of the packet data */
 
-/* Takes the bytes from what a packet has for other dissectors; false if that is too little. */
+/* Takes the bytes from what a packet has for other dissectors; false, with an expert info, if that is too little. */
 static bool
-take_room(packet_info *pinfo, size_t length)
+take_room(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
 {
+    size_t length = tvb_captured_length(tvb);
     size_t *room = (size_t *)p_get_proto_data(pinfo->pool, pinfo, proto_kafkashark, ROOM_KEY);
 
     if (!room) {
@@ -29,8 +30,11 @@ take_room(packet_info *pinfo, size_t length)
         *room = (size_t)prefs.gui_max_tree_items * BYTES_OF_ITEM;
         p_add_proto_data(pinfo->pool, pinfo, proto_kafkashark, ROOM_KEY, room);
     }
-    if (length > *room)
+    if (length > *room) {
+        kafka_warn_of_item_limit(pinfo);
+        kafka_add_expert_info(tree, pinfo, tvb, 0, 0, KAFKA_TOO_MANY_ITEMS, KAFKA_NOT_SHOWN, "contents");
         return false;
+    }
     *room -= length;
     return true;
 }
@@ -71,11 +75,7 @@ call(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinfo, proto_tree *t
 bool
 kafka_call_handle(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const char *data)
 {
-    if (take_room(pinfo, tvb_captured_length(tvb)))
-        return call(handle, tvb, pinfo, tree, data, false);
-    kafka_warn_of_item_limit(pinfo);
-    kafka_add_expert_info(tree, pinfo, tvb, 0, 0, KAFKA_TOO_MANY_ITEMS, KAFKA_NOT_SHOWN, "contents");
-    return false;
+    return take_room(tvb, pinfo, tree) && call(handle, tvb, pinfo, tree, data, false);
 }
 
 void
@@ -87,7 +87,7 @@ kafka_show_data(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
 void
 kafka_call_for_valid_bytes(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
 {
-    if (handle && take_room(pinfo, tvb_captured_length(tvb)))
+    if (handle && take_room(tvb, pinfo, tree))
         call(handle, tvb, pinfo, tree, NULL, true);
 }
 
