@@ -71,7 +71,7 @@ void
 kafka_register_schema_folder(module_t *module)
 {
     prefs_register_directory_preference(module, "schema_folder", "Folder of schemas",
-                                        "Schemas of record keys and values, as scripts/fetch-schemas writes them: "
+                                        "Schemas of record keys and values, as kafkashark fetch-schemas writes them: "
                                         "ID.avsc, ID.proto, ID.json, TOPIC-value.avsc",
                                         &folder);
 }

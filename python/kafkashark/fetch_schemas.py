@@ -173,7 +173,7 @@ class Parser(argparse.ArgumentParser):
 def parse_arguments() -> argparse.Namespace:
     parser = Parser(
         prog='kafkashark-fetch-schemas',
-        usage='%(prog)s [OPTION]... URL FOLDER\n       %(prog)s --offline FOLDER',
+        usage='kafkashark fetch-schemas [OPTION]... URL FOLDER\n       kafkashark fetch-schemas --offline FOLDER',
         description=DESCRIPTION,
         epilog=EPILOG,
         formatter_class=argparse.RawDescriptionHelpFormatter,

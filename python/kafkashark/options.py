@@ -78,7 +78,7 @@ def create_parser(command: str, usage: str, description: str, examples: str, sta
     """Return a parser with the options for decoding. The caller adds the captures, as `files`."""
     parser = argparse.ArgumentParser(
         command,
-        usage=f'%(prog)s [OPTION]... {usage} [-- TSHARK_OPTION...]',
+        usage=f'{command.replace("-", " ", 1)} [OPTION]... {usage} [-- TSHARK_OPTION...]',
         description=description,
         epilog=EPILOG.format(examples, statuses),
         formatter_class=argparse.RawDescriptionHelpFormatter,

@@ -22,7 +22,7 @@ def report() -> int:
         nargs='+',
         type=options.name,
         metavar='CAPTURE',
-        help='a file, folder, glob or s3:// URL, or a dataset folder of kafkashark-scan',
+        help='a file, folder, glob or s3:// URL, or a dataset folder of kafkashark scan',
     )
     parser.add_argument(
         '-o', '--output', required=True, type=command_line.output, metavar='FILE', help='the HTML file to write'

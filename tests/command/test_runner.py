@@ -226,3 +226,8 @@ def test_mistake_gets_a_hint(kafkashark, tmp_path, monkeypatch, words, status, h
 def test_help_is_a_command(kafkashark):
     assert kafkashark('help') == kafkashark('--help')
     assert kafkashark('help', 'records') == kafkashark('records', '--help')
+
+
+@pytest.mark.parametrize('command', ['golden', 'scan', 'report', 'fetch-schemas'])
+def test_help_names_the_command_as_the_manual_does(kafkashark, command):
+    assert kafkashark(command, '--help')[0].startswith(f'usage: kafkashark {command} [OPTION]')
