@@ -20,3 +20,4 @@ def test_failed_build_costs_only_the_plugin(tmp_path):
     subprocess.run(command, cwd=kafkatest.ROOT, env=environment, check=True)
     with zipfile.ZipFile(*tmp_path.glob('*-py3-none-any.whl')) as wheel:
         assert b'the build failed' in wheel.read('kafkashark/native/not-built.txt')
+        assert any(name.endswith('.data/data/share/man/man1/kafkashark.1') for name in wheel.namelist())
