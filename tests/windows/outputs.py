@@ -68,6 +68,12 @@ def usage_cases(tshark: str, kafkashark: str) -> Iterator[Case]:
     yield Case('usage-story-group', [kafkashark, 'story', trouble, 'g-trouble'])
     yield Case('usage-story-pipe', [kafkashark, 'story', '--json', '-', '127.0.0.1'], stdin='pcaps/demo.pcap')
     yield Case('usage-story-keys', [kafkashark, 'story', *tls])
+    yield Case('usage-explain-api', [kafkashark, 'explain', 'Fetch'])
+    yield Case('usage-explain-keys', [kafkashark, 'explain', '--api', 'Produce', *tls])
+    yield Case('usage-explain-schemas', [kafkashark, 'explain', '--api', 'Produce', *schemas])
+    yield Case('usage-explain-pasted', [kafkashark, 'explain', '-'], stdin=f'{FOREIGN}/байты.txt')
+    page = f'{FOREIGN}/байты.html'
+    yield Case('usage-explain-page', [kafkashark, 'explain', f'{FOREIGN}/байты.txt', '-o', page], result=page)
     for command, suffix in ('scan', ''), ('report', '.html'):
         for name, inputs in ('trouble', [trouble]), ('keys', tls):
             result = f'{FOREIGN}/итог {name}{suffix}'
@@ -107,6 +113,8 @@ def copy_inputs() -> None:
     shutil.copy('pcaps/values/folder.pcap', f'{FOREIGN}/захват.pcap')
     shutil.copy('pcaps/tls/java44-key-logs.pcap', f'{FOREIGN}/захват tls.pcap')
     shutil.copy('pcaps/tls/client.keys', f'{FOREIGN}/ключи.keys')
+    # ApiVersions v0, as Windows PowerShell saves a text.
+    Path(FOREIGN, 'байты.txt').write_bytes('00 00 00 0d 00 12 00 00 00 00 00 01 00 03 61 70 70\r\n'.encode('utf-16'))
 
 
 def main() -> None:
