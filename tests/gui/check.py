@@ -18,9 +18,11 @@ from kafkatraffic import Traffic, batch
 TROUBLE = 'java44-trouble'
 HEALTHY = 'java44-consume-classic'
 TREE = '668x305+0+428'  # where the tree is: two columns of text are read as one
+LARGE_TREE = '770x520+0+210'  # after enlarge_tree()
 LIST = '1366x410+0+0'
 HEAD = '870x70+0+0'  # three lines of the diagnosis window
 STATUS_BAR = '683x24+683+744'
+SELECTED_FIELD = '683x24+0+744'  # in the status bar
 HEADER = '1366x20+0+108'  # of the packet list
 WHEEL_UP, WHEEL_DOWN = 4, 5  # mouse buttons
 MESSAGE_TOO_LARGE, TOPIC_AUTHORIZATION_FAILED = 10, 29
@@ -113,6 +115,7 @@ def diagnosis_updates(desktop):
     dialog = open_preferences(desktop)
     desktop.xdotool('mousemove', '--window', dialog, 760, 300, 'click', '--repeat', 10, '--delay', 1, WHEEL_DOWN)
     desktop.settle()
+    desktop.expect(dialog, 'Maximum number of rows in statistics')
     desktop.click_word(dialog, 'causes')
     desktop.keys('Return')
     desktop.focus(window)
@@ -242,6 +245,44 @@ def first_record(desktop):
     return 'root', ['Frame 26', 'Acks: ALL', 'Header: producerId: 0', 'Record[0]', 'Record[2]'], TREE
 
 
+def enlarge_tree(desktop):
+    """Drags the tree's right and upper borders."""
+    desktop.arguments = None  # the next case needs the original panes
+    for start, end in ((683, 600), (788, 600)), ((400, 427), (400, 207)):
+        desktop.xdotool('mousemove', *start, 'mousedown', 1, 'mousemove', *end, 'mouseup', 1)
+        desktop.settle()
+
+
+def select_byte(desktop, offset, lines):
+    """After enlarge_tree(): a click on a byte selects its field. Then scrolls the tree down by some lines."""
+    row, column = divmod(offset, 16)
+    desktop.xdotool('mousemove', 849 + 22 * column, 218 + 14 * row, 'click', 1)
+    desktop.settle()
+    desktop.xdotool('click', '--repeat', 10, '--delay', 1, WHEEL_UP)  # back to the first byte
+    desktop.xdotool('mousemove', 778, 724, 'click', '--repeat', lines, 1, 'mousemove', 0, 0)  # the scroll arrow
+    desktop.settle()
+
+
+def record(desktop):
+    """The value of a fetched record, below the links to its Produce request and the end of its transaction"""
+    desktop.open('java44-txn', '-Y', 'kafka.record.key == "k3"', '-g', '105')
+    enlarge_tree(desktop)
+    desktop.click_word('root', 'Reassembled', 720)
+    select_byte(desktop, 0xA0, lines=5)
+    desktop.expect_all('root', ['kafka.record.value', '11 byte'], SELECTED_FIELD)
+    return 'root', ['Produced in: 29', 'EndTxn in: 40', 'key: "k3"'], LARGE_TREE
+
+
+def avro(desktop):
+    """A field of an Avro value, whose schema is in the capture. The compact tree would hide the lengths."""
+    path = os.path.join(kafkatest.ROOT, 'pcaps', 'values', 'registry.pcap')
+    desktop.open(path, '-Y', 'kafka.avro.decimal', '-o', 'kafka.compact_tree:FALSE')
+    enlarge_tree(desktop)
+    select_byte(desktop, 0x117, lines=13)
+    desktop.expect('root', '(kafka.avro.decimal), 4 byte', SELECTED_FIELD)
+    return 'root', ['value length: 254', 'bakery.orders.Order (Avro, from frame 26)', 'grain: RYE'], LARGE_TREE
+
+
 def added_column(desktop):
     """Apply as Column on a field below a collapsed line adds a column that is in sight, before Info."""
     desktop.close()
@@ -276,18 +317,17 @@ def graphs(desktop):
 def response_times(desktop):
     """Statistics → Service Response Time → Kafka"""
     desktop.open(TROUBLE, '-z', 'kafka,srt')
-    return desktop.window('Service Response Time'), [
-        'AddPartitionsToTxn',
-        'Avg SRT',
-        'Kafka requests without a response',
-    ]
+    window = desktop.window('Service Response Time')
+    desktop.xdotool('windowsize', window, 660, 433)
+    return window, ['AddPartitionsToTxn', 'Avg SRT', 'Sum SRT (s)', 'Kafka requests without a response']
 
 
 def counts(desktop):
     """Statistics → Kafka, the last entry of the menu"""
     desktop.open(TROUBLE)
     desktop.keys('alt+s', 'Up', 'Return')
-    return desktop.tall_window('· Kafka ·'), [
+    return desktop.tall_window('· Kafka ·', 940), [
+        'Burst Start',
         'Records produced',
         'orders',
         'Producers (records)',
@@ -304,18 +344,19 @@ def export_objects(desktop):
 
 def flow_graph(desktop):
     """Statistics → Flow Graph, the 19th entry of the menu, with a lane for each client although all share an address"""
-    desktop.open(TROUBLE)
+    desktop.open(TROUBLE, '-Y', 'kafka.api_key in {11..14} && frame.number in {436..487}')  # one rebalance
     desktop.keys('alt+s', *['Down'] * 18, 'Return')
     window = desktop.window('Flow')
-    desktop.xdotool('windowmove', window, 0, 0, 'windowsize', window, 1200, 500)
+    desktop.xdotool('windowmove', window, 0, 0, 'windowsize', window, SIZE[0], 600)
     desktop.settle()
-    desktop.click_word(window, 'Flows', 500 - 2 * BUTTON_ROW)
+    desktop.click_word(window, 'Flows', 600 - 2 * BUTTON_ROW)
     desktop.keys('k', 'Return')
+    desktop.click_word(window, 'Limit', 600 - 2 * BUTTON_ROW)
     return (
         window,
-        ['java-quotas (127.0.0.1)', 'Broker 127.0.0.1:9092', 'java-greedy (127.0.0.1)', 'AlterClientQuotas v1 Request'],
+        ['java-member-1 (127.0.0.1)', 'Broker 127.0.0.1:9092', 'java-member-2 (127.0.0.1)', 'REBALANCE_IN_PROGRESS'],
         '900x46+0+0',
-        '300x300+890+50',
+        '250x420+1090+50',
     )
 
 
@@ -367,7 +408,7 @@ def text_key(desktop):
     desktop.click_word('root', 'Header', 600)
     desktop.keys('Down', 'Down', 'Right', *['Down'] * 4, 'ctrl+shift+i')
     desktop.arguments = None
-    return 'root', ['kafka.record.key.text'], '683x24+0+744'
+    return 'root', ['kafka.record.key.text'], SELECTED_FIELD
 
 
 def follow_link(desktop, label):
@@ -446,7 +487,6 @@ WINDOWS = {
     'diagnosis-window': diagnosis_window,
     'counts': counts,
     'export-objects': export_objects,
-    'flow-graph': flow_graph,
     'preferences': preferences,
     'colours': colours,
     'links': links,
@@ -464,6 +504,9 @@ WINDOWS = {
     'first-record': first_record,
     'added-column': added_column,
     'text-key': text_key,
+    'record': record,
+    'avro': avro,
+    'flow-graph': flow_graph,
     'graphs': graphs,
     'response-times': response_times,
     'tls': encrypted,

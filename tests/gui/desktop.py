@@ -123,10 +123,10 @@ class Desktop:
         self.arguments, self.main_window = (capture, options), window
         return window
 
-    def tall_window(self, title):
+    def tall_window(self, title, width=800):
         """Like window(), and makes it as tall as the screen."""
         window = self.window(title)
-        self.xdotool('windowmove', window, 0, 0, 'windowsize', window, 800, SIZE[1] - 20)
+        self.xdotool('windowmove', window, 0, 0, 'windowsize', window, width, SIZE[1] - 20)
         return window
 
     def keys(self, *keys):
