@@ -93,21 +93,22 @@ def keys():
     """The keys of JSON lines, with the types of their values."""
     capture = str(ROOT / 'pcaps' / 'java44-trouble.pcap')
     names = 'kafka,findings', 'kafka,outcomes', 'kafka,follow,json', 'kafka,records', 'kafka,clients,json'
-    names += 'kafka,messages', 'kafka,causes'
+    names += 'kafka,messages', 'kafka,causes', 'kafka,connections', 'kafka,wire'
     outputs = {name: kafkatest.tshark('-qr', capture, '-z', name) for name in names}
     outputs['kafkashark'] = run(
         'kafkashark', '--json', capture, str(ROOT / 'pcaps' / 'incidents' / '01-advertised_unreachable.pcap.gz')
     )
+    outputs['story'] = ''.join(run('kafkashark', 'story', '--json', capture, *name) for name in ([], ['g-trouble']))
     for name, output in outputs.items():
-        for line in output.splitlines():
-            values = json.loads(line).items()
-            yield from (f'{name} {key} {type(value).__name__}' for key, value in values if value is not None)
+        for line in map(json.loads, output.splitlines()):
+            for place, values in (name, line), *((f'{name} rows', row) for row in line.get('rows', ())):
+                yield from (f'{place} {key} {type(one).__name__}' for key, one in values.items() if one is not None)
 
 
 def options():
     commands = re.findall(r'^  ([a-z-]+)  +[a-z]', run('kafkashark', '--help'), re.M)
     yield from (f'kafkashark {command}' for command in commands)
-    subcommands = 'diagnose', 'clients', 'messages', 'records', 'install'
+    subcommands = 'diagnose', 'clients', 'messages', 'records', 'install', 'explain', 'story'
     for program in [*PROGRAMS, *(f'kafkashark {name}' for name in subcommands)]:
         usage = run(*program.split(), '--help')
         words = re.findall(r'(?:^ {2,6}|, |\[)(--?[a-zA-Z][\w-]*)', usage, re.M)

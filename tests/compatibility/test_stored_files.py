@@ -18,6 +18,7 @@ from interface import DEMO, read_dataset, run
 STORED = Path(__file__).resolve().parent / 'stored' / '0.1.0'
 STORED_0_3 = STORED.with_name('0.3.0')
 STORED_0_4 = STORED.with_name('0.4.0')
+STORED_0_5 = STORED.with_name('0.5.0')
 INCIDENTS = Path(kafkatest.ROOT, 'pcaps', 'incidents')
 
 
@@ -27,7 +28,7 @@ def releases_with(sample):
     return pytest.mark.parametrize('stored', folders, ids=lambda folder: folder.name)
 
 
-WITH_OUTCOMES = pytest.mark.parametrize('stored', [STORED_0_3, STORED_0_4], ids=lambda folder: folder.name)
+WITH_OUTCOMES = pytest.mark.parametrize('stored', [STORED_0_3, STORED_0_4, STORED_0_5], ids=lambda folder: folder.name)
 
 
 def write_values(folder, topic, values, headers=()):
@@ -68,6 +69,12 @@ def test_golden_texts_of_format_2():
     run('kafkashark-golden', INCIDENTS / '11-message_too_large.pcap.gz', '--check', STORED_0_4 / 'too-large.golden.txt')
     second_run = INCIDENTS.with_name('runs') / 'transactions-2.pcap'
     run('kafkashark-golden', second_run, '--check', STORED_0_4 / 'transactions.stable.txt')
+
+
+def test_golden_text_with_options_in_its_first_line():
+    """The text has one of the four clients of the first run, and a declared format."""
+    second_run = INCIDENTS.with_name('runs') / 'transactions-2.pcap'
+    run('kafkashark-golden', second_run, '--check', STORED_0_5 / 'selected.stable.txt')
 
 
 def test_exact_golden_text_with_transaction_markers():
@@ -115,6 +122,7 @@ def test_profile(tmp_path, stored):
     profile = shutil.copytree(stored / 'profile', tmp_path / 'wireshark' / 'profiles' / 'Old')
     shutil.copyfile(STORED / 'profile' / 'kafka_topics', profile / 'kafka_topics')
     buttons = re.findall(r'^"TRUE",".*?","(.*?)",', (profile / 'dfilter_buttons').read_text(), re.M)
+    buttons = [button.replace(r'\x22', '"') for button in buttons]
     condition = f'json.value.number == 7 && ({" || ".join(f"({button})" for button in buttons)})'
     options = ['-COld', '--color', '-r', write_values(tmp_path, b'plain-1', [b'[7]']), '-Y', condition]
     text, errors = kafkatest.tshark(*options, environment={'KAFKASHARK_HOME': str(tmp_path)}, stderr=True)
