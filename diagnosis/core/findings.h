@@ -54,7 +54,7 @@ typedef enum {
 /** A kind of finding. Analyzers define theirs statically. */
 typedef struct {
     kafka_area area;     /* its table in the manual; 0: that of its analyzer's folder */
-    const char *on_wire; /* its row in docs/diagnosis.md, in Markdown: scripts/update-causes copies it there */
+    const char *on_wire; /* its row in docs/causes.md, in Markdown: scripts/update-causes copies it there */
     kafka_chart chart;
     const char *name;  /* `cause` in -z kafka,findings; the filter name is kafka.expert.NAME */
     const char *title; /* summary of the expert info */

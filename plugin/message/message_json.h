@@ -20,7 +20,7 @@
 typedef struct kafka_message_json {
     struct kafka_message_json *next; /* another one of a frame that has too many to be tapped one by one; or NULL */
     kafka_message_summary summary;
-    const char *text; /* an object on one line: `header`, `body`, and what docs/statistics.md lists after them */
+    const char *text; /* an object on one line: `header`, `body`, and what docs/json.md lists after them */
     const kafka_wire_view *wire_view; /* NULL: none was requested */
 } kafka_message_json;
 

@@ -10,7 +10,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/** Is the port assigned to Kafka, advertised, known to carry Kafka messages, or customary (docs/diagnosis.md)? */
+/** Is the port assigned to Kafka, advertised, known to carry Kafka messages, or customary (diagnosis/README.md)? */
 bool kafka_may_be_broker(uint32_t port);
 
 #endif

@@ -1,6 +1,6 @@
 """Kafkashark's programs that need only the standard library, and the code that all Python programs share.
 
-messages(), records(), clients(), story() and findings() read captures: docs/tshark.md.
+messages(), records(), clients(), story() and findings() read captures: docs/json.md.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -11,7 +11,7 @@ from typing import Any
 from .library import Error, findings, messages
 
 __all__ = ['Error', 'clients', 'findings', 'messages', 'records', 'story']
-__version__ = '0.4.0'
+__version__ = '0.5.0'
 
 
 def __getattr__(name: str) -> Any:

@@ -63,7 +63,7 @@ def parse_arguments() -> argparse.Namespace:
     parser = options.create_parser('kafkashark diagnose', 'FILE...', DESCRIPTION, EXAMPLES, STATUSES)
     options.add_files(parser)
     add = parser.add_argument
-    add('--follow', action='store_true', help='print findings as they happen, and the page at the end or on Ctrl-C')
+    add('--follow', action='store_true', help='print findings as they happen, and the result at the end or on Ctrl-C')
     add('--json', action='store_true', help='print a JSON line for each finding')
     options.add_selectors(parser, 'findings')
     add('--cause', action='append', default=[], type=options.name, help='only findings of this cause')

@@ -9,7 +9,7 @@ import subprocess
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-MANUAL = ROOT / 'docs/diagnosis.md'
+MANUAL = ROOT / 'docs/causes.md'
 CHARTS = ROOT / 'python/kafkashark_report/cause_charts.py'
 CHARTS_HEAD = '''"""The charts of the causes. scripts/update-causes writes this from the plugin's declarations.
 
@@ -31,7 +31,7 @@ def declared() -> list[Cause]:
 
 def with_table(text: str, area: str, causes: list[Cause]) -> str:
     """Rows keep their order, and new ones come last."""
-    table = re.search(rf'^### {area}\n(?:[^#\n].*\n|\n)*?\| --- \| --- \|\n((?:\|.*\n)*)', text, re.M)
+    table = re.search(rf'^## {area}\n(?:[^#\n].*\n|\n)*?\| --- \| --- \|\n((?:\|.*\n)*)', text, re.M)
     assert table, f'the manual has no table for "{area}"'
     rows = dict.fromkeys(re.findall(r'^\| `(\w+)`', table[1], re.M), '')
     for one in causes:

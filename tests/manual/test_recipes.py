@@ -32,7 +32,7 @@ def test_producer_query_counts_requests_with_several_topics(tmp_path, monkeypatc
     traffic.write('traffic.pcap')
     subprocess.run([ROOT / 'scripts' / 'scan', '-q', 'traffic.pcap', '-o', 'requests'], check=True)
 
-    assert duckdb.sql(first_example('tshark.md', 'Who produces to which topic?')).fetchall() == [
+    assert duckdb.sql(first_example('scan.md', 'Who produces to which topic?')).fetchall() == [
         ('orders', 'till', 7, len(batch(2)) + len(batch(5))),
         ('refunds', 'till', 3, len(batch(3))),
     ]

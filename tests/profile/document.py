@@ -23,7 +23,7 @@ import kafkatest
 DOCUMENT = os.path.join(kafkatest.ROOT, 'docs', 'filters.md')
 GENERATOR = os.path.join(os.environ.get('KAFKASHARK_BUILD', os.path.join(kafkatest.ROOT, 'build')), 'generator',
                          'kafka-gen')
-INTRODUCTION = '''# Filter names of the built-in dissector
+INTRODUCTION = '''# Migrating from the built-in dissector
 
 <!-- Written by tests/profile/document.py --update -->
 
@@ -52,7 +52,12 @@ Scripts that do not select fields by name may need changes:
 - `tshark -V` and the labels in PDML have Kafka's names: `Name: orders` was `Topic Name: orders`.
 - The Info column does not begin with `Kafka`, as the Protocol column says that.
 - HTTP bodies with a schema registry's content type are dissected as JSON instead of `media`.
-- `tshark -D` has one more interface, Kafka log directory. Choose interfaces by name, as numbers can change.
+- An installation for all users adds [a capture interface](broker-logs.md), which can change the numbers in `tshark -D`.
+- In Lua and C, looking up the dissector `kafka` by name still returns the built-in one. Use `Dissector.get("kafkashark")` or
+  `find_dissector("kafkashark")`.
+
+To go back to the built-in dissector, turn off the preference `kafka.use_plugin`. If you remove the plugin instead, assign
+your own ports to Kafka again in Decode As.
 
 ## Preferred names
 

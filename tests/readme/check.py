@@ -23,24 +23,20 @@ CLASSIC = 'java44-consume-classic'      # 41 requests and 41 responses, a messag
 COMMANDS = {
     "scripts/demo  ": ('demo', r'^Kafka, |^1\. .*advertised_unreachable', 2 + 1),
     "scripts/demo FILE": (CLASSIC, r'^Kafka, |^Kafka diagnosis: \d+ frames', 82 + 1),
+    "tshark -q -r FILE -z kafka,diagnosis": (CLASSIC, r'^Kafka diagnosis: .* 82 Kafka messages', 1),
     "tshark -q -r FILE -z kafka,srt": (TROUBLE, r'^ +\d+  (Produce +155|Metadata +24) ', 2),
     "tshark -q -r FILE -z kafka,tree": (TROUBLE, r'^ +(java-greedy \(apache-kafka-java 4.4.0\)|PRODUCER_FENCED) ', 2),
     "tshark -q -r FILE -z follow,kafka": (CLASSIC, r'^ +"api": ', 20),
     "tshark -q -r FILE -z flow,kafka": (CLASSIC, r'\|JoinGroup v\d+ Re', 8),
     "tshark -r FILE -Y kafka.expert.rebalance": (TROUBLE, r'generation \d to \d in \d', 3),
-    "tshark -r FILE -Y 'kafka.throttle_time > 0'": (TROUBLE, r'^java-greedy\t(209|2047)$', 2),
-    "tshark -r FILE -Y 'kafka.expert.access_denied": (
-        TROUBLE, r'^java-(denied\tTOPIC_AUTHORIZATION_FAILED|first\tPRODUCER_FENCED)$', 2),
     "tshark -2 -r FILE -Y 'kafka.expert.unanswered": (TROUBLE, 'Produce v13 Request', 8),
     "tshark -r FILE -V -Y kafka ": (CLASSIC, '^Kafka, ', 82),
-    "tshark -r FILE -2 -Y 'kafka.time > 0.5'": ('java44-connect-eager', '', 40),
+    "tshark -r FILE -Y 'kafka.time > 0.5": (TROUBLE, '', 1),                          # a JoinGroup, and no long poll
     "tshark -r FILE -Y 'any kafka.error != 0'": (CLASSIC, r'\t(14|15|79)$', 3),
-    "tshark -r FILE -Y 'kafka.record && kafka.topic_name": (CLASSIC, '', 2),          # two responses have records
     "tshark -r FILE -Y 'kafka.record.value.text matches": (CLASSIC, 'Fetch v18 Response', 2),
     "tshark -r FILE -d tcp.port==19092,kafka": (CLASSIC, '', 82),
     "tshark -q -r FILE -z 'kafka,exchanges,": (TROUBLE, r'\tProduce\t', 6),
     "tshark -q -r FILE --export-objects": (TROUBLE, r'^orders-[01]-frame\d+-\d+', 175),
-    "tshark -r FILE -Y kafka -T json": (TROUBLE, "^{", 183),                      # also batches with a single record
 }
 
 
@@ -51,7 +47,7 @@ def commands():
         with open(os.path.join(kafkatest.ROOT, page), encoding='utf-8') as file:
             blocks = re.findall(r'^```(\w*)\n(.*?)^```$', file.read(), re.M | re.S)
         lines += ''.join(text for language, text in blocks if not language).splitlines()
-    return [line for line in lines if line.startswith(('tshark ', 'scripts/demo ', 'kafkashark '))]
+    return [line for line in lines if line.startswith(('tshark ', 'scripts/demo '))]
 
 
 def output(command, capture):
@@ -59,8 +55,7 @@ def output(command, capture):
     with tempfile.TemporaryDirectory() as folder:
         os.chmod(folder, 0o777)                 # tshark does not run as root
         command = command.replace('FILE', '"$FILE"').replace('FOLDER', '"$FOLDER"')
-        run = subprocess.run(['bash', '-c', 'set -o pipefail; tshark() { "$TSHARK" "$@"; }\n'
-                              'kafkashark() { scripts/kafkashark "$@"; }\n' + command], check=False,
+        run = subprocess.run(['bash', '-c', 'set -o pipefail; tshark() { "$TSHARK" "$@"; }\n' + command], check=False,
                              cwd=kafkatest.ROOT, stdout=subprocess.PIPE, stderr=subprocess.PIPE, encoding='utf-8',
                              env=dict(os.environ, TSHARK=kafkatest.TSHARK, FILE=kafkatest.captures()[capture],
                                       FOLDER=folder))

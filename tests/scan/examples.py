@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs the examples in docs/tshark.md, in their order, with one of the captures, and counts the lines that come out.
+"""Runs the examples in the manual, in their order, with one of the captures, and counts the lines that come out.
 
 An example that is not in the table here is an error, and so is one that the text no longer has. Where an example reads
 from a network, it gets the packets of the capture.
@@ -25,20 +25,15 @@ CAPTURE = 'java44-trouble'              # who does what in it is in pcaps/make/s
 
 # What the text of an example has -> a regular expression, and how many lines of the output match it.
 EXAMPLES = {
-    'FILE --api Metadata': (r'^\[{"nodeId":\d+,"host":"[^"]+","port":9092', 24),
     '.response_ms > 100': (r'^\[\d+,"\w+",\d{3}|^\["java-member-\d",\[{"topic":"orders"', 25 + 5),
     'kafkashark.messages(': (r"^java-\S+ (\[|None)|^\[.*'access_denied'", 24 + 1),
     'kafkashark scan FILE': (r'', 0),
     'as p99': (r'^(Produce|JoinGroup)\t127\.0\.0\.1\t9092\t', 2),
-    'print api, count[api]': (r'^(0 155|3 24) 0\.00', 2),
     'as bytes': (r'^orders\tjava-greedy\t', 1),
     'unnest(errors)': (r'^(java-denied\tMetadata\tTOPIC_AUTHORIZATION|java-first\t\w+\tPRODUCER_FENCED)', 2),
-    "'JoinGroup', 'SyncGroup'": (r'\tjava-member-\d\t(Join|Sync|Leave)Group\t', 18),
     'kafka.correlation_id == 10': (r'^Kafka, Produce v13 Re(quest|sponse)', 2),
     "kafka.api_key == 3": (r'^ +\d+ (orders|secret|gone)$', 3),
-    '-T ek': (r'^{"frame_number":\["\d+"\],"kafka_error":', 22),
     'pyshark.FileCapture': (r'^(10 209|11 2047)$', 2),
-    "tshark -l -i eth0": (r'TOPIC_AUTHORIZATION_FAILED', 1),
     'ssh broker-1': (r'TOPIC_AUTHORIZATION_FAILED', 1),
     '-b filesize:100000': (r'', 0),
     '--watch captures': (r'', 0),
@@ -47,11 +42,7 @@ EXAMPLES = {
 # Programs that stand in for what a test does not have: an interface, another machine.
 PROGRAMS = {
     'tshark': '''#!/bin/bash
-if [[ " $* " == *" -i eth0 "* ]]; then
-    cat "$CAPTURE" | "$TSHARK" -l -i - "${@:6}"
-else
-    exec "$TSHARK" "$@"
-fi''',
+exec "$TSHARK" "$@"''',
     'dumpcap': '''#!/bin/bash
 cat "$CAPTURE" | "$DUMPCAP" -q -i - "${@:6}"''',
     'kafkashark': '''#!/bin/bash
@@ -63,8 +54,9 @@ exec "${SCAN%/*}/kafkashark" "$@"''',
 
 def examples():
     """(language, text) of each code block in bash, Python or SQL."""
-    with open(os.path.join(kafkatest.ROOT, 'docs', 'tshark.md'), encoding='utf-8') as file:
-        return re.findall(r'^```(bash|python|sql)\n(.*?)^```$', file.read(), re.M | re.S)
+    for page in 'tshark.md', 'json.md', 'scan.md':
+        with open(os.path.join(kafkatest.ROOT, 'docs', page), encoding='utf-8') as file:
+            yield from re.findall(r'^```(bash|python|sql)\n(.*?)^```$', file.read(), re.M | re.S)
 
 
 def run_sql(text):
@@ -113,7 +105,7 @@ def main():
                        'PATH': os.path.join(folder, 'programs') + ':' + os.environ['PATH']}
         for language, text in examples():
             found = [part for part in unused if part in text]
-            if not report.check(len(found) == 1, 'docs/tshark.md has an example that no test knows: %s' % text):
+            if not report.check(len(found) == 1, 'the manual has an example that no test knows: %s' % text):
                 continue
             expression, count = unused.pop(found[0])
             if 'import pyshark' in text and sys.version_info >= (3, 14):
@@ -125,7 +117,7 @@ def main():
             report.check(len(matching) == count, '%s: %d lines, not %d:\n%s' % (
                 found[0], len(matching), count, '\n'.join(lines[:12])))
         os.chdir('/')
-    report.check(not unused, 'docs/tshark.md no longer has %s' % ', '.join(unused))
+    report.check(not unused, 'the manual no longer has %s' % ', '.join(unused))
     report.end()
 
 
