@@ -318,7 +318,9 @@ kafka_find_direction(packet_info *pinfo)
         return current;
 
     kafka_connection *connection = look_up(pinfo);
-    return connection ? kafka_direction_in(connection, pinfo) : NULL;
+    if (!connection)
+        return NULL;
+    return previous = kafka_direction_in(connection, pinfo);
 }
 
 /* On a reused port, TCP begins another stream with a SYN even if a later segment has overtaken it. */

@@ -8,6 +8,7 @@
 
 #include <epan/proto_data.h>
 #include <wsutil/pint.h>
+#include <wsutil/str_util.h>
 
 #include "conversation/apis.h"
 #include "mechanisms.h"
@@ -300,6 +301,6 @@ kafka_sasl_show_token(kafka_conversation *conversation, kafka_exchange *exchange
     }
 
     const kafka_sasl_step *step = exchange->sasl;
-    return step->mechanism && step->user ? wmem_strdup_printf(r->pinfo->pool, "%s user=%s", step->mechanism, step->user)
+    return step->mechanism && step->user ? wmem_strconcat(r->pinfo->pool, step->mechanism, " user=", step->user, NULL)
                                          : step->mechanism;
 }

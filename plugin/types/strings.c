@@ -74,15 +74,14 @@ show_encoding(kafka_reader *r, proto_item *item, bool nullable, length_kind kind
                                                      .has_prefix = prefix > 0, .is_nullable = nullable, .kind = kind });
 }
 
-static inline void
+/* Not inlined: most fields are passed over, and need none of its stack frame. */
+static G_GNUC_NO_INLINE void
 content(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullable, length_kind kind,
         kafka_expert failure, show_content show)
 {
     uint32_t start = r->offset, prefix;
     int32_t length;
 
-    if (pass_over(r, tree, role, kind))
-        return;
     if (!kafka_peek_length(r, tree, hf, kind, failure, &length, &prefix))
         return;
     take(r, prefix + (uint32_t)MAX(length, 0));
@@ -108,16 +107,18 @@ content(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullabl
     kafka_field_read(r, tree, role, &(kafka_value){ start + prefix, length, 0, item, hf });
 }
 
-static void
+static inline void
 string(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullable, length_kind kind)
 {
-    content(r, tree, hf, role, nullable, kind, KAFKA_BAD_STRING_LENGTH, show_string);
+    if (!pass_over(r, tree, role, kind))
+        content(r, tree, hf, role, nullable, kind, KAFKA_BAD_STRING_LENGTH, show_string);
 }
 
-static void
+static inline void
 bytes(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullable, length_kind kind)
 {
-    content(r, tree, hf, role, nullable, kind, KAFKA_BAD_BYTES_LENGTH, show_bytes);
+    if (!pass_over(r, tree, role, kind))
+        content(r, tree, hf, role, nullable, kind, KAFKA_BAD_BYTES_LENGTH, show_bytes);
 }
 
 void

@@ -257,7 +257,8 @@ kafka_is_named(int hf)
     const header_field_info *field = proto_registrar_get_nth((unsigned)hf);
 
     return field->ref_type != HF_REF_TYPE_NONE ||
-           (options.fields && g_ptr_array_find_with_equal_func(options.fields, field->abbrev, g_str_equal, NULL));
+           (options.fields && options.fields->len > 0 &&
+            g_ptr_array_find_with_equal_func(options.fields, field->abbrev, g_str_equal, NULL));
 }
 
 void
