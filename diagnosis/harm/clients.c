@@ -13,6 +13,7 @@
 typedef struct {
     kafka_usage *own; /* of the connection's client */
     const char *software;
+    bool has_flow[KAFKA_FLOWS];
 } connection_state;
 
 bool kafka_counts_clients;
@@ -196,7 +197,7 @@ add_traffic(const kafka_event *event, kafka_flow flow)
     }
 
     kafka_usage *own = own_usage(event, client);
-    own->has_flow[flow] = true;
+    own->has_flow[flow] = ((connection_state *)event->state)->has_flow[flow] = true;
     own->has_unread[flow] |= is_unread;
     own->is_follower |= message->exchange->is_of_follower;
     for (const kafka_topic_row *topic = message->topics; topic; topic = topic->next) {
@@ -311,16 +312,30 @@ on_response(const kafka_event *event)
         add_racks(event);
 }
 
-/* A connection without a request: it is idle, has failed, is encrypted, or speaks the protocol of Kafka 0.7. */
+/* The bytes that the capture lacks may have been whole messages with records. */
+static void
+note_missing_bytes(const kafka_event *event, kafka_flow flow, const kafka_direction *direction)
+{
+    const connection_state *state = event->state; /* NULL if the connection had no event */
+
+    if (state && state->has_flow[flow] && direction->faults.missing.bytes > 0)
+        meet(event->connection->client, event->connection)->has_unread[flow] = true;
+}
+
 static void
 on_retired(const kafka_event *event)
 {
     const kafka_connection *connection = event->connection;
     bool is_legacy = connection->conversation.framing == KAFKA_FRAMING_LEGACY;
 
-    if (!kafka_counts_clients || connection->is_second_leg || connection->requests > 0)
+    if (!kafka_counts_clients || connection->is_second_leg)
+        return;
+    note_missing_bytes(event, KAFKA_PRODUCED, connection->from_client);
+    note_missing_bytes(event, KAFKA_FETCHED, connection->from_broker);
+    if (connection->requests > 0)
         return;
 
+    /* Without a request, it is idle, has failed, is encrypted, or speaks the protocol of Kafka 0.7. */
     kafka_usage *own = meet(connection->client, connection);
     add_connection(own, connection);
     own->is_legacy |= is_legacy;

@@ -243,7 +243,7 @@ append_table(GString *table, const GPtrArray *rows, unsigned count, bool is_page
         g_free(cells[i]);
     g_free((void *)cells);
     if (has_partial)
-        g_string_append(table, "+: The count is partial: some records cannot be counted from batch headers.\n");
+        g_string_append(table, "+: The count is partial: packets are missing, or some records cannot be counted.\n");
 }
 
 char *

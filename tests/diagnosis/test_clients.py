@@ -186,6 +186,19 @@ def test_a_topic_id_whose_name_comes_late_has_one_row(net, path):
     assert [pick(row, 'topic', 'partitions', 'records', 'lag') for row in rows] == [['orders', 1, 4, 5]]
 
 
+@pytest.mark.parametrize(('lost', 'produced', 'fetched'), [(-2, [4, True], [6, False]), (-1, [6, False], [4, True])])
+def test_a_count_is_partial_if_a_whole_message_with_records_is_missing(net, path, lost, produced, fetched):
+    """The capture lacks either the requests or the responses of the second round."""
+    writer, reader = net.connect('writer'), net.connect('reader')
+    for offset in 0, 2, 4:
+        writer.produce(batch(2))
+        reader.fetch(offset, HighWatermark=6, Records=batch(2, offset))
+        if offset == 2:
+            del net.frames[lost - 2], net.frames[lost]
+    rows = {row['client_id']: pick(row, 'records', 'partial') for row in rows_of(path())}
+    assert rows == {'writer': produced, 'reader': fetched}
+
+
 def test_a_count_from_cut_messages_is_partial(net, path):
     net.connect('reader').fetch(0, HighWatermark=6, Records=batch(3, size=200) + batch(3, 3, size=200))
     assert [row['partial'] for row in rows_of(path(snaplen=300))] == [True]
