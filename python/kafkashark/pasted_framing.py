@@ -17,6 +17,7 @@ from .runner import Tshark
 MAX_GUESSED = 1 << 14  # bytes of a message that is tried as the response of every API
 NEWER_VERSIONS = 10  # than the newest known one, in a plausible header
 MISFITS = {'malformed', 'undecoded'}
+UNREAD_REST = {'kafka.expert.trailing', 'kafka.expert.likely_mistake'}
 
 
 class Kind(NamedTuple):
@@ -76,7 +77,7 @@ def fitting(candidates: Iterable[tuple[Kind, bytes]], missing: int) -> list[bool
             number = int(line['client_port']) - CLIENT_PORT
             kind = trials[number][0]
             if (line['direction'] == 'request') == kind.is_request:
-                has_rest = any('trailing' in expert['name'] for expert in line.get('expert', []))
+                has_rest = any(expert['name'] in UNREAD_REST for expert in line.get('expert', []))
                 fits[number] = line['api_key'] == kind.key and not (has_rest or MISFITS & line.keys())
     return fits
 

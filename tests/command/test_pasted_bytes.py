@@ -301,3 +301,10 @@ def test_a_token_after_an_old_handshake_is_the_clients(messages):
 def test_a_list_of_other_numbers_does_not_spoil_a_log(messages):
     lines, _ = messages(f'partition lags: [0, 0, 0, 0, 0, 0, 1200, 0, 0]\nsent {REQUEST.hex()}\n')
     assert summary(lines) == PAIR[:1]
+
+
+def test_a_response_is_not_taken_for_an_api_versions_refusal_with_unread_bytes():
+    """A Heartbeat v1 response whose throttle time begins like the error code 2."""
+    heartbeat, api_versions = (pasted_framing.Kind(False, key, 1) for key in (12, 18))
+    message = struct.pack('>iih', 7, 0x00027F00, 0)
+    assert pasted_framing.fitting([(heartbeat, message), (api_versions, message)], 0) == [True, False]
