@@ -18,6 +18,7 @@ from .secret_apis import concealed
 Key = tuple[str | None, str]  # client ID and address
 ESCAPE = re.compile(rb'\\x(..)|\\e')
 MAX_STREAMS = 100
+ROUTINE_ERRORS = ['MEMBER_ID_REQUIRED']  # the first step of joining a group
 NAMES = (
     b'client_id client client_software group transactional_id topics topic_ids api server server_port errors'.split()
 )
@@ -82,7 +83,7 @@ class ClientIndex(reading.Probe):
             client.requests += 1
             if len(client.streams) < MAX_STREAMS:
                 client.streams.add(cells[columns[b'stream']])
-            client.errors += bool(names[-1])
+            client.errors += bool(names[-1]) and names[-1].decode() not in ROUTINE_ERRORS
             client.first, client.last = min(client.first, time), max(client.last, time)
 
     def _learn(self, cells: tuple[bytes, ...], time: bytes) -> Client:

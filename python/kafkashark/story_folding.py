@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Container
 
 from .message_secrets import Json
-from .story_clients import Client, ClientIndex
+from .story_clients import ROUTINE_ERRORS, Client, ClientIndex
 from .story_field_names import PURPOSES
 from .story_fields import Flattener, Table
 from .story_rows import MAX_KINDS, MIN_TRANSFER, UNKNOWN, Row
@@ -15,7 +15,6 @@ from .story_words import NOWHERE, Place
 
 IN_FLIGHT = 2.0  # seconds before the end of the capture, in which a missing response means nothing
 SUCCESSES = {'', 'empty', 'throttled'}  # the values in these rows of an API form one series
-ROUTINE_ERRORS = ['MEMBER_ID_REQUIRED']  # the first step of joining a group
 RowKey = tuple[str, int | None, str]  # API, version and outcome
 
 

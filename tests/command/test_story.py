@@ -442,3 +442,12 @@ def test_messages_have_connection_events_and_times(kafkashark, tmp_path):
     rows = [row for story in stories for row in story['rows']]
     connects = {row['outcome']: row['is_failure'] for row in rows if row['api'] == 'connect'}
     assert connects == {'reset by client': False, 'refused': True, '': False}
+
+
+def test_the_first_step_of_a_join_is_no_error_in_the_list_of_clients(kafkashark, tmp_path):
+    traffic = Traffic()
+    client = traffic.connect()
+    for error in 79, 30:  # MEMBER_ID_REQUIRED, GROUP_AUTHORIZATION_FAILED
+        client.ask('JoinGroup', 5, GroupId='billing').answer(ErrorCode=error)
+    traffic.write(tmp_path / 'join.pcap')
+    assert json.loads(kafkashark('story', '--json', tmp_path / 'join.pcap')[0])['errors'] == 1
