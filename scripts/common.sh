@@ -7,6 +7,12 @@ build=${KAFKASHARK_BUILD:-$top/build}
 [[ $build == /* ]] || build=$PWD/$build
 [[ ! -d $build ]] || build=$(cd -P -- "$build" && pwd)
 
+# Prints the comment at the top of the calling script.
+usage()
+{
+    sed -n '2,/^$/s/^# \{0,1\}//p' "$0"
+}
+
 # nproc is preferred where it exists, because it respects the CPU affinity of a container.
 cpu_count()
 {

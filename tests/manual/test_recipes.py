@@ -9,6 +9,7 @@ import subprocess
 from pathlib import Path
 
 import duckdb
+import pytest
 
 import kafkatest
 from kafkatraffic import Traffic, batch
@@ -47,3 +48,10 @@ def test_live_command_diagnoses_without_tcp_keeping_data_for_each_segment():
 
     assert 'advertised_unreachable' in output
     assert '→' not in output  # no packet line
+
+
+@pytest.mark.parametrize('script', ['build', 'demo', 'deps', 'matrix', 'package', 'test'])
+def test_scripts_of_the_manual_answer_help_without_building(script, tmp_path, monkeypatch):
+    monkeypatch.setenv('KAFKASHARK_BUILD', str(tmp_path / 'build'))
+    assert f'  scripts/{script} ' in subprocess.check_output([ROOT / 'scripts' / script, '--help'], encoding='utf-8')
+    assert not (tmp_path / 'build').exists()
