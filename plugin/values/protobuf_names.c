@@ -10,8 +10,8 @@
 #include <wsutil/str_util.h>
 
 #define KEY_MESSAGE "message %s"
-#define FETCH       "Run kafkashark-fetch-schemas again"
-#define REBUILD     "Run kafkashark-fetch-schemas --offline on the schema folder"
+#define FETCH       "Run kafkashark fetch-schemas again"
+#define REBUILD     "Run kafkashark fetch-schemas --offline on the schema folder"
 
 void
 kafka_claim_protobuf_names(kafka_schema *schema)

@@ -82,7 +82,7 @@ def kind_to_check(path: str, stored: list[str], requested: str | None) -> str:
     """Return the kind of a stored text, of which the first line is enough. An option must not contradict it."""
     first, kind = stored[0].strip(), kind_of(stored[0])
     if not kind and first.startswith('# kafkashark golden'):
-        raise Failure(f'{path}: this release does not know the format of the text; a later one may have written it')
+        raise Failure(f'{path}: this release does not know the format of the text. Is it newer, or was line 1 edited?')
     if first and not kind and requested != '--exact':
         warn(f'warning: {path} names no format: it must begin with the first line that kafkashark golden writes')
     if kind == '--exact' and not requested:  # its diff would show secrets that nobody has asked for

@@ -28,7 +28,7 @@ PLAIN = {
 }
 LEFT_OUT = {
     golden_plain: PLAIN,
-    golden_stable: PLAIN | {'old offset': 'offsets that a producer gives', 'wrapper': 'message that wraps'},
+    golden_stable: PLAIN | {'old offset': 'placeholder offsets', 'wrapper': 'wrapper around'},
 }
 
 

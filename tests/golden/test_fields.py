@@ -41,7 +41,7 @@ NOT_STABLE = {
     'generations': r'GenerationId\w*|MemberEpoch',
     'owned partitions and tasks': r'\w+GroupHeartbeat (Partitions|SubtopologyId|Partition|Offset)',
     'acknowledged offsets': r'(First|Last)Offset',
-    'the node in ApiVersions': r'ApiVersions NodeId',
+    '`NodeId` in ApiVersions': r'ApiVersions NodeId',
     'timeouts': r'[Tt]imeoutMs',
     'Heartbeat, OffsetForLeaderEpoch, telemetry': r'(Heartbeat|OffsetForLeaderEpoch|\w+Telemetry\w*) .*',
     'Fetch without topics': r'Fetch (IsolationLevel|MaxWaitMs|M..Bytes|ReplicaId|RackId|Topics)',

@@ -82,7 +82,8 @@ def main():
     report.check(statistics, 'tshark -z help has none of Kafka')
     page = read('docs', 'statistics.md')
     for name in statistics:
-        report.check('-z %s`' % name in page + read('ARCHITECTURE.md'), 'docs/statistics.md lacks -z %s' % name)
+        report.check('-z %s`' % name in page + read('ARCHITECTURE.md'),
+                     'docs/statistics.md and ARCHITECTURE.md lack -z %s' % name)
     header = kafkatest.tshark('-q', '-r', kafkatest.captures()['demo'], '-z', 'kafka,exchanges').splitlines()[0]
     for name in header.split('\t'):
         report.check('`%s`' % name in page, 'docs/statistics.md lacks the column %s' % name)

@@ -28,8 +28,10 @@ INTRODUCTION = '''# Migrating from the built-in dissector
 <!-- Written by tests/profile/document.py --update -->
 
 All filter names of the Kafka dissector in Wireshark 4.0 to 4.6 keep working in display filters, columns, coloring rules,
-Lua scripts and `tshark -e`. Filters also accept its value names: `kafka.error == "Unknown member"` is equivalent to
-`kafka.error == UNKNOWN_MEMBER_ID`, which is what columns show.
+Lua scripts and `tshark -e`. The old names of errors also work in filters, as in `kafka.error == "Unknown member"`.
+Columns show Kafka's own names, such as UNKNOWN_MEMBER_ID.
+
+An old field name and its new equivalent give the same value:
 
 ```console
 $ tshark -r pcaps/demo.pcap -Y 'kafka.batch_size > 0' -T fields -e kafka.batch_size -e kafka.record_batch.records_count
@@ -44,24 +46,25 @@ Values can differ:
 
 Scripts that do not select fields by name may need changes:
 
-- In JSON and PDML, fields are in subtrees: `kafka.api_key` is below `kafka.request_header`. Ask for it with
-  `tshark -T json -e kafka.api_key`, or with `jq '.. | ."kafka.api_key"? // empty'`, which finds it in both. Instead of
+- In JSON and XML (`-T pdml`), fields are in subtrees: `kafka.api_key` is below `kafka.request_header`. Ask for it with
+  `tshark -T json -e kafka.api_key`, or with `jq '.. | ."kafka.api_key"? // empty'`, which works with either dissector. Instead of
   `-j kafka`, use `-J kafka`, which has the subtrees.
-- With Wireshark 4.0, `-T ek` repeats more keys than with the built-in dissector: a field gets one for each kind of
-  subtree that contains it. Select it with `-e`.
-- `tshark -V` and the labels in PDML have Kafka's names: `Name: orders` was `Topic Name: orders`.
-- The Info column does not begin with `Kafka`, as the Protocol column says that.
+- With Wireshark 4.0, the output for Elasticsearch (`-T ek`) repeats JSON keys more often than before. Select its
+  fields with `-e`.
+- Labels have Kafka's names. For example, `Topic Name` is now `Name`.
+- The Info column does not begin with `Kafka`.
 - HTTP bodies with a schema registry's content type are dissected as JSON instead of `media`.
 - An installation for all users adds [a capture interface](broker-logs.md), which can change the numbers in `tshark -D`.
 - In Lua and C, looking up the dissector `kafka` by name still returns the built-in one. Use `Dissector.get("kafkashark")` or
   `find_dissector("kafkashark")`.
 
-To go back to the built-in dissector, turn off the preference `kafka.use_plugin`. If you remove the plugin instead, assign
-your own ports to Kafka again in Decode As.
+To go back to the built-in dissector, turn off the preference `kafka.use_plugin`. If you remove the plugin instead, add
+your non-default ports again in Analyze → Decode As.
 
 ## Preferred names
 
-Names that are not listed here remain the preferred ones. `tshark -G fields` describes all of them.
+These old names still work, but have newer equivalents. Where the table gives only an example, there is one name for each
+API; `tshark -G fields` lists them.
 
 | Name | Preferred name |
 | --- | --- |
@@ -69,10 +72,10 @@ Names that are not listed here remain the preferred ones. `tshark -G fields` des
 WRONG = '''
 ## Wrong values of the built-in dissector
 
-This omits versions that it does not know, and messages that it marks as malformed or partly undecoded, such as old
-versions of JoinGroup and SyncGroup.
+The table covers only messages that the built-in dissector claims to decode. It leaves out those that it marks as
+unsupported or malformed.
 
-| Fault | Names |
+| Fields | In the built-in dissector |
 | --- | --- |
 '''
 
@@ -120,7 +123,7 @@ def document():
             name, 'for example ' if len(better) > 2 else '',
             ', '.join('`%s`' % field for field in better[:2 if len(better) == 2 else 1]))
     text += WRONG
-    return text + ''.join('| %s | %s |\n' % (reason, ', '.join(names)) for reason, names in faults.items())
+    return text + ''.join('| %s | %s |\n' % (', '.join(names), reason) for reason, names in faults.items())
 
 
 def main():

@@ -47,7 +47,7 @@ def commands():
         with open(os.path.join(kafkatest.ROOT, page), encoding='utf-8') as file:
             blocks = re.findall(r'^```(\w*)\n(.*?)^```$', file.read(), re.M | re.S)
         lines += ''.join(text for language, text in blocks if not language).splitlines()
-    return [line for line in lines if line.startswith(('tshark ', 'scripts/demo '))]
+    return [line for line in lines if re.match('tshark |scripts/demo |kafkashark (?!install)', line)]
 
 
 def output(command, capture):
@@ -55,7 +55,8 @@ def output(command, capture):
     with tempfile.TemporaryDirectory() as folder:
         os.chmod(folder, 0o777)                 # tshark does not run as root
         command = command.replace('FILE', '"$FILE"').replace('FOLDER', '"$FOLDER"')
-        run = subprocess.run(['bash', '-c', 'set -o pipefail; tshark() { "$TSHARK" "$@"; }\n' + command], check=False,
+        run = subprocess.run(['bash', '-c', 'set -o pipefail; tshark() { "$TSHARK" "$@"; }\n'
+                              'kafkashark() { scripts/kafkashark "$@"; }\n' + command], check=False,
                              cwd=kafkatest.ROOT, stdout=subprocess.PIPE, stderr=subprocess.PIPE, encoding='utf-8',
                              env=dict(os.environ, TSHARK=kafkatest.TSHARK, FILE=kafkatest.captures()[capture],
                                       FOLDER=folder))

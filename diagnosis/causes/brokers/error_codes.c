@@ -13,7 +13,7 @@
     .chart = KAFKA_CHART_ERRORS, .explains = KAFKA_REJECTED, .is_by_outcome = true, .placement = KAFKA_ELSEWHERE
 
 static kafka_cause data_loss = {
-    .on_wire = "An error that means missing or damaged records, and that no retry mends",
+    .on_wire = "An error that means missing or damaged records, and that retrying cannot fix",
     .name = "data_loss",
     .title = "Records are missing or damaged",
     .advice = "Check the broker's log and disks, the retention of the topic, and whether there was an unclean leader "
@@ -43,7 +43,7 @@ static kafka_cause fenced = {
 };
 
 static kafka_cause other_error = {
-    .on_wire = "Any other error, with the broker's message unless it may repeat a secret",
+    .on_wire = "Any other error. The finding quotes the broker's message, unless that might contain a secret",
     .name = "error_code",
     .title = "Request was rejected",
     .advice = "Look for the reason in the broker's log, and in the ErrorMessage field of the response if it has one.",

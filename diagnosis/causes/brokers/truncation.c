@@ -12,8 +12,8 @@
  */
 
 static kafka_cause truncation = {
-    .on_wire = "A replica has records that differ from the leader's, and removes them (KIP-595); a note unless the "
-               "capture shows that they were acknowledged or read",
+    .on_wire = "A replica removes records that differ from the leader's (KIP-595). It is only a note unless they had "
+               "been acknowledged or read",
     .name = "truncation",
     .title = "Records are removed: they differ from the leader's",
     .severity = KAFKA_WARNING,

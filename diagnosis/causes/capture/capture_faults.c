@@ -15,8 +15,8 @@
 #define MIN_DUPLICATE_PERCENT 10 /* of a connection's segments; retransmissions stay far below this */
 
 static kafka_cause dropped_packets = {
-    .on_wire = "Bytes were sent but not captured, and nothing shows that the receiver lacks them too: see "
-               "[capturing.md](capturing.md). An [export of filtered packets](wireshark.md#exports) also causes this",
+    .on_wire = "Bytes are missing, and [the capture](capturing.md#buffers-and-drops) rather than the network seems to "
+               "have lost them. An [export of filtered packets](wireshark.md#exports) also causes this",
     .name = "dropped_packets",
     .title = "Packets are missing from the capture",
     .advice = "Capture with a larger buffer (tcpdump -B 262144), a narrower filter and a fast disk: see "
@@ -27,8 +27,7 @@ static kafka_cause dropped_packets = {
 };
 
 static kafka_cause snaplen = {
-    .on_wire = "Packets are truncated, by the capture or before a mirror's tunnel. On unknown ports: too little is "
-               "left of them to recognize Kafka",
+    .on_wire = "Packets are truncated, by the capture or by traffic mirroring",
     .name = "snaplen",
     .title = "Packets are truncated",
     .advice = "Capture whole packets (tcpdump -s 0).",

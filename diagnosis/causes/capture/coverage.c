@@ -36,8 +36,8 @@ static kafka_cause malformed = {
 };
 
 static kafka_cause not_analyzed = {
-    .on_wire = "Kafka 0.7, a full table, a clock that steps back, a read filter, or [BIG TCP](capturing.md#big-tcp) "
-               "without its preference",
+    .on_wire = "Some traffic was not analyzed. The reason is Kafka 0.7, the limit `kafka.analysis_entries`, a clock "
+               "that steps back, `tshark -R`, or [BIG TCP](capturing.md#big-tcp)",
     .name = "not_analyzed",
     .title = "Part of the capture was not analyzed",
     .advice = "Use tshark -z kafka,exchanges and -z expert for this part.",

@@ -8,7 +8,7 @@
 #include "conversation/topic_ids.h"
 
 static kafka_cause unnamed_topics = {
-    .on_wire = "No Metadata names a topic ID: see [Topic names](capturing.md#topic-names)",
+    .on_wire = "The capture does not have [the name of a topic ID](capturing.md#topic-names)",
     .name = "topic_ids_without_names",
     .title = "Topic IDs without names",
     .advice =

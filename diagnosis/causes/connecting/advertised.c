@@ -16,8 +16,8 @@
     "outside a container network need a listener of their own. "
 
 static kafka_cause unreachable = {
-    .on_wire = "SYNs to an advertised endpoint are refused or not answered. Or a proxy rewrites a broker's address in "
-               "Metadata, but not in NodeEndpoints",
+    .on_wire = "Connections to an advertised address are refused or not answered. Or a proxy rewrites a broker's "
+               "address in Metadata, but not in the responses that name a new leader",
     .chart = KAFKA_CHART_RESPONSES,
     .name = "advertised_unreachable",
     .title = "Advertised address is not reachable",
@@ -27,8 +27,8 @@ static kafka_cause unreachable = {
 };
 
 static kafka_cause unresolvable = {
-    .on_wire = "DNS has no address for an advertised name, also with search domains. Without DNS in the capture: the "
-               "client looks up the same leader again and again, and never uses it",
+    .on_wire = "DNS has no address for an advertised name. If DNS was not captured, the sign is a client that keeps "
+               "requesting Metadata and never contacts the leader",
     .chart = KAFKA_CHART_RESPONSES,
     .name = "advertised_unresolvable",
     .title = "Advertised host name does not resolve",
@@ -38,7 +38,7 @@ static kafka_cause unresolvable = {
 };
 
 static kafka_cause connection_failed = {
-    .on_wire = "SYNs fail to a bootstrap address, or to a broker that was reachable at another time",
+    .on_wire = "Connections fail to reach a bootstrap address, or a broker that was reachable at another time",
     .chart = KAFKA_CHART_RESPONSES,
     .name = "connection_failed",
     .title = "Connection attempts fail",

@@ -15,8 +15,7 @@
 #define MIN_ATTEMPTS 2 /* without an alert, one abandoned handshake could be a restart of the client */
 
 static kafka_cause expired = {
-    .on_wire = "The alert certificate_expired, or the rejection of a certificate outside its period of validity; "
-               "also that of a client",
+    .on_wire = "A broker's or a client's certificate is rejected, and has expired or is not valid yet",
     .name = "expired_certificate",
     .title = "Certificate has expired or is not yet valid",
     .severity = KAFKA_ERROR,
@@ -28,8 +27,7 @@ static kafka_cause expired = {
 };
 
 static kafka_cause name_mismatch = {
-    .on_wire = "The client rejects a certificate that lacks the name in its ClientHello, or the address if there is "
-               "no name",
+    .on_wire = "The client rejects a certificate that does not match the host name or IP address that it used",
     .name = "certificate_name_mismatch",
     .title = "Certificate is for another host",
     .severity = KAFKA_ERROR,
@@ -50,7 +48,7 @@ static kafka_cause missing = {
 };
 
 static kafka_cause untrusted = {
-    .on_wire = "The client sends an alert, or closes, after the broker's handshake",
+    .on_wire = "The client sends an alert or disconnects after it has received the broker's certificate",
     .name = "untrusted_certificate",
     .title = "Client rejects the broker's certificate",
     .severity = KAFKA_ERROR,

@@ -14,7 +14,7 @@
 
 /* The Java client resolves the name again after a failure (ClusterConnectionStates), but through the JVM's cache. */
 kafka_cause kafka_stale_address = {
-    .on_wire = "SYNs go on to an address that DNS has replaced with one that works",
+    .on_wire = "The client keeps trying an old address, although DNS returns a new one that works",
     .chart = KAFKA_CHART_RESPONSES,
     .name = "stale_address",
     .title = "Client keeps a broker's old address",

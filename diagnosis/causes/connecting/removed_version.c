@@ -11,7 +11,7 @@
 #define MIN_CLOSES     2   /* if the broker's ApiVersions response is not known: one close could be a restart */
 
 static kafka_cause removed_version = {
-    .on_wire = "The broker closes at a request whose version it has removed (KIP-896)",
+    .on_wire = "The broker disconnects a client that uses an API version which Kafka has removed (KIP-896)",
     .name = "removed_version",
     .title = "API version was removed from the broker",
     .severity = KAFKA_ERROR,

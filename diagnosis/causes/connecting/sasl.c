@@ -10,7 +10,7 @@
 #define MIN_CLOSES 2 /* one close could be a restart, unless other clients authenticate on this listener */
 
 static kafka_cause missing = {
-    .on_wire = "The broker closes at the first request after ApiVersions, and serves nobody without SASL",
+    .on_wire = "The broker disconnects a client that skips the login, and no captured client succeeds without SASL",
     .name = "sasl_missing",
     .title = "Client without SASL on a SASL listener",
     .severity = KAFKA_ERROR,
@@ -20,7 +20,7 @@ static kafka_cause missing = {
 };
 
 static kafka_cause wrong_mechanism = {
-    .on_wire = "UNSUPPORTED_SASL_MECHANISM, with the mechanisms on offer",
+    .on_wire = "The broker returns UNSUPPORTED_SASL_MECHANISM. The finding lists the mechanisms that it offers",
     .name = "sasl_wrong_mechanism",
     .title = "SASL mechanism is not enabled",
     .severity = KAFKA_ERROR,

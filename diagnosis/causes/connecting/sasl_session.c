@@ -14,7 +14,7 @@
 #define MAX_REACTION (5 * KAFKA_SECOND) /* from the request to the close */
 
 static kafka_cause expired = {
-    .on_wire = "The broker closes at the first request after the session's lifetime (KIP-368)",
+    .on_wire = "The broker disconnects a client that sends a request after its SASL session has expired (KIP-368)",
     .name = "sasl_session_expired",
     .title = "SASL session ends without re-authentication",
     .severity = KAFKA_WARNING,

@@ -10,8 +10,8 @@
 #define MIN_ATTEMPTS 2 /* unless the port is known to be plaintext: one close could be a restart or a limit */
 
 static kafka_cause tls_on_plaintext = {
-    .on_wire = "The broker closes after the ClientHello, without sending a byte: repeatedly, or on a port that "
-               "answers plaintext",
+    .on_wire = "The broker closes the connection without answering the ClientHello. This is reported if it repeats, or "
+               "if the port answers plaintext requests",
     .name = "tls_on_plaintext",
     .title = "TLS client on a plaintext listener",
     .severity = KAFKA_ERROR,

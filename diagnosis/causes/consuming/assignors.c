@@ -13,7 +13,8 @@
     "auto.offset.reset is earliest."
 
 static kafka_cause inconsistent = {
-    .on_wire = "JoinGroup gets INCONSISTENT_GROUP_PROTOCOL; with the assignors and protocol types of both sides",
+    .on_wire =
+        "JoinGroup gets INCONSISTENT_GROUP_PROTOCOL. The finding lists the assignors of the member and of the group",
     .chart = KAFKA_CHART_ERRORS,
     .name = "inconsistent_assignors",
     .title = "Member's assignors or protocol type do not match its group's",

@@ -10,7 +10,7 @@
 static const kafka_run_limit spinning = { 50, KAFKA_SECOND / 15 };
 
 static kafka_cause busy_loop = {
-    .on_wire = "Many empty fetches a second, with a tiny MaxWaitMs or with MinBytes 0, that acknowledge nothing",
+    .on_wire = "A consumer sends many empty fetches a second, because MaxWaitMs is tiny or MinBytes is 0",
     .name = "fetch_busy_loop",
     .title = "Consumer polls the broker in a busy loop",
     .severity = KAFKA_WARNING,

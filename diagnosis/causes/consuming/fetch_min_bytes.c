@@ -12,8 +12,8 @@
 
 /* A note, because this is what the setting is for: only the operator knows whether the delay is wanted. */
 static kafka_cause min_bytes = {
-    .on_wire = "Most responses with records take the whole MaxWaitMs, and are smaller than MinBytes. A note, since "
-               "this may be intended",
+    .on_wire = "Records are delayed because most fetches wait the whole MaxWaitMs without reaching MinBytes. It is "
+               "only a note, since this may be intended",
     .chart = KAFKA_CHART_WAITS,
     .name = "fetch_min_bytes",
     .title = "Records wait for fetch.min.bytes",

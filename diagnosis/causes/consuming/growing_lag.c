@@ -7,10 +7,8 @@
 #include "diagnosis/harm/members.h"
 
 static kafka_cause growing_lag = {
-    .on_wire =
-        "The end of a partition keeps moving away from the fetched or committed offset, or a living group leaves "
-        "records unread or uncommitted, or sends no Fetch, for 20 s. A note if it resumes within "
-        "`max.poll.interval.ms`, or has gone",
+    .on_wire = "A consumer falls further and further behind. Or its group sends heartbeats, but stops fetching or "
+               "committing for 20 s. A pause that ends within `max.poll.interval.ms` is only a note",
     .chart = KAFKA_CHART_LAG,
     .name = "growing_lag",
     .title = "Consumer lags or stops reading",

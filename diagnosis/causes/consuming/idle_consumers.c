@@ -32,7 +32,7 @@ static const char pattern_advice[] =
     "broker also skips topics that the user may not describe.";
 
 static kafka_cause idle_consumers = {
-    .on_wire = "An empty assignment outlasts the rebalance",
+    .on_wire = "A member still has no partitions after the rebalance",
     .chart = KAFKA_CHART_RECORDS,
     .name = "idle_consumers",
     .title = "Consumers without partitions",

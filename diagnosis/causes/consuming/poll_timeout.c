@@ -10,8 +10,8 @@
 #define REASON "consumer poll timeout has expired"
 
 static kafka_cause poll_timeout = {
-    .on_wire = "A consumer leaves with that reason (Java), or leaves after `max.poll.interval.ms` without progress "
-               "and then rejoins",
+    .on_wire = "A consumer gives a poll timeout as its reason for leaving the group. Or it leaves after "
+               "`max.poll.interval.ms` without progress, and then rejoins",
     .chart = KAFKA_CHART_MEMBERS,
     .name = "poll_timeout",
     .title = "Consumer leaves its group because it has not polled",

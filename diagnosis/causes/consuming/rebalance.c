@@ -17,7 +17,7 @@ static hf_register_info time_field = {
 #define IF_INTENDED "Nothing to do if members were started or stopped on purpose."
 
 static kafka_cause rebalance = {
-    .on_wire = "A new generation, with who joined and left and `kafka.rebalance.time`; or a new member epoch",
+    .on_wire = "A group has rebalanced. Where known, the finding says who joined or left, and how long it took",
     .chart = KAFKA_CHART_REBALANCES,
     .name = "rebalance",
     .title = "Group rebalanced",

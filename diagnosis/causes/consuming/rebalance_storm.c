@@ -23,8 +23,8 @@ static const kafka_run_limit storming = { 5, 300 * KAFKA_SECOND };
 #define MEMBERSHIP "kafka.api_key in {11..14, 68, 76, 88}" /* JoinGroup to SyncGroup, and the newer heartbeats */
 
 static kafka_cause storm = {
-    .on_wire = "Repeated rebalances because members return or do not stay, or without a change of members. If the "
-               "members that cause them are not captured, ten rebalances are needed",
+    .on_wire = "A group rebalances repeatedly, for example because members keep leaving and rejoining. If those "
+               "members are not captured, it is reported after ten rebalances",
     .chart = KAFKA_CHART_REBALANCES,
     .name = "rebalance_storm",
     .title = "Group rebalances again and again",
@@ -35,7 +35,8 @@ static kafka_cause storm = {
 };
 
 static kafka_cause deploy = {
-    .on_wire = "Original members leave once each, and new ones stay; with the number and duration of the rebalances",
+    .on_wire = "Each original member leaves once, and the new members stay. The finding gives the number and duration "
+               "of the rebalances",
     .chart = KAFKA_CHART_REBALANCES,
     .name = "rolling_deploy",
     .title = "Members of a group were replaced",

@@ -21,8 +21,8 @@
     "Unless the group is meant to start over, commit its offsets after processing and when partitions are revoked. "
 
 static kafka_cause reprocessing = {
-    .on_wire = "After OffsetFetch, a group fetches records that it had received and not committed, or whose commit "
-               "was refused. A note if they are few, or if its commits were only behind",
+    .on_wire = "After a rebalance or restart, a group fetches records again because they were not committed. It is "
+               "only a note if they are few, or if the group was committing regularly",
     .chart = KAFKA_CHART_RECORDS,
     .name = "reprocessing",
     .title = "Group reads records again",
@@ -40,8 +40,8 @@ static const char behind_advice[] =
     "commit the records in progress when partitions are revoked, and rebalance less often.";
 
 static kafka_cause skipped = {
-    .on_wire = "A group has no offset for a partition, and starts at its end. An error if the partition was added "
-               "during the capture, or was being read by a group that commits; else a note",
+    .on_wire = "A group has no offset for a partition, and skips to its end. It is an error if the partition was just "
+               "added, or if the group was already reading it and commits other partitions",
     .chart = KAFKA_CHART_RECORDS,
     .name = "skipped_to_latest",
     .title = "Group skips records of a partition without a committed offset",

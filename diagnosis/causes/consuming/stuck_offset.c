@@ -17,8 +17,7 @@
 #define UP_TO_NEXT "that record, and any before it that it has not processed. NEXT_OFFSET is the record's offset plus 1"
 
 static kafka_cause stuck_offset = {
-    .on_wire = "The fetch offset keeps returning to one that was delivered. After a crash or a rebalance, the record "
-               "that fails can be a later one, and the advice gives the range",
+    .on_wire = "A consumer keeps fetching the same records again, probably because it cannot process one of them",
     .chart = KAFKA_CHART_LAG,
     .name = "stuck_offset",
     .title = "Consumer is stuck at one offset",

@@ -30,8 +30,8 @@
                     "-1 (librdkafka: 0)")
 
 static kafka_cause small_window = {
-    .on_wire = "On a link with a round trip of 10 ms or more, each round trip carries one receive window, or a burst "
-               "of the same size",
+    .on_wire = "Socket buffers limit the throughput: the sender sends a fixed amount, and then waits for a round trip "
+               "of 10 ms or more",
     .chart = KAFKA_CHART_WAITS,
     .name = "small_window",
     .title = "TCP window limits the throughput",

@@ -38,8 +38,8 @@ static const char lone_advice[] = CRASH_ADVICE
     "The capture shows no other broker. If there is none, nothing can be written or read until this one is back.";
 
 static kafka_cause broker_down = {
-    .on_wire = "A broker closes and refuses connections while it still leads partitions, or its host answers nothing "
-               "while other brokers do. With the length of the failover, if a response shows the new leader",
+    .on_wire = "A broker refuses connections while it still leads partitions, or its host stops answering while other "
+               "brokers work. The finding gives the duration of the failover, if known",
     .chart = KAFKA_CHART_RESPONSES,
     .name = "broker_down",
     .title = "Broker is down",
@@ -50,7 +50,8 @@ static kafka_cause broker_down = {
 };
 
 static kafka_cause broker_restart = {
-    .on_wire = "A note: its leaders move before it closes, or it ends TLS with close_notify",
+    .on_wire = "A broker shuts down cleanly: it hands over its partitions first, or ends TLS with close_notify. It is "
+               "only a note",
     .chart = KAFKA_CHART_RESPONSES,
     .name = "broker_restart",
     .title = "Broker shuts down gracefully",

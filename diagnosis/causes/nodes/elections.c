@@ -16,8 +16,9 @@
 #define MAX_INTERVAL            (5 * KAFKA_MINUTE)
 
 static kafka_cause controller_elections = {
-    .on_wire = "Elections in the KRaft quorum without a resignation, or in which the same node resigns again; a note "
-               "unless there are three or they do harm. A capture at a broker needs four elections",
+    .on_wire = "The active KRaft controller changes in a way that no rolling restart explains. Fewer than three such "
+               "elections are only a note, unless clients suffer. In a capture at a broker, it is reported from the "
+               "fourth election",
     .name = "controller_elections",
     .title = "Controller quorum keeps electing a leader",
     .severity = KAFKA_WARNING,
@@ -29,7 +30,7 @@ static kafka_cause controller_elections = {
 };
 
 static kafka_cause controller_change = {
-    .on_wire = "A note for each election",
+    .on_wire = "The KRaft quorum has elected a controller. It is only a note",
     .name = "controller_change",
     .title = "New active controller",
     .severity = KAFKA_NOTE,

@@ -10,7 +10,7 @@
 #define MAX_DELAY  (30 * KAFKA_SECOND) /* a write that is accepted later has another problem: see stale_leader.c */
 
 static kafka_cause leader_change = {
-    .on_wire = "A note: partitions get another leader, with the writes that were retried and their delay",
+    .on_wire = "Partitions get another leader. This note counts the retried writes, and gives their delay",
     .chart = KAFKA_CHART_RESPONSES,
     .name = "leader_change",
     .title = "Partitions get a new leader",
@@ -20,7 +20,7 @@ static kafka_cause leader_change = {
 };
 
 static kafka_cause reassignment = {
-    .on_wire = "A note: partitions get other replicas",
+    .on_wire = "Partitions get other replicas. It is only a note",
     .chart = KAFKA_CHART_RESPONSES,
     .name = "reassignment",
     .title = "Partitions get other replicas",

@@ -13,7 +13,8 @@
 #define DEFAULT_REPLICAS 3 /* of the internal topics */
 
 static kafka_cause no_coordinator = {
-    .on_wire = "FindCoordinator gets COORDINATOR_NOT_AVAILABLE for longer than it takes to create the internal topic",
+    .on_wire = "FindCoordinator keeps getting COORDINATOR_NOT_AVAILABLE for 10 s, or for 5 s in a cluster of fewer "
+               "than three brokers",
     .chart = KAFKA_CHART_ERRORS,
     .name = "no_coordinator",
     .title = "No coordinator is available",

@@ -12,7 +12,7 @@
 #define MAX_PAUSE KAFKA_MINUTE /* between the errors of a series */
 
 static kafka_cause topic_recreated = {
-    .on_wire = "A name gets another topic ID in the same cluster; a note unless clients were using the topic",
+    .on_wire = "A topic's name gets another topic ID. It is only a note unless clients were using the topic",
     .chart = KAFKA_CHART_ERRORS,
     .name = "topic_recreated",
     .title = "Topic was deleted and created again",

@@ -27,7 +27,7 @@ static kafka_cause offline_partition = {
 };
 
 static kafka_cause not_enough_replicas = {
-    .on_wire = "NOT_ENOUGH_REPLICAS repeatedly for a partition, with the replicas that Metadata shows to be missing",
+    .on_wire = "Writes to a partition repeatedly get NOT_ENOUGH_REPLICAS. The finding lists the missing replicas",
     .chart = KAFKA_CHART_ERRORS,
     .name = "not_enough_replicas",
     .title = "Too few replicas in sync for acks=all",

@@ -10,7 +10,8 @@
 #define RESEND "The producer was not told, so the application must send these records again. "
 
 static kafka_cause acknowledged_loss = {
-    .on_wire = "Two different batches are acknowledged at one offset: by a new leader, or with one sequence number",
+    .on_wire = "Two different batches are acknowledged at the same offset, so one is lost. Either the leader has "
+               "changed, or a sequence number was reused",
     .chart = KAFKA_CHART_RECORDS,
     .name = "acknowledged_loss",
     .title = "Acknowledged records are lost",

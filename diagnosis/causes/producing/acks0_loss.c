@@ -19,8 +19,8 @@
 #define UNUSUAL_RATIO 2                         /* of a request's size to the largest earlier one */
 
 static kafka_cause loss = {
-    .on_wire = "The broker closes right after a Produce with acks=0, and serves on. The count is an estimate, since "
-               "the wire does not show which request was rejected",
+    .on_wire = "A running broker closes the connection right after a Produce with acks=0, as it does when it rejects "
+               "records. Their number is an estimate",
     .chart = KAFKA_CHART_RECORDS,
     .name = "acks0_loss",
     .title = "Records with acks=0 are lost",

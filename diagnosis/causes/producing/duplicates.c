@@ -20,8 +20,8 @@
 #define RETRY_LIFETIME (10 * KAFKA_MINUTE) /* librdkafka gives up after five minutes by default, Java after two */
 
 static kafka_cause duplicates = {
-    .on_wire = "A producer without idempotence repeats a batch that was appended, as an error response, a response "
-               "that never arrives, or a gap in the offsets shows. A note if other producers hide that gap",
+    .on_wire = "A producer without idempotence resends a batch that was already written. It is only a note if other "
+               "producers' writes make the evidence uncertain",
     .chart = KAFKA_CHART_RECORDS,
     .name = "duplicate_records",
     .title = "Records are written twice",

@@ -15,7 +15,7 @@
     ", or give the producer a faster link. Longer timeouts and larger queues only bridge a burst. " EXPIRY
 
 static kafka_cause backlog = {
-    .on_wire = "A producer's records were fresh when sent, and then stay 10 s older",
+    .on_wire = "Records wait at least 10 s longer in the producer than they did earlier in the capture",
     .chart = KAFKA_CHART_WAITS,
     .name = "producer_backlog",
     .title = "Records are old when they are sent",

@@ -9,7 +9,7 @@
 #define MIN_SIZE 16384 /* bytes: the default batch.size, below which nobody sets socket.request.max.bytes */
 
 static kafka_cause too_large = {
-    .on_wire = "The broker closes at a request that is larger than any it has answered",
+    .on_wire = "The broker closes the connection when it receives a request that is larger than any it has answered",
     .name = "request_too_large",
     .title = "Request exceeds the broker's size limit",
     .severity = KAFKA_ERROR,

@@ -22,8 +22,8 @@
 #define MIN_MICROS  INT64_C(1000000000000000) /* the same in microseconds */
 
 static kafka_cause wrong = {
-    .on_wire = "INVALID_TIMESTAMP; or accepted timestamps that are in the wrong unit, over an hour ahead, or of 1970 "
-               "and deleted at once",
+    .on_wire = "The broker returns INVALID_TIMESTAMP. Or it accepts timestamps that are in the wrong unit, over an "
+               "hour ahead, or so old (1970) that retention deletes the records at once",
     .name = "wrong_timestamps",
     .title = "Records have wrong timestamps",
     .severity = KAFKA_ERROR,

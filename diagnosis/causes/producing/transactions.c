@@ -12,9 +12,8 @@
 #define SCAN_RATE  100 /* partitions of a fetch session that are examined per response, so that the cost is bounded */
 
 static kafka_cause hanging = {
-    .on_wire = "A transaction holds a `read_committed` consumer for a minute, or keeps its producer from beginning "
-               "the next one. A note if the capture shows that it is within its own timeout, as Flink's are between "
-               "checkpoints",
+    .on_wire = "An open transaction blocks a `read_committed` consumer for a minute, or blocks its producer's next "
+               "transaction. It is only a note if the transaction is known to be within its timeout",
     .chart = KAFKA_CHART_LAG,
     .name = "hanging_transaction",
     .title = "Transaction takes long to end",

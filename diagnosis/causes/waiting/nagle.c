@@ -23,7 +23,7 @@
 #define MIN_IN_A_ROW 10
 
 static kafka_cause nagle_delay = {
-    .on_wire = "Part of a request, a delayed ACK, then the rest at once",
+    .on_wire = "The client sends part of a request, and waits for a delayed TCP ACK before it sends the rest",
     .chart = KAFKA_CHART_WAITS,
     .name = "nagle_delay",
     .title = "Nagle's algorithm delays requests",

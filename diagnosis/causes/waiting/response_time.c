@@ -28,8 +28,8 @@
 static const char receiving[] = "receiving it";
 
 static kafka_cause slow = {
-    .on_wire = "Sending, the broker or receiving takes longer than `kafka.slow_ms`. Waiting on purpose does not "
-               "count",
+    .on_wire = "Sending the request, waiting for the broker or receiving the response takes longer than "
+               "`kafka.slow_ms`. Long polls and other intended waits do not count",
     .chart = KAFKA_CHART_WAITS,
     .name = "slow",
     .title = "Slow response",
@@ -43,8 +43,8 @@ static kafka_cause slow = {
 };
 
 static kafka_cause unanswered = {
-    .on_wire = "The broker closes before it responds, or the client does after waiting that long. Not if the capture "
-               "may lack the response",
+    .on_wire = "The broker disconnects without responding, or the client disconnects after waiting longer than "
+               "`kafka.slow_ms`. It is not reported if the capture may have dropped the response",
     .name = "unanswered",
     .title = "Request without a response",
     .severity = KAFKA_WARNING,
