@@ -35,7 +35,7 @@ static GArray *streams;              /* remains, by tcp.stream */
 static GQueue open_ones, ended_ones; /* by the time of their last packet */
 static uint64_t last_id, seed;
 static kafka_direction *current;  /* of the last packet of the first pass */
-static kafka_direction *previous; /* the same, also from an earlier frame: packets often follow their own kind */
+static kafka_direction *previous; /* the last one found, on any pass: the next packet often has its connection */
 static uint32_t new_bytes;
 static kafka_tcp_segment current_segment;
 static tvbuff_t *current_source; /* of that segment; NULL: it has not been looked for, or was not found */
