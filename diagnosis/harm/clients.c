@@ -13,7 +13,7 @@
 typedef struct {
     kafka_usage *own; /* of the connection's client */
     const char *software;
-    bool has_flow[KAFKA_FLOWS];
+    const kafka_client *clients[KAFKA_FLOWS]; /* the last one that has produced, and that has fetched */
 } connection_state;
 
 bool kafka_counts_clients;
@@ -197,7 +197,8 @@ add_traffic(const kafka_event *event, kafka_flow flow)
     }
 
     kafka_usage *own = own_usage(event, client);
-    own->has_flow[flow] = ((connection_state *)event->state)->has_flow[flow] = true;
+    ((connection_state *)event->state)->clients[flow] = client;
+    own->has_flow[flow] = true;
     own->has_unread[flow] |= is_unread;
     own->is_follower |= message->exchange->is_of_follower;
     for (const kafka_topic_row *topic = message->topics; topic; topic = topic->next) {
@@ -318,8 +319,11 @@ note_missing_bytes(const kafka_event *event, kafka_flow flow, const kafka_direct
 {
     const connection_state *state = event->state; /* NULL if the connection had no event */
 
-    if (state && state->has_flow[flow] && direction->faults.missing.bytes > 0)
-        meet(event->connection->client, event->connection)->has_unread[flow] = true;
+    if (!state || direction->faults.missing.bytes == 0)
+        return;
+
+    kafka_usage *own = meet(state->clients[flow] ? state->clients[flow] : event->connection->client, event->connection);
+    own->has_unread[flow] |= own->has_flow[flow];
 }
 
 static void

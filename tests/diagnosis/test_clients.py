@@ -199,6 +199,19 @@ def test_a_count_is_partial_if_a_whole_message_with_records_is_missing(net, path
     assert rows == {'writer': produced, 'reader': fetched}
 
 
+@pytest.mark.parametrize('is_new_connection', [False, True])
+def test_a_missing_request_marks_the_client_that_produces(net, path, is_new_connection):
+    """Either the connection has no other Produce request, or another client ID uses it afterwards."""
+    writer = net.connect('writer').produce(batch(2))
+    if is_new_connection:
+        writer = net.connect('writer').metadata()
+    writer.produce(batch(2))
+    del net.frames[-2]
+    writer.client_id = 'writer' if is_new_connection else 'admin'
+    writer.metadata()
+    assert [pick(row, 'client_id', 'records') for row in rows_of(path()) if row['partial']] == [['writer', 2]]
+
+
 def test_a_count_from_cut_messages_is_partial(net, path):
     net.connect('reader').fetch(0, HighWatermark=6, Records=batch(3, size=200) + batch(3, 3, size=200))
     assert [row['partial'] for row in rows_of(path(snaplen=300))] == [True]
