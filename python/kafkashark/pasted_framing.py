@@ -17,7 +17,7 @@ from .runner import Tshark
 MAX_GUESSED = 1 << 14  # bytes of a message that is tried as the response of every API
 NEWER_VERSIONS = 10  # than the newest known one, in a plausible header
 MISFITS = {'malformed', 'undecoded'}
-UNREAD_REST = {'kafka.expert.trailing', 'kafka.expert.likely_mistake'}
+TRAILING, MISTAKE = 'kafka.expert.trailing', 'kafka.expert.likely_mistake'
 
 
 class Kind(NamedTuple):
@@ -61,7 +61,9 @@ def sized(message: bytes, missing: int = 0) -> bytes:
     return (len(message) + missing).to_bytes(4) + message
 
 
-def fitting(candidates: Iterable[tuple[Kind, bytes]], missing: int) -> list[bool]:
+def fitting(
+    candidates: Iterable[tuple[Kind, bytes]], missing: int, faults: tuple[str, ...] = (TRAILING,)
+) -> list[bool]:
     """Return whether each message, with its header and without its size, fits its schema. tshark runs once."""
     trials, packets = list(candidates), []
     for number, (kind, message) in enumerate(trials):
@@ -77,7 +79,7 @@ def fitting(candidates: Iterable[tuple[Kind, bytes]], missing: int) -> list[bool
             number = int(line['client_port']) - CLIENT_PORT
             kind = trials[number][0]
             if (line['direction'] == 'request') == kind.is_request:
-                has_rest = any(expert['name'] in UNREAD_REST for expert in line.get('expert', []))
+                has_rest = any(expert['name'] in faults for expert in line.get('expert', []))
                 fits[number] = line['api_key'] == kind.key and not (has_rest or MISFITS & line.keys())
     return fits
 
@@ -120,6 +122,7 @@ def guess(message: bytes, missing: int) -> tuple[bool, str]:
         return True, ''
     every_api = apis.all_apis() if len(message) + missing <= MAX_GUESSED else []
     kinds = [Kind(False, api.key, version) for api in every_api for version in api.versions]
-    fits = fitting(((kind, message) for kind in kinds), missing) if kinds else []
+    # Nearly any bytes pass for an ApiVersions refusal with a mistake, of which only the error code is read.
+    fits = fitting(((kind, message) for kind in kinds), missing, (TRAILING, MISTAKE)) if kinds else []
     newest = {kind.api.name: kind.version for kind, fit in zip(kinds, fits, strict=True) if fit}
     return False, ', '.join(f'{name}:{version}' for name, version in list(newest.items())[:5])

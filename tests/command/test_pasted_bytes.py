@@ -304,7 +304,7 @@ def test_a_list_of_other_numbers_does_not_spoil_a_log(messages):
 
 
 def test_a_response_is_not_taken_for_an_api_versions_refusal_with_unread_bytes():
-    """A Heartbeat v1 response whose throttle time begins like the error code 2."""
-    heartbeat, api_versions = (pasted_framing.Kind(False, key, 1) for key in (12, 18))
-    message = struct.pack('>iih', 7, 0x00027F00, 0)
-    assert pasted_framing.fitting([(heartbeat, message), (api_versions, message)], 0) == [True, False]
+    """The empty tags and the count of topics in this flexible Produce response look like the error code 2."""
+    partition = struct.pack('>ihqqq', 0, 0, 5, -1, 0) + b'\1\0\0'
+    message = struct.pack('>i', 7) + b'\0\2\7orders\2' + partition + bytes(6)
+    assert pasted_framing.guess(message, 0) == (False, 'Produce:12')
