@@ -44,8 +44,8 @@ static kafka_cause one_direction = {
 };
 
 static kafka_cause not_decrypted = {
-    .on_wire = "TLS without keys, or after a missing segment; a warning if that is nearly all traffic: see "
-               "[tls.md](tls.md)",
+    .on_wire = "[TLS](tls.md) cannot be decrypted, because keys or a segment are missing. It is a warning if nearly "
+               "all traffic stays encrypted",
     .name = "tls_not_decrypted",
     .title = "TLS connections remain encrypted",
     .advice = "Capture from the start of the connections, and pass the key log of the client or broker with "

@@ -10,7 +10,8 @@
 #define MIN_CLOSES 2 /* one close could be a restart, unless other clients authenticate on this listener */
 
 static kafka_cause missing = {
-    .on_wire = "The broker disconnects a client that skips the login, and no captured client succeeds without SASL",
+    .on_wire = "The broker disconnects a client that skips the login, and no captured client succeeds on that listener "
+               "without SASL",
     .name = "sasl_missing",
     .title = "Client without SASL on a SASL listener",
     .severity = KAFKA_ERROR,

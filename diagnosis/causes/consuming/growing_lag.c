@@ -7,8 +7,8 @@
 #include "diagnosis/harm/members.h"
 
 static kafka_cause growing_lag = {
-    .on_wire = "A consumer falls further and further behind. Or its group sends heartbeats, but stops fetching or "
-               "committing for 20 s. A pause that ends within `max.poll.interval.ms` is only a note",
+    .on_wire = "A consumer falls further and further behind. Or its group stops fetching or committing for 20 s. It is "
+               "only a note if the group resumes within `max.poll.interval.ms`, or has shut down",
     .chart = KAFKA_CHART_LAG,
     .name = "growing_lag",
     .title = "Consumer lags or stops reading",

@@ -35,8 +35,8 @@ static kafka_cause storm = {
 };
 
 static kafka_cause deploy = {
-    .on_wire = "Each original member leaves once, and the new members stay. The finding gives the number and duration "
-               "of the rebalances",
+    .on_wire = "Members leave one after another, and their replacements stay. The finding gives the number and "
+               "duration of the rebalances",
     .chart = KAFKA_CHART_REBALANCES,
     .name = "rolling_deploy",
     .title = "Members of a group were replaced",

@@ -21,8 +21,9 @@
     "Unless the group is meant to start over, commit its offsets after processing and when partitions are revoked. "
 
 static kafka_cause reprocessing = {
-    .on_wire = "After a rebalance or restart, a group fetches records again because they were not committed. It is "
-               "only a note if they are few, or if the group was committing regularly",
+    .on_wire =
+        "After a rebalance or restart, a group fetches records again because their commit was missing or refused. It "
+        "is only a note if they are few, or if the group's regular commits had merely not reached them yet",
     .chart = KAFKA_CHART_RECORDS,
     .name = "reprocessing",
     .title = "Group reads records again",
@@ -41,7 +42,7 @@ static const char behind_advice[] =
 
 static kafka_cause skipped = {
     .on_wire = "A group has no offset for a partition, and skips to its end. It is an error if the partition was just "
-               "added, or if the group was already reading it and commits other partitions",
+               "added, or if the group had been reading it but has offsets only for other partitions",
     .chart = KAFKA_CHART_RECORDS,
     .name = "skipped_to_latest",
     .title = "Group skips records of a partition without a committed offset",

@@ -15,8 +15,8 @@
 #define MAX_PER_CHANGE 3 /* losses in a row with one peer, on average, if several peers are affected */
 
 static kafka_cause packet_loss = {
-    .on_wire = "The network loses at least 1% of a host's or a broker's segments. A connection that is cut off "
-               "completely is also reported here",
+    .on_wire = "The network loses at least 1% of a host's or a broker's segments. A note also reports bytes that never "
+               "arrive and are not seen to be retransmitted",
     .chart = KAFKA_CHART_WAITS,
     .name = "packet_loss",
     .title = "The network loses packets",

@@ -13,8 +13,8 @@
 #define MAX_PAUSE         (30 * KAFKA_SECOND) /* request.timeout.ms; a later refusal is for another election */
 
 static kafka_cause wrong_broker = {
-    .on_wire = "Requests reach the wrong broker: it keeps rejecting partitions that current metadata assigns to its "
-               "address, or returns REBOOTSTRAP_REQUIRED",
+    .on_wire = "Requests reach the wrong broker: it keeps rejecting partitions or groups that current metadata assigns "
+               "to its address, or returns REBOOTSTRAP_REQUIRED",
     .chart = KAFKA_CHART_ERRORS,
     .name = "wrong_broker",
     .title = "Advertised address leads to another broker",

@@ -27,8 +27,8 @@
     "blocks all request handlers."
 
 static kafka_cause broker_pause = {
-    .on_wire = "A broker sends nothing for 2 s or more, although requests await responses on several connections and "
-               "the network loses nothing",
+    .on_wire = "A broker sends nothing for 2 s or more, although responses are overdue on several connections and the "
+               "network loses nothing",
     .chart = KAFKA_CHART_WAITS,
     .name = "broker_pause",
     .title = "Broker pauses",

@@ -13,7 +13,7 @@
 #define MIN_OFFLINE    (3 * KAFKA_SECOND) /* an election among replicas that are in sync takes less */
 
 static kafka_cause offline_partition = {
-    .on_wire = "Metadata has no leader for a partition whose replicas are offline, or has none for seconds",
+    .on_wire = "Metadata shows a partition without a leader, either with offline replicas or for several seconds",
     .chart = KAFKA_CHART_ERRORS,
     .name = "offline_partition",
     .title = "Partition without a leader",

@@ -20,7 +20,7 @@
 
 static kafka_cause loss = {
     .on_wire = "A running broker closes the connection right after a Produce with acks=0, as it does when it rejects "
-               "records. Their number is an estimate",
+               "records. The number of lost records is estimated",
     .chart = KAFKA_CHART_RECORDS,
     .name = "acks0_loss",
     .title = "Records with acks=0 are lost",

@@ -15,7 +15,8 @@
     ", or give the producer a faster link. Longer timeouts and larger queues only bridge a burst. " EXPIRY
 
 static kafka_cause backlog = {
-    .on_wire = "Records wait at least 10 s longer in the producer than they did earlier in the capture",
+    .on_wire = "A producer's records have become at least 10 s older by the time they are sent, probably because they "
+               "wait in the producer",
     .chart = KAFKA_CHART_WAITS,
     .name = "producer_backlog",
     .title = "Records are old when they are sent",
