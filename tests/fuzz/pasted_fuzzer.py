@@ -150,7 +150,7 @@ def check(seed, number):
     other = source.choice(list(FORMATS.values()))(data[source.choice([0, 4, 8]) :])
     noise = ''.join(source.choices([*FRAGMENTS, '0', '00', '00 ', '0, '], k=60))
     kind = source.choice([None, None, pasted_framing.Kind(True, 3, 1), pasted_framing.Kind(False, 3, 9)])
-    with mock.patch.object(pasted_framing, 'fitting', lambda trials, _: [source.random() < 0.3 for _ in trials]):
+    with mock.patch.object(pasted_framing, 'fitting', lambda trials, *_: [source.random() < 0.3 for _ in trials]):
         for bad in mutated(source, text), mutated(source, f'{text}\n{other}'), mutated(source, packet), noise:
             try:
                 assert pasted.convert([pasted.Text('text', read_dumps(bad), 'no dump')], kind).capture
