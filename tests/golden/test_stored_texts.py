@@ -50,7 +50,7 @@ def test_text_without_a_format_is_compared_with_a_warning(capsys):
         ('connection of app', '--stable', 'not written with --stable'),
         ('# kafkashark golden, format 2', '--exact', 'not written with --exact'),
         ('frame 4: ApiVersions v3 Request', None, 'was written with --exact'),
-        ('# kafkashark golden, format 99', None, 'a later one'),
+        ('# kafkashark golden, format 99', None, 'Is it newer'),
     ],
 )
 def test_another_kind_of_text_is_named(first_line, option, message):
