@@ -33,10 +33,10 @@ kafka_copy_label(proto_item *item, const char *text, size_t length)
 static inline void
 kafka_set_label(proto_item *item, const char *text)
 {
-    size_t length = strlen(text);
+    size_t length = KAFKA_WIRESHARK < 402 ? strlen(text) : SIZE_MAX;
 
-    if (KAFKA_WIRESHARK < 402 && item && PTREE_DATA(item)->visible && PITEM_FINFO(item) &&
-        !proto_item_is_hidden(item) && length < ITEM_LABEL_LENGTH)
+    if (item && PTREE_DATA(item)->visible && PITEM_FINFO(item) && !proto_item_is_hidden(item) &&
+        length < ITEM_LABEL_LENGTH)
         kafka_copy_label(item, text, length);
     else
         proto_item_set_text(item, "%s", text);
