@@ -14,6 +14,9 @@ if(MSVC OR NOT CMAKE_C_COMPILER_ID MATCHES "GNU|Clang")
 endif()
 
 add_compile_options(-Wall -Wextra -Wshadow -Wstrict-prototypes $<$<BOOL:${KAFKASHARK_WERROR}>:-Werror>)
+if(CMAKE_SYSTEM_NAME STREQUAL Linux)
+    add_compile_options(-fno-plt)       # saves a jump in each call of Wireshark's libraries
+endif()
 if(KAFKASHARK_COVERAGE)
     add_compile_options(--coverage -fprofile-update=atomic)
     add_link_options(--coverage)
