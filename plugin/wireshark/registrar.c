@@ -222,11 +222,14 @@ join_value_names(const header_field_info *field, const value_string *more)
     wmem_array_t *all = wmem_array_new(wmem_epan_scope(), sizeof(value_string));
     value_string_ext *quick = field->display & BASE_EXT_STRING ? (value_string_ext *)(uintptr_t)field->strings : NULL;
     const value_string *own = quick ? VALUE_STRING_EXT_VS_P(quick) : (const value_string *)field->strings;
+    bool has_spaces = false;            /* Kafka's names have none, so most of the built-in's need no search. */
 
-    for (const value_string *value = own; value && value->strptr; value++)
+    for (const value_string *value = own; value && value->strptr; value++) {
         wmem_array_append(all, value, 1);
+        has_spaces |= strchr(value->strptr, ' ') != NULL;
+    }
     for (; more->strptr; more++)
-        if (!has_value_name(own, more->strptr))
+        if ((!has_spaces && strchr(more->strptr, ' ')) || !has_value_name(own, more->strptr))
             wmem_array_append(all, more, 1);
     wmem_array_append_one(all, ((value_string){ 0, NULL }));
     if (!quick)
