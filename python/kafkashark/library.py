@@ -12,7 +12,6 @@ import os
 import subprocess
 import sys
 import tempfile
-import types
 import warnings
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
@@ -144,8 +143,3 @@ def story(*paths: Path, names: Values = (), **common: Any) -> Lines:
 def findings(*paths: Path, cause: Values = (), ignore: Values = (), **common: Any) -> Lines:
     """Yield the lines of `kafkashark diagnose --json`. Raises Error without a result, or after an incomplete one."""
     return read(['diagnose', '--json'], paths, cause=cause, ignore=ignore, **common_arguments(**common))
-
-
-def make_callable(module: str, function: Callable[..., Lines]) -> None:
-    """Let a module stand for the function of the same name. Importing it would replace that function in the package."""
-    sys.modules[module].__class__ = type('Command', (types.ModuleType,), {'__call__': staticmethod(function)})
