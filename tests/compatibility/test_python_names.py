@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import argparse
 import gzip
 import importlib
 import io
@@ -15,6 +16,20 @@ import pytest
 import interface
 import kafkatest
 from kafkashark import capture_file, golden, golden_format, inputs, key_logs, options, records
+
+STORED = interface.RELEASED.with_name('stored')
+
+
+@pytest.fixture(autouse=True)
+def tshark_with_plugin(monkeypatch):
+    monkeypatch.setenv('KAFKASHARK_SCAN_TSHARK', kafkatest.TSHARK)
+
+
+@pytest.mark.parametrize('name', sorted(interface.released(interface.modules) - {'kafkashark.__main__'}))
+def test_released_module_can_be_imported(name):
+    if name.startswith('kafkashark_'):
+        pytest.importorskip('pyarrow')
+    assert importlib.import_module(name).__name__ == name
 
 
 def test_the_manual_lists_exactly_the_recorded_names():
@@ -42,11 +57,42 @@ def test_run_exits_with_the_status_of_its_command():
     assert subprocess.run([sys.executable, '-Bc', program], cwd=interface.ROOT / 'python').returncode == 3
 
 
-def test_tshark(monkeypatch):
-    monkeypatch.setenv('KAFKASHARK_SCAN_TSHARK', kafkatest.TSHARK)
+def test_tshark():
     assert 'kafkashark' in golden.tshark('-G', 'plugins')
     with pytest.raises(golden.Failure, match='missing'):
         golden.tshark('-r', 'missing')
+
+
+def test_dissect_makes_two_passes():
+    """Only a second pass knows in a request which frame has the response."""
+    frames = golden.dissect(interface.DEMO, '-Ykafka', '-Tfields', '-eframe.number', '-ekafka.response_frame')
+    request, response = map(int, frames.splitlines()[0].split())
+    assert response > request
+
+
+@pytest.mark.parametrize(
+    ('capture', 'text', 'exact'),
+    [
+        (interface.DEMO, '0.1.0/demo.golden.txt', False),
+        ('0.4.0/reviews.pcap', '0.4.0/reviews.stable.txt', False),
+        ('0.4.0/reviews.pcap', '0.4.0/reviews.exact.txt', True),
+    ],
+    ids=['format 1', 'stable', 'exact'],
+)
+def test_texts_returns_both_sides_of_a_check(capture, text, exact):
+    arguments = argparse.Namespace(check=str(STORED / text), exact=exact, stable=False)
+    lines, expected = golden.texts(arguments, str(STORED / capture), ['-Ykafka'])
+    assert lines == expected
+    assert len(lines) == len(golden.read(arguments.check))
+
+
+def test_texts_without_a_check_and_without_messages():
+    arguments = argparse.Namespace(check=None, exact=False, stable=True)
+    assert golden.texts(arguments, interface.DEMO, ['-Yudp']) == ([], None)
+
+
+def test_separators_are_escaped_only_in_the_info_column():
+    assert golden_format.decode('frame 1: \u2028\n    \u2028'.encode()) == 'frame 1: \\u2028\n    \u2028'
 
 
 def test_names_of_scan():
