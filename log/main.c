@@ -144,6 +144,7 @@ parse_options(options *o, int argc, char **argv)
                                      "The default time zone is UTC. With --until, a date includes the whole day.\n\n"
                                      "Exit status: 0 on success, 1 if an input is missing or an I/O error occurs, "
                                      "2 on a usage error.");
+    g_set_prgname(reporter_program());
     bool is_parsed = g_option_context_parse(context, &argc, &argv, &error);
     if (o->wishes.topics)
         split_topics(&o->wishes);
@@ -269,7 +270,7 @@ main(int argc, char **argv)
 
     if (!paths)
         return USAGE_ERROR;
-    kafka_log_init("kafkashark-log");
+    kafka_log_init(reporter_program());
     init_process_policies();
     wmem_init();                        /* the random number of its hashes */
     kafka_wtap_init();

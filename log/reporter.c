@@ -48,6 +48,12 @@ reporter_end(void)
         fprintf(stderr, "\r    \r");
 }
 
+const char *
+reporter_program(void)
+{
+    return g_getenv("KAFKASHARK_LOG_IS_SUBCOMMAND") ? "kafkashark log" : "kafkashark-log";
+}
+
 void
 reporter_say(const char *format, ...)
 {
@@ -58,7 +64,7 @@ reporter_say(const char *format, ...)
     va_end(arguments);
     g_autofree char *valid = g_utf8_make_valid(text, -1);
     reporter_end();
-    fputs("kafkashark-log: ", stderr);
+    fprintf(stderr, "%s: ", reporter_program());
     for (const char *at = valid; *at; at = g_utf8_next_char(at)) {
         gunichar c = g_utf8_get_char(at);
         if (g_unichar_isprint(c))

@@ -19,6 +19,9 @@ void reporter_begin(const GPtrArray *files, const wishes *w);
 void reporter_add(int64_t bytes);
 void reporter_end(void);
 
+/** The program's name as the user has typed it: kafkashark-log, or kafkashark log. */
+const char *reporter_program(void);
+
 /** Prints a line. Names may have any characters: those that a terminal would obey are escaped. */
 void reporter_say(const char *format, ...) G_GNUC_PRINTF(1, 2);
 

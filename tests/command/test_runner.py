@@ -121,7 +121,7 @@ def test_golden_reads_rings_and_pipes(kafkashark, split, tmp_path):
 def test_golden_refuses_a_compressed_file_that_is_cut_between_packets(kafkashark, tmp_path):
     (tmp_path / 'a.pcap.gz').write_bytes(gzip.compress(DEMO.read_bytes())[:-8])
     output, errors = kafkashark('golden', tmp_path / 'a.pcap.gz', status=2)
-    assert (output, errors.splitlines()[-1]) == ('', 'kafkashark-golden: the text would be incomplete')
+    assert (output, errors.splitlines()[-1]) == ('', 'kafkashark golden: the text would be incomplete')
 
 
 def test_follow_uses_a_key_log_that_is_created_later(kafkashark, tmp_path):
@@ -187,7 +187,7 @@ def test_signal_while_tshark_starts_leaves_none_running(kafkashark, tmp_path, co
     ('words', 'status', 'errors'),
     [
         ('"$0" >&-', 1, 'kafkashark: standard output is closed\n'),
-        ('golden "$0" >&-', 2, 'kafkashark-golden: standard output is closed\n'),
+        ('golden "$0" >&-', 2, 'kafkashark golden: standard output is closed\n'),
         ('- <&-', 1, 'kafkashark: standard input: no data arrived\n'),
         ('missing.pcap 2>&-', 1, ''),
     ],

@@ -182,7 +182,7 @@ def check_names(report, url):
         folder = os.path.join(work, 'in')
         for _ in range(2):
             run = fetch(url, folder)
-            named = re.findall("^fetch-schemas: schema '(.*)' can't be written: ", run.stderr, re.M)
+            named = re.findall("^kafkashark-fetch-schemas: schema '(.*)' can't be written: ", run.stderr, re.M)
             report.check(run.returncode == 3 and named == [
                 '4.avsc', '../outside', 'a/b', 'long' * 100, 'c\\x00', '3.avsc', 'index.json', 'protobuf'], run.stderr)
             report.check(os.listdir(work) == ['in'], 'a schema is written outside of the folder')

@@ -18,6 +18,7 @@ FAILED, INVALID, INCOMPLETE = 1, 2, 3
 BROKEN_PIPE = 141  # as a shell reports SIGPIPE
 
 name = 'kafkashark'  # begins each message
+is_subcommand = False  # the user has typed `kafkashark golden`, not `kafkashark-golden`
 
 
 class Failure(Exception):
@@ -34,6 +35,11 @@ class Terminated(BaseException):
 
 def terminate(number: int, _frame: object) -> None:
     raise Terminated(number)
+
+
+def as_called(program: str) -> str:
+    """Return the name of a program, such as kafkashark-golden, as the user has typed it."""
+    return program.replace('kafkashark-', 'kafkashark ') if is_subcommand else program
 
 
 def warn(message: str) -> None:
@@ -66,7 +72,7 @@ def call(
     the process.
     """
     global name
-    name = program
+    name = as_called(program)
     open_closed_streams()
     system.prepare_streams()
     for number in *system.ENDING_SIGNALS, *([] if interrupted else [signal.SIGINT]):
