@@ -6,6 +6,8 @@ top=$(CDPATH='' cd -P -- "${BASH_SOURCE[0]%/*}/.." && pwd)
 build=${KAFKASHARK_BUILD:-$top/build}
 [[ $build == /* ]] || build=$PWD/$build
 [[ ! -d $build ]] || build=$(cd -P -- "$build" && pwd)
+# A user may have chosen scripts/tshark for the Python package. The scripts need the real program.
+[[ ! ${KAFKASHARK_TSHARK-} -ef $top/scripts/tshark ]] || unset KAFKASHARK_TSHARK
 
 # Prints the comment at the top of the calling script.
 usage()

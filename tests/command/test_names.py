@@ -3,12 +3,14 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import shutil
 import subprocess
 from pathlib import Path
 
 import pytest
 
 import kafkatest
+from kafkashark.base import wireshark
 
 ROOT = Path(kafkatest.ROOT)
 LAUNCHER = ROOT / 'scripts/kafkashark'
@@ -35,3 +37,45 @@ def test_help_and_errors_have_the_name_that_was_typed(build_dir, tmp_path, monke
     assert f' {name} [OPTION' in run(f'./{program}', *words, '--help').stdout
     for arguments in ['--unknown'], FAILING[command]:
         assert run(f'./{program}', *words, *arguments).stderr.splitlines()[-1].startswith(f'{name}: ')
+
+
+def script(path, text):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(f'#!/bin/sh\n{text}\n')
+    path.chmod(0o755)
+    return str(path)
+
+
+def test_a_checkout_adds_its_plugin_to_the_chosen_tshark():
+    output = run(LAUNCHER, 'tshark', 'WIRESHARK_PLUGIN_DIR', KAFKASHARK_TSHARK='printenv').stdout
+    assert output.endswith('/plugins\n')
+
+
+def test_a_build_by_pip_adds_its_plugin_to_the_chosen_tshark(tmp_path, monkeypatch):
+    script(tmp_path / 'bin/tshark', (ROOT / 'packaging/launcher').read_text())
+    monkeypatch.setattr(wireshark, 'NATIVE', tmp_path)
+    monkeypatch.setenv('KAFKASHARK_TSHARK', 'printenv')
+    output = subprocess.check_output([wireshark.find_tshark(), 'WIRESHARK_PLUGIN_DIR'], text=True)
+    assert output == f'{tmp_path}/plugins\n'
+    monkeypatch.setattr(wireshark, 'IS_BUNDLED', True)  # its plugin fits no other tshark
+    assert wireshark.find_tshark() == 'printenv'
+
+
+@pytest.mark.parametrize(
+    ('variables', 'expected'),
+    [
+        ((), 'tshark'),
+        (('KAFKASHARK_TSHARK',), 'KAFKASHARK_TSHARK'),
+        (('KAFKASHARK_TSHARK', 'KAFKASHARK_SCAN_TSHARK'), 'KAFKASHARK_SCAN_TSHARK'),
+    ],
+)
+def test_an_installation_runs_the_chosen_tshark(tmp_path, variables, expected):
+    programs = {name: script(tmp_path / 'bin' / name, f'echo {name}') for name in ('tshark', *variables)}
+    chosen = {'KAFKASHARK_TSHARK': ''} | {name: programs[name] for name in variables}
+    launcher = shutil.copy(LAUNCHER, tmp_path / 'bin')
+    assert run(launcher, 'tshark', PYTHONPATH=str(ROOT / 'python'), **chosen).stdout == f'{expected}\n'
+
+
+def test_the_variable_may_name_the_tshark_of_a_checkout(kafkashark):
+    output = kafkashark('tshark', '--check', KAFKASHARK_SCAN_TSHARK='', KAFKASHARK_TSHARK=kafkatest.TSHARK)[0]
+    assert ' is loaded: ' in output
