@@ -74,6 +74,11 @@ def extras(paths: Iterable[str]) -> set[str]:
     return found
 
 
+def extra_members(names: Iterable[str], is_archive_extra: bool) -> set[str]:
+    """Return the extras among the members of an archive. If the archive is an extra itself, all of them are."""
+    return set(names) if is_archive_extra else extras(names)
+
+
 def open_regular(path: str) -> IO[bytes]:
     """Looking into a named pipe would consume it, or wait forever."""
     return open(path, 'rb') if os.path.isfile(path) else io.BytesIO()
