@@ -15,6 +15,12 @@ usage()
     sed -n '2,/^$/s/^# \{0,1\}//p' "$0"
 }
 
+# Prints the usage and ends the script if its first argument is --help.
+exit_on_help()
+{
+    [[ ${1-} != --help ]] || { usage; exit; }
+}
+
 # nproc is preferred where it exists, because it respects the CPU affinity of a container.
 cpu_count()
 {
