@@ -168,7 +168,7 @@ set_property(TEST ${quick_tests} APPEND PROPERTY LABELS quick)
 # quick tests are never long.
 set(long_tests
     bounds fuzz fuzz-sanitizers gui layout-dissector-alone next-release oracle-fresh portability-builds speed
-    command-explain command-explain-page command-pasted-bytes command-selectors golden-command
+    command-explain command-explain-page command-pasted-bytes command-selectors golden-texts-command
     connections-exports connections-fast-path loss order passes ports
     diagnosis-clients diagnosis-eviction diagnosis-incidents diagnosis-recovery
     fields-same-values fields-shortcuts filters golden-runs legacy logs-findings logs-input logs-live manual-examples oracle-random-1 profile

@@ -66,7 +66,7 @@ def test_only_expert_infos_of_format_1_are_shown(name, shown):
 
 
 def test_exact_text_with_earlier_summaries_passes_but_a_changed_field_does_not(tmp_path):
-    stored = Path(kafkatest.ROOT, 'tests/golden/0.3.0/summaries.exact.txt')
+    stored = Path(kafkatest.ROOT, 'tests/golden_texts/0.3.0/summaries.exact.txt')
     changed = tmp_path / 'changed.txt'
     changed.write_text(stored.read_text('utf-8').replace('1048576', '1048577'), 'utf-8')
     command = [f'{kafkatest.ROOT}/scripts/golden', kafkatest.captures()['java44-consume-classic'], '--exact']
@@ -91,7 +91,7 @@ def test_only_reworded_summaries_are_converted(stored, current, is_reworded):
 
 
 def test_exact_text_passes_whatever_the_diagnosis_calls_its_findings(tmp_path):
-    stored = Path(kafkatest.ROOT, 'tests/golden/0.3.0/findings.exact.txt').read_text('utf-8')
+    stored = Path(kafkatest.ROOT, 'tests/golden_texts/0.3.0/findings.exact.txt').read_text('utf-8')
     command = [f'{kafkatest.ROOT}/scripts/golden', kafkatest.captures()['java44-trouble'], '--exact']
     command += ['-Y', FRAMES_WITH_FINDINGS, '--check', tmp_path / 'stored']
     reworded = stored.replace('sends records for', 'repeats').replace('rebalanced from', 'went from')
