@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 import kafkatest
+import merged
 
 
 @pytest.fixture(scope='session', autouse=True)
@@ -29,6 +30,12 @@ def build_dir():
 def require_tool():
     """require_tool(NAME) returns the path of a program. If it is missing, the test is skipped, or fails in CI."""
     return lambda name: shutil.which(name) or pytest.skip(f'{name} is not installed')
+
+
+@pytest.fixture(scope='session')
+def all_captures(tmp_path_factory):
+    """The path of one file with all sample captures, one after another."""
+    return merged.write(tmp_path_factory.mktemp('all') / 'all.pcapng')
 
 
 def fail_skip_in_ci(report):

@@ -13,6 +13,7 @@ import pytest
 
 import kafkarecords
 import kafkatest
+import profiles
 from interface import DEMO, read_dataset, run
 
 STORED = Path(__file__).resolve().parent / 'stored' / '0.1.0'
@@ -121,8 +122,7 @@ def test_profile(tmp_path, stored):
     """The shipped profile, with a row in the table of dissectors for topics."""
     profile = shutil.copytree(stored / 'profile', tmp_path / 'wireshark' / 'profiles' / 'Old')
     shutil.copyfile(STORED / 'profile' / 'kafka_topics', profile / 'kafka_topics')
-    buttons = re.findall(r'^"TRUE",".*?","(.*?)",', (profile / 'dfilter_buttons').read_text(), re.M)
-    buttons = [button.replace(r'\x22', '"') for button in buttons]
+    buttons = profiles.buttons(profile).values()
     condition = f'json.value.number == 7 && ({" || ".join(f"({button})" for button in buttons)})'
     options = ['-COld', '--color', '-r', write_values(tmp_path, b'plain-1', [b'[7]']), '-Y', condition]
     text, errors = kafkatest.tshark(*options, environment={'KAFKASHARK_HOME': str(tmp_path)}, stderr=True)

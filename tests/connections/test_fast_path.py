@@ -13,7 +13,6 @@ import subprocess
 import pytest
 
 import kafkatest
-import merged
 import replaying
 import wire
 from kafkatraffic import ACK, FIN, Traffic, batch
@@ -41,9 +40,9 @@ def compare(path, *options):
 
 
 @pytest.fixture(scope='module')
-def blocks(tmp_path_factory):
+def blocks(all_captures):
     """All captures of the project, one after another, as the blocks of a pcapng file."""
-    content = pathlib.Path(merged.write(tmp_path_factory.mktemp('all') / 'all.pcapng')).read_bytes()
+    content = pathlib.Path(all_captures).read_bytes()
     found, at = [], 0
     while at < len(content):
         found.append(content[at : (at := at + struct.unpack_from('=I', content, at + 4)[0])])

@@ -13,16 +13,11 @@ import subprocess
 import pytest
 
 import kafkatest
-import merged
 
 GROUPS = 4  # neighbors in a message are asked for in different runs
+WHOLE_TREE = 'kafka.expert_message'  # has a run of its own, because it keeps the tree visible
 MEMBER = re.compile(r'^ *"(kafka\.[^"]+|frame\.number)": (?:"(.*)",?|(\{))$', re.M)
 ESCAPES = str.maketrans({'\b': r'\b', '\f': r'\f', '\n': r'\n', '\r': r'\r', '\t': r'\t', '\v': r'\v', '\a': r'\a'})
-
-
-@pytest.fixture(scope='module')
-def capture(tmp_path_factory):
-    return merged.write(tmp_path_factory.mktemp('all') / 'all.pcapng')
 
 
 @pytest.fixture(scope='module')
@@ -32,10 +27,10 @@ def types():
 
 
 @pytest.fixture(scope='module')
-def shown(capture, types):
+def shown(all_captures, types):
     """Field -> frame -> its values in -T json."""
     found = collections.defaultdict(lambda: collections.defaultdict(list))
-    command = [kafkatest.TSHARK, '-r', capture, '-Tjson', '-Jframe kafka kafka_expert']
+    command = [kafkatest.TSHARK, '-r', all_captures, '-Tjson', '-Jframe kafka kafka_expert']
     with subprocess.Popen(command, stdout=subprocess.PIPE, env=kafkatest.ENVIRONMENT) as tshark:
         while block := tshark.stdout.read(1 << 20) + tshark.stdout.readline():
             for name, text, is_subtree in MEMBER.findall(block.decode(errors='replace')):
@@ -60,13 +55,13 @@ def comparable(value, kind):
     return value.translate(ESCAPES).replace('\\', '')
 
 
-@pytest.mark.parametrize('group', range(GROUPS))
-def test_fields_have_the_values_of_json(capture, types, shown, group):
-    names = sorted(shown.keys() - {'kafka.expert_message'})[group::GROUPS]  # with that field, the tree stays visible
+@pytest.mark.parametrize('group', [*range(GROUPS), WHOLE_TREE])
+def test_fields_have_the_values_of_json(all_captures, types, shown, group):
+    names = [WHOLE_TREE] if group == WHOLE_TREE else sorted(shown.keys() - {WHOLE_TREE})[group::GROUPS]
     options = '-Tfields', '-Eaggregator=\x1f', '-Eseparator=\x1e', '-Equote=n', *('-e' + name for name in names)
     found = collections.defaultdict(dict)
-    text, log = kafkatest.tshark('-r', capture, '--log-level=info', *options, stderr=True)
-    assert 'only the referenced fields' in log or not kafkatest.builds_whole_tree_for_fields()
+    text, log = kafkatest.tshark('-r', all_captures, '--log-level=info', *options, stderr=True)
+    assert 'only the referenced fields' in log or group == WHOLE_TREE or not kafkatest.builds_whole_tree_for_fields()
     for frame, line in enumerate(text.split('\n')[:-1], 1):
         if line.strip('\x1e'):
             for name, cell in zip(names, line.split('\x1e'), strict=True):
@@ -93,11 +88,11 @@ def filter_for(name, kind, values):
 
 
 @pytest.mark.parametrize('group', range(GROUPS))
-def test_a_filter_finds_the_values_of_json(capture, types, shown, group):
+def test_a_filter_finds_the_values_of_json(all_captures, types, shown, group):
     tests = collections.defaultdict(list)
     for name in sorted(shown)[group::GROUPS]:
         frame = max(shown[name])
         tests[frame].append(filter_for(name, types[name], shown[name][frame]))
     either = ' || '.join(f'(frame.number == {frame} && {" && ".join(all_of)})' for frame, all_of in tests.items())
-    matched = set(map(int, kafkatest.tshark('-r', capture, '-Y', either, '-Tfields', '-eframe.number').split()))
+    matched = set(map(int, kafkatest.tshark('-r', all_captures, '-Y', either, '-Tfields', '-eframe.number').split()))
     assert [tests[frame] for frame in tests.keys() - matched] == []

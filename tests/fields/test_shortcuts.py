@@ -30,11 +30,6 @@ def shortcut_of_fields():
 
 
 @pytest.fixture(scope='module')
-def all_captures(tmp_path_factory):
-    return merged.write(tmp_path_factory.mktemp('all') / 'all.pcapng')
-
-
-@pytest.fixture(scope='module')
 def some_captures(tmp_path_factory):
     return merged.write(tmp_path_factory.mktemp('some') / 'some.pcapng', *SAMPLE)
 

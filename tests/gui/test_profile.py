@@ -15,6 +15,7 @@ import pytest
 
 import kafkarecords
 import kafkatest
+import profiles
 
 ROOT = Path(kafkatest.ROOT)
 PROFILE = ROOT / 'profile' / 'Kafka'
@@ -23,10 +24,7 @@ UNREACHABLE = ROOT / 'pcaps' / 'incidents' / '01-advertised_unreachable.pcap.gz'
 PREFETCHED = ROOT / 'pcaps' / 'incidents' / '62-growing_lag_prefetched.pcap.gz'
 REPLICAS = ROOT / 'pcaps' / 'incidents' / '114-not_enough_replicas.pcap.gz'
 GRAPHS = {row[1]: row for row in csv.reader((PROFILE / 'io_graphs').read_text('utf-8').splitlines())}
-BUTTONS = {
-    row[1]: row[2].replace(r'\x22', '"')
-    for row in csv.reader((PROFILE / 'dfilter_buttons').read_text('utf-8').splitlines())
-}
+BUTTONS = profiles.buttons()
 
 
 @pytest.fixture

@@ -81,9 +81,9 @@ def main():
     statistics = re.findall(r'^ +(kafka\S*)$', kafkatest.tshark('-z', 'help', stderr=True)[1], re.M)
     report.check(statistics, 'tshark -z help has none of Kafka')
     page = read('docs', 'statistics.md')
+    internal = re.findall(r'^\| `-z (\S+)` \|', read('ARCHITECTURE.md'), re.M)
     for name in statistics:
-        report.check('-z %s`' % name in page + read('ARCHITECTURE.md'),
-                     'docs/statistics.md and ARCHITECTURE.md lack -z %s' % name)
+        report.check('-z %s`' % name in page or name in internal, 'docs/statistics.md lacks -z %s' % name)
     header = kafkatest.tshark('-q', '-r', kafkatest.captures()['demo'], '-z', 'kafka,exchanges').splitlines()[0]
     for name in header.split('\t'):
         report.check('`%s`' % name in page, 'docs/statistics.md lacks the column %s' % name)

@@ -13,6 +13,7 @@ import pytest
 
 import kafkarecords
 import kafkatest
+import profiles
 
 PCAPS = Path(kafkatest.ROOT) / 'pcaps'
 CAPTURES = [PCAPS / 'java44-consume-classic.pcap', PCAPS / 'java44-trouble.pcap']
@@ -103,8 +104,7 @@ def test_bad_crc_is_shown_and_found_by_the_findings_button(tmp_path):
         header = struct.pack('>hhihhhiih1siii', 0, 3, 1, -1, -1, 1, 1000, 1, 1, b't', 1, 0, len(batch))
         capture.connection().request(header + batch)
     capture.write(path)
-    buttons = (Path(kafkatest.ROOT) / 'profile' / 'Kafka' / 'dfilter_buttons').read_text('utf-8')
-    findings = re.search(r'"Findings","([^"]*)"', buttons)[1].replace(r'\x22', '"')
+    findings = profiles.buttons()['Findings']
     rows = kafkatest.fields(str(path), ['kafka.expert_message'], '-okafka.find_causes:FALSE', '-Y', findings)
     assert [text[:7] for (texts,) in rows for text in texts] == ['Bad CRC']
     assert sum('Expert Info (Warning/Checksum)' in line for line in tree(path, COMPACT)) == 1

@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import contextlib
 import re
 from collections.abc import Iterator
 from pathlib import Path
@@ -31,20 +32,32 @@ def visible(nodes: list[Any]) -> Iterator[Any]:
             yield from visible(node.get('n', []))
 
 
-def test_apply_as_filter_on_a_text_is_readable(tmp_path: Path, require_tool: Any) -> None:
+@pytest.fixture
+def window(tmp_path, require_tool):
+    """window(records, preference, value) opens a Produce request, and yields sharkd, the frame and its lines."""
     require_tool('sharkd')
-    traffic, path = Traffic(), str(tmp_path / 'text.pcap')
+
+    @contextlib.contextmanager
+    def show(records, preference, value):
+        traffic, path = Traffic(), str(tmp_path / 'produce.pcap')
+        client = traffic.connect()
+        frame = client.stream(True, client.produce_bytes(kafkarecords.batch(records)))
+        client.answer()
+        traffic.write(path)
+        with kafkatest.Sharkd() as sharkd:
+            sharkd.ask('setconf', name=preference, value=value)
+            sharkd.ask('load', file=path)
+            yield sharkd, frame, visible(sharkd.ask('frame', frame=frame, proto=True)['tree'])
+
+    return show
+
+
+def test_apply_as_filter_on_a_text_is_readable(window: Any) -> None:
     records = [
         kafkarecords.record(0, b'acct-2', b'{"a":1}', [(b'h', 'é "x"\n'.encode())]),
         kafkarecords.record(1, b'\0\1', None),
     ]
-    traffic.connect().produce(kafkarecords.batch(records))
-    traffic.write(path)
-    frame = int(kafkatest.tshark('-r', path, '-Ykafka.record.key == 61:63:63:74:2d:32', '-Tfields', '-eframe.number'))
-    with kafkatest.Sharkd() as sharkd:
-        sharkd.ask('setconf', name='kafka.json', value='TRUE')
-        sharkd.ask('load', file=path)
-        nodes = visible(sharkd.ask('frame', frame=frame, proto=True)['tree'])
+    with window(records, 'kafka.json', 'TRUE') as (sharkd, frame, nodes):
         parts = [node for node in nodes if re.match('(key|value): (?!null|h$)', node['l'])]
         key, value, header, binary = parts
         assert (key['l'], key['f']) == ('key: "acct-2"', 'kafka.record.key.text == "acct-2"')
@@ -52,20 +65,16 @@ def test_apply_as_filter_on_a_text_is_readable(tmp_path: Path, require_tool: Any
         assert 'json' in [node['f'] for node in value['n']]
         assert header['f'].startswith('kafka.record.header.value.text == "')
         assert binary['f'] == 'kafka.record.key == 00:01'
-        for condition in [*(node['f'] for node in parts), 'kafka.record.key == "acct-2"']:
+        for condition in [
+            *(node['f'] for node in parts),
+            'kafka.record.key == "acct-2"',
+            'kafka.record.key == 61:63:63:74:2d:32',
+        ]:
             assert [row['num'] for row in sharkd.ask('frames', filter=condition)] == [frame]
 
 
-def test_apply_as_filter_on_a_number_has_the_number(tmp_path: Path, require_tool: Any) -> None:
-    require_tool('sharkd')
-    traffic, path = Traffic(), str(tmp_path / 'number.pcap')
-    traffic.connect().produce(kafkarecords.batch([kafkarecords.record(0, (4711).to_bytes(4, 'big'), None)]))
-    traffic.write(path)
-    frame = int(kafkatest.tshark('-r', path, '-Ykafka.record', '-Tfields', '-eframe.number'))
-    with kafkatest.Sharkd() as sharkd:
-        sharkd.ask('setconf', name='kafka.key_format', value='int32')
-        sharkd.ask('load', file=path)
-        nodes = visible(sharkd.ask('frame', frame=frame, proto=True)['tree'])
+def test_apply_as_filter_on_a_number_has_the_number(window: Any) -> None:
+    with window([kafkarecords.record(0, (4711).to_bytes(4, 'big'), None)], 'kafka.key_format', 'int32') as (*_, nodes):
         assert [(node['l'], node['f']) for node in nodes if node['l'].startswith('key: ')] == [
             ('key: 4711', 'kafka.record.key.number == 4711'),
             ('key: 00001267', 'kafka.record.key == 00:00:12:67'),
