@@ -11,14 +11,14 @@ import functools
 import hashlib
 import json
 import os
-import re
 import shutil
 import subprocess
 import time
 from collections.abc import Sequence
 from pathlib import Path
 
-INCLUDED = re.compile(r'^\.+ (.*)\n', re.MULTILINE)  # a line of clang's option -H
+from tidy_header import INCLUDED, Header, Precompiler
+
 INCLUDE_VARIABLES = 'CPATH', 'C_INCLUDE_PATH'
 
 
@@ -42,6 +42,7 @@ class TidyCache:
     def __init__(self, build: Path, root: Path) -> None:
         self.started = time.time()
         self.folder = build / 'tidy-cache'
+        self.precompiler = Precompiler()
         self.database = build / 'compile_commands.json'
         self.compilations: dict[Path, list[dict[str, str]]] = {}
         with contextlib.suppress(OSError, ValueError):  # clang-tidy reports that
@@ -76,10 +77,17 @@ class TidyCache:
             digest, headers = json.loads(entry.read_bytes())
             if digest == self.digest(command, headers):
                 return 0, ''
-        result = subprocess.run([*command, '--extra-arg=-H'], capture_output=True, text=True, errors='replace')
-        if result.returncode == 0:
-            with contextlib.suppress(OSError):  # the cache is optional
-                self.store(entry, command, sorted(set(INCLUDED.findall(result.stderr))))
+        precompiled = self.precompiler.header_for(
+            str(command[0]), self.compilations.get(Path(command[-1]).resolve(), [])
+        )
+        # A file may conflict with headers that it does not include, so only a run without them reports findings.
+        for header in dict.fromkeys([precompiled, Header()]):
+            words = [*command, *header.options, '--extra-arg=-H']
+            result = subprocess.run(words, capture_output=True, text=True, errors='replace')
+            if result.returncode == 0:
+                with contextlib.suppress(OSError):  # the cache is optional
+                    self.store(entry, command, sorted({*header.files, *INCLUDED.findall(result.stderr)}))
+                break
         return result.returncode, result.stdout + INCLUDED.sub('', result.stderr)
 
     def store(self, entry: Path, command: Sequence[str | Path], headers: list[str]) -> None:

@@ -14,7 +14,7 @@ import pytest
 
 import kafkatest
 
-PROGRAM = 'scripts/lint', 'scripts/tidy_cache.py'
+PROGRAM = 'scripts/lint', 'scripts/tidy_cache.py', 'scripts/tidy_header.py'
 UNTYPED = 'def double(value):\n    return 2 * value\n'
 FAULTS = {
     'format.c': ('int  value;\n', 'clang-format-violations'),
@@ -31,7 +31,7 @@ FAULTS = {
 def compile_commands(folder, flags=''):
     source = str(folder / 'null.c')
     return json.dumps(
-        [{'directory': str(folder), 'file': source, 'command': f'cc {flags} -I{folder}/tests -c {source}'}]
+        [{'directory': str(folder), 'file': source, 'command': f'cc {flags} -I{folder}/tests -o null.o -c {source}'}]
     )
 
 
@@ -116,3 +116,21 @@ def test_change_after_a_pass_is_found_on_each_run(lint, tmp_path, change):
         result = lint(changed, tmp_path / 'null.c')
         assert result.returncode == 1
         assert '--- clang-tidy-19' in result.stdout and 'warnings-as-errors' in result.stdout
+
+
+@pytest.fixture
+def wireshark_headers(tmp_path):
+    """Stand-ins for the headers that are precompiled. One of them includes divisor.h."""
+    (tmp_path / 'tests/epan').mkdir(parents=True)
+    return {'tests/wireshark.h': '#include "divisor.h"\n', 'tests/epan/expert.h': '', 'tests/epan/packet.h': ''}
+
+
+def test_change_in_a_precompiled_header_is_found(lint, tmp_path, wireshark_headers):
+    assert lint(PASSING | wireshark_headers, tmp_path / 'null.c').returncode == 0
+    assert 'epan/packet.h' in (tmp_path / 'build/tidy-cache/null.c.json').read_text()
+    assert 'core.DivideZero' in lint({'tests/divisor.h': ZERO}, tmp_path / 'null.c').stdout
+
+
+def test_conflict_with_a_header_that_the_file_does_not_include_is_no_finding(lint, tmp_path, wireshark_headers):
+    files = PASSING | wireshark_headers | {'tests/epan/packet.h': 'extern char get;\n'}
+    assert lint(files, tmp_path / 'null.c').returncode == 0
