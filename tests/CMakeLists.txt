@@ -24,10 +24,12 @@ else()
 endif()
 
 # A test that is a Python program: kafkashark_test(NAME PROGRAM [ARGUMENT]...)
+# ctest runs it only after the test "plugin" has passed, so it need not start tshark to check that the plugin is loaded.
 function(kafkashark_test name program)
     add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${program} ${ARGN})
     set_tests_properties(${name} PROPERTIES
-        ENVIRONMENT KAFKASHARK_BUILD=${PROJECT_BINARY_DIR}
+        ENVIRONMENT "KAFKASHARK_BUILD=${PROJECT_BINARY_DIR};KAFKASHARK_CHECKED_BUILD=${PROJECT_BINARY_DIR}"
+        FIXTURES_REQUIRED plugin
         SKIP_RETURN_CODE 77
         TIMEOUT 1800)
 endfunction()
@@ -58,7 +60,7 @@ kafkashark_test(regenerate regenerate/check.py $<TARGET_FILE:kafka-gen>)
 
 # The plugin
 add_test(NAME plugin COMMAND ${PROJECT_SOURCE_DIR}/scripts/tshark --check)
-set_tests_properties(plugin PROPERTIES ENVIRONMENT KAFKASHARK_BUILD=${PROJECT_BINARY_DIR})
+set_tests_properties(plugin PROPERTIES ENVIRONMENT KAFKASHARK_BUILD=${PROJECT_BINARY_DIR} FIXTURES_SETUP plugin)
 kafkashark_test(fields fields/check.py)
 kafkashark_test(filters fields/filters.py)
 kafkashark_test(fields-in-statistics fields/statistics.py)

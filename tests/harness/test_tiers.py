@@ -7,6 +7,7 @@ import json
 import re
 import shutil
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -66,13 +67,36 @@ def test_ci_runs_everything_and_ends_with_the_summary_of_ctest(run):
     assert output.splitlines()[-1].startswith('Total Test time')
 
 
-def test_every_area_has_a_test_that_is_not_long(build_dir, tmp_path):
+@pytest.fixture
+def listed(build_dir, tmp_path):
+    """listed(*options) returns the tests of this build that ctest selects."""
     # ctest writes a log even for a listing, so it must not run in the folder of the ctest that runs this test.
     (tmp_path / 'CTestTestfile.cmake').write_text(f'subdirs("{build_dir}/tests")\n')
+    command = 'ctest', '--test-dir', tmp_path, '--show-only=json-v1'
+    return lambda *options: json.loads(subprocess.check_output([*command, *options]))['tests']
 
+
+def test_every_area_has_a_test_that_is_not_long(listed):
     def areas(*options):
-        listing = subprocess.check_output(['ctest', '--test-dir', tmp_path, '--show-only=json-v1', *options])
-        words = [word for test in json.loads(listing)['tests'] for word in test.get('command', [])]
+        words = [word for test in listed(*options) for word in test.get('command', [])]
         return {match[1] for word in words if (match := re.search(r'/tests/(\w+)/[^/]+$', word))}
 
     assert {'gui', 'scan', 'bounds'} <= areas('-L', '^long$') <= areas('-LE', '^long$')
+
+
+def test_ctest_checks_the_plugin_even_for_a_single_test(listed):
+    assert {test['name'] for test in listed('-R', '^cases$')} == {'plugin', 'cases'}
+
+
+@pytest.mark.parametrize('variables', [kafkatest.BUILTIN, {'KAFKASHARK_BUILD': '/nonexistent'}], ids=str)
+def test_that_check_does_not_vouch_for_another_dissector(variables):
+    environment = dict(kafkatest.ENVIRONMENT, KAFKASHARK_CHECKED_BUILD=kafkatest.BUILD) | variables
+    command = sys.executable, '-Bc', 'import kafkatest; kafkatest.require_plugin()'
+    run = subprocess.run(command, cwd=ROOT / 'tests/lib', env=environment, capture_output=True, text=True)
+    assert run.returncode == 1 and re.search('NOT loaded|no plugin', run.stderr)
+
+
+def test_pytest_can_collect_all_folders_at_once():
+    """It imports each file by its name alone."""
+    names = [path.name for path in ROOT.glob('tests/*/test_*.py')]
+    assert [name for name in names if names.count(name) > 1] == []

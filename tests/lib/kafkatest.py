@@ -43,6 +43,8 @@ BUILTIN = {'KAFKASHARK_BUILTIN': '1'}
 @functools.lru_cache(maxsize=None)
 def require_plugin():
     """Ends the program unless the plugin is loaded: without it the built-in dissector would be tested."""
+    if os.environ.get('KAFKASHARK_CHECKED_BUILD') == BUILD and not os.environ.get('KAFKASHARK_BUILTIN'):
+        return                          # ctest has run the same check first: see tests/CMakeLists.txt
     check = subprocess.run([TSHARK, '--check'], env=ENVIRONMENT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
     if check.returncode:
         sys.exit(check.stdout.decode('utf-8', 'replace').strip())
