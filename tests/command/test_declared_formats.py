@@ -74,9 +74,11 @@ def batch(*pairs: Pair, **options: Any) -> bytes:
     return kafkarecords.batch([kafkarecords.record(delta, *pair) for delta, pair in enumerate(pairs)], **options)
 
 
-def capture(folder: Path, records: bytes) -> str:
+def capture(folder: Path, *batches: bytes) -> str:
+    """Each batch is produced on a connection of its own."""
     traffic, path = Traffic(), str(folder / 'formats.pcap')
-    traffic.connect().produce(records)
+    for records in batches:
+        traffic.connect().produce(records)
     traffic.write(path)
     return path
 
@@ -101,11 +103,19 @@ def test_records_and_the_tree_have_the_value(kafkashark: Any, tmp_path: Path, na
     assert (len(shown.split('|')), malformed) == (len(lines), '')
 
 
+@pytest.fixture(scope='module')
+def undeclared(kafkashark: Any, tmp_path_factory: Any) -> dict[str, Any]:
+    """The value that `records` prints for each of the invalid bytes without a format."""
+    values = [one for group in INVALID.values() for one in group]
+    path = capture(tmp_path_factory.mktemp('invalid'), batch(*((None, bytes.fromhex(one)) for one in values)))
+    return {one: record['value'] for one, record in zip(values, parse(kafkashark('records', path)[0]), strict=True)}
+
+
 @pytest.mark.parametrize('name', INVALID)
-def test_other_bytes_stay_bytes_with_a_note(kafkashark: Any, tmp_path: Path, name: str) -> None:
+def test_other_bytes_stay_bytes_with_a_note(kafkashark: Any, tmp_path: Path, undeclared: Any, name: str) -> None:
     path = capture(tmp_path, batch(*((None, bytes.fromhex(one)) for one in INVALID[name])))
     records = parse(kafkashark('records', path, '--value-format', name)[0])
-    assert [record['value'] for record in records] == [one['value'] for one in parse(kafkashark('records', path)[0])]
+    assert [record['value'] for record in records] == [undeclared[one] for one in INVALID[name]]
     assert all(record['value_note'].startswith(f'Not decoded as {name}: ') for record in records)
     tree = kafkatest.tshark('-r', path, f'-okafka.value_format:{name}', '-Okafka')
     assert tree.count(f'(Note/Undecoded): Not decoded as {name}: ') == len(INVALID[name])
@@ -148,23 +158,18 @@ def test_key_is_found_by_its_number(kafkashark: Any, tmp_path: Path, name: str, 
     ],
     ids=['preferences', 'table', 'Decode As', 'precedence'],
 )
-@pytest.mark.parametrize(
-    'records',
-    [
-        batch(NUMBERS),
-        batch(NUMBERS, attributes=1, payload=kafkarecords.gzipped(kafkarecords.record(0, *NUMBERS))),
-        kafkarecords.message(0, *NUMBERS, magic=1),
-    ],
-    ids=['batch', 'compressed', 'message'],
-)
-def test_tree_filters_and_columns(tmp_path: Path, options: tuple[str, ...], records: bytes) -> None:
-    path, condition = capture(tmp_path, records), '-Ykafka.record.key.number == 4711'
-    assert fields(path, *options, condition, '-ekafka.record.value.number', '-ekafka.record.key') == ['-12', '00001267']
+def test_tree_filters_and_columns(tmp_path: Path, options: tuple[str, ...]) -> None:
+    compressed = batch(NUMBERS, attributes=1, payload=kafkarecords.gzipped(kafkarecords.record(0, *NUMBERS)))
+    path = capture(tmp_path, batch(NUMBERS), compressed, kafkarecords.message(0, *NUMBERS, magic=1))
+    options = '-r', path, *options, '-Ykafka.record.key.number == 4711'
+    rows = kafkatest.tshark(*options, '-Tfields', '-ekafka.record.value.number', '-ekafka.record.key')
+    assert rows == '-12\t00001267\n' * 3
     column = '-ogui.column.format:"Key","%Cus:kafka.record.key.number"'
-    tree = kafkatest.tshark('-r', path, *options, condition, column, '-P', '-Okafka')
-    assert tree.split()[0] == '4711'
-    assert all(f'{text}\n' in tree for text in (': 4711 = -12', ' key: 4711', ' int64: -12'))
-    assert 'Schema' not in tree
+    trees = kafkatest.tshark(*options, column, '-P', '-Okafka').strip().split('\n\n')
+    assert [tree.split()[0] for tree in trees] == ['4711'] * 3
+    for tree in trees:
+        assert all(f'{text}\n' in tree for text in (': 4711 = -12', ' key: 4711', ' int64: -12'))
+        assert 'Schema' not in tree
 
 
 def test_floats_and_uuids_in_filters(tmp_path: Path) -> None:
@@ -176,10 +181,10 @@ def test_floats_and_uuids_in_filters(tmp_path: Path) -> None:
 
 def test_wireshark_gets_all_messagepack_with_a_caution_where_it_misreads(tmp_path: Path) -> None:
     """Wireshark 4.0 shows -5 as 251."""
-    for value, is_misread in (b'\x91\xa3rye', False), (b'\x92\xa3rye\xfb', True):
-        path, option = capture(tmp_path, batch((None, value))), '-dkafka.topic==orders,msgpack'
-        assert any(fields(path, option, '-Ymsgpack.string == "rye"', '-eframe.number'))
-        assert any(fields(path, option, '-Ykafka.record.misread', '-eframe.number')) == is_misread
+    path = capture(tmp_path, batch((None, b'\x91\xa3rye')), batch((None, b'\x92\xa3rye\xfb')))
+    options = '-dkafka.topic==orders,msgpack', '-etcp.stream'
+    assert fields(path, *options, '-Ymsgpack.string == "rye"') == ['0\n1']
+    assert fields(path, *options, '-Ykafka.record.misread') == ['1']
 
 
 @pytest.mark.parametrize(('items', 'is_left_out'), [(10_000, True), (20_000, False)])

@@ -158,9 +158,17 @@ def test_half_read_ring_buffer_is_continued(tmp_path, files):
     ]
 
 
+@pytest.fixture(scope='module')
+def whole_dataset(tmp_path_factory):
+    folder = tmp_path_factory.mktemp('whole')
+    (folder / 'whole.pcap').write_bytes(gzip.decompress((INCIDENTS / '51-stale_leader.pcap.gz').read_bytes()))
+    run('kafkashark-scan', '-qj1', '-o', folder / 'dataset', folder / 'whole.pcap')
+    return folder / 'dataset'
+
+
 @WITH_OUTCOMES
 @pytest.mark.parametrize('files', ['b.pcap*', 'b.pcap3'], ids=['old files kept', 'old files rotated out'])
-def test_half_read_ring_buffer_with_findings_is_continued(tmp_path, files, stored):
+def test_half_read_ring_buffer_with_findings_is_continued(tmp_path, whole_dataset, files, stored):
     """ring.zip is 51-stale_leader in four files. The dataset has the first three, which end with a Produce request."""
 
     def column(folder, *names):
@@ -172,11 +180,8 @@ def test_half_read_ring_buffer_with_findings_is_continued(tmp_path, files, store
     environment = {'FSSPEC_ZIP_FO': str(STORED_0_3 / 'ring.zip')}
     run('kafkashark-scan', '-qj1', '-o', dataset, f'zip://ring/{files}', environment=environment)
 
-    whole = tmp_path / 'whole.pcap'
-    whole.write_bytes(gzip.decompress((INCIDENTS / '51-stale_leader.pcap.gz').read_bytes()))
-    run('kafkashark-scan', '-qj1', '-o', tmp_path / 'whole', whole)
     assert read_dataset(dataset)['response_time'].null_count == 0
-    assert column(dataset, *exchange) == column(tmp_path / 'whole', *exchange)
+    assert column(dataset, *exchange) == column(whole_dataset, *exchange)
     assert ('stale_leader', 'zip://ring/b.pcap*') in column(dataset / '_findings', 'cause', 'ring')
     assert ('problem', 'stale_leader') in column(dataset / '_findings' / '_outcomes', 'type', 'cause')
 

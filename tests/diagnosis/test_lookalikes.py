@@ -3,7 +3,6 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import json
 import pathlib
 import re
 import struct
@@ -11,6 +10,7 @@ import struct
 import pytest
 
 import kafkatest
+import replaying
 from kafkatraffic import ACK, RST, Traffic, batch
 from scenarios import scenario
 
@@ -464,6 +464,11 @@ def partial_view(net, faulty):
         net.connect(broker='10.0.0.3').produce(batch())
 
 
+def findings(net, folder):
+    net.write(folder / 'traffic.pcap')
+    return replaying.findings(folder / 'traffic.pcap')
+
+
 @pytest.mark.parametrize(('pause', 'expected'), [(0, ['no_batching']), (200, [])])
 def test_a_synchronous_producer_is_limited_by_a_long_round_trip(tmp_path, pause, expected):
     net = Traffic()
@@ -473,7 +478,7 @@ def test_a_synchronous_producer_is_limited_by_a_long_round_trip(tmp_path, pause,
         net.pause(280)
         client.answer()
         net.pause(pause)
-    assert [json.loads(line)['cause'] for line in net.run(tmp_path, '-qzkafka,findings').splitlines()] == expected
+    assert [one['cause'] for one in findings(net, tmp_path)] == expected
 
 
 def test_a_full_window_is_not_nagle(tmp_path):
@@ -485,7 +490,7 @@ def test_a_full_window_is_not_nagle(tmp_path):
         net.pause(40)
         client.control(False)
     client.answer()
-    [finding] = map(json.loads, net.run(tmp_path, '-qzkafka,findings').splitlines())
+    [finding] = findings(net, tmp_path)
     assert finding['summary'].endswith('sending the request')
 
 
@@ -494,7 +499,7 @@ def test_a_member_that_dies_is_found_without_its_join(tmp_path):
     net.connect('dead', late=True).ask('Heartbeat', 2, GroupId='billing', GenerationId=4, MemberId='b').answer()
     net.pause(45000)
     net.connect(late=True).join(5)
-    first = json.loads(net.run(tmp_path, '-qzkafka,findings').splitlines()[0])
+    first = findings(net, tmp_path)[0]
     assert (first['cause'], first['client_id']) == ('session_timeout', 'dead')
     assert 'probably after a session timeout' in first['summary']
 
@@ -508,9 +513,7 @@ def test_a_lost_long_poll_does_not_make_the_broker_slow(tmp_path, lost):
     for index in lost:
         net.frames[index] = bytes(60)
     client.metadata()
-    assert [json.loads(line)['cause'] for line in net.run(tmp_path, '-qzkafka,findings').splitlines()] == [
-        'dropped_packets'
-    ]
+    assert [one['cause'] for one in findings(net, tmp_path)] == ['dropped_packets']
 
 
 def test_a_request_above_the_default_limit_is_too_large(tmp_path):
@@ -518,7 +521,7 @@ def test_a_request_above_the_default_limit_is_too_large(tmp_path):
     client = net.connect().metadata()
     client.send(True, struct.pack('>i', 120_000_000) + client.produce_bytes(batch())[4:])
     client.control(False, RST | ACK)
-    first, symptom = map(json.loads, net.run(tmp_path, '-qzkafka,findings').splitlines())
+    first, symptom = findings(net, tmp_path)
     assert (first['client_id'], symptom['symptom_of']) == ('app', 'request_too_large')
     assert '120000000 bytes' in first['summary']
 

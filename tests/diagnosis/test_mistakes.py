@@ -107,11 +107,12 @@ def test_kafka_is_not_said_to_close_at_a_request_that_it_can_read(tmp_path):
     assert 'ignore the bytes that are left' in found['advice'] and 'closes' not in found['advice']
 
 
-def heartbeat(folder, edit):
+def heartbeat(folder, *edits):
     net = Traffic()
-    client = net.connect()
-    octets = client.request_bytes('Heartbeat', 4, GroupId='billing', MemberId='member')
-    client.stream(True, kafkatest.framed(edit(octets[4:])))
+    for edit in edits:
+        client = net.connect()
+        octets = client.request_bytes('Heartbeat', 4, GroupId='billing', MemberId='member')
+        client.stream(True, kafkatest.framed(edit(octets[4:])))
     return written(net, folder)
 
 
@@ -126,11 +127,10 @@ def test_a_compact_length_of_n(tmp_path, edit, phrase):
     assert phrase in column(heartbeat(tmp_path, edit), 'kafka.expert_message')[0]
 
 
-@pytest.mark.parametrize('spare', [b'\0', bytes(3), b'\1\0\0', b'abc'])
-def test_spare_bytes_are_no_mistake(tmp_path, spare):
-    path = heartbeat(tmp_path, lambda m: m + spare)
-    assert column(path, MISTAKE) == ['']
-    assert 'group=billing' in column(path, '_ws.col.Info')[0]
+def test_spare_bytes_are_no_mistake(tmp_path):
+    path = heartbeat(tmp_path, *(lambda m, spare=spare: m + spare for spare in (b'\0', bytes(3), b'\1\0\0', b'abc')))
+    assert column(path, MISTAKE) == [''] * 4
+    assert ['group=billing' in line for line in column(path, '_ws.col.Info')] == [True] * 4
 
 
 def test_a_message_that_ends_early_has_no_wrong_count(tmp_path):
@@ -226,13 +226,13 @@ def test_nothing_is_learnt_from_a_malformed_message(tmp_path, exchange, conditio
     assert not matches(lambda octets: octets[:-1] + b'\x7f')  # 127 tagged fields are missing
 
 
-@pytest.mark.parametrize('length', range(1, 20))
-def test_truncated_group_metadata_is_unknown_content(tmp_path, length):
-    metadata = struct.pack('>hih6sh4si', 0, 2, 6, b'orders', 4, b'bill', -1)[:length]
-    net = Traffic()
-    net.connect().ask('JoinGroup', 4, ProtocolType='consumer', Protocols=[{'Name': 'range', 'Metadata': metadata}])
+def test_truncated_group_metadata_is_unknown_content(tmp_path):
+    metadata, net = struct.pack('>hih6sh4si', 0, 2, 6, b'orders', 4, b'bill', -1), Traffic()
+    for length in range(1, 20):
+        protocols = [{'Name': 'range', 'Metadata': metadata[:length]}]
+        net.connect(str(length)).ask('JoinGroup', 4, ProtocolType='consumer', Protocols=protocols)
     condition = 'kafka.expert.unknown_content && !kafka.expert.malformed && !_ws.malformed'
-    assert kafkatest.tshark('-r', str(written(net, tmp_path)), '-Y', condition)
+    assert net.run(tmp_path, '-Y', condition, '-Tfields', '-ekafka.client_id').split() == list(map(str, range(1, 20)))
 
 
 def verdicts():
