@@ -73,10 +73,12 @@ kafka_show_record_data(kafka_reader *r, proto_tree *tree, uint32_t offset, uint3
 void
 kafka_show_record_position(kafka_reader *r, proto_tree *tree, int64_t offset, int64_t timestamp)
 {
+    static kafka_time_text label;
+
     if (kafka_has_offsets(r) && proto_field_is_referenced(tree, hf_record_offset))
         proto_item_set_generated(kafka_add_int64(tree, hf_record_offset, r->tvb, r->offset, 0, offset));
     if (timestamp != KAFKA_NO_TIMESTAMP && proto_field_is_referenced(tree, hf_record_timestamp))
-        proto_item_set_generated(kafka_add_time(tree, hf_record_timestamp, r->tvb, r->offset, timestamp));
+        proto_item_set_generated(kafka_add_time(tree, hf_record_timestamp, r->tvb, r->offset, timestamp, &label));
 }
 
 bool

@@ -11,14 +11,13 @@
 #include "compact_tree.h"
 #include "labels.h"
 #include "line.h"
-#include "time_text.h"
 #include "wireshark/item_label.h"
 
 /* The compact tree takes an item with a label for one that says more than its value. */
 static bool
-is_printed(const proto_item *item)
+is_printed(proto_item *item)
 {
-    return item && PTREE_DATA(item)->visible && !kafka_has_compact_tree;
+    return is_visible(item) && !kafka_has_compact_tree;
 }
 
 /* The name of a value in a plain or extended value_string; NULL if it has none, or if the field has another form. */
@@ -61,20 +60,17 @@ kafka_label_number(proto_item *item, int64_t number)
 }
 
 proto_item *
-kafka_add_time(proto_tree *tree, int hf, tvbuff_t *tvb, uint32_t start, int64_t ms)
+kafka_add_time(proto_tree *tree, int hf, tvbuff_t *tvb, uint32_t start, int64_t ms, kafka_time_text *label)
 {
-    static kafka_time_text label;
-    static int labelled;
     nstime_t when = kafka_time_of(ms);
     proto_item *item = proto_tree_add_time(tree, hf, tvb, (int)start, 0, &when);
 
     if (!kafka_prints_text || !is_printed(item))
         return item;
-    if (hf != labelled || !kafka_update_time_text(&label, ms)) {
-        labelled = hf;
-        kafka_fill_label(PITEM_FINFO(item), label.text);
-        kafka_keep_time_text(&label, ms);
+    if (!kafka_update_time_text(label, ms)) {
+        kafka_fill_label(PITEM_FINFO(item), label->text);
+        kafka_keep_time_text(label, ms);
     }
-    kafka_copy_label(item, label.text, strlen(label.text));
+    kafka_copy_label(item, label->text, strlen(label->text));
     return item;
 }

@@ -9,6 +9,7 @@
 
 #include <epan/packet.h>
 
+#include "time_text.h"
 #include "wireshark/output.h"
 
 /*
@@ -48,7 +49,7 @@ kafka_add_int64(proto_tree *tree, int hf, tvbuff_t *tvb, uint32_t start, uint32_
     return kafka_with_label(proto_tree_add_int64(tree, hf, tvb, (int)start, (int)length, number), number);
 }
 
-/** Adds a time that has no bytes, to a field that is shown in UTC. */
-proto_item *kafka_add_time(proto_tree *tree, int hf, tvbuff_t *tvb, uint32_t start, int64_t ms);
+/** Adds a time that has no bytes, to a field that is shown in UTC. `label` keeps that field's last label. */
+proto_item *kafka_add_time(proto_tree *tree, int hf, tvbuff_t *tvb, uint32_t start, int64_t ms, kafka_time_text *label);
 
 #endif
