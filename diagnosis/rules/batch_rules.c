@@ -178,8 +178,7 @@ check_content(check *c, uint32_t kept)
     if (c->batch.magic != KAFKA_BATCH_FORMAT)
         return;
     /* A sample must cost the same whoever has read its records. The dissector reads LZ4 frames that Kafka refuses. */
-    if (c->is_unlimited && c->batch.offset - c->row->records->at < c->row->records->sound_bytes &&
-        c->batch.codec != KAFKA_LZ4)
+    if (c->is_unlimited && c->batch.offset < c->row->records->sound_end && c->batch.codec != KAFKA_LZ4)
         return;
     if (c->batch.is_compressed && kept > RECORDS_OFFSET)
         check_compressed_records(c, c->bytes + RECORDS_OFFSET, kept - RECORDS_OFFSET);

@@ -38,8 +38,6 @@ limit_of_field(size_t length)
     return MIN(limit_of_preference(), MAX(length * MAX_RATIO, MEBI));
 }
 
-bool kafka_has_sound_batches;
-
 kafka_budget *
 kafka_budget_of(packet_info *pinfo)
 {

@@ -29,11 +29,7 @@ typedef struct {
     size_t compressed;                  /* records that were decompressed, for statistics: bytes before and after */
     size_t decompressed;
     unsigned messages;                  /* of formats 0 and 1 that were in these */
-    const uint8_t *sound, *sound_end;   /* the last run of batches whose records were all read without a fault */
 } kafka_budget;
-
-/** Has any packet had `sound` batches? Without a tree none has, and nobody needs to look. */
-extern bool kafka_has_sound_batches;
 
 /** What remains of the limits for the packet, in packet scope. */
 kafka_budget *kafka_budget_of(packet_info *pinfo);

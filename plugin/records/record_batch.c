@@ -369,19 +369,7 @@ show_summary(const kafka_reader *r, proto_item *item, const batch *b)
     kafka_set_label(item, kafka_line_text(&line));
 }
 
-/* Saves the rules of the diagnosis from decompressing and reading the records again. */
-static void
-note_sound_batch(const kafka_reader *r)
-{
-    kafka_budget *budget = kafka_budget_of(r->pinfo);
-
-    kafka_has_sound_batches = true;
-    if (budget->sound_end != r->data + r->offset)
-        budget->sound = r->data + r->offset;
-    budget->sound_end = r->data + r->end;
-}
-
-static void
+static bool
 show_batch(const kafka_reader *outer, proto_tree *tree, bool opens_records, bool is_whole, bool is_abridged)
 {
     batch b = { .opens_records = opens_records, .is_cut = is_abridged, .control_type = KAFKA_NO_CONTROL_TYPE };
@@ -408,20 +396,19 @@ show_batch(const kafka_reader *outer, proto_tree *tree, bool opens_records, bool
         show_compressed_records(&r, open.tree, &b);
     else if (opens_records)
         show_records(&r, open.tree, &b);
-    if (b.is_sound)
-        note_sound_batch(outer);
     if (b.is_control && b.records_count == 1 && is_visible(tree) && kafka_marker_name(b.control_type))
         proto_item_append_text(open.item, ", %s", kafka_marker_name(b.control_type));
     if (kafka_json_of_batches(&r) && is_whole)
         r.json->lacks_records |= r.json->records < b.records_count;
     r.offset = outer->end;
     kafka_close_item(&r, &open);
+    return b.is_sound;
 }
 
-void
+bool
 kafka_show_record_batch(const kafka_reader *outer, proto_tree *tree, bool opens_records, bool is_abridged)
 {
-    show_batch(outer, tree, opens_records, true, is_abridged);
+    return show_batch(outer, tree, opens_records, true, is_abridged);
 }
 
 void

@@ -25,8 +25,11 @@
 
 extern int hf_kafka_record_aborted;
 
-/** Dissects the batch from the reader's offset to its end (KIP-98). `is_abridged`: records may be missing from it. */
-void kafka_show_record_batch(const kafka_reader *outer, proto_tree *tree, bool opens_records, bool is_abridged);
+/**
+ * Dissects the batch from the reader's offset to its end (KIP-98). `is_abridged`: records may be missing from it.
+ * Returns whether all of its records were read without a fault.
+ */
+bool kafka_show_record_batch(const kafka_reader *outer, proto_tree *tree, bool opens_records, bool is_abridged);
 
 /** Shows the header of a truncated batch, as far as it is present. */
 void kafka_show_cut_batch(const kafka_reader *outer, proto_tree *tree);

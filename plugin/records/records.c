@@ -99,9 +99,10 @@ show_batch(kafka_reader *r, proto_tree *tree, bool opens_records, const kafka_wr
         kafka_show_cut_message(r, tree);
     else if (magic == 0 || magic == 1)
         kafka_show_message(r, tree, opens_records, wrapper, set);
-    else if (magic == KAFKA_BATCH_FORMAT && !wrapper)
-        kafka_show_record_batch(r, tree, opens_records, is_abridged);
-    else {
+    else if (magic == KAFKA_BATCH_FORMAT && !wrapper) {
+        if (kafka_show_record_batch(r, tree, opens_records, is_abridged) && r->sound_end == r->offset)
+            r->sound_end = r->end;
+    } else {
         kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_UNKNOWN_MAGIC,
                               "Unexpected message format %d%s", magic, wrapper ? " inside a compressed message" : "");
         kafka_export_gap(r->pinfo);
@@ -196,17 +197,20 @@ show_field(void *context)
     show_batches(field->reader, field->tree, field->opens_records, NULL);
 }
 
-static void
+/* Returns the offset after the first batches whose records were all read without a fault. */
+static uint32_t
 show_content(const kafka_reader *r, proto_tree *tree, uint32_t offset, uint32_t length)
 {
     bool opens_records;
 
     if (!is_looked_into(r, tree, &opens_records))
-        return;
+        return offset;
     if (opens_records && r->topic)
         kafka_set_decode_as_topic(r->pinfo, r->topic);
     kafka_reader inside = kafka_reader_inside(r, r->tvb, offset, offset + length, NULL, NULL);
+    inside.sound_end = offset;
     kafka_add_record_items(tree, show_field, &(records_field){ &inside, tree, opens_records });
+    return inside.sound_end;
 }
 
 /* The same while the message is written as JSON. */
@@ -223,7 +227,7 @@ write_content(kafka_reader *r, proto_tree *tree, const kafka_value *value)
     unsigned depth = kafka_open_json_batches(json, value->hf);
     json->lacks_records |= value->length < value->number || (kafka_headers_only && value->length > 0);
     if (value->length > 0)
-        show_content(r, tree, value->offset, (uint32_t)value->length);
+        r->sound_end = show_content(r, tree, value->offset, (uint32_t)value->length);
     kafka_close_json(json, depth);
     kafka_attach_json(r);
 }
@@ -298,7 +302,7 @@ records(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullabl
     if (kafka_json_of(r) && !kafka_writes_outlines)
         write_content(r, subtree, &value);
     else if (kept > 0 && !r->quiet)
-        show_content(r, subtree, start + prefix, kept);
+        r->sound_end = show_content(r, subtree, start + prefix, kept);
     take(r, whole);                     /* throws only now, so that batches are shown as far as they were captured */
     if (length == NULL_LENGTH)
         kafka_check_null(r, value.item, hf, nullable);

@@ -68,7 +68,7 @@ typedef struct {
     uint32_t bytes;            /* size on the wire */
     uint32_t compressed_bytes; /* size of the compressed batches among them */
     uint32_t at;               /* byte offset in the message */
-    uint32_t sound_bytes;      /* of the first batches, if their records were dissected and have no fault */
+    uint32_t sound_end;        /* The batches before this byte offset were dissected, and have no fault. */
     uint32_t batches;          /* their number; plain messages of formats 0 and 1 are one batch together */
     uint32_t markers;          /* control batches, each of which is one of the `count` records */
     uint8_t codecs;            /* a bit for each compression type among them, including none */

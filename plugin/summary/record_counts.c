@@ -16,11 +16,6 @@ add_dissected(kafka_record_counts *records, const kafka_reader *r)
 {
     kafka_budget *budget = kafka_budget_of(r->pinfo);
 
-    if (budget->sound == r->data + records->at)
-        records->sound_bytes = (uint32_t)(budget->sound_end - budget->sound);
-    budget->sound = budget->sound_end = NULL;
-    if (records->compressed_bytes == 0)
-        return;
     records->ratio = budget->compressed > 0 ? (double)budget->decompressed / (double)budget->compressed : 0;
     records->unpacked_count = budget->messages;
     budget->compressed = budget->decompressed = 0;
@@ -40,6 +35,7 @@ kafka_fill_record_counts(kafka_record_counts *records, kafka_message_summary *su
         .data_end = KAFKA_ABSENT,
         .bytes = (uint32_t)MAX(value->number, value->length), /* the former if records are omitted */
         .at = value->offset,
+        .sound_end = r->sound_end,
         .producer = { KAFKA_ABSENT, KAFKA_ABSENT, KAFKA_ABSENT },
         .first_timestamp = KAFKA_ABSENT,
         .max_timestamp = KAFKA_ABSENT,
@@ -68,7 +64,7 @@ kafka_fill_record_counts(kafka_record_counts *records, kafka_message_summary *su
         records->next_offset = KAFKA_ABSENT;
         summary->is_partial = true;
     }
-    if (records->compressed_bytes > 0 || kafka_has_sound_batches)
+    if (records->compressed_bytes > 0)
         add_dissected(records, r);
 }
 

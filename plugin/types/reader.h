@@ -78,6 +78,7 @@ struct kafka_reader {
     uint32_t sized_content;             /* the offset of the last string or bytes that a tree got with its length */
     uint32_t misplaced_tag;             /* the first tag that the schema has only in other versions … */
     uint32_t misplaced_tag_offset;      /* … and the offset of its content; 0: none */
+    uint32_t sound_end;                 /* The batches of the last records field have no fault before this offset. */
     kafka_length_callback on_length;    /* of a trial; may be NULL */
     kafka_role_callback on_role;        /* may be NULL */
     const uint16_t *listeners;          /* by role: who is told of it, each a bit … */
