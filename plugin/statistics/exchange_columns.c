@@ -13,6 +13,7 @@
 #include "cluster/groups.h"
 #include "conversation/apis.h"
 #include "message/transport_fields.h"
+#include "summary/time_parts.h"
 #include "wireshark/compat.h"
 
 /* Defines the getter of a column, which appends the cell of `row` to `line`. */
@@ -105,11 +106,9 @@ GETTER(topic_lag)        { put_for_topics(line, row, lag_of); }
 
 GETTER(response_ms)
 {
-    int64_t elapsed = kafka_nanoseconds(&row->response_time) - kafka_nanoseconds(&exchange_of(row)->request_time);
+    int64_t elapsed = kafka_response_time(row->exchange, row->response_frame, &row->response_time);
 
-    kafka_put_milliseconds(line, MAX(elapsed, 0),
-                           has_request(row) && row->response_frame != 0 &&
-                               !kafka_clock_steps_between(row->exchange->request_frame, row->response_frame));
+    kafka_put_milliseconds(line, elapsed, elapsed != KAFKA_ABSENT);
 }
 
 GETTER(api)

@@ -15,6 +15,7 @@
 #include <epan/to_str.h>
 
 #include "cells.h"
+#include "summary/time_parts.h"
 #include "types/json_line.h"
 #include "types/line.h"
 #include "wireshark/output.h"
@@ -89,17 +90,15 @@ add_milliseconds(wmem_strbuf_t *line, const char *name, int64_t duration)
     g_string_free(text, true);
 }
 
-/* As in kafka,exchanges. */
 static void
 add_response_time(wmem_strbuf_t *line, const packet_info *pinfo, const kafka_message_summary *message)
 {
-    const kafka_exchange *exchange = message->exchange;
+    int64_t elapsed = kafka_response_time(message->exchange, pinfo->num, &pinfo->abs_ts);
 
-    if (!exchange || exchange->request_frame == 0 || kafka_clock_steps_between(exchange->request_frame, pinfo->num))
+    if (elapsed == KAFKA_ABSENT)
         kafka_add_json(line, "response_ms", "null");
     else
-        add_milliseconds(line, "response_ms",
-                         kafka_nanoseconds(&pinfo->abs_ts) - kafka_nanoseconds(&exchange->request_time));
+        add_milliseconds(line, "response_ms", elapsed);
 }
 
 void
