@@ -16,10 +16,9 @@
 #include "binary_json.h"
 #include "compression/budget.h"
 #include "types/json_line.h"
+#include "types/selectable_lines.h"
 #include "types/text.h"
-#include "types/wire_view.h"
 #include "wireshark/builtin.h"
-#include "wireshark/passes.h"
 #include "wireshark/referenced.h"
 #include "wireshark/registrar.h"
 #include "wireshark/subdissector.h"
@@ -159,34 +158,23 @@ kafka_read_formatted(const kafka_reader *r, kafka_format format)
     return value;
 }
 
-/* Apply as Filter takes the field of the selected line. So that line gets the value, and the one below it the bytes. */
-static void
-exchange_lines(proto_item *outer, proto_item *inner)
-{
-    field_info *bytes = outer->finfo, *value = inner->finfo;
-
-    outer->finfo = value;
-    inner->finfo = bytes;
-    value->rep = g_steal_pointer(&bytes->rep);
-    value->tree_type = bytes->tree_type;
-    bytes->tree_type = -1;
-}
-
 void
 kafka_show_formatted(kafka_embedded *p, kafka_format format, const kafka_formatted *value, bool is_key)
 {
     const kafka_reader *r = &p->reader;
     int start = (int)r->offset, length = (int)left(r);
+    bool takes_line = kafka_has_selectable_lines(p->tree);
+    proto_tree *parent = takes_line ? p->item->parent : p->tree;
     proto_item *typed = NULL, *json = NULL;
     gint64 number;
 
     /* In a filter of Wireshark 4.0, NaN would equal every number. */
     if (format == KAFKA_FORMAT_UUID)
-        typed = proto_tree_add_guid(p->tree, hf_uuid[is_key], r->tvb, start, length, &value->uuid);
+        typed = proto_tree_add_guid(parent, hf_uuid[is_key], r->tvb, start, length, &value->uuid);
     else if ((format == KAFKA_FORMAT_FLOAT || format == KAFKA_FORMAT_DOUBLE) && !isnan(value->real))
-        typed = proto_tree_add_double(p->tree, hf_float[is_key], r->tvb, start, length, value->real);
+        typed = proto_tree_add_double(parent, hf_float[is_key], r->tvb, start, length, value->real);
     else if (g_ascii_string_to_signed(value->json, 10, INT64_MIN, INT64_MAX, &number, NULL))
-        typed = proto_tree_add_int64(p->tree, hf_number[is_key], r->tvb, start, length, number);
+        typed = proto_tree_add_int64(parent, hf_number[is_key], r->tvb, start, length, number);
     if (!typed || kafka_wants_hidden(p->tree, hf_json[is_key]))
         json = proto_tree_add_string(p->tree, hf_json[is_key], r->tvb, start, length, value->json);
     if (typed)
@@ -198,8 +186,10 @@ kafka_show_formatted(kafka_embedded *p, kafka_format format, const kafka_formatt
                       ? NULL
                       : value->json;
     }
-    if (typed && is_visible(p->tree) && !kafka_is_tshark() && !kafka_current_wire_view)
-        exchange_lines(p->item, typed);
+    if (typed && takes_line) {
+        kafka_take_over_line(typed, p->item, true);
+        p->tree = p->item = typed;
+    }
     if (value->is_misread)
         proto_item_set_generated(proto_tree_add_item(p->tree, hf_misread, r->tvb, start, 0, ENC_NA));
     if (format < KAFKA_FORMAT_MSGPACK)

@@ -15,12 +15,11 @@
 #include "types/json_writer.h"
 #include "types/labels.h"
 #include "types/number_items.h"
+#include "types/selectable_lines.h"
 #include "types/summary.h"
 #include "types/text.h"
-#include "types/wire_view.h"
 #include "wireshark/builtin.h"
 #include "wireshark/item_label.h"
-#include "wireshark/passes.h"
 #include "wireshark/referenced.h"
 #include "wireshark/registrar.h"
 
@@ -119,25 +118,11 @@ kafka_label_record(const kafka_reader *r, proto_item *item, kafka_line *line, in
     kafka_set_label(item, kafka_line_text(line));
 }
 
-/*
- * Apply as Filter and Apply as Column take the field of the selected line. So the item of the text takes over the line
- * of the bytes, with the items below it. The bytes stay in the tree for filters.
- */
-static void
-take_over_line(proto_item *text, proto_item *bytes)
+/* Returns the item in `tree` that shows a key or value. That of a declared format has the bytes below it. */
+static proto_item *
+line_of(const proto_tree *tree, const kafka_value *value)
 {
-    char label[ITEM_LABEL_LENGTH];
-
-    kafka_get_label(bytes, label);
-    kafka_copy_label(text, label, strlen(label));
-    for (proto_node *child = bytes->first_child; child; child = child->next)
-        child->parent = text;
-    text->first_child = g_steal_pointer(&bytes->first_child);
-    text->last_child = g_steal_pointer(&bytes->last_child);
-    PITEM_FINFO(text)->tree_type = PITEM_FINFO(bytes)->tree_type;
-    PITEM_FINFO(bytes)->tree_type = -1;
-    FI_SET_FLAG(PITEM_FINFO(text), FI_GET_FLAG(PITEM_FINFO(bytes), PI_SEVERITY_MASK | PI_GROUP_MASK));
-    proto_item_set_hidden(bytes);
+    return value->item->parent == tree ? value->item : value->item->parent;
 }
 
 void
@@ -159,8 +144,8 @@ kafka_show_record_text(kafka_reader *r, proto_tree *tree, kafka_role role, const
     text[length] = '\0';
 
     proto_item *item = proto_tree_add_string(tree, hf, r->tvb, (int)value->offset, length, text);
-    if (length > 0 && is_visible(tree) && !kafka_is_tshark() && !kafka_current_wire_view)
-        take_over_line(item, value->item);
+    if (length > 0 && kafka_has_selectable_lines(tree))
+        kafka_take_over_line(item, line_of(tree, value), false);
     else
         proto_item_set_hidden(item);
 }

@@ -1,0 +1,27 @@
+/* selectable_lines.h
+ * Gives the line of a key or value the field that Apply as Filter and Apply as Column should take
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_TYPES_SELECTABLE_LINES_H
+#define KAFKA_TYPES_SELECTABLE_LINES_H
+
+#include "reader.h"
+#include "wire_view.h"
+#include "wireshark/passes.h"
+
+/** Can the user select the lines of `tree`? The wire view does not count, because its lines stand for bytes. */
+static inline bool
+kafka_has_selectable_lines(proto_tree *tree)
+{
+    return is_visible(tree) && !kafka_is_tshark() && !kafka_current_wire_view;
+}
+
+/**
+ * Gives `item` the label and the subtree of its earlier sibling `bytes`, which stays in the tree for filters. If
+ * `shows_bytes`, that sibling moves to the end of the subtree with its default label. Otherwise it is hidden.
+ */
+void kafka_take_over_line(proto_item *item, proto_item *bytes, bool shows_bytes);
+
+#endif
