@@ -55,39 +55,53 @@ append_in_reverse(kafka_line *line, proto_node *child, proto_node *header)
     kafka_append_member(line, child, true, header);
 }
 
+static bool
+describe_struct(kafka_line *line, proto_node *node)
+{
+    proto_node *first = visible_from(node->first_child);
+
+    if (!begin_struct(line, node))
+        return false;
+    if (strcmp(node->finfo->hfinfo->abbrev, "kafka.request_header") == 0)
+        append_in_reverse(line, first, node);
+    else
+        kafka_append_fields(line, first, NULL, node, LONGEST_FOLDED);
+    return true;
+}
+
+/* Lists the elements of an array, or the bits of a number. */
+static bool
+describe_list(kafka_line *line, proto_node *node, bool is_array)
+{
+    proto_node *first = visible_from(node->first_child);
+
+    if (is_array) {
+        if (node->finfo->rep) /* The label says more than the number of elements. */
+            return false;
+        kafka_append(line, node->finfo->hfinfo->name);
+        kafka_append(line, ": [");
+    } else {
+        kafka_append_label(line, node, true);
+        kafka_append(line, " (");
+    }
+    for (proto_node *child = first; child && line->length <= LONGEST_FOLDED; child = visible_from(child->next)) {
+        if (child != first)
+            kafka_append(line, ", ");
+        kafka_append_member(line, child, !is_array, node);
+    }
+    kafka_append(line, is_array ? "]" : ")");
+    return true;
+}
+
 /* Makes one line of a struct, an array or a number's bits, all of whose items are single values. False if too long. */
 static bool
 fold(proto_node *node, field_kind kind)
 {
-    proto_node *first = visible_from(node->first_child);
     kafka_line line;
 
     line.length = 0;
-    if (kind == STRUCT) {
-        if (!begin_struct(&line, node))
-            return false;
-        if (strcmp(node->finfo->hfinfo->abbrev, "kafka.request_header") == 0)
-            append_in_reverse(&line, first, node);
-        else
-            kafka_append_fields(&line, first, NULL, node, LONGEST_FOLDED);
-        first = NULL;
-    } else if (kind == ARRAY) {
-        if (node->finfo->rep) /* it says more than the number of elements */
-            return false;
-        kafka_append(&line, node->finfo->hfinfo->name);
-        kafka_append(&line, ": [");
-    } else {
-        kafka_append_label(&line, node, true);
-        kafka_append(&line, " (");
-    }
-    for (proto_node *child = first; child && line.length <= LONGEST_FOLDED; child = visible_from(child->next)) {
-        if (child != first)
-            kafka_append(&line, ", ");
-        kafka_append_member(&line, child, kind != ARRAY, node);
-    }
-    if (kind != STRUCT)
-        kafka_append(&line, kind == ARRAY ? "]" : ")");
-    if (line.length > LONGEST_FOLDED)
+    bool is_described = kind == STRUCT ? describe_struct(&line, node) : describe_list(&line, node, kind == ARRAY);
+    if (!is_described || line.length > LONGEST_FOLDED)
         return false;
     kafka_set_label(node, kafka_line_text(&line));
     kafka_fold_item(node);
