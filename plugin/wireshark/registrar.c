@@ -203,18 +203,6 @@ kafka_prefer_fields(int proto, hf_register_info *fields, unsigned count)
     }
 }
 
-/* Is it one of the names of a field's values, in upper or lower case? */
-static bool
-has_value_name(const value_string *names, const char *name)
-{
-    char lower = g_ascii_tolower(*name), upper = g_ascii_toupper(*name);
-
-    for (; names && names->strptr; names++)
-        if ((*names->strptr == lower || *names->strptr == upper) && g_ascii_strcasecmp(names->strptr, name) == 0)
-            return true;
-    return false;
-}
-
 /* The names that a field has for its values, and behind them `more`: for the field's "strings". */
 static const void *
 join_value_names(const header_field_info *field, const value_string *more)
@@ -222,15 +210,17 @@ join_value_names(const header_field_info *field, const value_string *more)
     wmem_array_t *all = wmem_array_new(wmem_epan_scope(), sizeof(value_string));
     value_string_ext *quick = field->display & BASE_EXT_STRING ? (value_string_ext *)(uintptr_t)field->strings : NULL;
     const value_string *own = quick ? VALUE_STRING_EXT_VS_P(quick) : (const value_string *)field->strings;
-    bool has_spaces = false;            /* Kafka's names have none, so most of the built-in's need no search. */
+    unsigned count = 0;
 
-    for (const value_string *value = own; value && value->strptr; value++) {
-        wmem_array_append(all, value, 1);
-        has_spaces |= strchr(value->strptr, ' ') != NULL;
-    }
-    for (; more->strptr; more++)
-        if ((!has_spaces && strchr(more->strptr, ' ')) || !has_value_name(own, more->strptr))
+    while (own && own[count].strptr)
+        count++;
+    if (count > 0)
+        wmem_array_append(all, own, count);
+    for (; more->strptr; more++) {
+        const char *name = quick ? try_val_to_str_ext(more->value, quick) : try_val_to_str(more->value, own);
+        if (!name || g_ascii_strcasecmp(name, more->strptr) != 0)
             wmem_array_append(all, more, 1);
+    }
     wmem_array_append_one(all, ((value_string){ 0, NULL }));
     if (!quick)
         return wmem_array_get_raw(all);
