@@ -22,7 +22,7 @@ typedef enum {
 } work_kind;
 
 typedef struct {
-    int64_t time, records;
+    int64_t ns, records;
 } sample;
 
 /* Times are zero until they are known. */
@@ -84,9 +84,9 @@ add_work(const kafka_event *event, history *known, work_kind kind, bool is_commi
         work->name = is_commit ? "commit" : names[kind];
         work->named = event->request ? event->request->sent.ns : now;
     }
-    if (now - work->newer.time >= WINDOW) {
+    if (now - work->newer.ns >= WINDOW) {
         double count = (double)(work->records - work->newer.records);
-        work->weighted_rate += count * count / kafka_seconds(now - work->newer.time);
+        work->weighted_rate += count * count / kafka_seconds(now - work->newer.ns);
         work->older = work->newer;
         work->newer = (sample){ now, work->records };
     }
@@ -211,11 +211,11 @@ const kafka_analyzer kafka_continuity_analyzer = {
 static bool
 has_slowed(const rhythm *work, kafka_continuity *found)
 {
-    sample from = kafka_now.ns - work->newer.time >= WINDOW ? work->newer : work->older;
+    sample from = kafka_now.ns - work->newer.ns >= WINDOW ? work->newer : work->older;
 
     if (from.records < MIN_RECORDS)
         return false;
-    found->rate = (double)(work->records - from.records) / kafka_seconds(kafka_now.ns - from.time);
+    found->rate = (double)(work->records - from.records) / kafka_seconds(kafka_now.ns - from.ns);
     found->earlier_rate = work->weighted_rate / (double)work->newer.records;
     return found->rate * SLOWDOWN < found->earlier_rate;
 }

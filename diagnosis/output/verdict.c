@@ -342,9 +342,9 @@ count_clients(const GPtrArray *entries, census *all)
 }
 
 static double
-second_of(int64_t time)
+second_of(int64_t ns)
 {
-    return kafka_seconds(MAX(time - kafka_clock_start, 0));
+    return kafka_seconds(MAX(ns - kafka_clock_start, 0));
 }
 
 /* Clients that are still there come first, because those that are gone may just have been replaced. */

@@ -51,10 +51,10 @@ static wmem_strbuf_t *
 begin_line(const char *event, int64_t timestamp, kafka_moment moment)
 {
     wmem_strbuf_t *line = kafka_new_json_line();
-    nstime_t time = kafka_nstime(timestamp);
+    nstime_t when = kafka_nstime(timestamp);
     GString *text = g_string_new("");
 
-    kafka_put_time(text, &time, true);
+    kafka_put_time(text, &when, true);
     kafka_add_json_text(line, "event", event);
     kafka_add_json_text(line, "time", text->str);
     kafka_add_json_number(line, "frame", moment.frame);

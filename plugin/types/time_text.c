@@ -26,24 +26,24 @@ write_clock(char *clock, int64_t ms)
 }
 
 bool
-kafka_update_time_text(kafka_time_text *time, int64_t ms)
+kafka_update_time_text(kafka_time_text *cache, int64_t ms)
 {
-    if (!time->clock || ms / MS_PER_DAY != time->day)
+    if (!cache->clock || ms / MS_PER_DAY != cache->day)
         return false;
-    write_clock(time->clock, ms);
+    write_clock(cache->clock, ms);
     return true;
 }
 
 /* Wireshark has a special text for the time 0, so the first day and all before it are left to Wireshark. */
 void
-kafka_keep_time_text(kafka_time_text *time, int64_t ms)
+kafka_keep_time_text(kafka_time_text *cache, int64_t ms)
 {
     char clock[] = CLOCK;
 
-    time->day = ms / MS_PER_DAY;
-    time->clock = NULL;
-    if (time->day > 0) {
+    cache->day = ms / MS_PER_DAY;
+    cache->clock = NULL;
+    if (cache->day > 0) {
         write_clock(clock, ms);
-        time->clock = strstr(time->text, clock);
+        cache->clock = strstr(cache->text, clock);
     }
 }

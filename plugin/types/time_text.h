@@ -21,9 +21,9 @@ typedef struct {
 } kafka_time_text;
 
 /** Changes the text to that of `ms`. If that is not possible, write `text`, and call kafka_keep_time_text(). */
-bool kafka_update_time_text(kafka_time_text *time, int64_t ms);
+bool kafka_update_time_text(kafka_time_text *cache, int64_t ms);
 
 /** Notes that `text` is now that of `ms`. */
-void kafka_keep_time_text(kafka_time_text *time, int64_t ms);
+void kafka_keep_time_text(kafka_time_text *cache, int64_t ms);
 
 #endif

@@ -219,9 +219,9 @@ is_expert_info(const proto_item *item)
     return item && kafka_item_is(item, "_ws.expert");
 }
 
-/* Passes one row on. Returns false if the items below it are part of it. `index` is that in an array of values. */
+/* Passes one row on. Returns false if the items below it are part of it. `element` is its index in an array. */
 static bool
-pass_on(const walk *w, kafka_wire_row *row, int index)
+pass_on(const walk *w, kafka_wire_row *row, int element)
 {
     const proto_item *item = row->item;
     const header_field_info *info = PITEM_FINFO(item)->hfinfo;
@@ -236,8 +236,8 @@ pass_on(const walk *w, kafka_wire_row *row, int index)
         row->name = label;
     else
         describe_field(w, row, label);
-    if (index >= 0)
-        row->name = wmem_strdup_printf(w->pool, "%s[%d]", row->name, index);
+    if (element >= 0)
+        row->name = wmem_strdup_printf(w->pool, "%s[%d]", row->name, element);
     row->is_repeated = info->id == hf_kafka_string_length || info->id == hf_kafka_compact_string_length;
     row->label = wmem_strconcat(w->pool, row->name, row->type ? " " : "", row->type ? row->type : "",
                                 row->value ? " = " : "", row->value, NULL);

@@ -80,14 +80,14 @@ static kafka_table clients = KAFKA_TABLE_OF(attempts, "TLS clients", .conclude =
 static kafka_label
 date_of(int64_t seconds)
 {
-    GDateTime *time = g_date_time_new_from_unix_utc(seconds);
+    GDateTime *moment = g_date_time_new_from_unix_utc(seconds);
     kafka_label written = { "an invalid date" };
 
-    if (time) {
-        char *text = g_date_time_format(time, "%Y-%m-%d %H:%M:%S UTC");
+    if (moment) {
+        char *text = g_date_time_format(moment, "%Y-%m-%d %H:%M:%S UTC");
         g_strlcpy(written.text, text, sizeof written.text);
         g_free(text);
-        g_date_time_unref(time);
+        g_date_time_unref(moment);
     }
     return written;
 }
