@@ -8,7 +8,7 @@
 
 #include "diagnosis/harm/harm.h"
 
-#define MAX_LISTED 3  /* names */
+#define MAX_LISTED 3  /* A list has at most this many names. */
 #define MAX_TRIED  64 /* earlier entries that a finding is compared with; those of its cause are the last ones */
 
 kafka_moment

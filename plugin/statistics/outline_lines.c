@@ -38,7 +38,8 @@
 
 typedef struct {
     const char *text;
-    int64_t count, offset; /* of the first one */
+    int64_t count;
+    int64_t offset; /* The first record with this shape has this offset. */
 } shape;
 
 /* A long below 2^32 also begins with zeros, and so does a recent timestamp, as in the keys of Kafka Streams. */

@@ -14,7 +14,7 @@ static const kafka_run_limit storming = { 5, 300 * KAFKA_SECOND };
 #define MIN_RETURNS  2  /* one new instance may fail in a deploy */
 #define MIN_REJOINS  4  /* subscriptions and topics change now and then */
 #define MIN_UNSEEN   10 /* more than a member sees of the deploy of a small group */
-#define MIN_REPLACED 2  /* one is a restart */
+#define MIN_REPLACED 2  /* Replacing one member is only a restart. */
 
 #define FIND_MEMBER                                                                                             \
     "Find the member that keeps leaving or rejoining. If it is slow, raise max.poll.interval.ms or take fewer " \

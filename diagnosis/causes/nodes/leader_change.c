@@ -6,7 +6,7 @@
 
 #include "diagnosis/core/analyzer.h"
 
-#define SAME_EVENT (5 * KAFKA_SECOND)  /* clients learn of the changes of one election within this */
+#define SAME_EVENT (5 * KAFKA_SECOND)  /* Clients learn of the changes of one election within this interval. */
 #define MAX_DELAY  (30 * KAFKA_SECOND) /* a write that is accepted later has another problem: see stale_leader.c */
 
 static kafka_cause leader_change = {
