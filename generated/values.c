@@ -7,6 +7,7 @@
 #include "messages.h"
 
 static const value_string error_values[] = {
+    { (uint32_t)-1, "UNKNOWN_SERVER_ERROR" },
     { 0, "NONE" },
     { 1, "OFFSET_OUT_OF_RANGE" },
     { 2, "CORRUPT_MESSAGE" },
@@ -144,15 +145,14 @@ static const value_string error_values[] = {
     { 134, "GROUP_DELETION_FAILED" },
     { 135, "STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED" },
     { 136, "CONTROLLER_ID_NOT_REGISTERED" },
-    { (uint32_t)-1, "UNKNOWN_SERVER_ERROR" },
     { 0, NULL }
 };
 value_string_ext kafka_error_values = VALUE_STRING_EXT_INIT(error_values);
 
 static const value_string acks_values[] = {
+    { (uint32_t)-1, "ALL" },
     { 0, "NONE" },
     { 1, "LEADER" },
-    { (uint32_t)-1, "ALL" },
     { 0, NULL }
 };
 value_string_ext kafka_acks_values = VALUE_STRING_EXT_INIT(acks_values);
@@ -173,16 +173,16 @@ static const value_string coordinator_type_values[] = {
 value_string_ext kafka_coordinator_type_values = VALUE_STRING_EXT_INIT(coordinator_type_values);
 
 static const value_string fetch_session_epoch_values[] = {
-    { 0, "INITIAL_EPOCH" },
     { (uint32_t)-1, "FINAL_EPOCH" },
+    { 0, "INITIAL_EPOCH" },
     { 0, NULL }
 };
 value_string_ext kafka_fetch_session_epoch_values = VALUE_STRING_EXT_INIT(fetch_session_epoch_values);
 
 static const value_string member_epoch_values[] = {
-    { 0, "JOIN_GROUP" },
     { (uint32_t)-2, "LEAVE_GROUP_STATIC_MEMBER" },
     { (uint32_t)-1, "LEAVE_GROUP" },
+    { 0, "JOIN_GROUP" },
     { 0, NULL }
 };
 value_string_ext kafka_member_epoch_values = VALUE_STRING_EXT_INIT(member_epoch_values);
@@ -196,9 +196,9 @@ static const value_string replica_id_values[] = {
 value_string_ext kafka_replica_id_values = VALUE_STRING_EXT_INIT(replica_id_values);
 
 static const value_string member_type_values[] = {
+    { (uint32_t)-1, "UNKNOWN" },
     { 0, "CLASSIC" },
     { 1, "CONSUMER" },
-    { (uint32_t)-1, "UNKNOWN" },
     { 0, NULL }
 };
 value_string_ext kafka_member_type_values = VALUE_STRING_EXT_INIT(member_type_values);
@@ -470,9 +470,9 @@ static const value_string control_record_type_values[] = {
 value_string_ext kafka_control_record_type_values = VALUE_STRING_EXT_INIT(control_record_type_values);
 
 static const value_string broker_fencing_change_values[] = {
+    { (uint32_t)-1, "UNFENCE" },
     { 0, "NONE" },
     { 1, "FENCE" },
-    { (uint32_t)-1, "UNFENCE" },
     { 0, NULL }
 };
 value_string_ext kafka_broker_fencing_change_values = VALUE_STRING_EXT_INIT(broker_fencing_change_values);
@@ -492,9 +492,9 @@ static const value_string partition_change_leader_values[] = {
 value_string_ext kafka_partition_change_leader_values = VALUE_STRING_EXT_INIT(partition_change_leader_values);
 
 static const value_string recovery_change_values[] = {
+    { (uint32_t)-1, "NO_CHANGE" },
     { 0, "RECOVERED" },
     { 1, "RECOVERING" },
-    { (uint32_t)-1, "NO_CHANGE" },
     { 0, NULL }
 };
 value_string_ext kafka_recovery_change_values = VALUE_STRING_EXT_INIT(recovery_change_values);
@@ -575,12 +575,12 @@ static const value_string legacy_request_type_values[] = {
 value_string_ext kafka_legacy_request_type_values = VALUE_STRING_EXT_INIT(legacy_request_type_values);
 
 static const value_string legacy_error_values[] = {
+    { (uint32_t)-1, "UNKNOWN" },
     { 0, "NONE" },
     { 1, "OFFSET_OUT_OF_RANGE" },
     { 2, "INVALID_MESSAGE" },
     { 3, "WRONG_PARTITION" },
     { 4, "INVALID_FETCH_SIZE" },
-    { (uint32_t)-1, "UNKNOWN" },
     { 0, NULL }
 };
 value_string_ext kafka_legacy_error_values = VALUE_STRING_EXT_INIT(legacy_error_values);

@@ -219,15 +219,26 @@ emit_value(writer *w, const named_value *value)
     writer_line(w, "    { %s%d, %s },", value->value < 0 ? "(uint32_t)" : "", value->value, quoted);
 }
 
-/* Sorted as unsigned numbers, for Wireshark's binary search. */
+static bool
+are_consecutive(const GArray *values)
+{
+    for (unsigned i = 1; i < values->len; i++)
+        if (g_array_index(values, named_value, i).value != (int64_t)g_array_index(values, named_value, 0).value + i)
+            return false;
+    return true;
+}
+
+/* Wireshark indexes consecutive values, even from a negative one. Its binary search needs others in unsigned order. */
 static void
 emit_values(writer *w, const char *name, const GArray *values)
 {
+    bool is_indexed = are_consecutive(values);
+
     writer_line(w, "static const value_string %s[] = {", name);
     for (unsigned pass = 0; pass < 2; pass++) {
         for (unsigned i = 0; i < values->len; i++) {
             const named_value *value = &g_array_index(values, named_value, i);
-            if ((value->value < 0) == (pass == 1))
+            if ((value->value < 0 && !is_indexed) == (pass == 1))
                 emit_value(w, value);
         }
     }

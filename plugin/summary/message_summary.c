@@ -45,13 +45,7 @@ kafka_withhold_values(kafka_message_summary *message, wmem_allocator_t *pool)
 const char *
 kafka_error_name(const kafka_message_summary *message, int16_t code)
 {
-    value_string_ext *names = message->is_legacy ? &kafka_legacy_error_values : &kafka_error_values;
-    uint32_t value = (uint32_t)code;
-
-    /* The codes are consecutive but for -1, which makes Wireshark search for each of them. */
-    if (value < VALUE_STRING_EXT_VS_NUM_ENTRIES(names) && VALUE_STRING_EXT_VS_P(names)[value].value == value)
-        return VALUE_STRING_EXT_VS_P(names)[value].strptr;
-    return try_val_to_str_ext(value, names);
+    return try_val_to_str_ext((uint32_t)code, message->is_legacy ? &kafka_legacy_error_values : &kafka_error_values);
 }
 
 char *
