@@ -88,7 +88,6 @@ typedef struct kafka_connection {
     kafka_moment closed; /* the first FIN or RST */
     kafka_side closed_by;
     bool begins_with_syn;     /* the first segment that the table has seen of it is a SYN or a SYN-ACK */
-    bool has_late_syn;        /* after payload, as in a repeated recording: TCP may take it for another connection */
     bool is_established;      /* the broker has sent something other than a reset */
     bool is_reset;            /* it was closed with RST */
     bool has_ended;           /* it was reset, or both sides have closed it */
@@ -125,6 +124,7 @@ typedef struct kafka_connection {
     struct kafka_connection *earlier, *later; /* with the same addresses and ports */
     struct kafka_connection *joined;          /* of a `redirect`: the connection that it stands for */
     uint32_t detached_frame; /* from which the endpoints of a proxy serve another connection; 0: none */
+    bool has_later_stream;   /* TCP has begun another stream within it, at a copy of its SYN. */
     GList link;
     GQueue *queue; /* that has the link; NULL: it is retired */
     uint8_t addresses[];

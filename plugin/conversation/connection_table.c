@@ -150,6 +150,18 @@ bind_to_tcp(kafka_direction *direction, packet_info *pinfo)
         connection->opened = (kafka_moment){ tcp.first_frame, 0, kafka_now.ns };
 }
 
+/* Each of TCP's streams has its own relative sequence numbers, and a later pass visits the streams in any order. */
+static void
+use_flows_of_packet(kafka_direction *direction, packet_info *pinfo)
+{
+    kafka_tcp_conversation tcp = kafka_tcp_conversation_of(pinfo);
+
+    if (tcp.forward) {
+        direction->tcp = tcp.forward;
+        direction->peer->tcp = tcp.reverse;
+    }
+}
+
 /* TCP may withhold all segments of a connection that it takes for retransmissions of an earlier one. */
 static void
 continue_stream(kafka_connection *connection, const remains *earlier)
@@ -354,8 +366,11 @@ kafka_direction_of_segment(packet_info *pinfo, const kafka_tcp_segment *segment,
     kafka_connection *connection = look_up(pinfo);
     kafka_direction *direction = connection && connection->queue ? kafka_direction_in(connection, pinfo) : NULL;
 
-    if (direction && !(segment && begins_another(direction, pinfo, segment)))
+    if (direction && !(segment && begins_another(direction, pinfo, segment))) {
+        if (segment && segment->flags & TH_SYN && kafka_tcp_conversation_of(pinfo).stream != connection->stream)
+            connection->has_later_stream = true;
         return add_packet(direction, segment);
+    }
 
     /* A reused port leads to Kafka again, unless it goes to a proxy that takes all traffic. */
     if (direction && kafka_is_in_direction(direction, pinfo)) {
@@ -417,6 +432,8 @@ kafka_direction_of(packet_info *pinfo)
         connection->matched_port = pinfo->match_uint;
         if (connection->first_seen.frame != pinfo->num) /* TCP may have begun another conversation at the SYN-ACK */
             bind_to_tcp(direction, pinfo);
+    } else if (connection->has_later_stream) {
+        use_flows_of_packet(direction, pinfo);
     }
     connection->is_dissected = true;
     return direction;

@@ -129,8 +129,6 @@ kafka_apply_flags(kafka_direction *direction, const kafka_tcp_segment *segment, 
 
     if (segment->flags & TH_SYN && connection->opened.frame == 0)
         connection->opened = now;
-    if (segment->flags & TH_SYN && connection->is_dissected)
-        connection->has_late_syn = true;
     if (!is_reset && (!is_from_client || segment->flags & TH_ACK))
         connection->is_established = true;
     if (new_bytes > 0) {

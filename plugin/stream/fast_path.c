@@ -37,7 +37,7 @@ is_established(const kafka_direction *direction, const kafka_tcp_segment *segmen
 {
     const kafka_connection *connection = direction->connection;
 
-    return direction->is_followed && !connection->has_ended && !connection->has_late_syn && !connection->redirect &&
+    return direction->is_followed && !connection->has_ended && !connection->redirect &&
            connection->conversation.sure_of_server && connection->conversation.framing != KAFKA_FRAMING_UNKNOWN &&
            (segment->length == 0 ? direction->peer : direction)->content == KAFKA_CONTENT_KAFKA && !direction->inner &&
            direction->faults.undecrypted.bytes + direction->peer->faults.undecrypted.bytes == 0;

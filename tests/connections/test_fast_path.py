@@ -168,6 +168,22 @@ def test_a_connection_may_alternate_between_both_paths(tmp_path, period):
     assert 0 < taken < len(net.frames) - 7
 
 
+def test_a_response_stays_intact_after_a_late_copy_of_the_syn(tmp_path):
+    """After a FIN, Wireshark 4.6 begins another stream at that SYN, with other relative sequence numbers."""
+    net = Traffic()
+    client = net.connect().metadata()
+    client.SEGMENT = 1000
+    client.ask('Fetch', 11, Topics=[{'Topic': 'orders', 'Partitions': [{}]}])
+    client.control(True, FIN | ACK)
+    net.frames.append(net.frames[0])
+    client.answer(Responses=[{'Topic': 'orders', 'Partitions': [{'Records': batch(size=2500)}]}])
+    for passes in (), ('-2',):
+        responses = net.run(tmp_path, *passes, '-Ykafka.request_frame && !_ws.malformed', '-Tfields', '-ekafka.api_key')
+        assert responses.split() == ['3', '1']
+    _, taken = compare(tmp_path / 'traffic.pcap', *WITH_RECORDS)
+    assert taken == 4  # These are the Fetch request and the three segments of its response.
+
+
 # ------------------------------------------------------------------------------------------------------------- tshark
 
 
