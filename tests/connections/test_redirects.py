@@ -218,8 +218,10 @@ def test_complete_streams_on_both_sides_of_nat_stay_apart(tmp_path):
 @pytest.mark.parametrize(('outer', 'inner'), [(30092, 9092), (9092, 29092)])
 def test_capture_on_both_sides_of_nat_begins_anywhere(tmp_path, outer, inner, analysis):
     """From frame 7 on, each exchange has the outer request, the inner one, the inner response and the outer one."""
-    whole = on_both_sides_of_nat(produced(port=inner), outer)
-    nets = [without_first(whole, skipped) for skipped in range(1, 10)]
+    nets = []
+    for skipped in range(1, 10):
+        port = outer if outer == 9092 else outer + skipped  # an unknown port must not be known from an earlier case
+        nets.append(without_first(on_both_sides_of_nat(produced(port=inner), port), skipped))
     everything = [pair for first in (7, 11, 15) for pair in ((first + 1, first + 2), (first, first + 3))]
     options = analysis, '--disable-protocol=smpp'  # its heuristic takes a first response on an unknown port
     for skipped, (net, found) in enumerate(zip(nets, pairs_of_each(nets, tmp_path, *options), strict=True), 1):
