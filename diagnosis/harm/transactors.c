@@ -49,7 +49,7 @@ kafka_transaction_end
 kafka_book_transaction(const kafka_event *event, kafka_transactor *producer)
 {
     int16_t api = event->message->exchange->api_key, error = kafka_first_error(event->message);
-    kafka_transaction *open = &producer->open;
+    kafka_transaction *current = &producer->open;
     bool was_committing = producer->is_committing;
 
     if (event->message->is_request)
@@ -62,22 +62,22 @@ kafka_book_transaction(const kafka_event *event, kafka_transactor *producer)
     if (error == KAFKA_CODE_INVALID_PRODUCER_EPOCH || error == KAFKA_CODE_PRODUCER_FENCED ||
         error == KAFKA_CODE_INVALID_TXN_STATE) {
         producer->is_committing &= api != KAFKA_API_END_TXN;
-        if (open->began.connection.client != event->connection->client) /* it is an earlier instance */
+        if (current->began.connection.client != event->connection->client) /* it is an earlier instance */
             return KAFKA_TXN_GOES_ON;
-        producer->fenced = *open;
+        producer->fenced = *current;
         producer->fenced.refused = kafka_sighting_at(event);
         producer->fenced.error_name = kafka_error_name(event->message, error);
-        *open = (kafka_transaction){ 0 };
+        *current = (kafka_transaction){ 0 };
     } else if (api == KAFKA_API_END_TXN) {
-        *open = (kafka_transaction){ 0 };
+        *current = (kafka_transaction){ 0 };
         if (error != 0)
             return KAFKA_TXN_GOES_ON;
         producer->is_committing = false;
         return event->message->is_partial ? KAFKA_TXN_ENDED : was_committing ? KAFKA_TXN_COMMITTED : KAFKA_TXN_ABORTED;
     } else if (error == 0) {
-        if (open->began.when.frame == 0)
-            open->began = kafka_sighting_of(event->connection, event->request->sent);
-        open->last_accepted = event->request->sent.ns;
+        if (current->began.when.frame == 0)
+            current->began = kafka_sighting_of(event->connection, event->request->sent);
+        current->last_accepted = event->request->sent.ns;
     }
     return KAFKA_TXN_GOES_ON;
 }
