@@ -134,6 +134,7 @@ kafkashark_test(heuristic heuristic/check.py)
 kafkashark_test(bounds bounds/abuse.py)
 kafkashark_test(bounds-growth bounds/growth.py rpc --only JoinGroup --only SyncGroup)
 
+add_subdirectory(shared_start)
 add_subdirectory(diagnosis)
 add_subdirectory(connections)
 if(TARGET order)
@@ -177,6 +178,11 @@ set(long_tests
     records-compression records-looking records-random-1 statistics values-small
     scan-cluster scan-faults scan-first-screen scan-packed scan-report scan-rings scan-rows scan-secrets scan-storage
     scan-tcpdump scan-wheel scan-whole-rings)
+
+# These tests signal or measure tshark's process, so they never share its start (shared_start/server.c).
+set_property(TEST bounds-growth command-diagnose command-runner scan-examples scan-watch statistics-later-pass
+    PROPERTY ENVIRONMENT_MODIFICATION KAFKASHARK_SHARED_START=unset:)
+
 get_directory_property(all_tests TESTS)
 foreach(name ${all_tests})
     if(name IN_LIST long_tests)

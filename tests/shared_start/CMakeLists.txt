@@ -1,0 +1,18 @@
+# One start of tshark for many tests: see server.c
+#
+# SPDX-License-Identifier: GPL-2.0-or-later
+
+if(NOT (wireshark_series STREQUAL "4.0" AND CMAKE_LIBRARY_ARCHITECTURE MATCHES "-linux-gnu")
+        OR CMAKE_CROSSCOMPILING OR KAFKASHARK_SANITIZE OR KAFKASHARK_COVERAGE)
+    file(REMOVE ${CMAKE_CURRENT_BINARY_DIR}/server.so ${CMAKE_CURRENT_BINARY_DIR}/tshark)     # of an earlier Wireshark
+    return()
+endif()
+
+add_library(shared-start-server MODULE server.c)
+set_target_properties(shared-start-server PROPERTIES OUTPUT_NAME server PREFIX "" C_VISIBILITY_PRESET default)
+target_compile_definitions(shared-start-server PRIVATE _GNU_SOURCE)
+target_link_libraries(shared-start-server PRIVATE epan ${CMAKE_DL_LIBS})
+
+# The plugin takes its shortcuts only in a program with this name.
+add_executable(shared-start-client client.c)
+set_target_properties(shared-start-client PROPERTIES OUTPUT_NAME tshark)
