@@ -71,11 +71,12 @@ def test_a_build_by_pip_adds_its_plugin_to_the_chosen_tshark(tmp_path, monkeypat
 )
 def test_an_installation_runs_the_chosen_tshark(tmp_path, variables, expected):
     programs = {name: script(tmp_path / 'bin' / name, f'echo {name}') for name in ('tshark', *variables)}
-    chosen = {'KAFKASHARK_TSHARK': ''} | {name: programs[name] for name in variables}
+    chosen = {'KAFKASHARK_TSHARK': '', 'KAFKASHARK_BUILD': str(tmp_path)} | {name: programs[name] for name in variables}
     launcher = shutil.copy(LAUNCHER, tmp_path / 'bin')
     assert run(launcher, 'tshark', PYTHONPATH=str(ROOT / 'python'), **chosen).stdout == f'{expected}\n'
 
 
-def test_the_variable_may_name_the_tshark_of_a_checkout(kafkashark):
-    output = kafkashark('tshark', '--check', KAFKASHARK_SCAN_TSHARK='', KAFKASHARK_TSHARK=kafkatest.TSHARK)[0]
+@pytest.mark.parametrize('tshark', ['tshark', kafkatest.TSHARK], ids=['system', 'checkout'])
+def test_the_package_in_a_checkout_adds_the_plugin_too(kafkashark, tshark):
+    output = kafkashark('tshark', '--check', KAFKASHARK_SCAN_TSHARK='', KAFKASHARK_TSHARK=tshark)[0]
     assert ' is loaded: ' in output

@@ -16,7 +16,7 @@ from waiting import TIMEOUT
 
 ROOT = Path(kafkatest.ROOT)
 PROGRAMS = """export COLUMNS=120
-[[ ! $KAFKASHARK_COMMAND ]] || unset PYTHONPATH KAFKASHARK_SCAN_TSHARK
+[[ ! $KAFKASHARK_COMMAND ]] || unset PYTHONPATH KAFKASHARK_TSHARK KAFKASHARK_SCAN_TSHARK
 kafkashark() { command "${KAFKASHARK_COMMAND:-$0/scripts/kafkashark}" "$@"; }
 tshark() { "$0/scripts/tshark" "$@"; }
 """

@@ -27,4 +27,7 @@ def test_installed_programs(tmp_path):
     assert run('scan', demo, '-o', 'dataset').returncode == 0
     assert run('report', 'dataset', '-o', 'report.html').returncode == 0
     assert (tmp_path / 'report.html').read_bytes().count(b'<h1>Kafka report: demo.pcap') == 1
-    assert 'apt install tshark' in run('golden', demo, KAFKASHARK_SCAN_TSHARK='', PATH=str(tmp_path)).stderr
+    assert (
+        'apt install tshark'
+        in run('golden', demo, KAFKASHARK_SCAN_TSHARK='', KAFKASHARK_TSHARK='', PATH=str(tmp_path)).stderr
+    )
