@@ -57,6 +57,11 @@ def test_run_exits_with_the_status_of_its_command():
     assert subprocess.run([sys.executable, '-Bc', program], cwd=interface.ROOT / 'python').returncode == 3
 
 
+def test_a_module_is_an_attribute_after_an_indirect_import():
+    program = 'import kafkashark.diagnose; assert not hasattr(kafkashark, "missing"); exit(kafkashark.options.INVALID)'
+    assert subprocess.run([sys.executable, '-Bc', program], cwd=interface.ROOT / 'python').returncode == 2
+
+
 def test_tshark():
     assert 'kafkashark' in golden.tshark('-G', 'plugins')
     with pytest.raises(golden.Failure, match='missing'):
