@@ -19,6 +19,7 @@ from pathlib import Path
 
 from tidy_header import INCLUDED, Header, Precompiler
 
+PROGRAM = __file__, Path(__file__).with_name('tidy_header.py')
 INCLUDE_VARIABLES = 'CPATH', 'C_INCLUDE_PATH'
 
 
@@ -65,7 +66,7 @@ class TidyCache:
             self.compilations.get(source) or file_digest(self.database),
             [os.environ.get(name) for name in INCLUDE_VARIABLES],
             [file_digest(folder / '.clang-tidy') for folder in source.parents],
-            [(path, file_digest(path)) for path in (__file__, source, *headers)],
+            [(path, file_digest(path)) for path in (*PROGRAM, source, *headers)],
             [path for path in self.project_headers if path.name in names],  # a new one may hide an included one
         ]
         return hashlib.sha256(json.dumps(inputs, default=str).encode()).hexdigest()
