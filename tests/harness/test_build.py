@@ -49,7 +49,8 @@ def test_a_warning_stops_only_the_tests(build, tmp_path):
     assert 'without -Werror' in runs[0].stderr and 'spare' in runs[1].stderr
 
 
-def test_an_error_is_shown_without_a_second_build(build, tmp_path):
-    (tmp_path / 'main.c').write_text('int main(void) { return missing; }')
+@pytest.mark.parametrize('typo', ['missing', 'missing()'])
+def test_an_error_is_shown_without_a_second_build(build, tmp_path, typo):
+    (tmp_path / 'main.c').write_text(f'int main(void) {{ return {typo}; }}')
     run = build()
     assert run.returncode == 1 and 'missing' in run.stderr and 'without -Werror' not in run.stderr
