@@ -59,6 +59,7 @@ def test_a_build_by_pip_adds_its_plugin_to_the_chosen_tshark(tmp_path, monkeypat
     assert output == f'{tmp_path}/plugins\n'
     monkeypatch.setattr(wireshark, 'IS_BUNDLED', True)  # its plugin fits no other tshark
     assert wireshark.find_tshark() == 'printenv'
+    assert 'Unset KAFKASHARK_TSHARK' in wireshark.missing_plugin_message()
 
 
 @pytest.mark.parametrize(
