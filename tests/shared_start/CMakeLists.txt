@@ -10,7 +10,7 @@ endif()
 
 add_library(shared-start-server MODULE server.c)
 set_target_properties(shared-start-server PROPERTIES OUTPUT_NAME server PREFIX "" C_VISIBILITY_PRESET default)
-target_compile_definitions(shared-start-server PRIVATE _GNU_SOURCE)
+target_compile_definitions(shared-start-server PRIVATE _GNU_SOURCE KAFKA_SHARED_START)
 target_link_libraries(shared-start-server PRIVATE epan ${CMAKE_DL_LIBS})
 
 # The plugin takes its shortcuts only in a program with this name.

@@ -9,6 +9,8 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#ifdef KAFKA_SHARED_START /* The linter also reads this file with other series, whose functions differ. */
+
 #include <wireshark.h>
 
 #include <dlfcn.h>
@@ -168,3 +170,5 @@ epan_init(register_cb cb, void *client_data, gboolean load_plugins)
     ws_optreset = ws_optind = 1;
     exit(tshark_main((int)g_strv_length(arguments), arguments, environ));
 }
+
+#endif
