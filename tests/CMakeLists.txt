@@ -180,7 +180,7 @@ set(long_tests
     scan-tcpdump scan-wheel scan-whole-rings)
 
 # These tests signal or measure tshark's process, so they never share its start (shared_start/server.c).
-set_property(TEST bounds-growth command-diagnose command-runner scan-examples scan-watch statistics-later-pass
+set_property(TEST bounds bounds-growth command-diagnose command-runner records-compression scan-watch
     PROPERTY ENVIRONMENT_MODIFICATION KAFKASHARK_SHARED_START=unset:)
 
 get_directory_property(all_tests TESTS)

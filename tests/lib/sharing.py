@@ -7,6 +7,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import contextlib
 import os
+import signal
 import socket
 import subprocess
 import sys
@@ -38,5 +39,7 @@ def shared_start():
 
 
 if __name__ == '__main__':
+    for ending in signal.SIGINT, signal.SIGTERM:
+        signal.signal(ending, lambda number, _: sys.exit(128 + number))
     with shared_start() as variables:
         sys.exit(subprocess.call(sys.argv[1:], env=os.environ | variables))

@@ -47,14 +47,21 @@ def test_output_errors_and_status(shared, options, variables, status):
     assert run(options, shared | variables) == expected
 
 
-def test_a_job_needs_no_new_tshark(shared, tmp_path):
+@pytest.fixture
+def without_copies():
+    folder = kafkatest.tshark('WIRESHARK_PLUGIN_DIR', environment={'KAFKASHARK_TSHARK': 'printenv'}).strip()
+    if not os.path.exists(folder):
+        pytest.skip('as root without CAP_DAC_OVERRIDE, scripts/tshark works on temporary copies and shares no start')
+
+
+def test_a_job_needs_no_new_tshark(without_copies, shared, tmp_path):
     (tmp_path / 'tshark').write_text('#!/bin/sh\nexit 42\n')
     (tmp_path / 'tshark').chmod(0o755)
-    status = run('-r -', shared | {'PATH': f'{tmp_path}:{os.environ["PATH"]}'})[0]
+    status = run('-r -', shared | {'KAFKASHARK_TSHARK': '', 'PATH': f'{tmp_path}:{os.environ["PATH"]}'})[0]
     assert status == (0 if sharing.SERVER.exists() else 42)
 
 
-def test_a_job_ends_with_its_client(shared):
+def test_a_job_ends_with_its_client(without_copies, shared):
     with running([kafkatest.TSHARK, '-lr-'], env=shared, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as client:
         client.stdin.write(DEMO.read_bytes())
         client.stdin.flush()
