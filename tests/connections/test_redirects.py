@@ -84,27 +84,6 @@ def pairs(path, *options):
     return [tuple(map(int, line.split())) for line in text.splitlines()]
 
 
-def pairs_of_each(nets, folder, *options):
-    """pairs() for many captures in one run of tshark. Each gets addresses of its own, and keeps its frame numbers."""
-    joined, places = Traffic(), [None]
-    for index, net in enumerate(nets):
-        for number, frame in enumerate(map(bytearray, net.frames), 1):
-            frame[SOURCE[0].start + 2] = frame[DESTINATION[0].start + 2] = index
-            joined.frames.append(frame)
-            places.append((index, number))
-    found = [[] for _ in nets]
-    for request, response in pairs(written(joined, folder), *options):
-        index, number = places[response]
-        found[index].append((number - (response - request), number))
-    return found
-
-
-def without_first(net, count):
-    rest = Traffic()
-    rest.frames = net.frames[count:]
-    return rest
-
-
 def causes(path):
     return [line['cause'] for line in replaying.findings(path) if 'cause' in line]
 
@@ -148,15 +127,16 @@ def test_responses_captured_before_the_translation_is_reversed(tmp_path):
     assert brokers(written(net, tmp_path)) == ['10.0.0.2:9092'] * 3
 
 
-def test_capture_begins_anywhere(tmp_path):
+@pytest.mark.parametrize('skipped', range(1, 8))
+def test_capture_begins_anywhere(tmp_path, skipped):
     """Each request takes two segments."""
-    whole, starts = produced(size=70000), range(1, 8)
-    redirect(whole)
-    nets = [without_first(whole, skipped) for skipped in starts]
-    expected = [[(at + 1 - skipped, at + 2 - skipped) for at in (4, 7, 10) if at > skipped] for skipped in starts]
-    assert pairs_of_each(nets, tmp_path) == pairs_of_each(nets, tmp_path, '-2') == expected
-    for net in nets:
-        assert 'one_direction' not in causes(written(net, tmp_path))
+    net = produced(size=70000)
+    redirect(net)
+    del net.frames[:skipped]
+    expected = [(first + 1 - skipped, first + 2 - skipped) for first in (4, 7, 10) if first > skipped]
+    path = written(net, tmp_path)
+    assert pairs(path) == pairs(path, '-2') == expected
+    assert 'one_direction' not in causes(path)
 
 
 @pytest.mark.parametrize('pause', [0, 120000])
@@ -214,19 +194,19 @@ def test_complete_streams_on_both_sides_of_nat_stay_apart(tmp_path):
     assert sorted(brokers(written(net, tmp_path))) == ['10.0.0.2:9092'] * 3 + ['10.96.0.5:30092'] * 3
 
 
-@pytest.mark.parametrize('analysis', ANALYSIS)
+@pytest.mark.parametrize('skipped', range(1, 10))
 @pytest.mark.parametrize(('outer', 'inner'), [(30092, 9092), (9092, 29092)])
-def test_capture_on_both_sides_of_nat_begins_anywhere(tmp_path, outer, inner, analysis):
+def test_capture_on_both_sides_of_nat_begins_anywhere(tmp_path, outer, inner, skipped):
     """From frame 7 on, each exchange has the outer request, the inner one, the inner response and the outer one."""
-    nets = []
-    for skipped in range(1, 10):
-        port = outer if outer == 9092 else outer + skipped  # an unknown port must not be known from an earlier case
-        nets.append(without_first(on_both_sides_of_nat(produced(port=inner), port), skipped))
+    net = on_both_sides_of_nat(produced(port=inner), outer)
+    del net.frames[:skipped]
+    path = written(net, tmp_path)
     everything = [pair for first in (7, 11, 15) for pair in ((first + 1, first + 2), (first, first + 3))]
-    options = analysis, '--disable-protocol=smpp'  # its heuristic takes a first response on an unknown port
-    for skipped, (net, found) in enumerate(zip(nets, pairs_of_each(nets, tmp_path, *options), strict=True), 1):
-        assert found == [(asked - skipped, answered - skipped) for asked, answered in everything if asked > skipped]
-        assert '2 connections to 2 endpoints' in replaying.page(written(net, tmp_path), *options), skipped
+    expected = [(request - skipped, response - skipped) for request, response in everything if request > skipped]
+    for analysis in ANALYSIS:
+        options = analysis, '--disable-protocol=smpp'  # its heuristic takes a first response on an unknown port
+        assert pairs(path, *options) == expected
+        assert '2 connections to 2 endpoints' in diagnosis(path, *options)[1]
 
 
 @pytest.mark.parametrize('analysis', ANALYSIS)

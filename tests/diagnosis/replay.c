@@ -4,7 +4,7 @@
  * Each line of the standard input is a job of tab-separated words. It runs in a process of its own, and its output
  * ends with a line "status N". The words are applied in order:
  *
- *    -oNAME:VALUE, -zSTATISTIC, -dtcp.port==PORT,kafka, --disable-protocol=NAME     as for tshark
+ *    -oNAME:VALUE, -zSTATISTIC, -dtcp.port==PORT,kafka     as for tshark
  *    --only-pass       behaves like tshark without -2, which frees state; otherwise like Wireshark's window
  *    --no-close        leaves the capture open, which saves most of the time of a small one; no other may follow
  *    --log             prints the log from the level "info" on
@@ -150,8 +150,6 @@ apply(char *word)
     } else if (g_str_has_prefix(word, DECODE_PORT)) {
         dissector_change_uint("tcp.port", (uint32_t)g_ascii_strtoull(word + strlen(DECODE_PORT), NULL, 10),
                               find_dissector("kafkashark"));
-    } else if (g_str_has_prefix(word, "--disable-protocol=")) {
-        proto_set_decoding(proto_get_id_by_filter_name(strchr(word, '=') + 1), false);
     } else if (strcmp(word, "--only-pass") == 0) {
         funnel_set_funnel_ops(&like_tshark);
     } else if (strcmp(word, "--no-close") == 0) {
