@@ -12,6 +12,15 @@
 /** Adds the violations of a message to its complete summary. First pass only, before the cluster model sees it. */
 void kafka_check_rules(kafka_dissection *m);
 
+/** Checks the size of a paired message that is incomplete or does not fit, on a connection that lacks no bytes. */
+void kafka_check_size(kafka_dissection *m);
+
+/**
+ * For the message after one that kafka_check_size() has put into `overrun_frames`. Returns whether the size of that one
+ * counts itself, so that this one was read from the wrong byte on.
+ */
+bool kafka_check_previous_size(kafka_dissection *m, bool has_request);
+
 /** Adds the violations in the records of a complete message to its summary, within the budget of sampling.h. */
 void kafka_check_batch_rules(kafka_dissection *m);
 

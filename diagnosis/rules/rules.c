@@ -9,7 +9,6 @@
 #include "cluster/connections.h"
 #include "conversation/apis.h"
 #include "summary/mistakes.h"
-#include "types/omissions.h"
 #include "violations.h"
 
 #define LONGEST_QUOTE 60 /* bytes of an illegal name */
@@ -141,32 +140,6 @@ report_mistake(kafka_dissection *m, const kafka_mistake *mistake)
     KAFKA_VIOLATION(m, rule, NULL, mistake->at, "%s", mistake->text);
 }
 
-static void
-report_excess_size(kafka_dissection *m)
-{
-    const kafka_message_summary *message = &m->builder.summary;
-    uint32_t excess = kafka_wire_length(m->reader.tvb, m->reader.offset, m->reader.end);
-
-    KAFKA_VIOLATION(m, KAFKA_RULE_SIZE, NULL, 0, "the size of a complete %s %s is %d instead of %u%s",
-                    message->api->name, m->is_request ? "request" : "response", message->size,
-                    (uint32_t)message->size - excess, excess == KAFKA_SIZE_LENGTH ? ": it counts its own 4 bytes" : "");
-}
-
-/* Nothing follows the header of a response, and the size is that of the header and of the size field. */
-static void
-check_size_of_header(kafka_dissection *m)
-{
-    const kafka_message_summary *message = &m->builder.summary;
-    uint32_t sent = m->reader.captured - KAFKA_SIZE_LENGTH;
-
-    if (!m->is_request && message->api && message->incomplete == KAFKA_INCOMPLETE_CLOSED &&
-        sent <= KAFKA_RESPONSE_FIXED + 1 && (uint32_t)message->size == m->reader.captured)
-        KAFKA_VIOLATION(m, KAFKA_RULE_SIZE, NULL, 0,
-                        "the size of the %s response is %d where %u bytes follow: it counts its own 4 bytes, and the "
-                        "body is missing",
-                        message->api->name, message->size, sent);
-}
-
 /* Returns whether the values of the message can be trusted. */
 static bool
 check_encoding(kafka_dissection *m, const kafka_message *body)
@@ -286,10 +259,10 @@ kafka_check_rules(kafka_dissection *m)
 
     if (m->is_request && has_request)
         remember_request(m);
-    if (m->has_excess_size && has_request && is_intact(connection))
-        report_excess_size(m);
-    else if (message->incomplete && has_request && is_intact(connection))
-        check_size_of_header(m);
+    if (G_UNLIKELY(m->conversation->overrun_frames[m->is_request]) && kafka_check_previous_size(m, has_request))
+        return;
+    if (G_UNLIKELY(message->incomplete || kafka_is_misfit(r)) && has_request && is_intact(connection))
+        kafka_check_size(m);
     if (message->incomplete || r->captured < tvb_reported_length(r->tvb))
         return;
     if (!has_request) {

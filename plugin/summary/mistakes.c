@@ -45,7 +45,8 @@ typedef struct {
     /* What the callbacks of a trial report. */
     corrections lengths;
     uint32_t records; /* the offset after their length */
-    uint32_t declared, needed;
+    int64_t declared;
+    uint32_t needed;
 } search;
 
 #define FOUND(s, mistake, offset, ...)                                                          \
@@ -216,19 +217,22 @@ check_records(kafka_reader *r, proto_tree *tree _U_, kafka_role role, const kafk
             kafka_crc32c(r->data + batch.offset + covered, batch.length - covered) != batch.crc)
             break;
         s->records = value->offset;
-        s->declared = (uint32_t)value->number;
+        s->declared = value->number;
         s->needed = kafka_wire_length(r->tvb, value->offset, offset);
     }
 }
 
+/* In a flexible version, a length that is too small by 1 is probably a compact length of N. */
 static bool
 has_short_records(search *s)
 {
     if (s->body->has_records)
         try_part(s, s->start, s->body, s->version, check_records);
-    return s->needed > s->declared + 1 && /* 1 more is a compact length of N */
+    if (s->needed == 0)
+        return false;
+    return (s->needed == s->declared + 1 && has_plain_count(s)) ||
            FOUND(s, KAFKA_SHORT_RECORDS, s->records - 1,
-                 "in %s v%d, the length of the records (%u) is too small: whole batches of %u bytes follow",
+                 "in %s v%d, the length of the records (%" PRId64 ") is too small: whole batches of %u bytes follow",
                  s->body->name, s->version, s->declared, s->needed);
 }
 
@@ -247,24 +251,28 @@ is_odd_refusal(search *s)
                  s->version);
 }
 
+static const kafka_message *
+header_of(const kafka_message_summary *message)
+{
+    return message->is_request ? &kafka_request_header : &kafka_response_header;
+}
+
 static const kafka_mistake *
-find_mistake(const kafka_message_summary *message, const kafka_reader *r, const kafka_message *header,
-             const kafka_message *body)
+find_mistake(const kafka_message_summary *message, const kafka_reader *r, const kafka_message *body)
 {
     search s = { .reader = r,
-                 .header = header,
+                 .header = header_of(message),
                  .body = body,
                  .version = message->exchange->api_version,
                  .budget = FREE_BUDGET + (int64_t)BUDGET_PER_BYTE * r->captured };
 
     s.start = end_of_header(&s, kafka_header_of(s.body, s.version));
 
-    /* Zeros after the last field fit many readings, and Kafka ignores them. */
+    /* Zeros after the last field fit many readings, and Kafka ignores them. But most batches end with a zero. */
     bool is_padded = r->failure == KAFKA_FINE && !r->null_hf && !has_evidence(r, r->offset, 1);
     bool may_be_named = !is_padded && s.start > 0 && has_evidence(r, s.start, MIN_EVIDENCE);
-    bool is_found = has_other_header(&s) || (!is_padded && has_other_version(&s)) ||
-                    (may_be_named && (has_short_records(&s) || has_plain_count(&s))) ||
-                    (s.start > 0 && is_odd_refusal(&s));
+    bool is_found = has_other_header(&s) || has_short_records(&s) || (!is_padded && has_other_version(&s)) ||
+                    (may_be_named && has_plain_count(&s)) || (s.start > 0 && is_odd_refusal(&s));
     return is_found ? (const kafka_mistake *)wmem_memdup(r->pinfo->pool, &s.found, sizeof s.found) : NULL;
 }
 
@@ -278,23 +286,60 @@ kafka_whole_body(const kafka_message_summary *message, const kafka_reader *r)
     return kafka_has_version(body, message->exchange->api_version) ? body : NULL;
 }
 
+/* Reads `tvb` as the header and the body of `message`, as tolerantly as the dissector does. */
+static kafka_reader
+try_message(const kafka_message_summary *message, const kafka_message *body, int16_t version, tvbuff_t *tvb,
+            packet_info *pinfo)
+{
+    kafka_reader trial;
+
+    kafka_reader_init(&trial, tvb, pinfo);
+    trial.quiet = trial.is_tolerant = true;
+    trial.offset = KAFKA_SIZE_LENGTH;
+    kafka_read_message(&trial, NULL, header_of(message), kafka_header_of(body, version));
+    kafka_read_message(&trial, NULL, body, version);
+    return trial;
+}
+
+bool
+kafka_can_be_completed(const kafka_message_summary *message, const kafka_reader *r, const kafka_message *body,
+                       int16_t version)
+{
+    /*
+     * The first four give the shortest lengths and counts, the markers of a struct, and an unknown tag. The first
+     * missing byte may also be the size of a known tagged field.
+     */
+    static const uint8_t fillers[] = { 0x00, 0x01, 0x7f, 0xff, 0x02, 0x03 };
+    uint32_t length = r->captured + KAFKA_SIZE_LENGTH;
+    int64_t budget = FREE_BUDGET + (int64_t)BUDGET_PER_BYTE * r->captured;
+    uint8_t *bytes = memcpy(wmem_alloc(r->pinfo->pool, length), r->data, r->captured);
+    tvbuff_t *tvb = tvb_new_child_real_data(r->tvb, bytes, length, (int)length);
+
+    for (unsigned choice = 0; choice < sizeof fillers * 4 * 4 * 4; choice++) {
+        bytes[r->captured] = fillers[choice >> 6];
+        for (unsigned i = 0; i < 3; i++)
+            bytes[length - 1 - i] = fillers[choice >> 2 * i & 3];
+
+        kafka_reader trial = try_message(message, body, version, tvb, r->pinfo);
+        budget -= length;
+        if ((trial.failure == KAFKA_FINE && trial.offset > r->captured) || budget < 0)
+            return true;
+    }
+    return false;
+}
+
 kafka_verdict
 kafka_judge_encoding(const kafka_message_summary *message, const kafka_reader *r)
 {
-    const kafka_message *header = message->is_request ? &kafka_request_header : &kafka_response_header;
     const kafka_message *body = kafka_whole_body(message, r);
-    kafka_reader trial;
 
     if (!body)
         return (kafka_verdict){ 0 };
-    kafka_reader_init(&trial, r->tvb, r->pinfo);
-    trial.quiet = trial.is_tolerant = true;
-    trial.offset = KAFKA_SIZE_LENGTH;
-    kafka_read_message(&trial, NULL, header, kafka_header_of(body, message->exchange->api_version));
-    kafka_read_message(&trial, NULL, body, message->exchange->api_version);
+
+    kafka_reader trial = try_message(message, body, message->exchange->api_version, r->tvb, r->pinfo);
     if (!kafka_is_misfit(&trial))
         return (kafka_verdict){ 0 };
 
-    const kafka_mistake *mistake = find_mistake(message, &trial, header, body);
+    const kafka_mistake *mistake = find_mistake(message, &trial, body);
     return (kafka_verdict){ mistake, mistake ? mistake->kind != KAFKA_ODD_REFUSAL : trial.failure != KAFKA_FINE };
 }

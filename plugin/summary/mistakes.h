@@ -35,6 +35,13 @@ typedef struct {
 const kafka_message *kafka_whole_body(const kafka_message_summary *message, const kafka_reader *r);
 
 /**
+ * For a message that lacks only its last 4 bytes and has no omissions: could its body, in `version`, end in those
+ * bytes? Also true if trials of 64 KiB and 32 times the message cannot tell.
+ */
+bool kafka_can_be_completed(const kafka_message_summary *message, const kafka_reader *r, const kafka_message *body,
+                            int16_t version);
+
+/**
  * Judges the message that `r` reads, wherever `r` stands. Only one that has a kafka_whole_body() can be found at fault.
  * One that fits is read once; for others, the trials read at most 64 KiB and 32 times the message.
  */

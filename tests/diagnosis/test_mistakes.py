@@ -127,6 +127,31 @@ def test_a_compact_length_of_n(tmp_path, edit, phrase):
     assert phrase in column(heartbeat(tmp_path, edit), 'kafka.expert_message')[0]
 
 
+@pytest.mark.parametrize(
+    ('api', 'version', 'lacking', 'phrase'),
+    [
+        ('Produce', 3, 1, 'the length of the records (68) is too small: whole batches of 69 bytes follow'),
+        ('Produce', 8, 2, 'the length of the records (67) is too small: whole batches of 69 bytes follow'),
+        ('Produce', 9, 1, 'the length of Records is 69 where 70 (N + 1) is due'),
+        ('Produce', 9, 2, 'the length of the records (67) is too small: whole batches of 69 bytes follow'),
+        ('Fetch', 4, 1, 'the length of the records (68) is too small: whole batches of 69 bytes follow'),
+        ('Fetch', 12, 1, 'the length of Records is 69 where 70 (N + 1) is due'),
+    ],
+)
+@pytest.mark.parametrize('others', [[], [{}]], ids=['last partition', 'another follows'])
+def test_a_length_of_records_that_is_too_small(tmp_path, api, version, lacking, phrase, others):
+    net, records = Traffic(), batch()
+    client, partitions = net.connect(), [{'Records': records}, *others]
+    assert len(records) == 69
+    if api == 'Produce':
+        octets = client.request_bytes(api, version, Acks=1, TopicData=[{'Name': 'a', 'PartitionData': partitions}])
+    else:
+        octets = client.ask(api, version).response_bytes(Responses=[{'Topic': 'a', 'Partitions': partitions}])
+    at = octets.index(records) - 1
+    client.stream(api == 'Produce', octets[:at] + bytes([octets[at] - lacking]) + octets[at + 1 :])
+    assert phrase in column(written(net, tmp_path), 'kafka.expert_message')[-1]
+
+
 def test_spare_bytes_are_no_mistake(tmp_path):
     path = heartbeat(tmp_path, *(lambda m, spare=spare: m + spare for spare in (b'\0', bytes(3), b'\1\0\0', b'abc')))
     assert column(path, MISTAKE) == [''] * 4
