@@ -9,6 +9,7 @@
 #include <epan/exceptions.h>
 #include <epan/expert.h>
 #include <epan/tap.h>
+#include <epan/uat-int.h>
 
 #include "referenced.h"
 #include "registrar.h"
@@ -229,12 +230,29 @@ kafka_add_expert_message(proto_tree *tree, kafka_expert ei, const char *text)
     kafka_add_expert_fields(tree, info_of(ei), text);
 }
 
+/* Only Wireshark's table shows that the user has chosen a severity that equals the registered one. */
+static bool
+is_configured(const expert_field_info *info)
+{
+    static const uat_t *table;
+    bool is_listed = info->severity != info->orig_severity;
+
+    if (!table)
+        table = uat_get_table_by_name("Expert Info Severity Level Configuration");
+    for (unsigned i = 0; table && !is_listed && i < *table->nrows_p; i++) {
+        char *name = uat_fld_tostr((char *)*table->user_ptr + i * table->record_size, &table->fields[0]);
+        is_listed = g_strcmp0(name, info->name) == 0;
+        g_free(name);
+    }
+    return is_listed;
+}
+
 int
 kafka_override_severity(expert_field_info *info, int severity)
 {
     int configured = info->severity;
 
-    if (severity != 0 && configured == info->orig_severity)
+    if (severity != 0 && severity != configured && !is_configured(info))
         info->severity = severity;
     return configured;
 }
