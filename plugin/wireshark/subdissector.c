@@ -85,10 +85,11 @@ kafka_show_data(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
 }
 
 void
-kafka_call_for_valid_bytes(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
+kafka_call_for_valid_bytes(dissector_handle_t handle, tvbuff_t *tvb, uint32_t length, packet_info *pinfo,
+                           proto_tree *tree)
 {
-    if (handle && take_room(tvb, pinfo, tree))
-        call(handle, tvb, pinfo, tree, NULL, true);
+    if (handle && take_room(tvb, pinfo, tree) && length > 0)
+        call(handle, tvb_new_subset_length(tvb, 0, (int)length), pinfo, tree, NULL, true);
 }
 
 bool

@@ -20,8 +20,9 @@ bool kafka_call_handle(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pi
 /** The same for a dissector by name; false also if there is none with that name. */
 bool kafka_call_subdissector(const char *name, tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const char *data);
 
-/** For a dissector that is known to stumble over these bytes, which are valid: it cannot make the frame malformed. */
-void kafka_call_for_valid_bytes(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree);
+/** Passes on the first `length` bytes of `tvb`, which is known to be valid: they cannot make the frame malformed. */
+void kafka_call_for_valid_bytes(dissector_handle_t handle, tvbuff_t *tvb, uint32_t length, packet_info *pinfo,
+                                proto_tree *tree);
 
 /** Shows bytes that no dissector takes as data, as often as a packet has them. */
 void kafka_show_data(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree);
