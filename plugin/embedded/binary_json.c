@@ -2,7 +2,8 @@
  * Converts MessagePack and CBOR (RFC 8949) to JSON
  *
  * The trees of Wireshark's dissectors cannot serve for this. In 4.0, that of MessagePack shows -5 as 251 and 1e-9 as 0,
- * and ends without a word at 200, at binary data, and at an array of 16 elements.
+ * and ends without a word at 200, at binary data, and at an array of 16 elements. Each series has other faults, which
+ * the conversion notes on its way.
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -15,11 +16,18 @@
 
 #include "types/json_line.h"
 #include "types/text.h"
+#include "wireshark/compat.h"
 
 #define MAX_DEPTH          64
 #define INDEFINITE         UINT64_MAX /* in place of a count: up to CBOR_BREAK */
 #define CBOR_BREAK         0xff
 #define CBOR_SELF_DESCRIBE 55799
+
+#define IS_BEFORE_4_4 (KAFKA_WIRESHARK < 404)
+#define IS_BEFORE_4_6 (KAFKA_WIRESHARK < 406)
+
+#define MAX_SAFE_BINARY  64 /* bytes: for longer binary data in MessagePack, Wireshark 4.6 reads beyond a buffer */
+#define MAX_CHUNKS_DEPTH 8  /* Wireshark 4.0 refuses the chunks of a CBOR string that is nested more deeply */
 
 enum {
     CBOR_UNSIGNED,
@@ -33,12 +41,13 @@ enum {
 };
 
 typedef struct parser {
-    const uint8_t *at, *end;
+    const uint8_t *start, *at, *end;
+    const uint8_t *item; /* the first byte of the last item that was begun */
     wmem_strbuf_t *json;
     void (*read)(struct parser *p);
     const char *problem;
     unsigned depth, keys; /* the values and the keys of maps that are open */
-    bool is_misread;
+    kafka_misreading misreading;
 } parser;
 
 /* ---------------------------------------------------------------------------------------------------------- numbers */
@@ -100,6 +109,15 @@ fail(parser *p, const char *problem)
     p->at = p->end;
 }
 
+/* Wireshark's dissector would complain about the current item, or lose its way there. */
+static void
+stop_wireshark_if(parser *p, bool condition)
+{
+    p->misreading.is_misread |= condition;
+    if (condition)
+        p->misreading.readable = MIN(p->misreading.readable, (uint32_t)(p->item - p->start));
+}
+
 /* NULL if there are not so many bytes. */
 static const uint8_t *
 take_bytes(parser *p, uint64_t length)
@@ -134,7 +152,7 @@ append_string(parser *p, const uint8_t *bytes, uint64_t length, bool is_text)
 {
     if (p->problem)
         return;
-    p->is_misread |= is_text && memchr(bytes, '\0', (size_t)length);
+    stop_wireshark_if(p, is_text && memchr(bytes, '\0', (size_t)length));
     if (!is_text)
         kafka_append_base64(p->json, bytes, (size_t)length);
     else if (kafka_is_utf8(bytes, (size_t)length))
@@ -146,6 +164,7 @@ append_string(parser *p, const uint8_t *bytes, uint64_t length, bool is_text)
 static void
 read_value(parser *p)
 {
+    p->item = p->at;
     if (++p->depth > MAX_DEPTH)
         fail(p, "it is nested too deeply");
     else
@@ -192,18 +211,31 @@ read_msgpack_string(parser *p, uint64_t length, bool is_text)
 {
     const uint8_t *bytes = take_bytes(p, length);
 
-    for (uint64_t i = 0; bytes && is_text && !p->is_misread && i < length; i++)
-        p->is_misread = bytes[i] > 0x7f;
+    for (uint64_t i = 0; IS_BEFORE_4_6 && bytes && is_text && !p->misreading.is_misread && i < length; i++)
+        p->misreading.is_misread = bytes[i] > 0x7f;
     append_string(p, bytes, length, is_text);
 }
 
+/* Wireshark 4.6 adds a second field with wrong bytes; older series lack the type. */
+static void
+read_msgpack_binary(parser *p, uint64_t length)
+{
+    p->misreading.is_misread = true;
+    stop_wireshark_if(p, IS_BEFORE_4_6 || length > MAX_SAFE_BINARY);
+    read_msgpack_string(p, length, false);
+}
+
+/* An encoder may narrow a whole number that loses nothing by it, so that keeps all its digits. */
 static void
 read_msgpack_real(parser *p, unsigned size)
 {
-    double real = kafka_append_ieee754(p->json, take_number(p, size), size);
+    double real = real_of(take_number(p, size), size);
+    bool is_small = ABS(real) < 1 << FLT_MANT_DIG; /* a larger float is whole, and its shortest digits are inexact */
+    double written = append_real(p->json, real, size == 4 && is_small);
     char text[G_ASCII_DTOSTR_BUF_SIZE];
 
-    p->is_misread |= g_ascii_strtod(g_ascii_formatd(text, sizeof text, "%f", real), NULL) != real;
+    if (IS_BEFORE_4_6 && ABS(real) < (double)(UINT64_C(1) << DBL_MANT_DIG)) /* its field is a text with six decimals */
+        p->misreading.is_misread |= g_ascii_strtod(g_ascii_formatd(text, sizeof text, "%f", real), NULL) != written;
 }
 
 static void
@@ -214,12 +246,25 @@ read_msgpack_extension(parser *p, uint64_t length)
     wmem_strbuf_append_c(p->json, '}');
 }
 
+/* The faults of Wireshark's dissector that depend only on the type. */
+static void
+note_msgpack_type(parser *p, unsigned type)
+{
+    bool is_newer_integer = type == 0x7f || type == 0xe0 || (type >= 0xcc && type <= 0xd2);
+    bool is_long_collection = type >= 0xdc && type <= 0xdf;
+    bool is_sized_extension = type >= 0xc7 && type <= 0xc9;
+
+    stop_wireshark_if(p, (IS_BEFORE_4_4 && is_newer_integer) || (IS_BEFORE_4_6 && is_long_collection) ||
+                             is_sized_extension);
+    p->misreading.is_misread |= type >= 0xe0 && (IS_BEFORE_4_6 || type < 0xf0); /* it loses the sign */
+}
+
 static void
 read_msgpack(parser *p)
 {
     unsigned type = (unsigned)take_number(p, 1), size = 1U << (type & 3);
 
-    p->is_misread |= type == 0x7f || (type >= 0xc4 && type <= 0xc9) || (type >= 0xcc && type <= 0xd2) || type >= 0xdc;
+    note_msgpack_type(p, type);
     if (type <= 0x7f || type >= 0xe0)
         kafka_append_json_number(p->json, (int8_t)type);
     else if (type <= 0x9f)
@@ -231,7 +276,7 @@ read_msgpack(parser *p)
     else if (type <= 0xc3)
         wmem_strbuf_append(p->json, type == 0xc0 ? "null" : type == 0xc2 ? "false" : "true");
     else if (type <= 0xc6)
-        read_msgpack_string(p, take_number(p, size), false);
+        read_msgpack_binary(p, take_number(p, size));
     else if (type <= 0xc9)
         read_msgpack_extension(p, take_number(p, 1U << (type - 0xc7)));
     else if (type <= 0xcb)
@@ -268,8 +313,11 @@ read_chunks(parser *p, unsigned major)
         unsigned first = (unsigned)take_number(p, 1);
         uint64_t length = take_argument(p, first >> 5 == major ? first & 0x1f : 0x1f);
         const uint8_t *bytes = take_bytes(p, length);
-        if (bytes)
-            g_string_append_len(joined, (const char *)bytes, (gssize)length);
+        if (!bytes)
+            break;
+        g_string_append_len(joined, (const char *)bytes, (gssize)length);
+        stop_wireshark_if(p, IS_BEFORE_4_4 && p->depth > MAX_CHUNKS_DEPTH);
+        p->misreading.is_misread |= major == CBOR_TEXT && !kafka_is_utf8(bytes, (size_t)length);
     }
     append_string(p, (const uint8_t *)joined->str, joined->len, major == CBOR_TEXT);
     g_string_free(joined, true);
@@ -278,6 +326,7 @@ read_chunks(parser *p, unsigned major)
 static void
 read_simple(parser *p, unsigned info, uint64_t number)
 {
+    p->misreading.is_misread |= info == 25 && !isfinite(real_of(number, 2)); /* Wireshark's field is 0 */
     if (info > 24) /* an encoder may narrow a double that loses nothing by it */
         append_real(p->json, real_of(number, 1U << (info - 24)), false);
     else if (info == 24 && number < 32)
@@ -300,7 +349,8 @@ read_cbor(parser *p)
     if (major == CBOR_UNSIGNED) {
         wmem_strbuf_append_printf(p->json, "%" PRIu64, number);
     } else if (major == CBOR_NEGATIVE) { /* -1 - number, down to -2^64 */
-        p->is_misread |= number > INT64_MAX;
+        stop_wireshark_if(p, number > INT64_MAX);
+        p->misreading.is_misread |= info < 24; /* Wireshark's field is `number` */
         wmem_strbuf_append_printf(p->json, number == UINT64_MAX ? "-18446744073709551616" : "-%" PRIu64, number + 1);
     } else if (major <= CBOR_TEXT && is_indefinite) {
         read_chunks(p, major);
@@ -322,11 +372,19 @@ read_cbor(parser *p)
 /* ------------------------------------------------------------------------------------------------------------------ */
 
 const char *
-kafka_append_binary_json(wmem_strbuf_t *json, bool is_cbor, const uint8_t *bytes, uint32_t length, bool *is_misread)
+kafka_append_binary_json(wmem_strbuf_t *json, bool is_cbor, const uint8_t *bytes, uint32_t length,
+                         kafka_misreading *misreading)
 {
-    parser p = { .at = bytes, .end = bytes + length, .json = json, .read = is_cbor ? read_cbor : read_msgpack };
+    parser p = { .start = bytes,
+                 .at = bytes,
+                 .end = bytes + length,
+                 .json = json,
+                 .read = is_cbor ? read_cbor : read_msgpack,
+                 .misreading.readable = length };
 
     read_value(&p);
-    *is_misread = p.is_misread;
+    *misreading = p.misreading;
+    if (is_cbor && p.misreading.readable < length) /* after a part, its dissector would keep the depth of nesting */
+        misreading->readable = 0;
     return p.at < p.end ? "more bytes follow it" : p.problem;
 }

@@ -13,7 +13,6 @@
 #include <wsutil/sign_ext.h>
 #include <wsutil/str_util.h>
 
-#include "binary_json.h"
 #include "compression/budget.h"
 #include "types/json_line.h"
 #include "types/selectable_lines.h"
@@ -53,8 +52,7 @@ static int hf_misread = -1;
 static hf_register_info fields[] = {
     { &hf_misread,
       { "Wireshark's own fields may be wrong or missing for this value", "kafka.record.misread", FT_NONE, BASE_NONE,
-        NULL, 0, "The MessagePack or CBOR dissector of Wireshark 4.0 misreads this value, but its JSON is right",
-        HFILL } },
+        NULL, 0, "Wireshark's MessagePack or CBOR dissector misreads this value, but its JSON is right", HFILL } },
     { &hf_number[true],
       { "key as number", "kafka.record.key.number", FT_INT64, BASE_DEC, NULL, 0,
         "Key that is an integer in its declared format", HFILL } },
@@ -139,7 +137,7 @@ kafka_read_formatted(const kafka_reader *r, kafka_format format)
     if (length > budget->bytes)
         problem = "the packet exceeds the decompression limit";
     else if (format >= KAFKA_FORMAT_MSGPACK)
-        problem = kafka_append_binary_json(json, format == KAFKA_FORMAT_CBOR, bytes, length, &value.is_misread);
+        problem = kafka_append_binary_json(json, format == KAFKA_FORMAT_CBOR, bytes, length, &value.misreading);
     else if (format == KAFKA_FORMAT_UUID)
         problem = read_uuid(json, pool, bytes, length, &value.uuid);
     else if (format == KAFKA_FORMAT_STRING && kafka_is_utf8(bytes, length))
@@ -190,16 +188,13 @@ kafka_show_formatted(kafka_embedded *p, kafka_format format, const kafka_formatt
         kafka_take_over_line(typed, p->item, true);
         p->tree = p->item = typed;
     }
-    if (value->is_misread)
+    if (value->misreading.is_misread)
         proto_item_set_generated(proto_tree_add_item(p->tree, hf_misread, r->tvb, start, 0, ENC_NA));
     if (format < KAFKA_FORMAT_MSGPACK)
         return;
 
     tvbuff_t *bytes = tvb_new_subset_length(r->tvb, start, length);
-    if (!value->is_misread)
-        kafka_call_subdissector(kafka_formats[format].name, bytes, r->pinfo, p->tree, NULL);
-    else if (format == KAFKA_FORMAT_MSGPACK) /* the CBOR dissector would add an expert info "Malformed" */
-        kafka_call_for_valid_bytes(kafka_format_handle(format), bytes, r->pinfo, p->tree);
+    kafka_call_for_valid_bytes(kafka_format_handle(format), bytes, value->misreading.readable, r->pinfo, p->tree);
 }
 
 /* The handles only name a choice: the items belong to a key or a value, which a dissector would not know. */

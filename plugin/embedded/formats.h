@@ -9,6 +9,7 @@
 
 #include <epan/prefs.h>
 
+#include "binary_json.h"
 #include "embedded.h"
 
 typedef enum {
@@ -34,7 +35,7 @@ typedef struct {
     const char *note; /* why they do not */
     double real;      /* of a float or double */
     e_guid_t uuid;
-    bool is_misread; /* Wireshark's dissector for the format would show something else */
+    kafka_misreading misreading; /* of MessagePack and CBOR */
 } kafka_formatted;
 
 /** KAFKA_NO_FORMAT if there is none with this name. */

@@ -49,6 +49,8 @@ VALID = {
         'dc000101': '[1]', 'dd0000000190': '[[]]', 'de0001a16180': '{"a":{}}', 'df00000001c001': '{"null":1}',
         '82010291a16103': r'{"1":2,"[\"a\"]":3}', 'd6ff00000001': '{"ext":-1,"data":"AAAAAQ=="}',
         'c7010501': '{"ext":5,"data":"AQ=="}', '82a5677261696ea3727965a26b6719': '{"grain":"rye","kg":25}',
+        'ca3dcccccd': '0.1', 'ca4b7fffff': '16777215.0', 'ca4f400000': '3221225472.0', 'cacf000000': '-2147483648.0',
+        'ca57800000': '281474976710656.0', 'ca7f7fffff': '3.4028234663852886e+38', 'ca7fc00000': '"NaN"',
     },
     'cbor': {
         '17': '23', '1818': '24', '1bffffffffffffffff': str(2**64 - 1), '3bffffffffffffffff': str(-(2**64)),
@@ -180,8 +182,8 @@ def test_floats_and_uuids_in_filters(tmp_path: Path) -> None:
 
 
 def test_wireshark_gets_all_messagepack_with_a_caution_where_it_misreads(tmp_path: Path) -> None:
-    """Wireshark 4.0 shows -5 as 251."""
-    path = capture(tmp_path, batch((None, b'\x91\xa3rye')), batch((None, b'\x92\xa3rye\xfb')))
+    """Wireshark 4.0 shows -20 as 236, and 4.6 as 12."""
+    path = capture(tmp_path, batch((None, b'\x91\xa3rye')), batch((None, b'\x92\xa3rye\xec')))
     options = '-dkafka.topic==orders,msgpack', '-etcp.stream'
     assert fields(path, *options, '-Ymsgpack.string == "rye"') == ['0\n1']
     assert fields(path, *options, '-Ykafka.record.misread') == ['1']
@@ -189,7 +191,7 @@ def test_wireshark_gets_all_messagepack_with_a_caution_where_it_misreads(tmp_pat
 
 @pytest.mark.parametrize(('items', 'is_left_out'), [(10_000, True), (20_000, False)])
 def test_messagepack_beyond_the_limit_of_other_dissectors_says_so(tmp_path, items, is_left_out):
-    """Other dissectors get two bytes for each tree item. Wireshark 4.0 misreads binary data."""
+    """Other dissectors get two bytes for each tree item. Wireshark misreads binary data."""
     path = capture(tmp_path, batch((None, struct.pack('>BH', 0xC5, 30_000) + bytes(30_000))))
     options = '-okafka.value_format:msgpack', f'-ogui.max_tree_items:{items}'
     assert any(fields(path, *options, '-Ykafka.record.misread && kafka.expert.too_many_items', '-eframe.number')) == (
