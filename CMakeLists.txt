@@ -11,6 +11,7 @@ project(kafkashark VERSION ${KAFKASHARK_VERSION_NUMBER} LANGUAGES C
 find_package(PkgConfig REQUIRED)
 
 option(KAFKASHARK_DIAGNOSIS "Link the diagnosis into the plugin. OFF builds the dissector and nothing else" ON)
+set(KAFKASHARK_INTERNALS "" CACHE STRING "Use Wireshark's internals: ON, OFF, or empty for the series that were compared")
 
 # In a source tree of Wireshark, see scripts/in-tree: the plugin alone, with that tree's options.
 if(NOT PROJECT_IS_TOP_LEVEL)

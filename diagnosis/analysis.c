@@ -18,6 +18,7 @@
 #include "diagnosis/judge/judge.h"
 #include "wireshark/dns_answers.h"
 #include "wireshark/expert.h"
+#include "wireshark/internals.h"
 #include "wireshark/passes.h"
 #include "diagnosis/wireshark/tls_handshake.h"
 
@@ -320,7 +321,7 @@ end_first_pass(void)
     is_end_due = kafka_is_tshark() && !kafka_is_only_pass && !kafka_findings_are_required;
     if (!is_end_due)
         kafka_end_analysis();
-    if (kafka_has_gui())
+    if (KAFKA_USES_INTERNALS && kafka_has_gui())
         kafka_raise_status_light();
 }
 

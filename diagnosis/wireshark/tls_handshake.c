@@ -11,6 +11,7 @@
 #include <wsutil/str_util.h>
 
 #include "wireshark/compat.h"
+#include "wireshark/internals.h"
 #include "wireshark/private_tree.h"
 #include "wireshark/tls_record.h"
 
@@ -40,7 +41,7 @@ create_session(void)
     packet_info pinfo = { 0 };
 
     kafka_use_private_conversation(&pinfo);
-    if (tls)
+    if (tls && KAFKA_USES_INTERNALS)
         tls_set_appdata_dissector(tls, &pinfo, tls);
 }
 
@@ -134,6 +135,10 @@ read_message(packet_info *pinfo, const uint8_t *message, uint32_t length, kafka_
     else if (message[0] == SSL_HND_CERT_REQUEST)
         facts->has_certificate_request = true;
 
+    if (!KAFKA_USES_INTERNALS) {
+        kafka_warn_of_missing_feature("the names, versions and certificates of TLS handshakes in the diagnosis");
+        return;
+    }
     if (read == read_certificates)
         select_tls12(pinfo);
     if (read)

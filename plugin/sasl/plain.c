@@ -9,6 +9,7 @@
 #include "mechanisms.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
+#include "wireshark/internals.h"
 #include "wireshark/registrar.h"
 
 static int hf_password = -1;
@@ -29,7 +30,7 @@ kafka_register_plain(void)
 bool
 kafka_credentials_are_listed(void)
 {
-    return have_tap_listener(credentials_tap);
+    return KAFKA_USES_INTERNALS && have_tap_listener(credentials_tap);
 }
 
 static void

@@ -13,6 +13,7 @@
 #include "summary/message_summary.h"
 #include "types/safe_text.h"
 #include "wireshark/builtin.h"
+#include "wireshark/internals.h"
 #include "wireshark/sequence_analysis.h"
 
 #define NAMED_LANES       (KAFKA_FLOW_LANES - 2) /* the last two are for all other clients and brokers */
@@ -200,5 +201,6 @@ add_arrow(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *t
 void
 kafka_register_flow_graph(void)
 {
-    register_seq_analysis("kafka", "Kafka Flows", proto_kafka, "kafka", TL_REQUIRES_COLUMNS, add_arrow);
+    if (KAFKA_USES_INTERNALS)
+        register_seq_analysis("kafka", "Kafka Flows", proto_kafka, "kafka", TL_REQUIRES_COLUMNS, add_arrow);
 }

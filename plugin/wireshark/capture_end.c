@@ -13,6 +13,7 @@
 
 #include "builtin.h"
 #include "compat.h"
+#include "internals.h"
 
 bool kafka_is_empty_record;
 
@@ -97,6 +98,11 @@ set_others_enabled(bool is_enabled)
 void
 kafka_dissect_empty_record(void)
 {
+    if (!KAFKA_USES_INTERNALS) {
+        kafka_warn_of_missing_feature("the messages that are unfinished at the end of the capture");
+        return;
+    }
+
     bool needs_tree =
         is_only_pass && (have_filtering_tap_listeners() || union_of_tap_listener_flags() & TL_REQUIRES_PROTO_TREE);
     epan_dissect_t *dissection = epan_dissect_new((epan_t *)last.session, needs_tree, false);

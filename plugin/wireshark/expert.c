@@ -11,6 +11,7 @@
 #include <epan/tap.h>
 #include <epan/uat-int.h>
 
+#include "internals.h"
 #include "referenced.h"
 #include "registrar.h"
 
@@ -237,7 +238,7 @@ is_configured(const expert_field_info *info)
     static const uat_t *table;
     bool is_listed = info->severity != info->orig_severity;
 
-    if (!table)
+    if (!table && KAFKA_USES_INTERNALS)
         table = uat_get_table_by_name("Expert Info Severity Level Configuration");
     for (unsigned i = 0; table && !is_listed && i < *table->nrows_p; i++) {
         char *name = uat_fld_tostr((char *)*table->user_ptr + i * table->record_size, &table->fields[0]);

@@ -10,6 +10,8 @@
 #include <epan/prefs.h>
 #include <epan/prefs-int.h>
 
+#include "internals.h"
+
 #define ALL_OTHERS "*" /* in the order of their registration */
 
 static const char *const order[] = {
@@ -49,5 +51,6 @@ kafka_sort_preferences(void)
 {
     module_t *module = prefs_find_module("kafka");
 
-    module->prefs = g_list_sort(module->prefs, compare);
+    if (KAFKA_USES_INTERNALS)
+        module->prefs = g_list_sort(module->prefs, compare);
 }

@@ -14,6 +14,7 @@
 #include <wsutil/utf8_entities.h>
 
 #include "compat.h"
+#include "internals.h"
 
 static const char private_name[] = "kafkashark";
 static const address private_address = ADDRESS_INIT(AT_STRINGZ, sizeof private_name, private_name);
@@ -71,7 +72,8 @@ call_catching(dissector_handle_t handle, epan_dissect_t *dissection)
 static gboolean
 free_items(void *field _U_, void *items, void *data _U_)
 {
-    g_ptr_array_free((GPtrArray *)items, true);
+    if (KAFKA_USES_INTERNALS) /* no header gives their type; a leak is better than a crash */
+        g_ptr_array_free((GPtrArray *)items, true);
     return true;
 }
 

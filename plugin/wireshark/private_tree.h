@@ -25,7 +25,8 @@ typedef void (*kafka_tree_reader)(const proto_node *tree, void *data);
 /**
  * Calls the dissector `name` for the bytes, then `read`, unless NULL, with the complete tree. The frame's columns,
  * layers, tree, conversation, expert infos and taps are not affected. After an exception, the tree has the items added
- * before it; it is empty if the dissector is missing or disabled. Allocates from pinfo->pool.
+ * before it; it is empty if the dissector is missing or disabled. Allocates from pinfo->pool. To be called only if
+ * KAFKA_USES_INTERNALS.
  */
 void kafka_dissect_privately(packet_info *pinfo, const char *name, const uint8_t *bytes, uint32_t length,
                              kafka_tree_reader read, void *data);

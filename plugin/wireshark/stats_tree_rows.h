@@ -9,6 +9,8 @@
 
 #include <epan/stats_tree_priv.h>
 
+#include "internals.h"
+
 /**
  * Leaves Percent empty in the rows that are now directly below a node. Wireshark divides each count by that of the
  * row's `parent`, unless that is 0. Once a row is created, it uses `parent` for nothing else.
@@ -19,7 +21,7 @@ kafka_omit_percentages(stats_tree *tree, int node)
     static stat_node uncounted;
     const stat_node *above = g_ptr_array_index(tree->parents, node);
 
-    for (stat_node *row = above->children; row; row = row->next)
+    for (stat_node *row = above->children; KAFKA_USES_INTERNALS && row; row = row->next)
         row->parent = &uncounted;
 }
 

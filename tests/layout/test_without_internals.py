@@ -1,0 +1,107 @@
+"""With -DKAFKASHARK_INTERNALS=OFF, as on a series that was not compared, the plugin decodes as usual.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import subprocess
+from pathlib import Path
+
+import pytest
+
+import kafkatest
+from kafkatraffic import Traffic, batch
+
+ROOT = Path(kafkatest.ROOT)
+BUILD = Path(kafkatest.BUILD, 'without-internals')  # kept, so that only what has changed is compiled again
+WITHOUT = {'KAFKASHARK_BUILD': str(BUILD)}
+CAPTURES = 'demo', 'java44-txn', 'java44-trouble', 'java44-values', 'java44-internal-topics', 'kafka07-made'
+WARNING = 'because it does not use the internals of Wireshark'
+
+
+@pytest.fixture(scope='module', autouse=True)
+def built():
+    options = '-DKAFKASHARK_INTERNALS=OFF', '-DKAFKASHARK_PLUGIN_ONLY=ON', '-DKAFKASHARK_WERROR=ON'
+    for command in (
+        ['cmake', '-S', ROOT, '-B', BUILD, '-GNinja', '-DCMAKE_BUILD_TYPE=None', *options],
+        ['cmake', '--build', BUILD],
+        [kafkatest.TSHARK, '--check'],
+    ):
+        result = subprocess.run(command, capture_output=True, encoding='utf-8', env=kafkatest.ENVIRONMENT | WITHOUT)
+        assert result.returncode == 0, result.stdout + result.stderr
+    assert str(BUILD) in result.stdout
+
+
+def both(*options):
+    """The output and the log without the internals, and with them."""
+    return kafkatest.tshark(*options, environment=WITHOUT, stderr=True), kafkatest.tshark(*options, stderr=True)
+
+
+@pytest.mark.parametrize(
+    'options',
+    [
+        '-2V',
+        '-V -okafka.compact_tree:TRUE',
+        '-Tfields -e_ws.col.Info -ekafka.time_ms -ekafka.record.key.text',
+        '-q -zkafka,exchanges -zkafka,messages -zkafka,records -zkafka,diagnosis',
+    ],
+)
+@pytest.mark.parametrize('capture', CAPTURES)
+def test_the_output_is_the_same(capture, options):
+    without, usual = both('-r', ROOT / 'pcaps' / f'{capture}.pcap', *options.split())
+    assert len(usual[0].splitlines()) > 10
+    assert without == usual
+
+
+def test_sharkd_shows_records(monkeypatch):
+    monkeypatch.setitem(kafkatest.ENVIRONMENT, 'KAFKASHARK_BUILD', str(BUILD))
+    with kafkatest.Sharkd() as sharkd:
+        sharkd.ask('setconf', name='kafka.compact_tree', value='TRUE')
+        sharkd.ask('load', file=str(ROOT / 'pcaps' / 'java44-txn.pcap'))
+        assert 'key: k3' in str(sharkd.ask('frame', frame=29, proto=True))
+
+
+@pytest.mark.parametrize(
+    ('options', 'text'),
+    [
+        ('-V', 'The tree has no hidden items'),
+        ('-qzkafka,srt', 'frames took the fast path'),
+    ],
+)
+def test_no_shortcut_is_taken(options, text):
+    (_, without), (_, usual) = both('-r', ROOT / 'pcaps' / 'demo.pcap', '--log-level=info', options)
+    assert text in usual
+    assert text not in without.replace(f' 0 {text}', '')
+
+
+def test_credentials_are_not_listed():
+    (without, _), (usual, _) = both('-qzcredentials', '-r', ROOT / 'pcaps' / 'java44-sasl-plain-scram.pcap')
+    assert ('SASL PLAIN' in without, 'SASL PLAIN' in usual) == (False, True)
+
+
+def test_the_flow_graph_is_not_offered():
+    without, usual = (
+        subprocess.run([kafkatest.TSHARK, '-zhelp'], capture_output=True, env=kafkatest.ENVIRONMENT | environment)
+        for environment in (WITHOUT, {})
+    )
+    assert b'flow,kafka' in usual.stdout + usual.stderr
+    assert b'flow,kafka' not in without.stdout + without.stderr
+
+
+def test_an_unfinished_message_is_not_lost_in_silence(tmp_path):
+    net = Traffic()
+    client = net.connect()
+    client.produce(batch())
+    client.send(True, client.produce_bytes(batch(size=500))[:200])
+    net.write(tmp_path / 'cut.pcap')
+    (without, log), (usual, _) = both('-qzkafka,messages', '-r', tmp_path / 'cut.pcap')
+    assert (len(without.splitlines()), len(usual.splitlines())) == (2, 3)
+    assert f'unfinished at the end of the capture, {WARNING}' in log
+
+
+def test_an_unread_handshake_is_not_lost_in_silence(tmp_path):
+    net = Traffic()
+    net.connect(port=9093).client_hello('kafka.example').close(by_client=False)
+    net.write(tmp_path / 'hello.pcap')
+    (without, log), (usual, _) = both('-qzkafka,diagnosis', '-r', tmp_path / 'hello.pcap')
+    assert ('kafka.example' in without, 'kafka.example' in usual) == (False, True)
+    assert log.count(WARNING) == 1
