@@ -170,11 +170,13 @@ set_property(TEST ${quick_tests} APPEND PROPERTY LABELS quick)
 # or if it needs a package that no other test needs. Every folder keeps at least one test that is not long, and the
 # quick tests are never long.
 set(long_tests
-    bounds fuzz fuzz-sanitizers gui layout-dissector-alone next-release oracle-fresh portability-builds speed
+    bounds fuzz fuzz-sanitizers gui layout-dissector-alone layout-without-internals
+    next-release oracle-fresh portability-builds speed
     command-explain command-explain-page command-pasted-bytes command-selectors golden-texts-command
     connections-exports connections-fast-path loss order passes ports
     diagnosis-clients diagnosis-eviction diagnosis-incidents diagnosis-recovery
-    fields-same-values fields-shortcuts filters golden-runs legacy logs-findings logs-input logs-live manual-examples oracle-random-1 profile
+    fields-option-orders fields-same-values fields-shortcuts
+    filters golden-runs legacy logs-findings logs-input logs-live manual-examples oracle-random-1 profile
     records-compression records-looking records-random-1 statistics values-small
     scan-cluster scan-faults scan-first-screen scan-packed scan-report scan-rings scan-rows scan-secrets scan-storage
     scan-tcpdump scan-wheel scan-whole-rings)

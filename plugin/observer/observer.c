@@ -9,6 +9,7 @@
 #include "cluster/fetch_sessions.h"
 #include "conversation/apis.h"
 #include "wireshark/expert.h"
+#include "wireshark/output.h"
 #include "wireshark/passes.h"
 
 /* What the model reads in all messages, and what it reads in a Fetch. Metadata always has its partitions and leaders.
@@ -128,7 +129,8 @@ kafka_retire_connection(kafka_connection *connection)
 static void
 decide_activity(epan_dissect_t *first)
 {
-    bool are_expert_infos_shown = kafka_is_marked(first->tree, &first->pi);
+    bool are_expert_infos_shown =
+        kafka_prints_fields ? kafka_expert_infos_are_wanted(first->tree) : kafka_is_marked(first->tree, &first->pi);
 
     kafka_analysis_is_unused =
         !(kafka_observing.is_needed ? kafka_observing.is_needed(are_expert_infos_shown) : are_expert_infos_shown);

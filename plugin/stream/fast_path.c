@@ -14,10 +14,11 @@
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
 #include "wireshark/frame_headers.h"
+#include "wireshark/internals.h"
 #include "wireshark/item_limit.h"
 #include "wireshark/listeners.h"
-#include "wireshark/output.h"
 #include "wireshark/passes.h"
+#include "wireshark/scripts.h"
 
 #define LINK_TABLE    "wtap_encap"
 #define CONTROL_FLAGS (TH_SYN | TH_FIN | TH_RST | TH_URG | TH_ACK)
@@ -123,8 +124,8 @@ kafka_consider_fast_path(const packet_info *pinfo, const proto_tree *tree)
     if (state != UNDECIDED || !is_wanted || !kafka_is_only_pass)
         return;
     state = CLOSED;
-    if (tree || pinfo->cinfo || KAFKA_SEPARATES_STREAMS_BY_LINK || kafka_other_layers_are_tapped() ||
-        kafka_may_have_lua())
+    if (!KAFKA_USES_INTERNALS || tree || pinfo->cinfo || KAFKA_SEPARATES_STREAMS_BY_LINK ||
+        kafka_other_layers_are_tapped() || kafka_has_lua_protocol())
         return;
     state = OPEN;
     for (unsigned i = 0; i < KAFKA_LINK_COUNT; i++) {

@@ -17,14 +17,14 @@
  * statistic can read the tree. In all other cases, and in all other programs, the tree gets everything.
  *
  * Before Wireshark 4.4, this module also does for the fields of -e what later versions do themselves: it marks them as
- * referenced, and makes the tree invisible from the second frame on.
+ * referenced, and makes the tree invisible after the first frame of Kafka.
  */
 
 /** Is the tree only printed as text? Then nobody sees a hidden item, unless its field is referenced. */
 extern bool kafka_prints_text;
 
-/** Can a Lua script be loaded? True if that is unknown. */
-bool kafka_may_have_lua(void);
+/** Are only referenced fields printed, even if the tree is still visible? Known after the first frame. */
+extern bool kafka_prints_fields;
 
 /** Flushes the lines of a statistic, unless tshark reads a regular file without -l. tshark does not flush with -q. */
 void kafka_flush_lines(void);
@@ -32,7 +32,7 @@ void kafka_flush_lines(void);
 /** Called once. While the preference `changes_visible_tree` is on, -T fields keeps its visible tree. */
 void kafka_register_output(const kafka_pref_bool *changes_visible_tree);
 
-/** Does a filter, a column or -e name the field? For hidden fields that -T json and pdml should not have. */
+/** May a filter, a column or -e name the field? For hidden fields that -T json and pdml should not have. */
 bool kafka_is_named(int hf);
 
 #endif

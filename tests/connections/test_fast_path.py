@@ -253,3 +253,6 @@ def test_a_lua_dissector_sees_all_layers(tmp_path):
     (tmp_path / 'wireshark').mkdir()
     script.parent.rename(tmp_path / 'wireshark' / 'plugins')
     assert kafkatest.tshark(*options, environment={'KAFKASHARK_HOME': str(tmp_path)}) == text
+    if kafkatest.builds_whole_tree_for_fields():  # later versions have no global init.lua
+        (tmp_path / 'wireshark' / 'plugins' / script.name).rename(tmp_path / 'init.lua')
+        assert kafkatest.tshark(*options, environment={'KAFKASHARK_DATA': str(tmp_path)}) == text

@@ -86,7 +86,7 @@ def test_other_trees_are_the_same(some_captures, tmp_path, options):
     [
         FIELDS,
         ('-Tfields', '-e_ws.col.Info', '-e_ws.col.Protocol', '-etcp.stream', '-eip.src'),
-        ('-T', 'fields', '-E', 'header=y', '-e', 'kafka.len', '-E', 'separator=,', '-e', 'ip.src', '-Y', '_ws.expert'),
+        ('-T', 'fields', '-E', 'header=y', '-e', 'kafka.len', '-E', 'separator=,', '-e', 'ip.src', '-Y', 'tcp.len'),
         ('-Tek', '-ekafka.finding', '-ekafka.error', '-Ykafka.api_key != 1'),
     ],
     ids=' '.join,
@@ -107,6 +107,7 @@ def test_the_fields_of_all_captures_are_the_same(all_captures, tmp_path, shortcu
         '-Tfields -etext',
         '-Tfields -e_ws.expert.message',
         '-Tfields -ekafka.expert_message',
+        '-Tfields -ekafka.len -Y_ws.expert',
         '-Tfields -ekafka.length -okafka.wire_tree:TRUE',
         '-Tfields -ekafka.len -E header=y -2',
         '-V -E header=y -Tjson',
@@ -125,10 +126,12 @@ def test_the_column_of_expert_infos_is_the_same(some_captures, tmp_path):
     compare(some_captures, ['-ogui.column.format:expert,%a', '-Tfields', '-e_ws.col.expert'], None, tmp_path)
 
 
+@pytest.mark.parametrize('script', ['register_postdissector(Proto("mine", "Mine"))', 'tap = Listener.new("frame")'])
 @pytest.mark.parametrize('options', [('-V',), FIELDS], ids=['-V', 'fields'])
-def test_a_lua_script_gets_the_whole_tree(tmp_path, options):
+def test_a_lua_script_gets_the_whole_tree(tmp_path, options, script):
+    kafkatest.require_lua()
     (tmp_path / 'wireshark' / 'plugins' / 'mine').mkdir(parents=True)
-    (tmp_path / 'wireshark' / 'plugins' / 'mine' / 'empty.LUA').touch()
+    (tmp_path / 'wireshark' / 'plugins' / 'mine' / 'mine.lua').write_text(script)
     home = {'KAFKASHARK_HOME': str(tmp_path)}
     assert not shortcut_in(kafkatest.tshark('-r', DEMO, '--log-level=info', *options, environment=home, stderr=True)[1])
 
