@@ -24,8 +24,7 @@ typedef struct {
 
 static kafka_table addresses = KAFKA_TABLE_OF(bool, "IP addresses");
 static kafka_table names = KAFKA_TABLE_OF(binding, "host names", .has_owners = true); /* by address and name */
-static kafka_table resolved = KAFKA_TABLE_OF(bool, "host names");
-static kafka_table newest = KAFKA_TABLE_OF(binding, "host names"); /* by name and IP version */
+static kafka_table newest = KAFKA_TABLE_OF(binding, "host names");                    /* by name and IP version */
 
 /* By the hash of the name in lower case, so that the names of other failed lookups need not be kept. */
 static kafka_table watched = KAFKA_TABLE_OF(kafka_lookups, "host names", .lifetime = KAFKA_LASTING);
@@ -36,18 +35,18 @@ newest_key(const char *name, const char *ip_address)
     return (kafka_key){ name, NULL, strchr(ip_address, ':') != NULL };
 }
 
+/* `name` is from kafka_keep_text(). */
 static void
 add_address(const char *name, const char *ip_address)
 {
-    const char *kept = kafka_keep_string(name);
-    const void *host = kafka_table_get(&addresses, (kafka_key){ .first = kafka_keep_text(ip_address) });
-    binding *known = kafka_table_get(&names, (kafka_key){ kafka_owner_of(host), kept, 0 });
+    const char *kept = kafka_keep_text(ip_address);
+    const void *host = kafka_table_get(&addresses, (kafka_key){ .first = kept });
+    binding *known = kafka_table_get(&names, (kafka_key){ kafka_owner_of(host), name, 0 });
 
     if (!known->ip_address)
-        *known = (binding){ .ip_address = kafka_keep_text(ip_address), .first = kafka_now };
+        *known = (binding){ .ip_address = kept, .first = kafka_now };
     known->last = kafka_now;
-    *(binding *)kafka_table_get(&newest, newest_key(kept, ip_address)) = *known;
-    kafka_table_add(&resolved, (kafka_key){ .first = kept });
+    *(binding *)kafka_table_get(&newest, newest_key(name, ip_address)) = *known;
 }
 
 static uint64_t
@@ -97,11 +96,12 @@ add_failure(kafka_lookups *lookups, uint8_t code, bool is_exact)
 void
 kafka_add_dns_answer(const kafka_dns_answer *answer)
 {
+    const char *name = answer->count > 0 ? kafka_keep_text(answer->name) : NULL;
     uint64_t hash = HASH_BASIS;
 
     for (unsigned i = 0; i < answer->count; i++)
-        add_address(answer->name, answer->addresses[i]);
-    if (answer->count == 0 && answer->type != KAFKA_DNS_A)
+        add_address(name, answer->addresses[i]);
+    if (watched.count == 0 || (answer->count == 0 && answer->type != KAFKA_DNS_A))
         return;
     for (const char *at = answer->name; *at; at++) {
         hash = extend_hash(hash, *at);
@@ -159,5 +159,6 @@ kafka_is_elsewhere(const kafka_broker *advertised, const kafka_broker *endpoint)
     if (advertised->alias == endpoint ||
         (host && kafka_table_find(&names, (kafka_key){ kafka_owner_of(host), advertised->host, 0 })))
         return false;
-    return advertised->alias || kafka_table_find(&resolved, (kafka_key){ .first = advertised->host });
+    return advertised->alias || kafka_table_find(&newest, (kafka_key){ advertised->host, NULL, false }) ||
+           kafka_table_find(&newest, (kafka_key){ advertised->host, NULL, true });
 }

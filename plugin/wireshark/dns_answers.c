@@ -1,44 +1,55 @@
 /* dns_answers.c
- * What Wireshark's DNS dissector decodes in a response
+ * Reads the question and the addresses of a DNS message, without a tree
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
 #include "dns_answers.h"
 
+#include <epan/strutil.h>
+#include <epan/to_str.h>
 #include <wsutil/pint.h>
 #include <wsutil/str_util.h>
 
 #include "wireshark/compat.h"
-#include "wireshark/private_tree.h"
 #include "wireshark/tcp_segment.h"
 
 #define UDP_HEADER    8
 #define LENGTH_PREFIX 2 /* of a message over TCP */
-#define DNS_HEADER    12
+
+/* RFC 1035, 2.3.4 and 4.1 */
+#define DNS_HEADER     12
+#define QUESTION_COUNT 4 /* offsets in the header */
+#define ANSWER_COUNT   6
+#define QUESTION_FIXED 4 /* bytes after the name */
+#define RECORD_FIXED   10
+#define MAX_NAME       255
+#define POINTER_BITS   0xc0
+#define POINTER_MASK   0x3fff
+#define TYPE_AAAA      28 /* RFC 3596 */
 
 /* In the header's flags */
 #define RESPONSE_BIT  0x8000
 #define OPCODE_BITS   0x7800
 #define TRUNCATED_BIT 0x0200
+#define CODE_BITS     0x000f
 
 typedef struct {
     const uint8_t *bytes;
     uint32_t length; /* as captured */
 } dns_message;
 
-typedef struct {
-    wmem_allocator_t *pool;
-    uint32_t length;
-    kafka_dns_answer *answer;
-    bool has_all_records; /* of the answer section */
-} dns_reading;
+static bool
+has_layer(const packet_info *pinfo, int proto)
+{
+    return wmem_list_find(pinfo->layers, GINT_TO_POINTER(proto)) != NULL;
+}
 
 static bool
 has_dns_layer(const packet_info *pinfo)
 {
     static int proto_dns, proto_udp, proto_tcp, proto_icmp, proto_icmpv6;
-    int previous = 0;
+    int above = 0;
 
     if (proto_dns <= 0) {
         proto_dns = proto_get_id_by_filter_name("dns");
@@ -47,13 +58,11 @@ has_dns_layer(const packet_info *pinfo)
         proto_icmp = proto_get_id_by_filter_name("icmp");
         proto_icmpv6 = proto_get_id_by_filter_name("icmpv6");
     }
-    for (wmem_list_frame_t *layer = wmem_list_head(pinfo->layers); layer; layer = wmem_list_frame_next(layer)) {
+    for (wmem_list_frame_t *layer = wmem_list_tail(pinfo->layers); layer; layer = wmem_list_frame_prev(layer)) {
         int proto = GPOINTER_TO_INT(wmem_list_frame_data(layer));
-        if (proto == proto_icmp || proto == proto_icmpv6)
-            return false;
-        if (proto == proto_dns)
-            return previous == proto_udp || previous == proto_tcp;
-        previous = proto;
+        if (proto == proto_udp || proto == proto_tcp)
+            return above == proto_dns && !has_layer(pinfo, proto_icmp) && !has_layer(pinfo, proto_icmpv6);
+        above = proto;
     }
     return false;
 }
@@ -62,14 +71,18 @@ has_dns_layer(const packet_info *pinfo)
 static bool
 find_in_datagram(tvbuff_t *source, const packet_info *pinfo, dns_message *message)
 {
+    static uint32_t last_offset; /* most frames have the same encapsulation */
     uint32_t captured = tvb_captured_length(source);
     const uint8_t *bytes = tvb_get_ptr(source, 0, (int)captured);
+    uint32_t offsets = captured < UDP_HEADER + DNS_HEADER ? 0 : captured - (UDP_HEADER + DNS_HEADER) + 1;
 
-    for (uint32_t at = 0; at + UDP_HEADER + DNS_HEADER <= captured; at++) {
+    for (uint32_t tried = 0; tried < offsets; tried++) {
+        uint32_t at = (last_offset + tried) % offsets;
         uint32_t length = pntoh16(bytes + at + 4);
         if (pntoh16(bytes + at) == pinfo->srcport && pntoh16(bytes + at + 2) == pinfo->destport &&
             length >= UDP_HEADER + DNS_HEADER && length <= tvb_reported_length(source) - at) {
             *message = (dns_message){ bytes + at + UDP_HEADER, MIN(length, captured - at) - UDP_HEADER };
+            last_offset = at;
             return true;
         }
     }
@@ -110,43 +123,99 @@ find_message(const packet_info *pinfo, dns_message *message)
     return is_found;
 }
 
-/* The answer section has the first records. The others give the addresses of name servers. */
-static void
-read_records(const proto_node *tree, dns_reading *reading)
+/*
+ * Reads the name at `*at`, and moves on to what follows it. `text` gets its labels with dots between them, unless it is
+ * NULL. Returns the length of that text, or -1 if the name is invalid or cut off.
+ */
+static int
+read_name(const dns_message *message, uint32_t *at, uint8_t text[MAX_NAME])
 {
-    uint32_t expected = kafka_item_number(kafka_find_item(tree, "dns.count.answers")), seen = 0;
-    wmem_array_t *addresses = wmem_array_new(reading->pool, sizeof(const char *));
+    const uint32_t first = *at;
+    int length = 0;
 
-    for (const proto_node *item = tree; item; item = kafka_next_item(tree, item)) {
-        if (kafka_item_is(item, "dns.resp.len")) {
-            uint32_t end = (uint32_t)(item->finfo->start + item->finfo->length) + kafka_item_number(item);
-            if (seen == expected || end > reading->length)
+    /* A pointer must lead to an earlier place than the last one did, so there are no loops. */
+    for (uint32_t next = first, start = first; next < message->length;) {
+        uint8_t size = message->bytes[next];
+        bool is_pointer = (size & POINTER_BITS) == POINTER_BITS;
+        uint32_t end = next + 1 + (is_pointer ? 1 : size);
+        if (end > message->length || (!is_pointer && (size & POINTER_BITS || length + size >= MAX_NAME)))
+            break;
+        if (start == first)
+            *at = end;
+        if (size == 0 || (is_pointer && !text))
+            return MAX(length - 1, 0);
+        if (is_pointer) {
+            next = pntoh16(message->bytes + next) & POINTER_MASK;
+            if (next >= start)
                 break;
-            seen++;
-        } else if (kafka_item_is(item, "dns.a") || kafka_item_is(item, "dns.aaaa")) {
-            const char *text = kafka_item_address(reading->pool, item);
-            if (text)
-                wmem_array_append_one(addresses, text);
+            start = next;
+            continue;
         }
+        if (text) {
+            memcpy(text + length, message->bytes + next + 1, size);
+            text[length + size] = '.';
+        }
+        length += size + 1;
+        next = end;
     }
-    reading->has_all_records = seen == expected;
-    reading->answer->count = wmem_array_get_count(addresses);
-    reading->answer->addresses = (const char **)wmem_array_get_raw(addresses);
+    return -1;
 }
 
-static void
-read_response(const proto_node *tree, void *data)
+static const char *
+name_as_text(wmem_allocator_t *pool, uint8_t *name, int length)
 {
-    dns_reading *reading = (dns_reading *)data;
-    const proto_node *type = kafka_find_item(tree, "dns.qry.type");
-    char *name = kafka_item_text(reading->pool, kafka_find_item(tree, "dns.qry.name"));
+    bool is_plain = true;
 
-    if (!name || !type)
-        return;
-    reading->answer->name = ascii_strdown_inplace(name);
-    reading->answer->type = (uint16_t)kafka_item_number(type);
-    reading->answer->code = (uint8_t)kafka_item_number(kafka_find_item(tree, "dns.flags.rcode"));
-    read_records(tree, reading);
+    for (int i = 0; i < length; i++) {
+        is_plain &= g_ascii_isgraph(name[i]);
+        name[i] += g_ascii_isupper(name[i]) ? 'a' - 'A' : 0;
+    }
+    name[length] = '\0';
+    if (length == 0)
+        return "<root>";
+    return is_plain ? wmem_memdup(pool, name, (size_t)length + 1) : format_text(pool, (void *)name, (size_t)length);
+}
+
+/* Takes the first question, and skips the others. */
+static bool
+read_questions(wmem_allocator_t *pool, const dns_message *message, uint32_t *at, kafka_dns_answer *answer)
+{
+    for (unsigned i = 0; i < pntoh16(message->bytes + QUESTION_COUNT); i++) {
+        uint8_t name[MAX_NAME];
+        int length = read_name(message, at, i == 0 ? name : NULL);
+        if (length < 0 || message->length - *at < QUESTION_FIXED)
+            return false;
+        if (i == 0) {
+            answer->name = name_as_text(pool, name, length);
+            answer->type = pntoh16(message->bytes + *at);
+        }
+        *at += QUESTION_FIXED;
+    }
+    return answer->name != NULL;
+}
+
+/* Collects the addresses of the answer section; later sections have those of name servers. False if it is cut off. */
+static bool
+read_records(wmem_allocator_t *pool, const dns_message *message, uint32_t at, kafka_dns_answer *answer)
+{
+    unsigned count = pntoh16(message->bytes + ANSWER_COUNT);
+
+    answer->addresses = wmem_alloc_array(pool, const char *, (message->length - at) / RECORD_FIXED + 1);
+    for (unsigned i = 0; i < count; i++) {
+        if (read_name(message, &at, NULL) < 0 || message->length - at < RECORD_FIXED)
+            return false;
+
+        uint16_t type = pntoh16(message->bytes + at), length = pntoh16(message->bytes + at + RECORD_FIXED - 2);
+        at += RECORD_FIXED;
+        if (length > message->length - at)
+            return false;
+        if ((type == KAFKA_DNS_A && length == FT_IPv4_LEN) || (type == TYPE_AAAA && length == FT_IPv6_LEN)) {
+            const address value = ADDRESS_INIT(type == KAFKA_DNS_A ? AT_IPv4 : AT_IPv6, length, message->bytes + at);
+            answer->addresses[answer->count++] = address_to_str(pool, &value);
+        }
+        at += length;
+    }
+    return true;
 }
 
 /* `kind` is RESPONSE_BIT, or 0 for a query. */
@@ -154,20 +223,18 @@ static bool
 read_message(packet_info *pinfo, uint16_t kind, kafka_dns_answer *answer)
 {
     dns_message message = { NULL, 0 };
+    uint32_t at = DNS_HEADER;
 
     if ((pinfo->ptype != PT_UDP && pinfo->ptype != PT_TCP) || !has_dns_layer(pinfo) || !find_message(pinfo, &message))
         return false;
 
     uint16_t flags = pntoh16(message.bytes + 2);
-    if ((flags & (RESPONSE_BIT | OPCODE_BITS)) != kind)
+    *answer = (kafka_dns_answer){ .id = pntoh16(message.bytes), .code = flags & CODE_BITS };
+    if ((flags & (RESPONSE_BIT | OPCODE_BITS)) != kind || !read_questions(pinfo->pool, &message, &at, answer))
         return false;
 
-    dns_reading reading = { .pool = pinfo->pool, .length = message.length, .answer = answer };
-    *answer = (kafka_dns_answer){ .id = pntoh16(message.bytes) };
-    kafka_dissect_privately(pinfo, "dns", message.bytes, message.length, read_response, &reading);
-
-    bool is_complete = reading.has_all_records && !(flags & TRUNCATED_BIT);
-    return answer->name && (is_complete || answer->count > 0 || answer->code != KAFKA_DNS_NOERROR);
+    bool is_complete = read_records(pinfo->pool, &message, at, answer) && !(flags & TRUNCATED_BIT);
+    return is_complete || answer->count > 0 || answer->code != KAFKA_DNS_NOERROR;
 }
 
 bool

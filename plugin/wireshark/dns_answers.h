@@ -1,5 +1,5 @@
 /* dns_answers.h
- * What Wireshark's DNS dissector decodes in a response
+ * Reads the question and the addresses of a DNS message, without a tree
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */

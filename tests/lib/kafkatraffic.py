@@ -14,6 +14,7 @@ import kafkatest
 
 FIN, SYN, RST, ACK = 0x01, 0x02, 0x04, 0x10
 NUMBERS = {'bool': '?', 'int8': 'b', 'int16': 'h', 'uint16': 'H', 'int32': 'i', 'int64': 'q'}
+DNS_SERVER = bytes((10, 0, 0, 53))
 TCP_WINDOW = slice(48, 50)  # in a frame of kafkatest.Capture
 
 
@@ -78,6 +79,10 @@ def batch(count=1, offset=0, size=1, sequence=None):
     return bytes(octets)
 
 
+def dns_name(name):
+    return b''.join(bytes([len(label)]) + label for label in name.encode().split(b'.')) + b'\0'
+
+
 class Traffic(kafkatest.Capture):
     def pause(self, milliseconds):
         super().pause(self.pauses.get(len(self.frames), 0) + milliseconds)
@@ -95,17 +100,23 @@ class Traffic(kafkatest.Capture):
         self.frames = [frame for frame in self.frames for _ in range(3)]
         self.pauses = {i: -1 if i % 3 else self.pauses.get(i // 3, 0) for i in range(len(self.frames))}
 
-    def resolve(self, name, address=None):
+    def resolve(self, name, address=None, with_query=False):
         """A DNS response to the client: an IP address, or NXDOMAIN."""
         packed = ipaddress.ip_address(address).packed if address else b''
         kind = 28 if len(packed) == 16 else 1  # AAAA or A
-        question = b''.join(bytes([len(label)]) + label for label in name.encode().split(b'.'))
-        question += struct.pack('>xHH', kind, 1)
-        dns = struct.pack('>6H', 1, 0x8180 if address else 0x8183, 1, bool(address), 0, 0) + question
+        question = dns_name(name) + struct.pack('>HH', kind, 1)
+        number = len(self.frames) % 65536 if with_query else 1
+        if with_query:
+            self.send_dns(struct.pack('>6H', number, 0x0100, 1, 0, 0, 0) + question, from_client=True)
+        dns = struct.pack('>6H', number, 0x8180 if address else 0x8183, 1, bool(address), 0, 0) + question
         if address:
             dns += struct.pack('>HHHIH', 0xC00C, kind, 1, 60, len(packed)) + packed
-        udp = struct.pack('>4H', 53, 40000, 8 + len(dns), 0) + dns
-        ip = struct.pack('>BxH4xBB2x4B', 0x45, 20 + len(udp), 64, 17, 10, 0, 0, 53) + self.CLIENT
+        self.send_dns(dns)
+
+    def send_dns(self, message, from_client=False):
+        step = -1 if from_client else 1
+        udp = struct.pack('>4H', *(53, 40000)[::step], 8 + len(message), 0) + message
+        ip = struct.pack('>BxH4xBB2x', 0x45, 20 + len(udp), 64, 17) + b''.join((DNS_SERVER, self.CLIENT)[::step])
         self.frames.append(bytes(12) + b'\x08\0' + ip + udp)
 
     def run(self, folder, *options, snaplen=262144):
