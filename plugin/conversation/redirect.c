@@ -21,7 +21,9 @@ typedef struct {
     kafka_moment when;
 } noted_segment;
 
-static noted_segment *slots; /* by the client's address and port; a new segment displaces the previous one */
+/* By the client's address and port; a new segment displaces the previous one. Only used slots take memory. */
+static uint16_t slots[1U << SLOT_BITS]; /* indexes of `segments` */
+static GArray *segments;                /* of noted_segment; the first one stays empty. NULL: there are none */
 
 /*
  * The directions that have had a segment, including those without a connection. TCP knows this only if it analyzes
@@ -46,9 +48,15 @@ hash_of(const address *host, uint32_t port)
 }
 
 static noted_segment *
-slot_of(const address *client, uint32_t port)
+slot_of(const address *client, uint32_t port, bool will_write)
 {
-    return &slots[hash_of(client, port) >> (32 - SLOT_BITS)];
+    uint16_t *slot = &slots[hash_of(client, port) >> (32 - SLOT_BITS)];
+
+    if (*slot == 0 && will_write) {
+        *slot = segments ? (uint16_t)segments->len : 1;
+        segments = g_array_set_size(segments ? segments : g_array_new(false, true, sizeof(noted_segment)), *slot + 1U);
+    }
+    return &g_array_index(segments, noted_segment, *slot);
 }
 
 static uint32_t
@@ -83,11 +91,10 @@ kafka_note_half(const packet_info *pinfo, const kafka_tcp_segment *segment, cons
     directions[at].sequence = segment->sequence;
     if (!direction && !(segment->flags & TH_SYN))
         return;
-    if (!slots)
-        slots = g_new0(noted_segment, 1U << SLOT_BITS);
 
     bool is_from_client = direction ? kafka_is_from_client(direction) : !(segment->flags & TH_ACK);
-    noted_segment *slot = is_from_client ? slot_of(&pinfo->src, pinfo->srcport) : slot_of(&pinfo->dst, pinfo->destport);
+    noted_segment *slot =
+        is_from_client ? slot_of(&pinfo->src, pinfo->srcport, true) : slot_of(&pinfo->dst, pinfo->destport, true);
     *slot = (noted_segment){
         .address_length = pinfo->src.len,
         .source_port = (uint16_t)pinfo->srcport,
@@ -130,12 +137,12 @@ endpoints_fit(const noted_segment *noted, const packet_info *pinfo)
 bool
 kafka_find_other_half(packet_info *pinfo, const kafka_tcp_segment *segment, kafka_half *half)
 {
-    if (!slots || !(segment->flags & TH_ACK) || !is_ip(pinfo))
+    if (!segments || !(segment->flags & TH_ACK) || !is_ip(pinfo))
         return false;
 
-    const noted_segment *noted = slot_of(&pinfo->dst, pinfo->destport);
+    const noted_segment *noted = slot_of(&pinfo->dst, pinfo->destport, false);
     if (!numbers_fit(noted, segment) || !endpoints_fit(noted, pinfo))
-        noted = slot_of(&pinfo->src, pinfo->srcport);
+        noted = slot_of(&pinfo->src, pinfo->srcport, false);
     if (!numbers_fit(noted, segment) || !endpoints_fit(noted, pinfo))
         return false;
 
@@ -152,6 +159,7 @@ kafka_find_other_half(packet_info *pinfo, const kafka_tcp_segment *segment, kafk
 void
 kafka_forget_halves(void)
 {
-    g_clear_pointer(&slots, g_free);
+    g_clear_pointer(&segments, g_array_unref);
+    memset(slots, 0, sizeof slots);
     memset(directions, 0, sizeof directions);
 }
