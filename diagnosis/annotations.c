@@ -9,6 +9,8 @@
 #include <epan/exceptions.h>
 
 #include "diagnosis/judge/judge.h"
+#include "types/item_label.h"
+#include "types/number_items.h"
 #include "wireshark/item_limit.h"
 #include "wireshark/passes.h"
 #include "wireshark/registrar.h"
@@ -300,9 +302,9 @@ show_paragraph(const place *where, int hf, const char *text)
     for (const char *rest = text; rest && *rest;) {
         const char *start = rest;
         const char *line = kafka_span_text(where->pinfo->pool, kafka_take_line(&rest, LINE_LENGTH));
-        proto_item *item = proto_tree_add_string(where->tree, hf, where->tvb, 0, 0, line);
+        proto_item *item = kafka_add_string(where->tree, hf, where->tvb, 0, 0, line);
         if (start != text)
-            proto_item_set_text(item, "    %s", line);
+            kafka_set_label(item, wmem_strconcat(where->pinfo->pool, "    ", line, NULL));
     }
 }
 

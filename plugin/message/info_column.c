@@ -14,7 +14,7 @@
 #include "types/ascii.h"
 #include "types/safe_text.h"
 #include "wireshark/compat.h"
-#include "wireshark/item_label.h"
+#include "types/item_label.h"
 #include "wireshark/passes.h"
 
 #define LONGEST_VALUE 100               /* bytes of a value in it */

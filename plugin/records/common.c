@@ -19,7 +19,7 @@
 #include "types/summary.h"
 #include "types/text.h"
 #include "wireshark/builtin.h"
-#include "wireshark/item_label.h"
+#include "types/item_label.h"
 #include "wireshark/referenced.h"
 #include "wireshark/registrar.h"
 

@@ -18,7 +18,7 @@
 #include "types/summary.h"
 #include "types/text.h"
 #include "wireshark/builtin.h"
-#include "wireshark/item_label.h"
+#include "types/item_label.h"
 #include "wireshark/item_limit.h"
 #include "wireshark/registrar.h"
 

@@ -17,7 +17,7 @@
 #include "summary.h"
 #include "walk.h"
 #include "wire_view.h"
-#include "wireshark/item_label.h"
+#include "item_label.h"
 #include "wireshark/item_limit.h"
 
 /*

@@ -10,7 +10,7 @@
 
 #include "labels.h"
 #include "wireshark/builtin.h"
-#include "wireshark/item_label.h"
+#include "item_label.h"
 
 static const char *const framing_names[] = {
     "kafka.frame",

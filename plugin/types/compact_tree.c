@@ -9,7 +9,7 @@
 #include "compact_items.h"
 #include "fields.h"
 #include "way_to_records.h"
-#include "wireshark/item_label.h"
+#include "item_label.h"
 #include "wireshark/passes.h"
 
 #define LONGEST_FOLDED 200 /* bytes of the line of a struct or an array; less than a label has */

@@ -9,7 +9,7 @@
 #include <wsutil/utf8_entities.h>
 
 #include "text.h"
-#include "wireshark/item_label.h"
+#include "item_label.h"
 #include "wireshark/registrar.h"
 
 int

@@ -1,5 +1,5 @@
 /* number_items.c
- * Adds numbers and times, with their labels if the tree is printed as text
+ * Adds numbers, strings and times, with their labels if the tree is printed as text
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -11,7 +11,7 @@
 #include "compact_tree.h"
 #include "labels.h"
 #include "line.h"
-#include "wireshark/item_label.h"
+#include "item_label.h"
 
 /* The compact tree takes an item with a label for one that says more than its value. */
 static bool
@@ -57,6 +57,23 @@ kafka_label_number(proto_item *item, int64_t number)
         kafka_append(&label, unit_name_string_get_value64((uint64_t)number, (const unit_name_string *)field->strings));
     if (label.length < ITEM_LABEL_LENGTH)
         kafka_copy_label(item, kafka_line_text(&label), label.length);
+}
+
+proto_item *
+kafka_add_string(proto_tree *tree, int hf, tvbuff_t *tvb, uint32_t start, uint32_t length, const char *text)
+{
+    proto_item *item = proto_tree_add_string(tree, hf, tvb, (int)start, (int)length, text);
+
+    if (!kafka_prints_text || !is_printed(item) || PITEM_FINFO(item)->hfinfo->display != BASE_NONE)
+        return item;
+
+    kafka_line label;
+    kafka_begin_line(&label, PITEM_FINFO(item)->hfinfo->name);
+    kafka_append(&label, ": ");
+    kafka_append(&label, text);
+    if (label.length < ITEM_LABEL_LENGTH - 1 && kafka_is_printable(label.text, label.length))
+        kafka_copy_label(item, kafka_line_text(&label), label.length);
+    return item;
 }
 
 proto_item *

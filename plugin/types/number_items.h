@@ -1,5 +1,5 @@
 /* number_items.h
- * Adds numbers and times, with their labels if the tree is printed as text
+ * Adds numbers, strings and times, with their labels if the tree is printed as text
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -48,6 +48,10 @@ kafka_add_int64(proto_tree *tree, int hf, tvbuff_t *tvb, uint32_t start, uint32_
 {
     return kafka_with_label(proto_tree_add_int64(tree, hf, tvb, (int)start, (int)length, number), number);
 }
+
+/** As proto_tree_add_string(). */
+proto_item *kafka_add_string(proto_tree *tree, int hf, tvbuff_t *tvb, uint32_t start, uint32_t length,
+                             const char *text);
 
 /** Adds a time that has no bytes, to a field that is shown in UTC. `label` keeps that field's last label. */
 proto_item *kafka_add_time(proto_tree *tree, int hf, tvbuff_t *tvb, uint32_t start, int64_t ms, kafka_time_text *label);

@@ -11,7 +11,7 @@
 #include "line.h"
 #include "references.h"
 #include "wire_view.h"
-#include "wireshark/item_label.h"
+#include "item_label.h"
 
 static uint16_t all_roles[KAFKA_ROLE_COUNT];    /* the listeners of kafka_tell_roles() */
 

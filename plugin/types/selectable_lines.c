@@ -6,7 +6,7 @@
 
 #include "selectable_lines.h"
 
-#include "wireshark/item_label.h"
+#include "item_label.h"
 
 static void
 move_below(proto_node *node, proto_node *later_sibling)

@@ -9,6 +9,7 @@
 #include "fields.h"
 #include "filter_names.h"
 #include "lengths.h"
+#include "number_items.h"
 #include "record_lengths.h"
 #include "summary.h"
 #include "text.h"
@@ -23,11 +24,11 @@ show_string(kafka_reader *r, proto_tree *tree, int hf, uint32_t start, uint32_t 
     if (length <= 0) {
         proto_item *item = proto_tree_add_string(tree, hf, r->tvb, (int)start, whole, "");
         if (is_visible(tree))
-            proto_item_set_text(item, length < 0 ? "%s: null" : "%s: \"\"", kafka_name_of(hf));
+            kafka_set_named_label(item, kafka_name_of(hf), "", length < 0 ? "null" : "\"\"");
         return item;
     }
-    return proto_tree_add_string(tree, hf, r->tvb, (int)start, whole,
-                                 kafka_string_of(r, &(kafka_value){ .offset = start + prefix, .length = length }));
+    return kafka_add_string(tree, hf, r->tvb, start, (uint32_t)whole,
+                            kafka_string_of(r, &(kafka_value){ .offset = start + prefix, .length = length }));
 }
 
 static proto_item *
@@ -38,8 +39,7 @@ show_bytes(kafka_reader *r, proto_tree *tree, int hf, uint32_t start, uint32_t p
     proto_item *item = proto_tree_add_bytes_with_length(tree, hf, r->tvb, (int)start, whole, content, MAX(length, 0));
 
     if (length <= 0 && is_visible(tree))
-        proto_item_set_text(item, "%s: %s", kafka_name_of(hf),
-                            length < 0 ? "null" : "(empty)");
+        kafka_set_named_label(item, kafka_name_of(hf), "", length < 0 ? "null" : "(empty)");
     else
         kafka_shorten_bytes(item, r, content, (size_t)MAX(length, 0));
     return item;

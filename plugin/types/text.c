@@ -14,7 +14,7 @@
 #include <wsutil/utf8_entities.h>
 
 #include "wireshark/compat.h"
-#include "wireshark/item_label.h"
+#include "item_label.h"
 
 /* Bytes in a label, as they are and as text: Wireshark's labels have 240 characters. */
 #define SHOWN_IN_HEX 36

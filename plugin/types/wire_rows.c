@@ -17,7 +17,7 @@
 #include "labels.h"
 #include "text.h"
 #include "wireshark/builtin.h"
-#include "wireshark/item_label.h"
+#include "item_label.h"
 #include "wireshark/private_tree.h"
 
 #define LONGEST_STRING 100 /* bytes of a string's content that its value shows */

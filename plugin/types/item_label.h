@@ -4,13 +4,16 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#ifndef KAFKA_WIRESHARK_ITEM_LABEL_H
-#define KAFKA_WIRESHARK_ITEM_LABEL_H
+#ifndef KAFKA_TYPES_ITEM_LABEL_H
+#define KAFKA_TYPES_ITEM_LABEL_H
 
 #include <epan/packet.h>
 #include <string.h>
+#include <wsutil/utf8_entities.h>
 
-#include "compat.h"
+#include "ascii.h"
+#include "wireshark/internals.h"
+#include "wireshark/output.h"
 
 /** Stores the label of an item of a visible tree as it is. `length` is less than ITEM_LABEL_LENGTH. */
 static inline void
@@ -18,6 +21,10 @@ kafka_copy_label(proto_item *item, const char *text, size_t length)
 {
     field_info *field = PITEM_FINFO(item);
 
+    if (!KAFKA_USES_INTERNALS) {
+        proto_item_set_text(item, "%s", text);
+        return;
+    }
     if (!field->rep)
         field->rep = wmem_new(PNODE_POOL(item), item_label_t);
 #if KAFKA_WIRESHARK >= 406
@@ -26,17 +33,33 @@ kafka_copy_label(proto_item *item, const char *text, size_t length)
     memcpy(field->rep->representation, text, length + 1);
 }
 
+/** Has the text only printable ASCII characters, and the ellipses of shortened values? */
+static inline bool
+kafka_needs_no_escapes(const char *text, size_t length)
+{
+    const char *end = text + length;
+
+    for (const char *dots; !kafka_is_printable(text, (size_t)(end - text));) {
+        dots = strstr(text, UTF8_HORIZONTAL_ELLIPSIS);
+        if (!dots || !kafka_is_printable(text, (size_t)(dots - text)))
+            return false;
+        text = dots + strlen(UTF8_HORIZONTAL_ELLIPSIS);
+    }
+    return true;
+}
+
 /**
- * proto_item_set_text() without a format. Wireshark 4.0 stores a label as it is, so one that fits is copied, which
- * costs a fraction of printf. Later versions escape labels.
+ * proto_item_set_text() without a format. A label that fits is copied, which costs a fraction of printf, if Wireshark
+ * would store it as it is. Version 4.0 always does. Later ones escape all but printable characters, and 4.6 also notes
+ * where the value begins, which does not matter if the tree is only printed.
  */
 static inline void
 kafka_set_label(proto_item *item, const char *text)
 {
-    size_t length = KAFKA_WIRESHARK < 402 ? strlen(text) : SIZE_MAX;
+    size_t length = KAFKA_WIRESHARK < 402 || kafka_prints_text ? strlen(text) : SIZE_MAX;
 
     if (item && PTREE_DATA(item)->visible && PITEM_FINFO(item) && !proto_item_is_hidden(item) &&
-        length < ITEM_LABEL_LENGTH)
+        length < ITEM_LABEL_LENGTH && (KAFKA_WIRESHARK < 402 || kafka_needs_no_escapes(text, length)))
         kafka_copy_label(item, text, length);
     else
         proto_item_set_text(item, "%s", text);
