@@ -10,6 +10,7 @@
 #include <wsutil/pint.h>
 
 #include "apis.h"
+#include "evidence.h"
 #include "messages.h"
 #include "types/omissions.h"
 #include "types/reader.h"
@@ -26,26 +27,15 @@ unsigned kafka_max_size = 100 * 1024 * 1024;    /* a broker's default of socket.
 /* ------------------------------------------------------------------------------------------- what values make sense */
 
 static bool
-is_text(const uint8_t *text, int32_t length)
-{
-    for (int32_t i = 0; i < length; i++) {
-        if (g_ascii_iscntrl(text[i]))
-            return false;
-    }
-    return g_utf8_validate((const char *)text, length, NULL);
-}
-
-static bool
 makes_sense(kafka_reader *r, kafka_role role, const kafka_value *value)
 {
-    const uint8_t *bytes = value->length > 0 ? tvb_get_ptr(r->tvb, (int)value->offset, value->length) : NULL;
     int32_t length = MAX(value->length, 0);
 
     switch (role) {
     case KAFKA_TOPIC_NAME:
-        return kafka_is_topic(bytes, length);
+        return length == 0 || kafka_is_topic(kafka_bytes_at(r, value->offset, length), length);
     case KAFKA_CLIENT_ID:
-        return is_text(bytes, length);
+        return length == 0 || kafka_is_name(kafka_bytes_at(r, value->offset, length), length);
     case KAFKA_ERROR_CODE:
         return try_val_to_str_ext((uint32_t)value->number, &kafka_error_values) != NULL;
     default:
@@ -58,6 +48,7 @@ typedef struct {
     bool client;
     bool topic;
     bool unknown_tag;                   /* a tagged field of a vendor or of a newer release */
+    kafka_evidence evidence;            /* only in a trial with weigh_role() */
 } names;
 
 static const uint16_t checked_roles[KAFKA_ROLE_COUNT] = {
@@ -75,6 +66,13 @@ check_role(kafka_reader *r, proto_tree *tree _U_, kafka_role role, const kafka_v
         ((names *)r->context)->client = value->length > 0;
     else if (role == KAFKA_TOPIC_NAME && value->length > 0)
         ((names *)r->context)->topic = true;
+}
+
+static void
+weigh_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value)
+{
+    check_role(r, tree, role, value);
+    kafka_add_to_evidence(&((names *)r->context)->evidence, r, role, value);
 }
 
 /* ---------------------------------------------------------------------------------------------------------- trials */
@@ -180,7 +178,7 @@ names_long_client(const kafka_reader *r, int16_t header)
 
 /* The API and the version are those in the bytes. */
 static kafka_fit
-try_request(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, names *named)
+try_request(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, bool weighs, names *named)
 {
     kafka_reader r;
     kafka_fit fit = begin_trial(&r, tvb, pinfo, offset, KAFKA_REQUEST_FIXED);
@@ -197,6 +195,8 @@ try_request(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, names *named)
         return fit;
     if (names_long_client(&r, kafka_header_of(api->request, version)))
         return KAFKA_FITS_NOT;
+    if (weighs)
+        kafka_tell_roles(&r, weigh_role, NULL);
     fit = try_message(&r, &kafka_request_header, api->request, version, named);
     return named->unknown_tag && !named->client && !named->topic ? KAFKA_FITS_NOT : discount_unknown_tag(&r, fit, named);
 }
@@ -205,7 +205,7 @@ kafka_fit
 kafka_fit_request(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset)
 {
     names named;
-    kafka_fit fit = try_request(tvb, pinfo, offset, &named);
+    kafka_fit fit = try_request(tvb, pinfo, offset, false, &named);
 
     return fit == KAFKA_FITS_SO_FAR && !named.client ? KAFKA_FITS_TOO_SHORT : fit;
 }
@@ -215,7 +215,7 @@ kafka_surely_request(tvbuff_t *tvb, packet_info *pinfo, bool must_name)
 {
     names named;
 
-    return try_request(tvb, pinfo, 0, &named) == KAFKA_FITS &&
+    return try_request(tvb, pinfo, 0, false, &named) == KAFKA_FITS &&
            (named.client || named.topic ||
             (!must_name && tvb_get_ntohis(tvb, KAFKA_SIZE_LENGTH) == KAFKA_API_API_VERSIONS)) &&
            tvb_get_ntohil(tvb, KAFKA_SIZE_LENGTH + 4) >= 0;
@@ -226,8 +226,9 @@ kafka_surely_begins_request(tvbuff_t *tvb, packet_info *pinfo)
 {
     names named;
 
-    return tvb_reported_length(tvb) >= MIN_BEGINNING && try_request(tvb, pinfo, 0, &named) == KAFKA_FITS_SO_FAR &&
-           (named.client || named.topic) && tvb_get_ntohil(tvb, KAFKA_SIZE_LENGTH + 4) >= 0;
+    return tvb_reported_length(tvb) >= MIN_BEGINNING &&
+           try_request(tvb, pinfo, 0, true, &named) == KAFKA_FITS_SO_FAR && (named.client || named.topic) &&
+           tvb_get_ntohil(tvb, KAFKA_SIZE_LENGTH + 4) >= 0 && kafka_is_enough_evidence(&named.evidence, tvb);
 }
 
 kafka_fit

@@ -42,7 +42,7 @@ kafka_fit kafka_fit_request(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset);
  */
 bool kafka_surely_request(tvbuff_t *tvb, packet_info *pinfo, bool must_name);
 
-/** The same of a request that continues after `tvb`. It must name its client or a topic, and enough of it must fit. */
+/** The same of a request that continues after `tvb`. It must name its client or a topic, and give more: evidence.h. */
 bool kafka_surely_begins_request(tvbuff_t *tvb, packet_info *pinfo);
 
 /**

@@ -20,6 +20,7 @@ void kafka_recognize_segment(packet_info *pinfo, const kafka_tcp_segment *segmen
  * Registers the heuristics kafka_tcp and kafka_tls. A connection is Kafka's from
  * its first segment on that begins with a request, whole or not, of which a trial finds
  * nothing wrong (see conversation/heuristics.h), and that is followed by nothing but requests.
+ * An unfinished request must also have the evidence of conversation/evidence.h.
  * Registered last, they are tried before those of Wireshark's own dissectors.
  * Called once, when plugins hand off.
  */
