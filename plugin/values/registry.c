@@ -73,13 +73,21 @@ strip_end(uri_path *path, const char *pattern, const char **names)
     return true;
 }
 
+/* Each endpoint's path has one of these words. Most other URIs have none, and need not be split. */
+static bool
+has_endpoint_word(const char *uri)
+{
+    return strstr(uri, "schemas") || strstr(uri, "subjects/") || strstr(uri, "ids/") || strstr(uri, "artifacts") ||
+           strstr(uri, "search/");
+}
+
 /* `base` is set to the part of the path in front of the endpoint's. */
 static const kafka_registry_endpoint *
 find_endpoint(wmem_allocator_t *pool, const char *uri, uri_path *base, const char **names)
 {
     const kafka_registry_endpoint *apis[] = { kafka_apicurio_endpoints, kafka_confluent_endpoints };
 
-    if (strlen(uri) > MAX_URI_LENGTH)
+    if (!has_endpoint_word(uri) || strlen(uri) > MAX_URI_LENGTH)
         return NULL;
     *base = split_path(pool, uri);
     for (unsigned i = 0; i < array_length(apis); i++)
@@ -138,7 +146,7 @@ locate(kafka_provenance *from, const char *host, uint32_t port, uri_path base, c
     }
 }
 
-void
+const char *
 kafka_learn_answer(packet_info *pinfo, const char *host, const char *uri, const char *request, const char *answer)
 {
     kafka_registry_call call = { .request = request, .response = answer };
@@ -146,7 +154,7 @@ kafka_learn_answer(packet_info *pinfo, const char *host, const char *uri, const 
     const kafka_registry_endpoint *endpoint = find_endpoint(pinfo->pool, uri, &base, call.names);
 
     if (!endpoint)
-        return;
+        return NULL;
     kafka_set_schema_loss(KAFKA_SCHEMAS_OF_CAPTURE, NULL);
     call.from = provenance_of(pinfo, &pinfo->src);
     call.from.client = address_to_str(call.from.scratch, &pinfo->dst);
@@ -156,10 +164,10 @@ kafka_learn_answer(packet_info *pinfo, const char *host, const char *uri, const 
     size_t room = kafka_schema_room();
     endpoint->learn(&call);
     kafka_note_schema_frame(pinfo, room);
-    kafka_ignore_schemas(pinfo, kafka_schema_loss(KAFKA_SCHEMAS_OF_CAPTURE));
     kafka_json_free(call.request_json);
     kafka_json_free(call.response_json);
     wmem_destroy_allocator(call.from.scratch);
+    return kafka_schema_loss(KAFKA_SCHEMAS_OF_CAPTURE);
 }
 
 /* Returns NULL, or why the schema is ignored. */

@@ -40,7 +40,11 @@ void kafka_learn_schema_record(const kafka_reader *r, proto_tree *tree, const ka
  */
 bool kafka_is_registry_uri(packet_info *pinfo, const char *uri, bool *needs_request);
 
-/** Learns what the answer tells of schemas. `request` is the body of the request, if that is needed; else NULL. */
-void kafka_learn_answer(packet_info *pinfo, const char *host, const char *uri, const char *request, const char *answer);
+/**
+ * Learns what the answer tells of schemas. `request` is the body of the request, if that is needed; else NULL. Returns
+ * NULL, or why schemas are ignored.
+ */
+const char *kafka_learn_answer(packet_info *pinfo, const char *host, const char *uri, const char *request,
+                               const char *answer);
 
 #endif

@@ -11,6 +11,7 @@
 
 #include "ignored.h"
 #include "registry.h"
+#include "registry_evidence.h"
 #include "schema_frames.h"
 #include "schemas.h"
 #include "wireshark/builtin.h"
@@ -31,9 +32,18 @@ static GQueue pending = G_QUEUE_INIT;   /* the oldest one first */
 static size_t pending_length;           /* of their bodies */
 
 static int proto_http;
-static dissector_handle_t json_handle;  /* what HTTP calls for JSON without this plugin */
-static dissector_handle_t binary_handle; /* the same for application/octet-stream; NULL: the heuristics */
-static dissector_handle_t protobuf_handle; /* and for application/x-protobuf */
+
+/* A media type whose dissector the plugin calls, after it has looked at the body. */
+typedef struct {
+    const char *name;
+    dissector_handle_t ours;
+    dissector_handle_t theirs;          /* what HTTP calls without this plugin; NULL: the heuristics */
+} shared_type;
+
+static shared_type json_type = { .name = "application/json" };
+static shared_type binary_type = { .name = "application/octet-stream" };
+static shared_type protobuf_type = { .name = "application/x-protobuf" };
+static shared_type *const shared_types[] = { &json_type, &binary_type, &protobuf_type };
 
 /* Gives the body back, to be freed in file scope. */
 static char *
@@ -51,7 +61,7 @@ take_body(pending_request *request)
 
 /* The body of the request that this is the answer to; NULL if it had none. To be freed, in file scope. */
 static char *
-take_request(packet_info *pinfo, conversation_t *conversation, const char *uri)
+take_request(conversation_t *conversation, const char *uri, const char **loss)
 {
     pending_request *request = (pending_request *)conversation_get_proto_data(conversation, proto_kafka_values);
 
@@ -62,7 +72,7 @@ take_request(packet_info *pinfo, conversation_t *conversation, const char *uri)
         wmem_free(wmem_file_scope(), body);
         body = NULL;
     } else if (!body) {
-        kafka_ignore_schemas(pinfo, "Over 8 MiB of requests were waiting for a response");
+        *loss = "Over 8 MiB of requests were waiting for a response";
     }
     wmem_free(wmem_file_scope(), request);
     conversation_delete_proto_data(conversation, proto_kafka_values);
@@ -126,84 +136,131 @@ begins_like_json(tvbuff_t *tvb)
 
 /* Learns schemas from a body of HTTP: a request and its answer together name a schema. */
 static void
-learn_body(tvbuff_t *tvb, packet_info *pinfo)
+learn_body(tvbuff_t *tvb, packet_info *pinfo, bool has_own_type)
 {
     conversation_t *conversation = find_conversation_pinfo(pinfo, 0);
     http_conv_t *http = conversation ? (http_conv_t *)conversation_get_proto_data(conversation, proto_http) : NULL;
     /* For a response whose request was not captured, Wireshark 4.0 has the URI of the previous request. */
     bool has_request = http && http->req_res_tail && http->req_res_tail->req_framenum != 0;
-    const char *uri = has_request ? KAFKA_HTTP_LAST(http)->request_uri : NULL, *problem = why_unreadable(tvb);
-    unsigned length = tvb_reported_length(tvb);
+    const char *uri = has_request ? KAFKA_HTTP_LAST(http)->request_uri : NULL;
     bool needs_request;
 
     if (!uri || !kafka_is_registry_uri(pinfo, uri, &needs_request))
         return;
+
+    const char *problem = why_unreadable(tvb), *loss = NULL;
+    unsigned length = tvb_reported_length(tvb);
     if (needs_request && (problem || length > KAFKA_LONGEST_SCHEMA) && !begins_like_json(tvb))
         return;
 
     /* Wireshark 4.0 does not tell heuristic dissectors whether a body is a response's. */
     bool is_response = http->req_res_tail->res_framenum == pinfo->num;
     bool is_needed = is_response ? KAFKA_HTTP_LAST(http)->response_code / 100 == 2 : needs_request;
-    char *request = take_request(pinfo, conversation, uri);
+    char *request = take_request(conversation, uri, &loss);
     if (is_needed && problem) {
-        kafka_ignore_schemas(pinfo, problem);
+        loss = problem;
     } else if (is_needed) {
         const char *text = (const char *)tvb_get_string_enc(pinfo->pool, tvb, 0, (int)length, ENC_UTF_8);
         if (is_response) {
             kafka_depend_on(pinfo, http->req_res_tail->req_framenum);
-            kafka_learn_answer(pinfo, KAFKA_HTTP_LAST(http)->http_host, uri, request, text);
+            problem = kafka_learn_answer(pinfo, KAFKA_HTTP_LAST(http)->http_host, uri, request, text);
+            loss = problem ? problem : loss;
         } else {
             keep_request(conversation, uri, text);
         }
     }
     wmem_free(wmem_file_scope(), request);
+    if (kafka_is_evident_registry(pinfo, is_response, uri, tvb, has_own_type))
+        kafka_ignore_schemas(pinfo, loss);
 }
 
 static void
-look_at_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
+look_at_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, bool has_own_type)
 {
     if (!PINFO_FD_VISITED(pinfo) && is_active())
-        learn_body(tvb, pinfo);
+        learn_body(tvb, pinfo, has_own_type);
     kafka_show_ignored_schemas(tree, pinfo, tvb);
 }
 
-/* Whether Kafka is enabled or not, JSON is dissected as ever. */
+/* Whether Kafka is enabled or not, the body is dissected as ever. */
+static int
+pass_on(const shared_type *type, tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
+{
+    look_at_body(tvb, pinfo, tree, false);
+    pinfo->can_desegment = pinfo->saved_can_desegment;
+    return call_dissector_only(type->theirs, tvb, pinfo, tree, data);
+}
+
 static int
 dissect_json_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
-    look_at_body(tvb, pinfo, tree);
-    return call_dissector_only(json_handle, tvb, pinfo, tree, data);
+    return pass_on(&json_type, tvb, pinfo, tree, data);
 }
 
 /* Apicurio 3 returns the schema of a content ID as application/octet-stream. */
 static int
 dissect_binary_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
-    look_at_body(tvb, pinfo, tree);
-    return call_dissector_only(binary_handle, tvb, pinfo, tree, data);
+    return pass_on(&binary_type, tvb, pinfo, tree, data);
 }
 
 /* Apicurio sends the text of .proto files as application/x-protobuf. */
 static int
 dissect_protobuf_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
-    look_at_body(tvb, pinfo, tree);
-    return call_dissector_only(protobuf_handle, tvb, pinfo, tree, data);
+    return pass_on(&protobuf_type, tvb, pinfo, tree, data);
 }
 
 /* A registry's own media types, which Wireshark does not know: with Kafka disabled, they stay unknown. */
 static int
 dissect_registry_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
-    return is_active() ? dissect_json_body(tvb, pinfo, tree, data) : 0;
+    if (!is_active() || !json_type.theirs)
+        return 0;
+    look_at_body(tvb, pinfo, tree, true);
+    return call_dissector_only(json_type.theirs, tvb, pinfo, tree, data);
 }
 
 /* Sees all bodies that no other dissector takes, and takes none. */
 static kafka_heuristic_result
 look_at_other_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U_)
 {
-    look_at_body(tvb, pinfo, tree);
+    look_at_body(tvb, pinfo, tree, false);
     return false;
+}
+
+/*
+ * HTTP calls one dissector for a media type, and taps do not run on every first pass. So the plugin takes that
+ * dissector's place, but only while a capture is open, and not if the user has chosen it in Decode As.
+ */
+static void
+intercept_types(void)
+{
+    dissector_table_t table = find_dissector_table("media_type");
+
+    for (unsigned i = 0; i < array_length(shared_types) && json_type.ours; i++) {
+        shared_type *type = shared_types[i];
+        dissector_handle_t present = dissector_get_default_string_handle("media_type", type->name);
+
+        if (present == type->ours)
+            continue;
+        type->theirs = present;
+        if (present && present == dissector_get_string_handle(table, type->name))
+            dissector_add_string("media_type", type->name, type->ours);
+    }
+}
+
+static void
+restore_types(void)
+{
+    dissector_table_t table = find_dissector_table("media_type");
+
+    for (unsigned i = 0; i < array_length(shared_types); i++) {
+        const shared_type *type = shared_types[i];
+
+        if (type->theirs && dissector_get_string_handle(table, type->name) == type->ours)
+            dissector_add_string("media_type", type->name, type->theirs);
+    }
 }
 
 static void
@@ -218,23 +275,16 @@ forget_schemas(void)
 void
 kafka_register_registry_traffic(void)
 {
+    register_init_routine(intercept_types);
+    register_cleanup_routine(restore_types);
     register_cleanup_routine(forget_schemas);
 }
 
-/*
- * HTTP calls one dissector for a media type, so the present one is returned, to be called from the new one. NULL if there
- * is none: then the heuristic sees these bodies. The handle has no protocol: nothing can disable it, and packets get no
- * layer from it.
- */
+/* The handle has no protocol: nothing can disable it, and packets get no layer from it. */
 static dissector_handle_t
-intercept(dissector_table_t table, const char *media_type, dissector_t dissector, const char *description)
+create_handle(dissector_t dissector, const char *description)
 {
-    dissector_handle_t present = dissector_get_string_handle(table, media_type);
-
-    if (present)
-        dissector_add_string("media_type", media_type,
-                             create_dissector_handle_with_name_and_description(dissector, -1, NULL, description));
-    return present;
+    return create_dissector_handle_with_name_and_description(dissector, -1, NULL, description);
 }
 
 void
@@ -247,18 +297,15 @@ kafka_handoff_registry_traffic(void)
         "application/get.extended+json",
     };
     dissector_table_t table = find_dissector_table("media_type");
-    /* Of no protocol: HTTP calls it with Kafka disabled, too. */
-    dissector_handle_t own_handle = create_dissector_handle_with_name_and_description(
-        dissect_registry_body, -1, NULL, "JSON of Kafka's registries");
+    dissector_handle_t own_handle = create_handle(dissect_registry_body, "JSON of Kafka's registries");
 
     proto_http = proto_get_id_by_filter_name("http");
     if (!table || proto_http <= 0)
         return;
-    json_handle =
-        intercept(table, "application/json", dissect_json_body, "JSON, maybe with schemas of Kafka's registries");
-    binary_handle = intercept(table, "application/octet-stream", dissect_binary_body, "Binary data, or a Kafka schema");
-    protobuf_handle = intercept(table, "application/x-protobuf", dissect_protobuf_body, "Protobuf, or a Kafka schema");
-    for (unsigned i = 0; json_handle && i < array_length(own_types); i++)
+    json_type.ours = create_handle(dissect_json_body, "JSON, maybe with schemas of Kafka's registries");
+    binary_type.ours = create_handle(dissect_binary_body, "Binary data, or a Kafka schema");
+    protobuf_type.ours = create_handle(dissect_protobuf_body, "Protobuf, or a Kafka schema");
+    for (unsigned i = 0; i < array_length(own_types); i++)
         if (!dissector_get_string_handle(table, own_types[i]))
             dissector_add_string("media_type", own_types[i], own_handle);
     heur_dissector_add("http", look_at_other_body, "Schemas of a registry over HTTP", "kafka_registry_http",

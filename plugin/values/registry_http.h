@@ -13,12 +13,12 @@
 /** Has this TCP segment, or an earlier one of its connection, begun a request to a registry? First pass only. */
 bool kafka_is_registry_segment(packet_info *pinfo, const char *payload, size_t length);
 
-/** Has the schemas of a capture forgotten when it is closed. */
+/** Registers what happens when a capture is opened and closed. */
 void kafka_register_registry_traffic(void);
 
 /**
- * Has schemas learned from the bodies of HTTP. For that, the plugin is called for JSON, and then calls the dissector
- * that HTTP would have called without it. Called once, at handoff.
+ * Has schemas learned from the bodies of HTTP. For that, while a capture is open, the plugin is called for JSON, and
+ * then calls the dissector that HTTP would have called without it. Called once, at handoff.
  */
 void kafka_handoff_registry_traffic(void);
 
