@@ -8,6 +8,7 @@
 
 #include "diagnosis/model/handshakes.h"
 #include "diagnosis/model/host_names.h"
+#include "diagnosis/model/other_protocols.h"
 #include "diagnosis/model/totals.h"
 #include "diagnosis/rules/checks.h"
 #include "diagnosis/rules/sampling.h"
@@ -194,19 +195,6 @@ analyze_message(const packet_info *pinfo, kafka_connection *connection, const ka
     }
 }
 
-/* Heuristics may claim any bytes in the middle of a connection, so they count only at its start, or for HTTP. */
-static void
-look_for_other_protocol(const packet_info *pinfo, const kafka_direction *direction, uint32_t new_bytes)
-{
-    kafka_connection *connection = direction->connection;
-    const char *other = direction->content == KAFKA_CONTENT_KAFKA ? NULL : kafka_other_protocol(pinfo);
-    bool is_start = connection->opened.frame != 0 && kafka_is_from_client(direction) &&
-                    kafka_bytes_sent(direction) == new_bytes && !connection->is_dissected;
-
-    if (other && (is_start || g_str_has_prefix(other, "http") || direction->content == KAFKA_CONTENT_TEXT))
-        connection->is_foreign = connection->broker->is_foreign = true;
-}
-
 static void
 analyze_segment(packet_info *pinfo, kafka_direction *direction, const kafka_tcp_segment *segment)
 {
@@ -219,8 +207,8 @@ analyze_segment(packet_info *pinfo, kafka_direction *direction, const kafka_tcp_
     if (!on_request)
         subscribe_all();
     kafka_identify_connection(connection);
-    if (event.new_bytes > 0 && connection->messages == 0 && !connection->is_foreign)
-        look_for_other_protocol(pinfo, direction, event.new_bytes);
+    if (event.new_bytes > 0 && connection->messages == 0)
+        kafka_look_for_other_protocol(pinfo, direction, segment, event.new_bytes);
     if (connection->responses <= 1 && !connection->is_second_leg)
         kafka_watch_greeting(kafka_view_from(direction, pinfo), segment, connection->is_dissected);
     kafka_update_handshake(pinfo, direction, segment);

@@ -114,6 +114,7 @@ read_hello(packet_info *pinfo, kafka_connection *connection, handshake *known)
     kafka_tls_handshake facts = read_flight(pinfo, &known->of_client);
 
     known->has_hello = facts.has_client_hello;
+    connection->is_foreign |= facts.is_for_other_protocol;
     known->content.offered_version = facts.offered_version;
     known->content.server_name = kafka_keep_string(facts.server_name);
     if (known->content.server_name)

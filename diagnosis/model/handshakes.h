@@ -50,7 +50,10 @@ typedef struct {
     kafka_presented of_client, of_broker;
 } kafka_handshake;
 
-/** Applies a segment, after conversation/sequence.h has. The name in SNI becomes the dialed endpoint. */
+/**
+ * Applies a segment, after conversation/sequence.h has. The name in SNI becomes the dialed endpoint, and another
+ * protocol in ALPN makes the connection foreign.
+ */
 void kafka_update_handshake(packet_info *pinfo, kafka_direction *direction, const kafka_tcp_segment *segment);
 
 /** What has become of the handshake of a connection that has ended. */

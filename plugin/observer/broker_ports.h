@@ -7,10 +7,18 @@
 #ifndef KAFKA_OBSERVER_BROKER_PORTS_H
 #define KAFKA_OBSERVER_BROKER_PORTS_H
 
+#include <epan/packet.h>
 #include <stdbool.h>
 #include <stdint.h>
 
-/** Is the port assigned to Kafka, advertised, known to carry Kafka messages, or customary (diagnosis/README.md)? */
+/** Is the port assigned to Kafka, advertised, known to carry Kafka messages, or else customary and free
+ * (diagnosis/README.md)? */
 bool kafka_may_be_broker(uint32_t port);
+
+/**
+ * Is one end of a TCP packet without SYN at such a port, and may that end be the server? If so, sets `is_destination`.
+ * A client's port can be any, so the SYN decides if it was captured, and else the port of another service.
+ */
+bool kafka_find_broker_end(packet_info *pinfo, bool *is_destination);
 
 #endif

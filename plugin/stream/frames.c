@@ -40,8 +40,9 @@ find_direction(packet_info *pinfo, const kafka_tcp_segment *segment)
         !(segment->flags & TH_SYN && kafka_find_other_half(pinfo, segment, &half)))
         return NULL;
 
-    bool is_from_client = segment->flags & TH_SYN ? !(segment->flags & TH_ACK) : kafka_may_be_broker(pinfo->destport);
-    if (!kafka_may_be_broker(is_from_client ? pinfo->destport : pinfo->srcport))
+    bool is_from_client = !(segment->flags & TH_ACK);
+    if (segment->flags & TH_SYN ? !kafka_may_be_broker(is_from_client ? pinfo->destport : pinfo->srcport)
+                                : !kafka_find_broker_end(pinfo, &is_from_client))
         return NULL;
     direction = kafka_direction_of_segment(pinfo, segment, true);
     kafka_set_server(&direction->connection->conversation, pinfo, is_from_client);

@@ -1,0 +1,120 @@
+/* other_protocols.c
+ * Connections to a usual port of Kafka that carry something else
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "other_protocols.h"
+
+#include "conversation/api_versions.h"
+#include "conversation/apis.h"
+#include "conversation/heuristics.h"
+#include "wireshark/tls_record.h"
+
+#define MIN_FULL_SEGMENT   500 /* bytes; a sender fills its segments until its message ends */
+#define MIN_OTHER_REQUESTS 2   /* in the middle of a connection, where one may be the rest of a Kafka request */
+#define API_KEY_END        (KAFKA_SIZE_LENGTH + 2)
+
+/* How the client takes its turns. */
+typedef struct {
+    uint32_t next_request; /* the sequence number after the client's last segment */
+    bool has_paused;       /* that segment was not full */
+    bool is_answered;      /* the server has sent something since */
+    unsigned other_requests;
+} dialog;
+
+static kafka_table dialogs = KAFKA_TABLE_OF(dialog, "connections", .has_owners = true);
+
+static bool
+begins_with(const kafka_tcp_segment *segment, const char *text)
+{
+    return segment->captured >= strlen(text) && memcmp(segment->payload, text, strlen(text)) == 0;
+}
+
+static bool
+begins_with_tls_record(const kafka_tcp_segment *segment)
+{
+    return kafka_tls_record_at(segment->payload, segment->captured).type != KAFKA_TLS_NO_RECORD;
+}
+
+/*
+ * Do the bytes with which a client begins a message rule out Kafka, also in TLS or after a PROXY header? Many protocols
+ * have a size and then zeros, which is the API key of Produce; but the heuristic would have recognized a real one.
+ */
+static bool
+is_other_request(const kafka_tcp_segment *segment)
+{
+    if (segment->captured < API_KEY_END || begins_with_tls_record(segment) || begins_with(segment, "PROXY ") ||
+        begins_with(segment, "\r\n\r\n"))
+        return false;
+
+    int16_t api_key = (int16_t)pntoh16(segment->payload + KAFKA_SIZE_LENGTH);
+    return kafka_impossible_size((int32_t)pntoh32(segment->payload)) || !kafka_api_of(api_key) ||
+           (api_key == KAFKA_API_PRODUCE && segment->captured == segment->length);
+}
+
+/* Without the SYN, a request begins where the client has paused, and the server has answered. */
+static bool
+has_other_requests(const kafka_direction *direction, const kafka_tcp_segment *segment)
+{
+    dialog *turns = kafka_table_get(&dialogs, (kafka_key){ .first = &direction->connection->owner });
+
+    if (!kafka_is_from_client(direction)) {
+        turns->is_answered = true;
+        return false;
+    }
+
+    bool is_request = turns->has_paused && turns->is_answered && segment->sequence == turns->next_request;
+    *turns = (dialog){ segment->sequence + segment->length, segment->length < MIN_FULL_SEGMENT, false,
+                       turns->other_requests + (is_request && is_other_request(segment)) };
+    return turns->other_requests >= MIN_OTHER_REQUESTS;
+}
+
+static bool
+is_http(const char *protocol)
+{
+    return protocol && g_str_has_prefix(protocol, "http");
+}
+
+/* Heuristics may claim any bytes in the middle of a connection, so they count only at its start, or for HTTP. */
+static bool
+shows_other_protocol(const packet_info *pinfo, const kafka_direction *direction, const kafka_tcp_segment *segment,
+                     bool is_start)
+{
+    const kafka_connection *connection = direction->connection;
+    const char *other = direction->content == KAFKA_CONTENT_KAFKA ? NULL : kafka_other_protocol(pinfo);
+
+    if (is_http(other) || (other && direction->content == KAFKA_CONTENT_TEXT))
+        return true;
+    if (connection->is_dissected)
+        return false;
+    if (is_start && kafka_is_from_client(direction))
+        return other || is_other_request(segment);
+    if (is_start && kafka_bytes_sent(direction->peer) == 0) /* a broker never speaks first */
+        return !begins_with_tls_record(segment);
+    return !connection->tls.is_used && has_other_requests(direction, segment);
+}
+
+/* A broker answers another protocol with nothing, or with a TLS alert. */
+static bool
+is_other_answer(const packet_info *pinfo, const kafka_connection *connection, const kafka_tcp_segment *segment,
+                bool is_start)
+{
+    if (connection->tls.is_used)
+        return is_http(kafka_other_protocol(pinfo));
+    return !begins_with_tls_record(segment) && (is_start || kafka_other_protocol(pinfo));
+}
+
+void
+kafka_look_for_other_protocol(const packet_info *pinfo, const kafka_direction *direction,
+                              const kafka_tcp_segment *segment, uint32_t new_bytes)
+{
+    kafka_connection *connection = direction->connection;
+    bool is_start = connection->begins_with_syn && kafka_bytes_sent(direction) == new_bytes;
+
+    if (!connection->is_foreign)
+        connection->is_foreign = shows_other_protocol(pinfo, direction, segment, is_start);
+
+    if (connection->is_foreign && !connection->broker->is_foreign && !kafka_is_from_client(direction))
+        connection->broker->is_foreign = is_other_answer(pinfo, connection, segment, is_start);
+}
