@@ -12,11 +12,22 @@
 
 #define FIRST_USER_PORT 1024 /* RFC 6335, 6 */
 
-static bool
-is_assigned_in(const char *table, uint32_t port)
+/* The dissector for a port, or NULL. Most frames ask for four, so the tables are looked up only once. */
+static dissector_handle_t
+dissector_at(uint32_t port, bool is_in_tls)
 {
-    dissector_handle_t handle = dissector_get_uint_handle(find_dissector_table(table), port);
+    static dissector_table_t in_tcp, in_tls;
 
+    if (!in_tcp) {
+        in_tcp = find_dissector_table("tcp.port");
+        in_tls = find_dissector_table("tls.port");
+    }
+    return dissector_get_uint_handle(is_in_tls ? in_tls : in_tcp, port);
+}
+
+static bool
+is_ours(dissector_handle_t handle)
+{
     return handle && dissector_handle_get_protocol_index(handle) == proto_kafkashark;
 }
 
@@ -28,28 +39,21 @@ is_customary(uint32_t port)
            (port % 2 == 0 && ((port >= 9194 && port <= 9198) || (port >= 20092 && port <= 20098)));
 }
 
-/* With Decode As, or in a protocol's preferences. TLS may carry Kafka. */
-static bool
-is_assigned_to_other(uint32_t port)
-{
-    dissector_handle_t handle = dissector_get_uint_handle(find_dissector_table("tcp.port"), port);
-
-    return handle && handle != find_dissector("tls");
-}
-
+/* Decode As, or another protocol's preferences, may have taken a customary port. TLS may carry Kafka. */
 bool
 kafka_may_be_broker(uint32_t port)
 {
-    return kafka_is_broker_port((uint16_t)port) || (is_customary(port) && !is_assigned_to_other(port)) ||
-           is_assigned_in("tcp.port", port) || is_assigned_in("tls.port", port);
+    dissector_handle_t handle = dissector_at(port, false);
+
+    return is_ours(handle) || (is_customary(port) && (!handle || handle == find_dissector("tls"))) ||
+           kafka_is_broker_port((uint16_t)port) || is_ours(dissector_at(port, true));
 }
 
 /* Some ports that Wireshark knows are also ephemeral ones. Like TCP's dissector, this prefers the lower port. */
 static bool
 is_other_service(uint32_t port, uint32_t usual_port)
 {
-    return port < FIRST_USER_PORT ||
-           (port < usual_port && dissector_get_uint_handle(find_dissector_table("tcp.port"), port));
+    return port < FIRST_USER_PORT || (port < usual_port && dissector_at(port, false));
 }
 
 bool
