@@ -193,6 +193,15 @@ is_zero_uuid(proto_node *node)
     return is_uuid(node) && memcmp(fvalue_get_guid(KAFKA_VALUE_OF(node->finfo)), &zero, sizeof zero) == 0;
 }
 
+proto_node *
+kafka_first_listed(proto_node *first, const proto_node *end)
+{
+    for (proto_node *field = first; field != end; field = visible_from(field->next))
+        if (!is_uuid(field))
+            return field;
+    return first;
+}
+
 void
 kafka_append_fields(kafka_line *line, proto_node *first, const proto_node *end, proto_node *owner, size_t longest)
 {

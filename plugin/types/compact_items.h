@@ -65,4 +65,7 @@ void kafka_append_member(kafka_line *line, proto_node *node, bool has_name, prot
  */
 void kafka_append_fields(kafka_line *line, proto_node *first, const proto_node *end, proto_node *owner, size_t longest);
 
+/** The field with which kafka_append_fields() begins. */
+proto_node *kafka_first_listed(proto_node *first, const proto_node *end);
+
 #endif

@@ -8,9 +8,9 @@
 
 #include "compact_items.h"
 #include "fields.h"
-#include "way_to_records.h"
 #include "item_label.h"
-#include "wireshark/passes.h"
+#include "selectable_lines.h"
+#include "way_to_records.h"
 
 #define LONGEST_FOLDED 200 /* bytes of the line of a struct or an array; less than a label has */
 #define MOST_FOLDED    12  /* fields of a struct, or elements of an array */
@@ -20,7 +20,7 @@ kafka_pref_bool kafka_has_compact_tree;
 void
 kafka_fold_item(proto_item *item)
 {
-    if (kafka_has_gui()) {
+    if (kafka_has_selectable_lines(item)) {
         item->finfo->tree_type = ett_kafka_folded;
         return;
     }
@@ -40,6 +40,12 @@ begin_struct(kafka_line *line, proto_node *node)
     kafka_append_bytes(line, label, colon ? (size_t)(colon - label) : strlen(label));
     kafka_append(line, ": ");
     return true;
+}
+
+static bool
+is_request_header(const proto_node *node)
+{
+    return strcmp(node->finfo->hfinfo->abbrev, "kafka.request_header") == 0;
 }
 
 /* The client ID and the correlation ID come first, since the line above has the API and its version. */
@@ -62,7 +68,7 @@ describe_struct(kafka_line *line, proto_node *node)
 
     if (!begin_struct(line, node))
         return false;
-    if (strcmp(node->finfo->hfinfo->abbrev, "kafka.request_header") == 0)
+    if (is_request_header(node))
         append_in_reverse(line, first, node);
     else
         kafka_append_fields(line, first, NULL, node, LONGEST_FOLDED);
@@ -176,10 +182,43 @@ compact(proto_node *node, field_kind kind, bool joins)
     return false;
 }
 
+/* The field with which the line of a folded struct or array begins. */
+static proto_node *
+first_in_line(proto_node *folded)
+{
+    proto_node *field = visible_from(folded->first_child);
+
+    if (!is_request_header(folded))
+        return kafka_first_listed(field, NULL);
+    while (visible_from(field->next))
+        field = visible_from(field->next);
+    return field;
+}
+
+/* A struct has no value to filter on, and that of an array is its length. So a folded one hands over its line. */
+static void
+hand_over_lines(proto_node *parent, field_kind kind)
+{
+    proto_node *next;
+
+    for (proto_node *node = visible_from(parent->first_child); node; node = next) {
+        next = visible_from(node->next);
+        if (kind_of(node) == kind && node->finfo->tree_type == ett_kafka_folded)
+            kafka_take_over_line(first_in_line(node), node, false);
+        else if (kind_of(node) != FOREIGN)
+            hand_over_lines(node, kind);
+    }
+}
+
 void
 kafka_compact_tree(proto_tree *tree)
 {
-    compact(tree, OTHER, !kafka_has_gui());
-    if (kafka_has_gui())
-        kafka_shorten_way_to_records(tree);
+    bool is_selectable = kafka_has_selectable_lines(tree);
+
+    compact(tree, OTHER, !is_selectable);
+    if (!is_selectable)
+        return;
+    hand_over_lines(tree, ARRAY);
+    kafka_shorten_way_to_records(tree);
+    hand_over_lines(tree, STRUCT); /* last, because it then looks like a single value */
 }

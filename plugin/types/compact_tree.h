@@ -20,8 +20,8 @@ kafka_is_compact(proto_tree *tree)
 }
 
 /**
- * Folds the items below `item`, whose label has their values. The window keeps them in a collapsed subtree, for Apply
- * as Filter and their bytes. Other programs print every subtree, so there they are hidden.
+ * Folds the items below `item`, whose label has their values. The window and sharkd keep them in a collapsed subtree,
+ * for Apply as Filter and their bytes. tshark prints every subtree, so there they are hidden.
  */
 void kafka_fold_item(proto_item *item);
 

@@ -1,5 +1,5 @@
 /* selectable_lines.c
- * Gives the line of a key or value the field that Apply as Filter and Apply as Column should take
+ * Gives a line the field that Apply as Filter and Apply as Column should take
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -8,37 +8,57 @@
 
 #include "item_label.h"
 
+/* Wireshark has no function that gives an item another parent. */
 static void
-move_below(proto_node *node, proto_node *later_sibling)
+move(proto_node *node, proto_node *parent, proto_node *after)
 {
-    proto_node **link = &node->parent->first_child;
+    proto_node **link = &node->parent->first_child, *before = NULL;
 
-    while (*link != node)
-        link = &(*link)->next;
-    *link = g_steal_pointer(&node->next);
-    link = later_sibling->last_child ? &later_sibling->last_child->next : &later_sibling->first_child;
-    *link = later_sibling->last_child = node;
-    node->parent = later_sibling;
+    for (; *link != node; link = &(*link)->next)
+        before = *link;
+    *link = node->next;
+    if (node->parent->last_child == node)
+        node->parent->last_child = before;
+
+    link = after ? &after->next : &parent->first_child;
+    node->next = *link;
+    node->parent = parent;
+    *link = node;
+    if (!node->next)
+        parent->last_child = node;
 }
 
 void
-kafka_take_over_line(proto_item *item, proto_item *bytes, bool shows_bytes)
+kafka_move_after(proto_item *item, proto_item *other)
+{
+    move(item, other->parent, other);
+}
+
+void
+kafka_move_below(proto_item *item, proto_item *parent)
+{
+    move(item, parent, parent->last_child);
+}
+
+void
+kafka_take_over_line(proto_item *item, proto_item *owner, bool shows_owner)
 {
     char label[ITEM_LABEL_LENGTH];
 
-    kafka_get_label(bytes, label);
+    if (item->parent == owner)
+        kafka_move_after(item, owner);
+    kafka_get_label(owner, label);
     kafka_copy_label(item, label, strlen(label));
-    for (proto_node *child = bytes->first_child; child; child = child->next)
-        child->parent = item;
-    item->first_child = g_steal_pointer(&bytes->first_child);
-    item->last_child = g_steal_pointer(&bytes->last_child);
-    PITEM_FINFO(item)->tree_type = PITEM_FINFO(bytes)->tree_type;
-    PITEM_FINFO(bytes)->tree_type = -1;
-    FI_SET_FLAG(PITEM_FINFO(item), FI_GET_FLAG(PITEM_FINFO(bytes), PI_SEVERITY_MASK | PI_GROUP_MASK));
-    if (shows_bytes) {
-        PITEM_FINFO(bytes)->rep = NULL;
-        move_below(bytes, item);
+    while (owner->first_child)
+        kafka_move_below(owner->first_child, item);
+    PITEM_FINFO(item)->tree_type = PITEM_FINFO(owner)->tree_type;
+    PITEM_FINFO(owner)->tree_type = -1;
+    FI_RESET_FLAG(PITEM_FINFO(item), FI_GENERATED); /* Wireshark puts the whole line in brackets */
+    FI_SET_FLAG(PITEM_FINFO(item), FI_GET_FLAG(PITEM_FINFO(owner), PI_SEVERITY_MASK | PI_GROUP_MASK | FI_GENERATED));
+    if (shows_owner) {
+        PITEM_FINFO(owner)->rep = NULL;
+        kafka_move_below(owner, item);
     } else {
-        proto_item_set_hidden(bytes);
+        proto_item_set_hidden(owner);
     }
 }

@@ -1,5 +1,5 @@
 /* selectable_lines.h
- * Gives the line of a key or value the field that Apply as Filter and Apply as Column should take
+ * Gives a line the field that Apply as Filter and Apply as Column should take
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -18,10 +18,16 @@ kafka_has_selectable_lines(proto_tree *tree)
     return is_visible(tree) && !kafka_is_tshark() && !kafka_current_wire_view;
 }
 
+/** Makes `item`, with its subtree, the next sibling of `other`. */
+void kafka_move_after(proto_item *item, proto_item *other);
+
+/** Makes `item`, with its subtree, the last child of `parent`. */
+void kafka_move_below(proto_item *item, proto_item *parent);
+
 /**
- * Gives `item` the label and the subtree of its earlier sibling `bytes`, which stays in the tree for filters. If
- * `shows_bytes`, that sibling moves to the end of the subtree with its default label. Otherwise it is hidden.
+ * Gives `item` the label and the subtree of `owner`, its parent or earlier sibling, which stays in the tree for
+ * filters. If `shows_owner`, that moves to the end of the subtree with its default label. Otherwise it is hidden.
  */
-void kafka_take_over_line(proto_item *item, proto_item *bytes, bool shows_bytes);
+void kafka_take_over_line(proto_item *item, proto_item *owner, bool shows_owner);
 
 #endif

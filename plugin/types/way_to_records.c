@@ -10,7 +10,8 @@
 
 #include "compact_items.h"
 #include "fields.h"
-#include "wireshark/item_limit.h"
+#include "item_label.h"
+#include "selectable_lines.h"
 
 #define LONGEST_GROUP 70 /* bytes of a shared line, after which no further field begins */
 
@@ -35,87 +36,75 @@ is_batch(const proto_node *node)
     return has_name(node, "kafka.record_batch") || has_name(node, "kafka.message");
 }
 
-/* The line of the batch has its offset and size already. What is left to know is who has written it. */
-static void
+/*
+ * The line of the batch has its offset and size already. What is left to know is who has written it. Returns the first
+ * field in the line, or NULL if none of them says so.
+ */
+static proto_node *
 describe_batch_header(kafka_line *line, proto_node *first, const proto_node *end, proto_node *batch)
 {
-    const char *separator = ": ";
+    proto_node *lead = NULL;
 
-    kafka_append(line, "Header");
     for (proto_node *field = first; field != end; field = visible_from(field->next)) {
         const char *name = field->finfo->hfinfo->name;
         if (g_str_has_prefix(name, "producer") || g_str_equal(name, "baseSequence")) {
-            kafka_append(line, separator);
+            kafka_append(line, lead ? ", " : "Header: ");
             kafka_append_member(line, field, true, batch);
-            separator = ", ";
+            lead = lead ? lead : field;
         }
     }
-    kafka_append(line, *separator == ',' ? ", " UTF8_HORIZONTAL_ELLIPSIS : "");
+    kafka_append(line, lead ? ", " UTF8_HORIZONTAL_ELLIPSIS : "");
+    return lead;
 }
 
-/* Moves the items from `*link` to `last` below a new, collapsed line. */
+/* Makes one collapsed line of the items from `first` to `last`. It is the line of the field that it begins with. */
 static void
-group(proto_node *parent, proto_node **link, proto_node *last)
+group(proto_node *parent, proto_node *first, const proto_node *last)
 {
-    proto_node *first = *link, *final = parent->last_child, *item;
-    const field_info *from = first->finfo;
-    int end = from->start;
+    proto_node *after = last->next, *end = visible_from(after), *lead = NULL, *next;
     kafka_line line;
 
-    for (const proto_node *node = first; node != last->next; node = node->next)
-        if (node->finfo->length > 0 && node->finfo->ds_tvb == from->ds_tvb)
-            end = MAX(end, node->finfo->start + node->finfo->length);
     line.length = 0;
-    if (has_name(parent, "kafka.record_batch") && !proto_item_is_generated(first))
-        describe_batch_header(&line, first, visible_from(last->next), parent);
-    else
-        kafka_append_fields(&line, first, visible_from(last->next), parent, LONGEST_GROUP);
-    proto_tree_add_subtree(parent, from->ds_tvb, from->start, from->length > 0 ? end - from->start : 0,
-                           ett_kafka_folded, &item, kafka_line_text(&line));
-    final->next = NULL;
-    parent->last_child = final == last ? item : final;
-    *link = item;
-    item->next = last->next;
-    item->first_child = first;
-    item->last_child = last;
-    last->next = NULL;
-    for (proto_node *node = first; node; node = node->next)
-        node->parent = item;
+    if (has_name(parent, "kafka.record_batch"))
+        lead = describe_batch_header(&line, first, end, parent);
+    if (!lead) {
+        kafka_append_fields(&line, first, end, parent, LONGEST_GROUP);
+        lead = kafka_first_listed(first, end);
+    }
+    for (proto_node *node = first; node != after; node = next) {
+        next = node->next;
+        if (node != lead)
+            kafka_move_below(node, lead);
+    }
+    lead->finfo->tree_type = ett_kafka_folded;
+    kafka_set_label(lead, kafka_line_text(&line));
+    FI_RESET_FLAG(lead->finfo, FI_GENERATED); /* the label has the brackets of each computed field */
 }
 
 static void
 group_values(proto_node *parent)
 {
-    for (proto_node **link = &parent->first_child; *link; link = &(*link)->next) {
-        proto_node *last = NULL;
-        if (proto_item_is_hidden(*link) || !is_single_value(*link))
-            continue;
-        for (proto_node *next = visible_from((*link)->next); next && is_single_value(next);
+    proto_node *next;
+
+    for (proto_node *first = visible_from(parent->first_child); first; first = next) {
+        proto_node *last = first;
+        for (next = visible_from(first->next); next && is_single_value(last) && is_single_value(next);
              next = visible_from(next->next))
             last = next;
-        if (last && !kafka_tree_is_full(parent))
-            group(parent, link, last);
+        if (last != first)
+            group(parent, first, last);
     }
 }
 
 /* Moves the only element of an array, or the only batch of a records field, up into its place. */
 static void
-lift_only_element(proto_node *parent, proto_node *list)
+lift_only_element(proto_node *list)
 {
-    proto_node **link = &list->first_child, *before = NULL;
+    proto_node *element = visible_from(list->first_child);
 
-    for (; *link && proto_item_is_hidden(*link); link = &(*link)->next)
-        before = *link;
-
-    proto_node *element = *link;
     if (!element || visible_from(element->next) || (kind_of(list) != ARRAY && !is_batch(element)))
         return;
-    *link = element->next;
-    list->last_child = list->last_child == element ? before : list->last_child;
-    element->parent = parent;
-    element->next = list->next;
-    list->next = element;
-    parent->last_child = parent->last_child == list ? element : parent->last_child;
+    kafka_move_after(element, list);
     proto_item_set_hidden(list);
 }
 
@@ -130,7 +119,7 @@ kafka_shorten_way_to_records(proto_node *node)
         if (kind_of(child) == FOREIGN || !kafka_shorten_way_to_records(child))
             continue;
         has_records = true;
-        lift_only_element(node, child);
+        lift_only_element(child);
     }
     if (has_records)
         group_values(node);
