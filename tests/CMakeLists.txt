@@ -177,7 +177,7 @@ set(long_tests
     diagnosis-clients diagnosis-eviction diagnosis-incidents diagnosis-recovery
     fields-option-orders fields-same-values fields-shortcuts
     filters golden-runs legacy logs-findings logs-input logs-live manual-examples oracle-random-1 profile
-    records-compression records-looking records-random-1 statistics values-small
+    profile-folded-lines records-compression records-looking records-random-1 statistics values-small
     scan-cluster scan-faults scan-first-screen scan-packed scan-report scan-rings scan-rows scan-secrets scan-storage
     scan-tcpdump scan-wheel scan-whole-rings)
 
