@@ -88,20 +88,22 @@ kafka_show_time(proto_tree *tree, tvbuff_t *tvb, const packet_info *pinfo, const
     proto_item_set_generated(proto_tree_add_time(tree, hf_time, tvb, 0, 0, &delta));
 }
 
-/* Appends "broker 0.238091" in seconds, without trailing zeros. */
+/* Appends "broker 238.091 ms", without trailing zeros. */
 static void
 append_part(kafka_line *line, unsigned part, const nstime_t *duration)
 {
     const char *name = strrchr(proto_registrar_get_abbrev(hf_parts[part]), '.') + 1;
-    char seconds[48];
+    char milliseconds[48];
 
-    snprintf(seconds, sizeof seconds, " %" PRId64 ".%09d", (int64_t)duration->secs, abs(duration->nsecs));
+    snprintf(milliseconds, sizeof milliseconds, " %" PRId64 ".%06d",
+             (int64_t)duration->secs * 1000 + duration->nsecs / 1000000, abs(duration->nsecs % 1000000));
     kafka_append(line, line->length > 0 ? ", " : "");
     kafka_append(line, name);
-    kafka_append(line, seconds);
+    kafka_append(line, milliseconds);
     while (line->text[line->length - 1] == '0')
         line->length--;
     line->length -= line->text[line->length - 1] == '.';
+    kafka_append(line, " ms");
 }
 
 void

@@ -85,7 +85,16 @@ def test_framing_is_hidden_and_small_structs_take_one_line():
     assert 'ApiVersion[0]: ApiKey: Produce (0), MinVersion: 0, MaxVersion: 13' in compact
     assert any(re.match(r'RequestHeader v2: client_id: \S+, correlation_id: \d+, ', line) for line in compact)
     assert any('ReplicaNodes: [1], IsrNodes: [1]' in line for line in compact)
-    assert any(re.match(r'\[Time from request: .*\(send [\d.]+, queue [\d.]+, broker [\d.]+', line) for line in compact)
+
+
+def test_parts_of_the_response_time_have_their_unit():
+    """The fields have seconds."""
+    capture, names = str(PCAPS / 'java44-txn.pcap'), ('send', 'queue', 'broker', 'receive')
+    [seconds] = kafkatest.fields(capture, [f'kafka.time.{name}' for name in names], '-2', '-Yframe.number == 105')
+    text = kafkatest.tshark('-2', '-r', capture, '-Okafka', '-Yframe.number == 105', COMPACT)
+    parts = re.search(r'\[Time from request: [^(\n]*\((.*)\)\]', text)[1].split(', ')
+    assert 'broker 4.615 ms' in parts
+    assert parts == [f'{name} {float(value) * 1000:g} ms' for name, [value] in zip(names, seconds, strict=True)]
 
 
 def test_summaries_count_in_english_and_list_the_partitions_of_a_member():
