@@ -77,6 +77,16 @@ def broker_down(net, faulty):
     stop_broker(net, not faulty)
 
 
+def test_a_broker_that_returns_was_down_for_a_time(tmp_path):
+    def build(net, _):
+        stop_broker(net, False)
+        net.pause(3000)
+        connect(net, 3).produce(batch())
+
+    [down] = found(build, True, tmp_path, 'broker_down')
+    assert down['summary'].startswith('Broker 3 (10.0.0.13:9092) was down for 12.0 s, without a controlled shutdown')
+
+
 def wait_for_write(net, client):
     send_write(client).control(False)
     net.pause(8000)
@@ -124,6 +134,21 @@ def test_a_silent_broker_is_down_unless_all_are_silent(tmp_path, others_respond)
 
     summaries = [finding['summary'] for finding in found(build, True, tmp_path, 'broker_down')]
     assert summaries == ['Broker 3 (10.0.0.13:9092) is down or cut off from the network'] * others_respond
+
+
+def test_a_silent_broker_that_answers_again_was_down_for_a_time(tmp_path):
+    def build(net, _):
+        other = metadata(connect(net, 1))
+        connect(net, 3).produce(batch())
+        dialing = net.connect(None, HOSTS[3], late=True)
+        for wait in (0, 1000, 2000, 4000, 8000):
+            net.pause(wait)
+            metadata(other)
+            dialing.control(True, SYN)
+        dialing.control(False, SYN | ACK)
+
+    [down] = found(build, True, tmp_path, 'broker_down')
+    assert down['summary'] == 'Broker 3 (10.0.0.13:9092) was down or cut off from the network for 15.0 s'
 
 
 @pytest.mark.parametrize(('notifies', 'cause'), [(False, 'broker_down'), (True, 'broker_restart')])

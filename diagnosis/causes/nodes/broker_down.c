@@ -133,7 +133,10 @@ report_down(const outage *stop)
     kafka_occurrence found = occurrence_of(stop, &broker_down);
     char failover[80] = "", signs[200], leader[100] = "", end[120] = "It is still down when the capture ends.";
     const kafka_broker *successor = stop->is_back ? NULL : kafka_move_from(stop->endpoint).endpoint;
+    char state[100];
 
+    snprintf(state, sizeof state, stop->is_back ? "was down%s for %.1f s" : "is down%s",
+             is_silent(stop) ? " or cut off from the network" : "", kafka_seconds_between(stop->began, stop->last));
     if (stop->failover.when.frame != 0)
         snprintf(failover, sizeof failover, "; the failover takes %.1f s",
                  kafka_seconds_between(stop->began, stop->failover));
@@ -165,11 +168,11 @@ report_down(const outage *stop)
         found.advice =
             kafka_is_only_known_broker(stop->endpoint) ? lone_advice : advice_by_mode[kafka_mode_at(stop->endpoint)];
     kafka_add_evidence(&found, "%s%s %s", signs, leader, end);
-    kafka_report(&found, "Broker %s %s%s", kafka_broker_label(stop->endpoint).text,
+    kafka_report(&found, "Broker %s %s%s%s", kafka_broker_label(stop->endpoint).text, successor ? "" : state,
                  successor          ? "stops answering at this address, and is back at another one"
-                 : is_silent(stop)  ? "is down or cut off from the network"
-                 : is_certain(stop) ? "is down, without a controlled shutdown"
-                                    : "is down, probably without a controlled shutdown",
+                 : is_silent(stop)  ? ""
+                 : is_certain(stop) ? ", without a controlled shutdown"
+                                    : ", probably without a controlled shutdown",
                  failover);
 }
 
