@@ -189,7 +189,7 @@ first_in_line(proto_node *folded)
     proto_node *field = visible_from(folded->first_child);
 
     if (!is_request_header(folded))
-        return kafka_first_listed(field, NULL);
+        return kind_of(folded) == ARRAY ? field : kafka_first_listed(field, NULL);
     while (visible_from(field->next))
         field = visible_from(field->next);
     return field;
