@@ -116,7 +116,8 @@ register_preferences(void)
                                    "its bytes, and every length is shown. This overrides the compact packet details",
                                    &kafka_has_wire_tree);
     if (!kafka_has_preference(module, STRING_LENGTHS))
-        prefs_register_bool_preference(module, STRING_LENGTHS, "Show the lengths of strings and byte arrays",
+        prefs_register_bool_preference(module, STRING_LENGTHS,
+                                       "Show length for string and bytes fields in the protocol tree",
                                        "Whether the length in front of a string or byte array has a line of its own",
                                        &kafka_has_string_lengths);
     kafka_register_assumed_response(module);
