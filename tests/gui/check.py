@@ -10,7 +10,7 @@ import argparse
 import os
 import shutil
 
-from desktop import BUTTON_ROW, LOG, SIZE, Desktop, require_programs
+from desktop import BUTTON_ROW, LOG, SIZE, Desktop, require_programs, series
 import kafkalogs
 import kafkatest
 from kafkatraffic import Traffic, batch
@@ -23,6 +23,7 @@ LIST = '1366x410+0+0'
 HEAD = '870x70+0+0'  # three lines of the diagnosis window
 STATUS_BAR = '683x24+683+744'
 SELECTED_FIELD = '683x24+0+744'  # in the status bar
+FILTER = '720x26+22+80'
 HEADER = '1366x20+0+108'  # of the packet list
 WHEEL_UP, WHEEL_DOWN = 4, 5  # mouse buttons
 MESSAGE_TOO_LARGE, TOPIC_AUTHORIZATION_FAILED = 10, 29
@@ -54,9 +55,14 @@ def lag(desktop):
     return 'root', ['321', '326', '4 Fetch v18 Response', '3 Fetch v18 Response'], LIST
 
 
+def choose_statistic(desktop, number):
+    """An entry after I/O Graphs, by its number in the menu of Wireshark 4.0. In 4.6, Plots comes before it."""
+    desktop.keys('alt+s', *['Down'] * (number - 1 + (series() >= (4, 6))), 'Return')
+
+
 def open_diagnosis(desktop):
-    """Statistics → Kafka Diagnosis, the 11th entry of the menu; moves it out of the way."""
-    desktop.keys('alt+s', *['Down'] * 10, 'Return')
+    """Statistics → Kafka Diagnosis; moves it out of the way."""
+    choose_statistic(desktop, 11)
     window = desktop.window('Kafka Diagnosis')
     desktop.xdotool('windowmove', window, 490, 280)
     desktop.settle()
@@ -169,8 +175,8 @@ def all_clear(desktop):
 
 
 def open_clients(desktop):
-    """Statistics → Kafka Clients, the tenth entry of the menu"""
-    desktop.keys('alt+s', *['Down'] * 9, 'Return')
+    """Statistics → Kafka Clients"""
+    choose_statistic(desktop, 10)
     window = desktop.window('Kafka Clients')
     desktop.settle()
     return window
@@ -220,7 +226,7 @@ def client_rows(desktop):
     press_number(desktop, window, 1)
     desktop.expect('root', 'Displayed: 10 (', STATUS_BAR)
     desktop.press(window, 'Packets')
-    return 'root', ['(100.0%)'], STATUS_BAR
+    return 'root', ['Packets: 87 Profile' if series() >= (4, 4) else '(100.0%)'], STATUS_BAR
 
 
 def finding_client(desktop):
@@ -288,18 +294,43 @@ def added_column(desktop):
     desktop.close()
     desktop.open('demo', '-Y', 'kafka.produce_request')
     desktop.click_word('root', 'Acks', 430)
-    desktop.keys('Right', 'Down', 'Down', 'Down', 'ctrl+shift+i')
+    desktop.keys('Right', 'Down', 'Down', 'ctrl+shift+i')
     desktop.arguments = None  # the next case needs the original columns
     desktop.expect('root', 'Lag TimeoutMs Info', HEADER)
     return 'root', ['30000'], '98x15+611+128'
 
 
+def folded_line(desktop):
+    """Apply as Column and Apply as Filter on a collapsed line take the topic that it begins with."""
+    desktop.open('java44-txn', '-g', '42')
+    desktop.arguments = None  # the next case needs the original columns
+    desktop.click_word('root', 'Topic', 430)
+    desktop.expect('root', '(kafka.topic_name)', SELECTED_FIELD)
+    desktop.keys('ctrl+shift+i')
+    desktop.expect('root', 'Lag Topic Info', HEADER)
+    desktop.click_word('root', 'Topic', 430)
+    desktop.keys('alt+a', *['Down'] * 4, 'Right', 'Return')  # Analyze → Apply as Filter → Selected
+    return 'root', ['kafka.topic_name == "txn-t"', 'Displayed: 34 ('], FILTER, STATUS_BAR
+
+
+def reloaded(desktop):
+    """After a reload, another click on Findings shows all of them again, as the manual says."""
+    desktop.open(TROUBLE)
+    desktop.click('Findings')
+    desktop.expect('root', 'Displayed: 34 (', STATUS_BAR)
+    desktop.keys('ctrl+r')
+    desktop.click('Findings')
+    return 'root', ['Displayed: 34 ('], STATUS_BAR
+
+
 def status_light(desktop):
-    """The light is red as soon as the file is loaded, although no error is among the first rows."""
+    """The light is red as soon as the file is loaded, although no error is among the first rows. Wireshark does not
+    complain about a file of the profile."""
     desktop.close()
     desktop.open(TROUBLE)
     red, green, _ = desktop.picture('root', 'rgb')[3 * (757 * SIZE[0] + 17) :][:3]
     assert red > 1.5 * green, (red, green)
+    assert desktop.folder + '/wireshark/profiles' not in desktop.terminal(), desktop.terminal()
     return 'root', ['Profile: Kafka'], STATUS_BAR
 
 
@@ -326,7 +357,13 @@ def counts(desktop):
     """Statistics → Kafka, the last entry of the menu"""
     desktop.open(TROUBLE)
     desktop.keys('alt+s', 'Up', 'Return')
-    return desktop.tall_window('· Kafka ·', 940), [
+    window = desktop.tall_window('· Kafka ·', 940)
+    if series() >= (4, 6):  # the rows are sorted by count, so the topics come last, and they are collapsed
+        desktop.settle()
+        desktop.xdotool('mousemove', 400, 400, 'click', '--repeat', 30, '--delay', 1, WHEEL_DOWN)
+        desktop.click_word(window, 'produced', 400)
+        desktop.keys('Right')
+    return window, [
         'Burst Start',
         'Records produced',
         'orders',
@@ -343,26 +380,30 @@ def export_objects(desktop):
 
 
 def flow_graph(desktop):
-    """Statistics → Flow Graph, the 19th entry of the menu, with a lane for each client although all share an address"""
+    """Statistics → Flow Graph, with a lane for each client although all share an address"""
     desktop.open(TROUBLE, '-Y', 'kafka.api_key in {11..14} && frame.number in {436..487}')  # one rebalance
-    desktop.keys('alt+s', *['Down'] * 18, 'Return')
+    choose_statistic(desktop, 19)
     window = desktop.window('Flow')
     desktop.xdotool('windowmove', window, 0, 0, 'windowsize', window, SIZE[0], 600)
     desktop.settle()
     desktop.click_word(window, 'Flows', 600 - 2 * BUTTON_ROW)
     desktop.keys('k', 'Return')
-    desktop.click_word(window, 'Limit', 600 - 2 * BUTTON_ROW)
+    if series() < (4, 4):  # later, it is checked if there is a filter
+        desktop.click_word(window, 'Limit', 600 - 2 * BUTTON_ROW)
     return (
         window,
-        ['java-member-1 (127.0.0.1)', 'Broker 127.0.0.1:9092', 'java-member-2 (127.0.0.1)', 'REBALANCE_IN_PROGRESS'],
+        ['java-member-1 (127.0.0.1)', 'Broker 127.0.0.1:9092', 'java-member-2 (127.0.0.1)', 'REBALANCE_IN_PRO'],
         '900x46+0+0',
         '250x420+1090+50',
     )
 
 
 def open_follow(desktop):
-    """Tools → Follow Kafka Stream, the second entry from the end of the menu"""
-    desktop.keys('alt+t', 'Up', 'Up', 'Return')
+    """Analyze → Follow → Kafka Stream; in 4.0, Tools → Follow Kafka Stream, the second entry from the end"""
+    if series() == (4, 0):
+        desktop.keys('alt+t', 'Up', 'Up', 'Return')
+    else:
+        desktop.keys('alt+a', 'Up', 'Up', 'Right', 'Return')
     window = desktop.window('Follow Kafka Stream')
     desktop.settle()
     return window
@@ -372,13 +413,29 @@ def follow_stream(desktop):
     """The connection of the selected packet, without the messages of others"""
     open_writers(desktop)
     go_to_frame(desktop, 9)  # the first request of b
-    return open_follow(desktop), ['4 Kafka messages in tcp.stream eq 1', '"clientId": "b"', '"api": "Produce"']
+    count = '4 Kafka messages in tcp.stream eq 1' if series() == (4, 0) else '2 client pkts, 2 server pkts'
+    return open_follow(desktop), [count, '"clientId": "b"', '"api": "Produce"']
+
+
+def follow_utf8(desktop):
+    """Text is shown as UTF-8. The client ID has Greek letters that look like Latin ones; in ASCII they are dots."""
+    net = Traffic()
+    net.connect('ΚΑΤΑΜΑΤΑ').produce(batch())
+    path = os.path.join(desktop.folder, 'greek.pcap')
+    net.write(path)
+    desktop.open(path, '-Y', 'kafka')
+    return open_follow(desktop), ['"clientId": "KATAMATA"']
 
 
 def follow_tls(desktop):
     """Inside decrypted TLS, and with a display filter"""
     desktop.open('franz-go-tls13', '-Y', 'kafka')
-    return open_follow(desktop), ['Kafka messages in tcp.stream eq 0', '"api": "ApiVersions"']
+    window = open_follow(desktop)
+    if series() == (4, 0):
+        desktop.expect(window, 'Kafka messages in tcp.stream eq 0', HEAD)
+    else:
+        desktop.window('Follow Kafka Stream .tcp.stream eq 0')
+    return window, ['"api": "ApiVersions"']
 
 
 def follow_no_kafka(desktop):
@@ -422,7 +479,7 @@ def follow_link(desktop, label):
 def links(desktop):
     """From a produced batch to its Fetch in frame 321, and from the next fetched batch to its Produce"""
     desktop.open(TROUBLE)
-    desktop.keys('ctrl+f', 'shift+Tab', 's', *['shift+Tab'] * 3, 'Down', *['Tab'] * 4)  # a string in the details
+    desktop.keys('ctrl+f')
     follow_link(desktop, 'Fetched in: 321')
     desktop.keys('ctrl+f', 'ctrl+a')
     follow_link(desktop, 'Produced in')
@@ -449,6 +506,7 @@ def preferences(desktop):
         'Dissectors for record keys and values',
         'Response time of slow responses',
         'Format of the keys of all topics',
+        'Show length for string and bytes fields in the protocol tree',
         'For tshark only: skip the IP and TCP dissectors',
     ]
 
@@ -483,6 +541,7 @@ WINDOWS = {
     'status-light': status_light,
     'packets': packets,
     'lag': lag,
+    'reloaded': reloaded,
     'finding': finding,
     'diagnosis-window': diagnosis_window,
     'counts': counts,
@@ -500,10 +559,12 @@ WINDOWS = {
     'follow-stream': follow_stream,
     'follow-no-kafka': follow_no_kafka,
     'follow-long-stream': follow_long_stream,
+    'follow-utf8': follow_utf8,
     'tree': tree,
     'first-record': first_record,
     'added-column': added_column,
     'text-key': text_key,
+    'folded-line': folded_line,
     'record': record,
     'avro': avro,
     'flow-graph': flow_graph,
@@ -515,6 +576,8 @@ WINDOWS = {
     'logs': logs,
 }
 
+ONLY_IN_4_0 = {'follow-no-kafka', 'follow-long-stream'}  # later, the dialog is Wireshark's own
+
 
 def main():
     parser = argparse.ArgumentParser()
@@ -525,6 +588,8 @@ def main():
     kafkatest.require_plugin()
     with Desktop() as desktop:
         for name in chosen.windows or WINDOWS:
+            if name in ONLY_IN_4_0 and series() != (4, 0):
+                continue
             print(name, flush=True)
             window, texts, *parts = WINDOWS[name](desktop)
             desktop.settle()

@@ -2,8 +2,8 @@
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
-import contextlib
 import csv
+import functools
 import os
 import re
 import shutil
@@ -18,23 +18,28 @@ import kafkatest
 from waiting import wait_until
 
 PROGRAMS = {'wireshark': 'wireshark', 'Xvfb': 'xvfb', 'openbox': 'openbox', 'xdotool': 'xdotool',
-            'import': 'imagemagick', 'tesseract': 'tesseract-ocr'}
+            'import': 'imagemagick', 'tesseract': 'tesseract-ocr', 'fc-list': 'fontconfig'}
 SIZE = (1366, 748)                      # a screen of 1366 by 768, without the title bar
 FILTER_BAR = (78, 32)                   # its top and its height
 BUTTON_ROW = 42                         # its height
 MAGNIFICATION = 3                       # for OCR
 CALM = 0.4                              # seconds without a change, after which Wireshark has done what it was told
 NOBODY = 65534
+COMMON_STATE = 'gui.geometry_main_maximized: TRUE\ngui.search_in: PACKET_DETAILS\ngui.search_type: STRING\n'
 LOG = os.path.join(os.environ.get('KAFKASHARK_BUILD') or os.path.join(kafkatest.ROOT, 'build'), 'log', 'kafkashark-log')
+
+
+@functools.lru_cache(maxsize=None)
+def series():
+    """Wireshark's release series, such as (4, 6)."""
+    return tuple(map(int, re.search(r'(\d+)\.(\d+)', kafkatest.tshark('--version')).groups()))
 
 
 def require_programs():
     """Ends the program as skipped, and says why, if something is missing."""
-    version = re.search(r'\d+\.\d+', kafkatest.tshark('--version'))[0]
-    if version != '4.0':                # no tool is missing, so this is not a failure in CI
-        print('SKIPPED: the test uses the keyboard shortcuts of Wireshark 4.0, and this is %s' % version)
-        sys.exit(kafkatest.SKIPPED)
     missing = sorted(package for program, package in PROGRAMS.items() if not shutil.which(program))
+    if not missing and not subprocess.check_output(['fc-list', 'DejaVu Sans Mono']):
+        missing = ['fonts-dejavu-core']
     if missing:
         kafkatest.skip('not installed: %s' % ' '.join(missing))
 
@@ -46,8 +51,11 @@ class Desktop:
         self.folder = tempfile.mkdtemp()
         profiles = os.path.join(self.folder, 'wireshark', 'profiles')
         shutil.copytree(os.path.join(kafkatest.ROOT, 'profile', 'Kafka'), os.path.join(profiles, 'Kafka'))
-        os.mkdir(os.path.join(self.folder, 'wireshark', 'extcap'))
-        shutil.copy(LOG, os.path.join(self.folder, 'wireshark', 'extcap'))
+        extcap = os.path.join(self.folder, '.local/lib' if series() > (4, 0) else '', 'wireshark', 'extcap')
+        os.makedirs(extcap)
+        shutil.copy(LOG, extcap)
+        open(os.path.join(self.folder, 'wireshark', 'recent_common'), 'w').close()
+        shutil.copy(os.path.join(kafkatest.ROOT, 'tests', 'gui', 'fonts.conf'), self.folder)
         if os.geteuid() == 0:
             for path, _, files in os.walk(self.folder):
                 for name in ['.', *files]:
@@ -62,7 +70,8 @@ class Desktop:
             display = ':' + file.readline().strip()
         self.environment = dict(kafkatest.ENVIRONMENT, DISPLAY=display, QT_QPA_PLATFORM='xcb', QT_FONT_DPI='96',
                                 XDG_RUNTIME_DIR=self.folder, KAFKASHARK_TSHARK='wireshark',
-                                KAFKASHARK_HOME=self.folder, OMP_THREAD_LIMIT='1')
+                                KAFKASHARK_HOME=self.folder, OMP_THREAD_LIMIT='1',
+                                FONTCONFIG_FILE=os.path.join(self.folder, 'fonts.conf'))
         self.manager = subprocess.Popen(['openbox'], env=dict(self.environment, HOME=self.folder),
                                         stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         self.wireshark = self.arguments = self.main_window = None
@@ -103,7 +112,7 @@ class Desktop:
         self.keys('ctrl+slash', 'ctrl+a', 'BackSpace', 'Return')
 
     def open(self, capture, *options):
-        """Opens a capture of pcaps/, any other file or none (None); the profile maximizes. With the same arguments as
+        """Opens a capture of pcaps/, any other file or none (None), in a maximized window. With the same arguments as
         before, Wireshark is not started again."""
         if self.arguments == (capture, options):
             self.tidy()
@@ -112,16 +121,22 @@ class Desktop:
         for name in 'preferences', 'recent':            # undoes any change, also of the panes' sizes
             shutil.copyfile(os.path.join(kafkatest.ROOT, 'profile', 'Kafka', name),
                             os.path.join(self.folder, 'wireshark', 'profiles', 'Kafka', name))
-        with contextlib.suppress(FileNotFoundError):    # recent files would displace the list of interfaces
-            os.remove(os.path.join(self.folder, 'wireshark', 'recent_common'))
+        with open(os.path.join(self.folder, 'wireshark', 'recent_common'), 'w') as file:
+            file.write(COMMON_STATE)                    # without recent files, which displace the list of interfaces
         path = kafkatest.captures().get(capture, capture)
         file = ['-r', path, *kafkatest.options(capture)] if path else []
-        self.wireshark = subprocess.Popen([kafkatest.TSHARK, '-C', 'Kafka', *file, *options], env=self.environment,
-                                          stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        with open(os.path.join(self.folder, 'terminal'), 'w') as terminal:
+            self.wireshark = subprocess.Popen([kafkatest.TSHARK, '-C', 'Kafka', *file, *options], env=self.environment,
+                                              stdout=terminal, stderr=terminal)
         window = self.window('^%s$' % re.escape(os.path.basename(path)) if path else 'The Wireshark Network Analyzer')
         self.settle()
         self.arguments, self.main_window = (capture, options), window
         return window
+
+    def terminal(self):
+        """What Wireshark has printed since its start."""
+        with open(os.path.join(self.folder, 'terminal'), errors='replace') as file:
+            return file.read()
 
     def tall_window(self, title, width=800):
         """Like window(), and makes it as tall as the screen."""
