@@ -169,17 +169,19 @@ dissect_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U
         return 0;
     }
 
-    kafka_call call = kafka_new_call(tvb, pinfo, tree, true);
-    KAFKA_NOTIFY(begin_frame, pinfo);
-    if (!PINFO_FD_VISITED(pinfo))
-        follow_frame(&call, tvb);
-    else if (kafka_unshown_direction())
-        call_dissector_only(replay_handle, tvb, pinfo, tree, &call);
-    kafka_end_frame();
+    if (!PINFO_FD_VISITED(pinfo) || kafka_has_connections()) {
+        kafka_call call = kafka_new_call(tvb, pinfo, tree, true);
+        KAFKA_NOTIFY(begin_frame, pinfo);
+        if (!PINFO_FD_VISITED(pinfo))
+            follow_frame(&call, tvb);
+        else if (kafka_unshown_direction())
+            call_dissector_only(replay_handle, tvb, pinfo, tree, &call);
+        kafka_end_frame();
+    }
     kafka_show_frame_parties(tvb, pinfo, tree);
     kafka_allow_dependents(pinfo, tree, concerns_kafka);
     kafka_complete_dependencies(pinfo, tree);
-    if (kafka_analysis_is_active())
+    if (kafka_analysis_is_active() && kafka_has_connections()) /* every finding concerns one */
         KAFKA_NOTIFY(show_frame, tvb, pinfo, tree);
     kafka_leave_frame();
     return 0;
