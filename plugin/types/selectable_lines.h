@@ -9,13 +9,14 @@
 
 #include "reader.h"
 #include "wire_view.h"
+#include "wireshark/internals.h"
 #include "wireshark/passes.h"
 
 /** Can the user select the lines of `tree`? The wire view does not count, because its lines stand for bytes. */
 static inline bool
 kafka_has_selectable_lines(proto_tree *tree)
 {
-    return is_visible(tree) && !kafka_is_tshark() && !kafka_current_wire_view;
+    return KAFKA_USES_INTERNALS && is_visible(tree) && !kafka_is_tshark() && !kafka_current_wire_view;
 }
 
 /** Makes `item`, with its subtree, the next sibling of `other`. */
