@@ -50,7 +50,9 @@ def harmless_options(folder):
 
 
 def shuffled(numbers, groups, folder):
-    groups = groups + numbers.sample(harmless_options(folder), numbers.randrange(4))
+    # With -w, tshark 4.0 prints nothing for -T json, also without the plugin.
+    harmless = [words for words in harmless_options(folder) if words[0] != '-w' or ['-Tjson'] not in groups]
+    groups = groups + numbers.sample(harmless, numbers.randrange(4))
     numbers.shuffle(groups)
     return [word for group in groups for word in group]
 

@@ -15,6 +15,7 @@ ROOT = Path(kafkatest.ROOT)
 BUILD = Path(kafkatest.BUILD, 'without-internals')  # kept, so that only what has changed is compiled again
 WITHOUT = {'KAFKASHARK_BUILD': str(BUILD)}
 CAPTURES = 'demo', 'java44-txn', 'java44-trouble', 'java44-values', 'java44-internal-topics', 'kafka07-made'
+UNRECOGNIZED_NAME = bytes.fromhex('15 0303 0002 02 70')  # a fatal TLS alert
 WARNING = 'because it does not use the internals of Wireshark'
 
 
@@ -57,7 +58,7 @@ def test_sharkd_shows_records(monkeypatch):
     with kafkatest.Sharkd() as sharkd:
         sharkd.ask('setconf', name='kafka.compact_tree', value='TRUE')
         sharkd.ask('load', file=str(ROOT / 'pcaps' / 'java44-txn.pcap'))
-        assert 'key: k3' in str(sharkd.ask('frame', frame=29, proto=True))
+        assert 'key: "k3"' in str(sharkd.ask('frame', frame=29, proto=True))
 
 
 @pytest.mark.parametrize(
@@ -100,7 +101,9 @@ def test_an_unfinished_message_is_not_lost_in_silence(tmp_path):
 
 def test_an_unread_handshake_is_not_lost_in_silence(tmp_path):
     net = Traffic()
-    net.connect(port=9093).client_hello('kafka.example').close(by_client=False)
+    client = net.connect(port=9093).client_hello('kafka.example')
+    client.send(False, UNRECOGNIZED_NAME)
+    client.close(by_client=False)
     net.write(tmp_path / 'hello.pcap')
     (without, log), (usual, _) = both('-qzkafka,diagnosis', '-r', tmp_path / 'hello.pcap')
     assert ('kafka.example' in without, 'kafka.example' in usual) == (False, True)
