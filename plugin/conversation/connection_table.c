@@ -360,6 +360,8 @@ add_packet(kafka_direction *direction, const kafka_tcp_segment *segment)
 kafka_direction *
 kafka_direction_of_segment(packet_info *pinfo, const kafka_tcp_segment *segment, bool may_begin)
 {
+    if (!may_begin && !kafka_has_connections())
+        return NULL;
     if (is_current(pinfo))
         return current;
 
@@ -561,8 +563,10 @@ kafka_begin_frame(const packet_info *pinfo)
     kafka_settle_passes();
     kafka_undo_trial();
     kafka_release_frame_exchanges();
-    retire_idle(&ended_ones, LINGER);
-    retire_idle(&open_ones, MAX_IDLE);
+    if (ended_ones.length > 0)
+        retire_idle(&ended_ones, LINGER);
+    if (open_ones.length > 0)
+        retire_idle(&open_ones, MAX_IDLE);
     kafka_expire_entries();
 }
 
