@@ -181,7 +181,7 @@ dissect_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U
     kafka_show_frame_parties(tvb, pinfo, tree);
     kafka_allow_dependents(pinfo, tree, concerns_kafka);
     kafka_complete_dependencies(pinfo, tree);
-    if (kafka_analysis_is_active() && kafka_has_connections()) /* every finding concerns one */
+    if (kafka_analysis_is_active())
         KAFKA_NOTIFY(show_frame, tvb, pinfo, tree);
     kafka_leave_frame();
     return 0;

@@ -130,3 +130,10 @@ def test_a_kafka_client_of_a_known_web_server_is_reported(tmp_path):
     browser.send(False, OK)
     traffic.connect(port=9093).ask('ApiVersions', 2).send(False, b'HTTP/1.1 400 Bad Request\r\n\r\n')
     assert 'not_a_broker' in causes(traffic, tmp_path)
+
+
+@pytest.mark.parametrize('port', [80, 8080, 9093])
+def test_the_packets_show_that_a_client_dials_a_web_server(tmp_path, port):
+    traffic = Traffic()
+    traffic.connect(port=port).ask('ApiVersions', 2).send(False, b'HTTP/1.1 400 Bad Request\r\n\r\n')
+    assert 'not_a_broker' in traffic.run(tmp_path, '-2', '-Tfields', '-ekafka.finding').split()
