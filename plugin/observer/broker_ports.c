@@ -8,22 +8,20 @@
 
 #include "cluster/brokers.h"
 #include "wireshark/builtin.h"
+#include "wireshark/compat.h"
 #include "wireshark/tcp_state.h"
 
 #define FIRST_USER_PORT 1024 /* RFC 6335, 6 */
 
-/* The dissector for a port, or NULL. Most frames ask for four, so the tables are looked up only once. */
-static dissector_handle_t
-dissector_at(uint32_t port, bool is_in_tls)
-{
-    static dissector_table_t in_tcp, in_tls;
+typedef enum {
+    NOT_LOOKED_UP,
+    FOR_KAFKA, /* it is assigned to Kafka, or customary and free */
+    FOR_OTHERS,
+    UNASSIGNED
+} port_use;
 
-    if (!in_tcp) {
-        in_tcp = find_dissector_table("tcp.port");
-        in_tls = find_dissector_table("tls.port");
-    }
-    return dissector_get_uint_handle(is_in_tls ? in_tls : in_tcp, port);
-}
+/* Wireshark dissects the capture again after a change of preferences or of Decode As. */
+static uint8_t uses[UINT16_MAX + 1]; /* of port_use */
 
 static bool
 is_ours(dissector_handle_t handle)
@@ -40,20 +38,39 @@ is_customary(uint32_t port)
 }
 
 /* Decode As, or another protocol's preferences, may have taken a customary port. TLS may carry Kafka. */
+static port_use
+look_up(uint32_t port)
+{
+    dissector_handle_t in_tcp = dissector_get_uint_handle(find_dissector_table("tcp.port"), port);
+    dissector_handle_t in_tls = dissector_get_uint_handle(find_dissector_table("tls.port"), port);
+
+    if (is_ours(in_tcp) || is_ours(in_tls) ||
+        (is_customary(port) && !in_tls && (!in_tcp || in_tcp == find_dissector("tls"))))
+        return FOR_KAFKA;
+    return in_tcp ? FOR_OTHERS : UNASSIGNED;
+}
+
+static port_use
+use_of(uint32_t port)
+{
+    if (port >= array_length(uses))
+        return UNASSIGNED;
+    if (uses[port] == NOT_LOOKED_UP)
+        uses[port] = (uint8_t)look_up(port);
+    return (port_use)uses[port];
+}
+
 bool
 kafka_may_be_broker(uint32_t port)
 {
-    dissector_handle_t handle = dissector_at(port, false);
-
-    return is_ours(handle) || (is_customary(port) && (!handle || handle == find_dissector("tls"))) ||
-           kafka_is_broker_port((uint16_t)port) || is_ours(dissector_at(port, true));
+    return use_of(port) == FOR_KAFKA || kafka_is_broker_port((uint16_t)port);
 }
 
 /* Some ports that Wireshark knows are also ephemeral ones. Like TCP's dissector, this prefers the lower port. */
 static bool
 is_other_service(uint32_t port, uint32_t usual_port)
 {
-    return port < FIRST_USER_PORT || (port < usual_port && dissector_at(port, false));
+    return port < FIRST_USER_PORT || (port < usual_port && use_of(port) == FOR_OTHERS);
 }
 
 bool
@@ -74,4 +91,10 @@ kafka_find_broker_end(packet_info *pinfo, bool *is_destination)
         return true;
     return may_be_destination ? !is_other_service(pinfo->srcport, pinfo->destport)
                               : !is_other_service(pinfo->destport, pinfo->srcport);
+}
+
+void
+kafka_forget_port_uses(void)
+{
+    memset(uses, NOT_LOOKED_UP, sizeof uses);
 }

@@ -11,8 +11,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/** Is the port assigned to Kafka, advertised, known to carry Kafka messages, or else customary and free
- * (diagnosis/README.md)? */
+/** Is the port assigned to Kafka, advertised, known to carry Kafka, or customary and free (diagnosis/README.md)? */
 bool kafka_may_be_broker(uint32_t port);
 
 /**
@@ -20,5 +19,8 @@ bool kafka_may_be_broker(uint32_t port);
  * A client's port can be any, so the SYN decides if it was captured, and else the port of another service.
  */
 bool kafka_find_broker_end(packet_info *pinfo, bool *is_destination);
+
+/** Makes the next call look at Wireshark's tables of ports again. */
+void kafka_forget_port_uses(void);
 
 #endif

@@ -6,6 +6,7 @@
 
 #include "observer.h"
 
+#include "broker_ports.h"
 #include "cluster/fetch_sessions.h"
 #include "conversation/apis.h"
 #include "wireshark/expert.h"
@@ -141,4 +142,5 @@ kafka_register_observation(void)
 {
     kafka_register_passes(decide_activity);
     register_init_routine(kafka_forget_names);
+    register_init_routine(kafka_forget_port_uses);
 }

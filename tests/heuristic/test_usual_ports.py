@@ -76,11 +76,15 @@ def test_other_protocols_look_the_same(others, passes):
     assert_same_without_plugin(others, *PASSES[passes], '-PV')
 
 
-def test_a_port_that_the_user_decodes_as_another_protocol_is_left_alone(tmp_path):
+@pytest.mark.parametrize(
+    ('segments', 'option'),
+    [([], '-dtcp.port==9093,pgsql'), (CIPHERTEXT, '-dtls.port==9093,http'), (CIPHERTEXT, '-ohttp.tls.port:443,9093')],
+)
+def test_a_port_that_the_user_decodes_as_another_protocol_is_left_alone(tmp_path, segments, option):
     capture = Hosts()
-    with_loss(capture.converse([], 9093, late=True))
+    with_loss(capture.converse(segments, 9093, late=True))
     capture.write(tmp_path / 'traffic.pcap')
-    assert_same_without_plugin(tmp_path / 'traffic.pcap', '-2V', '-dtcp.port==9093,pgsql')
+    assert_same_without_plugin(tmp_path / 'traffic.pcap', '-2V', option)
 
 
 def test_the_diagnosis_finds_no_kafka(others):
