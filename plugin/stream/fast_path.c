@@ -155,7 +155,7 @@ kafka_register_fast_path(module_t *module)
     prefs_register_bool_preference(module, "fast_path", "For tshark only: skip the IP and TCP dissectors",
                                    "For Kafka's statistics in tshark -q: established plaintext connections bypass the "
                                    "link, IP and TCP dissectors. The results stay the same. It has no effect with a "
-                                   "packet list, a filter, other statistics, Lua scripts or two passes",
+                                   "packet list, a filter, other statistics, Lua dissectors or two passes",
                                    &is_wanted);
     register_cleanup_routine(close_path);
 }

@@ -10,8 +10,8 @@
 #include "compat.h"
 
 /*
- * CONTRIBUTING.md lists these uses. They have been compared with the series below, and are off on any other. The CMake
- * variable KAFKASHARK_INTERNALS overrides this.
+ * CONTRIBUTING.md lists these uses, and says how they were checked for the series below. They are off on any other. The
+ * CMake variable KAFKASHARK_INTERNALS overrides this.
  */
 #ifndef KAFKA_USES_INTERNALS
 #define KAFKA_USES_INTERNALS \
