@@ -39,8 +39,7 @@ report_excess_size(kafka_dissection *m)
                     excess == KAFKA_SIZE_LENGTH ? ": it counts its own 4 bytes" : "");
 }
 
-/* For a message that lacks exactly 4 bytes: may it be a valid one that a close or the end of the capture has cut off?
- */
+/* A message lacks exactly 4 bytes. May it be a valid one that a close or the end of the capture has cut off? */
 static bool
 may_be_cut_off(const kafka_dissection *m)
 {

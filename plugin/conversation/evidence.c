@@ -71,9 +71,10 @@ kafka_add_to_evidence(kafka_evidence *evidence, const kafka_reader *r, kafka_rol
         evidence->points += evidence->acks == 1 && value->number > 0 && value->number <= MAX_TIMEOUT_MS;
         break;
     case KAFKA_PARTITION: /* even 0 shows something, because two arrays that are not empty lead to it */
-        evidence->points +=
-            value->number >= 0 && value->number <= MAX_PARTITION && value->number + 1 != evidence->next_partition;
-        evidence->next_partition = value->number + 1;
+        evidence->points += value->number >= 0 && value->number <= MAX_PARTITION &&
+                            !(evidence->has_partition && value->number == evidence->partition);
+        evidence->has_partition = true;
+        evidence->partition = value->number;
         break;
     case KAFKA_RECORDS:
         evidence->points += begins_with_batch(r, value) ? BATCH_POINTS : 0;

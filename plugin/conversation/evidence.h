@@ -20,7 +20,8 @@
 typedef struct {
     unsigned points;
     int64_t acks;
-    int64_t next_partition; /* the last partition number plus 1 */
+    bool has_partition;
+    int64_t partition; /* the last one; a number that repeats it shows nothing */
 } kafka_evidence;
 
 /** Adds what the value of a field shows, if anything. Never throws. */

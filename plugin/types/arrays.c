@@ -10,6 +10,7 @@
 
 #include "aliases.h"
 #include "fields.h"
+#include "item_label.h"
 #include "lengths.h"
 #include "number_items.h"
 #include "numbers.h"
@@ -17,7 +18,6 @@
 #include "summary.h"
 #include "walk.h"
 #include "wire_view.h"
-#include "item_label.h"
 #include "wireshark/item_limit.h"
 
 /*

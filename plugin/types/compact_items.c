@@ -8,9 +8,9 @@
 
 #include <wsutil/utf8_entities.h>
 
+#include "item_label.h"
 #include "labels.h"
 #include "wireshark/builtin.h"
-#include "item_label.h"
 
 static const char *const framing_names[] = {
     "kafka.frame",

@@ -8,8 +8,8 @@
 
 #include <wsutil/utf8_entities.h>
 
-#include "text.h"
 #include "item_label.h"
+#include "text.h"
 #include "wireshark/registrar.h"
 
 int

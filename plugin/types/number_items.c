@@ -9,9 +9,9 @@
 #include <epan/unit_strings.h>
 
 #include "compact_tree.h"
+#include "item_label.h"
 #include "labels.h"
 #include "line.h"
-#include "item_label.h"
 
 /* The compact tree takes an item with a label for one that says more than its value. */
 static bool

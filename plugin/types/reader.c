@@ -8,10 +8,10 @@
 
 #include "aliases.h"
 #include "fields.h"
+#include "item_label.h"
 #include "line.h"
 #include "references.h"
 #include "wire_view.h"
-#include "item_label.h"
 
 static uint16_t all_roles[KAFKA_ROLE_COUNT];    /* the listeners of kafka_tell_roles() */
 

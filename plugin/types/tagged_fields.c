@@ -12,11 +12,11 @@
 #include "arrays.h"
 #include "compact_tree.h"
 #include "fields.h"
+#include "item_label.h"
 #include "json_writer.h"
 #include "lengths.h"
 #include "number_items.h"
 #include "text.h"
-#include "item_label.h"
 
 #define MAX_CREDIBLE_TAGS 32  /* of a struct; a guess reads the header once for each API and version */
 #define LONGEST_LABEL     120 /* bytes of the label of a tagged field, and of the list of their names */

@@ -13,8 +13,8 @@
 #include <wsutil/to_str.h>
 #include <wsutil/utf8_entities.h>
 
-#include "wireshark/compat.h"
 #include "item_label.h"
+#include "wireshark/compat.h"
 
 /* Bytes in a label, as they are and as text: Wireshark's labels have 240 characters. */
 #define SHOWN_IN_HEX 36

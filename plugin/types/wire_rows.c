@@ -13,11 +13,11 @@
 #include <wsutil/utf8_entities.h>
 
 #include "fields.h"
+#include "item_label.h"
 #include "json_line.h"
 #include "labels.h"
 #include "text.h"
 #include "wireshark/builtin.h"
-#include "item_label.h"
 #include "wireshark/private_tree.h"
 
 #define LONGEST_STRING 100 /* bytes of a string's content that its value shows */
