@@ -84,6 +84,13 @@ kafka_add_to_evidence(kafka_evidence *evidence, const kafka_reader *r, kafka_rol
     }
 }
 
+/* In a frame of HTTP/2, the correlation ID would begin with the last byte of an odd stream ID. */
+static bool
+has_usual_header(tvbuff_t *tvb)
+{
+    return tvb_get_ntohis(tvb, KAFKA_SIZE_LENGTH + 2) > 0 && tvb_get_uint8(tvb, KAFKA_SIZE_LENGTH + 4) == 0;
+}
+
 /* A snapshot length cuts every request, so waiting for a whole one would not help. */
 bool
 kafka_is_enough_evidence(const kafka_evidence *evidence, tvbuff_t *tvb)
@@ -91,5 +98,5 @@ kafka_is_enough_evidence(const kafka_evidence *evidence, tvbuff_t *tvb)
     bool is_cut = tvb_captured_length(tvb) < tvb_reported_length(tvb);
     bool fills_segment = KAFKA_SIZE_LENGTH + tvb_get_ntohl(tvb, 0) == tvb_reported_length(tvb);
 
-    return evidence->points + is_cut + fills_segment >= ENOUGH_POINTS;
+    return evidence->points + is_cut + (fills_segment || (is_cut && has_usual_header(tvb))) >= ENOUGH_POINTS;
 }

@@ -144,3 +144,8 @@ def test_requests_are_recognized_with_a_short_snapshot_length(tmp_path):
     small = 'Fetch', 15, {'Topics': [{'TopicId': b'x' * 16, 'Partitions': PARTITIONS[:2]}]}
     cases = [('producer-1', request) for request in (produce(9), produce(7, acks=1), small)]
     assert first_requests(tmp_path, cases, snaplen=54 + 32) == ['0', '0', '1']
+
+
+def test_a_snapshot_length_may_cut_off_everything_after_the_client_id(tmp_path):
+    cases = [('perf-producer-client', produce(13)), ('shop', produce(10, acks=0))]
+    assert first_requests(tmp_path, cases, snaplen=54 + 34) == ['0', '0']
