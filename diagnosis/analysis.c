@@ -241,10 +241,11 @@ raise_end(kafka_connection *connection)
 static void
 raise_retirement(kafka_connection *connection)
 {
-    if (!connection->broker || connection->is_foreign || !kafka_analysis_is_active())
+    if (!connection->broker || !kafka_analysis_is_active())
         return;
     kafka_add_to_totals(connection);
-    call_handlers(on_retired, &(kafka_event){ .now = kafka_now }, connection);
+    if (!connection->is_foreign)
+        call_handlers(on_retired, &(kafka_event){ .now = kafka_now }, connection);
 }
 
 static void
@@ -360,7 +361,8 @@ show_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
 {
     if (is_end_due && (tree || kafka_is_marked(NULL, pinfo)))
         end_if_due();
-    kafka_show_frame_findings(tvb, pinfo, tree);
+    if (kafka_first_finding())
+        kafka_show_frame_findings(tvb, pinfo, tree);
 }
 
 static const kafka_observer observer = {

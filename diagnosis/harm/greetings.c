@@ -10,10 +10,12 @@
 #include <epan/to_str.h>
 
 #include "conversation/api_versions.h"
+#include "conversation/heuristics.h"
 #include "conversation/sequence.h"
 #include "diagnosis/core/node_clients.h"
 #include "diagnosis/core/runs.h"
 #include "wireshark/compat.h"
+#include "wireshark/tls_record.h"
 
 /*
  * A client that is silent after a broker's answer may have nothing to send, and a health check hangs up after it. So
@@ -113,12 +115,20 @@ keep_status_line(const kafka_tcp_segment *segment)
     return kafka_keep_name(line);
 }
 
+/* A TLS alert comes from a broker's TLS listener, which another rule reports. */
+static bool
+has_impossible_size(const kafka_tcp_segment *segment)
+{
+    return segment->captured >= RESPONSE_HEADER && kafka_impossible_size((int32_t)pntoh32(segment->payload)) &&
+           kafka_tls_record_at(segment->payload, segment->captured).type == KAFKA_TLS_NO_RECORD;
+}
+
 static void
 read_answer(const greeting *asked, const kafka_tcp_segment *segment)
 {
     if (segment->captured >= strlen(http) && memcmp(segment->payload, http, strlen(http)) == 0) {
         add_attempt(asked->connection, kafka_now, KAFKA_GREETING_HTTP, keep_status_line(segment))->is_certain = true;
-    } else if (asked->is_dissected) {
+    } else if (asked->is_dissected && !has_impossible_size(segment)) {
         return;
     } else if (segment->length == 0) {
         add_attempt(asked->connection, kafka_now, KAFKA_GREETING_OTHER, "closes the connection without an answer");

@@ -20,10 +20,17 @@ typedef struct {
     uint32_t next_request; /* the sequence number after the client's last segment */
     bool has_paused;       /* that segment was not full */
     bool is_answered;      /* the server has sent something since */
+    bool has_greeting;     /* the server spoke first */
     unsigned other_requests;
 } dialog;
 
 static kafka_table dialogs = KAFKA_TABLE_OF(dialog, "connections", .has_owners = true);
+
+static dialog *
+dialog_of(const kafka_connection *connection)
+{
+    return kafka_table_get(&dialogs, (kafka_key){ .first = &connection->owner });
+}
 
 static bool
 begins_with(const kafka_tcp_segment *segment, const char *text)
@@ -57,7 +64,7 @@ is_other_request(const kafka_tcp_segment *segment)
 static bool
 has_other_requests(const kafka_direction *direction, const kafka_tcp_segment *segment)
 {
-    dialog *turns = kafka_table_get(&dialogs, (kafka_key){ .first = &direction->connection->owner });
+    dialog *turns = dialog_of(direction->connection);
 
     if (!kafka_is_from_client(direction)) {
         turns->is_answered = true;
@@ -65,8 +72,10 @@ has_other_requests(const kafka_direction *direction, const kafka_tcp_segment *se
     }
 
     bool is_request = turns->has_paused && turns->is_answered && segment->sequence == turns->next_request;
-    *turns = (dialog){ segment->sequence + segment->length, segment->length < MIN_FULL_SEGMENT, false,
-                       turns->other_requests + (is_request && is_other_request(segment)) };
+    turns->next_request = segment->sequence + segment->length;
+    turns->has_paused = segment->length < MIN_FULL_SEGMENT;
+    turns->is_answered = false;
+    turns->other_requests += is_request && is_other_request(segment);
     return turns->other_requests >= MIN_OTHER_REQUESTS;
 }
 
@@ -84,6 +93,10 @@ shows_other_protocol(const packet_info *pinfo, const kafka_direction *direction,
     const kafka_connection *connection = direction->connection;
     const char *other = direction->content == KAFKA_CONTENT_KAFKA ? NULL : kafka_other_protocol(pinfo);
 
+    /* A TLS client that gets plain text has reached the wrong server, unless that begins TLS after its greeting. */
+    if (connection->tls.has_client_hello && !connection->tls.has_server_hello)
+        return !kafka_is_from_client(direction) && begins_with_tls_record(segment) &&
+               dialog_of(connection)->has_greeting;
     if (is_http(other) || (other && direction->content == KAFKA_CONTENT_TEXT))
         return true;
     if (connection->is_dissected)
@@ -95,13 +108,17 @@ shows_other_protocol(const packet_info *pinfo, const kafka_direction *direction,
     return !connection->tls.is_used && has_other_requests(direction, segment);
 }
 
-/* A broker answers another protocol with nothing, or with a TLS alert. */
+/*
+ * A broker answers another protocol with nothing, or with a TLS alert. But it ignores ALPN, so the handshake of an
+ * HTTPS probe succeeds: that counts only at an endpoint where no TLS connection may be Kafka's.
+ */
 static bool
 is_other_answer(const packet_info *pinfo, const kafka_connection *connection, const kafka_tcp_segment *segment,
                 bool is_start)
 {
     if (connection->tls.is_used)
-        return is_http(kafka_other_protocol(pinfo));
+        return is_http(kafka_other_protocol(pinfo)) ||
+               (connection->tls.has_server_hello && !connection->broker->has_unknown_tls);
     return !begins_with_tls_record(segment) && (is_start || kafka_other_protocol(pinfo));
 }
 
@@ -111,10 +128,20 @@ kafka_look_for_other_protocol(const packet_info *pinfo, const kafka_direction *d
 {
     kafka_connection *connection = direction->connection;
     bool is_start = connection->begins_with_syn && kafka_bytes_sent(direction) == new_bytes;
+    bool is_from_client = kafka_is_from_client(direction);
 
-    if (!connection->is_foreign)
+    if (is_start && !is_from_client && kafka_bytes_sent(direction->peer) == 0)
+        dialog_of(connection)->has_greeting = !begins_with_tls_record(segment);
+    if (is_start && is_from_client && connection->tls.has_client_hello)
+        connection->is_foreign = false; /* its ALPN decides, whatever the server is */
+    else if (!connection->is_foreign)
         connection->is_foreign = shows_other_protocol(pinfo, direction, segment, is_start);
 
-    if (connection->is_foreign && !connection->broker->is_foreign && !kafka_is_from_client(direction))
-        connection->broker->is_foreign = is_other_answer(pinfo, connection, segment, is_start);
+    kafka_broker *server = connection->broker;
+    if (!is_from_client && connection->is_foreign && !server->is_foreign) {
+        server->is_foreign = is_other_answer(pinfo, connection, segment, is_start);
+    } else if (!is_from_client && !connection->is_foreign && connection->tls.is_used) {
+        server->has_unknown_tls = true;
+        server->is_foreign = false;
+    }
 }

@@ -23,6 +23,10 @@ kafka_add_to_totals(const kafka_connection *connection)
 {
     kafka_totals *all = kafka_table_get(&totals, (kafka_key){ 0 });
 
+    if (connection->is_foreign) {
+        all->ignored++;
+        return;
+    }
     all->connections++;
     all->messages += connection->messages;
     all->endpoints += kafka_table_add(&endpoints, (kafka_key){ .first = connection->broker });

@@ -11,6 +11,7 @@
 
 typedef struct {
     uint64_t connections, messages;
+    uint64_t ignored; /* further connections, which carry another protocol */
     unsigned endpoints;
     uint64_t cut_frames; /* of no known connection: the snapshot length leaves too little to recognize Kafka */
 } kafka_totals;

@@ -37,8 +37,9 @@ typedef struct kafka_broker {
     struct kafka_broker *alias;   /* an address for a name, or the last name for an address; NULL: none is known */
     bool has_responded;           /* a Kafka response came from here */
     bool is_advertised;
-    bool is_shared;  /* several advertised names lead to this address, as with SNI routing */
-    bool is_foreign; /* another protocol is spoken here */
+    bool is_shared;       /* several advertised names lead to this address, as with SNI routing */
+    bool is_foreign;      /* another protocol is spoken here */
+    bool has_unknown_tls; /* it has answered a TLS connection that may be Kafka's */
     uint16_t port;
     uint32_t last_dialed; /* the last frame with a SYN to it */
     uint32_t last_active; /* the last frame in which it accepted a connection or sent data */

@@ -16,6 +16,9 @@ from kafkatraffic import Traffic
 RECORDED = {path.stem: conversations(path) for path in CAPTURES}
 GET = b'GET /-/healthy HTTP/1.1\r\nHost: alerts.example\r\n\r\n'
 OK = b'HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nOK'
+SSH = b'SSH-2.0-OpenSSH_9.2p1\r\n'
+NATS = b'INFO {"server_id":"one","tls_required":true}\r\n'
+MARIADB = b'\x64\0\0\0\x0a5.5.5-10.11.6-MariaDB\0'.ljust(104, b'\0')
 GOSSIP = b'\x06\x83\xa4Join\xc2\xa5Nodes\x01\xacUserStateLen\x00'  # of memberlist, as between Alertmanagers
 
 
@@ -49,15 +52,24 @@ def with_loss(connection):
 
 
 def causes(capture, folder):
+    """The findings by their cause."""
     capture.write(folder / 'traffic.pcap')
     lines = kafkatest.tshark('-qr', str(folder / 'traffic.pcap'), '-zkafka,findings').splitlines()
-    return {json.loads(line)['cause'] for line in lines}
+    return {finding['cause']: finding for finding in map(json.loads, lines)}
+
+
+def converse(traffic, segments, **options):
+    client = traffic.connect(port=9093, **options)
+    for is_from_client, payload in segments:
+        client.send(is_from_client, payload)
+    return client
 
 
 @pytest.fixture(scope='module')
 def others(tmp_path_factory):
     capture, ports = Hosts(), itertools.cycle((9093, 9094, 19092))
     made = [[(True, GET), (False, OK)], [(True, GOSSIP), (False, GOSSIP)], [(False, b'220 ready\r\n')]]
+    made.append([(False, NATS), *tls()])
     for segments in itertools.chain(*RECORDED.values(), made, (tls(b'http/1.1'), tls(b'h2'), tls(b'postgresql'))):
         with_loss(capture.converse(segments, next(ports)))
     for segments in [(True, GET), (False, OK)], [(True, GOSSIP), (False, GOSSIP)] * 3, RECORDED['postgresql'][0][3:]:
@@ -108,7 +120,7 @@ def test_the_diagnosis_finds_no_kafka(others):
 def test_tls_without_contrary_evidence_may_be_kafka(tmp_path, segments, client_port, late):
     capture = Hosts()
     with_loss(capture.converse(segments, 9093, client_port, late))
-    assert {'tls_not_decrypted', 'packet_loss'} <= causes(capture, tmp_path)
+    assert {'tls_not_decrypted', 'packet_loss'} <= causes(capture, tmp_path).keys()
 
 
 def test_the_middle_of_large_requests_may_be_kafka(tmp_path):
@@ -121,9 +133,7 @@ def test_the_middle_of_large_requests_may_be_kafka(tmp_path):
 def test_a_probe_does_not_hide_the_clients_of_a_broker(tmp_path, probe):
     traffic = Traffic()
     for segments in probe, tls():
-        client = traffic.connect(port=9093)
-        for is_from_client, payload in segments:
-            client.send(is_from_client, payload)
+        converse(traffic, segments)
     assert 'tls_not_decrypted' in causes(traffic, tmp_path)
 
 
@@ -141,3 +151,46 @@ def test_the_packets_show_that_a_client_dials_a_web_server(tmp_path, port):
     traffic = Traffic()
     traffic.connect(port=port).ask('ApiVersions', 2).send(False, b'HTTP/1.1 400 Bad Request\r\n\r\n')
     assert 'not_a_broker' in traffic.run(tmp_path, '-2', '-Tfields', '-ekafka.finding').split()
+
+
+def test_the_diagnosis_says_that_it_ignored_connections(tmp_path):
+    traffic = Traffic()
+    converse(traffic, tls(b'h2'))
+    assert 'show another protocol' in str(causes(traffic, tmp_path)['no_kafka']['evidence'])
+
+
+@pytest.mark.parametrize(
+    ('clients', 'is_kafka'), [('h', False), ('hl', False), ('lh', True), ('hk', True), ('kh', True)]
+)
+def test_https_marks_a_server_that_has_no_other_tls_clients(tmp_path, clients, is_kafka):
+    """h: a client of HTTPS; k: one without ALPN; l: one whose handshake is not captured. Then the server stops."""
+    traffic = Traffic()
+    for kind in clients:
+        converse(traffic, {'h': tls(b'h2'), 'k': tls(), 'l': CIPHERTEXT}[kind], late=kind == 'l').close()
+    for _ in range(8):
+        traffic.pause(1000)
+        traffic.refuse(port=9093)
+    assert ('connection_failed' in causes(traffic, tmp_path)) == is_kafka
+
+
+@pytest.mark.parametrize('is_early', [True, False])
+@pytest.mark.parametrize('answer', [SSH, NATS, b'HTTP/1.1 400 Bad Request\r\n\r\n'], ids=['ssh', 'nats', 'http'])
+def test_a_tls_client_of_the_wrong_server_is_reported(tmp_path, answer, is_early):
+    traffic, segments = Traffic(), [(True, client_hello()), (False, answer)]
+    for _ in range(12):
+        converse(traffic, segments[::-1] if is_early else segments).close(by_client=False)
+        traffic.pause(500)
+    assert 'no_progress' in causes(traffic, tmp_path)
+
+
+@pytest.mark.parametrize('answer', [SSH, NATS, MARIADB], ids=['ssh', 'nats', 'mariadb'])
+def test_no_library_is_blamed_for_the_greeting_of_another_server(tmp_path, answer):
+    traffic = Traffic()
+    for _ in range(12):
+        client = traffic.connect(port=9093).ask('ApiVersions', 2)
+        client.send(False, answer)
+        client.close()
+        traffic.pause(1000)
+    found = causes(traffic, tmp_path)
+    assert 'not_a_broker' in found
+    assert 'library' not in found.get('malformed', {}).get('advice', '')

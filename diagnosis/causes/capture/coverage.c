@@ -145,6 +145,9 @@ report_no_kafka(const kafka_event *event)
     kafka_occurrence found = { .cause = &no_kafka, .when = event->now };
     if (kafka_capture_totals().connections > 0)
         kafka_add_evidence(&found, "There are connections on Kafka's ports, but no message begins in them.");
+    else if (kafka_capture_totals().ignored > 0)
+        kafka_add_evidence(&found,
+                           "The connections on Kafka's ports were ignored, because they show another protocol.");
     else if (kafka_busiest_other_port() != 0)
         kafka_add_evidence(&found, "No TCP connection uses a port that is known to be Kafka's. The busiest port is %u.",
                            kafka_busiest_other_port());
@@ -178,9 +181,15 @@ on_message(const kafka_event *event)
 static void
 on_unreadable(const kafka_event *event)
 {
+    static const char advice[] = "The server has sent no Kafka response. Check that a broker listens on this port.";
+    const kafka_connection *connection = event->connection;
     kafka_occurrence found = kafka_occurrence_at(event, &malformed);
 
-    found.subject.broker = kafka_broker_of(event->connection);
+    if (!event->message->is_request && connection->begins_with_syn && !connection->broker->has_responded) {
+        found.subject.variant = advice;
+        found.advice = advice;
+    }
+    found.subject.broker = kafka_broker_of(connection);
     kafka_add_evidence(&found, "The size in frame %u is too small for a header, or above kafka.max_message_size.",
                        event->now.frame);
     kafka_report(&found, "A message with the size %d is not decoded", event->message->size);
