@@ -104,11 +104,13 @@ kafka_fit_size(tvbuff_t *tvb, uint32_t offset, uint32_t most)
 static kafka_fit
 begin_trial(kafka_reader *r, tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, uint32_t least)
 {
+    if (kafka_fit_size(tvb, offset, UINT32_MAX) == KAFKA_FITS_NOT)
+        return KAFKA_FITS_NOT;
     kafka_reader_init(r, tvb, pinfo);
 
     uint32_t left = r->captured - offset;
-    if (left < KAFKA_SIZE_LENGTH || kafka_fit_size(tvb, offset, UINT32_MAX) == KAFKA_FITS_NOT)
-        return kafka_fit_size(tvb, offset, UINT32_MAX);
+    if (left < KAFKA_SIZE_LENGTH)
+        return KAFKA_FITS_TOO_SHORT;
 
     uint32_t size = tvb_get_ntohl(tvb, (int)offset);
     if (size < least)

@@ -41,8 +41,15 @@ is_customary(uint32_t port)
 static port_use
 look_up(uint32_t port)
 {
-    dissector_handle_t in_tcp = dissector_get_uint_handle(find_dissector_table("tcp.port"), port);
-    dissector_handle_t in_tls = dissector_get_uint_handle(find_dissector_table("tls.port"), port);
+    static dissector_table_t tcp_ports, tls_ports;
+
+    if (!tcp_ports) {
+        tcp_ports = find_dissector_table("tcp.port");
+        tls_ports = find_dissector_table("tls.port");
+    }
+
+    dissector_handle_t in_tcp = dissector_get_uint_handle(tcp_ports, port);
+    dissector_handle_t in_tls = dissector_get_uint_handle(tls_ports, port);
 
     if (is_ours(in_tcp) || is_ours(in_tls) ||
         (is_customary(port) && !in_tls && (!in_tcp || in_tcp == find_dissector("tls"))))
