@@ -12,10 +12,10 @@ from collections.abc import Callable, Iterator
 import counting
 from kafkatraffic import Traffic
 
-FRAMES = 8000
+FRAMES = 24_000  # with fewer, the variation of the startup is a tenth of the limit
 MODES = {'plain': [], '-2': ['-2']}
 EXCHANGES = 10  # in a connection of HTTP or TLS
-NAMES = 4000  # as many as there are lookups, so that most answers are new
+NAMES = FRAMES // 2  # as many as there are lookups, so that most answers are new
 
 
 def http(net: Traffic, numbers: random.Random) -> None:
