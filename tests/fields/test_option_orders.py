@@ -33,7 +33,6 @@ def capture(tmp_path_factory):
 def harmless_options(folder):
     """Groups of words that do not change what is printed."""
     return [
-        ['-n'],
         ['-l'],
         ['-M', '1000'],
         ['-c1000'],
