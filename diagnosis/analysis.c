@@ -359,10 +359,14 @@ show_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_me
 static void
 show_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
 {
-    if (is_end_due && (tree || kafka_is_marked(NULL, pinfo)))
+    if (!is_end_due && !kafka_first_finding())
+        return;
+
+    bool is_shown = tree || kafka_is_marked(NULL, pinfo);
+    if (is_shown)
         end_if_due();
-    if (kafka_first_finding())
-        kafka_show_frame_findings(tvb, pinfo, tree);
+    if (is_shown || kafka_has_gui())
+        kafka_show_frame_findings(tvb, pinfo, tree, is_shown);
 }
 
 static const kafka_observer observer = {

@@ -422,12 +422,11 @@ title_in_column(const kafka_finding *finding, const packet_info *pinfo)
 }
 
 void
-kafka_show_frame_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
+kafka_show_frame_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, bool is_shown)
 {
     bool is_in_column = kafka_has_gui() && col_get_writable(pinfo->cinfo, COL_INFO);
     const kafka_annotation *annotations[MAX_IN_LAYER];
-    unsigned count =
-        tree || is_in_column || kafka_is_marked(NULL, pinfo) ? list_annotations(pinfo->num, annotations) : 0;
+    unsigned count = is_shown || is_in_column ? list_annotations(pinfo->num, annotations) : 0;
 
     if (count == 0 || kafka_tree_is_full(tree))
         return;

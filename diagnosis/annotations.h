@@ -34,7 +34,7 @@ int kafka_severity_of_error(const packet_info *pinfo, const char *error_name);
 void kafka_show_message_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree,
                                  const kafka_message_summary *message);
 
-/** Adds the layer "Kafka diagnosis" if the frame has findings. `tree` may be NULL. */
-void kafka_show_frame_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree);
+/** Adds the layer "Kafka diagnosis" if the frame has findings. `is_shown`: it has a tree, or expert infos are read. */
+void kafka_show_frame_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, bool is_shown);
 
 #endif

@@ -58,6 +58,10 @@ dissect_port(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
     pinfo->can_desegment = pinfo->saved_can_desegment;          /* the wrapping protocol would disable reassembly */
 
+    /* A size below 16 MiB begins with a zero, as neither a PROXY header nor a TLS record does. */
+    if (tvb_captured_length(tvb) > 0 && tvb_get_uint8(tvb, 0) == 0)
+        return kafka_call_protocol(tvb, pinfo, tree, data);
+
     uint32_t header = kafka_dissect_proxy_header(tvb, pinfo, tree, data);
     if (header > 0 && header == tvb_reported_length(tvb))
         return (int)header;
