@@ -49,7 +49,7 @@ def harmless_options(folder):
 
 
 def shuffled(numbers, groups, folder):
-    # With -w, tshark 4.0 prints nothing for -T json, also without the plugin.
+    # With -w, tshark omits the start of its output, and so all of -T json. It does so also without the plugin.
     harmless = [words for words in harmless_options(folder) if words[0] != '-w' or ['-Tjson'] not in groups]
     groups = groups + numbers.sample(harmless, numbers.randrange(4))
     numbers.shuffle(groups)
@@ -63,9 +63,10 @@ def test_fields_that_are_built_on_request(capture, seed):
     groups = [
         numbers.choice((['-e', f'kafka.{name}'], [f'-ekafka.{name}'], ['-ne', f'kafka.{name}'])) for name in names
     ]
-    groups += [['-r', str(capture)], ['-T', 'fields'], ['-Y', 'kafka'], ['-Eheader=y'], ['-E', 'occurrence=f']]
+    groups += [['-r', str(capture)], ['-T', 'fields'], ['-Y', 'kafka'], ['-E', 'occurrence=f']]
     options = shuffled(numbers, groups, capture.parent)
-    header, *rows = (line.split('\t') for line in kafkatest.tshark(*options).splitlines())
+    rows = [line.split('\t') for line in kafkatest.tshark(*options).splitlines()]
+    order = [name for word in options for name in names if word.endswith(f'kafka.{name}')]
     expected = {
         'time_ms': ['', '1', '', '1'],
         'records_total': ['2', '', '3', ''],
@@ -73,8 +74,7 @@ def test_fields_that_are_built_on_request(capture, seed):
         'column.broker': ['10.0.0.2:9092'] * 4,
         'expert_severity': ['', '', '', str(0x400000)],  # PI_NOTE
     }
-    columns = {name: list(values) for name, *values in zip(header, *rows, strict=True)}
-    assert columns == {f'kafka.{name}': expected[name] for name in names}, options
+    assert [list(column) for column in zip(*rows, strict=True)] == [expected[name] for name in order], options
 
 
 @pytest.mark.parametrize('seed', range(3))
