@@ -7,7 +7,8 @@
 #include "diagnosis/core/runs.h"
 
 static kafka_cause not_a_broker = {
-    .on_wire = "ApiVersions, on any port, is answered in HTTP or by a KRaft controller",
+    .on_wire =
+        "ApiVersions, on any port, is answered in HTTP, by a KRaft controller, or repeatedly in another protocol",
     .name = "not_a_broker",
     .title = "Address is not that of a broker",
     .severity = KAFKA_NOTE,
