@@ -18,6 +18,7 @@
 #include "records/common.h"
 #include "tls.h"
 #include "wireshark/builtin.h"
+#include "wireshark/output.h"
 #include "wireshark/tcp_preferences.h"
 
 /* What the dissector has received of the current frame, for the postdissector. */
@@ -244,6 +245,7 @@ kafka_dissect_stream(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *
         return 0;
     if (tcp && is_rest_of_segment(direction, tcp, tvb))
         return (int)tvb_captured_length(tvb); /* the postdissector has the whole segment */
+    kafka_hide_unprinted_tree(tree);
 
     kafka_call call = kafka_new_call(tvb, pinfo, tree, false);
     call.direction = direction;

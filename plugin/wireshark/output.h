@@ -7,6 +7,7 @@
 #ifndef KAFKA_WIRESHARK_OUTPUT_H
 #define KAFKA_WIRESHARK_OUTPUT_H
 
+#include <epan/proto.h>
 #include <stdbool.h>
 
 #include "compat.h"
@@ -17,7 +18,7 @@
  * statistic can read the tree. In all other cases, and in all other programs, the tree gets everything.
  *
  * Before Wireshark 4.4, this module also does for the fields of -e what later versions do themselves: it marks them as
- * referenced, and makes the tree invisible after the first frame of Kafka.
+ * referenced, and makes the tree invisible from Kafka's first bytes on.
  */
 
 /** Is the tree only printed as text? Then nobody sees a hidden item, unless its field is referenced. */
@@ -25,6 +26,17 @@ extern bool kafka_prints_text;
 
 /** Are only referenced fields printed, even if the tree is still visible? Known after the first frame. */
 extern bool kafka_prints_fields;
+
+/**
+ * Called for Kafka's bytes alone, so that a capture without them is dissected exactly as without the plugin. The tree
+ * stays invisible for the following frames, but a live capture gets a new one for each batch of frames.
+ */
+static inline void
+kafka_hide_unprinted_tree(proto_tree *tree)
+{
+    if (kafka_prints_fields && tree)
+        proto_tree_set_visible(tree, false);
+}
 
 /** Flushes the lines of a statistic, unless tshark reads a regular file without -l. tshark does not flush with -q. */
 void kafka_flush_lines(void);
