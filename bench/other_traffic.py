@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator
 import counting
 from kafkatraffic import Traffic
 
-FRAMES = 24_000  # with fewer, the variation of the startup is a tenth of the limit
+FRAMES = 15_000  # enough to outweigh the variation of the startup; more would run out of client ports
 MODES = {'plain': [], '-2': ['-2']}
 EXCHANGES = 10  # in a connection of HTTP or TLS
 NAMES = FRAMES // 2  # as many as there are lookups, so that most answers are new
