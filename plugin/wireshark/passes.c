@@ -13,7 +13,6 @@
 bool kafka_is_only_pass;
 
 static void (*only_pass_callback)(epan_dissect_t *first);
-static bool is_second_pass;
 static enum {
     NOT_STARTED,
     LISTENING,
@@ -37,16 +36,19 @@ kafka_is_tshark(void)
     return ui && !ui->retap_packets;
 }
 
+/* The first of two passes calls no taps, and the second need not pay for one. */
 static void
 end_first_pass(void)
 {
-    is_second_pass = true;
+    if (probe == LISTENING)
+        probe = DECIDED;
+    kafka_settle_passes();
 }
 
 static tap_packet_status
 decide(void *data _U_, packet_info *pinfo _U_, epan_dissect_t *edt, const void *tapped _U_, tap_flags_t flags _U_)
 {
-    if (probe == LISTENING && !is_second_pass) {
+    if (probe == LISTENING) {
         kafka_is_only_pass = true;
         only_pass_callback(edt);
     }
