@@ -136,11 +136,13 @@ kafka_look_for_other_protocol(const packet_info *pinfo, const kafka_direction *d
         connection->is_foreign = false; /* its ALPN decides, whatever the server is */
     else if (!connection->is_foreign)
         connection->is_foreign = shows_other_protocol(pinfo, direction, segment, is_start);
+    if (is_from_client)
+        return;
 
     kafka_broker *server = connection->broker;
-    if (!is_from_client && connection->is_foreign && !server->is_foreign) {
-        server->is_foreign = is_other_answer(pinfo, connection, segment, is_start);
-    } else if (!is_from_client && !connection->is_foreign && connection->tls.is_used) {
+    if (connection->is_foreign) {
+        server->is_foreign = server->is_foreign || is_other_answer(pinfo, connection, segment, is_start);
+    } else if (connection->tls.is_used) {
         server->has_unknown_tls = true;
         server->is_foreign = false;
     }
