@@ -2,7 +2,7 @@
 #
 # SPDX-License-Identifier: GPL-2.0-or-later
 
-pkg_check_modules(GENERATOR REQUIRED IMPORTED_TARGET glib-2.0 json-glib-1.0 libarchive)
+pkg_check_modules(GENERATOR REQUIRED IMPORTED_TARGET glib-2.0 json-c>=0.15 libarchive)
 
 file(GLOB sources CONFIGURE_DEPENDS */*.c)
 

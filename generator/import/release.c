@@ -206,7 +206,7 @@ add_schemas(reading *all, const char *jar, const char *release_name, const GPtrA
         }
         if (is_skipped(all->skips, file))
             continue;
-        m = parse_message(all->d, file, "rpc", source->text, source->length, true);
+        m = parse_message(all->d, file, "rpc", source->text, source->length, ORIGIN_RELEASE);
         if (!m)
             continue;
         if (m->content != CONTENT_NONE && topic)

@@ -96,6 +96,7 @@ field_free(field *f)
     g_free(f->type);
     g_free(f->default_value);
     g_free(f->entity_type);
+    g_free(f->about);
     g_clear_pointer(&f->fields, g_ptr_array_unref);
     g_clear_pointer(&f->bits, g_ptr_array_unref);
     g_free(f->label);

@@ -75,6 +75,7 @@ typedef struct {
     bool ignorable;
     bool zero_copy;
     char *entity_type;                  /* or NULL */
+    char *about;                        /* or NULL */
     GPtrArray *fields;                  /* field*: of an inline struct, or NULL */
 
     /* resolve */

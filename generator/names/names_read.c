@@ -17,10 +17,8 @@ typedef void (*read_member)(names *n, cursor *c, const char *name);
 static void
 read_members(names *n, cursor *c, read_member read)
 {
-    g_autoptr(GList) members = json_object_get_members(c->object);
-
-    for (GList *m = members; m; m = m->next)
-        read(n, c, m->data);
+    for (const node *m = c->object->first; m; m = m->next)
+        read(n, c, m->key);
 }
 
 /* The member's string, borrowed; NULL, with an error, if it is no string or empty. */
@@ -144,9 +142,8 @@ read_value_set(names *n, cursor *c, const char *name, GPtrArray *sets, int least
         member_error(c, name, "there is another format \"%s\"", name);
 
     value_set *set = value_set_new(name);
-    g_autoptr(GList) numbers = json_object_get_members(in.object);
-    for (GList *number = numbers; number; number = number->next)
-        read_value(set->values, &in, number->data, least, most);
+    for (const node *number = in.object->first; number; number = number->next)
+        read_value(set->values, &in, number->key, least, most);
     g_array_sort(set->values, compare_values);
     g_ptr_array_add(sets, set);
 }
@@ -162,14 +159,14 @@ read_enum(names *n, cursor *c, const char *name)
 
 /* The name of an error, or NULL with an error about that. */
 static char *
-read_error(cursor *c, const char *kind, JsonNode *node)
+read_error(cursor *c, const char *kind, const node *error)
 {
-    if (!member_is_value(node, G_TYPE_STRING))
-        member_error(c, kind, "an error must be a string, not %s", document_kind(node));
-    else if (strstr(json_node_get_string(node), "*/"))
-        member_error(c, kind, "\"%s\" becomes a comment in C and can't contain \"*/\"", json_node_get_string(node));
+    if (error->kind != NODE_STRING)
+        member_error(c, kind, "an error must be a string, not %s", document_kind(error));
+    else if (strstr(error->text, "*/"))
+        member_error(c, kind, "\"%s\" becomes a comment in C and can't contain \"*/\"", error->text);
     else
-        return json_node_dup_string(node);
+        return g_strdup(error->text);
     return NULL;
 }
 
@@ -181,16 +178,16 @@ read_error_kind(names *n, cursor *c, const char *kind)
     static const char *const known[] = {
         "routine_error", "retriable_error", "access_denied", "fenced", "data_loss", NULL
     };
-    JsonArray *list = member_array(c, kind, true);
+    const node *list = member_array(c, kind, true);
     value_set *set = value_set_new(kind);
 
     set->at = member_place(c, kind);
     if (!g_strv_contains(known, kind))
         member_error(c, kind, "unknown kind of errors \"%s\"", kind);
-    if (list && json_array_get_length(list) == 0)
+    if (list && !list->first)
         member_error(c, kind, "\"%s\" is empty", kind);
-    for (unsigned i = 0; list && i < json_array_get_length(list); i++) {
-        char *error = read_error(c, kind, json_array_get_element(list, i));
+    for (const node *element = list ? list->first : NULL; element; element = element->next) {
+        char *error = read_error(c, kind, element);
         if (error)
             g_array_append_val(set->values, ((named_value){ 0, error }));
     }
@@ -233,9 +230,8 @@ read_decision(names *n, cursor *c, const char *by)
     g_ptr_array_add(n->decisions, d);
     if (!member_node(&in, "roles", true) || !member_object(&in, "roles", &roles))
         return;
-    g_autoptr(GList) values = json_object_get_members(roles.object);
-    for (GList *value = values; value; value = value->next)
-        read_choice(d, &roles, value->data);
+    for (const node *value = roles.object->first; value; value = value->next)
+        read_choice(d, &roles, value->key);
 }
 
 /* An entry with the attributes in `known`. */
@@ -247,18 +243,17 @@ read_entry(GHashTable *table, cursor *c, const char *key, const char *const know
     if (!member_object(c, key, &in))
         return NULL;
     entry *e = names_add(table, key, member_place(c, key));
-    g_autoptr(GList) members = json_object_get_members(in.object);
-    for (GList *m = members; m; m = m->next) {
+    for (const node *m = in.object->first; m; m = m->next) {
         unsigned a = 0;
-        while (a < ATTRIBUTES && g_strcmp0(m->data, known[a]) != 0)
+        while (a < ATTRIBUTES && g_strcmp0(m->key, known[a]) != 0)
             a++;
         if (a == ATTRIBUTES) {
-            member_error(&in, m->data, "unknown key \"%s\"", (char *)m->data);
+            member_error(&in, m->key, "unknown key \"%s\"", m->key);
             continue;
         }
         e->attributes[a].given = true;
-        if (!json_object_get_null_member(in.object, m->data))
-            e->attributes[a].text = g_strdup(read_string(&in, m->data));
+        if (m->kind != NODE_NULL)
+            e->attributes[a].text = g_strdup(read_string(&in, m->key));
     }
     return e;
 }
@@ -328,16 +323,15 @@ read_description(names *n, cursor *c, const char *key)
 static void
 read_alias_roles(cursor *c, alias *a)
 {
-    JsonArray *roles = member_array(c, "roles", true);
+    const node *roles = member_array(c, "roles", true);
 
-    if (roles && json_array_get_length(roles) == 0)
+    if (roles && !roles->first)
         member_error(c, "roles", "\"roles\" is empty");
-    for (unsigned i = 0; roles && i < json_array_get_length(roles); i++) {
-        JsonNode *node = json_array_get_element(roles, i);
-        if (member_is_value(node, G_TYPE_STRING))
-            g_ptr_array_add(a->roles, json_node_dup_string(node));
+    for (const node *element = roles ? roles->first : NULL; element; element = element->next) {
+        if (element->kind == NODE_STRING)
+            g_ptr_array_add(a->roles, g_strdup(element->text));
         else
-            member_error(c, "roles", "a role must be a string, not %s", document_kind(node));
+            member_error(c, "roles", "a role must be a string, not %s", document_kind(element));
     }
 }
 
@@ -375,9 +369,9 @@ read_file(names *n, diag *d, const char *path, read_member read, bool *valid, GE
         return true;
     if (!source_read_file(path, &text, &length, error))
         return false;
-    g_autoptr(document) doc = document_read(d, diag_file(d, path), text, length, false);
+    g_autoptr(document) doc = document_read(d, diag_file(d, path), text, length, REPEATS_NONE);
     if (doc)
-        read_members(n, &(cursor){ d, doc, document_root(doc), NULL }, read);
+        read_members(n, &(cursor){ d, doc, document_root(doc), NULL, false }, read);
     else
         *valid = false;
     return true;

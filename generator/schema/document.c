@@ -5,307 +5,329 @@
  */
 
 #include "document.h"
-#include "source.h"
 
+#include <json_object.h>
+#include <json_tokener.h>
 #include <string.h>
 
-/** Kafka's schemas nest 14 deep; json-glib recurses for each level. */
+/** Kafka's schemas nest 14 deep. */
 #define DEEPEST 64
-/** So that json-glib's int64 can't overflow. */
+/** So that an int64 can't overflow. */
 #define LONGEST_NUMBER 18
 /** Some editors put it before UTF-8 text. */
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"
-
-/** The lines of an object. Holds a reference to the object, so that its address is not used again. */
-typedef struct {
-    JsonObject *object;
-    int line;
-    GHashTable *members;                /* name -> member_line* */
-} object_lines;
-
-typedef struct {
-    int line;
-    char *value;                        /* JSON */
-} member_line;
+#define NODES_PER_BLOCK 256
+#define MAX_UNINDEXED_MEMBERS 16
 
 struct document {
     diag *d;
     const char *file;
-    bool repeats;                       /* a key may be repeated with the same value */
-    JsonParser *parser;
-    GHashTable *objects;                /* JsonObject* -> object_lines* */
+    repeats allowed;
+    const node *root;
+    GPtrArray *memory;                  /* the text, blocks of nodes, and decoded values */
+    GPtrArray *indexes;
+    node *spare;                        /* in the last block */
+    unsigned spare_count;
+
+    char *at, *end;                     /* in a copy of the text, in which a NUL replaces each closing quote */
+    int line;
 };
 
-static void
-object_lines_free(gpointer data)
-{
-    object_lines *lines = data;
-
-    json_object_unref(lines->object);
-    g_hash_table_destroy(lines->members);
-    g_free(lines);
-}
-
-static void
-member_line_free(gpointer data)
-{
-    member_line *member = data;
-
-    g_free(member->value);
-    g_free(member);
-}
-
-/* Checks that json-glib does not make. */
-
-static gsize
-word_length(const char *text, gsize length)
-{
-    gsize n = 0;
-
-    while (n < length && (g_ascii_isalnum(text[n]) || strchr("+-._", text[n])))
-        n++;
-    return n;
-}
-
-static gsize
-count_digits(const char *text, gsize length)
-{
-    gsize n = 0;
-
-    while (n < length && g_ascii_isdigit(text[n]))
-        n++;
-    return n;
-}
-
-/** JSON's number, without leading zeros and with digits on both sides of a point. */
+/** Returns false. */
 static bool
-is_number(const char *text, gsize length)
+refuse(const document *doc, const char *reason)
 {
-    gsize i = length > 0 && text[0] == '-' ? 1 : 0;
-    gsize digits = count_digits(text + i, length - i);
+    diag_error(doc->d, (place){ doc->file, doc->line }, NULL, "not valid JSON: %s", reason);
+    return false;
+}
 
-    if (digits == 0 || digits > LONGEST_NUMBER || (digits > 1 && text[i] == '0'))
+static bool
+refuse_encoding(const document *doc)
+{
+    diag_error(doc->d, (place){ doc->file, doc->line }, NULL, "not UTF-8 text");
+    return false;
+}
+
+/** The next character is not the one that `reason` asks for. */
+static bool
+refuse_character(const document *doc, const char *reason)
+{
+    if (doc->at == doc->end)
+        return refuse(doc, "the file ends before the JSON object does");
+    if (*doc->at == '\0' || !g_unichar_validate(g_utf8_get_char_validated(doc->at, -1)))
+        return refuse_encoding(doc);
+    return refuse(doc, reason);
+}
+
+/** Moves to the next token, and returns its first character. An unterminated comment extends to the end. */
+static char
+skip_blanks(document *doc)
+{
+    for (char *at = doc->at;;) {
+        if (*at == ' ' || *at == '\t' || *at == '\r') {
+            at++;
+        } else if (*at == '\n') {
+            at++;
+            doc->line++;
+        } else if (*at == '/' && at[1] == '/') {
+            at += strcspn(at, "\r\n");
+        } else if (*at == '/' && at[1] == '*') {
+            const char *close = strstr(at + 2, "*/");
+            for (const char *after = close ? close + 2 : doc->end; at < after; at++)
+                doc->line += *at == '\n';
+        } else {
+            doc->at = at;
+            return *at;
+        }
+    }
+}
+
+/* Simple values */
+
+static gsize
+count_digits(const char *text)
+{
+    return strspn(text, "0123456789");
+}
+
+/** JSON's number, without leading zeros and with digits on both sides of a point. json-c accepts more. */
+static bool
+is_number(const char *text)
+{
+    text += *text == '-';
+    gsize digits = count_digits(text);
+    if (digits == 0 || digits > LONGEST_NUMBER || (digits > 1 && *text == '0'))
         return false;
-    i += digits;
-    if (i < length && text[i] == '.') {
-        digits = count_digits(text + i + 1, length - i - 1);
-        if (digits == 0)
-            return false;
-        i += 1 + digits;
+    text += digits;
+    if (*text == '.' && count_digits(text + 1) > 0)
+        text += 1 + count_digits(text + 1);
+    if (*text == 'e' || *text == 'E') {
+        text += 1 + (text[1] == '+' || text[1] == '-');
+        digits = count_digits(text);
+        return digits > 0 && digits <= 2 && text[digits] == '\0';
     }
-    if (i < length && (text[i] == 'e' || text[i] == 'E')) {
-        i++;
-        if (i < length && (text[i] == '+' || text[i] == '-'))
-            i++;
-        digits = count_digits(text + i, length - i);
-        if (digits == 0 || digits > 2)
-            return false;
-        i += digits;
+    return *text == '\0';
+}
+
+/** A number or a literal. */
+static bool
+read_word(document *doc, node *value)
+{
+    gsize length = 0;
+
+    while (g_ascii_isalnum(doc->at[length]) || (doc->at[length] && strchr("+-._", doc->at[length])))
+        length++;
+    if (length == 0)
+        return refuse_character(doc, "unexpected character");
+
+    char *word = g_strndup(doc->at, length);
+    g_ptr_array_add(doc->memory, word);
+    doc->at += length;
+    value->text = word;
+    if (strcmp(word, "null") == 0)
+        return true;
+    if (strcmp(word, "true") == 0 || strcmp(word, "false") == 0) {
+        value->kind = NODE_BOOLEAN;
+        value->integer = *word == 't';
+        return true;
     }
-    return i == length;
+    if (!is_number(word))
+        return refuse(doc, "expected a number, true, false or null");
+
+    json_object *decoded = json_tokener_parse(word);
+    value->kind = json_object_is_type(decoded, json_type_int) ? NODE_INTEGER : NODE_REAL;
+    value->integer = value->kind == NODE_INTEGER ? json_object_get_int64(decoded) : 0;
+    json_object_put(decoded);
+    return true;
+}
+
+/** A string without a backslash is its own text. */
+static bool
+read_string(document *doc, const char **text)
+{
+    char *open = doc->at, *close = open + 1;
+    bool has_escapes = false, is_ascii = true;
+
+    for (;; close++) {
+        while ((signed char)*close >= ' ' && *close != '"' && *close != '\\')
+            close++;
+        if (*close == '"')
+            break;
+        if ((guchar)*close < ' ' || (*close == '\\' && (guchar)close[1] < ' '))
+            return refuse(doc, "unterminated string, or control character in a string");
+        has_escapes |= *close == '\\';
+        is_ascii &= *close == '\\';
+        close += *close == '\\';
+    }
+    if (!is_ascii && !g_utf8_validate(open, close - open, NULL))
+        return refuse_encoding(doc);
+    doc->at = close + 1;
+    *text = open + 1;
+    if (has_escapes) {
+        g_autofree char *quoted = g_strndup(open, (gsize)(doc->at - open));
+        json_object *decoded = json_tokener_parse(quoted);
+        if (!decoded)
+            return refuse(doc, "invalid escape sequence in a string");
+        char *valid = g_utf8_make_valid(json_object_get_string(decoded), -1);
+        g_ptr_array_add(doc->memory, valid);
+        json_object_put(decoded);
+        *text = valid;
+    }
+    *close = '\0';
+    return true;
+}
+
+/* Arrays and objects */
+
+static bool read_value(document *doc, node *value, int depth);
+
+static node *
+new_node(document *doc)
+{
+    if (doc->spare_count == 0) {
+        doc->spare = g_new(node, NODES_PER_BLOCK);
+        doc->spare_count = NODES_PER_BLOCK;
+        g_ptr_array_add(doc->memory, doc->spare);
+    }
+    doc->spare_count--;
+    *doc->spare = (node){ .kind = NODE_NULL, .line = doc->line };
+    return doc->spare++;
+}
+
+const node *
+document_member(const node *object, const char *key)
+{
+    if (object->index)
+        return g_hash_table_lookup(object->index, key);
+
+    const node *member = object->first;
+    while (member && (member->key[0] != key[0] || strcmp(member->key, key) != 0))
+        member = member->next;
+    return member;
 }
 
 static bool
-is_literal(const char *text, gsize length)
+read_key(document *doc, node *member)
 {
-    return (length == 4 && (memcmp(text, "true", 4) == 0 || memcmp(text, "null", 4) == 0)) ||
-           (length == 5 && memcmp(text, "false", 5) == 0);
-}
-
-/** The position after the closing quote of the string at `start`; 0 if that is missing or after a control character. */
-static gsize
-string_end(const char *text, gsize length, gsize start)
-{
-    for (gsize i = start + 1; i < length; i++) {
-        if (text[i] == '"')
-            return i + 1;
-        if ((guchar)text[i] < 0x20)
-            return 0;
-        if (text[i] == '\\')
-            i++;
-    }
-    return 0;
-}
-
-/** Checks the tokens; json-glib checks the grammar. Returns an error, in line *line, or NULL. */
-static const char *
-find_bad_token(const char *text, gsize length, int *line)
-{
-    int depth = 0;
-    bool ended = false;
-    char before = '\0';                 /* the last token's first character */
-    gsize i = 0;
-
-    *line = 1;
-    while (i < length) {
-        char c = text[i];
-        gsize word;
-
-        if (c == '\n')
-            ++*line;
-        if (strchr(" \t\r\n", c)) {
-            i++;
-            continue;
-        }
-        if (ended)
-            return "text after the end of the JSON object";
-        if (before == ',' && (c == '}' || c == ']'))
-            return "trailing comma";
-        before = c;
-        if (c == '"') {
-            i = string_end(text, length, i);
-            if (i == 0)
-                return "unterminated string, or control character in a string";
-            ended = depth == 0;
-            continue;
-        }
-        if (strchr("{}[]:,", c)) {
-            if (c == '{' || c == '[')
-                depth++;
-            else if (c == '}' || c == ']')
-                ended = --depth <= 0;
-            if (depth > DEEPEST)
-                return "nested too deeply";
-            i++;
-            continue;
-        }
-        word = word_length(text + i, length - i);
-        if (word == 0)
-            return "unexpected character";
-        if (!is_literal(text + i, word) && !is_number(text + i, word))
-            return "expected a number, true, false or null";
-        ended = depth == 0;
-        i += word;
-    }
-    return depth > 0 ? "the file ends before the JSON object does" : NULL;
-}
-
-static bool
-check_text(diag *d, const char *file, const char *text, gsize length)
-{
-    const char *end;
-    const char *wrong;
-    place at = { file, 1 };
-
-    if (!g_utf8_validate(text, (gssize)length, &end)) {
-        for (const char *c = text; c < end; c++)
-            at.line += *c == '\n';
-        diag_error(d, at, NULL, "not UTF-8 text");
+    if (*doc->at != '"')
+        return refuse_character(doc, "unexpected character");
+    if (!read_string(doc, &member->key))
         return false;
-    }
-    wrong = find_bad_token(text, length, &at.line);
-    if (wrong)
-        diag_error(d, at, NULL, "not valid JSON: %s", wrong);
-    return !wrong;
+    if (skip_blanks(doc) != ':')
+        return refuse_character(doc, "expected a colon");
+    doc->at++;
+    return true;
 }
 
-/* The lines of objects and members, from the parser's signals. */
-
-static object_lines *
-lines_of(document *doc, JsonObject *object)
+/** If the object already has the key, `member` takes the place of that member. Returns whether it has. */
+static bool
+replace_member(const document *doc, const node *object, const node *member)
 {
-    object_lines *lines = g_hash_table_lookup(doc->objects, object);
+    node *known = (node *)document_member(object, member->key);
 
-    if (!lines) {
-        lines = g_new0(object_lines, 1);
-        lines->object = json_object_ref(object);
-        lines->members = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, member_line_free);
-        g_hash_table_insert(doc->objects, object, lines);
-    }
-    return lines;
-}
+    if (!known)
+        return false;
 
-/** The first line of a value that the parser has just read, as far as known. */
-static int
-first_line(document *doc, JsonNode *node, int last_line)
-{
-    if (node && JSON_NODE_HOLDS_ARRAY(node)) {
-        JsonArray *array = json_node_get_array(node);
+    bool is_equal = known->kind == member->kind && known->text && strcmp(known->text, member->text) == 0;
+    if (doc->allowed == REPEATS_NONE || (doc->allowed == REPEATS_EQUAL && !is_equal))
+        diag_error(doc->d, (place){ doc->file, member->line }, NULL, "duplicate key \"%s\"", member->key);
 
-        return json_array_get_length(array) > 0 ? first_line(doc, json_array_get_element(array, 0), last_line)
-                                                : last_line;
-    }
-    if (node && JSON_NODE_HOLDS_OBJECT(node)) {
-        object_lines *lines = g_hash_table_lookup(doc->objects, json_node_get_object(node));
-
-        return lines && lines->line > 0 ? lines->line : last_line;
-    }
-    return last_line;
+    node *next = known->next;
+    *known = *member;
+    known->next = next;
+    return true;
 }
 
 static void
-on_member(JsonParser *parser, JsonObject *object, const char *name, gpointer data)
+index_members(document *doc, node *object, node *from)
 {
-    document *doc = data;
-    object_lines *lines = lines_of(doc, object);
-    JsonNode *node = json_object_get_member(object, name);
-    const member_line *known = g_hash_table_lookup(lines->members, name);
-    member_line *member = g_new0(member_line, 1);
-
-    member->line = first_line(doc, node, json_parser_get_current_line(parser));
-    member->value = json_to_string(node, FALSE);
-    if (lines->line == 0)
-        lines->line = member->line;
-    if (known && !(doc->repeats && strcmp(known->value, member->value) == 0))
-        diag_error(doc->d, (place){ doc->file, member->line }, NULL, "duplicate key \"%s\"", name);
-    g_hash_table_insert(lines->members, g_strdup(name), member);
+    if (!object->index) {
+        object->index = g_hash_table_new(g_str_hash, g_str_equal);
+        g_ptr_array_add(doc->indexes, object->index);
+        from = object->first;
+    }
+    for (; from; from = from->next)
+        g_hash_table_insert(object->index, (gpointer)from->key, from);
 }
 
-static void
-on_object_end(JsonParser *parser, JsonObject *object, gpointer data)
+static bool
+read_children(document *doc, node *parent, int depth)
 {
-    object_lines *lines = lines_of(data, object);
+    bool is_object = parent->kind == NODE_OBJECT;
+    char close = is_object ? '}' : ']';
+    node **link = &parent->first;
+    unsigned count = 0;
 
-    if (lines->line == 0)
-        lines->line = json_parser_get_current_line(parser);
+    if (depth > DEEPEST)
+        return refuse(doc, "nested too deeply");
+    doc->at++;
+    while (skip_blanks(doc) != close) {
+        if (count > 0) {
+            if (*doc->at != ',')
+                return refuse_character(doc, is_object ? "expected a comma or }" : "expected a comma or ]");
+            doc->at++;
+            if (skip_blanks(doc) == close)
+                return refuse(doc, "trailing comma");
+        }
+
+        node *child = new_node(doc);
+        if ((is_object && !read_key(doc, child)) || !read_value(doc, child, depth))
+            return false;
+        if (is_object && replace_member(doc, parent, child))
+            continue;
+        *link = child;
+        link = &child->next;
+        if (++count > MAX_UNINDEXED_MEMBERS && is_object)
+            index_members(doc, parent, child);
+    }
+    doc->at++;
+    return true;
 }
 
-/** json-glib's message is "<data>:LINE:COLUMN: Parse error: TEXT". */
-static void
-report_syntax(diag *d, const char *file, const char *text)
+static bool
+read_value(document *doc, node *value, int depth)
 {
-    static const char before[] = "Parse error: ";
-    const char *found = strstr(text, before);
-    const char *colon = strchr(text, ':');
-    place at = { file, 0 };
+    char first = skip_blanks(doc);
 
-    if (colon)
-        at.line = (int)g_ascii_strtoll(colon + 1, NULL, 10);
-    diag_error(d, at, NULL, "not valid JSON: %s", found ? found + strlen(before) : text);
+    if (first == '"') {
+        value->kind = NODE_STRING;
+        return read_string(doc, &value->text);
+    }
+    if (first != '{' && first != '[')
+        return read_word(doc, value);
+    value->kind = first == '{' ? NODE_OBJECT : NODE_ARRAY;
+    return read_children(doc, value, depth + 1);
 }
 
 document *
-document_read(diag *d, const char *file, const char *text, gsize length, bool repeats)
+document_read(diag *d, const char *file, const char *text, gsize length, repeats allowed)
 {
-    g_autofree char *blanked = g_malloc(length + 1);
-    g_autoptr(GError) error = NULL;
+    g_autoptr(document) doc = g_new(document, 1);
+    char *copy = g_malloc(length + 1);
 
-    memcpy(blanked, text, length);
-    blanked[length] = '\0';
-    if (g_str_has_prefix(blanked, BYTE_ORDER_MARK))
-        memset(blanked, ' ', strlen(BYTE_ORDER_MARK));
-    source_blank_comments(blanked, length);
-    if (!check_text(d, file, blanked, length))
+    memcpy(copy, text, length);
+    copy[length] = '\0';
+    *doc = (document){ .d = d, .file = file, .allowed = allowed, .at = copy, .end = copy + length, .line = 1 };
+    doc->memory = g_ptr_array_new_with_free_func(g_free);
+    doc->indexes = g_ptr_array_new_with_free_func((GDestroyNotify)g_hash_table_unref);
+    g_ptr_array_add(doc->memory, copy);
+    if (strncmp(copy, BYTE_ORDER_MARK, strlen(BYTE_ORDER_MARK)) == 0)
+        doc->at += strlen(BYTE_ORDER_MARK);
+
+    skip_blanks(doc);
+    node *root = new_node(doc);
+    if (doc->at < doc->end && !read_value(doc, root, 0))
         return NULL;
-
-    g_autoptr(document) doc = g_new0(document, 1);
-    doc->d = d;
-    doc->file = file;
-    doc->repeats = repeats;
-    doc->objects = g_hash_table_new_full(NULL, NULL, NULL, object_lines_free);
-    doc->parser = json_parser_new();
-    g_signal_connect(doc->parser, "object-member", G_CALLBACK(on_member), doc);
-    g_signal_connect(doc->parser, "object-end", G_CALLBACK(on_object_end), doc);
-
-    if (!json_parser_load_from_data(doc->parser, blanked, (gssize)length, &error)) {
-        report_syntax(d, file, error->message);
+    skip_blanks(doc);
+    if (doc->at < doc->end) {
+        refuse_character(doc, "text after the end of the JSON object");
         return NULL;
     }
-    JsonNode *root = json_parser_get_root(doc->parser);
-    if (!root || !JSON_NODE_HOLDS_OBJECT(root)) {
+    if (root->kind != NODE_OBJECT) {
         diag_error(d, (place){ file, 1 }, NULL, "the file is not a JSON object");
         return NULL;
     }
+    doc->root = root;
     return g_steal_pointer(&doc);
 }
 
@@ -314,46 +336,32 @@ document_free(document *doc)
 {
     if (!doc)
         return;
-    g_object_unref(doc->parser);
-    g_hash_table_destroy(doc->objects);
+    g_ptr_array_unref(doc->indexes);
+    g_ptr_array_unref(doc->memory);
     g_free(doc);
 }
 
-JsonObject *
+const node *
 document_root(const document *doc)
 {
-    return json_node_get_object(json_parser_get_root(doc->parser));
+    return doc->root;
 }
 
 place
-document_place(const document *doc, JsonObject *object, const char *member)
+document_place(const document *doc, const node *object, const char *member)
 {
-    const object_lines *lines = g_hash_table_lookup(doc->objects, object);
-    place at = { doc->file, 0 };
+    const node *found = member ? document_member(object, member) : NULL;
 
-    if (lines) {
-        const member_line *known = member ? g_hash_table_lookup(lines->members, member) : NULL;
-
-        at.line = known ? known->line : lines->line;
-    }
-    return at;
+    return (place){ doc->file, found ? found->line : object->first ? object->first->line : object->line };
 }
 
 const char *
-document_kind(JsonNode *node)
+document_kind(const node *value)
 {
-    if (!node || JSON_NODE_HOLDS_NULL(node))
-        return "null";
-    if (JSON_NODE_HOLDS_OBJECT(node))
-        return "an object";
-    if (JSON_NODE_HOLDS_ARRAY(node))
-        return "an array";
-    switch (json_node_get_value_type(node)) {
-    case G_TYPE_STRING:
-        return "a string";
-    case G_TYPE_BOOLEAN:
-        return "true or false";
-    default:
-        return "a number";
-    }
+    static const char *const kinds[] = {
+        [NODE_NULL] = "null",       [NODE_BOOLEAN] = "true or false", [NODE_INTEGER] = "a number",
+        [NODE_REAL] = "a number",   [NODE_STRING] = "a string",       [NODE_ARRAY] = "an array",
+        [NODE_OBJECT] = "an object",
+    };
+    return kinds[value->kind];
 }

@@ -27,82 +27,72 @@ member_error(const cursor *c, const char *member, const char *format, ...)
     va_end(arguments);
 }
 
-JsonNode *
+const node *
 member_node(cursor *c, const char *name, bool required)
 {
-    if (json_object_has_member(c->object, name))
-        return json_object_get_member(c->object, name);
-    if (required)
+    const node *member = document_member(c->object, name);
+
+    if (!member && required)
         member_error(c, NULL, "\"%s\" is missing", name);
-    return NULL;
+    return member;
 }
 
 void
-member_wrong_kind(cursor *c, const char *name, const char *wanted, JsonNode *node)
+member_wrong_kind(cursor *c, const char *wanted, const node *member)
 {
-    member_error(c, name, "\"%s\" must be %s, not %s", name, wanted, document_kind(node));
+    member_error(c, member->key, "\"%s\" must be %s, not %s", member->key, wanted, document_kind(member));
 }
 
-bool
-member_is_value(JsonNode *node, GType type)
+static const node *
+member_of_kind(cursor *c, const char *name, bool required, node_kind kind)
 {
-    return JSON_NODE_HOLDS_VALUE(node) && json_node_get_value_type(node) == type;
+    const node *member = member_node(c, name, required);
+
+    if (!member || member->kind == kind)
+        return member;
+    member_wrong_kind(c, document_kind(&(node){ .kind = kind }), member);
+    return NULL;
 }
 
 const char *
 member_string(cursor *c, const char *name, bool required)
 {
-    JsonNode *node = member_node(c, name, required);
+    const node *member = member_of_kind(c, name, required, NODE_STRING);
 
-    if (!node)
-        return NULL;
-    if (!member_is_value(node, G_TYPE_STRING)) {
-        member_wrong_kind(c, name, "a string", node);
-        return NULL;
-    }
-    return json_node_get_string(node);
+    return member ? member->text : NULL;
 }
 
 /** Kafka 2.8 has an "ignorable": "true" in one of its files. */
 bool
 member_bool(cursor *c, const char *name)
 {
-    JsonNode *node = member_node(c, name, false);
+    const node *member = member_node(c, name, false);
 
-    if (!node)
-        return false;
-    if (member_is_value(node, G_TYPE_STRING)) {
-        if (strcmp(json_node_get_string(node), "true") == 0)
-            return true;
-        if (strcmp(json_node_get_string(node), "false") == 0)
-            return false;
-    }
-    if (!member_is_value(node, G_TYPE_BOOLEAN)) {
-        member_wrong_kind(c, name, "true or false", node);
-        return false;
-    }
-    return json_node_get_boolean(node);
+    if (member && g_strcmp0(member->text, "true") == 0)
+        return true;
+    if (member && g_strcmp0(member->text, "false") != 0)
+        member_wrong_kind(c, "true or false", member);
+    return false;
 }
 
 int
 member_number(cursor *c, const char *name, int largest)
 {
-    JsonNode *node = member_node(c, name, false);
+    const node *member = member_node(c, name, false);
     gint64 value = -1;
 
-    if (!node)
+    if (!member)
         return -1;
-    if (member_is_value(node, G_TYPE_STRING)) {
-        const char *text = json_node_get_string(node);
+    if (member->kind == NODE_STRING) {
         char *end;
 
-        value = g_ascii_strtoll(text, &end, 10);
-        if (!g_ascii_isdigit(*text) || *end != '\0')
+        value = g_ascii_strtoll(member->text, &end, 10);
+        if (!g_ascii_isdigit(*member->text) || *end != '\0')
             value = -1;
-    } else if (member_is_value(node, G_TYPE_INT64)) {
-        value = json_node_get_int(node);
-    } else if (!member_is_value(node, G_TYPE_DOUBLE)) {
-        member_wrong_kind(c, name, "a number", node);
+    } else if (member->kind == NODE_INTEGER) {
+        value = member->integer;
+    } else if (member->kind != NODE_REAL) {
+        member_wrong_kind(c, "a number", member);
         return -1;
     }
     if (value < 0 || value > largest) {
@@ -124,31 +114,19 @@ member_versions(cursor *c, const char *name, bool required, versions *v)
 bool
 member_object(cursor *c, const char *name, cursor *inside)
 {
-    JsonNode *node = member_node(c, name, false);
+    const node *member = member_of_kind(c, name, false, NODE_OBJECT);
 
-    if (!node)
+    if (!member)
         return false;
-    if (!JSON_NODE_HOLDS_OBJECT(node)) {
-        member_wrong_kind(c, name, "an object", node);
-        return false;
-    }
     *inside = *c;
-    inside->object = json_node_get_object(node);
+    inside->object = member;
     return true;
 }
 
-JsonArray *
+const node *
 member_array(cursor *c, const char *name, bool required)
 {
-    JsonNode *node = member_node(c, name, required);
-
-    if (!node)
-        return NULL;
-    if (!JSON_NODE_HOLDS_ARRAY(node)) {
-        member_wrong_kind(c, name, "an array", node);
-        return NULL;
-    }
-    return json_node_get_array(node);
+    return member_of_kind(c, name, required, NODE_ARRAY);
 }
 
 bool
@@ -183,21 +161,22 @@ member_name(cursor *c)
 void
 member_check_keys(cursor *c, const char *const *known)
 {
-    g_autoptr(GList) names = json_object_get_members(c->object);
-
-    for (GList *name = names; name; name = name->next) {
-        if (!g_strv_contains(known, name->data))
-            member_error(c, name->data, "unknown key \"%s\"", (const char *)name->data);
+    for (const node *member = c->object->first; member && !c->ignores_unknown_keys; member = member->next) {
+        if (!g_strv_contains(known, member->key))
+            member_error(c, member->key, "unknown key \"%s\"", member->key);
     }
 }
 
-JsonObject *
-member_element(cursor *outer, JsonArray *array, unsigned i, const char *name)
+const node *
+member_element(cursor *outer, const node *array, const node *element)
 {
-    JsonNode *node = json_array_get_element(array, i);
+    unsigned number = 1;
 
-    if (JSON_NODE_HOLDS_OBJECT(node))
-        return json_node_get_object(node);
-    member_error(outer, name, "element %u of \"%s\" must be an object, not %s", i + 1, name, document_kind(node));
+    if (element->kind == NODE_OBJECT)
+        return element;
+    for (const node *other = array->first; other != element; other = other->next)
+        number++;
+    diag_error(outer->d, document_place(outer->doc, element, NULL), outer->where,
+               "element %u of \"%s\" must be an object, not %s", number, array->key, document_kind(element));
     return NULL;
 }

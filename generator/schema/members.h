@@ -14,17 +14,18 @@
 typedef struct {
     diag *d;
     document *doc;
-    JsonObject *object;                 /* whose members are read */
+    const node *object;                 /* whose members are read */
     const char *where;                  /* for errors: "FetchRequest.FetchTopic", or NULL */
+    bool ignores_unknown_keys;
 } cursor;
 
 /*
  * A member that is not there gives NULL, false or -1 or leaves *v as it is, and is an error only if `required`.
  * One of another kind is an error and gives the same.
  */
-JsonNode *member_node(cursor *c, const char *name, bool required);
+const node *member_node(cursor *c, const char *name, bool required);
 const char *member_string(cursor *c, const char *name, bool required);
-JsonArray *member_array(cursor *c, const char *name, bool required);
+const node *member_array(cursor *c, const char *name, bool required);
 bool member_bool(cursor *c, const char *name);
 /** Sets `inside` to the member, an object; else returns false. */
 bool member_object(cursor *c, const char *name, cursor *inside);
@@ -34,8 +35,8 @@ void member_versions(cursor *c, const char *name, bool required, versions *v);
 /** The member "name", which must be there and fit member_is_name. */
 const char *member_name(cursor *c);
 
-/** The object that is an array's element. Anything else is an error about the array, the member `name`; NULL then. */
-JsonObject *member_element(cursor *c, JsonArray *array, unsigned i, const char *name);
+/** An element of a member that is an array, if it is an object. Anything else is an error and gives NULL. */
+const node *member_element(cursor *c, const node *array, const node *element);
 
 /** Every key that is not in `known`, which ends with NULL, is an error. */
 void member_check_keys(cursor *c, const char *const *known);
@@ -45,9 +46,7 @@ bool member_is_name(const char *text);
 /** Whether `name` is that; if not, notes an error in the line of `member`. */
 bool member_check_name(cursor *c, const char *member, const char *name);
 
-/** Whether a node is a G_TYPE_STRING, G_TYPE_INT64, …. */
-bool member_is_value(JsonNode *node, GType type);
-void member_wrong_kind(cursor *c, const char *name, const char *wanted, JsonNode *node);
+void member_wrong_kind(cursor *c, const char *wanted, const node *member);
 
 /** The line of a member, or with NULL of the object. */
 place member_place(const cursor *c, const char *name);

@@ -39,17 +39,17 @@ static const char *const message_keys[] = {
 static const char *const structure_keys[] = { "name", "versions", "fields", "about", NULL };
 
 static void
-parse_common(cursor *outer, JsonArray *array, message *m)
+parse_common(cursor *outer, const node *array, message *m)
 {
-    for (unsigned i = 0; i < json_array_get_length(array); i++) {
+    for (const node *element = array->first; element; element = element->next) {
         cursor c = *outer;
         structure *s;
-        JsonArray *fields;
+        const node *fields;
         g_autofree char *where = NULL;
 
-        c.object = member_element(outer, array, i, "commonStructs");
+        c.object = member_element(outer, array, element);
         if (!c.object)
-            continue;
+            break;
         s = structure_new();
         s->common = true;
         s->at = member_place(&c, NULL);
@@ -90,16 +90,14 @@ parse_headers(cursor *outer, message *m)
         return;
     if (!has_headers(m))
         member_error(outer, "headerVersions", "only requests and responses can have \"headerVersions\"");
-    g_autoptr(GList) ranges = json_object_get_members(c.object);
-    for (GList *range = ranges; range; range = range->next) {
-        header_rule rule = { VERSIONS_NONE, member_number(&c, range->data, G_MAXINT16) };
+    for (const node *range = c.object->first; range; range = range->next) {
+        header_rule rule = { VERSIONS_NONE, member_number(&c, range->key, G_MAXINT16) };
 
-        if (!versions_parse(range->data, &rule.of) || versions_empty(rule.of))
-            member_error(&c, range->data, "\"headerVersions\": invalid version range \"%s\"",
-                         (const char *)range->data);
+        if (!versions_parse(range->key, &rule.of) || versions_empty(rule.of))
+            member_error(&c, range->key, "\"headerVersions\": invalid version range \"%s\"", range->key);
         g_array_append_val(m->headers, rule);
     }
-    if (!ranges)
+    if (!c.object->first)
         member_error(outer, "headerVersions", "\"headerVersions\" is empty");
     m->declares_headers = true;
     g_array_sort(m->headers, compare_rules);
@@ -119,7 +117,7 @@ parse_kind(cursor *c, message *m, bool lenient)
         if (strcmp(type, kinds[i].name) == 0) {
             m->kind = kinds[i].kind;
             m->content = kinds[i].content;
-            if ((has_headers(m) || m->content != CONTENT_NONE) && !json_object_has_member(c->object, "apiKey"))
+            if ((has_headers(m) || m->content != CONTENT_NONE) && !member_node(c, "apiKey", false))
                 member_error(c, NULL, "\"apiKey\" is missing");
             return;
         }
@@ -130,11 +128,10 @@ parse_kind(cursor *c, message *m, bool lenient)
 static void
 parse_control_types(cursor *c, message *m)
 {
-    JsonArray *types = member_array(c, "controlTypes", false);
+    const node *types = member_array(c, "controlTypes", false);
 
-    for (unsigned i = 0; types && i < json_array_get_length(types); i++) {
-        JsonNode *node = json_array_get_element(types, i);
-        gint64 type = member_is_value(node, G_TYPE_INT64) ? json_node_get_int(node) : -1;
+    for (const node *element = types ? types->first : NULL; element; element = element->next) {
+        gint64 type = element->kind == NODE_INTEGER ? element->integer : -1;
         int kept = (int)type;
 
         if (type < 0 || type > LARGEST_CONTROL_TYPE)
@@ -163,13 +160,13 @@ parse_topic(cursor *c, message *m)
 static void
 check_unused(cursor *c)
 {
-    JsonArray *listeners = member_array(c, "listeners", false);
+    const node *listeners = member_array(c, "listeners", false);
     versions deprecated;
 
     member_versions(c, "deprecatedVersions", false, &deprecated);
     member_string(c, "about", false);
-    for (unsigned i = 0; listeners && i < json_array_get_length(listeners); i++) {
-        if (!member_is_value(json_array_get_element(listeners, i), G_TYPE_STRING))
+    for (const node *element = listeners ? listeners->first : NULL; element; element = element->next) {
+        if (element->kind != NODE_STRING)
             member_error(c, "listeners", "\"listeners\" must be an array of strings");
     }
 }
@@ -186,19 +183,19 @@ file_stem(const char *file)
 }
 
 static message *
-parse_root(cursor *c, bool lenient)
+parse_root(cursor *c, schema_origin origin)
 {
     message *m = message_new();
     const char *name = member_name(c);
-    JsonArray *fields;
-    JsonArray *common;
+    const node *fields;
+    const node *common;
 
     m->at = member_place(c, NULL);
     m->name = name ? g_strdup(name) : file_stem(m->at.file);
     c->where = m->name;
     member_check_keys(c, message_keys);
     m->api_key = member_number(c, "apiKey", G_MAXINT16);
-    parse_kind(c, m, lenient);
+    parse_kind(c, m, origin != ORIGIN_OWN);
     parse_topic(c, m);
     parse_control_types(c, m);
     member_versions(c, "validVersions", true, &m->valid);
@@ -207,7 +204,8 @@ parse_root(cursor *c, bool lenient)
     m->unstable = member_bool(c, "latestVersionUnstable");
     m->fallback = member_number(c, "fallbackVersion", VERSIONS_OPEN - 1);
     m->no_response = member_bool(c, "noResponse");
-    check_unused(c);
+    if (origin != ORIGIN_OVERLAY)
+        check_unused(c);
     parse_headers(c, m);
 
     fields = member_array(c, "fields", !versions_empty(m->valid));
@@ -220,15 +218,18 @@ parse_root(cursor *c, bool lenient)
 }
 
 message *
-parse_message(diag *d, const char *file, const char *folder, const char *text, gsize length, bool lenient)
+parse_message(diag *d, const char *file, const char *folder, const char *text, gsize length, schema_origin origin)
 {
+    static const repeats allowed[] = {
+        [ORIGIN_OWN] = REPEATS_NONE, [ORIGIN_RELEASE] = REPEATS_EQUAL, [ORIGIN_OVERLAY] = REPEATS_ANY,
+    };
     unsigned errors = diag_count(d);
-    g_autoptr(document) doc = document_read(d, diag_file(d, file), text, length, lenient);
+    g_autoptr(document) doc = document_read(d, diag_file(d, file), text, length, allowed[origin]);
 
     if (!doc)
         return NULL;
-    cursor c = { d, doc, document_root(doc), NULL };
-    g_autoptr(message) m = parse_root(&c, lenient);
+    cursor c = { d, doc, document_root(doc), NULL, origin == ORIGIN_OVERLAY };
+    g_autoptr(message) m = parse_root(&c, origin);
     m->folder = g_strdup(folder);
     return diag_count(d) > errors ? NULL : g_steal_pointer(&m);
 }
@@ -244,7 +245,7 @@ parse_folder(diag *d, const char *schemas_dir, const char *folder, model *all, G
     for (unsigned i = 0; files && i < files->len; i++) {
         const source_file *source = g_ptr_array_index(files, i);
         g_autofree char *name = g_build_filename(path, source->name, NULL);
-        g_autoptr(message) m = parse_message(d, name, folder, source->text, source->length, false);
+        g_autoptr(message) m = parse_message(d, name, folder, source->text, source->length, ORIGIN_OWN);
 
         if (m && !versions_empty(m->valid))
             g_ptr_array_add(all->messages, g_steal_pointer(&m));

@@ -9,14 +9,20 @@
 
 #include "model/model.h"
 
+/** Where a schema comes from decides how much is tolerated. */
+typedef enum {
+    ORIGIN_OWN,                         /* schemas/: nothing */
+    ORIGIN_RELEASE,                     /* a jar of Apache's: a key repeated with its value, data without a "type" */
+    ORIGIN_OVERLAY                      /* any Kafka's: also unknown keys, and any repeated key */
+} schema_origin;
+
 /**
  * Reads one schema. Errors name it as `file`; `folder` becomes message.folder. NULL after errors, of which as many as
  * possible are noted. "validVersions": "none" is no error. "headerVersions" are sorted, but not checked for gaps.
- * A field's "versions" default to its "taggedVersions". `lenient` accepts what occurs in Kafka's files: repeated
- * keys (document.h) and data without a "type".
+ * A field's "versions" default to its "taggedVersions".
  */
 message *parse_message(diag *d, const char *file, const char *folder, const char *text, gsize length,
-                       bool lenient);
+                       schema_origin origin);
 
 /**
  * Reads all schemas in the folders data, embedded, legacy, records and rpc of `schemas_dir`, in that order and by file

@@ -59,35 +59,23 @@ parse_bits(cursor *outer, field *f)
     if (!member_object(outer, "bits", &c))
         return;
     f->bits = bit_array_new();
-    g_autoptr(GList) names = json_object_get_members(c.object);
-    for (GList *name = names; name; name = name->next)
-        g_ptr_array_add(f->bits, parse_bit_field(&c, name->data));
-    if (!names)
+    for (const node *member = c.object->first; member; member = member->next)
+        g_ptr_array_add(f->bits, parse_bit_field(&c, member->key));
+    if (!c.object->first)
         member_error(outer, "bits", "\"bits\" is empty");
 }
 
 static void
 parse_default(cursor *c, field *f)
 {
-    JsonNode *node = member_node(c, "default", false);
-    char number[G_ASCII_DTOSTR_BUF_SIZE];
+    const node *value = member_node(c, "default", false);
 
-    if (!node)
+    if (!value)
         return;
-    if (JSON_NODE_HOLDS_NULL(node)) {
-        f->default_value = g_strdup("null");
-    } else if (member_is_value(node, G_TYPE_STRING)) {
-        f->default_value = g_strdup(json_node_get_string(node));
-        f->default_is_string = true;
-    } else if (member_is_value(node, G_TYPE_BOOLEAN)) {
-        f->default_value = g_strdup(json_node_get_boolean(node) ? "true" : "false");
-    } else if (member_is_value(node, G_TYPE_INT64)) {
-        f->default_value = g_strdup_printf("%" G_GINT64_FORMAT, json_node_get_int(node));
-    } else if (member_is_value(node, G_TYPE_DOUBLE)) {
-        f->default_value = g_strdup(g_ascii_dtostr(number, sizeof number, json_node_get_double(node)));
-    } else {
-        member_wrong_kind(c, "default", "a string, a number, true, false or null", node);
-    }
+    f->default_value = g_strdup(value->text);
+    f->default_is_string = value->kind == NODE_STRING;
+    if (!value->text)
+        member_wrong_kind(c, "a string, a number, true, false or null", value);
 }
 
 static const char *
@@ -112,7 +100,7 @@ static field *
 parse_field(cursor *c, const char *message_name)
 {
     field *f = field_new();
-    JsonArray *inner;
+    const node *inner;
 
     member_check_keys(c, field_keys);
     f->at = member_place(c, NULL);
@@ -123,7 +111,7 @@ parse_field(cursor *c, const char *message_name)
     f->present = f->tagged;
     member_versions(c, "versions", versions_empty(f->tagged), &f->present);
     f->tag = member_number(c, "tag", G_MAXINT);
-    f->has_flexible = json_object_has_member(c->object, "flexibleVersions");
+    f->has_flexible = member_node(c, "flexibleVersions", false) != NULL;
     member_versions(c, "flexibleVersions", false, &f->flexible);
     parse_length(c, f);
     parse_bits(c, f);
@@ -132,7 +120,7 @@ parse_field(cursor *c, const char *message_name)
     f->ignorable = member_bool(c, "ignorable");
     f->zero_copy = member_bool(c, "zeroCopy");
     f->entity_type = g_strdup(member_string(c, "entityType", false));
-    member_string(c, "about", false);
+    f->about = g_strdup(member_string(c, "about", false));
 
     inner = member_array(c, "fields", false);
     if (inner) {
@@ -145,16 +133,17 @@ parse_field(cursor *c, const char *message_name)
 }
 
 void
-parse_fields(cursor *outer, JsonArray *array, GPtrArray *fields, const char *where)
+parse_fields(cursor *outer, const node *array, GPtrArray *fields, const char *where)
 {
     g_autofree char *message_name = g_strndup(where, strcspn(where, "."));
 
-    for (unsigned i = 0; i < json_array_get_length(array); i++) {
+    for (const node *element = array->first; element; element = element->next) {
         cursor c = *outer;
 
         c.where = where;
-        c.object = member_element(outer, array, i, "fields");
-        if (c.object)
-            g_ptr_array_add(fields, parse_field(&c, message_name));
+        c.object = member_element(outer, array, element);
+        if (!c.object)
+            break;
+        g_ptr_array_add(fields, parse_field(&c, message_name));
     }
 }

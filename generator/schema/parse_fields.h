@@ -14,6 +14,6 @@
  * Adds to `fields` (field*) what `array` says, the member "fields" of the object that `outer` stands at. `where` is
  * the message or struct that has them: "FetchRequest", "FetchRequest.FetchTopic".
  */
-void parse_fields(cursor *outer, JsonArray *array, GPtrArray *fields, const char *where);
+void parse_fields(cursor *outer, const node *array, GPtrArray *fields, const char *where);
 
 #endif

@@ -83,4 +83,4 @@ def test_old_wireshark_gets_one_clear_error(tmp_path):
 def test_plugin_alone_for_the_macos_bundle(tmp_path):
     assert configure(tmp_path, '4.4.1', '/opt/PlugIns/wireshark/4-4').returncode == 0
     assert 'plugins/4-4/epan/kafkashark.so' in (tmp_path / 'build' / 'build.ninja').read_text()
-    assert not re.search('json-glib|libarchive', (tmp_path / 'build' / 'CMakeCache.txt').read_text())
+    assert 'libarchive' not in (tmp_path / 'build' / 'CMakeCache.txt').read_text()

@@ -215,9 +215,10 @@ static const struct {
     { "comma", "{\n\"a\": 1,\n}",
       "rpc/Test.json:3: error: not valid JSON: trailing comma\n" },
     { "open", "{\n", "rpc/Test.json:2: error: not valid JSON: the file ends before the JSON object does\n" },
-    /* json-glib's own words. */
-    { "colon", "{ \"a\" 1 }", "rpc/Test.json:1: error: not valid JSON: *\n" },
-    { "key-kind", "{ 1: 1 }", "rpc/Test.json:1: error: not valid JSON: *\n" },
+    { "colon", "{ \"a\" 1 }", "rpc/Test.json:1: error: not valid JSON: expected a colon\n" },
+    { "key-kind", "{ 1: 1 }", "rpc/Test.json:1: error: not valid JSON: unexpected character\n" },
+    { "no-comma", "{ \"a\": 1\n\"b\": 2 }", "rpc/Test.json:2: error: not valid JSON: expected a comma or }\n" },
+    { "escape", "{ \"a\": \"\\x\" }", "rpc/Test.json:1: error: not valid JSON: invalid escape sequence in a string\n" },
     { "missing", "{\n\"about\": \"\" }",
       "rpc/Test.json:2: error: \"name\" is missing\n"
       "In Test:\n"
@@ -238,7 +239,7 @@ static const struct {
       "rpc/Test.json:4: error: duplicate key \"versions\"\n" },
     { "null-field", HEAD FIELD " },\nnull ] }",
       "In ARequest:\n"
-      "rpc/Test.json:3: error: element 2 of \"fields\" must be an object, not null\n" },
+      "rpc/Test.json:4: error: element 2 of \"fields\" must be an object, not null\n" },
     { "field", HEAD "{ \"name\": \"A b\", \"type\": \"[][]int8\", \"versions\": \"2-1\", "
       "\"tag\": -1, \"ignorable\": 1 } ] }",
       "In ARequest:\n"
