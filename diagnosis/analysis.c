@@ -188,7 +188,7 @@ analyze_message(const packet_info *pinfo, kafka_connection *connection, const ka
     if (message->violations)
         raise_event(on_violation, &event, connection);
     if (message->exchange) {
-        unsigned api = message->api ? (unsigned)message->exchange->api_key : kafka_api_count;
+        unsigned api = kafka_apache_key(message->api);
         raise_event(message->is_request ? on_request[api] : on_response[api], &event, connection);
     } else if (message->is_malformed) {
         raise_event(on_unreadable, &event, connection);

@@ -12,7 +12,11 @@
 #include "names/names_read.h"
 #include "emit/emit.h"
 #include "import/import.h"
+#include "import/jar.h"
+#include "overlay/tree.h"
 
+#include <errno.h>
+#include <glib/gstdio.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -20,9 +24,10 @@ enum { OK = 0, BAD_SCHEMAS = 1, BAD_CALL = 2 };
 
 static const char usage[] =
     "Usage:\n"
-    "  kafka-gen generate [--strict] SCHEMAS_DIR GENERATED_DIR\n"
+    "  kafka-gen generate [--strict] [--overlay SOURCE] SCHEMAS_DIR GENERATED_DIR\n"
     "      Generate the dissector's C code from the schemas, names.json, aliases.json and glossary.json in\n"
-    "      SCHEMAS_DIR. --strict treats warnings as errors.\n"
+    "      SCHEMAS_DIR. --strict treats warnings as errors. --overlay adds the APIs, versions and error codes in\n"
+    "      which another Kafka differs; SOURCE is its checkout, a jar or a folder of schemas.\n"
     "  kafka-gen dump SCHEMAS_DIR\n"
     "      List all messages and fields with their generated names.\n"
     "  kafka-gen import [--skip RELEASE/FILE.json]... JAR... SCHEMAS_DIR\n"
@@ -31,7 +36,8 @@ static const char usage[] =
     "  kafka-gen --version\n"
     "      Print the version.\n"
     "\n"
-    "Exit status: 0 on success, 1 if a schema is invalid (no files are written), 2 on a usage or I/O error.\n";
+    "Exit status: 0 on success, 1 if a schema is invalid (no files are written), 2 on a usage or I/O error.\n"
+    "An invalid schema in SOURCE also gives 1, but only its API is left out.\n";
 
 static int
 bad_call(void)
@@ -87,16 +93,90 @@ schemas_read(schemas *s, const char *folder, bool strict)
     return diag_count(s->diag) == 0 ? OK : BAD_SCHEMAS;
 }
 
-static int
-generate(const char *schemas_folder, const char *generated_folder, bool strict)
+static char *
+read_overlay_file(const char *path, size_t max_size, char **cause)
 {
-    g_auto(schemas) s = { 0 };
     g_autoptr(GError) error = NULL;
-    int status = schemas_read(&s, schemas_folder, strict);
+    GStatBuf status;
+    char *text = NULL;
+    gsize length;
 
-    if (status != OK)
-        return status;
-    return emit(s.model, s.names, generated_folder, &error) ? OK : fail(error);
+    if (g_stat(path, &status) != 0)
+        *cause = g_strdup(g_strerror(errno));
+    else if ((guint64)status.st_size > max_size)
+        *cause = g_strdup_printf("longer than %u MiB", (unsigned)(max_size >> 20));
+    else if (!source_read_file(path, &text, &length, &error))
+        *cause = g_strdup(error->message);
+    else if (strlen(text) < length)
+        *cause = g_strdup("not UTF-8 text");
+    else
+        return text;
+    g_free(text);
+    return NULL;
+}
+
+/* The files of an overlay, of which there are none without a `source`. NULL if it has no schemas. */
+static GPtrArray *
+read_overlay(diag *d, const char *source, GError **error)
+{
+    if (!source)
+        return source_files_new();
+
+    g_autoptr(GPtrArray) files = g_file_test(source, G_FILE_TEST_IS_REGULAR)
+                                     ? source_read_jar(source, tree_jar_folders, tree_jar_files, error)
+                                     : tree_read(d, source, read_overlay_file);
+    if (files && files->len == 0) {
+        diag_print(d);
+        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL, "%s: no Kafka schemas were read", source);
+        return NULL;
+    }
+    return g_steal_pointer(&files);
+}
+
+static int
+emit_with_overlay(const schemas *s, const char *source, const char *generated_folder)
+{
+    g_autoptr(GError) error = NULL;
+    g_autoptr(diag) d = diag_new();
+    g_autoptr(GPtrArray) files = read_overlay(d, source, &error);
+    g_autoptr(GArray) prints = g_array_new(FALSE, FALSE, sizeof(guint64));
+    baseline b = overlay_baseline(prints, s->model, s->names);
+
+    if (!files)
+        return fail(error);
+
+    g_autoptr(overlay) over = overlay_new(d, source, files, &b, false);
+    overlay_assign_names(over, s->names, &b);
+    diag_print(d);
+    if (!emit(s->model, &b, over, s->names, generated_folder, &error))
+        return fail(error);
+    return diag_count(d) == 0 ? OK : BAD_SCHEMAS;
+}
+
+/* The arguments are two folders, with the options anywhere among them. */
+static int
+generate(char **arguments)
+{
+    g_autoptr(GPtrArray) folders = g_ptr_array_new();
+    g_auto(schemas) s = { 0 };
+    const char *source = NULL;
+    bool strict = false;
+
+    for (; *arguments; arguments++) {
+        if (strcmp(*arguments, "--strict") == 0)
+            strict = true;
+        else if (strcmp(*arguments, "--overlay") == 0 && arguments[1] && !source)
+            source = *++arguments;
+        else if (g_str_has_prefix(*arguments, "--"))
+            return bad_call();
+        else
+            g_ptr_array_add(folders, *arguments);
+    }
+    if (folders->len != 2)
+        return bad_call();
+
+    int status = schemas_read(&s, folders->pdata[0], strict);
+    return status == OK ? emit_with_overlay(&s, source, folders->pdata[1]) : status;
 }
 
 static int
@@ -141,10 +221,9 @@ static int
 run(int argc, char **argv)
 {
     const char *command = argc > 1 ? argv[1] : "";
-    bool strict = argc > 2 && strcmp(argv[2], "--strict") == 0;
 
-    if (strcmp(command, "generate") == 0 && argc == 4 + strict)
-        return generate(argv[2 + strict], argv[3 + strict], strict);
+    if (strcmp(command, "generate") == 0)
+        return generate(argv + 2);
     if (strcmp(command, "dump") == 0 && argc == 3)
         return dump(argv[2]);
     if (strcmp(command, "import") == 0)

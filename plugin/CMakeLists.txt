@@ -38,6 +38,7 @@ target_compile_options(kafka-written PRIVATE    # … and can't be called
     $<$<C_COMPILER_ID:GNU,Clang,AppleClang>:-Werror=implicit-function-declaration>)
 target_link_libraries(kafka-written PUBLIC kafka-generated wiretap PkgConfig::CODECS ${KAFKASHARK_JSON_C})
 target_include_directories(kafka-written SYSTEM PRIVATE ${JSON_C_INCLUDE_DIRS})
+include(loading/FrontEnd.cmake)
 if(NOT KAFKASHARK_INTERNALS STREQUAL "")        # see wireshark/internals.h
     target_compile_definitions(kafka-generated PUBLIC KAFKA_USES_INTERNALS=$<BOOL:${KAFKASHARK_INTERNALS}>)
 endif()

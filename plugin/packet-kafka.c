@@ -39,6 +39,8 @@
 #include "kafka07/message.h"
 #include "message/context.h"
 #include "message/envelope.h"
+#include "loading/install.h"
+#include "loading/message_schemas.h"
 #include "logs/log_packet.h"
 #include "message/message.h"
 #include "message/request_response.h"
@@ -120,6 +122,7 @@ register_preferences(void)
                                        "Show length for string and bytes fields in the protocol tree",
                                        "Whether the length in front of a string or byte array has a line of its own",
                                        &kafka_has_string_lengths);
+    kafka_register_message_schemas(module);
     kafka_register_assumed_response(module);
     prefs_register_bool_preference(module, "check_crc", "Validate record batch and message CRCs",
                                    "Whether to validate the CRCs of record batches and messages",
@@ -174,6 +177,7 @@ expand_trees(void)
 {
     static bool is_done;
 
+    kafka_expand_overlay();
     if (is_done)
         return;
     is_done = true;
@@ -259,5 +263,6 @@ proto_reg_handoff_kafkashark(void)
     kafka_handoff_ports();
     kafka_sort_preferences();
     register_init_routine(expand_trees);
+    kafka_handoff_message_schemas();
     kafka_handoff_lazy_fields();
 }

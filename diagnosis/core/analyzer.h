@@ -13,7 +13,7 @@
 #include "diagnosis/model/demand.h"
 #include "diagnosis/model/nodes.h"
 #include "findings.h"
-#include "messages.h"
+#include "conversation/apis.h"
 #include "observer/observer.h"
 
 /*
@@ -144,7 +144,7 @@ kafka_record_count(const kafka_message_summary *message)
 static inline const char *
 kafka_api_name(int16_t key)
 {
-    return val_to_str_ext_const((uint32_t)key, &kafka_api_values, "unknown API");
+    return kafka_api_of(key) ? kafka_api_of(key)->name : "unknown API";
 }
 
 #endif

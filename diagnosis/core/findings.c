@@ -6,6 +6,7 @@
 
 #include "findings.h"
 
+#include "diagnosis/model/forks.h"
 #include "diagnosis/model/demand.h"
 #include "origins.h"
 #include "format.h"
@@ -368,8 +369,18 @@ kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
     finding->described = occurrence->since.when.frame != 0 ? occurrence->since.when : occurrence->when;
     finding->severity = MAX(severity_of(occurrence), severity_by_count(finding));
     finding->advice = occurrence->advice ? occurrence->advice : occurrence->cause->advice;
+    finding->advice = kafka_advice_of(finding);
     finding->error_name = occurrence->error_name;
     finding->harm = occurrence->episode;
+}
+
+const char *
+kafka_advice_of(const kafka_finding *finding)
+{
+    const kafka_cause *cause = finding->cause;
+    bool is_in_doubt = cause->fork_advice && finding->advice == cause->advice && kafka_may_be_fork(finding->first_broker);
+
+    return is_in_doubt ? cause->fork_advice : finding->advice;
 }
 
 const kafka_finding *

@@ -60,6 +60,7 @@ typedef struct {
     const char *title; /* summary of the expert info */
     kafka_severity severity;
     const char *advice;
+    const char *fork_advice; /* replaces it if the broker may be a fork; NULL: the cause does not depend on schemas */
     const char *filter;   /* narrows the display filter, and must match each reported frame; NULL: whole connections */
     unsigned explains;    /* the kafka_setback bits of the harm that it accounts for: see judge/matching.h */
     bool is_by_outcome;   /* a finding is a note unless it explains harm; `severity` is only that of the expert info */
@@ -148,6 +149,9 @@ typedef struct kafka_finding {
     const struct kafka_finding *reported;   /* in a copy that the judge has made: the original */
     const struct kafka_finding *symptom_of; /* in such a copy: its cause; NULL: none */
 } kafka_finding;
+
+/** The advice of a finding, by what is known of its broker by now. */
+const char *kafka_advice_of(const kafka_finding *finding);
 
 /** The finding that heads this one's entry on the page: the first cause of a symptom, or else the finding itself. */
 static inline const kafka_finding *

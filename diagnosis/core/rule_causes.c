@@ -6,6 +6,8 @@
 
 #include "rule_causes.h"
 
+#include "diagnosis/model/forks.h"
+
 kafka_cause kafka_protocol_violation = {
     .on_wire = "A client or a broker breaks [a rule of the protocol](#protocol-violations)",
     .name = "protocol_violation",
@@ -39,6 +41,9 @@ kafka_cause_of_rule(kafka_rule_id id, bool is_request)
     *form = kafka_protocol_violation;
     form->advice = wmem_strconcat(wmem_epan_scope(), rule->text, " ",
                                   remedies[is_request ? rule->of_request : rule->of_response], NULL);
+    if (id >= KAFKA_FIRST_SCHEMA_RULE && id <= KAFKA_LAST_SCHEMA_RULE)
+        form->fork_advice = wmem_strconcat(wmem_epan_scope(), KAFKA_FORK_ADVICE,
+                                           " If its schemas are Apache Kafka's, this rule applies: ", rule->text, NULL);
     if (id == KAFKA_RULE_LOGIN) { /* only the close shows it, which sasl_missing explains */
         form->placement = KAFKA_ON_FRAME;
     } else if (id == KAFKA_RULE_DAMAGE) {

@@ -246,9 +246,11 @@ software_in(const kafka_message_summary *message)
 static kafka_flow
 flow_of(const kafka_api *api)
 {
-    if (api && api->request->has_records)
+    if (!api || api->is_private)
+        return KAFKA_NO_FLOW;
+    if (api->request->has_records)
         return KAFKA_PRODUCED;
-    return api && api->response && api->response->has_records ? KAFKA_FETCHED : KAFKA_NO_FLOW;
+    return api->response && api->response->has_records ? KAFKA_FETCHED : KAFKA_NO_FLOW;
 }
 
 static void

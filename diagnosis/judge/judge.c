@@ -59,6 +59,7 @@ copy_and_rank(judgment *result, uint32_t frames)
         const kafka_episode *harm = finding->number < result->matched_count ? result->worst[finding->number] : NULL;
         *copy = *finding;
         copy->reported = finding;
+        copy->advice = kafka_advice_of(finding);
         if (harm && kafka_is_worse(harm, copy->harm))
             copy->harm = harm;
         if (harm)

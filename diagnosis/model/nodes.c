@@ -6,6 +6,7 @@
 
 #include "nodes.h"
 
+#include "forks.h"
 #include "messages.h"
 
 #define LEADER_ROLES KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_PARTITION, KAFKA_LEADER_ID, KAFKA_LEADER_EPOCH
@@ -41,8 +42,10 @@ kafka_update_nodes(kafka_connection *connection, const kafka_message_summary *me
     bool is_of_quorum = kafka_is_of_quorum(message);
 
     kafka_forget_changes();
-    if (!message->is_request)
+    if (!message->is_request) {
         kafka_note_response(connection, message, is_of_quorum);
+        kafka_look_for_fork(connection, message);
+    }
     if (message->is_malformed)
         return;
     kafka_update_traits(connection, message, is_of_quorum);

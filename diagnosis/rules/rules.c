@@ -111,7 +111,8 @@ check_version(kafka_dissection *m)
     const kafka_exchange *exchange = m->exchange;
     const kafka_api *api = m->builder.summary.api;
 
-    if (!api || !exchange->broker_versions || exchange->api_key >= KAFKA_OFFERED_APIS || api->response->fallback >= 0)
+    if (!api || !exchange->broker_versions || (uint16_t)exchange->api_key >= KAFKA_OFFERED_APIS ||
+        api->response->fallback >= 0)
         return;
 
     kafka_offered_range range = kafka_accepted_versions(exchange->broker_versions, exchange->api_key);
@@ -282,6 +283,6 @@ kafka_check_rules(kafka_dissection *m)
         check_fields(m);
         check_topic_names(m);
     }
-    if (body->has_records)
+    if (body->has_records && !message->api->is_private)
         kafka_check_batch_rules(m);
 }

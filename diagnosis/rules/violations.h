@@ -51,6 +51,10 @@ typedef enum {
     KAFKA_RULES
 } kafka_rule_id;
 
+/** Whether a message breaks one of these depends on its schema. */
+#define KAFKA_FIRST_SCHEMA_RULE KAFKA_RULE_HEADER_VERSION
+#define KAFKA_LAST_SCHEMA_RULE  KAFKA_RULE_TRAILING_BYTES
+
 /** What the receiver of a message does about a violation. */
 typedef enum {
     KAFKA_TOLERATES,

@@ -6,50 +6,21 @@
 
 #include "emitters.h"
 
-/* The versions in which a part has a field with that role; none if the field is another. */
-static versions
-versions_with_role(const part *p, const field *f, const char *role_name)
-{
-    return g_strcmp0(f->role, role_name) == 0 ? versions_intersect(f->present, p->present) : VERSIONS_NONE;
-}
-
-/* Does a field that is decided about stand before the one that decides, its number `at`, or in versions without it? */
-static bool
-is_early(const part *p, const decision *d, unsigned at)
-{
-    const field *by = p->fields->pdata[at];
-
-    for (unsigned i = 0; i < p->fields->len; i++) {
-        versions needed = versions_with_role(p, p->fields->pdata[i], d->on);
-        if (!versions_empty(needed) && (i < at || !versions_within(needed, by->present)))
-            return true;
-    }
-    return false;
-}
-
-/* In versions without the field that decides, its default counts. */
-static void
-emit_undecided(writer *w, const part *p, const decision *d, const field *by)
-{
-    const char *value = by->default_value ? by->default_value : d->enumeration ? "0" : "";
-    g_autofree char *otherwise = role_constant(names_decided_role(d, value));
-    g_autofree char *condition = versions_condition(by->present, p->present, "r->version");
-
-    if (condition)
-        writer_line(w, "r->decided_role = %s ? KAFKA_UNDECIDED : %s;", condition, otherwise);
-    else
-        writer_line(w, "r->decided_role = KAFKA_UNDECIDED;");
-}
-
 void
 emit_undecided_roles(writer *w, const part *p, const names *n)
 {
     for (unsigned i = 0; i < p->fields->len; i++) {
-        const field *by = p->fields->pdata[i];
-        const decision *d = names_decision(n, by->role);
+        const char *default_role;
+        if (!part_decides_late(p, i, n, &default_role))
+            continue;
 
-        if (d && !versions_empty(versions_with_role(p, by, d->by)) && is_early(p, d, i))
-            emit_undecided(w, p, d, by);
+        g_autofree char *otherwise = role_constant(default_role);
+        g_autofree char *condition =
+            versions_condition(((const field *)p->fields->pdata[i])->present, p->present, "r->version");
+        if (condition)
+            writer_line(w, "r->decided_role = %s ? KAFKA_UNDECIDED : %s;", condition, otherwise);
+        else
+            writer_line(w, "r->decided_role = KAFKA_UNDECIDED;");
     }
 }
 

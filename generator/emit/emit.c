@@ -6,6 +6,7 @@
 
 #include "emit.h"
 #include "emitters.h"
+#include "smallest.h"
 
 static void
 emit_headers(writer *w, const message *m)
@@ -21,59 +22,6 @@ emit_headers(writer *w, const message *m)
     }
 }
 
-/* Does it lie in records? Requests and responses are in rpc/, those of Kafka 0.7 in legacy/. */
-static bool
-is_stored(const message *m)
-{
-    return strcmp(m->folder, "rpc") != 0 && strcmp(m->folder, "legacy") != 0;
-}
-
-static bool
-has_records(const message *m)
-{
-    g_autoptr(GPtrArray) parts = message_parts(m);
-
-    for (unsigned i = 0; i < parts->len; i++) {
-        const part *p = parts->pdata[i];
-        for (unsigned j = 0; j < p->fields->len; j++)
-            if (((const field *)p->fields->pdata[j])->kind == TYPE_RECORDS)
-                return true;
-    }
-    return false;
-}
-
-/* Do later messages need the names of its topics: to know them by ID, or what their records hold? */
-static bool
-tells_topics(const message *m)
-{
-    g_autoptr(GPtrArray) items = message_items(m);
-
-    for (unsigned i = 0; i < items->len; i++) {
-        const char *role_name = ((const field *)items->pdata[i])->role;
-        if (g_strcmp0(role_name, "topic_id") == 0 || g_strcmp0(role_name, "snapshot_records") == 0)
-            return true;
-    }
-    return has_records(m);
-}
-
-/* Has the Info column a place for any field of it, beyond what all messages have? */
-static bool
-has_info(const message *m, const names *n)
-{
-    g_autoptr(GPtrArray) parts = message_parts(m);
-
-    for (unsigned i = 0; i < parts->len; i++) {
-        const part *p = parts->pdata[i];
-        for (unsigned j = 0; j < p->fields->len; j++) {
-            const char *role_name = ((const field *)p->fields->pdata[j])->role;
-            if (role_name && !g_str_equal(role_name, "throttle_time") &&
-                (names_has_info(n, role_name) || names_is_decided(n, role_name)))
-                return true;
-        }
-    }
-    return false;
-}
-
 static void
 emit_constant(writer *w, const message *m, const names *n, bool has_qualified_names)
 {
@@ -84,6 +32,10 @@ emit_constant(writer *w, const message *m, const names *n, bool has_qualified_na
     writer_line(w, "const kafka_message kafka_%s = {", c_name);
     writer_indent(w);
     writer_line(w, ".name = \"%s\",", m->name);
+    if (m->overlay_file) {
+        g_autofree char *file = writer_quote(m->overlay_file);
+        writer_line(w, ".file = %s,", file);
+    }
     writer_line(w, ".dissect = dissect_%s,", c_name);
     writer_line(w, ".hf = &hf_%s,", c_name);
     writer_line(w, ".ett = &ett_%s,", c_name);
@@ -93,13 +45,13 @@ emit_constant(writer *w, const message *m, const names *n, bool has_qualified_na
         writer_line(w, ".headers = %s_headers,", c_name);
         writer_line(w, ".header_count = array_length(%s_headers),", c_name);
     }
-    if (is_stored(m))
+    if (message_is_stored(m))
         writer_line(w, ".is_stored = true,");
-    if (has_records(m))
+    if (message_has_records(m))
         writer_line(w, ".has_records = true,");
-    if (tells_topics(m))
+    if (message_tells_topics(m))
         writer_line(w, ".tells_topics = true,");
-    if (!has_info(m, n))
+    if (message_shows_fields(m, n))
         writer_line(w, ".lacks_info = true,");
     writer_line(w, ".fallback = %d,", m->fallback);
     writer_line(w, ".fields = %s_fields,", c_name);
@@ -119,8 +71,9 @@ emit_constant(writer *w, const message *m, const names *n, bool has_qualified_na
 static char *
 schema_name(const message *m)
 {
-    g_autofree char *file = g_path_get_basename(m->at.file);
-    return g_strdup_printf("schemas/%s/%s", m->folder, file);
+    g_autofree char *file = g_path_get_basename(m->overlay_file ? m->overlay_file : m->at.file);
+    return m->overlay_file ? g_strdup_printf("the overlay's %s", file)
+                           : g_strdup_printf("schemas/%s/%s", m->folder, file);
 }
 
 static void
@@ -170,16 +123,21 @@ emit_sources(output *o)
 }
 
 bool
-emit(const model *m, const names *n, const char *folder, GError **error)
+emit(const model *m, const baseline *b, const overlay *over, const names *n, const char *folder, GError **error)
 {
     g_autoptr(output) o = output_new(folder);
 
     for (unsigned i = 0; i < m->messages->len; i++)
         emit_message(m->messages->pdata[i], n, o);
+    for (unsigned i = 0; i < over->layers->len; i++)
+        emit_message(g_array_index(over->layers, layer, i).message, n, o);
+    emit_catalog(b, over, n, o);
     emit_index(m, n, o);
     emit_contents(m, o);
     emit_roles(n, o);
-    emit_smallest(m, n, o);
+    writer *smallest = emit_smallest(m, over, n);
+    if (smallest)
+        output_add(o, "smallest_messages.json", smallest);
     emit_sources(o);
     return output_write(o, EMIT_MARK, error);
 }

@@ -7,13 +7,12 @@
 #ifndef KAFKA_GEN_EMIT_H
 #define KAFKA_GEN_EMIT_H
 
-#include "model/model.h"
-#include "names/names.h"
+#include "overlay/overlay.h"
 
 /**
  * Makes `folder` hold the generated files: writes those that differ, and removes those of messages that are gone. The
  * model must be without errors. False with `error` set if a file can't be read, written or removed.
  */
-bool emit(const model *m, const names *n, const char *folder, GError **error);
+bool emit(const model *m, const baseline *b, const overlay *over, const names *n, const char *folder, GError **error);
 
 #endif

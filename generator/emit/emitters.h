@@ -7,7 +7,10 @@
 #ifndef KAFKA_GEN_EMITTERS_H
 #define KAFKA_GEN_EMITTERS_H
 
+#include "model/output.h"
+#include "overlay/overlay.h"
 #include "part.h"
+#include "traits.h"
 
 /* fields.c */
 /** Declarations of a message's hf_ and ett_ variables. */
@@ -41,8 +44,8 @@ void emit_contents(const model *m, output *o);
 /** roles.h, roles.c */
 void emit_roles(const names *n, output *o);
 
-/* smallest.c */
-/** smallest_messages.json, if the schemas have the headers of requests and responses. */
-void emit_smallest(const model *m, const names *n, output *o);
+/* catalog.c */
+/** catalog.c */
+void emit_catalog(const baseline *b, const overlay *over, const names *n, output *o);
 
 #endif

@@ -151,11 +151,12 @@ emit_apis(writer *w, const char *table, const GPtrArray *requests, const GPtrArr
         g_autofree char *quoted = writer_quote(name);
         g_autofree char *request_name = g_strdup_printf("&kafka_%s", request->c_name);
         g_autofree char *response_name = response_address(request, responses);
-        writer_list(w, head, (const char *const[]){ quoted, request_name, response_name, NULL }, " },");
+        g_autofree char *key = g_strdup_printf(".key = %d", request->api_key);
+        writer_list(w, head, (const char *const[]){ quoted, request_name, response_name, key, NULL }, " },");
         count = request->api_key + 1;
     }
     if (requests->len == 0)
-        writer_line(w, "{ NULL, NULL, NULL },");
+        writer_line(w, "{ .name = NULL },");
     writer_outdent(w);
     writer_line(w, "};");
     writer_line(w, "const unsigned kafka_%s_count = %d;", table, count);

@@ -7,12 +7,12 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "emitters.h"
+#include "smallest.h"
+
+#include "part.h"
 
 #include <string.h>
 
-/* Common structs that contain each other several times can multiply without bounds. Kafka has under 100 fields. */
-#define MAX_FIELDS        10000
 #define CRC32C_POLYNOMIAL 0x82f63b78u
 
 typedef struct {
@@ -91,10 +91,10 @@ number_of(const encoder *e, const field *f)
 static void
 put_length(encoder *e, const field *f, bool is_string, unsigned length)
 {
-    if (f->length == LENGTH_VARINT)
+    if (f->length == LENGTH_AS_VARINT)
         put_uvarint(e->bytes, 2 * (guint64)length);
-    else if (f->length == LENGTH_INT16 || f->length == LENGTH_INT32)
-        put_number(e->bytes, f->length == LENGTH_INT16 ? 2 : 4, length);
+    else if (f->length == LENGTH_AS_INT16 || f->length == LENGTH_AS_INT32)
+        put_number(e->bytes, f->length == LENGTH_AS_INT16 ? 2 : 4, length);
     else if (f->length == LENGTH_REST)
         return;
     else if (versions_has(f->has_flexible ? f->flexible : e->message->flexible, e->version))
@@ -160,7 +160,7 @@ put_field(encoder *e, const field *f)
 static void
 put_struct(encoder *e, const GPtrArray *fields)
 {
-    for (unsigned i = 0; i < fields->len && e->field_count++ < MAX_FIELDS; i++) {
+    for (unsigned i = 0; i < fields->len && e->field_count++ < MAX_EXPANDED_FIELDS; i++) {
         if (versions_has(field_plain(fields->pdata[i]), e->version))
             put_field(e, fields->pdata[i]);
     }
@@ -176,11 +176,7 @@ append_message(GString *line, encoder e, const message *header, const message *b
 
     e.bytes = bytes;
     e.message = header;
-    for (unsigned i = 0; i < body->headers->len; i++) {
-        const header_rule *rule = &g_array_index(body->headers, header_rule, i);
-        if (versions_has(rule->of, e.api_version))
-            e.version = rule->header;
-    }
+    e.version = message_header(body, e.api_version);
     g_string_append_printf(line, ", %d, \"", e.version);
     put_number(bytes, 4, 0);
     put_struct(&e, header->fields);
@@ -191,7 +187,7 @@ append_message(GString *line, encoder e, const message *header, const message *b
     for (unsigned i = 0; i < bytes->len; i++)
         g_string_append_printf(line, "%02x", bytes->data[i]);
     g_string_append_c(line, '"');
-    return e.field_count <= MAX_FIELDS;
+    return e.field_count <= MAX_EXPANDED_FIELDS;
 }
 
 /* Returns the message with this name in a folder of schemas/, or NULL. */
@@ -235,8 +231,53 @@ emit_facts(writer *w, const char *name, const message *request, const names *n)
     writer_line(w, "    \"description\": %s, \"smallest\": [", description);
 }
 
+/* The overlay's own header if it reads that version, or else ours. */
+static const message *
+header_before(const model *m, const overlay *over, const message *body, int api_version)
+{
+    const char *name = body->kind == MESSAGE_REQUEST ? "RequestHeader" : "ResponseHeader";
+    int version = message_header(body, api_version);
+
+    for (unsigned i = 0; i < over->layers->len; i++) {
+        const layer *one = &g_array_index(over->layers, layer, i);
+        if (g_str_equal(one->message->name, name) && versions_has(one->message->valid, version) && one->reads[version])
+            return one->message;
+    }
+    return find_message(m, "rpc", name);
+}
+
 void
-emit_smallest(const model *m, const names *n, output *o)
+emit_smallest_of_overlay(writer *w, const model *m, const overlay *over)
+{
+    encoder e = { .batch = find_message(m, "records", "RecordBatch") };
+    const char *comma = "";
+
+    writer_line(w, "[");
+    for (unsigned i = 0; i < over->layers->len; i++) {
+        const layer *one = &g_array_index(over->layers, layer, i);
+        const message *body = e.request = one->message;
+        if (!message_has_header(body))
+            continue;
+
+        g_autofree char *flexible = versions_text(body->flexible);
+        g_autoptr(GString) rows = g_string_new(NULL);
+        for (e.api_version = body->valid.first; e.api_version <= body->valid.last; e.api_version++) {
+            g_autoptr(GString) row = g_string_new(NULL);
+            if (one->reads[e.api_version] && append_message(row, e, header_before(m, over, body, e.api_version), body))
+                g_string_append_printf(rows, "%s[%d%s]", rows->len > 0 ? ", " : "", e.api_version, row->str);
+        }
+        writer_line(w,
+                    "%s{\"message\": \"%s\", \"key\": %d, \"continues\": %s, \"flexible\": \"%s\", "
+                    "\"latest_is_unstable\": %s, \"smallest\": [%s]}",
+                    comma, body->name, body->api_key, one->continues ? "true" : "false", flexible,
+                    body->unstable ? "true" : "false", rows->str);
+        comma = ",";
+    }
+    writer_line(w, "]");
+}
+
+writer *
+emit_smallest(const model *m, const overlay *over, const names *n)
 {
     const message *request_header = find_message(m, "rpc", "RequestHeader");
     const message *response_header = find_message(m, "rpc", "ResponseHeader");
@@ -244,10 +285,15 @@ emit_smallest(const model *m, const names *n, output *o)
     bool has_apis = false;
 
     if (!request_header || !response_header)
-        return;
+        return NULL;
     writer *w = writer_new();
     writer_line(w, "{\"comment\": \"" EMIT_MARK " from schemas/. Do not edit.\",");
     writer_line(w, "\"columns\": [\"version\", \"request header\", \"request\", \"response header\", \"response\"],");
+    if (over->layers->len > 0) {
+        writer_line(w, "\"overlay\":");
+        emit_smallest_of_overlay(w, m, over);
+        writer_line(w, ",");
+    }
     writer_line(w, "\"apis\": {");
     for (unsigned i = 0; i < m->messages->len; i++) {
         e.request = m->messages->pdata[i];
@@ -271,5 +317,5 @@ emit_smallest(const model *m, const names *n, output *o)
         has_apis = true;
     }
     writer_line(w, "%s}}", has_apis ? "]}" : "");
-    output_add(o, "smallest_messages.json", w);
+    return w;
 }

@@ -8,16 +8,14 @@
 #include "merge.h"
 #include "release.h"
 #include "schema_text.h"
-#include "model/writer.h"
+#include "model/output.h"
+#include "schema/facts.h"
 #include "schema/parse.h"
 
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 #include <glib/gstdio.h>
-
-#define API_VERSIONS 18
-#define CONTROLLED_SHUTDOWN 7
 
 /** A message in all releases. */
 typedef struct {
@@ -107,21 +105,6 @@ collect_histories(diag *d, const GPtrArray *releases)
     return histories;
 }
 
-/* Facts that are not in Kafka's schemas, but in its code. */
-
-/** Kafka's ApiMessageType.requestHeaderVersion and responseHeaderVersion, in releases without "headerVersions". */
-static int
-derived_header(const message *m, int version)
-{
-    bool is_flexible = versions_has(m->flexible, version);
-
-    if (m->kind == MESSAGE_RESPONSE)
-        return is_flexible && m->api_key != API_VERSIONS ? 1 : 0;
-    if (m->api_key == CONTROLLED_SHUTDOWN && version == 0)
-        return 0;
-    return is_flexible ? 2 : 1;
-}
-
 /** The header version that the newest release with this version declares, or else the derived one. */
 static int
 header_of(diag *d, const history *h, int version)
@@ -131,12 +114,11 @@ header_of(diag *d, const history *h, int version)
 
         if (!m->declares_headers || !versions_has(m->valid, version))
             continue;
-        for (unsigned j = 0; j < m->headers->len; j++)
-            if (versions_has(g_array_index(m->headers, header_rule, j).of, version))
-                return g_array_index(m->headers, header_rule, j).header;
+        if (message_header(m, version) >= 0)
+            return message_header(m, version);
         diag_error(d, m->at, m->name, "\"headerVersions\" does not cover version %d", version);
     }
-    return derived_header(h->merged, version);
+    return facts_header(h->merged, version);
 }
 
 static void
@@ -156,37 +138,6 @@ add_headers(diag *d, const history *h)
             last->of.last = version - 1;
         g_array_append_val(m->headers, rule);
     }
-}
-
-/** Kafka's ControlRecordType and what it writes for each. */
-static void
-add_control_types(message *m)
-{
-    static const struct {
-        const char *name;
-        int type;
-    } known[] = {
-        { "EndTxnMarker", 0 },          /* ABORT */
-        { "EndTxnMarker", 1 },          /* COMMIT */
-        { "LeaderChangeMessage", 2 }, { "SnapshotHeaderRecord", 3 }, { "SnapshotFooterRecord", 4 },
-        { "KRaftVersionRecord", 5 }, { "VotersRecord", 6 },
-    };
-
-    for (unsigned i = 0; i < G_N_ELEMENTS(known); i++) {
-        if (strcmp(m->name, known[i].name) == 0)
-            g_array_append_val(m->control_types, known[i].type);
-    }
-}
-
-static void
-add_facts(diag *d, const history *h)
-{
-    message *m = h->merged;
-
-    add_headers(d, h);
-    add_control_types(m);
-    if (m->kind == MESSAGE_RESPONSE && m->api_key == API_VERSIONS)
-        m->fallback = 0;                /* KIP-511 */
 }
 
 /* Comparison with SCHEMAS_DIR. */
@@ -312,8 +263,10 @@ merge_histories(diag *d, GHashTable *histories)
         history *h = value;
 
         h->merged = merge_editions(d, h->editions);
-        if (h->merged)
-            add_facts(d, h);
+        if (h->merged) {
+            add_headers(d, h);
+            facts_add(h->merged);
+        }
         check_held(d, h);
     }
 }

@@ -5,13 +5,12 @@
  */
 
 #include "release.h"
+#include "jar.h"
+#include "overlay/tree.h"
 #include "schema/parse.h"
 #include "schema/resolve.h"
-#include "schema/source.h"
 
 #include <string.h>
-
-static const char *const schema_folders[] = { "common/message", "common/metadata", "message", NULL };
 
 /** Where the release can be found in a jar, the most reliable file first. */
 static const struct {
@@ -238,7 +237,7 @@ static bool
 read_jar(reading *all, const char *jar, GError **error)
 {
     g_autoptr(GPtrArray) exact = files_to_look_at();
-    g_autoptr(GPtrArray) files = source_read_jar(jar, schema_folders, (const char *const *)exact->pdata, error);
+    g_autoptr(GPtrArray) files = source_read_jar(jar, tree_jar_folders, (const char *const *)exact->pdata, error);
 
     if (!files)
         return false;

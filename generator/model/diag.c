@@ -132,10 +132,11 @@ compare_problems(gconstpointer left, gconstpointer right)
     return order;
 }
 
-void
-diag_print(const diag *d)
+char *
+diag_text(const diag *d, unsigned limit)
 {
     g_autoptr(GPtrArray) sorted = g_ptr_array_new();
+    GString *text = g_string_new(NULL);
     const char *file = NULL;
     const char *where = NULL;
 
@@ -143,17 +144,28 @@ diag_print(const diag *d)
         g_ptr_array_add(sorted, g_ptr_array_index(d->problems, i));
     g_ptr_array_sort(sorted, compare_problems);
 
-    for (unsigned i = 0; i < sorted->len; i++) {
+    for (unsigned i = 0; i < MIN(sorted->len, limit); i++) {
         const problem *p = g_ptr_array_index(sorted, i);
 
         if (p->where && (g_strcmp0(p->where, where) != 0 || g_strcmp0(p->at.file, file) != 0))
-            fprintf(stderr, "In %s:\n", p->where);
+            g_string_append_printf(text, "In %s:\n", p->where);
         file = p->at.file;
         where = p->where;
         if (p->at.file)
-            fprintf(stderr, "%s:", p->at.file);
+            g_string_append_printf(text, "%s:", p->at.file);
         if (p->at.line > 0)
-            fprintf(stderr, "%d:", p->at.line);
-        fprintf(stderr, "%s%s: %s\n", p->at.file ? " " : "", p->warning ? "warning" : "error", p->text);
+            g_string_append_printf(text, "%d:", p->at.line);
+        g_string_append_printf(text, "%s%s: %s\n", p->at.file ? " " : "", p->warning ? "warning" : "error", p->text);
     }
+    if (sorted->len > limit)
+        g_string_append_printf(text, "These are the first %u of %u problems.\n", limit, sorted->len);
+    return g_string_free(text, FALSE);
+}
+
+void
+diag_print(const diag *d)
+{
+    g_autofree char *text = diag_text(d, G_MAXUINT);
+
+    fputs(text, stderr);
 }

@@ -50,4 +50,7 @@ unsigned diag_count(const diag *d);
  */
 void diag_print(const diag *d);
 
+/** The same text, but of only the first `limit` problems, and their number if there are more. The caller frees it. */
+char *diag_text(const diag *d, unsigned limit);
+
 #endif

@@ -44,7 +44,7 @@ const char *
 length_name(length_form form)
 {
     static const char *const names[] = {
-        [LENGTH_VARINT] = "varint", [LENGTH_INT16] = "int16", [LENGTH_INT32] = "int32", [LENGTH_REST] = "rest",
+        [LENGTH_AS_VARINT] = "varint", [LENGTH_AS_INT16] = "int16", [LENGTH_AS_INT32] = "int32", [LENGTH_REST] = "rest",
     };
     return names[form];
 }
@@ -166,6 +166,7 @@ message_free(message *m)
     g_array_unref(m->control_types);
     g_free(m->topic);
     g_free(m->folder);
+    g_free(m->overlay_file);
     g_free(m->name);
     g_free(m->c_name);
     g_free(m->filter);
@@ -190,6 +191,23 @@ model_free(model *m)
         return;
     g_ptr_array_unref(m->messages);
     g_free(m);
+}
+
+bool
+message_has_header(const message *m)
+{
+    return m->kind == MESSAGE_REQUEST || m->kind == MESSAGE_RESPONSE;
+}
+
+int
+message_header(const message *m, int version)
+{
+    for (unsigned i = 0; i < m->headers->len; i++) {
+        const header_rule *rule = &g_array_index(m->headers, header_rule, i);
+        if (versions_has(rule->of, version))
+            return rule->header;
+    }
+    return -1;
 }
 
 versions

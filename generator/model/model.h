@@ -33,7 +33,7 @@ const char *type_of_item(type_kind kind);
 /** The length before a field: "length". */
 typedef enum {
     LENGTH_BY_VERSION,                  /* compact in flexible versions; else int16 for a string, int32 for the rest */
-    LENGTH_VARINT, LENGTH_INT16, LENGTH_INT32,
+    LENGTH_AS_VARINT, LENGTH_AS_INT16, LENGTH_AS_INT32,
     LENGTH_REST                         /* none: the field extends to the end of the message */
 } length_form;
 
@@ -54,6 +54,10 @@ typedef struct {
     char *blurb;
     const char *role;                   /* or NULL; borrowed from the names */
 } bit_field;
+
+/* Common structs that contain each other several times can multiply without bounds. Kafka has under 100 fields. */
+#define MAX_EXPANDED_FIELDS 10000
+#define MAX_OVERLAY_VERSION 1000
 
 typedef struct structure structure;
 
@@ -125,6 +129,7 @@ typedef struct {
 typedef struct {
     place at;
     char *folder;                       /* rpc, records, …: in schemas/ and in generated/ */
+    char *overlay_file;                 /* of a message in an overlay, relative to its source; otherwise NULL */
     message_kind kind;
     content_kind content;
     char *name;                         /* FetchRequest */
@@ -150,6 +155,7 @@ typedef struct {
     char *filter;                       /* kafka.fetch_request */
     char *label;
     char *blurb;
+    bool is_private;                    /* in an overlay: it is none of Apache's messages */
 } message;
 
 typedef struct {
@@ -175,6 +181,12 @@ void message_free(message *m);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(message, message_free)
 void structure_free(structure *s);
 void field_free(field *f);
+
+/** Whether it is a request or a response. */
+bool message_has_header(const message *m);
+
+/** The version of the header before a version of a resolved message; -1 if it has none. */
+int message_header(const message *m, int version);
 
 /** The versions in which a field is not tagged, and those in which it is. */
 versions field_plain(const field *f);

@@ -6,6 +6,7 @@
 
 #include "assign.h"
 #include "check.h"
+#include "private_fields.h"
 #include "qualified.h"
 
 #include <string.h>
@@ -28,6 +29,10 @@ typedef struct {
     message *message;
     structure *structure;               /* whose fields are named; NULL: the message's own */
     const char *where;                  /* for errors: "FetchRequest.FetchTopic" */
+
+    /* Only for a message of an overlay, which has no `diag`, `identifiers` and `filters` */
+    const baseline *baseline;
+    unsigned *serial;                   /* ends each C name */
 } context;
 
 static void
@@ -76,44 +81,54 @@ take(const context *c, GHashTable *table, const char *kind, char *text, place at
 static void
 take_identifier(const context *c, place at, const field *f, const char *before, const char *c_name, const char *after)
 {
-    take(c, c->identifiers, "C name", g_strconcat(before, c_name, after, NULL), at, (claim){ .field = f });
+    if (c->identifiers)
+        take(c, c->identifiers, "C name", g_strconcat(before, c_name, after, NULL), at, (claim){ .field = f });
 }
 
 static void
 take_filter(const context *c, place at, const field *f, const char *filter, const char *after, bool given)
 {
-    take(c, c->filters, "filter name", g_strconcat(filter, after, NULL), at, (claim){ .field = f, .given = given });
+    if (c->filters)
+        take(c, c->filters, "filter name", g_strconcat(filter, after, NULL), at, (claim){ .field = f, .given = given });
 }
 
-/* The keys in "fields" that match a field, the least specific first: "*Id", "TopicId", "Message.Struct.TopicId". */
-static GPtrArray *
-field_keys(const context *c, const field *f)
+/* For the caller to free. */
+static char *
+c_name_in(const context *c, const char *owner, const char *snake)
 {
-    GPtrArray *keys = g_ptr_array_new_with_free_func(g_free);
-    for (size_t i = strlen(f->name); i-- > 0;)
-        g_ptr_array_add(keys, g_strconcat("*", f->name + i, NULL));
-    g_ptr_array_add(keys, g_strdup(f->name));
-    g_ptr_array_add(keys, where_of(c->message, c->structure, f));
-    return keys;
+    return c->serial ? g_strdup_printf("%s_%s_%u", owner, snake, ++*c->serial) : g_strconcat(owner, "_", snake, NULL);
 }
 
 static void
-find_attributes(const context *c, const field *f, const char *found[ATTRIBUTES])
+apply_entry(const context *c, const char *key, const char *found[ATTRIBUTES])
 {
-    g_autoptr(GPtrArray) keys = field_keys(c, f);
+    const entry *e = names_find(c->names->fields, key);
+
+    for (unsigned a = 0; e && a < ATTRIBUTES; a++) {
+        if (e->attributes[a].given)
+            found[a] = e->attributes[a].text;
+    }
+}
+
+/* The keys in "fields" that match a field apply, the least specific first: "*Id", "TopicId", "Message.Struct.TopicId". */
+static void
+find_attributes(const context *c, const field *f, const char *path, const char *found[ATTRIBUTES])
+{
+    g_autofree char *pattern = g_strconcat("*", f->name, NULL);
 
     if (f->entity_type) {
         g_autofree char *entity = names_snake(c->names, f->entity_type);
         const role *r = names_role(c->names, entity);
         found[ATTRIBUTE_ROLE] = r ? r->name : NULL;
     }
-    for (unsigned i = 0; i < keys->len; i++) {
-        const entry *e = names_find(c->names->fields, keys->pdata[i]);
-        for (unsigned a = 0; e && a < ATTRIBUTES; a++) {
-            if (e->attributes[a].given)
-                found[a] = e->attributes[a].text;
-        }
+    for (size_t i = strlen(f->name); i-- > 0;) {
+        char covered = pattern[i];
+        pattern[i] = '*';
+        apply_entry(c, pattern + i, found);
+        pattern[i] = covered;
     }
+    apply_entry(c, f->name, found);
+    apply_entry(c, path, found);
 }
 
 /* "topic_id" is "Topic id". For the caller to free. */
@@ -262,6 +277,29 @@ alias_of(const context *c, const field *f)
     return NULL;
 }
 
+/* names.json was written for Apache's fields. One of an overlay may have the same name, but another type or meaning. */
+static void
+limit_attributes(const context *c, field *f, const char *found[ATTRIBUTES])
+{
+    if (!c->message->is_private && f->kind == TYPE_BYTES && !f->array && message_has_header(c->message) &&
+        g_strcmp0(found[ATTRIBUTE_ROLE], "records") == 0)
+        f->kind = TYPE_RECORDS;         /* its type was bytes until Kafka 2.7 */
+    if (f->kind == TYPE_RECORDS && !found[ATTRIBUTE_ROLE])
+        found[ATTRIBUTE_ROLE] = "records";
+
+    const role *r = found[ATTRIBUTE_ROLE] ? names_role(c->names, found[ATTRIBUTE_ROLE]) : NULL;
+    bool keeps_role = r && baseline_has_role(c->baseline, r->name, r->number, f->kind) && role_fits(c, r->name, f) &&
+                      (!c->message->is_private || private_field_may_have_role(f, r->name));
+    format_kind format = names_format(c->names, found[ATTRIBUTE_FORMAT]);
+
+    if (!keeps_role)
+        found[ATTRIBUTE_ROLE] = NULL;
+    if (!format_fits(format, f->kind) || (c->message->is_private && !keeps_role && !private_field_may_have_format(f, format)))
+        found[ATTRIBUTE_FORMAT] = NULL;
+    if (c->message->is_private || (r && !keeps_role))
+        found[ATTRIBUTE_FILTER] = NULL;
+}
+
 static void
 name_field(const context *c, field *f, const char *c_owner, const char *filter_owner)
 {
@@ -269,15 +307,20 @@ name_field(const context *c, field *f, const char *c_owner, const char *filter_o
     g_autofree char *snake = names_snake(c->names, f->name);
     g_autofree char *key = where_of(c->message, c->structure, f);
 
-    find_attributes(c, f, found);
+    find_attributes(c, f, key, found);
+    if (c->baseline)
+        limit_attributes(c, f, found);
     set_role_and_format(c, f, found[ATTRIBUTE_ROLE], found[ATTRIBUTE_FORMAT]);
     const alias *shared = found[ATTRIBUTE_FILTER] || !f->role ? NULL : alias_of(c, f);
     const char *given = shared ? shared->filter : found[ATTRIBUTE_FILTER];
-    g_autofree char *exact = g_strdup_printf("%s.%s", filter_owner, snake);
+    g_autofree char *exact = g_strconcat(filter_owner, ".", snake, NULL);
     f->label = g_strdup(c->message->kind == MESSAGE_HEADER ? snake : f->name);
-    f->c_name = g_strdup_printf("%s_%s", c_owner, snake);
+    f->c_name = c_name_in(c, c_owner, snake);
     f->filter = g_strdup(given ? given : exact);
-    f->blurb = describe(c, f->at, f->name, snake, key);
+    if (!c->baseline)
+        f->blurb = describe(c, f->at, f->name, snake, key);
+    else
+        f->blurb = f->about && *f->about ? g_strdelimit(g_strdup(f->about), "\t\n\v\f\r", ' ') : in_words(snake);
 
     take_identifier(c, f->at, f, "hf_", f->c_name, "");
     take_filter(c, f->at, f, f->filter, "", given != NULL);
@@ -304,6 +347,16 @@ take_functions(const context *c, place at, const char *c_name)
     take_identifier(c, at, NULL, "dissect_", c_name, "_tagged");
 }
 
+static bool
+is_filter_of_field(const message *m, const char *filter)
+{
+    for (unsigned i = 0; i < m->fields->len; i++) {
+        if (g_str_equal(((const field *)m->fields->pdata[i])->filter, filter))
+            return true;
+    }
+    return false;
+}
+
 static void
 name_structure(context *c, structure *s)
 {
@@ -313,8 +366,12 @@ name_structure(context *c, structure *s)
     c->where = where;
     const char *given = names_text(c->names->structs, where, ATTRIBUTE_FILTER);
     g_autofree char *last = given ? g_strdup(given) : default_struct_name(c->message, s, c->names);
-    s->c_name = g_strdup_printf("%s_%s", c->message->c_name, last);
-    s->filter = g_strdup_printf("%s.%s", c->message->filter, last);
+    s->c_name = c_name_in(c, c->message->c_name, last);
+    s->filter = g_strconcat(c->message->filter, ".", last, NULL);
+    if (c->baseline && s->array && is_filter_of_field(c->message, s->filter)) {
+        g_free(s->filter);
+        s->filter = g_strconcat(c->message->filter, ".", last, "_entry", NULL);
+    }
 
     take_functions(c, s->at, s->c_name);
     take_identifier(c, s->at, NULL, "", s->c_name, "");
@@ -340,9 +397,10 @@ made_blurb(const message *m)
 static void
 name_message(context *c, message *m)
 {
-    const char *label = names_text(c->names->messages, m->name, ATTRIBUTE_LABEL);
-    const char *filter = names_text(c->names->messages, m->name, ATTRIBUTE_FILTER);
-    const char *blurb = names_text(c->names->glossary, m->name, ATTRIBUTE_TEXT);
+    const char *key = m->is_private ? "" : m->name;
+    const char *label = names_text(c->names->messages, key, ATTRIBUTE_LABEL);
+    const char *filter = names_text(c->names->messages, key, ATTRIBUTE_FILTER);
+    const char *blurb = c->baseline ? NULL : names_text(c->names->glossary, key, ATTRIBUTE_TEXT);
 
     c->message = m;
     c->structure = NULL;
@@ -351,6 +409,10 @@ name_message(context *c, message *m)
     m->c_name = names_snake(c->names, m->name);
     m->filter = filter ? g_strdup(filter) : g_strconcat("kafka.", m->c_name, NULL);
     m->blurb = blurb ? g_strdup(blurb) : made_blurb(m);
+    if (c->baseline) {
+        g_autofree char *snake = m->c_name;
+        m->c_name = g_strconcat("overlay_", snake, NULL);
+    }
 
     take_functions(c, m->at, m->c_name);
     take_identifier(c, m->at, NULL, "kafka_", m->c_name, "");
@@ -394,4 +456,11 @@ assign_names(model *m, names *n, diag *d)
         name_message(&c, m->messages->pdata[i]);
     check_aliases(&c);
     names_check_used(n, d);
+}
+
+void
+assign_overlay_names(message *m, names *n, const baseline *b, bool is_apaches)
+{
+    m->is_private = !is_apaches;
+    name_message(&(context){ .names = n, .baseline = b, .serial = &(unsigned){ 0 } }, m);
 }

@@ -8,7 +8,7 @@
 #define KAFKA_GEN_ASSIGN_H
 
 #include "names.h"
-#include "model/model.h"
+#include "model/baseline.h"
 
 /**
  * Fills what model.h lists under "names" in a resolved model.
@@ -18,5 +18,11 @@
  * then ignored; and a key of `n` that matches nothing.
  */
 void assign_names(model *m, names *n, diag *d);
+
+/**
+ * The same for a message of an overlay, which cannot fail: names that would collide are made to differ, and "about"
+ * takes the place of the glossary. Unless it `is_apaches`, its fields get only general roles: see private_fields.h.
+ */
+void assign_overlay_names(message *m, names *n, const baseline *b, bool is_apaches);
 
 #endif

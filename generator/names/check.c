@@ -108,6 +108,13 @@ check_error_kind(const names *n, diag *d, const value_set *kind)
 }
 
 void
+names_check_decisions(const names *n, diag *d)
+{
+    for (unsigned i = 0; i < n->decisions->len; i++)
+        check_decision(n, d, n->decisions->pdata[i]);
+}
+
+void
 names_check(const names *n, diag *d)
 {
     GHashTableIter iter;
@@ -121,8 +128,7 @@ names_check(const names *n, diag *d)
     }
     for (unsigned i = 0; i < n->aliases->len; i++)
         check_alias(n, d, n->aliases->pdata[i]);
-    for (unsigned i = 0; i < n->decisions->len; i++)
-        check_decision(n, d, n->decisions->pdata[i]);
+    names_check_decisions(n, d);
     for (unsigned i = 0; i < n->errors->len; i++)
         check_error_kind(n, d, n->errors->pdata[i]);
     for (unsigned i = 0; i < n->info->len; i++) {

@@ -24,8 +24,8 @@ free_named_value(void *data)
     g_free(((named_value *)data)->name);
 }
 
-static void
-free_value_set(void *data)
+void
+value_set_free(void *data)
 {
     value_set *set = data;
     g_array_unref(set->values);
@@ -97,12 +97,13 @@ names_new(void)
     names *n = g_new0(names, 1);
     n->words = new_table(g_free);
     n->roles = g_ptr_array_new_with_free_func(free_role);
-    n->enums = g_ptr_array_new_with_free_func(free_value_set);
-    n->bits = g_ptr_array_new_with_free_func(free_value_set);
+    n->roles_by_name = g_hash_table_new(g_str_hash, g_str_equal);
+    n->enums = g_ptr_array_new_with_free_func(value_set_free);
+    n->bits = g_ptr_array_new_with_free_func(value_set_free);
     n->aliases = g_ptr_array_new_with_free_func(free_alias);
     n->info = g_ptr_array_new_with_free_func(free_info_part);
     n->decisions = g_ptr_array_new_with_free_func(free_decision);
-    n->errors = g_ptr_array_new_with_free_func(free_value_set);
+    n->errors = g_ptr_array_new_with_free_func(value_set_free);
     n->fields = new_table(free_entry);
     n->structs = new_table(free_entry);
     n->messages = new_table(free_entry);
@@ -116,6 +117,7 @@ names_free(names *n)
     if (!n)
         return;
     g_hash_table_unref(n->words);
+    g_hash_table_unref(n->roles_by_name);
     g_ptr_array_unref(n->roles);
     g_ptr_array_unref(n->enums);
     g_ptr_array_unref(n->bits);
@@ -188,12 +190,7 @@ names_text(GHashTable *table, const char *key, attribute_kind kind)
 role *
 names_role(const names *n, const char *name)
 {
-    for (unsigned i = 0; i < n->roles->len; i++) {
-        role *r = n->roles->pdata[i];
-        if (g_str_equal(r->name, name))
-            return r;
-    }
-    return NULL;
+    return g_hash_table_lookup(n->roles_by_name, name);
 }
 
 bool

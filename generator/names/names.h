@@ -14,6 +14,7 @@ typedef struct {
     place at;
     char *name;
     char *text;
+    unsigned number;                    /* in the generated code, from 1 */
     bool used;                          /* some field has it */
 } role;
 
@@ -87,6 +88,7 @@ typedef struct {
 typedef struct {
     GHashTable *words;                  /* KRaft -> kraft */
     GPtrArray *roles;                   /* role*, as in the file */
+    GHashTable *roles_by_name;
     GPtrArray *enums;                   /* value_set*, as in the file */
     GPtrArray *bits;                    /* value_set*, as in the file */
     GPtrArray *aliases;                 /* alias*, as in the file */
@@ -114,6 +116,7 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(names, names_free)
 
 /** A set without values. */
 value_set *value_set_new(const char *name);
+void value_set_free(void *set);
 
 /** The value with that name, or NULL. */
 const named_value *value_set_find(const value_set *set, const char *name);

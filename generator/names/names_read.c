@@ -91,6 +91,8 @@ read_role(names *n, cursor *c, const char *name)
         r->name = g_strdup(name);
         r->text = g_strdup(text);
         g_ptr_array_add(n->roles, r);
+        r->number = n->roles->len;
+        g_hash_table_insert(n->roles_by_name, r->name, r);
     }
 }
 
@@ -358,6 +360,17 @@ read_alias(names *n, cursor *c, const char *filter)
     g_ptr_array_add(n->aliases, a);
 }
 
+/* Returns whether the text is JSON. */
+static bool
+read_text(names *n, diag *d, const char *path, const char *text, gsize length, read_member read)
+{
+    g_autoptr(document) doc = document_read(d, diag_file(d, path), text, length, REPEATS_NONE);
+
+    if (doc)
+        read_members(n, &(cursor){ d, doc, document_root(doc), NULL, false }, read);
+    return doc != NULL;
+}
+
 /* Reads one of the files, if it exists. False with `error` set if it can't be read. Clears *valid if it is not JSON. */
 static bool
 read_file(names *n, diag *d, const char *path, read_member read, bool *valid, GError **error)
@@ -369,11 +382,7 @@ read_file(names *n, diag *d, const char *path, read_member read, bool *valid, GE
         return true;
     if (!source_read_file(path, &text, &length, error))
         return false;
-    g_autoptr(document) doc = document_read(d, diag_file(d, path), text, length, REPEATS_NONE);
-    if (doc)
-        read_members(n, &(cursor){ d, doc, document_root(doc), NULL, false }, read);
-    else
-        *valid = false;
+    *valid &= read_text(n, d, path, text, length, read);
     return true;
 }
 
@@ -395,4 +404,15 @@ names_read(const char *schemas, diag *d, GError **error)
     else if (valid)             /* else each role would be unknown */
         names_check(n, d);
     return g_steal_pointer(&n);
+}
+
+names *
+names_of_texts(diag *d, const char *text, const char *aliases_text)
+{
+    names *n = names_new();
+
+    read_text(n, d, "names.json", text, strlen(text), read_names_member);
+    read_text(n, d, "aliases.json", aliases_text, strlen(aliases_text), read_alias);
+    names_check_decisions(n, d);
+    return n;
 }

@@ -15,4 +15,7 @@
  */
 names *names_read(const char *schemas, diag *d, GError **error);
 
+/** Reads the texts of names.json and aliases.json, which kafka-gen has accepted. */
+names *names_of_texts(diag *d, const char *text, const char *aliases_text);
+
 #endif

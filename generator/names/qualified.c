@@ -23,7 +23,7 @@ qualify_fields(GPtrArray *fields, const char *prefix, const names *n)
     for (unsigned i = 0; i < fields->len; i++) {
         field *f = fields->pdata[i];
         g_autofree char *snake = names_snake(n, f->name);
-        g_autofree char *name = g_strdup_printf("%s.%s", prefix, snake);
+        g_autofree char *name = g_strconcat(prefix, ".", snake, NULL);
         g_autofree char *count_name = g_strconcat(name, ".count", NULL);
         bool has_value = f->array ? f->length != LENGTH_REST : f->kind != TYPE_STRUCT && f->kind != TYPE_RECORDS;
 

@@ -69,12 +69,6 @@ parse_common(cursor *outer, const node *array, message *m)
 
 /* Messages */
 
-static bool
-has_headers(const message *m)
-{
-    return m->kind == MESSAGE_REQUEST || m->kind == MESSAGE_RESPONSE;
-}
-
 static int
 compare_rules(gconstpointer a, gconstpointer b)
 {
@@ -88,7 +82,7 @@ parse_headers(cursor *outer, message *m)
 
     if (!member_object(outer, "headerVersions", &c))
         return;
-    if (!has_headers(m))
+    if (!message_has_header(m))
         member_error(outer, "headerVersions", "only requests and responses can have \"headerVersions\"");
     for (const node *range = c.object->first; range; range = range->next) {
         header_rule rule = { VERSIONS_NONE, member_number(&c, range->key, G_MAXINT16) };
@@ -117,7 +111,7 @@ parse_kind(cursor *c, message *m, bool lenient)
         if (strcmp(type, kinds[i].name) == 0) {
             m->kind = kinds[i].kind;
             m->content = kinds[i].content;
-            if ((has_headers(m) || m->content != CONTENT_NONE) && !member_node(c, "apiKey", false))
+            if ((message_has_header(m) || m->content != CONTENT_NONE) && !member_node(c, "apiKey", false))
                 member_error(c, NULL, "\"apiKey\" is missing");
             return;
         }

@@ -21,7 +21,7 @@ parse_length(cursor *c, field *f)
 
     if (!text)
         return;
-    for (length_form form = LENGTH_VARINT; form <= LENGTH_REST; form++) {
+    for (length_form form = LENGTH_AS_VARINT; form <= LENGTH_REST; form++) {
         if (strcmp(text, length_name(form)) == 0) {
             f->length = form;
             return;

@@ -5,6 +5,7 @@
  */
 
 #include "resolve.h"
+#include "facts.h"
 
 typedef struct {
     message *message;
@@ -163,22 +164,6 @@ spread_versions(GPtrArray *fields, versions owner)
 }
 
 static void
-default_headers(message *m)
-{
-    if ((m->kind != MESSAGE_REQUEST && m->kind != MESSAGE_RESPONSE) || m->headers->len > 0)
-        return;
-    int header = m->kind == MESSAGE_REQUEST ? 1 : 0;
-    versions flexible = versions_intersect(m->flexible, m->valid);
-    versions plain = m->valid;
-    if (!versions_empty(flexible))
-        plain.last = flexible.first - 1;
-    if (!versions_empty(plain))
-        g_array_append_val(m->headers, ((header_rule){ plain, header }));
-    if (!versions_empty(flexible))
-        g_array_append_val(m->headers, ((header_rule){ flexible, header + 1 }));
-}
-
-static void
 resolve_message(message *m, diag *d)
 {
     g_autoptr(GHashTable) by_name = g_hash_table_new(g_str_hash, g_str_equal);
@@ -208,7 +193,7 @@ resolve_message(message *m, diag *d)
         spread_versions(s->fields, s->present);
     }
 
-    default_headers(m);
+    facts_add(m);
 }
 
 void

@@ -10,9 +10,7 @@
 #include "model/model.h"
 
 /**
- * Fills what model.h lists under "resolve", also in the structs' fields, and the header versions of requests and
- * responses without "headerVersions", by Kafka's rule (ApiMessageType): version 2 for flexible requests, else 1;
- * version 1 for flexible responses, else 0.
+ * Fills what model.h lists under "resolve", also in the structs' fields, and adds what Kafka keeps in its code (facts.h).
  *
  * Errors are unknown types, "fields" of a type that is not a struct, different structs with the same name in a message,
  * and structs that contain themselves. After an error a field's `structure` may be NULL.

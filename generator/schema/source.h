@@ -1,5 +1,5 @@
 /* source.h
- * Reads schema files: of a folder, or out of one of Kafka's jars
+ * Reads the schema files of a folder
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -10,11 +10,22 @@
 #include <stdbool.h>
 #include <glib.h>
 
+/** The largest of Kafka's schemas has 10 kB, and a checkout has some 300 of them. */
+#define SOURCE_MAX_SIZE (1024 * 1024)
+#define SOURCE_MAX_TOTAL_SIZE (16 * SOURCE_MAX_SIZE)
+
 typedef struct {
     char *name;                         /* relative to the folder or the jar's root: rpc/FetchRequest.json */
     char *text;                         /* as in the file, and a NUL */
     gsize length;                       /* without that NUL */
 } source_file;
+
+/** An empty array of source_file*, for the caller to unref. */
+GPtrArray *source_files_new(void);
+/** Takes `name` and `text`. */
+void source_add_file(GPtrArray *files, char *name, char *text, gsize length);
+/** In strcmp order of their names. */
+void source_sort_files(GPtrArray *files);
 
 /** Like g_file_get_contents, but a pipe, a device or a folder is an error. */
 bool source_read_file(const char *path, char **text, gsize *length, GError **error);
@@ -24,12 +35,6 @@ bool source_read_file(const char *path, char **text, gsize *length, GError **err
  * Of source_file*, for the caller to unref. NULL and `error` if something can't be read or is a link to a folder.
  */
 GPtrArray *source_read_folder(const char *folder, GError **error);
-
-/**
- * The jar's members that are `exact` (a list of names, ends with NULL) or whose name ends in
- * .json below one of `folders` (ditto), in strcmp order. Otherwise like source_read_folder.
- */
-GPtrArray *source_read_jar(const char *jar, const char *const *folders, const char *const *exact, GError **error);
 
 /** Replaces each byte of a comment with a space. Lines stay where they are. */
 void source_blank_comments(char *text, gsize length);

@@ -115,6 +115,13 @@ fallback_is_valid(const message *m, diag *d)
         diag_error(d, m->at, m->name, "\"fallbackVersion\" %d is not a valid version", m->fallback);
 }
 
+static void
+record_has_topic(const message *m, diag *d)
+{
+    if (m->content != CONTENT_NONE && !m->topic)
+        diag_warning(d, m->at, m->name, "without a \"topic\", no record is decoded with this schema");
+}
+
 static const char *
 api_suffix(const message *m)
 {
@@ -204,6 +211,15 @@ control_types_differ(const model *all, const message *m, diag *d)
 }
 
 static void
+names_match(const message *request, const message *response, diag *d)
+{
+    size_t length = strlen(response->name) - MIN(strlen(response->name), strlen("Response"));
+
+    if (strncmp(response->name, request->name, length) != 0 || !g_str_equal(request->name + length, "Request"))
+        diag_error(d, response->at, response->name, "the name does not match %s", request->name);
+}
+
+static void
 request_and_response(const model *all, const message *m, diag *d)
 {
     if (!api_suffix(m))
@@ -227,26 +243,32 @@ request_and_response(const model *all, const message *m, diag *d)
         g_autofree char *its = versions_text(other->valid);
         diag_error(d, m->at, m->name, "\"validVersions\" are %s here but %s has %s", mine, other->name, its);
     }
-    size_t length = strlen(m->name) - MIN(strlen(m->name), strlen("Response"));
-    if (strncmp(m->name, other->name, length) != 0 || !g_str_equal(other->name + length, "Request"))
-        diag_error(d, m->at, m->name, "the name does not match %s", other->name);
+    names_match(other, m, d);
 }
 
 typedef void (*scope_rule)(const scope *s);
 typedef void (*message_rule)(const message *m, diag *d);
 typedef void (*model_rule)(const model *all, const message *m, diag *d);
 
-static const scope_rule scope_rules[] = {
-    field_names_differ,
-    tags_differ,
-    tags_contiguous,
+/* A rule that is only `tidy` cannot change the bytes of a message. */
+static const struct {
+    scope_rule check;
+    bool tidy;
+} scope_rules[] = {
+    { field_names_differ, true },
+    { tags_differ, false },
+    { tags_contiguous, true },
 };
 
-static const message_rule message_rules[] = {
-    common_structs_used,
-    headers_cover_versions,
-    fallback_is_valid,
-    request_has_name,
+static const struct {
+    message_rule check;
+    bool tidy;
+} message_rules[] = {
+    { common_structs_used, true },
+    { headers_cover_versions, false },
+    { fallback_is_valid, false },
+    { request_has_name, false },
+    { record_has_topic, false },
 };
 
 static const model_rule model_rules[] = {
@@ -263,8 +285,10 @@ static const model_rule complete_model_rules[] = {
 static void
 validate_scope(const scope *s)
 {
-    for (unsigned i = 0; i < G_N_ELEMENTS(scope_rules); i++)
-        scope_rules[i](s);
+    for (unsigned i = 0; i < G_N_ELEMENTS(scope_rules); i++) {
+        if (!scope_rules[i].tidy || !s->message->overlay_file)
+            scope_rules[i].check(s);
+    }
     for (unsigned i = 0; i < s->fields->len; i++)
         validate_field(s, s->fields->pdata[i]);
 }
@@ -272,12 +296,14 @@ validate_scope(const scope *s)
 static void
 validate_message(const message *m, diag *d)
 {
-    for (unsigned i = 0; i < G_N_ELEMENTS(message_rules); i++)
-        message_rules[i](m, d);
+    for (unsigned i = 0; i < G_N_ELEMENTS(message_rules); i++) {
+        if (!message_rules[i].tidy || !m->overlay_file)
+            message_rules[i].check(m, d);
+    }
     validate_scope(&(scope){ d, m, m->fields, m->valid, m->name });
     for (unsigned i = 0; i < m->structures->len; i++) {
         const structure *s = m->structures->pdata[i];
-        g_autofree char *where = g_strdup_printf("%s.%s", m->name, s->name);
+        g_autofree char *where = g_strconcat(m->name, ".", s->name, NULL);
         validate_scope(&(scope){ d, m, s->fields, s->present, where });
     }
 }
@@ -294,5 +320,19 @@ validate(const model *m, diag *d)
             model_rules[rule](m, one, d);
         for (unsigned rule = 0; complete && rule < G_N_ELEMENTS(complete_model_rules); rule++)
             complete_model_rules[rule](m, one, d);
+    }
+}
+
+void
+validate_overlay(const model *unit, diag *d)
+{
+    for (unsigned i = 0; i < unit->messages->len; i++) {
+        const message *m = unit->messages->pdata[i], *before = i > 0 ? unit->messages->pdata[i - 1] : NULL;
+        validate_message(m, d);
+        if (before && before->kind == MESSAGE_REQUEST && m->kind == MESSAGE_RESPONSE)
+            names_match(before, m, d);
+        else if (before)
+            diag_error(d, m->at, NULL, "%s has the same key or name as %s in %s", m->name, before->name,
+                       before->at.file);
     }
 }

@@ -15,4 +15,7 @@
  */
 void validate(const model *m, diag *d);
 
+/** Checks the rules that concern the bytes, for messages of an overlay that have one identity, requests first. */
+void validate_overlay(const model *unit, diag *d);
+
 #endif

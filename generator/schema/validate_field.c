@@ -238,16 +238,23 @@ validate_bits(const scope *s, const field *f)
 
 typedef void (*field_rule)(const scope *s, const field *f);
 
-static const field_rule field_rules[] = {
-    versions_not_empty, versions_reached, nullable_type, nullable_versions, tag_and_range,  tagged_versions,
-    flexible_of_field,  length_type,      rest_is_last,  map_key_type,      zero_copy_type, default_of_type,
+/* A rule that is only `tidy` cannot change the bytes of a message. */
+static const struct {
+    field_rule check;
+    bool tidy;
+} field_rules[] = {
+    { versions_not_empty, true }, { versions_reached, true }, { nullable_type, false },     { nullable_versions, true },
+    { tag_and_range, false },     { tagged_versions, false }, { flexible_of_field, false }, { length_type, false },
+    { rest_is_last, false },      { map_key_type, true },     { zero_copy_type, true },     { default_of_type, true },
 };
 
 void
 validate_field(const scope *s, const field *f)
 {
-    for (unsigned i = 0; i < G_N_ELEMENTS(field_rules); i++)
-        field_rules[i](s, f);
+    for (unsigned i = 0; i < G_N_ELEMENTS(field_rules); i++) {
+        if (!field_rules[i].tidy || !s->message->overlay_file)
+            field_rules[i].check(s, f);
+    }
     if (f->bits)
         validate_bits(s, f);
 }

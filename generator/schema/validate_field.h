@@ -18,7 +18,7 @@ typedef struct {
     const char *where;                  /* for diag_error */
 } scope;
 
-/** All rules about one field. */
+/** All rules about one field; in an overlay, those that concern its bytes. */
 void validate_field(const scope *s, const field *f);
 
 #endif

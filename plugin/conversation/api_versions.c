@@ -85,9 +85,11 @@ kafka_read_broker_versions(const kafka_reader *r, const kafka_value *apis)
     api.listening = 0;
     for (int64_t i = 0; i < apis->number && kafka_holds(&api, API_LENGTH); i++) {
         const uint8_t *at = kafka_next_bytes(&api, API_LENGTH);
-        int16_t key = (int16_t)pntoh16(at);
+        int16_t key = kafka_as_held(&kafka_replaced_keys, (int16_t)pntoh16(at)), last = (int16_t)pntoh16(at + 4);
+        const kafka_api *known = kafka_api_of(key);
+        versions->has_unknown |= !known || last > known->request->versions.last;
         if (is_remembered(key))
-            versions->apis[key] = (kafka_offered_range){ true, (int16_t)pntoh16(at + 2), (int16_t)pntoh16(at + 4) };
+            versions->apis[key] = (kafka_offered_range){ true, (int16_t)pntoh16(at + 2), last };
         api.offset += API_LENGTH;
         kafka_tagged_fields(&api, NULL, NULL);
     }

@@ -22,6 +22,7 @@ typedef struct {
 /** The versions in an ApiVersions response (KIP-35), in file scope. */
 typedef struct kafka_broker_versions {
     kafka_offered_range apis[KAFKA_OFFERED_APIS];
+    bool has_unknown;                   /* it has an API, or a newest version, without a schema */
 } kafka_broker_versions;
 
 /**

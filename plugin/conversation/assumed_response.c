@@ -22,9 +22,9 @@ find_key(const char *name)
 
     if (ws_strtoi16(name, NULL, &key))
         return kafka_api_of(key) ? key : -1;
-    for (key = 0; key < (int16_t)kafka_api_count; key++)
-        if (kafka_api_of(key) && g_ascii_strcasecmp(kafka_apis[key].name, name) == 0)
-            return key;
+    for (const kafka_api *api = kafka_next_api(NULL); api; api = kafka_next_api(api))
+        if (g_ascii_strcasecmp(api->name, name) == 0)
+            return api->key;
     return -1;
 }
 
@@ -39,7 +39,7 @@ parse_preference(void)
     int16_t key = find_key(g_strstrip(words[0]));
     const char *version = words[1] ? g_strstrip(words[1]) : "";
     if (key >= 0 && ws_strtoi16(version + (*version == 'v'), NULL, &assumed_version) &&
-        kafka_has_version(kafka_apis[key].response, assumed_version))
+        kafka_has_version(kafka_api_of(key)->response, assumed_version))
         assumed_key = key;
     else
         report_failure("kafka.assume_response is ignored: \"%s\" is not a known API and version, such as Produce:7",

@@ -10,6 +10,7 @@
 #include <epan/packet.h>
 
 #include "api_versions.h"
+#include "replaced.h"
 #include "transport.h"
 #include "types/reader.h"
 
@@ -50,7 +51,7 @@ typedef struct kafka_exchange {
         struct kafka_exchange *next;    /* while it waits: another one with its correlation ID, see conversation.c */
         wmem_array_t *assigned_offsets; /* once it has a response: of records in the request, see assigned_offsets.h */
     };
-    int16_t api_key;
+    int16_t api_key;                    /* for comparisons with Apache's keys; see kafka_sent_key() */
     int16_t api_version;
     int32_t correlation_id;
     unsigned number;                    /* number of the request in the connection */
@@ -75,6 +76,13 @@ typedef struct kafka_exchange {
     struct kafka_group *group;          /* for responses without the group ID, see embedded/group_protocols.h */
     struct kafka_learned *learned;      /* see cluster/connections.h; NULL: nothing */
 } kafka_exchange;
+
+/** The API key as it is on the wire. */
+static inline int16_t
+kafka_sent_key(const kafka_exchange *exchange)
+{
+    return kafka_as_sent(&kafka_replaced_keys, exchange->api_key);
+}
 
 /** Whom it is about; never NULL. */
 static inline const kafka_parties *

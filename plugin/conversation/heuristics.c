@@ -199,7 +199,7 @@ try_request(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, bool weighs, nam
         return KAFKA_FITS_NOT;
     if (weighs)
         kafka_tell_roles(&r, weigh_role, NULL);
-    fit = try_message(&r, &kafka_request_header, api->request, version, named);
+    fit = try_message(&r, kafka_current_headers[true], api->request, version, named);
     return named->unknown_tag && !named->client && !named->topic ? KAFKA_FITS_NOT : discount_unknown_tag(&r, fit, named);
 }
 
@@ -247,7 +247,7 @@ kafka_fit_newer_response(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, int
         return KAFKA_FITS_SO_FAR;
     r.listening = 0;
     r.limits_tags = false;
-    return try_message(&r, &kafka_response_header, api->response, api_version, &named);
+    return try_message(&r, kafka_current_headers[false], api->response, api_version, &named);
 }
 
 static kafka_fit
@@ -260,7 +260,7 @@ try_response(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, const kafka_mes
 
     if (fit != KAFKA_FITS)
         return fit;
-    return discount_unknown_tag(&r, try_message(&r, &kafka_response_header, response, version, named), named);
+    return discount_unknown_tag(&r, try_message(&r, kafka_current_headers[false], response, version, named), named);
 }
 
 kafka_fit
@@ -291,17 +291,17 @@ count_responses(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, kafka_fit wa
 {
     unsigned found = 0, extended = 0;
 
-    for (unsigned key = 0; key < kafka_api_count; key++) {
-        const kafka_api *api = kafka_api_of((int16_t)key);
-        if (!api)
-            continue;
+    for (const kafka_api *api = kafka_next_api(NULL); api; api = kafka_next_api(api)) {
         for (int16_t version = api->response->versions.first; version <= api->response->versions.last; version++) {
+            if (!kafka_has_version(api->response, version))
+                continue;
+
             names named;
             kafka_fit fit = try_response(tvb, pinfo, offset, api->response, version, &named);
             if (fit < wanted || (named.unknown_tag && (found > 0 || (!named.topic && fit == wanted))))
                 continue;
             if ((named.unknown_tag ? extended++ : found++) == 0) {
-                *api_key = (int16_t)key;
+                *api_key = api->key;
                 *api_version = version;
             }
             if (found == most)

@@ -6,6 +6,7 @@
 
 #include "embedded.h"
 
+#include "conversation/apis.h"
 #include "types/numbers.h"
 #include "types/reader.h"
 #include "types/strings.h"
@@ -150,7 +151,7 @@ layout_of(const kafka_embedded *p, const kafka_message *message, int16_t version
     uint32_t left_over;
     kafka_expert failure;
 
-    bool is_known = version >= message->versions.first && version <= message->versions.last;
+    bool is_known = kafka_has_version(message, version);
     if (certainty != KAFKA_LENIENT)
         return is_known && kafka_embedded_try(p, VERSION_LENGTH, message, version, &left_over, &failure) &&
                        left_over == 0
@@ -171,6 +172,7 @@ kafka_embedded_show_versioned(kafka_embedded *p, const kafka_message *message, k
 {
     kafka_reader *r = &p->reader;
 
+    message = kafka_current_message(message);
     if (left(r) < VERSION_LENGTH) {
         if (certainty != KAFKA_GUESSED)
             kafka_embedded_unknown(p, "Too short for %s", message->name);

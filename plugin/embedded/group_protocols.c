@@ -7,7 +7,7 @@
 #include "group_protocols.h"
 
 #include "embedded.h"
-#include "messages.h"
+#include "conversation/apis.h"
 #include "types/json_writer.h"
 #include "types/summary.h"
 #include "types/text.h"
@@ -173,6 +173,8 @@ name_of(kafka_group_protocol *p, const kafka_reader *r)
 static bool
 show_user_data(kafka_embedded *p, const kafka_message *message, bool begins_with_version, kafka_certainty certainty)
 {
+    message = kafka_current_message(message);
+
     int16_t first = message->versions.first, last = message->versions.last;
 
     if (begins_with_version) {

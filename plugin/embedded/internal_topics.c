@@ -6,6 +6,7 @@
 
 #include "internal_topics.h"
 
+#include "conversation/apis.h"
 #include "conversation/topic_ids.h"
 #include "embedded.h"
 #include "group_protocols.h"
@@ -37,12 +38,22 @@ static hf_register_info content_fields[] = {
         "Type of the record in its internal topic", HFILL } },
 };
 
+static const kafka_internal_topic *topics = kafka_internal_topics;
+static unsigned overlay_topic_count;    /* 0: the topics are the generated ones */
+
+void
+kafka_use_internal_topics(const kafka_internal_topic *all, unsigned count)
+{
+    topics = all;
+    overlay_topic_count = count;
+}
+
 static const kafka_internal_topic *
 internal_topic(const char *topic)
 {
-    for (unsigned i = 0; topic && i < kafka_internal_topic_count; i++)
-        if (kafka_internal_topics[i].topic[0] == topic[0] && strcmp(kafka_internal_topics[i].topic, topic) == 0)
-            return &kafka_internal_topics[i];
+    for (unsigned i = 0, count = MAX(kafka_internal_topic_count, overlay_topic_count); topic && i < count; i++)
+        if (topics[i].topic[0] == topic[0] && strcmp(topics[i].topic, topic) == 0)
+            return &topics[i];
     return NULL;
 }
 
@@ -179,7 +190,7 @@ show_framed_value(kafka_embedded *p, const kafka_internal_topic *topic)
     kafka_expert failure;
     if (!message) {
         kafka_embedded_unknown(p, "Unknown record type %u in %s", f.numbers[1], topic->topic);
-    } else if (version < message->versions.first || version > message->versions.last ||
+    } else if (!kafka_has_version(message, version) ||
                !kafka_embedded_try(p, before, message, version, &left_over, &failure) || left_over > 0) {
         kafka_embedded_unknown(p, "Does not decode as %s v%d", message->name, version);
     } else {

@@ -29,6 +29,9 @@ typedef struct {
 extern const kafka_internal_topic kafka_internal_topics[];
 extern const unsigned kafka_internal_topic_count;
 
+/** Replaces that table by an overlay's, which has at least the same topics. */
+void kafka_use_internal_topics(const kafka_internal_topic *all, unsigned count);
+
 /** The schemas of control records, by type; NULL: unknown type. Generated, constant. */
 extern const kafka_message *const kafka_control_records[];
 extern const unsigned kafka_control_record_count;

@@ -10,7 +10,7 @@
 #include <wsutil/strtoi.h>
 
 #include "embedded/embedded.h"
-#include "messages.h"
+#include "conversation/apis.h"
 #include "records/common.h"
 #include "types/labels.h"
 #include "wireshark/builtin.h"
@@ -117,7 +117,7 @@ show_transaction(kafka_reader *r, proto_tree *tree, unsigned number)
     int64_t first = tvb_get_ntohi64(r->tvb, (int)r->offset + 10);
 
     kafka_int16(r, open.tree, hf_kafka_content_version, KAFKA_NO_ROLE);
-    kafka_read_message(r, open.tree, &kafka_aborted_txn, 0);
+    kafka_read_message(r, open.tree, kafka_current_message(&kafka_aborted_txn), 0);
     kafka_close_item(r, &open);
     if (is_visible(tree))
         proto_item_set_text(open.item, "Entry[%u]: aborted transaction of producer %" PRId64 " from offset %" PRId64,
@@ -154,7 +154,7 @@ show_producers(kafka_reader *r, proto_tree *tree)
         kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset + CRC_OFFSET, 4, KAFKA_BAD_CRC,
                               "Bad CRC: the broker does not use this file");
     kafka_int16(r, tree, hf_kafka_content_version, KAFKA_NO_ROLE);
-    kafka_read_message(r, tree, &kafka_producer_snapshot, PRODUCERS_VERSION);
+    kafka_read_message(r, tree, kafka_current_message(&kafka_producer_snapshot), PRODUCERS_VERSION);
     kafka_show_remaining(r, tree);
     return tvb_get_ntohil(r->tvb, covered);
 }

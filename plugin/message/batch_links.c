@@ -330,8 +330,8 @@ are_shown(const proto_tree *tree)
 void
 kafka_begin_batch_links(kafka_dissection *m, const kafka_api *api)
 {
-    if (!api->request->has_records && !(api->response->has_records && !m->is_request) &&
-        m->exchange->api_key != KAFKA_API_END_TXN && !adds_partitions(m))
+    if (api->is_private || (!api->request->has_records && !(api->response->has_records && !m->is_request) &&
+                            m->exchange->api_key != KAFKA_API_END_TXN && !adds_partitions(m)))
         return;
     m->shows_batch_links = are_shown(m->tree);
     if (kafka_is_only_pass && !m->shows_batch_links)

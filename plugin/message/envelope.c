@@ -99,7 +99,7 @@ kafka_show_forwarded(kafka_reader *r, proto_tree *tree, const kafka_value *value
         return NULL;
 
     int16_t version = exchange->inner->api_version;
-    const kafka_message *header = is_request ? &kafka_request_header : &kafka_response_header;
+    const kafka_message *header = kafka_current_headers[is_request];
     const kafka_message *body = is_request ? api->request : api->response;
     int16_t header_version = kafka_header_of(body, version);
     if (!kafka_has_version(body, version) || !fits(&p, header, header_version, body, version))

@@ -50,7 +50,7 @@ static void
 show_aliases(kafka_dissection *m, int hf_key, int hf_version, uint32_t offset, uint32_t length)
 {
     kafka_alias(m->tree, hf_key, m->reader.tvb,
-                &(kafka_value){ offset, (int32_t)length, m->exchange->api_key, NULL, hf_key });
+                &(kafka_value){ offset, (int32_t)length, kafka_sent_key(m->exchange), NULL, hf_key });
     kafka_alias(m->tree, hf_version, m->reader.tvb,
                 &(kafka_value){ offset + length, (int32_t)length, m->exchange->api_version, NULL, hf_version });
 }
@@ -77,7 +77,7 @@ kafka_show_links(kafka_dissection *m)
             kafka_show_broker_versions(m->tree, r->tvb, exchange->broker_versions, exchange->api_key);
         return;
     }
-    show_generated(m, hf_api_key, exchange->api_key);
+    show_generated(m, hf_api_key, kafka_sent_key(exchange));
     show_generated(m, hf_api_version, exchange->api_version);
     show_aliases(m, hf_response_key, hf_response_version, 0, 0);
     if (exchange->request_frame != 0) {

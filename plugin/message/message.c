@@ -204,13 +204,14 @@ show_request(kafka_dissection *m)
     if (r->end < KAFKA_SIZE_LENGTH + KAFKA_REQUEST_FIXED) {
         if (r->json)
             kafka_begin_json_part(r, false);
-        kafka_read_message(r, m->tree, &kafka_request_header, UNKNOWN_API_HEADER);
+        kafka_read_message(r, m->tree, kafka_current_headers[true], UNKNOWN_API_HEADER);
         kafka_show_remaining(&m->reader, m->tree);
         return;
     }
 
     const uint8_t *header = kafka_bytes_at(r, KAFKA_SIZE_LENGTH, KAFKA_REQUEST_FIXED);
-    int16_t key = (int16_t)pntoh16(header), version = (int16_t)pntoh16(header + 2);
+    int16_t key = kafka_as_held(&kafka_replaced_keys, (int16_t)pntoh16(header));
+    int16_t version = (int16_t)pntoh16(header + 2);
     int32_t correlation_id = (int32_t)pntoh32(header + 4);
     const kafka_api *api = kafka_api_of(key);
 
@@ -218,7 +219,7 @@ show_request(kafka_dissection *m)
     m->builder.summary.correlation_id = correlation_id;
     m->is_new_request = !PINFO_FD_VISITED(r->pinfo);
     m->title = NULL;
-    show_header(m, &kafka_request_header, api ? kafka_header_of(api->request, version) : UNKNOWN_API_HEADER);
+    show_header(m, kafka_current_headers[true], api ? kafka_header_of(api->request, version) : UNKNOWN_API_HEADER);
     kafka_check_broker_versions(m->tree, r->pinfo, r->tvb, m->exchange->broker_versions, key, version);
     if (api)
         show_body(m, api, version);
@@ -257,7 +258,8 @@ find_request(kafka_dissection *m)
     m->exchange = kafka_response_seen(m->conversation, r->pinfo, m->ordinal, correlation_id, can_answer, r);
     if (!m->exchange && !PINFO_FD_VISITED(r->pinfo) &&
         (kafka_assume_response(&key, &version) || kafka_guess_response(r->tvb, r->pinfo, 0, &key, &version)))
-        m->exchange = kafka_response_guessed(r->pinfo, m->ordinal, key, version, correlation_id);
+        m->exchange = kafka_response_guessed(r->pinfo, m->ordinal, kafka_as_held(&kafka_replaced_keys, key), version,
+                                             correlation_id);
 }
 
 static void
@@ -283,7 +285,7 @@ show_response(kafka_dissection *m)
     const kafka_api *api = m->exchange ? kafka_api_of(m->exchange->api_key) : NULL;
     if (m->exchange)
         m->title = NULL;
-    show_header(m, &kafka_response_header, api ? kafka_header_of(api->response, m->exchange->api_version) : 0);
+    show_header(m, kafka_current_headers[false], api ? kafka_header_of(api->response, m->exchange->api_version) : 0);
     if (!m->exchange) {
         show_unmatched_response(m);
         return;

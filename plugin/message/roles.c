@@ -7,10 +7,10 @@
 #include "cluster/error_codes.h"
 #include "observer/observer.h"
 #include "context.h"
+#include "conversation/apis.h"
 #include "envelope.h"
 #include "lag.h"
 #include "message_json.h"
-#include "messages.h"
 #include "records/exported.h"
 #include "sasl/sasl.h"
 #include "telemetry.h"
@@ -87,8 +87,9 @@ mark_error_code(const kafka_dissection *m, packet_info *pinfo, const kafka_value
 {
     const char *name = try_val_to_str_ext((uint32_t)value->number, &kafka_error_values);
     int severity = kafka_observing.severity_of_error ? kafka_observing.severity_of_error(pinfo, name) : 0;
+    int16_t code = kafka_as_held(&kafka_replaced_codes, (int16_t)value->number);
 
-    kafka_mark_with_severity(value->item, pinfo, expert_of_error(m->exchange, value->number), severity,
+    kafka_mark_with_severity(value->item, pinfo, expert_of_error(m->exchange, code), severity,
                              name ? name : "Unknown error code");
 }
 
@@ -251,12 +252,12 @@ static const struct {
 };
 
 static uint16_t common_listeners[KAFKA_ROLE_COUNT];
-static uint16_t **api_listeners;        /* by API key, made on first use; the last one is for unknown APIs */
+static uint16_t **api_listeners;        /* by API key, made on first use; the last one is for unknown and private APIs */
 
 const uint16_t *
 kafka_message_listeners(const kafka_api *api)
 {
-    ptrdiff_t key = api ? api - kafka_apis : (ptrdiff_t)kafka_api_count;
+    unsigned key = kafka_apache_key(api);
 
     if (!api_listeners[key]) {
         api_listeners[key] = (uint16_t *)wmem_memdup(wmem_epan_scope(), common_listeners, sizeof common_listeners);

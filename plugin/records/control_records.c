@@ -6,6 +6,7 @@
 
 #include "control_records.h"
 
+#include "conversation/apis.h"
 #include "embedded/embedded.h"
 #include "embedded/internal_topics.h"
 #include "messages.h"
@@ -53,8 +54,7 @@ show_unframed(kafka_embedded *p, const kafka_message *message)
 {
     int16_t version = p->value->length < VERSION_LENGTH ? -1 : tvb_get_ntohis(p->reader.tvb, (int)p->reader.offset);
 
-    if (version >= message->versions.first && version <= message->versions.last &&
-        kafka_embedded_fits(p, message, version)) {
+    if (kafka_has_version(message, version) && kafka_embedded_fits(p, message, version)) {
         kafka_embedded_add_subtree(p);
         kafka_embedded_show(p, message, version);
     } else
@@ -74,5 +74,5 @@ kafka_show_control_value(kafka_reader *r, proto_tree *tree, int32_t type, const 
     else if (type == ABORT || type == COMMIT)
         kafka_embedded_show_versioned(&p, kafka_control_records[type], KAFKA_CERTAIN);
     else
-        show_unframed(&p, kafka_control_records[type]);
+        show_unframed(&p, kafka_current_message(kafka_control_records[type]));
 }

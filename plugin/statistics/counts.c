@@ -167,7 +167,7 @@ count_group(stats_tree *tree, wmem_allocator_t *pool, const kafka_message_summar
 }
 
 static void
-change_unanswered(void *table, const kafka_api *api, int change)
+change_unanswered(void *table, const kafka_exchange *exchange _U_, const kafka_api *api, int change)
 {
     stats_tree *tree = (stats_tree *)table;
 

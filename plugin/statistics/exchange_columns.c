@@ -146,7 +146,7 @@ GETTER(errors)
     for (unsigned i = 0; i < kafka_array_length(row->errors); i++) {
         int16_t code = g_array_index(row->errors, int16_t, i);
         const char *name =
-            try_val_to_str_ext((uint32_t)code, row->is_legacy ? &kafka_legacy_error_values : &kafka_error_values);
+            row->is_legacy ? try_val_to_str_ext((uint32_t)code, &kafka_legacy_error_values) : kafka_name_of_error(code);
         if (i > 0)
             g_string_append_c(line, ',');
         kafka_put_name(line, name, ',');

@@ -15,6 +15,7 @@
 #include <epan/to_str.h>
 
 #include "cells.h"
+#include "conversation/apis.h"
 #include "summary/time_parts.h"
 #include "types/json_line.h"
 #include "types/line.h"
@@ -60,6 +61,20 @@ kafka_add_place(wmem_strbuf_t *line, const packet_info *pinfo, const kafka_messa
     kafka_add_broker(line, pinfo->pool, &broker->source, broker->source_port);
 }
 
+/* The file of an overlay by which the body is decoded, or else the header; NULL if there is none. */
+static const char *
+schema_file_of(const kafka_message_summary *message)
+{
+    const kafka_message *body = message->is_request ? message->api->request : message->api->response;
+    int16_t version = message->exchange->api_version;
+
+    if (message->is_legacy)
+        return NULL;
+    if (kafka_has_version(body, version) && kafka_in_version(body, version)->file)
+        return kafka_in_version(body, version)->file;
+    return kafka_in_version(kafka_current_headers[message->is_request], kafka_header_of(body, version))->file;
+}
+
 void
 kafka_add_message_kind(wmem_strbuf_t *line, const kafka_message_summary *message)
 {
@@ -68,12 +83,14 @@ kafka_add_message_kind(wmem_strbuf_t *line, const kafka_message_summary *message
 
     kafka_add_json_text(line, "direction", message->is_request ? "request" : "response");
     kafka_add_json_text(line, "api", message->api ? message->api->name : NULL);
-    kafka_add_json_number_or_null(line, "api_key", has_api ? exchange->api_key : 0, has_api);
+    kafka_add_json_number_or_null(line, "api_key", has_api ? kafka_sent_key(exchange) : 0, has_api);
     kafka_add_json_number_or_null(line, "api_version", has_api ? exchange->api_version : 0,
                                   has_api && !message->is_legacy);
     if (!message->is_request)
         kafka_add_json_number_or_null(line, "request_frame", exchange ? exchange->request_frame : 0,
                                       exchange && exchange->request_frame != 0);
+    if (G_UNLIKELY(kafka_overlay_apis) && message->api)
+        kafka_add_json_text_if_any(line, "schema_file", schema_file_of(message));
     if (message->is_legacy)
         kafka_add_json_flag(line, "legacy", true);
     if (message->is_second_leg)

@@ -253,9 +253,11 @@ add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
         return TAP_PACKET_REDRAW;
     if (has_gap(message) && self->gaps++ == 0)
         self->first_gap = message->last_segment.frame ? message->last_segment.frame : pinfo->num;
-    if (message->is_request)
+
+    bool is_produced = message->is_request && !(message->api && message->api->is_private);
+    if (is_produced)
         add_request(self, pinfo, message);
-    for (const kafka_partition_row *row = message->is_request ? NULL : message->partitions; row; row = row->next)
+    for (const kafka_partition_row *row = is_produced ? NULL : message->partitions; row; row = row->next)
         if (count_of(row) > 0)
             print_fetched(pinfo, message, row);
     return TAP_PACKET_REDRAW;

@@ -22,19 +22,22 @@ enum {
 static void
 add_api_rows(srt_stat_table *table)
 {
-    for (unsigned key = 0; key < kafka_api_count; key++)
-        if (kafka_apis[key].name)
-            init_srt_table_row(table, (int)key, kafka_apis[key].name);
+    for (const kafka_api *api = kafka_next_api(NULL); api; api = kafka_next_api(api))
+        init_srt_table_row(table, api->key, api->name);
 }
 
-/* The request type of an API of Kafka 0.7; -1 for any other. */
+/* The index of a row is the API key, for its filter. An unknown API gets its row on first use. */
 static int
-legacy_type(const kafka_api *api)
+row_of(srt_stat_table *table, const kafka_exchange *exchange)
 {
-    for (unsigned type = 0; type < kafka_legacy_api_count; type++)
-        if (api == &kafka_legacy_apis[type])
-            return (int)type;
-    return -1;
+    int key = kafka_sent_key(exchange);
+
+    if (key >= table->num_procs || !table->procedures[key].procedure) {
+        char name[sizeof "Unknown API -32768"];
+        snprintf(name, sizeof name, "Unknown API %d", (int16_t)key);
+        init_srt_table_row(table, key, name);
+    }
+    return key;
 }
 
 static void
@@ -86,7 +89,7 @@ table_of(GArray *tables, const kafka_api *api)
     if (table)
         return table;
 
-    char *filter = g_strdup_printf("kafka.api_key == %u && kafka.api_version", (unsigned)(api - kafka_apis));
+    char *filter = g_strdup_printf("kafka.api_key == %u && kafka.api_version", (unsigned)api->key);
     int versions = api->response->versions.last + 1;
     table = init_srt_table(api->name, api->name, tables, versions, api->name, filter, (void *)api);
     g_free(filter);
@@ -99,11 +102,11 @@ table_of(GArray *tables, const kafka_api *api)
 }
 
 static void
-change_unanswered(void *table, const kafka_api *api, int change)
+change_unanswered(void *table, const kafka_exchange *exchange, const kafka_api *api _U_, int change)
 {
-    ptrdiff_t api_key = legacy_type(api) >= 0 ? legacy_type(api) : api - kafka_apis;
+    int row = row_of((srt_stat_table *)table, exchange);
 
-    ((srt_stat_table *)table)->procedures[api_key].stats.num += (unsigned)change;
+    ((srt_stat_table *)table)->procedures[row].stats.num += (unsigned)change;
 }
 
 /* Only tshark fills tables on the first pass. Wireshark's window frees them without telling. */
@@ -117,7 +120,7 @@ count_unanswered(srt_data_t *data, const kafka_message_summary *message)
     if (message->is_first_pass)
         kafka_note_request(table, message, change_unanswered);
     else
-        change_unanswered(table, message->api, 1);
+        change_unanswered(table, message->exchange, message->api, 1);
 }
 
 static tap_packet_status
@@ -126,7 +129,7 @@ add_message(void *tables, packet_info *pinfo, epan_dissect_t *edt _U_, const voi
     srt_data_t *data = (srt_data_t *)tables;
     const kafka_message_summary *message = (const kafka_message_summary *)tapped;
 
-    if (!message->api)
+    if (!message->api && (!message->exchange || message->is_legacy || message->exchange->api_key < 0))
         return TAP_PACKET_DONT_REDRAW;
     count_unanswered(data, message);
 
@@ -136,8 +139,9 @@ add_message(void *tables, packet_info *pinfo, epan_dissect_t *edt _U_, const voi
 
     const nstime_t *sent =
         nstime_cmp(&exchange->request_time, &pinfo->abs_ts) < 0 ? &exchange->request_time : &pinfo->abs_ts;
-    add_srt_table_data(overview(data->srt_array, ALL_APIS, message->is_legacy), exchange->api_key, sent, pinfo);
-    if (!message->is_legacy && kafka_has_version(message->api->response, exchange->api_version))
+    srt_stat_table *all = overview(data->srt_array, ALL_APIS, message->is_legacy);
+    add_srt_table_data(all, row_of(all, exchange), sent, pinfo);
+    if (message->api && !message->is_legacy && kafka_has_version(message->api->response, exchange->api_version))
         add_srt_table_data(table_of(data->srt_array, message->api), exchange->api_version, sent, pinfo);
     return TAP_PACKET_REDRAW;
 }

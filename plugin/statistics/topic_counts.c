@@ -89,7 +89,7 @@ count_records(const position *at, const kafka_message_summary *message, const ka
 static const char *
 relation_of(const kafka_message_summary *message, const kafka_topic_row *topic)
 {
-    if (!message->api || !message->exchange)
+    if (!message->api || message->api->is_private || !message->exchange)
         return NULL;
 
     bool has_records = topic->partitions->records != NULL;

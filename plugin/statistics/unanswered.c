@@ -37,7 +37,7 @@ update(void *table, waiting *known, bool is_drawn)
         request one = requests[i];
         bool counts = one.exchange->response_frame == 0 && (one.is_counted || is_drawn);
         if (counts != one.is_counted)
-            known->change(table, one.api, counts ? 1 : -1);
+            known->change(table, one.exchange, one.api, counts ? 1 : -1);
         one.is_counted = counts;
         if (one.exchange->response_frame == 0) {
             wmem_array_append_one(others, one);
@@ -123,7 +123,7 @@ kafka_note_request(void *table, const kafka_message_summary *message, kafka_chan
     }
     request one = { exchange, message->api, !message->is_first_pass };
     if (one.is_counted)
-        change(table, message->api, 1);
+        change(table, exchange, message->api, 1);
     kafka_hold_exchange(exchange);
     wmem_array_append_one(known->requests, one);
     if (wmem_array_get_count(known->requests) >= known->limit)

@@ -15,7 +15,7 @@
  */
 
 /** Changes the number of requests without a response in a table, of an API (NULL: unknown), by 1 or -1. */
-typedef void (*kafka_change_unanswered)(void *table, const kafka_api *api, int change);
+typedef void (*kafka_change_unanswered)(void *table, const kafka_exchange *exchange, const kafka_api *api, int change);
 
 /** Is it a request that has no response yet, but expects one? Malformed messages don't count. */
 bool kafka_lacks_response(const kafka_message_summary *message);

@@ -65,8 +65,7 @@ find_layout(const kafka_direction *direction, const uint8_t *header)
     const kafka_api *api = kafka_api_of(key);
     if (!api || !kafka_has_version(is_response ? api->response : api->request, version))
         return (kafka_layout){ .body = NULL };
-    return is_response ? (kafka_layout){ &kafka_response_header, api->response, version }
-                       : (kafka_layout){ &kafka_request_header, api->request, version };
+    return (kafka_layout){ kafka_current_headers[!is_response], is_response ? api->response : api->request, version };
 }
 
 /* The skeleton needs a layout only to omit records, so an intact message costs no trials by default. */

@@ -47,12 +47,13 @@ add_error(kafka_summary_builder *builder, const kafka_reader *r, const kafka_val
     if (value->number == 0 || !has_room(builder, &builder->errors))
         return;
 
+    int16_t code = (int16_t)value->number;
     kafka_error_row *error = NEW_ROW(builder, kafka_error_row);
     *error = (kafka_error_row){
         .topic = builder->topic_element <= r->element ? builder->topic : NULL,
         .group = builder->group_element <= r->element ? builder->group : NULL,
         .at = value->offset,
-        .code = (int16_t)value->number,
+        .code = (int16_t)(builder->summary.is_legacy ? code : kafka_as_held(&kafka_replaced_codes, code)),
         .is_forwarded = builder->origin == KAFKA_IN_ENVELOPE,
     };
     APPEND(builder->summary.errors, builder->last_error, error);

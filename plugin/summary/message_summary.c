@@ -45,7 +45,8 @@ kafka_withhold_values(kafka_message_summary *message, wmem_allocator_t *pool)
 const char *
 kafka_error_name(const kafka_message_summary *message, int16_t code)
 {
-    return try_val_to_str_ext((uint32_t)code, message->is_legacy ? &kafka_legacy_error_values : &kafka_error_values);
+    return message->is_legacy ? try_val_to_str_ext((uint32_t)code, &kafka_legacy_error_values)
+                              : kafka_name_of_error(code);
 }
 
 char *

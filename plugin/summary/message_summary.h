@@ -126,7 +126,7 @@ typedef struct kafka_error_row {
     const kafka_partition_row *partition; /* may be NULL */
     const kafka_field *group;             /* may be NULL */
     uint32_t at;                          /* byte offset in the message */
-    int16_t code;
+    int16_t code;                         /* as it is held: see conversation/replaced.h */
     bool is_forwarded;
 } kafka_error_row;
 

@@ -159,9 +159,9 @@ has_other_version(search *s)
         if (has_evidence(s->reader, start, MIN_EVIDENCE) && fits(s, start, other))
             return FOUND(s, KAFKA_OTHER_VERSION, start, "%s v%d does not fit its schema, but is a valid v%d: %s",
                          s->body->name, s->version, other,
-                         s->header == &kafka_request_header ? "the header names another version than the body has"
-                         : other < s->version               ? "the broker may be older than the client assumes"
-                                                            : "the broker ignores the version of the request");
+                         s->header == kafka_current_headers[true] ? "the header names another version than the body has"
+                         : other < s->version                     ? "the broker may be older than the client assumes"
+                                                                  : "the broker ignores the version of the request");
     }
     return false;
 }
@@ -187,7 +187,9 @@ fits_corrected(search *s, unsigned kinds, uint32_t only)
 static bool
 has_plain_count(search *s)
 {
-    if (s->version < s->body->flexible.first || s->version > s->body->flexible.last)
+    kafka_versions flexible = kafka_in_version(s->body, s->version)->flexible;
+
+    if (s->version < flexible.first || s->version > flexible.last)
         return false;
     if (fits_corrected(s, ARRAYS | OTHERS, 0) || fits_corrected(s, ARRAYS, 0) || fits_corrected(s, OTHERS, 0))
         return true;
@@ -254,7 +256,7 @@ is_odd_refusal(search *s)
 static const kafka_message *
 header_of(const kafka_message_summary *message)
 {
-    return message->is_request ? &kafka_request_header : &kafka_response_header;
+    return kafka_current_headers[message->is_request];
 }
 
 static const kafka_mistake *

@@ -25,6 +25,7 @@ int hf_kafka_tag_size = -1;
 int hf_kafka_tag_data = -1;
 int hf_kafka_size = -1;
 int hf_kafka_undecoded = -1;
+int hf_kafka_schema_file = -1;
 
 int ett_kafka_array = -1;
 int ett_kafka_only_element = -1;
@@ -77,6 +78,10 @@ static hf_register_info own_fields[] = {
       { "size", "kafka.len", FT_INT32, BASE_DEC, NULL, 0, "Length of the message that follows, in bytes", HFILL } },
     { &hf_kafka_undecoded,
       { "Undecoded", "kafka.undecoded", FT_BYTES, BASE_NONE, NULL, 0, "Part of a message that was not decoded",
+        HFILL } },
+    { &hf_kafka_schema_file,
+      { "Schema file", "kafka.schema_file", FT_STRING, BASE_NONE, NULL, 0,
+        "File in kafka.message_schemas by which this message is decoded, because Apache Kafka has none like it",
         HFILL } },
 };
 

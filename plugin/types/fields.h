@@ -25,6 +25,7 @@ extern int hf_kafka_tag_data;
 /* A message as a whole. */
 extern int hf_kafka_size;
 extern int hf_kafka_undecoded;
+extern int hf_kafka_schema_file;
 
 extern int ett_kafka_array;
 extern int ett_kafka_only_element;       /* of an array with one: it is open at first */

@@ -16,7 +16,7 @@
  * and arrays open, which kafka_close_json() completes.
  */
 
-#define KAFKA_JSON_DEPTH 32 /* schemas nest far less */
+#define KAFKA_JSON_DEPTH 64 /* an array and an object for each of 16 nested structs, and batches in them */
 
 /** An object or array that is open. */
 typedef struct {

@@ -15,6 +15,7 @@ bool kafka_have_qualified_names;
 
 static const kafka_message *const *all_messages;
 static unsigned message_count;
+static GSList *overlay_messages;
 
 /* Maps a message to an array of hf_register_info, in the order of its qualified_names. */
 static wmem_map_t *fields_by_message;
@@ -64,7 +65,18 @@ register_all(const char *requested)
     for (unsigned i = 0; i < message_count; i++)
         if (all_messages[i]->qualified_count > 0)
             register_message(all_messages[i], requested);
+    for (const GSList *at = overlay_messages; at; at = at->next)
+        register_message(at->data, requested);
     kafka_have_qualified_names = true;
+}
+
+void
+kafka_add_qualified_names(const kafka_message *message)
+{
+    if (message->qualified_count > 0 && kafka_have_qualified_names)
+        register_message(message, "");
+    else if (message->qualified_count > 0)
+        overlay_messages = g_slist_prepend(overlay_messages, (void *)message);
 }
 
 void

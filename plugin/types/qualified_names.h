@@ -22,6 +22,9 @@ extern bool kafka_have_qualified_names;
 /** Arranges for the qualified names of these messages to be registered on demand. The array is kept. */
 void kafka_register_qualified_names(const kafka_message *const *messages, unsigned count);
 
+/** Adds a message of an overlay, whose fields are registered. */
+void kafka_add_qualified_names(const kafka_message *message);
+
 /** The qualified field for the hf variable of a message. NULL if it has none, or if it is not registered yet. */
 const header_field_info *kafka_qualified_field(const kafka_message *message, const int *hf);
 

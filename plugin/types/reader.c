@@ -106,6 +106,7 @@ kafka_close_item(const kafka_reader *r, const open_item *open)
 void
 kafka_read_message(kafka_reader *r, proto_tree *tree, const kafka_message *message, int16_t version)
 {
+    message = kafka_in_version(message, version);
     r->version = version;
     r->flexible = version >= message->flexible.first && version <= message->flexible.last;
     if (r->failure != KAFKA_FINE)
@@ -126,6 +127,9 @@ kafka_read_message(kafka_reader *r, proto_tree *tree, const kafka_message *messa
         if (G_UNLIKELY(kafka_current_wire_view))
             kafka_set_wire_type(open.item, (kafka_wire_type){ .form = KAFKA_WIRE_MESSAGE });
     }
+    if (G_UNLIKELY(message->file))
+        proto_item_set_generated(
+            proto_tree_add_string(open.tree, hf_kafka_schema_file, r->tvb, (int)r->offset, 0, message->file));
     kafka_read_fields(r, open.tree, message);
     kafka_close_item(r, &open);
 }

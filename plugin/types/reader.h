@@ -87,6 +87,7 @@ struct kafka_reader {
     kafka_json_writer *json;            /* NULL: nobody wants the JSON of the message */
     const kafka_message *message;       /* whose fields are read */
     const kafka_struct *structure;      /* the innermost one being read, if there is a tree; NULL: none */
+    const struct kafka_program *program; /* of the loaded struct that is read next: see loading/program.h */
     kafka_references *references; /* what has to be shown: see references.h; NULL: all */
     struct kafka_walk *walk;            /* of a trial that stops at the next records field: see walk.h; or NULL */
     const struct kafka_batch_observer *observer; /* see records/observer.h; NULL: none */

@@ -70,9 +70,10 @@ typedef struct {
     const char *filter;
 } kafka_qualified_name;
 
-/** A message: a request, a response, a header or a record's part. Generated, constant. */
-typedef struct {
+/** A message: a request, a response, a header or a record's part. Generated or loaded, constant. */
+typedef struct kafka_message {
     const char *name;                   /* as in the schema: FetchRequest */
+    const char *file;                   /* of its schema, in an overlay; otherwise NULL */
     kafka_dissect dissect;
     int *hf;                            /* the item that covers the whole */
     int *ett;
@@ -92,13 +93,26 @@ typedef struct {
     unsigned qualified_count;
     int *const *trees;
     unsigned tree_count;
+    const struct kafka_program *program; /* if it was loaded at run time: see loading/program.h */
+    const struct kafka_message *const *by_version; /* what reads each version, or NULL in a gap; NULL: this reads all */
 } kafka_message;
+
+/** The message that reads a version. It differs from `message` only where an overlay continues one of Apache's. */
+static inline const kafka_message *
+kafka_in_version(const kafka_message *message, int16_t version)
+{
+    if (G_LIKELY(!message->by_version) || version < 0 || version > message->versions.last)
+        return message;
+    return message->by_version[version] ? message->by_version[version] : message;
+}
 
 /** An API: the two messages of a key. */
 typedef struct {
     const char *name;                   /* Fetch */
     const kafka_message *request;
     const kafka_message *response;
+    int16_t key;                        /* on the wire */
+    bool is_private;                    /* of an overlay, and not Apache's API with that key: its purpose is unknown */
 } kafka_api;
 
 #endif

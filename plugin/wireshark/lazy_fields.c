@@ -10,6 +10,7 @@
 
 static prefix_initializer_t initializers[MAX_INITIALIZERS];
 static unsigned initializer_count;
+static bool is_suspended;
 
 void
 kafka_register_lazy_fields(prefix_initializer_t initializer)
@@ -22,7 +23,7 @@ kafka_register_lazy_fields(prefix_initializer_t initializer)
 static void
 run_initializers(const char *name)
 {
-    while (initializer_count > 0)
+    while (initializer_count > 0 && !is_suspended)
         initializers[--initializer_count](name);
 }
 
@@ -30,4 +31,13 @@ void
 kafka_handoff_lazy_fields(void)
 {
     proto_register_prefix("kafka", run_initializers);
+}
+
+/* Wireshark calls the function of a prefix only once. */
+void
+kafka_suspend_lazy_fields(bool suspends)
+{
+    is_suspended = suspends;
+    if (!suspends && initializer_count > 0)
+        kafka_handoff_lazy_fields();
 }

@@ -14,6 +14,7 @@
 static GArray *own_fields;              /* of uint8_t, a bit for each ID from proto_kafka on: did we register or take it over? */
 static int fields_by_hash[NAME_HASHES]; /* the ID of the last field whose filter name has this hash; 0: none */
 static wmem_map_t *builtin_names;       /* filter name -> value_string, of the fields that we took over */
+static wmem_map_t *unjoined;            /* a result of join_value_names() -> the names that the field had before */
 static wmem_array_t *taken_fields;      /* of taken_field */
 static wmem_map_t *shared_fields; /* protocol -> wmem_array_t of fields that are registered under another protocol */
 
@@ -135,6 +136,7 @@ kafka_adopt_fields(int proto, hf_register_info *fields, unsigned count)
     if (!own_fields) {
         own_fields = g_array_new(FALSE, TRUE, sizeof(uint8_t));
         builtin_names = wmem_map_new(wmem_epan_scope(), wmem_str_hash, g_str_equal);
+        unjoined = wmem_map_new(wmem_epan_scope(), g_direct_hash, g_direct_equal);
         taken_fields = wmem_array_new(wmem_epan_scope(), sizeof(taken_field));
         use_builtin_names();
     }
@@ -166,6 +168,17 @@ kafka_adopt_fields(int proto, hf_register_info *fields, unsigned count)
         if (field->parent != proto)
             kafka_share_field(proto, field->id);
     }
+}
+
+bool
+kafka_name_has_other_type(const header_field_info *ours)
+{
+    const header_field_info *field = find_namesake(ours->abbrev, fields_by_hash[hash_name(ours->abbrev) % NAME_HASHES]);
+    bool is_taken = field != NULL;
+
+    while (field && field->type != ours->type)
+        field = earlier_namesake(field);
+    return is_taken && !field;
 }
 
 void
@@ -234,7 +247,7 @@ join_value_names(const header_field_info *field, const value_string *more)
 
 /* Wireshark takes a name for a number if all fields with the filter name have it. Most of them share their names. */
 static void
-add_value_names(void *abbrev, void *names, void *data _U_)
+add_value_names(void *abbrev, void *names, void *is_again)
 {
     header_field_info *field = proto_registrar_get_byname((const char *)abbrev);
     const void *own = NULL, *all = NULL;
@@ -242,9 +255,12 @@ add_value_names(void *abbrev, void *names, void *data _U_)
     for (; field; field = earlier_namesake(field)) {
         if (FIELD_DISPLAY(field->display) == BASE_CUSTOM)
             continue;
+        if (is_again && wmem_map_contains(unjoined, field->strings))
+            field->strings = wmem_map_lookup(unjoined, field->strings);
         if (!all || field->strings != own) {
             own = field->strings;
             all = join_value_names(field, (const value_string *)names);
+            wmem_map_insert(unjoined, all, (void *)own);
         }
         field->strings = all;
     }
@@ -254,7 +270,7 @@ void
 kafka_add_builtin_value_names(void)
 {
     if (builtin_names)
-        wmem_map_foreach(builtin_names, add_value_names, NULL);
+        wmem_map_foreach(builtin_names, add_value_names, GUINT_TO_POINTER(wmem_map_size(unjoined)));
 }
 
 void

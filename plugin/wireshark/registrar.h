@@ -25,9 +25,12 @@ void kafka_prefer_fields(int proto, hf_register_info *fields, unsigned count);
 
 /**
  * Makes display filters accept the names that the built-in dissector has for values, besides ours:
- * kafka.error == "Unknown member". Called after all fields are registered.
+ * kafka.error == "Unknown member". Called after all fields are registered, and again when fields or names change.
  */
 void kafka_add_builtin_value_names(void);
+
+/** Whether the filter name of a field that is not registered yet is in use, but only with other types. */
+bool kafka_name_has_other_type(const header_field_info *ours);
 
 /** Gives the built-in dissector's fields their own labels and value strings back, or ours again. */
 void kafka_return_fields(bool to_builtin);

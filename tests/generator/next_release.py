@@ -110,7 +110,7 @@ def build(report):
     """The plugin alone, without optimisation; what did not change since the last time is not built again."""
     for path in ROOT.iterdir():
         link = PLACE / 'source' / path.name
-        if path.name in ('CMakeLists.txt', 'CHANGELOG.md', 'cmake', 'diagnosis', 'plugin') and not link.exists():
+        if path.name in ('CMakeLists.txt', 'CHANGELOG.md', 'cmake', 'diagnosis', 'generator', 'plugin', 'schemas') and not link.exists():
             link.symlink_to(path)
     run(report, 'cmake', '-S', PLACE / 'source', '-B', PLACE / 'build', '-G', 'Ninja', '-DKAFKASHARK_PLUGIN_ONLY=ON',
         '-DCMAKE_BUILD_TYPE=Debug', '-DCMAKE_C_FLAGS_DEBUG=-O0')

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "schema/source.h"
+#include "import/jar.h"
 
 #include <string.h>
 #include <glib/gstdio.h>

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "model/writer.h"
+#include "model/output.h"
 
 #include <string.h>
 #include <utime.h>

@@ -238,8 +238,8 @@ describe(const kafka_event *event, const kafka_error_row *error, kafka_occurrenc
     char *quote = kafka_span_label(NULL, message_of(event->message, error), MAX_MESSAGE);
 
     kafka_add_evidence(found, "%s returns this error (code %d) in frame %u%s%s%s%s%s%s%s.",
-                       kafka_broker_of(event->connection)->label, error->code, event->now.frame,
-                       user ? " to the user " : "", user ? user : "", party,
+                       kafka_broker_of(event->connection)->label, kafka_as_sent(&kafka_replaced_codes, error->code),
+                       event->now.frame, user ? " to the user " : "", user ? user : "", party,
                        id         ? id
                        : instance ? instance
                                   : "",

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "diagnosis/model/forks.h"
 #include "diagnosis/model/totals.h"
 #include "diagnosis/core/runs.h"
 #include "diagnosis/core/skipped_checks.h"
@@ -32,12 +33,14 @@ static kafka_cause malformed = {
     .advice =
         "The expert info in the frame names the field. If the capture is intact, the sender's library encodes this "
         "API version incorrectly.",
+    .fork_advice = KAFKA_FORK_ADVICE,
     .placement = KAFKA_ELSEWHERE,
 };
 
 static kafka_cause not_analyzed = {
-    .on_wire = "Some traffic was not analyzed. The reason is Kafka 0.7, the limit `kafka.analysis_entries`, a clock "
-               "that steps back, `tshark -R`, or [BIG TCP](capturing.md#big-tcp)",
+    .on_wire = "Some traffic was not analyzed. The reason is Kafka 0.7, [an unknown API or version](forks.md), "
+               "the limit `kafka.analysis_entries`, a clock that steps back, `tshark -R`, or "
+               "[BIG TCP](capturing.md#big-tcp)",
     .name = "not_analyzed",
     .title = "Part of the capture was not analyzed",
     .advice = "Use tshark -z kafka,exchanges and -z expert for this part.",
@@ -157,8 +160,29 @@ report_no_kafka(const kafka_event *event)
 }
 
 static void
+report_unknown_request(const kafka_event *event)
+{
+    static const char advice[] = "The broker may be a fork of Kafka or a newer release. " KAFKA_LOAD_SCHEMAS;
+    const kafka_message_summary *message = event->message;
+    const char *broker = kafka_broker_of(event->connection)->label;
+    kafka_occurrence found = kafka_occurrence_at(event, &not_analyzed);
+
+    found.subject = (kafka_subject){ .variant = advice };
+    found.advice = advice;
+    if (message->api)
+        kafka_add_evidence(&found, "%s answers %s v%d in frame %u.", broker, message->api->name,
+                           message->exchange->api_version, event->now.frame);
+    else
+        kafka_add_evidence(&found, "%s answers a request with the API key %d in frame %u.", broker,
+                           message->exchange->api_key, event->now.frame);
+    kafka_report(&found, "Exchanges of unknown APIs or versions are not decoded");
+}
+
+static void
 on_message(const kafka_event *event)
 {
+    if (!event->message->is_request && kafka_answers_unknown_request(event->message))
+        report_unknown_request(event);
     if (event->message->brokers && event->message->exchange->api_key == KAFKA_API_METADATA)
         count_brokers(event);
     if (!event->message->is_malformed)

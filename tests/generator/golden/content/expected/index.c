@@ -7,7 +7,6 @@
 #include "messages.h"
 
 const kafka_message *const kafka_messages[] = {
-    &kafka_draft_event,
     &kafka_marker,
     &kafka_old_shelf_key,
     &kafka_old_shelf_value,
@@ -18,10 +17,10 @@ const kafka_message *const kafka_messages[] = {
     &kafka_shelf_value,
     &kafka_year_event,
 };
-const unsigned kafka_message_count = 10;
+const unsigned kafka_message_count = 9;
 
 const kafka_api kafka_apis[] = {
-    { NULL, NULL, NULL },
+    { .name = NULL },
 };
 const unsigned kafka_api_count = 0;
 

@@ -14,7 +14,6 @@
 #include "types/strings.h"
 #include "types/tagged_fields.h"
 
-extern const kafka_message kafka_draft_event;
 extern const kafka_message kafka_marker;
 extern const kafka_message kafka_old_shelf_key;
 extern const kafka_message kafka_old_shelf_value;

@@ -4,8 +4,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 
 set(KAFKA_GENERATED_SOURCES
+    catalog.c
     contents.c
-    data/draft_event.c
     data/marker.c
     data/old_shelf_key.c
     data/old_shelf_value.c

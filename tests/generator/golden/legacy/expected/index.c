@@ -16,7 +16,7 @@ const kafka_message *const kafka_messages[] = {
 const unsigned kafka_message_count = 5;
 
 const kafka_api kafka_apis[] = {
-    [0] = { "Ask", &kafka_ask_request, &kafka_ask_response },
+    [0] = { "Ask", &kafka_ask_request, &kafka_ask_response, .key = 0 },
 };
 const unsigned kafka_api_count = 1;
 
@@ -25,7 +25,7 @@ const int kafka_oldest_versions[array_length(kafka_apis)] = {
 };
 
 const kafka_api kafka_legacy_apis[] = {
-    [0] = { "LegacyAsk", &kafka_legacy_ask_request, &kafka_legacy_ask_response },
-    [3] = { "LegacyTell", &kafka_legacy_tell_request, NULL },
+    [0] = { "LegacyAsk", &kafka_legacy_ask_request, &kafka_legacy_ask_response, .key = 0 },
+    [3] = { "LegacyTell", &kafka_legacy_tell_request, NULL, .key = 3 },
 };
 const unsigned kafka_legacy_api_count = 4;

@@ -16,7 +16,7 @@ const kafka_message *const kafka_messages[] = {
 const unsigned kafka_message_count = 5;
 
 const kafka_api kafka_apis[] = {
-    [0] = { "AddKRaftVoter", &kafka_add_kraft_voter_request, &kafka_add_kraft_voter_response },
+    [0] = { "AddKRaftVoter", &kafka_add_kraft_voter_request, &kafka_add_kraft_voter_response, .key = 0 },
 };
 const unsigned kafka_api_count = 1;
 

@@ -13,7 +13,7 @@ const kafka_message *const kafka_messages[] = {
 const unsigned kafka_message_count = 2;
 
 const kafka_api kafka_apis[] = {
-    [3] = { "Types", &kafka_types_request, &kafka_types_response },
+    [3] = { "Types", &kafka_types_request, &kafka_types_response, .key = 3 },
 };
 const unsigned kafka_api_count = 4;
 

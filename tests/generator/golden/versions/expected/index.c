@@ -13,7 +13,7 @@ const kafka_message *const kafka_messages[] = {
 const unsigned kafka_message_count = 2;
 
 const kafka_api kafka_apis[] = {
-    [1] = { "Shop", &kafka_shop_request, &kafka_shop_response },
+    [1] = { "Shop", &kafka_shop_request, &kafka_shop_response, .key = 1 },
 };
 const unsigned kafka_api_count = 2;
 

@@ -12,7 +12,7 @@ const kafka_message *const kafka_messages[] = {
 const unsigned kafka_message_count = 1;
 
 const kafka_api kafka_apis[] = {
-    { NULL, NULL, NULL },
+    { .name = NULL },
 };
 const unsigned kafka_api_count = 0;
 

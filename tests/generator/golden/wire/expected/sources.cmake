@@ -4,6 +4,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 
 set(KAFKA_GENERATED_SOURCES
+    catalog.c
     contents.c
     index.c
     records/parcel.c

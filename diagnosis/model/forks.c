@@ -1,0 +1,39 @@
+/* forks.c
+ * Brokers that may be a fork of Kafka or a newer release, whose messages differ from the known schemas
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "forks.h"
+
+#include "conversation/apis.h"
+
+static kafka_table forks = KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING);
+
+bool
+kafka_answers_unknown_request(const kafka_message_summary *response)
+{
+    const kafka_exchange *exchange = response->exchange;
+    const kafka_api *api = response->api;
+
+    if (api && (kafka_has_version(api->request, exchange->api_version) || api->response->fallback >= 0))
+        return false;
+    return exchange->request_frame != 0 && !exchange->sasl && exchange->api_version >= 0 &&
+           (api || exchange->api_key >= 0);
+}
+
+void
+kafka_look_for_fork(const kafka_connection *connection, const kafka_message_summary *response)
+{
+    const kafka_broker_versions *offered = connection->conversation.broker_versions;
+
+    if ((response->exchange->api_key == KAFKA_API_API_VERSIONS && offered && offered->has_unknown) ||
+        kafka_answers_unknown_request(response))
+        kafka_table_add(&forks, (kafka_key){ .first = kafka_broker_of(connection) });
+}
+
+bool
+kafka_may_be_fork(const kafka_broker *broker)
+{
+    return broker && kafka_table_find(&forks, (kafka_key){ .first = broker });
+}

@@ -1,0 +1,155 @@
+/* tree.c
+ * Finds the schemas in a checkout of Kafka, in an unpacked jar, or in a plain folder
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "tree.h"
+
+#include <string.h>
+
+#define MAX_FILES 2000 /* the largest known fork has 310 */
+#define RESOURCES "src/main/resources/"
+#define ERRORS    "org/apache/kafka/common/protocol/Errors.java"
+
+const char *const tree_jar_folders[] = { "common/message", "common/metadata", "message", NULL };
+const char *const tree_jar_files[] = { ERRORS, NULL };
+
+typedef enum { CHECKOUT, MODULE, JAR, OWN_SCHEMAS, PLAIN, LAYOUTS } tree_layout;
+
+/* The first layout that has any schema is used. */
+static const struct {
+    tree_layout layout;
+    const char *path;
+    const char *topic;
+} places[] = {
+    { CHECKOUT, "clients/" RESOURCES "common/message/", NULL },
+    { CHECKOUT, "streams/" RESOURCES "common/message/", NULL },
+    { CHECKOUT, "metadata/" RESOURCES "common/metadata/", "__cluster_metadata" },
+    { CHECKOUT, "group-coordinator/" RESOURCES "common/message/", "__consumer_offsets" },
+    { CHECKOUT, "share-coordinator/" RESOURCES "common/message/", "__share_group_state" },
+    { CHECKOUT, "transaction-coordinator/" RESOURCES "common/message/", "__transaction_state" },
+    { CHECKOUT, "storage/" RESOURCES "message/", "__remote_log_metadata" },
+    { MODULE, RESOURCES "common/message/", NULL },
+    { MODULE, RESOURCES "common/metadata/", "__cluster_metadata" },
+    { JAR, "common/message/", NULL },
+    { JAR, "common/metadata/", "__cluster_metadata" },
+    { JAR, "message/", NULL },
+    { OWN_SCHEMAS, "rpc/", NULL },
+    { OWN_SCHEMAS, "data/", NULL },
+    { PLAIN, "", NULL },
+};
+
+static const char *const error_files[] = {
+    "clients/src/main/java/" ERRORS,
+    "src/main/java/" ERRORS,
+    ERRORS,
+    "Errors.java",
+};
+
+typedef struct {
+    diag *d;
+    const char *folder;
+    tree_reader read;
+    GPtrArray *files;
+    unsigned found; /* also those that were left out */
+    gsize size;
+    bool is_full;
+} reading;
+
+static void
+add_file(reading *r, const char *name)
+{
+    g_autofree char *path = g_strconcat(r->folder, G_DIR_SEPARATOR_S, name, NULL);
+    g_autofree char *cause = NULL;
+
+    if (r->is_full)
+        return;
+    r->is_full = ++r->found > MAX_FILES || r->size > SOURCE_MAX_TOTAL_SIZE;
+    if (r->is_full) {
+        diag_error(r->d, (place){ diag_file(r->d, path), 0 }, NULL,
+                   "this file and all later ones are left out: the limits are %d files and %d MiB", MAX_FILES,
+                   SOURCE_MAX_TOTAL_SIZE >> 20);
+        return;
+    }
+
+    char *text = r->read(path, SOURCE_MAX_SIZE, &cause);
+    if (!text) {
+        diag_error(r->d, (place){ diag_file(r->d, path), 0 }, NULL, "%s", cause);
+        return;
+    }
+    gsize length = strlen(text);
+    r->size += length;
+    source_add_file(r->files, g_strdup(name), text, length);
+}
+
+static int
+compare_names(gconstpointer a, gconstpointer b)
+{
+    return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+static void
+add_folder(reading *r, const char *relative)
+{
+    g_autofree char *path = g_strconcat(r->folder, G_DIR_SEPARATOR_S, relative, NULL);
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GError) error = NULL;
+
+    if (!g_file_test(path, G_FILE_TEST_IS_DIR))
+        return;
+
+    g_autoptr(GDir) dir = g_dir_open(path, 0, &error);
+    if (!dir)
+        diag_error(r->d, (place){ diag_file(r->d, path), 0 }, NULL, "%s", error->message);
+    for (const char *name; dir && (name = g_dir_read_name(dir));) {
+        if (name[0] != '.' && g_str_has_suffix(name, ".json"))
+            g_ptr_array_add(names, g_strconcat(relative, name, NULL));
+    }
+    g_ptr_array_sort(names, compare_names);
+    for (unsigned i = 0; i < names->len; i++)
+        add_file(r, names->pdata[i]);
+}
+
+static void
+add_error_file(reading *r)
+{
+    for (unsigned i = 0; i < G_N_ELEMENTS(error_files); i++) {
+        g_autofree char *path = g_strconcat(r->folder, G_DIR_SEPARATOR_S, error_files[i], NULL);
+        if (g_file_test(path, G_FILE_TEST_EXISTS)) {
+            add_file(r, error_files[i]);
+            return;
+        }
+    }
+}
+
+GPtrArray *
+tree_read(diag *d, const char *folder, tree_reader read)
+{
+    reading r = { .d = d, .folder = folder, .read = read, .files = source_files_new() };
+
+    for (tree_layout layout = 0; layout < LAYOUTS && r.found == 0; layout++) {
+        for (unsigned i = 0; i < G_N_ELEMENTS(places); i++) {
+            if (places[i].layout == layout)
+                add_folder(&r, places[i].path);
+        }
+    }
+    add_error_file(&r);
+    if (r.found == 0)
+        diag_error(d, (place){ diag_file(d, folder), 0 }, NULL, "%s",
+                   g_file_test(folder, G_FILE_TEST_IS_DIR)
+                       ? "no schemas found: name a checkout of Kafka, an unpacked jar, or the folder with the .json files"
+                   : g_file_test(folder, G_FILE_TEST_EXISTS) ? "not a folder; if it is a jar, unpack it"
+                                                             : "no such folder");
+    return r.files;
+}
+
+const char *
+tree_topic_of(const source_file *file)
+{
+    for (unsigned i = 0; i < G_N_ELEMENTS(places); i++) {
+        if (places[i].topic && g_str_has_prefix(file->name, places[i].path))
+            return places[i].topic;
+    }
+    return NULL;
+}

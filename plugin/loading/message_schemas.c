@@ -1,0 +1,105 @@
+/* message_schemas.c
+ * The preference kafka.message_schemas, and tshark -z kafka,overlay
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "message_schemas.h"
+
+#include <epan/stat_tap_ui.h>
+#include <stdio.h>
+#include <wsutil/report_message.h>
+
+#include "install.h"
+#include "source_tree.h"
+#include "statistics/statistics.h"
+#include "wireshark/builtin.h"
+#include "wireshark/compat.h"
+#include "wireshark/lazy_fields.h"
+#include "wireshark/passes.h"
+
+static const char *folder = ""; /* the preference */
+static char *loaded_folder;     /* NULL: none */
+static uint64_t loaded_checksum;
+
+static void
+load(kafka_source_tree *tree)
+{
+    const value_string *errors;
+    g_autofree char *problems = NULL;
+    const kafka_layer *layers = kafka_compile_source_tree(tree, &errors, &problems);
+
+    kafka_install_overlay(layers, errors);
+    if (*problems)
+        report_warning("Not all of kafka.message_schemas could be loaded:\n%s", problems);
+}
+
+/* In the window, the files are read again for each capture and reload, so that no change needs a restart. */
+static void
+update(void)
+{
+    const char *wanted = folder && *folder ? folder : NULL;
+
+    if (g_strcmp0(wanted, loaded_folder) == 0 && !(wanted && kafka_has_gui()))
+        return;
+    g_free(loaded_folder);
+    loaded_folder = g_strdup(wanted);
+    if (!wanted) {
+        loaded_checksum = 0;
+        kafka_install_overlay(kafka_generated_layers, kafka_generated_errors);
+        return;
+    }
+
+    kafka_source_tree *tree = kafka_read_source_tree(wanted);
+    uint64_t checksum = kafka_has_gui() ? kafka_source_tree_checksum(tree) : 0;
+    if (checksum == 0 || checksum != loaded_checksum) {
+        loaded_checksum = checksum;
+        load(tree);
+    }
+    kafka_free_source_tree(tree);
+}
+
+static void
+update_for_field(const char *name _U_)
+{
+    if (!loaded_folder)
+        update();
+}
+
+/* Prints the smallest messages of the versions that the folder adds or changes, for `kafkashark explain API`. */
+static kafka_statistic_result
+print_overlay(const char *argument _U_, void *data _U_)
+{
+    if (loaded_folder) {
+        kafka_source_tree *tree = kafka_read_source_tree(loaded_folder);
+        g_autofree char *json = kafka_describe_source_tree(tree);
+        fputs(json, stdout);
+        kafka_free_source_tree(tree);
+    }
+    return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
+}
+
+void
+kafka_register_message_schemas(module_t *module)
+{
+    static stat_tap_ui overlay = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,overlay", print_overlay, 0, NULL };
+
+    prefs_register_directory_preference(module, "message_schemas", "Message schemas of another Kafka",
+                                        "A checkout of Kafka, an unpacked jar, or a folder of its JSON schemas. The "
+                                        "APIs, versions, tagged fields and error codes of a fork or a newer release "
+                                        "are then decoded. After you edit a schema, reload the capture",
+                                        &folder);
+    register_stat_tap_ui(&overlay, NULL);
+
+    /* tshark applies preferences before it looks up the fields of -e, -Y and columns. */
+    if (!kafka_call_when_applied(module, update))
+        kafka_register_lazy_fields(update_for_field);
+}
+
+void
+kafka_handoff_message_schemas(void)
+{
+    if (kafka_generated_layers[0].message || kafka_generated_errors[0].strptr)
+        kafka_install_overlay(kafka_generated_layers, kafka_generated_errors);
+    register_init_routine(update); /* sharkd does not apply preferences */
+}
