@@ -24,6 +24,7 @@ Lines = Iterator[dict[str, Any]]
 LAUNCH = 'import sys; sys.path.insert(0, sys.argv.pop(1)); from kafkashark.command import main; main()'
 # The JSON in a record may have numbers that Python would round or refuse. They pass through as strings in these marks.
 NUMBER_MARK = os.urandom(16).hex()
+EMPTY_IS_NONE = 'keys', 'topic_names', 'message_schemas', 'request', 'response'
 
 
 class Error(Exception):
@@ -57,7 +58,7 @@ def options_for(arguments: dict[str, Any]) -> Iterator[str]:
         option = '--' + {'ports': 'port'}.get(keyword, keyword).replace('_', '-')
         if isinstance(given, bool):
             yield from [option] * given
-        elif given is not None and (given != '' or keyword not in ('keys', 'topic_names', 'request', 'response')):
+        elif given is not None and (given != '' or keyword not in EMPTY_IS_NONE):
             for value in [given] if isinstance(given, str | bytes | int | float | os.PathLike) else given:
                 if isinstance(value, bytes) and b'\0' in value:  # no argument can hold such a key
                     value = base64.b64encode(value)
@@ -88,6 +89,7 @@ def common_arguments(
     keys: Path | None = None,
     ports: Values = (),
     topic_names: Path | None = None,
+    message_schemas: Path | None = None,
     request: str | None = None,
     response: str | None = None,
     client: Values = (),

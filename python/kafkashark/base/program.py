@@ -18,6 +18,7 @@ FAILED, INVALID, INCOMPLETE = 1, 2, 3
 BROKEN_PIPE = 141  # as a shell reports SIGPIPE
 
 name = 'kafkashark'  # begins each message
+until_end = contextlib.ExitStack()  # what is cleaned up when the command ends
 is_subcommand = False  # the user has typed `kafkashark golden`, not `kafkashark-golden`
 
 
@@ -79,7 +80,8 @@ def call(
         if signal.getsignal(number) != signal.SIG_IGN:  # nohup ignores SIGHUP
             signal.signal(number, terminate)
     try:
-        status = command()
+        with until_end:
+            status = command()
         sys.stdout.flush()
         return status
     except Failure as error:

@@ -73,6 +73,13 @@ def wireshark_folders() -> list[str]:
     return folders
 
 
+def cache_folder() -> Path:
+    """Return the user's folder for files that can be made again. It may not exist."""
+    usual = '~/AppData/Local' if IS_WINDOWS else '~/Library/Caches' if IS_MACOS else '~/.cache'
+    chosen = os.environ.get('LOCALAPPDATA' if IS_WINDOWS else 'XDG_CACHE_HOME')
+    return Path(os.path.abspath(chosen or os.path.expanduser(usual)), 'kafkashark')
+
+
 def find_program(name: str, folders: Iterable[str | Path]) -> str | None:
     """Unlike shutil.which() on Windows, this does not prefer the current folder, which may hold anyone's files."""
     paths = (os.path.join(folder, name + '.exe' * IS_WINDOWS) for folder in folders if folder)

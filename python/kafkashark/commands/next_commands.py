@@ -23,7 +23,7 @@ def typed(word: str, placeholder: str) -> str:
 def decoding_words(arguments: argparse.Namespace) -> list[str]:
     """Return the options that say how to decode, as they were given."""
     words = ['--port', ','.join(map(str, arguments.port))] if arguments.port else []
-    for name in 'keys', 'topic_names', 'request', 'response':
+    for name in 'keys', 'topic_names', 'message_schemas', 'request', 'response':
         if value := getattr(arguments, name):
             words += ['--' + name.replace('_', '-'), typed(as_operand(value), name.upper())]
     passed = [typed(SECRET.sub(r'\1:SECRET', word), 'OPTION') for word in arguments.passed]

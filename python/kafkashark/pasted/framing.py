@@ -122,7 +122,7 @@ def guess(message: bytes, missing: int) -> tuple[bool, str]:
     if request and fitting([(request, message)], missing)[0]:
         return True, ''
     every_api = apis.all_apis() if len(message) + missing <= MAX_GUESSED else []
-    kinds = [Kind(False, api.key, version) for api in every_api for version in api.versions]
+    kinds = [Kind(False, api.key, version) for api in every_api for version in api.versions if api.has_version(version)]
     # Nearly any bytes pass for an ApiVersions refusal with a mistake, of which only the error code is read.
     fits = fitting(((kind, message) for kind in kinds), missing, (TRAILING, MISTAKE)) if kinds else []
     newest = {kind.api.name: kind.version for kind, fit in zip(kinds, fits, strict=True) if fit}

@@ -50,7 +50,8 @@ def frame_ranges(text: str) -> list[range]:
 def subject(word: str) -> str:
     """Produce:12 would be taken for a broker's address."""
     name, _, version = options.name(word).partition(':')
-    return f'{name}:v{version}' if version.isdigit() and apis.find(name) and not os.path.lexists(word) else word
+    is_api = re.fullmatch(r'([A-Z][a-z0-9]+){2}\w*', name) or apis.find(name)  # an overlay is not known yet
+    return f'{name}:v{version}' if version.isdigit() and is_api and not os.path.lexists(word) else word
 
 
 def parse_arguments() -> argparse.Namespace:

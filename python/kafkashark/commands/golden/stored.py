@@ -22,7 +22,9 @@ from . import formats
 # A text stores the options that select its messages, and the preferences that decode them. Ports and files describe
 # one capture. These are the names in the parsed arguments.
 STORED_OPTIONS = *options.SELECTORS, 'api', *options.FORMAT_OPTIONS, 'Y', 'o'
-STORED_PREFERENCE = re.compile(r'(kafka\.(?!topic_names|schema_folder|[\w.]*ports?:)[\w.]+|gui\.max_tree_items):.*')
+STORED_PREFERENCE = re.compile(
+    r'(kafka\.(?!topic_names|schema_folder|message_schemas|[\w.]*ports?:)[\w.]+|gui\.max_tree_items):.*'
+)
 COMPARED_SECRET = re.compile(
     r'(password|token|hmac|proof|auth_bytes|config_value)\s*([!=~]|(eq|ne|in|contains|matches)\b)'
 )

@@ -119,7 +119,8 @@ class Events(reading.Probe):
         connection.is_copy = 'second_leg' in message
         if (connection.is_copy and key not in self._waiting) or not self._is_selected(message['broker']):
             return
-        if message['api'] in secret_apis.NAMES:
+        may_have_secrets = message['api'] in secret_apis.NAMES or 'schema_file' in message
+        if may_have_secrets:
             self._concealer.conceal(message)
         if message['direction'] == 'response':
             if waiting := self._waiting.pop(key, None):
@@ -148,7 +149,7 @@ class Events(reading.Probe):
         if 'is_one_way' in message or key[1] < 0 or key in self._waiting:
             story.add_exchange(message, None, [])
             return
-        is_kept_decoded = len(line) <= MAX_DECODED or message['api'] in secret_apis.NAMES
+        is_kept_decoded = len(line) <= MAX_DECODED or may_have_secrets
         size = len(line) * (DECODED_FACTOR if is_kept_decoded else 1)
         self._waiting[key] = message if is_kept_decoded else line, size, story, connection
         self._waiting_bytes += size
