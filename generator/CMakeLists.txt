@@ -11,7 +11,9 @@ add_library(kafka-gen-lib STATIC ${sources})
 target_include_directories(kafka-gen-lib PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(kafka-gen-lib PUBLIC PkgConfig::GENERATOR)
 
-add_executable(kafka-gen main.c)
+# It reads the files of an overlay as the plugin does.
+add_executable(kafka-gen main.c ../plugin/wireshark/file_status.c ../plugin/wireshark/text_file.c)
+target_include_directories(kafka-gen PRIVATE ${PROJECT_SOURCE_DIR})
 set_source_files_properties(main.c PROPERTIES COMPILE_DEFINITIONS KAFKASHARK_VERSION="${KAFKASHARK_VERSION}")
 target_link_libraries(kafka-gen PRIVATE kafka-gen-lib)
 

@@ -14,9 +14,8 @@
 #include "import/import.h"
 #include "import/jar.h"
 #include "overlay/tree.h"
+#include "plugin/wireshark/text_file.h"
 
-#include <errno.h>
-#include <glib/gstdio.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -93,28 +92,6 @@ schemas_read(schemas *s, const char *folder, bool strict)
     return diag_count(s->diag) == 0 ? OK : BAD_SCHEMAS;
 }
 
-static char *
-read_overlay_file(const char *path, size_t max_size, char **cause)
-{
-    g_autoptr(GError) error = NULL;
-    GStatBuf status;
-    char *text = NULL;
-    gsize length;
-
-    if (g_stat(path, &status) != 0)
-        *cause = g_strdup(g_strerror(errno));
-    else if ((guint64)status.st_size > max_size)
-        *cause = g_strdup_printf("longer than %u MiB", (unsigned)(max_size >> 20));
-    else if (!source_read_file(path, &text, &length, &error))
-        *cause = g_strdup(error->message);
-    else if (strlen(text) < length)
-        *cause = g_strdup("not UTF-8 text");
-    else
-        return text;
-    g_free(text);
-    return NULL;
-}
-
 /* The files of an overlay, of which there are none without a `source`. NULL if it has no schemas. */
 static GPtrArray *
 read_overlay(diag *d, const char *source, GError **error)
@@ -124,7 +101,7 @@ read_overlay(diag *d, const char *source, GError **error)
 
     g_autoptr(GPtrArray) files = g_file_test(source, G_FILE_TEST_IS_REGULAR)
                                      ? source_read_jar(source, tree_jar_folders, tree_jar_files, error)
-                                     : tree_read(d, source, read_overlay_file);
+                                     : tree_read(d, source, kafka_read_text_file);
     if (files && files->len == 0) {
         diag_print(d);
         g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL, "%s: no Kafka schemas were read", source);

@@ -175,7 +175,7 @@ set(long_tests
     command-explain command-explain-page command-pasted-bytes command-selectors golden-texts-command
     connections-exports connections-fast-path loss order passes ports
     diagnosis-clients diagnosis-eviction diagnosis-incidents diagnosis-recovery
-    fields-option-orders fields-same-values fields-shortcuts
+    fields-option-orders fields-same-values fields-shortcuts forks-commands forks-generator
     filters golden-runs legacy logs-findings logs-input logs-live manual-examples oracle-random-1 profile
     profile-folded-lines records-compression records-looking records-random-1 statistics values-small
     scan-cluster scan-faults scan-first-screen scan-packed scan-report scan-rings scan-rows scan-secrets scan-storage

@@ -378,7 +378,8 @@ const char *
 kafka_advice_of(const kafka_finding *finding)
 {
     const kafka_cause *cause = finding->cause;
-    bool is_in_doubt = cause->fork_advice && finding->advice == cause->advice && kafka_may_be_fork(finding->first_broker);
+    bool is_in_doubt =
+        cause->fork_advice && finding->advice == cause->advice && kafka_may_be_fork(finding->first_broker);
 
     return is_in_doubt ? cause->fork_advice : finding->advice;
 }

@@ -72,10 +72,19 @@ can_explain(const kafka_finding *finding, const kafka_failure *last)
     return finding->error_name == last->error_name || kafka_has_symptom(finding->cause, last->error_name);
 }
 
+/* Each error in a Produce response has a topic, so the same code without one was in the response to another request. */
+static bool
+is_of_other_request(const kafka_finding *finding, const kafka_failure *last)
+{
+    return last->api_key == KAFKA_API_PRODUCE && last->subject.topic && !finding->subject.topic && last->error_name &&
+           finding->error_name == last->error_name;
+}
+
 static bool
 explains(const kafka_finding *finding, kafka_period period, const kafka_episode *episode)
 {
-    return kafka_periods_overlap(period, kafka_period_of_episode(episode)) &&
+    return !is_of_other_request(finding, &episode->last) &&
+           kafka_periods_overlap(period, kafka_period_of_episode(episode)) &&
            kafka_reaches(finding, &episode->last.subject, episode);
 }
 

@@ -9,12 +9,13 @@
 
 #include "cluster/connections.h"
 
-#define KAFKA_LOAD_SCHEMAS \
-    "Load its schemas with --message-schemas (tshark: -o kafka.message_schemas:FOLDER), from a checkout of its source."
+#define KAFKA_LOAD_SCHEMAS                                                                                       \
+    "Load its schemas with --message-schemas (tshark: -o kafka.message_schemas:FOLDER), from a checkout of its " \
+    "source."
 
 /** The advice for a message that does not match its schema, if its broker may be a fork. */
-#define KAFKA_FORK_ADVICE                                                                                             \
-    "The broker offers APIs or versions that Kafkashark does not know, so it may be a fork of Kafka or a newer "      \
+#define KAFKA_FORK_ADVICE                                                                                        \
+    "The broker offers APIs or versions that Kafkashark does not know, so it may be a fork of Kafka or a newer " \
     "release, and this message may be right by its own schemas. " KAFKA_LOAD_SCHEMAS
 
 /** Whether a response answers a request of an unknown API or version. ApiVersions may be tried in any version. */

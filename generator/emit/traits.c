@@ -28,7 +28,8 @@ has_field(const message *m, field_test test, const names *n)
 bool
 message_is_stored(const message *m)
 {
-    return m->overlay_file ? m->kind == MESSAGE_DATA : strcmp(m->folder, "rpc") != 0 && strcmp(m->folder, "legacy") != 0;
+    return m->overlay_file ? m->kind == MESSAGE_DATA
+                           : strcmp(m->folder, "rpc") != 0 && strcmp(m->folder, "legacy") != 0;
 }
 
 static bool

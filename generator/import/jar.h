@@ -13,6 +13,6 @@
  * The jar's members that are `exact` (a list of names, ends with NULL) or whose name ends in
  * .json below one of `folders` (ditto), in strcmp order. Otherwise like source_read_folder.
  */
-GPtrArray *source_read_jar(const char *jar, const char *const *folders, const char *const *exact, GError **error);
+GPtrArray *source_read_jar(const char *path, const char *const *folders, const char *const *exact, GError **error);
 
 #endif

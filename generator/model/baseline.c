@@ -9,7 +9,16 @@
 #include <stdlib.h>
 
 /* What a fingerprint, or a part of one, stands for. */
-enum { NAME = 1, MESSAGE, ROLE, ERROR_CODE, NULLABLE, RECORDS, TAG, END };
+enum {
+    NAME = 1,
+    MESSAGE,
+    ROLE,
+    ERROR_CODE,
+    NULLABLE,
+    RECORDS,
+    TAG,
+    END
+};
 
 /* One version of a message, whose fingerprints are added to `prints`, or else looked up in `known`. */
 typedef struct {

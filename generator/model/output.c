@@ -13,7 +13,7 @@
 
 struct output {
     char *folder;
-    GHashTable *files;                  /* name -> writer */
+    GHashTable *files; /* name -> writer */
 };
 
 output *
@@ -83,10 +83,11 @@ static bool
 has_text(const char *path, const char *text)
 {
     gsize length = strlen(text);
-    g_autofree char *old = g_malloc(length + 1);
+    char *old = g_malloc(length + 1);
     FILE *file = open_file(path);
     bool same = file && fread(old, 1, length + 1, file) == length && memcmp(old, text, length) == 0;
 
+    g_free(old);
     if (file)
         fclose(file);
     return same;

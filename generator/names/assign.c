@@ -140,6 +140,25 @@ in_words(const char *snake)
     return text;
 }
 
+/* A copy of UTF-8 text with a space for each line break and other control character. For the caller to free. */
+static char *
+one_line(const char *text)
+{
+    char *line = g_strdup(text), *to = line;
+
+    for (const char *next; *text; text = next) {
+        next = g_utf8_next_char(text);
+        if (g_ascii_isprint(*text) || g_unichar_isprint(g_utf8_get_char(text))) {
+            while (text < next)
+                *to++ = *text++;
+        } else {
+            *to++ = ' ';
+        }
+    }
+    *to = '\0';
+    return line;
+}
+
 /* From the glossary, or made from the name. For the caller to free. */
 static char *
 describe(const context *c, place at, const char *name, const char *snake, const char *exact_key)
@@ -320,7 +339,7 @@ name_field(const context *c, field *f, const char *c_owner, const char *filter_o
     if (!c->baseline)
         f->blurb = describe(c, f->at, f->name, snake, key);
     else
-        f->blurb = f->about && *f->about ? g_strdelimit(g_strdup(f->about), "\t\n\v\f\r", ' ') : in_words(snake);
+        f->blurb = f->about && *f->about ? one_line(f->about) : in_words(snake);
 
     take_identifier(c, f->at, f, "hf_", f->c_name, "");
     take_filter(c, f->at, f, f->filter, "", given != NULL);

@@ -364,7 +364,7 @@ read_alias(names *n, cursor *c, const char *filter)
 static bool
 read_text(names *n, diag *d, const char *path, const char *text, gsize length, read_member read)
 {
-    g_autoptr(document) doc = document_read(d, diag_file(d, path), text, length, REPEATS_NONE);
+    g_autoptr(document) doc = document_read(d, diag_file(d, path), text, length, TOLERATES_NOTHING);
 
     if (doc)
         read_members(n, &(cursor){ d, doc, document_root(doc), NULL, false }, read);

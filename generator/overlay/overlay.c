@@ -25,7 +25,7 @@ typedef struct {
     const baseline *b;
     bool takes_all;
     overlay *result;
-    GHashTable *names; /* name -> message*, of the layers */
+    GHashTable *names; /* folded_name() -> message*, of the layers */
 } context;
 
 /* Topics */
@@ -50,8 +50,8 @@ topic_of_neighbors(const baseline *b, const GPtrArray *messages, const message *
 
     for (unsigned i = 0; i < messages->len; i++) {
         const message *other = messages->pdata[i];
-        bool is_alike = other->content != CONTENT_NONE &&
-                        (other->content == CONTENT_RECORD) == (m->content == CONTENT_RECORD);
+        bool is_alike =
+            other->content != CONTENT_NONE && (other->content == CONTENT_RECORD) == (m->content == CONTENT_RECORD);
         const char *its = is_alike ? known_topic(b, other) : NULL;
         if (its && topic && its != topic)
             return NULL;
@@ -184,11 +184,27 @@ is_complete(const context *c, const model *unit)
     return false;
 }
 
+/* Names that differ only in case or underscores may give one name in C and in filters. For the caller to free. */
+static char *
+folded_name(const message *m)
+{
+    char *folded = g_strdup(m->name), *to = folded;
+
+    for (const char *from = m->name; *from; from++) {
+        if (*from != '_')
+            *to++ = g_ascii_tolower(*from);
+    }
+    *to = '\0';
+    return folded;
+}
+
 static bool
 has_new_names(const context *c, const model *unit)
 {
     for (unsigned i = 0; i < unit->messages->len; i++) {
-        const message *m = unit->messages->pdata[i], *other = g_hash_table_lookup(c->names, m->name);
+        const message *m = unit->messages->pdata[i];
+        g_autofree char *name = folded_name(m);
+        const message *other = g_hash_table_lookup(c->names, name);
         if (other) {
             diag_error(c->d, m->at, NULL, "duplicate message \"%s\": see %s", m->name, other->at.file);
             return false;
@@ -217,7 +233,7 @@ add_layer(const context *c, message *m, bool is_continued)
     }
     if (reads_any) {
         g_array_append_val(c->result->layers, made);
-        g_hash_table_insert(c->names, m->name, m);
+        g_hash_table_insert(c->names, folded_name(m), m);
     } else {
         g_free(made.reads);
     }
@@ -271,7 +287,7 @@ overlay *
 overlay_new(diag *d, const char *source, const GPtrArray *files, const baseline *b, bool takes_all)
 {
     overlay *o = g_new(overlay, 1);
-    g_autoptr(GHashTable) by_name = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GHashTable) by_name = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     context c = { d, b, takes_all, o, by_name };
 
     o->layers = g_array_new(FALSE, FALSE, sizeof(layer));

@@ -13,7 +13,14 @@
 #include "names/names.h"
 
 /** How a message is found: by its API key, by its name, or by its topic and record type. */
-typedef enum { LAYER_REQUEST, LAYER_RESPONSE, LAYER_NAMED, LAYER_RECORD, LAYER_KEY, LAYER_VALUE } layer_kind;
+typedef enum {
+    LAYER_REQUEST,
+    LAYER_RESPONSE,
+    LAYER_NAMED,
+    LAYER_RECORD,
+    LAYER_KEY,
+    LAYER_VALUE
+} layer_kind;
 
 /** A message that has a version which the baseline cannot read. */
 typedef struct {

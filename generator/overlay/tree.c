@@ -15,7 +15,14 @@
 const char *const tree_jar_folders[] = { "common/message", "common/metadata", "message", NULL };
 const char *const tree_jar_files[] = { ERRORS, NULL };
 
-typedef enum { CHECKOUT, MODULE, JAR, OWN_SCHEMAS, PLAIN, LAYOUTS } tree_layout;
+typedef enum {
+    CHECKOUT,
+    MODULE,
+    JAR,
+    OWN_SCHEMAS,
+    PLAIN,
+    LAYOUTS
+} tree_layout;
 
 /* The first layout that has any schema is used. */
 static const struct {
@@ -41,10 +48,8 @@ static const struct {
 };
 
 static const char *const error_files[] = {
-    "clients/src/main/java/" ERRORS,
-    "src/main/java/" ERRORS,
-    ERRORS,
-    "Errors.java",
+    "clients/src/main/java/" ERRORS, "src/main/java/" ERRORS, ERRORS, "Errors.java",
+    "../../../java/" ERRORS, /* from the folder of the messages in a checkout */
 };
 
 typedef struct {
@@ -116,7 +121,7 @@ add_error_file(reading *r)
 {
     for (unsigned i = 0; i < G_N_ELEMENTS(error_files); i++) {
         g_autofree char *path = g_strconcat(r->folder, G_DIR_SEPARATOR_S, error_files[i], NULL);
-        if (g_file_test(path, G_FILE_TEST_EXISTS)) {
+        if (g_file_test(path, G_FILE_TEST_IS_REGULAR)) {
             add_file(r, error_files[i]);
             return;
         }
@@ -136,11 +141,12 @@ tree_read(diag *d, const char *folder, tree_reader read)
     }
     add_error_file(&r);
     if (r.found == 0)
-        diag_error(d, (place){ diag_file(d, folder), 0 }, NULL, "%s",
-                   g_file_test(folder, G_FILE_TEST_IS_DIR)
-                       ? "no schemas found: name a checkout of Kafka, an unpacked jar, or the folder with the .json files"
-                   : g_file_test(folder, G_FILE_TEST_EXISTS) ? "not a folder; if it is a jar, unpack it"
-                                                             : "no such folder");
+        diag_error(
+            d, (place){ diag_file(d, folder), 0 }, NULL, "%s",
+            g_file_test(folder, G_FILE_TEST_IS_DIR)
+                ? "no schemas found: name a checkout of Kafka, an unpacked jar, or the folder with the .json files"
+            : g_file_test(folder, G_FILE_TEST_IS_REGULAR) ? "not a folder; if it is a jar, unpack it"
+                                                          : "no such folder");
     return r.files;
 }
 

@@ -10,7 +10,8 @@
 #include "model/diag.h"
 #include "schema/source.h"
 
-/** The folders of a jar that have schemas, and the file of a source jar that has the error codes. Both end with NULL. */
+/** The folders of a jar that have schemas, and the file of a source jar that has the error codes. Both end with NULL.
+ */
 extern const char *const tree_jar_folders[];
 extern const char *const tree_jar_files[];
 

@@ -22,7 +22,7 @@
 struct document {
     diag *d;
     const char *file;
-    repeats allowed;
+    tolerance allowed;
     const node *root;
     GPtrArray *memory;                  /* the text, blocks of nodes, and decoded values */
     GPtrArray *indexes;
@@ -229,7 +229,7 @@ replace_member(const document *doc, const node *object, const node *member)
         return false;
 
     bool is_equal = known->kind == member->kind && known->text && strcmp(known->text, member->text) == 0;
-    if (doc->allowed == REPEATS_NONE || (doc->allowed == REPEATS_EQUAL && !is_equal))
+    if (doc->allowed == TOLERATES_NOTHING || (doc->allowed == TOLERATES_EQUAL_KEYS && !is_equal))
         diag_error(doc->d, (place){ doc->file, member->line }, NULL, "duplicate key \"%s\"", member->key);
 
     node *next = known->next;
@@ -300,7 +300,7 @@ read_value(document *doc, node *value, int depth)
 }
 
 document *
-document_read(diag *d, const char *file, const char *text, gsize length, repeats allowed)
+document_read(diag *d, const char *file, const char *text, gsize length, tolerance allowed)
 {
     g_autoptr(document) doc = g_new(document, 1);
     char *copy = g_malloc(length + 1);
@@ -319,7 +319,7 @@ document_read(diag *d, const char *file, const char *text, gsize length, repeats
     if (doc->at < doc->end && !read_value(doc, root, 0))
         return NULL;
     skip_blanks(doc);
-    if (doc->at < doc->end) {
+    if (doc->at < doc->end && (allowed != TOLERATES_AS_KAFKA || root->kind != NODE_OBJECT)) {
         refuse_character(doc, "text after the end of the JSON object");
         return NULL;
     }

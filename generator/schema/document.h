@@ -27,12 +27,11 @@ typedef struct node {
     GHashTable *index;                  /* key -> node*, in a large object; otherwise NULL */
 } node;
 
-/** Whether an object may have a key twice. The last value counts, as in Kafka's generator. */
 typedef enum {
-    REPEATS_NONE,
-    REPEATS_EQUAL,                      /* with the same simple value, as in DescribeTopicPartitions of Kafka 3.9 */
-    REPEATS_ANY
-} repeats;
+    TOLERATES_NOTHING,
+    TOLERATES_EQUAL_KEYS,               /* a key repeated with its simple value, as in Kafka 3.9 */
+    TOLERATES_AS_KAFKA                  /* any repeated key, of which the last counts, and text after the object */
+} tolerance;
 
 typedef struct document document;
 
@@ -41,7 +40,7 @@ typedef struct document document;
  * live as long as `d` (diag_file). Bad UTF-8, bad JSON, nesting deeper than 64 levels and a root that is not an object
  * are errors and give NULL. A duplicate key is an error too, but the document is returned.
  */
-document *document_read(diag *d, const char *file, const char *text, gsize length, repeats allowed);
+document *document_read(diag *d, const char *file, const char *text, gsize length, tolerance allowed);
 void document_free(document *doc);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(document, document_free)
 

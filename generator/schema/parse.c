@@ -214,8 +214,9 @@ parse_root(cursor *c, schema_origin origin)
 message *
 parse_message(diag *d, const char *file, const char *folder, const char *text, gsize length, schema_origin origin)
 {
-    static const repeats allowed[] = {
-        [ORIGIN_OWN] = REPEATS_NONE, [ORIGIN_RELEASE] = REPEATS_EQUAL, [ORIGIN_OVERLAY] = REPEATS_ANY,
+    static const tolerance allowed[] = {
+        [ORIGIN_OWN] = TOLERATES_NOTHING, [ORIGIN_RELEASE] = TOLERATES_EQUAL_KEYS,
+        [ORIGIN_OVERLAY] = TOLERATES_AS_KAFKA,
     };
     unsigned errors = diag_count(d);
     g_autoptr(document) doc = document_read(d, diag_file(d, file), text, length, allowed[origin]);

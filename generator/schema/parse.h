@@ -13,7 +13,7 @@
 typedef enum {
     ORIGIN_OWN,                         /* schemas/: nothing */
     ORIGIN_RELEASE,                     /* a jar of Apache's: a key repeated with its value, data without a "type" */
-    ORIGIN_OVERLAY                      /* any Kafka's: also unknown keys, and any repeated key */
+    ORIGIN_OVERLAY                      /* any Kafka's: also unknown keys, and all that Kafka's own reader accepts */
 } schema_origin;
 
 /**

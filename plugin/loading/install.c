@@ -6,14 +6,10 @@
 
 #include "install.h"
 
-#include <wsutil/str_util.h>
-
 #include "conversation/apis.h"
 #include "embedded/internal_topics.h"
-#include "types/qualified_names.h"
+#include "overlay_fields.h"
 #include "value_names.h"
-#include "wireshark/builtin.h"
-#include "wireshark/lazy_fields.h"
 #include "wireshark/registrar.h"
 
 static const kafka_layer *unexpanded;
@@ -25,21 +21,6 @@ widen(const void *table, unsigned count, unsigned new_count, size_t size)
     void *copy = wmem_alloc0(wmem_epan_scope(), MAX(count, new_count) * size);
 
     return count > 0 ? memcpy(copy, table, count * size) : copy;
-}
-
-/* A filter cannot compare a name that is both a number and a string, so the later field gets its type as a suffix. */
-static void
-register_message(const kafka_message *message)
-{
-    for (hf_register_info *field = message->fields; field < message->fields + message->field_count; field++) {
-        if (kafka_name_has_other_type(&field->hfinfo)) {
-            g_autofree char *suffix = g_ascii_strdown(ftype_name(field->hfinfo.type) + strlen("FT"), -1);
-            field->hfinfo.abbrev = wmem_strconcat(wmem_epan_scope(), field->hfinfo.abbrev, suffix, NULL);
-        }
-        kafka_adopt_fields(kafka_protocol_of(message), field, 1);
-    }
-    proto_register_subtree_array(message->trees, (int)message->tree_count);
-    kafka_add_qualified_names(message);
 }
 
 /* Returns what stands for the layer's message and for `known`, which keeps all other versions and may be NULL. */
@@ -70,7 +51,8 @@ lay_over(const kafka_layer *layer, const kafka_message *known)
         else if (kafka_has_version(known, version))
             readers[version] = known;
         if (readers[version] && own->header_count > 0)
-            headers[both->header_count++] = (kafka_header_version){ version, kafka_header_of(readers[version], version) };
+            headers[both->header_count++] =
+                (kafka_header_version){ version, kafka_header_of(readers[version], version) };
     }
     return both;
 }
@@ -120,10 +102,11 @@ static void
 install_named(const kafka_layer *layers)
 {
     kafka_forget_overlaid();
-    for (const kafka_layer *layer = layers; layer->message; layer++)
-        for (unsigned i = 0; layer->kind == KAFKA_NAMED_LAYER && i < kafka_message_count; i++)
-            if (strcmp(kafka_messages[i]->name, layer->message->name) == 0)
-                kafka_set_overlaid(kafka_messages[i], lay_over(layer, kafka_messages[i]));
+    for (const kafka_layer *layer = layers; layer->message; layer++) {
+        const kafka_message *known = layer->kind == KAFKA_NAMED_LAYER ? kafka_generated_namesake(layer->message) : NULL;
+        if (known)
+            kafka_set_overlaid(known, lay_over(layer, known));
+    }
 }
 
 /* `copies` has the tables that belong to this overlay, and so may be changed. */
@@ -171,19 +154,16 @@ kafka_install_overlay(const kafka_layer *layers, const value_string *errors)
 {
     unsigned count = 0;
 
-    kafka_suspend_lazy_fields(true);
     kafka_return_fields(false); /* until the next capture applies kafka.use_plugin again */
-    for (; layers[count].message; count++)
-        if (*layers[count].message->hf <= 0)
-            register_message(layers[count].message);
+    kafka_register_overlay_fields(layers);
+    while (layers[count].message)
+        count++;
     install_apis(layers);
     install_named(layers);
     install_records(layers, count);
     kafka_name_api_keys();
     kafka_name_error_codes(errors);
-    kafka_prefer_fields(proto_kafka, kafka_alias_fields, kafka_alias_field_count);
     kafka_add_builtin_value_names();
-    kafka_suspend_lazy_fields(false);
     unexpanded = layers;
 }
 

@@ -34,7 +34,7 @@ load(kafka_source_tree *tree)
         report_warning("Not all of kafka.message_schemas could be loaded:\n%s", problems);
 }
 
-/* In the window, the files are read again for each capture and reload, so that no change needs a restart. */
+/* In the window, the files are read again for each capture and reload, so that an edit takes effect. */
 static void
 update(void)
 {

@@ -12,7 +12,8 @@
 
 void kafka_register_message_schemas(module_t *module);
 
-/** Installs the generated overlay, if there is one. Called last, so that schemas are loaded before other init routines. */
+/** Installs the generated overlay, if there is one. Called last, so that schemas are loaded before other init routines.
+ */
 void kafka_handoff_message_schemas(void);
 
 #endif

@@ -154,6 +154,25 @@ add_groups(wmem_strbuf_t *line, wmem_allocator_t *pool, const kafka_message_summ
         wmem_strbuf_append_c(line, ']');
 }
 
+/* Bytes and strings look the same in JSON, but the commands have to conceal the bytes of a private API. */
+static void
+add_byte_fields(wmem_strbuf_t *line, const kafka_message_summary *message)
+{
+    const kafka_message *body = message->is_request ? message->api->request : message->api->response;
+    bool has_any = false;
+
+    for (unsigned i = 0; i < body->field_count; i++) {
+        if (body->fields[i].hfinfo.type != FT_BYTES)
+            continue;
+        if (!has_any)
+            kafka_add_json(line, "byte_fields", "[");
+        kafka_add_json_text(line, NULL, body->fields[i].hfinfo.name);
+        has_any = true;
+    }
+    if (has_any)
+        wmem_strbuf_append_c(line, ']');
+}
+
 void
 kafka_print_members(wmem_strbuf_t *line, wmem_allocator_t *pool, const kafka_message_json *message)
 {
@@ -172,6 +191,8 @@ kafka_begin_message_line(const packet_info *pinfo, const kafka_message_json *mes
     kafka_add_message_kind(line, &message->summary);
     kafka_add_times(line, pinfo, &message->summary);
     add_groups(line, pinfo->pool, &message->summary);
+    if (message->summary.api && message->summary.api->is_private)
+        add_byte_fields(line, &message->summary);
     kafka_print_members(line, pinfo->pool, message);
 }
 

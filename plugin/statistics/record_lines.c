@@ -150,7 +150,8 @@ print_fetched(const packet_info *pinfo, const kafka_message_summary *message, co
         const kafka_exported_record *record = wmem_array_index(row->values, i);
         if (!record->is_gap) {
             char *content = kafka_format_record_content(NULL, record);
-            print_line(origin, record->offset, record->offset != KAFKA_NO_OFFSET, NULL, NULL, content);
+            bool has_offset = !message->is_request && record->offset != KAFKA_NO_OFFSET;
+            print_line(origin, record->offset, has_offset, NULL, NULL, content);
             wmem_free(NULL, content);
         }
     }

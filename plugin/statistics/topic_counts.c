@@ -89,7 +89,7 @@ count_records(const position *at, const kafka_message_summary *message, const ka
 static const char *
 relation_of(const kafka_message_summary *message, const kafka_topic_row *topic)
 {
-    if (!message->api || message->api->is_private || !message->exchange)
+    if (!message->api || !message->exchange)
         return NULL;
 
     bool has_records = topic->partitions->records != NULL;
@@ -119,6 +119,8 @@ kafka_count_topics(stats_tree *tree, int topics, packet_info *pinfo, const kafka
 {
     unsigned new_topics = 0;
 
+    if (message->api && message->api->is_private) /* its records are neither produced nor fetched */
+        return 0;
     for (const kafka_topic_row *topic = message->topics; topic; topic = topic->next) {
         if (topic->origin != KAFKA_IN_BODY || topic->is_forgotten || !topic->partitions)
             continue;

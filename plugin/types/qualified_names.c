@@ -87,6 +87,15 @@ kafka_register_qualified_names(const kafka_message *const *messages, unsigned co
     kafka_register_lazy_fields(register_all);
 }
 
+const header_field_info *
+kafka_field_qualified_as(const kafka_message *message, const char *filter)
+{
+    for (unsigned i = 0; i < message->qualified_count; i++)
+        if (strcmp(message->qualified_names[i].filter, filter) == 0)
+            return shared_field(message, message->qualified_names[i].hf);
+    return NULL;
+}
+
 static const hf_register_info *
 fields_of(const kafka_message *message)
 {

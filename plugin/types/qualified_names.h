@@ -22,6 +22,9 @@ extern bool kafka_have_qualified_names;
 /** Arranges for the qualified names of these messages to be registered on demand. The array is kept. */
 void kafka_register_qualified_names(const kafka_message *const *messages, unsigned count);
 
+/** The field of a message that has this qualified name, whether that is registered yet or not; or NULL. */
+const header_field_info *kafka_field_qualified_as(const kafka_message *message, const char *filter);
+
 /** Adds a message of an overlay, whose fields are registered. */
 void kafka_add_qualified_names(const kafka_message *message);
 

@@ -33,6 +33,12 @@ kafka_handoff_lazy_fields(void)
     proto_register_prefix("kafka", run_initializers);
 }
 
+void
+kafka_register_lazy_fields_now(void)
+{
+    run_initializers("");
+}
+
 /* Wireshark calls the function of a prefix only once. */
 void
 kafka_suspend_lazy_fields(bool suspends)

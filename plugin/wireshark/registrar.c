@@ -170,15 +170,15 @@ kafka_adopt_fields(int proto, hf_register_info *fields, unsigned count)
     }
 }
 
-bool
-kafka_name_has_other_type(const header_field_info *ours)
+const header_field_info *
+kafka_namesake_of_other_type(const header_field_info *ours)
 {
-    const header_field_info *field = find_namesake(ours->abbrev, fields_by_hash[hash_name(ours->abbrev) % NAME_HASHES]);
-    bool is_taken = field != NULL;
+    const header_field_info *last = find_namesake(ours->abbrev, fields_by_hash[hash_name(ours->abbrev) % NAME_HASHES]);
 
-    while (field && field->type != ours->type)
-        field = earlier_namesake(field);
-    return is_taken && !field;
+    for (const header_field_info *field = last; field; field = earlier_namesake(field))
+        if (field->type == ours->type)
+            return NULL;
+    return last;
 }
 
 void
@@ -247,7 +247,7 @@ join_value_names(const header_field_info *field, const value_string *more)
 
 /* Wireshark takes a name for a number if all fields with the filter name have it. Most of them share their names. */
 static void
-add_value_names(void *abbrev, void *names, void *is_again)
+add_value_names(void *abbrev, void *names, void *data _U_)
 {
     header_field_info *field = proto_registrar_get_byname((const char *)abbrev);
     const void *own = NULL, *all = NULL;
@@ -255,7 +255,7 @@ add_value_names(void *abbrev, void *names, void *is_again)
     for (; field; field = earlier_namesake(field)) {
         if (FIELD_DISPLAY(field->display) == BASE_CUSTOM)
             continue;
-        if (is_again && wmem_map_contains(unjoined, field->strings))
+        if (wmem_map_contains(unjoined, field->strings))
             field->strings = wmem_map_lookup(unjoined, field->strings);
         if (!all || field->strings != own) {
             own = field->strings;
@@ -270,7 +270,7 @@ void
 kafka_add_builtin_value_names(void)
 {
     if (builtin_names)
-        wmem_map_foreach(builtin_names, add_value_names, GUINT_TO_POINTER(wmem_map_size(unjoined)));
+        wmem_map_foreach(builtin_names, add_value_names, NULL);
 }
 
 void

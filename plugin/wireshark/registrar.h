@@ -29,8 +29,8 @@ void kafka_prefer_fields(int proto, hf_register_info *fields, unsigned count);
  */
 void kafka_add_builtin_value_names(void);
 
-/** Whether the filter name of a field that is not registered yet is in use, but only with other types. */
-bool kafka_name_has_other_type(const header_field_info *ours);
+/** A field with the filter name of one that is not registered yet, if all of them have other types; else NULL. */
+const header_field_info *kafka_namesake_of_other_type(const header_field_info *ours);
 
 /** Gives the built-in dissector's fields their own labels and value strings back, or ours again. */
 void kafka_return_fields(bool to_builtin);

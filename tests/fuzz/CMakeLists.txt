@@ -16,6 +16,12 @@ target_link_libraries(fuzz PRIVATE kafka-written kafka-generated wiretap)
 add_executable(fuzz-logs fuzz.c corpus.c logs.c mutate.c session.c ${PROJECT_SOURCE_DIR}/tests/lib/wireshark_start.c)
 target_include_directories(fuzz-logs PRIVATE ${PROJECT_SOURCE_DIR}/tests/lib)
 target_link_libraries(fuzz-logs PRIVATE kafka-written kafka-generated log-reading wiretap)
+
+# The same for the schemas of kafka.message_schemas
+add_executable(fuzz-overlay overlay.c mutate.c session.c ${PROJECT_SOURCE_DIR}/tests/lib/wireshark_start.c)
+target_include_directories(fuzz-overlay PRIVATE ${PROJECT_SOURCE_DIR}/tests/lib)
+target_link_libraries(fuzz-overlay PRIVATE kafka-written kafka-generated wiretap)
+
 if(KAFKASHARK_LIBFUZZER)
     target_compile_definitions(fuzz PRIVATE KAFKASHARK_LIBFUZZER)
     target_compile_options(kafka-written PRIVATE -fsanitize=fuzzer-no-link)

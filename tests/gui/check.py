@@ -511,6 +511,23 @@ def preferences(desktop):
     ]
 
 
+def message_schemas(desktop):
+    """A fork's checkout is set in the preferences, and a private field is filtered, without a restart"""
+    fork = os.path.join(kafkatest.ROOT, 'tests', 'forks', 'fork')
+    window = desktop.open(os.path.join(fork, 'traffic.pcap'))
+    desktop.expect(window, 'Unknown API 500', LIST)
+    dialog = open_preferences(desktop)
+    desktop.click_word(dialog, 'another', below=25)
+    desktop.write(os.path.join(fork, 'source'))
+    desktop.keys('Return')
+    desktop.expect(window, 'ShelveSegments', LIST)
+    desktop.focus(window)
+    desktop.keys('ctrl+slash')
+    desktop.write('kafka.shelve_segments_request.shelf_name == "cold-7"')
+    desktop.keys('Return')
+    return window, ['Displayed: 5'], STATUS_BAR
+
+
 def colours(desktop):
     """View → Coloring Rules"""
     desktop.open(TROUBLE)
@@ -547,6 +564,7 @@ WINDOWS = {
     'counts': counts,
     'export-objects': export_objects,
     'preferences': preferences,
+    'message-schemas': message_schemas,
     'colours': colours,
     'links': links,
     'diagnosis-numbers': diagnosis_numbers,

@@ -212,8 +212,8 @@ class Desktop:
     def focus(self, window):
         self.xdotool('windowactivate', '--sync', window)
 
-    def click_word(self, window, label, top=0, times=1):
-        """Clicks a word in a dialog, below the height `top`."""
+    def click_word(self, window, label, top=0, times=1, below=0):
+        """Clicks a word in a dialog, below the height `top`; or the point that is `below` pixels under it."""
         def matches():
             table = self.recognize(window, '%dx%d+0+%d' % (*SIZE, top), 'tsv').splitlines()
             words = csv.DictReader(table, delimiter='\t', quoting=csv.QUOTE_NONE)
@@ -222,7 +222,7 @@ class Desktop:
         x, y = ((int(word[start]) + int(word[size]) // 2) // MAGNIFICATION
                 for start, size in (('left', 'width'), ('top', 'height')))
         for _ in range(times):
-            self.xdotool('mousemove', '--window', window, x, top + y, 'click', 1, 'mousemove', 0, 0)
+            self.xdotool('mousemove', '--window', window, x, top + y + below, 'click', 1, 'mousemove', 0, 0)
             self.settle()
 
     def press(self, window, label, times=1):

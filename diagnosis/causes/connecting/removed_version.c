@@ -53,9 +53,9 @@ static kafka_table old_brokers =
 static bool
 is_of_zookeeper(const kafka_exchange *exchange)
 {
-    const kafka_api *api = kafka_api_of(exchange->api_key);
+    int oldest = kafka_oldest_version(exchange->api_key);
 
-    return api && kafka_oldest_version(exchange->api_key) > api->request->versions.last;
+    return oldest > 0 && oldest > kafka_apis[exchange->api_key].request->versions.last; /* without an overlay's */
 }
 
 /* The oldest version that the broker accepts, or that Kafka 4 accepts if the broker's versions are unknown. */

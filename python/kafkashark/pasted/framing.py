@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from kafkashark.base import apis
 from kafkashark.capture.merging import InMemory
+from kafkashark.tshark import message_schemas
 from kafkashark.tshark.runner import Tshark
 
 from .capture import CLIENT_PORT, RAW_IP, Connection, pcap
@@ -38,7 +39,7 @@ class Kind(NamedTuple):
     def header(self, correlation_id: bytes = bytes(4)) -> bytes:
         if not self.is_request:
             return correlation_id + bytes(self.api.response_header(self.version))
-        null_client_id = [b'', b'\xff\xff', b'\xff\xff\0'][self.api.request_header(self.version)]
+        null_client_id = [b'', b'\xff\xff', b'\xff\xff\0'][min(self.api.request_header(self.version), 2)]
         return struct.pack('>HH', self.key, self.version) + correlation_id + null_client_id
 
 
@@ -75,7 +76,8 @@ def fitting(
         connection.send(kind.is_request, sized(message, missing), missing)
         packets += connection.packets
     fits = [False] * len(trials)
-    with Tshark(InMemory(pcap(RAW_IP, packets)), ['-q', '-n', '-zkafka,messages']).output() as output:
+    options = ['-q', '-n', *message_schemas.options, '-zkafka,messages']
+    with Tshark(InMemory(pcap(RAW_IP, packets)), options).output() as output:
         for line in (json.loads(text, parse_int=float) for text in output):
             number = int(line['client_port']) - CLIENT_PORT
             kind = trials[number][0]

@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import functools
 import hashlib
 import json
 import os
@@ -10,21 +11,30 @@ import re
 import tempfile
 import zipfile
 import zlib
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from kafkashark.base import program, system
+from kafkashark.base import apis, program, system
 from kafkashark.base.program import Failure
 from kafkashark.capture.merging import InMemory
 
-from .runner import Tshark, warnings_in
+from .error_class import java_source
+from .runner import Tshark, reported, warnings_in
 
 PREFERENCE = re.compile(r'(kafka\.message_schemas): *(.+)')
+ERRORS = 'org/apache/kafka/common/protocol/Errors'
 # What generator/overlay/tree.c reads in a jar, and its limits. It reports a file above its own limit for one.
-MEMBER = re.compile(r'(common/message|common/metadata|message)/\w[\w.-]*\.json|org/apache/kafka/common/protocol/Errors\.java')
+MEMBER = re.compile(r'(common/message|common/metadata|message)/\w[\w.-]*\.json|' + ERRORS + r'\.(java|class)')
 MAX_FILES, MAX_BYTES = 2000, 16 << 20
 IN_FOLDER = '*.json', '*/*.json', 'common/*/*.json', 'src/main/resources/**/*.json', '*/src/main/resources/**/*.json'
+ERROR_FILES = (
+    'Errors.java',
+    *(f'{top}{ERRORS}.java' for top in ('', 'src/main/java/', 'clients/src/main/java/', '../../../java/')),
+)
 EMPTY_CAPTURE = bytes.fromhex('d4c3b2a1 0200 0400 00000000 00000000 00000400 01000000')
+
+options: list[str] = []  # for a tshark that gets none of the user's other options
 
 
 def members_of(jar: str) -> dict[str, bytes]:
@@ -49,8 +59,13 @@ def has_files(folder: Path, files: dict[str, bytes]) -> bool:
 
 
 def unpacked(jar: str) -> Path:
-    """Return a folder with the schemas of a jar. It has the same path in each run, since datasets record their options."""
+    """Return a folder with the schemas of a jar. Its path is the same in each run, since datasets record it."""
     files = members_of(jar)
+    if (compiled := files.pop(f'{ERRORS}.class', None)) and f'{ERRORS}.java' not in files:
+        if source := java_source(compiled):
+            files[f'{ERRORS}.java'] = source
+        else:
+            program.warn(f"{jar}: its error codes cannot be read, so Apache Kafka's are used")
     if not files:
         raise Failure(f'{jar}: this jar has no message schemas; those of the APIs are in kafka-clients')
     digest = hashlib.sha256(repr(sorted(files.items())).encode()).hexdigest()[:16]
@@ -69,11 +84,22 @@ def unpacked(jar: str) -> Path:
     return folder
 
 
+def files_in(folder: str) -> Iterator[Path]:
+    """Yield the files that the plugin may read, and perhaps some more. Raises OSError if there is no such folder."""
+    os.scandir(folder).close()
+    for pattern in IN_FOLDER:
+        yield from filter(Path.exists, Path(folder).glob(pattern))
+    yield from filter(Path.exists, (Path(folder, name) for name in ERROR_FILES))
+
+
 def folder_of(source: str) -> str:
     """Return the absolute path of a folder, or of one into which a jar is unpacked."""
     if os.path.isfile(source):
         return str(unpacked(source))
-    os.scandir(source).close()
+    if not any(files_in(source)):
+        raise Failure(
+            f'{source}: no schemas found: name a checkout of Kafka, a jar, or the folder with the .json files'
+        )
     return os.path.abspath(source)
 
 
@@ -84,17 +110,23 @@ def chosen_folder(decoding: list[str]) -> str | None:
 
 def state_of(folder: str) -> list[object]:
     """Return the folder with the total size and the latest change of its schemas."""
-    os.scandir(folder).close()
-    files = [path.stat() for pattern in IN_FOLDER for path in Path(folder).glob(pattern) if path.exists()]
+    files = [path.stat() for path in files_in(folder)]
     return [folder, sum(file.st_size for file in files), max((file.st_mtime for file in files), default=0)]
 
 
-def overlay_of(folder: str, warns: bool = False) -> list[dict[str, Any]]:
+def overlay_of(folder: str) -> list[dict[str, Any]]:
     """Return the messages that the folder adds or changes, as generator/emit/smallest.c describes them."""
     tshark = Tshark(InMemory(EMPTY_CAPTURE), ['-q', f'-okafka.message_schemas:{folder}', '-zkafka,overlay'])
     with tshark.output() as output:
         text = output.read()
-    for line in warnings_in(tshark.errors) if warns else []:
+    for line in warnings_in(tshark.errors):
         program.warn(line)
+        reported.add(line)
     layers: list[dict[str, Any]] = json.loads(text or '[]')
     return layers
+
+
+def use(folder: str) -> None:
+    """Make the folder's APIs known to this process."""
+    options[:] = [f'-okafka.message_schemas:{folder}']
+    apis.use_overlay(functools.partial(overlay_of, folder))

@@ -9,7 +9,7 @@ from kafkashark.base import apis, program
 from kafkashark.base.program import Failure
 from kafkashark.capture.merging import InMemory
 from kafkashark.pasted import capture as pasted_capture
-from kafkashark.tshark.runner import Tshark, warnings_in
+from kafkashark.tshark.runner import Tshark
 
 from .layout import Form, Message
 
@@ -36,8 +36,6 @@ def dissect(request: bytes, response: bytes, decoding: list[str]) -> list[Messag
     tshark = Tshark(InMemory(capture), ['-q', '-n', *preferences, *decoding, '-zkafka,wire'])
     with tshark.output() as output:
         lines = [json.loads(line) for line in output if line.endswith(b'\n')]
-    for warning in warnings_in(tshark.errors) if lines else []:
-        program.warn(warning)
     if len(lines) != 2:
         raise Failure(tshark.message if tshark.status else 'tshark has not decoded the messages; check its preferences')
     for line in lines:

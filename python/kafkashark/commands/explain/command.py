@@ -50,8 +50,7 @@ def frame_ranges(text: str) -> list[range]:
 def subject(word: str) -> str:
     """Produce:12 would be taken for a broker's address."""
     name, _, version = options.name(word).partition(':')
-    is_api = re.fullmatch(r'([A-Z][a-z0-9]+){2}\w*', name) or apis.find(name)  # an overlay is not known yet
-    return f'{name}:v{version}' if version.isdigit() and is_api and not os.path.lexists(word) else word
+    return f'{name}:v{version}' if version.isdigit() and apis.find(name) and not os.path.lexists(word) else word
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -92,7 +91,7 @@ def chosen_api(arguments: argparse.Namespace) -> tuple[apis.Api, int] | None:
     versions += rest
     if has_selection or len(versions) > 1:
         raise Failure(f'an API takes only a version. For its messages in a capture: FILE --api {api.name}', INVALID)
-    return api, api.parse_version(versions[0]) if versions else api.versions[-1]
+    return api, api.parse_version(versions[0]) if versions else api.newest
 
 
 def explain_inputs(arguments: argparse.Namespace, form: Form, write: Write) -> int:

@@ -117,7 +117,7 @@ def conceal(message: Message, line: Json, concealer: Concealer) -> None:
     """Change a message, and add a note if it had a secret. Messages must come in the order of the capture."""
     api = apis.find(str(line['api_key']))
     may_be_token = not (api and line['api_version'] in api.versions)  # any bytes that were read as a header
-    keys = 'api', 'schema_file', 'header', 'body', 'data', *['malformed'] * may_be_token
+    keys = 'api', 'schema_file', 'byte_fields', 'header', 'body', 'data', *['malformed'] * may_be_token
     concealer.conceal({key: line[key] for key in keys if key in line})
     head = (row for row in message.rows if row['depth'] == 1 and is_on_wire(row) and row['part'] in ('frame', 'header'))
     body_start = max((row['offset'] + row['size'] for row in head), default=0)
