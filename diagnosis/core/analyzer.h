@@ -9,11 +9,11 @@
 
 #include "cluster/groups.h"
 #include "cluster/error_codes.h"
+#include "conversation/apis.h"
 #include "conversation/bootstrap.h"
 #include "diagnosis/model/demand.h"
 #include "diagnosis/model/nodes.h"
 #include "findings.h"
-#include "conversation/apis.h"
 #include "observer/observer.h"
 
 /*

@@ -6,8 +6,8 @@
 
 #include "findings.h"
 
-#include "diagnosis/model/forks.h"
 #include "diagnosis/model/demand.h"
+#include "diagnosis/model/forks.h"
 #include "origins.h"
 #include "format.h"
 #include "wireshark/passes.h"

@@ -110,7 +110,7 @@ apply_entry(const context *c, const char *key, const char *found[ATTRIBUTES])
     }
 }
 
-/* The keys in "fields" that match a field apply, the least specific first: "*Id", "TopicId", "Message.Struct.TopicId". */
+/* The keys in "fields" that match apply, the least specific first: "*Id", "TopicId", "Message.Struct.TopicId". */
 static void
 find_attributes(const context *c, const field *f, const char *path, const char *found[ATTRIBUTES])
 {
@@ -313,7 +313,8 @@ limit_attributes(const context *c, field *f, const char *found[ATTRIBUTES])
 
     if (!keeps_role)
         found[ATTRIBUTE_ROLE] = NULL;
-    if (!format_fits(format, f->kind) || (c->message->is_private && !keeps_role && !private_field_may_have_format(f, format)))
+    if (!format_fits(format, f->kind) ||
+        (c->message->is_private && !keeps_role && !private_field_may_have_format(f, format)))
         found[ATTRIBUTE_FORMAT] = NULL;
     if (c->message->is_private || (r && !keeps_role))
         found[ATTRIBUTE_FILTER] = NULL;

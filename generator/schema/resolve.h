@@ -10,7 +10,7 @@
 #include "model/model.h"
 
 /**
- * Fills what model.h lists under "resolve", also in the structs' fields, and adds what Kafka keeps in its code (facts.h).
+ * Fills what model.h lists under "resolve", also in the structs' fields, and adds the facts of facts.h.
  *
  * Errors are unknown types, "fields" of a type that is not a struct, different structs with the same name in a message,
  * and structs that contain themselves. After an error a field's `structure` may be NULL.

@@ -525,7 +525,7 @@ def message_schemas(desktop):
     desktop.keys('ctrl+slash')
     desktop.write('kafka.shelve_segments_request.shelf_name == "cold-7"')
     desktop.keys('Return')
-    return window, ['Displayed: 5'], STATUS_BAR
+    return 'root', ['Displayed: 5 ('], STATUS_BAR
 
 
 def colours(desktop):

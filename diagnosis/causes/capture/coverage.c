@@ -175,7 +175,7 @@ report_unknown_request(const kafka_event *event)
     else
         kafka_add_evidence(&found, "%s answers a request with the API key %d in frame %u.", broker,
                            message->exchange->api_key, event->now.frame);
-    kafka_report(&found, "Unknown APIs or versions are not decoded; a fork's need --message-schemas");
+    kafka_report(&found, "Unknown APIs or versions are not decoded without --message-schemas");
 }
 
 static void
