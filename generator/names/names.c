@@ -187,6 +187,14 @@ names_text(GHashTable *table, const char *key, attribute_kind kind)
     return e ? e->attributes[kind].text : NULL;
 }
 
+void
+names_add_role(names *n, role *r)
+{
+    g_ptr_array_add(n->roles, r);
+    r->number = n->roles->len;
+    g_hash_table_insert(n->roles_by_name, r->name, r);
+}
+
 role *
 names_role(const names *n, const char *name)
 {

@@ -133,6 +133,9 @@ const entry *names_find(GHashTable *table, const char *key);
 /** The text of one of its attributes, or NULL. */
 const char *names_text(GHashTable *table, const char *key, attribute_kind kind);
 
+/** Takes a role, and gives it the next number. */
+void names_add_role(names *n, role *r);
+
 /** The role with that name, or NULL. */
 role *names_role(const names *n, const char *name);
 

@@ -90,9 +90,7 @@ read_role(names *n, cursor *c, const char *name)
         r->at = member_place(c, name);
         r->name = g_strdup(name);
         r->text = g_strdup(text);
-        g_ptr_array_add(n->roles, r);
-        r->number = n->roles->len;
-        g_hash_table_insert(n->roles_by_name, r->name, r);
+        names_add_role(n, r);
     }
 }
 

@@ -13,10 +13,10 @@
 #include "install.h"
 #include "source_tree.h"
 #include "statistics/statistics.h"
-#include "wireshark/builtin.h"
 #include "wireshark/compat.h"
 #include "wireshark/lazy_fields.h"
 #include "wireshark/passes.h"
+#include "wireshark/preference_changes.h"
 
 static const char *folder = ""; /* the preference */
 static char *loaded_folder;     /* NULL: none */

@@ -8,10 +8,8 @@
 
 #include <epan/dissectors/packet-tls.h>
 #include <epan/prefs.h>
-#include <epan/prefs-int.h>
 
 #include "compat.h"
-#include "internals.h"
 
 int proto_kafka = -1;
 int proto_kafka_batches = -1;
@@ -53,27 +51,6 @@ kafka_builtin_preferences(void)
     module_t *module = prefs_find_module("kafka");
 
     return module ? module : prefs_register_protocol(proto_kafka, NULL);
-}
-
-static void (*apply_callbacks[2])(void); /* the built-in dissector's, which may be NULL, and ours */
-
-static void
-call_apply_callbacks(void)
-{
-    if (apply_callbacks[0])
-        apply_callbacks[0]();
-    apply_callbacks[1]();
-}
-
-bool
-kafka_call_when_applied(module_t *module, void (*callback)(void))
-{
-    if (!KAFKA_USES_INTERNALS)
-        return false;
-    apply_callbacks[0] = module->apply_cb;
-    apply_callbacks[1] = callback;
-    module->apply_cb = call_apply_callbacks;
-    return true;
 }
 
 int

@@ -46,9 +46,6 @@ void kafka_register_protocols(void);
 /** The protocol's preferences module, which the built-in dissector may already have registered. */
 module_t *kafka_builtin_preferences(void);
 
-/** Has `callback` called after the module's preferences have changed. Only one is kept. False without internals.h. */
-bool kafka_call_when_applied(module_t *module, void (*callback)(void));
-
 /**
  * Registers the dissectors: `in_tables` is the one in the port tables. It calls `dissector`, which has the protocol,
  * through kafka_call_protocol(). Called once, while plugins register.

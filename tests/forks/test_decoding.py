@@ -116,16 +116,15 @@ def test_text_after_the_schema_is_ignored_as_by_kafka(tmp_path):
 
 
 @pytest.mark.parametrize(('kind', 'name'), [('string', 'group_id'), ('int64', 'group_id_int64')])
-def test_field_without_its_role_hides_no_filter_name_of_apaches(fork, saved, kind, name):
+def test_field_of_the_same_name_hides_no_filter_name_of_apaches(fork, saved, kind, name):
     schemas = apaches('HeartbeatRequest', '5') | apaches('HeartbeatResponse', '5')
     schemas['HeartbeatRequest']['fields'] = [field('GroupId', kind)]
     traffic = kafkatraffic.Traffic()
     client = traffic.connect().ask('Heartbeat', 4, GroupId='billing').answer()
     folder = fork(schemas)
     client.ask('Heartbeat', 5, GroupId='7' if kind == 'string' else 7)
-    names = [f'kafka.heartbeat_request.{one}' for one in ('group_id', name)]
-    rows = [row for row in kafkatest.fields(saved(traffic), names, option(folder)) if any(row)]
-    assert (rows[0][0], rows[1][1]) == (['billing'], ['7'])
+    for field_name, value in ('group_id', 'billing'), (name, '7'):
+        assert [[value]] in kafkatest.fields(saved(traffic), [f'kafka.heartbeat_request.{field_name}'], option(folder))
 
 
 def test_changed_type_asks_for_a_restart(tmp_path, capfd, require_tool):

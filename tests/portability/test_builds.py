@@ -43,7 +43,7 @@ def mingw(require_tool, tmp_path_factory):
     (folder / 'glibconfig.h').write_text(config)
 
     command = [compiler, '-std=c11', '-Werror', '-DKAFKASHARK_VERSION="0"', '-DKAFKASHARK_DIAGNOSIS']
-    command += [f'-I{ROOT}', f'-I{ROOT}/plugin', f'-I{ROOT}/generated']
+    command += [f'-I{ROOT}', f'-I{ROOT}/plugin', f'-I{ROOT}/generated', f'-I{ROOT}/generator']
     command += [f'-isystem{include}' for include in [folder, *includes]]
     precompiled = folder / 'precompiled.h'
     precompiled.write_text('#include <wireshark.h>\n#include <epan/packet.h>\n')

@@ -79,7 +79,7 @@ test_fields(void)
     role *topic = g_new0(role, 1);
     topic->name = g_strdup("topic_name");
     topic->text = g_strdup("A topic's name.");
-    g_ptr_array_add(n->roles, topic);
+    names_add_role(n, topic);
 
     /* More specific keys win attribute by attribute, and null removes one. */
     give(n->fields, "*Ms", ATTRIBUTE_FORMAT, "ms");

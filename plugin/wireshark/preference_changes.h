@@ -1,0 +1,17 @@
+/* preference_changes.h
+ * A callback for changes in a preferences module that the built-in dissector may own
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_WIRESHARK_PREFERENCE_CHANGES_H
+#define KAFKA_WIRESHARK_PREFERENCE_CHANGES_H
+
+#include <epan/packet.h>
+#include <epan/prefs.h>
+#include <stdbool.h>
+
+/** Has `callback` called after the module's preferences have changed. Only one is kept. False without internals.h. */
+bool kafka_call_when_applied(module_t *module, void (*callback)(void));
+
+#endif
