@@ -152,6 +152,8 @@ def check_secrets(report):
 def check_installed(report, expected, folder):
     """By itself, it takes the tshark on the PATH, which must have the plugin."""
     shutil.copytree(os.path.join(kafkatest.ROOT, 'python'), os.path.join(folder, 'usr/share/kafkashark/python'))
+    shutil.copy(os.path.join(kafkatest.ROOT, 'generated', 'smallest_messages.json'),
+                os.path.join(folder, 'usr/share/kafkashark/python/kafkashark'))
     os.mkdir(os.path.join(folder, 'usr/bin'))
     program = shutil.copy(PROGRAM, os.path.join(folder, 'usr/bin/kafkashark-golden'))
     code, _, complaint = run(RUNS[1], program=program, WIRESHARK_PLUGIN_DIR='/nonexistent')
