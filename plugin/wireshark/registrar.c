@@ -11,7 +11,8 @@
 #define NAME_HASHES 65521               /* a prime, some 20 times the number of fields */
 #define HASH_FACTOR UINT64_C(0x9e3779b97f4a7c15)
 
-static GArray *own_fields;              /* of uint8_t, a bit for each ID from proto_kafka on: did we register or take it over? */
+static int last_builtin_field;
+static bool *is_taken;                  /* for each ID from proto_kafka to last_builtin_field */
 static int fields_by_hash[NAME_HASHES]; /* the ID of the last field whose filter name has this hash; 0: none */
 static wmem_map_t *builtin_names;       /* filter name -> value_string, of the fields that we took over */
 static wmem_map_t *unjoined;            /* a result of join_value_names() -> the names that the field had before */
@@ -26,22 +27,11 @@ typedef struct {
     const void *strings;
 } taken_field;
 
+/* Whether we have registered a field, here or elsewhere, or have taken it over. */
 static bool
 is_own_field(int hf)
 {
-    unsigned index = (unsigned)(hf - proto_kafka);
-
-    return index / 8 < own_fields->len && g_array_index(own_fields, uint8_t, index / 8) >> index % 8 & 1;
-}
-
-static void
-mark_own_field(int hf)
-{
-    unsigned index = (unsigned)(hf - proto_kafka);
-
-    if (index / 8 >= own_fields->len)
-        g_array_set_size(own_fields, index / 8 + 1024);
-    g_array_index(own_fields, uint8_t, index / 8) |= (uint8_t)(1U << index % 8);
+    return hf > last_builtin_field || (hf > proto_kafka && is_taken[hf - proto_kafka]);
 }
 
 /* Of the length, the API and the end of a name only: g_str_hash() would be a seventh of the plugin's startup. */
@@ -75,9 +65,13 @@ use_builtin_names(void)
 {
     void *cookie;
 
+    last_builtin_field = proto_kafka;
     for (const header_field_info *field = proto_get_first_protocol_field(proto_kafka, &cookie); field;
-         field = proto_get_next_protocol_field(proto_kafka, &cookie))
+         field = proto_get_next_protocol_field(proto_kafka, &cookie)) {
         fields_by_hash[hash_name(field->abbrev) % NAME_HASHES] = field->id;
+        last_builtin_field = MAX(last_builtin_field, field->id);
+    }
+    is_taken = wmem_alloc0_array(wmem_epan_scope(), bool, last_builtin_field - proto_kafka + 1);
 }
 
 /* Does everything that users see of two fields agree? */
@@ -133,8 +127,7 @@ keep_value_names(const header_field_info *field)
 void
 kafka_adopt_fields(int proto, hf_register_info *fields, unsigned count)
 {
-    if (!own_fields) {
-        own_fields = g_array_new(FALSE, TRUE, sizeof(uint8_t));
+    if (!builtin_names) {
         builtin_names = wmem_map_new(wmem_epan_scope(), wmem_str_hash, g_str_equal);
         unjoined = wmem_map_new(wmem_epan_scope(), g_direct_hash, g_direct_equal);
         taken_fields = wmem_array_new(wmem_epan_scope(), sizeof(taken_field));
@@ -151,15 +144,14 @@ kafka_adopt_fields(int proto, hf_register_info *fields, unsigned count)
                 fields[i].hfinfo.abbrev = namesake->abbrev;
             proto_register_field_array(proto, &fields[i], 1);
             *last = *fields[i].p_id;
-            mark_own_field(*last);
             continue;
         }
         keep_value_names(field);
         if (!is_own_field(field->id)) {
             taken_field taken = { field, field->name, field->display, field->strings };
             wmem_array_append_one(taken_fields, taken);
+            is_taken[field->id - proto_kafka] = true;
         }
-        mark_own_field(field->id);
         *fields[i].p_id = field->id;
         field->name = fields[i].hfinfo.name;
         field->display = fields[i].hfinfo.display;
@@ -212,7 +204,6 @@ kafka_prefer_fields(int proto, hf_register_info *fields, unsigned count)
                                              again->hfinfo.strings, 0, blurb, HFILL };
         *again->p_id = -1;
         proto_register_field_array(proto, again, 1);
-        mark_own_field(*again->p_id);
     }
 }
 
