@@ -45,7 +45,7 @@ folder_of(const message *m)
 static char *
 identity(const message *m)
 {
-    if (m->kind == MESSAGE_REQUEST || m->kind == MESSAGE_RESPONSE)
+    if (message_has_header(m))
         return g_strdup_printf("%03d %s", m->api_key, m->kind == MESSAGE_REQUEST ? "request" : "response");
     return g_strdup_printf("name %s", m->name);
 }
@@ -126,18 +126,11 @@ add_headers(diag *d, const history *h)
 {
     message *m = h->merged;
 
-    if (m->kind != MESSAGE_REQUEST && m->kind != MESSAGE_RESPONSE)
+    if (!message_has_header(m) || versions_empty(m->valid))
         return;
-    for (int version = m->valid.first; version <= m->valid.last; version++) {
-        header_rule rule = { { version, VERSIONS_OPEN }, header_of(d, h, version) };
-        header_rule *last = m->headers->len > 0 ? &g_array_index(m->headers, header_rule, m->headers->len - 1) : NULL;
-
-        if (last && last->header == rule.header)
-            continue;
-        if (last)
-            last->of.last = version - 1;
-        g_array_append_val(m->headers, rule);
-    }
+    for (int version = m->valid.first; version <= m->valid.last; version++)
+        message_add_header(m, version, header_of(d, h, version));
+    g_array_index(m->headers, header_rule, m->headers->len - 1).of.last = VERSIONS_OPEN;
 }
 
 /* Comparison with SCHEMAS_DIR. */

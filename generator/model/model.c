@@ -210,6 +210,17 @@ message_header(const message *m, int version)
     return -1;
 }
 
+void
+message_add_header(message *m, int version, int header)
+{
+    header_rule *last = m->headers->len > 0 ? &g_array_index(m->headers, header_rule, m->headers->len - 1) : NULL;
+
+    if (last && last->header == header)
+        last->of.last = version;
+    else
+        g_array_append_val(m->headers, ((header_rule){ { version, version }, header }));
+}
+
 versions
 field_plain(const field *f)
 {

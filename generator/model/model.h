@@ -188,6 +188,9 @@ bool message_has_header(const message *m);
 /** The version of the header before a version of a resolved message; -1 if it has none. */
 int message_header(const message *m, int version);
 
+/** Gives the next version of a message its header version. Equal neighbors share a rule. */
+void message_add_header(message *m, int version, int header);
+
 /** The versions in which a field is not tagged, and those in which it is. */
 versions field_plain(const field *f);
 versions field_tagged(const field *f);

@@ -286,7 +286,7 @@ alias_of(const context *c, const field *f)
 {
     g_autoptr(GPtrArray) aliases = names_aliases(c->names, f->role);
 
-    if ((c->message->kind != MESSAGE_REQUEST && c->message->kind != MESSAGE_RESPONSE) || f->bits)
+    if (!message_has_header(c->message) || f->bits)
         return NULL;
     for (unsigned i = 0; i < aliases->len; i++) {
         const alias *a = aliases->pdata[i];
@@ -406,7 +406,7 @@ name_structure(context *c, structure *s)
 static char *
 made_blurb(const message *m)
 {
-    if (m->kind != MESSAGE_REQUEST && m->kind != MESSAGE_RESPONSE)
+    if (!message_has_header(m))
         return in_words(m->c_name);
     const char *kind = m->kind == MESSAGE_REQUEST ? "Request" : "Response";
     int length = (int)(strlen(m->name) - (g_str_has_suffix(m->name, kind) ? strlen(kind) : 0));

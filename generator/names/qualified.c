@@ -37,7 +37,7 @@ qualify_fields(GPtrArray *fields, const char *prefix, const names *n)
 void
 assign_qualified_names(message *m, const names *n)
 {
-    if (m->kind != MESSAGE_REQUEST && m->kind != MESSAGE_RESPONSE)
+    if (!message_has_header(m))
         return;
     qualify_fields(m->fields, m->filter, n);
     for (unsigned i = 0; i < m->structures->len; i++) {

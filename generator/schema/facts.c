@@ -23,20 +23,6 @@ facts_header(const message *m, int version)
     return is_flexible ? 2 : 1;
 }
 
-static void
-add_headers(message *m)
-{
-    for (int version = m->valid.first; version <= m->valid.last; version++) {
-        header_rule rule = { { version, version }, facts_header(m, version) };
-        header_rule *last = m->headers->len > 0 ? &g_array_index(m->headers, header_rule, m->headers->len - 1) : NULL;
-
-        if (last && last->header == rule.header)
-            last->of.last = version;
-        else
-            g_array_append_val(m->headers, rule);
-    }
-}
-
 /** Kafka's ControlRecordType, and what it writes for each. */
 static void
 add_control_types(message *m)
@@ -60,8 +46,10 @@ add_control_types(message *m)
 void
 facts_add(message *m)
 {
-    if (message_has_header(m) && m->headers->len == 0)
-        add_headers(m);
+    if (message_has_header(m) && m->headers->len == 0) {
+        for (int version = m->valid.first; version <= m->valid.last; version++)
+            message_add_header(m, version, facts_header(m, version));
+    }
     if (m->kind == MESSAGE_DATA && m->control_types->len == 0)
         add_control_types(m);
     if (m->kind == MESSAGE_RESPONSE && m->api_key == API_VERSIONS && m->fallback < 0 && versions_has(m->valid, 0))

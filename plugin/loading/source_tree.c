@@ -20,7 +20,7 @@
 
 #define MAX_SHOWN_PROBLEMS 20
 
-/* Files of schemas/, which CMakeLists.txt embeds. */
+/* Files of schemas/, which FrontEnd.cmake embeds. */
 extern const char kafka_text_of_names[], kafka_text_of_aliases[];
 extern const char kafka_text_of_RequestHeader[], kafka_text_of_ResponseHeader[], kafka_text_of_RecordBatch[];
 

@@ -76,7 +76,7 @@ add_partitions(kafka_exchange_row *row, unsigned number, const kafka_topic_row *
     for (const kafka_partition_row *at = topic->partitions; at && at->topic == topic; at = at->next) {
         kafka_exchange_partition added = { row->last_topic, at->partition };
         append(&row->partitions, &added, sizeof added);
-        if (!at->records || topic->origin == KAFKA_IN_ENVELOPE || (row->api && row->api->is_private))
+        if (!at->records || topic->origin == KAFKA_IN_ENVELOPE || kafka_is_private(row->api))
             continue;
         int64_t records = at->records->count + at->records->unpacked_count;
         row->records += records;

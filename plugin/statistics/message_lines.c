@@ -191,7 +191,7 @@ kafka_begin_message_line(const packet_info *pinfo, const kafka_message_json *mes
     kafka_add_message_kind(line, &message->summary);
     kafka_add_times(line, pinfo, &message->summary);
     add_groups(line, pinfo->pool, &message->summary);
-    if (message->summary.api && message->summary.api->is_private)
+    if (kafka_is_private(message->summary.api))
         add_byte_fields(line, &message->summary);
     kafka_print_members(line, pinfo->pool, message);
 }

@@ -23,9 +23,9 @@ add_parties(wmem_strbuf_t *json, const packet_info *pinfo, const kafka_message_s
     kafka_add_json_text(json, "client_id", client_id);
     kafka_add_broker(json, pinfo->pool, broker, message->is_request ? pinfo->destport : pinfo->srcport);
     kafka_add_json_text(json, "direction",
-                        message->api && message->api->is_private ? "private"
-                        : message->is_request                    ? "produced"
-                                                                 : "fetched");
+                        kafka_is_private(message->api) ? "private"
+                        : message->is_request          ? "produced"
+                                                       : "fetched");
     if (message->is_second_leg)
         kafka_add_json_flag(json, "second_leg", true);
     if (message->incomplete)

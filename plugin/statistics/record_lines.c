@@ -255,7 +255,7 @@ add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
     if (has_gap(message) && self->gaps++ == 0)
         self->first_gap = message->last_segment.frame ? message->last_segment.frame : pinfo->num;
 
-    bool is_produced = message->is_request && !(message->api && message->api->is_private);
+    bool is_produced = message->is_request && !kafka_is_private(message->api);
     if (is_produced)
         add_request(self, pinfo, message);
     for (const kafka_partition_row *row = is_produced ? NULL : message->partitions; row; row = row->next)

@@ -119,7 +119,7 @@ kafka_count_topics(stats_tree *tree, int topics, packet_info *pinfo, const kafka
 {
     unsigned new_topics = 0;
 
-    if (message->api && message->api->is_private) /* its records are neither produced nor fetched */
+    if (kafka_is_private(message->api)) /* its records are neither produced nor fetched */
         return 0;
     for (const kafka_topic_row *topic = message->topics; topic; topic = topic->next) {
         if (topic->origin != KAFKA_IN_BODY || topic->is_forgotten || !topic->partitions)

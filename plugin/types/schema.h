@@ -115,4 +115,11 @@ typedef struct {
     bool is_private;                    /* of an overlay, and not Apache's API with that key: its purpose is unknown */
 } kafka_api;
 
+/** `api` may be NULL. */
+static inline bool
+kafka_is_private(const kafka_api *api)
+{
+    return api && api->is_private;
+}
+
 #endif
