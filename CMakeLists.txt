@@ -80,7 +80,8 @@ foreach(command fetch-schemas golden report scan)
     install(PROGRAMS scripts/kafkashark TYPE BIN RENAME kafkashark-${command})
 endforeach()
 install(DIRECTORY python DESTINATION ${CMAKE_INSTALL_DATADIR}/kafkashark PATTERN __pycache__ EXCLUDE)
-install(FILES generated/smallest_messages.json DESTINATION ${CMAKE_INSTALL_DATADIR}/kafkashark/python/kafkashark)
+install(FILES generated/smallest_messages.json generated/reference.json
+    DESTINATION ${CMAKE_INSTALL_DATADIR}/kafkashark/python/kafkashark)
 install(DIRECTORY docs/ DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/wireshark-kafkashark PATTERN man EXCLUDE)
 install(FILES docs/man/kafkashark.1 docs/man/kafkashark-fetch-schemas.1 docs/man/kafkashark-golden.1 docs/man/kafkashark-scan.1
     docs/man/kafkashark-report.1

@@ -167,7 +167,8 @@ class Bundle:
         self.add_libraries(*target.glob('lib-dynload/*.so'))
         for package in (TOP / 'python').glob('*/__init__.py'):
             shutil.copytree(package.parent, target / package.parent.name, ignore=shutil.ignore_patterns('__pycache__'))
-        shutil.copy(TOP / 'generated/smallest_messages.json', target / 'kafkashark')
+        for name in 'smallest_messages.json', 'reference.json':
+            shutil.copy(TOP / 'generated' / name, target / 'kafkashark')
         compile_all = ['-m', 'compileall', '-q', '--invalidation-mode', 'checked-hash', '-s', str(self.root)]
         subprocess.run(['/usr/bin/python3', *compile_all, target], check=True)
         self.add_launchers(*PYTHON_PROGRAMS)

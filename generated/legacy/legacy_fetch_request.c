@@ -32,7 +32,7 @@ static hf_register_info legacy_fetch_request_fields[] = {
     { &hf_legacy_fetch_request,
       { "FETCH Request", "kafka.legacy.fetch_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a Kafka 0.7 FETCH request", HFILL } },
+        "Reads messages from a byte position in one partition in Kafka 0.7", HFILL } },
     { &hf_legacy_fetch_request_topic,
       { "TOPIC", "kafka.topic_name", FT_STRING, BASE_NONE, NULL, 0, "Topic's name", HFILL } },
     { &hf_legacy_fetch_request_partition,

@@ -51,7 +51,7 @@ static hf_register_info legacy_multifetch_request_fields[] = {
     { &hf_legacy_multifetch_request,
       { "MULTIFETCH Request", "kafka.legacy.multifetch_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a Kafka 0.7 MULTIFETCH request", HFILL } },
+        "Reads messages from several partitions in Kafka 0.7", HFILL } },
     { &hf_legacy_multifetch_request_fetch,
       { "FETCH", "kafka.legacy.multifetch_request.fetch", FT_NONE, BASE_NONE, NULL, 0, "Element of REQUESTS", HFILL } },
     { &hf_legacy_multifetch_request_fetch_topic,

@@ -48,7 +48,7 @@ static hf_register_info legacy_multiproduce_request_fields[] = {
     { &hf_legacy_multiproduce_request,
       { "MULTIPRODUCE Request", "kafka.legacy.multiproduce_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a Kafka 0.7 MULTIPRODUCE request", HFILL } },
+        "Appends messages to several partitions in Kafka 0.7, without a response", HFILL } },
     { &hf_legacy_multiproduce_request_produce,
       { "PRODUCE", "kafka.legacy.multiproduce_request.produce",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -32,7 +32,7 @@ static hf_register_info legacy_offsets_request_fields[] = {
     { &hf_legacy_offsets_request,
       { "OFFSETS Request", "kafka.legacy.offsets_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a Kafka 0.7 OFFSETS request", HFILL } },
+        "Finds the byte positions of segments before a time in Kafka 0.7", HFILL } },
     { &hf_legacy_offsets_request_topic,
       { "TOPIC", "kafka.topic_name", FT_STRING, BASE_NONE, NULL, 0, "Topic's name", HFILL } },
     { &hf_legacy_offsets_request_partition,

@@ -29,7 +29,7 @@ static hf_register_info legacy_produce_request_fields[] = {
     { &hf_legacy_produce_request,
       { "PRODUCE Request", "kafka.legacy.produce_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a Kafka 0.7 PRODUCE request", HFILL } },
+        "Appends messages to one partition in Kafka 0.7, without a response", HFILL } },
     { &hf_legacy_produce_request_topic,
       { "TOPIC", "kafka.topic_name", FT_STRING, BASE_NONE, NULL, 0, "Topic's name", HFILL } },
     { &hf_legacy_produce_request_partition,

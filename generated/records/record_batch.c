@@ -78,7 +78,7 @@ static hf_register_info record_batch_fields[] = {
     { &hf_record_batch,
       { "RecordBatch", "kafka.record_batch",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Header of a batch of records, message format 2", HFILL } },
+        "A batch of records with its header, message format 2", HFILL } },
     { &hf_record_batch_base_offset,
       { "baseOffset", "kafka.record_batch.base_offset",
         FT_INT64, BASE_DEC, NULL, 0,

@@ -33,7 +33,7 @@ static hf_register_info add_offsets_to_txn_request_fields[] = {
     { &hf_add_offsets_to_txn_request,
       { "AddOffsetsToTxnRequest", "kafka.add_offsets_to_txn_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an AddOffsetsToTxn request", HFILL } },
+        "Adds the offsets of a group to a transaction, before they are committed", HFILL } },
     { &hf_add_offsets_to_txn_request_transactional_id,
       { "TransactionalId", "kafka.transactional_id",
         FT_STRING, BASE_NONE, NULL, 0,

@@ -103,7 +103,7 @@ static hf_register_info add_partitions_to_txn_request_fields[] = {
     { &hf_add_partitions_to_txn_request,
       { "AddPartitionsToTxnRequest", "kafka.add_partitions_to_txn_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an AddPartitionsToTxn request", HFILL } },
+        "Adds partitions to a transaction, or verifies that they are in it", HFILL } },
     { &hf_add_partitions_to_txn_request_add_partitions_to_txn_topic,
       { "AddPartitionsToTxnTopic", "kafka.add_partitions_to_txn_request.add_partitions_to_txn_topic",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -66,7 +66,7 @@ static hf_register_info add_raft_voter_request_fields[] = {
     { &hf_add_raft_voter_request,
       { "AddRaftVoterRequest", "kafka.add_raft_voter_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an AddRaftVoter request", HFILL } },
+        "Adds a controller to the voters of the metadata quorum", HFILL } },
     { &hf_add_raft_voter_request_listener,
       { "Listener", "kafka.add_raft_voter_request.listener",
         FT_NONE, BASE_NONE, NULL, 0,

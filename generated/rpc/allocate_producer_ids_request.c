@@ -27,7 +27,7 @@ static hf_register_info allocate_producer_ids_request_fields[] = {
     { &hf_allocate_producer_ids_request,
       { "AllocateProducerIdsRequest", "kafka.allocate_producer_ids_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an AllocateProducerIds request", HFILL } },
+        "Gets a block of producer IDs from the controller, for a broker to hand out", HFILL } },
     { &hf_allocate_producer_ids_request_broker_id,
       { "BrokerId", "kafka.node_id",
         FT_INT32, BASE_DEC, NULL, 0,

@@ -99,7 +99,7 @@ static hf_register_info alter_client_quotas_request_fields[] = {
     { &hf_alter_client_quotas_request,
       { "AlterClientQuotasRequest", "kafka.alter_client_quotas_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an AlterClientQuotas request", HFILL } },
+        "Sets or removes quotas of users, client IDs and IP addresses", HFILL } },
     { &hf_alter_client_quotas_request_entity_data,
       { "EntityData", "kafka.alter_client_quotas_request.entity_data",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -77,7 +77,7 @@ static hf_register_info alter_configs_request_fields[] = {
     { &hf_alter_configs_request,
       { "AlterConfigsRequest", "kafka.alter_configs_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an AlterConfigs request", HFILL } },
+        "Replaces all dynamic settings of topics, brokers and other resources", HFILL } },
     { &hf_alter_configs_request_alterable_config,
       { "AlterableConfig", "kafka.alter_configs_request.alterable_config",
         FT_NONE, BASE_NONE, NULL, 0,

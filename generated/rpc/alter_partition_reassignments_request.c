@@ -83,7 +83,7 @@ static hf_register_info alter_partition_reassignments_request_fields[] = {
     { &hf_alter_partition_reassignments_request,
       { "AlterPartitionReassignmentsRequest", "kafka.alter_partition_reassignments_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an AlterPartitionReassignments request", HFILL } },
+        "Starts or cancels moving the replicas of partitions to other brokers", HFILL } },
     { &hf_alter_partition_reassignments_request_reassignable_partition,
       { "ReassignablePartition", "kafka.alter_partition_reassignments_request.reassignable_partition",
         FT_NONE, BASE_NONE, NULL, 0,

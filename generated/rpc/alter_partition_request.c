@@ -124,7 +124,7 @@ static hf_register_info alter_partition_request_fields[] = {
     { &hf_alter_partition_request,
       { "AlterPartitionRequest", "kafka.alter_partition_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an AlterPartition request", HFILL } },
+        "Asks the controller to change the in-sync replicas of partitions that the sender leads", HFILL } },
     { &hf_alter_partition_request_broker_state,
       { "BrokerState", "kafka.alter_partition_request.broker_state",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -74,7 +74,7 @@ static hf_register_info alter_replica_log_dirs_request_fields[] = {
     { &hf_alter_replica_log_dirs_request,
       { "AlterReplicaLogDirsRequest", "kafka.alter_replica_log_dirs_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an AlterReplicaLogDirs request", HFILL } },
+        "Moves replicas to other log directories of the same broker", HFILL } },
     { &hf_alter_replica_log_dirs_request_alter_replica_log_dir_topic,
       { "AlterReplicaLogDirTopic", "kafka.alter_replica_log_dirs_request.alter_replica_log_dir_topic",
         FT_NONE, BASE_NONE, NULL, 0,

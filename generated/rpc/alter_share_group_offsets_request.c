@@ -75,7 +75,7 @@ static hf_register_info alter_share_group_offsets_request_fields[] = {
     { &hf_alter_share_group_offsets_request,
       { "AlterShareGroupOffsetsRequest", "kafka.alter_share_group_offsets_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an AlterShareGroupOffsets request", HFILL } },
+        "Sets the offsets at which an empty share group starts in partitions", HFILL } },
     { &hf_alter_share_group_offsets_request_partition,
       { "AlterShareGroupOffsetsRequestPartition", "kafka.alter_share_group_offsets_request.partition",
         FT_NONE, BASE_NONE, NULL, 0,

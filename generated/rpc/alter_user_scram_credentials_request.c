@@ -86,7 +86,7 @@ static hf_register_info alter_user_scram_credentials_request_fields[] = {
     { &hf_alter_user_scram_credentials_request,
       { "AlterUserScramCredentialsRequest", "kafka.alter_user_scram_credentials_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an AlterUserScramCredentials request", HFILL } },
+        "Sets or deletes the SCRAM credentials of users", HFILL } },
     { &hf_alter_user_scram_credentials_request_scram_credential_deletion,
       { "ScramCredentialDeletion", "kafka.alter_user_scram_credentials_request.scram_credential_deletion",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -37,7 +37,7 @@ static hf_register_info api_versions_request_fields[] = {
     { &hf_api_versions_request,
       { "ApiVersionsRequest", "kafka.api_versions_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an ApiVersions request", HFILL } },
+        "Asks which APIs, versions and features a broker supports", HFILL } },
     { &hf_api_versions_request_client_software_name,
       { "ClientSoftwareName", "kafka.client_software_name",
         FT_STRING, BASE_NONE, NULL, 0,

@@ -100,7 +100,7 @@ static hf_register_info assign_replicas_to_dirs_request_fields[] = {
     { &hf_assign_replicas_to_dirs_request,
       { "AssignReplicasToDirsRequest", "kafka.assign_replicas_to_dirs_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an AssignReplicasToDirs request", HFILL } },
+        "Tells the controller which of a broker's log directories holds each replica", HFILL } },
     { &hf_assign_replicas_to_dirs_request_partition_data,
       { "PartitionData", "kafka.assign_replicas_to_dirs_request.partition_data",
         FT_NONE, BASE_NONE, NULL, 0,

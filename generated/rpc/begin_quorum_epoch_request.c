@@ -116,7 +116,7 @@ static hf_register_info begin_quorum_epoch_request_fields[] = {
     { &hf_begin_quorum_epoch_request,
       { "BeginQuorumEpochRequest", "kafka.begin_quorum_epoch_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a BeginQuorumEpoch request", HFILL } },
+        "Tells the voters of the metadata quorum that the sender is their new leader", HFILL } },
     { &hf_begin_quorum_epoch_request_partition_data,
       { "PartitionData", "kafka.begin_quorum_epoch_request.partition_data",
         FT_NONE, BASE_NONE, NULL, 0,

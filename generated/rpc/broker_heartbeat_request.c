@@ -64,7 +64,7 @@ static hf_register_info broker_heartbeat_request_fields[] = {
     { &hf_broker_heartbeat_request,
       { "BrokerHeartbeatRequest", "kafka.broker_heartbeat_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a BrokerHeartbeat request", HFILL } },
+        "Tells the controller that a broker is alive, and asks to be unfenced or to shut down", HFILL } },
     { &hf_broker_heartbeat_request_broker_id,
       { "BrokerId", "kafka.node_id", FT_INT32, BASE_DEC, NULL, 0, "Id (node.id) of the broker that reports", HFILL } },
     { &hf_broker_heartbeat_request_broker_epoch,

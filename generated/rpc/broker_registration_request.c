@@ -108,7 +108,7 @@ static hf_register_info broker_registration_request_fields[] = {
     { &hf_broker_registration_request,
       { "BrokerRegistrationRequest", "kafka.broker_registration_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a BrokerRegistration request", HFILL } },
+        "Registers a starting broker with the controller, which gives it an epoch", HFILL } },
     { &hf_broker_registration_request_listener,
       { "Listener", "kafka.broker_registration_request.listener",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -30,7 +30,7 @@ static hf_register_info consumer_group_describe_request_fields[] = {
     { &hf_consumer_group_describe_request,
       { "ConsumerGroupDescribeRequest", "kafka.consumer_group_describe_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a ConsumerGroupDescribe request", HFILL } },
+        "Asks for the state, members and assignments of consumer groups (KIP-848)", HFILL } },
     { &hf_consumer_group_describe_request_group_ids_count,
       { "GroupIds", "kafka.consumer_group_describe_request.group_ids.count",
         FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_elements), 0,

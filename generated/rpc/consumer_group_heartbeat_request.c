@@ -81,7 +81,7 @@ static hf_register_info consumer_group_heartbeat_request_fields[] = {
     { &hf_consumer_group_heartbeat_request,
       { "ConsumerGroupHeartbeatRequest", "kafka.consumer_group_heartbeat_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a ConsumerGroupHeartbeat request", HFILL } },
+        "Joins, stays in or leaves a consumer group, and receives the assignment (KIP-848)", HFILL } },
     { &hf_consumer_group_heartbeat_request_topic_partition,
       { "TopicPartitions", "kafka.consumer_group_heartbeat_request.topic_partition",
         FT_NONE, BASE_NONE, NULL, 0,

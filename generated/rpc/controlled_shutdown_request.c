@@ -28,7 +28,7 @@ static hf_register_info controlled_shutdown_request_fields[] = {
     { &hf_controlled_shutdown_request,
       { "ControlledShutdownRequest", "kafka.controlled_shutdown_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a ControlledShutdown request", HFILL } },
+        "Asks the controller to move leadership away from a stopping broker, in a cluster with ZooKeeper", HFILL } },
     { &hf_controlled_shutdown_request_broker_id,
       { "BrokerId", "kafka.node_id",
         FT_INT32, BASE_DEC, NULL, 0,

@@ -91,7 +91,7 @@ static hf_register_info controller_registration_request_fields[] = {
     { &hf_controller_registration_request,
       { "ControllerRegistrationRequest", "kafka.controller_registration_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a ControllerRegistration request", HFILL } },
+        "Registers a controller with the active one, with its listeners and features", HFILL } },
     { &hf_controller_registration_request_listener,
       { "Listener", "kafka.controller_registration_request.listener",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -61,9 +61,7 @@ dissect_create_acls_request(kafka_reader *r, proto_tree *tree)
 
 static hf_register_info create_acls_request_fields[] = {
     { &hf_create_acls_request,
-      { "CreateAclsRequest", "kafka.create_acls_request",
-        FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a CreateAcls request", HFILL } },
+      { "CreateAclsRequest", "kafka.create_acls_request", FT_NONE, BASE_NONE, NULL, 0, "Adds access rules", HFILL } },
     { &hf_create_acls_request_acl_creation,
       { "AclCreation", "kafka.create_acls_request.acl_creation",
         FT_NONE, BASE_NONE, NULL, 0,

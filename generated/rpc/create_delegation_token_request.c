@@ -59,7 +59,7 @@ static hf_register_info create_delegation_token_request_fields[] = {
     { &hf_create_delegation_token_request,
       { "CreateDelegationTokenRequest", "kafka.create_delegation_token_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a CreateDelegationToken request", HFILL } },
+        "Creates a token with which a client can authenticate in place of the owner's credentials", HFILL } },
     { &hf_create_delegation_token_request_creatable_renewers,
       { "CreatableRenewers", "kafka.create_delegation_token_request.creatable_renewers",
         FT_NONE, BASE_NONE, NULL, 0,

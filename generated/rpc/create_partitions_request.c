@@ -79,7 +79,7 @@ static hf_register_info create_partitions_request_fields[] = {
     { &hf_create_partitions_request,
       { "CreatePartitionsRequest", "kafka.create_partitions_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a CreatePartitions request", HFILL } },
+        "Adds partitions to existing topics", HFILL } },
     { &hf_create_partitions_request_create_partitions_assignment,
       { "CreatePartitionsAssignment", "kafka.create_partitions_request.create_partitions_assignment",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -113,7 +113,7 @@ static hf_register_info create_topics_request_fields[] = {
     { &hf_create_topics_request,
       { "CreateTopicsRequest", "kafka.create_topics_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a CreateTopics request", HFILL } },
+        "Creates topics with their partitions, replicas and settings", HFILL } },
     { &hf_create_topics_request_creatable_replica_assignment,
       { "CreatableReplicaAssignment", "kafka.create_topics_request.creatable_replica_assignment",
         FT_NONE, BASE_NONE, NULL, 0,

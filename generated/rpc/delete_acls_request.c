@@ -64,7 +64,7 @@ static hf_register_info delete_acls_request_fields[] = {
     { &hf_delete_acls_request,
       { "DeleteAclsRequest", "kafka.delete_acls_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a DeleteAcls request", HFILL } },
+        "Deletes the access rules that match filters", HFILL } },
     { &hf_delete_acls_request_delete_acls_filter,
       { "DeleteAclsFilter", "kafka.delete_acls_request.delete_acls_filter",
         FT_NONE, BASE_NONE, NULL, 0,

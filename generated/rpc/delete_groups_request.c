@@ -26,7 +26,7 @@ static hf_register_info delete_groups_request_fields[] = {
     { &hf_delete_groups_request,
       { "DeleteGroupsRequest", "kafka.delete_groups_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a DeleteGroups request", HFILL } },
+        "Deletes empty groups with their committed offsets", HFILL } },
     { &hf_delete_groups_request_groups_names_count,
       { "GroupsNames", "kafka.delete_groups_request.groups_names.count",
         FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_elements), 0,

@@ -75,7 +75,7 @@ static hf_register_info delete_records_request_fields[] = {
     { &hf_delete_records_request,
       { "DeleteRecordsRequest", "kafka.delete_records_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a DeleteRecords request", HFILL } },
+        "Deletes the records of partitions before an offset", HFILL } },
     { &hf_delete_records_request_delete_records_partition,
       { "DeleteRecordsPartition", "kafka.delete_records_request.delete_records_partition",
         FT_NONE, BASE_NONE, NULL, 0,

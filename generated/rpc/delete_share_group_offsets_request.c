@@ -47,7 +47,7 @@ static hf_register_info delete_share_group_offsets_request_fields[] = {
     { &hf_delete_share_group_offsets_request,
       { "DeleteShareGroupOffsetsRequest", "kafka.delete_share_group_offsets_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a DeleteShareGroupOffsets request", HFILL } },
+        "Deletes the offsets of an empty share group for some topics", HFILL } },
     { &hf_delete_share_group_offsets_request_topic,
       { "DeleteShareGroupOffsetsRequestTopic", "kafka.delete_share_group_offsets_request.topic",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -73,7 +73,7 @@ static hf_register_info delete_share_group_state_request_fields[] = {
     { &hf_delete_share_group_state_request,
       { "DeleteShareGroupStateRequest", "kafka.delete_share_group_state_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a DeleteShareGroupState request", HFILL } },
+        "Asks the share coordinator to delete the state of partitions for a share group", HFILL } },
     { &hf_delete_share_group_state_request_partition_data,
       { "PartitionData", "kafka.delete_share_group_state_request.partition_data",
         FT_NONE, BASE_NONE, NULL, 0,

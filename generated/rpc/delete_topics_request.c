@@ -57,7 +57,7 @@ static hf_register_info delete_topics_request_fields[] = {
     { &hf_delete_topics_request,
       { "DeleteTopicsRequest", "kafka.delete_topics_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a DeleteTopics request", HFILL } },
+        "Deletes topics with all their records", HFILL } },
     { &hf_delete_topics_request_delete_topic_state,
       { "DeleteTopicState", "kafka.delete_topics_request.delete_topic_state",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -43,7 +43,7 @@ static hf_register_info describe_acls_request_fields[] = {
     { &hf_describe_acls_request,
       { "DescribeAclsRequest", "kafka.describe_acls_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a DescribeAcls request", HFILL } },
+        "Lists the access rules that match a filter", HFILL } },
     { &hf_describe_acls_request_resource_type_filter,
       { "ResourceTypeFilter", "kafka.acl_resource_type",
         FT_INT8, BASE_DEC|BASE_EXT_STRING, &kafka_acl_resource_type_values, 0,

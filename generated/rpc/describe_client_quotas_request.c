@@ -54,7 +54,7 @@ static hf_register_info describe_client_quotas_request_fields[] = {
     { &hf_describe_client_quotas_request,
       { "DescribeClientQuotasRequest", "kafka.describe_client_quotas_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a DescribeClientQuotas request", HFILL } },
+        "Lists the quotas of users, client IDs and IP addresses", HFILL } },
     { &hf_describe_client_quotas_request_component_data,
       { "ComponentData", "kafka.describe_client_quotas_request.component_data",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -33,7 +33,7 @@ static hf_register_info describe_cluster_request_fields[] = {
     { &hf_describe_cluster_request,
       { "DescribeClusterRequest", "kafka.describe_cluster_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a DescribeCluster request", HFILL } },
+        "Asks for the ID of the cluster, and for its brokers or controllers", HFILL } },
     { &hf_describe_cluster_request_include_cluster_authorized_operations,
       { "IncludeClusterAuthorizedOperations", "kafka.include_cluster_authorized_ops",
         FT_BOOLEAN, BASE_NONE, NULL, 0,

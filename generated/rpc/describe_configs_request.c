@@ -63,7 +63,7 @@ static hf_register_info describe_configs_request_fields[] = {
     { &hf_describe_configs_request,
       { "DescribeConfigsRequest", "kafka.describe_configs_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a DescribeConfigs request", HFILL } },
+        "Reads the settings of topics, brokers and other resources", HFILL } },
     { &hf_describe_configs_request_describe_configs_resource,
       { "DescribeConfigsResource", "kafka.describe_configs_request.describe_configs_resource",
         FT_NONE, BASE_NONE, NULL, 0,

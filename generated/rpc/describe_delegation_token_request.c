@@ -50,7 +50,7 @@ static hf_register_info describe_delegation_token_request_fields[] = {
     { &hf_describe_delegation_token_request,
       { "DescribeDelegationTokenRequest", "kafka.describe_delegation_token_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a DescribeDelegationToken request", HFILL } },
+        "Lists the delegation tokens of some or all owners", HFILL } },
     { &hf_describe_delegation_token_request_describe_delegation_token_owner,
       { "DescribeDelegationTokenOwner", "kafka.describe_delegation_token_request.describe_delegation_token_owner",
         FT_NONE, BASE_NONE, NULL, 0,

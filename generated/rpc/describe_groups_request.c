@@ -30,7 +30,7 @@ static hf_register_info describe_groups_request_fields[] = {
     { &hf_describe_groups_request,
       { "DescribeGroupsRequest", "kafka.describe_groups_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a DescribeGroups request", HFILL } },
+        "Asks for the state, members and assignments of groups of the classic protocol", HFILL } },
     { &hf_describe_groups_request_groups_count,
       { "Groups", "kafka.describe_groups_request.groups.count",
         FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_elements), 0,

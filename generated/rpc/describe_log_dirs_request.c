@@ -51,7 +51,7 @@ static hf_register_info describe_log_dirs_request_fields[] = {
     { &hf_describe_log_dirs_request,
       { "DescribeLogDirsRequest", "kafka.describe_log_dirs_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a DescribeLogDirs request", HFILL } },
+        "Asks for a broker's log directories, and the size of the replicas in them", HFILL } },
     { &hf_describe_log_dirs_request_describable_log_dir_topic,
       { "DescribableLogDirTopic", "kafka.describe_log_dirs_request.describable_log_dir_topic",
         FT_NONE, BASE_NONE, NULL, 0,

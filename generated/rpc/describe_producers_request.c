@@ -49,7 +49,7 @@ static hf_register_info describe_producers_request_fields[] = {
     { &hf_describe_producers_request,
       { "DescribeProducersRequest", "kafka.describe_producers_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a DescribeProducers request", HFILL } },
+        "Lists the producers that have state on partitions, with their open transactions", HFILL } },
     { &hf_describe_producers_request_topic_request,
       { "TopicRequest", "kafka.describe_producers_request.topic_request",
         FT_NONE, BASE_NONE, NULL, 0,

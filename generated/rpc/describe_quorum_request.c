@@ -68,7 +68,7 @@ static hf_register_info describe_quorum_request_fields[] = {
     { &hf_describe_quorum_request,
       { "DescribeQuorumRequest", "kafka.describe_quorum_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a DescribeQuorum request", HFILL } },
+        "Asks for the leader, voters and observers of the metadata quorum, with their offsets", HFILL } },
     { &hf_describe_quorum_request_partition_data,
       { "PartitionData", "kafka.describe_quorum_request.partition_data",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -74,7 +74,7 @@ static hf_register_info describe_share_group_offsets_request_fields[] = {
     { &hf_describe_share_group_offsets_request,
       { "DescribeShareGroupOffsetsRequest", "kafka.describe_share_group_offsets_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a DescribeShareGroupOffsets request", HFILL } },
+        "Asks for the offsets at which share groups start in their partitions", HFILL } },
     { &hf_describe_share_group_offsets_request_topic,
       { "DescribeShareGroupOffsetsRequestTopic", "kafka.describe_share_group_offsets_request.topic",
         FT_NONE, BASE_NONE, NULL, 0,

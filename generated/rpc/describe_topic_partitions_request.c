@@ -73,7 +73,7 @@ static hf_register_info describe_topic_partitions_request_fields[] = {
     { &hf_describe_topic_partitions_request,
       { "DescribeTopicPartitionsRequest", "kafka.describe_topic_partitions_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a DescribeTopicPartitions request", HFILL } },
+        "Asks for the leaders and replicas of the partitions of topics, one page at a time", HFILL } },
     { &hf_describe_topic_partitions_request_topic_request,
       { "TopicRequest", "kafka.describe_topic_partitions_request.topic_request",
         FT_NONE, BASE_NONE, NULL, 0,

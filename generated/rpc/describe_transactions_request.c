@@ -26,7 +26,7 @@ static hf_register_info describe_transactions_request_fields[] = {
     { &hf_describe_transactions_request,
       { "DescribeTransactionsRequest", "kafka.describe_transactions_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a DescribeTransactions request", HFILL } },
+        "Asks for the state, producer and partitions of transactional IDs", HFILL } },
     { &hf_describe_transactions_request_transactional_ids_count,
       { "TransactionalIds", "kafka.describe_transactions_request.transactional_ids.count",
         FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_elements), 0,

@@ -45,7 +45,7 @@ static hf_register_info describe_user_scram_credentials_request_fields[] = {
     { &hf_describe_user_scram_credentials_request,
       { "DescribeUserScramCredentialsRequest", "kafka.describe_user_scram_credentials_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a DescribeUserScramCredentials request", HFILL } },
+        "Lists the SCRAM mechanisms for which users have credentials", HFILL } },
     { &hf_describe_user_scram_credentials_request_user_name,
       { "UserName", "kafka.describe_user_scram_credentials_request.user_name",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -57,7 +57,7 @@ static hf_register_info elect_leaders_request_fields[] = {
     { &hf_elect_leaders_request,
       { "ElectLeadersRequest", "kafka.elect_leaders_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an ElectLeaders request", HFILL } },
+        "Starts a preferred or an unclean election of the leaders of partitions", HFILL } },
     { &hf_elect_leaders_request_topic_partition,
       { "TopicPartitions", "kafka.elect_leaders_request.topic_partition",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -141,7 +141,7 @@ static hf_register_info end_quorum_epoch_request_fields[] = {
     { &hf_end_quorum_epoch_request,
       { "EndQuorumEpochRequest", "kafka.end_quorum_epoch_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an EndQuorumEpoch request", HFILL } },
+        "Tells the voters of the metadata quorum that their leader resigns", HFILL } },
     { &hf_end_quorum_epoch_request_replica_info,
       { "ReplicaInfo", "kafka.end_quorum_epoch_request.replica_info",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -31,7 +31,9 @@ dissect_end_txn_request(kafka_reader *r, proto_tree *tree)
 
 static hf_register_info end_txn_request_fields[] = {
     { &hf_end_txn_request,
-      { "EndTxnRequest", "kafka.end_txn_request", FT_NONE, BASE_NONE, NULL, 0, "Body of an EndTxn request", HFILL } },
+      { "EndTxnRequest", "kafka.end_txn_request",
+        FT_NONE, BASE_NONE, NULL, 0,
+        "Commits or aborts a transaction", HFILL } },
     { &hf_end_txn_request_transactional_id,
       { "TransactionalId", "kafka.transactional_id",
         FT_STRING, BASE_NONE, NULL, 0,

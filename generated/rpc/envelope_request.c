@@ -30,7 +30,7 @@ static hf_register_info envelope_request_fields[] = {
     { &hf_envelope_request,
       { "EnvelopeRequest", "kafka.envelope_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an Envelope request", HFILL } },
+        "Forwards a client's request from a broker to the controller, with the client's identity", HFILL } },
     { &hf_envelope_request_request_data,
       { "RequestData", "kafka.envelope_request.request_data",
         FT_BYTES, BASE_NONE, NULL, 0,

@@ -27,7 +27,7 @@ static hf_register_info expire_delegation_token_request_fields[] = {
     { &hf_expire_delegation_token_request,
       { "ExpireDelegationTokenRequest", "kafka.expire_delegation_token_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an ExpireDelegationToken request", HFILL } },
+        "Changes when a delegation token expires, or ends it at once", HFILL } },
     { &hf_expire_delegation_token_request_hmac,
       { "Hmac", "kafka.token_hmac",
         FT_BYTES, BASE_NONE, NULL, 0,

@@ -219,7 +219,9 @@ dissect_fetch_request(kafka_reader *r, proto_tree *tree)
 
 static hf_register_info fetch_request_fields[] = {
     { &hf_fetch_request,
-      { "FetchRequest", "kafka.fetch_request", FT_NONE, BASE_NONE, NULL, 0, "Body of a Fetch request", HFILL } },
+      { "FetchRequest", "kafka.fetch_request",
+        FT_NONE, BASE_NONE, NULL, 0,
+        "Reads record batches from partitions, for a consumer or a follower", HFILL } },
     { &hf_fetch_request_replica_state_replica_id,
       { "ReplicaId", "kafka.replica_id",
         FT_INT32, BASE_DEC|BASE_EXT_STRING|BASE_SPECIAL_VALS, &kafka_replica_id_values, 0,

@@ -137,7 +137,7 @@ static hf_register_info fetch_snapshot_request_fields[] = {
     { &hf_fetch_snapshot_request,
       { "FetchSnapshotRequest", "kafka.fetch_snapshot_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a FetchSnapshot request", HFILL } },
+        "Reads a part of a snapshot of the metadata log, for a replica that is too far behind", HFILL } },
     { &hf_fetch_snapshot_request_snapshot_id_end_offset,
       { "EndOffset", "kafka.fetch_snapshot_request.snapshot_id.end_offset",
         FT_INT64, BASE_DEC, NULL, 0,

@@ -36,7 +36,7 @@ static hf_register_info find_coordinator_request_fields[] = {
     { &hf_find_coordinator_request,
       { "FindCoordinatorRequest", "kafka.find_coordinator_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a FindCoordinator request", HFILL } },
+        "Finds the broker that coordinates a group, a transactional ID or a share partition", HFILL } },
     { &hf_find_coordinator_request_key,
       { "Key", "kafka.coordinator_key",
         FT_STRING, BASE_NONE, NULL, 0,

@@ -24,7 +24,7 @@ static hf_register_info get_telemetry_subscriptions_request_fields[] = {
     { &hf_get_telemetry_subscriptions_request,
       { "GetTelemetrySubscriptionsRequest", "kafka.get_telemetry_subscriptions_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a GetTelemetrySubscriptions request", HFILL } },
+        "Asks which metrics a client should send, and how often (KIP-714)", HFILL } },
     { &hf_get_telemetry_subscriptions_request_client_instance_id,
       { "ClientInstanceId", "kafka.get_telemetry_subscriptions_request.client_instance_id",
         FT_GUID, BASE_NONE, NULL, 0,

@@ -34,7 +34,7 @@ static hf_register_info heartbeat_request_fields[] = {
     { &hf_heartbeat_request,
       { "HeartbeatRequest", "kafka.heartbeat_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a Heartbeat request", HFILL } },
+        "Keeps a member in a group of the classic protocol, and tells it of a rebalance", HFILL } },
     { &hf_heartbeat_request_group_id,
       { "GroupId", "kafka.consumer_group", FT_STRING, BASE_NONE, NULL, 0, "Name of the group (group.id)", HFILL } },
     { &hf_heartbeat_request_generation_id,

@@ -83,7 +83,7 @@ static hf_register_info incremental_alter_configs_request_fields[] = {
     { &hf_incremental_alter_configs_request,
       { "IncrementalAlterConfigsRequest", "kafka.incremental_alter_configs_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an IncrementalAlterConfigs request", HFILL } },
+        "Changes single settings of topics, brokers and other resources, and keeps the others", HFILL } },
     { &hf_incremental_alter_configs_request_alterable_config,
       { "AlterableConfig", "kafka.incremental_alter_configs_request.alterable_config",
         FT_NONE, BASE_NONE, NULL, 0,

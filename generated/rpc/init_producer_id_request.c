@@ -43,7 +43,7 @@ static hf_register_info init_producer_id_request_fields[] = {
     { &hf_init_producer_id_request,
       { "InitProducerIdRequest", "kafka.init_producer_id_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an InitProducerId request", HFILL } },
+        "Gets a producer ID and epoch for idempotent or transactional writes", HFILL } },
     { &hf_init_producer_id_request_transactional_id,
       { "TransactionalId", "kafka.transactional_id",
         FT_STRING, BASE_NONE, NULL, 0,

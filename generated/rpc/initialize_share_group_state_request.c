@@ -79,7 +79,7 @@ static hf_register_info initialize_share_group_state_request_fields[] = {
     { &hf_initialize_share_group_state_request,
       { "InitializeShareGroupStateRequest", "kafka.initialize_share_group_state_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an InitializeShareGroupState request", HFILL } },
+        "Asks the share coordinator to create the state of partitions for a share group", HFILL } },
     { &hf_initialize_share_group_state_request_partition_data,
       { "PartitionData", "kafka.initialize_share_group_state_request.partition_data",
         FT_NONE, BASE_NONE, NULL, 0,

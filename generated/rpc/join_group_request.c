@@ -71,7 +71,7 @@ static hf_register_info join_group_request_fields[] = {
     { &hf_join_group_request,
       { "JoinGroupRequest", "kafka.join_group_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a JoinGroup request", HFILL } },
+        "Joins a group of the classic protocol, which is the first step of a rebalance", HFILL } },
     { &hf_join_group_request_protocol,
       { "JoinGroupRequestProtocol", "kafka.join_group_request.protocol",
         FT_NONE, BASE_NONE, NULL, 0,

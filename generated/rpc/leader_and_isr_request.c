@@ -177,7 +177,7 @@ static hf_register_info leader_and_isr_request_fields[] = {
     { &hf_leader_and_isr_request,
       { "LeaderAndIsrRequest", "kafka.leader_and_isr_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a LeaderAndIsr request", HFILL } },
+        "Tells a broker the leaders and in-sync replicas of its partitions, in a cluster with ZooKeeper", HFILL } },
     { &hf_leader_and_isr_request_leader_and_isr_partition_state,
       { "LeaderAndIsrPartitionState", "kafka.leader_and_isr_request.leader_and_isr_partition_state",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -59,7 +59,7 @@ static hf_register_info leave_group_request_fields[] = {
     { &hf_leave_group_request,
       { "LeaveGroupRequest", "kafka.leave_group_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a LeaveGroup request", HFILL } },
+        "Removes members from a group of the classic protocol without waiting for their timeout", HFILL } },
     { &hf_leave_group_request_member_identity,
       { "MemberIdentity", "kafka.leave_group_request.member_identity",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -27,7 +27,7 @@ static hf_register_info list_config_resources_request_fields[] = {
     { &hf_list_config_resources_request,
       { "ListConfigResourcesRequest", "kafka.list_config_resources_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a ListConfigResources request", HFILL } },
+        "Lists the resources that can have settings, such as subscriptions to client metrics", HFILL } },
     { &hf_list_config_resources_request_resource_types_count,
       { "ResourceTypes", "kafka.list_config_resources_request.resource_types.count",
         FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_elements), 0,

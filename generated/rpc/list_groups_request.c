@@ -33,7 +33,7 @@ static hf_register_info list_groups_request_fields[] = {
     { &hf_list_groups_request,
       { "ListGroupsRequest", "kafka.list_groups_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a ListGroups request", HFILL } },
+        "Lists the groups that one broker coordinates", HFILL } },
     { &hf_list_groups_request_states_filter_count,
       { "StatesFilter", "kafka.list_groups_request.states_filter.count",
         FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_elements), 0,

@@ -90,7 +90,7 @@ static hf_register_info list_offsets_request_fields[] = {
     { &hf_list_offsets_request,
       { "ListOffsetsRequest", "kafka.list_offsets_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a ListOffsets request", HFILL } },
+        "Finds the offset for a time, or the first or last offset of a partition", HFILL } },
     { &hf_list_offsets_request_list_offsets_partition,
       { "ListOffsetsPartition", "kafka.list_offsets_request.list_offsets_partition",
         FT_NONE, BASE_NONE, NULL, 0,

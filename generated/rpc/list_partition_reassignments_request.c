@@ -58,7 +58,7 @@ static hf_register_info list_partition_reassignments_request_fields[] = {
     { &hf_list_partition_reassignments_request,
       { "ListPartitionReassignmentsRequest", "kafka.list_partition_reassignments_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a ListPartitionReassignments request", HFILL } },
+        "Lists the partitions whose replicas are being moved", HFILL } },
     { &hf_list_partition_reassignments_request_list_partition_reassignments_topics,
       { "ListPartitionReassignmentsTopics",
         "kafka.list_partition_reassignments_request.list_partition_reassignments_topics",

@@ -39,7 +39,7 @@ static hf_register_info list_transactions_request_fields[] = {
     { &hf_list_transactions_request,
       { "ListTransactionsRequest", "kafka.list_transactions_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a ListTransactions request", HFILL } },
+        "Lists the transactions that one broker coordinates", HFILL } },
     { &hf_list_transactions_request_state_filters_count,
       { "StateFilters", "kafka.list_transactions_request.state_filters.count",
         FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_elements), 0,

@@ -68,7 +68,7 @@ static hf_register_info metadata_request_fields[] = {
     { &hf_metadata_request,
       { "MetadataRequest", "kafka.metadata_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a Metadata request", HFILL } },
+        "Asks for the brokers of the cluster, and for the partitions of topics with their leaders", HFILL } },
     { &hf_metadata_request_topic,
       { "MetadataRequestTopic", "kafka.metadata_request.topic",
         FT_NONE, BASE_NONE, NULL, 0,

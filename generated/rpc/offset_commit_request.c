@@ -105,7 +105,7 @@ static hf_register_info offset_commit_request_fields[] = {
     { &hf_offset_commit_request,
       { "OffsetCommitRequest", "kafka.offset_commit_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an OffsetCommit request", HFILL } },
+        "Stores the offsets at which a group will continue reading", HFILL } },
     { &hf_offset_commit_request_partition,
       { "OffsetCommitRequestPartition", "kafka.offset_commit_request.partition",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -68,7 +68,7 @@ static hf_register_info offset_delete_request_fields[] = {
     { &hf_offset_delete_request,
       { "OffsetDeleteRequest", "kafka.offset_delete_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an OffsetDelete request", HFILL } },
+        "Deletes the offsets that a group has committed for some partitions", HFILL } },
     { &hf_offset_delete_request_partition,
       { "OffsetDeleteRequestPartition", "kafka.offset_delete_request.partition",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -128,7 +128,7 @@ static hf_register_info offset_fetch_request_fields[] = {
     { &hf_offset_fetch_request,
       { "OffsetFetchRequest", "kafka.offset_fetch_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an OffsetFetch request", HFILL } },
+        "Reads the offsets that a group has committed", HFILL } },
     { &hf_offset_fetch_request_topic,
       { "OffsetFetchRequestTopic", "kafka.offset_fetch_request.topic",
         FT_NONE, BASE_NONE, NULL, 0,

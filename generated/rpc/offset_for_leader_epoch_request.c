@@ -82,7 +82,7 @@ static hf_register_info offset_for_leader_epoch_request_fields[] = {
     { &hf_offset_for_leader_epoch_request,
       { "OffsetForLeaderEpochRequest", "kafka.offset_for_leader_epoch_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an OffsetForLeaderEpoch request", HFILL } },
+        "Asks at which offset a leader epoch ended, to detect that a log was truncated", HFILL } },
     { &hf_offset_for_leader_epoch_request_offset_for_leader_partition,
       { "OffsetForLeaderPartition", "kafka.offset_for_leader_epoch_request.offset_for_leader_partition",
         FT_NONE, BASE_NONE, NULL, 0,

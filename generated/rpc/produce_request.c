@@ -84,7 +84,9 @@ dissect_produce_request(kafka_reader *r, proto_tree *tree)
 
 static hf_register_info produce_request_fields[] = {
     { &hf_produce_request,
-      { "ProduceRequest", "kafka.produce_request", FT_NONE, BASE_NONE, NULL, 0, "Body of a Produce request", HFILL } },
+      { "ProduceRequest", "kafka.produce_request",
+        FT_NONE, BASE_NONE, NULL, 0,
+        "Appends record batches to partitions, at their leader", HFILL } },
     { &hf_produce_request_partition_produce_data,
       { "PartitionProduceData", "kafka.produce_request.partition_produce_data",
         FT_NONE, BASE_NONE, NULL, 0,

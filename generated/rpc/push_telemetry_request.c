@@ -36,7 +36,7 @@ static hf_register_info push_telemetry_request_fields[] = {
     { &hf_push_telemetry_request,
       { "PushTelemetryRequest", "kafka.push_telemetry_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a PushTelemetry request", HFILL } },
+        "Sends the metrics of a client to a broker (KIP-714)", HFILL } },
     { &hf_push_telemetry_request_client_instance_id,
       { "ClientInstanceId", "kafka.push_telemetry_request.client_instance_id",
         FT_GUID, BASE_NONE, NULL, 0,

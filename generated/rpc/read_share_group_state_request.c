@@ -75,7 +75,7 @@ static hf_register_info read_share_group_state_request_fields[] = {
     { &hf_read_share_group_state_request,
       { "ReadShareGroupStateRequest", "kafka.read_share_group_state_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a ReadShareGroupState request", HFILL } },
+        "Reads from the share coordinator how far the records of partitions are delivered", HFILL } },
     { &hf_read_share_group_state_request_partition_data,
       { "PartitionData", "kafka.read_share_group_state_request.partition_data",
         FT_NONE, BASE_NONE, NULL, 0,

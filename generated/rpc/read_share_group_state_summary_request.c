@@ -76,7 +76,7 @@ static hf_register_info read_share_group_state_summary_request_fields[] = {
     { &hf_read_share_group_state_summary_request,
       { "ReadShareGroupStateSummaryRequest", "kafka.read_share_group_state_summary_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a ReadShareGroupStateSummary request", HFILL } },
+        "Reads the start offsets of a share group's partitions from the share coordinator", HFILL } },
     { &hf_read_share_group_state_summary_request_partition_data,
       { "PartitionData", "kafka.read_share_group_state_summary_request.partition_data",
         FT_NONE, BASE_NONE, NULL, 0,

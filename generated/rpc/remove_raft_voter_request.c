@@ -30,7 +30,7 @@ static hf_register_info remove_raft_voter_request_fields[] = {
     { &hf_remove_raft_voter_request,
       { "RemoveRaftVoterRequest", "kafka.remove_raft_voter_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a RemoveRaftVoter request", HFILL } },
+        "Removes a controller from the voters of the metadata quorum", HFILL } },
     { &hf_remove_raft_voter_request_cluster_id,
       { "ClusterId", "kafka.cluster_id",
         FT_STRING, BASE_NONE, NULL, 0,

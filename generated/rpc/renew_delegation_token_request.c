@@ -27,7 +27,7 @@ static hf_register_info renew_delegation_token_request_fields[] = {
     { &hf_renew_delegation_token_request,
       { "RenewDelegationTokenRequest", "kafka.renew_delegation_token_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a RenewDelegationToken request", HFILL } },
+        "Extends the time for which a delegation token is valid", HFILL } },
     { &hf_renew_delegation_token_request_hmac,
       { "Hmac", "kafka.token_hmac",
         FT_BYTES, BASE_NONE, NULL, 0,

@@ -32,7 +32,9 @@ dissect_request_header(kafka_reader *r, proto_tree *tree)
 
 static hf_register_info request_header_fields[] = {
     { &hf_request_header,
-      { "RequestHeader", "kafka.request_header", FT_NONE, BASE_NONE, NULL, 0, "Request header", HFILL } },
+      { "RequestHeader", "kafka.request_header",
+        FT_NONE, BASE_NONE, NULL, 0,
+        "Precedes each request, and names its API, version and client", HFILL } },
     { &hf_request_header_request_api_key,
       { "request_api_key", "kafka.api_key",
         FT_INT16, BASE_DEC|BASE_EXT_STRING, &kafka_api_values, 0,

@@ -22,7 +22,9 @@ dissect_response_header(kafka_reader *r, proto_tree *tree)
 
 static hf_register_info response_header_fields[] = {
     { &hf_response_header,
-      { "ResponseHeader", "kafka.response_header", FT_NONE, BASE_NONE, NULL, 0, "Response header", HFILL } },
+      { "ResponseHeader", "kafka.response_header",
+        FT_NONE, BASE_NONE, NULL, 0,
+        "Precedes each response, and names the request that it answers", HFILL } },
     { &hf_response_header_correlation_id,
       { "correlation_id", "kafka.correlation_id",
         FT_INT32, BASE_DEC, NULL, 0,

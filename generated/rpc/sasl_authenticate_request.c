@@ -24,7 +24,7 @@ static hf_register_info sasl_authenticate_request_fields[] = {
     { &hf_sasl_authenticate_request,
       { "SaslAuthenticateRequest", "kafka.sasl_authenticate_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a SaslAuthenticate request", HFILL } },
+        "Carries one step of a SASL authentication", HFILL } },
     { &hf_sasl_authenticate_request_auth_bytes,
       { "AuthBytes", "kafka.sasl_authentication",
         FT_BYTES, BASE_NONE, NULL, 0,

@@ -23,7 +23,7 @@ static hf_register_info sasl_handshake_request_fields[] = {
     { &hf_sasl_handshake_request,
       { "SaslHandshakeRequest", "kafka.sasl_handshake_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a SaslHandshake request", HFILL } },
+        "Chooses the SASL mechanism with which a connection authenticates", HFILL } },
     { &hf_sasl_handshake_request_mechanism,
       { "Mechanism", "kafka.sasl_mechanism",
         FT_STRING, BASE_NONE, NULL, 0,

@@ -114,7 +114,7 @@ static hf_register_info share_acknowledge_request_fields[] = {
     { &hf_share_acknowledge_request,
       { "ShareAcknowledgeRequest", "kafka.share_acknowledge_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a ShareAcknowledge request", HFILL } },
+        "Accepts, releases or rejects records that a member of a share group has acquired", HFILL } },
     { &hf_share_acknowledge_request_acknowledgement_batch,
       { "AcknowledgementBatch", "kafka.share_acknowledge_request.acknowledgement_batch",
         FT_NONE, BASE_NONE, NULL, 0,

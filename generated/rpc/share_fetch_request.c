@@ -165,7 +165,7 @@ static hf_register_info share_fetch_request_fields[] = {
     { &hf_share_fetch_request,
       { "ShareFetchRequest", "kafka.share_fetch_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a ShareFetch request", HFILL } },
+        "Acquires records for a member of a share group, and may acknowledge earlier ones", HFILL } },
     { &hf_share_fetch_request_acknowledgement_batch,
       { "AcknowledgementBatch", "kafka.share_fetch_request.acknowledgement_batch",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -29,7 +29,7 @@ static hf_register_info share_group_describe_request_fields[] = {
     { &hf_share_group_describe_request,
       { "ShareGroupDescribeRequest", "kafka.share_group_describe_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a ShareGroupDescribe request", HFILL } },
+        "Asks for the state, members and assignments of share groups", HFILL } },
     { &hf_share_group_describe_request_group_ids_count,
       { "GroupIds", "kafka.share_group_describe_request.group_ids.count",
         FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_elements), 0,

@@ -38,7 +38,7 @@ static hf_register_info share_group_heartbeat_request_fields[] = {
     { &hf_share_group_heartbeat_request,
       { "ShareGroupHeartbeatRequest", "kafka.share_group_heartbeat_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a ShareGroupHeartbeat request", HFILL } },
+        "Joins, stays in or leaves a share group, and receives the assignment (KIP-932)", HFILL } },
     { &hf_share_group_heartbeat_request_group_id,
       { "GroupId", "kafka.consumer_group", FT_STRING, BASE_NONE, NULL, 0, "Name of the group (group.id)", HFILL } },
     { &hf_share_group_heartbeat_request_member_id,

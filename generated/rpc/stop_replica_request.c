@@ -150,7 +150,7 @@ static hf_register_info stop_replica_request_fields[] = {
     { &hf_stop_replica_request,
       { "StopReplicaRequest", "kafka.stop_replica_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a StopReplica request", HFILL } },
+        "Tells a broker to stop or delete its replicas of partitions, in a cluster with ZooKeeper", HFILL } },
     { &hf_stop_replica_request_stop_replica_partition_v0,
       { "StopReplicaPartitionV0", "kafka.stop_replica_request.stop_replica_partition_v0",
         FT_NONE, BASE_NONE, NULL, 0,

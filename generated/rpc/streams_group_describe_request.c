@@ -34,7 +34,7 @@ static hf_register_info streams_group_describe_request_fields[] = {
     { &hf_streams_group_describe_request,
       { "StreamsGroupDescribeRequest", "kafka.streams_group_describe_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a StreamsGroupDescribe request", HFILL } },
+        "Asks for the state, topology, members and tasks of groups of Kafka Streams", HFILL } },
     { &hf_streams_group_describe_request_group_ids_count,
       { "GroupIds", "kafka.streams_group_describe_request.group_ids.count",
         FT_INT32, BASE_DEC|BASE_UNIT_STRING, UNS(&kafka_units_elements), 0,

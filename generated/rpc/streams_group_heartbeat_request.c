@@ -307,7 +307,7 @@ static hf_register_info streams_group_heartbeat_request_fields[] = {
     { &hf_streams_group_heartbeat_request,
       { "StreamsGroupHeartbeatRequest", "kafka.streams_group_heartbeat_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a StreamsGroupHeartbeat request", HFILL } },
+        "Joins, stays in or leaves a group of Kafka Streams, and receives the tasks (KIP-1071)", HFILL } },
     { &hf_streams_group_heartbeat_request_key_value,
       { "KeyValue", "kafka.streams_group_heartbeat_request.key_value",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -163,7 +163,7 @@ static hf_register_info streams_group_topology_description_update_request_fields
     { &hf_streams_group_topology_description_update_request,
       { "StreamsGroupTopologyDescriptionUpdateRequest", "kafka.streams_group_topology_description_update_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a StreamsGroupTopologyDescriptionUpdate request", HFILL } },
+        "Sends the coordinator a description of the topology of a Kafka Streams group", HFILL } },
     { &hf_streams_group_topology_description_update_request_topology_description_node,
       { "TopologyDescriptionNode", "kafka.streams_group_topology_description_update_request.topology_description_node",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -68,7 +68,7 @@ static hf_register_info sync_group_request_fields[] = {
     { &hf_sync_group_request,
       { "SyncGroupRequest", "kafka.sync_group_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a SyncGroup request", HFILL } },
+        "Passes the leader's assignments to the members of a classic group, which ends a rebalance", HFILL } },
     { &hf_sync_group_request_assignment,
       { "SyncGroupRequestAssignment", "kafka.sync_group_request.assignment",
         FT_NONE, BASE_NONE, NULL, 0,

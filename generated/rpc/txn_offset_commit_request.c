@@ -105,7 +105,7 @@ static hf_register_info txn_offset_commit_request_fields[] = {
     { &hf_txn_offset_commit_request,
       { "TxnOffsetCommitRequest", "kafka.txn_offset_commit_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a TxnOffsetCommit request", HFILL } },
+        "Commits the offsets of a group as a part of a transaction", HFILL } },
     { &hf_txn_offset_commit_request_partition,
       { "TxnOffsetCommitRequestPartition", "kafka.txn_offset_commit_request.partition",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -24,7 +24,7 @@ static hf_register_info unregister_broker_request_fields[] = {
     { &hf_unregister_broker_request,
       { "UnregisterBrokerRequest", "kafka.unregister_broker_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an UnregisterBroker request", HFILL } },
+        "Removes the registration of a broker from the cluster", HFILL } },
     { &hf_unregister_broker_request_broker_id,
       { "BrokerId", "kafka.node_id",
         FT_INT32, BASE_DEC, NULL, 0,

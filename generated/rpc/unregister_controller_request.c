@@ -24,7 +24,7 @@ static hf_register_info unregister_controller_request_fields[] = {
     { &hf_unregister_controller_request,
       { "UnregisterControllerRequest", "kafka.unregister_controller_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an UnregisterController request", HFILL } },
+        "Removes the registration of a controller from the cluster", HFILL } },
     { &hf_unregister_controller_request_controller_id,
       { "ControllerId", "kafka.node_id",
         FT_INT32, BASE_DEC, NULL, 0,

@@ -62,7 +62,7 @@ static hf_register_info update_features_request_fields[] = {
     { &hf_update_features_request,
       { "UpdateFeaturesRequest", "kafka.update_features_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an UpdateFeatures request", HFILL } },
+        "Changes the levels of features for the whole cluster, such as metadata.version", HFILL } },
     { &hf_update_features_request_feature_update_key,
       { "FeatureUpdateKey", "kafka.update_features_request.feature_update_key",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -215,7 +215,7 @@ static hf_register_info update_metadata_request_fields[] = {
     { &hf_update_metadata_request,
       { "UpdateMetadataRequest", "kafka.update_metadata_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an UpdateMetadata request", HFILL } },
+        "Gives a broker the state of the cluster that it serves to clients, in a cluster with ZooKeeper", HFILL } },
     { &hf_update_metadata_request_update_metadata_partition_state,
       { "UpdateMetadataPartitionState", "kafka.update_metadata_request.update_metadata_partition_state",
         FT_NONE, BASE_NONE, NULL, 0,

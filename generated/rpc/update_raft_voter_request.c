@@ -87,7 +87,7 @@ static hf_register_info update_raft_voter_request_fields[] = {
     { &hf_update_raft_voter_request,
       { "UpdateRaftVoterRequest", "kafka.update_raft_voter_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of an UpdateRaftVoter request", HFILL } },
+        "Gives the leader of the metadata quorum a voter's current listeners and supported versions", HFILL } },
     { &hf_update_raft_voter_request_listener,
       { "Listener", "kafka.update_raft_voter_request.listener",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -96,7 +96,9 @@ dissect_vote_request(kafka_reader *r, proto_tree *tree)
 
 static hf_register_info vote_request_fields[] = {
     { &hf_vote_request,
-      { "VoteRequest", "kafka.vote_request", FT_NONE, BASE_NONE, NULL, 0, "Body of a Vote request", HFILL } },
+      { "VoteRequest", "kafka.vote_request",
+        FT_NONE, BASE_NONE, NULL, 0,
+        "Asks a voter of the metadata quorum to vote for a candidate", HFILL } },
     { &hf_vote_request_partition_data,
       { "PartitionData", "kafka.vote_request.partition_data",
         FT_NONE, BASE_NONE, NULL, 0,

@@ -119,7 +119,7 @@ static hf_register_info write_share_group_state_request_fields[] = {
     { &hf_write_share_group_state_request,
       { "WriteShareGroupStateRequest", "kafka.write_share_group_state_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a WriteShareGroupState request", HFILL } },
+        "Stores at the share coordinator how far the records of partitions are delivered", HFILL } },
     { &hf_write_share_group_state_request_state_batch,
       { "StateBatch", "kafka.write_share_group_state_request.state_batch",
         FT_NONE, BASE_NONE, NULL, 0,

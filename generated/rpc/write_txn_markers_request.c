@@ -86,7 +86,7 @@ static hf_register_info write_txn_markers_request_fields[] = {
     { &hf_write_txn_markers_request,
       { "WriteTxnMarkersRequest", "kafka.write_txn_markers_request",
         FT_NONE, BASE_NONE, NULL, 0,
-        "Body of a WriteTxnMarkers request", HFILL } },
+        "Asks the leaders of partitions to write the markers that end transactions", HFILL } },
     { &hf_write_txn_markers_request_writable_txn_marker_topic,
       { "WritableTxnMarkerTopic", "kafka.write_txn_markers_request.writable_txn_marker_topic",
         FT_NONE, BASE_NONE, NULL, 0,

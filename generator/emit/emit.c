@@ -6,6 +6,7 @@
 
 #include "emit.h"
 #include "emitters.h"
+#include "reference.h"
 #include "smallest.h"
 
 static void
@@ -136,8 +137,10 @@ emit(const model *m, const baseline *b, const overlay *over, const names *n, con
     emit_contents(m, o);
     emit_roles(n, o);
     writer *smallest = emit_smallest(m, over, n);
-    if (smallest)
+    if (smallest) {
         output_add(o, "smallest_messages.json", smallest);
+        output_add(o, "reference.json", emit_reference(m, over, n));
+    }
     emit_sources(o);
     return output_write(o, EMIT_MARK, error);
 }

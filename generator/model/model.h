@@ -144,6 +144,7 @@ typedef struct {
     bool declares_headers;              /* has "headerVersions"; otherwise resolve() derives them */
     int fallback;                       /* "fallbackVersion", or -1 */
     bool no_response;                   /* "noResponse": a request that is never answered */
+    bool unversioned;                   /* "unversioned": data that does not begin with its version */
     GPtrArray *fields;                  /* field*, of the message itself */
     GPtrArray *common;                  /* structure*: "commonStructs" */
 

@@ -93,6 +93,8 @@ print_message(writer *w, const message *m)
         g_string_append_printf(line, ", fallback %d", m->fallback);
     if (m->no_response)
         g_string_append(line, ", no response");
+    if (m->unversioned)
+        g_string_append(line, ", unversioned");
     if (m->topic)
         g_string_append_printf(line, ", %s of %s", m->content == CONTENT_KEY ? "key" : "value", m->topic);
     for (unsigned i = 0; i < m->control_types->len; i++)

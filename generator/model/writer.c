@@ -140,3 +140,18 @@ writer_quote(const char *text)
     g_string_append_c(quoted, '"');
     return g_string_free(quoted, FALSE);
 }
+
+char *
+writer_json_string(const char *text)
+{
+    g_autofree char *valid = g_utf8_make_valid(text, -1);
+    GString *quoted = g_string_new("\"");
+
+    for (text = valid; *text; text++) {
+        if ((guchar)*text < ' ' || *text == '"' || *text == '\\')
+            g_string_append_printf(quoted, "\\u%04x", (unsigned)*text);
+        else
+            g_string_append_c(quoted, *text);
+    }
+    return g_string_free(g_string_append_c(quoted, '"'), false);
+}

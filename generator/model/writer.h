@@ -41,4 +41,7 @@ void writer_list(writer *w, const char *head, const char *const *items, const ch
 /** `text` as a C string literal with its quotes, for the caller to free. */
 char *writer_quote(const char *text);
 
+/** `text` as a JSON string with its quotes, for the caller to free. */
+char *writer_json_string(const char *text);
+
 #endif

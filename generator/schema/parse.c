@@ -34,6 +34,7 @@ static const struct {
 static const char *const message_keys[] = {
     "apiKey", "type", "listeners", "name", "validVersions", "flexibleVersions", "latestVersionUnstable",
     "deprecatedVersions", "headerVersions", "fallbackVersion", "noResponse", "topic", "controlTypes", "fields",
+    "unversioned",
     "commonStructs", "removedVersions", "about", NULL
 };
 static const char *const structure_keys[] = { "name", "versions", "fields", "about", NULL };
@@ -198,6 +199,7 @@ parse_root(cursor *c, schema_origin origin)
     m->unstable = member_bool(c, "latestVersionUnstable");
     m->fallback = member_number(c, "fallbackVersion", VERSIONS_OPEN - 1);
     m->no_response = member_bool(c, "noResponse");
+    m->unversioned = member_bool(c, "unversioned");
     if (origin != ORIGIN_OVERLAY)
         check_unused(c);
     parse_headers(c, m);

@@ -6,7 +6,9 @@ set(generator ${PROJECT_SOURCE_DIR}/generator)
 file(GLOB front_end CONFIGURE_DEPENDS
     ${generator}/model/*.c ${generator}/schema/*.c ${generator}/names/*.c ${generator}/overlay/*.c)
 list(FILTER front_end EXCLUDE REGEX "/model/(output|print)\\.c$")
-list(APPEND front_end ${generator}/emit/part.c ${generator}/emit/smallest.c ${generator}/emit/traits.c)
+foreach(file part reference sample smallest traits)
+    list(APPEND front_end ${generator}/emit/${file}.c)
+endforeach()
 
 # Byte by byte, because MSVC limits the length of a string.
 set(texts "")

@@ -66,13 +66,13 @@ update_for_field(const char *name _U_)
         update();
 }
 
-/* Prints the smallest messages of the versions that the folder adds or changes, for `kafkashark explain API`. */
+/* Prints the smallest messages of the versions that the folder adds or changes, or with ",reference" their schemas. */
 static kafka_statistic_result
-print_overlay(const char *argument _U_, void *data _U_)
+print_overlay(const char *argument, void *data _U_)
 {
     if (loaded_folder) {
         kafka_source_tree *tree = kafka_read_source_tree(loaded_folder);
-        g_autofree char *json = kafka_describe_source_tree(tree);
+        g_autofree char *json = kafka_describe_source_tree(tree, g_str_has_suffix(argument, ",reference"));
         fputs(json, stdout);
         kafka_free_source_tree(tree);
     }

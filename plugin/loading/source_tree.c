@@ -11,6 +11,7 @@
 #include "compile.h"
 #include "wireshark/text_file.h"
 
+#include "emit/reference.h"
 #include "emit/smallest.h"
 #include "names/assign.h"
 #include "names/names_read.h"
@@ -140,7 +141,7 @@ add_own_message(model *own, diag *d, const char *folder, const char *text)
 }
 
 char *
-kafka_describe_source_tree(kafka_source_tree *tree)
+kafka_describe_source_tree(kafka_source_tree *tree, bool is_reference)
 {
     g_autoptr(overlay) over = named_overlay(tree);
     g_autoptr(diag) ignored = diag_new();
@@ -152,6 +153,6 @@ kafka_describe_source_tree(kafka_source_tree *tree)
     add_own_message(own, ignored, "records", kafka_text_of_RecordBatch);
     resolve(own, ignored);
     assign_names(own, generator_names(), ignored);
-    emit_smallest_of_overlay(w, own, over);
+    (is_reference ? emit_reference_of_overlay : emit_smallest_of_overlay)(w, own, over);
     return g_strdup(writer_text(w));
 }

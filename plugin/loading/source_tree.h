@@ -25,7 +25,7 @@ uint64_t kafka_source_tree_checksum(const kafka_source_tree *tree);
  */
 const kafka_layer *kafka_compile_source_tree(kafka_source_tree *tree, const value_string **errors, char **problems);
 
-/** Returns the smallest messages of the folder's layers as a JSON array, which is freed with g_free(). */
-char *kafka_describe_source_tree(kafka_source_tree *tree);
+/** Returns the smallest messages or the schemas of the folder's layers as a JSON array, for g_free(). */
+char *kafka_describe_source_tree(kafka_source_tree *tree, bool is_reference);
 
 #endif

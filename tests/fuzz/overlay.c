@@ -57,7 +57,8 @@ try_folder(const char *folder)
     fuzz_forget();
 
     kafka_source_tree *tree = kafka_read_source_tree(folder);
-    g_free(kafka_describe_source_tree(tree));
+    g_free(kafka_describe_source_tree(tree, false));
+    g_free(kafka_describe_source_tree(tree, true));
     kafka_free_source_tree(tree);
 
     g_auto(GStrv) lines = g_strsplit(text, "\n", -1);

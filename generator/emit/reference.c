@@ -1,0 +1,163 @@
+/* reference.c
+ * reference.json: the fields of every message and structure, and the samples that smallest_messages.json lacks
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "reference.h"
+
+#include "part.h"
+#include "sample.h"
+
+static const char *const framing_names[] = {
+    [FRAMING_NONE] = "none",
+    [FRAMING_TYPE] = "type",
+    [FRAMING_VERSION] = "version",
+    [FRAMING_METADATA] = "metadata",
+    [FRAMING_OWN_VERSION] = "own_version",
+    [FRAMING_RECORDS] = "records",
+    [FRAMING_LEGACY_RECORDS] = "legacy_records",
+};
+
+/* Adds a member to an object that already has one. A NULL text adds nothing. */
+static void
+add_text(GString *line, const char *key, const char *text)
+{
+    if (text) {
+        g_autofree char *quoted = writer_json_string(text);
+        g_string_append_printf(line, ", \"%s\": %s", key, quoted);
+    }
+}
+
+static void
+add_versions(GString *line, const char *key, versions v)
+{
+    g_autofree char *text = versions_empty(v) ? NULL : versions_text(v);
+
+    add_text(line, key, text);
+}
+
+static void
+add_bits(GString *line, const field *f)
+{
+    for (unsigned i = 0; f->bits && i < f->bits->len; i++) {
+        const bit_field *bit = f->bits->pdata[i];
+        g_string_append_printf(line, "%s{\"name\": \"%s\", \"type\": \"mask 0x%02x\"", i ? ", " : ", \"bits\": [",
+                               bit->name, bit->mask);
+        add_versions(line, "versions", versions_intersect(bit->present, f->present));
+        add_text(line, "filter", bit->filter);
+        g_string_append(line, i + 1 < f->bits->len ? "}" : "}]");
+    }
+}
+
+/* Writes one line for each field, after `head`. A struct is referred to by its name. */
+static void
+emit_fields(writer *w, const char *head, const GPtrArray *fields, const char *tail)
+{
+    writer_line(w, "\"%s\": [", head);
+    writer_indent(w);
+    for (unsigned i = 0; i < fields->len; i++) {
+        const field *f = fields->pdata[i];
+        g_autoptr(GString) line = g_string_new(NULL);
+        g_string_printf(line, "{\"name\": \"%s\"", f->name);
+        add_text(line, "type", f->type);
+        add_versions(line, "versions", f->present);
+        add_versions(line, "nullable", f->nullable);
+        add_versions(line, "tagged", f->tagged);
+        if (f->tag >= 0)
+            g_string_append_printf(line, ", \"tag\": %d", f->tag);
+        add_text(line, "default", f->default_value);
+        add_text(line, "length", length_name(f->length));
+        add_text(line, "filter", f->filter);
+        add_bits(line, f);
+        writer_line(w, "%s}%s", line->str, i + 1 < fields->len ? "," : "");
+    }
+    writer_outdent(w);
+    writer_line(w, "]%s", tail);
+}
+
+/* Writes an object with samples by version. Those with tagged fields are left out where they equal the others. */
+static void
+emit_samples(writer *w, const model *m, const overlay *over, const layer *one, bool has_tags)
+{
+    const message *body = one->message;
+    g_autoptr(GString) line = g_string_new(NULL);
+
+    for (int version = body->valid.first; version <= body->valid.last; version++) {
+        if (one->reads && !one->reads[version])
+            continue;
+        g_autofree char *hex = sample_hex(m, over, body, version, has_tags);
+        g_autofree char *plain = has_tags ? sample_hex(m, over, body, version, false) : NULL;
+        if (g_strcmp0(hex, plain) != 0)
+            g_string_append_printf(line, "%s\"%d\": \"%s\"", line->len ? ",\n    " : "", version, hex ? hex : "");
+    }
+    writer_line(w, "\"%s\": {%s},", has_tags ? "tagged" : "samples", line->str);
+}
+
+/* One of our own messages is given as a layer without `reads`. */
+static void
+emit_layer(writer *w, const model *m, const overlay *over, const layer *one, const char *purpose, bool is_last)
+{
+    const message *body = one->message;
+    g_autoptr(GString) line = g_string_new(NULL);
+
+    g_string_printf(line, "{\"name\": \"%s\", \"key\": %d", body->name, body->api_key);
+    add_text(line, "folder", body->folder);
+    add_text(line, "framing", message_has_header(body) ? "message" : framing_names[framing_of(body)]);
+    add_text(line, "topic", body->topic);
+    add_text(line, "filter", body->filter);
+    add_versions(line, "versions", body->valid);
+    add_versions(line, "flexible", body->flexible);
+    add_text(line, "file", body->overlay_file);
+    add_text(line, "purpose", purpose);
+    if (one->reads) {
+        const char *separator = "";
+        g_string_append_printf(line, ", \"continues\": %s, \"reads\": [", one->continues ? "true" : "false");
+        for (int version = body->valid.first; version <= body->valid.last; version++) {
+            if (one->reads[version]) {
+                g_string_append_printf(line, "%s%d", separator, version);
+                separator = ", ";
+            }
+        }
+        g_string_append_c(line, ']');
+    }
+    writer_line(w, "%s,", line->str);
+    writer_indent(w);
+    if (!message_has_header(body) || g_str_equal(body->folder, "legacy"))
+        emit_samples(w, m, over, one, false);
+    emit_samples(w, m, over, one, true);
+    emit_fields(w, "fields", body->fields, ", \"structs\": {");
+    for (unsigned i = 0; i < body->structures->len; i++) {
+        const structure *s = body->structures->pdata[i];
+        emit_fields(w, s->name, s->fields, i + 1 < body->structures->len ? "," : "");
+    }
+    writer_outdent(w);
+    writer_line(w, "}}%s", is_last ? "" : ",");
+}
+
+void
+emit_reference_of_overlay(writer *w, const model *m, const overlay *over)
+{
+    writer_line(w, "[");
+    for (unsigned i = 0; i < over->layers->len; i++)
+        emit_layer(w, m, over, &g_array_index(over->layers, layer, i), NULL, i + 1 == over->layers->len);
+    writer_line(w, "]");
+}
+
+writer *
+emit_reference(const model *m, const overlay *over, const names *n)
+{
+    writer *w = writer_new();
+
+    writer_line(w, "{\"comment\": \"" EMIT_MARK " from schemas/. Do not edit.\",");
+    writer_line(w, "\"overlay\":");
+    emit_reference_of_overlay(w, m, over);
+    writer_line(w, ", \"schemas\": [");
+    for (unsigned i = 0; i < m->messages->len; i++) {
+        const layer own = { .message = m->messages->pdata[i] };
+        emit_layer(w, m, over, &own, names_text(n->glossary, own.message->name, ATTRIBUTE_TEXT),
+                   i + 1 == m->messages->len);
+    }
+    writer_line(w, "]}");
+    return w;
+}
