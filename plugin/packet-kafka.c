@@ -26,6 +26,7 @@
 #include <epan/packet.h>
 #include <epan/prefs.h>
 
+#include "bare/structure.h"
 #include "compression/budget.h"
 #include "conversation/assumed_response.h"
 #include "conversation/api_versions.h"
@@ -242,6 +243,7 @@ proto_register_kafkashark(void)
     kafka_register_content();
     kafka_register_legacy();
     kafka_register_log_packet();
+    kafka_register_bare_structures();
     kafka_add_builtin_value_names();
     register_statistics();
     kafka_register_ports(kafka_dissect_stream);

@@ -344,6 +344,13 @@ kafka_group_protocol_field(kafka_group_protocol *e, kafka_reader *r, proto_tree 
         if (tree || e->on_topic || e->json)
             show_of_member(e, r, tree, value, true);
         break;
+    case KAFKA_USER_DATA: /* of a subscription or assignment that is not within a message */
+    case KAFKA_CONNECT_ALLOCATION: {
+        kafka_reader member = *r;
+        member.context = &(payload_context){ .message = e, .is_assignment = r->message == protocols[0].assignment };
+        handle_payload_role(&member, tree, role, value);
+        break;
+    }
     case KAFKA_EMBEDDED_PRINCIPAL:
         /* Brokers can have another serializer (principal.builder.class). */
         if (tree && kafka_embedded_open(&p, r, tree, value))

@@ -27,13 +27,13 @@
 #define RECOVERING 1                    /* leader recovery state (KIP-704) */
 
 static int hf_frame_version = -1;
-static int hf_type = -1;
+int hf_kafka_content_type = -1;
 
 static hf_register_info content_fields[] = {
     { &hf_frame_version,
       { "frameVersion", "kafka.content.frame_version", FT_UINT32, BASE_DEC, NULL, 0,
         "Version of the frame in front of a metadata record", HFILL } },
-    { &hf_type,
+    { &hf_kafka_content_type,
       { "type", "kafka.content.type", FT_INT16, BASE_DEC, NULL, 0,
         "Type of the record in its internal topic", HFILL } },
 };
@@ -61,6 +61,27 @@ static const kafka_message *
 message_of(const kafka_message *const *messages, unsigned count, int32_t type)
 {
     return type >= 0 && (uint32_t)type < count ? messages[type] : NULL;
+}
+
+static const kafka_message *
+find_by_name(const kafka_message *const *messages, unsigned count, const char *name)
+{
+    for (unsigned i = 0; i < count; i++)
+        if (messages[i] && strcmp(messages[i]->name, name) == 0)
+            return messages[i];
+    return NULL;
+}
+
+const kafka_message *
+kafka_find_record_schema(const char *name)
+{
+    const kafka_message *found = NULL;
+
+    for (unsigned i = 0; !found && i < MAX(kafka_internal_topic_count, overlay_topic_count); i++) {
+        found = find_by_name(topics[i].keys, topics[i].key_count, name);
+        found = found ? found : find_by_name(topics[i].values, topics[i].value_count, name);
+    }
+    return found;
 }
 
 /* The context of the role callback for the content of a record. */
@@ -114,7 +135,7 @@ show_typed_key(kafka_embedded *p, const kafka_internal_topic *topic)
         kafka_embedded_unknown(p, "Does not decode as %s", message->name);
     } else {
         kafka_embedded_add_subtree(p);
-        kafka_int16(r, p->tree, hf_type, KAFKA_NO_ROLE);
+        kafka_int16(r, p->tree, hf_kafka_content_type, KAFKA_NO_ROLE);
         kafka_embedded_show(p, message, message->versions.last);
     }
 }
@@ -144,33 +165,36 @@ typedef struct {
 } frame;
 
 static bool
-peek_frame(const kafka_embedded *p, frame *f)
+peek_frame(const kafka_reader *reader, frame *f)
 {
-    kafka_reader r = p->reader;
+    kafka_reader r = *reader;
 
     r.quiet = true;
     for (unsigned i = 0; i < array_length(f->numbers); i++) {
-        if (!peek_uvarint(&r, NULL, hf_type, &f->numbers[i], &f->lengths[i]) || f->numbers[i] > INT16_MAX)
+        if (!peek_uvarint(&r, NULL, hf_kafka_content_type, &f->numbers[i], &f->lengths[i]) ||
+            f->numbers[i] > INT16_MAX)
             return false;
         r.offset += f->lengths[i];
     }
     return true;
 }
 
-static void
-show_frame(kafka_embedded *p, const frame *f)
+void
+kafka_show_metadata_frame(kafka_reader *r, proto_tree *tree)
 {
-    const int hfs[] = { hf_frame_version, hf_type, hf_kafka_content_version };
-    kafka_reader *r = &p->reader;
+    const int hfs[] = { hf_frame_version, hf_kafka_content_type, hf_kafka_content_version };
+    frame f;
 
+    if (!peek_frame(r, &f))
+        return;
     for (unsigned i = 0; i < array_length(hfs); i++) {
-        if (p->tree && i == 0)
-            proto_tree_add_uint(p->tree, hfs[i], r->tvb, (int)r->offset, (int)f->lengths[i], f->numbers[i]);
-        else if (p->tree)
-            proto_tree_add_int(p->tree, hfs[i], r->tvb, (int)r->offset, (int)f->lengths[i], (int32_t)f->numbers[i]);
-        if (p->tree)
-            kafka_name_wire_type(p->tree->last_child, "uvarint");
-        r->offset += f->lengths[i];
+        if (tree && i == 0)
+            proto_tree_add_uint(tree, hfs[i], r->tvb, (int)r->offset, (int)f.lengths[i], f.numbers[i]);
+        else if (tree)
+            proto_tree_add_int(tree, hfs[i], r->tvb, (int)r->offset, (int)f.lengths[i], (int32_t)f.numbers[i]);
+        if (tree)
+            kafka_name_wire_type(tree->last_child, "uvarint");
+        r->offset += f.lengths[i];
     }
 }
 
@@ -179,7 +203,7 @@ show_framed_value(kafka_embedded *p, const kafka_internal_topic *topic)
 {
     frame f;
 
-    if (!peek_frame(p, &f) || f.numbers[0] != FRAME_VERSION) {
+    if (!peek_frame(&p->reader, &f) || f.numbers[0] != FRAME_VERSION) {
         kafka_embedded_unknown(p, "Does not decode as a record of %s", topic->topic);
         return;
     }
@@ -195,7 +219,7 @@ show_framed_value(kafka_embedded *p, const kafka_internal_topic *topic)
         kafka_embedded_unknown(p, "Does not decode as %s v%d", message->name, version);
     } else {
         kafka_embedded_add_subtree(p);
-        show_frame(p, &f);
+        kafka_show_metadata_frame(&p->reader, p->tree);
         kafka_embedded_show(p, message, version);
     }
 }

@@ -32,6 +32,15 @@ extern const unsigned kafka_internal_topic_count;
 /** Replaces that table by an overlay's, which has at least the same topics. */
 void kafka_use_internal_topics(const kafka_internal_topic *all, unsigned count);
 
+/** The schema of a key or value with this name, in any internal topic; NULL if there is none. */
+const kafka_message *kafka_find_record_schema(const char *name);
+
+/** The field of the record type in front of a key. */
+extern int hf_kafka_content_type;
+
+/** Reads the three varints of KAFKA_FRAMED_BY_VALUE, or nothing if they are invalid. */
+void kafka_show_metadata_frame(kafka_reader *r, proto_tree *tree);
+
 /** The schemas of control records, by type; NULL: unknown type. Generated, constant. */
 extern const kafka_message *const kafka_control_records[];
 extern const unsigned kafka_control_record_count;

@@ -103,7 +103,8 @@ install_named(const kafka_layer *layers)
 {
     kafka_forget_overlaid();
     for (const kafka_layer *layer = layers; layer->message; layer++) {
-        const kafka_message *known = layer->kind == KAFKA_NAMED_LAYER ? kafka_generated_namesake(layer->message) : NULL;
+        const kafka_message *known =
+            layer->kind == KAFKA_NAMED_LAYER ? kafka_generated_message(layer->message->name) : NULL;
         if (known)
             kafka_set_overlaid(known, lay_over(layer, known));
     }

@@ -31,10 +31,10 @@ has_id(GHashTable *ids, int id)
 }
 
 const kafka_message *
-kafka_generated_namesake(const kafka_message *message)
+kafka_generated_message(const char *name)
 {
     for (unsigned i = 0; i < kafka_message_count; i++)
-        if (strcmp(kafka_messages[i]->name, message->name) == 0)
+        if (strcmp(kafka_messages[i]->name, name) == 0)
             return kafka_messages[i];
     return NULL;
 }
@@ -63,7 +63,7 @@ static void
 register_message(registration *all, const kafka_layer *layer)
 {
     const kafka_message *message = layer->message;
-    const kafka_message *known = layer->continues ? kafka_generated_namesake(message) : NULL;
+    const kafka_message *known = layer->continues ? kafka_generated_message(message->name) : NULL;
 
     for (hf_register_info *field = message->fields; field < message->fields + message->field_count; field++) {
         choose_name(all, &field->hfinfo, known);

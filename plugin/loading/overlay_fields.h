@@ -15,7 +15,7 @@
  */
 void kafka_register_overlay_fields(const kafka_layer *layers);
 
-/** The generated message with the same name, or NULL. */
-const kafka_message *kafka_generated_namesake(const kafka_message *message);
+/** The generated message with this name; NULL if there is none. */
+const kafka_message *kafka_generated_message(const char *name);
 
 #endif

@@ -223,12 +223,12 @@ summarize(kafka_summary_builder *builder, const kafka_reader *r, const char *top
     }
 }
 
-static void
-tap_records(const kafka_reader *r, const log_place *place)
+void
+kafka_tap_logged_records(const kafka_reader *r, const char *topic, int32_t partition)
 {
     kafka_summary_builder builder;
 
-    summarize(&builder, r, place->topic, (int32_t)place->partition, true);
+    summarize(&builder, r, topic, partition, true);
     builder.partition->values = kafka_exported_values(r->pinfo);
     kafka_tap(r->pinfo, &builder.summary);
 }
@@ -295,7 +295,7 @@ dissect_log(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U_)
     if (kafka_is_compact(subtree))
         kafka_compact_tree(subtree);
     if (kafka_is_tapped())
-        tap_records(&r, &place);
+        kafka_tap_logged_records(&r, place.topic, place.partition);
     tvb_ensure_bytes_exist(whole, 0, (int)r.end);       /* if not, Wireshark tells that the packet was cut */
     return (int)tvb_captured_length(tvb);
 }

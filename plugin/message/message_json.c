@@ -21,7 +21,7 @@
 #define MOST_TAPPED 400                  /* messages of a frame: Wireshark passes on 5000 items of all taps */
 #define LAST_KEY    UINT32_C(0xfffffffb) /* key of the packet data: the last message that was tapped */
 
-static int tap = -1;
+static int tap = -1, structure_tap = -1;
 
 /* Messages do not nest, so there is one writer. All but its text is in packet scope. */
 static struct {
@@ -227,8 +227,8 @@ pass_on(packet_info *pinfo, kafka_message_json *message)
         tap_queue_packet(tap, pinfo, message);
 }
 
-void
-kafka_end_message_json(kafka_reader *r, const kafka_message_summary *summary, const kafka_exchange *exchange)
+static kafka_message_json *
+finish(kafka_reader *r, const kafka_message_summary *summary, const kafka_exchange *exchange)
 {
     kafka_json_writer *json = r->json;
     kafka_message_json *message = wmem_new(json->pool, kafka_message_json);
@@ -255,11 +255,28 @@ kafka_end_message_json(kafka_reader *r, const kafka_message_summary *summary, co
 
     const char *text = wmem_strbuf_get_str(json->text), *escaped = kafka_escape_separators(json->pool, text);
     message->text = escaped ? escaped : wmem_memdup(json->pool, text, wmem_strbuf_get_len(json->text) + 1);
-    pass_on(r->pinfo, message);
+    return message;
+}
+
+void
+kafka_end_message_json(kafka_reader *r, const kafka_message_summary *summary, const kafka_exchange *exchange)
+{
+    pass_on(r->pinfo, finish(r, summary, exchange));
+}
+
+void
+kafka_end_structure_json(kafka_reader *r, const kafka_message *structure, int16_t version)
+{
+    kafka_message_json *message = finish(r, &(kafka_message_summary){ 0 }, NULL);
+
+    message->structure = structure;
+    message->structure_version = version;
+    tap_queue_packet(structure_tap, r->pinfo, message);
 }
 
 void
 kafka_register_message_json(void)
 {
     tap = register_tap(KAFKA_JSON_TAP);
+    structure_tap = register_tap(KAFKA_STRUCTURE_TAP);
 }

@@ -16,12 +16,17 @@
 /** Messages are written as JSON only while this tap has a listener. Its data is a kafka_message_json. */
 #define KAFKA_JSON_TAP "kafka_messages"
 
+/** The tap for structures without a message, which have no summary. It is fed only while the other has a listener. */
+#define KAFKA_STRUCTURE_TAP "kafka_structures"
+
 /** A message, in packet scope. */
 typedef struct kafka_message_json {
     struct kafka_message_json *next; /* another one of a frame that has too many to be tapped one by one; or NULL */
     kafka_message_summary summary;
     const char *text; /* an object on one line: `header`, `body`, and what docs/json.md lists after them */
     const kafka_wire_view *wire_view; /* NULL: none was requested */
+    const kafka_message *structure;   /* of KAFKA_STRUCTURE_TAP */
+    int16_t structure_version;
 } kafka_message_json;
 
 /** The name of an expert info's severity, such as "warning" for PI_WARN. */
@@ -49,7 +54,10 @@ void kafka_end_member_json(bool is_assignment, const char *member_id, const char
 /** Completes the text and passes it to the listeners. The summary of a SASL token lacks its exchange. */
 void kafka_end_message_json(kafka_reader *r, const kafka_message_summary *summary, const kafka_exchange *exchange);
 
-/** Registers the tap. */
+/** Completes the text of a structure without a message, and passes it to the listeners. */
+void kafka_end_structure_json(kafka_reader *r, const kafka_message *structure, int16_t version);
+
+/** Registers the taps. */
 void kafka_register_message_json(void);
 
 #endif

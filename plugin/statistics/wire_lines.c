@@ -135,6 +135,34 @@ print_title(const kafka_message_summary *message)
     print_part(json);
 }
 
+static void
+end_line(const kafka_wire_view *view)
+{
+    print_bytes(view);
+    fputs(",\"rows\":[", stdout);
+    kafka_read_wire_rows(view, print_row, &(row_list){ 0 });
+    puts("]}");
+}
+
+static tap_packet_status
+print_structure(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
+{
+    const kafka_message_json *message = tapped;
+
+    if (!message->wire_view)
+        return TAP_PACKET_DONT_REDRAW;
+
+    wmem_strbuf_t *line = wmem_strbuf_new(pinfo->pool, "{");
+    kafka_add_json_number(line, "frame", pinfo->num);
+    kafka_add_json_text(line, "title", message->structure->name);
+    kafka_add_json_number(line, "structure_version", message->structure_version);
+    kafka_add_json_text_if_any(line, "schema_file", message->structure->file);
+    kafka_print_members(line, pinfo->pool, message);
+    end_line(message->wire_view);
+    kafka_flush_lines();
+    return TAP_PACKET_DONT_REDRAW;
+}
+
 static tap_packet_status
 print_messages(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
 {
@@ -146,10 +174,7 @@ print_messages(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const vo
             continue;
         kafka_begin_message_line(pinfo, message);
         print_title(&message->summary);
-        print_bytes(message->wire_view);
-        fputs(",\"rows\":[", stdout);
-        kafka_read_wire_rows(message->wire_view, print_row, &(row_list){ 0 });
-        puts("]}");
+        end_line(message->wire_view);
     }
     kafka_flush_lines();
     return TAP_PACKET_DONT_REDRAW;
@@ -169,8 +194,12 @@ start(const char *argument, void *data _U_)
     if (*rest != '\0' && *rest != ',')
         kafka_refuse_statistic(argument, "the form is " NAME "[,frames=FIRST-LAST][,FILTER]");
 
-    GString *error = register_tap_listener(KAFKA_JSON_TAP, frames, *rest ? rest + 1 : NULL, TL_REQUIRES_PROTO_TREE,
-                                           NULL, print_messages, NULL, NULL);
+    const char *filter = *rest ? rest + 1 : NULL;
+    GString *error =
+        register_tap_listener(KAFKA_JSON_TAP, frames, filter, TL_REQUIRES_PROTO_TREE, NULL, print_messages, NULL, NULL);
+    if (!error)
+        error = register_tap_listener(KAFKA_STRUCTURE_TAP, &frames->last, filter, TL_REQUIRES_PROTO_TREE, NULL,
+                                      print_structure, NULL, NULL);
     if (error)
         kafka_refuse_statistic(argument, error->str);
     kafka_request_wire_views(frames->first, frames->last);
