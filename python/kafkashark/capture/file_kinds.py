@@ -108,7 +108,7 @@ def needs_seeking(head: bytes) -> bool:
     return head.startswith(NEEDS_SEEKING)
 
 
-def decode(data: bytes) -> str:
+def decode(data: bytes | bytearray) -> str:
     return data.decode('utf-16' if data.startswith((b'\xff\xfe', b'\xfe\xff')) else 'utf-8-sig', errors='replace')
 
 

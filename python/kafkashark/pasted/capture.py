@@ -1,56 +1,108 @@
-"""Writes messages that were never captured as a capture of one TCP connection.
+"""Writes messages and structures that were never captured as a capture.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import io
 import struct
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable, Iterator
+from typing import NamedTuple
 
-RAW_IP = 101  # a link type
+from kafkashark.capture.merging import Feed
+
+RAW_IP, EXPORTED_PDU = 101, 252  # link types
 MAX_SEGMENT = 65000
 CLIENT, BROKER = bytes([192, 0, 2, 1]), bytes([192, 0, 2, 2])  # RFC 5737 reserves these for examples
-CLIENT_PORT, BROKER_PORT = 49152, 9092
+FURTHER_CLIENTS = int.from_bytes(bytes([198, 18, 0, 0]))  # and RFC 2544 these for tests
+CLIENT_PORTS, BROKER_PORT = range(49152, 65536), 9092
 SYN, PUSH, ACK = 0x02, 0x08, 0x10
+DISSECTOR_NAME = 12  # a tag of an exported PDU
+# In the order of plugin/bare/structure.c
+FRAMINGS = 'none', 'type', 'version', 'metadata', 'records', 'legacy_records'
 
 Packet = tuple[int, int, bytes]  # the time in nanoseconds since 1970, the length on the wire, and the bytes
 
 
+def pcap_chunks(link_type: int, packets: Iterable[Packet]) -> Iterator[bytearray]:
+    chunk = bytearray(struct.pack('<IHHiIII', 0xA1B23C4D, 2, 4, 0, 0, 1 << 18, link_type))
+    for time, length, data in packets:
+        chunk += struct.pack('<IIII', *divmod(time, 10**9), len(data), length) + data
+        if len(chunk) > MAX_SEGMENT:
+            yield chunk
+            chunk = bytearray()
+    yield chunk
+
+
 def pcap(link_type: int, packets: Iterable[Packet]) -> bytes:
-    header = struct.pack('<IHHiIII', 0xA1B23C4D, 2, 4, 0, 0, 1 << 18, link_type)
-    return header + b''.join(
-        struct.pack('<IIII', *divmod(time, 10**9), len(data), length) + data for time, length, data in packets
-    )
+    file = io.BytesIO()  # unlike join(), this needs no second copy
+    file.writelines(pcap_chunks(link_type, packets))
+    return file.getvalue()
 
 
 class Connection:
-    """All packets have the time 0. After a handshake, the dissector trusts that the first bytes are a size."""
+    """All packets have the time 0. Each `number` gives another connection."""
 
-    def __init__(self, has_handshake: bool = False, number: int = 0) -> None:
-        self.packets: list[Packet] = []
-        self._client = CLIENT, CLIENT_PORT + number
-        self._sent = {True: int(not has_handshake), False: int(not has_handshake)}
-        if has_handshake:
-            self._add(True, SYN, b'', 0)
-            self._add(False, SYN | ACK, b'', 0)
+    def __init__(self, number: int = 0) -> None:
+        host, port = divmod(number, len(CLIENT_PORTS))
+        self._client = (FURTHER_CLIENTS + host).to_bytes(4) if host else CLIENT, CLIENT_PORTS[port]
+        self._sent = {True: 1, False: 1}
 
-    def _add(self, is_request: bool, flags: int, payload: bytes, length: int) -> None:
+    def _packet(self, is_request: bool, flags: int, payload: bytes, length: int) -> Packet:
         source, target = (self._client, (BROKER, BROKER_PORT))[:: 1 if is_request else -1]
         ip = struct.pack('>BxHxxHBBxx4s4s', 0x45, 40 + length, 0x4000, 64, 6, source[0], target[0])
-        numbers = self._sent[is_request] % 2**32, self._sent[not is_request] % 2**32
-        tcp = struct.pack('>HHIIBBH4x', source[1], target[1], *numbers, 0x50, flags, 65535)
-        self._sent[is_request] += length + bool(flags & SYN)
-        self.packets.append((0, 40 + length, ip + tcp + payload))
+        numbers = (self._sent[is_request] - bool(flags & SYN)) % 2**32, self._sent[not is_request] % 2**32
+        tcp = struct.pack(
+            '>HHIIBBH4x', source[1], target[1], numbers[0], numbers[1] * bool(flags & ACK), 0x50, flags, 65535
+        )
+        self._sent[is_request] += length
+        return 0, 40 + length, ip + tcp + payload
 
-    def send(self, is_request: bool, data: bytes, missing: int = 0) -> None:
+    def handshake(self) -> list[Packet]:
+        """After a handshake, the dissector trusts that the first bytes are a size."""
+        return [self._packet(True, SYN, b'', 0), self._packet(False, SYN | ACK, b'', 0)]
+
+    def send(self, is_request: bool, data: bytes, missing: int = 0) -> Iterator[Packet]:
         """`missing` bytes follow the data on the wire, and are not captured."""
         total = len(data) + missing
         for start in range(0, total, MAX_SEGMENT):
-            self._add(is_request, PUSH | ACK, data[start : start + MAX_SEGMENT], min(MAX_SEGMENT, total - start))
+            length = min(MAX_SEGMENT, total - start)
+            yield self._packet(is_request, PUSH | ACK, data[start : start + MAX_SEGMENT], length)
 
 
-def capture_of(messages: Iterable[tuple[bool, bytes]]) -> bytes:
-    """Return a pcap file. Each message is whether it is a request, and its bytes."""
-    connection = Connection()
-    for is_request, data in messages:
-        connection.send(is_request, data)
-    return pcap(RAW_IP, connection.packets)
+def exported(dissector: bytes, payload: bytes, missing: int = 0) -> Packet:
+    name = dissector + bytes(4 - len(dissector) % 4)
+    data = struct.pack('>HH', DISSECTOR_NAME, len(name)) + name + bytes(4) + payload
+    return 0, len(data) + missing, data
+
+
+def exported_ip(packets: Iterable[Packet]) -> Iterator[Packet]:
+    """Yield IP packets so that they can be in one capture with structures."""
+    return (exported(b'ip', data, length - len(data)) for _, length, data in packets)
+
+
+class Structure(NamedTuple):
+    """Bytes without a message around them, and how the plugin is to read them."""
+
+    name: str
+    version: int
+    framing: str  # as in reference.json
+    data: bytes
+
+    def packets(self) -> Iterator[Packet]:
+        framing, name = FRAMINGS.index(self.framing.replace('own_version', 'none')), self.name.encode()
+        for start in range(0, len(self.data) or 1, MAX_SEGMENT):
+            header = struct.pack('>?BhH', start + MAX_SEGMENT < len(self.data), framing, self.version, len(name))
+            yield exported(b'kafkashark.structure', header + name + self.data[start : start + MAX_SEGMENT])
+
+
+class Generated(Feed):
+    """A capture of exported PDUs that is made while tshark reads it."""
+
+    bytes_read = 0
+
+    def __init__(self, packets: Callable[[], Iterable[Packet]]) -> None:
+        super().__init__()
+        self._packets = packets
+
+    def chunks(self) -> Iterator[bytearray]:
+        return pcap_chunks(EXPORTED_PDU, self._packets())

@@ -1,131 +1,177 @@
-"""Finds out whether pasted bytes have a size and a header, by letting the dissector try each possibility.
+"""The ways in which pasted bytes may be a message: with or without a size and a header.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import json
+import re
 import struct
-from collections.abc import Iterable
+from collections.abc import Iterator
 from typing import NamedTuple
 
 from kafkashark.base import apis
-from kafkashark.capture.merging import InMemory
-from kafkashark.tshark import message_schemas
-from kafkashark.tshark.runner import Tshark
 
-from .capture import CLIENT_PORT, RAW_IP, Connection, pcap
-from .dumps import size_field
+from . import structures, trials
+from .dumps import MAX_SIZE, Dump, size_field
+from .trials import Kind, Trial, Verdict
 
-MAX_GUESSED = 1 << 14  # bytes of a message that is tried as the response of every API
+MAX_GUESSED = 1 << 14  # bytes that are tried as the response of every API, and as every structure
+MAX_NAMED = 5  # of those that fit
 NEWER_VERSIONS = 10  # than the newest known one, in a plausible header
-MISFITS = {'malformed', 'undecoded'}
-TRAILING, MISTAKE = 'kafka.expert.trailing', 'kafka.expert.likely_mistake'
+UNKNOWN_LENGTHS = 64, 4096, 1 << 20  # are tried for the rest of an abridged dump without a size
+# The type of a request of Kafka 0.7, perhaps a count, and the beginning of a topic
+LEGACY_HEADER = re.compile(rb'(?s)\0[\0-\4](?:..)?\0[\1-\xff][\w.-]')
 
 
-class Kind(NamedTuple):
-    """What --request or --response names."""
-
-    is_request: bool
-    key: int
-    version: int
+class Header(NamedTuple):
+    kind: Kind
+    has_client: bool  # a printable client ID follows the numbers, which is unlikely by chance
+    length: int
 
     @property
-    def api(self) -> apis.Api:
-        return apis.require(str(self.key))
-
-    def __str__(self) -> str:
-        return f'{self.api.name} v{self.version} {"request" if self.is_request else "response"}'
-
-    def header(self, correlation_id: bytes = bytes(4)) -> bytes:
-        if not self.is_request:
-            return correlation_id + bytes(self.api.response_header(self.version))
-        null_client_id = [b'', b'\xff\xff', b'\xff\xff\0'][min(self.api.request_header(self.version), 2)]
-        return struct.pack('>HH', self.key, self.version) + correlation_id + null_client_id
+    def is_distinct(self) -> bool:
+        """The key and version of Produce resemble a correlation ID, and so does a version that Kafka never had."""
+        return bool(self.kind.key) and self.kind.version <= self.kind.api.versions[-1] + NEWER_VERSIONS
 
 
-def request_in(data: bytes) -> Kind | None:
-    """Return what the request is, if the data begins with a plausible header."""
-    if len(data) < 10:
+def request_in(data: bytes, start: int = 0) -> Header | None:
+    """Return the plausible header of a request at an offset."""
+    if len(data) < start + 10:
         return None
-    key, version, length = struct.unpack_from('>HH4xh', data)
-    api, client_id = apis.find(str(key)), data[10 : 10 + max(length, 0)]
-    is_text = -1 <= length < 1000 and client_id.decode(errors='ignore').isprintable()
-    return Kind(True, key, version) if api and version <= api.versions[-1] + NEWER_VERSIONS and is_text else None
+    key, version, length = struct.unpack_from('>Hh4xh', data, start)
+    api, client_id = apis.find(str(key)), data[start + 10 : start + 10 + max(length, 0)].decode(errors='replace')
+    if not api or version < 0 or not -1 <= length < 1000 or not client_id.isprintable() or '\ufffd' in client_id[:-1]:
+        return None
+    header = Header(Kind(True, key, version), bool(client_id), 10 + max(length, 0))
+    return header if version <= api.versions[-1] + NEWER_VERSIONS or (key and client_id) else None
 
 
 def names_api(data: bytes) -> bool:
-    """Return whether the data begins with a known key and version. Those of Produce resemble a correlation ID."""
-    api = apis.find(str(int.from_bytes(data[:2])))
-    return bool(api and api.key and len(data) >= 8 and int.from_bytes(data[2:4]) in api.versions)
+    """Return whether a message has a known key and version after its size, other than those of Produce."""
+    api = apis.find(str(int.from_bytes(data[4:6])))
+    return bool(api and api.key and len(data) >= 12 and int.from_bytes(data[6:8]) in api.versions)
 
 
-def sized(message: bytes, missing: int = 0) -> bytes:
-    return (len(message) + missing).to_bytes(4) + message
+def is_whole(dump: Dump) -> bool:
+    return size_field(dump.data) == len(dump.data) + (dump.missing or 0) - 4 >= 2
 
 
-def fitting(
-    candidates: Iterable[tuple[Kind, bytes]], missing: int, faults: tuple[str, ...] = (TRAILING,)
-) -> list[bool]:
-    """Return whether each message, with its header and without its size, fits its schema. tshark runs once."""
-    trials, packets = list(candidates), []
-    for number, (kind, message) in enumerate(trials):
-        connection = Connection(has_handshake=True, number=number)
-        if not kind.is_request:
-            request = kind.api.smallest(kind.version)[0]
-            connection.send(True, request[:8] + message[:4].ljust(4) + request[12:])
-        connection.send(kind.is_request, sized(message, missing), missing)
-        packets += connection.packets
-    fits = [False] * len(trials)
-    options = ['-q', '-n', *message_schemas.options, '-zkafka,messages']
-    with Tshark(InMemory(pcap(RAW_IP, packets)), options).output() as output:
-        for line in (json.loads(text, parse_int=float) for text in output):
-            number = int(line['client_port']) - CLIENT_PORT
-            kind = trials[number][0]
-            if (line['direction'] == 'request') == kind.is_request:
-                has_rest = any(expert['name'] in faults for expert in line.get('expert', []))
-                fits[number] = line['api_key'] == kind.key and not (has_rest or MISFITS & line.keys())
-    return fits
+def has_size(dump: Dump) -> bool:
+    """Return whether the first bytes are the size, or one with a common mistake: it counts itself, or is reversed."""
+    length = len(dump.data) + (dump.missing or 0) - 4
+    return length >= 2 and (abs(size_field(dump.data) - length) <= 4 or length == size_field(dump.data[3::-1]))
 
 
-def has_wrong_size(data: bytes, missing: int) -> bool:
-    """Return whether the first bytes are a size with a common mistake: it counts itself, or is little-endian."""
-    length = len(data) + missing - 4
-    return 0 < abs(size_field(data) - length) <= 4 or size_field(data) != length == size_field(data[:4][::-1])
+class Framing(NamedTuple):
+    kind: Kind | None  # None: a request of Kafka 0.7
+    start: int  # 4 if the bytes begin with a size, which stays even if it is wrong; otherwise 0
+    has_header: bool
+    missing: int
+    is_named: bool = False  # by --request or --response, and not by its header
+
+    def message(self, dump: Dump, correlation_id: bytes = bytes(4)) -> bytes:
+        """Return the message with its header, but without a size."""
+        header = self.kind.header(correlation_id) if self.kind and not self.has_header else b''
+        return header + dump.data[self.start :]
+
+    @property
+    def added(self) -> str:
+        return ' and '.join(['a size'] * (not self.start) + ['a header'] * (not self.has_header))
 
 
-def complete(kind: Kind, data: bytes, missing: int, correlation_id: bytes) -> tuple[bytes, str]:
-    """Return the message with size and header, and what was done. A size that is there stays, even if it is wrong."""
-    header = kind.header(correlation_id)
-    is_sized = size_field(data) == len(data) + missing - 4
-    # Each is the message without its size, the message as it is passed on, what was added, and whether that is likely.
-    framings = [
-        (data[4:], data, '', is_sized or has_wrong_size(data, missing)),
-        (data, sized(data, missing), 'a size', True),
-        (header + data, sized(header + data, missing), 'a size and a header', True),
-        *[(header + data[4:], sized(header + data[4:], missing), 'a header', True)] * is_sized,
-    ]
-    if kind.is_request:
-        others = [request_in(data[4:] if is_sized else data)] if is_sized else []
-        for other in (other for other in others if other and other != kind and data[12:14] != b'\0\0'):
-            return data, f'its header says that it is a {other}, so it is read as that'
-        framings = [(*one[:3], True) for one in framings if one[0][:4] == header[:4]]
-    framings.sort(key=lambda one: (not one[3], is_sized and one[2].startswith('a size')))
-    fits = fitting(((kind, one[0]) for one in framings), missing)
-    _, message, added, _ = framings[fits.index(True) if any(fits) else 0]
-    remarks = [f'added {added}'] * bool(added) + [
-        f'the bytes do not decode as {kind}, with or without size and header'
-    ] * (not any(fits))
-    return message, '; '.join(remarks)
+class Attempt(NamedTuple):
+    framing: Framing
+    verdict: Verdict
+
+    def decoded(self, dump: Dump) -> int:
+        """Return how many bytes of the body were decoded. Any bytes pass for a wrong size or a correlation ID."""
+        kind, start, has_header = self.framing[:3]
+        header = request_in(dump.data, start) if kind and kind.is_request else None
+        skipped = (header.length if header else len(kind.header()) if kind else 0) * has_header
+        return max(len(dump.data) - start - skipped - self.verdict.unread, 0)
 
 
-def guess(message: bytes, missing: int) -> tuple[bool, str]:
-    """Return whether a message without its size fits as a request, and otherwise the responses as which it fits."""
-    request = request_in(message)
-    if request and fitting([(request, message)], missing)[0]:
-        return True, ''
-    every_api = apis.all_apis() if len(message) + missing <= MAX_GUESSED else []
-    kinds = [Kind(False, api.key, version) for api in every_api for version in api.versions if api.has_version(version)]
-    # Nearly any bytes pass for an ApiVersions refusal with a mistake, of which only the error code is read.
-    fits = fitting(((kind, message) for kind in kinds), missing, (TRAILING, MISTAKE)) if kinds else []
-    newest = {kind.api.name: kind.version for kind, fit in zip(kinds, fits, strict=True) if fit}
-    return False, ', '.join(f'{name}:{version}' for name, version in list(newest.items())[:5])
+def rests(dump: Dump, start: int) -> tuple[int, ...]:
+    """Return how many bytes of a message may follow the dump, if `start` bytes of it are a size."""
+    promised = size_field(dump.data) + 4 - len(dump.data)
+    if start and (dump.missing is None or dump.is_stream) and 0 <= promised <= MAX_SIZE:
+        return (promised,)
+    return (dump.missing,) if dump.missing is not None else () if start else UNKNOWN_LENGTHS
+
+
+def framings(dump: Dump, kind: Kind | None) -> list[Framing]:
+    """Return what has to be tried, the most likely first. `kind` is what the user has named."""
+    found = []
+    starts = (4,) if is_whole(dump) else (4, 0) if has_size(dump) or dump.missing is None or dump.is_stream else (0, 4)
+    if is_whole(dump) and LEGACY_HEADER.match(dump.data, 4):
+        found.append(Framing(None, 4, True, dump.missing or 0))
+    elif is_evident(dump) and not (kind and kind.is_request):
+        return []
+    for start in starts:
+        if header := request_in(dump.data, start):
+            found += [Framing(header.kind, start, True, rest) for rest in rests(dump, start)]
+    if kind:
+        ways = [(4, True), (4, False), (0, True), (0, False)]
+        for start, has_header in ways if starts[0] else [ways[2], ways[3], ways[0]]:
+            is_possible = has_header or not start or is_whole(dump) or dump.missing is None
+            if is_possible and (
+                not has_header or not kind.is_request or dump.data.startswith(kind.header()[:4], start)
+            ):
+                found += [Framing(kind, start, has_header, rest, True) for rest in rests(dump, start)]
+    return [one for one in found if one.missing <= MAX_SIZE]
+
+
+def is_evident(dump: Dump) -> bool:
+    """Return whether the size and the header show that this is a request, even if it does not decode."""
+    return has_size(dump) and bool((header := request_in(dump.data, 4)) and header.is_distinct)
+
+
+def attempts(dumps: list[Dump], kind: Kind | None) -> Iterator[list[Attempt]]:
+    """Yield how each dump decodes in each of its framings. tshark runs once."""
+
+    def all_trials() -> Iterator[Trial]:
+        for dump in dumps:
+            yield from (Trial(one.kind, one.message(dump), one.missing) for one in framings(dump, kind))
+
+    verdicts = iter(trials.run(all_trials))
+    return ([Attempt(one, next(verdicts)) for one in framings(dump, kind)] for dump in dumps)
+
+
+def furthest(dump: Dump, tried: list[Attempt]) -> Attempt | None:
+    """Return the first attempt that fits, or else the one that decodes furthest. A size that is right counts most."""
+    fitting = (attempt for attempt in tried if attempt.verdict.fits)
+    rank = {attempt: (bool(attempt.framing.start) and is_whole(dump), attempt.decoded(dump)) for attempt in tried}
+    return next(fitting, max(tried, key=rank.__getitem__, default=None))
+
+
+class Guess(NamedTuple):
+    responses: list[str]  # as --response takes them
+    structures: list[str]
+
+    def advice(self) -> str:
+        """Return the sentences that tell the user how to name the bytes."""
+        sentences = []
+        if self.structures:
+            sentences.append(f'They fit {shortened(self.structures)}: use kafkashark explain --as NAME')
+        if self.responses:
+            sentences.append(f'They fit as a response to {shortened(self.responses)}: use --response API:VERSION')
+        return (
+            '. '.join(sentences) or 'Name them with --request API:VERSION, --response API:VERSION or explain --as NAME'
+        )
+
+
+def shortened(names: list[str]) -> str:
+    return ', '.join(names[:MAX_NAMED]) + f' and {len(names) - MAX_NAMED} more' * (len(names) > MAX_NAMED)
+
+
+def guess(dump: Dump) -> Guess:
+    """Return as which responses and structures the bytes decode. Bytes with a size are no structure."""
+    data, missing = dump.data[4:] if is_whole(dump) else dump.data, dump.missing
+    if missing is None or len(data) + missing > MAX_GUESSED:
+        return Guess([], [])
+    kinds = [Kind(False, api.key, one) for api in apis.all_apis() for one in api.versions if api.has_version(one)]
+    tried = [Trial(kind, data, missing) for kind in kinds]
+    tried += [Trial(kind, kind.header() + data, missing) for kind in kinds if not is_whole(dump)]
+    fitting = [trial.kind for trial, verdict in zip(tried, trials.run(lambda: tried), strict=True) if verdict.fits]
+    newest = {kind.api.name: kind.version for kind in fitting if kind}
+    others = [] if is_whole(dump) or missing else structures.fitting(data)
+    return Guess([f'{name}:{version}' for name, version in newest.items()], others)

@@ -15,7 +15,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from kafkashark.base import apis, program, system
+from kafkashark.base import apis, program, schemas, system
 from kafkashark.base.program import Failure
 from kafkashark.capture.merging import InMemory
 
@@ -114,9 +114,9 @@ def state_of(folder: str) -> list[object]:
     return [folder, sum(file.st_size for file in files), max((file.st_mtime for file in files), default=0)]
 
 
-def overlay_of(folder: str) -> list[dict[str, Any]]:
-    """Return the messages that the folder adds or changes, as generator/emit/smallest.c describes them."""
-    tshark = Tshark(InMemory(EMPTY_CAPTURE), ['-q', f'-okafka.message_schemas:{folder}', '-zkafka,overlay'])
+def overlay_of(folder: str, statistic: str = 'kafka,overlay') -> list[dict[str, Any]]:
+    """Return the messages that the folder adds or changes, as generator/emit/smallest.c or reference.c writes them."""
+    tshark = Tshark(InMemory(EMPTY_CAPTURE), ['-q', f'-okafka.message_schemas:{folder}', f'-z{statistic}'])
     with tshark.output() as output:
         text = output.read()
     for line in warnings_in(tshark.errors):
@@ -130,3 +130,4 @@ def use(folder: str) -> None:
     """Make the folder's APIs known to this process."""
     options[:] = [f'-okafka.message_schemas:{folder}']
     apis.use_overlay(functools.partial(overlay_of, folder))
+    schemas.use_overlay(functools.partial(overlay_of, folder, 'kafka,overlay,reference'))

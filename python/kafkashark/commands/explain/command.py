@@ -12,28 +12,35 @@ import os
 import re
 import sys
 from collections.abc import Callable, Iterator
+from pathlib import Path
 
 from kafkashark.base import apis, program, saving
 from kafkashark.base.program import INVALID, Failure
 from kafkashark.cli import options
+from kafkashark.pasted import structures
 
-from . import api as explain_api
+from . import reference, samples, subjects
 from .layout import Form, Message
+from .samples import Choice
 from .text import Text
 
 Write = Callable[[str], object]
 
 DESCRIPTION = """Show the bytes of Kafka messages, and each field with its name, type, value, offset and size.
-Without an argument, list the APIs. For an API, show its smallest legal request and response, by default in the newest
-version. FILE is a capture, or bytes that were pasted as text. Passwords, keys and tokens are concealed."""
+Without an argument, list the APIs and structures. For one of their names, show the smallest legal sample and the
+schema, by default in the newest version. FILE is a capture, or bytes that were pasted as text or saved as they are.
+Passwords, keys and tokens are concealed."""
 EXAMPLES = """examples:
   kafkashark explain BeginQuorumEpoch v1
+  kafkashark explain RecordBatch
+  kafkashark explain --site reference
   kafkashark explain capture.pcap --frame 54
   kafkashark explain capture.pcap --api JoinGroup -o page.html
-  kafkashark explain bytes.txt --response Produce:7"""
+  kafkashark explain bytes.txt --response Produce:7
+  kafkashark explain value.bin --as OffsetCommitValue"""
 STATUSES = """exit status: 0 on success, 1 if nothing was explained, 2 for invalid options or an unknown API,
 3 if some captures could not be read"""
-CAPTURE_OPTIONS = 'frame', 'api', *options.SELECTORS, 'filter', 'all', 'request', 'response'
+CAPTURE_OPTIONS = 'frame', 'api', *options.SELECTORS, 'filter', 'all', 'request', 'response', 'structure'
 MAX_FRAME = 2_000_000_000  # tshark counts packets in 31 bits
 
 
@@ -50,17 +57,20 @@ def frame_ranges(text: str) -> list[range]:
 def subject(word: str) -> str:
     """Produce:12 would be taken for a broker's address."""
     name, _, version = options.name(word).partition(':')
-    return f'{name}:v{version}' if version.isdigit() and apis.find(name) and not os.path.lexists(word) else word
+    return f'{name}:v{version}' if version.isdigit() and subjects.find(name) and not os.path.lexists(word) else word
 
 
 def parse_arguments() -> argparse.Namespace:
-    parser = options.create_parser('kafkashark explain', '[API [VERSION] | FILE...]', DESCRIPTION, EXAMPLES, STATUSES)
+    parser = options.create_parser('kafkashark explain', '[NAME [VERSION] | FILE...]', DESCRIPTION, EXAMPLES, STATUSES)
     add = parser.add_argument
     add('files', nargs='*', type=subject, metavar='FILE', help='a capture, pasted bytes, or - for standard input')
     add('--frame', action='extend', default=[], type=frame_ranges, help='the messages that end in frame 54, or 54-60')
     options.add_selectors(parser, 'messages', has_api=True)
     add('-Y', '--filter', type=options.name, help='the messages in frames that match this display filter')
     add('--all', action='store_true', help='all messages')
+    add('--as', dest='structure', type=options.name, metavar='NAME', help='pasted bytes are this structure')
+    add('--tagged', action='store_true', help='give the sample of NAME every tagged field')
+    add('--site', type=options.name, metavar='FOLDER', help='write the pages of all names as linked HTML files')
     add('--full', action='store_true', help='show all bytes of large messages')
     add('--secrets', action='store_true', help='show passwords, keys and tokens')
     add('--schemas', type=options.name, metavar='FOLDER', help='the schemas that kafkashark fetch-schemas has saved')
@@ -72,26 +82,41 @@ def parse_arguments() -> argparse.Namespace:
         parser.error('these options need a FILE, or - for standard input')
     if re.match(r'\w+\.[\w.]+:', arguments.output or ''):
         parser.error(f"-o names the page. tshark's options follow two hyphens: -- -o {arguments.output}")
+    if arguments.site and (arguments.files or arguments.output or arguments.tagged):
+        parser.error('--site writes all pages, with and without tagged fields, and takes no NAME, FILE or -o')
+    if arguments.structure:
+        if arguments.kind:
+            parser.error('--as cannot be combined with --request or --response')
+        arguments.kind = structures.parse(arguments.structure)
     return arguments
 
 
-def chosen_api(arguments: argparse.Namespace) -> tuple[apis.Api, int] | None:
-    """Return the API and version that the arguments name, or None if they name files."""
+def chosen_page(arguments: argparse.Namespace) -> Choice | None:
+    """Return the page that the arguments name, or None if they name files."""
     first, *rest = arguments.files
     name, *versions = first.split(':', 1)
+    if not re.fullmatch(r'\w[\w-]*', name) or (os.path.lexists(first) and not os.path.isdir(first)):
+        return None
     has_selection = any(getattr(arguments, option, None) for option in CAPTURE_OPTIONS)
-    api = apis.find(name)
-    is_input = os.path.lexists(first) and not (api and os.path.isdir(first) and not has_selection)
-    if is_input or not re.fullmatch(r'\w[\w-]*', name) or not api and (has_selection or versions and len(name) == 1):
+    found = subjects.find(name)
+    if os.path.isdir(first) and (has_selection or not found):
+        return None
+    if not found and (has_selection or versions and len(name) == 1):
         return None
     if re.fullmatch('[0-9a-fA-F]{16,}', name):
         raise Failure('bytes are read from a file or from standard input: echo HEX | kafkashark explain -', INVALID)
-    if not api:
-        raise Failure(f'there is no API or file {name!r}. {apis.suggestion(name)}', INVALID)
+    if not found:
+        advice = apis.suggestion(name, [one.name for one in subjects.all_subjects()])
+        raise Failure(f'there is no API or file {name!r}. {advice}', INVALID)
     versions += rest
     if has_selection or len(versions) > 1:
-        raise Failure(f'an API takes only a version. For its messages in a capture: FILE --api {api.name}', INVALID)
-    return api, api.parse_version(versions[0]) if versions else api.newest
+        usage = f'For pasted bytes: FILE --as {found.name}'
+        usage = usage if found.is_structure else f'For its messages in a capture: FILE --api {found.name}'
+        raise Failure(f'{"a structure" if found.is_structure else "an API"} takes only a version. {usage}', INVALID)
+    if not found.versions:
+        raise Failure(f'the schemas lack the request or the response of {found.name}')
+    version = apis.parse_version(found.name, found.versions, versions[0]) if versions else found.versions[-1]
+    return Choice(found, version, arguments.tagged)
 
 
 def explain_inputs(arguments: argparse.Namespace, form: Form, write: Write) -> int:
@@ -124,7 +149,14 @@ def print_text(text: str) -> None:
 
 def explain() -> int:
     arguments = parse_arguments()
-    chosen = chosen_api(arguments) if arguments.files else None
+    if arguments.site:
+        from . import site
+
+        site.write(Path(arguments.site), arguments.decoding)
+        return 0
+    chosen = chosen_page(arguments) if arguments.files else None
+    if arguments.tagged and not chosen:
+        raise Failure('--tagged changes a sample, and so needs the name of an API or structure', INVALID)
     form: Form = Text(arguments.full)
     with contextlib.ExitStack() as stack:
         write: Write = print_text
@@ -136,11 +168,13 @@ def explain() -> int:
                 write = stack.enter_context(page_file(arguments.output, arguments.files))
         status = 0
         if chosen:
-            write(explain_api.smallest_messages(*chosen, arguments.decoding, form))
+            (messages,) = samples.dissected([chosen], arguments.decoding)
+            write(form.title(chosen.subject.name) + reference.page(chosen, messages, form))
         elif arguments.files:
             status = explain_inputs(arguments, form, write)
         else:
-            write(explain_api.list_apis(form))
+            write((form.title(reference.TITLE) if arguments.output else '') + reference.index(form))
+            write(form.paragraph('`kafkashark explain NAME [VERSION]` shows one of these.'))
         write(form.end())
     return status
 

@@ -80,8 +80,9 @@ class Message:
         ]
         for row in filter(is_on_wire, self.rows):
             self.paint(row['offset'], row['size'], row['part'])
-        title, header = printable(line['title']), line['header_version']
-        version = '' if line.get('api_version') is None else f' v{line["api_version"]}'
+        title, header = printable(line['title']), line.get('header_version')
+        number = line.get('api_version', line.get('structure_version'))
+        version = '' if number is None else f' v{number}'
         header_text = '' if header is None else f', {line["direction"]} header v{header}'
         self.heading = f'{title}{version}{header_text}, {counted(self.size, "byte").replace(",", "")} on the wire'
         self.root = f'{title} message{version} [0x0000, {self.size}B]'
@@ -168,11 +169,27 @@ class Message:
         return zip(reversed(branches), self.rows, strict=True)
 
 
+class Link(str):
+    """Text that is a link in a site."""
+
+    target: str
+
+    def __new__(cls, text: str, target: str) -> 'Link':
+        link = super().__new__(cls, text)
+        link.target = target
+        return link
+
+
+class Absent(str):
+    """A cell about a field that the version does not have."""
+
+
 class Form(Protocol):
     """Text or a page. Each method returns a piece of the output; title() comes first, but text needs none."""
 
     def title(self, text: str) -> str: ...
-    def paragraph(self, text: str) -> str: ...
+    def heading(self, text: str) -> str: ...
+    def paragraph(self, *parts: str) -> str: ...
     def table(self, rows: list[list[str]], has_head: bool = False) -> str: ...
     def message(self, message: Message) -> str: ...
     def end(self) -> str: ...

@@ -9,7 +9,7 @@ import base64
 import contextlib
 import re
 
-from kafkashark.base import apis
+from kafkashark.base import apis, schemas
 from kafkashark.concealing import secret_apis
 from kafkashark.concealing.message_secrets import Concealer, Json
 from kafkashark.concealing.secret_apis import MIN_ECHO
@@ -113,12 +113,20 @@ def conceal_rows(message: Message) -> None:
     message.rows = rows
 
 
+def is_metadata(name: str) -> bool:
+    return any(one.name == name and one.first.topic == secret_apis.METADATA_TOPIC for one in schemas.structures())
+
+
 def conceal(message: Message, line: Json, concealer: Concealer) -> None:
     """Change a message, and add a note if it had a secret. Messages must come in the order of the capture."""
-    api = apis.find(str(line['api_key']))
-    may_be_token = not (api and line['api_version'] in api.versions)  # any bytes that were read as a header
+    is_structure = 'structure_version' in line
+    api = apis.find(str(line.get('api_key')))
+    may_be_token = not (is_structure or api and line['api_version'] in api.versions)  # any bytes read as a header
     keys = 'api', 'schema_file', 'byte_fields', 'header', 'body', 'data', *['malformed'] * may_be_token
-    concealer.conceal({key: line[key] for key in keys if key in line})
+    if is_structure:
+        concealer.conceal_structure(line, is_metadata(line['title']))
+    else:
+        concealer.conceal({key: line[key] for key in keys if key in line})
     head = (row for row in message.rows if row['depth'] == 1 and is_on_wire(row) and row['part'] in ('frame', 'header'))
     body_start = max((row['offset'] + row['size'] for row in head), default=0)
     has_rest = any(row['depth'] == 1 and row['part'] == 'undecoded' for row in message.rows)

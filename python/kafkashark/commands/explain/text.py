@@ -11,7 +11,7 @@ from collections.abc import Iterator
 
 from kafkashark.base import terminal
 
-from .layout import PARTS, WIDTH, Message, Row, label_of, position_of
+from .layout import PARTS, WIDTH, Absent, Message, Row, label_of, position_of
 
 STYLES = {
     'frame': '35',
@@ -58,8 +58,8 @@ class Text:
         separator, self._separator = self._separator, '\n'
         return separator + ''.join(f'{line}\n' for line in lines)
 
-    def paragraph(self, text: str) -> str:
-        return self._block(self._wrapped(text))
+    def paragraph(self, *parts: str) -> str:
+        return self._block(self._wrapped(''.join(parts)))
 
     def _wrapped(self, text: str) -> list[str]:
         return textwrap.wrap(text, min(self._width or PARAGRAPH_WIDTH, PARAGRAPH_WIDTH), break_on_hyphens=False)
@@ -67,10 +67,20 @@ class Text:
     def title(self, text: str) -> str:
         return self._block([self._styled(text, 'heading')])
 
+    heading = title
+
     def table(self, rows: list[list[str]], has_head: bool = False) -> str:
+        """If the terminal is too narrow, the last cell of each row gets a line of its own."""
         widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-        lines = ['  '.join(map(str.ljust, row, widths)).rstrip() for row in rows]
-        return self._block([self._styled(lines[0], 'heading') if has_head else lines[0], *lines[1:]])
+        is_folded = has_head and self._width and sum(widths) + 2 * (len(widths) - 1) > self._width
+        lines = []
+        for number, row in enumerate(rows):
+            style = 'heading' if has_head and not number else 'dim' if isinstance(row[0], Absent) else ''
+            cells = list(map(str.ljust, row, widths))
+            indent = ' ' * (len(row[0]) - len(row[0].lstrip()) + 4)
+            for line in ['  '.join(cells[:-1]), indent + row[-1]] if is_folded else ['  '.join(cells)]:
+                lines += [self._styled(line.rstrip(), style) if style else line.rstrip()] * bool(line.strip())
+        return self._block(lines)
 
     def _bytes(self, message: Message) -> Iterator[str]:
         margin, faults = ' ' * (message.digits + 2), message.faults()

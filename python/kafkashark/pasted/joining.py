@@ -1,0 +1,79 @@
+"""Joins the parts of one message, and divides a run of several, where their sizes prove it.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import bisect
+import collections
+import dataclasses
+import itertools
+from array import array
+from collections.abc import Iterator
+
+from .dumps import MAX_SIZE, Dump, message_ends, size_field, sizes_add_up
+
+OPPOSITES = {'sent': 'received', 'received': 'sent', 'request': 'response', 'response': 'request'}
+HEADER_SIZE = 16  # bytes that say what a message is
+
+
+def joined(parts: list[Dump]) -> Dump:
+    first, last = parts[0], parts[-1]
+    data, word = b''.join(part.data for part in parts), next((part.word for part in parts if part.word), None)
+    last_line = last.last_line if last.source == first.source else first.last_line
+    return dataclasses.replace(first, data=data, word=word, missing=last.missing, last_line=last_line)
+
+
+def is_one_message(parts: list[Dump]) -> bool:
+    words = {part.word for part in parts if part.word}
+    return all(part.missing == 0 for part in parts[:-1]) and not any(OPPOSITES[word] in words for word in words)
+
+
+def join_by_sizes(dumps: list[Dump]) -> Iterator[tuple[list[Dump], Dump]]:
+    """Yield the runs of dumps that together have exactly the bytes which the first one announces."""
+    ends = array('Q', itertools.accumulate((len(dump.data) + (dump.missing or 0) for dump in dumps), initial=0))
+    after = 0
+    for first, head in enumerate(dumps):
+        if first < after or len(head.data) < 4 or size_field(head.data) > MAX_SIZE:
+            continue
+        end = ends[first] + 4 + size_field(head.data)
+        last = bisect.bisect_left(ends, end, first)
+        if first + 1 < last < len(ends) and ends[last] == end and is_one_message(parts := dumps[first:last]):
+            yield parts, joined(parts)
+            after = last
+
+
+def join_headers(dumps: list[Dump]) -> Iterator[tuple[list[Dump], Dump]]:
+    """Yield the parts of a stream that are too short to be recognized, together with what follows them."""
+    parts: list[Dump] = []
+    for dump in dumps:
+        parts.append(dump)
+        whole = joined(parts) if len(parts) > 1 else dump
+        if len(whole.data) >= HEADER_SIZE or whole.missing != 0 or sizes_add_up(whole.data):
+            if len(parts) > 1:
+                yield parts, whole
+            parts = []
+
+
+def join(dumps: list[Dump]) -> list[Dump]:
+    """Programs read the size before the rest, and people write each field apart."""
+    dumps = [part for dump in dumps for part in (divide(dump) if dump.is_stream else [dump])]
+    groups: dict[tuple[object, ...], list[Dump]] = collections.defaultdict(list)
+    for dump in dumps:
+        groups[dump.channel, dump.notation, dump.is_stream and dump.word].append(dump)
+    replaced: dict[Dump, Dump | None] = {}
+    for (_, _, side), group in groups.items():
+        for parts, whole in (join_headers if side else join_by_sizes)(group):
+            replaced |= dict.fromkeys(parts)
+            replaced[parts[0]] = whole
+    return [kept for dump in dumps if (kept := replaced.get(dump, dump))]
+
+
+def divide(dump: Dump) -> Iterator[Dump]:
+    """Yield each message of a dump whose sizes add up. In a stream, the beginning of another one may follow."""
+    ends = [end for end in message_ends(dump.data) if end < len(dump.data)]
+    if not ends or not (dump.is_stream or (dump.missing == 0 and sizes_add_up(dump.data))):
+        yield dump
+        return
+    for start, end in itertools.pairwise([0, *ends]):
+        yield dataclasses.replace(dump, data=dump.data[start:end], missing=0)
+    yield dataclasses.replace(dump, data=dump.data[ends[-1] :])

@@ -1,0 +1,103 @@
+"""One made-up connection. It follows the sizes and correlation IDs of what is sent, and notes what is wrong with them.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import dataclasses
+from collections.abc import Callable
+
+from kafkashark.capture.streams import CaptureError
+
+from .dumps import MAX_SIZE, Dump, size_field
+from .framing import request_in
+
+MAX_IN_FLIGHT = 1 << 16  # a correlation ID that is farther from the due one is wrong, not of another request
+RAW_SASL = bytes([0, 17, 0, 0])  # SaslHandshake v0, after which tokens have no header
+
+
+@dataclasses.dataclass
+class Side:
+    due: int = 0  # bytes that the last size field still promises
+    head: bytes = b''  # of a message whose header the end of a dump has divided
+    size: int = 0  # that field, and its dump
+    dump: Dump | None = None
+
+
+class Link:
+    def __init__(self, note: Callable[[Dump, str], None]) -> None:
+        self._note = note
+        self.sides = {True: Side(), False: Side()}  # by whether it is the client's
+        self.waiting: dict[bytes, int] = {}  # correlation IDs, and how many unanswered requests have each
+        self.last: bool | None = None  # whether the last dump was the client's
+        self.has_request = self.has_stray_response = self.has_raw_tokens = self.is_legacy = False
+        self.needs_trust = self._is_wrong = False
+
+    @property
+    def has_handshake(self) -> bool:
+        """A handshake makes the dissector accept any size, but would also claim that no request is missing."""
+        return self._is_wrong or (not self.has_request if self.has_stray_response else self.needs_trust)
+
+    def check_size(self, is_request: bool) -> None:
+        side = self.sides[is_request]
+        if side.due and side.dump:
+            self._note(side.dump, f'the size field says {side.size:,} bytes, but {side.size - side.due:,} follow')
+            self._is_wrong = True
+        side.due, side.head = 0, b''
+
+    def _pair(self, dump: Dump, is_request: bool, header: bytes) -> None:
+        number = header[8:12] if is_request else header[4:8]
+        if is_request:
+            self.waiting[number] = self.waiting.get(number, 0) + 1
+            self.has_raw_tokens |= header.startswith(RAW_SASL, 4)
+        elif count := self.waiting.get(number):
+            self.waiting[number] -= 1
+            if count == 1:
+                del self.waiting[number]
+            else:
+                text = f'{count} requests await the correlation ID {int.from_bytes(number, signed=True)}'
+                self._note(dump, f'{text}; if they are of several connections, paste one connection at a time')
+        else:
+            self.has_stray_response = True
+            if self.waiting and size_field(header) >= 4 and len(number) == 4:
+                found, due = (int.from_bytes(one, signed=True) for one in (number, next(iter(self.waiting))))
+                self._note(dump, f'the correlation ID is {found}, but the oldest unanswered request has {due}')
+                self._is_wrong |= abs(found - due) > MAX_IN_FLIGHT
+
+    def _begins_message(self, is_request: bool, data: bytes) -> bool:
+        """Return whether another message follows the last one in a dump."""
+        has_size = self.sides[is_request].size >= 4 and 4 <= size_field(data) <= MAX_SIZE and len(data) >= 12
+        return has_size and (not is_request or len(data) < 14 or self.is_legacy or bool(request_in(data, 4)))
+
+    def send(self, dump: Dump, is_request: bool, data: bytes, missing: int | None) -> tuple[bytes, int]:
+        """Follow bytes that go on after those before them. Return what is to be sent, and how much is missing."""
+        side = self.sides[is_request]
+        is_trusted = dump.is_stream or side.due > 0
+        view, offset, side.head = side.head + data, side.due, b''
+        rest = b''
+        while 0 <= offset < len(view):
+            if dump.is_stream and missing == 0 and len(view) - offset < min(12, 4 + size_field(view, offset) or 4):
+                side.head, offset = view[offset:], len(view)
+                break
+            if len(view) - offset < 4:
+                break
+            if offset and not is_trusted and not self._begins_message(is_request, view[offset : offset + 1024]):
+                rest = view[offset:] if missing == 0 else b''  # the dissector would show a password as a header
+                break
+            side.dump, side.size = dump, size_field(view, offset)
+            if not self.is_legacy:
+                self._pair(dump, is_request, view[offset : offset + 12])
+            offset += 4 + side.size
+        missing = max(offset - len(view), 0) if missing is None else missing
+        if missing > MAX_SIZE:
+            raise CaptureError(dump.remark(f'the dump is abridged by more than the limit of {MAX_SIZE >> 20} MiB'))
+        side.due = offset - len(view) - missing
+        if dump.is_stream:  # what the tool has left out may hold further messages
+            side.due = max(side.due, 0)
+        if rest:
+            self.check_size(is_request)
+            reason = 'begin no message' if any(rest) else 'are all 0'
+            self._note(dump, f'left out the last {len(rest):,} bytes, which {reason}')
+        self.has_request |= is_request
+        self.needs_trust |= missing > 0
+        self.last = is_request
+        return data[: len(data) - len(rest)], missing

@@ -1,0 +1,68 @@
+"""What the text before a dump says about it: its direction, its connection and its time.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import re
+import sys
+
+from .dumps import Dump
+
+# Whether a request is sent or received depends on whose log it is.
+DIRECTIONS = re.compile(
+    r'(?i)(?<![a-z])(?:(?P<request>req(?:uest)?)|(?P<response>resp(?:onse)?|reply)'
+    r'|(?P<sent>sen[dt]|sending|writ(?:e|ing|ten)|wrote|tx|out(?:going|bound)?)'
+    r'|(?P<received>receiv(?:ed?|ing)|recv|read|rx|got|in(?:coming|bound)))(?![a-z])'
+)
+# socat and Follow Stream as YAML mark each part of a stream with its side.
+SIDE = re.compile(r'(?m)^(?:([<>]) \d{4}/.* length=\d+ from=|\s+peer: ([01])$)')
+CHANNEL = re.compile(
+    r'(?ia)\[id: (0x[\da-f]+)|\[thrd:([^\]]+/-?\d+)\]'
+    r'|\b(?:fd|sock(?:et)?|channel|conn(?:ection)?)(?:[_ ]?id)?(?:[=:#]|[ =:]#?|: )([\w.:-]*\d\w*)(?! bytes)\b'
+)
+ENDPOINT = re.compile(r'(?a)(?<![\w.])\d{1,3}(?:\.\d{1,3}){3}:\d{1,5}\b')
+TIME = re.compile(r'(?a)(?<![\d.:])(?:(\d{4}-\d\d-\d\d )?([012]\d):(\d\d):(\d\d)|(\d{9,10}))\.(\d{3,9}) ')
+HEADING = re.compile('[g-zG-Z]')  # is in a line of a log, but not in the frame of Netty's table
+LINES = 4  # that frame takes three
+MAX_LINE = 1000
+MAX_PREFIX = 16  # characters before a dump that belongs to the line above it
+
+
+def direction_word(text: str) -> str | None:
+    """Return 'request', 'response', 'sent' or 'received', for the last word of the kind."""
+    return [None, *(match.lastgroup for match in DIRECTIONS.finditer(text))][-1]
+
+
+def channel_in(line: str) -> str | None:
+    """Return what names a connection: an ID, or else the addresses."""
+    named = CHANNEL.search(line)
+    name = named[named.lastindex or 0] if named else ' '.join(sorted(set(ENDPOINT.findall(line))))
+    return sys.intern(name) or None
+
+
+def lines_before(text: str, start: int, limit: int) -> list[str]:
+    """Return the last lines between two positions, down to the part of a line before `start`."""
+    lines: list[str] = []
+    while len(lines) <= LINES and start >= limit:
+        begin = max(text.rfind('\n', limit, start) + 1, limit)
+        lines.insert(
+            0, text[begin : min(start, begin + MAX_LINE)] if lines else text[max(begin, start - MAX_LINE) : start]
+        )
+        start = begin - 1
+    return lines
+
+
+def describe(text: str, dump: Dump, limit: int) -> None:
+    """Set what the lines between `limit` and the dump say. The dump's own line counts most."""
+    lines = lines_before(text, dump.start, limit)
+    context = '\n'.join(lines)
+    if side := SIDE.search(context):
+        dump.word, dump.is_stream = 'sent' if side[side.lastindex or 0] in '>0' else 'received', True
+        return
+    dump.word = dump.word or direction_word(context)
+    *above, own = lines or ['']
+    is_own = len(own) > MAX_PREFIX
+    heading = next((line for line in reversed(above) if HEADING.search(line)), '')
+    dump.channel = channel_in(own) or (None if is_own else channel_in(heading))
+    if not is_own and dump.is_explicit:
+        dump.time = ['', *(time[0] for time in TIME.finditer(context))][-1]

@@ -1,0 +1,210 @@
+"""Pasted logs and traces: connections, split reads, annotations, the choice of a framing, and the cost.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import base64
+import json
+import re
+import struct
+import sys
+import textwrap
+import tracemalloc
+from pathlib import Path
+from unittest import mock
+
+import pytest
+
+import kafkatest
+from kafkashark.cli.inputs import Inputs
+from kafkashark.pasted import trials
+from kafkashark.pasted.text import read_dumps
+from kafkatraffic import Traffic, batch
+
+sys.path.insert(0, str(Path(kafkatest.ROOT, 'tests/fuzz')))
+from pasted_fuzzer import FORMATS, strace_quoted
+
+
+def exchange(api, version, request=(), response=(), client=None):
+    client = client or Traffic().connect()
+    asked = client.request_bytes(api, version, **dict(request))
+    return asked, client.response_bytes(**dict(response))
+
+
+def produced(size=40):
+    client = Traffic().connect()
+    request = client.produce_bytes(batch(size=size))
+    return request, client.response_bytes(Responses=[{'Name': 'orders', 'PartitionResponses': [{'BaseOffset': 41}]}])
+
+
+HEARTBEAT = exchange('Heartbeat', 1, {'GroupId': 'weavers'}, {'ErrorCode': 27})
+LEAVE = exchange('LeaveGroup', 1, {'GroupId': 'dyers'})
+PRODUCE = produced()
+PRODUCE_VERSION = int.from_bytes(PRODUCE[0][6:8])
+
+
+@pytest.fixture
+def messages(kafkashark):
+    def run(text, *options, status=0):
+        output, errors = kafkashark('messages', '-', *options, stdin=text.encode(), status=status)
+        return [json.loads(line) for line in output.splitlines()], errors
+
+    return run
+
+
+def summary(lines):
+    return [' '.join([line['api'], line['direction'], *line.keys() & {'malformed', 'incomplete'}]) for line in lines]
+
+
+def call(name, descriptor, data, limit=1000, result=None):
+    string = strace_quoted(data[:limit]) + '...' * (len(data) > limit)
+    return f'{name}({descriptor}, {string}, {len(data)}, 0, NULL, NULL) = {len(data) if result is None else result}\n'
+
+
+@pytest.mark.parametrize(
+    'line',
+    [
+        lambda number, word, data: f'[id: 0x5e1f22a{number}] {word}: {len(data)}B\n{FORMATS["xxd"](data)}\n',
+        lambda number, word, data: f'DEBUG {word} 192.0.2.1:4000{number} <-> 192.0.2.2:9092 {data.hex()}\n',
+        lambda number, word, data: f'DEBUG conn={number} {word} {data!r}\n',
+        lambda number, word, data: call(word, number, data),
+    ],
+    ids=['Netty', 'addresses', 'ID', 'strace'],
+)
+def test_equal_correlation_ids_are_paired_by_connection(messages, line):
+    assert HEARTBEAT[1][4:8] == LEAVE[1][4:8]
+    text = line(3, 'write', HEARTBEAT[0]) + line(4, 'write', LEAVE[0]) + line(4, 'read', LEAVE[1])
+    lines, errors = messages(text + line(3, 'read', HEARTBEAT[1]))
+    assert [(one['api'], one['body']['errorCode']) for one in lines[2:]] == [('LeaveGroup', 0), ('Heartbeat', 27)]
+    assert 'there are 2 connections' in errors
+
+
+def test_equal_correlation_ids_without_connections_are_a_stated_doubt(messages):
+    errors = messages('\n'.join(data.hex() for data in (HEARTBEAT[0], LEAVE[0], LEAVE[1], HEARTBEAT[1])))[1]
+    assert 'line 3: 2 requests await the correlation ID' in errors
+
+
+@pytest.mark.parametrize('cuts', [(4,), (8,), (1, 6, 30), (20, 21)])
+def test_strace_with_split_reads(messages, cuts):
+    reads = [PRODUCE[1][start:end] for start, end in zip((0, *cuts), (*cuts, None), strict=True)]
+    text = call('read', 3, b'\x7fELF\2\1\1\0\0\0') + 'close(3) = 0\n' + call('write', 1, b'started\n')
+    text += call('sendto', 3, PRODUCE[0], result=50) + call('write', 5, (1).to_bytes(8, 'little'))
+    text += call('sendto', 3, PRODUCE[0][50:], result='-1 EAGAIN (Resource temporarily unavailable)')
+    text += call('sendto', 3, PRODUCE[0][50:]) + ''.join(call('recvfrom', 3, part) for part in reads)
+    lines, errors = messages(text)
+    assert summary(lines) == ['Produce request', 'Produce response'] and 'size field' not in errors
+    assert lines[1]['body']['responses'][0]['partitionResponses'][0]['baseOffset'] == 41
+
+
+def test_strace_with_threads_and_its_default_limit(messages):
+    text = f'[pid 7] sendto(3, {strace_quoted(PRODUCE[0][:32])}..., {len(PRODUCE[0])}, 0, NULL, 0 <unfinished ...>\n'
+    text += '[pid 8] recvmsg(3,  <unfinished ...>\n' + f'[pid 7] <... sendto resumed>) = {len(PRODUCE[0])}\n'
+    vector = f'msg_iov=[{{iov_base={strace_quoted(PRODUCE[1][:32])}..., iov_len=9999}}]'
+    lines, errors = messages(text + f'[pid 8] <... recvmsg resumed>{{{vector}}}, 0) = {len(PRODUCE[1])}\n')
+    assert summary(lines) == ['Produce request incomplete', 'Produce response incomplete']
+    assert f'its last {len(PRODUCE[1]) - 32} bytes were not printed; strace -s' in errors
+
+
+def yaml(peer, data):
+    return f'  - packet: 4\n    peer: {peer}\n    data: !!binary |\n' + textwrap.indent(
+        base64.encodebytes(data).decode(), ' ' * 6
+    )
+
+
+@pytest.mark.parametrize('cut', [2, 70, len(PRODUCE[0]) + 5])
+@pytest.mark.parametrize('write', [yaml, lambda peer, data: FORMATS['socat'](data).replace('>', '><'[peer], 1) + '\n'])
+def test_parts_of_a_stream_need_not_begin_with_a_message(messages, write, cut):
+    second = HEARTBEAT[0][:8] + b'\0\0\0\x63' + HEARTBEAT[0][12:]
+    sent = PRODUCE[0] + second
+    lines, errors = messages(write(0, sent[:cut]) + write(0, sent[cut:]) + write(1, PRODUCE[1]))
+    assert summary(lines) == ['Produce request', 'Heartbeat request', 'Produce response'] and 'size' not in errors
+
+
+@pytest.mark.parametrize('between', ['\n# the request header\n', '\n\n', '\nThen comes the next part:\n', '  next\n'])
+def test_message_that_is_written_in_parts(messages, between):
+    parts = HEARTBEAT[0][:4], HEARTBEAT[0][4:6], HEARTBEAT[0][6:20], HEARTBEAT[0][20:]
+    lines, errors = messages(between.join(part.hex(' ') for part in parts))
+    assert summary(lines) == ['Heartbeat request'] and lines[0]['body']['groupId'] == 'weavers'
+    assert f'read {len(HEARTBEAT[0])} bytes (hex) in lines 1-' in errors
+
+
+def test_two_messages_in_one_line(messages):
+    lines, _ = messages(f'DEBUG request={HEARTBEAT[0].hex()} response={HEARTBEAT[1].hex()}')
+    assert summary(lines) == ['Heartbeat request', 'Heartbeat response']
+
+
+@pytest.mark.parametrize(
+    'text',
+    [
+        'INFO Rolled /data/t-0/00000000000000000000.log\nINFO Deleted /data/t-0/00000000000000000000.index\n',
+        'INFO next offset 00000000000000000000\nINFO next offset 00000000000000000000\n',
+        'INFO trace 00000003000000010007626f6262696e730bad\n',
+    ],
+)
+def test_text_in_which_nothing_decodes_is_refused(messages, text):
+    assert messages(text, status=1)[0] == []
+
+
+def test_body_that_resembles_a_produce_header_is_no_request(messages):
+    response = exchange('OffsetCommit', 3, response={'Topics': [{'Name': 'bobbins', 'Partitions': [{}]}]})[1]
+    assert re.search('line 1: .* They fit as a response to .*OffsetCommit', messages(response[8:].hex(), status=1)[1])
+
+
+def test_framing_without_a_mistake_is_preferred(messages):
+    keys = [{'ApiKey': key, 'MaxVersion': 3} for key in range(34)]
+    body = exchange('ApiVersions', 1, response={'ApiKeys': keys})[1][8:]
+    (line,), _ = messages(body.hex(), '--response', 'ApiVersions:1')
+    assert (line['body']['errorCode'], len(line['body']['apiKeys'])) == (0, 34)
+
+
+@pytest.mark.parametrize('start', [4, 8])
+def test_framing_that_decodes_furthest_is_taken(messages, start):
+    response = exchange('Produce', 7, response={'Responses': [{'Name': 'orders', 'PartitionResponses': [{}]}]})[1]
+    (line,), errors = messages(response[start:-4].hex(), '--response', 'Produce:7')
+    assert line['malformed'].startswith('ThrottleTimeMs') and 'decodes furthest' in errors
+
+
+def test_body_that_resembles_no_message(messages):
+    body = HEARTBEAT[0][17:]
+    (line,), _ = messages(json.dumps({'data': list(body), 'type': 'Buffer'}), '--request', 'Heartbeat:1')
+    assert line['body']['groupId'] == 'weavers' and 'expert' not in line
+
+
+def test_request_of_an_unknown_version(messages):
+    (line,), errors = messages(kafkatest.framed(struct.pack('>hhih4s', 18, 900, 7, 4, b'kiln') + bytes(4)).hex())
+    assert (line['direction'], line['api'], line['api_version']) == ('request', 'ApiVersions', 900)
+    assert 'response' not in errors
+
+
+def test_exchange_of_kafka_07(messages):
+    request = kafkatest.framed(struct.pack('>hh32siqi', 4, 32, b'bobbins-and-spindles-of-the-mill', 2, -1, 1))
+    lines, errors = messages(f'{request.hex()}\n{kafkatest.framed(struct.pack(">hiq", 0, 1, 41)).hex()}')
+    assert summary(lines) == ['LegacyOffsets request', 'LegacyOffsets response'] and errors.count('\n') == 1
+
+
+def test_abridged_request_without_a_size(messages):
+    (line,), errors = messages(f'<<{str(list(PRODUCE[0][4:54]))[1:-1]}, ...>>')
+    assert summary([line]) == ['Produce request incomplete'] and 'that size is made up' in errors
+
+
+def test_all_framings_of_all_dumps_take_one_run_of_tshark(kafkashark, monkeypatch, tmp_path):
+    for name, value in kafkashark.environment.items():
+        monkeypatch.setenv(name, value)
+    (path := tmp_path / 'text').write_text(f'received {PRODUCE[1][4:]!r}\n' * 40)
+    with mock.patch.object(trials, 'Tshark', wraps=trials.Tshark) as tshark:
+        Inputs([str(path)], trials.Kind(False, 0, PRODUCE_VERSION))
+    assert tshark.call_count == 1
+
+
+@pytest.mark.parametrize(
+    'name',
+    ['hex with colons', 'hex in words', 'xxd', 'base64, wrapped', 'Erlang', 'Rust Bytes', 'Go %q in JSON', 'strace'],
+)
+def test_memory_stays_within_ten_times_the_text(name):
+    data = kafkatest.framed(b'\0\0\0\0' + b'ab\0\x85' * 50_000)
+    text = FORMATS[name](data)
+    tracemalloc.start()
+    dumps = read_dumps(text)
+    peak = tracemalloc.get_traced_memory()[1]
+    tracemalloc.stop()
+    assert [dump.data for dump in dumps] == [data] and peak < 8 * len(text)  # the caller holds the text twice
