@@ -191,7 +191,7 @@ def test_names_of_apaches_records_are_taken_for_secrets_only_if_they_are():
 def test_reference_describes_the_fork(tmp_path):
     output = kafkashark('explain', 'Heartbeat', *OPTION)[0]
     assert re.search(r'Schema of HeartbeatResponse, from .*HeartbeatResponse\.json', output)
-    assert re.search(r'In version 5, the request adds Backlog', ' '.join(output.split()))
+    assert re.search(r'Compared with version 4, the request adds Backlog', ' '.join(output.split()))
     assert kafkashark('explain', '--site', tmp_path, *OPTION)[1].count('\n') == 1
     links = set(re.findall(r'href="([^"#]+)"', ''.join(path.read_text('utf-8') for path in tmp_path.iterdir())))
     assert {'ShelveSegments-v1.html', 'Heartbeat-v4.html', 'Heartbeat-v5.html', 'DrainRack-v0.html'} <= links

@@ -53,14 +53,15 @@ def sentences(subject: Subject, version: int) -> list[str]:
     if before is None:
         return [f'Version {version} is the first one.'] * (len(subject.versions) > 1)
     pairs = list(zip(subject.schemas_of(before), subject.schemas_of(version), strict=True))
-    found = []
+    found: list[str] = []
+    names = [subject.name] if subject.is_structure else ['the request', 'the response']
+    for name, (old, new) in zip(names, pairs, strict=False):
+        if changes := list(clauses(old, before, new, version)):
+            start = name.capitalize() if found else f'Compared with version {before}, {name}'
+            found.append(f'{start} {"; it ".join(changes)}.')
     if any(has_version(new.flexible, version) > has_version(old.flexible, before) for old, new in pairs):
         found.append(f'Version {version} is the first flexible one.')
     elif (api := subject.api) and (header := api.request_header(version)) != api.request_header(before):
         found.append(f'Version {version} has the request header v{header}.')
-    names = [subject.name] if subject.is_structure else ['the request', 'the response']
-    for name, (old, new) in zip(names, pairs, strict=False):
-        if changes := list(clauses(old, before, new, version)):
-            found.append(f'In version {version}, {name} {"; it ".join(changes)}.')
     same = f'Version {version} has the same fields as version {before}. The schemas do not say how else it differs.'
     return found or [same]

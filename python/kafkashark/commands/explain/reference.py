@@ -15,11 +15,12 @@ from .samples import Choice
 from .subjects import Subject
 
 TITLE = 'The Kafka protocol'
-SMALLEST = """{} the smallest legal {}: numbers are 0, strings and bytes are empty, and each array has one element."""
+SAMPLE = """In {}, strings and bytes are empty, each array has one element, and numbers are 0 unless the protocol needs
+another value."""
 # What else to say about a sample that has a row with one of these filter names
 REMARKS = {
     'kafka.frame': 'Sizes include the size field.',
-    'kafka.record_batch': 'A batch in a records field is empty, and one on its own has a record with a header.',
+    'kafka.record_batch': 'A batch has one record with a header if it stands alone, and none within a message.',
     'kafka.legacy.request_header': 'The topic has a name, because the plugin recognizes Kafka 0.7 by it.',
 }
 WITHOUT_TAGS = 'Tagged fields are absent; kafkashark explain --tagged adds them.'
@@ -100,8 +101,7 @@ def facts(choice: Choice, messages: list[Message]) -> dict[str, str]:
 
 def about_samples(choice: Choice, filters: list[str]) -> str:
     subject, version, has_tags = choice
-    what = subject.name if subject.is_structure else ' and '.join(['request', 'response'][: len(subject.parts)])
-    sentences = [SMALLEST.format('These are' if len(subject.parts) > 1 else 'This is', what)]
+    sentences = [SAMPLE.format('these samples' if len(subject.parts) > 1 else 'this sample')]
     sentences += [remark for name, remark in REMARKS.items() if name in filters]
     if subject.has_tags(version):
         sentences.append(WITH_TAGS if has_tags else WITHOUT_TAGS)
