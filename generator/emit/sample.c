@@ -11,6 +11,7 @@
 #define CRC32_POLYNOMIAL  0xedb88320u
 #define CRC32C_POLYNOMIAL 0x82f63b78u
 #define DOUBLE_ONE        G_GINT64_CONSTANT(0x3ff0000000000000)
+#define COMMIT            1 /* as the type of a control record */
 #define GZIP              1 /* as a codec */
 
 /* What all parts of one sample share. */
@@ -151,7 +152,11 @@ framing_of(const message *m)
         return is_legacy(m) ? FRAMING_LEGACY_RECORDS : FRAMING_RECORDS;
     if (m->kind != MESSAGE_DATA || m->unversioned || m->fields->len == 0 || is_size(m, m->fields->pdata[0]))
         return FRAMING_NONE;
-    return is_version(m, m->fields->pdata[0]) ? FRAMING_OWN_VERSION : FRAMING_VERSION;
+    if (is_version(m, m->fields->pdata[0]))
+        return FRAMING_OWN_VERSION;
+    /* Of the control records, only the markers of transactions have a version before their fields. */
+    return m->control_types->len > 0 && g_array_index(m->control_types, int, 0) > COMMIT ? FRAMING_NONE
+                                                                                         : FRAMING_VERSION;
 }
 
 const message *

@@ -36,6 +36,7 @@ typedef enum {
     AFTER_TYPE,
     AFTER_VERSION,
     AFTER_METADATA_FRAME,
+    WITH_OWN_VERSION,
     RECORDS,
     LEGACY_MESSAGES
 } framing;

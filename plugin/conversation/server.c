@@ -21,7 +21,9 @@ find_server(kafka_conversation *conversation, tvbuff_t *tvb, packet_info *pinfo,
     uint32_t syn = kafka_connection_of(conversation)->syn_port;
     kafka_fit fit = kafka_fit_request(tvb, pinfo, offset);
     bool has_port = port_decides(syn, pinfo) || port_decides(pinfo->match_uint, pinfo);
-    bool receiver = fit == KAFKA_FITS_SO_FAR || kafka_surely_request(tvb, pinfo, has_port);
+    /* A response with a small correlation ID may fit as a Produce request, so handshake and port together count more. */
+    bool is_from_server = port_decides(syn, pinfo) && pinfo->srcport == syn && pinfo->match_uint == syn;
+    bool receiver = !is_from_server && (fit == KAFKA_FITS_SO_FAR || kafka_surely_request(tvb, pinfo, has_port));
 
     conversation->sure_of_server = true;
     if (!receiver && port_decides(syn, pinfo))

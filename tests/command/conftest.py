@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import json
 import os
 import subprocess
 import sys
@@ -45,3 +46,21 @@ def split(require_tool):
         return sorted(folder.glob('ring_*'))
 
     return write
+
+
+@pytest.fixture
+def tshark_with_plugin(kafkashark, monkeypatch):
+    """Gives the test's own process the environment of the command."""
+    for name, value in kafkashark.environment.items():
+        monkeypatch.setenv(name, value)
+
+
+@pytest.fixture
+def messages(kafkashark):
+    """Returns the lines of `kafkashark messages` for a pasted text, and its standard error."""
+
+    def run(text, *options, status=0):
+        output, errors = kafkashark('messages', '-', *options, stdin=text.encode(), status=status)
+        return [json.loads(line) for line in output.splitlines()], errors
+
+    return run

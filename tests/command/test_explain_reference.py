@@ -16,11 +16,7 @@ from kafkashark.commands.explain import changes, samples, site, subjects
 from kafkashark.pasted.capture import Generated
 from kafkashark.tshark.runner import Tshark
 
-
-@pytest.fixture(autouse=True)
-def tshark_with_plugin(kafkashark, monkeypatch):
-    for name, value in kafkashark.environment.items():
-        monkeypatch.setenv(name, value)
+pytestmark = pytest.mark.usefixtures('tshark_with_plugin')
 
 
 def cells(output, name):

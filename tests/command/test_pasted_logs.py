@@ -22,7 +22,7 @@ from kafkashark.pasted.text import read_dumps
 from kafkatraffic import Traffic, batch
 
 sys.path.insert(0, str(Path(kafkatest.ROOT, 'tests/fuzz')))
-from pasted_fuzzer import FORMATS, strace_quoted
+from pasted_fuzzer import FORMATS, go_quoted, halves, strace_quoted, table
 
 
 def exchange(api, version, request=(), response=(), client=None):
@@ -43,15 +43,6 @@ PRODUCE = produced()
 PRODUCE_VERSION = int.from_bytes(PRODUCE[0][6:8])
 
 
-@pytest.fixture
-def messages(kafkashark):
-    def run(text, *options, status=0):
-        output, errors = kafkashark('messages', '-', *options, stdin=text.encode(), status=status)
-        return [json.loads(line) for line in output.splitlines()], errors
-
-    return run
-
-
 def summary(lines):
     return [' '.join([line['api'], line['direction'], *line.keys() & {'malformed', 'incomplete'}]) for line in lines]
 
@@ -68,8 +59,10 @@ def call(name, descriptor, data, limit=1000, result=None):
         lambda number, word, data: f'DEBUG {word} 192.0.2.1:4000{number} <-> 192.0.2.2:9092 {data.hex()}\n',
         lambda number, word, data: f'DEBUG conn={number} {word} {data!r}\n',
         lambda number, word, data: call(word, number, data),
+        lambda number, word, data: f'70{number} ' + call(word, f'3<TCP:[127.0.0.1:500{number}->127.0.0.1:9092]>', data),
+        lambda number, word, data: json.dumps({word: data.hex(), 'conn': number}) + '\n',
     ],
-    ids=['Netty', 'addresses', 'ID', 'strace'],
+    ids=['Netty', 'addresses', 'ID', 'strace', 'strace -yy', 'JSON'],
 )
 def test_equal_correlation_ids_are_paired_by_connection(messages, line):
     assert HEARTBEAT[1][4:8] == LEAVE[1][4:8]
@@ -138,6 +131,7 @@ def test_two_messages_in_one_line(messages):
     [
         'INFO Rolled /data/t-0/00000000000000000000.log\nINFO Deleted /data/t-0/00000000000000000000.index\n',
         'INFO next offset 00000000000000000000\nINFO next offset 00000000000000000000\n',
+        'lags [0, 0, 0, 8]\noffsets [10, 20, 30, 40]\noffsets [11, 21, 31, 41]\n',
         'INFO trace 00000003000000010007626f6262696e730bad\n',
     ],
 )
@@ -187,9 +181,7 @@ def test_abridged_request_without_a_size(messages):
     assert summary([line]) == ['Produce request incomplete'] and 'that size is made up' in errors
 
 
-def test_all_framings_of_all_dumps_take_one_run_of_tshark(kafkashark, monkeypatch, tmp_path):
-    for name, value in kafkashark.environment.items():
-        monkeypatch.setenv(name, value)
+def test_all_framings_of_all_dumps_take_one_run_of_tshark(tshark_with_plugin, tmp_path):
     (path := tmp_path / 'text').write_text(f'received {PRODUCE[1][4:]!r}\n' * 40)
     with mock.patch.object(trials, 'Tshark', wraps=trials.Tshark) as tshark:
         Inputs([str(path)], trials.Kind(False, 0, PRODUCE_VERSION))
@@ -208,3 +200,86 @@ def test_memory_stays_within_ten_times_the_text(name):
     peak = tracemalloc.get_traced_memory()[1]
     tracemalloc.stop()
     assert [dump.data for dump in dumps] == [data] and peak < 8 * len(text)  # the caller holds the text twice
+
+
+@pytest.mark.parametrize('words', [('', ''), ('send ', 'recv ')])
+def test_response_that_also_fits_as_a_produce_request(messages, words):
+    request, response = exchange('OffsetCommit', 2, response={'Topics': [{'Name': 'orders', 'Partitions': [{}]}]})
+    lines, _ = messages(f'{words[0]}{request.hex()}\n{words[1]}{response.hex()}\n')
+    assert summary(lines) == ['OffsetCommit request', 'OffsetCommit response']
+    assert summary(messages(response.hex(), '--response', 'OffsetCommit:2')[0]) == ['OffsetCommit response']
+
+
+@pytest.mark.parametrize('prefix', ['from 192.0.2.1:9092', 'received', 'connection: 14 octets in'])
+def test_response_finds_its_request_on_a_connection_with_another_name(messages, prefix):
+    second = LEAVE[0][:8] + b'\0\0\0\x63' + LEAVE[0][12:]
+    text = f'10.0.0.5:5000 > 192.0.2.1:9092 {HEARTBEAT[0].hex()}\n10.0.0.5:5001 > 192.0.2.2:9092 {second.hex()}\n'
+    lines, errors = messages(f'{text}{prefix} {HEARTBEAT[1].hex()}\n')
+    assert summary(lines)[2:] == ['Heartbeat response'] and 'correlation ID' not in errors
+
+
+def test_strace_with_a_short_last_read_keeps_the_order(messages):
+    once = call('write', 3, HEARTBEAT[0]) + call('read', 3, HEARTBEAT[1][:-3]) + call('read', 3, HEARTBEAT[1][-3:])
+    assert summary(messages(once * 2)[0]) == ['Heartbeat request', 'Heartbeat response'] * 2
+
+
+def test_strace_of_a_proxy_that_also_reads_files(messages):
+    text = call('read', 9, b'\0\0\0\x08zip file') + call('read', 9, b'\0\0\x08\x08' + bytes(40))
+    text += call('read', 3, HEARTBEAT[0]) + call('write', 4, HEARTBEAT[0])
+    lines, errors = messages(text + call('read', 4, HEARTBEAT[1]) + call('write', 3, HEARTBEAT[1]))
+    assert summary(lines) == ['Heartbeat request'] * 2 + ['Heartbeat response'] * 2
+    assert 'left out 56 bytes that are no request and answer none: lines 1-2' in errors and errors.count('\n') == 2
+
+
+def test_strace_with_a_table_after_each_call(messages):
+    rows = table(lambda at, part, text: f' | {at:05x}  {halves(part):48}  {text:16} |')
+    text = ''.join(
+        f'{call(name, 3, data, 32)}{rows(data)}\n' for name, data in zip(('write', 'read'), PRODUCE, strict=True)
+    )
+    assert summary(messages(text)[0]) == ['Produce request', 'Produce response']
+
+
+@pytest.mark.parametrize('client', [b'\xff\xff', b'\0\3app'])
+@pytest.mark.parametrize(('end', 'extra'), [(-4, b''), (None, bytes(8)), (None, HEARTBEAT[0][:10])])
+def test_request_that_is_cut_or_followed_by_other_bytes(messages, client, end, extra):
+    request = kafkatest.framed(HEARTBEAT[0][4:12] + client + HEARTBEAT[0][17:])
+    lines, errors = messages((request[: end and end - 4] + extra).hex())
+    assert lines[0]['api'] == 'Heartbeat' and f'the size field says {len(request) - 4} bytes' in errors
+
+
+@pytest.mark.parametrize(
+    'row', ['{hex}: field', '| {hex} | field |', '{hex} 1 field', '{hex:14}  {value}   field', '0x{prefixed}  field']
+)
+def test_labels_and_values_are_no_bytes(row):
+    parts = [HEARTBEAT[0][start:end] for start, end in ((0, 4), (4, 6), (6, 8), (8, 12), (12, 14))]
+    rows = [
+        row.format(hex=part.hex(' '), value=int.from_bytes(part), prefixed=part.hex(' ').replace(' ', ' 0x'))
+        for part in parts
+    ]
+    rows[0] = rows[0].replace(' 1 field', ' size')
+    assert [dump.data for dump in read_dumps('\n'.join(rows))] == [HEARTBEAT[0][:14]]
+
+
+@pytest.mark.parametrize(
+    'text',
+    [
+        "b''.join([\n" + ''.join(f'    {HEARTBEAT[0][at : at + 4]!r},  # a field\n' for at in range(0, 32, 4)) + '])',
+        f'"data"={go_quoted(HEARTBEAT[0])} "broker"="b1"',
+        f'ERROR bad char "\\x00 in a header\nrequest-{HEARTBEAT[0].hex()}',
+        f'send_request({go_quoted(HEARTBEAT[0])}) = 32',
+        f'header: {HEARTBEAT[0][4:17].hex()}\nbody: {HEARTBEAT[0][17:].hex()}',
+    ],
+)
+def test_request_among_other_text(messages, text):
+    (line,), errors = messages(text)
+    assert line['body']['groupId'] == 'weavers' and 'size field' not in errors
+
+
+def test_latin_1_string_of_node():
+    data = kafkatest.framed(b'\0\3\0\1\xff\xa0\xe9')
+    assert read_dumps("{ data: '\\x00\\x00\\x00\\x07\\x00\\x03\\x00\\x01\xff\xa0\xe9' }")[0].data == data
+
+
+def test_one_body_on_each_line(messages):
+    text = '\n'.join(struct.pack('>ih', 0, error).hex() for error in (27, 0, 25))
+    assert [line['body']['errorCode'] for line in messages(text, '--response', 'Heartbeat:1')[0]] == [27, 0, 25]

@@ -70,6 +70,7 @@ def test_records_reads_a_batch_and_other_commands_say_who_does(kafkashark):
     [
         (OFFSET_COMMIT, 'OffsetCommitValue', 3, 'offset int64 = 4711 [0x0002, 8B]'),
         (struct.pack('>hh1sh4si', 1, 1, b'g', 4, b'yarn', 5), 'OffsetCommitKey', 0, 'partition int32 = 5'),
+        (struct.pack('>hh8s', 0, 8, b'payments'), 'TransactionLogKey', 0, '"payments"'),
         (SUBSCRIPTION, 'ConsumerProtocolSubscription', 1, '"yarn"'),
         (b'\1\2\0\5yarn' + bytes(range(16)) + b'\0', 'TopicRecord', 0, 'Name string = "yarn"'),
         (struct.pack('>ih4siii', 1, 4, b'yarn', 1, 2, 9), 'StickyAssignorData', 1, 'generation int32 = 9'),
@@ -138,3 +139,20 @@ def test_large_segment_is_explained_batch_by_batch(kafkashark, tmp_path):
     (path := tmp_path / '00000000000000000000.log').write_bytes(large + BATCH + large)
     output = kafkashark('explain', path)[0]
     assert headings(output) == ['RecordBatch v2'] * 3 and output.count('[correct]') == 3
+
+
+def test_records_reads_a_binary_message_set_and_names_what_is_damaged(kafkashark, tmp_path):
+    (path := tmp_path / 'set.bin').write_bytes(MESSAGE + MESSAGE.replace(b'dyed', b'died') + MESSAGE[:-3])
+    output, errors = kafkashark('records', path)
+    assert len(output.splitlines()) == 2 and 'cut short or have a wrong CRC: 2, 3' in errors
+    assert 'none of the 2 records matches' in kafkashark('records', path, '--topic', 'yarn', status=1)[1]
+
+
+def test_one_structure_on_each_line(kafkashark):
+    text = f'key: {struct.pack(">hh7sh4si", 1, 7, b"weavers", 4, b"yarn", 5).hex()}\n' + f'{OFFSET_COMMIT.hex()}\n' * 2
+    output, errors = kafkashark('explain', '-', '--as', 'OffsetCommitValue', stdin=text.encode())
+    assert headings(output) == ['OffsetCommitValue v3'] * 2 and 'do not decode as OffsetCommitValue: line 1' in errors
+
+
+def test_secrets_in_a_batch_of_the_metadata_log_are_concealed(explain):
+    assert planted.KEY.hex() not in re.sub(r'^[0-9a-f]{4}  |\s', '', explain(planted.metadata_batch())[0], flags=re.M)

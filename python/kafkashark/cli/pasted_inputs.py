@@ -9,8 +9,10 @@ from kafkashark.capture import file_kinds
 from kafkashark.capture.archives import Member
 from kafkashark.capture.merging import Part
 from kafkashark.capture.streams import CaptureError
-from kafkashark.pasted import conversion as pasted
 from kafkashark.pasted.capture import Structure
+from kafkashark.pasted.dumps import MAX_SIZE, size_field
+from kafkashark.pasted.framing import request_in
+from kafkashark.pasted.structures import has_records_header
 
 
 class Bare(enum.Enum):
@@ -18,7 +20,7 @@ class Bare(enum.Enum):
 
     NOTHING = enum.auto()
     RECORDS = enum.auto()  # a batch or message set
-    ANYTHING = enum.auto()  # any structure, and binary files
+    ANYTHING = enum.auto()  # any structure, and any bytes in a binary file
 
     def check(self, structure: Structure | None) -> None:
         """Raise CaptureError if the command has no use for the structure."""
@@ -28,13 +30,19 @@ class Bare(enum.Enum):
             raise CaptureError(f'the bytes are a {structure.name} without a message around it. Use {commands}')
 
 
-def is_binary(member: Member, head: bytes) -> bool:
-    """Return whether a file that is not text holds the bytes themselves. Wireshark is asked if it is in doubt."""
-    if pasted.is_binary_message(head):
-        return True
-    if not head or file_kinds.is_native(head) or file_kinds.refusal(head):
+def is_binary(member: Member, head: bytes, bare: Bare, is_named: bool) -> bool:
+    """Return whether a file that is not text holds the bytes themselves. `is_named` says that --as names them."""
+    if bare is Bare.NOTHING or not head or file_kinds.is_native(head) or member.size > MAX_SIZE:
         return False
-    try:
-        return Part('', lambda _: member.open()).start is None and not head[0]
+    if is_named or (has_records_header(head) and 12 + size_field(head, 8) <= member.size):
+        return True
+    if bare is Bare.RECORDS or (head[0] and file_kinds.refusal(head)):
+        return False
+    try:  # Wireshark knows formats that have no magic number
+        return has_request_header(head) or (Part('', lambda _: member.open()).start is None and not head[0])
     except CaptureError:
         return True
+
+
+def has_request_header(head: bytes) -> bool:
+    return any(header.has_client for start in (0, 4) if (header := request_in(head, start)))

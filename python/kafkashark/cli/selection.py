@@ -144,7 +144,7 @@ class Selection:
         """Take a line of kafka,messages, kafka,wire or kafka,records. Another option may have ruled it out already."""
         kinds = self.given.keys() - ignored
         is_selected = all([is_candidate, *(self._has(kind, line) for kind in kinds if kind != 'topic')])
-        if 'topic' in line and not self._has_selected:
+        if line.get('topic') is not None and not self._has_selected:
             self._seen['topic'].add(line['topic'])
         if is_selected and 'topic' in kinds:
             is_selected = self._legacy_has_topic(line) if line.get('legacy') else self._has_topic(line)

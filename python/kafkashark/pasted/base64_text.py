@@ -40,11 +40,12 @@ def read(text: str, start: int) -> list[Dump]:
         word += (last := following)[1].encode()
     data = decoded(word.decode())
     is_alone = not start and bool(BLANK.match(text, last.end()))
-    if not (is_yaml or resembles_message(data) or (is_alone and (last[2] or re.search(b'[+/]|AA', word)))):
+    is_explicit = is_yaml or (is_alone and bool(resembles_message(data) or last[2] or re.search(b'[+/]|AA', word)))
+    if not (is_explicit or is_alone or resembles_message(data)):
         return []
     if len(word) % 4 == 1 and not text.startswith('...', last.end()):
-        if is_yaml or is_alone or head.startswith('AAA'):
+        if is_explicit or head.startswith('AAA'):
             raise Misread(last.end() - 1, 'the base64 has a character too few or too many')
         return []
     missing = None if text.startswith('...', last.end()) else 0
-    return [Dump(first.start(1), last.end(), data, NOTATION, is_yaml or is_alone, missing, is_stream=is_yaml)]
+    return [Dump(first.start(1), last.end(), data, NOTATION, is_explicit, missing, is_stream=is_yaml)]

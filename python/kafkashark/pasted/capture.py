@@ -17,8 +17,8 @@ FURTHER_CLIENTS = int.from_bytes(bytes([198, 18, 0, 0]))  # and RFC 2544 these f
 CLIENT_PORTS, BROKER_PORT = range(49152, 65536), 9092
 SYN, PUSH, ACK = 0x02, 0x08, 0x10
 DISSECTOR_NAME = 12  # a tag of an exported PDU
-# In the order of plugin/bare/structure.c
-FRAMINGS = 'none', 'type', 'version', 'metadata', 'records', 'legacy_records'
+# In the order of plugin/bare/structure.c and generator/emit/sample.h
+FRAMINGS = 'none', 'type', 'version', 'metadata', 'own_version', 'records', 'legacy_records'
 
 Packet = tuple[int, int, bytes]  # the time in nanoseconds since 1970, the length on the wire, and the bytes
 
@@ -89,7 +89,7 @@ class Structure(NamedTuple):
     data: bytes
 
     def packets(self) -> Iterator[Packet]:
-        framing, name = FRAMINGS.index(self.framing.replace('own_version', 'none')), self.name.encode()
+        framing, name = FRAMINGS.index(self.framing), self.name.encode()
         for start in range(0, len(self.data) or 1, MAX_SEGMENT):
             header = struct.pack('>?BhH', start + MAX_SEGMENT < len(self.data), framing, self.version, len(name))
             yield exported(b'kafkashark.structure', header + name + self.data[start : start + MAX_SEGMENT])

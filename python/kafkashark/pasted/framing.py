@@ -9,13 +9,15 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from kafkashark.base import apis
+from kafkashark.capture.file_names import listing
 
 from . import structures, trials
-from .dumps import MAX_SIZE, Dump, size_field
+from .dumps import MAX_SIZE, MIN_MESSAGE, Dump, size_field
 from .trials import Kind, Trial, Verdict
 
 MAX_GUESSED = 1 << 14  # bytes that are tried as the response of every API, and as every structure
-MAX_NAMED = 5  # of those that fit
+MAX_CUT = 1 << 15  # bytes that a request may lack; a larger size may be the type or version of a structure
+MIN_PRODUCE = 13  # bytes of the body; the fields before its first topic take any values
 NEWER_VERSIONS = 10  # than the newest known one, in a plausible header
 UNKNOWN_LENGTHS = 64, 4096, 1 << 20  # are tried for the rest of an abridged dump without a size
 # The type of a request of Kafka 0.7, perhaps a count, and the beginning of a topic
@@ -71,7 +73,7 @@ class Framing(NamedTuple):
     def message(self, dump: Dump, correlation_id: bytes = bytes(4)) -> bytes:
         """Return the message with its header, but without a size."""
         header = self.kind.header(correlation_id) if self.kind and not self.has_header else b''
-        return header + dump.data[self.start :]
+        return header + dump.data[self.start : len(dump.data) + min(self.missing, 0)]
 
     @property
     def added(self) -> str:
@@ -87,36 +89,62 @@ class Attempt(NamedTuple):
         kind, start, has_header = self.framing[:3]
         header = request_in(dump.data, start) if kind and kind.is_request else None
         skipped = (header.length if header else len(kind.header()) if kind else 0) * has_header
-        return max(len(dump.data) - start - skipped - self.verdict.unread, 0)
+        return max(len(dump.data) + min(self.framing.missing, 0) - start - skipped - self.verdict.unread, 0)
+
+    def is_telling(self, dump: Dump) -> bool:
+        """A response with a small correlation ID often decodes as a Produce request without a topic."""
+        kind = self.framing.kind
+        return self.framing.is_named or not kind or bool(kind.key) or self.decoded(dump) >= MIN_PRODUCE
 
 
-def rests(dump: Dump, start: int) -> tuple[int, ...]:
-    """Return how many bytes of a message may follow the dump, if `start` bytes of it are a size."""
-    promised = size_field(dump.data) + 4 - len(dump.data)
+def rests(dump: Dump, start: int, is_named: bool) -> tuple[int, ...]:
+    """Return how many bytes of a message may follow the dump, if `start` bytes of it are a size.
+
+    A negative number says that the message ends before the dump. A wrong size is also tried as if it were right, but a
+    named body is not tried as cut, because its first bytes nearly always decode.
+    """
+    size = size_field(dump.data)
+    promised = size + 4 - len(dump.data)
     if start and (dump.missing is None or dump.is_stream) and 0 <= promised <= MAX_SIZE:
         return (promised,)
-    return (dump.missing,) if dump.missing is not None else () if start else UNKNOWN_LENGTHS
+    if dump.missing is None:
+        return () if start else UNKNOWN_LENGTHS
+    is_plausible = size >= MIN_MESSAGE and promised < (0 if is_named else MAX_CUT) and not has_size(dump)
+    return (dump.missing, promised) if start and is_plausible else (dump.missing,)
+
+
+def starts_of(dump: Dump) -> tuple[int, ...]:
+    """Return where the header may begin, the most likely place first."""
+    if is_whole(dump) or dump.is_stream:
+        return (4,)
+    return (4, 0) if has_size(dump) or dump.missing is None else (0, 4)
+
+
+def named_ways(dump: Dump, kind: Kind) -> Iterator[tuple[int, bool]]:
+    """Yield the lengths of the size, and whether there is a header. A size much too small is a correlation ID."""
+    has_any_size = dump.missing is None or is_whole(dump)
+    ways = [(4, True), *[(4, False)] * has_any_size, (0, True), (0, False)]
+    if dump.is_stream:
+        ways = ways[:1]
+    elif not starts_of(dump)[0]:
+        ways = ways[1:] + ways[:1] * (size_field(dump.data) >= MIN_MESSAGE)
+    for start, has_header in ways:
+        if not (has_header and kind.is_request) or dump.data.startswith(kind.header()[:4], start):
+            yield start, has_header
 
 
 def framings(dump: Dump, kind: Kind | None) -> list[Framing]:
     """Return what has to be tried, the most likely first. `kind` is what the user has named."""
     found = []
-    starts = (4,) if is_whole(dump) else (4, 0) if has_size(dump) or dump.missing is None or dump.is_stream else (0, 4)
     if is_whole(dump) and LEGACY_HEADER.match(dump.data, 4):
         found.append(Framing(None, 4, True, dump.missing or 0))
     elif is_evident(dump) and not (kind and kind.is_request):
         return []
-    for start in starts:
+    for start in starts_of(dump):
         if header := request_in(dump.data, start):
-            found += [Framing(header.kind, start, True, rest) for rest in rests(dump, start)]
-    if kind:
-        ways = [(4, True), (4, False), (0, True), (0, False)]
-        for start, has_header in ways if starts[0] else [ways[2], ways[3], ways[0]]:
-            is_possible = has_header or not start or is_whole(dump) or dump.missing is None
-            if is_possible and (
-                not has_header or not kind.is_request or dump.data.startswith(kind.header()[:4], start)
-            ):
-                found += [Framing(kind, start, has_header, rest, True) for rest in rests(dump, start)]
+            found += [Framing(header.kind, start, True, rest) for rest in rests(dump, start, False)]
+    for start, has_header in named_ways(dump, kind) if kind else []:
+        found += [Framing(kind, start, has_header, rest, True) for rest in rests(dump, start, True)]
     return [one for one in found if one.missing <= MAX_SIZE]
 
 
@@ -130,10 +158,18 @@ def attempts(dumps: list[Dump], kind: Kind | None) -> Iterator[list[Attempt]]:
 
     def all_trials() -> Iterator[Trial]:
         for dump in dumps:
-            yield from (Trial(one.kind, one.message(dump), one.missing) for one in framings(dump, kind))
+            yield from (Trial(one.kind, one.message(dump), max(one.missing, 0)) for one in framings(dump, kind))
 
     verdicts = iter(trials.run(all_trials))
     return ([Attempt(one, next(verdicts)) for one in framings(dump, kind)] for dump in dumps)
+
+
+def fit(dumps: list[Dump], kind: Kind | None) -> list[bool]:
+    """Return whether each dump is exactly one message."""
+    return [
+        is_evident(dump) or any(one.verdict.fits and not one.framing.missing and one.is_telling(dump) for one in tried)
+        for dump, tried in zip(dumps, attempts(dumps, kind), strict=True)
+    ]
 
 
 def furthest(dump: Dump, tried: list[Attempt]) -> Attempt | None:
@@ -151,20 +187,16 @@ class Guess(NamedTuple):
         """Return the sentences that tell the user how to name the bytes."""
         sentences = []
         if self.structures:
-            sentences.append(f'They fit {shortened(self.structures)}: use kafkashark explain --as NAME')
+            sentences.append(f'They fit {listing(self.structures)}: use kafkashark explain --as NAME')
         if self.responses:
-            sentences.append(f'They fit as a response to {shortened(self.responses)}: use --response API:VERSION')
+            sentences.append(f'They fit as a response to {listing(self.responses)}: use --response API:VERSION')
         return (
             '. '.join(sentences) or 'Name them with --request API:VERSION, --response API:VERSION or explain --as NAME'
         )
 
 
-def shortened(names: list[str]) -> str:
-    return ', '.join(names[:MAX_NAMED]) + f' and {len(names) - MAX_NAMED} more' * (len(names) > MAX_NAMED)
-
-
 def guess(dump: Dump) -> Guess:
-    """Return as which responses and structures the bytes decode. Bytes with a size are no structure."""
+    """Return as which responses and structures the bytes decode."""
     data, missing = dump.data[4:] if is_whole(dump) else dump.data, dump.missing
     if missing is None or len(data) + missing > MAX_GUESSED:
         return Guess([], [])
@@ -173,5 +205,5 @@ def guess(dump: Dump) -> Guess:
     tried += [Trial(kind, kind.header() + data, missing) for kind in kinds if not is_whole(dump)]
     fitting = [trial.kind for trial, verdict in zip(tried, trials.run(lambda: tried), strict=True) if verdict.fits]
     newest = {kind.api.name: kind.version for kind in fitting if kind}
-    others = [] if is_whole(dump) or missing else structures.fitting(data)
+    others = [] if missing or (is_whole(dump) and newest) else structures.fitting(dump.data)
     return Guess([f'{name}:{version}' for name, version in newest.items()], others)

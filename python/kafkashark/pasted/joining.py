@@ -8,9 +8,10 @@ import collections
 import dataclasses
 import itertools
 from array import array
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
-from .dumps import MAX_SIZE, Dump, message_ends, size_field, sizes_add_up
+from .dumps import MAX_SIZE, MIN_MESSAGE, Dump, message_ends, size_field, sizes_add_up
+from .framing import request_in
 
 OPPOSITES = {'sent': 'received', 'received': 'sent', 'request': 'response', 'response': 'request'}
 HEADER_SIZE = 16  # bytes that say what a message is
@@ -24,8 +25,11 @@ def joined(parts: list[Dump]) -> Dump:
 
 
 def is_one_message(parts: list[Dump]) -> bool:
+    """Some lists of numbers in a log add up by chance, so the parts need another sign of being bytes."""
     words = {part.word for part in parts if part.word}
-    return all(part.missing == 0 for part in parts[:-1]) and not any(OPPOSITES[word] in words for word in words)
+    if any(part.missing != 0 for part in parts[:-1]) or any(OPPOSITES[word] in words for word in words):
+        return False
+    return bool(parts[0].word or any(part.is_explicit for part in parts) or request_in(joined(parts).data, 4))
 
 
 def join_by_sizes(dumps: list[Dump]) -> Iterator[tuple[list[Dump], Dump]]:
@@ -46,6 +50,9 @@ def join_headers(dumps: list[Dump]) -> Iterator[tuple[list[Dump], Dump]]:
     """Yield the parts of a stream that are too short to be recognized, together with what follows them."""
     parts: list[Dump] = []
     for dump in dumps:
+        if parts and dump.word != parts[0].word:
+            yield from [(parts, joined(parts))] * (len(parts) > 1)
+            parts = []
         parts.append(dump)
         whole = joined(parts) if len(parts) > 1 else dump
         if len(whole.data) >= HEADER_SIZE or whole.missing != 0 or sizes_add_up(whole.data):
@@ -59,10 +66,10 @@ def join(dumps: list[Dump]) -> list[Dump]:
     dumps = [part for dump in dumps for part in (divide(dump) if dump.is_stream else [dump])]
     groups: dict[tuple[object, ...], list[Dump]] = collections.defaultdict(list)
     for dump in dumps:
-        groups[dump.channel, dump.notation, dump.is_stream and dump.word].append(dump)
+        groups[dump.channel, dump.notation, dump.is_stream].append(dump)
     replaced: dict[Dump, Dump | None] = {}
-    for (_, _, side), group in groups.items():
-        for parts, whole in (join_headers if side else join_by_sizes)(group):
+    for (_, _, is_stream), group in groups.items():
+        for parts, whole in (join_headers if is_stream else join_by_sizes)(group):
             replaced |= dict.fromkeys(parts)
             replaced[parts[0]] = whole
     return [kept for dump in dumps if (kept := replaced.get(dump, dump))]
@@ -71,9 +78,22 @@ def join(dumps: list[Dump]) -> list[Dump]:
 def divide(dump: Dump) -> Iterator[Dump]:
     """Yield each message of a dump whose sizes add up. In a stream, the beginning of another one may follow."""
     ends = [end for end in message_ends(dump.data) if end < len(dump.data)]
-    if not ends or not (dump.is_stream or (dump.missing == 0 and sizes_add_up(dump.data))):
+    if not ends or ends[0] < 4 + MIN_MESSAGE or not (dump.is_stream or (dump.missing == 0 and sizes_add_up(dump.data))):
         yield dump
         return
     for start, end in itertools.pairwise([0, *ends]):
         yield dataclasses.replace(dump, data=dump.data[start:end], missing=0)
     yield dataclasses.replace(dump, data=dump.data[ends[-1] :])
+
+
+def divide_rows(dumps: list[Dump], fits: Callable[[list[Dump]], list[bool]]) -> list[Dump]:
+    """Lines without sizes may be one wrapped dump, or one dump each. `fits` lets the dissector decide."""
+    doubtful = {dump: rows for dump in dumps if (rows := dump.rows())}
+    tried = [one for dump, rows in doubtful.items() for one in (dump, *rows)]
+    fitting = set(itertools.compress(tried, fits(tried) if tried else []))
+    divided = {
+        dump: rows
+        for dump, rows in doubtful.items()
+        if dump not in fitting and 2 * len(fitting.intersection(rows)) >= len(rows)
+    }
+    return [row for dump in dumps for row in divided.get(dump, [dump])]

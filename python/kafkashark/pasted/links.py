@@ -14,6 +14,13 @@ from .framing import request_in
 MAX_IN_FLIGHT = 1 << 16  # a correlation ID that is farther from the due one is wrong, not of another request
 RAW_SASL = bytes([0, 17, 0, 0])  # SaslHandshake v0, after which tokens have no header
 
+Askers = dict[bytes, dict['Link', None]]  # the connections that await each correlation ID
+
+
+def doubt(count: int, number: bytes) -> str:
+    text = f'{count} requests await the correlation ID {int.from_bytes(number, signed=True)}'
+    return f'{text}, and the oldest is taken. If they are of several connections, paste one connection at a time'
+
 
 @dataclasses.dataclass
 class Side:
@@ -24,8 +31,10 @@ class Side:
 
 
 class Link:
-    def __init__(self, note: Callable[[Dump, str], None]) -> None:
-        self._note = note
+    def __init__(self, channel: str | None, note: Callable[[Dump, str], None], askers: Askers) -> None:
+        self.channel = channel or ''
+        self.words: dict[str, bool] = {}  # whether what is 'sent' or 'received' is the client's
+        self._note, self._askers = note, askers
         self.sides = {True: Side(), False: Side()}  # by whether it is the client's
         self.waiting: dict[bytes, int] = {}  # correlation IDs, and how many unanswered requests have each
         self.last: bool | None = None  # whether the last dump was the client's
@@ -48,14 +57,16 @@ class Link:
         number = header[8:12] if is_request else header[4:8]
         if is_request:
             self.waiting[number] = self.waiting.get(number, 0) + 1
+            self._askers.setdefault(number, {})[self] = None
             self.has_raw_tokens |= header.startswith(RAW_SASL, 4)
         elif count := self.waiting.get(number):
             self.waiting[number] -= 1
             if count == 1:
-                del self.waiting[number]
+                del self.waiting[number], self._askers[number][self]
+                if not self._askers[number]:
+                    del self._askers[number]
             else:
-                text = f'{count} requests await the correlation ID {int.from_bytes(number, signed=True)}'
-                self._note(dump, f'{text}; if they are of several connections, paste one connection at a time')
+                self._note(dump, doubt(count, number))
         else:
             self.has_stray_response = True
             if self.waiting and size_field(header) >= 4 and len(number) == 4:

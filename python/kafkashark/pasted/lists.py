@@ -6,13 +6,13 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import re
 from array import array
 
-from .dumps import Dump, Misread, size_field, sizes_add_up
+from .dumps import COMMENT, Dump, Misread, size_field, sizes_add_up
 
 NOTATION = 'list of numbers'
 OPENER = re.compile(r'<<|<Buffer |[\[{(<](?![G-Zg-z])')
 TYPE = re.compile(r'(?i)byte|u8|uint8|buffer|vec!')
 ITEM = re.compile(
-    r"""(?a)[\s,]*(?:(?P<skipped>\(byte\)|(?://|#|%).*|/\*[^*]{0,999}\*/)|(?P<end>[\]})>]|\Z)"""
+    rf'(?a)[\s,]*(?:(?P<skipped>\(byte\)|(?:{COMMENT.pattern})(?:(?<=\*/)|.*))|(?P<end>[\]}})>]|\Z)'
     r"""|(?P<more>\.\.\.(?: \d{1,9} more \w+)?)|(?P<text>"[^"\\\n]*"|b?'[^'\\]')|(?P<word>[^\s,\[\]{}()<>/]{1,40}|.))"""
 )
 NUMBER = re.compile(r'(?ia)(?:(-?)(?:0x|16#)([\da-f]{1,2})|(-?\d{1,3})|([\da-f]{1,2}))(?:_?[ui]8)?')
@@ -37,6 +37,7 @@ class Items:
         self.codes = array('H')
         self.words: dict[str, tuple[int, int]] = {}  # the code and the first position
         self.missing: int | None = 0
+        self.is_closed = False
         self.fault: Misread | None = None
         self.first = self.end = start  # where the items begin, and where the list ends
         is_quoted = False
@@ -46,21 +47,20 @@ class Items:
             if known := self.words.get(word):
                 self.codes.append(known[0])
                 continue
-            self.first = self.first if self.codes else item.start(kind)
+            position = item.start(kind)
+            self.first = self.first if self.codes else position
             is_quoted = is_quoted or (not self.codes and bool(QUOTED_NUMBER.fullmatch(word)))
             if kind == 'end':
                 self.is_closed = bool(word)
                 self.end = item.end() if word else item.start()
                 return
-            if kind == 'skipped' and sum(map(word.count, ')]}')) > sum(map(word.count, '([{')) and len(self.codes) < 2:
-                kind = 'word'  # as in (100 % sure)
             if kind == 'more':
                 self.missing = int(word.split()[1]) if ' ' in word else None
             elif kind == 'text' and self.codes and not is_quoted:
                 self.codes.extend(word.removeprefix('b')[1:-1].encode('latin-1'))
-            elif kind != 'skipped' and not self._add(
-                word.strip('\'"') if is_quoted else word, item.start(item.lastindex or 0)
-            ):
+            elif kind == 'skipped' and (len(self.codes) != 1 or word.count(')') <= word.count('(')):
+                continue  # but (100 % sure) has no comment
+            elif not self._add(word.strip('\'"') if is_quoted else word, position):
                 return
 
     def _add(self, word: str, position: int) -> bool:

@@ -7,7 +7,7 @@ import re
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
-from .dumps import Dump, Misread, letters, resembles_message, size_field
+from .dumps import MAX_ROWS, Dump, Misread, letters, resembles_message, size_field
 from .surroundings import direction_word
 
 NOTATION = 'hex'
@@ -27,14 +27,15 @@ STYLES = [
     (r'(?:0x)?[\da-f]{8}[\da-z]*', '(?!)'),
 ]
 BEGINNING = re.compile(
-    r'(?ia)(?<![\w/])(?<!\w[.-])(?<!\d[:,])(?:'
-    + '|'.join(f'({first})' for first, _ in STYLES)
-    + r')|((?:\\x[\da-f]{2}){4})'
+    r'(?ia)(?<!\w)(?<!\d[:,])(?:' + '|'.join(f'({first})' for first, _ in STYLES) + r')|((?:\\x[\da-f]{2}){4})'
 )
 CONTINUATIONS = [re.compile(f'(?ia)(?:{rest}){{1,1000}}') for _, rest in [*STYLES, ('', r'\\x[\da-f]{2}')]]
-WITHIN_NAME = re.compile(r'(?a)_|[./-]\w')  # follows digits in the name of a file, a UUID or a number
+# What joins digits to the rest of a file's name, a UUID or a number
+NAME_BEFORE, NAME_AFTER = re.compile(r'(?a)(?<=/)|(?<=\w[.-])'), re.compile(r'(?a)_|[./-]\w')
 PADDED_NUMBER = re.compile(r'0{8}[0-9]{0,12}')  # as Kafka writes offsets
-ROW = re.compile(r'(?ia)[ \t]*((?:(?:[\da-f]{2}){1,128}[ \t]+){1,256})(?=\S)')
+ROW = re.compile(r'(?ia)[ \t|]*((?:(?:0x)?(?:[\da-f]{2}){1,128}[,:]?[ \t]+){1,256})(?=\S)')
+BEFORE_LABEL = re.compile(r':[ \t]+|[ \t]{2,}|\t| (?=\|)')
+VALUE_COLUMN = re.compile(r'((?:[\da-fA-F]{2} ?){1,7}) {2,}([1-9]\d*) ')
 PAIRS = re.compile(r'(?ia)[ \t]*([\da-f]{2}(?: {1,2}[\da-f]{2}(?!\S)){0,255})  ')
 WIDE_GAP = re.compile(r'[ \t]{2,}|\t')
 SHORT_ROW = re.compile(r'(?ia)(?<!\w)(?:[\da-f]{2} ?){1,3}$')  # the last one, after a prefix as long as that above it
@@ -43,7 +44,7 @@ ROW_END = re.compile(r'(?m)[ \t,:\\]*$|  | \|| ?\.\.\.')
 ELLIPSIS = re.compile(r' {0,3}(?:\.\.\.|\xe2\x80\xa6)')
 PART = re.compile(r'.{1,30000}[ ,:]|.{1,30000}(?=\\)|.+')
 HALF_ROW = 23  # characters of 8 bytes, after which many tools print two spaces
-MIN_WRAPPED_ROW = 32  # characters
+MIN_WRAPPED_ROW = 22  # characters; an offset has up to 20
 MAX_WRAPPED_SIZE = 1 << 16  # a larger size may be the API key and version of a request without a size
 
 
@@ -52,6 +53,7 @@ class Run(NamedTuple):
     end: int
     is_leading: bool = False  # it begins its line, and has the form of a row
     has_text: bool = False  # a text column follows
+    is_in_name: bool = False
 
 
 def text_column_row(text: str, start: int, end: int) -> Run | None:
@@ -70,17 +72,25 @@ def runs_in(text: str, start: int, end: int) -> Iterator[Run]:
         start = first.end()
         while more := CONTINUATIONS[(first.lastindex or 0) - 1].match(text, start, end):
             start = more.end()
-        if not WITHIN_NAME.match(text, start, end):
-            yield Run(first.start(), start)
+        is_in_name = NAME_BEFORE.match(text, first.start()) or NAME_AFTER.match(text, start, end)
+        yield Run(first.start(), start, is_in_name=bool(is_in_name))
+
+
+def longest_of(runs: list[Run]) -> Run | None:
+    return max((run for run in runs if not run.is_in_name), key=lambda run: run.end - run.start, default=None)
 
 
 def labelled_row(text: str, start: int, end: int) -> tuple[Run, bool] | None:
     """Return the bytes before a label, and whether a wide gap sets it apart. A label may begin like hex."""
     if not (row := ROW.match(text, start, end)):
         return None
+    value = VALUE_COLUMN.match(text, *row.span(1))
+    if value and int(value[1].replace(' ', ''), 16) == int(value[2]):
+        return Run(row.start(1), value.start(1) + len(value[1].rstrip()), True), True
     half = row.start(1) + HALF_ROW, row.start(1) + HALF_ROW + 2
-    gaps = [gap for gap in WIDE_GAP.finditer(text, *row.span(1)) if gap.end() == row.end() or gap.span() != half]
-    return Run(row.start(1), gaps[-1].start() if gaps else row.end() - 1, True), bool(gaps)
+    gaps = BEFORE_LABEL.finditer(text, row.start(1), row.end() + 1)
+    cuts = [gap.start() for gap in gaps if gap.start() < row.end() and (gap.end() == row.end() or gap.span() != half)]
+    return Run(row.start(1), cuts[-1] if cuts else row.end() - 1, True), bool(cuts)
 
 
 class Block:
@@ -92,6 +102,7 @@ class Block:
         self.column = 0  # of the last row
         self.has_labels = False
         self.data = bytearray()
+        self.row_ends: list[int] = []
         self.digit = ''  # of a byte that the end of a row has divided
         self.fault: Misread | None = None
         self._end = 0  # where the size fields lead
@@ -109,6 +120,8 @@ class Block:
                 digits = re.sub('[^0-9a-fA-F]', 'f', digits)
             self.data += bytes.fromhex(digits[: len(digits) & ~1])
             self.digit = digits[len(digits) & ~1 :]
+        if len(self.row_ends) <= MAX_ROWS:
+            self.row_ends.append(len(self.data))
         while self._end + 4 <= len(self.data):
             self._end += 4 + size if (size := size_field(self.data, self._end)) >= 2 else 1 << 40
 
@@ -117,9 +130,19 @@ class Block:
         return self._end == len(self.data) and not self.digit
 
     @property
+    def due(self) -> int:
+        return self._end - len(self.data)
+
+    @property
     def is_due(self) -> bool:
         """Whether a plausible size field promises more."""
-        return 0 < self._end - len(self.data) < MAX_WRAPPED_SIZE
+        return 0 < self.due < MAX_WRAPPED_SIZE
+
+
+def alone(text: str, run: Run) -> Block:
+    block = Block(run, None)
+    block.add(text, run)
+    return block
 
 
 class PlainHex:
@@ -145,49 +168,56 @@ class PlainHex:
                 self.close()
 
     def add_line(self, start: int, spans: list[Span], has_comment: bool) -> None:
-        """`spans` are the parts of the line at `start` that are outside of literals and comments."""
+        """`spans` are the parts of the line at `start` that are outside of comments."""
         text, block = self._text, self._block
-        if len(spans) == 1 and (bare := BARE.fullmatch(text, *spans[0])) and not NOT_BARE.search(text, *spans[0]):
+        if len(spans) != 1:
+            return self.add_beside_literal(start, spans)
+        if (bare := BARE.fullmatch(text, *spans[0])) and not NOT_BARE.search(text, *spans[0]):
             return self._add(start, Run(*bare.span(1), True), has_comment)
-        runs = [run for span in spans for run in runs_in(text, *span)]
-        longest = max(runs, key=lambda run: run.end - run.start, default=None)
-        if len(spans) == 1 and (row := self._labelled(start, spans[0][1], longest)):
+        runs = list(runs_in(text, *spans[0]))
+        if row := self._labelled(start, spans[0][1], longest_of(runs)):
             return self._add(start, row, True)
-        if block and not runs and len(spans) == 1 and not block.last.is_leading:
+        if block and not runs and not block.last.is_leading:
             short = SHORT_ROW.match(text, start + block.column, spans[0][1])
-            longest = short and Run(*short.span())
-        if longest:
+            runs = [Run(*short.span())] if short else []
+        return self._add_runs(start, runs)
+
+    def add_beside_literal(self, start: int, spans: list[Span]) -> None:
+        self._add_runs(start, [run for span in spans for run in runs_in(self._text, *span)])
+
+    def _add_runs(self, start: int, runs: list[Run]) -> None:
+        """Only the longest run of a line may be a row. Digits within a name count only if they are a whole message."""
+        if longest := longest_of(runs):
             self._add(start, longest, False)
         else:
             self.close()
-        for run in runs:
-            if run != longest:
-                other = Block(run, None)
-                other.add(text, run)
-                if other.is_complete and not other.fault:
-                    self._keep(other)
-        return None
+        for run in (run for run in runs if run != longest):
+            other = alone(self._text, run)
+            if not other.fault and not other.digit and (not run.is_in_name or (other.is_complete and other.data)):
+                self._keep(other)
 
     def _labelled(self, start: int, end: int, longest: Run | None) -> Run | None:
         """A log's lines may begin with a number too, so a row needs a label that is set apart, or a row above it."""
         if not (found := labelled_row(self._text, start, end)):
             return None
-        row, is_apart = found
+        (row, is_apart), block = found, self._block
+        if block and not (block.last.is_leading and block.column == row.start - start):
+            block = None
         if longest and longest.end > row.end:  # the label has hex too, or the row has a mistyped byte
             is_longer = longest.end - longest.start > 2 * (row.end - row.start) + 16
-            if not is_apart if longest.start == row.start else is_longer:
+            if is_longer or (longest.start == row.start and not is_apart and not (block and block.has_labels)):
                 return None
-        block = self._block
-        is_below = block and block.last.is_leading and block.column == row.start - start
-        if block and is_below and (block.is_due or (is_apart and block.has_labels)):
+        if block and (block.is_due or (is_apart and block.has_labels)):
             return row
-        return row if self._text.startswith('00', row.start) and (is_apart or longest) else None
+        return row if self._text.startswith(('00', '0x00'), row.start) and (is_apart or longest) else None
 
     def _continues(self, block: Block, run: Run, word: str | None) -> bool:
         """Rows within a log's lines are at their ends. A direction word may be repeated on each of them."""
         last = block.last
         if block.is_complete or (not last.has_text and ELLIPSIS.match(self._text, last.end)):
             return False
+        if 0 < block.due <= 4 and run.end - run.start >= MIN_WRAPPED_ROW and alone(self._text, run).is_complete:
+            return False  # the size before it counts itself
         if last.is_leading:
             return run.is_leading
         if word and (word != block.word or len(block.data) % 8):
@@ -225,7 +255,8 @@ class PlainHex:
         if not block.fault:
             is_explicit = first.is_leading and (is_most or first.has_text or (len(data) >= 4 and not data[0]))
             missing = None if is_abridged else 0
-            self._found(Dump(first.start, last.end, bytes(data), NOTATION, is_explicit, missing))
+            rows = block.row_ends if 1 < len(block.row_ends) <= MAX_ROWS else ()
+            self._found(Dump(first.start, last.end, bytes(data), NOTATION, is_explicit, missing, row_ends=rows))
         elif len(data) >= 8 and resembles_message(data):
             is_sized = abs(size_field(data) + 4 - len(data)) <= len(data) // 4
             if first.is_leading or is_most or is_sized or (not data[0] and (len(data) >= 24 or is_escaped)):

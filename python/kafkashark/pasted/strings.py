@@ -7,20 +7,21 @@ import contextlib
 import json
 import re
 
-from .dumps import Dump, Misread
+from .dumps import MAX_ROWS, Dump, Misread, size_field, sizes_add_up
 
 NOTATION = 'escaped string'
 OPENER = re.compile(r"""(?a)(?<![\\\w])b?["']""")
 # A pattern keeps state for each repetition of a group, so long strings are matched in parts.
 PARTS = {quote: re.compile(rf'[^{quote}\\\n]*(?:\\.[^{quote}\\\n]*){{0,1000}}', re.DOTALL) for quote in '"\''}
-BYTE_ESCAPE = re.compile(r'\\+(?:x[\da-fA-F]{2}|0|u00[01])')
+BYTE_ESCAPE = re.compile(r'(?<!\\)\\+(?:x[\da-fA-F]{2}|0|u00[01])')
 ESCAPE = r'\\(?:x(?P<hex>[\da-fA-F]{2})|(?P<octal>%s)|u(?P<code>[\da-fA-F]{4})|U(?P<wide>[\da-fA-F]{8})|\n\s*|(.))'
 ESCAPE_IN_RUST, ESCAPE_ELSEWHERE = (re.compile(ESCAPE % octal, re.ASCII) for octal in ('0', '[0-7]{1,3}'))
 ESCAPES = dict(zip('abefnrtv\\\'"/', b'\a\b\x1b\f\n\r\t\v\\\'"/', strict=True))
 RUST_ZERO = re.compile(r'\\0(?![0-7]{2})')
 REPLACED = re.compile(r'\xef\xbf\xbd|(?<!\\)\\ufffd')  # a program has taken the bytes for UTF-8
 # What may stand between the parts of one string
-JOINT = re.compile(r"""(?a)(?:[\s+\\]|(?:#|//).*\n){0,200}?(b?["'])""")
+JOINT = re.compile(r"""(?a)(?:[\s+\\]|(,)|(?:#|//).*\n){0,200}?(b?["'])""")
+MAX_JOINED = 1 << 16  # a larger size may be the API key and version of a request without a size
 HEAD = 40  # characters, within which a string without a b shows that it holds bytes
 
 
@@ -65,22 +66,22 @@ class Quoted:
             return str(json.loads(f'"{body}"'.encode('latin-1')).encode().decode('latin-1'))
         return '\\'.join(part.replace(f'\\{self._quote}', self._quote) for part in body.split('\\\\'))
 
-    def data(self) -> bytes:
+    def data(self, is_latin: bool = False) -> bytes:
         """In Rust, a digit after \\0 is a character. JSON and Java have \\u00ff for a byte; Go has it for UTF-8."""
         if not self.is_closed:
             raise Misread(self.start, 'the string has no closing quote')
-        is_json = bool(self._escape and self._escape[0].startswith('\\u000'))
+        is_latin = is_latin or bool(self._escape and self._escape[0].startswith('\\u000'))
         is_rust = self.has_prefix and self._quote == '"' and RUST_ZERO.search(self._text, *self._span)
 
         def replace(escape: re.Match[str]) -> str:
             if escape['hex'] or escape['octal']:
                 return chr(int(escape['hex'], 16) if escape['hex'] else int(escape['octal'], 8))
             if code := escape['code'] or escape['wide']:
-                return chr(int(code, 16)).encode('latin-1' if is_json else 'utf-8').decode('latin-1')
+                return chr(int(code, 16)).encode('latin-1' if is_latin else 'utf-8').decode('latin-1')
             return chr(ESCAPES[escape[5]]) if escape[5] else ''
 
         def unescaped(start: int, end: int) -> bytes:
-            part = self._text[start:end].encode('latin-1').decode() if is_json else self._text[start:end]
+            part = self._text[start:end].encode('latin-1').decode() if is_latin else self._text[start:end]
             return (ESCAPE_IN_RUST if is_rust else ESCAPE_ELSEWHERE).sub(replace, part).encode('latin-1')
 
         with contextlib.suppress(KeyError, ValueError, OverflowError):
@@ -108,6 +109,18 @@ def strings_within(outer: Quoted) -> list[Dump]:
     return found
 
 
+def continuation(text: str, last: Quoted, data: bytearray) -> Quoted | None:
+    """Return the next part of a string. Other strings may follow a whole message, or be the next in a list."""
+    if not (joint := JOINT.match(text, last.end)):
+        return None
+    following, due = Quoted(text, joint.start(2)), size_field(data) + 4 - len(data)
+    if not following.is_closed or following.has_prefix != last.has_prefix or text.startswith(('=', ':'), following.end):
+        return None
+    if joint[1]:
+        return following if last.has_prefix and 0 < due < MAX_JOINED else None
+    return following if due or following.holds_bytes else None
+
+
 def read(text: str, start: int, is_nested: bool = False) -> list[Dump]:
     """Return the bytes of the string at `start` and of those that continue it; nothing if it is ordinary text."""
     first = last = Quoted(text, start)
@@ -116,12 +129,19 @@ def read(text: str, start: int, is_nested: bool = False) -> list[Dump]:
     if not first.holds_bytes:
         return []
     is_explicit = first.has_prefix or first.has('\\x00')
-    if not is_explicit and not first.is_closed and not first.has('\\0\\0'):
+    if not first.is_closed and not (first.has('\\x00\\x') or first.has('\\0\\0')):
         return []
-    data = bytearray(first.data())
-    while (joint := JOINT.match(text, last.end)) and (following := Quoted(text, joint.start(1))).is_closed:
-        if following.has_prefix != first.has_prefix:
-            break
+    parts, data = [first], bytearray(first.data())
+    ends = [len(data)]
+    while following := continuation(text, last, data):
         data += (last := following).data()
+        if len(parts) <= MAX_ROWS:
+            parts.append(last)
+            ends.append(len(data))
+    if not sizes_add_up(data):  # Node prints the bytes above 159 as characters
+        with contextlib.suppress(Misread):
+            latin = b''.join(part.data(is_latin=True) for part in parts)
+            data = bytearray(latin) if parts[-1] is last and sizes_add_up(latin) else data
     missing = None if text.startswith('...', last.end) else 0
-    return [Dump(start, last.end, bytes(data), NOTATION, is_explicit, missing)]
+    row_ends = ends if 1 < len(ends) <= MAX_ROWS else ()
+    return [Dump(start, last.end, bytes(data), NOTATION, is_explicit, missing, row_ends=row_ends)]

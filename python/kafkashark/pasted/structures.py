@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from kafkashark.base import apis, schemas
 from kafkashark.base.schemas import Definition
+from kafkashark.capture.file_names import listing
 
 from . import trials
 from .capture import Structure
@@ -25,6 +26,12 @@ class Named(NamedTuple):
 
     definition: Definition
     version: int | None
+
+
+class Reading(NamedTuple):
+    structure: Structure
+    remark: str = ''
+    fits: bool = True
 
 
 @functools.cache
@@ -56,15 +63,34 @@ def records_in(data: bytes) -> Structure:
     return Structure(name, magic, 'records', data)
 
 
+def batches_in(data: bytes) -> Iterator[bytes]:
+    """Yield each batch or message by its length, and then what remains."""
+    start = 0
+    while start < len(data):
+        end = start + 12 + size_field(data, start + 8) if has_records_header(data[start : start + 99]) else len(data)
+        yield data[start:end]
+        start = end
+
+
+def is_intact(batch: bytes) -> bool:
+    if not has_records_header(batch) or 12 + size_field(batch, 8) != len(batch):
+        return False
+    if batch[MAGIC] == BATCH_FORMAT:
+        return size_field(batch, MAGIC + 1) == crc32c(batch[MAGIC + 5 :])
+    return size_field(batch, MAGIC - 4) == zlib.crc32(batch[MAGIC:])
+
+
+def damage(structure: Structure) -> str:
+    """Return a remark on the batches or messages after the first one that are not intact."""
+    batches = enumerate(batches_in(structure.data), 1) if structure.framing == 'records' else ()
+    numbers = [str(number) for number, batch in batches if number > 1 and not is_intact(batch)]
+    return f'these batches or messages are cut short or have a wrong CRC: {listing(numbers)}' * bool(numbers)
+
+
 def by_checksum(data: bytes) -> Structure | None:
     """Return the bytes as records if the checksum of the first batch or message is correct."""
-    if has_records_header(data) and (end := 12 + size_field(data, 8)) <= len(data):
-        if data[MAGIC] == BATCH_FORMAT:
-            is_correct = size_field(data, MAGIC + 1) == crc32c(data[MAGIC + 5 : end])
-        else:
-            is_correct = size_field(data, MAGIC - 4) == zlib.crc32(data[MAGIC:end])
-        if is_correct:
-            return records_in(data)
+    if has_records_header(data) and is_intact(next(batches_in(data))):
+        return records_in(data)
     if len(data) > 10 and data[4] <= 1:  # Kafka 0.7 has a length, a magic and perhaps a codec before its checksum
         payload = data[9 + data[4] : 4 + size_field(data)]
         if payload and 4 + size_field(data) <= len(data) and size_field(data, 5 + data[4]) == zlib.crc32(payload):
@@ -72,15 +98,9 @@ def by_checksum(data: bytes) -> Structure | None:
     return None
 
 
-def divided(structure: Structure) -> Iterator[Structure]:
-    data, start = structure.data, 0
-    if structure.framing != 'records' or len(data) <= MAX_UNDIVIDED:
-        yield structure
-        return
-    while start < len(data):
-        end = start + 12 + size_field(data, start + 8) if has_records_header(data[start : start + 99]) else len(data)
-        yield records_in(data[start:end])
-        start = end
+def divided(structure: Structure) -> list[Structure]:
+    is_large = structure.framing == 'records' and len(structure.data) > MAX_UNDIVIDED
+    return list(map(records_in, batches_in(structure.data))) if is_large else [structure]
 
 
 def stated(definition: Definition, data: bytes) -> tuple[bool, int | None]:
@@ -108,36 +128,47 @@ def fitting(data: bytes) -> list[str]:
     """Return the names of the structures as which the bytes decode to their end."""
     others = (one for one in schemas.structures() if not one.first.framing.endswith('records'))
     tried = [reading for one in others if one.first.folder != 'legacy' for reading in readings(one, data)]
-    names = [one.name for one, verdict in zip(tried, trials.run_structures(tried), strict=True) if verdict.fits]
+    names = [
+        one.name
+        for one, verdict in zip(tried, trials.run_structures(tried), strict=True)
+        if verdict.fits and verdict.has_text
+    ]
     return list(dict.fromkeys(names))
 
 
-def candidates(named: Named, data: bytes) -> list[tuple[Structure, str]]:
-    """Return the ways to read bytes as a named structure, the usual one first, each with a remark."""
+def candidates(named: Named, data: bytes) -> list[Reading]:
+    """Return the ways to read bytes as a named structure, the usual one first."""
     definition, framing = named.definition, named.definition.first.framing
     versions = definition.versions[::-1] if named.version is None else [named.version]
-    if framing.endswith('records'):
-        records = Structure(definition.name, min(data[4:5] + b'\1') if 0 in versions else 1, framing, data)
-        return [(records_in(data) if framing == 'records' else records, '')]
-    found = [(one, '') for one in readings(definition, data) if one.version in versions]
-    if framing != 'none':
-        usual = f'v{stated(definition, data)[1]}' if stated(definition, data)[0] else 'another record type'
-        remark = f'the bytes begin with {usual}, but are read as {definition.name} v{versions[0]}'
-        found = found or [(Structure(definition.name, versions[0], framing, data), remark)]
+    if framing == 'records':
+        return [Reading(records_in(data), fits=has_records_header(data))]
+    if framing == 'legacy_records':
+        return [Reading(Structure('LegacyMessage', min(data[4:5] + b'\1'), framing, data))]
+    found = [Reading(one) for one in readings(definition, data) if one.version in versions]
+    if not found:
+        has_type, version = stated(definition, data)
+        remark = f'the bytes begin with {f"v{version}" if has_type else "another record type"}, but are read as'
+        structure = Structure(definition.name, versions[0], framing, data)
+        found = [Reading(structure, f'{remark} {definition.name} v{versions[0]}')]
     if framing not in ('none', 'own_version'):
         remark = f'the bytes lack the {"version" if framing == "version" else "record type"} before the fields'
-        found += [(Structure(definition.name, one, 'none', data), remark) for one in versions]
+        found += [Reading(Structure(definition.name, one, 'none', data), remark) for one in versions]
     return found
 
 
-def read_as(named: Named, dumps: list[Dump]) -> Iterator[tuple[Structure, str]]:
-    """Yield each dump as the structure, with a remark. Another framing than the usual one has to fit exactly."""
+def read_as(named: Named, dumps: list[Dump]) -> list[Reading]:
+    """Return each dump as the structure. Another framing than the usual one has to fit exactly."""
     choices = [candidates(named, dump.data) for dump in dumps]
-    verdicts = iter(trials.run_structures([one for found in choices if len(found) > 1 for one, _ in found]))
+    if named.definition.first.framing.endswith('records'):
+        return [found[0] for found in choices]
+    verdicts = iter(trials.run_structures([one.structure for found in choices for one in found]))
+    chosen = []
     for found in choices:
-        tried = [(one, next(verdicts)) for one in found] if len(found) > 1 else [(found[0], trials.NOT_DECODED)]
-        usual = [pair for pair in tried if pair[0][0].framing == found[0][0].framing]
-        yield next((one for one, verdict in tried if verdict.fits), min(usual, key=lambda pair: pair[1].unread)[0])
+        tried = {one: next(verdicts) for one in found}
+        usual = (one for one in found if one.structure.framing == found[0].structure.framing)
+        furthest = min(usual, key=lambda one: tried[one].unread)._replace(fits=False)
+        chosen.append(next((one for one in found if tried[one].fits), furthest))
+    return chosen
 
 
 def parse(text: str) -> Named:

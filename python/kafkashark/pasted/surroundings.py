@@ -17,14 +17,18 @@ DIRECTIONS = re.compile(
 # socat and Follow Stream as YAML mark each part of a stream with its side.
 SIDE = re.compile(r'(?m)^(?:([<>]) \d{4}/.* length=\d+ from=|\s+peer: ([01])$)')
 CHANNEL = re.compile(
-    r'(?ia)\[id: (0x[\da-f]+)|\[thrd:([^\]]+/-?\d+)\]'
-    r'|\b(?:fd|sock(?:et)?|channel|conn(?:ection)?)(?:[_ ]?id)?(?:[=:#]|[ =:]#?|: )([\w.:-]*\d\w*)(?! bytes)\b'
+    r'(?ia)\[id: (0x[\da-f]+)|\[thrd:([^\]]+/-?\d+)\]|\b(?:fd|sock(?:et)?|channel|conn(?:ection)?)(?:[_ ]?id)?'
+    r'"?(?:[=:#] ?| #?)"?((?:[\w.:-]{0,99}[\W_a-z])?\d+|[\da-f-]{8,40})(?![\w.:-]| ?(?:bytes|octets))'
 )
-ENDPOINT = re.compile(r'(?a)(?<![\w.])\d{1,3}(?:\.\d{1,3}){3}:\d{1,5}\b')
+# An IPv4 address with its port, or else an IPv6 address or a host with a port that is no line of a source file
+ENDPOINT = re.compile(
+    r'(?a)(?<![\w.-])\d{1,3}(?:\.\d{1,3}){3}:\d{1,5}\b'
+    r'|(?:\[[\da-f:]{2,40}\]|(?<![\w.-])[a-z][\w.-]{1,99}(?<!\.py)(?<!\.go)(?<!\.java)(?<!\.c)):\d{4,5}\b'
+)
 TIME = re.compile(r'(?a)(?<![\d.:])(?:(\d{4}-\d\d-\d\d )?([012]\d):(\d\d):(\d\d)|(\d{9,10}))\.(\d{3,9}) ')
 HEADING = re.compile('[g-zG-Z]')  # is in a line of a log, but not in the frame of Netty's table
 LINES = 4  # that frame takes three
-MAX_LINE = 1000
+MAX_LINE, MAX_AFTER = 1000, 200  # characters before and after a dump that are looked at
 MAX_PREFIX = 16  # characters before a dump that belongs to the line above it
 
 
@@ -63,6 +67,8 @@ def describe(text: str, dump: Dump, limit: int) -> None:
     *above, own = lines or ['']
     is_own = len(own) > MAX_PREFIX
     heading = next((line for line in reversed(above) if HEADING.search(line)), '')
-    dump.channel = channel_in(own) or (None if is_own else channel_in(heading))
+    end = text.find('\n', dump.end - 1, dump.end + MAX_AFTER)
+    after = text[dump.end : end if end >= 0 else dump.end + MAX_AFTER] if own.strip(' \t|') else ''
+    dump.channel = channel_in(f'{own} {after}') or (None if is_own else channel_in(heading))
     if not is_own and dump.is_explicit:
         dump.time = ['', *(time[0] for time in TIME.finditer(context))][-1]

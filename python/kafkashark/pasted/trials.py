@@ -4,8 +4,8 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import functools
-import itertools
 import json
+import re
 import struct
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any, NamedTuple
@@ -18,6 +18,7 @@ from .capture import Connection, Generated, Packet, Structure, exported_ip
 
 MAX_TRIED = 1 << 15  # bytes of a message. A wrong framing fails long before, so the rest counts as not captured.
 MISFITS, MISTAKE = {'kafka.expert.trailing', 'kafka.expert.bad_null'}, 'kafka.expert.likely_mistake'
+UNPRINTABLE = re.compile('[\0-\x08\x0e-\x1f\ufffd]')
 OPTIONS = ['-q', '-n', '-dtcp.port==9092,kafka', '-okafka.headers_only:FALSE', '-okafka.check_crc:FALSE']
 
 
@@ -62,6 +63,7 @@ class Trial(NamedTuple):
 class Verdict(NamedTuple):
     fits: bool  # it decodes to its last byte, without a fault
     unread: int  # bytes after the fault
+    has_text: bool = True  # the strings of a structure are printable; any bytes pass for one long string
 
 
 NOT_DECODED = Verdict(False, 1 << 40)
@@ -94,11 +96,21 @@ def run(trials: Callable[[], Iterable[Trial]]) -> list[Verdict]:
     return verdicts
 
 
+def is_text(value: Any) -> bool:
+    if isinstance(value, dict | list):
+        return all(map(is_text, value.values() if isinstance(value, dict) else value))
+    return not isinstance(value, str) or not UNPRINTABLE.search(value)
+
+
 def run_structures(structures: list[Structure]) -> list[Verdict]:
     """Return a verdict for each structure."""
-    packets = [packet for structure in structures for packet in structure.packets()]
-    ends = itertools.accumulate(len(list(structure.packets())) for structure in structures)
-    found = {line['frame']: verdict_of(line) for line in (lines_of(lambda: packets, 'kafka,wire') if packets else [])}
+    packets: list[Packet] = []
+    ends = []  # the last frame of each
+    for structure in structures:
+        packets += structure.packets()
+        ends.append(len(packets))
+    lines = lines_of(lambda: packets, 'kafka,wire') if packets else []
+    found = {line['frame']: verdict_of(line)._replace(has_text=is_text(line['body'])) for line in lines}
     return [found.get(frame, NOT_DECODED) for frame in ends]
 
 

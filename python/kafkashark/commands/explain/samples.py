@@ -29,7 +29,7 @@ class Choice(NamedTuple):
         samples = self.subject.samples(self.version, self.has_tags)
         if self.subject.is_structure:
             part = self.subject.parts[0]
-            yield from Structure(part.name, self.version, part.first.framing, samples[0]).packets()
+            yield from Structure(part.name, self.version, part.by_version[self.version].framing, samples[0]).packets()
             return
         connection = Connection(number)
         for is_request, sample in zip((True, False), samples, strict=False):

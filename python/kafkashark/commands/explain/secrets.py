@@ -20,6 +20,8 @@ from .layout import MASK, Message, Row, is_on_wire
 HARMLESS_SUMMARY = re.compile(r'struct|\d+ (element|RecordBatch|record|byte)(e?s)?')
 CONCEALED = 'Bytes shown as ** and values shown as * may hold a password, key or token; --secrets shows them.'
 WHOLE_BODY = 'The whole body is concealed, because a secret may be anywhere in it.'
+# How a ConfigRecord and a UserScramCredentialRecord begin. A batch on its own does not say which topic it is from.
+SECRET_METADATA = re.compile('01(04|0b)00')
 CLIENT_ID_OFFSET = 14  # of its content in a request
 LOST_END = b'x' * 60 + b'@'  # completes a token, or the password in a URL, that is cut short
 
@@ -131,6 +133,9 @@ def conceal(message: Message, line: Json, concealer: Concealer) -> None:
     body_start = max((row['offset'] + row['size'] for row in head), default=0)
     has_rest = any(row['depth'] == 1 and row['part'] == 'undecoded' for row in message.rows)
     is_unclear = concealer.may_have_secrets and (has_rest or 'malformed' in line or 'incomplete' in line)
+    is_unclear |= is_structure and any(
+        SECRET_METADATA.match(row.get('value', '')) for row in message.rows if row['part'] == 'record'
+    )
     is_compressed = any(row.get('decompressed') for row in message.rows)
     for parent, field, value in concealer.replaced:
         if not conceal_value(message, str(field), value) or is_compressed and parent is not line['header']:

@@ -70,8 +70,7 @@ def all_subjects() -> list[Subject]:
 def find(word: str) -> Subject | None:
     """Return the subject with this name, in any case, or the API with this key."""
     api = apis.find(word)
-    name = (api.name if api else word).lower()
-    return next((subject for subject in all_subjects() if subject.name.lower() == name), None)
+    return next((one for one in all_subjects() if (one.api is api if api else one.name.lower() == word.lower())), None)
 
 
 @functools.cache
