@@ -283,3 +283,12 @@ def test_latin_1_string_of_node():
 def test_one_body_on_each_line(messages):
     text = '\n'.join(struct.pack('>ih', 0, error).hex() for error in (27, 0, 25))
     assert [line['body']['errorCode'] for line in messages(text, '--response', 'Heartbeat:1')[0]] == [27, 0, 25]
+
+
+@pytest.mark.parametrize('number', [6, 14])
+def test_correlation_id_that_equals_a_size_by_chance(messages, number):
+    """With 6, the length of the assignment follows like the size of another message. With 14, the ID is the length."""
+    request, response = exchange('SyncGroup', 1, response={'Assignment': b'\0\1\2\3'})
+    request, response = request[4:8] + number.to_bytes(4) + request[12:], number.to_bytes(4) + response[8:]
+    assert summary(messages(f'sent {request!r}\ngot {response!r}')[0]) == ['SyncGroup request', 'SyncGroup response']
+    assert summary(messages(repr(response), '--response', 'SyncGroup:1')[0]) == ['SyncGroup response']

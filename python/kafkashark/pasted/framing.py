@@ -21,7 +21,7 @@ MIN_PRODUCE = 13  # bytes of the body; the fields before its first topic take an
 NEWER_VERSIONS = 10  # than the newest known one, in a plausible header
 UNKNOWN_LENGTHS = 64, 4096, 1 << 20  # are tried for the rest of an abridged dump without a size
 # The type of a request of Kafka 0.7, perhaps a count, and the beginning of a topic
-LEGACY_HEADER = re.compile(rb'(?s)\0[\0-\4](?:..)?\0[\1-\xff][\w.-]')
+LEGACY_HEADER = re.compile(rb'(?s)\0(?:[\0\1\4]|[\2\3]..)\0[\1-\xff][\w.-]')
 
 
 class Header(NamedTuple):
@@ -151,6 +151,11 @@ def framings(dump: Dump, kind: Kind | None) -> list[Framing]:
 def is_evident(dump: Dump) -> bool:
     """Return whether the size and the header show that this is a request, even if it does not decode."""
     return has_size(dump) and bool((header := request_in(dump.data, 4)) and header.is_distinct)
+
+
+def lacks_size(dump: Dump) -> bool:
+    """Return whether the bytes are evidently a request without its size."""
+    return not has_size(dump) and bool((header := request_in(dump.data)) and header.is_distinct and header.has_client)
 
 
 def attempts(dumps: list[Dump], kind: Kind | None) -> Iterator[list[Attempt]]:

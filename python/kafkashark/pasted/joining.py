@@ -11,10 +11,13 @@ from array import array
 from collections.abc import Callable, Iterator
 
 from .dumps import MAX_SIZE, MIN_MESSAGE, Dump, message_ends, size_field, sizes_add_up
-from .framing import request_in
+from .framing import fit, is_evident, lacks_size, request_in
+from .trials import Kind
 
 OPPOSITES = {'sent': 'received', 'received': 'sent', 'request': 'response', 'response': 'request'}
 HEADER_SIZE = 16  # bytes that say what a message is
+
+Runs = Iterator[tuple[list[Dump], Dump]]  # the parts of each, and the whole
 
 
 def joined(parts: list[Dump]) -> Dump:
@@ -32,7 +35,7 @@ def is_one_message(parts: list[Dump]) -> bool:
     return bool(parts[0].word or any(part.is_explicit for part in parts) or request_in(joined(parts).data, 4))
 
 
-def join_by_sizes(dumps: list[Dump]) -> Iterator[tuple[list[Dump], Dump]]:
+def join_by_sizes(dumps: list[Dump]) -> Runs:
     """Yield the runs of dumps that together have exactly the bytes which the first one announces."""
     ends = array('Q', itertools.accumulate((len(dump.data) + (dump.missing or 0) for dump in dumps), initial=0))
     after = 0
@@ -46,7 +49,7 @@ def join_by_sizes(dumps: list[Dump]) -> Iterator[tuple[list[Dump], Dump]]:
             after = last
 
 
-def join_headers(dumps: list[Dump]) -> Iterator[tuple[list[Dump], Dump]]:
+def join_headers(dumps: list[Dump]) -> Runs:
     """Yield the parts of a stream that are too short to be recognized, together with what follows them."""
     parts: list[Dump] = []
     for dump in dumps:
@@ -61,18 +64,26 @@ def join_headers(dumps: list[Dump]) -> Iterator[tuple[list[Dump], Dump]]:
             parts = []
 
 
+def join_within(
+    dumps: list[Dump], group_of: Callable[[Dump], object], runs_in: Callable[[list[Dump]], Runs]
+) -> list[Dump]:
+    """Put each joined run in the place of its first part. Dumps whose group is None stay as they are."""
+    groups: dict[object, list[Dump]] = collections.defaultdict(list)
+    for dump in dumps:
+        if (key := group_of(dump)) is not None:
+            groups[key].append(dump)
+    replaced: dict[Dump, Dump | None] = {}
+    for parts, whole in (run for group in groups.values() for run in runs_in(group)):
+        replaced |= dict.fromkeys(parts)
+        replaced[parts[0]] = whole
+    return [kept for dump in dumps if (kept := replaced.get(dump, dump))]
+
+
 def join(dumps: list[Dump]) -> list[Dump]:
     """Programs read the size before the rest, and people write each field apart."""
     dumps = [part for dump in dumps for part in (divide(dump) if dump.is_stream else [dump])]
-    groups: dict[tuple[object, ...], list[Dump]] = collections.defaultdict(list)
-    for dump in dumps:
-        groups[dump.channel, dump.notation, dump.is_stream].append(dump)
-    replaced: dict[Dump, Dump | None] = {}
-    for (_, _, is_stream), group in groups.items():
-        for parts, whole in (join_headers if is_stream else join_by_sizes)(group):
-            replaced |= dict.fromkeys(parts)
-            replaced[parts[0]] = whole
-    return [kept for dump in dumps if (kept := replaced.get(dump, dump))]
+    dumps = join_within(dumps, lambda dump: (dump.channel,) if dump.is_stream else None, join_headers)
+    return join_within(dumps, lambda dump: (dump.channel, dump.notation, dump.is_stream and dump.word), join_by_sizes)
 
 
 def divide(dump: Dump) -> Iterator[Dump]:
@@ -97,3 +108,13 @@ def divide_rows(dumps: list[Dump], fits: Callable[[list[Dump]], list[bool]]) -> 
         if dump not in fitting and 2 * len(fitting.intersection(rows)) >= len(rows)
     }
     return [row for dump in dumps for row in divided.get(dump, [dump])]
+
+
+def divide_all(dumps: list[Dump], kind: Kind | None) -> list[Dump]:
+    """A correlation ID and the lengths after it may add up like sizes, as in SyncGroup. Such a message stays whole."""
+    dumps = divide_rows(dumps, lambda tried: fit(tried, kind))
+    doubtful = [dump for dump in dumps if not dump.is_stream and next(divide(dump)) is not dump]
+    whole = set(itertools.compress(doubtful, fit(doubtful, kind))) if kind else set()
+    if doubtful and not any(map(is_evident, dumps)) and any(map(lacks_size, dumps)):
+        whole = {dump for dump in doubtful if not is_evident(next(divide(dump)))}
+    return [part for dump in dumps for part in ([dump] if dump in whole else divide(dump))]

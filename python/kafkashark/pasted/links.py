@@ -39,6 +39,7 @@ class Link:
         self.waiting: dict[bytes, int] = {}  # correlation IDs, and how many unanswered requests have each
         self.last: bool | None = None  # whether the last dump was the client's
         self.has_request = self.has_stray_response = self.has_raw_tokens = self.is_legacy = False
+        self.lacks_sizes = False  # its last request was pasted without a size
         self.needs_trust = self._is_wrong = False
 
     @property
