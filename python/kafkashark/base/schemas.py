@@ -126,6 +126,12 @@ def messages_of(key: int, is_legacy: bool = False) -> list[Definition]:
     return [found for is_request in (True, False) if (found := definitions().get((is_legacy, key, is_request)))]
 
 
+def legacy_keys() -> list[int]:
+    """Return the request types of Kafka 0.7."""
+    firsts = (one.first for one in definitions().values())
+    return sorted({schema.key for schema in firsts if schema.folder == 'legacy' and schema.framing == 'message'})
+
+
 def structures() -> list[Definition]:
     """Return all that is neither a request nor a response."""
     return [one for one in definitions().values() if one.first.framing != 'message']

@@ -10,9 +10,9 @@ from kafkashark.capture.archives import Member
 from kafkashark.capture.merging import Part
 from kafkashark.capture.streams import CaptureError
 from kafkashark.pasted.capture import Structure
-from kafkashark.pasted.dumps import MAX_SIZE, size_field
+from kafkashark.pasted.dumps import MAX_SIZE
 from kafkashark.pasted.framing import request_in
-from kafkashark.pasted.structures import has_records_header
+from kafkashark.pasted.structures import batch_size, has_records_header
 
 
 class Bare(enum.Enum):
@@ -34,7 +34,7 @@ def is_binary(member: Member, head: bytes, bare: Bare, is_named: bool) -> bool:
     """Return whether a file that is not text holds the bytes themselves. `is_named` says that --as names them."""
     if bare is Bare.NOTHING or not head or file_kinds.is_native(head) or member.size > MAX_SIZE:
         return False
-    if is_named or (has_records_header(head) and 12 + size_field(head, 8) <= member.size):
+    if is_named or (has_records_header(head) and batch_size(head) <= member.size):
         return True
     if bare is Bare.RECORDS or (head[0] and file_kinds.refusal(head)):
         return False

@@ -12,7 +12,7 @@ from kafkashark.base import apis
 from kafkashark.capture.file_names import listing
 
 from . import structures, trials
-from .dumps import MAX_SIZE, MIN_MESSAGE, Dump, size_field
+from .dumps import MAX_SIZE, MIN_MESSAGE, Dump, bytes_due, size_field
 from .trials import Kind, Trial, Verdict
 
 MAX_GUESSED = 1 << 14  # bytes that are tried as the response of every API, and as every structure
@@ -103,8 +103,7 @@ def rests(dump: Dump, start: int, is_named: bool) -> tuple[int, ...]:
     A negative number says that the message ends before the dump. A wrong size is also tried as if it were right, but a
     named body is not tried as cut, because its first bytes nearly always decode.
     """
-    size = size_field(dump.data)
-    promised = size + 4 - len(dump.data)
+    size, promised = size_field(dump.data), bytes_due(dump.data)
     if start and (dump.missing is None or dump.is_stream) and 0 <= promised <= MAX_SIZE:
         return (promised,)
     if dump.missing is None:
@@ -160,12 +159,8 @@ def lacks_size(dump: Dump) -> bool:
 
 def attempts(dumps: list[Dump], kind: Kind | None) -> Iterator[list[Attempt]]:
     """Yield how each dump decodes in each of its framings. tshark runs once."""
-
-    def all_trials() -> Iterator[Trial]:
-        for dump in dumps:
-            yield from (Trial(one.kind, one.message(dump), max(one.missing, 0)) for one in framings(dump, kind))
-
-    verdicts = iter(trials.run(all_trials))
+    tried = (Trial(one.kind, one.message(dump), max(one.missing, 0)) for dump in dumps for one in framings(dump, kind))
+    verdicts = iter(trials.run(tried))
     return ([Attempt(one, next(verdicts)) for one in framings(dump, kind)] for dump in dumps)
 
 
@@ -208,7 +203,7 @@ def guess(dump: Dump) -> Guess:
     kinds = [Kind(False, api.key, one) for api in apis.all_apis() for one in api.versions if api.has_version(one)]
     tried = [Trial(kind, data, missing) for kind in kinds]
     tried += [Trial(kind, kind.header() + data, missing) for kind in kinds if not is_whole(dump)]
-    fitting = [trial.kind for trial, verdict in zip(tried, trials.run(lambda: tried), strict=True) if verdict.fits]
+    fitting = [trial.kind for trial, verdict in zip(tried, trials.run(tried), strict=True) if verdict.fits]
     newest = {kind.api.name: kind.version for kind in fitting if kind}
     others = [] if missing or (is_whole(dump) and newest) else structures.fitting(dump.data)
     return Guess([f'{name}:{version}' for name, version in newest.items()], others)

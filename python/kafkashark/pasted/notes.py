@@ -9,7 +9,7 @@ from kafkashark.base.program import counted
 from kafkashark.capture import file_kinds, file_names
 
 from . import structures
-from .dumps import BINARY, Dump, size_field
+from .dumps import BINARY, Dump
 from .messages import Conversation
 from .trials import Kind
 
@@ -42,23 +42,26 @@ def left_out(dumps: list[Dump], reason: str) -> list[str]:
     return [f'left out {size} that {reason}: {places(dumps)}'] if dumps else []
 
 
+def subject(dump: Dump) -> str:
+    return f'the {counted(len(dump.data), "byte")} ({dump.notation})'
+
+
 def refusal_of(conversation: Conversation, kind: Kind | None) -> str | None:
     """Return why the most promising dump is no message; None if it may be any number in a log."""
     if not (dump := max(conversation.left_out, key=lambda one: (one.is_explicit, len(one.data)), default=None)):
         return None
-    subject = f'the {counted(len(dump.data), "byte")} ({dump.notation})'
     if kind:
-        return dump.remark(f'nothing of {subject} decodes as a {kind}, with or without size and header')
+        return dump.remark(f'nothing of {subject(dump)} decodes as a {kind}, with or without size and header')
     if structures.has_records_header(dump.data):
         records = structures.records_in(dump.data).name
-        if dump.missing != 0 or 12 + size_field(dump.data, 8) <= len(dump.data) or records == 'RecordBatch':
+        if dump.missing != 0 or structures.batch_size(dump.data) <= len(dump.data) or records == 'RecordBatch':
             problem = f'begin like a {records}, but it is cut short or its CRC is wrong'
-            return dump.remark(f'{subject} {problem}. Use kafkashark explain --as {records}')
+            return dump.remark(f'{subject(dump)} {problem}. Use kafkashark explain --as {records}')
     guess = conversation.guess(dump, is_needed=True)
     if not any(guess) and (rows := dump.rows()) and any(first := conversation.guess(rows[0], is_needed=True)):
-        dump, guess, subject = rows[0], first, f'the {counted(len(rows[0].data), "byte")} ({dump.notation})'
+        dump, guess = rows[0], first
     if not (dump.is_explicit or dump.is_stream or len(dump.data) > (MAX_NUMBER // 2 if any(guess) else MAX_NUMBER)):
         return None
     problem = f'{file_kinds.NO_CAPTURE}, and ' * (dump.notation == BINARY)
-    problem += f'{subject} are neither a request nor the response to one'
+    problem += f'{subject(dump)} are neither a request nor the response to one'
     return dump.remark(f'{problem}. {guess.advice()}')

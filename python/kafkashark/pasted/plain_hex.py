@@ -7,7 +7,7 @@ import re
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
-from .dumps import MAX_ROWS, Dump, Misread, letters, resembles_message, size_field
+from .dumps import MAX_DUE, MAX_ROWS, Dump, Misread, bytes_due, letters, resembles_message, size_field
 from .surroundings import direction_word
 
 NOTATION = 'hex'
@@ -45,7 +45,6 @@ ELLIPSIS = re.compile(r' {0,3}(?:\.\.\.|\xe2\x80\xa6)')
 PART = re.compile(r'.{1,30000}[ ,:]|.{1,30000}(?=\\)|.+')
 HALF_ROW = 23  # characters of 8 bytes, after which many tools print two spaces
 MIN_WRAPPED_ROW = 22  # characters; an offset has up to 20
-MAX_WRAPPED_SIZE = 1 << 16  # a larger size may be the API key and version of a request without a size
 
 
 class Run(NamedTuple):
@@ -136,7 +135,7 @@ class Block:
     @property
     def is_due(self) -> bool:
         """Whether a plausible size field promises more."""
-        return 0 < self.due < MAX_WRAPPED_SIZE
+        return 0 < self.due < MAX_DUE
 
 
 def alone(text: str, run: Run) -> Block:
@@ -258,6 +257,6 @@ class PlainHex:
             rows = block.row_ends if 1 < len(block.row_ends) <= MAX_ROWS else ()
             self._found(Dump(first.start, last.end, bytes(data), NOTATION, is_explicit, missing, row_ends=rows))
         elif len(data) >= 8 and resembles_message(data):
-            is_sized = abs(size_field(data) + 4 - len(data)) <= len(data) // 4
+            is_sized = abs(bytes_due(data)) <= len(data) // 4
             if first.is_leading or is_most or is_sized or (not data[0] and (len(data) >= 24 or is_escaped)):
                 raise block.fault

@@ -7,7 +7,7 @@ import contextlib
 import json
 import re
 
-from .dumps import MAX_ROWS, Dump, Misread, size_field, sizes_add_up
+from .dumps import MAX_DUE, MAX_ROWS, Dump, Misread, bytes_due, sizes_add_up
 
 NOTATION = 'escaped string'
 OPENER = re.compile(r"""(?a)(?<![\\\w])b?["']""")
@@ -21,7 +21,7 @@ RUST_ZERO = re.compile(r'\\0(?![0-7]{2})')
 REPLACED = re.compile(r'\xef\xbf\xbd|(?<!\\)\\ufffd')  # a program has taken the bytes for UTF-8
 # What may stand between the parts of one string
 JOINT = re.compile(r"""(?a)(?:[\s+\\]|(,)|(?:#|//).*\n){0,200}?(b?["'])""")
-MAX_JOINED = 1 << 16  # a larger size may be the API key and version of a request without a size
+NOT_ASCII = re.compile(r'[\x80-\xff]|\\[uU]')
 HEAD = 40  # characters, within which a string without a b shows that it holds bytes
 
 
@@ -113,11 +113,11 @@ def continuation(text: str, last: Quoted, data: bytearray) -> Quoted | None:
     """Return the next part of a string. Other strings may follow a whole message, or be the next in a list."""
     if not (joint := JOINT.match(text, last.end)):
         return None
-    following, due = Quoted(text, joint.start(2)), size_field(data) + 4 - len(data)
+    following, due = Quoted(text, joint.start(2)), bytes_due(data)
     if not following.is_closed or following.has_prefix != last.has_prefix or text.startswith(('=', ':'), following.end):
         return None
     if joint[1]:
-        return following if last.has_prefix and 0 < due < MAX_JOINED else None
+        return following if last.has_prefix and 0 < due < MAX_DUE else None
     return following if due or following.holds_bytes else None
 
 
@@ -138,7 +138,8 @@ def read(text: str, start: int, is_nested: bool = False) -> list[Dump]:
         if len(parts) <= MAX_ROWS:
             parts.append(last)
             ends.append(len(data))
-    if not sizes_add_up(data):  # Node prints the bytes above 159 as characters
+    # Node prints the bytes above 159 as characters.
+    if not sizes_add_up(data) and NOT_ASCII.search(text, start, last.end):
         with contextlib.suppress(Misread):
             latin = b''.join(part.data(is_latin=True) for part in parts)
             data = bytearray(latin) if parts[-1] is last and sizes_add_up(latin) else data

@@ -49,10 +49,15 @@ def crc32c(data: bytes) -> int:
     return crc ^ 0xFFFFFFFF
 
 
+def batch_size(data: bytes) -> int:
+    """Return the size of the first batch or message, with its offset and its length field."""
+    return 12 + size_field(data, 8)
+
+
 def has_records_header(data: bytes) -> bool:
     """Return whether bytes begin like a batch or a message set: an offset, a length, and a known format."""
     is_plausible = len(data) >= MIN_SIZE and data[MAGIC] <= BATCH_FORMAT and not any(data[:2])
-    return is_plausible and MIN_SIZE <= 12 + size_field(data, 8) <= 1 << 30
+    return is_plausible and MIN_SIZE <= batch_size(data) <= 1 << 30
 
 
 def records_in(data: bytes) -> Structure:
@@ -67,13 +72,14 @@ def batches_in(data: bytes) -> Iterator[bytes]:
     """Yield each batch or message by its length, and then what remains."""
     start = 0
     while start < len(data):
-        end = start + 12 + size_field(data, start + 8) if has_records_header(data[start : start + 99]) else len(data)
+        head = data[start : start + MIN_SIZE]
+        end = start + batch_size(head) if has_records_header(head) else len(data)
         yield data[start:end]
         start = end
 
 
 def is_intact(batch: bytes) -> bool:
-    if not has_records_header(batch) or 12 + size_field(batch, 8) != len(batch):
+    if not has_records_header(batch) or batch_size(batch) != len(batch):
         return False
     if batch[MAGIC] == BATCH_FORMAT:
         return size_field(batch, MAGIC + 1) == crc32c(batch[MAGIC + 5 :])

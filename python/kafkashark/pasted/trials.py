@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import functools
+import itertools
 import json
 import re
 import struct
@@ -80,19 +81,25 @@ def verdict_of(line: dict[str, Any]) -> Verdict:
     return shared_verdict(not is_faulty, len(line.get('data', '').rstrip('=')) * 3 // 4)
 
 
-def run(trials: Callable[[], Iterable[Trial]]) -> list[Verdict]:
-    """Return a verdict for each trial. `trials` is called twice, so that their bytes need not all be in memory."""
-    kinds = [trial.kind for trial in trials()]
-    verdicts = [NOT_DECODED] * len(kinds)
+def run(trials: Iterable[Trial]) -> list[Verdict]:
+    """Return a verdict for each trial. They are made while tshark reads, so their bytes are not all in memory."""
+    remaining = iter(trials)
+    if not (first := next(remaining, None)):
+        return []
+    kinds: list[Kind | None] = []  # each is added before tshark gets its packets
+    verdicts: list[Verdict] = []
 
     def packets() -> Iterator[Packet]:
-        for number, trial in enumerate(trials()):
+        for number, trial in enumerate(itertools.chain([first], remaining)):
+            kinds.append(trial.kind)
+            verdicts.append(NOT_DECODED)
             yield from exported_ip(trial.packets(number))
 
-    for line in lines_of(packets, 'kafka,messages') if kinds else []:
+    for line in lines_of(packets, 'kafka,messages'):
         kind, is_request = kinds[line['stream']], line['direction'] == 'request'
         if (line['api_key'], is_request) == (kind.key, kind.is_request) if kind else line.get('legacy'):
             verdicts[line['stream']] = NOT_DECODED if kind and line.get('legacy') else verdict_of(line)
+    verdicts.extend(NOT_DECODED for _ in remaining)  # if tshark has ended early
     return verdicts
 
 

@@ -58,10 +58,8 @@ class Subject(NamedTuple):
 def all_subjects() -> list[Subject]:
     """Return the subjects in the order of the index."""
     found = [Subject(api.name, schemas.messages_of(api.key), api) for api in apis.all_apis()]
-    requests = {one.first.key: one.name for key, one in schemas.definitions().items() if key[::2] == (True, True)}
-    found += [
-        Subject(requests[key].removesuffix('Request'), schemas.messages_of(key, True)) for key in sorted(requests)
-    ]
+    legacy = (schemas.messages_of(key, is_legacy=True) for key in schemas.legacy_keys())
+    found += [Subject(parts[0].name.removesuffix('Request'), parts) for parts in legacy]
     found += sorted((Subject(one.name, [one]) for one in schemas.structures()), key=lambda subject: subject.name)
     order = [APIS, GROUPS['records'], LEGACY, OTHERS]
     return sorted(found, key=lambda one: (order.index(one.group) if one.group in order else len(order), one.group))
