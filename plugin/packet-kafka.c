@@ -27,6 +27,7 @@
 #include <epan/prefs.h>
 
 #include "bare/structure.h"
+#include "cluster/topic_proofs.h"
 #include "compression/budget.h"
 #include "conversation/assumed_response.h"
 #include "conversation/api_versions.h"
@@ -134,6 +135,7 @@ register_preferences(void)
                                    "Maximum decompressed size of a record batch or message; "
                                    "the limit for a packet is 8 times as much", 10, &kafka_decompress_limit);
     kafka_register_topic_preferences(module);
+    kafka_register_topic_proofs(module);
     prefs_register_uint_preference(module, "statistics_rows", "Maximum number of rows in statistics",
                                    "Maximum number of topics, of partitions, of clients and of groups with a row of "
                                    "their own in statistics; further ones are counted as \"others\"", 10,

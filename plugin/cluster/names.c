@@ -97,24 +97,67 @@ keep_id(const uint8_t *id)
     return kafka_keep_text(text);
 }
 
+static void
+tie(kafka_topic *nameless, kafka_topic *named, bool is_inferred)
+{
+    if (nameless->successor && nameless->successor->predecessor == nameless)
+        ((kafka_topic *)nameless->successor)->predecessor = NULL;
+    nameless->name = named ? named->name : nameless->id_text;
+    nameless->successor = named;
+    nameless->is_inferred = is_inferred;
+    if (named)
+        named->predecessor = nameless;
+}
+
+static bool
+lacks_stated_name(const kafka_topic *topic)
+{
+    return !topic->has_name && (!topic->successor || topic->is_inferred);
+}
+
+void
+kafka_set_inferred_name(const kafka_topic *nameless, const kafka_topic *named)
+{
+    if (lacks_stated_name(nameless))
+        tie((kafka_topic *)nameless, (kafka_topic *)named, named != NULL);
+}
+
+void
+kafka_suggest_name(const kafka_topic *nameless, const kafka_topic *named)
+{
+    ((kafka_topic *)nameless)->suggested = !nameless->suggested || nameless->suggested == named ? named : nameless;
+}
+
+const char *
+kafka_probable_name(const kafka_topic *topic)
+{
+    bool has_one = topic && !kafka_topic_is_named(topic) && topic->suggested != topic;
+
+    return has_one && kafka_may_be_topic(topic, topic->suggested) ? topic->suggested->name : NULL;
+}
+
 /* A topic that was first seen by its ID remains the same object when its name becomes known. */
 static const kafka_topic *
 find_topic(const kafka_topic_row *row)
 {
-    bool has_name = row->name.length > 0;
+    bool has_name = row->name.length > 0 && !row->is_inferred;
     const char *name = has_name ? kafka_keep_name(row->name) : keep_id(row->id);
     kafka_topic **entry = (kafka_topic **)kafka_table_get(&topics, (kafka_key){ name, NULL, has_name });
     bool may_name_id = has_name && row->id && nameless_topics > 0 && (!*entry || row->name.at != 0);
     kafka_topic **by_id = may_name_id ? kafka_table_find(&topics, (kafka_key){ keep_id(row->id), NULL, false }) : NULL;
-    kafka_topic *unnamed = by_id && !(*by_id)->has_name && !(*by_id)->successor ? *by_id : NULL;
+    kafka_topic *unnamed = by_id && lacks_stated_name(*by_id) ? *by_id : NULL;
 
     nameless_topics += (!*entry && !has_name) - (unnamed != NULL);
-    if (!*entry) {
-        *entry = unnamed ? unnamed : wmem_new(wmem_file_scope(), kafka_topic);
-        **entry = (kafka_topic){ .name = name, .has_name = has_name };
-    } else if (unnamed) {
-        *unnamed = (kafka_topic){ .name = name, .successor = *entry };
-        (*entry)->predecessor = unnamed;
+    if (unnamed)
+        tie(unnamed, *entry, false);
+    if (*entry)
+        return *entry;
+    *entry = unnamed ? unnamed : wmem_new0(wmem_file_scope(), kafka_topic);
+    (*entry)->name = name;
+    (*entry)->has_name = has_name;
+    if (!has_name) {
+        (*entry)->id_text = name;
+        memcpy((*entry)->id, row->id, GUID_LEN);
     }
     return *entry;
 }

@@ -19,7 +19,28 @@ typedef struct kafka_topic {
      * this other topic, and `name` is the same in both. */
     const struct kafka_topic *successor;
     const struct kafka_topic *predecessor; /* the reverse; NULL: none */
+    /* The successor is inferred, and may be taken back. Messages with the ID still refer to this topic. */
+    bool is_inferred;
+    const struct kafka_topic *suggested; /* see kafka_suggest_name(); the topic itself if suggestions differ */
+    const char *id_text;                 /* if it was first seen by its ID; else NULL */
+    uint8_t id[GUID_LEN];
 } kafka_topic;
+
+/** Is `name` the name of the topic, rather than its ID? */
+static inline bool
+kafka_topic_is_named(const kafka_topic *topic)
+{
+    return topic->has_name || topic->successor;
+}
+
+/** Ties a topic without a stated name to the one that it is inferred to be. NULL takes that back. */
+void kafka_set_inferred_name(const kafka_topic *nameless, const kafka_topic *named);
+
+/** The commits of a group suggest that a topic ID is the topic `named`. */
+void kafka_suggest_name(const kafka_topic *nameless, const kafka_topic *named);
+
+/** The name that all suggestions agree on, if the topic has no other; else NULL. `topic` may be NULL. */
+const char *kafka_probable_name(const kafka_topic *topic);
 
 /** Can a topic that was first seen by its ID be the one with this name? `named` may be NULL. */
 static inline bool
@@ -34,7 +55,7 @@ typedef struct kafka_client {
     const char *host;  /* IP address */
     const char *id;    /* NULL: none, or no request yet */
     const char *label; /* both, for sentences: "billing (10.0.0.1)" */
-    const char *group; /* the group that it last acted in as a member; NULL: none */
+    const char *group; /* the group that it last acted in as a member, or committed for; NULL: none */
     bool has_several_groups;
     uint32_t last_gap; /* the latest of its connections that have ended: see kafka_connection */
 } kafka_client;

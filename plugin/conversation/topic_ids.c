@@ -12,24 +12,29 @@
 #include "topic_file.h"
 #include "types/filter_names.h"
 #include "types/labels.h"
+#include "types/role_fields.h"
 #include "types/text.h"
 #include "wireshark/builtin.h"
 #include "wireshark/dependencies.h"
 #include "wireshark/passes.h"
+#include "wireshark/referenced.h"
 #include "wireshark/registrar.h"
 
 #define ID_LENGTH KAFKA_TOPIC_ID_LENGTH
 #define MAX_LENGTH_FIELD 2 /* bytes of the length field between ID and name */
 
 typedef struct {
-    const char *name;
-    uint32_t frame; /* the first that has it */
+    const char *name;  /* NULL: the ID is ambiguous, so no name is inferred for it */
+    uint32_t frame;    /* the first that has it, or in which the proof is complete */
+    uint32_t named_in; /* of an inferred name: the frame that has the batch under that name */
 } learned_name;
 
 static int hf_topic_name = -1;
 static int hf_stored_topic_name = -1;   /* in records: filters across messages do not look into them */
+static int hf_inferred_from = -1;
 static wmem_map_t *names;               /* id -> learned_name */
 static wmem_map_t *names_in_file;       /* the same from kafka.topic_names; the capture takes precedence */
+static wmem_map_t *inferred_names;      /* like `names`; both others take precedence */
 static const char *file_path = "";      /* that preference */
 
 static hf_register_info fields[] = {
@@ -41,6 +46,9 @@ static hf_register_info fields[] = {
       { "Topic", "kafka.topic_id.name", FT_STRING, BASE_NONE, NULL, 0,
         "Name of the topic with this ID, from another message in the capture or from kafka.topic_names",
         HFILL } },
+    { &hf_inferred_from,
+      { "Topic name inferred from", "kafka.topic_id.inferred_from", FT_FRAMENUM, BASE_NONE, NULL, 0,
+        "Frame that has a batch of this topic ID under the topic's name, at the same broker and offset", HFILL } },
 };
 
 static unsigned
@@ -62,6 +70,7 @@ kafka_register_topics(void)
     kafka_share_field(proto_kafka_records, hf_stored_topic_name);
     names = wmem_map_new_autoreset(wmem_epan_scope(), wmem_file_scope(), hash_id, equal_ids);
     names_in_file = wmem_map_new_autoreset(wmem_epan_scope(), wmem_file_scope(), hash_id, equal_ids);
+    inferred_names = wmem_map_new_autoreset(wmem_epan_scope(), wmem_file_scope(), hash_id, equal_ids);
 }
 
 static const char *
@@ -109,7 +118,7 @@ kafka_is_topic_id(const uint8_t *id)
 }
 
 const char *
-kafka_topic_name(const uint8_t *id)
+kafka_stated_topic_name(const uint8_t *id)
 {
     /* The metadata log always has this ID, and no message contains it together with the name (KIP-595, KIP-516). */
     static const uint8_t metadata_id[ID_LENGTH] = { [ID_LENGTH - 1] = 1 };
@@ -121,11 +130,73 @@ kafka_topic_name(const uint8_t *id)
     return learned ? learned->name : *file_path ? (const char *)wmem_map_lookup(names_in_file, id) : NULL;
 }
 
+/* NULL if the ID has no inferred name. */
+static const learned_name *
+find_inferred(const uint8_t *id)
+{
+    const learned_name *inferred = wmem_map_size(inferred_names) > 0 ? wmem_map_lookup(inferred_names, id) : NULL;
+
+    return inferred && inferred->name ? inferred : NULL;
+}
+
+const char *
+kafka_inferred_topic_name(const uint8_t *id)
+{
+    const learned_name *inferred = find_inferred(id);
+
+    return inferred ? inferred->name : NULL;
+}
+
+const char *
+kafka_topic_name(const uint8_t *id)
+{
+    const char *stated = kafka_stated_topic_name(id);
+
+    return stated ? stated : kafka_inferred_topic_name(id);
+}
+
+static void
+put_inferred(const uint8_t *id, learned_name inferred)
+{
+    learned_name *known = wmem_map_lookup(inferred_names, id);
+
+    if (known)
+        *known = inferred;
+    else
+        wmem_map_insert(inferred_names, wmem_memdup(wmem_file_scope(), id, ID_LENGTH),
+                        wmem_memdup(wmem_file_scope(), &inferred, sizeof inferred));
+}
+
+bool
+kafka_infer_topic(const uint8_t *id, const char *name, uint32_t frame, uint32_t named_in)
+{
+    if (wmem_map_contains(inferred_names, id) || kafka_stated_topic_name(id) || strlen(name) > KAFKA_LONGEST_TOPIC)
+        return false;
+    put_inferred(id, (learned_name){ name, frame, named_in });
+    return true;
+}
+
+void
+kafka_refuse_inference(const uint8_t *id)
+{
+    put_inferred(id, (learned_name){ 0 });
+}
+
+bool
+kafka_is_inference_referenced(const proto_tree *tree)
+{
+    return kafka_is_referenced(tree, hf_inferred_from) ||
+           kafka_is_referenced(tree, kafka_fields_of_role(KAFKA_TOPIC_NAME)[0]->id);
+}
+
 void
 kafka_depend_on_topic_name(packet_info *pinfo, const uint8_t *id)
 {
-    const learned_name *learned = kafka_is_only_pass ? NULL : (const learned_name *)wmem_map_lookup(names, id);
+    if (kafka_is_only_pass)
+        return;
 
+    const learned_name *learned = (const learned_name *)wmem_map_lookup(names, id);
+    learned = learned ? learned : find_inferred(id);
     if (learned)
         kafka_depend_on(pinfo, learned->frame);
 }
@@ -139,7 +210,7 @@ kafka_is_new_topic(const kafka_topic_pair *pair)
 void
 kafka_learn_topic(const kafka_reader *r, const kafka_topic_pair *pair)
 {
-    learned_name *learned = wmem_new(wmem_file_scope(), learned_name);
+    learned_name *learned = wmem_new0(wmem_file_scope(), learned_name);
     learned->name = (const char *)tvb_get_string_enc(wmem_file_scope(), r->tvb, (int)pair->name,
                                                      (int)(pair->name_end - pair->name), ENC_UTF_8);
     learned->frame = r->pinfo->num;
@@ -171,4 +242,9 @@ kafka_show_topic_name(const kafka_reader *r, proto_tree *tree, uint32_t offset, 
     int hf = r->is_stored ? hf_stored_topic_name : kafka_name_here(r, tree, hf_topic_name, KAFKA_TOPIC_NAME, false);
 
     proto_item_set_generated(proto_tree_add_string(tree, hf, r->tvb, (int)offset, ID_LENGTH, name));
+
+    const uint8_t *id = tvb_get_ptr(r->tvb, (int)offset, ID_LENGTH);
+    const learned_name *inferred = r->is_stored ? NULL : find_inferred(id);
+    if (inferred && !kafka_stated_topic_name(id))
+        proto_item_set_generated(proto_tree_add_uint(tree, hf_inferred_from, r->tvb, (int)offset, 0, inferred->named_in));
 }

@@ -13,7 +13,8 @@
 
 /*
  * Wherever a topic name and a topic ID are next to each other in a message of any connection, the pair is remembered
- * until the file is closed. A name may therefore be known on the second pass, but not on the first.
+ * until the file is closed. A name may therefore be known on the second pass, but not on the first. An ID for which
+ * neither the capture nor kafka.topic_names states a name may have an inferred one: see cluster/topic_proofs.h.
  */
 
 /** The last topic name and ID in a message: initially zero. */
@@ -42,11 +43,28 @@ bool kafka_is_topic_id(const uint8_t *id);
 /** The name of the topic with this ID (16 bytes), in file scope; NULL if it is unknown. */
 const char *kafka_topic_name(const uint8_t *id);
 
+/** These two return only one kind of name. A stated name takes precedence. */
+const char *kafka_stated_topic_name(const uint8_t *id);
+const char *kafka_inferred_topic_name(const uint8_t *id);
+
+/**
+ * Gives an ID a name in file scope, whose proof is complete in `frame`. The frame `named_in` has the name. Returns
+ * false if the ID already has a name, or is ambiguous.
+ */
+bool kafka_infer_topic(const uint8_t *id, const char *name, uint32_t frame, uint32_t named_in);
+
+/** Marks an ID as ambiguous, and takes back its inferred name. */
+void kafka_refuse_inference(const uint8_t *id);
+
+/** Can the tree show an inferred name, or can a filter use it? `tree` may be NULL. */
+bool kafka_is_inference_referenced(const proto_tree *tree);
+
 /** Makes an export keep the frame that names the ID together with that of `pinfo`. */
 void kafka_depend_on_topic_name(packet_info *pinfo, const uint8_t *id);
 
 /**
  * Adds the name of the topic whose ID is at `offset` as a generated item; outside of records also as kafka.topic_name.
+ * An inferred name gets a link to its proof.
  */
 void kafka_show_topic_name(const kafka_reader *r, proto_tree *tree, uint32_t offset, const char *name);
 

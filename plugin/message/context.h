@@ -42,6 +42,7 @@ typedef struct kafka_dissection {
     bool is_marked;                     /* somebody sees its expert infos */
     bool is_tapped;
     bool is_analyzed;                   /* it is passed to the cluster model and the analyzers */
+    bool proves_topics;                 /* it is passed to cluster/topic_proofs.h */
     bool shows_batch_links;             /* see batch_links.h */
     kafka_batch_observer observer;      /* the same */
     const kafka_field *last_linked_field; /* the last one before the previous records field; NULL: none */

@@ -12,6 +12,7 @@
 
 #include "observer/observer.h"
 #include "batch_links.h"
+#include "cluster/topic_proofs.h"
 #include "context.h"
 #include "conversation/apis.h"
 #include "conversation/assumed_response.h"
@@ -83,6 +84,19 @@ body_version(kafka_dissection *m, const kafka_message *body, int16_t version)
     return known ? version : -1;
 }
 
+/* A single pass infers no names for the packet list alone. */
+static bool
+may_prove_topics(const kafka_dissection *m, const kafka_api *api)
+{
+    if (kafka_is_only_pass && !m->tree && !m->is_analyzed && !m->reader.json)
+        return false;
+    if (!api->request->has_records && (m->is_request || !api->response->has_records))
+        return false;
+    return kafka_infers_topic_names && !api->is_private && !PINFO_FD_VISITED(m->reader.pinfo) &&
+           (!kafka_is_only_pass || m->is_analyzed || m->reader.json || kafka_is_inference_referenced(m->tree) ||
+            kafka_records_are_wanted(m->tree));
+}
+
 static void
 show_body(kafka_dissection *m, const kafka_api *api, int16_t version)
 {
@@ -117,8 +131,9 @@ show_body(kafka_dissection *m, const kafka_api *api, int16_t version)
         r->listening |= KAFKA_FOR_LATER_TOPICS;
     if (body->fallback >= 0)            /* with an error, its versions are none of the broker */
         r->listening |= KAFKA_FOR_ERRORS;
+    m->proves_topics = may_prove_topics(m, api);
     if (body->has_records && (m->is_request ? !PINFO_FD_VISITED(r->pinfo) || kafka_wants_total_records(m->tree)
-                                            : m->tree != NULL))
+                                            : m->tree || m->proves_topics))
         r->listening |= KAFKA_FOR_RECORDS;
     kafka_begin_batch_links(m, api);
     kafka_begin_session_topics(m);
@@ -473,6 +488,8 @@ end_message(kafka_dissection *m, const kafka_transport *transport)
          kafka_second_leg_is_referenced(m->tree)))
         kafka_compare_legs(m, transport);
     m->builder.summary.is_second_leg = kafka_is_second_leg(m);
+    if (m->proves_topics && !summary->is_malformed)
+        kafka_look_for_topic_proofs(summary, r);
     kafka_end_batch_links(m);
     show_summary(m);
     if (m->exchange && summary->is_first_pass)

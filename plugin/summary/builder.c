@@ -125,9 +125,12 @@ add_topic(kafka_summary_builder *builder, const kafka_reader *r, const kafka_val
     const uint8_t *bytes = kafka_bytes_at(r, value->offset, value->length);
     if (!is_id) {
         topic->name = (kafka_span){ (const char *)bytes, (uint32_t)value->length, value->offset };
+        topic->is_inferred = false;
     } else if (kafka_is_topic_id(bytes)) {
-        const char *name = topic->name.length == 0 ? kafka_topic_name(bytes) : NULL;
+        const char *name = topic->name.length == 0 ? kafka_stated_topic_name(bytes) : NULL;
         topic->id = bytes;
+        if (!name && topic->name.length == 0)
+            topic->is_inferred = (name = kafka_inferred_topic_name(bytes)) != NULL;
         if (name)
             topic->name = kafka_span_from(name);
     }

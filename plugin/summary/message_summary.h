@@ -53,6 +53,7 @@ typedef struct kafka_topic_row {
     kafka_origin origin;
     int16_t error;
     bool is_forgotten; /* a Fetch request removes its partitions from the session */
+    bool is_inferred;  /* its name: see cluster/topic_proofs.h */
 } kafka_topic_row;
 
 /** A records field, according to the headers of its complete batches. */
@@ -67,7 +68,7 @@ typedef struct {
     int16_t delivery_count;    /* 0: unknown */
     uint32_t bytes;            /* size on the wire */
     uint32_t compressed_bytes; /* size of the compressed batches among them */
-    uint32_t at;               /* byte offset in the message */
+    uint32_t at, end;          /* byte offsets in the message */
     uint32_t sound_end;        /* The batches before this byte offset were dissected, and have no fault. */
     uint32_t batches;          /* their number; plain messages of formats 0 and 1 are one batch together */
     uint32_t markers;          /* control batches, each of which is one of the `count` records */
