@@ -77,9 +77,8 @@ kafka_make_progress(kafka_progress *progress, kafka_activity activity, kafka_mom
         kafka_keep_busy(progress->client, when);
 }
 
-/* Does the host of a client make progress at or after this time? */
-static bool
-is_busy_since(const kafka_client *client, int64_t since)
+bool
+kafka_is_busy_since(const kafka_client *client, int64_t since)
 {
     const int64_t *last = kafka_table_find(&hosts, host_key(client));
 
@@ -141,7 +140,7 @@ archive(const kafka_episode *episode, bool has_recovered)
     if (last->has_ceiling)
         kept->severity = MIN(kept->severity, last->ceiling);
     if (last->is_optional &&
-        is_busy_since(last->subject.client, episode->began.ns + MIN(episode->longest / 2, MAX_BACKOFF)))
+        kafka_is_busy_since(last->subject.client, episode->began.ns + MIN(episode->longest / 2, MAX_BACKOFF)))
         kept->severity = MIN(kept->severity, last->if_busy);
     kept->outcome = kept->severity == KAFKA_ERROR ? KAFKA_FAILED : has_recovered ? KAFKA_RECOVERED : KAFKA_UNKNOWN_END;
 }

@@ -157,7 +157,6 @@ typedef struct {
         int64_t fetched, committed, end, lag; /* the first three are offsets, and may be KAFKA_ABSENT */
         int64_t first_end, first_lag;         /* when it began to fall behind */
         int64_t unseen;                       /* if nothing shows the end any more: a guess of its growth since */
-        const kafka_topic *probable_name;     /* of a topic that has only its ID; NULL: none */
     } backlog;
 } kafka_failure;
 
@@ -216,6 +215,9 @@ void kafka_make_progress(kafka_progress *progress, kafka_activity activity, kafk
 
 /** The host of a client makes progress in an unknown activity. */
 void kafka_keep_busy(const kafka_client *client, kafka_moment when);
+
+/** Has the host of a client made progress at or after this time? */
+bool kafka_is_busy_since(const kafka_client *client, int64_t since);
 
 /** Receives each setback with its episode, and each episode that ends in success with NULL. */
 extern void (*kafka_harm_listener)(const kafka_episode *episode, const kafka_failure *setback);

@@ -138,6 +138,7 @@ typedef struct kafka_finding {
     unsigned frame_count, stream_count;
     const kafka_broker *first_broker; /* of the first connection; NULL: none */
     bool has_several_brokers;
+    bool has_other_hosts;   /* than that of the subject's client */
     bool has_other_streams; /* than those in `streams` */
     bool has_incomplete;    /* some frames may show their message only on the second pass */
     const char *error_name; /* if the finding is about one error code */

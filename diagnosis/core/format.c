@@ -1,5 +1,5 @@
 /* format.c
- * Formats text faster than the C library
+ * Formats sentences, times and sizes
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -43,4 +43,31 @@ kafka_format(wmem_allocator_t *scope, const char *format, va_list arguments)
     va_end(copy);
     return is_written ? wmem_memdup(scope, kafka_line_text(&line), line.length + 1)
                       : wmem_strdup_vprintf(scope, format, arguments);
+}
+
+kafka_label
+kafka_format_position(int64_t ns)
+{
+    int64_t length = kafka_now.ns - kafka_clock_start;
+    int decimals = 0;
+    kafka_label label;
+
+    for (int64_t scaled = length; length < 2 * KAFKA_SECOND && scaled < 10 * KAFKA_SECOND && decimals < 6; scaled *= 10)
+        decimals++;
+    snprintf(label.text, sizeof label.text, "%.*f of %.*f s", decimals, kafka_seconds(MAX(ns - kafka_clock_start, 0)),
+             decimals, kafka_seconds(length));
+    return label;
+}
+
+kafka_label
+kafka_format_size(uint64_t bytes)
+{
+    static const char *const units[] = { "B", "kB", "MB", "GB", "TB" };
+    unsigned unit = 0;
+    kafka_label label;
+
+    for (; bytes >= 10000 && unit + 1 < array_length(units); unit++)
+        bytes = (bytes + 500) / 1000;
+    snprintf(label.text, sizeof label.text, "%" PRIu64 " %s", bytes, units[unit]);
+    return label;
 }

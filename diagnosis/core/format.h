@@ -1,5 +1,5 @@
 /* format.h
- * Formats text faster than the C library
+ * Formats sentences, times and sizes
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -9,9 +9,15 @@
 
 #include <stdarg.h>
 
-#include <epan/wmem_scopes.h>
+#include "cluster/brokers.h"
 
 /** The same as wmem_strdup_vprintf(), at a third of the cost if the format has only %s, %d and %u. */
 char *kafka_format(wmem_allocator_t *scope, const char *format, va_list arguments) G_GNUC_PRINTF(2, 0);
+
+/** A time on the capture's clock, such as "9 of 41 s". A short capture gets decimals. */
+kafka_label kafka_format_position(int64_t ns);
+
+/** A number of bytes, such as "9700 kB". Wireshark's and GLib's formats depend on the locale. */
+kafka_label kafka_format_size(uint64_t bytes);
 
 #endif

@@ -6,13 +6,14 @@
 
 #include "clients.h"
 
-#include "conversation/apis.h"
+#include "harm.h"
 
 #define WORD_BITS 64
 
 typedef struct {
     kafka_usage *own; /* of the connection's client */
     const char *software;
+    uint64_t bytes;                           /* of responses before the first request */
     const kafka_client *clients[KAFKA_FLOWS]; /* the last one that has produced, and that has fetched */
 } connection_state;
 
@@ -23,6 +24,7 @@ static kafka_table racks = KAFKA_TABLE_OF(const char *, "racks", .lifetime = KAF
 static kafka_table details = KAFKA_TABLE_OF(bool, "details of clients", .has_owners = true);
 static kafka_table removed = KAFKA_TABLE_OF(bool, "removed versions", .has_owners = true);
 static kafka_table high_partitions = KAFKA_TABLE_OF(uint64_t, "partitions of clients", .has_owners = true);
+static kafka_table furthest = KAFKA_TABLE_OF(int64_t, "fetched partitions"); /* by usage, cluster and partition */
 static kafka_table early_usages = KAFKA_TABLE_OF(bool, "topics of clients", .has_owners = true); /* by connection */
 
 static kafka_usage *
@@ -63,7 +65,8 @@ meet(const kafka_client *client, const kafka_connection *connection)
 
     if (own->first_contact.frame == 0 || connection->first_seen.ns < own->first_contact.ns)
         own->first_contact = connection->first_seen;
-    own->is_active |= (connection->is_established && connection->opened.frame != 0) || connection->messages > 0;
+    own->is_active |=
+        (connection->opened.frame != 0 && connection->from_client->last_data.frame != 0) || connection->messages > 0;
     return own;
 }
 
@@ -98,10 +101,28 @@ add_progress(kafka_usage *usage, kafka_moment now)
     usage->last_progress = now;
 }
 
+/* A log that ends before the delivered records has been truncated. A share group acquires parts of batches. */
+static void
+add_delivery(kafka_usage *usage, const kafka_partition_row *row, const kafka_event *event)
+{
+    const kafka_record_counts *records = row->records;
+    int64_t *end =
+        kafka_table_get(&furthest, (kafka_key){ usage, kafka_cluster_at(event->connection), row->partition });
+
+    if (*end > row->high_watermark || records->first_offset < 0 || records->next_offset < 0 || records->acquired > 0)
+        *end = 0;
+    if (*end > MAX(records->first_offset, 0))
+        usage->repeated += (uint64_t)CLAMP(*end - records->first_offset, 0, records->count);
+    else
+        add_progress(usage, event->now);
+    *end = MAX(*end, records->next_offset);
+}
+
 /* A compressed message of format 0 or 1 has at least one record. */
 static void
-add_records(kafka_usage *usage, const kafka_record_counts *records, const kafka_event *event)
+add_records(kafka_usage *usage, const kafka_partition_row *row, const kafka_event *event)
 {
+    const kafka_record_counts *records = row->records;
     kafka_moment now = event->now;
     bool is_same_message = usage->last_records.frame == now.frame;
 
@@ -119,7 +140,7 @@ add_records(kafka_usage *usage, const kafka_record_counts *records, const kafka_
     /* A consumer discards a response that its connection cuts off. */
     if (usage->flow == KAFKA_FETCHED && event->message->incomplete != KAFKA_INCOMPLETE_CLOSED &&
         event->message->incomplete != KAFKA_INCOMPLETE_CAPTURE_END)
-        add_progress(usage, now);
+        add_delivery(usage, row, event);
 }
 
 static void
@@ -140,9 +161,13 @@ add_topic(const kafka_event *event, kafka_usage *usage, const kafka_topic_row *t
     for (const kafka_partition_row *row = topic->partitions; row && row->topic == topic; row = row->next) {
         add_partition(usage, row->partition);
         if (row->records)
-            add_records(usage, row->records, event);
-        else if (usage->flow == KAFKA_PRODUCED && !message->is_request && row->error == 0 && !message->is_malformed)
+            add_records(usage, row, event);
+        if (usage->flow != KAFKA_PRODUCED || message->is_request || message->is_malformed)
+            continue;
+        if (kafka_is_expected_error(message->exchange, row->error))
             add_progress(usage, event->now);
+        else if (event->request && kafka_batch_in(event->request, row))
+            usage->unacknowledged += (uint64_t)kafka_batch_in(event->request, row)->count;
     }
 }
 
@@ -264,6 +289,10 @@ on_request(const kafka_event *event)
         return;
 
     kafka_usage *own = own_usage(event, event->connection->client);
+    own->all.requests++;
+    own->all.connections += event->connection->requests == 1;
+    own->all.bytes += state->bytes + KAFKA_SIZE_LENGTH + (uint32_t)message->size;
+    state->bytes = 0;
     if (event->connection->requests == 1)
         for (const void *at = kafka_first_owned(&early_usages, &event->connection->owner); at;
              at = kafka_next_owned(at))
@@ -305,14 +334,31 @@ add_racks(const kafka_event *event)
 static void
 on_response(const kafka_event *event)
 {
+    connection_state *state = event->state;
+
     if (!kafka_counts_clients)
         return;
+    *(state->own && event->connection->requests > 0 ? &state->own->all.bytes : &state->bytes) +=
+        KAFKA_SIZE_LENGTH + (uint32_t)event->message->size;
     if (event->message->exchange->api_key == KAFKA_API_FETCH_SNAPSHOT) /* its fragments may begin within a batch */
         own_usage(event, event->connection->client)->has_unread[KAFKA_FETCHED] = true;
     else if (flow_of(event->message->api))
         add_traffic(event, flow_of(event->message->api));
     else if (event->message->brokers && !event->message->is_malformed)
         add_racks(event);
+}
+
+/* Requests that are in flight when the capture ends do not count. */
+static void
+on_end(const kafka_event *event)
+{
+    const kafka_request *at = kafka_counts_clients ? kafka_unanswered_request(event->connection) : NULL;
+
+    for (; at && (event->connection->closed.frame != 0 || kafka_now.ns - at->sent.ns > KAFKA_WAIT_PATIENCE);
+         at = at->next)
+        for (unsigned i = 0; i < at->batch_count; i++)
+            usage_of(event->connection->client, at->batches[i].topic, KAFKA_PRODUCED)->unacknowledged +=
+                (uint64_t)at->batches[i].count;
 }
 
 /* The bytes that the capture lacks may have been whole messages with records. */
@@ -344,6 +390,8 @@ on_retired(const kafka_event *event)
     /* Without a request, it is idle, has failed, is encrypted, or speaks the protocol of Kafka 0.7. */
     kafka_usage *own = meet(connection->client, connection);
     add_connection(own, connection);
+    own->all.connections++;
+    own->all.bytes += kafka_payload_of(connection->from_client) + kafka_payload_of(connection->from_broker);
     own->is_legacy |= is_legacy;
     own->has_unread[KAFKA_NO_FLOW] |=
         is_legacy || connection->tls.has_application_data || connection->from_client->faults.undecrypted.bytes > 0;
@@ -356,6 +404,7 @@ const kafka_analyzer kafka_clients_analyzer = {
     .state_size = sizeof(connection_state),
     .on_request = on_request,
     .on_response = on_response,
+    .on_end = on_end,
     .on_retired = on_retired,
 };
 

@@ -48,12 +48,16 @@ typedef struct {
     int16_t acks;   /* of the last request */
     uint64_t records, bytes, batches;
     uint64_t markers;                           /* control records, which are among `records` */
-    kafka_moment first_progress, last_progress; /* records were acknowledged or delivered */
+    uint64_t repeated, unacknowledged;          /* likewise those delivered before, and those rejected or unanswered */
+    kafka_moment first_progress, last_progress; /* records were acknowledged, or delivered for the first time */
     kafka_moment last_records;                  /* the last message with records */
     int64_t newest_timestamp;                   /* in that message, in milliseconds */
 
     /* Without a topic */
     kafka_moment first_contact;
+    struct {
+        uint64_t requests, connections, bytes; /* of all APIs, and in both directions */
+    } all;
     bool has_flow[KAFKA_FLOWS];   /* it has sent such a request, which need not name a topic */
     bool has_unread[KAFKA_FLOWS]; /* a message was not read in full, so any topic may have more records */
     bool is_legacy;               /* it speaks the protocol of Kafka 0.7 */

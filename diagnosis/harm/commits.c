@@ -73,6 +73,9 @@ kafka_book_commit_message(const kafka_event *event, kafka_account *account)
     kafka_member *member = event->request ? kafka_member_of(event, account) : NULL;
     kafka_subscription *subscription = NULL;
 
+    account->has_tried_commit = true;
+    if (event->request && !member)
+        kafka_adopt_fetches(event->connection->client, account, false);
     if (event->message->is_partial)
         account->cut_commit = event->now.frame;
     if (event->message->is_request || !event->request)

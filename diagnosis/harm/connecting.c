@@ -8,6 +8,7 @@
 
 #include "diagnosis/model/handshakes.h"
 #include "diagnosis/model/host_names.h"
+#include "diagnosis/model/traits.h"
 
 #define MAX_REJECTION (5 * KAFKA_SECOND)  /* from the SYN to a close that rejects the client */
 #define MIN_FAILING   (2 * KAFKA_SECOND)  /* with an endpoint that has never served anybody */
@@ -39,6 +40,7 @@ static void look_for_fallback(void *entry);
 static kafka_table dead_ends = KAFKA_TABLE_OF(kafka_goal, "failed endpoints", .conclude = look_for_fallback);
 static kafka_table losses = KAFKA_TABLE_OF(loss, "clients", .lifetime = KAFKA_LASTING);
 static kafka_table first_losses = KAFKA_TABLE_OF(const loss *, "hosts", .lifetime = KAFKA_LASTING);
+static kafka_table failed_dials = KAFKA_TABLE_OF(int64_t, "hosts", .lifetime = KAFKA_LASTING); /* and endpoints */
 static kafka_table endpoints = KAFKA_TABLE_OF(service, "endpoints", .lifetime = KAFKA_LASTING);
 static kafka_table families = KAFKA_TABLE_OF(bool, "ports", .lifetime = KAFKA_LASTING); /* with a port that serves */
 static kafka_table lone_brokers = KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING);
@@ -175,18 +177,60 @@ note_loss(const kafka_connection *connection)
     known->when = MAX(known->when, is_closed ? connection->closed.ns : connection->last_seen.ns);
 }
 
+/* The first loss from `at` on that belongs to an episode of dialing; NULL if there is none. */
+static const loss *
+loss_in(const kafka_episode *episode, const loss *at)
+{
+    while (at && (at->when < episode->began.ns - MAX_REDIAL || at->when > episode->ended.ns))
+        at = at->next;
+    return at;
+}
+
+static const loss *
+first_loss_in(const kafka_episode *episode)
+{
+    const loss *const *first =
+        kafka_table_find(&first_losses, (kafka_key){ episode->goal.client->host, episode->goal.object, 0 });
+
+    return first && (episode->last.detail == refused || episode->last.detail == ignored) ? loss_in(episode, *first)
+                                                                                         : NULL;
+}
+
 void
 kafka_add_cut_off_clients(const kafka_episode *episode, GPtrArray *clients)
 {
-    if (episode->last.detail != refused && episode->last.detail != ignored)
-        return;
-
-    const loss *const *first =
-        kafka_table_find(&first_losses, (kafka_key){ episode->goal.client->host, episode->goal.object, 0 });
     int start = (int)clients->len;
-    for (const loss *at = first ? *first : NULL; at; at = at->next)
-        if (at->when >= episode->began.ns - MAX_REDIAL && at->when <= episode->ended.ns)
-            g_ptr_array_insert(clients, start, (void *)at->client);
+
+    for (const loss *at = episode->goal.kind == KAFKA_GOAL_DIALING ? first_loss_in(episode) : NULL; at;
+         at = loss_in(episode, at->next))
+        g_ptr_array_insert(clients, start, (void *)at->client);
+}
+
+/*
+ * The progress of a host excuses a dead endpoint only if that endpoint's own clients make it: others may use another
+ * cluster. The capture would show such progress if it has the host's traffic with other brokers.
+ */
+static bool
+is_stranded(const kafka_episode *episode)
+{
+    const loss *at = episode ? first_loss_in(episode) : NULL;
+
+    if (!at)
+        return episode && kafka_is_only_broker(episode->goal.object);
+    for (; at; at = loss_in(episode, at->next))
+        for (unsigned activity = 0; activity < KAFKA_ACTIVITIES; activity++)
+            if (kafka_progress_of(at->client)->last_success[activity] > at->when + KAFKA_SECOND)
+                return false;
+    return kafka_is_only_known_broker(episode->goal.object) ||
+           kafka_is_busy_since(episode->goal.client, episode->began.ns + KAFKA_SECOND);
+}
+
+int64_t
+kafka_last_failed_dial(const kafka_client *client, const kafka_broker *endpoint)
+{
+    const int64_t *last = kafka_table_find(&failed_dials, (kafka_key){ client->host, endpoint, 0 });
+
+    return last ? *last : 0;
 }
 
 static void
@@ -207,10 +251,12 @@ on_end(const kafka_event *event)
     failure.since = failure.when = connection->opened;
     if (!connection->is_established && connection->closed_by == KAFKA_NOBODY)
         failure.when.ns = connection->last_seen.ns;
-    failure.patience = !has_served                          ? MIN_FAILING
-                       : kafka_is_only_known_broker(broker) ? KAFKA_RETRY_PATIENCE
-                                                            : MAX_RESTART;
-    failure.is_optional = true; /* a client that works has other brokers, or another address of this name */
+    *(int64_t *)kafka_table_get(&failed_dials, (kafka_key){ connection->client->host, broker, 0 }) = failure.when.ns;
+    /* A client that works has other brokers, or another address of this name. */
+    failure.is_optional = !has_served || !is_stranded(kafka_open_episode(goal_of(connection)));
+    failure.patience = !has_served                                                  ? MIN_FAILING
+                       : !failure.is_optional || kafka_is_only_known_broker(broker) ? KAFKA_RETRY_PATIENCE
+                                                                                    : MAX_RESTART;
     failure.if_busy = has_served || broker->is_advertised || has_other_family ? KAFKA_NOTE : KAFKA_WARNING;
     /* The client has another address in the other IP version, so its progress there cannot be linked to this one. */
     failure.has_alternative = failure.has_ceiling =

@@ -7,11 +7,12 @@
 #include "harm.h"
 #include "ledger_rules.h"
 
-#define SLACK       KAFKA_SECOND        /* events this close together count as simultaneous */
-#define MIN_SILENCE (5 * KAFKA_SECOND)  /* of a client that has stopped */
-#define WINDOW      (10 * KAFKA_SECOND) /* the least time over which a rate is measured */
-#define SLOWDOWN    5                   /* the factor by which the rate must fall */
-#define MIN_RECORDS 100                 /* before that */
+#define SLACK        KAFKA_SECOND        /* events this close together count as simultaneous */
+#define MIN_SILENCE  (5 * KAFKA_SECOND)  /* of a client that has stopped */
+#define WINDOW       (10 * KAFKA_SECOND) /* the least time over which a rate is measured */
+#define SLOWDOWN     5                   /* the factor by which the rate must fall */
+#define MIN_RECORDS  100                 /* before that */
+#define MAX_UNSERVED (30 * KAFKA_SECOND) /* without a record, or half of the capture: an active consumer gets some */
 
 /* Work is a successful Produce or Fetch, even an empty one, or a commit that moves the group forward. */
 typedef enum {
@@ -30,8 +31,11 @@ typedef struct {
     const char *name;
     int64_t named; /* the last work that has this name */
     int64_t first, last, longest_gap, second_gap;
-    int64_t asked, referred; /* its last request, and when it last had reason to use another broker */
-    int64_t records;
+    int64_t asked, referred;    /* its last request, and when it last had reason to use another broker */
+    int64_t records, served;    /* and when it has last received any, or else has begun */
+    const kafka_broker *broker; /* of its last work */
+    int64_t closed, dropped;    /* the last end of a connection with this work, and the last one by a broker */
+    bool was_dropped_idle;
     sample older, newer;           /* at least WINDOW apart */
     double weighted_rate;          /* until `newer`: the sum, over all records, of the rate in their window */
     bool is_open, is_long_polling; /* when the capture ends */
@@ -42,7 +46,7 @@ typedef struct {
     rhythm work[KINDS];
     int64_t request, heartbeat, left; /* the last of each */
     int64_t newest, record_age;       /* in milliseconds */
-    bool has_readings, has_unread, has_uncommitted;
+    bool has_readings, has_unread, has_uncommitted, never_commits;
 } history;
 
 typedef struct {
@@ -74,12 +78,14 @@ add_work(const kafka_event *event, history *known, work_kind kind, bool is_commi
     int64_t now = MAX(event->now.ns, work->last);
 
     if (work->first == 0) { /* a connection from before the capture has been silent since its start */
-        work->first = now;
+        work->first = work->served = now;
         work->last = event->connection->opened.frame == 0 ? kafka_clock_start : now;
     }
     work->second_gap = MAX(work->second_gap, MIN(work->longest_gap, now - work->last));
     work->longest_gap = MAX(work->longest_gap, now - work->last);
     work->last = ((connection_state *)event->state)->worked[kind] = now;
+    if (!is_commit)
+        work->broker = event->connection->broker;
     if (!is_commit || work->name != names[kind]) {
         work->name = is_commit ? "commit" : names[kind];
         work->named = event->request ? event->request->sent.ns : now;
@@ -90,7 +96,10 @@ add_work(const kafka_event *event, history *known, work_kind kind, bool is_commi
         work->older = work->newer;
         work->newer = (sample){ now, work->records };
     }
-    work->records += kind == WRITING && event->request ? event->request->records : kafka_record_count(event->message);
+    int64_t count = kind == WRITING && event->request ? event->request->records : kafka_record_count(event->message);
+    work->records += count;
+    if (count > 0 || is_commit || event->message->is_partial || event->message->exchange->is_of_follower)
+        work->served = now;
 }
 
 static void
@@ -170,7 +179,13 @@ on_end(const kafka_event *event)
             work->is_long_polling |=
                 is_open && kind == READING && end - request->sent.ns <= kafka_allowed_time(connection, request) + SLACK;
         }
-        if (connection->closed_by == KAFKA_BROKER || (is_open && sent > state->request + SLACK))
+        work->closed = MAX(work->closed, end);
+        if (connection->closed_by == KAFKA_BROKER) {
+            work->dropped = MAX(work->dropped, end);
+            work->was_dropped_idle |= !request && end - sent >= WINDOW;
+        }
+        if (is_open ? sent > state->request + SLACK
+                    : connection->closed_by == KAFKA_BROKER && !kafka_is_only_known_broker(connection->broker))
             work->referred = MAX(work->referred, end);
     }
 }
@@ -187,6 +202,8 @@ on_capture_end(const kafka_event *event _U_)
                     continue;
                 history *known = history_of(at->source.connection.client);
                 known->has_readings = true;
+                known->never_commits |= !account->has_tried_commit && at->last_delivery != 0 &&
+                                        account->heartbeat.when.ns - account->blind >= 2 * WINDOW;
                 if (kafka_is_given_up(at))
                     continue;
                 if (at->fetched > at->committed &&
@@ -221,7 +238,7 @@ has_slowed(const rhythm *work, kafka_continuity *found)
 }
 
 static const char *
-describe_remainder(const history *known, const rhythm *work, bool has_left)
+describe_remainder(const history *known, const rhythm *work, bool has_left, bool is_refused)
 {
     int64_t recent = MAX(work->last + SLACK, kafka_now.ns - KAFKA_MAX_HEARTBEAT_GAP);
 
@@ -229,21 +246,29 @@ describe_remainder(const history *known, const rhythm *work, bool has_left)
         return "it left its group";
     if (work->asked > work->last + SLACK)
         return "later ones did not succeed";
+    if (is_refused)
+        return "later connections from its host failed";
     if (known->heartbeat > recent)
         return "heartbeats go on";
     if (known->request > recent)
         return "other requests go on";
-    return work->is_open ? "its connection stays open" : "its connection is closed";
+    return work->is_open                   ? "its connection stays open"
+           : work->dropped == work->closed ? "the broker closed its connection"
+                                           : "its connection is closed";
 }
 
 static kafka_continuity
-judge_work(const history *known, work_kind kind)
+judge_work(const kafka_client *client, const history *known, work_kind kind)
 {
     const rhythm *work = &known->work[kind];
     int64_t silence = kafka_now.ns - work->last;
     bool has_left = kind == READING && known->left > MAX(known->heartbeat, work->last - SLACK) &&
                     (silence > SLACK || !work->is_open); /* other processes may share its client ID */
     bool is_referred = work->referred > work->last - MIN_SILENCE && !has_left;
+    bool is_refused = !has_left && !work->is_open && kafka_last_failed_dial(client, work->broker) > work->last;
+    /* Only its own close shows that a client has gone, and only if nothing follows. */
+    bool has_closed = !work->is_open && !is_referred && !is_refused && work->dropped < work->last &&
+                      known->request <= work->closed + MIN_SILENCE;
     bool is_settled = work->asked <= work->last && work->unanswered < work->last;
     bool is_done = kind == READING ? known->has_readings && !known->has_unread && !known->has_uncommitted : is_settled;
     is_done &= kind != READING || known->heartbeat == 0 || has_left; /* a member that is killed does not leave */
@@ -251,8 +276,10 @@ judge_work(const history *known, work_kind kind)
     bool may_slow = (kind == WRITING || known->has_unread) && work->referred == 0;
     kafka_continuity found = { .last = work->named,
                                .work = work->name,
-                               .since = describe_remainder(known, work, has_left),
-                               .is_gone = has_left || (!work->is_open && !is_referred) };
+                               .since = describe_remainder(known, work, has_left, is_refused),
+                               .is_gone = has_left || has_closed,
+                               .was_dropped = work->was_dropped_idle,
+                               .never_commits = kind == READING && known->never_commits };
 
     if (kind == READING && !has_left && known->heartbeat > work->last + SLACK) /* only its fetcher has closed */
         found.is_gone = false;
@@ -262,7 +289,7 @@ judge_work(const history *known, work_kind kind)
         found.state = may_slow && has_slowed(work, &found) ? KAFKA_SLOWED : KAFKA_ACTIVE;
     else if (kind == ADMINISTERING) /* an application keeps its admin client until it needs it again */
         found.state = KAFKA_NO_WORK;
-    else if (is_referred)
+    else if (is_referred && !is_refused)
         found.state = KAFKA_OUT_OF_VIEW;
     else if (silence < MAX(MIN_SILENCE, 2 * work->longest_gap) ||
              (kind == WRITING && work->last - work->first < SLACK) ||
@@ -270,24 +297,25 @@ judge_work(const history *known, work_kind kind)
         found.state = KAFKA_PAUSED;
     else
         found.state = KAFKA_STOPPED;
+    if (kind == READING && found.state == KAFKA_ACTIVE &&
+        kafka_now.ns - work->served >= CLAMP((kafka_now.ns - kafka_clock_start) / 2, WINDOW, MAX_UNSERVED)) {
+        found.state = KAFKA_UNSERVED;
+        found.last = work->served;
+    }
+    if (kind == WRITING)
+        found.record_age = CLAMP(known->record_age, 0, INT64_MAX / KAFKA_MILLISECOND) * KAFKA_MILLISECOND;
     return found;
 }
 
 /* Lookups of offsets and the like are work only for a tool or a node, which has no group. */
 kafka_continuity
-kafka_continuity_of(const kafka_client *client)
+kafka_continuity_of(const kafka_client *client, bool of_writes)
 {
     const history *known = kafka_table_find(&histories, (kafka_key){ .first = client });
-    kafka_continuity found = { .state = KAFKA_NO_WORK };
+    bool is_tool = known && !known->heartbeat && !known->work[WRITING].asked && !known->work[READING].asked &&
+                   !known->work[READING].first;
+    work_kind kind = of_writes ? WRITING : is_tool ? ADMINISTERING : READING;
 
-    for (work_kind kind = 0; known && kind < KINDS; kind++) {
-        if (known->work[kind].first == 0 ||
-            (kind == ADMINISTERING && (known->heartbeat || known->work[WRITING].asked || known->work[READING].asked)))
-            continue;
-        kafka_continuity one = judge_work(known, kind);
-        if (one.state < found.state)
-            found = one;
-    }
-    found.record_age = known ? CLAMP(known->record_age, 0, INT64_MAX / KAFKA_MILLISECOND) * KAFKA_MILLISECOND : 0;
-    return found;
+    return known && known->work[kind].first != 0 ? judge_work(client, known, kind)
+                                                 : (kafka_continuity){ .state = KAFKA_NO_WORK };
 }

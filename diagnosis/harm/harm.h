@@ -45,17 +45,21 @@ bool kafka_is_only_known_broker(const kafka_broker *endpoint);
  */
 void kafka_add_cut_off_clients(const kafka_episode *episode, GPtrArray *clients);
 
+/** When a connection from the client's host to the endpoint has last failed before it served anything; 0: never. */
+int64_t kafka_last_failed_dial(const kafka_client *client, const kafka_broker *endpoint);
+
 /** The address of the same name in the other IP version, if it has served a connection after this frame; or zero. */
 kafka_sighting kafka_fallback_from(const kafka_broker *endpoint, uint32_t frame);
 
 /* continuity.c */
 
-/** A client that both writes and reads has the earlier of its two states. */
+/** Of two states, the earlier one is the worse. */
 typedef enum {
     KAFKA_STOPPED,
     KAFKA_SLOWED,
     KAFKA_OUT_OF_VIEW, /* it was sent to another broker, or its later requests cannot be read */
     KAFKA_PAUSED,      /* the capture is too short to tell its silence from its usual pace */
+    KAFKA_UNSERVED,    /* it keeps fetching, but receives no record */
     KAFKA_ACTIVE,
     KAFKA_FINISHED,
     KAFKA_NO_WORK /* it only connects, looks up, or keeps up its membership */
@@ -63,16 +67,18 @@ typedef enum {
 
 typedef struct {
     kafka_continuity_state state;
-    int64_t last;              /* the time of its last successful work */
+    int64_t last;              /* the time of its last successful work; if unserved, of its last record */
     const char *work;          /* what that was: "write", "Fetch", "commit" or "request" */
     const char *since;         /* a phrase about what it has done since, if it has stopped */
     bool is_gone;              /* it has left its group or closed its connections */
     double rate, earlier_rate; /* records per second, if it has slowed down */
     int64_t record_age;        /* of the last new records that it sent; 0: there were none */
+    bool was_dropped;          /* a broker has closed a connection that was idle after this work */
+    bool never_commits;        /* it receives records and sends heartbeats, and its group tries no commit */
 } kafka_continuity;
 
-/** Once the capture has ended. It needs kafka_findings_are_required. */
-kafka_continuity kafka_continuity_of(const kafka_client *client);
+/** Of its writes, or else of its other work, once the capture has ended. It needs kafka_findings_are_required. */
+kafka_continuity kafka_continuity_of(const kafka_client *client, bool of_writes);
 
 /* greetings.c */
 
@@ -119,6 +125,9 @@ typedef struct {
     uint64_t stalls;   /* connections on which bytes have waited long for a retransmission or a zero window */
     bool is_encrypted; /* any of the connections uses TLS, apart from `failed_tls` */
 } kafka_peer;
+
+/** The bytes of TCP payload in one direction, without retransmissions. */
+uint64_t kafka_payload_of(const kafka_direction *direction);
 
 /** Once the capture has ended: all kafka_peer, the busiest first. To be freed with g_ptr_array_unref(). */
 GPtrArray *kafka_list_peers(void);

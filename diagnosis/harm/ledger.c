@@ -163,6 +163,7 @@ kafka_join_topics(kafka_subscription *nameless, const kafka_topic *name)
     kafka_subscription *named = find_subscription(account, name);
 
     nameless->probable_name = name;
+    kafka_suggest_name(nameless->topic, name);
     *(const kafka_topic **)kafka_table_get(&aliases, (kafka_key){ kafka_owner_of(account), name, 0 }) =
         *(const kafka_topic **)kafka_table_get(&topics, (kafka_key){ account->cluster, name, 0 }) = nameless->topic;
     if (!named)
@@ -431,9 +432,6 @@ kafka_failure_of_reading(const kafka_reading *reading, kafka_habit habit, kafka_
         .api_key = KAFKA_ABSENT,
         .patience = INT64_MAX,
         .is_by_outcome = true,
-        .backlog = { .partition = reading->partition,
-                     .fetched = reading->fetched,
-                     .committed = reading->committed,
-                     .probable_name = reading->subscription->probable_name },
+        .backlog = { .partition = reading->partition, .fetched = reading->fetched, .committed = reading->committed },
     };
 }

@@ -33,7 +33,7 @@ typedef struct {
     int64_t longest_wait;   /* from a delivery to its commit, in any partition */
     uint32_t cut_commit;    /* the last frame with a commit that is not fully captured */
     int64_t nameless_fetch; /* its last Fetch of a topic whose name is unknown */
-    bool has_fetched, has_committed, has_rack;
+    bool has_fetched, has_committed, has_tried_commit, has_rack;
     uint32_t adopted_in; /* the frame: see kafka_adopt_fetches() */
 
     /* See members.h and stalls.c */
@@ -111,10 +111,11 @@ typedef struct {
     unsigned waits;        /* commits that have followed a delivery */
     uint32_t committed_in; /* the frame of the last accepted commit */
 
-    /* An episode of refetching.c that ends with a commit beyond `offset` */
+    /* See refetching.c: the reader has gone back to one offset `returns` times, from `first` to `last`. */
     struct {
-        kafka_goal goal; /* its client is NULL if there is none */
-        int64_t offset;
+        kafka_goal goal; /* of an episode that ends with a commit beyond the offset; its client is NULL: none */
+        int64_t offset, first, last;
+        uint64_t returns;
     } loop;
 
     /* See members.h, stalls.c and pace.c */
@@ -133,6 +134,14 @@ typedef struct {
     kafka_pace fetching, committing_pace;
 } kafka_reading;
 
+/** Does the reader keep going back to `loop.offset`, without committing beyond it? */
+static inline bool
+kafka_is_stuck(const kafka_reading *reading)
+{
+    return reading->loop.returns > 1 && reading->committed <= reading->loop.offset &&
+           kafka_now.ns - reading->loop.last <= MAX(reading->loop.last - reading->loop.first, KAFKA_RETRY_PATIENCE);
+}
+
 /** The reader that the fetches on a connection belong to. */
 kafka_account *kafka_account_of_client(const kafka_connection *connection);
 
@@ -143,8 +152,8 @@ void kafka_bind_fetches(const kafka_connection *connection, const char *group);
 kafka_account *kafka_account_of_group(const kafka_connection *connection, const char *group);
 
 /**
- * A Fetch names no group. Credits this one with what a client has fetched before its first captured heartbeat. If the
- * client has just joined, closed connections were those of another process.
+ * A Fetch names no group. Credits this one with what a client has fetched before its first captured heartbeat or
+ * commit. If the client has just joined, closed connections were those of another process.
  */
 void kafka_adopt_fetches(const kafka_client *client, kafka_account *account, bool has_joined);
 

@@ -62,8 +62,8 @@ void kafka_conclude_stalls(kafka_account *account);
 
 /*
  * Fetch has topic IDs from version 13 on, and OffsetCommit only from version 10. A capture that begins after a
- * client's Metadata ties the two together only through their offsets. The match is a guess: it stays in the ledger,
- * and findings keep the ID.
+ * client's Metadata ties the two together only through their offsets. The match is a guess: findings keep the ID,
+ * and outputs show the name as probable.
  */
 
 /** Joins the topics of a group that match. Subscriptions and readings of the account may end. */

@@ -6,13 +6,15 @@
 
 #include "harm.h"
 
+#include "diagnosis/core/format.h"
+
 #define MAX_ON_PAGE 5
 
 static kafka_table peers =
     KAFKA_TABLE_OF(kafka_peer, "pairs of client host and broker", .lifetime = KAFKA_LASTING - 1); /* by both */
 
-static uint64_t
-payload_of(const kafka_direction *direction)
+uint64_t
+kafka_payload_of(const kafka_direction *direction)
 {
     return direction->fin != 0 ? direction->fin - direction->start : kafka_bytes_sent(direction);
 }
@@ -33,7 +35,8 @@ static bool
 is_failed_tls(const kafka_connection *connection)
 {
     return connection->tls.has_client_hello && connection->closed_by != KAFKA_NOBODY &&
-           connection->from_broker->segments > 0 && payload_of(connection->from_broker) <= 1; /* a FIN counts as one */
+           connection->from_broker->segments > 0 &&
+           kafka_payload_of(connection->from_broker) <= 1; /* a FIN counts as one */
 }
 
 static void
@@ -47,7 +50,7 @@ on_retired(const kafka_event *event)
 
     kafka_key key = { kafka_host_of(client), kafka_broker_of(connection), 0 };
     kafka_peer *peer = kafka_table_get(&peers, key);
-    uint64_t undecrypted = undecrypted_bytes(connection, payload_of(client) + payload_of(broker));
+    uint64_t undecrypted = undecrypted_bytes(connection, kafka_payload_of(client) + kafka_payload_of(broker));
 
     peer->host = key.first;
     peer->broker = key.second;
@@ -55,9 +58,10 @@ on_retired(const kafka_event *event)
         peer->first = connection->first_seen;
     if (connection->last_seen.ns >= peer->last.ns)
         peer->last = connection->last_seen;
-    peer->failed_connections += connection->opened.frame != 0 && !connection->is_established && payload_of(client) == 0;
-    peer->to_broker += payload_of(client);
-    peer->from_broker += payload_of(broker);
+    peer->failed_connections +=
+        connection->opened.frame != 0 && !connection->is_established && kafka_payload_of(client) == 0;
+    peer->to_broker += kafka_payload_of(client);
+    peer->from_broker += kafka_payload_of(broker);
     peer->undecrypted += undecrypted;
     peer->retransmissions += client->path.retransmissions + broker->path.retransmissions;
     peer->failed_tls += is_failed_tls(connection);
@@ -90,18 +94,6 @@ kafka_list_peers(void)
     return all;
 }
 
-/* Wireshark's and GLib's formats depend on the locale. */
-static void
-append_size(GString *page, uint64_t bytes, const char *direction)
-{
-    static const char *const units[] = { "B", "kB", "MB", "GB", "TB" };
-    unsigned unit = 0;
-
-    for (; bytes >= 10000 && unit + 1 < array_length(units); unit++)
-        bytes = (bytes + 500) / 1000;
-    g_string_append_printf(page, ", %" PRIu64 " %s %s", bytes, units[unit], direction);
-}
-
 static void
 append_peer(GString *page, const kafka_peer *peer)
 {
@@ -114,8 +106,8 @@ append_peer(GString *page, const kafka_peer *peer)
                                KAFKA_PLURAL(peer->failed_tls));
     if (!peer->is_encrypted && peer->failed_tls == 0 && peer->to_broker + peer->from_broker > 0)
         g_string_append(page, ", not encrypted");
-    append_size(page, peer->to_broker, "out");
-    append_size(page, peer->from_broker, "in");
+    g_string_append_printf(page, ", %s out, %s in", kafka_format_size(peer->to_broker).text,
+                           kafka_format_size(peer->from_broker).text);
     if (peer->retransmissions > 0)
         g_string_append_printf(page, ", %" PRIu64 " retransmission%s", peer->retransmissions,
                                KAFKA_PLURAL(peer->retransmissions));

@@ -87,11 +87,12 @@ failure_of(const kafka_event *event, const kafka_reading *reading, const progres
     failure.habit = KAFKA_REFETCHING;
     failure.subject.topic = reading->source_topic;
     failure.detail = "delivers the same offset again, as the client has asked";
-    failure.patience = 0;
     failure.offset = state->offset;
     /* An application seeks to the record that has failed. After a crash or a rebalance, it can be any later one. */
     failure.last_offset = state->has_resumed ? state->furthest_end - 1 : state->offset;
     failure.series = *series;
+    if (series == &state->returns) /* it is stuck in the pauses between its returns too */
+        failure.since = series->first;
     return failure;
 }
 
@@ -103,24 +104,21 @@ judge_return(const kafka_event *event, kafka_reading *reading, const progress *s
     kafka_failure failure =
         failure_of(event, reading, state, state->repeats.count > 0 ? &state->repeats : &state->returns);
 
-    if (state->repeats.count == 0 && state->returns.count >= MIN_RETURNS) {
-        kafka_fail_at(goal, &failure);
-        return;
-    }
+    bool is_certain = state->repeats.count == 0 && state->returns.count >= MIN_RETURNS;
     if (state->repeats.count >= MIN_REPEATS) {
         failure.habit = KAFKA_REPEATING_LAST;
         goal.kind = KAFKA_GOAL_DELIVERY;
-    } else if (state->repeats.count > 0 || state->returns.count < MIN_SLOW_RETURNS || !account->group ||
-               !state->has_restarted || event->now.ns - state->first_delivery < MIN_LOOP ||
-               account->blind >= state->first_delivery || reading->committed > state->offset) {
+    } else if (!is_certain && (state->repeats.count > 0 || state->returns.count < MIN_SLOW_RETURNS || !account->group ||
+                               !state->has_restarted || event->now.ns - state->first_delivery < MIN_LOOP ||
+                               account->blind >= state->first_delivery || reading->committed > state->offset)) {
         return;
     }
-    failure.is_by_outcome = true;
-    failure.patience = INT64_MAX;
-    if (reading->loop.goal.client && reading->loop.goal.client != goal.client) /* another member has taken over */
+    failure.is_by_outcome = !is_certain;
+    failure.patience = is_certain ? 0 : INT64_MAX;
+    if (reading->loop.goal.client) /* another member may have taken over */
         goal.client = reading->loop.goal.client;
-    reading->loop.goal = goal;
-    reading->loop.offset = state->offset;
+    if (!is_certain || reading->committed <= state->offset)
+        reading->loop.goal = goal;
     kafka_fail_at(goal, &failure);
 }
 
@@ -155,6 +153,10 @@ count_return(const kafka_event *event, const kafka_fetched_partition *partition,
         kafka_extend_run(&state->repeats, event->connection, event->now, 0);
     else
         state->repeats = (kafka_run){ 0 };
+    reading->loop.offset = offset;
+    reading->loop.returns = state->returns.count;
+    reading->loop.first = state->returns.first.ns;
+    reading->loop.last = event->now.ns;
     judge_return(event, reading, state);
 }
 

@@ -61,7 +61,10 @@ append_goal(wmem_strbuf_t *text, const kafka_episode *episode, bool is_delay)
     else if (episode->activity == KAFKA_CONNECT)
         wmem_strbuf_append_printf(text, last->name ? "log in to %s" : "connect to %s", subject->broker->label);
     else if (episode->activity == KAFKA_JOIN)
-        wmem_strbuf_append_printf(text, "%s %s%s", is_delay ? "hear from the coordinator of" : "join or stay in",
+        wmem_strbuf_append_printf(text, "%s %s%s",
+                                  last->api_key == KAFKA_API_FIND_COORDINATOR ? "find the coordinator of"
+                                  : is_delay                                  ? "hear from the coordinator of"
+                                                                              : "join or stay in",
                                   subject->group ? "the group " : "its group", subject->group ? subject->group : "");
     else
         wmem_strbuf_append(text, verbs[episode->activity]);

@@ -42,6 +42,7 @@ filter_of(wmem_allocator_t *scope, const kafka_finding *const *findings, unsigne
     uint32_t streams[MAX_STREAMS];
     unsigned stream_count = 0;
     const char *narrowing = findings[0]->cause->filter;
+    const char *host = findings[0]->subject.client ? findings[0]->subject.client->host : NULL; /* of all of them */
 
     for (unsigned i = 0; i < count; i++) {
         const kafka_finding *finding = findings[i];
@@ -50,6 +51,8 @@ filter_of(wmem_allocator_t *scope, const kafka_finding *const *findings, unsigne
             add_broker(brokers, finding->first_broker);
         if (!is_by_broker || finding->has_several_brokers)
             stream_count = add_streams(streams, stream_count, finding);
+        if (finding->has_other_hosts || !finding->subject.client || finding->subject.client->host != host)
+            host = NULL;
         if (finding->has_incomplete)
             narrowing = NULL;
     }
@@ -65,6 +68,8 @@ filter_of(wmem_allocator_t *scope, const kafka_finding *const *findings, unsigne
     if (stream_count > 0)
         kafka_append_stream_filter(filter, streams, stream_count);
     wmem_strbuf_append(filter, terms > 1 ? ")" : "");
+    if (host && brokers->len > 0 && host != ((const kafka_broker *)brokers->pdata[0])->host)
+        wmem_strbuf_append_printf(filter, " && %s.addr == %s", strchr(host, ':') ? "ipv6" : "ip", host);
     if (narrowing && terms > 0)
         wmem_strbuf_append_printf(filter, " && %s", narrowing);
     g_ptr_array_unref(brokers);

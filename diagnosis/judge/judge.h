@@ -49,7 +49,7 @@ typedef struct {
 
 /**
  * Once findings are ranked: a kafka_client_standing for each client that has tried anything, whatever is selected.
- * To be freed with g_array_unref().
+ * An unharmed one that writes and reads has one for each role. To be freed with g_array_unref().
  */
 GArray *kafka_judge_clients(void);
 

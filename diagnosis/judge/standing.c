@@ -8,7 +8,8 @@
 
 #include "matching.h"
 
-#define WORK (1U << KAFKA_WRITE | 1U << KAFKA_READ)
+#define WORK      (1U << KAFKA_WRITE | 1U << KAFKA_READ)
+#define PRODUCING (1U << KAFKA_WRITE | 1U << KAFKA_TRANSACT)
 
 /* Among notes, many short delays are less than a long one. */
 static bool
@@ -22,14 +23,20 @@ static GHashTable *
 find_worst_episodes(void)
 {
     GHashTable *worst = g_hash_table_new(NULL, NULL);
+    GPtrArray *clients = g_ptr_array_new();
 
     for (const kafka_episode *episode = kafka_first_episode(); episode; episode = kafka_table_next(episode)) {
-        const kafka_client *client = episode->last.subject.client;
         /* A client that works with other brokers does not wait for the one that it cannot reach. */
-        if ((episode->last.kind != KAFKA_UNREACHABLE || episode->severity != KAFKA_NOTE) &&
-            is_graver(episode, g_hash_table_lookup(worst, client)))
-            g_hash_table_insert(worst, (void *)client, (void *)episode);
+        if (episode->last.kind == KAFKA_UNREACHABLE && episode->severity == KAFKA_NOTE)
+            continue;
+        g_ptr_array_set_size(clients, 0);
+        g_ptr_array_add(clients, (void *)episode->last.subject.client);
+        kafka_add_cut_off_clients(episode, clients);
+        for (unsigned i = 0; i < clients->len; i++)
+            if (is_graver(episode, g_hash_table_lookup(worst, clients->pdata[i])))
+                g_hash_table_insert(worst, clients->pdata[i], (void *)episode);
     }
+    g_ptr_array_unref(clients);
     return worst;
 }
 
@@ -56,15 +63,27 @@ kafka_judge_clients(void)
     GHashTable *worst = find_worst_episodes();
 
     for (const kafka_progress *progress = kafka_first_progress(); progress; progress = kafka_table_next(progress)) {
+        /* Without an ID and without any success, these are failed connections of a client that may be known too. */
+        if (progress->client->id ? progress->attempted == 0 : progress->succeeded == 0)
+            continue;
+
+        kafka_continuity writing = kafka_continuity_of(progress->client, true);
+        kafka_continuity other = kafka_continuity_of(progress->client, false);
         kafka_client_standing one = { .client = progress->client,
                                       .attempted = progress->attempted,
                                       .succeeded = progress->succeeded,
                                       .worst = g_hash_table_lookup(worst, progress->client),
-                                      .continuity = kafka_continuity_of(progress->client) };
+                                      .continuity = writing.state <= other.state ? writing : other };
         one.standing = standing_of(progress, one.worst, one.continuity.state == KAFKA_FINISHED);
-        /* Without an ID and without any success, these are failed connections of a client that may be known too. */
-        if (progress->client->id ? progress->attempted != 0 : progress->succeeded != 0)
+        one.continuity.record_age = writing.record_age;
+        if (one.standing == KAFKA_CLIENT_UNHARMED && writing.state != KAFKA_NO_WORK && other.state != KAFKA_NO_WORK) {
+            one.attempted = progress->attempted & PRODUCING;
+            one.continuity = writing;
             g_array_append_val(all, one);
+            one.attempted = progress->attempted & ~PRODUCING;
+            one.continuity = other;
+        }
+        g_array_append_val(all, one);
     }
     g_hash_table_unref(worst);
     return all;

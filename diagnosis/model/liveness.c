@@ -90,6 +90,8 @@ kafka_note_response(const kafka_connection *connection, const kafka_message_summ
     if (!response->errors && (api == KAFKA_API_PRODUCE || api == KAFKA_API_FETCH || api == KAFKA_API_SHARE_FETCH))
         life->last_served = kafka_now.ns;
     for (const kafka_error_row *error = response->errors; error; error = error->next) {
+        if (error->code == KAFKA_CODE_KAFKA_STORAGE_ERROR)
+            life->storage_error = kafka_sighting_of(connection, kafka_now);
         if (error->code == KAFKA_CODE_NOT_LEADER_OR_FOLLOWER || error->code == KAFKA_CODE_FENCED_LEADER_EPOCH ||
             error->code == KAFKA_CODE_NOT_COORDINATOR) {
             life->referrals = kafka_now.ns - life->last_referral > KAFKA_HANDOVER ? 1 : life->referrals + 1;

@@ -43,12 +43,13 @@ typedef struct {
 typedef struct kafka_liveness {
     kafka_capture_liveness *capture;
     kafka_sighting last_segment;
-    kafka_silence current;  /* since the last payload */
-    kafka_silence previous; /* the last one of at least KAFKA_MIN_SILENCE */
-    int64_t last_served;    /* a Produce or Fetch response without errors */
-    int64_t last_referral;  /* a response that it is no longer the leader or coordinator */
-    unsigned referrals;     /* in a row, at most KAFKA_HANDOVER apart */
-    bool is_controller;     /* a listener of the quorum */
+    kafka_silence current;        /* since the last payload */
+    kafka_silence previous;       /* the last one of at least KAFKA_MIN_SILENCE */
+    int64_t last_served;          /* a Produce or Fetch response without errors */
+    int64_t last_referral;        /* a response that it is no longer the leader or coordinator */
+    unsigned referrals;           /* in a row, at most KAFKA_HANDOVER apart */
+    kafka_sighting storage_error; /* the last response with KAFKA_STORAGE_ERROR */
+    bool is_controller;           /* a listener of the quorum */
 } kafka_liveness;
 
 static inline kafka_sighting

@@ -93,6 +93,8 @@ add_usage(kafka_usage *sum, const kafka_usage *usage)
 {
     sum->records += usage->records;
     sum->markers += usage->markers;
+    sum->repeated += usage->repeated;
+    sum->unacknowledged += usage->unacknowledged;
     sum->bytes += usage->bytes;
     sum->batches += usage->batches;
     sum->codecs |= usage->codecs;
@@ -151,6 +153,7 @@ add_own(kafka_client_row *row, const kafka_usage *own)
     for (unsigned flow = 0; flow < KAFKA_FLOWS; flow++)
         sum->is_partial |= own->has_unread[flow] && (!row->topic || flow == sum->flow);
     sum->first_contact = own->first_contact;
+    sum->all = own->all;
     kafka_collect_removed_versions(own, row->removed_versions);
     g_ptr_array_sort(row->removed_versions, compare_texts);
 }
@@ -173,9 +176,13 @@ make_row(const kafka_usage *const *parts, unsigned count)
                                .commit_lag = KAFKA_ABSENT };
     for (unsigned i = 0; i < count; i++) {
         kafka_collect_partitions(parts[i], row->partitions);
+        if (parts[i]->has_id)
+            kafka_format_uuid(row->topic_id, parts[i]->id);
         if (i > 0)
             add_usage(&row->sum, parts[i]);
     }
+    if (g_strcmp0(row->topic, row->topic_id) == 0)
+        row->probable_topic = kafka_probable_name(parts[0]->topic);
     add_own(row, own);
     for (kafka_detail detail = 0; detail < KAFKA_DETAILS; detail++) {
         for (unsigned i = 0; i < count; i++)
@@ -191,7 +198,9 @@ make_row(const kafka_usage *const *parts, unsigned count)
             g_ptr_array_add(
                 row->codecs,
                 g_ascii_strdown(val_to_str_ext_const(codec, &kafka_compression_type_values, "unknown"), -1));
-    if (kafka_are_names_selected(own->client, row->topic, row->details[KAFKA_USED_GROUP]) && is_selected)
+    if (kafka_are_names_selected(own->client, (const char *[]){ row->topic, row->topic_id, row->probable_topic },
+                                 row->details[KAFKA_USED_GROUP]) &&
+        is_selected)
         return row;
     free_row(row);
     return NULL;
@@ -231,7 +240,8 @@ add_lag(void *partition _U_, void *value, void *data)
 
     if (!reading || kafka_is_given_up(reading))
         return;
-    row->lag = kafka_add_lags(row->lag, kafka_lag_from(reading, reading->fetched));
+    row->lag = kafka_add_lags(
+        row->lag, kafka_lag_from(reading, kafka_is_stuck(reading) ? reading->loop.offset : reading->fetched));
     row->commit_lag = kafka_add_lags(row->commit_lag, kafka_lag_from(reading, reading->committed));
 }
 
@@ -284,7 +294,8 @@ compare_rows(const void *first, const void *second, void *chosen)
 
     order = order != 0 ? order : ORDER(a->sum.is_follower, b->sum.is_follower);
     order = order != 0 ? order : ORDER(highest_lag(b), highest_lag(a));
-    order = order != 0 ? order : ORDER(b->sum.bytes, a->sum.bytes);
+    order = order != 0 ? order
+                       : ORDER(b->topic ? b->sum.bytes : b->sum.all.bytes, a->topic ? a->sum.bytes : a->sum.all.bytes);
     return order != 0 ? order : compare_subjects(&a->sum, a->topic, &b->sum, b->topic);
 }
 

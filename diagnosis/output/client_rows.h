@@ -8,11 +8,14 @@
 #define KAFKA_DIAGNOSIS_OUTPUT_CLIENT_ROWS_H
 
 #include "diagnosis/harm/clients.h"
+#include "types/labels.h"
 
 /** Texts are escaped. Lists are sorted arrays of texts. */
 typedef struct {
-    kafka_usage sum; /* with `first_contact`; its topic and its private members are not to be used */
+    kafka_usage sum; /* with `first_contact` and `all`; its topic and its private members are not to be used */
     char *topic;     /* NULL: the client has written and read no topic */
+    const char *probable_topic;     /* if `topic` is an ID; NULL: none */
+    char topic_id[KAFKA_UUID_TEXT]; /* empty: the client has used only the name */
     GPtrArray *details[KAFKA_DETAILS];
     GPtrArray *broker_racks, *codecs, *removed_versions;
     GHashTable *partitions;  /* number -> the client's kafka_reading, or NULL */

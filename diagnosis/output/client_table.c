@@ -8,6 +8,7 @@
 
 #include <unistd.h>
 
+#include "diagnosis/core/format.h"
 #include "wireshark/passes.h"
 
 #define TABLE_WIDTH  150
@@ -46,18 +47,11 @@ static const struct {
     { "Last progress", false, true }, { "Lag", false, true },     { "Commit lag", false, true },
 };
 
-static double
-seconds_into_capture(kafka_moment moment)
-{
-    return kafka_seconds(MAX(moment.ns - kafka_clock_start, 0));
-}
-
 static char *
 format_last_progress(const kafka_usage *sum)
 {
     if (sum->last_progress.frame != 0)
-        return g_strdup_printf("%.0f of %.0f s", seconds_into_capture(sum->last_progress),
-                               seconds_into_capture(kafka_now));
+        return g_strdup(kafka_format_position(sum->last_progress.ns).text);
     return g_strdup(sum->has_acks && sum->acks == 0 ? "acks=0" : sum->is_partial && !sum->batches ? "unknown" : "none");
 }
 
@@ -69,10 +63,11 @@ fill_cells(char **cells, const kafka_client_row *row)
     cells[CLIENT_ID] = g_strdup(sum->client->id);
     cells[ADDRESS] = g_strdup(sum->client->host);
     cells[DIRECTION] = g_strdup(kafka_flow_name(sum->flow));
-    cells[TOPIC] = g_strdup(row->topic);
+    cells[TOPIC] = row->probable_topic ? g_strconcat(row->probable_topic, "?", NULL) : g_strdup(row->topic);
     cells[GROUP] = kafka_join_texts(row->details[KAFKA_USED_GROUP], MOST_NAMES);
     cells[PARTITIONS] = g_strdup_printf("%u", g_hash_table_size(row->partitions));
-    cells[RECORDS] = g_strdup_printf("%" PRIu64 "%s", sum->records - sum->markers, sum->is_partial ? "+" : "");
+    cells[RECORDS] = g_strdup_printf("%" PRIu64 "%s%s", sum->records - sum->markers, sum->is_partial ? "+" : "",
+                                     sum->repeated + sum->unacknowledged > 0 ? "*" : "");
     cells[BYTES] = g_strdup_printf("%" PRIu64, sum->bytes);
     if (sum->first_progress.frame != 0)
         cells[FIRST] =
@@ -113,6 +108,14 @@ describe_producer(GString *text, const kafka_client_row *row)
 }
 
 static void
+describe_traffic(GString *text, const char *before, const kafka_usage *sum)
+{
+    g_string_append_printf(text, "; %s%" PRIu64 " request%s, %" PRIu64 " connection%s, %s", before, sum->all.requests,
+                           KAFKA_PLURAL(sum->all.requests), sum->all.connections, KAFKA_PLURAL(sum->all.connections),
+                           kafka_format_size(sum->all.bytes).text);
+}
+
+static void
 append_details(GString *table, const kafka_client_row *row, char *const *cells)
 {
     GString *text = g_string_new(NULL);
@@ -123,6 +126,11 @@ append_details(GString *table, const kafka_client_row *row, char *const *cells)
                         KAFKA_PLURAL(g_hash_table_size(row->partitions)), cells[BYTES]);
     if (kafka_has_gui() && cells[FIRST])
         g_string_append_printf(text, "; first progress %s", cells[FIRST]);
+    if (row->probable_topic)
+        g_string_append_printf(text, "; topic ID %s", row->topic);
+    if (row->sum.repeated + row->sum.unacknowledged > 0)
+        g_string_append_printf(text, "; %" PRIu64 " %s", row->sum.repeated + row->sum.unacknowledged,
+                               row->sum.repeated ? "delivered again" : "not acknowledged");
     add_list(text, "", row->details[KAFKA_USED_SOFTWARE], MOST_NAMES);
     add_list(text, "user ", row->details[KAFKA_USED_USER], MOST_NAMES);
     add_list(text, "transactional ID ", row->details[KAFKA_USED_TRANSACTION], MOST_NAMES);
@@ -136,6 +144,8 @@ append_details(GString *table, const kafka_client_row *row, char *const *cells)
     if (kafka_record_age(row, &age) && age >= KAFKA_SECOND / KAFKA_MILLISECOND)
         g_string_append_printf(text, "; last record %.1f s old", (double)age / 1000);
     add_list(text, "removed from Kafka: ", row->removed_versions, UINT_MAX);
+    if (row->sum.flow != KAFKA_NO_FLOW)
+        describe_traffic(text, "client's total: ", &row->sum);
     for (const char *rest = text->str + MIN(text->len, strlen("; ")); *rest;) {
         kafka_span line = kafka_take_line(&rest, (kafka_has_gui() ? WINDOW_WIDTH : TABLE_WIDTH) - strlen(INDENT));
         g_string_append_printf(table, INDENT "%.*s\n", (int)line.length, line.bytes);
@@ -202,6 +212,7 @@ static void
 append_absence(GString *table, const kafka_client_row *row)
 {
     g_string_append(table, row->sum.is_partial ? "its requests could not be read" : "no Produce or Fetch request");
+    describe_traffic(table, "", &row->sum);
     add_list(table, "group ", row->details[KAFKA_USED_GROUP], MOST_NAMES);
     g_string_append_c(table, '\n');
 }
@@ -212,14 +223,16 @@ append_table(GString *table, const GPtrArray *rows, unsigned count, bool is_page
     size_t cell_count = ((size_t)count + 1) * COLUMNS;
     char **cells = g_new0(char *, cell_count);
     int widths[COLUMNS];
-    bool has_partial = false;
+    bool has_partial = false, has_attempts = false, has_probable = false;
 
     for (unsigned column = 0; column < COLUMNS; column++)
         cells[column] = g_strdup(columns[column].title);
     for (size_t i = 0; i < count; i++) {
         fill_cells(&cells[(i + 1) * COLUMNS], rows->pdata[i]);
-        const kafka_usage *sum = &((const kafka_client_row *)rows->pdata[i])->sum;
-        has_partial |= sum->is_partial && sum->flow != KAFKA_NO_FLOW;
+        const kafka_client_row *row = rows->pdata[i];
+        has_partial |= row->sum.is_partial && row->sum.flow != KAFKA_NO_FLOW;
+        has_attempts |= row->sum.repeated + row->sum.unacknowledged > 0;
+        has_probable |= row->probable_topic != NULL;
     }
     choose_widths(widths, cells, count + 1, is_page || kafka_has_gui());
     for (size_t i = 0; i < cell_count; i++) {
@@ -244,6 +257,11 @@ append_table(GString *table, const GPtrArray *rows, unsigned count, bool is_page
     g_free((void *)cells);
     if (has_partial)
         g_string_append(table, "+: The count is partial: packets are missing, or some records cannot be counted.\n");
+    if (has_attempts)
+        g_string_append(table, "*: The count includes records that were not acknowledged, or were delivered again.\n");
+    if (has_probable)
+        g_string_append(table,
+                        "?: The name is probable: the fetches have a topic ID, and matching commits have this name.\n");
 }
 
 char *

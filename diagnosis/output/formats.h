@@ -53,7 +53,7 @@ char *kafka_format_entry(const kafka_entry *entry, unsigned number);
 /** Up to three kafka_subject: a client of each problem, those that have stopped, then others. To be unreferenced. */
 GArray *kafka_choose_stories(const GPtrArray *entries, const GPtrArray *stopped);
 
-/** The command `kafkashark story` for each of those, below a heading. */
-void kafka_append_story_commands(GString *page, const GPtrArray *entries, const GPtrArray *stopped);
+/** The command `kafkashark story` for each of those, below a heading. If there are none, it may list all clients. */
+void kafka_append_story_commands(GString *page, const GPtrArray *entries, const GPtrArray *stopped, bool lists_clients);
 
 #endif

@@ -30,6 +30,7 @@ add_subject(wmem_strbuf_t *line, const kafka_subject *subject)
     kafka_add_json_text_if_any(line, "client_id", subject->client ? subject->client->id : NULL);
     kafka_add_json_text_if_any(line, "broker", subject->broker ? subject->broker->label : NULL);
     kafka_add_json_text_if_any(line, "topic", subject->topic ? subject->topic->name : NULL);
+    kafka_add_json_text_if_any(line, "probable_topic", kafka_probable_name(subject->topic));
     kafka_add_json_text_if_any(line, "group", subject->group);
 }
 
@@ -278,6 +279,13 @@ print_client(void *data, void *unused _U_)
     add_detail(line, "brokers", row->details[KAFKA_USED_BROKER]);
     kafka_add_json_flag(line, "follower", sum->is_follower);
     add_list(line, "removed_versions", row->removed_versions);
+    kafka_add_json_text(line, "topic_id", *row->topic_id ? row->topic_id : NULL);
+    kafka_add_json_text(line, "probable_topic", row->probable_topic);
+    kafka_add_json_number(line, "repeated_records", sum->repeated);
+    kafka_add_json_number(line, "unacknowledged_records", sum->unacknowledged);
+    kafka_add_json_number(line, "requests", sum->all.requests);
+    kafka_add_json_number(line, "connections", sum->all.connections);
+    kafka_add_json_number(line, "total_bytes", sum->all.bytes);
     kafka_print_json_line(line);
 }
 

@@ -58,8 +58,11 @@ append_subjects(GString *page, const kafka_entry *entry)
     for (unsigned part = 0; part < array_length(labels); part++) {
         unsigned count;
         char *names = kafka_list_subjects(entry, (kafka_subject_part)part, &count);
+        const char *probable = part == KAFKA_TOPICS ? kafka_probable_name(entry->lead->subject.topic) : NULL;
         if (count > 1)
             take_paragraph(page, labels[part][1], g_strdup_printf("%u: %s", count, names));
+        else if (probable)
+            take_paragraph(page, labels[part][0], g_strdup_printf("%s, which is probably %s", names, probable));
         else
             append_paragraph(page, labels[part][0], names);
         g_free(names);
@@ -235,6 +238,7 @@ typedef enum {
     GAPS, /* warnings about the capture */
     NOTES,
     LIMITS, /* notes about the capture */
+    USUAL,  /* those of them that most captures from the middle have, which share one line */
     OMITTED
 } section;
 
@@ -250,6 +254,9 @@ section_of(const GPtrArray *entries, unsigned position)
     }
     if (!is_shown)
         return OMITTED;
+    if (kafka_is_cause(lead->cause, "topic_ids_without_names") ||
+        (kafka_is_cause(lead->cause, "partial_view") && !lead->subject.variant))
+        return USUAL;
     if (lead->severity == KAFKA_NOTE)
         return lead->cause->limits_verdict ? LIMITS : NOTES;
     return lead->cause->limits_verdict ? GAPS : PROBLEMS;
@@ -307,12 +314,15 @@ kafka_format_page(kafka_capture_size size, const GPtrArray *entries)
     for (unsigned i = 0; i < verdict.lines->len; i++)
         append_verdict_line(page, verdict.lines->pdata[i]);
     kafka_append_encrypted_peers(page, verdict.has_problems);
-    if (!verdict.has_problems && kafka_capture_totals().messages > 0)
+    bool shows_clients = !verdict.has_problems && kafka_capture_totals().messages > 0;
+    if (shows_clients)
         kafka_append_first_clients(page);
 
     append_totals(page, size);
     if (verdict.has_problems)
         append_wrapped(page, "", 0, verdict.headline);
+    for (unsigned i = parts[USUAL]->len; i-- > 0;)
+        g_string_append_printf(page, "%s.%c", ((kafka_entry *)parts[USUAL]->pdata[i])->lead->summary, i ? ' ' : '\n');
     append_section(page, parts[PROBLEMS], 0);
     if (parts[NOTES]->len > 0)
         g_string_append_c(page, '\n');
@@ -322,7 +332,7 @@ kafka_format_page(kafka_capture_size size, const GPtrArray *entries)
             page, "\nNot shown: %u more of the same causes. --json (tshark: -z kafka,findings) lists all.\n",
             parts[OMITTED]->len);
     append_unseen(page, parts, verdict.unseen);
-    kafka_append_story_commands(page, entries, verdict.stopped);
+    kafka_append_story_commands(page, entries, verdict.stopped, shows_clients);
 
     for (unsigned i = 0; i < array_length(parts); i++)
         g_ptr_array_unref(parts[i]);

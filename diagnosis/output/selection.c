@@ -106,12 +106,14 @@ static bool
 is_about_selected(const kafka_finding *finding)
 {
     const kafka_subject *subject = &finding->subject;
+    const kafka_topic *topic = subject->topic;
     const char *group = subject->group ? subject->group : subject->client ? subject->client->group : NULL;
     const kafka_broker *broker =
         subject->broker || finding->has_several_brokers ? subject->broker : finding->first_broker;
     const bool found[] = {
         [CLIENT] = matches_client(subject->client),
-        [TOPIC] = matches_name(TOPIC, subject->topic ? subject->topic->name : NULL),
+        [TOPIC] =
+            topic && matches(TOPIC, (const char *[]){ topic->name, topic->id_text, kafka_probable_name(topic) }, 3),
         [GROUP] = matches_name(GROUP, group),
         [BROKER] = matches_broker(broker),
     };
@@ -150,9 +152,9 @@ kafka_is_broker_selected(const kafka_broker *broker)
 }
 
 bool
-kafka_are_names_selected(const kafka_client *client, const char *topic, const GPtrArray *groups)
+kafka_are_names_selected(const kafka_client *client, const char *const topic[3], const GPtrArray *groups)
 {
-    bool has_topic = !selectors[TOPIC] || matches_name(TOPIC, topic);
+    bool has_topic = !selectors[TOPIC] || matches(TOPIC, topic, 3);
     bool has_group = !selectors[GROUP] || matches(GROUP, (const char *const *)groups->pdata, groups->len);
 
     return has_topic && has_group && kafka_is_client_selected(client);
@@ -237,8 +239,10 @@ add_message(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const v
 {
     const kafka_message_summary *message = tapped;
 
-    for (const kafka_topic_row *row = is_open(TOPIC) ? message->topics : NULL; row; row = row->next)
+    for (const kafka_topic_row *row = is_open(TOPIC) ? message->topics : NULL; row; row = row->next) {
         matches_name(TOPIC, kafka_topic_label(pinfo->pool, row, KAFKA_LONGEST_TOPIC));
+        matches_name(TOPIC, kafka_topic_label(pinfo->pool, &(kafka_topic_row){ .id = row->id }, KAFKA_LONGEST_TOPIC));
+    }
     for (const kafka_field *field = is_open(GROUP) ? message->fields : NULL; field; field = field->next)
         if (field->role == KAFKA_GROUP_ID || field->decided_role == KAFKA_GROUP_ID)
             matches_name(GROUP, kafka_span_text(pinfo->pool, kafka_span_of(message, field)));

@@ -21,8 +21,8 @@ bool kafka_is_client_selected(const kafka_client *client);
 /** The same for a broker. */
 bool kafka_is_broker_selected(const kafka_broker *broker);
 
-/** The same for a client, a topic, which may be NULL, and any of several groups. */
-bool kafka_are_names_selected(const kafka_client *client, const char *topic, const GPtrArray *groups);
+/** Likewise for a client, any of three names of a topic, which may be NULL, and any of several groups. */
+bool kafka_are_names_selected(const kafka_client *client, const char *const topic[3], const GPtrArray *groups);
 
 /** Prints a JSON line for each address and each advertised name of the selected brokers. */
 void kafka_print_selected_brokers(void);

@@ -6,6 +6,7 @@
 
 #include "verdict.h"
 
+#include "diagnosis/core/format.h"
 #include "diagnosis/core/node_clients.h"
 #include "diagnosis/core/skipped_checks.h"
 #include "diagnosis/model/totals.h"
@@ -49,6 +50,7 @@ typedef struct {
 typedef struct {
     tally by_standing[KAFKA_CLIENT_UNHARMED];
     tally by_state[KAFKA_NO_WORK + 1]; /* the unharmed ones */
+    tally dropped, uncommitted;        /* see kafka_continuity */
     GArray *detailed;                  /* kafka_client_standing: those that have a line of their own */
     GHashTable *namesakes;             /* client IDs that several hosts use */
     bool has_progress;
@@ -286,6 +288,7 @@ static GHashTable *
 find_named_clients(const GPtrArray *entries)
 {
     GHashTable *named = g_hash_table_new(NULL, NULL);
+    GPtrArray *harmed = g_ptr_array_new();
 
     for (unsigned i = 0; i < entries->len; i++) {
         const kafka_entry *entry = entries->pdata[i];
@@ -295,22 +298,27 @@ find_named_clients(const GPtrArray *entries)
             if (key)
                 g_hash_table_insert(named, key, g_hash_table_lookup(named, key));
         }
-        if (kafka_is_problem(entry) && entry->harm)
-            g_hash_table_insert(named, (void *)entry->harm->last.subject.client, GINT_TO_POINTER(true));
+        if (kafka_is_problem(entry) && entry->harm) {
+            g_ptr_array_add(harmed, (void *)entry->harm->last.subject.client);
+            kafka_add_cut_off_clients(entry->harm, harmed);
+        }
     }
+    for (unsigned i = 0; i < harmed->len; i++)
+        g_hash_table_insert(named, harmed->pdata[i], GINT_TO_POINTER(true));
+    g_ptr_array_unref(harmed);
     return named;
 }
 
 /* That a client has stopped is said even if a problem names it. */
 static void
-count_clients(const GPtrArray *entries, census *all)
+count_clients(const GPtrArray *entries, bool has_problems, census *all)
 {
     GArray *clients = kafka_judge_clients();
     GHashTable *named = find_named_clients(entries), *nodes = judge_nodes(clients), *ids = g_hash_table_new(NULL, NULL);
 
     for (unsigned i = 0; i < clients->len; i++) {
         const kafka_client_standing *one = &g_array_index(clients, kafka_client_standing, i);
-        if (!g_hash_table_add(ids, (void *)one->client->id))
+        if (!g_hash_table_add(ids, (void *)one->client->id) && one->client != one[-1].client)
             g_hash_table_add(all->namesakes, (void *)one->client->id);
         if (!kafka_is_client_selected(one->client))
             continue;
@@ -328,6 +336,10 @@ count_clients(const GPtrArray *entries, census *all)
             g_array_append_val(all->detailed, *one);
         if (one->standing == KAFKA_CLIENT_HARMED ? g_hash_table_lookup(named, one->client) != NULL : is_named)
             continue;
+        if (one->continuity.was_dropped && !has_problems && !node)
+            count_client(&all->dropped, one);
+        if (one->continuity.never_commits)
+            count_client(&all->uncommitted, one);
         if (one->standing != KAFKA_CLIENT_UNHARMED)
             count_client(&all->by_standing[one->standing], one);
         else if (state == KAFKA_NO_WORK
@@ -339,12 +351,6 @@ count_clients(const GPtrArray *entries, census *all)
     g_hash_table_unref(nodes);
     g_hash_table_unref(named);
     g_array_unref(clients);
-}
-
-static double
-second_of(int64_t ns)
-{
-    return kafka_seconds(MAX(ns - kafka_clock_start, 0));
 }
 
 /* Clients that are still there come first, because those that are gone may just have been replaced. */
@@ -367,8 +373,8 @@ describe_continuity(const census *all, const kafka_client_standing *one, const c
 
     g_string_printf(line, "%s%s: ", label, is_unique ? client->id : client->label);
     if (work->state == KAFKA_STOPPED)
-        g_string_append_printf(line, "last %s at %.0f of %.0f s; %s; ", work->work, second_of(work->last),
-                               second_of(kafka_now.ns), work->since);
+        g_string_append_printf(line, "last %s at %s; %s; ", work->work, kafka_format_position(work->last).text,
+                               work->since);
     if (work->state == KAFKA_SLOWED)
         g_string_append_printf(line, "slowed down from %.0f to %.1f records/s; ", work->earlier_rate, work->rate);
     if (work->record_age >= OLD_RECORDS)
@@ -423,20 +429,24 @@ describe_clients(kafka_verdict *verdict, census *all)
 {
     tally *active = &all->by_state[KAFKA_ACTIVE], *finished = &all->by_state[KAFKA_FINISHED];
     const kafka_episode *open = all->by_standing[KAFKA_CLIENT_UNDECIDED].worst;
-    char after[80] = ".";
+    char after[100];
 
     describe_harmed(verdict, &all->by_standing[KAFKA_CLIENT_HARMED]);
     g_array_sort(all->detailed, compare_stops);
     describe_each(verdict, all, false);
     describe_each(verdict, all, true);
-    if (active->worst)
-        snprintf(after, sizeof after, ", with delays of up to %.1f s.", kafka_seconds(active->worst->longest));
-    add_clients(verdict->lines, "Active: ", active, after);
-    snprintf(after, sizeof after, ", %s %.0f of %.0f s.", finished->total > 1 ? "the last at" : "at",
-             second_of(finished->last), second_of(kafka_now.ns));
-    add_clients(verdict->lines, "Finished: ", finished, second_of(kafka_now.ns) >= 1 ? after : ".");
-    add_clients(verdict->unseen, "The capture does not show how ", &all->by_state[KAFKA_OUT_OF_VIEW],
-                " went on: later requests may have gone to another broker, or could not be read.");
+    add_clients(verdict->lines, "Also: ", &all->uncommitted, " received records and sent heartbeats, but no commit.");
+    add_clients(verdict->lines, "Also: brokers closed idle connections of ", &all->dropped, ".");
+    snprintf(after, sizeof after, " kept fetching, but received no record in the last %" PRId64 " s.",
+             (kafka_now.ns - all->by_state[KAFKA_UNSERVED].last) / KAFKA_SECOND);
+    add_clients(verdict->lines, "Also: ", &all->by_state[KAFKA_UNSERVED], after);
+    snprintf(after, sizeof after, ", with delays of up to %.1f s.",
+             active->worst ? kafka_seconds(active->worst->longest) : 0);
+    add_clients(verdict->lines, "Active: ", active, active->worst ? after : ".");
+    snprintf(after, sizeof after, ", %s %.60s.", finished->total > 1 ? "the last at" : "at",
+             kafka_format_position(finished->last).text);
+    add_clients(verdict->lines, "Finished: ", finished, kafka_now.ns - kafka_clock_start >= KAFKA_SECOND ? after : ".");
+    add_clients(verdict->unseen, "The capture does not show how ", &all->by_state[KAFKA_OUT_OF_VIEW], " went on.");
     add_clients(verdict->unseen, "The capture is too short to show whether ", &all->by_state[KAFKA_PAUSED],
                 " paused or stopped.");
     add_clients(verdict->unseen, "The capture shows no write or read of ", &all->by_state[KAFKA_NO_WORK], ".");
@@ -492,9 +502,9 @@ kafka_make_verdict(const GPtrArray *entries)
                    .namesakes = g_hash_table_new(NULL, NULL) };
     char *left_out = kafka_describe_left_out();
 
-    count_clients(entries, &all);
     for (unsigned i = 0; i < entries->len; i++)
         verdict.has_problems |= kafka_is_problem(entries->pdata[i]);
+    count_clients(entries, verdict.has_problems, &all);
     verdict.headline = headline(entries, verdict.has_problems, all.has_progress, left_out != NULL);
     describe_clients(&verdict, &all);
     g_array_unref(all.detailed);

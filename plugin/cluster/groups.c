@@ -243,11 +243,12 @@ kafka_update_group(kafka_connection *connection, const kafka_message_summary *me
         group->protocol = protocol_of(api_key, group->protocol);
     if (!group || !request || message->errors)
         return group;
-    if (request->member) {
+    if (request->member || api_key == KAFKA_API_OFFSET_COMMIT) { /* a consumer may assign partitions to itself */
         connection->client->has_several_groups |= connection->client->group && connection->client->group != group->name;
         connection->client->group = group->name;
-        kafka_table_find(&members, (kafka_key){ group, request->member, 0 }); /* keeps it from expiring */
     }
+    if (request->member)
+        kafka_table_find(&members, (kafka_key){ group, request->member, 0 }); /* keeps it from expiring */
     if (kafka_is_epoch_heartbeat(api_key))
         apply_epoch(group, message, request);
     else if (api_key == KAFKA_API_HEARTBEAT && message->is_request && request->generation > group->generation)

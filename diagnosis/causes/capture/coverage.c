@@ -115,7 +115,8 @@ report_partial_view(void)
         found.when.ns = 0; /* nothing began there */
         kafka_add_evidence(&found, "The capture lacks the start (SYN) of %" PRIu64 " connection%s.", known->late.count,
                            KAFKA_PLURAL(known->late.count));
-        kafka_report(&found, "Logins, assignments and timeouts from before the capture are not known");
+        kafka_report(&found,
+                     "The capture begins in the middle, so earlier logins, assignments and timeouts are not known");
     }
 }
 

@@ -16,25 +16,16 @@ static kafka_cause unnamed_topics = {
         "--topic-names FILE (tshark: -o kafka.topic_names:FILE), or capture until the clients refresh their metadata.",
 };
 
-typedef struct {
-    const kafka_topic *topic;
-    kafka_run first;
-    uint8_t id[GUID_LEN];
-} unnamed;
-
-static kafka_table topics = KAFKA_TABLE_OF(unnamed, "topics", .lifetime = KAFKA_LASTING);
+static kafka_table topics = KAFKA_TABLE_OF(kafka_run, "topics", .lifetime = KAFKA_LASTING); /* the first message */
 
 static void
 on_message(const kafka_event *event)
 {
     for (const kafka_topic_row *row = event->message->topics; row; row = row->next) {
         const kafka_topic *topic = row->id && row->name.length == 0 ? kafka_topic_of(row) : NULL;
-        unnamed *known = topic ? kafka_table_get(&topics, (kafka_key){ .first = topic }) : NULL;
-        if (known && !known->topic) {
-            *known = (unnamed){ .topic = topic };
-            kafka_extend_run(&known->first, event->connection, event->now, 0);
-            memcpy(known->id, row->id, GUID_LEN);
-        }
+        kafka_run *first = topic ? kafka_table_get(&topics, (kafka_key){ .first = topic }) : NULL;
+        if (first && first->count == 0)
+            kafka_extend_run(first, event->connection, event->now, 0);
     }
 }
 
@@ -44,10 +35,11 @@ on_capture_end(const kafka_event *event _U_)
     kafka_run run = { 0 };
     const kafka_topic *example = NULL;
 
-    for (const unnamed *known = kafka_table_first(&topics); known; known = kafka_table_next(known)) {
-        if (!kafka_topic_name(known->id)) {
-            kafka_join_runs(&run, &known->first);
-            example = known->topic;
+    for (const kafka_run *first = kafka_table_first(&topics); first; first = kafka_table_next(first)) {
+        const kafka_topic *topic = kafka_key_of(first)->first;
+        if (!kafka_topic_name(topic->id)) {
+            kafka_join_runs(&run, first);
+            example = topic;
         }
     }
     if (!example)

@@ -118,11 +118,10 @@ is_current(const kafka_failure *last)
 static char *
 describe_ending(const kafka_failure *failure, const char *ending)
 {
-    const kafka_topic *topic = failure->subject.topic;
-    const kafka_topic *name = topic->has_name || topic->successor ? NULL : failure->backlog.probable_name;
+    const char *name = kafka_probable_name(failure->subject.topic);
 
     return name ? g_strdup_printf("%s The topic is probably %s: the group's offsets for it match these fetches.",
-                                  ending, name->name)
+                                  ending, name)
                 : g_strdup(ending);
 }
 

@@ -121,7 +121,7 @@ check_repeated(const kafka_event *event, const kafka_resumption *resumed)
                        "%s %s had received %s-%d up to offset %" PRId64
                        ". After OffsetFetch in frame %u, %s fetched it again from %" PRId64
                        ". The count covers all partitions.",
-                       reason, reader->label, resumed->topic->name, resumed->partition, before->end,
+                       reason, reader->label, resumed->topic->name, resumed->partition, before->end - 1,
                        resumed->asked.frame, event->connection->client->label, resumed->offset);
     kafka_report(&found, "Group %s %s %" PRId64 " record%s of %s again, because %s", resumed->group,
                  what == BEHIND ? "fetched" : "read", found.weight, KAFKA_PLURAL(found.weight), resumed->topic->name,

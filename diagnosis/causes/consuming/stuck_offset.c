@@ -5,6 +5,7 @@
  */
 
 #include "diagnosis/core/runs.h"
+#include "diagnosis/harm/ledger.h"
 
 #define ADVICE(suspects, group, partition, offset, loss)                                                               \
     suspects                                                                                                           \
@@ -28,12 +29,39 @@ static kafka_cause stuck_offset = {
     .advice_discards_data = true,
 };
 
-typedef struct {
-    int64_t offset, last_offset;
-    const char *text;
-} known_advice;
+static const char restart_advice[] =
+    "Read in the consumer's log why it starts over before it has committed these records: it may fail on one of them "
+    "or on all, be restarted, or lose its partitions or its transaction.";
 
-static kafka_table advice = KAFKA_TABLE_OF(known_advice, "stuck partitions"); /* by goal */
+/* The other partitions of the reader. */
+typedef struct {
+    unsigned count, stuck, advancing;
+    const kafka_reading *example; /* of the stuck ones */
+    int64_t lag;                  /* of those */
+} neighbors;
+
+static neighbors
+examine_neighbors(const kafka_event *event, const kafka_failure *stuck)
+{
+    const kafka_subscription *topic = kafka_first_subscription(kafka_account_of_client(event->connection));
+    int64_t since = stuck->series.first.ns;
+    neighbors others = { 0 };
+
+    for (; topic; topic = kafka_next_owned(topic))
+        for (const kafka_reading *at = kafka_first_reading(topic); at; at = kafka_next_owned(at)) {
+            if (!at->source_topic ||
+                (at->source_topic == stuck->subject.topic && at->partition == event->episode->partition))
+                continue;
+            others.count++;
+            others.advancing += at->last_commit > since || (at->progress.ns > since && at->loop.last < since);
+            if (kafka_is_stuck(at)) {
+                others.stuck++;
+                others.example = at;
+                others.lag = kafka_add_lags(others.lag, kafka_lag_from(at, at->loop.offset));
+            }
+        }
+    return others;
+}
 
 /* A name from the wire becomes part of a command only if neither a shell nor the tool can misread it. */
 static const char *
@@ -44,23 +72,22 @@ argument(const char *name, const char *placeholder)
     return is_plain ? name : placeholder;
 }
 
-static const char *
+/* To be freed with g_free(). */
+static char *
 advice_for(const kafka_subject *subject, int32_t partition, const kafka_failure *stuck)
 {
     const char *group = argument(subject->group, "GROUP");
-    const char *topic = argument(subject->topic->has_name ? subject->topic->name : NULL, "TOPIC");
+    const char *topic = argument(kafka_topic_is_named(subject->topic) ? subject->topic->name : NULL, "TOPIC");
 
     if (stuck->last_offset == stuck->offset)
-        return wmem_strdup_printf(kafka_text_scope(),
-                                  ADVICE("Check in the consumer's log that it fails on the record at offset %" PRId64
-                                         " (kafka.record.offset), and not on a later one of a batch that it retries.",
-                                         "%s", "%s:%d", "%" PRId64, "that record"),
-                                  stuck->offset, group, topic, partition, stuck->offset + 1);
-    return wmem_strdup_printf(kafka_text_scope(),
-                              ADVICE(IN_LOG ": it can be at any offset from %" PRId64 " to %" PRId64
-                                            " (kafka.record.offset).",
-                                     "%s", "%s:%d", "NEXT_OFFSET", UP_TO_NEXT),
-                              stuck->offset, stuck->last_offset, group, topic, partition);
+        return g_strdup_printf(ADVICE("Check in the consumer's log that it fails on the record at offset %" PRId64
+                                      " (kafka.record.offset), and not on a later one of a batch that it retries.",
+                                      "%s", "%s:%d", "%" PRId64, "that record"),
+                               stuck->offset, group, topic, partition, stuck->offset + 1);
+    return g_strdup_printf(ADVICE(IN_LOG ": it can be at any offset from %" PRId64 " to %" PRId64
+                                         " (kafka.record.offset).",
+                                  "%s", "%s:%d", "NEXT_OFFSET", UP_TO_NEXT),
+                           stuck->offset, stuck->last_offset, group, topic, partition);
 }
 
 static const char last_offset_advice[] =
@@ -98,30 +125,41 @@ on_setback(const kafka_event *event)
         return;
 
     const kafka_fetched_partition *partition = kafka_find_fetched(event->connection, stuck->subject.topic, number);
-    known_advice *known = kafka_table_get(&advice, kafka_key_of_goal(event->episode->goal));
     kafka_run returns = kafka_run_of_setback(stuck);
     kafka_occurrence found = kafka_occurrence_of_run(&returns, &stuck_offset);
     found.subject.topic = partition->topic;
     found.subject.group = kafka_only_group(found.subject.client);
-    if (!known->text || known->offset != stuck->offset || known->last_offset != stuck->last_offset)
-        *known = (known_advice){ stuck->offset, stuck->last_offset, advice_for(&found.subject, number, stuck) };
-    found.advice = known->text;
-    if (stuck->is_by_outcome) { /* too few repetitions to advise skipping a record */
-        kafka_rate(&found, KAFKA_NOTE);
-        found.advice = "Read in the consumer's log why it starts over before it has committed these records: it may "
-                       "fail on one of them, be restarted, or lose its partitions or its transaction.";
-    }
-    kafka_add_evidence(
-        &found,
-        "It fetched this offset again %" PRIu64
-        " times in %.1f s, although it was delivered each time. The high watermark is %" PRId64
-        ", so its real lag is %" PRId64
-        ". The application probably fails on this record%s; one that rereads on purpose would look the same.",
-        returns.count, kafka_run_seconds(&returns), partition->high_watermark,
-        MAX(partition->high_watermark, stuck->offset) - stuck->offset,
-        stuck->last_offset == stuck->offset ? "" : " or a later one");
-    kafka_report(&found, "%s is stuck at offset %" PRId64 " of %s-%d, which it fetches again and again",
-                 found.subject.client->label, stuck->offset, partition->topic->name, number);
+    found.weight = (returns.last.ns - returns.first.ns) / KAFKA_SECOND;
+    kafka_rate(&found, stuck->is_by_outcome ? KAFKA_NOTE : KAFKA_ERROR);
+
+    /* Skipping a record helps only if the application can process others. */
+    neighbors others = kafka_would_represent(&found) ? examine_neighbors(event, stuck) : (neighbors){ .count = 1 };
+    bool is_one_record = others.count == 0 || (others.stuck == 0 && others.advancing > 0);
+    char *skipping = is_one_record && !stuck->is_by_outcome ? advice_for(&found.subject, number, stuck) : NULL;
+    char also[400] = "", more[50] = "";
+    found.advice = skipping ? kafka_keep_text(skipping) : restart_advice;
+    g_free(skipping);
+    if (is_one_record)
+        snprintf(also, sizeof also, "The application probably fails on this record%s",
+                 stuck->last_offset == stuck->offset ? "" : " or a later one");
+    else if (others.stuck == 0)
+        g_strlcpy(also, "No other partition advances, so the application may fail on every record", sizeof also);
+    else
+        snprintf(also, sizeof also,
+                 "The others, such as %.249s-%d at offset %" PRId64 ", add a lag of %" PRId64
+                 ". The application may fail on every record",
+                 others.example->source_topic->name, others.example->partition, others.example->loop.offset,
+                 others.lag);
+    if (others.stuck > 0)
+        snprintf(more, sizeof more, "; %u partitions are stuck", others.stuck + 1);
+    kafka_add_evidence(&found,
+                       "It fetched this offset again %" PRIu64
+                       " times in %.1f s, although it was delivered each time. The high watermark is %" PRId64
+                       ", so its real lag is %" PRId64 ". %s; one that rereads on purpose would look the same.",
+                       returns.count, kafka_run_seconds(&returns), partition->high_watermark,
+                       MAX(partition->high_watermark, stuck->offset) - stuck->offset, also);
+    kafka_report(&found, "%s is stuck at offset %" PRId64 " of %s-%d, which it fetches again and again%s",
+                 found.subject.client->label, stuck->offset, partition->topic->name, number, more);
 }
 
 const kafka_analyzer kafka_stuck_offset_analyzer = {

@@ -22,19 +22,23 @@
 #define MAX_AFTERMATH  (30 * KAFKA_SECOND) /* request.timeout.ms: until the last client has noticed a failover */
 #define MAX_OUTAGES    100                 /* that a Metadata response is compared with */
 
-#define CRASH_ADVICE \
-    "Look for a crash or the OOM killer in the logs of that broker and its host, or for a fault of its network. "
-#define FAILOVER_ADVICE(session_end)                                                                    \
-    CRASH_ADVICE "Its partitions, and writes with acks=all that it replicates, wait until " session_end \
-                 ". Stop brokers with SIGTERM, and give them time to hand over."
+/* Why it has stopped */
+#define UNKNOWN_REASON "The capture does not show why it stopped: read the logs of that broker and its host. "
+static const char crash[] = "Look for a crash or the OOM killer in the logs of that broker and its host, or for a "
+                            "fault of its network. Stop brokers with SIGTERM, and give them time to hand over. ";
+/* LogManager.handleLogDirFailure() and ReplicaManager.handleLogDirFailure() */
+static const char disk[] = "Check the disks of that broker for free space and I/O errors, and read its log. A broker "
+                           "halts when its last log directory, or that of the metadata log, has failed. ";
 
-static const char *const advice_by_mode[] = {
-    [KAFKA_UNKNOWN_MODE] = FAILOVER_ADVICE("its session has expired and the controller elects new leaders"),
-    [KAFKA_ZOOKEEPER] = FAILOVER_ADVICE("its ZooKeeper session expires after zookeeper.session.timeout.ms"),
-    [KAFKA_KRAFT] = FAILOVER_ADVICE("the controller fences it after broker.session.timeout.ms"),
+/* What follows from it */
+#define ONLY_BROKER "It is the only broker, so nothing can be written or read until it is back."
+#define FAILOVER    "Without a handover, its partitions, and writes with acks=all that it replicates, wait until "
+static const char *const failover_by_mode[] = {
+    [KAFKA_UNKNOWN_MODE] = FAILOVER "its session has expired and the controller elects new leaders.",
+    [KAFKA_ZOOKEEPER] = FAILOVER "its ZooKeeper session expires after zookeeper.session.timeout.ms.",
+    [KAFKA_KRAFT] = FAILOVER "the controller fences it after broker.session.timeout.ms.",
 };
-
-static const char lone_advice[] = CRASH_ADVICE
+static const char only_known[] =
     "The capture shows no other broker. If there is none, nothing can be written or read until this one is back.";
 
 static kafka_cause broker_down = {
@@ -44,7 +48,7 @@ static kafka_cause broker_down = {
     .name = "broker_down",
     .title = "Broker is down",
     .severity = KAFKA_WARNING,
-    .advice = CRASH_ADVICE "It is the only broker, so nothing can be written or read until it is back.",
+    .advice = UNKNOWN_REASON ONLY_BROKER,
     .explains = KAFKA_NO_RESPONSE | KAFKA_UNREACHABLE,
     .is_cluster_wide = true,
 };
@@ -65,6 +69,7 @@ static kafka_cause broker_restart = {
 typedef struct {
     const kafka_broker *endpoint;
     kafka_sighting began, last, last_failure;
+    kafka_sighting storage_error;                    /* shortly before it began */
     kafka_sighting still_leader, failover, unlisted; /* responses of other brokers */
     unsigned closed, refused;
     unsigned timeouts, syn_timeouts; /* while other brokers send */
@@ -133,7 +138,8 @@ report_down(const outage *stop)
     kafka_occurrence found = occurrence_of(stop, &broker_down);
     char failover[80] = "", signs[200], leader[100] = "", end[120] = "It is still down when the capture ends.";
     const kafka_broker *successor = stop->is_back ? NULL : kafka_move_from(stop->endpoint).endpoint;
-    char state[100];
+    char state[100], storage[100] = "";
+    bool is_abrupt = is_certain(stop) || is_silent(stop) || stop->lacks_close_notify;
 
     snprintf(state, sizeof state, stop->is_back ? "was down%s for %.1f s" : "is down%s",
              is_silent(stop) ? " or cut off from the network" : "", kafka_seconds_between(stop->began, stop->last));
@@ -145,6 +151,9 @@ report_down(const outage *stop)
                  stop->still_leader.when.frame);
     else if (stop->lacks_close_notify)
         g_strlcpy(leader, " Unlike in a graceful shutdown, it sends no close_notify.", sizeof leader);
+    if (stop->storage_error.when.frame != 0)
+        snprintf(storage, sizeof storage, "It returns KAFKA_STORAGE_ERROR in frame %u, %.1f s before it stops. ",
+                 stop->storage_error.when.frame, kafka_seconds_between(stop->storage_error, stop->began));
     if (stop->is_back)
         snprintf(end, sizeof end, "It is back after %.1f s.", kafka_seconds_between(stop->began, stop->last));
     else if (successor)
@@ -157,6 +166,7 @@ report_down(const outage *stop)
         snprintf(signs, sizeof signs, "From frame %u on, it closes %u connection%s and refuses %u.",
                  stop->began.when.frame, stop->closed, KAFKA_PLURAL(stop->closed), stop->refused);
 
+    kafka_add_example(&found, stop->storage_error);
     kafka_add_example(&found, stop->last_failure);
     kafka_add_example(&found, stop->still_leader);
     kafka_add_example(&found, stop->failover);
@@ -164,15 +174,23 @@ report_down(const outage *stop)
     /* Once it is fenced, it leads nothing and is in no ISR, however long clients go on dialing it. */
     kafka_moment fenced = stop->failover.when.frame != 0 ? stop->failover.when : stop->unlisted.when;
     found.settled = (kafka_moment){ fenced.frame, fenced.repeat, fenced.ns + MAX_AFTERMATH };
-    if (!kafka_is_only_broker(stop->endpoint))
-        found.advice =
-            kafka_is_only_known_broker(stop->endpoint) ? lone_advice : advice_by_mode[kafka_mode_at(stop->endpoint)];
-    kafka_add_evidence(&found, "%s%s %s", signs, leader, end);
+    char *advice =
+        g_strconcat(*storage    ? disk
+                    : is_abrupt ? crash
+                                : UNKNOWN_REASON,
+                    kafka_is_only_broker(stop->endpoint)         ? ONLY_BROKER
+                    : kafka_is_only_known_broker(stop->endpoint) ? only_known
+                                                                 : failover_by_mode[kafka_mode_at(stop->endpoint)],
+                    NULL);
+    found.advice = kafka_keep_text(advice);
+    g_free(advice);
+    kafka_add_evidence(&found, "%s%s%s %s", storage, signs, leader, end);
     kafka_report(&found, "Broker %s %s%s%s", kafka_broker_label(stop->endpoint).text, successor ? "" : state,
-                 successor          ? "stops answering at this address, and is back at another one"
-                 : is_silent(stop)  ? ""
-                 : is_certain(stop) ? ", without a controlled shutdown"
-                                    : ", probably without a controlled shutdown",
+                 successor                       ? "stops answering at this address, and is back at another one"
+                 : *storage                      ? ", after one of its log directories has failed"
+                 : is_silent(stop) || !is_abrupt ? ""
+                 : is_certain(stop)              ? ", without a controlled shutdown"
+                                                 : ", probably without a controlled shutdown",
                  failover);
 }
 
@@ -272,6 +290,8 @@ outage_of(const kafka_event *event, kafka_sighting began)
             .has_handed_over =
                 has_referred || (replaced && replaced->frame != 0 && began.when.ns - replaced->ns <= KAFKA_HANDOVER),
         };
+        if (began.when.ns - life->storage_error.when.ns <= KAFKA_MINUTE)
+            stop->storage_error = life->storage_error;
         share_handover(stop);
     }
     stop->last = kafka_sighting_at(event);

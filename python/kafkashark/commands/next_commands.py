@@ -48,7 +48,8 @@ def complete(page: list[bytes], arguments: argparse.Namespace, has_pipe: bool) -
     files = 'FILE' if has_pipe or '-' in arguments.files or len(paths) > MAX_FILES else ' '.join(paths)
     options = ''.join(f' {word}' for word in decoding_words(arguments))
     start = len(page)
-    while start and page[start - 1].startswith(COMMAND + b'FILE '):
+    while start and page[start - 1].startswith(COMMAND + b'FILE'):
         start -= 1
-    names = [name_words(line.removeprefix(COMMAND + b'FILE ').removesuffix(b'\n')) for line in page[start:]]
-    return page[:start] + [b'%s%s %s%s\n' % (COMMAND, files.encode(), name, options.encode()) for name in names]
+    names = [name_words(line.removeprefix(COMMAND + b'FILE').strip()) for line in page[start:]]
+    commands = [b' '.join(filter(None, [files.encode(), name])) for name in names]
+    return page[:start] + [b'%s%s%s\n' % (COMMAND, command, options.encode()) for command in commands]
