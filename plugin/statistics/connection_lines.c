@@ -111,7 +111,10 @@ print_retransmission(const packet *p)
     kafka_print_json_line(line);
 }
 
-/* On a port of another protocol, such as 80, Kafka's dissector does not get the client's first request. */
+/*
+ * On a port of another protocol, such as 80, Kafka's dissector does not get the client's first request. A TLS handshake
+ * that gets no reply shows only in its ClientHello.
+ */
 static void
 print_greeting(const packet *p, const kafka_tcp_segment *segment)
 {
@@ -122,6 +125,8 @@ print_greeting(const packet *p, const kafka_tcp_segment *segment)
         kafka_append_quoted(kafka_add_json_name(line, "client_id"), segment->payload + KAFKA_CLIENT_ID_AT, length,
                             SIZE_MAX);
         kafka_print_json_line(line);
+    } else if (segment->captured > 5 && memcmp(segment->payload, "\x16\x03", 2) == 0 && segment->payload[5] == 1) {
+        kafka_print_json_line(begin_tcp_line("client_hello", p));
     }
 }
 

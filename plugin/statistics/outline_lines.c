@@ -15,6 +15,7 @@
 
 #include "avro/json.h"
 #include "compression/decompress.h"
+#include "conversation/apis.h"
 #include "conversation/topic_ids.h"
 #include "message_lines.h"
 #include "messages.h"
@@ -27,8 +28,8 @@
 
 /*
  * A line is like that of kafka,messages, with the body as described at kafka_writes_outlines. It has `ms` on the
- * capture's clock instead of a time, and the `number` of the exchange in its connection. `records` has an entry for
- * each partition, with the counts of its batch headers and the shapes of its records.
+ * capture's clock instead of a time, the `number` of the exchange in its connection, and the `size` of the message.
+ * `records` has an entry for each partition, with the counts of its batch headers and the shapes of its records.
  */
 
 #define MAX_SHAPES    16 /* of a partition in a message; further ones are counted together */
@@ -194,6 +195,7 @@ print_outlines(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, cons
         kafka_add_json_number(line, "ms", (end.ns - kafka_clock_start) / KAFKA_MILLISECOND);
         kafka_add_json_number(line, "timestamp", kafka_timestamp_of(end) / KAFKA_MILLISECOND);
         kafka_add_json_number(line, "number", exchange && exchange->request_frame ? (int64_t)exchange->number : -1);
+        kafka_add_json_number(line, "size", KAFKA_SIZE_LENGTH + MAX((int64_t)summary->size, 0));
         kafka_add_message_kind(line, summary);
         kafka_add_times(line, pinfo, summary);
         if (exchange && exchange->no_response)

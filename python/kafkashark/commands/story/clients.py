@@ -8,6 +8,7 @@ import json
 import re
 from collections import Counter
 from datetime import datetime, timedelta
+from itertools import zip_longest
 
 from kafkashark.cli import reading
 from kafkashark.cli.inputs import Inputs
@@ -41,6 +42,7 @@ class Client:
     transactional_ids: set[str] = dataclasses.field(default_factory=set)
     topics: set[str] = dataclasses.field(default_factory=set)  # that it has used
     topic_ids: set[str] = dataclasses.field(default_factory=set)
+    probable_topics: dict[str, str] = dataclasses.field(default_factory=dict)  # names, by the ID in `topics`
     looked_up: set[str] = dataclasses.field(default_factory=set)  # topics in its Metadata
     is_member: bool = False  # of a group
     is_admin: bool = False  # it has described or listed groups
@@ -50,19 +52,27 @@ class Client:
     def unnamed_topics(self) -> set[str]:
         return self.topics & self.topic_ids
 
+    @property
+    def topic_words(self) -> set[str]:
+        """All names and IDs that select the client by its topics."""
+        return {*self.topics, *self.topic_ids, *self.probable_topics.values()}
+
 
 class ClientIndex(reading.Probe):
     """The first pass. It also finds the length of the capture, the names of topic IDs, and hosts that fail."""
 
     def __init__(self, inputs: Inputs, tcp: list[str], options: list[str]) -> None:
-        statistics = ['-okafka.find_causes:FALSE', '-zkafka,exchanges', '-zkafka,connections']
+        statistics = ['-okafka.find_causes:FALSE', '-zkafka,exchanges', '-zkafka,connections', '-zkafka,clients,json']
         super().__init__(inputs, tcp, [*HEADERS_ONLY, *statistics, *options])
         self.clients: dict[Key, Client] = {}
-        self.topic_names: dict[str, str] = {}
+        self.topic_names: dict[str, str] = {}  # by ID
+        self.probable_names: dict[str, str] = {}  # of the IDs that have no certain one
         self.selected_brokers: set[str] = set()  # that --broker names
         self.known_brokers: set[str] = set()  # to which a client has sent a request
         self._second_legs: set[bytes] = set()  # streams
         self.failed_connections: Counter[str] = Counter()  # refused or not answered, by the client's address
+        self.rejected_connections: Counter[str] = Counter()  # closed after a ClientHello, without a reply
+        self._hellos: set[int] = set()  # streams that wait for that reply
         self.start, self.seconds = '', 0.0
         self._columns: dict[bytes, int] = {}
         self._known: dict[tuple[bytes, ...], Client] = {}  # by the cells of NAMES, which mostly repeat
@@ -100,12 +110,13 @@ class ClientIndex(reading.Probe):
         self.known_brokers.add(f'[{host}]:{port.decode()}' if ':' in host else f'{host}:{port.decode()}')
         client.is_member |= bool(group) and api.endswith((b'Heartbeat', b'JoinGroup'))
         client.is_admin |= b'Group' in api and (b'Describe' in api or b'List' in api)
-        listed = [unescape(topic) for topic in topics.split(b',')]
-        self.topic_names.update(
-            (one, name) for one, name in zip(ids.decode().split(','), listed, strict=False) if one != name
-        )
-        client.topic_ids.update(set(listed).intersection(ids.decode().split(',')))
-        (client.looked_up if api == b'Metadata' else client.topics).update(filter(None, listed))
+        listed = list(zip_longest(map(unescape, topics.split(b',')), ids.decode().split(','), fillvalue=''))
+        self.topic_names.update((one, name) for name, one in listed if one and one != name)
+        if api == b'Metadata':
+            client.looked_up.update(name for name, _ in listed if name)
+        else:
+            client.topics.update(one or name for name, one in listed if name)
+            client.topic_ids.update(one for _, one in listed if one)
         if len(self._known) > 10_000:
             self._known.clear()
         self._known[cells] = client
@@ -117,13 +128,15 @@ class ClientIndex(reading.Probe):
             self.seconds = line['ms'] / 1000
             start = datetime.fromisoformat(line['time'][:26]) - timedelta(seconds=self.seconds)
             self.start = start.isoformat(timespec='milliseconds') + 'Z'
-            self.topic_names.pop('', None)
-            for key, client in list(self.clients.items()):
-                if client.streams and client.streams <= self._second_legs:  # a copy shows only after some messages
-                    del self.clients[key]
-                client.topics = {self.topic_names.get(topic, topic) for topic in client.topics}
         elif event in ('connect', 'accept'):
             self.failed_connections[line['client']] += 1 if event == 'connect' else -1
+        elif event == 'client_hello':
+            self._hellos.add(line['stream'])
+        elif event in ('reply', 'close') and line['stream'] in self._hellos:
+            self._hellos.remove(line['stream'])
+            self.rejected_connections[line['client']] += (
+                line.get('by') == 'broker' or line.get('protocol') == 'TLS alert'
+            )
         elif event == 'api_versions':
             key, time = (concealed(line['client_id']), line['client']), line['time'].encode()
             client = self.clients.setdefault(key, Client(*key, time, time))
@@ -131,6 +144,25 @@ class ClientIndex(reading.Probe):
             client.last = max(client.last, time)
         elif line.get('type') == 'broker':
             self.selected_brokers.add(line['broker'])
+        elif topic_id := line.get('topic_id'):  # this has the last word, because an inferred name may be taken back
+            self.topic_names[topic_id] = line['topic']
+            if line['probable_topic']:
+                self.probable_names[topic_id] = line['probable_topic']
+
+    def finish(self) -> None:
+        """To be called after the last line."""
+        for key, client in list(self.clients.items()):
+            if client.streams and client.streams <= self._second_legs:  # a copy shows only after some messages
+                del self.clients[key]
+            client.topics = {self.topic_names.get(topic, topic) for topic in client.topics}
+            client.probable_topics = {
+                one: self.probable_names[one] for one in client.topics & self.probable_names.keys()
+            }
+
+    def label_of(self, topic: str) -> str:
+        """Return what a story calls a topic that a message refers to by its name or ID."""
+        probable = self.probable_names.get(topic)
+        return f'{probable}?' if probable else self.topic_names.get(topic, topic)
 
     def second_of(self, time: bytes) -> float:
         elapsed = datetime.fromisoformat(time.decode()[:26]) - datetime.fromisoformat(self.start[:-1])
@@ -147,7 +179,7 @@ def named_by(name: str, clients: list[Client]) -> list[Client]:
     of_group = [client for client in clients if name in client.groups or name in client.transactional_ids]
     of_group = [client for client in of_group if client.is_member or not client.is_admin] or of_group
     partial = [client for client in clients if not exact and name in (client.client_id or '')]
-    of_topic = [client for client in clients if name in client.topics]
+    of_topic = [client for client in clients if name in client.topic_words]
     interested = [
         client
         for client in clients

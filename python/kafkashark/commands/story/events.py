@@ -27,6 +27,7 @@ PLACE = re.compile(rb'\{"stream":(\d+),("client":"[^"]*"),"client_port":\d+(,"cl
 ERROR = re.compile(rb'"@error":"?([-\w]+)')
 DNS_ERRORS = {0: '', 1: 'FORMERR', 2: 'SERVFAIL', 3: 'NXDOMAIN', 4: 'NOTIMP', 5: 'REFUSED'}
 DNS_TYPES = {1: 'A', 28: 'AAAA'}
+NO_TLS_REPLY = 'with a TLS ClientHello, no reply'
 DECODER = json.JSONDecoder()
 
 
@@ -43,6 +44,7 @@ class Connection:
     outcome: str | None = 'no response'  # of the attempt to connect; None once that is in a story
     reply: str = ''  # the server's protocol
     replied: float = 0.0
+    has_hello: bool = False  # the client has begun a TLS handshake
     has_requests: bool = False
     story: Story | None = None
     last_request: tuple[float, str] | None = None
@@ -58,11 +60,13 @@ class Events(reading.Probe):
         self, inputs: Inputs, decoding: list[str], index: ClientIndex, clients: list[Client], names: list[str]
     ) -> None:
         statistics = ['-okafka.find_causes:FALSE', '-zkafka,outlines', '-zkafka,connections']
+        statistics.append('-okafka.infer_topic_names:FALSE')  # the index has the final names
         super().__init__(inputs, index.transport.tcp, [*listing.PREFERENCES, *decoding, *statistics])
         self.stories: dict[Key, Story] = {}
         for client in clients:
             topics = client.topics or (client.looked_up if len(client.looked_up) <= MAX_LOOKED_UP else set())
-            self.stories[client.client_id, client.address] = Story(index, client.address, client, topics | set(names))
+            topics = {*map(index.label_of, [*topics, *names]), *client.probable_topics.values()}
+            self.stories[client.client_id, client.address] = Story(index, client.address, client, topics)
         self.hosts: dict[str, Story] = {}
         self._index = index
         self._other_hosts = {address for _, address in index.clients} - {client.address for client in clients}
@@ -171,7 +175,9 @@ class Events(reading.Probe):
             outcome = connection.outcome
             if not outcome and not connection.has_requests:
                 outcome = f'with {connection.reply}' if connection.reply else 'without a Kafka request'
-            is_failure = outcome in ('refused', 'no response')
+                if connection.has_hello and not connection.reply and connection.close:
+                    outcome = NO_TLS_REPLY
+            is_failure = outcome in ('refused', 'no response', NO_TLS_REPLY)
             story.row('connect', None, outcome, is_failure).add(
                 connection.opened, connection.broker, connection.connect_ms
             )
@@ -231,6 +237,8 @@ class Events(reading.Probe):
             elif event == 'retransmit':
                 if connection.story and not connection.is_copy:
                     connection.story.row(event, None, f'by {line["by"]}', True).add(time, line['broker'])
+            elif event == 'client_hello':
+                connection.has_hello = True
             elif event == 'reply':
                 connection.reply, connection.replied = line['protocol'], time
             elif connection.opened is not None and connection.outcome:

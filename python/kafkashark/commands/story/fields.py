@@ -7,8 +7,8 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import functools
 from collections import defaultdict
-from collections.abc import Container
-from typing import Any
+from collections.abc import Callable, Container
+from typing import Any, NamedTuple
 
 from kafkashark.concealing.message_secrets import Json
 
@@ -22,12 +22,34 @@ NO_TOPIC_ID = 'A' * 22
 BASIC_APIS = 'Produce', 'Fetch', 'Metadata'  # every broker offers them
 
 
+class Source(NamedTuple):
+    """The exchange that a value comes from."""
+
+    stream: int = -1
+    sent: float = 0.0  # the time of the request
+    producer: tuple[int, int] | None = None  # the ID and epoch to which a sequence number belongs
+
+
 class Series:
     """The values of one field at one place."""
 
-    __slots__ = 'back', 'backs', 'began', 'changed', 'changes', 'first', 'high', 'low', 'seen', 'steps', 'value'
+    __slots__ = (
+        'back',
+        'backs',
+        'began',
+        'changed',
+        'changes',
+        'first',
+        'high',
+        'low',
+        'seen',
+        'source',
+        'steps',
+        'value',
+    )
 
-    def __init__(self, time: float, value: Any) -> None:
+    def __init__(self, time: float, value: Any, source: Source) -> None:
+        self.source = source  # of the current value
         self.began = self.changed = self.seen = time
         self.first = self.value = value
         self.low = self.high = value if type(value) is int else None  # None unless all values are integers
@@ -35,8 +57,18 @@ class Series:
         self.steps: tuple[tuple[float, Any, Any], ...] = ()  # the first changes: time, old value, new value
         self.back: tuple[float, Any, Any] | None = None  # the first step back
 
-    def change(self, time: float, value: Any) -> None:
-        old = self.value
+    def change(self, time: float, value: Any, source: Source) -> None:
+        """A lower number is no step back if two exchanges have crossed, or if a new producer epoch has begun."""
+        old, is_restart = self.value, source.producer != self.source.producer
+        if (
+            source.stream != self.source.stream
+            and source.sent <= self.changed
+            and type(value) is type(old) is int
+            and value < old
+        ):
+            self.low = None if self.low is None else min(self.low, value)
+            return
+        self.source = source
         if self.changes < MAX_STEPS:
             self.steps += ((time, old, value),)
         self.changes += 1
@@ -47,8 +79,9 @@ class Series:
             self.high = value
         elif value < old:
             self.low = min(self.low, value)
-            self.backs += 1
-            self.back = self.back or (time, old, value)
+            if not is_restart:
+                self.backs += 1
+                self.back = self.back or (time, old, value)
 
 
 Table = dict[Place, dict[str, Series]]
@@ -80,7 +113,7 @@ def simplify(node: Json, parent: str) -> None:
 class Flattener:
     """Adds the messages of one client to tables. `topics` are those that it uses; others appear only on request."""
 
-    def __init__(self, topic_names: dict[str, str], topics: Container[str], has_groups: bool) -> None:
+    def __init__(self, name_of: Callable[[str], str], topics: Container[str], has_groups: bool) -> None:
         self.delivered: dict[Place, int] = {}  # the offset after the last fetched record
         self.skips: list[tuple[float, Place, int, int]] = []  # the first fetch offsets beyond that
         self.skip_count = 0
@@ -88,7 +121,8 @@ class Flattener:
         self.unused_topics: set[str] = set()
         self.requested_topics: set[str] = set()  # of the last request
         self.errors: dict[str, list[Place]] = defaultdict(list)  # of the last response
-        self._names = topic_names
+        self.name_of = name_of
+        self._source = Source()
         self._topics = topics
         self._labels = ('groupId', *names.LABELS) if has_groups else names.LABELS
         self._asked: dict[Place, str] = {}  # which offsets the request asks for, such as the latest
@@ -97,11 +131,9 @@ class Flattener:
         self._is_request = True
         self._failed: Table = {}
 
-    def name_of(self, topic: str) -> str:
-        return self._names.get(topic, topic)
-
     def add_request(self, table: Table, time: float, message: Json) -> None:
         self._time, self._is_request, body = time, True, message['body'] or {}
+        self._source = Source(message['stream'], time)
         self.requested_topics.clear()
         self._asked.clear()
         self.errors.clear()
@@ -128,10 +160,14 @@ class Flattener:
         for assignment in message.get('assignments', ()):
             self._add(table, assignment, (assignment.get('member_id', ''), '', None), '')
 
-    def add_values(self, table: Table, time: float, place: Place, values: Json) -> None:
+    def add_values(
+        self, table: Table, time: float, place: Place, values: Json, producer: tuple[int, int] | None = None
+    ) -> None:
         """Add values that are in no body."""
-        self._time = time
+        self._time, source = time, self._source
+        self._source = Source(source.stream, source.sent, producer)
         self._add(table, values, place, '')
+        self._source = source
 
     def _locate(self, node: Json, place: Place, parent: str, index: int | None) -> Place | None:
         """Return the place of a struct, or None for an unused topic. `index` is given if its list has several."""
@@ -200,7 +236,7 @@ class Flattener:
         for name, value in node.items():
             series = fields.get(name)
             if series is not None and series.value == value:  # by far the most frequent case
-                series.seen = time
+                series.seen, series.source = time, self._source
                 continue
             if value is None or series is None and is_skipped(name, self._is_request):
                 continue
@@ -215,13 +251,13 @@ class Flattener:
                     continue
                 series = fields.get(name := names.RENAMED.get(name, name))
             if series is None:
-                fields[name] = Series(time, value)
+                fields[name] = Series(time, value, self._source)
                 continue
             series.seen = time
             if series.value != value:
                 if name == 'fetchOffset' and value > self.delivered.get(place, value) and value > series.value:
                     self._skip(place, value)
-                series.change(time, value)
+                series.change(time, value, self._source)
 
     def _skip(self, place: Place, offset: int) -> None:
         self.skip_count += 1

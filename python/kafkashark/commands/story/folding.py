@@ -48,7 +48,7 @@ class Story:
         self.open_connections = 0  # at the end of the capture
         self.last_request = 0.0
         self.is_shared = False  # several members of groups take turns under this client ID
-        self.flattener = Flattener(index.topic_names, topics, bool(client and len(client.groups) > 1))
+        self.flattener = Flattener(index.label_of, topics, bool(client and len(client.groups) > 1))
         self._member_ids: list[str] = []  # the latest ones
 
     def row(self, api: str, version: int | None, outcome: str, is_failure: bool) -> Row:
@@ -98,6 +98,7 @@ class Story:
         if not row.is_failure and (member_id := body.get('memberId')) and [member_id] != self._member_ids[-1:]:
             self.is_shared |= member_id in self._member_ids
             self._member_ids = [*self._member_ids[-100:], member_id]
+        row.total_bytes += request['size'] + (response['size'] if response else 0)
         self._add_values(row, request, response, purpose)
         self._add_times(row, request, response, waited)
 
@@ -112,7 +113,8 @@ class Story:
                 row.is_not_idempotent = True
             else:
                 place = '', flattener.name_of(found['topic']), found['partition']
-                flattener.add_values(requests, time, place, {'baseSequence': found['baseSequence']})
+                producer = found['producerId'], found['producerEpoch']
+                flattener.add_values(requests, time, place, {'baseSequence': found['baseSequence']}, producer)
         if len(row.topics) < MAX_KINDS:
             row.topics |= flattener.requested_topics
         if row.outcome.endswith(('incomplete', 'no response')):

@@ -23,6 +23,7 @@ MAX_KINDS = 1000  # of shapes, places or notes in a row
 MAX_SHAPES = 3  # that are shown beside the usual one
 LONG = 5.0  # seconds
 MIN_TRANSFER = 100  # milliseconds on the network from which a transfer is mentioned
+LARGE, LARGE_EXCHANGE = 100_000, 1000  # bytes other than records, in a row and for each exchange
 TIME, MS, PEER, RECORDS, BYTES, AGE = COLUMNS = range(6)
 ON_DEMAND = 'Metadata', 'FindCoordinator'  # clients send these when they need to, so a pause means nothing
 UNKNOWN = float('-inf')
@@ -49,6 +50,7 @@ class Row:
     def __init__(self, api: str, version: int | None, outcome: str, is_failure: bool, seconds: float) -> None:
         self.api, self.version, self.outcome, self.is_failure = api, version, outcome, is_failure
         self.count = self.responses = self.records = self.batches = self.bytes = 0
+        self.total_bytes = 0  # of the whole messages, whereas `bytes` are those of their records
         self.first, self.last, self._idle_since = float('inf'), 0.0, float('inf')
         self.strip = [0] * CELLS
         self.pause, self.slowest, self.largest, self.oldest, self.throttle = (Extreme() for _ in range(5))
@@ -152,7 +154,8 @@ class Row:
             is_bursty = between > 5 * median(gaps)
             usual = between if is_bursty else median(gaps)
             if elapsed[-1] > gaps[-1] / 4:
-                yield '', f'{"in bursts " * is_bursty}every {words.duration(1000 * usual)}'
+                period = burst_period([event[TIME] for event in events], between) if is_bursty else usual
+                yield '', f'{"in bursts " * is_bursty}every {words.duration(1000 * period)}'
         if self.pause.value > max(LONG, 3 * usual) and self._is_steady:
             yield 'pause', f'pause of {words.duration(1000 * self.pause.value)} at {self.pause.time:.1f}'
 
@@ -219,6 +222,8 @@ class Row:
             yield '', f'throttled for up to {words.duration(self.throttle.value)}'
         if self.bytes:
             yield from self._describe_records()
+        if self.total_bytes - self.bytes >= max(LARGE, LARGE_EXCHANGE * self.count):
+            yield 'bytes', f'{words.size(self.total_bytes)} in all'
 
     def describe_shapes(self) -> Iterator[Measure]:
         """Yield the usual shape, transaction markers and aborted records, and then the rarest shapes."""
@@ -236,6 +241,12 @@ class Row:
             yield 'shape', f'{counted(count, "record")} with {words.safe(shape)}: {where} at {time:.1f}'
         if rest := shapes[MAX_SHAPES:]:
             yield 'shape', f'{counted(sum(self.shapes[shape][0] for shape in rest), "record")} with other shapes'
+
+
+def burst_period(times: list[float], between: float) -> float:
+    """Return the usual time from the beginning of a burst to that of the next. `between` is the usual gap."""
+    starts = [times[0], *(after for before, after in pairwise(times) if after - before >= between / 2)]
+    return median(after - before for before, after in pairwise(starts))
 
 
 def rounded(value: float) -> float:

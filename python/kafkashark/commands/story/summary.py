@@ -36,6 +36,7 @@ def describe_row(row: Row, measures: list[Measure], fields: list[Measure]) -> Js
         'count': row.count,
         'responses': row.responses,
         'records': row.records,
+        'total_bytes': row.total_bytes,
         'first': row.first,
         'last': row.last,
         'strip': row.strip,
@@ -162,6 +163,8 @@ class Summary:
             ):
                 if found:
                     yield kind + words.join_limited([words.value_text(one) for one in sorted(found)], 3)
+            for topic, name in sorted(client.probable_topics.items()):
+                yield f'{words.safe(name)}? is the topic ID {topic}, whose name only commits suggest'
         if self._story.is_shared:
             yield 'several group members share this client ID and address, so their values are mixed'
 
@@ -178,7 +181,7 @@ class Summary:
             yield f'{subject} {reason}' if reason.startswith(('in ', 'with')) else f'{requests:,} {reason}'
         if unused := len(self._story.flattener.unused_topics):
             yield f'the metadata of {counted(unused, "unused topic")}'
-        if unnamed := self._client and self._client.unnamed_topics:
+        if unnamed := self._client and self._client.unnamed_topics - self._client.probable_topics.keys():
             yield f'the names of {counted(len(unnamed), "topic ID")}, which --topic-names supplies'
         if self._story.flattener.is_full:
             yield 'the fields of further partitions'
@@ -201,6 +204,7 @@ class Summary:
             'about': about,
             'groups': sorted(client.groups) if client else [],
             'topics': sorted(client.topics) if client else [],
+            'probable_topics': client.probable_topics if client else {},
             'assignment': words.value_text(max(assignments, key=lambda one: one.seen).value) if assignments else None,
             'start': story.index.start,
             'seconds': story.index.seconds,

@@ -61,7 +61,7 @@ class Layout:
         return f' {first:>{self._digits}} {last:>{self._digits}} |{cells:{CELLS}}| {time:>6} '
 
     def legend(self, story: Json) -> Iterator[str]:
-        seconds, start = story['seconds'], story['start'][:19].replace('T', ' ')
+        seconds, start = story['seconds'], story['start'][:23].replace('T', ' ')
         cell = words.duration(1000 * seconds / CELLS)
         lines = [
             f'Each row has its first and last time in seconds after {start} UTC, a strip, and its median duration.',
