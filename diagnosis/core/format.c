@@ -45,6 +45,19 @@ kafka_format(wmem_allocator_t *scope, const char *format, va_list arguments)
                       : wmem_strdup_vprintf(scope, format, arguments);
 }
 
+char *
+kafka_join_names(const char *before, const kafka_names *names)
+{
+    unsigned shown = MIN(names->count, array_length(names->first));
+    GString *text = g_string_new(before);
+
+    for (unsigned i = 0; i < shown; i++)
+        g_string_append_printf(text, i > 0 ? ", %s" : "%s", names->first[i]);
+    if (names->count > shown)
+        g_string_append_printf(text, " and %u more", names->count - shown);
+    return g_string_free(text, shown == 0);
+}
+
 kafka_label
 kafka_format_position(int64_t ns)
 {

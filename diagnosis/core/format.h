@@ -14,6 +14,23 @@
 /** The same as wmem_strdup_vprintf(), at a third of the cost if the format has only %s, %d and %u. */
 char *kafka_format(wmem_allocator_t *scope, const char *format, va_list arguments) G_GNUC_PRINTF(2, 0);
 
+/** A list of which only the first few names are shown. Initially zero. */
+typedef struct {
+    const char *first[3];
+    unsigned count;
+} kafka_names;
+
+/** The name must outlast the list. */
+static inline void
+kafka_add_name(kafka_names *names, const char *name)
+{
+    if (names->count++ < array_length(names->first))
+        names->first[names->count - 1] = name;
+}
+
+/** `before`, and then a text such as "a, b, c and 2 more"; NULL if the list is empty. To be freed with g_free(). */
+char *kafka_join_names(const char *before, const kafka_names *names);
+
 /** A time on the capture's clock, such as "9 of 41 s". A short capture gets decimals. */
 kafka_label kafka_format_position(int64_t ns);
 

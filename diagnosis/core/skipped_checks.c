@@ -68,6 +68,7 @@ kafka_describe_skipped_checks(GPtrArray *lines, bool (*is_selected)(const kafka_
         [KAFKA_LACKS_TOPIC_NAMES] = "the names of topics",
         [KAFKA_LACKS_METADATA] = "the Metadata response",
         [KAFKA_LACKS_JOIN] = "the assignments of members",
+        [KAFKA_LACKS_COMMITS] = "committed offsets",
     };
 
     for (kafka_lack lack = 0; lack < KAFKA_LACKS_KINDS; lack++) {

@@ -14,6 +14,7 @@ typedef enum {
     KAFKA_LACKS_TOPIC_NAMES,
     KAFKA_LACKS_METADATA,
     KAFKA_LACKS_JOIN, /* the members, assignments and timeouts of a group */
+    KAFKA_LACKS_COMMITS,
     KAFKA_LACKS_KINDS
 } kafka_lack;
 

@@ -17,6 +17,10 @@ typedef struct {
     const kafka_client *clients[KAFKA_FLOWS]; /* the last one that has produced, and that has fetched */
 } connection_state;
 
+typedef struct {
+    int64_t start, end; /* of the last delivery, and of the furthest one */
+} offsets;
+
 bool kafka_counts_clients;
 
 static kafka_table usages = KAFKA_TABLE_OF(kafka_usage, "topics of clients", .lifetime = KAFKA_LASTING);
@@ -24,7 +28,7 @@ static kafka_table racks = KAFKA_TABLE_OF(const char *, "racks", .lifetime = KAF
 static kafka_table details = KAFKA_TABLE_OF(bool, "details of clients", .has_owners = true);
 static kafka_table removed = KAFKA_TABLE_OF(bool, "removed versions", .has_owners = true);
 static kafka_table high_partitions = KAFKA_TABLE_OF(uint64_t, "partitions of clients", .has_owners = true);
-static kafka_table furthest = KAFKA_TABLE_OF(int64_t, "fetched partitions"); /* by usage, cluster and partition */
+static kafka_table delivered = KAFKA_TABLE_OF(offsets, "fetched partitions"); /* by usage, cluster and partition */
 static kafka_table early_usages = KAFKA_TABLE_OF(bool, "topics of clients", .has_owners = true); /* by connection */
 
 static kafka_usage *
@@ -101,21 +105,24 @@ add_progress(kafka_usage *usage, kafka_moment now)
     usage->last_progress = now;
 }
 
-/* A log that ends before the delivered records has been truncated. A share group acquires parts of batches. */
+/*
+ * Records that come again are no progress, unless new ones follow them and the delivery begins further on. A log that
+ * ends before the delivered records has been truncated. A share group acquires parts of batches.
+ */
 static void
 add_delivery(kafka_usage *usage, const kafka_partition_row *row, const kafka_event *event)
 {
     const kafka_record_counts *records = row->records;
-    int64_t *end =
-        kafka_table_get(&furthest, (kafka_key){ usage, kafka_cluster_at(event->connection), row->partition });
+    offsets *known =
+        kafka_table_get(&delivered, (kafka_key){ usage, kafka_cluster_at(event->connection), row->partition });
+    int64_t start = MAX(records->first_offset, 0);
 
-    if (*end > row->high_watermark || records->first_offset < 0 || records->next_offset < 0 || records->acquired > 0)
-        *end = 0;
-    if (*end > MAX(records->first_offset, 0))
-        usage->repeated += (uint64_t)CLAMP(*end - records->first_offset, 0, records->count);
-    else
+    if (known->end > row->high_watermark || records->next_offset < 0 || records->acquired > 0)
+        known->end = 0;
+    usage->repeated += (uint64_t)CLAMP(known->end - start, 0, records->count);
+    if (start >= known->end || (start > known->start && records->next_offset > known->end))
         add_progress(usage, event->now);
-    *end = MAX(*end, records->next_offset);
+    *known = (offsets){ start, MAX(known->end, records->next_offset) };
 }
 
 /* A compressed message of format 0 or 1 has at least one record. */

@@ -6,6 +6,7 @@
 
 #include "harm.h"
 
+#include "diagnosis/core/runs.h"
 #include "diagnosis/model/handshakes.h"
 #include "diagnosis/model/host_names.h"
 #include "diagnosis/model/traits.h"
@@ -40,7 +41,7 @@ static void look_for_fallback(void *entry);
 static kafka_table dead_ends = KAFKA_TABLE_OF(kafka_goal, "failed endpoints", .conclude = look_for_fallback);
 static kafka_table losses = KAFKA_TABLE_OF(loss, "clients", .lifetime = KAFKA_LASTING);
 static kafka_table first_losses = KAFKA_TABLE_OF(const loss *, "hosts", .lifetime = KAFKA_LASTING);
-static kafka_table failed_dials = KAFKA_TABLE_OF(int64_t, "hosts", .lifetime = KAFKA_LASTING); /* and endpoints */
+static kafka_table failed_dials = KAFKA_TABLE_OF(kafka_run, "hosts", .lifetime = KAFKA_LASTING); /* and endpoints */
 static kafka_table endpoints = KAFKA_TABLE_OF(service, "endpoints", .lifetime = KAFKA_LASTING);
 static kafka_table families = KAFKA_TABLE_OF(bool, "ports", .lifetime = KAFKA_LASTING); /* with a port that serves */
 static kafka_table lone_brokers = KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING);
@@ -177,23 +178,26 @@ note_loss(const kafka_connection *connection)
     known->when = MAX(known->when, is_closed ? connection->closed.ns : connection->last_seen.ns);
 }
 
-/* The first loss from `at` on that belongs to an episode of dialing; NULL if there is none. */
-static const loss *
-loss_in(const kafka_episode *episode, const loss *at)
+static bool
+is_dialing_in_vain(const kafka_episode *episode)
 {
+    return episode && (episode->last.detail == refused || episode->last.detail == ignored);
+}
+
+/* The next client that was cut off when an episode began, after `at` or from the start; NULL if there is none. */
+static const loss *
+next_loss(const kafka_episode *episode, const loss *at)
+{
+    if (!at) {
+        const loss *const *first =
+            kafka_table_find(&first_losses, (kafka_key){ episode->goal.client->host, episode->goal.object, 0 });
+        at = first ? *first : NULL;
+    } else {
+        at = at->next;
+    }
     while (at && (at->when < episode->began.ns - MAX_REDIAL || at->when > episode->ended.ns))
         at = at->next;
     return at;
-}
-
-static const loss *
-first_loss_in(const kafka_episode *episode)
-{
-    const loss *const *first =
-        kafka_table_find(&first_losses, (kafka_key){ episode->goal.client->host, episode->goal.object, 0 });
-
-    return first && (episode->last.detail == refused || episode->last.detail == ignored) ? loss_in(episode, *first)
-                                                                                         : NULL;
 }
 
 void
@@ -201,36 +205,38 @@ kafka_add_cut_off_clients(const kafka_episode *episode, GPtrArray *clients)
 {
     int start = (int)clients->len;
 
-    for (const loss *at = episode->goal.kind == KAFKA_GOAL_DIALING ? first_loss_in(episode) : NULL; at;
-         at = loss_in(episode, at->next))
+    for (const loss *at = NULL; is_dialing_in_vain(episode) && (at = next_loss(episode, at));)
         g_ptr_array_insert(clients, start, (void *)at->client);
 }
 
 /*
  * The progress of a host excuses a dead endpoint only if that endpoint's own clients make it: others may use another
- * cluster. The capture would show such progress if it has the host's traffic with other brokers.
+ * cluster. A capture that has the host's current traffic with other brokers would show such progress.
  */
 static bool
 is_stranded(const kafka_episode *episode)
 {
-    const loss *at = episode ? first_loss_in(episode) : NULL;
+    bool has_workers = false;
 
-    if (!at)
-        return episode && kafka_is_only_broker(episode->goal.object);
-    for (; at; at = loss_in(episode, at->next))
+    for (const loss *at = NULL; (at = next_loss(episode, at));) {
+        const kafka_progress *progress = kafka_progress_of(at->client);
+        has_workers |= (progress->succeeded & (1U << KAFKA_WRITE | 1U << KAFKA_READ)) != 0;
         for (unsigned activity = 0; activity < KAFKA_ACTIVITIES; activity++)
-            if (kafka_progress_of(at->client)->last_success[activity] > at->when + KAFKA_SECOND)
+            if (progress->last_success[activity] > at->when + KAFKA_SECOND)
                 return false;
-    return kafka_is_only_known_broker(episode->goal.object) ||
-           kafka_is_busy_since(episode->goal.client, episode->began.ns + KAFKA_SECOND);
+    }
+    return kafka_is_only_broker(episode->goal.object) ||
+           (has_workers && !kafka_is_captured_at_broker() &&
+            kafka_is_busy_since(episode->goal.client,
+                                MAX(episode->began.ns + KAFKA_SECOND, kafka_now.ns - MAX_REDIAL)));
 }
 
-int64_t
-kafka_last_failed_dial(const kafka_client *client, const kafka_broker *endpoint)
+bool
+kafka_has_dialed_in_vain(const kafka_client *client, const kafka_broker *endpoint, int64_t from, int64_t until)
 {
-    const int64_t *last = kafka_table_find(&failed_dials, (kafka_key){ client->host, endpoint, 0 });
+    const kafka_run *run = kafka_table_find(&failed_dials, (kafka_key){ client->host, endpoint, 0 });
 
-    return last ? *last : 0;
+    return run && run->last.ns > from && run->first.ns < until;
 }
 
 static void
@@ -247,13 +253,15 @@ on_end(const kafka_event *event)
         return;
 
     bool has_served = kafka_table_find(&endpoints, (kafka_key){ .first = broker }) != NULL;
+    const kafka_episode *open = kafka_open_episode(goal_of(connection));
     bool has_other_family = kafka_table_find(&families, family_key(broker, true)) != NULL;
     failure.since = failure.when = connection->opened;
     if (!connection->is_established && connection->closed_by == KAFKA_NOBODY)
         failure.when.ns = connection->last_seen.ns;
-    *(int64_t *)kafka_table_get(&failed_dials, (kafka_key){ connection->client->host, broker, 0 }) = failure.when.ns;
+    kafka_run *dials = kafka_table_get(&failed_dials, (kafka_key){ connection->client->host, broker, 0 });
+    kafka_extend_run(dials, connection, failure.when, 0);
     /* A client that works has other brokers, or another address of this name. */
-    failure.is_optional = !has_served || !is_stranded(kafka_open_episode(goal_of(connection)));
+    failure.is_optional = !has_served || !is_dialing_in_vain(open) || !is_stranded(open);
     failure.patience = !has_served                                                  ? MIN_FAILING
                        : !failure.is_optional || kafka_is_only_known_broker(broker) ? KAFKA_RETRY_PATIENCE
                                                                                     : MAX_RESTART;

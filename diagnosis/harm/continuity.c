@@ -159,6 +159,13 @@ on_response(const kafka_event *event)
             known->work[kind].referred = event->now.ns;
 }
 
+/* A capture at a broker does not show the others. */
+static bool
+may_have_other_brokers(const kafka_broker *broker)
+{
+    return !kafka_is_only_known_broker(broker) || (kafka_is_captured_at_broker() && !kafka_is_only_broker(broker));
+}
+
 static void
 on_end(const kafka_event *event)
 {
@@ -185,7 +192,7 @@ on_end(const kafka_event *event)
             work->was_dropped_idle |= !request && end - sent >= WINDOW;
         }
         if (is_open ? sent > state->request + SLACK
-                    : connection->closed_by == KAFKA_BROKER && !kafka_is_only_known_broker(connection->broker))
+                    : connection->closed_by == KAFKA_BROKER && may_have_other_brokers(connection->broker))
             work->referred = MAX(work->referred, end);
     }
 }
@@ -264,11 +271,14 @@ judge_work(const kafka_client *client, const history *known, work_kind kind)
     int64_t silence = kafka_now.ns - work->last;
     bool has_left = kind == READING && known->left > MAX(known->heartbeat, work->last - SLACK) &&
                     (silence > SLACK || !work->is_open); /* other processes may share its client ID */
-    bool is_referred = work->referred > work->last - MIN_SILENCE && !has_left;
-    bool is_refused = !has_left && !work->is_open && kafka_last_failed_dial(client, work->broker) > work->last;
-    /* Only its own close shows that a client has gone, and only if nothing follows. */
-    bool has_closed = !work->is_open && !is_referred && !is_refused && work->dropped < work->last &&
-                      known->request <= work->closed + MIN_SILENCE;
+    int64_t next_due = MAX(work->closed, known->request) + MAX(WINDOW, 2 * work->longest_gap);
+    bool is_refused = !work->is_open && kafka_has_dialed_in_vain(client, work->broker, work->last, next_due);
+    bool is_referred = !has_left && (work->referred > work->last - MIN_SILENCE ||
+                                     (is_refused && may_have_other_brokers(work->broker)));
+    /* Only its own close shows that a client has gone, and only if nothing follows but the work of its other role. */
+    bool has_closed =
+        !work->is_open && !is_referred && !is_refused && work->dropped < work->last &&
+        (known->request <= work->closed + MIN_SILENCE || (known->work[WRITING].first && known->work[READING].first));
     bool is_settled = work->asked <= work->last && work->unanswered < work->last;
     bool is_done = kind == READING ? known->has_readings && !known->has_unread && !known->has_uncommitted : is_settled;
     is_done &= kind != READING || known->heartbeat == 0 || has_left; /* a member that is killed does not leave */
@@ -289,7 +299,7 @@ judge_work(const kafka_client *client, const history *known, work_kind kind)
         found.state = may_slow && has_slowed(work, &found) ? KAFKA_SLOWED : KAFKA_ACTIVE;
     else if (kind == ADMINISTERING) /* an application keeps its admin client until it needs it again */
         found.state = KAFKA_NO_WORK;
-    else if (is_referred && !is_refused)
+    else if (is_referred)
         found.state = KAFKA_OUT_OF_VIEW;
     else if (silence < MAX(MIN_SILENCE, 2 * work->longest_gap) ||
              (kind == WRITING && work->last - work->first < SLACK) ||
@@ -312,8 +322,8 @@ kafka_continuity
 kafka_continuity_of(const kafka_client *client, bool of_writes)
 {
     const history *known = kafka_table_find(&histories, (kafka_key){ .first = client });
-    bool is_tool = known && !known->heartbeat && !known->work[WRITING].asked && !known->work[READING].asked &&
-                   !known->work[READING].first;
+    bool is_tool = known && known->work[ADMINISTERING].first && !known->heartbeat && !known->work[WRITING].asked &&
+                   !known->work[READING].asked;
     work_kind kind = of_writes ? WRITING : is_tool ? ADMINISTERING : READING;
 
     return known && known->work[kind].first != 0 ? judge_work(client, known, kind)

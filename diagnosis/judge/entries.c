@@ -6,10 +6,10 @@
 
 #include "entries.h"
 
+#include "diagnosis/core/format.h"
 #include "diagnosis/harm/harm.h"
 
-#define MAX_LISTED 3  /* A list has at most this many names. */
-#define MAX_TRIED  64 /* earlier entries that a finding is compared with; those of its cause are the last ones */
+#define MAX_TRIED 64 /* earlier entries that a finding is compared with; those of its cause are the last ones */
 
 kafka_moment
 kafka_end_of(const kafka_finding *finding)
@@ -151,14 +151,14 @@ name_in(const kafka_subject *subject, kafka_subject_part part)
 }
 
 static void
-list_name(const char *name, GHashTable *seen, GString *list)
+list_name(const char *name, GHashTable *seen, kafka_names *list)
 {
-    if (name && g_hash_table_add(seen, (void *)name) && g_hash_table_size(seen) <= MAX_LISTED)
-        g_string_append_printf(list, list->len > 0 ? ", %s" : "%s", name);
+    if (name && g_hash_table_add(seen, (void *)name))
+        kafka_add_name(list, name);
 }
 
 static void
-list_names(const kafka_entry *entry, kafka_subject_part part, GHashTable *seen, GString *list)
+list_names(const kafka_entry *entry, kafka_subject_part part, GHashTable *seen, kafka_names *list)
 {
     for (unsigned i = 0; i < entry->findings->len; i++)
         list_name(name_in(&((const kafka_finding *)entry->findings->pdata[i])->subject, part), seen, list);
@@ -202,7 +202,7 @@ kafka_clients_of(const kafka_entry *entry)
 
 /* A symptom may name a topic that only occurs in a request of another kind, such as a commit. */
 static void
-list_harmed_topics(const kafka_entry *entry, GHashTable *seen, GString *list)
+list_harmed_topics(const kafka_entry *entry, GHashTable *seen, kafka_names *list)
 {
     list_name(name_in(&entry->harm->last.subject, KAFKA_TOPICS), seen, list);
     for (unsigned i = 0; i < entry->symptoms->len; i++) {
@@ -219,10 +219,11 @@ char *
 kafka_list_subjects(const kafka_entry *entry, kafka_subject_part part, unsigned *count)
 {
     GHashTable *seen = g_hash_table_new(wmem_str_hash, g_str_equal); /* the clients of a broker share a label */
-    GString *list = g_string_new(NULL);
+    kafka_names *list = &(kafka_names){ 0 };
 
     list_names(entry, part, seen, list);
-    if (list->len == 0 && entry->symptoms && entry->symptoms->len > 0) { /* who is affected by the fault of a broker */
+    if (list->count == 0 && entry->symptoms &&
+        entry->symptoms->len > 0) { /* who is affected by the fault of a broker */
         if (part == KAFKA_CLIENTS) {
             GPtrArray *clients = kafka_clients_of(entry);
             for (unsigned i = 0; i < clients->len; i++)
@@ -235,9 +236,7 @@ kafka_list_subjects(const kafka_entry *entry, kafka_subject_part part, unsigned 
                 list_names(entry->symptoms->pdata[i], part, seen, list);
         }
     }
-    *count = g_hash_table_size(seen);
-    if (*count > MAX_LISTED)
-        g_string_append_printf(list, " and %u more", *count - MAX_LISTED);
+    *count = list->count;
     g_hash_table_unref(seen);
-    return g_string_free(list, *count == 0);
+    return kafka_join_names("", list);
 }

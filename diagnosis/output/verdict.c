@@ -16,7 +16,6 @@
 #include "selection.h"
 
 #define MIN_DELAY   KAFKA_SECOND /* of a harmless episode that is worth a word */
-#define MAX_NAMED   3            /* clients of one role, or hosts */
 #define MAX_LINES   5            /* about single clients, under one label */
 #define OLD_RECORDS (10 * KAFKA_SECOND)
 
@@ -40,8 +39,7 @@ static const struct {
 
 /* The clients of one line. */
 typedef struct {
-    GString *names[array_length(roles)];
-    unsigned counts[array_length(roles)];
+    kafka_names names[array_length(roles)];
     unsigned total;
     const kafka_episode *worst;
     int64_t last; /* work of any of them */
@@ -62,45 +60,19 @@ kafka_is_problem(const kafka_entry *entry)
     return entry->lead->severity != KAFKA_NOTE && !entry->lead->cause->limits_verdict;
 }
 
-static void
-add_name(GString **names, unsigned *count, const char *name)
-{
-    if (!*names)
-        *names = g_string_new(NULL);
-    if (++*count <= MAX_NAMED)
-        g_string_append_printf(*names, *count > 1 ? ", %s" : "%s", name);
-}
-
-/* Frees `names`. */
-static void
-append_names(GString *text, GString *names, unsigned count)
-{
-    g_string_append(text, names->str);
-    if (count > MAX_NAMED)
-        g_string_append_printf(text, " and %u more", count - MAX_NAMED);
-    g_string_free(names, true);
-}
-
 /* ---------------------------------------------------------------------------------------------------- one problem */
 
 static char *
 describe_hosts(const kafka_broker *broker)
 {
     GPtrArray *peers = kafka_list_peers();
-    GString *names = NULL;
-    unsigned count = 0;
+    kafka_names names = { 0 };
 
     for (unsigned i = 0; i < peers->len; i++)
         if (((const kafka_peer *)peers->pdata[i])->broker == broker)
-            add_name(&names, &count, ((const kafka_peer *)peers->pdata[i])->host);
+            kafka_add_name(&names, ((const kafka_peer *)peers->pdata[i])->host);
     g_ptr_array_unref(peers);
-    if (!names)
-        return NULL;
-
-    GString *text = g_string_new(NULL);
-    g_string_append(text, "it affects this broker's clients on ");
-    append_names(text, names, count);
-    return g_string_free(text, false);
+    return kafka_join_names("it affects this broker's clients on ", &names);
 }
 
 /* For a fault of a whole group, or of the path of a whole host. */
@@ -109,19 +81,15 @@ describe_members(const kafka_finding *finding)
 {
     const kafka_subject *subject = &finding->subject;
     bool is_of_host = kafka_is_cause(finding->cause, "packet_loss") && subject->client;
-    GString *names = NULL;
-    unsigned count = 0;
+    kafka_names names = { 0 };
 
     for (const kafka_progress *at = kafka_first_progress(); at; at = kafka_table_next(at))
         if (at->client->id && (is_of_host ? at->client->host == subject->client->host
                                           : !subject->client && subject->group && at->client->group == subject->group))
-            add_name(&names, &count, at->client->label);
-    if (!names)
-        return is_of_host ? g_strconcat("it affects the clients on ", subject->client->host, NULL) : NULL;
-
-    GString *text = g_string_new(is_of_host ? "it affects " : "its members include ");
-    append_names(text, names, count);
-    return g_string_free(text, false);
+            kafka_add_name(&names, at->client->label);
+    if (names.count == 0 && is_of_host)
+        return g_strconcat("it affects the clients on ", subject->client->host, NULL);
+    return kafka_join_names(is_of_host ? "it affects " : "its members include ", &names);
 }
 
 /* A SYN has only addresses, but the finding may know who has sent it, and to which name. */
@@ -218,11 +186,11 @@ count_client(tally *clients, const kafka_client_standing *one)
         unsigned role = node->is_broker ? BROKER : QUORUM_NODE;
         char name[sizeof "Broker -2147483648"];
         snprintf(name, sizeof name, "%s %d", kafka_kind_of_node(node), node->id);
-        add_name(&clients->names[role], &clients->counts[role], name);
+        kafka_add_name(&clients->names[role], kafka_keep_text(name));
     }
     for (unsigned i = 0; !node && i <= OTHER_CLIENT; i++) {
         if (i != OTHER_CLIENT ? one->attempted & roles[i].activities : !has_role) {
-            add_name(&clients->names[i], &clients->counts[i], one->client->id ? one->client->id : one->client->host);
+            kafka_add_name(&clients->names[i], one->client->id ? one->client->id : one->client->host);
             has_role = true;
         }
     }
@@ -236,21 +204,21 @@ count_client(tally *clients, const kafka_client_standing *one)
         clients->worst = one->worst;
 }
 
-/* Adds "BEFORE 2 producers (a, b), 1 consumer (c)AFTER" if there are any, and frees the names. */
+/* Adds "BEFORE 2 producers (a, b), 1 consumer (c)AFTER" if there are any. */
 static void
-add_clients(GPtrArray *lines, const char *before, tally *clients, const char *after)
+add_clients(GPtrArray *lines, const char *before, const tally *clients, const char *after)
 {
     GString *line = g_string_new(before);
     const char *separator = "";
 
     for (unsigned i = 0; i < array_length(roles); i++) {
-        unsigned count = clients->counts[i];
-        if (count == 0)
+        unsigned count = clients->names[i].count;
+        char *names = kafka_join_names("", &clients->names[i]);
+        if (!names)
             continue;
-        g_string_append_printf(line, "%s%u %s%s (", separator, count,
-                               i == OTHER_CLIENT && !*separator ? "client" : roles[i].name, KAFKA_PLURAL(count));
-        append_names(line, clients->names[i], count);
-        g_string_append_c(line, ')');
+        g_string_append_printf(line, "%s%u %s%s (%s)", separator, count,
+                               i == OTHER_CLIENT && !*separator ? "client" : roles[i].name, KAFKA_PLURAL(count), names);
+        g_free(names);
         separator = ", ";
     }
     if (*separator)
@@ -407,7 +375,7 @@ describe_each(kafka_verdict *verdict, const census *all, bool are_stopped)
 
 /* Those that no problem names. */
 static void
-describe_harmed(kafka_verdict *verdict, tally *clients)
+describe_harmed(kafka_verdict *verdict, const tally *clients)
 {
     if (clients->total == 0)
         return;
@@ -415,11 +383,10 @@ describe_harmed(kafka_verdict *verdict, tally *clients)
     const char *label = verdict->has_problems ? "Also: " : "";
     char *harm = kafka_describe_harm(NULL, clients->worst);
     char *after = g_strdup_printf(" failed or had to wait. Worst: %s.", harm);
-    add_clients(verdict->lines, label, clients, after);
-    if (clients->total == 1) { /* the sentence about its harm says all */
-        g_ptr_array_remove_index(verdict->lines, verdict->lines->len - 1);
+    if (clients->total == 1) /* the sentence about its harm says all */
         g_ptr_array_add(verdict->lines, g_strconcat(label, harm, ".", NULL));
-    }
+    else
+        add_clients(verdict->lines, label, clients, after);
     g_free(after);
     g_free(harm);
 }

@@ -451,3 +451,72 @@ def test_the_first_step_of_a_join_is_no_error_in_the_list_of_clients(kafkashark,
         client.ask('JoinGroup', 5, GroupId='billing').answer(ErrorCode=error)
     traffic.write(tmp_path / 'join.pcap')
     assert json.loads(kafkashark('story', '--json', tmp_path / 'join.pcap')[0])['errors'] == 1
+
+
+def test_the_period_of_bursts_runs_from_start_to_start(tell):
+    traffic = Traffic()
+    client = traffic.connect('app')
+    for _ in range(4):
+        for _ in range(4):
+            client.heartbeat()
+            traffic.pause(998)
+        traffic.pause(16000)
+    (story,) = tell(traffic, 'app')
+    assert 'in bursts every 20.0 s' in details(story['rows']['Heartbeat v2'])
+
+
+def acknowledge(client, offset):
+    client.answer(Responses=[{'Name': 'orders', 'PartitionResponses': [{'BaseOffset': offset}]}])
+
+
+@pytest.mark.parametrize('have_crossed', [True, False])
+def test_responses_that_cross_are_no_step_back(tell, have_crossed):
+    traffic = Traffic()
+    first, second = traffic.connect('app'), traffic.connect('app')
+    for client in (first, second) if have_crossed else (second,):
+        client.stream(True, client.produce_bytes(batch()))
+    acknowledge(second, 32)
+    if not have_crossed:
+        first.stream(True, first.produce_bytes(batch()))
+    acknowledge(first, 31)
+    (story,) = tell(traffic, 'app')
+    assert ('back baseOffset' in story['rows']['Produce v7']['unusual']) != have_crossed
+
+
+@pytest.mark.parametrize('epoch', [0, 1])
+def test_a_sequence_begins_again_with_a_new_epoch(tell, epoch):
+    traffic = Traffic()
+    again = bytearray(batch(sequence=0))
+    again[52] = epoch
+    traffic.connect('app').produce(batch(sequence=0)).produce(batch(sequence=1)).produce(bytes(again))
+    (story,) = tell(traffic, 'app')
+    assert ('back baseSequence' in story['rows']['Produce v7']['unusual']) == (epoch == 0)
+
+
+def test_large_rows_have_their_bytes(tell):
+    traffic = Traffic()
+    client = traffic.connect('app')
+    for _ in range(5):
+        client.metadata(leaders=[1] * 1000)
+    size = client.next[True] - 1000 + client.next[False] - 5000
+    client.heartbeat()
+    (story,) = tell(traffic, 'app')
+    assert story['rows']['Metadata v4']['total_bytes'] == size
+    assert f'{round(size / 1000)} kB in all' in details(story['rows']['Metadata v4'])
+    assert 'in all' not in ' '.join(details(story['rows']['Heartbeat v2']))
+
+
+def test_a_host_whose_tls_handshakes_get_no_reply(tell):
+    traffic = Traffic()
+    for _ in range(3):
+        traffic.connect().client_hello('kafka.test').close(by_client=False)
+    assert '10.0.0.1: 3 connections rejected at the TLS ClientHello' in tell(traffic, text=True)
+    (story,) = tell(traffic, '10.0.0.1')
+    assert story['rows']['connect with a TLS ClientHello, no reply']['count'] == 3
+
+
+def test_times_count_from_the_millisecond_of_the_first_frame(tell):
+    traffic = Traffic()
+    traffic.pause(990)
+    traffic.connect('app').heartbeat()
+    assert 'after 2023-11-14 22:13:20.990 UTC' in tell(traffic, 'app', text=True)

@@ -6,6 +6,7 @@ Both are also built in the forms of forms.py, and form_checks.py says what the d
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import audit
 import form_checks
 import replaying
 from kafkatraffic import Traffic
@@ -42,7 +43,9 @@ def scenario(*phrases):
             assert first['advice']
             for phrase in phrases:
                 assert phrase in first['summary'] + first['evidence'], (phrase, first['summary'], first['evidence'])
+            assert audit.audit(tmp_path / 'traffic.pcap') == []
             assert build.__name__ not in [finding['cause'] for finding in findings(build, False, tmp_path)]
+            assert audit.audit(tmp_path / 'traffic.pcap') == []
             tripled = with_tripled_packets(build)
             for faulty in (True, False) if build.__name__ != ABOUT_COPIES else ():
                 once, thrice = verdict(build, faulty, tmp_path), verdict(tripled, faulty, tmp_path)

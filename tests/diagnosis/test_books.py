@@ -198,7 +198,7 @@ def test_the_only_topic_of_a_group_is_matched_with_its_commits(net, committed):
     consume(net, 10, {ORDERS: 5000}, {'orders': committed})
     [found] = net.findings()
     assert f'to {6000 - committed - 90} records' in found['summary']
-    assert 'The topic is probably orders' in found['evidence']
+    assert found['probable_topic'] == 'orders'
     assert net.lags() == net.field()[-1:] == [6000 - committed - 90]
 
 
@@ -285,9 +285,10 @@ def test_a_member_that_hangs_is_found_when_its_topics_get_their_names(net):
     assert any('has stopped committing orders-0: 1740 records' in one['summary'] for one in net.findings())
 
 
-def test_a_group_without_commits_is_said_to_be_unchecked(net):
+def test_a_group_without_commits_is_no_gap_of_the_capture(net):
     consume(net, 10, {ORDERS: 0}, {})
-    assert 'lacks committed offsets: growing_lag for the group billing' in verdict(net)
+    assert 'received records and sent heartbeats, but no commit' in verdict(net)
+    assert 'lacks' not in verdict(net)
 
 
 @pytest.mark.parametrize('moves', [False, True])

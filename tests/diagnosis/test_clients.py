@@ -135,13 +135,18 @@ def test_racks(net, path):
 
 
 def test_clients_that_do_nothing_have_a_row(net, path):
-    net.connect()
+    net.connect().client_hello('kafka.test')
     net.connect('probe').ask('ApiVersions', 0).answer()
-    net.connect('spare').join(1, partitions=())
+    spare = net.connect('spare').join(1, partitions=())
+    size = spare.next[True] - 1000 + spare.next[False] - 5000
     found = [pick(row, 'client_id', 'group', 'topic', 'direction', 'records') for row in rows_of(path())]
     assert found == [[None, None, None, None, 0], ['probe', None, None, None, 0], ['spare', 'billing', None, None, 0]]
     lines = replaying.run('--only-pass', '-zkafka,clients', path()).splitlines()
-    assert lines[3].split(None, 2) == ['spare', '10.0.0.1', 'no Produce or Fetch request; group billing']
+    assert lines[3].split(None, 2) == [
+        'spare',
+        '10.0.0.1',
+        f'no Produce or Fetch request; 2 requests, 1 connection, {size} B; group billing',
+    ]
 
 
 def test_a_response_from_before_the_first_request_belongs_to_the_client_of_its_connection(net, path):
@@ -248,7 +253,7 @@ def test_names_stay_text_and_fit_a_terminal(net, path):
     assert replaying.run('--only-pass', '-zkafka,clients', path()).splitlines()[1].startswith(row['client_id'] + ' ')
     terminal = {'KAFKASHARK_ON_TERMINAL': '1'}
     lines = kafkatest.tshark('-r', str(path()), '-qzkafka,clients', environment=terminal).splitlines()
-    assert len(lines) == 3
+    assert len(lines) == 4  # the details take two
     assert all(line.isprintable() and len(line) <= 150 and 'c2Vj' not in line for line in lines)
 
 

@@ -7,6 +7,7 @@ import json
 
 import pytest
 
+import audit
 import kafkarecords
 import replaying
 from kafkatraffic import RST, Traffic, batch
@@ -27,6 +28,7 @@ def verdict(net, tmp_path):
 
     def lines(*options):
         net.write(tmp_path / 'traffic.pcap', 262144)
+        assert audit.audit(tmp_path / 'traffic.pcap') == []
         text = replaying.run('--only-pass', *options, '-zkafka,outcomes', tmp_path / 'traffic.pcap')
         return [one['text'] for one in map(json.loads, text.splitlines()) if one['type'] == 'verdict']
 
@@ -75,13 +77,13 @@ def test_a_member_that_only_sends_heartbeats_has_stopped(net, verdict, tmp_path)
     assert line in replaying.page(tmp_path / 'traffic.pcap').splitlines()
 
 
-def test_a_consumer_of_an_idle_topic_is_active(net, verdict):
+def test_a_consumer_of_an_idle_topic_is_said_to_receive_nothing(net, verdict):
     client = net.connect()
     for offset in range(0, 3000, 100):
         client.fetch(offset, HighWatermark=offset + 100, Records=batch(100, offset))
         net.pause(500)
     run(net, 40, lambda: client.fetch(3000, HighWatermark=3000))
-    assert verdict() == ['Active: 1 consumer (app).']
+    assert verdict() == ['Also: 1 consumer (app) kept fetching, but received no record in the last 39 s.']
 
 
 def test_a_long_poll_may_be_in_flight_at_the_end(net, verdict):
@@ -89,7 +91,7 @@ def test_a_long_poll_may_be_in_flight_at_the_end(net, verdict):
     run(net, 3, polling(client))
     client.ask('Fetch', 11, MaxWaitMs=30000, MinBytes=1)
     wait(net, 25)
-    assert verdict() == ['Active: 1 consumer (app).']
+    assert verdict() == ['Also: 1 consumer (app) kept fetching, but received no record in the last 28 s.']
 
 
 def test_a_write_in_flight_after_a_pause_is_no_stop(net, verdict):
@@ -205,16 +207,16 @@ def test_a_client_may_go_on_at_another_broker(net, verdict, sign):
     if sign == 'error':
         client.produce(batch(), error=NOT_LEADER)
     else:
-        client.control(False, RST)
+        client.metadata([('10.0.0.2', 9092), ('10.0.0.3', 9092)]).control(False, RST)
     wait(net, 30)
-    assert verdict()[0].startswith('The capture does not show how 1 producer (app) went on')
+    assert verdict()[-1] == 'The capture does not show how 1 producer (app) went on.'
 
 
 def test_writes_do_not_hide_that_the_same_client_has_stopped_reading(net, verdict):
     writer, reader = net.connect(), net.connect()
     run(net, 10, writing(writer), polling(reader))
     run(net, 21, writing(writer))
-    assert verdict() == ['Stopped: app: last Fetch at 9 of 30 s; other requests go on.']
+    assert verdict() == ['Stopped: app: last Fetch at 9 of 30 s; other requests go on.', 'Active: 1 producer (app).']
 
 
 def test_a_response_from_before_the_capture_is_not_another_client(net, verdict):
@@ -222,8 +224,8 @@ def test_a_response_from_before_the_capture_is_not_another_client(net, verdict):
     client.request_bytes('Fetch', 11)
     client.answer(Responses=[{'Topic': 'orders', 'Partitions': [{'HighWatermark': 1, 'Records': batch()}]}])
     run(net, 20, lambda: client.fetch(1, HighWatermark=1))
-    assert [line for line in verdict() if line.startswith(('Stopped', 'Active', 'Finished'))] == [
-        'Active: 1 consumer (app).'
+    assert [line for line in verdict() if line.startswith(('Also', 'Stopped', 'Active', 'Finished'))] == [
+        'Also: 1 consumer (app) kept fetching, but received no record in the last 19 s.'
     ]
 
 

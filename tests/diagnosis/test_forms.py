@@ -28,7 +28,8 @@ def columns(tmp_path):
     def read(form, *names):
         plain = built(ordinary, False, forms.Plain(), tmp_path / 'plain.pcap')
         built(ordinary, False, form(plain), tmp_path / 'form.pcap')
-        rows = kafkatest.fields(str(tmp_path / 'form.pcap'), ['_ws.malformed', 'tcp.analysis.flags', *names])
+        fields = ['_ws.malformed', 'tcp.analysis.flags', *names]
+        rows = kafkatest.fields(str(tmp_path / 'form.pcap'), fields, '-okafka.infer_topic_names:FALSE')
         assert [row for row in rows if row[0] or row[1]] == []
         return [row[2:] for row in rows]
 

@@ -56,12 +56,13 @@ def test_the_page_puts_symptoms_below_their_cause():
 
 
 def test_a_healthy_page_says_what_was_examined():
-    verdict, *clients, _, overview = tshark('24-', '-qzkafka,diagnosis').splitlines()
+    verdict, *clients, _, overview, _, _, story = tshark('24-', '-qzkafka,diagnosis').splitlines()
     sizes = tshark('24-', '-Tfields', '-ekafka.len')
     assert f'{len(sizes.splitlines())} frames' in overview
     assert f'{len(sizes.replace(",", " ").split())} Kafka messages' in overview
     assert verdict.startswith('No known problem found')
     assert clients[0].startswith('Finished: 1 producer')
+    assert story == '  kafkashark story FILE'
 
 
 def test_encrypted_traffic_is_not_called_healthy():

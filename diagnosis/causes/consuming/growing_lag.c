@@ -114,17 +114,6 @@ is_current(const kafka_failure *last)
     return kafka_now.ns - last->when.ns <= KAFKA_MAX_HEARTBEAT_GAP;
 }
 
-/* The end of the evidence, to be freed with g_free(). */
-static char *
-describe_ending(const kafka_failure *failure, const char *ending)
-{
-    const char *name = kafka_probable_name(failure->subject.topic);
-
-    return name ? g_strdup_printf("%s The topic is probably %s: the group's offsets for it match these fetches.",
-                                  ending, name)
-                : g_strdup(ending);
-}
-
 static void
 report_slowness(const kafka_failure *slow, bool is_of_commits)
 {
@@ -132,23 +121,21 @@ report_slowness(const kafka_failure *slow, bool is_of_commits)
     double seconds = kafka_seconds(slow->when.ns - slow->since.ns);
     double written = (double)slow->backlog.end - (double)slow->backlog.first_end;
     int decimals = written / seconds < 10;
-    char *ending = describe_ending(slow, is_current(slow) ? "It had not caught up when the capture ended."
-                                                          : "The capture does not show it catching up afterwards.");
+    const char *ending = is_current(slow) ? "It had not caught up when the capture ended."
+                                          : "The capture does not show it catching up afterwards.";
 
     found.weight = slow->backlog.lag - slow->backlog.first_lag;
     kafka_add_evidence(&found, "Over %.0f s, producers wrote %.*f records a second; the consumer %s %.*f a second. %s",
                        seconds, decimals, written / seconds, is_of_commits ? "committed" : "read", decimals,
                        MAX(written - (double)found.weight, 0) / seconds, ending);
-    g_free(ending);
     kafka_report(&found, "%s falls behind: its lag grew from %" PRId64 " to %" PRId64 " records in %s-%d",
                  slow->subject.client->label, slow->backlog.first_lag, slow->backlog.lag, slow->subject.topic->name,
                  slow->backlog.partition);
 }
 
 static void
-add_offsets(kafka_occurrence *found, const kafka_failure *stall, const char *reason, const char *outcome)
+add_offsets(kafka_occurrence *found, const kafka_failure *stall, const char *reason, const char *ending)
 {
-    char *ending = describe_ending(stall, outcome);
     char written[80] = "its end is not in the capture", fetched[160] = "", committed[64] = "";
 
     if (stall->series.first.frame != 0 && stall->backlog.fetched >= 0)
@@ -162,7 +149,6 @@ add_offsets(kafka_occurrence *found, const kafka_failure *stall, const char *rea
         snprintf(committed, sizeof committed, " The committed offset is %" PRId64 ".", stall->backlog.committed);
     kafka_add_evidence(found, "Partition %s-%d: %s.%s%s %s%s", stall->subject.topic->name, stall->backlog.partition,
                        written, fetched, committed, reason, ending);
-    g_free(ending);
 }
 
 static void

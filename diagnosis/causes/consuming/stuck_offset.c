@@ -40,6 +40,16 @@ typedef struct {
     int64_t lag;                  /* of those */
 } neighbors;
 
+/* The ledger has not seen the current response yet. */
+static int64_t
+real_lag(const kafka_event *event, const kafka_reading *reading)
+{
+    const kafka_fetched_partition *own =
+        kafka_find_fetched(event->connection, reading->source_topic, reading->partition);
+
+    return MAX(own ? MAX(own->high_watermark, 0) : 0, MAX(reading->limit, reading->loop.offset)) - reading->loop.offset;
+}
+
 static neighbors
 examine_neighbors(const kafka_event *event, const kafka_failure *stuck)
 {
@@ -57,7 +67,7 @@ examine_neighbors(const kafka_event *event, const kafka_failure *stuck)
             if (kafka_is_stuck(at)) {
                 others.stuck++;
                 others.example = at;
-                others.lag = kafka_add_lags(others.lag, kafka_lag_from(at, at->loop.offset));
+                others.lag = kafka_add_lags(others.lag, real_lag(event, at));
             }
         }
     return others;

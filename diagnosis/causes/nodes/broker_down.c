@@ -139,7 +139,8 @@ report_down(const outage *stop)
     char failover[80] = "", signs[200], leader[100] = "", end[120] = "It is still down when the capture ends.";
     const kafka_broker *successor = stop->is_back ? NULL : kafka_move_from(stop->endpoint).endpoint;
     char state[100], storage[100] = "";
-    bool is_abrupt = is_certain(stop) || is_silent(stop) || stop->lacks_close_notify;
+    bool is_abrupt = is_certain(stop) || is_silent(stop) || stop->lacks_close_notify ||
+                     stop->failover.when.ns - stop->began.when.ns >= MIN_FAILOVER;
 
     snprintf(state, sizeof state, stop->is_back ? "was down%s for %.1f s" : "is down%s",
              is_silent(stop) ? " or cut off from the network" : "", kafka_seconds_between(stop->began, stop->last));

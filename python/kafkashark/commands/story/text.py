@@ -69,7 +69,7 @@ class Layout:
         ]
         if max(map(len, lines)) > self.width:
             lines = [
-                f'First and last second after {start[11:]} UTC, strip of 0 to {seconds:.1f}, median duration.',
+                f'First and last second after {start[11:]} UTC, strip to {seconds:.1f}, median duration.',
                 f'A cell is {cell}. {MARKS}',
             ]
         for line in lines:
