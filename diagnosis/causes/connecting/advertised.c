@@ -4,7 +4,6 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "diagnosis/core/runs.h"
 #include "diagnosis/model/host_names.h"
 #include "advertised_parts.h"
 
@@ -26,7 +25,7 @@ static kafka_cause unreachable = {
     .explains = KAFKA_NO_SERVICE | KAFKA_IDLE,
 };
 
-static kafka_cause unresolvable = {
+kafka_cause kafka_unresolvable = {
     .on_wire = "DNS has no address for an advertised name. If DNS was not captured, the sign is a client that keeps "
                "requesting Metadata and never contacts the leader",
     .chart = KAFKA_CHART_RESPONSES,
@@ -64,10 +63,6 @@ typedef struct {
     bool has_failures;
 } port_state;
 
-typedef struct {
-    bool has_worked;
-} connection_state;
-
 static void judge_lookups(void *entry);
 static void judge_failures(void *entry);
 
@@ -101,12 +96,11 @@ static void
 on_request(const kafka_event *event)
 {
     const kafka_connection *connection = event->connection;
-    connection_state *state = event->state;
-    int16_t api = event->message->exchange->api_key;
+    bool *has_worked = event->state;
 
-    if (state->has_worked || kafka_is_bootstrap_api(api))
+    if (*has_worked || kafka_is_bootstrap_api(event->message->exchange->api_key))
         return;
-    state->has_worked = true;
+    *has_worked = true;
     port_of(connection->broker)->working +=
         kafka_table_add(&working, (kafka_key){ .first = kafka_broker_of(connection) });
 }
@@ -288,7 +282,7 @@ judge_lookups(void *entry)
 
     bool is_name = !g_hostname_is_ip_address(wanted->host) && !kafka_is_loopback(wanted) &&
                    !kafka_lookups_of(wanted)->has_resolved;
-    kafka_occurrence found = kafka_occurrence_of_run(&lookups, is_name ? &unresolvable : &unreachable);
+    kafka_occurrence found = kafka_occurrence_of_run(&lookups, is_name ? &kafka_unresolvable : &unreachable);
     found.subject.broker = wanted;
     kafka_add_evidence(&found,
                        "In %.1f s, %s referred the client to %s %" PRIu64
@@ -300,19 +294,12 @@ judge_lookups(void *entry)
                  is_name ? "resolve" : "connect to", wanted->label);
 }
 
-static void
-on_capture_end(const kafka_event *event _U_)
-{
-    kafka_report_unresolved(&unresolvable);
-}
-
 const kafka_analyzer kafka_advertised_analyzer = {
-    .causes = KAFKA_CAUSES(&unreachable, &unresolvable, &kafka_stale_address, &connection_failed),
-    .state_size = sizeof(connection_state),
+    .causes = KAFKA_CAUSES(&unreachable, &kafka_unresolvable, &kafka_stale_address, &connection_failed),
+    .state_size = sizeof(bool), /* has the client sent more than bootstrap requests? */
     .on_request = on_request,
     .on_response = on_response,
     .on_setback = on_setback,
     .on_end = on_end,
-    .concluded = KAFKA_TABLES(&kafka_leaked_addresses, &failures, &clients),
-    .on_capture_end = on_capture_end,
+    .concluded = KAFKA_TABLES(&kafka_leaked_addresses, &failures, &clients, &kafka_advertised_names),
 };

@@ -9,13 +9,17 @@
 
 #include "diagnosis/core/runs.h"
 
+/* advertised.c */
+
+extern kafka_cause kafka_unresolvable;
+
 /* unresolved.c */
 
 /** Notes the names in a Metadata or FindCoordinator response, and which of them are leaders or coordinators. */
 void kafka_note_needed_names(const kafka_event *event);
 
-/** Reports the names whose lookups have failed. To be called at the end of the capture. */
-void kafka_report_unresolved(kafka_cause *cause);
+/** When it is concluded, it reports the names whose lookups have failed. */
+extern kafka_table kafka_advertised_names;
 
 /* other_address.c */
 

@@ -6,7 +6,6 @@
 
 #include "advertised_parts.h"
 
-#include "diagnosis/core/runs.h"
 #include "diagnosis/model/host_names.h"
 
 /*
@@ -33,12 +32,16 @@ typedef struct {
     bool is_needed;       /* according to the last response */
 } name_state;
 
-static kafka_table names = KAFKA_TABLE_OF(name_state, "endpoints", .lifetime = KAFKA_LASTING); /* by endpoint */
+static void judge(void *entry);
+
+/* By endpoint */
+kafka_table kafka_advertised_names =
+    KAFKA_TABLE_OF(name_state, "endpoints", .lifetime = KAFKA_LASTING, .conclude = judge);
 
 static void
 note_name(const kafka_event *event, const kafka_broker *endpoint, bool is_needed)
 {
-    name_state *name = kafka_table_get(&names, (kafka_key){ .first = endpoint });
+    name_state *name = kafka_table_get(&kafka_advertised_names, (kafka_key){ .first = endpoint });
 
     if (!name->lookups)
         name->lookups = kafka_lookups_of(endpoint);
@@ -74,8 +77,9 @@ kafka_note_needed_names(const kafka_event *event)
 /* A client also tries brokers that it does not need, for metadata, and one that restarts may lose its name meanwhile.
  */
 static void
-judge(const name_state *name, kafka_cause *cause)
+judge(void *entry)
 {
+    const name_state *name = entry;
     const kafka_broker *endpoint = kafka_key_of(name)->first;
     const kafka_dns_failures *failures = &name->lookups->current;
     bool is_lasting =
@@ -89,7 +93,7 @@ judge(const name_state *name, kafka_cause *cause)
 
     bool is_needed =
         is_lasting ? name->is_needed || name->referrals >= MIN_REFERRALS : name->referrals >= MIN_REFERRALS;
-    kafka_occurrence found = kafka_occurrence_of_run(&name->advertised, cause);
+    kafka_occurrence found = kafka_occurrence_of_run(&name->advertised, &kafka_unresolvable);
     found.subject.broker = endpoint;
     found.when.ns = MAX(found.when.ns, failures->last.ns);
     found.weight = INT64_MAX; /* DNS is better evidence than the client's behavior */
@@ -105,11 +109,4 @@ judge(const name_state *name, kafka_cause *cause)
                        is_lasting ? "" : " A later lookup succeeded.");
     kafka_report(&found, "%s cannot resolve %s, which the cluster advertises", found.subject.client->label,
                  endpoint->label);
-}
-
-void
-kafka_report_unresolved(kafka_cause *cause)
-{
-    for (const name_state *name = kafka_table_first(&names); name; name = kafka_table_next(name))
-        judge(name, cause);
 }
