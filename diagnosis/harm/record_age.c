@@ -16,10 +16,6 @@
 #define MIN_SECONDS   5
 #define MAX_TIMESTAMP (INT64_MAX / 2 / KAFKA_MILLISECOND)
 
-typedef struct {
-    int64_t at_broker; /* how long the last request was held or throttled */
-} connection_state;
-
 static kafka_table queues = KAFKA_TABLE_OF(kafka_send_queue, "topics of producers"); /* by client and topic */
 
 const kafka_send_queue *
@@ -71,7 +67,7 @@ on_request(const kafka_event *event)
             goal.object = kafka_topic_of(topic);
             queue = kafka_table_get(&queues, (kafka_key){ goal.client, goal.object, 0 });
             queue->sending += request->sent.ns - request->began.ns;
-            queue->at_broker += ((const connection_state *)event->state)->at_broker;
+            queue->at_broker += *(const int64_t *)event->state;
         }
 
         int64_t age = now - row->records->max_timestamp * KAFKA_MILLISECOND;
@@ -92,15 +88,14 @@ static void
 on_response(const kafka_event *event)
 {
     if (event->message->has_times)
-        ((connection_state *)event->state)->at_broker =
-            MAX(event->message->times[KAFKA_BROKER_TIME] - event->message->retransmit_wait, 0) +
-            (event->connection->busy_until - event->connection->last_response.ns);
+        *(int64_t *)event->state = MAX(event->message->times[KAFKA_BROKER_TIME] - event->message->retransmit_wait, 0) +
+                                   (event->connection->busy_until - event->connection->last_response.ns);
 }
 
 const kafka_analyzer kafka_record_age_analyzer = {
     .apis = KAFKA_APIS(KAFKA_API_PRODUCE),
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS),
-    .state_size = sizeof(connection_state),
+    .state_size = sizeof(int64_t), /* how long the last request was held or throttled */
     .on_request = on_request,
     .on_response = on_response,
 };

@@ -159,19 +159,15 @@ static const char outsider_advice[] =
     " of its own, and copy its offsets there first, or it starts according to auto.offset.reset. A tool "
     "that sets offsets needs the group to be stopped.";
 
-typedef struct {
-    uint32_t last_write; /* the frame of the last Produce response without an error; 0: none */
-} connection_state;
-
 /* Batches in flight behind a rejected one are out of order too, and are sent again (TransactionManager.canRetry). */
 static bool
 follows_accepted_batch(const kafka_event *event, const kafka_error_row *error)
 {
     const kafka_connection *connection = event->connection;
+    const bool *has_written = event->state;
 
-    return error->partition && !kafka_was_failing(event, error->partition) &&
-           ((const connection_state *)event->state)->last_write != 0 && connection->last_gap == 0 &&
-           connection->from_client->faults.missing.bytes == 0;
+    return error->partition && !kafka_was_failing(event, error->partition) && *has_written &&
+           connection->last_gap == 0 && connection->from_client->faults.missing.bytes == 0;
 }
 
 /* NULL for errors that are part of the protocol's routine. */
@@ -295,11 +291,11 @@ static void
 on_response(const kafka_event *event)
 {
     const kafka_error_row *previous = NULL;
+    bool *has_written = event->state;
 
     if (event->message->is_malformed)
         return;
-    if (!event->message->errors && event->message->exchange->api_key == KAFKA_API_PRODUCE)
-        ((connection_state *)event->state)->last_write = event->now.frame;
+    *has_written |= !event->message->errors && event->message->exchange->api_key == KAFKA_API_PRODUCE;
     for (const kafka_error_row *error = event->message->errors; error; previous = error, error = error->next) {
         kafka_cause *cause = cause_of(event, error);
         if (cause && !(previous && previous->code == error->code && previous->topic == error->topic &&
@@ -311,6 +307,6 @@ on_response(const kafka_event *event)
 const kafka_analyzer kafka_error_codes_analyzer = {
     .causes = KAFKA_CAUSES(&access_denied, &data_loss, &fenced, &other_error, &retriable),
     .roles = KAFKA_ROLES(KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_ERROR_MESSAGE, KAFKA_BATCH_INDEX_ERROR_MESSAGE),
-    .state_size = sizeof(connection_state),
+    .state_size = sizeof(bool), /* has a Produce response had no error? */
     .on_response = on_response,
 };

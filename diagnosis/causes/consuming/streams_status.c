@@ -30,10 +30,6 @@ static const char internal_advice[] =
     "Read StatusDetail in the response. The broker creates internal topics on behalf of the application, which needs "
     "the permission to create them, and enough brokers for their replication.factor.";
 
-typedef struct {
-    kafka_moment missing_since; /* the first of consecutive responses with MISSING_INTERNAL_TOPICS */
-} connection_state;
-
 static void
 report(const kafka_event *event, const kafka_field *status, kafka_moment since)
 {
@@ -57,15 +53,15 @@ report(const kafka_event *event, const kafka_field *status, kafka_moment since)
 static void
 on_response(const kafka_event *event)
 {
-    connection_state *state = event->state;
-    kafka_moment since = state->missing_since.frame != 0 ? state->missing_since : event->now;
+    kafka_moment *missing_since = event->state;
+    kafka_moment since = missing_since->frame != 0 ? *missing_since : event->now;
 
-    state->missing_since.frame = 0;
+    missing_since->frame = 0;
     for (const kafka_field *field = event->message->fields; (field = kafka_find_field(field, KAFKA_STREAMS_STATUS));
          field = field->next) {
         int64_t status = field->value.number;
         if (status == MISSING_INTERNAL_TOPICS) {
-            state->missing_since = since;
+            *missing_since = since;
             if (event->now.ns - since.ns >= MAX_CREATION)
                 report(event, field, since);
         } else if (status == MISSING_SOURCE_TOPICS || status == INCORRECTLY_PARTITIONED_TOPICS ||
@@ -79,6 +75,6 @@ const kafka_analyzer kafka_streams_status_analyzer = {
     .causes = KAFKA_CAUSES(&not_ready),
     .apis = KAFKA_APIS(KAFKA_API_STREAMS_GROUP_HEARTBEAT),
     .roles = KAFKA_ROLES(KAFKA_STREAMS_STATUS),
-    .state_size = sizeof(connection_state),
+    .state_size = sizeof(kafka_moment), /* the first of consecutive responses with MISSING_INTERNAL_TOPICS */
     .on_response = on_response,
 };

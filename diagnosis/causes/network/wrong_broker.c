@@ -39,10 +39,6 @@ typedef struct {
     const kafka_broker *endpoints[2];
 } suspects;
 
-typedef struct {
-    int32_t expected_node; /* in ApiVersions (KIP-1242), plus 1; 0: none */
-} connection_state;
-
 static kafka_table partitions = KAFKA_TABLE_OF(refusals, "refused partitions"); /* by client, topic and partition */
 static kafka_table coordinators = KAFKA_TABLE_OF(refusals, "refused clients");  /* by client */
 static kafka_table nodes = KAFKA_TABLE_OF(refusals, "refused clients");         /* by client and expected node ID */
@@ -189,7 +185,7 @@ static void
 on_request(const kafka_event *event)
 {
     if (event->message->exchange->api_key == KAFKA_API_API_VERSIONS)
-        ((connection_state *)event->state)->expected_node =
+        *(int32_t *)event->state =
             (int32_t)CLAMP(kafka_number_in(event->message, KAFKA_BROKER_ID, KAFKA_ABSENT) + 1, 0, INT32_MAX);
 }
 
@@ -197,7 +193,7 @@ static void
 on_response(const kafka_event *event)
 {
     const kafka_exchange *exchange = event->message->exchange;
-    const connection_state *state = event->state;
+    int32_t expected_node = *(const int32_t *)event->state;
     const kafka_parties *parties = kafka_parties_of(exchange);
 
     if (!event->message->errors && !kafka_table_first(&partitions) && !kafka_table_first(&coordinators) &&
@@ -207,8 +203,8 @@ on_response(const kafka_event *event)
         on_metadata(event);
     else if (exchange->api_key == KAFKA_API_FIND_COORDINATOR)
         on_find_coordinator(event);
-    else if (exchange->api_key == KAFKA_API_API_VERSIONS && state->expected_node > 0)
-        on_api_versions(event, state->expected_node - 1);
+    else if (exchange->api_key == KAFKA_API_API_VERSIONS && expected_node > 0)
+        on_api_versions(event, expected_node - 1);
     else if (exchange->api_key == KAFKA_API_PRODUCE || exchange->api_key == KAFKA_API_FETCH ||
              exchange->api_key == KAFKA_API_LIST_OFFSETS)
         on_partitions(event);
@@ -223,7 +219,7 @@ const kafka_analyzer kafka_wrong_broker_analyzer = {
                        KAFKA_API_CONSUMER_GROUP_HEARTBEAT, KAFKA_API_SHARE_GROUP_HEARTBEAT,
                        KAFKA_API_STREAMS_GROUP_HEARTBEAT, KAFKA_API_INIT_PRODUCER_ID),
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_LEADER_ID),
-    .state_size = sizeof(connection_state),
+    .state_size = sizeof(int32_t), /* the node that ApiVersions expects (KIP-1242), plus 1; 0: none */
     .on_request = on_request,
     .on_response = on_response,
 };
