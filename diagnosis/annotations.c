@@ -47,8 +47,6 @@ static const int severities[] = { [KAFKA_NOTE] = PI_NOTE, [KAFKA_WARNING] = PI_W
 
 GPtrArray *kafka_causes;
 
-static wmem_list_t *cause_fields; /* hf_register_info */
-
 /* Only before the first file is read: later it would undo what the user has collapsed. */
 static void
 expand_findings(void)
@@ -68,7 +66,6 @@ kafka_register_annotations(void)
     kafka_adopt_fields(proto_kafka_expert, fields, array_length(fields));
     proto_register_subtree_array(trees, array_length(trees));
     kafka_causes = g_ptr_array_new();
-    cause_fields = wmem_list_new(wmem_epan_scope());
     register_init_routine(expand_findings);
 }
 
@@ -102,18 +99,16 @@ kafka_register_cause(kafka_cause *cause, kafka_area folder)
         cause->layer_expert = cause->expert;
     else
         cause->layer_expert = register_expert(cause, "kafka.finding.", "A finding of this cause, with its severity");
-    if (cause->field) {
+    if (cause->field)
         kafka_adopt_fields(proto_kafka, cause->field, 1);
-        wmem_list_append(cause_fields, cause->field);
-    }
 }
 
 bool
 kafka_cause_fields_are_referenced(void)
 {
-    for (wmem_list_frame_t *at = wmem_list_head(cause_fields); at; at = wmem_list_frame_next(at)) {
-        const hf_register_info *field = (const hf_register_info *)wmem_list_frame_data(at);
-        if (proto_registrar_get_nth((unsigned)*field->p_id)->ref_type != HF_REF_TYPE_NONE)
+    for (unsigned i = 0; i < kafka_causes->len; i++) {
+        const hf_register_info *field = ((const kafka_cause *)kafka_causes->pdata[i])->field;
+        if (field && proto_registrar_get_nth((unsigned)*field->p_id)->ref_type != HF_REF_TYPE_NONE)
             return true;
     }
     return false;

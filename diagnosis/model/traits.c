@@ -19,21 +19,16 @@
 typedef enum {
     KAFKA_UNKNOWN_LIBRARY,
     KAFKA_JAVA,
-    KAFKA_LIBRDKAFKA, /* and the clients that are built on it */
-    KAFKA_OTHER_LIBRARY
+    KAFKA_LIBRDKAFKA,   /* and the clients that are built on it */
+    KAFKA_OTHER_LIBRARY /* or processes with different libraries share the client ID */
 } kafka_library;
-
-typedef struct {
-    kafka_library library;
-    bool has_several; /* processes with different libraries share the client ID */
-} client_traits;
 
 typedef struct {
     kafka_mode mode;
     bool has_brokers, has_several_brokers;
 } cluster_traits;
 
-static kafka_table clients = KAFKA_TABLE_OF(client_traits, "clients", .lifetime = KAFKA_LASTING);
+static kafka_table clients = KAFKA_TABLE_OF(kafka_library, "clients", .lifetime = KAFKA_LASTING);
 static kafka_table clusters = KAFKA_TABLE_OF(cluster_traits, "clusters", .lifetime = KAFKA_LASTING);
 
 static kafka_library
@@ -52,10 +47,9 @@ learn_library(const kafka_client *client, kafka_span name)
     if (name.length == 0)
         return;
 
-    client_traits *known = kafka_table_get(&clients, (kafka_key){ .first = client });
+    kafka_library *known = kafka_table_get(&clients, (kafka_key){ .first = client });
     kafka_library library = library_named(name);
-    known->has_several |= known->library != KAFKA_UNKNOWN_LIBRARY && known->library != library;
-    known->library = library;
+    *known = *known == KAFKA_UNKNOWN_LIBRARY || *known == library ? library : KAFKA_OTHER_LIBRARY;
 }
 
 /* Only brokers in ZooKeeper mode offer LeaderAndIsr, and only those in KRaft mode DescribeQuorum. */
@@ -110,9 +104,9 @@ kafka_update_traits(const kafka_connection *connection, const kafka_message_summ
 static kafka_library
 library_of(const kafka_client *client)
 {
-    const client_traits *known = kafka_table_find(&clients, (kafka_key){ .first = client });
+    const kafka_library *known = kafka_table_find(&clients, (kafka_key){ .first = client });
 
-    return known && !known->has_several ? known->library : KAFKA_UNKNOWN_LIBRARY;
+    return known ? *known : KAFKA_UNKNOWN_LIBRARY;
 }
 
 const char *

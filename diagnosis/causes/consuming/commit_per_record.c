@@ -24,30 +24,27 @@ static kafka_cause commit_per_record = {
     .filter = "kafka.api_key == 8",
 };
 
-typedef struct {
-    kafka_runs singles;
-    const char *group;
-} consumer;
-
-static void judge(void *entry);
-
-static kafka_table consumers =
-    KAFKA_TABLE_OF(consumer, "committing connections", .conclude = judge); /* by group and connection */
-static kafka_table excuses = KAFKA_TABLE_OF(unsigned, "clients");          /* by client: a number of commits */
-
 static void
-report(const consumer *client)
+report(void *entry)
 {
-    const kafka_run *run = &client->singles.longest;
-    kafka_occurrence found = kafka_occurrence_of_run(run, &commit_per_record);
+    const kafka_run *run = &((const kafka_runs *)entry)->longest;
+    const kafka_group_state *group = kafka_key_of(entry)->first;
 
-    found.subject.group = client->group;
+    if (run->count == 0)
+        return;
+
+    kafka_occurrence found = kafka_occurrence_of_run(run, &commit_per_record);
+    found.subject.group = group->name;
     kafka_add_evidence(&found,
                        "%" PRIu64 " OffsetCommit requests in %.1f s each advanced the group's offsets by exactly one.",
                        run->count, kafka_run_seconds(run));
     kafka_report(&found, "%s commits after every record: %.0f commits a second", found.subject.client->label,
                  (double)run->count / kafka_run_seconds(run));
 }
+
+static kafka_table consumers =
+    KAFKA_TABLE_OF(kafka_runs, "committing connections", .conclude = report); /* by group and connection */
+static kafka_table excuses = KAFKA_TABLE_OF(unsigned, "clients");             /* by client: a number of commits */
 
 static void
 on_fetch(const kafka_event *event)
@@ -67,16 +64,15 @@ on_commit(const kafka_event *event)
         return;
 
     unsigned *excused = kafka_table_get(&excuses, (kafka_key){ .first = event->connection->client });
-    consumer *client = kafka_table_get(&consumers, (kafka_key){ event->group, NULL, (int64_t)event->connection->id });
-    kafka_run *run = &client->singles.current;
+    kafka_runs *singles =
+        kafka_table_get(&consumers, (kafka_key){ event->group, NULL, (int64_t)event->connection->id });
+    kafka_run *run = &singles->current;
     bool is_excused = *excused > 0;
     *excused -= is_excused;
     if (run->count + 1 >= committing.count && run->amount * 2 > run->count) /* harmless so far: it starts over */
         *run = (kafka_run){ 0 };
-    if (kafka_add_to_run(&client->singles, &committing, event, is_excused)) {
-        client->group = event->group->name;
-        report(client);
-    }
+    if (kafka_add_to_run(singles, &committing, event, is_excused))
+        report(singles);
 }
 
 static void
@@ -86,15 +82,6 @@ on_response(const kafka_event *event)
         on_fetch(event);
     else
         on_commit(event);
-}
-
-static void
-judge(void *entry)
-{
-    const consumer *client = entry;
-
-    if (client->singles.longest.count > 0)
-        report(client);
 }
 
 const kafka_analyzer kafka_commit_per_record_analyzer = {

@@ -41,8 +41,9 @@ is_displaced(const kafka_partition_row *row)
 }
 
 static void
-report(const kafka_event *event, const kafka_node *node, node_state *state, unsigned all)
+report(const kafka_event *event, node_state *state, unsigned all)
 {
+    const kafka_node *node = kafka_key_of(state)->first;
     unsigned led = 0;
 
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next)
@@ -65,7 +66,6 @@ static void
 on_response(const kafka_event *event)
 {
     const kafka_cluster *cluster = kafka_cluster_at(event->connection);
-    const kafka_node *busiest = NULL;
     node_state *most = NULL;
     unsigned all = 0;
 
@@ -75,18 +75,15 @@ on_response(const kafka_event *event)
         if (!is_displaced(row))
             continue;
 
-        const kafka_node *node = kafka_node_in(cluster, row->leader);
-        node_state *state = kafka_table_get(&nodes, (kafka_key){ .first = node });
+        node_state *state = kafka_table_get(&nodes, (kafka_key){ .first = kafka_node_in(cluster, row->leader) });
         if (state->frame != event->now.frame || state->ordinal != event->message->ordinal)
             *state = (node_state){ event->now.frame, event->message->ordinal, 0, state->first };
         state->displaced++;
-        if (!most || state->displaced > most->displaced) {
+        if (!most || state->displaced > most->displaced)
             most = state;
-            busiest = node;
-        }
     }
     if (most && most->displaced >= MIN_DISPLACED && most->displaced * 100 >= all * MIN_PERCENT)
-        report(event, busiest, most, all);
+        report(event, most, all);
 }
 
 const kafka_analyzer kafka_leader_imbalance_analyzer = {
