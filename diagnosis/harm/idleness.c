@@ -25,20 +25,16 @@ check_partition(const kafka_event *event, const kafka_partition_row *row, bool m
     kafka_goal goal = kafka_goal_of_partition(KAFKA_READ, event->connection->client, fetched->topic, row->partition);
     bool has_records = row->records && row->records->next_offset >= 0;
     bool is_withheld = !has_records && !may_lack_records && row->high_watermark > fetched->fetch_offset;
+    bool is_in_transaction = is_held(event, fetched, has_records);
 
-    if (is_held(event, fetched, has_records)) {
+    if (is_in_transaction || is_withheld) {
         kafka_failure failure = kafka_failure_of(event, event->message->exchange, KAFKA_IDLE);
         failure.subject.topic = fetched->topic;
-        failure.detail = "has no records, because a transaction is open";
-        failure.has_ceiling = true;
-        failure.ceiling = KAFKA_NOTE; /* Flink's stay open from one checkpoint to the next */
-        kafka_fail_at(goal, &failure);
-        return;
-    }
-    if (is_withheld) {
-        kafka_failure failure = kafka_failure_of(event, event->message->exchange, KAFKA_IDLE);
-        failure.subject.topic = fetched->topic;
-        failure.detail = kafka_records_withheld;
+        failure.detail = is_in_transaction ? "has no records, because a transaction is open" : kafka_records_withheld;
+        if (is_in_transaction) {
+            failure.has_ceiling = true;
+            failure.ceiling = KAFKA_NOTE; /* Flink's stay open from one checkpoint to the next */
+        }
         kafka_fail_at(goal, &failure);
         return;
     }

@@ -197,31 +197,23 @@ identify_leader(kafka_connection *connection, const kafka_message_summary *respo
         kafka_bind_to_node(connection, partition->leader);
 }
 
-static void
-apply_response(kafka_connection *connection, const kafka_message_summary *response, const kafka_request *request)
-{
-    int16_t api = response->exchange->api_key;
-
-    if (api == KAFKA_API_METADATA)
-        apply_metadata(connection, response);
-    if ((api != KAFKA_API_PRODUCE && api != KAFKA_API_FETCH) || !response->partitions || response->is_partial)
-        return;
-    if (!response->errors && request && !kafka_node_of(connection))
-        identify_leader(connection, response);
-    for (const kafka_error_row *error = response->errors; error; error = error->next)
-        if (error->partition && error->partition->leader >= 0)
-            apply_row(kafka_cluster_at(connection), error->partition);
-}
-
 void
 kafka_update_partitions(kafka_connection *connection, const kafka_message_summary *message,
                         const kafka_request *request)
 {
     int16_t api = message->exchange->api_key;
 
-    if (!message->is_request)
-        apply_response(connection, message, request);
-    else if (api == KAFKA_API_FETCH && !kafka_node_of(connection) && !message->is_partial &&
-             kafka_string_in(message, KAFKA_RACK).length == 0)
-        kafka_table_add(&rackless, (kafka_key){ .first = &connection->owner });
+    if (message->is_request) {
+        if (api == KAFKA_API_FETCH && !kafka_node_of(connection) && !message->is_partial &&
+            kafka_string_in(message, KAFKA_RACK).length == 0)
+            kafka_table_add(&rackless, (kafka_key){ .first = &connection->owner });
+    } else if (api == KAFKA_API_METADATA) {
+        apply_metadata(connection, message);
+    } else if ((api == KAFKA_API_PRODUCE || api == KAFKA_API_FETCH) && message->partitions && !message->is_partial) {
+        if (!message->errors && request && !kafka_node_of(connection))
+            identify_leader(connection, message);
+        for (const kafka_error_row *error = message->errors; error; error = error->next)
+            if (error->partition && error->partition->leader >= 0)
+                apply_row(kafka_cluster_at(connection), error->partition);
+    }
 }

@@ -106,12 +106,10 @@ count_leave(history *known, member *leaver, kafka_moment when)
 static void
 apply_leave(history *known, const char *id, const kafka_connection *connection, kafka_moment when)
 {
-    member *leaver = id ? kafka_table_find(&members, member_key(known, id)) : NULL;
-
-    if (!leaver && (!id || known->list != 0))
+    if (!id || (known->list != 0 && !kafka_table_find(&members, member_key(known, id))))
         return;
-    if (!leaver)
-        leaver = kafka_table_get(&members, member_key(known, id));
+
+    member *leaver = kafka_table_get(&members, member_key(known, id));
     leaver->connection = kafka_ref(connection);
     count_leave(known, leaver, when);
 }

@@ -75,6 +75,13 @@ typedef struct {
 static kafka_table captures = KAFKA_TABLE_OF(coverage, "captures", .lifetime = KAFKA_LASTING);
 static kafka_table responding = KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING);
 
+/* An occurrence without a connection. Each `variant` is a finding of its own. */
+static kafka_occurrence
+omission(kafka_cause *cause, kafka_moment when, const void *variant, const char *advice)
+{
+    return (kafka_occurrence){ .cause = cause, .subject.variant = variant, .when = when, .advice = advice };
+}
+
 static void
 count_brokers(const kafka_event *event)
 {
@@ -129,13 +136,9 @@ report_exported(void)
     if (exported->count == 0)
         return;
 
-    kafka_occurrence found = { .cause = &partial_view,
-                               .subject.variant = advice,
-                               .connection = exported->first_connection,
-                               .when = exported->first };
+    kafka_occurrence found = omission(&partial_view, exported->first, advice, advice);
+    found.connection = exported->first_connection;
     found.when.ns = 0; /* nothing began there */
-
-    found.advice = advice;
     kafka_add_evidence(&found,
                        "The file has exported PDUs of %" PRIu64 " connection%s. They show no failed connections, TLS "
                        "handshakes, packet loss or full receive windows.",
@@ -225,12 +228,11 @@ report_skipped(const kafka_connection *connection, const kafka_fault *skipped)
 {
     static const char advice[] = "In tshark, add -o ipv6.tso_support:TRUE. In Wireshark, choose the profile "
                                  "Kafka, or turn on that preference of IPv6.";
-    kafka_occurrence found = { .cause = &not_analyzed,
-                               .subject.variant = advice,
-                               .connection = kafka_ref(connection),
-                               .when = { skipped->first_frame, skipped->first_repeat, 0 } };
+    kafka_occurrence found =
+        omission(&not_analyzed, (kafka_moment){ skipped->first_frame, skipped->first_repeat, 0 }, advice, advice);
+
+    found.connection = kafka_ref(connection);
     kafka_rate(&found, KAFKA_WARNING);
-    found.advice = advice;
 
     kafka_add_evidence(&found, "Frame %u has the payload length 0, as with BIG TCP, and ipv6.tso_support is off.",
                        skipped->first_frame);
@@ -276,13 +278,6 @@ on_retired(const kafka_event *event)
     }
 }
 
-static kafka_occurrence
-omission(const kafka_event *event, const void *variant, const char *advice)
-{
-    return (
-        kafka_occurrence){ .cause = &not_analyzed, .subject.variant = variant, .when = event->now, .advice = advice };
-}
-
 static void
 report_limits(const kafka_event *event)
 {
@@ -290,7 +285,7 @@ report_limits(const kafka_event *event)
     kafka_occurrence found;
 
     for (const kafka_table *table = kafka_next_overflowed(NULL); table; table = kafka_next_overflowed(table)) {
-        found = omission(event, table, advice);
+        found = omission(&not_analyzed, event->now, table, advice);
         kafka_rate(&found, KAFKA_WARNING);
         kafka_add_evidence(
             &found, "The analysis tracks at most %u %s at a time, and has dropped %" PRIu64 " that were still in use.",
@@ -298,13 +293,13 @@ report_limits(const kafka_event *event)
         kafka_report(&found, "The analysis has reached its size limit, so findings may be missing");
     }
     if (kafka_has_too_many_findings()) {
-        found = omission(event, advice, advice);
+        found = omission(&not_analyzed, event->now, advice, advice);
         kafka_add_evidence(&found,
                            "The remaining ones are counted together in one finding that names no client or topic.");
         kafka_report(&found, "One cause affects too many clients, brokers or topics to list them all");
     }
     if (kafka_next_clock_step(0) != 0) {
-        found = omission(event, "clock",
+        found = omission(&not_analyzed, event->now, "clock",
                          "Join captures with mergecap without -a, and do not set the clock while capturing.");
         kafka_add_evidence(
             &found, "Timestamps go back by more than a second at frame %u. No duration is measured across such a jump.",
@@ -312,7 +307,7 @@ report_limits(const kafka_event *event)
         kafka_report(&found, "The capture's clock jumps backwards, so some durations are unknown");
     }
     if (kafka_removed_frames() > 0) {
-        found = omission(event, "filter", "Leave out -R to see all findings.");
+        found = omission(&not_analyzed, event->now, "filter", "Leave out -R to see all findings.");
         kafka_add_evidence(&found,
                            "The filter removes at least %" PRIu64
                            " frames. Where evidence would cite one of them, it cites the next frame instead.",

@@ -144,7 +144,7 @@ check_wait(const kafka_event *event)
         return;
 
     kafka_occurrence found = occurrence_since(event, kafka_sighting_of(event->connection, request->sent));
-    found.subject.client = group->last_join.connection.client;
+    found.subject.client = is_named ? group->last_join.connection.client : NULL;
     if (is_named) {
         kafka_add_example(&found, group->last_join);
         kafka_add_evidence(
@@ -154,7 +154,6 @@ check_wait(const kafka_event *event)
                      kafka_seconds(wait));
         return;
     }
-    found.subject.client = NULL;
     kafka_add_evidence(
         &found,
         "The JoinGroup request of %s in frame %u waited that long. The group probably waited for a member outside the "

@@ -89,11 +89,11 @@ on_end(const kafka_event *event)
 {
     const connection_state *state = event->state;
     const kafka_connection *connection = event->connection;
-    application *app =
-        connection->requests > 0 && connection->opened.frame != 0 ? application_of(connection->client) : NULL;
 
-    if (!app)
+    if (connection->requests == 0 || connection->opened.frame == 0)
         return;
+
+    application *app = application_of(connection->client);
     app->connections++;
     if (state->requests == 0 || state->requests > MAX_REQUESTS || state->has_error ||
         kafka_unanswered_request(connection) || app->rebootstrapped > connection->opened.frame ||

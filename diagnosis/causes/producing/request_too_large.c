@@ -70,16 +70,15 @@ on_end(const kafka_event *event)
         request = &state->oversized;
 
     /* The broker cannot have read the size unless its host has acknowledged it. */
-    rejection *known = request && request->size > MAX(MIN_SIZE, *largest) &&
-                               connection->from_client->last_acknowledgment >= request->began.frame
-                           ? kafka_table_get(&rejections, (kafka_key){ connection->client, connection->broker, 0 })
-                           : NULL;
-    if (known) {
-        if (known->closes.count == 0)
-            known->first_close = connection->closed;
-        kafka_extend_run(&known->closes, connection, request->began, request->is_cut_by_close);
-        known->size = MAX(known->size, request->size);
-    }
+    if (!request || request->size <= MAX(MIN_SIZE, *largest) ||
+        connection->from_client->last_acknowledgment < request->began.frame)
+        return;
+
+    rejection *known = kafka_table_get(&rejections, (kafka_key){ connection->client, connection->broker, 0 });
+    if (known->closes.count == 0)
+        known->first_close = connection->closed;
+    kafka_extend_run(&known->closes, connection, request->began, request->is_cut_by_close);
+    known->size = MAX(known->size, request->size);
 }
 
 static void

@@ -27,11 +27,6 @@ static kafka_cause timed_out = {
     .explains = KAFKA_REJECTED,
 };
 
-static void judge(void *entry);
-
-/* Producers as they were when they were fenced, until their timeout is known: one that recovers sends it again. */
-static kafka_table suspects = KAFKA_TABLE_OF(kafka_transactor, "transactional producers", .conclude = judge);
-
 static void
 judge(void *entry)
 {
@@ -60,6 +55,9 @@ judge(void *entry)
                  found.subject.client->label, kafka_seconds(age), known->timeout > 0 ? "" : "probably ",
                  known->timeout > 0 ? "its" : "the default", kafka_seconds(timeout));
 }
+
+/* Producers as they were when they were fenced, until their timeout is known: one that recovers sends it again. */
+static kafka_table suspects = KAFKA_TABLE_OF(kafka_transactor, "transactional producers", .conclude = judge);
 
 static void
 on_message(const kafka_event *event)
