@@ -9,8 +9,6 @@
 
 #include "diagnosis/core/analyzer.h"
 #include "diagnosis/annotations.h"
-#include "observer/observer.h"
-#include "wireshark/compat.h"
 
 typedef struct {
     kafka_area folder;

@@ -6,7 +6,6 @@
 
 #include "other_protocols.h"
 
-#include "conversation/api_versions.h"
 #include "conversation/apis.h"
 #include "conversation/heuristics.h"
 #include "wireshark/tls_record.h"

@@ -8,7 +8,6 @@
 
 #include "demand.h"
 #include "conversation/connection_table.h"
-#include "conversation/sequence.h"
 #include "wireshark/builtin.h"
 
 #define MIN_PAYLOAD 64 /* bytes of a request that usually include its client ID, which the heuristic needs */

@@ -10,7 +10,6 @@
 #include "checks.h"
 
 #include "conversation/apis.h"
-#include "conversation/connection.h"
 #include "conversation/heuristics.h"
 #include "summary/mistakes.h"
 #include "types/omissions.h"

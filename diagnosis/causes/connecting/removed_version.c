@@ -4,7 +4,6 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "conversation/apis.h"
 #include "diagnosis/core/runs.h"
 
 #define MIN_UNANSWERED 100 /* requests with acks=0: more than a client sends until it notices a close */
