@@ -130,6 +130,7 @@ keep_batches(kafka_request *kept, const kafka_message_summary *message)
                                                                      .crc = records->crc,
                                                                      .bytes = records->bytes,
                                                                      .first_timestamp = records->first_timestamp,
+                                                                     .max_timestamp = records->max_timestamp,
                                                                      .producer = records->producer };
     }
     if (kept->batch_count > 1)

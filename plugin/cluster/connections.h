@@ -19,7 +19,7 @@ typedef struct {
     const kafka_topic *topic;
     int32_t partition, count;
     uint32_t crc, bytes;
-    int64_t first_timestamp;
+    int64_t first_timestamp, max_timestamp;
     kafka_producer producer;
 } kafka_sent_batch;
 

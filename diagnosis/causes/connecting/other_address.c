@@ -61,7 +61,7 @@ kafka_report_ip_version(kafka_occurrence found, const kafka_run *attempts)
     const char *failing = is_ipv6 ? "IPv6" : "IPv4", *working = is_ipv6 ? "IPv4" : "IPv6";
     kafka_sighting fallback = kafka_fallback_from(endpoint, attempts->first.frame);
     uint64_t ignored = attempts->count - attempts->amount;
-    char end[200] = "";
+    char end[800] = "";
 
     if (ignored == 0)
         return;

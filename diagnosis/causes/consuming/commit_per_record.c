@@ -35,6 +35,7 @@ report(void *entry)
 
     kafka_occurrence found = kafka_occurrence_of_run(run, &commit_per_record);
     found.subject.group = group->name;
+    found.advice = kafka_fit_advice(found.subject.client, commit_per_record.advice);
     kafka_add_evidence(&found,
                        "%" PRIu64 " OffsetCommit requests in %.1f s each advanced the group's offsets by exactly one.",
                        run->count, kafka_run_seconds(run));

@@ -6,7 +6,7 @@
 
 #include "diagnosis/core/analyzer.h"
 
-static int time_id = -1; /* analysis/annotations.c adds the items */
+static int time_id = -1; /* diagnosis/annotations.c adds the items */
 
 static hf_register_info time_field = {
     &time_id,

@@ -34,10 +34,6 @@ typedef struct {
     kafka_producer producer; /* of the rejected batch; its ID is negative if that is unknown */
 } rejection;
 
-typedef struct {
-    kafka_producer producers[8]; /* of the first partitions of the last requests, by their number */
-} connection_state;
-
 static void judge(void *entry);
 
 static kafka_table rejections =
@@ -71,26 +67,15 @@ judge(void *entry)
     report(unsplit, &found);
 }
 
-static kafka_producer *
-producer_of(const kafka_event *event)
-{
-    connection_state *state = event->state;
-
-    return &state->producers[event->message->exchange->number % array_length(state->producers)];
-}
-
 static void
 on_request(const kafka_event *event)
 {
-    const kafka_partition_row *first = event->message->partitions;
-
-    *producer_of(event) = first && first->records ? first->records->producer : (kafka_producer){ .id = KAFKA_ABSENT };
-    for (const kafka_partition_row *row = first; row && kafka_table_first(&rejections); row = row->next) {
+    for (const kafka_partition_row *row = event->message->partitions; row && kafka_table_first(&rejections);
+         row = row->next) {
         rejection *known = kafka_table_find(&rejections, kafka_key_of_row(event->connection->client, row));
         const kafka_producer *producer = row->records ? &row->records->producer : NULL;
         if (known && producer && producer->id >= 0 && producer->id == known->producer.id &&
-            producer->epoch == known->producer.epoch &&
-            (known->producer.sequence < 0 || producer->sequence == known->producer.sequence))
+            producer->epoch == known->producer.epoch && producer->sequence == known->producer.sequence)
             kafka_table_remove(known);
     }
 }
@@ -103,6 +88,7 @@ on_response(const kafka_event *event)
         if (error->code != KAFKA_CODE_MESSAGE_TOO_LARGE || !topic)
             continue;
 
+        const kafka_sent_batch *sent = event->request ? kafka_batch_in(event->request, error->partition) : NULL;
         kafka_occurrence found = kafka_occurrence_at(event, &too_large);
         found.subject.topic = topic;
         found.weight = event->request != NULL;
@@ -112,12 +98,9 @@ on_response(const kafka_event *event)
         if (known->found.cause)
             judge(known);
         *known = (rejection){ found, error->partition->partition, event->request ? event->request->size : 0,
-                              event->message->exchange->request_frame, *producer_of(event) };
+                              event->message->exchange->request_frame,
+                              sent ? sent->producer : (kafka_producer){ .id = KAFKA_ABSENT } };
         report(known, &found);
-        if (!event->request)
-            known->producer.id = KAFKA_ABSENT;
-        else if (event->request->topic != topic || event->request->partition != error->partition->partition)
-            known->producer.sequence = KAFKA_ABSENT; /* that of another partition */
     }
 }
 
@@ -125,7 +108,6 @@ const kafka_analyzer kafka_message_too_large_analyzer = {
     .causes = KAFKA_CAUSES(&too_large),
     .apis = KAFKA_APIS(KAFKA_API_PRODUCE),
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS),
-    .state_size = sizeof(connection_state),
     .on_request = on_request,
     .on_response = on_response,
     .concluded = KAFKA_TABLES(&rejections),

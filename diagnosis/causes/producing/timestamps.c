@@ -12,8 +12,6 @@
  * counts only if the broker rejects it, if it is in the wrong unit, or if it is ahead of a clock that others share.
  */
 
-#define MAX_BATCHES 64 /* of a connection that are remembered until their responses */
-
 /* Milliseconds */
 #define MAX_SKEW    (60 * 1000)
 #define MAX_AHEAD   (3600 * 1000) /* the default of log.message.timestamp.after.max.ms in Kafka 4 */
@@ -33,19 +31,10 @@ static kafka_cause wrong = {
               "producer's times.",
 };
 
+/* The numbers of the last such requests in the connection, plus 1 */
 typedef struct {
-    const kafka_topic *topic;
-    int64_t timestamp; /* the one that is farthest from the time of the request */
-    unsigned request;  /* its number in the connection */
-    int32_t partition;
-    int32_t count;
-} sent_batch;
-
-typedef struct {
-    sent_batch batches[MAX_BATCHES];
-    unsigned count;
-    unsigned last_unusual; /* the number of the last request with such a timestamp, plus 1 */
-} recent_batches;
+    unsigned unusual, of_wrong_type;
+} connection_state;
 
 typedef struct {
     kafka_run rejected, accepted; /* `amount` counts records */
@@ -54,7 +43,6 @@ typedef struct {
     bool is_deleted; /* the log start offset has passed it */
 } tally;
 
-static kafka_table connections = KAFKA_TABLE_OF(recent_batches, "connections of producers", .has_owners = true);
 static kafka_table tallies = KAFKA_TABLE_OF(tally, "topics of producers");                 /* by client and topic */
 static kafka_table punctual = KAFKA_TABLE_OF(bool, "captures", .lifetime = KAFKA_LASTING); /* see has_right_clock() */
 
@@ -78,55 +66,37 @@ is_unusual(int64_t timestamp, int64_t now)
     return timestamp >= 0 && now >= YEAR_1971 && (timestamp - now > MAX_AHEAD || timestamp < YEAR_1971);
 }
 
-/* A batch of the type LogAppendTime gets INVALID_TIMESTAMP whatever its time is; the violation explains that. */
-static bool
-has_wrong_type(const kafka_message_summary *message, const kafka_topic_row *topic)
+/* The timestamp of a batch that is farthest from the time of its request; negative if it has none. */
+static int64_t
+farthest(int64_t first, int64_t max, int64_t now)
 {
-    for (const kafka_violation *violation = message->violations; violation; violation = violation->next)
-        if (violation->rule == KAFKA_RULE_TIMESTAMP_TYPE && violation->topic == topic)
-            return true;
-    return false;
+    return first < 0 || max < 0 ? KAFKA_ABSENT : max - now > now - first ? max : first;
 }
 
 static void
 on_request(const kafka_event *event)
 {
-    if (event->message->exchange->no_response)
-        return;
-
-    recent_batches *recent = kafka_table_get(&connections, (kafka_key){ .first = &event->connection->owner });
-    unsigned number = event->message->exchange->number;
+    connection_state *state = event->state;
     int64_t now = milliseconds_of(event->now);
 
+    /* A batch of the type LogAppendTime gets INVALID_TIMESTAMP whatever its time is; the violation explains that. */
+    for (const kafka_violation *violation = event->message->violations; violation; violation = violation->next)
+        if (violation->rule == KAFKA_RULE_TIMESTAMP_TYPE)
+            state->of_wrong_type = event->message->exchange->number + 1;
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
-        if (!row->records || row->records->first_timestamp < 0 || row->records->max_timestamp < 0 ||
-            has_wrong_type(event->message, row->topic))
-            continue;
-
-        int64_t first = row->records->first_timestamp, max = row->records->max_timestamp;
-        int64_t timestamp = max - now > now - first ? max : first;
-        recent->batches[recent->count++ % MAX_BATCHES] =
-            (sent_batch){ kafka_topic_of(row->topic), timestamp, number, row->partition,
-                          (int32_t)MIN(row->records->count, INT32_MAX) };
+        int64_t timestamp =
+            row->records ? farthest(row->records->first_timestamp, row->records->max_timestamp, now) : KAFKA_ABSENT;
         if (is_unusual(timestamp, now))
-            recent->last_unusual = number + 1;
-        else if (!has_right_clock() && ABS(timestamp - now) < MAX_SKEW)
+            state->unusual = event->message->exchange->number + 1;
+        else if (timestamp >= 0 && !has_right_clock() && ABS(timestamp - now) < MAX_SKEW)
             kafka_table_add(&punctual, (kafka_key){ 0 });
     }
 }
 
-static const sent_batch *
-batch_of(const recent_batches *recent, const kafka_event *event, const kafka_partition_row *row)
+static int64_t
+timestamp_of(const kafka_event *event, const kafka_sent_batch *batch)
 {
-    const kafka_topic *topic = kafka_topic_of(row->topic);
-
-    for (unsigned i = 0; topic && i < MIN(recent->count, MAX_BATCHES); i++) {
-        const sent_batch *batch = &recent->batches[(recent->count - 1 - i) % MAX_BATCHES];
-        if (batch->request == event->message->exchange->number && batch->topic == topic &&
-            batch->partition == row->partition)
-            return batch;
-    }
-    return NULL;
+    return farthest(batch->first_timestamp, batch->max_timestamp, milliseconds_of(event->request->sent));
 }
 
 static const char *
@@ -138,11 +108,11 @@ unit_of(int64_t timestamp)
 }
 
 static void
-report(const kafka_event *event, const sent_batch *batch, const kafka_run *run, kafka_severity severity,
+report(const kafka_event *event, const kafka_sent_batch *batch, const kafka_run *run, kafka_severity severity,
        const char *fate, const char *remark)
 {
-    int64_t now = milliseconds_of(event->request->sent);
-    double ahead = (double)(batch->timestamp - now) / 1000, distance = ABS(ahead);
+    int64_t now = milliseconds_of(event->request->sent), timestamp = timestamp_of(event, batch);
+    double ahead = (double)(timestamp - now) / 1000, distance = ABS(ahead);
     double unit = distance >= 2 * 86400 ? 86400 : distance >= 3600 ? 3600 : 1;
     kafka_occurrence found = kafka_occurrence_of_run(run, &wrong);
     char comparison[80] = "";
@@ -157,13 +127,13 @@ report(const kafka_event *event, const sent_batch *batch, const kafka_run *run, 
                              : "s",
                  ahead > 0 ? "after" : "before");
     kafka_add_evidence(&found, "The batch in frame %u has the timestamp %" PRId64 "%s.%s %s",
-                       event->request->sent.frame, batch->timestamp, comparison, unit_of(batch->timestamp), remark);
+                       event->request->sent.frame, timestamp, comparison, unit_of(timestamp), remark);
     kafka_report(&found, "%" PRIu64 " record%s from %s for %s %s %s", run->amount, KAFKA_PLURAL(run->amount),
                  found.subject.client->label, batch->topic->name, run->amount == 1 ? "is" : "are", fate);
 }
 
 static tally *
-count_batch(const kafka_event *event, const sent_batch *batch, bool is_rejected)
+count_batch(const kafka_event *event, const kafka_sent_batch *batch, bool is_rejected)
 {
     tally *sum = kafka_table_get(&tallies, (kafka_key){ event->connection->client, batch->topic, 0 });
     kafka_connection_ref ref = kafka_ref(event->connection);
@@ -174,9 +144,9 @@ count_batch(const kafka_event *event, const sent_batch *batch, bool is_rejected)
 }
 
 static void
-on_rejected(const kafka_event *event, const sent_batch *batch)
+on_rejected(const kafka_event *event, const kafka_sent_batch *batch)
 {
-    bool agrees = ABS(batch->timestamp - milliseconds_of(event->request->sent)) < MAX_SKEW;
+    bool agrees = ABS(timestamp_of(event, batch) - milliseconds_of(event->request->sent)) < MAX_SKEW;
 
     report(event, batch, &count_batch(event, batch, true)->rejected, KAFKA_ERROR, "rejected for a wrong timestamp",
            agrees ? "The broker answers with INVALID_TIMESTAMP, so its clock differs from that of the capturing host, "
@@ -185,16 +155,16 @@ on_rejected(const kafka_event *event, const sent_batch *batch)
 }
 
 static void
-on_accepted(const kafka_event *event, const sent_batch *batch, int64_t offset, int64_t log_start)
+on_accepted(const kafka_event *event, const kafka_sent_batch *batch, int64_t offset, int64_t log_start)
 {
     tally *sum = count_batch(event, batch, false);
-    bool has_wrong_unit = *unit_of(batch->timestamp) != '\0';
+    bool has_wrong_unit = *unit_of(timestamp_of(event, batch)) != '\0';
 
     if (sum->accepted.count == 1) {
         sum->first_offset = offset;
         sum->first_partition = batch->partition;
     }
-    if (batch->timestamp >= YEAR_1971) {
+    if (timestamp_of(event, batch) >= YEAR_1971) {
         bool is_certain = has_wrong_unit || has_right_clock();
         report(event, batch, &sum->accepted, is_certain ? KAFKA_WARNING : KAFKA_NOTE, "dated in the future",
                is_certain ? "The broker accepts it, and time-based retention keeps its segment until that date."
@@ -225,23 +195,24 @@ static void
 on_response(const kafka_event *event)
 {
     const kafka_message_summary *message = event->message;
-    const recent_batches *recent = kafka_table_find(&connections, (kafka_key){ .first = &event->connection->owner });
+    const connection_state *state = event->state;
     const kafka_field *times = message->fields, *starts = message->fields;
 
-    if (!recent || !event->request)
+    if (!event->request || state->of_wrong_type > message->exchange->number)
         return;
 
-    bool is_examined = recent->last_unusual > message->exchange->number && !message->is_partial;
+    bool is_examined = state->unusual > message->exchange->number && !message->is_partial;
     for (const kafka_partition_row *row = message->partitions; row && (is_examined || message->errors);
          row = row->next) {
         bool is_replaced = take_number(&times, KAFKA_OFFSET_TIME) >= 0; /* by LogAppendTime */
         int64_t log_start = take_number(&starts, KAFKA_LOG_START_OFFSET);
         bool is_rejected = row->error == KAFKA_CODE_INVALID_TIMESTAMP;
-        const sent_batch *batch =
-            is_rejected || (is_examined && row->error == 0 && !is_replaced) ? batch_of(recent, event, row) : NULL;
-        if (batch && is_rejected)
+        const kafka_sent_batch *batch = is_rejected || (is_examined && row->error == 0 && !is_replaced)
+                                            ? kafka_batch_in(event->request, row)
+                                            : NULL;
+        if (batch && is_rejected && timestamp_of(event, batch) >= 0)
             on_rejected(event, batch);
-        else if (batch && is_unusual(batch->timestamp, milliseconds_of(event->request->sent)))
+        else if (batch && is_unusual(timestamp_of(event, batch), milliseconds_of(event->request->sent)))
             on_accepted(event, batch, row->offset, log_start);
     }
 }
@@ -250,6 +221,7 @@ const kafka_analyzer kafka_timestamps_analyzer = {
     .causes = KAFKA_CAUSES(&wrong),
     .apis = KAFKA_APIS(KAFKA_API_PRODUCE),
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS, KAFKA_OFFSET, KAFKA_OFFSET_TIME, KAFKA_LOG_START_OFFSET),
+    .state_size = sizeof(connection_state),
     .on_request = on_request,
     .on_response = on_response,
 };
