@@ -75,12 +75,14 @@ kafka_judge_clients(void)
                                       .worst = g_hash_table_lookup(worst, progress->client),
                                       .continuity = writing.state <= other.state ? writing : other };
         one.standing = standing_of(progress, one.worst, one.continuity.state == KAFKA_FINISHED);
+        if (one.attempted & 1U << KAFKA_TRANSACT && !(one.succeeded & 1U << KAFKA_JOIN))
+            one.attempted &= ~(1U << KAFKA_JOIN); /* a producer also looks for the coordinator of a group */
         one.continuity.record_age = writing.record_age;
         if (one.standing == KAFKA_CLIENT_UNHARMED && writing.state != KAFKA_NO_WORK && other.state != KAFKA_NO_WORK) {
-            one.attempted = progress->attempted & PRODUCING;
-            one.continuity = writing;
-            g_array_append_val(all, one);
-            one.attempted = progress->attempted & ~PRODUCING;
+            kafka_client_standing producer = { one.client,    one.standing, one.attempted & PRODUCING,
+                                               one.succeeded, one.worst,    writing };
+            g_array_append_val(all, producer);
+            one.attempted &= ~PRODUCING;
             one.continuity = other;
         }
         g_array_append_val(all, one);

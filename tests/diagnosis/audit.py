@@ -52,6 +52,7 @@ class Client:
     roles: dict = dataclasses.field(default_factory=lambda: collections.defaultdict(Work))
     commits: list = dataclasses.field(default_factory=list)
     responses: list = dataclasses.field(default_factory=list)
+    has_left: bool = False  # its group
     failures: list = dataclasses.field(default_factory=list)  # of any API
 
 
@@ -104,6 +105,7 @@ class Facts:
         if line['direction'] == 'request':
             work.attempts.append(time)
             work.brokers.add(line['broker'])
+            client.has_left |= line['api'] == 'LeaveGroup' or body.get('memberEpoch', 0) < 0
             client.commits += [time] * (line['api'] == 'OffsetCommit')
             if body.get('acks') == 0:
                 work.successes.append(time)
@@ -154,8 +156,8 @@ def active(facts, client, work, line):
 def finished(facts, client, work, line):
     if not work.successes:
         return bool(client.commits)
-    if work is client.roles['consumer']:  # it may close during a long poll, and then leave its group
-        return not facts.is_refused_after(client, work) or client.responses[-1] > work.successes[-1]
+    if work is client.roles['consumer']:  # it may close during a long poll
+        return client.has_left or not facts.is_refused_after(client, work)
     return work.attempts[-1] <= work.successes[-1] and not facts.is_refused_after(client, work)
 
 
