@@ -147,7 +147,8 @@ on_response(const kafka_event *event)
         return;
 
     history *known = history_of(event->connection->client);
-    if (kafka_progress_of(event->connection->client)->last_success[activity] == event->now.ns)
+    if (kafka_progress_of(event->connection->client)->last_success[activity] == event->now.ns ||
+        (event->message->exchange->api_key == KAFKA_API_SHARE_FETCH && kafka_record_count(event->message) > 0))
         add_work(event, known, kind, false);
     if (event->message->exchange->api_key == KAFKA_API_SHARE_FETCH) { /* the ledger has no share groups */
         known->has_readings = true;

@@ -14,6 +14,7 @@
 
 #define CAPACITY     65536U         /* sightings; a power of two */
 #define MAX_AGE      (CAPACITY / 2) /* of a write that proves a name: a rival just before it is still remembered */
+#define CHAINS       (CAPACITY / 2) /* for each key */
 #define MAX_COMPARED 32             /* sightings in one chain */
 
 /* How a message refers to the topic. */
@@ -44,8 +45,8 @@ typedef struct {
 
 /* It is a ring and not a kafka_table, because every produced batch gets an entry before anybody needs it. */
 static struct {
-    sighting all[CAPACITY];
-    uint32_t newest[KEYS][CAPACITY];
+    sighting *all; /* not initialized, so that a short capture does not pay for all of it */
+    uint32_t newest[KEYS][CHAINS];
     uint32_t count;
     bool has_nameless; /* until then, fetched batches are not looked at */
 } *ring;
@@ -62,7 +63,7 @@ sighting_at(uint32_t number)
 static uint32_t *
 chain_of(key_kind kind, uint64_t key)
 {
-    return &ring->newest[kind][key % CAPACITY];
+    return &ring->newest[kind][key % CHAINS];
 }
 
 static void
@@ -292,8 +293,10 @@ add_fetched(const kafka_message_summary *response, const kafka_partition_row *ro
 void
 kafka_look_for_topic_proofs(const kafka_message_summary *message, const kafka_reader *r)
 {
-    if (!ring)
+    if (!ring) {
         ring = g_malloc0(sizeof *ring);
+        ring->all = g_new(sighting, CAPACITY);
+    }
     for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
         bool has_batches = row->records && row->records->batches > 0 && !row->is_snapshot;
         if (!row->topic->id && row->topic->name.length == 0)
@@ -313,6 +316,8 @@ kafka_look_for_topic_proofs(const kafka_message_summary *message, const kafka_re
 static void
 end_file(void)
 {
+    if (ring)
+        g_free(ring->all);
     g_clear_pointer(&ring, g_free);
 }
 
