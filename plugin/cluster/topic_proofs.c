@@ -40,6 +40,7 @@ typedef struct {
     uint32_t acknowledged_in; /* the frame of the response, if this write can prove a name; else 0 */
     uint8_t reference;
     bool is_produced;
+    bool is_cut;         /* the capture lacks a part of its request, where a rival may be */
     bool may_lack_rival; /* the same batch may have gone to another topic just before the capture began */
 } sighting;
 
@@ -48,7 +49,7 @@ static struct {
     sighting *all; /* not initialized, so that a short capture does not pay for all of it */
     uint32_t newest[KEYS][CHAINS];
     uint32_t count;
-    bool has_nameless; /* until then, fetched batches are not looked at */
+    bool has_nameless; /* until then, nothing is judged, and a fetch adds only its first batch */
 } *ring;
 
 kafka_pref_bool kafka_infers_topic_names = true;
@@ -249,6 +250,7 @@ add_produced(const kafka_message_summary *request, const kafka_partition_row *ro
     seen.keys[OF_BATCH] = batch_key(request, row, row->records->crc, row->records->first_timestamp);
     seen.keys[OF_REQUEST] = request_key(request, row);
     seen.may_lack_rival = straddles_start(request, row->records->first_timestamp);
+    seen.is_cut = request->is_partial || request->incomplete;
     ring->has_nameless |= seen.reference == BY_NAMELESS_ID;
     add_sighting(&seen);
 }
@@ -264,7 +266,8 @@ add_acknowledgment(const kafka_message_summary *response, const kafka_partition_
     if (!produced)
         return;
     produced->offset = row->offset;
-    if (!produced->may_lack_rival && missing->last_frame < produced->frame) /* a gap beside it may hide a rival too */
+    if (!produced->may_lack_rival && !(produced->is_cut && response->partitions->next) &&
+        missing->last_frame < produced->frame) /* a gap beside it may hide a rival too */
         produced->acknowledged_in = response->last_segment.frame;
     if (ring->has_nameless)
         judge_batch(pinfo, produced->keys[OF_BATCH], row->offset);
@@ -277,15 +280,17 @@ add_fetched(const kafka_message_summary *response, const kafka_partition_row *ro
     uint32_t offset = row->records->at;
     kafka_batch_header header;
 
-    ring->has_nameless = true;
+    ring->has_nameless |= seen.reference == BY_NAMELESS_ID;
     while (kafka_next_batch(r, &offset, row->records->end, &header)) {
         if (header.magic != KAFKA_BATCH_FORMAT || header.is_control || header.base_offset < 0)
             continue;
         seen.keys[OF_BATCH] = batch_key(response, row, header.crc, header.first_timestamp);
         seen.offset = header.base_offset;
-        if (find_sighting(OF_BATCH, &seen))
+        if (ring->has_nameless && find_sighting(OF_BATCH, &seen))
             continue;
         add_sighting(&seen);
+        if (!ring->has_nameless)
+            return;
         judge_batch(r->pinfo, seen.keys[OF_BATCH], seen.offset);
     }
 }
@@ -302,7 +307,7 @@ kafka_look_for_topic_proofs(const kafka_message_summary *message, const kafka_re
         if (!row->topic->id && row->topic->name.length == 0)
             continue;
         if (!message->api->request->has_records) {
-            if (has_batches && (ring->has_nameless || reference_in(row->topic) == BY_NAMELESS_ID))
+            if (has_batches)
                 add_fetched(message, row, r);
         } else if (message->is_request) {
             if (has_batches)
