@@ -232,6 +232,16 @@ apply_epoch(kafka_group_state *group, const kafka_message_summary *message, cons
     }
 }
 
+/* A consumer that assigns partitions to itself only commits. A membership takes precedence. */
+static void
+set_group(kafka_client *client, const char *group, bool is_member)
+{
+    client->has_several_groups =
+        client->is_member == is_member && (client->has_several_groups || (client->group && client->group != group));
+    client->group = group;
+    client->is_member = is_member;
+}
+
 const kafka_group_state *
 kafka_update_group(kafka_connection *connection, const kafka_message_summary *message, const kafka_request *request)
 {
@@ -243,10 +253,8 @@ kafka_update_group(kafka_connection *connection, const kafka_message_summary *me
         group->protocol = protocol_of(api_key, group->protocol);
     if (!group || !request || message->errors)
         return group;
-    if (request->member || api_key == KAFKA_API_OFFSET_COMMIT) { /* a consumer may assign partitions to itself */
-        connection->client->has_several_groups |= connection->client->group && connection->client->group != group->name;
-        connection->client->group = group->name;
-    }
+    if (request->member || (api_key == KAFKA_API_OFFSET_COMMIT && !connection->client->is_member))
+        set_group(connection->client, group->name, request->member != NULL);
     if (request->member)
         kafka_table_find(&members, (kafka_key){ group, request->member, 0 }); /* keeps it from expiring */
     if (kafka_is_epoch_heartbeat(api_key))

@@ -36,7 +36,7 @@ kafka_topic_is_named(const kafka_topic *topic)
 /** Ties a topic without a stated name to the one that it is inferred to be. NULL takes that back. */
 void kafka_set_inferred_name(const kafka_topic *nameless, const kafka_topic *named);
 
-/** The commits of a group suggest that a topic ID is the topic `named`. */
+/** The commits of a group suggest that a topic ID is the topic `named`. The ID itself withdraws that. */
 void kafka_suggest_name(const kafka_topic *nameless, const kafka_topic *named);
 
 /** The name that all suggestions agree on, if the topic has no other; else NULL. `topic` may be NULL. */
@@ -57,6 +57,7 @@ typedef struct kafka_client {
     const char *label; /* both, for sentences: "billing (10.0.0.1)" */
     const char *group; /* the group that it last acted in as a member, or committed for; NULL: none */
     bool has_several_groups;
+    bool is_member;    /* of a group: commits without a member ID then no longer count */
     uint32_t last_gap; /* the latest of its connections that have ended: see kafka_connection */
 } kafka_client;
 
