@@ -22,6 +22,7 @@ SAMPLE = 2000  # events of a row, from which medians and trends are taken
 MAX_KINDS = 1000  # of shapes, places or notes in a row
 MAX_SHAPES = 3  # that are shown beside the usual one
 LONG = 5.0  # seconds
+FEW = 7  # intervals, whose median is a period only if most are near it
 MIN_TRANSFER = 100  # milliseconds on the network from which a transfer is mentioned
 LARGE, LARGE_EXCHANGE = 100_000, 1000  # bytes other than records, in a row and for each exchange
 TIME, MS, PEER, RECORDS, BYTES, AGE = COLUMNS = range(6)
@@ -153,7 +154,10 @@ class Row:
             between = gaps[bisect_left(elapsed, elapsed[-1] / 2)]
             is_bursty = between > 5 * median(gaps)
             usual = between if is_bursty else median(gaps)
-            if elapsed[-1] > gaps[-1] / 4:
+            is_regular = (
+                is_bursty or len(gaps) > FEW or 2 * sum(usual / 2 <= gap <= 2 * usual for gap in gaps) > len(gaps)
+            )
+            if elapsed[-1] > gaps[-1] / 4 and is_regular:
                 period = burst_period([event[TIME] for event in events], between) if is_bursty else usual
                 yield '', f'{"in bursts " * is_bursty}every {words.duration(1000 * period)}'
         if self.pause.value > max(LONG, 3 * usual) and self._is_steady:
