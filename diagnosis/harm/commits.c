@@ -61,6 +61,7 @@ defer(const kafka_event *event, const kafka_transactor *producer, kafka_reading 
     pending_offset *known = kafka_table_get(
         &pending, (kafka_key){ kafka_owner_of(producer), reading->subscription->topic, reading->partition });
 
+    reading->subscription->account->has_deferred_commit = true;
     bool is_in_view = !producer->has_moved && kafka_open_connection(producer->coordinator);
     if (is_in_view ? producer->is_committing : known->group || kafka_is_captured_at_broker())
         leave_unconfirmed(event, reading, !known->group || offset > known->offset);

@@ -380,6 +380,11 @@ kafka_book_commit(const kafka_event *event, kafka_reading *reading, int64_t offs
     kafka_account *account = reading->subscription->account;
     bool has_advanced = offset > reading->committed && (reading->committed >= 0 || reading->due.from != 0);
 
+    /* A name is refuted, and those of the group's other topics may have followed from it. */
+    if (reading->fetched >= 0 && offset > MAX(reading->fetched, reading->tenure.end) &&
+        kafka_probable_name(reading->subscription->topic))
+        for (const kafka_subscription *at = kafka_first_subscription(account); at; at = kafka_next_owned(at))
+            kafka_suggest_name(at->topic, at->topic);
     reading->advance = reading->committed >= 0 ? offset - reading->committed : KAFKA_ABSENT;
     reading->committed = offset;
     reading->committed_in = event->now.frame;

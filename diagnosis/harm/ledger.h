@@ -33,7 +33,7 @@ typedef struct {
     int64_t longest_wait;   /* from a delivery to its commit, in any partition */
     uint32_t cut_commit;    /* the last frame with a commit that is not fully captured */
     int64_t nameless_fetch; /* its last Fetch of a topic whose name is unknown */
-    bool has_fetched, has_committed, has_tried_commit, has_rack;
+    bool has_fetched, has_committed, has_tried_commit, has_deferred_commit, has_rack;
     uint32_t adopted_in; /* the frame: see kafka_adopt_fetches() */
 
     /* See members.h and stalls.c */

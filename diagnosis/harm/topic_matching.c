@@ -108,7 +108,7 @@ kafka_conclude_matching(const kafka_account *account)
     list_candidates(account, &nameless, &named);
     if (account->group && account->has_committed && nameless.count > 0 && named.count > 0)
         kafka_skip_check("growing_lag", (kafka_subject){ .group = account->group }, KAFKA_LACKS_TOPIC_NAMES);
-    else if (account->has_tried_commit && !account->has_committed && account->progress != 0 &&
+    else if (account->has_deferred_commit && !account->has_committed && account->progress != 0 &&
              account->heartbeat.when.ns - account->blind >= 2 * MIN_SINGLE) /* it may fetch ahead while it hangs */
         kafka_skip_check("growing_lag", (kafka_subject){ .group = account->group }, KAFKA_LACKS_COMMITS);
 }

@@ -261,7 +261,7 @@ append_table(GString *table, const GPtrArray *rows, unsigned count, bool is_page
         g_string_append(table, "*: The count includes records that were not acknowledged, or were delivered again.\n");
     if (has_probable)
         g_string_append(table,
-                        "?: The name is probable: the fetches have a topic ID, and matching commits have this name.\n");
+                        "?: The name is probable: the fetches have only a topic ID, and their group uses this name.\n");
 }
 
 char *

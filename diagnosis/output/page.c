@@ -196,6 +196,8 @@ append_problem(GString *page, const kafka_entry *entry, const kafka_entry *previ
         g_string_printf(text, "From %.8s UTC%s", strchr(since, 'T') + 1, victims ? ": " : ".");
     if (victims)
         g_string_append_printf(text, "%s.", victims);
+    if (kafka_probable_name(entry->lead->subject.topic))
+        g_string_append_printf(text, " The topic is probably %s.", kafka_probable_name(entry->lead->subject.topic));
     append_wrapped(page, "", MARGIN, text->str);
     g_string_free(text, true);
     g_free(victims);

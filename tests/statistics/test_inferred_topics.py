@@ -221,10 +221,23 @@ def test_a_name_is_taken_back_when_the_id_turns_out_to_be_ambiguous(proven):
     assert 'orders' not in command('story', proven.path, 'reader')
 
 
-def test_a_copy_to_another_topic_does_not_name_its_source(net):
+def test_a_request_whose_second_topic_is_cut_off_proves_nothing(net):
+    writer, reader = net.connect('writer'), net.connect('reader')
+    data = [{'Name': name, 'PartitionData': [{'Records': record(0)}]} for name in ('audit', 'orders')]
+    writer.ask('Produce', 9, Acks=-1, TopicData=data)
+    snapshot_length = len(net.frames[-1]) - 30
+    writer.answer(Responses=[{'Name': name, 'PartitionResponses': [{}]} for name in ('audit', 'orders')])
+    read(reader, ORDERS, 0)
+    assert len(net.frames[-1]) <= snapshot_length
+    net.write(net.path, snapshot_length)
+    assert [row['topic'] for row in lines_of(net.path, '-zkafka,clients,json') if row['topic_id']] == [text_of(ORDERS)]
+
+
+@pytest.mark.parametrize('source', [ORDERS, 'orders'])
+def test_a_copy_to_another_topic_does_not_name_its_source(net, source):
     copier, reader = net.connect('copier'), net.connect('reader')
     for number in range(3):
-        read(copier, ORDERS, number)
+        read(copier, source, number)
         write(copier, 'audit', number)
         read(reader, ORDERS, number)
     assert net.names() == {}
@@ -259,6 +272,16 @@ def test_a_name_that_only_commits_suggest_is_probable(net):
     assert (row['topic'], row['probable_topic']) == (text_of(ORDERS), 'orders')
     assert ' orders? ' in command(net.path)
     assert 'fetchOffset: orders?[0]=1→4' in command('story', net.path, 'orders')
+
+
+def test_a_commit_beyond_the_fetched_records_takes_a_probable_name_back(net):
+    member, fetcher = net.connect().heartbeat(), net.connect()
+    for number in range(1, 5):
+        read(fetcher, ORDERS, number)
+        member.commit(number + 1 + (number == 4)).heartbeat()
+        net.pause(1000)
+    net.write(net.path)
+    assert [row['probable_topic'] for row in lines_of(net.path, '-zkafka,clients,json')] == [None]
 
 
 def hide_names(octets, names):
