@@ -7,6 +7,7 @@
 #include "clients.h"
 
 #include "harm.h"
+#include "ledger.h"
 
 #define WORD_BITS 64
 
@@ -18,7 +19,7 @@ typedef struct {
 } connection_state;
 
 typedef struct {
-    int64_t start, end; /* of the last delivery, and of the furthest one */
+    int64_t low, end; /* of the adjoining deliveries up to the last one */
 } offsets;
 
 bool kafka_counts_clients;
@@ -105,10 +106,7 @@ add_progress(kafka_usage *usage, kafka_moment now)
     usage->last_progress = now;
 }
 
-/*
- * Records that come again are no progress, unless new ones follow them and the delivery begins further on. A log that
- * ends before the delivered records has been truncated. A share group acquires parts of batches.
- */
+/* A log that ends before the delivered records has been truncated. A share group acquires parts of batches. */
 static void
 add_delivery(kafka_usage *usage, const kafka_partition_row *row, const kafka_event *event)
 {
@@ -117,12 +115,18 @@ add_delivery(kafka_usage *usage, const kafka_partition_row *row, const kafka_eve
         kafka_table_get(&delivered, (kafka_key){ usage, kafka_cluster_at(event->connection), row->partition });
     int64_t start = MAX(records->first_offset, 0);
 
-    if (known->end > row->high_watermark || records->next_offset < 0 || records->acquired > 0)
-        known->end = 0;
-    usage->repeated += (uint64_t)CLAMP(known->end - start, 0, records->count);
-    if (start >= known->end || (start > known->start && records->next_offset > known->end))
+    if (known->end > row->high_watermark || start > known->end || records->next_offset <= known->low ||
+        records->acquired > 0)
+        known->low = known->end = start;
+    usage->repeated +=
+        (uint64_t)CLAMP(MIN(known->end, MAX(records->next_offset, 0)) - MAX(start, known->low), 0, records->count);
+
+    kafka_subscription *topic = NULL;
+    bool is_stuck = usage->repeated > 0 && !usage->is_follower &&
+                    kafka_is_stuck(kafka_reading_in(kafka_account_of_client(event->connection), &topic, row));
+    if ((start >= known->end || records->next_offset > known->end) && !is_stuck)
         add_progress(usage, event->now);
-    *known = (offsets){ start, MAX(known->end, records->next_offset) };
+    *known = (offsets){ MIN(known->low, start), MAX(known->end, records->next_offset) };
 }
 
 /* A compressed message of format 0 or 1 has at least one record. */

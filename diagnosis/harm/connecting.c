@@ -6,7 +6,6 @@
 
 #include "harm.h"
 
-#include "diagnosis/core/runs.h"
 #include "diagnosis/model/handshakes.h"
 #include "diagnosis/model/host_names.h"
 #include "diagnosis/model/traits.h"
@@ -36,12 +35,20 @@ typedef struct {
     kafka_sighting first, last;
 } service;
 
+/* The failed connections of a host to an endpoint, since that has last begun to serve one. */
+typedef struct {
+    int64_t first, last;
+    int64_t elsewhere; /* when a connection of the host to another endpoint has last failed */
+    bool is_stranded;
+} dials;
+
 static void look_for_fallback(void *entry);
 
 static kafka_table dead_ends = KAFKA_TABLE_OF(kafka_goal, "failed endpoints", .conclude = look_for_fallback);
 static kafka_table losses = KAFKA_TABLE_OF(loss, "clients", .lifetime = KAFKA_LASTING);
 static kafka_table first_losses = KAFKA_TABLE_OF(const loss *, "hosts", .lifetime = KAFKA_LASTING);
-static kafka_table failed_dials = KAFKA_TABLE_OF(kafka_run, "hosts", .lifetime = KAFKA_LASTING); /* and endpoints */
+static kafka_table failed_dials = KAFKA_TABLE_OF(dials, "hosts", .lifetime = KAFKA_LASTING); /* and endpoints */
+static kafka_table latest_dials = KAFKA_TABLE_OF(const dials *, "hosts", .lifetime = KAFKA_LASTING);
 static kafka_table endpoints = KAFKA_TABLE_OF(service, "endpoints", .lifetime = KAFKA_LASTING);
 static kafka_table families = KAFKA_TABLE_OF(bool, "ports", .lifetime = KAFKA_LASTING); /* with a port that serves */
 static kafka_table lone_brokers = KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING);
@@ -188,13 +195,11 @@ is_dialing_in_vain(const kafka_episode *episode)
 static const loss *
 next_loss(const kafka_episode *episode, const loss *at)
 {
-    if (!at) {
-        const loss *const *first =
-            kafka_table_find(&first_losses, (kafka_key){ episode->goal.client->host, episode->goal.object, 0 });
-        at = first ? *first : NULL;
-    } else {
-        at = at->next;
-    }
+    const loss *const *link =
+        at ? &at->next
+           : kafka_table_find(&first_losses, (kafka_key){ episode->goal.client->host, episode->goal.object, 0 });
+
+    at = link ? *link : NULL;
     while (at && (at->when < episode->began.ns - MAX_REDIAL || at->when > episode->ended.ns))
         at = at->next;
     return at;
@@ -210,33 +215,65 @@ kafka_add_cut_off_clients(const kafka_episode *episode, GPtrArray *clients)
 }
 
 /*
- * The progress of a host excuses a dead endpoint only if that endpoint's own clients make it: others may use another
- * cluster. A capture that has the host's current traffic with other brokers would show such progress.
+ * The progress of a host excuses a dead endpoint only if that endpoint's own clients make it, or could: others may use
+ * another cluster. A capture at a broker does not show such progress.
  */
 static bool
-is_stranded(const kafka_episode *episode)
+is_stranded(const kafka_episode *episode, int64_t other_refusal)
 {
-    bool has_workers = false;
+    const kafka_broker *endpoint = episode->goal.object;
+    const bool *is_alone = kafka_table_find(&lone_brokers, (kafka_key){ .first = endpoint });
+    int64_t silent_since = endpoint->liveness ? endpoint->liveness->current.began.when.ns : 0;
+    bool has_workers = false, is_busy = kafka_is_busy_since(episode->goal.client, kafka_now.ns - MAX_REDIAL);
 
     for (const loss *at = NULL; (at = next_loss(episode, at));) {
         const kafka_progress *progress = kafka_progress_of(at->client);
         has_workers |= (progress->succeeded & (1U << KAFKA_WRITE | 1U << KAFKA_READ)) != 0;
         for (unsigned activity = 0; activity < KAFKA_ACTIVITIES; activity++)
-            if (progress->last_success[activity] > at->when + KAFKA_SECOND)
+            if (progress->last_success[activity] > MAX(at->when, silent_since))
                 return false;
     }
-    return kafka_is_only_broker(episode->goal.object) ||
-           (has_workers && !kafka_is_captured_at_broker() &&
-            kafka_is_busy_since(episode->goal.client,
-                                MAX(episode->began.ns + KAFKA_SECOND, kafka_now.ns - MAX_REDIAL)));
+    if (kafka_is_only_broker(endpoint) || kafka_is_captured_at_broker())
+        return kafka_is_only_broker(endpoint);
+    if (other_refusal > episode->began.ns)
+        return has_workers || !is_busy;
+    return has_workers && is_busy && (!is_alone || *is_alone);
+}
+
+/* Returns whether the host is stranded, which is judged once a second. */
+static bool
+note_failed_dial(const kafka_connection *connection, int64_t now)
+{
+    const service *served = kafka_table_find(&endpoints, (kafka_key){ .first = connection->broker });
+    const kafka_episode *episode = kafka_open_episode(goal_of(connection));
+    dials *own = kafka_table_get(&failed_dials, (kafka_key){ connection->client->host, connection->broker, 0 });
+    const dials **latest = kafka_table_get(&latest_dials, (kafka_key){ .first = connection->client->host });
+
+    if (own->first == 0 || (served && served->last.when.ns > own->last))
+        *own = (dials){ .first = now };
+    if (*latest && *latest != own)
+        own->elsewhere = (*latest)->last;
+    if (now / KAFKA_SECOND != own->last / KAFKA_SECOND)
+        own->is_stranded = served && is_dialing_in_vain(episode) && is_stranded(episode, own->elsewhere);
+    own->last = now;
+    *latest = own;
+    return own->is_stranded;
 }
 
 bool
 kafka_has_dialed_in_vain(const kafka_client *client, const kafka_broker *endpoint, int64_t from, int64_t until)
 {
-    const kafka_run *run = kafka_table_find(&failed_dials, (kafka_key){ client->host, endpoint, 0 });
+    const dials *known = kafka_table_find(&failed_dials, (kafka_key){ client->host, endpoint, 0 });
 
-    return run && run->last.ns > from && run->first.ns < until;
+    if (!known || known->last <= from || known->first >= until)
+        return false;
+
+    /* They are those of other clients if only others have been cut off. */
+    const kafka_episode series = { .goal = { .client = client, .object = endpoint },
+                                   .began.ns = known->first,
+                                   .ended.ns = known->last };
+    const loss *own = kafka_table_find(&losses, (kafka_key){ client, endpoint, 0 });
+    return (own && own->when >= known->first - MAX_REDIAL) || !next_loss(&series, NULL);
 }
 
 static void
@@ -253,15 +290,12 @@ on_end(const kafka_event *event)
         return;
 
     bool has_served = kafka_table_find(&endpoints, (kafka_key){ .first = broker }) != NULL;
-    const kafka_episode *open = kafka_open_episode(goal_of(connection));
     bool has_other_family = kafka_table_find(&families, family_key(broker, true)) != NULL;
     failure.since = failure.when = connection->opened;
     if (!connection->is_established && connection->closed_by == KAFKA_NOBODY)
         failure.when.ns = connection->last_seen.ns;
-    kafka_run *dials = kafka_table_get(&failed_dials, (kafka_key){ connection->client->host, broker, 0 });
-    kafka_extend_run(dials, connection, failure.when, 0);
     /* A client that works has other brokers, or another address of this name. */
-    failure.is_optional = !has_served || !is_dialing_in_vain(open) || !is_stranded(open);
+    failure.is_optional = !note_failed_dial(connection, failure.when.ns);
     failure.patience = !has_served                                                  ? MIN_FAILING
                        : !failure.is_optional || kafka_is_only_known_broker(broker) ? KAFKA_RETRY_PATIENCE
                                                                                     : MAX_RESTART;

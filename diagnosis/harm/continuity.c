@@ -210,8 +210,9 @@ on_capture_end(const kafka_event *event _U_)
                     continue;
                 history *known = history_of(at->source.connection.client);
                 known->has_readings = true;
-                known->never_commits |= !account->has_tried_commit && at->last_delivery != 0 &&
-                                        account->heartbeat.when.ns - account->blind >= 2 * WINDOW;
+                known->never_commits |=
+                    !account->has_tried_commit && topic->first_read != 0 &&
+                    account->heartbeat.when.ns - MAX(account->blind, topic->first_read) >= 2 * WINDOW;
                 if (kafka_is_given_up(at))
                     continue;
                 if (at->fetched > at->committed &&

@@ -45,7 +45,7 @@ bool kafka_is_only_known_broker(const kafka_broker *endpoint);
  */
 void kafka_add_cut_off_clients(const kafka_episode *episode, GPtrArray *clients);
 
-/** Have connections from the client's host to the endpoint failed in a series that overlaps these times? */
+/** Have connections to the endpoint that may be the client's failed in a series that overlaps these times? */
 bool kafka_has_dialed_in_vain(const kafka_client *client, const kafka_broker *endpoint, int64_t from, int64_t until);
 
 /** The address of the same name in the other IP version, if it has served a connection after this frame; or zero. */

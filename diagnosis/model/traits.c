@@ -158,5 +158,6 @@ kafka_is_only_broker(const kafka_broker *broker)
 {
     cluster_traits known = traits_of(broker);
 
-    return known.has_brokers && !known.has_several_brokers;
+    /* An endpoint that no Metadata response covers is only assumed to belong to the first cluster. */
+    return known.has_brokers && !known.has_several_brokers && (broker->cluster || broker->is_advertised);
 }

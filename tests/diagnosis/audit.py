@@ -53,6 +53,7 @@ class Client:
     commits: list = dataclasses.field(default_factory=list)
     responses: list = dataclasses.field(default_factory=list)
     has_left: bool = False  # its group
+    is_cut_off: bool = False  # a broker has closed one of its connections
     failures: list = dataclasses.field(default_factory=list)  # of any API
 
 
@@ -93,6 +94,8 @@ class Facts:
         if line['event'] == 'refuse':
             self.refusals[line['client'], line['broker']].append(time)
         elif line['event'] == 'close':
+            if line['by'] == 'broker' and (client := self.clients.get((line.get('client_id'), line['client']))):
+                client.is_cut_off = True
             for _, client, role in self._waiting.pop(line['stream'], {}).values():
                 client.failures.append(time)
                 client.roles[role].failures.append(time)
@@ -137,6 +140,9 @@ class Facts:
 
     def is_refused_after(self, client, work):
         last = work.successes[-1]
+        others = [one for one in self.clients.values() if one.host == client.host and one.is_cut_off]
+        if others and not client.is_cut_off:  # the SYNs are probably theirs
+            return False
         return any(last < time < last + PATIENCE for one in work.brokers for time in self.refusals[client.host, one])
 
 

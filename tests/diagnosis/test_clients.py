@@ -140,9 +140,9 @@ def test_clients_that_do_nothing_have_a_row(net, path):
     spare = net.connect('spare').join(1, partitions=())
     size = spare.next[True] - 1000 + spare.next[False] - 5000
     found = [pick(row, 'client_id', 'group', 'topic', 'direction', 'records') for row in rows_of(path())]
-    assert found == [[None, None, None, None, 0], ['probe', None, None, None, 0], ['spare', 'billing', None, None, 0]]
+    assert found == [['spare', 'billing', None, None, 0], [None, None, None, None, 0], ['probe', None, None, None, 0]]
     lines = replaying.run('--only-pass', '-zkafka,clients', path()).splitlines()
-    assert lines[3].split(None, 2) == [
+    assert lines[1].split(None, 2) == [
         'spare',
         '10.0.0.1',
         f'no Produce or Fetch request; 2 requests, 1 connection, {size} B; group billing',

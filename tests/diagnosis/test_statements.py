@@ -13,7 +13,7 @@ import replaying
 from kafkatraffic import RST, Traffic, batch
 from test_continuity import run, wait, writing
 
-NO_COORDINATOR, NOT_ENOUGH_REPLICAS, STORAGE_ERROR = 15, 19, 56
+NO_COORDINATOR, NOT_COORDINATOR, NOT_ENOUGH_REPLICAS, STORAGE_ERROR = 15, 16, 19, 56
 OTHER_CLUSTER = '10.0.9.9'
 
 
@@ -83,14 +83,15 @@ def test_a_producer_that_is_refused_after_its_last_write_has_not_finished(net):
     assert page.startswith('ERROR')
 
 
-def test_a_job_that_ended_long_before_an_outage_has_finished(net):
+@pytest.mark.parametrize('seconds', [2, 20])
+def test_a_job_that_ended_before_the_outage_of_another_client_has_finished(net, seconds):
     job, door = net.connect('job'), net.connect('door').metadata()
     run(net, 3, writing(job), writing(door))
     job.close()
-    run(net, 20, writing(door))
+    run(net, seconds, writing(door))
     door.close(by_client=False)
     run(net, 20, net.refuse)
-    assert 'Finished: 1 producer (job), at 2 of 42 s.' in net.page()
+    assert f'Finished: 1 producer (job), at 2 of {22 + seconds} s.' in net.page()
 
 
 def test_a_lone_broker_that_stops_is_not_said_to_have_crashed(net):
@@ -226,3 +227,98 @@ def test_a_short_capture_has_decimals(net):
     net.pause(299)
     wait(net, 0)
     assert ' 0.10 of 0.40 s ' in net.page()
+
+
+THREE = [('10.0.0.2', 9092), ('10.0.0.3', 9092), ('10.0.0.4', 9092)]
+
+
+def severities(net):
+    return {finding['severity'] for finding in net.lines('findings')}
+
+
+@pytest.mark.parametrize('has_bystander', [True, False])
+def test_the_outage_of_all_brokers_is_an_error(net, has_bystander):
+    doors = [net.connect('door', host).metadata(THREE) for host, _ in THREE]
+    others = [writing(net.connect('bystander', OTHER_CLUSTER))] * has_bystander
+    run(net, 10, *map(writing, doors), *others)
+    for door in doors:
+        door.close(by_client=False)
+    run(net, 30, lambda: [net.refuse(host) for host, _ in THREE], *others)
+    assert 'error' in severities(net)
+
+
+def test_an_idle_producer_is_not_harmed_by_the_restart_of_one_broker(net):
+    rare, neighbor = net.connect('rare').metadata(THREE).produce(batch()), net.connect('neighbor', '10.0.0.3')
+    run(net, 10, writing(neighbor))
+    rare.close(by_client=False)
+    run(net, 15, net.refuse, writing(neighbor))
+    assert 'error' not in severities(net)
+
+
+def test_a_job_between_two_outages_has_finished(net):
+    net.connect('door').metadata()
+    run(net, 2, net.refuse)
+    job = net.connect('job')
+    run(net, 5, writing(job))
+    job.close()
+    wait(net, 60)
+    run(net, 2, net.refuse)
+    assert 'Finished: 1 producer (job)' in net.page()
+
+
+def test_records_before_a_seek_are_not_repeated_ones(net):
+    client = net.connect()
+    for offset in 1000, 0, 10, 20:
+        net.pause(1000)
+        client.fetch(offset, HighWatermark=1010, Records=batch(10, offset))
+    row = net.row('app')
+    assert (row['repeated_records'], row['last_progress'][14:19]) == (0, '13:24')
+
+
+@pytest.mark.parametrize('commits_first', [True, False])
+def test_a_commit_outside_a_group_does_not_take_the_fetches_of_a_member(net, commits_first):
+    def commit_elsewhere():
+        topics = [{'Name': 'audit', 'Partitions': [{'CommittedOffset': 1}]}]
+        net.connect().ask('OffsetCommit', 7, GroupId='other', Topics=topics).answer()
+
+    member = net.connect()
+    for step in [commit_elsewhere, member.heartbeat][:: 1 if commits_first else -1]:
+        step()
+    member.fetch(0, HighWatermark=10, Records=batch(10)).commit(4)
+    assert net.row('app')['commit_lag'] == 6
+
+
+def test_a_storage_error_long_before_the_outage_is_not_blamed(net):
+    net.connect('door').produce(batch(), error=STORAGE_ERROR)
+    lose_the_broker(net)
+    assert net.lines('findings')[0]['summary'].endswith('is down')
+
+
+def test_a_consumer_that_has_just_received_its_first_record_owes_no_commit(net):
+    client = net.connect().join(1)
+    run(net, 30, client.heartbeat, lambda: client.fetch(0, HighWatermark=0))
+    client.fetch(0, HighWatermark=1, Records=batch())
+    assert 'no commit' not in net.page()
+
+
+def test_the_metadata_of_another_cluster_does_not_make_a_broker_the_only_one(net):
+    net.connect('bystander', OTHER_CLUSTER).metadata([(OTHER_CLUSTER, 9092)])
+    lose_the_broker(net, has_metadata=False)
+    assert 'It is the only broker' not in net.page()
+
+
+def test_a_graceful_shutdown_of_the_only_broker_is_the_cause_of_its_outage(net):
+    door = net.connect('door').metadata()
+    run(net, 5, writing(door))
+    door.ask('Heartbeat', 2, GroupId='billing', MemberId='a').answer(ErrorCode=NOT_COORDINATOR).close(by_client=False)
+    run(net, 30, net.refuse)
+    assert net.page().startswith('ERROR Broker 1 (10.0.0.2:9092) shuts down gracefully')
+
+
+def test_records_that_are_fetched_ahead_of_a_stuck_offset_are_no_progress(net):
+    client = net.connect().join(1)
+    for end in range(30, 50):
+        client.fetch(29, HighWatermark=end, Records=batch(end - 29, 29))
+        client.fetch(end, HighWatermark=end + 1, Records=batch(1, end))
+        net.pause(996)
+    assert net.row('app')['last_progress'].startswith('2023-11-14T22:13:21.')

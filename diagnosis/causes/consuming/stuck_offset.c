@@ -139,7 +139,7 @@ on_setback(const kafka_event *event)
     kafka_occurrence found = kafka_occurrence_of_run(&returns, &stuck_offset);
     found.subject.topic = partition->topic;
     found.subject.group = kafka_only_group(found.subject.client);
-    found.weight = (returns.last.ns - returns.first.ns) / KAFKA_SECOND;
+    found.weight = returns.last.ns - returns.first.ns;
     kafka_rate(&found, stuck->is_by_outcome ? KAFKA_NOTE : KAFKA_ERROR);
 
     /* Skipping a record helps only if the application can process others. */

@@ -55,7 +55,7 @@ static kafka_cause broker_down = {
 
 static kafka_cause broker_restart = {
     .on_wire = "A broker shuts down cleanly: it hands over its partitions first, or ends TLS with close_notify. It is "
-               "only a note",
+               "only a note, unless it is the only broker and refuses clients for 10 s",
     .chart = KAFKA_CHART_RESPONSES,
     .name = "broker_restart",
     .title = "Broker shuts down gracefully",
@@ -205,6 +205,9 @@ report_restart(const outage *stop)
         found.advice = "It is the only broker, so clients wait until it is back. A restart without an interruption "
                        "takes several brokers and replicated topics.";
 
+    if (kafka_is_only_broker(stop->endpoint) &&
+        stop->last_failure.when.ns - stop->began.when.ns >= KAFKA_RETRY_PATIENCE)
+        kafka_rate(&found, KAFKA_WARNING);
     if (stop->referrals > 0)
         snprintf(before, sizeof before, "It turns away %u request%s as no longer the leader or coordinator before",
                  stop->referrals, KAFKA_PLURAL(stop->referrals));
@@ -291,7 +294,7 @@ outage_of(const kafka_event *event, kafka_sighting began)
             .has_handed_over =
                 has_referred || (replaced && replaced->frame != 0 && began.when.ns - replaced->ns <= KAFKA_HANDOVER),
         };
-        if (began.when.ns - life->storage_error.when.ns <= KAFKA_MINUTE)
+        if (began.when.ns - life->storage_error.when.ns <= MIN_SILENCE)
             stop->storage_error = life->storage_error;
         share_handover(stop);
     }
