@@ -10,10 +10,6 @@
 #define MAX_NAMES  1000 /* with one port that are compared with an address */
 #define HTTPS_PORT 443  /* of brokers behind a router for SNI, and of any web server */
 
-#define LISTENER_ADVICE                                                                                            \
-    "Set advertised.listeners of this listener to a host and port that the client can resolve and reach; clients " \
-    "outside a container network need a listener of their own. "
-
 static kafka_cause unreachable = {
     .on_wire = "Connections to an advertised address are refused or not answered. Or a proxy rewrites a broker's "
                "address in Metadata, but not in the responses that name a new leader",
@@ -23,17 +19,6 @@ static kafka_cause unreachable = {
     .severity = KAFKA_ERROR,
     .advice = LISTENER_ADVICE "If the address is right, that broker is down, or a firewall blocks it.",
     .explains = KAFKA_NO_SERVICE | KAFKA_IDLE,
-};
-
-kafka_cause kafka_unresolvable = {
-    .on_wire = "DNS has no address for an advertised name. If DNS was not captured, the sign is a client that keeps "
-               "requesting Metadata and never contacts the leader",
-    .chart = KAFKA_CHART_RESPONSES,
-    .name = "advertised_unresolvable",
-    .title = "Advertised host name does not resolve",
-    .severity = KAFKA_ERROR,
-    .advice = LISTENER_ADVICE "Check the name with getent hosts NAME where the client runs.",
-    .explains = KAFKA_IDLE,
 };
 
 static kafka_cause connection_failed = {

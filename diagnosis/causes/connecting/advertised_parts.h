@@ -9,11 +9,13 @@
 
 #include "diagnosis/core/runs.h"
 
-/* advertised.c */
-
-extern kafka_cause kafka_unresolvable;
+#define LISTENER_ADVICE                                                                                            \
+    "Set advertised.listeners of this listener to a host and port that the client can resolve and reach; clients " \
+    "outside a container network need a listener of their own. "
 
 /* unresolved.c */
+
+extern kafka_cause kafka_unresolvable;
 
 /** Notes the names in a Metadata or FindCoordinator response, and which of them are leaders or coordinators. */
 void kafka_note_needed_names(const kafka_event *event);

@@ -25,6 +25,17 @@ static const value_string codes[] = {
     { 0, NULL },
 };
 
+kafka_cause kafka_unresolvable = {
+    .on_wire = "DNS has no address for an advertised name. If DNS was not captured, the sign is a client that keeps "
+               "requesting Metadata and never contacts the leader",
+    .chart = KAFKA_CHART_RESPONSES,
+    .name = "advertised_unresolvable",
+    .title = "Advertised host name does not resolve",
+    .severity = KAFKA_ERROR,
+    .advice = LISTENER_ADVICE "Check the name with getent hosts NAME where the client runs.",
+    .explains = KAFKA_IDLE,
+};
+
 typedef struct {
     const kafka_lookups *lookups;
     kafka_run advertised; /* the last response before the failures, and those during them */
