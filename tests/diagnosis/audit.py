@@ -222,7 +222,9 @@ def check_harm(facts, sentence):
             yield f'{host} was served after the last refusal: {sentence}'
         if match[2] == 'commit' and not any(one.failures for one in facts.called(name, host)):
             yield f'no request of {name} has failed: {sentence}'
-        for one in facts.called(name, host) if match[2] == 'write to' else []:
+        # Writes to a leader that refuses the host are never sent, so they cannot fail.
+        is_refused = any(times for (refused, _), times in facts.refusals.items() if refused == host)
+        for one in facts.called(name, host) if match[2] == 'write to' and not is_refused else []:
             work = one.roles['producer']
             if (
                 work.successes
