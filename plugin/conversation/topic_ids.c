@@ -12,6 +12,7 @@
 #include "topic_file.h"
 #include "types/filter_names.h"
 #include "types/labels.h"
+#include "types/references.h"
 #include "types/role_fields.h"
 #include "types/text.h"
 #include "wireshark/builtin.h"
@@ -68,6 +69,7 @@ kafka_register_topics(void)
 {
     kafka_adopt_fields(proto_kafka, fields, array_length(fields));
     kafka_share_field(proto_kafka_records, hf_stored_topic_name);
+    kafka_add_common_fields(&fields[array_length(fields) - 1], 1); /* the link, which has no role */
     names = wmem_map_new_autoreset(wmem_epan_scope(), wmem_file_scope(), hash_id, equal_ids);
     names_in_file = wmem_map_new_autoreset(wmem_epan_scope(), wmem_file_scope(), hash_id, equal_ids);
     inferred_names = wmem_map_new_autoreset(wmem_epan_scope(), wmem_file_scope(), hash_id, equal_ids);

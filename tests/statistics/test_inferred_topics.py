@@ -123,6 +123,7 @@ def test_the_tree_links_to_the_proof_and_filters_find_the_name(proven):
     assert proven.tshark('-2', *words).split() == ['9', '10', '13', '14', '17', '18']
     assert proven.tshark(*words).split() == ['13', '14', '17', '18']
     assert proven.tshark('-2', '-Tfields', '-ekafka.topic_id.inferred_from').split() == ['7'] * 6
+    assert len(proven.tshark('-2', '-Y', 'kafka.topic_id.inferred_from == 7').splitlines()) == 6
     assert '[Topic name inferred from: 7]' in proven.tshark('-V')
 
 
