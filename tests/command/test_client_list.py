@@ -42,7 +42,7 @@ def test_topic_selector_warns_of_topics_without_names(kafkashark, tmp_path, form
     topic = uuid.UUID('6f1c2a34-58d0-4e7b-9a11-0c5de2b7f3a9')
     path, names = tmp_path / 'traffic.pcap', tmp_path / 'topics.txt'
     traffic = Traffic()
-    traffic.connect('till').produce(batch(3))
+    traffic.connect('till').produce(batch(2))  # the same batch as the fetched one would prove the name
     reader = traffic.connect('reader')
     reader.ask('Fetch', 13, ReplicaId=-1, Topics=[{'TopicId': topic.bytes, 'Partitions': [{}]}])
     reader.answer(Responses=[{'TopicId': topic.bytes, 'Partitions': [{'HighWatermark': 3, 'Records': batch(3)}]}])

@@ -40,10 +40,10 @@ def add_stopping_consumer(net, name):
         net.pause(1000)
 
 
-def test_a_healthy_capture_has_no_command(tmp_path):
+def test_a_healthy_capture_leads_to_the_story_of_all_clients(tmp_path):
     net = Traffic()
     net.connect().metadata().produce(batch())
-    assert 'story' not in net.run(tmp_path, '-qzkafka,diagnosis')
+    assert net.run(tmp_path, '-qzkafka,diagnosis').endswith('\n  kafkashark story FILE\n')
 
 
 def test_a_client_that_has_stopped_is_named_without_a_problem(tmp_path):
