@@ -36,6 +36,13 @@ kafka_is_tls_alert(const kafka_tcp_segment *segment)
     return is_alert(record_at(segment, 0));
 }
 
+bool
+kafka_is_client_hello(const kafka_tcp_segment *segment)
+{
+    return record_at(segment, 0).type == KAFKA_TLS_HANDSHAKE &&
+           segment->payload[KAFKA_TLS_HEADER_LENGTH] == CLIENT_HELLO;
+}
+
 static void
 set_alert(kafka_tls_side *side, kafka_tls_record record, const uint8_t *content, uint32_t captured, kafka_moment now)
 {
@@ -121,7 +128,7 @@ kafka_update_tls_state(kafka_tls_state *tls, const kafka_tcp_segment *segment, b
 
     if (is_first && is_from_client) {
         tls->begins_with_size = segment->captured > 1 && bytes[0] == 0 && bytes[1] == 0;
-        tls->has_client_hello = type == KAFKA_TLS_HANDSHAKE && bytes[KAFKA_TLS_HEADER_LENGTH] == CLIENT_HELLO;
+        tls->has_client_hello = kafka_is_client_hello(segment);
         tls->client.next_record = segment->sequence;
     } else if (is_first) {
         tls->has_server_hello = type == KAFKA_TLS_HANDSHAKE;

@@ -125,7 +125,7 @@ print_greeting(const packet *p, const kafka_tcp_segment *segment)
         kafka_append_quoted(kafka_add_json_name(line, "client_id"), segment->payload + KAFKA_CLIENT_ID_AT, length,
                             SIZE_MAX);
         kafka_print_json_line(line);
-    } else if (segment->captured > 5 && memcmp(segment->payload, "\x16\x03", 2) == 0 && segment->payload[5] == 1) {
+    } else if (kafka_is_client_hello(segment)) {
         kafka_print_json_line(begin_tcp_line("client_hello", p));
     }
 }
