@@ -32,6 +32,10 @@ typedef enum {
     KAFKA_ACTIVITIES
 } kafka_activity;
 
+/* Sets of activities */
+#define KAFKA_WORK      (1U << KAFKA_WRITE | 1U << KAFKA_READ)
+#define KAFKA_PRODUCING (1U << KAFKA_WRITE | 1U << KAFKA_TRANSACT)
+
 /** Bits, so that a cause can name several. */
 typedef enum {
     KAFKA_REJECTED = 1 << 0,    /* a response has an error code */

@@ -175,10 +175,12 @@ add_topic(const kafka_event *event, kafka_usage *usage, const kafka_topic_row *t
             add_records(usage, row, event);
         if (usage->flow != KAFKA_PRODUCED || message->is_request || message->is_malformed)
             continue;
-        if (kafka_is_expected_error(message->exchange, row->error))
+        if (kafka_is_expected_error(message->exchange, row->error)) {
             add_progress(usage, event->now);
-        else if (event->request && kafka_batch_in(event->request, row))
-            usage->unacknowledged += (uint64_t)kafka_batch_in(event->request, row)->count;
+        } else if (event->request) {
+            const kafka_sent_batch *rejected = kafka_batch_in(event->request, row);
+            usage->unacknowledged += rejected ? (uint64_t)rejected->count : 0;
+        }
     }
 }
 

@@ -228,13 +228,15 @@ is_stranded(const kafka_episode *episode, int64_t other_refusal)
 
     for (const loss *at = NULL; (at = next_loss(episode, at));) {
         const kafka_progress *progress = kafka_progress_of(at->client);
-        has_workers |= (progress->succeeded & (1U << KAFKA_WRITE | 1U << KAFKA_READ)) != 0;
+        has_workers |= (progress->succeeded & KAFKA_WORK) != 0;
         for (unsigned activity = 0; activity < KAFKA_ACTIVITIES; activity++)
             if (progress->last_success[activity] > MAX(at->when, silent_since))
                 return false;
     }
-    if (kafka_is_only_broker(endpoint) || kafka_is_captured_at_broker())
-        return kafka_is_only_broker(endpoint);
+    if (kafka_is_only_broker(endpoint))
+        return true;
+    if (kafka_is_captured_at_broker())
+        return false;
     if (other_refusal > episode->began.ns)
         return has_workers || !is_busy;
     return has_workers && is_busy && (!is_alone || *is_alone);

@@ -97,7 +97,7 @@ static bool
 is_needed_topic(const kafka_event *event, const kafka_error_row *error)
 {
     const connection_state *state = event->state;
-    unsigned working = 1U << KAFKA_WRITE | 1U << KAFKA_READ | 1U << KAFKA_JOIN;
+    unsigned working = KAFKA_WORK | 1U << KAFKA_JOIN;
 
     return state->names_topics &&
            (!error->partition ||

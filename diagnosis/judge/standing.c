@@ -8,9 +8,6 @@
 
 #include "matching.h"
 
-#define WORK      (1U << KAFKA_WRITE | 1U << KAFKA_READ)
-#define PRODUCING (1U << KAFKA_WRITE | 1U << KAFKA_TRANSACT)
-
 /* Among notes, many short delays are less than a long one. */
 static bool
 is_graver(const kafka_episode *a, const kafka_episode *b)
@@ -50,7 +47,7 @@ standing_of(const kafka_progress *progress, const kafka_episode *worst, bool has
         return KAFKA_CLIENT_HARMED;
     if (progress->is_unconfirmed)
         return KAFKA_CLIENT_UNCONFIRMED;
-    if (progress->succeeded == 0 || progress->attempted & ~progress->succeeded & WORK ||
+    if (progress->succeeded == 0 || progress->attempted & ~progress->succeeded & KAFKA_WORK ||
         (is_open && !(has_finished && worst->activity != KAFKA_WRITE)))
         return KAFKA_CLIENT_UNDECIDED;
     return KAFKA_CLIENT_UNHARMED;
@@ -79,10 +76,10 @@ kafka_judge_clients(void)
             one.attempted &= ~(1U << KAFKA_JOIN); /* a producer also looks for the coordinator of a group */
         one.continuity.record_age = writing.record_age;
         if (one.standing == KAFKA_CLIENT_UNHARMED && writing.state != KAFKA_NO_WORK && other.state != KAFKA_NO_WORK) {
-            kafka_client_standing producer = { one.client,    one.standing, one.attempted & PRODUCING,
+            kafka_client_standing producer = { one.client,    one.standing, one.attempted & KAFKA_PRODUCING,
                                                one.succeeded, one.worst,    writing };
             g_array_append_val(all, producer);
-            one.attempted &= ~PRODUCING;
+            one.attempted &= ~KAFKA_PRODUCING;
             one.continuity = other;
         }
         g_array_append_val(all, one);

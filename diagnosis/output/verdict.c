@@ -29,7 +29,7 @@ static const struct {
     const char *name;
     unsigned activities;
 } roles[] = {
-    { "producer", 1U << KAFKA_WRITE | 1U << KAFKA_TRANSACT },
+    { "producer", KAFKA_PRODUCING },
     { "consumer", 1U << KAFKA_READ | 1U << KAFKA_JOIN | 1U << KAFKA_COMMIT },
     { "follower", 1U << KAFKA_REPLICATE },
     [OTHER_CLIENT] = { "other client", 0 },
