@@ -212,6 +212,7 @@ register_statistics(void)
     kafka_register_message_lines();
     kafka_register_wire_lines();
     kafka_register_outline_lines();
+    kafka_register_item_lines();
     kafka_register_connection_lines();
     kafka_register_follow_stream();
     kafka_register_follow_window();

@@ -13,6 +13,7 @@
 #include "exported.h"
 #include "messages.h"
 #include "observer.h"
+#include "packed.h"
 #include "types/aliases.h"
 #include "types/lengths.h"
 #include "types/summary.h"
@@ -307,6 +308,9 @@ show_records(kafka_reader *r, proto_tree *tree, batch *b)
     bool goes_on = true;
 
     b->is_sound = !b->is_cut;
+    if (G_UNLIKELY(kafka_packs_records) && is_visible(tree) && !b->is_cut && !b->is_control && !b->exported &&
+        b->last_offset_delta + INT64_C(1) == b->records_count && kafka_pack_records(r, tree, b->records_count))
+        return;
     for (; goes_on && number < b->records_count && left(r) > 0; number += goes_on) {
         if (kafka_tree_is_crowded(tree) || budget->records == 0 || (b->is_cut && number == MAX_RECORDS_OF_CUT)) {
             if (budget->records == 0)

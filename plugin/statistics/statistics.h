@@ -42,6 +42,9 @@ void kafka_register_follow_stream(void);
 /** Tools -> Follow Kafka Stream, where the Follow menu lists no plugins. */
 void kafka_register_follow_window(void);
 
+/** -z kafka,items */
+void kafka_register_item_lines(void);
+
 /** -z kafka,messages */
 void kafka_register_message_lines(void);
 

@@ -1,0 +1,161 @@
+/* packed.c
+ * All records of a batch as one item, for -z kafka,items
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "packed.h"
+
+#include <epan/prefs.h>
+#include <epan/proto_data.h>
+#include <wsutil/to_str.h>
+
+#include "compression/budget.h"
+#include "embedded/internal_topics.h"
+#include "messages.h"
+#include "types/compact_tree.h"
+#include "types/lengths.h"
+#include "values/registry.h"
+#include "wireshark/builtin.h"
+
+#define PACKED_KEY      UINT32_C(0xffffff10) /* key of the packet data: the records, by their item */
+#define MAX_HEADER_KEY  100                  /* bytes; the label of a longer one may be cut */
+#define MAX_PART        (1 << 20)            /* bytes of a key or value */
+/* Upper bounds of the items that are saved. They still count, so that packing never hides the limit of items. */
+#define ITEMS_OF_RECORD 21
+#define ITEMS_OF_HEADER 10
+
+bool kafka_packs_records;
+
+typedef struct {
+    GString *text;
+    int32_t index; /* of the current record */
+    uint64_t items;
+    bool is_plain;
+} packing;
+
+static void
+append_part(packing *state, kafka_reader *r, const kafka_value *part)
+{
+    size_t start = state->text->len;
+
+    state->is_plain &= part->length <= MAX_PART;
+    if (part->length < 0) {
+        g_string_append_c(state->text, '-');
+    } else if (part->length > 0 && state->is_plain) {
+        g_string_set_size(state->text, start + 2 * (size_t)part->length);
+        bytes_to_hexstr(state->text->str + start, kafka_bytes_at(r, part->offset, part->length), (size_t)part->length);
+    }
+    g_string_append_c(state->text, ',');
+}
+
+/* Does the label of a header's key show it without any change? */
+static bool
+is_plain_name(kafka_reader *r, const kafka_value *key)
+{
+    if (key->length <= 0 || key->length > MAX_HEADER_KEY)
+        return false;
+
+    const uint8_t *bytes = kafka_bytes_at(r, key->offset, key->length);
+    for (int32_t i = 0; i < key->length; i++)
+        if (!g_ascii_isalnum(bytes[i]) && bytes[i] != '.' && bytes[i] != '-' && bytes[i] != '_')
+            return false;
+    return true;
+}
+
+static void
+handle_role(kafka_reader *r, proto_tree *tree _U_, kafka_role role, const kafka_value *value)
+{
+    packing *state = r->context;
+
+    switch (role) {
+    case KAFKA_RECORD_ATTRIBUTES:
+        state->is_plain &= value->number == 0;
+        break;
+    case KAFKA_RECORD_OFFSET_DELTA:
+        state->is_plain &= value->number == state->index;
+        break;
+    case KAFKA_RECORD_KEY:
+    case KAFKA_RECORD_VALUE:
+        state->is_plain &= !kafka_may_have_content(r, value, role == KAFKA_RECORD_KEY);
+        append_part(state, r, value);
+        break;
+    case KAFKA_RECORD_HEADER_KEY:
+        state->is_plain &= is_plain_name(r, value);
+        state->items += ITEMS_OF_HEADER;
+        append_part(state, r, value);
+        break;
+    case KAFKA_RECORD_HEADER_VALUE:
+        append_part(state, r, value);
+        break;
+    default:
+        break;
+    }
+}
+
+static bool
+pack_record(packing *state, kafka_reader *r)
+{
+    uint32_t end = r->end, raw, prefix;
+
+    if (!peek_uvarint(r, NULL, *kafka_batch_record.hf, &raw, &prefix) || (uint32_t)zigzag(raw) > left(r) - prefix)
+        return false;
+    r->end = r->offset + prefix + (uint32_t)zigzag(raw);
+    g_string_append_c(state->text, ';');
+    state->items += ITEMS_OF_RECORD;
+    kafka_read_fields(r, NULL, &kafka_batch_record);
+    state->is_plain &= r->failure == KAFKA_FINE && left(r) == 0 && !r->null_hf;
+    r->end = end;
+    return state->is_plain;
+}
+
+static void
+add_item(const kafka_reader *r, proto_tree *tree, const GString *text)
+{
+    wmem_allocator_t *pool = r->pinfo->pool;
+    wmem_map_t *texts = p_get_proto_data(pool, r->pinfo, proto_kafkashark, PACKED_KEY);
+    proto_item *item;
+
+    if (!texts) {
+        texts = wmem_map_new(pool, g_direct_hash, g_direct_equal);
+        p_add_proto_data(pool, r->pinfo, proto_kafkashark, PACKED_KEY, texts);
+    }
+    proto_tree_add_subtree(tree, r->tvb, (int)r->offset, (int)left(r), *kafka_batch_record.ett, &item,
+                           "Packed records");
+    wmem_map_insert(texts, item, wmem_memdup(pool, text->str, text->len + 1));
+}
+
+bool
+kafka_pack_records(const kafka_reader *r, proto_tree *tree, int32_t count)
+{
+    kafka_budget *budget = kafka_budget_of(r->pinfo);
+
+    if (count <= 0 || (unsigned)count > budget->records || r->captured < r->end || r->null_hf ||
+        g_strcmp0(r->topic, KAFKA_SCHEMAS_TOPIC) == 0 || kafka_has_compact_tree || kafka_has_wire_tree ||
+        kafka_has_string_lengths)
+        return false;
+
+    packing state = { .text = g_string_new(NULL), .items = PTREE_DATA(tree)->count, .is_plain = true };
+    kafka_reader trial = kafka_reader_inside(r, r->tvb, r->offset, r->end, handle_role, &state);
+    trial.quiet = true;
+    while (state.index < count && pack_record(&state, &trial))
+        state.index++;
+
+    bool is_packed =
+        state.index == count && left(&trial) == 0 && state.items < (uint64_t)prefs.gui_max_tree_items / 10 * 9;
+    if (is_packed) {
+        add_item(r, tree, state.text);
+        PTREE_DATA(tree)->count = (unsigned)state.items;
+        budget->records -= (unsigned)count;
+    }
+    g_string_free(state.text, true);
+    return is_packed;
+}
+
+const char *
+kafka_packed_records(packet_info *pinfo, const proto_item *item)
+{
+    wmem_map_t *texts = p_get_proto_data(pinfo->pool, pinfo, proto_kafkashark, PACKED_KEY);
+
+    return texts ? wmem_map_lookup(texts, item) : NULL;
+}
