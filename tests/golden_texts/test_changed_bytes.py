@@ -15,8 +15,8 @@ import pytest
 import kafkarecords
 import kafkatest
 from kafkarecords import gzipped, lz4, varint
-from kafkashark.commands.golden import pdml as golden_pdml
 from kafkashark.commands.golden import plain as golden_plain
+from kafkashark.commands.golden import reader as golden_reader
 from kafkashark.commands.golden import stable as golden_stable
 from kafkatraffic import Traffic
 
@@ -120,7 +120,7 @@ def test_one_changed_byte_changes_the_texts(form, tmp_path, monkeypatch):
         traffic.connect(str(index)).produce(assemble(changed))
     traffic.write(tmp_path / 'changes.pcap')
     found = collections.defaultdict(list)
-    for exchange in golden_pdml.exchanges(str(tmp_path / 'changes.pcap'), ['-Ykafka']):
+    for exchange in golden_reader.exchanges(str(tmp_path / 'changes.pcap'), [], is_quick=True):
         found[int(exchange.client)].append(dataclasses.replace(exchange, client='app'))
     assert len(found) == len(cases)
 

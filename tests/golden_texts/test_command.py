@@ -12,7 +12,7 @@ import kafkarecords
 import kafkatest
 from kafkashark.base import program
 from kafkashark.commands.golden import command as golden
-from kafkashark.commands.golden import pdml as golden_pdml
+from kafkashark.commands.golden import reader as golden_reader
 from kafkashark.commands.golden import stored as golden_stored
 from kafkatraffic import Traffic, batch
 
@@ -208,10 +208,10 @@ def test_a_long_text_is_compared_in_blocks(monkeypatch, capsys):
 
 @pytest.mark.parametrize(('error', 'message'), [(MemoryError, 'not enough memory'), (KeyError, 'internal error')])
 def test_no_failure_has_the_status_of_a_difference(capture, monkeypatch, capsys, error, message):
-    def fail(*_):
+    def fail(*_, **__):
         raise error
 
-    monkeypatch.setattr(golden_pdml, 'exchanges', fail)
+    monkeypatch.setattr(golden_reader, 'exchanges', fail)
     monkeypatch.setattr(program.signal, 'signal', lambda *_: None)
     monkeypatch.setattr(program, 'name', program.name)
     monkeypatch.setenv('KAFKASHARK_SCAN_TSHARK', kafkatest.TSHARK)

@@ -14,8 +14,8 @@ import pytest
 import exchanges
 import kafkatest
 from kafkashark.commands.golden import command as golden
-from kafkashark.commands.golden import pdml as golden_pdml
 from kafkashark.commands.golden import plain as golden_plain
+from kafkashark.commands.golden import reader as golden_reader
 from kafkashark.commands.golden import stable as golden_stable
 from kafkashark.commands.golden import tree as golden_tree
 from kafkashark.concealing import secret_apis
@@ -104,9 +104,9 @@ def test_one_changed_field_changes_the_text(tmp_path, monkeypatch, kind, sides, 
     for packet in pdml:
         for item in packet.iterfind("proto[@name='kafka']//field"):
             if item.get('hide') != 'yes' and item.get('size') != '0' and item.get('show') and item.get('name'):
-                stream = int(golden_tree.shown(packet, 'tcp.stream'))
+                stream = int(golden_reader.stream_of(packet))
                 fields[stream].append(item.makeelement('field', item.attrib))
-    for exchange in golden_pdml.exchanges(str(tmp_path / 'changes.pcap'), ['-Ykafka']):
+    for exchange in golden_reader.exchanges(str(tmp_path / 'changes.pcap'), [], is_quick=True):
         found[int(exchange.stream)].append(exchange)
     assert len(found) == 2 * CHANGES
 

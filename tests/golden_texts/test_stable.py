@@ -3,30 +3,14 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import dataclasses
-
 import pytest
 
 import kafkarecords
-import kafkatest
-import kafkatraffic
-from kafkashark.commands.golden import pdml as golden_pdml
 from kafkashark.commands.golden import plain as golden_plain
 from kafkashark.commands.golden import stable as golden_stable
+from pairs import batch, old_batch, texts_of
 
 NOT_LEADER, TOO_LARGE, NOT_CONTROLLER, TOPIC_EXISTS, REBALANCING, DENIED = 6, 10, 41, 36, 27, 29
-
-
-def batch(values, is_compressed=False, **options):
-    records = [kafkarecords.record(index, b'k', value.encode()) for index, value in enumerate(values)]
-    if is_compressed:
-        options = {'attributes': 1, 'payload': kafkarecords.gzipped(b''.join(records))}
-    return kafkarecords.batch(records, **options)
-
-
-def old_batch(values):
-    messages = b''.join(kafkarecords.message(index, b'k', value.encode()) for index, value in enumerate(values))
-    return kafkarecords.message(0, None, kafkarecords.gzipped(messages), attributes=1)
 
 
 def create(client, *names, error=0):
@@ -165,20 +149,7 @@ OTHER = {
 
 @pytest.fixture(scope='module')
 def texts(tmp_path_factory):
-    traffic = kafkatraffic.Traffic()
-    for name, programs in (SAME | DIFFERENT | OTHER).items():
-        for index in 0, 1:
-            programs[index](lambda client_id=f'{name} {index}': traffic.connect(client_id))
-    traffic.write(path := tmp_path_factory.mktemp('stable') / 'cases.pcap')
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setenv('KAFKASHARK_SCAN_TSHARK', kafkatest.TSHARK)
-        exchanges = list(golden_pdml.exchanges(str(path), ['-Ykafka']))
-
-    def of_case(name, kind=golden_stable):
-        clients = ([one for one in exchanges if one.client == f'{name} {index}'] for index in (0, 1))
-        return [list(kind.text(dataclasses.replace(one, client='app') for one in own)) for own in clients]
-
-    return of_case
+    return texts_of(SAME | DIFFERENT | OTHER, tmp_path_factory.mktemp('stable'))
 
 
 @pytest.mark.parametrize('name', SAME)

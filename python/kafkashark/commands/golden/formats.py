@@ -17,9 +17,15 @@ from xml.etree.ElementTree import Element
 
 from kafkashark.base.program import Failure, warn
 
+STABLE_2 = '--stable in format 2'  # a kind of text; format 3 adds the rewinds of consumers
+CURRENT_KINDS = {'format 1': 'plain', STABLE_2: '--stable'}  # what --update makes of the older ones
 # Texts of format 1 have no such line, and those of --exact only if they have options.
-FIRST_LINES = {'plain': '# kafkashark golden, format 2', '--stable': '# kafkashark golden --stable, format 2'}
-FIRST_LINE = re.compile(r'# kafkashark golden(?: (--stable|--exact))?( -.*)?, format 2')  # with the options
+FIRST_LINES = {
+    'plain': '# kafkashark golden, format 2',
+    STABLE_2: '# kafkashark golden --stable, format 2',
+    '--stable': '# kafkashark golden --stable, format 3',
+}
+FIRST_LINE = re.compile(r'# kafkashark golden(?: (--stable|--exact))?( -.*)?, format [23]')  # with the options
 COMMENT = re.compile(r'\s*$|\s*#(?! kafkashark golden.*, format )')
 NOT_IN_VERSION_1 = (
     'tagged fields, CRCs, headers, fields named size or length, repeated writes, and messages with lost packets'
@@ -72,9 +78,11 @@ def without_edits(stored: Iterable[str]) -> Iterator[str]:
 
 
 def kind_of(first: str) -> str | None:
-    """Return the kind of the text that begins with this line: plain, format 1, --stable or --exact."""
+    """Return the kind of the text that begins with this line: plain, format 1, --stable, STABLE_2 or --exact."""
     if match := FIRST_LINE.fullmatch(first.strip()):
-        return match[1] or 'plain'
+        if match[0].endswith('3'):
+            return '--stable' if match[1] == '--stable' else None
+        return STABLE_2 if match[1] == '--stable' else match[1] or 'plain'
     return 'format 1' if first.strip().startswith('connection of ') else '--exact' if INFO_COLUMN.match(first) else None
 
 
@@ -87,7 +95,7 @@ def kind_to_check(path: str, stored: list[str], requested: str | None) -> str:
         warn(f'warning: {path} names no format: it must begin with the first line that kafkashark golden writes')
     if kind == '--exact' and not requested:  # its diff would show secrets that nobody has asked for
         raise Failure(f'{path} was written with --exact; add that option')
-    if kind and requested and kind != requested:
+    if kind and requested and CURRENT_KINDS.get(kind, kind) != requested:
         raise Failure(f'{path} was not written with {requested}; omit that option, or write the text again')
     return kind or requested or 'plain'
 
@@ -216,7 +224,7 @@ HISTORY_OF_RECORDS = re.compile(
     re.M,
 )
 # In version 1, the length of a record's key, value or header was part of the item of its content.
-RECORD_LENGTH = re.compile(r'kafka\.record\.(header\.)?(key|value)\.length')
+RECORD_LENGTHS = frozenset(f'kafka.record.{part}.length' for part in ('key', 'value', 'header.key', 'header.value'))
 RECORD_LENGTH_LINES = re.compile(r'^( +)(key|value) length: \d+\n(?=\1\2\b)', re.M)
 # There, a decoded key or value had its length as its first item.
 DECODED_PART = re.compile(r'^( +)(key|value) length: (\d+)\n\1\2\b.*\n(?=\1    (?!\[Expert Info))', re.M)
@@ -248,8 +256,8 @@ def join_record_lengths(pdml: Element) -> Element:
     """Make each such length a part of the item that follows it."""
     for parent in [parent for parent in pdml.iter('field') if len(parent) > 1]:
         for length, content in itertools.pairwise(list(parent)):
-            if RECORD_LENGTH.fullmatch(length.get('name', '')):
-                content.set('size', str(int(length.get('size', 0)) + int(content.get('size', 0))))
+            if length.get('name') in RECORD_LENGTHS:
+                content.set('size', str(int(length.get('size', 1)) + int(content.get('size', 1))))
                 content.set('value', length.get('value', '') + content.get('value', ''))
                 parent.remove(length)
     return pdml

@@ -20,16 +20,19 @@ class Shelf:
     def __init__(self) -> None:
         self._file = tempfile.TemporaryFile()  # noqa: SIM115
         weakref.finalize(self, self._file.close)
+        self._is_at_end = True  # a seek would flush the buffer
 
     def put(self, value: object) -> int:
         """Store a value, and return its position."""
-        position = self._file.seek(0, os.SEEK_END)
+        position = self._file.tell() if self._is_at_end else self._file.seek(0, os.SEEK_END)
+        self._is_at_end = True
         pickler = pickle.Pickler(self._file)
         pickler.fast = True  # the values are trees, and a table of their objects would take as much memory as they do
         pickler.dump(value)
         return position
 
     def get(self, position: int) -> Any:
+        self._is_at_end = False
         self._file.seek(position)
         return pickle.load(self._file)
 

@@ -21,7 +21,7 @@ from . import formats
 
 # A text stores the options that select its messages, and the preferences that decode them. Ports and files describe
 # one capture. These are the names in the parsed arguments.
-STORED_OPTIONS = *options.SELECTORS, 'api', *options.FORMAT_OPTIONS, 'Y', 'o'
+STORED_OPTIONS = *options.SELECTORS, 'api', *options.FORMAT_OPTIONS, 'ignore', 'Y', 'o'
 STORED_PREFERENCE = re.compile(
     r'(kafka\.(?!topic_names|schema_folder|message_schemas|[\w.]*ports?:)[\w.]+|gui\.max_tree_items):.*'
 )
@@ -67,9 +67,9 @@ def first_lines(kind: str, arguments: argparse.Namespace) -> list[str]:
         warn(f'warning: {flag_of(name)} has a secret or a control character and is not stored; always repeat it')
     if kind == 'format 1' or kind == '--exact' and not stored:
         return []
-    return [
-        ' '.join(filter(None, ['# kafkashark golden', kind.removeprefix('plain'), described(stored)])) + ', format 2'
-    ]
+    option = formats.CURRENT_KINDS.get(kind, kind).removeprefix('plain')
+    words = filter(None, ['# kafkashark golden', option, described(stored)])
+    return [f'{" ".join(words)}, format {3 if kind == "--stable" else 2}']
 
 
 class Text:
@@ -138,6 +138,8 @@ class Stored:
                 )
             elif values and not getattr(arguments, name):
                 setattr(arguments, name, values[-1] if name == 'Y' else values)
+            elif name == 'ignore' and (lost := [value for value in values if value not in arguments.ignore]):
+                warn(f'warning: --ignore replaces the stored names; repeat it for {", ".join(lost)} to keep them')
 
     def lines(self, first: list[str]) -> Iterator[str]:
         """Yield the lines to compare. `first` begins the new text, and takes the place of the line with the options."""

@@ -1,0 +1,82 @@
+"""Replaces the values that `golden --ignore` names by an asterisk.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import difflib
+import re
+from collections.abc import Iterable
+
+from kafkashark.base.program import Failure
+from kafkashark.concealing.secret_apis import MASK
+
+from . import members, tree
+from .requests import INDEX
+from .tree import Field
+
+CLIENT_ID = 'client_id', 'kafka.client_id'  # the text has it in the titles
+PARTS = {'kafka.record.key': 'key', 'kafka.message.key': 'key'}  # any other part of a record is its value
+ANY_INDEX = re.compile(r'\[\*?]')
+MOST_SEEN = 5000
+
+
+class Ignored:
+    """A name is that of a field, the key of a header, or a path in a value. header., key. or value. may precede it."""
+
+    def __init__(self, names: Iterable[str] = ()) -> None:
+        self.names = frozenset(names)
+        self._unmatched = set(self.names)
+        self._seen: set[str] = set()  # names that would match, for a hint
+        self._paths = {part: self._paths_in(part) for part in ('key', 'value')}
+
+    def _paths_in(self, part: str) -> members.Paths:
+        rests = []
+        for name in self.names:
+            path = ANY_INDEX.sub('', name.removeprefix('$.')).removeprefix('.')
+            if path.startswith((f'{part}.', f'{part}[')):
+                rests.append((path.removeprefix(part).removeprefix('.'), name))
+            elif part == 'value' and path not in ('key', 'value') and not path.startswith(('key.', 'header.')):
+                rests.append((path, name))
+        return members.Paths(tuple(rest for rest in rests if rest[0]), self._unmatched.discard)
+
+    def _matches(self, *names: str) -> bool:
+        if self._unmatched and len(self._seen) < MOST_SEEN:
+            self._seen.add(names[0])
+        if self.names.isdisjoint(names):
+            return False
+        self._unmatched.difference_update(names)
+        return True
+
+    def client(self, client_id: str) -> str:
+        return MASK if self.names and self._matches(*CLIENT_ID) else client_id
+
+    def applied(self, message: Field) -> Field:
+        """Take a message or a record."""
+        return self._inside(message) if self.names else message
+
+    def _inside(self, parent: Field) -> Field:
+        return parent.having(map(self._replaced, parent.children)) if parent.children else parent
+
+    def _replaced(self, field: Field) -> Field:
+        label = INDEX.sub('', field.label) if field.label.endswith(']') else field.label
+        if not field.name.startswith('kafka.avro.') and self._matches(label, field.name or label):
+            return Field(field.label, MASK, name=field.name)
+        if field.name == tree.HEADER:
+            key = field.get('key')
+            if self._matches(key, f'header.{key}'):
+                return field.having(one if one.label != 'value' else Field('value', MASK) for one in field.children)
+            return field
+        if field.name in tree.USER_BYTES and (paths := self._paths[PARTS.get(field.name, 'value')]).rests:
+            field = members.replaced(field, paths)
+        return self._inside(field) if field.name.startswith('kafka.') or not field.name else field
+
+    def check_matches(self) -> None:
+        """A mistyped name would be stored, and leave the test as unsteady as before."""
+        for name in sorted(self._unmatched):
+            by_case = {seen.lower(): seen for seen in sorted(self._seen)}
+            nearest = difflib.get_close_matches(name.lower(), by_case, 1, 0.8)
+            hint = f'. Did you mean {by_case[nearest[0]]}?' if nearest else ''
+            raise Failure(f'--ignore {name} matches no field, header key or path in the text{hint}')
+
+
+NOTHING = Ignored()

@@ -1,0 +1,53 @@
+"""Makes pairs of golden texts: those of two client programs, or those of both ways to read a capture.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import collections
+import dataclasses
+
+import pytest
+
+import kafkarecords
+import kafkatest
+import kafkatraffic
+from kafkashark.commands.golden import plain, reader, stable
+
+
+def batch(values, is_compressed=False, **options):
+    records = [kafkarecords.record(index, b'k', value.encode()) for index, value in enumerate(values)]
+    if is_compressed:
+        options = {'attributes': 1, 'payload': kafkarecords.gzipped(b''.join(records))}
+    return kafkarecords.batch(records, **options)
+
+
+def old_batch(values, offset=0):
+    messages = b''.join(kafkarecords.message(index, b'k', value.encode()) for index, value in enumerate(values))
+    return kafkarecords.message(offset, None, kafkarecords.gzipped(messages), attributes=1)
+
+
+def texts_of(cases, folder):
+    """Return a function that gives both texts of a case. A program takes a function that opens a connection."""
+    traffic = kafkatraffic.Traffic()
+    for number, programs in enumerate(cases.values()):
+        for index in 0, 1:
+            programs[index](lambda client_id=f'{number} {index}', **options: traffic.connect(client_id, **options))
+    traffic.write(path := folder / 'cases.pcap')
+    found = collections.defaultdict(list)
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv('KAFKASHARK_SCAN_TSHARK', kafkatest.TSHARK)
+        for exchange in reader.exchanges(str(path), [], is_quick=True):
+            found[exchange.client].append(dataclasses.replace(exchange, client='app'))
+
+    def of_case(name, kind=stable, **options):
+        return [list(kind.text(found[f'{list(cases).index(name)} {index}'], **options)) for index in (0, 1)]
+
+    return of_case
+
+
+def both_ways(path, options):
+    """Return the plain and the stable text of a capture: as read the quick way, and from Wireshark's PDML."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv('KAFKASHARK_SCAN_TSHARK', kafkatest.TSHARK)
+        ways = [list(reader.exchanges(str(path), [*options, '-Ykafka'], is_quick=way)) for way in (True, False)]
+    return [[list(kind.text(exchanges)) for kind in (plain, stable)] for exchanges in ways]

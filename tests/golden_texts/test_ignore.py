@@ -1,0 +1,138 @@
+"""golden --ignore replaces a field, a header or a member of a value, and nothing else.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import json
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+
+import kafkarecords
+import kafkatest
+from kafkashark.commands.golden import ignoring, tree
+from kafkatraffic import Traffic
+
+ROOT = Path(kafkatest.ROOT)
+NAMES = '--ignore', 'header.trace', '--ignore', 'value.created', '--ignore', 'GroupId'
+
+
+def run(*arguments, status=0, program='golden'):
+    command = [ROOT / 'scripts/kafkashark', program, *map(str, arguments)]
+    result = subprocess.run(command, capture_output=True, encoding='utf-8')
+    assert result.returncode == status and 'internal error' not in result.stderr, result.stdout + result.stderr
+    return result.stdout, result.stderr
+
+
+@pytest.fixture
+def capture(tmp_path):
+    def write(seed, header='trace', client='shop', **changed):
+        order = {name: value for name, value in ({'created': seed, 'cents': 5} | changed).items() if value is not None}
+        record = kafkarecords.record(0, b'k', json.dumps(order).encode(), [(header.encode(), b'id-%d' % seed)])
+        traffic = Traffic()
+        connection = traffic.connect(client).produce(kafkarecords.batch([record]))
+        connection.ask('JoinGroup', 4, GroupId=f'group-{seed}').answer()
+        traffic.write(path := tmp_path / f'{seed}.pcap')
+        return path
+
+    return write
+
+
+@pytest.mark.parametrize('kind', [[], ['--stable'], ['--stable', '-Ykafka.api_key != 3']], ids=str)
+def test_stored_names_hide_their_values_but_not_their_absence(capture, tmp_path, kind):
+    run(capture(1), *kind, *NAMES, '--update', stored := tmp_path / 'expected.txt')
+    text = stored.read_text('utf-8')
+    assert ' '.join(NAMES) in text.splitlines()[0]
+    assert all(part in text for part in ('"{"created": *, "cents": 5}"', 'key: trace, value: *', 'GroupId: *'))
+    assert run(capture(2), '--check', stored) == ('', '')
+    for change, added in ({'cents': 6}, '"cents": 6'), ({'created': None}, '"{"cents"'), ({'header': 'x'}, '"id-3"'):
+        assert added in run(capture(3, **change), '--check', stored, status=1)[0]
+    run(capture(4), '--update', stored)
+    assert stored.read_text('utf-8') == text
+
+
+def test_a_name_that_matches_nothing_is_not_written(capture, tmp_path):
+    text, errors = run(capture(1), '--stable', '--ignore', 'groupid', status=2)
+    assert text == '' and '--ignore groupid matches no' in errors and 'Did you mean GroupId?' in errors
+    run(capture(1), *NAMES, '--update', stored := tmp_path / 'expected.txt')
+    before = stored.read_bytes()
+    assert 'value.created matches no' in run(capture(2, created=None), '--update', stored, status=2)[1]
+    assert stored.read_bytes() == before
+
+
+def test_other_names_on_the_command_line_say_what_they_replace(capture, tmp_path):
+    run(capture(1), *NAMES, '--update', stored := tmp_path / 'expected.txt')
+    assert 'repeat it for header.trace, value.created' in run(capture(1), '--update', stored, *NAMES[4:])[1]
+
+
+def test_the_client_id_is_a_field(capture):
+    for kind in [], ['--stable']:
+        texts = {run(capture(1, client=name), *kind, '--ignore', 'client_id')[0] for name in ('shop-1', 'shop-2')}
+        assert len(texts) == 1 and '\n*: JoinGroup' in texts.pop()
+
+
+def test_the_exact_text_ignores_nothing(capture):
+    assert 'does not apply' in run(capture(1), '--exact', *NAMES, status=2)[1]
+
+
+@pytest.mark.parametrize(
+    ('name', 'value', 'shown'),
+    [
+        ('t', '{"t":1,"u":{"t":2}}', '"{"t":*,"u":{"t":2}}"'),
+        ('value.u.t', '{"t":1,"u":{"t":2}}', '"{"t":1,"u":{"t":*}}"'),
+        ('$.u', '{"u":{"t":[2,"}"]},"v":1.50}', '"{"u":*,"v":1.50}"'),
+        ('items.t', '{"items":[{"t":1},{},{"t":null}]}', '"{"items":[{"t":*},{},{"t":*}]}"'),
+        ('items[*].t', '{"items":[{"t":1},{"t":2}]}', '"{"items":[{"t":*},{"t":*}]}"'),
+        ('items[1].t', '{"items":[{"t":1},{"t":2}]}', '"{"items":[{"t":1},{"t":*}]}"'),
+        ('value[1]', '[1, [2], 3]', '"[1, *, 3]"'),
+        ('t', '[{"t":1}]', '"[{"t":*}]"'),
+        ('a.b', '{"a.b":1,"a":{"b":2},"ab":3}', '"{"a.b":*,"a":{"b":*},"ab":3}"'),
+        ('ä', '{"\\u00e4":1}', r'"{"\\u00e4":*}"'),
+        ('t', '{\n\t"s": "\\"t\\":\\\\",\n\t"t": "x"\n}', r'"{\n\t"s": "\\"t\\":\\\\",\n\t"t": *\n}"'),
+        ('t', '{"t":"\u00a0"}', '"{"t":*}"'),
+        ('t', '{"t":1,"s":"\u00a0"}', '{"t":*,"s":"\u00a0"}'.encode().hex()),
+        ('value', '{"t":1}', '*'),
+        ('value.value', '{"value":1}', '"{"value":*}"'),
+        ('key.t', '{"t":1}', None),
+        ('header.t', '{"t":1}', None),
+        ('t', '{"t":1', None),
+        ('t', '"t"', None),
+        ('t', '[' * 5000 + ']' * 5000, None),
+    ],
+    ids=lambda part: str(part)[:30],
+)
+def test_paths_in_json(name, value, shown):
+    field = tree.Field('value', tree.user_bytes(value.encode()), name='kafka.record.value')
+    (found,) = ignoring.Ignored([name]).applied(tree.Field('Record', '', (field,))).children
+    assert found.value == (shown or field.value)
+
+
+def test_a_declared_format(tmp_path):
+    traffic = Traffic()
+    traffic.connect().produce(kafkarecords.batch([kafkarecords.record(0, None, b'\x82\xa1t\x07\xa1u\x08')]))
+    traffic.write(tmp_path / 'a.pcap')
+    assert '{"t":*,"u":8}' in run(tmp_path / 'a.pcap', '--value-format=msgpack', '--ignore=t')[0]
+
+
+def test_values_that_a_schema_decodes(tmp_path):
+    """The values are in pcaps/values/folder.truth.jsonl.xz."""
+    tmp_path.chmod(0o755)
+    folder = shutil.copytree(ROOT / 'pcaps/values/folder.schemas', tmp_path / 'schemas')
+    run('--offline', folder, program='fetch-schemas')
+    options = [ROOT / 'pcaps/values/folder.pcap', '--stable', f'-okafka.schema_folder:{folder}']
+    options += [f'-ouat:protobuf_search_paths:"{folder}/protobuf","TRUE"']
+    cases = {  # a name, and a value that only it has
+        'value.from.at.east': '472.36',  # Avro
+        'value.way[0].north': '73.33',
+        'value.amount.depth': '0.9611136',
+        'key.number': '1439974246097972068',
+        'value.number': '911754',  # JSON Schema
+        'value.ratio': '0.620000',  # Protobuf
+        'value.13.north': '60.200000',
+    }
+    whole, text = run(*options)[0], run(*options, *(f'--ignore={name}' for name in cases))[0]
+    assert [value for value in cases.values() if value not in whole or value in text] == []
+    assert '9a99999999194e' in whole and '9a99999999194e' not in text  # the bytes of the outer field have 60.2
+    assert all(value in text for value in ('137.08', '470.25', '81.890000', 'Member number: *'))
