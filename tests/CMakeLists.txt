@@ -173,6 +173,7 @@ set(long_tests
     bounds fuzz fuzz-sanitizers gui layout-dissector-alone layout-without-internals
     next-release oracle-fresh portability-builds speed
     command-explain command-explain-page command-pasted-bytes command-selectors golden-texts-command
+    golden-texts-quick-samples
     connections-exports connections-fast-path loss order passes ports
     diagnosis-clients diagnosis-eviction diagnosis-incidents diagnosis-recovery
     fields-option-orders fields-same-values fields-shortcuts forks-commands forks-generator

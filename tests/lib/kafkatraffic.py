@@ -13,7 +13,7 @@ import kafkarecords
 import kafkatest
 
 FIN, SYN, RST, ACK = 0x01, 0x02, 0x04, 0x10
-NUMBERS = {'bool': '?', 'int8': 'b', 'int16': 'h', 'uint16': 'H', 'int32': 'i', 'int64': 'q'}
+NUMBERS = {'bool': '?', 'int8': 'b', 'int16': 'h', 'uint16': 'H', 'int32': 'i', 'int64': 'q', 'float64': 'd'}
 DNS_SERVER = bytes((10, 0, 0, 53))
 TCP_WINDOW = slice(48, 50)  # in a frame of kafkatest.Capture
 

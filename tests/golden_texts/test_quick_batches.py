@@ -1,0 +1,105 @@
+"""The quick way of reading gives the same texts as Wireshark's PDML, also for unusual and damaged batches.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import random
+
+import pytest
+
+import kafkarecords
+import kafkatest
+from kafkashark.commands.golden import plain, quick, reader, tree
+from kafkatraffic import Traffic
+from pairs import batch, both_ways
+
+UUID, TIME = b'11111111-2222-3333-4444-555555555555', b'2026-01-02T03:04:05Z'
+PARTS = [
+    None,
+    b'',
+    b'a',
+    b'null',
+    b'\0',
+    b'\xff\xfe',
+    b'a\tb\r\n\\',
+    b'<"&\'>',
+    b'\x1b[0m',
+    b'password=hunter2',
+    UUID,
+    TIME,
+]
+PARTS += ['ä\u00a0\uffff'.encode(), b'\0\0\0\0\1x', b'{"type":"capture"}', b'x' * 100, b'x' * 101, b'y' * 300, b'12']
+
+
+def unusual_batch(generator):
+    def record(index):
+        headers = [generator.choices(PARTS, k=2) for _ in range(generator.choice([0, 0, 1, 2]))]
+        return kafkarecords.record(index, *generator.choices(PARTS, k=2), headers)
+
+    records = [record(index) for index in range(generator.randint(1, 3))]
+    payload = bytearray(b''.join(records))
+    if generator.random() < 0.4:
+        payload[generator.randrange(len(payload))] ^= 1 << generator.randrange(8)
+    options = generator.choice([{}] * 8 + [{'count': 2}, {'last_offset_delta': 2}, {'crc': 1}])
+    codec = generator.choice([0, 0, *kafkarecords.COMPRESSORS])
+    attributes = codec | generator.choice([0] * 8 + [kafkarecords.CONTROL, kafkarecords.LOG_APPEND_TIME])
+    compress = kafkarecords.COMPRESSORS.get(codec, bytes)
+    return kafkarecords.batch(records, attributes, payload=compress(bytes(payload)), **options)
+
+
+@pytest.fixture(autouse=True)
+def tshark(monkeypatch):
+    monkeypatch.setenv('KAFKASHARK_SCAN_TSHARK', kafkatest.TSHARK)
+
+
+@pytest.mark.parametrize(
+    'options', [[], ['-okafka.compact_tree:TRUE'], ['-okafka.show_string_bytes_lengths:TRUE']], ids=str
+)
+def test_unusual_and_damaged_batches(tmp_path, options):
+    generator, traffic = random.Random(91), Traffic()
+    for index in range(100 if options else 600):
+        client, error = traffic.connect(str(index)), generator.choice([0, 0, 0, 2])
+        client.ask('JoinGroup', 4, GroupId=generator.choice(PARTS)).answer()
+        client.produce(unusual_batch(generator), error=error).fetch(
+            0, Records=unusual_batch(generator), ErrorCode=error
+        )
+    traffic.write(path := tmp_path / 'batches.pcap')
+    quick_texts, full_texts = both_ways(path, options)
+    assert quick_texts == full_texts
+    requests = [exchange.request for exchange in reader.exchanges(str(path), options, is_quick=True)]
+    packed = sum(field.name == tree.PACKED for request in requests for field in request.walk())
+    assert packed == 0 if options else 50 < packed < 400
+
+
+def many_records(client):
+    client.produce(batch('a' * 60) + batch('b' * 60))
+
+
+def near_a_secret(client):
+    topics = [
+        {'Name': name, 'PartitionData': [{'Records': batch(['hunter2'])}]} for name in ('a', '__cluster_metadata')
+    ]
+    client.ask('Produce', 7, TopicData=topics)
+
+
+@pytest.mark.parametrize('program', [many_records, near_a_secret])
+def test_a_capture_is_read_again_where_packing_would_change_the_text(tmp_path, program):
+    program((traffic := Traffic()).connect())
+    traffic.write(path := tmp_path / 'a.pcap')
+    options = ['-Ykafka', '-ogui.max_tree_items:2000']
+    with pytest.raises(quick.NeedsPdml):
+        list(reader.exchanges(str(path), options, is_quick=True))
+    assert list(reader.written(plain.text, str(path), options)) == list(
+        plain.text(reader.exchanges(str(path), options))
+    )
+
+
+def test_messages_that_wait_on_the_shelf_and_large_packets(tmp_path, monkeypatch):
+    traffic = Traffic()
+    traffic.connect('silent').ask('Metadata', 4)
+    traffic.connect().produce(batch(['\0\0\0\0\1'] * 500)).produce(batch('abc')).fetch(0, Records=batch('abc'))
+    traffic.write(path := tmp_path / 'a.pcap')
+    expected = both_ways(path, [])[1]
+    monkeypatch.setattr(reader, 'MOST_IN_MEMORY', -1)
+    monkeypatch.setattr(reader, 'LARGE_PACKET', -1)
+    assert both_ways(path, []) == [expected, expected]
