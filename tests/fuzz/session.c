@@ -17,6 +17,7 @@
 #include <wiretap/wtap.h>
 
 #include "message/message_json.h"
+#include "records/packed.h"
 #include "wireshark/compat.h"
 #include "mutate.h"
 #include "session.h"
@@ -218,6 +219,7 @@ fuzz_dissect(const fuzz_segment *segments, unsigned count, uint16_t client_port,
         fuzz_packet(&segments[i], client_port, packets[i]);
     }
     bool writes_json = count > 0 && packets[count - 1]->len % 4 == 0;        /* as for -z kafka,messages */
+    kafka_packs_records = count > 0 && packets[count - 1]->len % 4 == 1;     /* as for -z kafka,items */
     if (writes_json && register_tap_listener(KAFKA_JSON_TAP, frames, NULL, TL_REQUIRES_NOTHING, NULL, NULL, NULL, NULL))
         g_error("the tap for JSON is missing");
     for (unsigned pass = 0; pass < (again ? 2 : 1) && !wrong; pass++) {
@@ -231,6 +233,7 @@ fuzz_dissect(const fuzz_segment *segments, unsigned count, uint16_t client_port,
             g_free(exact);
         }
     }
+    kafka_packs_records = false;
     if (writes_json)
         remove_tap_listener(frames);
     for (unsigned i = 0; i < count; i++) {

@@ -106,7 +106,7 @@ def test_one_changed_field_changes_the_text(tmp_path, monkeypatch, kind, sides, 
             if item.get('hide') != 'yes' and item.get('size') != '0' and item.get('show') and item.get('name'):
                 stream = int(golden_reader.stream_of(packet))
                 fields[stream].append(item.makeelement('field', item.attrib))
-    for exchange in golden_reader.exchanges(str(tmp_path / 'changes.pcap'), [], is_quick=True):
+    for exchange in golden_reader.exchanges(str(tmp_path / 'changes.pcap'), ['-Ykafka']):
         found[int(exchange.stream)].append(exchange)
     assert len(found) == 2 * CHANGES
 

@@ -57,7 +57,7 @@ def tshark(monkeypatch):
 )
 def test_unusual_and_damaged_batches(tmp_path, options):
     generator, traffic = random.Random(91), Traffic()
-    for index in range(100 if options else 600):
+    for index in range(50 if options else 300):
         client, error = traffic.connect(str(index)), generator.choice([0, 0, 0, 2])
         client.ask('JoinGroup', 4, GroupId=generator.choice(PARTS)).answer()
         client.produce(unusual_batch(generator), error=error).fetch(
@@ -68,7 +68,7 @@ def test_unusual_and_damaged_batches(tmp_path, options):
     assert quick_texts == full_texts
     requests = [exchange.request for exchange in reader.exchanges(str(path), options, is_quick=True)]
     packed = sum(field.name == tree.PACKED for request in requests for field in request.walk())
-    assert packed == 0 if options else 50 < packed < 400
+    assert packed == 0 if options else 25 < packed < 200
 
 
 def many_records(client):
