@@ -21,6 +21,7 @@
 #define PACKED_KEY      UINT32_C(0xffffff10) /* key of the packet data: the records, by their item */
 #define MAX_HEADER_KEY  100                  /* bytes; the label of a longer one may be cut */
 #define MAX_PART        (1 << 20)            /* bytes of a key or value */
+#define MAX_RECORDS     (4 << 20)            /* bytes of all records, which a reader of the item holds at once */
 /* Upper bounds of the items that are saved. They still count, so that packing never hides the limit of items. */
 #define ITEMS_OF_RECORD 21
 #define ITEMS_OF_HEADER 10
@@ -131,9 +132,10 @@ kafka_pack_records(const kafka_reader *r, proto_tree *tree, int32_t count)
     kafka_budget *budget = kafka_budget_of(r->pinfo);
 
     if (count <= 0 || (unsigned)count > budget->records || r->captured < r->end || r->null_hf ||
-        g_strcmp0(r->topic, KAFKA_SCHEMAS_TOPIC) == 0 || kafka_has_compact_tree || kafka_has_wire_tree ||
-        kafka_has_string_lengths)
+        left(r) > MAX_RECORDS || g_strcmp0(r->topic, KAFKA_SCHEMAS_TOPIC) == 0)
         return false;
+    if (kafka_has_compact_tree || kafka_has_wire_tree || kafka_has_string_lengths || prefs.display_hidden_proto_items)
+        return false; /* these change the items of a record */
 
     packing state = { .text = g_string_new(NULL), .items = PTREE_DATA(tree)->count, .is_plain = true };
     kafka_reader trial = kafka_reader_inside(r, r->tvb, r->offset, r->end, handle_role, &state);

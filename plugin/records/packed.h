@@ -14,7 +14,8 @@ extern bool kafka_packs_records;
 
 /**
  * Adds the `count` records from the reader's offset to its end as one item. Returns false, and adds nothing, if a
- * record is damaged, has attributes or an irregular offset, or may have content to decode.
+ * record is damaged, has attributes or an irregular offset, or may have content to decode, and if the records are
+ * very large.
  */
 bool kafka_pack_records(const kafka_reader *r, proto_tree *tree, int32_t count);
 

@@ -197,8 +197,9 @@ add_connection(listener *l, const proto_item *layer)
     if (!g_strv_contains(layers, PITEM_FINFO(layer)->hfinfo->abbrev))
         return;
     for (const proto_item *item = layer; (item = kafka_next_item(layer, item)) != NULL;)
-        if (!item->first_child && identifies_connection(PITEM_FINFO(item)->hfinfo->abbrev))
-            add_item(l, item);
+        if (identifies_connection(PITEM_FINFO(item)->hfinfo->abbrev) &&
+            !is_omitted(l, PITEM_FINFO(item)->hfinfo, false))
+            add_columns(l, item); /* without the items below it, which an IPv6 address has from Wireshark 4.4 on */
 }
 
 static tap_packet_status

@@ -163,6 +163,14 @@ def test_topic_without_a_name_is_reported_and_can_be_selected_by_its_id(tmp_path
     assert 'Fetch v13' in run(path, '--topic', 'YWFhYWFhYWFhYWFhYWFhYQ')[0]
 
 
+def test_a_rebalance_that_is_not_selected_still_explains_a_fetch(tmp_path):
+    def program(client):
+        client.join(1).fetch(0, Records=batch(2)).fetch(2).join(2).fetch(0)
+
+    text = run(written(tmp_path, program), '--stable', '--api', 'Fetch')[0]
+    assert 'starts at: 0' in text and 'again' not in text and 'Group' not in text
+
+
 def test_selectors_of_kafka_07():
     path = kafkatest.captures()['kafka07-node-0.2.3']
     text = run(path, '--client', '127.0.0.1', '--broker', '127.0.0.1', '--api', 'LegacyFetch')[0]

@@ -33,6 +33,7 @@ def capture(tmp_path):
         record = kafkarecords.record(0, b'k', json.dumps(order).encode(), [(header.encode(), b'id-%d' % seed)])
         traffic = Traffic()
         connection = traffic.connect(client).produce(kafkarecords.batch([record]))
+        connection.ask('FindCoordinator', 1, Key=f'group-{seed}').answer()
         connection.ask('JoinGroup', 4, GroupId=f'group-{seed}').answer()
         traffic.write(path := tmp_path / f'{seed}.pcap')
         return path
@@ -55,10 +56,10 @@ def test_stored_names_hide_their_values_but_not_their_absence(capture, tmp_path,
 
 def test_a_name_that_matches_nothing_is_not_written(capture, tmp_path):
     text, errors = run(capture(1), '--stable', '--ignore', 'groupid', status=2)
-    assert text == '' and '--ignore groupid matches no' in errors and 'Did you mean GroupId?' in errors
+    assert text == '' and 'matches no field, header or path in the text: groupid (did you mean GroupId?)' in errors
     run(capture(1), *NAMES, '--update', stored := tmp_path / 'expected.txt')
     before = stored.read_bytes()
-    assert 'value.created matches no' in run(capture(2, created=None), '--update', stored, status=2)[1]
+    assert 'in the text: value.created. ' in run(capture(2, created=None), '--update', stored, status=2)[1]
     assert stored.read_bytes() == before
 
 
@@ -87,6 +88,8 @@ def test_the_exact_text_ignores_nothing(capture):
         ('items[*].t', '{"items":[{"t":1},{"t":2}]}', '"{"items":[{"t":*},{"t":*}]}"'),
         ('items[1].t', '{"items":[{"t":1},{"t":2}]}', '"{"items":[{"t":1},{"t":*}]}"'),
         ('value[1]', '[1, [2], 3]', '"[1, *, 3]"'),
+        ('m[0]', '{"m":[[1,2],[3,4]]}', '"{"m":[*,[3,4]]}"'),
+        ('m[*]', '{"m":[1,2]}', '"{"m":[*,*]}"'),
         ('t', '[{"t":1}]', '"[{"t":*}]"'),
         ('a.b', '{"a.b":1,"a":{"b":2},"ab":3}', '"{"a.b":*,"a":{"b":*},"ab":3}"'),
         ('ä', '{"\\u00e4":1}', r'"{"\\u00e4":*}"'),
@@ -109,11 +112,32 @@ def test_paths_in_json(name, value, shown):
     assert found.value == (shown or field.value)
 
 
-def test_a_declared_format(tmp_path):
-    traffic = Traffic()
-    traffic.connect().produce(kafkarecords.batch([kafkarecords.record(0, None, b'\x82\xa1t\x07\xa1u\x08')]))
-    traffic.write(tmp_path / 'a.pcap')
-    assert '{"t":*,"u":8}' in run(tmp_path / 'a.pcap', '--value-format=msgpack', '--ignore=t')[0]
+def produced(folder, values):
+    """Write one record to each topic."""
+    batches = {name: kafkarecords.batch([kafkarecords.record(0, None, value)]) for name, value in values.items()}
+    topics = [{'Name': name, 'PartitionData': [{'Records': batch}]} for name, batch in batches.items()]
+    (traffic := Traffic()).connect().ask('Produce', 7, TopicData=topics)
+    traffic.write(folder / 'a.pcap')
+    return folder / 'a.pcap'
+
+
+@pytest.mark.parametrize(
+    ('value', 'options', 'shown'),
+    [
+        (b'\x82\xa1t\x07\xa1u\x08', ['--value-format=msgpack'], '{"t":*,"u":8}'),
+        (b'\0\0\0\0\1{"t":7,"u":8}', [], 'data: "{"t":*,"u":8}"'),
+        ('{"t":"3:01\u202fPM","u":"11111111-2222-3333-4444-555555555555"}'.encode(), [], '"{"t":*,"u":"uuid"}"'),
+    ],
+    ids=['a declared format', 'a schema that is not known', 'a character that is not printable'],
+)
+def test_json_in_other_forms(tmp_path, value, options, shown):
+    assert shown in run(produced(tmp_path, {'orders': value}), '--stable', '--ignore=t', *options)[0]
+
+
+def test_ignored_topic_names_do_not_decide_the_order(tmp_path):
+    runs = {'a': b'1', 'b': b'2'}, {'c': b'2', 'd': b'1'}
+    first, second = (run(produced(tmp_path, values), '--stable', '--ignore=Topic')[0] for values in runs)
+    assert first == second and first.count('Topic: *') == 2
 
 
 def test_values_that_a_schema_decodes(tmp_path):

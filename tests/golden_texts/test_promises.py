@@ -143,7 +143,6 @@ SAME_IN_BOTH = {
     'OAUTHBEARER tokens': logs_in('OAUTHBEARER', b'n,,\1auth=Bearer abc\1\1', b'n,,\1auth=Bearer defg\1\1'),
     'extensions': logs_in('OAUTHBEARER', b'n,,\1auth=Bearer abc\1id=1\1\1', b'n,,\1auth=Bearer abc\1id=2\1\1'),
     'compared by its content': writes(compressed(2, kafkarecords.snappy), compressed(2, kafkarecords.xerial)),
-    'compared to 15 digits': asks('AlterClientQuotas', 0, 'Entries', quota(0.1), quota(0.1 + 2e-17)),
     'consecutive empty polls': both(polls, 1, 3),
     'polls and retries': (
         lambda new: new().produce(batch('a')),
@@ -222,7 +221,7 @@ DIFFERENT = {  # in both texts
     'Their errors': answers('Heartbeat', 2, 'ErrorCode', 0, DENIED),
     'tagged fields are still listed': with_tail('Heartbeat', 4, TAG, in_request=True),
     'except that of Produce': asks('Produce', 7, 'TimeoutMs', 29_950, 29_990, Acks=1),
-    'floating-point numbers': asks('AlterClientQuotas', 0, 'Entries', quota(0.1), quota(0.1 + 1e-14)),
+    'at least 15 digits': asks('AlterClientQuotas', 0, 'Entries', quota(0.1), quota(0.1 + 1e-14)),
 }
 OTHER = {'topic IDs become names': both(by_topic_id, b'a' * 16, b'b' * 16)}
 CASES = SAME_IN_BOTH | SAME_IF_STABLE | DIFFERENT | OTHER

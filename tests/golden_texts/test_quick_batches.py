@@ -3,7 +3,10 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import ipaddress
 import random
+import struct
+import subprocess
 
 import pytest
 
@@ -53,11 +56,19 @@ def tshark(monkeypatch):
 
 
 @pytest.mark.parametrize(
-    'options', [[], ['-okafka.compact_tree:TRUE'], ['-okafka.show_string_bytes_lengths:TRUE']], ids=str
+    'options',
+    [
+        [],
+        ['-okafka.compact_tree:TRUE'],
+        ['-okafka.show_string_bytes_lengths:TRUE'],
+        ['-okafka.wire_tree:TRUE'],
+        ['-oprotocols.display_hidden_proto_items:TRUE'],
+    ],
+    ids=str,
 )
 def test_unusual_and_damaged_batches(tmp_path, options):
     generator, traffic = random.Random(91), Traffic()
-    for index in range(50 if options else 300):
+    for index in range(30 if options else 300):
         client, error = traffic.connect(str(index)), generator.choice([0, 0, 0, 2])
         client.ask('JoinGroup', 4, GroupId=generator.choice(PARTS)).answer()
         client.produce(unusual_batch(generator), error=error).fetch(
@@ -92,6 +103,27 @@ def test_a_capture_is_read_again_where_packing_would_change_the_text(tmp_path, p
     assert list(reader.written(plain.text, str(path), options)) == list(
         plain.text(reader.exchanges(str(path), options))
     )
+
+
+def test_a_frame_that_the_statistic_may_have_missed_is_not_lost(tmp_path, monkeypatch):
+    """Wireshark drops what a frame passes to taps beyond 5,000 times, and only warns."""
+    warns = 'case "$*" in *kafka,items*) echo "Too many taps queued" >&2; exit 0;; esac'
+    (tmp_path / 'tshark').write_text(f'#!/bin/sh\n{warns}\nexec "{kafkatest.TSHARK}" "$@"\n')
+    (tmp_path / 'tshark').chmod(0o755)
+    monkeypatch.setenv('KAFKASHARK_SCAN_TSHARK', str(tmp_path / 'tshark'))
+    assert 'connection of java-producer-none' in list(reader.written(plain.text, kafkatest.captures()['demo'], []))
+
+
+def test_ipv6_addresses_select(tmp_path):
+    (traffic := Traffic()).connect().produce(batch('a'))
+    addresses = {traffic.CLIENT: '2001:db8::1', traffic.SERVER: '2001:db8::2'}
+    for index, frame in enumerate(traffic.frames):
+        source, destination = (ipaddress.ip_address(addresses[frame[at : at + 4]]).packed for at in (26, 30))
+        header = struct.pack('>IHBB', 6 << 28, len(frame) - 34, 6, 64) + source + destination
+        traffic.frames[index] = frame[:12] + b'\x86\xdd' + header + frame[34:]
+    traffic.write(path := tmp_path / 'a.pcap')
+    command = [f'{kafkatest.ROOT}/scripts/golden', path, '--client=2001:db8::1', '--broker=[2001:db8::2]:9092']
+    assert 'value: "a"' in subprocess.check_output(command, encoding='utf-8')
 
 
 def test_messages_that_wait_on_the_shelf_and_large_packets(tmp_path, monkeypatch):

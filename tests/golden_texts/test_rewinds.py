@@ -52,6 +52,40 @@ def again_in_a_session(new):
     read(client.answer(Responses=[{'Topic': 'orders', 'Partitions': [{'Records': batch('ab')}]}]), 2, 4)
 
 
+def in_session(client, *offsets, **fields):
+    """None is a request that names no partition."""
+    for offset in offsets:
+        if offset is None:
+            client.ask('Fetch', 11, MaxWaitMs=500, MinBytes=1, SessionId=9, SessionEpoch=1, **fields).answer()
+        else:
+            client.fetch(offset, request={'SessionId': 9, 'SessionEpoch': 1})
+    return client
+
+
+def forgets(new):
+    client = look_up(member(new).join(2), -1)
+    in_session(client, None, ForgottenTopicsData=[{'Topic': 'orders', 'Partitions': [1, 0]}])
+    in_session(client, None, 0)
+
+
+def fetches_during_a_rebalance(new):
+    coordinator, client = assign(new()), read(new(), 0)
+    coordinator.ask('ConsumerGroupHeartbeat', 0, GroupId='billing')
+    read(client, 2)
+    coordinator.answer(Assignment={'TopicPartitions': [{'TopicId': TOPIC_IDS[0], 'Partitions': [0]}]})
+    read(client, 2, 4)
+
+
+def by_id(*versions):
+    def program(new):
+        client = new().ask('Metadata', 12).answer(Topics=[{'TopicId': b'c' * 16, 'Name': 'named'}])
+        for version in versions:
+            topic = {'TopicId': b'c' * 16} if version > 12 else {'Topic': 'named'}
+            client.ask('Fetch', version, Topics=[topic | {'Partitions': [{}]}]).answer()
+
+    return program
+
+
 def side_by_side(new):
     first, second = read(new(), 0, 2), read(new(), 0)
     read(first, 4), read(second, 2, 4)
@@ -87,6 +121,10 @@ SAME = {
     'a rebalance without commits': (member, lambda new: read(look_up(member(new).join(2), -1), 0, 2, 4)),
     'a commit within a batch': (member, lambda new: read(look_up(member(new).join(2), 3), 3, 4)),
     'a poll during a rebalance': (member, lambda new: read(look_up(read(member(new).join(2), 4), 2), 2, 4)),
+    'a reset while the session goes on': (member, forgets),
+    'a discarded response': (lambda new: read(assign(new()), 0, 2, 4), fetches_during_a_rebalance),
+    'a partition that another member has read on': (member, lambda new: read(look_up(member(new).join(2), 9), 9)),
+    'an older version while the topic ID is unknown': (by_id(16), by_id(16, 12, 16)),
     'a new assignment': (
         lambda new: read(assign(new()), 0, 2, 4),
         lambda new: read(assign(read(assign(new()), 0, 2, 4)), 2),
@@ -98,22 +136,24 @@ SAME = {
 }
 DIFFERENT = {  # the last item is a line of the second text only
     'a rewind': (ONCE, reads(0, 2, 4, 2, 4), 'starts at: 0, 2'),
-    'to the start': (ONCE, reads(0, 2, 4, 0, 2, 4), 'starts again at: 0'),
+    'to the start': (ONCE, reads(0, 2, 4, 0, 2, 4), 'starts over at: 0'),
     'to the last batch': (ONCE, reads(0, 2, 2, 4), 'starts at: 0, 2'),
-    'twice': (reads(0, 2, 4, 2, 4), reads(0, 2, 4, 2, 4, 2, 4), 'starts again at: 2'),
+    'twice': (reads(0, 2, 4, 2, 4), reads(0, 2, 4, 2, 4, 2, 4), 'starts over at: 2'),
     'and forward again': (reads(0, 2, 4, 0, 2, 4), reads(0, 2, 4, 0, 4), 'starts at: 0, 4'),
     'on a new connection': (ONCE, lambda new: (ONCE(new).close(), read(new(), 2, 4)), 'starts at: 0, 2'),
-    'in a fetch session': (ONCE, again_in_a_session, 'starts again at: 0'),
+    'in a fetch session': (ONCE, again_in_a_session, 'starts over at: 0'),
     'long after an error': (
         ONCE,
         lambda new: read(new().fetch(0, ErrorCode=NOT_LEADER), 0, 2, 0),
-        'starts again at: 0',
+        'starts over at: 0',
     ),
     'by a member': (member, lambda new: read(member(new), 2, 4), 'starts at: 0, 2'),
     'to the commit': (member, lambda new: read(look_up(member(new), 2), 2, 4), 'starts at: 0, 2'),
-    'long after a rebalance': (member, lambda new: read(member(new).join(2), 4, 0), 'starts again at: 0'),
+    'long after a rebalance': (member, lambda new: read(member(new).join(2), 4, 0), 'starts over at: 0'),
+    'after idle polls': (member, lambda new: in_session(member(new).join(2), None, None, 3), 'starts at: 0, 3'),
+    'to a leader epoch': (ONCE, lambda new: read(validate(ONCE(new)), 2, 4), 'starts at: 0, 2'),
     'before the commit': (member, lambda new: read(look_up(member(new).join(2), 4), 2, 4), 'starts at: 0, 2'),
-    'in a topic without a name': (unnamed_topics((0, 0)), unnamed_topics((0, 0), (0, 2), (0, 0)), 'starts again at: 0'),
+    'in a topic without a name': (unnamed_topics((0, 0)), unnamed_topics((0, 0), (0, 2), (0, 0)), 'starts over at: 0'),
 }
 
 
@@ -135,5 +175,5 @@ def test_a_rewind_changes_the_text(texts, name):
 
 @pytest.mark.parametrize('name', ['a rewind', 'to the start', 'in a fetch session', 'by a member'])
 def test_format_2_has_no_rewinds(texts, name):
-    first, second = texts(name, shows_jumps=False)
+    first, second = texts(name, is_format_3=False)
     assert first == second

@@ -163,6 +163,10 @@ class Selection:
             f'--{kind} {secret_apis.concealed(value)!r} matches none of the selected {noun}s' for kind, value in values
         ]
 
+    def forget_omissions(self) -> None:
+        """Call this before the same lines are matched again."""
+        self._unnamed = 0
+
     def warn_of_omissions(self, noun: str) -> None:
         for sentence in self.unmatched(noun):
             warn(sentence)

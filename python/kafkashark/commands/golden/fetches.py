@@ -18,8 +18,14 @@ from .tree import Exchange, Field
 Key = tuple[str, str]  # the name or else the ID of a topic, and a partition
 
 TOPIC_NAME, TOPIC_ID, PARTITION = 'kafka.topic_name', 'kafka.topic_id', 'kafka.partition_id'
-STARTS, STARTS_AGAIN = 'starts at', 'starts again at'
-IS_CONTROL = Field('isControl', 'True')
+STARTS, STARTS_OVER = 'starts at', 'starts over at'
+IS_CONTROL, NO_REPLICA = Field('isControl', 'True'), Field('ReplicaId', 'CONSUMER (-1)')
+FIRST_WITH_TOPIC_IDS = 13  # of the versions of Fetch
+
+
+def versions(used: set[str]) -> set[str]:
+    """The Java client fetches by name while it lacks the ID of a topic, as after it has lost its connections."""
+    return {version for version in used if (number(version[1:]) or 0) >= FIRST_WITH_TOPIC_IDS} or used
 
 
 def topic_in(struct: Field, outer: str) -> str:
@@ -68,14 +74,40 @@ def is_rebalance(exchange: Exchange) -> bool:
     return exchange.api in ('JoinGroup', 'SyncGroup')
 
 
+def forgotten(request: Field) -> Iterator[Key]:
+    """Yield the partitions that a request removes from its fetch session."""
+    for array in (child for child in request.children if child.label == 'ForgottenTopicsData'):
+        for topic in array.children:
+            name = topic.get('Topic') or topic.get('TopicId')
+            yield from ((name, one.value) for one in topic.walk() if one.label == 'Partitions' and not one.children)
+
+
+@dataclasses.dataclass(slots=True)
+class Connection:
+    """All times in this module are those of Exchange.times."""
+
+    fetched_at: int = 0
+    session_began_at: int = 0  # the last request that has named all of its partitions
+
+
 @dataclasses.dataclass(slots=True)
 class Cursor:
     """Where a client reads a partition on one connection."""
 
     stream: str
+    connection: Connection
     request: Field  # the last one that has named the partition
     asked: int
-    expected: set[int]  # the offsets that go on from there; empty if the client has a reason to choose another
+    asked_at: int
+    expected: set[int]  # the offsets that go on from there; empty after an error, when the client may choose any
+    is_forgotten: bool = False  # by the fetch session
+    is_validated: bool = False  # by a new leader, for which the client has discarded the last response
+
+    @property
+    def fetched_at(self) -> int:
+        """Each request of a fetch session repeats the offsets that it does not name."""
+        is_implied = not self.is_forgotten and self.asked_at >= self.connection.session_began_at
+        return self.connection.fetched_at if is_implied else self.asked_at
 
 
 @dataclasses.dataclass(slots=True)
@@ -85,17 +117,17 @@ class Partition:
     last: Cursor | None = None
     lowest: float = math.inf  # of the offsets that the client has asked for
     end: int = 0  # of the records that it has received
-    committed: int = -1
     group: str = ''  # at the last Fetch
-    # The client's count of rebalances at its last Fetch, and when it has looked up `committed`
-    fetched_after: int = 0
-    looked_up_after: int = 0
+    committed: int = -1
+    looked_up_at: int = 0  # the first OffsetFetch after a rebalance, which has returned `committed`
 
-    def is_resumed(self, offset: int, rebalances: int) -> bool:
+    def is_resumed(self, offset: int, rebalanced_at: int) -> bool:
         """After a rebalance, a consumer goes back to the committed offset, or to any one that it has kept itself."""
-        if self.fetched_after == rebalances or not self.lowest <= offset <= self.end:
+        if not self.last or self.last.fetched_at > max(rebalanced_at, self.looked_up_at):
             return False
-        return self.looked_up_after < rebalances or self.committed in (-1, offset)
+        if self.looked_up_at >= rebalanced_at and self.committed != -1:
+            return offset == self.committed  # another member may have read on
+        return self.lowest <= offset <= self.end
 
 
 class Start(NamedTuple):
@@ -121,72 +153,82 @@ def with_starts(field: Field, labels: dict[Key, str], topic: str = '') -> Field:
 class Fetches:
     """Follows all exchanges of one client. A text of format 2 has only the starts that are new."""
 
-    def __init__(self, shelf: Shelf, shows_jumps: bool) -> None:
-        self._shows_jumps = shows_jumps
+    def __init__(self, shelf: Shelf, is_format_3: bool) -> None:
+        self._is_format_3 = is_format_3
         self._partitions: dict[Key, Partition] = collections.defaultdict(Partition)
-        self._rebalances = self._requests = 0
+        self._time = self._rebalanced_at = 0  # the first is that of the current request
         self._group = ''  # of the last rebalance
-        self._last_request: dict[str, int] = {}  # by stream
+        self._connections: dict[str, Connection] = collections.defaultdict(Connection)  # by stream
         self._starting: Shelved[tuple[int, Field, list[Start]]] = Shelved(shelf)
 
     def _own_key(self, key: Key) -> Key:
         """Format 2 does not tell topics apart by their UUIDs, and takes only the last of them in a response."""
-        return key if self._shows_jumps else (tree.without_numbers(key[0]), key[1])
+        return key if self._is_format_3 else (tree.without_numbers(key[0]), key[1])
 
     def _partition(self, key: Key) -> Partition:
         return self._partitions[self._own_key(key)]
 
     def add(self, exchange: Exchange) -> None:
+        self._time, answered_at = exchange.times
         if exchange.api == 'Fetch':
             if exchange.request:
-                self._add_request(exchange.stream, exchange.request)
+                offsets = ((key, number(one.get('FetchOffset'))) for key, one in partitions(exchange.request))
+                self._ask(exchange.stream, exchange.request, offsets)
             answers = partitions(exchange.response) if exchange.response else ()
             for key, answer in {self._own_key(key): answer for key, answer in answers}.items():
                 self._add_answer(exchange.stream, key, answer)
+            if exchange.request:
+                self._follow_session(exchange.stream, exchange.request)
         elif is_rebalance(exchange):
-            self._rebalances += 1
+            self._rebalanced_at = max(self._rebalanced_at, answered_at)  # a client fetches on until the response
             self._group = exchange.request.get('GroupId') if exchange.request else self._group
         elif exchange.api == 'OffsetFetch' and exchange.response:
             for key, struct in partitions(exchange.response):
                 partition, committed = self._partition(key), number(struct.get('CommittedOffset'))
-                if partition.looked_up_after < self._rebalances and committed is not None:
-                    partition.committed = committed
-                    partition.looked_up_after, partition.fetched_after = self._rebalances, -1
-        elif exchange.api == 'OffsetForLeaderEpoch' and exchange.request:  # the client discards what it has fetched
+                if partition.looked_up_at < self._rebalanced_at and committed is not None:
+                    partition.committed, partition.looked_up_at = committed, answered_at
+        elif exchange.api == 'OffsetForLeaderEpoch' and exchange.request:
             for key, _ in partitions(exchange.request):
                 for cursor in self._partition(key).cursors.values():
-                    cursor.expected.clear()
+                    cursor.is_validated = True
 
-    def _add_request(self, stream: str, request: Field) -> None:
-        self._requests += 1
-        self._last_request[stream] = self._requests
-        self._ask(stream, request, ((key, number(one.get('FetchOffset'))) for key, one in partitions(request)))
+    def _follow_session(self, stream: str, request: Field) -> None:
+        connection = self._connections[stream]
+        for key in forgotten(request):
+            if cursor := self._partition(key).cursors.get(stream):
+                cursor.asked_at, cursor.is_forgotten = cursor.fetched_at, True
+        connection.fetched_at = self._time
+        if request.get('SessionEpoch') != '*':  # only the initial and the final epoch are not normalized
+            connection.session_began_at = self._time
 
     def _ask(self, stream: str, request: Field, offsets: Iterable[tuple[Key, int | None]]) -> None:
         moves = (self._move(stream, request, key, offset) for key, offset in offsets if offset is not None)
         if starts := list(filter(None, moves)):
-            self._starting.append((self._requests, request, starts))
+            self._starting.append((self._time, request, starts))
 
     def _move(self, stream: str, request: Field, key: Key, offset: int) -> Start | None:
         partition, is_jump, former_stream = self._partition(key), False, None
         own, last = partition.cursors.get(stream), partition.last
-        if not self._shows_jumps or partition.group != self._group:  # a consumer of another group begins anew
+        if not self._is_format_3 or partition.group != self._group:  # a consumer of another group begins anew
             partition.group = self._group
-        elif partition.is_resumed(offset, self._rebalances):
+        elif partition.is_resumed(offset, self._rebalanced_at):
             partition.reached.add(offset)
+        elif own and own.expected and own.is_validated:
+            is_jump = offset < own.asked
         elif own and own.expected:  # it may have read on from another leader
             is_jump = offset not in own.expected if own is last else offset < min(own.expected)
         elif last and last.expected and not own:  # it may have missed the last response
             is_jump, former_stream = offset < last.asked, last.stream
-        partition.last = partition.cursors[stream] = Cursor(stream, request, offset, {offset})
-        partition.lowest, partition.fetched_after = min(partition.lowest, offset), self._rebalances
+        cursor = Cursor(stream, self._connections[stream], request, offset, self._time, {offset})
+        partition.last = partition.cursors[stream] = cursor
+        partition.lowest = min(partition.lowest, offset)
         is_new = offset not in partition.reached
         return Start(key, offset, is_new, is_jump, former_stream) if is_new or is_jump else None
 
     def _add_answer(self, stream: str, key: Key, answer: Field) -> None:
         partition, offsets = self._partitions[key], list(next_offsets(answer))
         cursor = partition.cursors.get(stream)
-        if self._shows_jumps and offsets and cursor and cursor.expected and cursor.asked not in cursor.expected:
+        if self._is_format_3 and offsets and cursor and cursor.expected and cursor.asked not in cursor.expected:
             self._ask(stream, cursor.request, [(key, cursor.asked)])  # a fetch session implies an unchanged offset
         partition.reached.update(offsets)
         partition.end = max([partition.end, *offsets])
@@ -203,11 +245,16 @@ class Fetches:
         Whether a seek goes back or forward depends on how far the client has fetched ahead, so both have one label.
         """
         started: set[tuple[Key, int]] = set()
-        for position, request, starts in self._starting:
+        for time, request, starts in self._starting:
             labels = {}
             for key, offset, is_new, is_jump, former_stream in starts:
-                is_seek = is_jump and (former_stream is None or self._last_request[former_stream] < position)
+                is_seek = is_jump and (former_stream is None or self._connections[former_stream].fetched_at < time)
                 if is_seek or is_new:
-                    labels[key] = STARTS_AGAIN if is_seek and (key, offset) in started else STARTS
+                    labels[key] = STARTS_OVER if is_seek and (key, offset) in started else STARTS
                     started.add((key, offset))
-            yield with_starts(request, labels)
+            yield self.shown(request, labels)
+
+    def shown(self, request: Field, labels: dict[Key, str]) -> Field:
+        """Only older versions say that a consumer is no replica, and a client may fall back to one: see versions()."""
+        request = with_starts(request, labels)
+        return request.having(one for one in request.children if one != NO_REPLICA) if self._is_format_3 else request

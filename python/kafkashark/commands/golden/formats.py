@@ -23,6 +23,7 @@ CURRENT_KINDS = {'format 1': 'plain', STABLE_2: '--stable'}  # what --update mak
 FIRST_LINES = {
     'plain': '# kafkashark golden, format 2',
     STABLE_2: '# kafkashark golden --stable, format 2',
+    '--exact': '# kafkashark golden --exact, format 2',
     '--stable': '# kafkashark golden --stable, format 3',
 }
 FIRST_LINE = re.compile(r'# kafkashark golden(?: (--stable|--exact))?( -.*)?, format [23]')  # with the options

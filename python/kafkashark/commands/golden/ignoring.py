@@ -4,7 +4,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import difflib
-import re
 from collections.abc import Iterable
 
 from kafkashark.base.program import Failure
@@ -15,8 +14,15 @@ from .requests import INDEX
 from .tree import Field
 
 CLIENT_ID = 'client_id', 'kafka.client_id'  # the text has it in the titles
+# These names also cover the fields that have the same value under another label.
+COVERING = {
+    'kafka.consumer_group': 'GroupId',
+    'kafka.coordinator_key': 'GroupId',
+    'kafka.topic_name': 'Topic',
+    'kafka.consumer_protocol_subscription.topics': 'Topic',
+}
 PARTS = {'kafka.record.key': 'key', 'kafka.message.key': 'key'}  # any other part of a record is its value
-ANY_INDEX = re.compile(r'\[\*?]')
+FORMS = 'Give one name for each --ignore, such as GroupId, header.traceparent or value.order.created'
 MOST_SEEN = 5000
 
 
@@ -32,7 +38,7 @@ class Ignored:
     def _paths_in(self, part: str) -> members.Paths:
         rests = []
         for name in self.names:
-            path = ANY_INDEX.sub('', name.removeprefix('$.')).removeprefix('.')
+            path = name.removeprefix('$.')
             if path.startswith((f'{part}.', f'{part}[')):
                 rests.append((path.removeprefix(part).removeprefix('.'), name))
             elif part == 'value' and path not in ('key', 'value') and not path.startswith(('key.', 'header.')):
@@ -59,11 +65,12 @@ class Ignored:
 
     def _replaced(self, field: Field) -> Field:
         label = INDEX.sub('', field.label) if field.label.endswith(']') else field.label
-        if not field.name.startswith('kafka.avro.') and self._matches(label, field.name or label):
+        covering = COVERING.get(field.name, label)
+        if not field.name.startswith('kafka.avro.') and self._matches(label, field.name or label, covering):
             return Field(field.label, MASK, name=field.name)
         if field.name == tree.HEADER:
             key = field.get('key')
-            if self._matches(key, f'header.{key}'):
+            if self._matches(f'header.{key}', key, f'{tree.HEADER}.value'):
                 return field.having(one if one.label != 'value' else Field('value', MASK) for one in field.children)
             return field
         if field.name in tree.USER_BYTES and (paths := self._paths[PARTS.get(field.name, 'value')]).rests:
@@ -72,11 +79,15 @@ class Ignored:
 
     def check_matches(self) -> None:
         """A mistyped name would be stored, and leave the test as unsteady as before."""
-        for name in sorted(self._unmatched):
-            by_case = {seen.lower(): seen for seen in sorted(self._seen)}
-            nearest = difflib.get_close_matches(name.lower(), by_case, 1, 0.8)
-            hint = f'. Did you mean {by_case[nearest[0]]}?' if nearest else ''
-            raise Failure(f'--ignore {name} matches no field, header key or path in the text{hint}')
+        if self._unmatched:
+            described = ', '.join(name + self._hint(name) for name in sorted(self._unmatched))
+            raise Failure(f'--ignore matches no field, header or path in the text: {described}. {FORMS}')
+
+    def _hint(self, name: str) -> str:
+        by_case = {seen.lower(): seen for seen in sorted(self._seen)}
+        spellings = (name.lower(), f'header.{name.lower()}') if not name.startswith(('key.', 'value.')) else ()
+        nearest = [found for one in spellings for found in difflib.get_close_matches(one, by_case, 1, 0.85)]
+        return f' (did you mean {by_case[nearest[0]]}?)' if nearest else ''
 
 
 NOTHING = Ignored()

@@ -21,6 +21,7 @@ UNESCAPED = {'n': '\n', 'r': '\r', 't': '\t', '\\': '\\'}
 SUBSCRIPT = re.compile(r'\[(?:(\d+)|"(.*)")]$')  # in the label of an element of an array, or of a map's entry
 JSON_VALUES = 'json.value.', 'json.object', 'json.array'
 JSON_COPIES = 'json.path_with_value', 'json.member_with_value'
+UNDECODED = 'kafka.registry.data'  # what follows the ID of a schema that is not known, which may be JSON
 PROTOBUF_NUMBER = re.compile(r'Field\((\d+)\)')
 PROTOBUF_BYTES = 'protobuf.field.value', 'protobuf.field.value.length'
 
@@ -44,7 +45,8 @@ class Paths:
         )
 
     def at_element(self, index: int) -> 'Paths':
-        return self._having(self.rests + self.at_member(f'[{index}]').rests)
+        passing = [rest for rest in self.rests if not rest[0].startswith('[')]
+        return self._having([*passing, *self.at_member(f'[{index}]', '[*]', '[]').rests])
 
     def end_here(self) -> bool:
         ended = [given for rest, given in self.rests if not rest]
@@ -137,6 +139,8 @@ def in_fields(parent: Field, paths: Paths) -> Field:
             while parent.name == 'json.array' and children and children[-1].name in JSON_COPIES:
                 children.pop()
             children.append(Field(label, MASK, name=field.name))
+        elif field.name == UNDECODED:
+            children.append(replaced(field, paths))
         else:
             children.append(in_fields(field, here) if here.rests and field.children else field)
     if tuple(children) == parent.children:

@@ -38,7 +38,7 @@ class NeedsPdml(Exception):
 
 
 def selects_all(options: Sequence[str]) -> bool:
-    """Return whether the options have no display filter that leaves out messages. The statistic has none."""
+    """Return whether no display filter in the options leaves out messages, which the statistic could not do."""
     pairs = itertools.pairwise([*options, ''])
     return all(ALL_MESSAGES.fullmatch(word[2:] or following) for word, following in pairs if word.startswith('-Y'))
 
@@ -56,7 +56,7 @@ def parsed(line: bytes) -> Element:
 
 
 def check_taps(errors: str) -> None:
-    if 'Too many taps queued' in errors:  # the statistic has missed a frame with thousands of messages
+    if 'Too many taps queued' in errors:  # a frame with thousands of messages and TLS records was not printed
         raise NeedsPdml
 
 

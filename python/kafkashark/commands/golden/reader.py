@@ -35,6 +35,7 @@ class Entry:
 
     head: tuple[str, str, str, str]  # the first members of an Exchange, which many entries share
     start: int  # the length of the output before it
+    times: tuple[int, int]
     request: Message = None
     response: Message = None
     is_waiting: bool = False  # for its response
@@ -46,8 +47,8 @@ class Entry:
 
 def stream_of(packet: Element) -> str:
     """Identify a packet's connection. An exported PDU has no TCP stream, but it has the endpoints."""
-    layers = [layer for layer in reversed(packet) if layer.get('name') != 'kafka']
-    items = {item.get('name', ''): item for layer in layers for item in layer.iter('field')}
+    fields = [item for layer in packet if layer.get('name') != 'kafka' for item in layer.iter('field')]
+    items = {item.get('name', ''): item for item in reversed(fields)}  # the outermost of each
     if stream := shown(items, 'tcp.stream'):
         return stream
     ends = (
@@ -81,11 +82,12 @@ class Reader:
         # The stream of each request, by its response's frame and correlation ID: a redirected response has another.
         self._streams: dict[tuple[str | None, str | None], str] = {}
         self._length = 0  # of the output so far
+        self._messages = 0
         self._may_have_secrets = False  # then only the whole message shows what to conceal
         self._has_packed = self._has_lost_items = False  # in the current packet
 
     def read(self, capture: str, options: Sequence[str], is_quick: bool, warns: bool = True) -> Iterator[Entry]:
-        """Yield the selected entries in the order of their requests."""
+        """Yield the entries in the order of their requests."""
         chunks = quick.chunks if is_quick else pdml.chunks
         fresh: list[Element] = []  # the elements of the current packet that nothing has looked at
         packet_start = 0
@@ -101,15 +103,15 @@ class Reader:
             if self._length - packet_start > LARGE_PACKET:
                 self._take(fresh, folds=True)
             while self._entries and not (self._entries[0].is_waiting or self._entries[0].is_deferred):
-                if (entry := self._entries.popleft()).is_selected:
-                    yield entry
-        yield from (entry for entry in self._entries if entry.is_selected)
+                yield self._entries.popleft()
+        yield from self._entries
 
     def _take(self, elements: list[Element], folds: bool) -> None:
-        for element in elements if self._selector or folds else ():
-            if self._selector:
+        if self._selector:
+            for element in elements:
                 self._selector.add_element(element)
-            if folds:
+        if folds:
+            for element in elements:
                 self._fold(element)
         elements.clear()
 
@@ -163,6 +165,7 @@ class Reader:
         self._may_have_secrets = self._has_packed = self._has_lost_items = False
 
     def _add(self, key: tuple[str, str | None], layer: Element, items: Items, is_deferred: bool) -> Entry:
+        self._messages += 1
         title, api, version = tree.title_of(layer)
         message: Message = self._shelf.put(layer) if is_deferred else tree.message(layer, items)
         if not is_deferred and self._entries and self._length - self._entries[0].start > MOST_IN_MEMORY:
@@ -170,11 +173,13 @@ class Reader:
         is_request = title.endswith('Request')
         if not is_request and key in self._waiting:
             entry = self._waiting[key].pop(0)
+            entry.times = entry.times[0], self._messages
             if not self._waiting[key]:
                 del self._waiting[key]
         else:
             head = key[0], tree.client_of(items), api, version
-            self._entries.append(entry := Entry(self._heads.setdefault(head, head), self._length))
+            entry = Entry(self._heads.setdefault(head, head), self._length, (self._messages, self._messages))
+            self._entries.append(entry)
         entry.is_deferred |= is_deferred
         entry.is_waiting = is_request and 'kafka.no_response' not in items
         if entry.is_waiting:
@@ -195,7 +200,8 @@ class Reader:
         return tree.message(stored, tree.first_items(stored))
 
     def exchange(self, entry: Entry) -> Exchange:
-        return Exchange(*entry.head, self._load(entry.request), self._load(entry.response), entry.is_dropped)
+        messages = self._load(entry.request), self._load(entry.response)
+        return Exchange(*entry.head, *messages, entry.is_dropped, entry.is_selected, entry.times)
 
 
 def exchanges(
@@ -205,7 +211,7 @@ def exchanges(
     selection: Selection | None = None,
     is_quick: bool = False,
 ) -> Iterator[Exchange]:
-    """Return the selected exchanges of a capture in the order of their requests, with their secrets concealed.
+    """Return the exchanges of a capture in the order of their requests, with their secrets concealed.
 
     The quick way ignores a display filter, has packed records, and may raise NeedsPdml.
     """
@@ -225,6 +231,8 @@ def written(
         with contextlib.suppress(NeedsPdml):
             yield from write(exchanges(capture, options, None, selection, is_quick=True))
             return
+        if selection:
+            selection.forget_omissions()
     yield from write(exchanges(capture, options, cut_mark, selection))
 
 
@@ -233,4 +241,4 @@ def frame_test(capture: str, options: Sequence[str], selection: Selection | None
     if not selection or not selection.given:
         return lambda _: True
     entries = Reader(None, selection).read(capture, options, is_quick=False, warns=False)
-    return {frame for entry in entries for frame in entry.frames}.__contains__
+    return {frame for entry in entries if entry.is_selected for frame in entry.frames}.__contains__

@@ -67,9 +67,8 @@ def first_lines(kind: str, arguments: argparse.Namespace) -> list[str]:
         warn(f'warning: {flag_of(name)} has a secret or a control character and is not stored; always repeat it')
     if kind == 'format 1' or kind == '--exact' and not stored:
         return []
-    option = formats.CURRENT_KINDS.get(kind, kind).removeprefix('plain')
-    words = filter(None, ['# kafkashark golden', option, described(stored)])
-    return [f'{" ".join(words)}, format {3 if kind == "--stable" else 2}']
+    start, _, end = formats.FIRST_LINES[kind].partition(', ')
+    return [f'{start} {described(stored)}, {end}' if stored else f'{start}, {end}']
 
 
 class Text:
