@@ -160,3 +160,19 @@ def test_values_that_a_schema_decodes(tmp_path):
     assert [value for value in cases.values() if value not in whole or value in text] == []
     assert '9a99999999194e' in whole and '9a99999999194e' not in text  # the bytes of the outer field have 60.2
     assert all(value in text for value in ('137.08', '470.25', '81.890000', 'Member number: *'))
+
+
+@pytest.mark.parametrize('client', ['java', 'librdkafka'])
+def test_reruns_of_a_real_application(tmp_path, client):
+    """The Java client 4.4.0 and confluent-kafka 2.16.2 write 40 orders to Kafka 4.4.0, and read them in a group.
+
+    Each record has a random trace header and the current time. In the changed run, order 17 has another amount.
+    """
+    first, second, changed = (Path(__file__).with_name('runs') / f'{client}-{n}.pcap.gz' for n in (1, 2, 'changed'))
+    options = '--stable', '--client=shop-producer', '--client=shop-consumer', '--ignore=value.created'
+    run(first, *options, '--update', stored := tmp_path / 'expected.txt')
+    assert 'traceparent' in run(second, '--check', stored, status=1)[0]
+    run(first, *options, '--ignore=header.traceparent', '--update', stored)
+    assert run(second, '--check', stored) == ('', '')
+    added = [line for line in run(changed, '--check', stored, status=1)[0].splitlines() if line.startswith('+ ')]
+    assert len(added) == 1 and '"id":17,"amount":999,"created":*' in added[0].replace(' ', '')
