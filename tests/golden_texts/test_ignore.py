@@ -134,6 +134,13 @@ def test_json_in_other_forms(tmp_path, value, options, shown):
     assert shown in run(produced(tmp_path, {'orders': value}), '--stable', '--ignore=t', *options)[0]
 
 
+def test_an_ignored_value_does_not_make_a_lost_record_look_retried(tmp_path):
+    lost, other = (kafkarecords.batch([kafkarecords.record(0, None, value)]) for value in (b'a', b'b'))
+    (traffic := Traffic()).connect().produce(lost, error=10).produce(other)
+    traffic.write(tmp_path / 'a.pcap')
+    assert 'rejected with: MESSAGE_TOO_LARGE' in run(tmp_path / 'a.pcap', '--stable', '--ignore=value')[0]
+
+
 def test_ignored_topic_names_do_not_decide_the_order(tmp_path):
     runs = {'a': b'1', 'b': b'2'}, {'c': b'2', 'd': b'1'}
     first, second = (run(produced(tmp_path, values), '--stable', '--ignore=Topic')[0] for values in runs)
