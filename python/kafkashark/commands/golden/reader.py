@@ -93,13 +93,12 @@ class Reader:
         packet_start = 0
         for length, elements in chunks(capture, options, bool(self._selector), warns):
             self._length += length
-            for element in elements:
-                if element.tag != 'packet':
-                    fresh.append(element)
-                    continue
-                self._take(fresh, folds=False)
-                self._add_packet(element)
-                packet_start = self._length
+            taken = 0
+            for index in [index for index, element in enumerate(elements) if element.tag == 'packet']:
+                self._take(fresh + elements[taken:index], folds=False)
+                self._add_packet(elements[index])
+                fresh, taken, packet_start = [], index + 1, self._length
+            fresh += elements[taken:]
             if self._length - packet_start > LARGE_PACKET:
                 self._take(fresh, folds=True)
             while self._entries and not (self._entries[0].is_waiting or self._entries[0].is_deferred):
@@ -128,15 +127,18 @@ class Reader:
     def _prepare(self, element: Element) -> tuple[Items, bool]:
         """Conceal the secrets of a message or of a part of one. Return its items, and whether it must be deferred."""
         items = tree.first_items(element)
-        may_have_secrets = secrets.may_be_in(element, items)
+        values = secrets.values_in(element)
+        may_have_secrets = secrets.may_be_in(element, items, values)
         # The plugin overestimates the items of packed records, so it may have reached their limit too early.
         self._has_packed |= tree.PACKED in items
-        self._has_lost_items |= tree.LOST_ITEMS in items
+        if tree.LOST_ITEMS in items:
+            self._has_lost_items = True
+            tree.mark_lost_items(element)
         if self._has_packed and (self._has_lost_items or may_have_secrets):
             raise NeedsPdml
         has_lengths = not formats.RECORD_LENGTHS.isdisjoint(items)
         is_deferred = 'kafka.error_message' in items and bool(secrets.error_messages(element))
-        if not (has_lengths or self._cut_mark or may_have_secrets or is_deferred or secrets.may_be_in_names(element)):
+        if not (has_lengths or self._cut_mark or may_have_secrets or is_deferred or secrets.may_be_in_names(values)):
             return items, False
         tree.unshare(element)
         formats.join_record_lengths(element)
@@ -167,7 +169,7 @@ class Reader:
     def _add(self, key: tuple[str, str | None], layer: Element, items: Items, is_deferred: bool) -> Entry:
         self._messages += 1
         title, api, version = tree.title_of(layer)
-        message: Message = self._shelf.put(layer) if is_deferred else tree.message(layer, items)
+        message: Message = self._shelf.put(layer) if is_deferred else tree.message(layer, items, title)
         if not is_deferred and self._entries and self._length - self._entries[0].start > MOST_IN_MEMORY:
             message = self._shelf.put(message)
         is_request = title.endswith('Request')
@@ -197,7 +199,7 @@ class Reader:
         if not isinstance(stored, Element):
             return stored
         self._concealer.finish(stored)
-        return tree.message(stored, tree.first_items(stored))
+        return tree.message(stored, tree.first_items(stored), tree.title_of(stored)[0])
 
     def exchange(self, entry: Entry) -> Exchange:
         messages = self._load(entry.request), self._load(entry.response)
