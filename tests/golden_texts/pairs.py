@@ -1,10 +1,11 @@
-"""Makes pairs of golden texts: those of two client programs, or those of both ways to read a capture.
+"""Runs golden, and makes pairs of texts: those of two client programs, or those of both ways to read a capture.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import collections
 import dataclasses
+import subprocess
 
 import pytest
 
@@ -14,6 +15,13 @@ import kafkatraffic
 from kafkashark.commands.golden import plain, reader, stable
 
 
+def run(*arguments, status=0, **options):
+    command = [f'{kafkatest.ROOT}/scripts/golden', *map(str, arguments)]
+    result = subprocess.run(command, capture_output=True, encoding='utf-8', **options)
+    assert result.returncode == status and 'internal error' not in result.stderr, result.stdout + result.stderr
+    return result.stdout, result.stderr
+
+
 def batch(values, is_compressed=False, **options):
     records = [kafkarecords.record(index, b'k', value.encode()) for index, value in enumerate(values)]
     if is_compressed:
@@ -21,9 +29,9 @@ def batch(values, is_compressed=False, **options):
     return kafkarecords.batch(records, **options)
 
 
-def old_batch(values, offset=0):
+def old_batch(values):
     messages = b''.join(kafkarecords.message(index, b'k', value.encode()) for index, value in enumerate(values))
-    return kafkarecords.message(offset, None, kafkarecords.gzipped(messages), attributes=1)
+    return kafkarecords.message(0, None, kafkarecords.gzipped(messages), attributes=1)
 
 
 def texts_of(cases, folder):

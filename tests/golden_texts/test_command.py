@@ -3,7 +3,6 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import subprocess
 import sys
 
 import pytest
@@ -15,15 +14,9 @@ from kafkashark.commands.golden import command as golden
 from kafkashark.commands.golden import reader as golden_reader
 from kafkashark.commands.golden import stored as golden_stored
 from kafkatraffic import Traffic, batch
+from pairs import run
 
 LIMIT = '-ogui.max_tree_items:2000'
-
-
-def run(*arguments, status=0, **options):
-    command = [f'{kafkatest.ROOT}/scripts/golden', *map(str, arguments)]
-    result = subprocess.run(command, capture_output=True, encoding='utf-8', **options)
-    assert result.returncode == status and 'internal error' not in result.stderr, result.stdout + result.stderr
-    return result.stdout, result.stderr
 
 
 @pytest.fixture

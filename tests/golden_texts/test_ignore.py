@@ -14,16 +14,10 @@ import kafkarecords
 import kafkatest
 from kafkashark.commands.golden import ignoring, tree
 from kafkatraffic import Traffic
+from pairs import run
 
 ROOT = Path(kafkatest.ROOT)
 NAMES = '--ignore', 'header.trace', '--ignore', 'value.created', '--ignore', 'GroupId'
-
-
-def run(*arguments, status=0, program='golden'):
-    command = [ROOT / 'scripts/kafkashark', program, *map(str, arguments)]
-    result = subprocess.run(command, capture_output=True, encoding='utf-8')
-    assert result.returncode == status and 'internal error' not in result.stderr, result.stdout + result.stderr
-    return result.stdout, result.stderr
 
 
 @pytest.fixture
@@ -151,7 +145,7 @@ def test_values_that_a_schema_decodes(tmp_path):
     """The values are in pcaps/values/folder.truth.jsonl.xz."""
     tmp_path.chmod(0o755)
     folder = shutil.copytree(ROOT / 'pcaps/values/folder.schemas', tmp_path / 'schemas')
-    run('--offline', folder, program='fetch-schemas')
+    subprocess.run([ROOT / 'scripts/kafkashark', 'fetch-schemas', '--offline', folder], check=True)
     options = [ROOT / 'pcaps/values/folder.pcap', '--stable', f'-okafka.schema_folder:{folder}']
     options += [f'-ouat:protobuf_search_paths:"{folder}/protobuf","TRUE"']
     cases = {  # a name, and a value that only it has

@@ -95,24 +95,23 @@ class Reader:
             self._length += length
             taken = 0
             for index in [index for index, element in enumerate(elements) if element.tag == 'packet']:
-                self._take(fresh + elements[taken:index], folds=False)
+                self._show_to_selector(fresh + elements[taken:index])
                 self._add_packet(elements[index])
                 fresh, taken, packet_start = [], index + 1, self._length
             fresh += elements[taken:]
             if self._length - packet_start > LARGE_PACKET:
-                self._take(fresh, folds=True)
+                self._show_to_selector(fresh)
+                for element in fresh:
+                    self._fold(element)
+                fresh = []
             while self._entries and not (self._entries[0].is_waiting or self._entries[0].is_deferred):
                 yield self._entries.popleft()
         yield from self._entries
 
-    def _take(self, elements: list[Element], folds: bool) -> None:
+    def _show_to_selector(self, elements: list[Element]) -> None:
         if self._selector:
             for element in elements:
                 self._selector.add_element(element)
-        if folds:
-            for element in elements:
-                self._fold(element)
-        elements.clear()
 
     def _fold(self, element: Element) -> None:
         name = element.get('name', '')
