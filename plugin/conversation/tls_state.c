@@ -16,10 +16,9 @@
 
 /* Only a record of which the first byte of content was captured. */
 static kafka_tls_record
-record_at(const kafka_tcp_segment *segment, uint32_t offset)
+record_in(const uint8_t *bytes, uint32_t captured)
 {
-    return offset < segment->captured ? kafka_tls_record_at(segment->payload + offset, segment->captured - offset - 1)
-                                      : (kafka_tls_record){ KAFKA_TLS_NO_RECORD, 0 };
+    return kafka_tls_record_at(bytes, MAX(captured, 1) - 1);
 }
 
 static bool
@@ -33,13 +32,13 @@ is_alert(kafka_tls_record record)
 bool
 kafka_is_tls_alert(const kafka_tcp_segment *segment)
 {
-    return is_alert(record_at(segment, 0));
+    return is_alert(record_in(segment->payload, segment->captured));
 }
 
 bool
 kafka_is_client_hello(const kafka_tcp_segment *segment)
 {
-    return record_at(segment, 0).type == KAFKA_TLS_HANDSHAKE &&
+    return record_in(segment->payload, segment->captured).type == KAFKA_TLS_HANDSHAKE &&
            segment->payload[KAFKA_TLS_HEADER_LENGTH] == CLIENT_HELLO;
 }
 
@@ -91,30 +90,44 @@ static bool
 is_followed(const kafka_tls_state *tls, bool is_from_client)
 {
     if (is_from_client)
-        return tls->has_client_hello && !tls->client.is_lost &&
+        return (tls->has_client_hello || tls->awaits_hello) && !tls->client.is_lost &&
                !(tls->has_application_data && (tls->is_accepted || tls->broker.is_lost));
     return !tls->broker.is_lost && !tls->is_accepted;
+}
+
+/* Adds the segment's bytes to the head of the side's next record. False if a later segment has to complete it. */
+static bool
+collect_head(kafka_tls_side *side, const kafka_tcp_segment *segment)
+{
+    uint32_t at = side->next_record + side->head_length - segment->sequence;
+
+    while (at < segment->captured && side->head_length < sizeof side->head)
+        side->head[side->head_length++] = segment->payload[at++];
+    return at < segment->length || at > INT32_MAX ||
+           side->head_length >= (side->head[0] == KAFKA_TLS_ALERT ? PLAIN_ALERT : KAFKA_TLS_HEADER_LENGTH + 1);
 }
 
 static void
 read_records(kafka_tls_state *tls, const kafka_tcp_segment *segment, bool is_from_client, kafka_moment now)
 {
     kafka_tls_side *side = is_from_client ? &tls->client : &tls->broker;
+    const uint8_t *content = side->head + KAFKA_TLS_HEADER_LENGTH;
 
-    while (is_followed(tls, is_from_client)) {
-        uint32_t at = side->next_record - segment->sequence;
-        if (at >= segment->length && at <= INT32_MAX)
-            return;
+    while (is_followed(tls, is_from_client) && collect_head(side, segment)) {
+        kafka_tls_record record = record_in(side->head, side->head_length);
+        uint32_t captured = side->head_length - KAFKA_TLS_HEADER_LENGTH;
 
-        kafka_tls_record record = record_at(segment, at);
-        side->is_lost = record.type == KAFKA_TLS_NO_RECORD;
-        if (side->is_lost)
-            return;
-        at += KAFKA_TLS_HEADER_LENGTH;
-        if (is_from_client)
-            read_client_record(tls, record, segment->payload + at, segment->captured - at, now);
-        else
-            read_broker_record(tls, record, segment->payload + at, segment->captured - at, now);
+        side->head_length = 0;
+        if (is_from_client && tls->awaits_hello) {
+            tls->awaits_hello = false;
+            tls->has_client_hello = record.type == KAFKA_TLS_HANDSHAKE && content[0] == CLIENT_HELLO;
+        } else if (record.type == KAFKA_TLS_NO_RECORD) {
+            side->is_lost = true;
+        } else if (is_from_client) {
+            read_client_record(tls, record, content, captured, now);
+        } else {
+            read_broker_record(tls, record, content, captured, now);
+        }
         side->next_record += record.length;
     }
 }
@@ -124,16 +137,16 @@ kafka_update_tls_state(kafka_tls_state *tls, const kafka_tcp_segment *segment, b
                        kafka_moment now)
 {
     const uint8_t *bytes = segment->payload;
-    kafka_tls_type type = record_at(segment, 0).type;
+    kafka_tls_type type = record_in(bytes, segment->captured).type;
 
     if (is_first && is_from_client) {
         tls->begins_with_size = segment->captured > 1 && bytes[0] == 0 && bytes[1] == 0;
-        tls->has_client_hello = kafka_is_client_hello(segment);
+        tls->awaits_hello = segment->captured > 0 && bytes[0] == KAFKA_TLS_HANDSHAKE;
         tls->client.next_record = segment->sequence;
     } else if (is_first) {
         tls->has_server_hello = type == KAFKA_TLS_HANDSHAKE;
         tls->broker.next_record = segment->sequence;
     }
-    tls->is_used |= tls->has_client_hello || (type == KAFKA_TLS_APPLICATION_DATA && !tls->begins_with_size);
     read_records(tls, segment, is_from_client, now);
+    tls->is_used |= tls->has_client_hello || (type == KAFKA_TLS_APPLICATION_DATA && !tls->begins_with_size);
 }

@@ -18,12 +18,15 @@ typedef struct {
     int16_t alert_code;   /* RFC 8446, 6; or KAFKA_ENCRYPTED_ALERT, which may also be a close_notify */
     bool is_lost;         /* a record header was not captured */
     uint32_t next_record; /* sequence number */
+    uint8_t head[7];      /* of that record: its header and two more bytes, which may span segments */
+    uint8_t head_length;
 } kafka_tls_side;
 
 /** Initially zero. Wireshark's TLS dissector offers these facts only in its tree. */
 typedef struct {
     bool is_used;
     bool begins_with_size; /* the client's first bytes are the size of a plaintext request */
+    bool awaits_hello;     /* or they may be a ClientHello, whose head is not complete yet */
     bool has_client_hello;
     bool has_server_hello;
     bool has_changed_cipher;
