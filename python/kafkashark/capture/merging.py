@@ -17,7 +17,6 @@ import bisect
 import contextlib
 import heapq
 import math
-import struct
 import threading
 from array import array
 from collections import deque
@@ -26,27 +25,12 @@ from typing import IO
 
 from kafkashark.base import system
 
-from .capture_file import (
-    ENHANCED_PACKET,
-    INTERFACE,
-    SECRETS,
-    SECTION,
-    TIME_RESOLUTION,
-    TRUNCATED,
-    CaptureError,
-    Packet,
-    Secrets,
-    Trait,
-    read_packets,
-)
+from .capture_file import TRUNCATED, CaptureError, Packet, Secrets, Trait, read_packets
 from .file_names import Opener
 from .streams import CHUNK_SIZE, open_local, reason
+from .writing import append_packet, comment_option, interface_block, secrets_block, section_block
 
 MAX_TIME = (1 << 64) - 1
-PACKET_HEADER = struct.Struct('<IIIIIII')
-BLOCK_SIZE = struct.Struct('<I')
-PADDINGS = [bytes(count) for count in range(4)]
-COMMENT = 1  # an option of a block
 
 
 class Part:
@@ -109,21 +93,9 @@ class Part:
             self.error = reason(error)
 
 
-def block(kind: int, body: bytes) -> bytes:
-    body += bytes(-len(body) % 4)
-    size = BLOCK_SIZE.pack(len(body) + 12)
-    return struct.pack('<I', kind) + size + body + size
-
-
-def interface_block(link_type: int) -> bytes:
-    """Return an interface with times in nanoseconds and no snapshot length."""
-    return block(INTERFACE, struct.pack('<HxxIHHB3xI', link_type, 0, TIME_RESOLUTION, 1, 9, 0))
-
-
 def origin_comment(path: str, frame: int) -> bytes:
     """Return the options of a packet that begins a run of frames. diagnosis/core/origins.c reads the comment."""
-    text = f'Frame {frame} of {path}'.encode(errors='replace')[:0xFFFF]
-    return struct.pack('<HH', COMMENT, len(text)) + text + PADDINGS[-len(text) % 4] + bytes(4)
+    return comment_option(f'Frame {frame} of {path}')
 
 
 class Feed(abc.ABC):
@@ -238,7 +210,7 @@ class MergedCapture(Feed):
     def chunks(self) -> Iterator[bytearray]:
         """Yield the pcapng stream. The secrets at the start of any file come first, as an earlier one may need them."""
         self._reset()
-        output = bytearray(block(SECTION, struct.pack('<IHHq', 0x1A2B3C4D, 1, 0, -1)))
+        output = bytearray(section_block())
         interfaces: dict[int, int] = {}  # by link type
         written: set[Secrets] = set()
         known = [0] * len(self.parts)  # how many secrets of each part have been considered
@@ -249,7 +221,7 @@ class MergedCapture(Feed):
             for one in secrets[known[index] :]:
                 if one not in written:
                     written.add(one)
-                    output.extend(block(SECRETS, struct.pack('<II', one.kind, len(one.data)) + one.data))
+                    output.extend(secrets_block(one))
             known[index] = len(secrets)
 
         for index in range(len(self.parts)):
@@ -271,14 +243,7 @@ class MergedCapture(Feed):
             part.frames = frame
             self.frames += 1
 
-            time = time if 0 <= time <= MAX_TIME else 0
-            padding = -len(data) % 4
-            size = PACKET_HEADER.size + len(data) + padding + len(options) + 4
-            output += PACKET_HEADER.pack(
-                ENHANCED_PACKET, size, interfaces[link_type], time >> 32, time & 0xFFFFFFFF, len(data), length
-            )
-            output += data
-            output += PADDINGS[padding] + options + BLOCK_SIZE.pack(size)
+            append_packet(output, interfaces[link_type], time if 0 <= time <= MAX_TIME else 0, length, data, options)
             if self.is_stopping:
                 break
             if len(output) >= CHUNK_SIZE or part.is_pipe:

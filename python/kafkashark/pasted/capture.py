@@ -9,13 +9,12 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import NamedTuple
 
 from kafkashark.capture.merging import Feed
+from kafkashark.capture.segments import ACK, MAX_SEGMENT, PUSH, SYN, TcpConnection
 
-RAW_IP, EXPORTED_PDU = 101, 252  # link types
-MAX_SEGMENT = 65000
+EXPORTED_PDU = 252  # the link type
 CLIENT, BROKER = bytes([192, 0, 2, 1]), bytes([192, 0, 2, 2])  # RFC 5737 reserves these for examples
 FURTHER_CLIENTS = int.from_bytes(bytes([198, 18, 0, 0]))  # and RFC 2544 these for tests
 CLIENT_PORTS, BROKER_PORT = range(49152, 65536), 9092
-SYN, PUSH, ACK = 0x02, 0x08, 0x10
 DISSECTOR_NAME = 12  # a tag of an exported PDU
 # In the order of plugin/bare/structure.c and generator/emit/sample.h
 FRAMINGS = 'none', 'type', 'version', 'metadata', 'own_version', 'records', 'legacy_records'
@@ -44,18 +43,11 @@ class Connection:
 
     def __init__(self, number: int = 0) -> None:
         host, port = divmod(number, len(CLIENT_PORTS))
-        self._client = (FURTHER_CLIENTS + host).to_bytes(4) if host else CLIENT, CLIENT_PORTS[port]
-        self._sent = {True: 1, False: 1}
+        client = (FURTHER_CLIENTS + host).to_bytes(4) if host else CLIENT, CLIENT_PORTS[port]
+        self._tcp = TcpConnection(client, (BROKER, BROKER_PORT), 1)
 
     def _packet(self, is_request: bool, flags: int, payload: bytes, length: int) -> Packet:
-        source, target = (self._client, (BROKER, BROKER_PORT))[:: 1 if is_request else -1]
-        ip = struct.pack('>BxHxxHBBxx4s4s', 0x45, 40 + length, 0x4000, 64, 6, source[0], target[0])
-        numbers = (self._sent[is_request] - bool(flags & SYN)) % 2**32, self._sent[not is_request] % 2**32
-        tcp = struct.pack(
-            '>HHIIBBH4x', source[1], target[1], numbers[0], numbers[1] * bool(flags & ACK), 0x50, flags, 65535
-        )
-        self._sent[is_request] += length
-        return 0, 40 + length, ip + tcp + payload
+        return 0, 40 + length, self._tcp.segment(is_request, flags, payload, length)
 
     def handshake(self) -> list[Packet]:
         """After a handshake, the dissector trusts that the first bytes are a size."""
