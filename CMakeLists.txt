@@ -55,6 +55,7 @@ add_custom_target(uninstall-personal
     VERBATIM)
 
 if(KAFKASHARK_PLUGIN_ONLY OR NOT KAFKASHARK_DIAGNOSIS)
+    add_subdirectory(recorder EXCLUDE_FROM_ALL)     # for pip, which asks for its target
     return()
 endif()
 
@@ -63,6 +64,7 @@ enable_testing()
 
 add_subdirectory(generator)
 add_subdirectory(log)
+add_subdirectory(recorder)
 add_dependencies(install-personal kafkashark-log)
 if(BUILD_TESTING)
     add_subdirectory(tests)

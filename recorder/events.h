@@ -1,0 +1,59 @@
+/* events.h
+ * What happens at a TCP socket, as the recording stores it
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_RECORDER_EVENTS_H
+#define KAFKA_RECORDER_EVENTS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/socket.h>
+
+typedef enum {
+    KAFKA_CONNECTS,
+    KAFKA_SENDS,
+    KAFKA_RECEIVES, /* without bytes: the end of the stream */
+    KAFKA_FAILS,
+    KAFKA_SHUTS_DOWN,
+    KAFKA_CLOSES /* one of its descriptors; the bytes are those that the program has not read */
+} kafka_event_kind;
+
+/**
+ * The file has this struct, `size` bytes, and `time` again, by which a reader notices a write that was cut short.
+ * python/kafkashark/commands/run/events.py reads it. Times are nanoseconds of CLOCK_MONOTONIC. The counters are the
+ * kernel's, from before the call. They include the SYN of this side and both FINs, and may be too low.
+ */
+typedef struct {
+    char magic[8];
+    uint64_t cookie; /* identifies the socket in all processes */
+    uint64_t time;
+    uint64_t arrival;  /* by then, all bytes in `received` had arrived */
+    uint64_t received; /* by the kernel */
+    uint64_t consumed; /* by the program */
+    uint64_t written;  /* by the program; 0 before the connection is established */
+    uint32_t size;
+    uint32_t round_trip; /* in microseconds */
+    uint32_t error;      /* errno */
+    uint16_t kind;
+    uint16_t state; /* of TCP */
+} kafka_event;
+
+/* These functions keep errno. */
+
+/** Fills in the state of a socket before a call. False unless `fd` is a TCP socket that is to be recorded. */
+bool kafka_begin_event(int fd, kafka_event_kind kind, kafka_event *event);
+
+/** Stores the event with the first `size` bytes of `data`. A read gets the current time. */
+void kafka_store_event(kafka_event *event, const struct iovec *data, size_t size);
+
+/** Stores the two addresses, unless the call has only asked for the result of an earlier connect(). */
+void kafka_store_connect(int fd, kafka_event *event, const struct sockaddr *peer, socklen_t length);
+
+void kafka_store_failure(kafka_event *event, int error);
+
+/** To be called before a descriptor of any kind is closed. */
+void kafka_store_close(int fd);
+
+#endif

@@ -1,0 +1,131 @@
+/* sockets.c
+ * Wraps the socket calls of the C library. `kafkashark run` preloads this library into the program that it records.
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include <dlfcn.h>
+#include <errno.h>
+#include <stddef.h>
+
+#include "events.h"
+
+/*
+ * Begins the function that the program gets for `name`, and declares NEXT(name), which it would get otherwise. That is
+ * looked up at the start, because dlsym() is not safe in a signal handler and resets dlerror().
+ */
+#define WRAPPER(type, name, parameters)                                                \
+    __attribute__((visibility("default"))) type wrap_##name parameters __asm__(#name); \
+    static __typeof__(wrap_##name) *next_##name;                                       \
+    __attribute__((constructor)) static void find_##name(void)                         \
+    {                                                                                  \
+        next_##name = dlsym(RTLD_NEXT, #name);                                         \
+    }                                                                                  \
+    type wrap_##name parameters
+#define NEXT(name) (next_##name ? next_##name : (find_##name(), next_##name))
+
+/* `pieces` is evaluated only if the kernel has accepted it. */
+#define TRANSFER(kind, name, parameters, arguments, pieces, count, flags)                 \
+    WRAPPER(ssize_t, name, parameters)                                                    \
+    {                                                                                     \
+        kafka_event event;                                                                \
+        if (!kafka_begin_event(fd, kind, &event))                                         \
+            return NEXT(name) arguments;                                                  \
+        ssize_t result = NEXT(name) arguments;                                            \
+        if (result < 0)                                                                   \
+            store_error(&event, errno);                                                   \
+        else if (!((flags) & (MSG_TRUNC | MSG_ERRQUEUE | MSG_OOB)))                       \
+            store_transfer(&event, pieces, count, (flags) & MSG_PEEK ? -result : result); \
+        return result;                                                                    \
+    }
+#define BUFFER (&(struct iovec){ (void *)data, size })
+
+static void
+store_error(kafka_event *event, int error)
+{
+    if (error == ECONNREFUSED || error == ECONNRESET || error == EPIPE)
+        kafka_store_failure(event, error);
+}
+
+/* A negative size counts bytes that stay in the socket. A read of nothing is the end only if it has asked for more. */
+static void
+store_transfer(kafka_event *event, const struct iovec *pieces, size_t count, ssize_t size)
+{
+    if (size > 0 || (size == 0 && event->kind == KAFKA_RECEIVES && count > 0 && pieces->iov_len > 0))
+        kafka_store_event(event, pieces, (size_t)size);
+}
+
+/* clang-format off */
+TRANSFER(KAFKA_SENDS, write, (int fd, const void *data, size_t size), (fd, data, size), BUFFER, 1, 0)
+TRANSFER(KAFKA_SENDS, writev, (int fd, const struct iovec *pieces, int count), (fd, pieces, count), pieces, count, 0)
+TRANSFER(KAFKA_SENDS, send, (int fd, const void *data, size_t size, int flags), (fd, data, size, flags), BUFFER, 1, 0)
+TRANSFER(KAFKA_SENDS, sendto, (int fd, const void *data, size_t size, int flags, const void *to, socklen_t length),
+         (fd, data, size, flags, to, length), BUFFER, 1, 0)
+TRANSFER(KAFKA_SENDS, sendmsg, (int fd, const struct msghdr *message, int flags),
+         (fd, message, flags), message->msg_iov, message->msg_iovlen, 0)
+
+TRANSFER(KAFKA_RECEIVES, read, (int fd, void *data, size_t size), (fd, data, size), BUFFER, 1, 0)
+TRANSFER(KAFKA_RECEIVES, readv, (int fd, const struct iovec *pieces, int count), (fd, pieces, count), pieces, count, 0)
+TRANSFER(KAFKA_RECEIVES, recv, (int fd, void *data, size_t size, int flags), (fd, data, size, flags), BUFFER, 1, flags)
+TRANSFER(KAFKA_RECEIVES, recvfrom, (int fd, void *data, size_t size, int flags, void *from, socklen_t *length),
+         (fd, data, size, flags, from, length), BUFFER, 1, flags)
+TRANSFER(KAFKA_RECEIVES, recvmsg, (int fd, struct msghdr *message, int flags),
+         (fd, message, flags), message->msg_iov, message->msg_iovlen, flags)
+
+/* Programs that are built with _FORTIFY_SOURCE call these. */
+TRANSFER(KAFKA_RECEIVES, __read_chk, (int fd, void *data, size_t size, size_t room),
+         (fd, data, size, room), BUFFER, 1, 0)
+TRANSFER(KAFKA_RECEIVES, __recv_chk, (int fd, void *data, size_t size, size_t room, int flags),
+         (fd, data, size, room, flags), BUFFER, 1, flags)
+TRANSFER(KAFKA_RECEIVES, __recvfrom_chk,
+         (int fd, void *data, size_t size, size_t room, int flags, void *from, socklen_t *length),
+         (fd, data, size, room, flags, from, length), BUFFER, 1, flags)
+/* clang-format on */
+
+WRAPPER(int, connect, (int fd, const struct sockaddr *peer, socklen_t length))
+{
+    kafka_event event;
+    bool is_tcp = kafka_begin_event(fd, KAFKA_CONNECTS, &event);
+    int result = NEXT(connect)(fd, peer, length);
+
+    if (is_tcp && (result == 0 || (errno != EFAULT && errno != EINVAL)))
+        kafka_store_connect(fd, &event, peer, length);
+    if (is_tcp && result < 0)
+        store_error(&event, errno);
+    return result;
+}
+
+/* SO_ERROR has the result of a connect() that did not block. */
+WRAPPER(int, getsockopt, (int fd, int level, int name, void *value, socklen_t *size))
+{
+    int result = NEXT(getsockopt)(fd, level, name, value, size);
+    kafka_event event;
+
+    if (result == 0 && level == SOL_SOCKET && name == SO_ERROR && *size == sizeof(int) && *(int *)value != 0 &&
+        kafka_begin_event(fd, KAFKA_FAILS, &event))
+        store_error(&event, *(int *)value);
+    return result;
+}
+
+WRAPPER(int, shutdown, (int fd, int how))
+{
+    kafka_event event;
+
+    if (how != SHUT_RD && kafka_begin_event(fd, KAFKA_SHUTS_DOWN, &event))
+        kafka_store_event(&event, NULL, 0);
+    return NEXT(shutdown)(fd, how);
+}
+
+WRAPPER(int, close, (int fd))
+{
+    kafka_store_close(fd);
+    return NEXT(close)(fd);
+}
+
+/* Java closes a socket on which a thread may wait by replacing its descriptor. */
+WRAPPER(int, dup2, (int source, int fd))
+{
+    if (source != fd)
+        kafka_store_close(fd);
+    return NEXT(dup2)(source, fd);
+}
