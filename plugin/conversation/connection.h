@@ -88,6 +88,7 @@ typedef struct kafka_connection {
     kafka_moment closed; /* the first FIN or RST */
     kafka_side closed_by;
     bool begins_with_syn;     /* the first segment that the table has seen of it is a SYN or a SYN-ACK */
+    bool is_synthetic;        /* `kafkashark run` has recorded it at a socket, and has made up its TCP headers */
     bool is_established;      /* the broker has sent something other than a reset */
     bool is_reset;            /* it was closed with RST */
     bool has_ended;           /* it was reset, or both sides have closed it */

@@ -220,7 +220,8 @@ kafka_path_send(kafka_direction *direction, const kafka_tcp_segment *segment, ui
         read_syn(path, segment);
     if (end > known && direction->acknowledged == known)
         wait_from_now(direction);
-    if (position > known + 1 && path->unseen_end <= direction->acknowledged) { /* one byte may be a FIN */
+    /* One byte may be a FIN. What a recording at the socket lacks has never been lost. */
+    if (position > known + 1 && path->unseen_end <= direction->acknowledged && !direction->connection->is_synthetic) {
         path->unseen_end = position;
         path->unseen_length = (uint32_t)(position - known);
         path->may_be_lacking = segment->length == 0 && known == direction->acknowledged &&

@@ -12,6 +12,8 @@
 #define MAX_SYN_REPEAT  (5 * KAFKA_SECOND) /* Windows repeats a refused SYN for 2 s, and merged files copy it */
 #define MAX_ALERT_DELAY (5 * KAFKA_SECOND) /* from a close_notify to the FIN that answers it */
 
+#define OPTION_EXPERIMENT 253 /* RFC 4727 */
+
 /* Counts from the last ACK where there is one, so that a single stray segment does not move the window. */
 static uint64_t
 position_of(const kafka_direction *direction, uint32_t sequence)
@@ -121,14 +123,27 @@ has_sent_close_notify(const kafka_connection *connection, kafka_moment now)
            now.ns - connection->from_client->last_data.ns <= MAX_ALERT_DELAY;
 }
 
+/* python/kafkashark/commands/run/packets.py puts this option into each SYN. */
+static bool
+has_mark_of_recording(const kafka_tcp_segment *segment)
+{
+    static const char mark[] = "kafkashark";
+    unsigned length;
+    const uint8_t *content = kafka_tcp_option(segment, OPTION_EXPERIMENT, &length);
+
+    return content && length == sizeof mark - 1 && memcmp(content, mark, length) == 0;
+}
+
 void
 kafka_apply_flags(kafka_direction *direction, const kafka_tcp_segment *segment, uint32_t new_bytes, kafka_moment now)
 {
     kafka_connection *connection = direction->connection;
     bool is_from_client = kafka_is_from_client(direction), is_reset = (segment->flags & TH_RST) != 0;
 
-    if (segment->flags & TH_SYN && connection->opened.frame == 0)
+    if (segment->flags & TH_SYN && connection->opened.frame == 0) {
         connection->opened = now;
+        connection->is_synthetic = has_mark_of_recording(segment);
+    }
     if (!is_reset && (!is_from_client || segment->flags & TH_ACK))
         connection->is_established = true;
     if (new_bytes > 0) {

@@ -76,6 +76,7 @@ static kafka_cause duplicates = {
 
 typedef enum {
     DROPPED,
+    UNRECORDED,
     TRUNCATED,
     CUT_OFF,
     ONE_WAY,
@@ -94,6 +95,10 @@ static const struct {
 } kinds[] = {
     [DROPPED] = { &dropped_packets, KAFKA_WARNING, "The capture has dropped packets, so counts may be too low",
                   "were sent, but not captured" },
+    [UNRECORDED] = { &dropped_packets, KAFKA_WARNING, "The recording lacks bytes, so counts may be too low",
+                     "were not recorded",
+                     "Either the program has used a call such as sendfile(), which kafkashark run cannot record, or "
+                     "the temporary folder was full. In the first case, capture with tcpdump." },
     [TRUNCATED] = { &snaplen, KAFKA_WARNING, "A snapshot length cuts packets, so fields and records are missing",
                     "are cut off" },
     [CUT_OFF] = { &snaplen, KAFKA_WARNING, "Packets were cut before they reached the capture, so records are missing",
@@ -217,7 +222,7 @@ on_retired(const kafka_event *event)
     if (all.first_frame == 0 || (!connection->is_dissected && !tls->is_used))
         return;
     if (client->segments > 0 && broker->segments > 0)
-        add(&totals[DROPPED], connection, missing);
+        add(&totals[connection->is_synthetic ? UNRECORDED : DROPPED], connection, missing);
     else if (client->segments + broker->segments - connection->copied_segments >= MIN_ONE_WAY_SEGMENTS &&
              (MIN(kafka_bytes_sent(client), kafka_bytes_sent(broker)) > 0 ||
               connection->opened.frame != 0)) /* the other side has sent something */

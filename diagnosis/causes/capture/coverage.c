@@ -49,7 +49,7 @@ static kafka_cause not_analyzed = {
 };
 
 static kafka_cause partial_view = {
-    .on_wire = "Advertised brokers, or the beginnings of connections, are not in the capture",
+    .on_wire = "Advertised brokers, the beginnings of connections, or real TCP headers are not in the capture",
     .name = "partial_view",
     .title = "The capture shows only part of the clients' traffic",
     .advice =
@@ -70,6 +70,7 @@ typedef struct {
     unsigned endpoints; /* that respond */
     kafka_run late;     /* connections without their SYN */
     kafka_run exported; /* connections without any TCP header */
+    kafka_run recorded; /* connections with synthetic ones */
 } coverage;
 
 static kafka_table captures = KAFKA_TABLE_OF(coverage, "captures", .lifetime = KAFKA_LASTING);
@@ -144,6 +145,25 @@ report_exported(void)
                        "handshakes, packet loss or full receive windows.",
                        exported->count, KAFKA_PLURAL(exported->count));
     kafka_report(&found, "Without TCP headers, closed connections and network faults cannot be seen");
+}
+
+static void
+report_recorded(void)
+{
+    static const char advice[] = "If you suspect the network, capture with tcpdump: see docs/capturing.md.";
+    const kafka_run *recorded = &((const coverage *)kafka_table_get(&captures, (kafka_key){ 0 }))->recorded;
+
+    if (recorded->count == 0)
+        return;
+
+    kafka_occurrence found = omission(&partial_view, recorded->first, advice, advice);
+    found.connection = recorded->first_connection;
+    found.when.ns = 0; /* nothing began there */
+    kafka_add_evidence(&found,
+                       "kafkashark run has recorded %" PRIu64 " connection%s. The packets are synthetic, and show no "
+                       "DNS, packet loss, retransmissions or receive windows.",
+                       recorded->count, KAFKA_PLURAL(recorded->count));
+    kafka_report(&found, "The capture was recorded at the program's sockets, so network faults cannot be seen");
 }
 
 static void
@@ -263,6 +283,8 @@ on_retired(const kafka_event *event)
     known->endpoints += broker->has_responded && kafka_table_add(&responding, (kafka_key){ .first = broker });
     if (connection->messages > 0 && !connection->from_client->tcp)
         kafka_extend_run(&known->exported, connection, connection->first_seen, 0);
+    else if (connection->is_synthetic)
+        kafka_extend_run(&known->recorded, connection, connection->first_seen, 0);
     else if (connection->requests > 0 && connection->opened.frame == 0)
         kafka_extend_run(&known->late, connection, connection->from_client->last_data, 0);
     check_assignment(connection);
@@ -344,6 +366,7 @@ on_capture_end(const kafka_event *event)
         report_no_kafka(event);
     report_partial_view();
     report_exported();
+    report_recorded();
     report_limits(event);
 }
 

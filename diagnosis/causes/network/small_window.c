@@ -132,7 +132,7 @@ on_segment(const kafka_event *event)
         event->is_from_client ? event->connection->from_client : event->connection->from_broker;
 
     if (direction->path.round_trip + direction->peer->path.round_trip < MIN_ROUND_TRIP ||
-        kafka_round_trip(direction) == 0)
+        kafka_round_trip(direction) == 0 || event->connection->is_synthetic)
         return;
     if (event->new_bytes > 0)
         on_data(event, direction);

@@ -89,6 +89,7 @@ report(const kafka_event *event, const kafka_silence *silence, const endpoint_st
     const kafka_node *node = kafka_node_of(event->connection);
     kafka_occurrence found = kafka_occurrence_between(&broker_pause, silence->began, last);
     bool has_ended = silence->ended.frame != 0, is_opaque = kafka_is_opaque(event->connection);
+    bool is_synthetic = event->connection->is_synthetic;
     int64_t ended = has_ended ? silence->ended.ns : last.when.ns;
     series known = series_of(endpoint, node, silence->began, ended);
 
@@ -104,12 +105,14 @@ report(const kafka_event *event, const kafka_silence *silence, const endpoint_st
     found.total = known.pauses;
     found.advice = kafka_is_only_broker(endpoint) || kafka_is_only_known_broker(endpoint) ? ADVICE : NULL;
     kafka_add_evidence(&found,
-                       "After frame %u, %s sends no data, and TCP retransmits nothing. Requests on %u connections are "
-                       "overdue by up to %.1f s, and %s.%s",
-                       silence->began.when.frame, endpoint->label, pause->connections,
-                       kafka_seconds(pause->longest_wait),
+                       "After frame %u, %s sends no data%s. Requests on %u connections are "
+                       "overdue by up to %.1f s, and %s.%s%s",
+                       silence->began.when.frame, endpoint->label, is_synthetic ? "" : ", and TCP retransmits nothing",
+                       pause->connections, kafka_seconds(pause->longest_wait),
                        has_ended ? "are then answered together" : "get no answer although its host acknowledges them",
-                       is_opaque ? " TLS hides whether they wait for one of its followers instead." : "");
+                       is_opaque ? " TLS hides whether they wait for one of its followers instead." : "",
+                       is_synthetic ? " In a recording at the sockets, an outage of the network would look the same."
+                                    : "");
 
     char length[100];
     double seconds = kafka_seconds(ended - silence->began.when.ns);
@@ -121,7 +124,7 @@ report(const kafka_event *event, const kafka_silence *silence, const endpoint_st
     else
         snprintf(length, sizeof length, "%" PRIu64 " times, the last time for at least %.1f s", known.pauses, seconds);
     kafka_report(&found, "Broker %s %s %s", kafka_broker_label(found.subject.broker).text,
-                 is_opaque ? "probably pauses" : "pauses", length);
+                 is_opaque || is_synthetic ? "probably pauses" : "pauses", length);
 }
 
 static void

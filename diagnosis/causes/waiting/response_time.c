@@ -14,6 +14,10 @@
     "client's send.buffer.bytes (librdkafka: socket.send.buffer.bytes) and receive.buffer.bytes (librdkafka: "     \
     "socket.receive.buffer.bytes), and the broker's socket.*.buffer.bytes."
 
+#define RECORDED_ADVICE                                                                                            \
+    "The program may have been slow to write or to read. A recording at its sockets cannot tell that from a slow " \
+    "network or broker; a capture with tcpdump can."
+
 #define LOSS_ADVICE                                                                                                   \
     "The network has lost packets: check the links and firewalls between the two hosts. kafka.time.retransmit shows " \
     "the exchanges that have waited."
@@ -91,12 +95,18 @@ on_setback(const kafka_event *event)
 }
 
 static const char *
+transfer_advice(const kafka_connection *connection)
+{
+    return connection->is_synthetic ? RECORDED_ADVICE : kafka_fit_advice(connection->client, TRANSFER_ADVICE);
+}
+
+static const char *
 advice_for(const kafka_connection *connection, unsigned part)
 {
     if (part == KAFKA_RETRANSMIT_TIME)
         return LOSS_ADVICE;
     if (part != KAFKA_BROKER_TIME)
-        return kafka_fit_advice(connection->client, TRANSFER_ADVICE);
+        return transfer_advice(connection);
     return kafka_is_only_broker(kafka_broker_of(connection))
                ? "Compare RequestQueueTimeMs and LocalTimeMs in the broker's metrics: a high value means too few "
                  "num.io.threads or a slow disk, respectively."
@@ -132,7 +142,8 @@ report_cut_fetch(const kafka_event *event)
     found.weight = cut->duration;
     found.subject.broker = kafka_broker_of(connection);
     found.subject.variant = receiving;
-    found.advice = kafka_fit_advice(connection->client, is_abandoned ? ABANDONED_ADVICE : TRANSFER_ADVICE);
+    found.advice = is_abandoned && !connection->is_synthetic ? kafka_fit_advice(connection->client, ABANDONED_ADVICE)
+                                                             : transfer_advice(connection);
     kafka_add_evidence(&found,
                        "The response to the request in frame %u has %d bytes. It was still arriving when the %s "
                        "closed the connection in frame %u. A consumer discards an incomplete response, and has to "
@@ -201,9 +212,11 @@ check_time(const kafka_event *event, bool is_late)
     }
     kafka_add_evidence(&found,
                        "The slowest is %s of %s in frame %u: %.3f s to send the request, %.3f s until the response "
-                       "begins%s, and %.3f s to receive it. The times include the network's round trip.",
+                       "begins%s, and %.3f s to receive it. The times include the network's round trip%s.",
                        api, event->connection->client->label, event->now.frame, kafka_seconds(times[KAFKA_SEND_TIME]),
-                       kafka_seconds(until_first_byte), waiting, kafka_seconds(times[KAFKA_RECEIVE_TIME]));
+                       kafka_seconds(until_first_byte), waiting, kafka_seconds(times[KAFKA_RECEIVE_TIME]),
+                       event->connection->is_synthetic ? " and any retransmissions, which this recording cannot show"
+                                                       : "");
     if (found.subject.group)
         kafka_report(&found,
                      "Broker %s, the coordinator of group %s, takes %.1f s to fail a request: it probably cannot write "
@@ -248,6 +261,8 @@ report_unanswered(const kafka_event *event, const kafka_request *request)
         found.when.frame,
         connection->closed_by == KAFKA_BROKER && waited >= 1 && waited * 1000 < request->wait_ms
             ? " The broker could still hold the request on purpose, so a proxy's idle timeout may be too short."
+        : connection->closed_by == KAFKA_CLIENT && connection->is_synthetic
+            ? " A recording at the sockets cannot show whether the network has delivered the request."
             : "");
     if (connection->closed_by == KAFKA_BROKER) {
         kafka_report(&found, "Broker %s closes the connection without answering %s",
