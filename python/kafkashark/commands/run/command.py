@@ -1,0 +1,83 @@
+"""The command line of `kafkashark run`.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import argparse
+import contextlib
+import sys
+from typing import NoReturn
+
+from kafkashark.base import program, system
+from kafkashark.cli import options
+
+from .environment import Unsupported
+from .summary import tcpdump
+
+OWN_FAILURE = 125  # as with env and timeout
+DESCRIPTION = """Run a program, and write its Kafka connections and their TLS keys to a capture. Child processes
+are included. This needs no privileges, but Linux with glibc. Go programs and static programs
+cannot be recorded."""
+EPILOG = """example:
+  kafkashark run -o test.pcapng -- python place_orders.py
+
+The capture reveals records and SASL passwords. Other protocols and their keys are left out.
+
+The exit status is the program's. Otherwise it is 125 if there is no capture, 126 if the program cannot be started,
+and 127 if it is not found."""
+
+
+class Parser(argparse.ArgumentParser):
+    def error(self, message: str) -> NoReturn:
+        self.exit(OWN_FAILURE, f'{self.format_usage()}{self.prog}: error: {message}\n')
+
+
+def parse(words: list[str]) -> tuple[argparse.Namespace, list[str]]:
+    parser = Parser(
+        'kafkashark run',
+        usage='%(prog)s -o FILE [OPTION]... -- COMMAND...',
+        description=DESCRIPTION,
+        epilog=EPILOG,
+        formatter_class=argparse.RawDescriptionHelpFormatter,
+        allow_abbrev=False,
+    )
+    add = parser.add_argument
+    add('-o', '--output', required=True, type=options.name, metavar='FILE', help='the capture to write, as pcapng')
+    add('--port', action='extend', type=options.ports, default=[], help='also keep failed connections to this port')
+    add('--no-java-agent', action='store_true', help="do not add the agent that logs Java's TLS keys")
+    end = words.index('--') if '--' in words else len(words)
+    arguments, unknown = parser.parse_known_args(words[:end])
+    if not words[end + 1 :]:
+        parser.error('the command to record must follow --')
+    if unknown:
+        parser.error(f'unrecognized arguments: {" ".join(unknown)}')
+    return arguments, words[end + 1 :]
+
+
+def main() -> int:
+    arguments, command = parse(sys.argv[1:])
+    ending = 0  # of the program
+
+    def record() -> int:
+        nonlocal ending
+        try:
+            if not system.IS_LINUX:
+                raise Unsupported('programs can be recorded only on Linux')
+            from .session import Session  # it needs modules that Windows lacks
+
+            session = Session(arguments)
+        except Unsupported as error:
+            raise program.Failure(f'{error}. Otherwise, capture with tcpdump:{tcpdump(arguments.port)}') from error
+        ending = session.run(command)
+        notes = session.save()
+        with contextlib.suppress(OSError):  # the terminal may be gone
+            for note in notes:
+                program.warn(note)
+        return 0
+
+    status = program.call(record, 'kafkashark run', interrupted=None)
+    if ending < 0:
+        from .process import end_by_signal
+
+        end_by_signal(-ending)
+    program.end((ending if ending >= 0 else 128 - ending) or (status if status in (0, 126, 127) else OWN_FAILURE))

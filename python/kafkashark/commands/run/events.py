@@ -1,0 +1,61 @@
+"""Reads the events that the preloaded library has stored. recorder/events.h describes them.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import os
+import struct
+from collections.abc import Iterator
+from typing import NamedTuple
+
+CONNECTS, SENDS, RECEIVES, FAILS, SHUTS_DOWN, CLOSES = range(6)
+MAGIC = b'\xf3KsEvnt\0'
+HEADER, TRAILER = struct.Struct('=8x6Q3I2H'), struct.Struct('=Q')
+SEARCH_SIZE = 1 << 16
+
+
+class Event(NamedTuple):
+    cookie: int
+    time: int
+    arrival: int
+    received: int
+    consumed: int
+    written: int
+    size: int
+    round_trip: int
+    error: int
+    kind: int
+    state: int
+    offset: int  # of its bytes in the file
+
+
+class EventFile:
+    """The events up to the present end of a file. A full disk or SIGKILL may have cut any of them short."""
+
+    def __init__(self, descriptor: int) -> None:
+        self._descriptor = descriptor
+        self._size = os.fstat(descriptor).st_size
+        self.is_damaged = False  # known after a reading
+
+    def read(self, offset: int, size: int) -> bytes:
+        return os.pread(self._descriptor, max(0, min(size, self._size - offset)), offset)
+
+    def _next_magic(self, start: int) -> int:
+        for offset in range(start, self._size, SEARCH_SIZE):
+            if (found := self.read(offset, SEARCH_SIZE + len(MAGIC)).find(MAGIC)) >= 0:
+                return offset + found
+        return self._size
+
+    def __iter__(self) -> Iterator[Event]:
+        offset, header = 0, self.read(0, HEADER.size)
+        while header:
+            if len(header) == HEADER.size and header.startswith(MAGIC):
+                event = Event._make((*HEADER.unpack(header), offset + HEADER.size))
+                following = self.read(event.offset + event.size, TRAILER.size + HEADER.size)
+                if following.startswith(TRAILER.pack(event.time)):
+                    yield event
+                    offset, header = event.offset + event.size + TRAILER.size, following[TRAILER.size :]
+                    continue
+            self.is_damaged = True
+            offset = self._next_magic(offset + 1)
+            header = self.read(offset, HEADER.size)

@@ -1,0 +1,92 @@
+"""Writes recorded connections as a pcapng file.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import itertools
+import time
+from collections.abc import Iterable, Iterator
+
+from kafkashark.capture import writing
+from kafkashark.capture.capture_file import Secrets
+from kafkashark.capture.merging import Feed
+from kafkashark.capture.segments import MAX_SEGMENT, PUSH, RAW_IP, SYN, TcpConnection
+from kafkashark.capture.streams import CHUNK_SIZE
+
+from .recording import HEAD_SIZE, Connection, Recording
+from .sockets import Step
+
+TLS_KEY_LOG = 0x544C534B  # the type of secrets
+COMMENT = "Recorded at a program's sockets by kafkashark run. The IP and TCP headers are synthetic."
+# A window scale, so that the window is never full, and an experimental option that marks the connection for
+# plugin/conversation/sequence.c. Unlike the comment, it survives merging and conversion.
+SYN_OPTIONS = b'\x01\x03\x03\x0e' + b'\xfd\x0ckafkashark'
+MAX_HEADER, MAX_HEADER_DELAY = 5, 10_000_000  # bytes and nanoseconds
+DISGUISED_NETWORK, DISGUISED_PORTS = 10 << 24, (61001, 61002)  # ports that no dissector has
+
+
+def continues(header: Step, step: Step | None) -> bool:
+    """Return whether the program has read the header of a message or TLS record, and at once its body."""
+    return bool(
+        step
+        and (header.connection, False, False) == (step.connection, header.is_from_client, step.is_from_client)
+        and step.flags & PUSH
+        and step.time - header.time < MAX_HEADER_DELAY
+        and not step.missing
+    )
+
+
+class Capture(Feed):
+    bytes_read = 0
+
+    def __init__(self, recording: Recording, connections: Iterable[Connection], keys: bytes, note: str = '') -> None:
+        super().__init__()
+        self._recording, self._keys, self._comment = recording, keys, f'{COMMENT} {note}'.strip()
+        self._connections = {one.number: one for one in connections}
+
+    def _steps(self) -> Iterator[Step]:
+        return (step for step in self._recording.steps() if step.connection in self._connections)
+
+    def _tcp(self, connection: Connection, first: int) -> TcpConnection:
+        return TcpConnection(connection.client, connection.server, first)
+
+    def chunks(self) -> Iterator[bytearray]:
+        output = bytearray(writing.section_block(writing.comment_option(self._comment)))
+        output += writing.interface_block(RAW_IP)
+        if self._keys:
+            output += writing.secrets_block(Secrets(TLS_KEY_LOG, self._keys))
+        epoch, read, header = time.time_ns() - time.monotonic_ns(), self._recording.events.read, b''
+        connections: dict[int, TcpConnection] = {}
+        for step, following in itertools.pairwise(itertools.chain(self._steps(), [None])):
+            assert step
+            if step.number == 1:  # a port may be used again, but not with the same sequence number
+                connections[step.connection] = self._tcp(self._connections[step.connection], step.time // 4)
+            tcp = connections[step.connection]
+            tcp.next[step.is_from_client] += step.missing
+            if 0 < step.size <= MAX_HEADER - len(header) and continues(step, following):
+                header += read(step.offset, step.size)
+                continue
+            for start in range(0, step.size or 1, MAX_SEGMENT):
+                payload, header = header + read(step.offset + start, min(MAX_SEGMENT, step.size - start)), b''
+                options = SYN_OPTIONS if step.flags & SYN else b''
+                packet = tcp.segment(step.is_from_client, step.flags, payload, len(payload), options)
+                writing.append_packet(output, 0, epoch + step.time, len(packet), packet)
+                if len(output) >= CHUNK_SIZE:
+                    yield output
+                    output = bytearray()
+        yield output
+
+
+class Heads(Capture):
+    """The beginning of each connection, with a server of its own. On port 9092, a PostgreSQL login passes as Kafka."""
+
+    def _steps(self) -> Iterator[Step]:
+        left = dict.fromkeys(self._connections, HEAD_SIZE)
+        for step in itertools.takewhile(lambda one: one.time <= self._recording.end_of_heads, self._recording.steps()):
+            if (wanted := left.get(step.connection, 0)) > 0:
+                left[step.connection] -= step.size
+                yield step._replace(size=wanted) if step.size > wanted else step
+
+    def _tcp(self, connection: Connection, first: int) -> TcpConnection:
+        address = (DISGUISED_NETWORK + connection.number).to_bytes(4)
+        return TcpConnection((address, DISGUISED_PORTS[0]), (address, DISGUISED_PORTS[1]), first)

@@ -1,0 +1,84 @@
+"""Records one run of a program, and saves its capture.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import argparse
+import contextlib
+import os
+from pathlib import Path
+from typing import IO
+
+from kafkashark.base import program, saving
+
+from . import environment, process, summary
+from .events import EventFile
+from .packets import Capture
+from .recording import Recording
+from .selection import Selection, check_plugin
+from .workspace import Workspace
+
+
+def check_output(path: str) -> None:
+    if path == '-' or path.startswith(saving.DESCRIPTORS) or os.path.exists(path) and not os.path.isfile(path):
+        raise program.Failure(f'{path} is not a regular file. The standard streams belong to the program')
+    with saving.beside(os.path.realpath(path), path) as trial:
+        trial.touch()
+
+
+class Session:
+    def __init__(self, arguments: argparse.Namespace) -> None:
+        self._arguments = arguments
+        check_output(arguments.output)
+        self._workspace = Workspace(program.until_end)
+        self._agent = None if arguments.no_java_agent else environment.find_agent()
+        self._environment = environment.recording_environment(self._workspace.folder, self._agent)
+        check_plugin()
+
+    def run(self, command: list[str]) -> int:
+        """Return the program's exit status, or the negative number of the signal that has ended it."""
+        child = process.start(command, self._environment)
+        self._workspace.is_used = process.wait(child)
+        process.postpone_one_signal()
+        return child.returncode
+
+    def _key_logs(self) -> list[IO[bytes]]:
+        """Some programs prefer the user's own SSLKEYLOGFILE to ours."""
+        files: list[IO[bytes]] = [self._workspace.keys]
+        path = Path(self._environment['SSLKEYLOGFILE'])
+        with contextlib.suppress(OSError):
+            if path.parent != self._workspace.folder and path.is_file():
+                files.append(program.until_end.enter_context(path.open('rb')))
+        return files
+
+    def _write(self, key_logs: list[IO[bytes]], loss: str) -> list[str]:
+        path, ports = self._arguments.output, self._arguments.port
+        recording = Recording(EventFile(self._workspace.events.fileno()))
+        selection = Selection(recording, key_logs, ports)
+        loss = loss or 'a process was killed while its bytes were being stored' * recording.events.is_damaged
+        losses = [f'the recording is incomplete: {loss}'] * bool(loss)
+        with saving.replacing(path) as file:
+            os.fchmod(file.fileno(), 0o600)
+            note = f'It is incomplete: {loss}.' * bool(loss)
+            Capture(recording, selection.kept, selection.keys(selection.kafka), note).write(file)
+        omissions = summary.omissions(recording, selection, ports, bool(self._agent))
+        return [*losses, *omissions, *summary.conclusion(path, selection)]
+
+    def save(self) -> list[str]:
+        """Write the capture, and return what the user must know. If there is no room, write less."""
+        workspace, events, key_logs = self._workspace, self._workspace.events, self._key_logs()
+        notes = ['the program has left processes running, which are no longer recorded'] * workspace.is_used
+        no_room = 'the program could not write all of it to the temporary folder (TMPDIR). Is that disk full?'
+        loss = '' if workspace.is_intact else no_room
+        workspace.stop()
+        with contextlib.suppress(OSError):  # a test must not check an old capture instead
+            os.unlink(os.path.realpath(self._arguments.output))
+        whole = size = events.seek(0, os.SEEK_END)
+        while True:
+            try:
+                return notes + self._write(key_logs, loss)
+            except OSError as error:
+                if error.errno not in saving.NO_SPACE or not size:
+                    raise
+                size = events.truncate(size // 2)
+                loss = f'there was room for only its first {size / whole:.0%} ({error.strerror})'

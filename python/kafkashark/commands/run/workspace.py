@@ -1,0 +1,75 @@
+"""The private temporary folder of a recording, which holds all traffic and keys of the program.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import contextlib
+import fcntl
+import os
+import shutil
+import tempfile
+from collections.abc import Iterator
+from pathlib import Path
+
+PREFIX = 'kafkashark-run-'
+
+
+@contextlib.contextmanager
+def locked(folder: Path, flags: int = 0) -> Iterator[None]:
+    descriptor = os.open(folder, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
+    try:
+        fcntl.flock(descriptor, fcntl.LOCK_EX | flags)
+        yield
+    finally:
+        os.close(descriptor)
+
+
+def is_in_use(folder: Path) -> bool:
+    for environment in Path('/proc').glob('[0-9]*/environ'):
+        with contextlib.suppress(OSError):
+            if os.fsencode(folder) in environment.read_bytes():
+                return True
+    return False
+
+
+def discard(folder: Path, is_used: bool) -> None:
+    """A process that goes on may fail if it cannot open its key log, so that stays, as a link to /dev/null."""
+    if not is_used:
+        shutil.rmtree(folder, ignore_errors=True)
+        return
+    with contextlib.suppress(OSError):
+        for name in 'events', 'intact':
+            (folder / name).unlink(missing_ok=True)
+        (folder / 'null').symlink_to(os.devnull)
+        (folder / 'null').replace(folder / 'keys')
+
+
+def remove_stale() -> None:
+    """Remove what earlier runs of this user have left, for example after SIGKILL."""
+    for folder in Path(tempfile.gettempdir()).glob(f'{PREFIX}*'):
+        with contextlib.suppress(OSError), locked(folder, fcntl.LOCK_NB):
+            if folder.stat().st_uid == os.geteuid() and os.path.lexists(folder / 'keys'):  # or its run has just begun
+                discard(folder, is_in_use(folder))
+
+
+class Workspace:
+    """The files that recorder/files.c names. They stay open, in case the program empties the temporary folder."""
+
+    def __init__(self, until_end: contextlib.ExitStack) -> None:
+        remove_stale()
+        self.folder = Path(tempfile.mkdtemp(prefix=PREFIX)).absolute()
+        self.is_used = False  # by a process that outlives the run
+        until_end.enter_context(locked(self.folder))
+        until_end.callback(lambda: discard(self.folder, self.is_used))
+        for name in 'keys', 'events', 'intact':
+            (self.folder / name).touch(0o600)
+        self.events = until_end.enter_context((self.folder / 'events').open('r+b'))
+        self.keys = until_end.enter_context((self.folder / 'keys').open('rb'))
+
+    @property
+    def is_intact(self) -> bool:
+        return (self.folder / 'intact').exists()
+
+    def stop(self) -> None:
+        """End the recording of processes that are still running."""
+        (self.folder / 'events').unlink(missing_ok=True)
