@@ -71,6 +71,7 @@ SOURCE_FILES = [
     'profile',
     'pyproject.toml',
     'python',
+    'recorder',
     'schemas',
     'scripts',
 ]
@@ -159,6 +160,14 @@ class Bundle:
         shutil.copytree(TOP / 'profile/Kafka', self.runtime / 'share/wireshark/profiles/Kafka')
         self.add_launchers(*WIRESHARK_PROGRAMS, 'kafkashark-log')
 
+    def add_recorder(self) -> None:
+        """It is loaded into the user's programs, and so runs with the system's C library."""
+        folder = self.root / 'lib/kafkashark'
+        folder.mkdir(parents=True)
+        subprocess.run(['strip', '-o', folder / 'recorder.so', self.build / 'recorder/recorder.so'], check=True)
+        for name in 'extract-tls-secrets.jar', 'extract-tls-secrets.txt':
+            shutil.copy(self.build / 'recorder' / name, folder)
+
     def add_python(self) -> None:
         source = Path('/usr/lib', Path('/usr/bin/python3').resolve().name)
         target = self.runtime / 'lib' / source.name
@@ -233,6 +242,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory(dir=build) as work:
         bundle = Bundle(Path(work, 'bundle'), build)
         bundle.add_wireshark()
+        bundle.add_recorder()
         bundle.add_source(epoch)
         bundle.add_licenses()
         write_wheel(bundle)

@@ -58,6 +58,10 @@ def build_plugin(source: Path, build: Path, native: Path) -> None:
     subprocess.run(['cmake', '-S', source, '-B', build, *options], check=True)
     subprocess.run(['cmake', '--build', build], check=True)
     shutil.copytree(build / 'plugins', native / 'plugins')
+    if (build / 'recorder/CMakeFiles/run-recorder.dir').is_dir():  # on Linux with glibc
+        subprocess.run(['cmake', '--build', build, '--target', 'run-recorder'], check=True)
+        (native / 'lib/kafkashark').mkdir(parents=True)
+        shutil.copy(build / 'recorder/recorder.so', native / 'lib/kafkashark')
     (native / 'licenses').mkdir()
     shutil.copy(source / 'COPYING', native / 'licenses/kafkashark.txt')
     (native / 'bin').mkdir()
