@@ -150,6 +150,9 @@ if(TARGET fuzz)
     add_test(NAME fuzz-sanitizers COMMAND ${PROJECT_SOURCE_DIR}/scripts/fuzz --short)
     set_tests_properties(fuzz-sanitizers PROPERTIES ENVIRONMENT KAFKASHARK_BUILD=${PROJECT_BINARY_DIR} TIMEOUT 1800)
 endif()
+if(TARGET fuzz-symbols)
+    add_test(NAME fuzz-symbols COMMAND fuzz-symbols 1 20000)
+endif()
 kafkashark_test(logs logs/check.py $<TARGET_FILE:kafkashark-log>)
 kafkashark_test(logs-beside logs/beside.py $<TARGET_FILE:kafkashark-log>)
 kafkashark_test(logs-findings logs/findings.py $<TARGET_FILE:kafkashark-log>)
@@ -178,13 +181,13 @@ set(long_tests
     diagnosis-clients diagnosis-eviction diagnosis-incidents diagnosis-recovery
     fields-option-orders fields-same-values fields-shortcuts forks-commands forks-generator
     filters golden-runs legacy logs-findings logs-input logs-live manual-examples oracle-random-1 profile
-    profile-folded-lines records-compression records-looking records-random-1 statistics values-small
+    profile-folded-lines records-compression records-looking records-random-1 run-java-agent statistics values-small
     scan-cluster scan-faults scan-first-screen scan-packed scan-report scan-rings scan-rows scan-secrets scan-storage
     scan-tcpdump scan-wheel scan-whole-rings)
 
 # These tests signal or measure tshark's process, so they never share its start (shared_start/server.c).
-set_property(TEST bounds bounds-growth command-diagnose command-runner records-compression scan-watch
-    PROPERTY ENVIRONMENT_MODIFICATION KAFKASHARK_SHARED_START=unset:)
+set_property(TEST bounds bounds-growth command-diagnose command-runner records-compression run-unharmed
+    scan-watch     PROPERTY ENVIRONMENT_MODIFICATION KAFKASHARK_SHARED_START=unset:)
 
 get_directory_property(all_tests TESTS)
 foreach(name ${all_tests})

@@ -123,7 +123,7 @@ has_sent_close_notify(const kafka_connection *connection, kafka_moment now)
            now.ns - connection->from_client->last_data.ns <= MAX_ALERT_DELAY;
 }
 
-/* python/kafkashark/commands/run/packets.py puts this option into each SYN. */
+/* python/kafkashark/commands/run/packets.py puts this option into each segment. */
 static bool
 has_mark_of_recording(const kafka_tcp_segment *segment)
 {
@@ -140,10 +140,10 @@ kafka_apply_flags(kafka_direction *direction, const kafka_tcp_segment *segment, 
     kafka_connection *connection = direction->connection;
     bool is_from_client = kafka_is_from_client(direction), is_reset = (segment->flags & TH_RST) != 0;
 
-    if (segment->flags & TH_SYN && connection->opened.frame == 0) {
+    if (segment->flags & TH_SYN && connection->opened.frame == 0)
         connection->opened = now;
+    if (connection->first_seen.frame == now.frame)
         connection->is_synthetic = has_mark_of_recording(segment);
-    }
     if (!is_reset && (!is_from_client || segment->flags & TH_ACK))
         connection->is_established = true;
     if (new_bytes > 0) {

@@ -168,6 +168,31 @@ def test_rejection_keeps_the_general_cause(tmp_path, presented, name, code, caus
     assert not cause or phrase in found[cause]['summary']
 
 
+@pytest.mark.parametrize('cut', range(1, 8))
+@pytest.mark.parametrize('side', [BROKER, CLIENT])
+def test_segment_ends_within_the_head_of_a_record(tmp_path, side, cut):
+    def build(net):
+        client = hello(net)
+        flight = message(2, b'\3\3' + bytes(33) + b'\xc0\x2b\0') + certificates(certificate()) + message(14)
+        for sender, octets in (BROKER, flight), (CLIENT, alert(48)):
+            for part in filter(None, [octets[:cut], octets[cut:]] if sender == side else [octets]):
+                client.send(sender, part)
+        client.close()
+
+    assert 'unknown_ca' in alarms(build, tmp_path)['untrusted_certificate']['evidence']
+
+
+@pytest.mark.parametrize('cut', range(5, 8))
+def test_segment_ends_within_the_head_of_the_client_hello(tmp_path, cut):
+    def build(net):
+        client, octets = net.connect(), message(1, b'\3\3' + bytes(33) + b'\0\2\xc0\x2b\1\0')
+        client.send(CLIENT, octets[:cut])
+        client.send(CLIENT, octets[cut:])
+        end(client, BROKER, alert(40))
+
+    assert 'tls_handshake_failed' in alarms(build, tmp_path)
+
+
 def test_expired_certificate_of_the_client(tmp_path):
     def build(net):
         client = tls12(net, asks=True)

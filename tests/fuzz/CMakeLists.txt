@@ -22,6 +22,14 @@ add_executable(fuzz-overlay overlay.c mutate.c session.c ${PROJECT_SOURCE_DIR}/t
 target_include_directories(fuzz-overlay PRIVATE ${PROJECT_SOURCE_DIR}/tests/lib)
 target_link_libraries(fuzz-overlay PRIVATE kafka-written kafka-generated wiretap)
 
+# The recorder's reader of ELF files
+if(TARGET run-recorder)
+    add_executable(fuzz-symbols symbols.c mutate.c ${PROJECT_SOURCE_DIR}/recorder/symbols.c)
+    target_include_directories(fuzz-symbols PRIVATE ${PROJECT_SOURCE_DIR})
+    target_compile_definitions(fuzz-symbols PRIVATE _GNU_SOURCE)
+    target_link_libraries(fuzz-symbols PRIVATE epan)        # for GLib
+endif()
+
 if(KAFKASHARK_LIBFUZZER)
     target_compile_definitions(fuzz PRIVATE KAFKASHARK_LIBFUZZER)
     target_compile_options(kafka-written PRIVATE -fsanitize=fuzzer-no-link)

@@ -166,16 +166,13 @@ def check_docs(report, folder):
     """Runs the commands in docs/regression-tests.md, with a recording of ours."""
     with open(os.path.join(kafkatest.ROOT, 'docs', 'regression-tests.md'), encoding='utf-8') as file:
         manual = file.read()
-    commands = re.findall(r'^(?: +run: )?(kafkashark golden .*)', manual, re.M)
+    commands = re.findall(r'^ *(kafkashark golden .*)', manual, re.M)
     report.check(len(commands) > 3, 'docs/regression-tests.md has no commands: %s' % commands)
-    shutil.copy(RUNS[0], os.path.join(folder, 'test.pcap'))
+    shutil.copy(RUNS[0], os.path.join(folder, 'test.pcapng'))
     os.mkdir(os.path.join(folder, 'tests'))
     os.symlink(os.path.join(kafkatest.ROOT, 'scripts', 'kafkashark'), os.path.join(folder, 'usr/bin/kafkashark'))
     shutil.copy(os.path.join(folder, 'expected.txt'), os.path.join(folder, 'tests'))
-    example = re.search(r'```python\n(.*?)```', manual, re.S)[1]
-    with open(os.path.join(folder, 'test_example.py'), 'w', encoding='utf-8') as file:
-        file.write(example)
-    for command in [*commands, "'%s' -c 'import test_example; test_example.test_kafka_messages()'" % sys.executable]:
+    for command in commands:
         done = subprocess.run(command, shell=True, cwd=folder, env=dict(os.environ, PATH=search_path(folder)),
                               stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, check=False, timeout=TIMEOUT)
         report.check(done.returncode == 0, '%s: %s' % (command, done.stderr.decode()))

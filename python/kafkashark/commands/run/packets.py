@@ -13,16 +13,15 @@ from kafkashark.capture.merging import Feed
 from kafkashark.capture.segments import MAX_SEGMENT, PUSH, RAW_IP, SYN, TcpConnection
 from kafkashark.capture.streams import CHUNK_SIZE
 
-from .recording import HEAD_SIZE, Connection, Recording
+from .recording import Connection, Recording
 from .sockets import Step
 
 TLS_KEY_LOG = 0x544C534B  # the type of secrets
 COMMENT = "Recorded at a program's sockets by kafkashark run. The IP and TCP headers are synthetic."
-# A window scale, so that the window is never full, and an experimental option that marks the connection for
-# plugin/conversation/sequence.c. Unlike the comment, it survives merging and conversion.
-SYN_OPTIONS = b'\x01\x03\x03\x0e' + b'\xfd\x0ckafkashark'
+# An experimental TCP option, for plugin/conversation/sequence.c. Unlike the comment, it survives merging and conversion.
+MARK = b'\xfd\x0ckafkashark'
+WINDOW_SCALE = b'\x01\x03\x03\x0e'  # so that the window is never full
 MAX_HEADER, MAX_HEADER_DELAY = 5, 10_000_000  # bytes and nanoseconds
-DISGUISED_NETWORK, DISGUISED_PORTS = 10 << 24, (61001, 61002)  # ports that no dissector has
 
 
 def continues(header: Step, step: Step | None) -> bool:
@@ -68,25 +67,10 @@ class Capture(Feed):
                 continue
             for start in range(0, step.size or 1, MAX_SEGMENT):
                 payload, header = header + read(step.offset + start, min(MAX_SEGMENT, step.size - start)), b''
-                options = SYN_OPTIONS if step.flags & SYN else b''
+                options = WINDOW_SCALE + MARK if step.flags & SYN else MARK
                 packet = tcp.segment(step.is_from_client, step.flags, payload, len(payload), options)
                 writing.append_packet(output, 0, epoch + step.time, len(packet), packet)
                 if len(output) >= CHUNK_SIZE:
                     yield output
                     output = bytearray()
         yield output
-
-
-class Heads(Capture):
-    """The beginning of each connection, with a server of its own. On port 9092, a PostgreSQL login passes as Kafka."""
-
-    def _steps(self) -> Iterator[Step]:
-        left = dict.fromkeys(self._connections, HEAD_SIZE)
-        for step in itertools.takewhile(lambda one: one.time <= self._recording.end_of_heads, self._recording.steps()):
-            if (wanted := left.get(step.connection, 0)) > 0:
-                left[step.connection] -= step.size
-                yield step._replace(size=wanted) if step.size > wanted else step
-
-    def _tcp(self, connection: Connection, first: int) -> TcpConnection:
-        address = (DISGUISED_NETWORK + connection.number).to_bytes(4)
-        return TcpConnection((address, DISGUISED_PORTS[0]), (address, DISGUISED_PORTS[1]), first)

@@ -13,9 +13,11 @@ from kafkashark.base import program, saving
 
 from . import environment, process, summary
 from .events import EventFile
+from .heads import check_plugin
+from .keys import Keys
 from .packets import Capture
 from .recording import Recording
-from .selection import Selection, check_plugin
+from .selection import Selection
 from .workspace import Workspace
 
 
@@ -54,13 +56,13 @@ class Session:
     def _write(self, key_logs: list[IO[bytes]], loss: str) -> list[str]:
         path, ports = self._arguments.output, self._arguments.port
         recording = Recording(EventFile(self._workspace.events.fileno()))
-        selection = Selection(recording, key_logs, ports)
+        selection = Selection(recording, Keys(recording, key_logs), ports)
         loss = loss or 'a process was killed while its bytes were being stored' * recording.events.is_damaged
         losses = [f'the recording is incomplete: {loss}'] * bool(loss)
         with saving.replacing(path) as file:
             os.fchmod(file.fileno(), 0o600)
             note = f'It is incomplete: {loss}.' * bool(loss)
-            Capture(recording, selection.kept, selection.keys(selection.kafka), note).write(file)
+            Capture(recording, selection.kept, selection.keys, note).write(file)
         omissions = summary.omissions(recording, selection, ports, bool(self._agent))
         return [*losses, *omissions, *summary.conclusion(path, selection)]
 

@@ -67,8 +67,7 @@ def omissions(recording: Recording, selection: Selection, named_ports: list[int]
 
 
 def conclusion(path: str, selection: Selection) -> Iterator[str]:
-    has_keys = bool(selection.keys(selection.kafka))
-    if secrets := ['a SASL login'] * selection.has_login + ['TLS keys'] * has_keys:
+    if secrets := ['a SASL login'] * selection.has_login + ['TLS keys'] * bool(selection.keys):
         revealed = 'the password or token, and all records' if selection.has_login else 'all records'
         yield f'the capture holds {" and ".join(secrets)}, and so reveals {revealed}. Do not upload it from CI'
 

@@ -1,0 +1,60 @@
+"""Lets tshark read the beginnings of recorded connections.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import ipaddress
+import itertools
+from collections.abc import Iterator, Sequence
+
+from kafkashark.base import system
+from kafkashark.base.program import Failure
+from kafkashark.capture.merging import Feed, InMemory
+from kafkashark.capture.segments import TcpConnection
+from kafkashark.capture.writing import section_block
+from kafkashark.tshark.runner import Tshark
+
+from .packets import Capture
+from .recording import HEAD_SIZE, Connection, Recording
+from .sockets import Step
+
+NETWORK, CLIENT_PORT, SERVER_PORT = 10 << 24, 61001, 61002  # no dissector has these ports
+
+
+class Heads(Capture):
+    """Each connection gets a server of its own, and no known port. On 9092, a PostgreSQL login passes as Kafka."""
+
+    def _steps(self) -> Iterator[Step]:
+        left = dict.fromkeys(self._connections, HEAD_SIZE)
+        for step in itertools.takewhile(lambda one: one.time <= self._recording.end_of_heads, self._recording.steps()):
+            if (wanted := left.get(step.connection, 0)) > 0:
+                left[step.connection] -= step.size
+                yield step._replace(size=wanted) if step.size > wanted else step
+
+    def _tcp(self, connection: Connection, first: int) -> TcpConnection:
+        address = (NETWORK + connection.number).to_bytes(4)
+        return TcpConnection((address, CLIENT_PORT), (address, SERVER_PORT), first)
+
+
+def rows(capture: Feed, display_filter: str, fields: Sequence[str]) -> Iterator[list[str]]:
+    options = ['-n', '-okafka.headers_only:TRUE', '-Y', display_filter, '-Tfields', *(f'-e{name}' for name in fields)]
+    with system.default_settings() as variables:
+        tshark = Tshark(capture, options, variables=variables)
+        with tshark.output() as output:
+            yield from (line.decode(errors='replace').rstrip('\n').split('\t') for line in output)
+    if tshark.status:
+        raise Failure(tshark.message)
+
+
+def dissect(
+    recording: Recording, connections: list[Connection], keys: bytes, display_filter: str, *fields: str
+) -> Iterator[tuple[Connection, list[str]]]:
+    """Yield the connection and the fields of each frame that matches."""
+    if connections:
+        for address, *values in rows(Heads(recording, connections, keys), display_filter, ['ip.src', *fields]):
+            yield recording.connections[int(ipaddress.ip_address(address)) - NETWORK], values
+
+
+def check_plugin() -> None:
+    """Raise Failure now, and not after a long run."""
+    list(rows(InMemory(section_block()), 'kafka', ['ip.src']))

@@ -1,0 +1,49 @@
+"""A producer for the programs that the tests record.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import socket
+import ssl
+
+import kafkarecords
+from kafkatraffic import Traffic
+
+
+def dial(port, pem=None, host='127.0.0.1'):
+    """With `pem`, use TLS and trust that certificate. The context does not look at SSLKEYLOGFILE."""
+    connection = socket.create_connection((host, port))
+    if pem is None:
+        return connection
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    if pem:
+        context.load_verify_locations(pem)
+    return context.wrap_socket(connection, server_hostname=host)
+
+
+class Producer:
+    def __init__(self, connection):
+        self.socket, self.builder = connection, Traffic().connect('small')
+        self.socket.sendall(self.builder.request_bytes('ApiVersions', 0))
+        self.read()
+
+    def request(self, key, size=1):
+        return self.builder.produce_bytes(kafkarecords.batch([kafkarecords.record(0, key.encode(), b'v' * size)]))
+
+    def send(self, key, size=1):
+        self.socket.sendall(self.request(key, size))
+        return self
+
+    def read(self):
+        left = int.from_bytes(self.socket.recv(4))
+        while left:
+            left -= len(self.socket.recv(left))
+        return self
+
+    def produce(self, key, size=1):
+        return self.send(key, size).read()
+
+    def await_response(self):
+        """Wait until the response has arrived, and leave it unread."""
+        self.socket.recv(1, socket.MSG_PEEK)
+        return self

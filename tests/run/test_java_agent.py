@@ -1,0 +1,61 @@
+"""Java's TLS is decrypted with the keys of the agent.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import contextlib
+import re
+import shutil
+import ssl
+from pathlib import Path
+
+import pytest
+
+import kafkarecords
+import mock_broker
+from kafkatraffic import Traffic
+
+SOURCE = """import java.io.*; import java.nio.file.*; import java.security.*; import javax.net.ssl.*;
+public class Replay { public static void main(String[] a) throws Exception {
+    KeyStore store = KeyStore.getInstance("JKS"); store.load(null, null);
+    store.setCertificateEntry("broker", java.security.cert.CertificateFactory.getInstance("X.509")
+        .generateCertificate(new FileInputStream("trusted.pem")));
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX"); trust.init(store);
+    SSLContext context = SSLContext.getInstance("TLS"); context.init(null, trust.getTrustManagers(), null);
+    for (String port : a)
+    try (var socket = context.getSocketFactory().createSocket("127.0.0.1", Integer.parseInt(port))) {
+        socket.getOutputStream().write(Files.readAllBytes(Path.of("request")));
+        var input = new DataInputStream(socket.getInputStream()); input.readNBytes(input.readInt());
+    }
+}}"""
+
+
+@pytest.fixture
+def java(run, pem, build_dir, require_tool):
+    if not (build_dir / 'recorder/extract-tls-secrets.jar').is_file():
+        pytest.skip('the agent is missing: scripts/deps --java-agent')
+    (run.folder / 'Replay.java').write_text(SOURCE)
+    (run.folder / 'trusted.pem').write_text(re.search('-+BEGIN CERT.*', Path(pem).read_text(), re.S)[0])
+    request = Traffic().connect().produce_bytes(kafkarecords.batch([kafkarecords.record(0, b'a', b'v')]))
+    (run.folder / 'request').write_bytes(request)
+    return [require_tool('java'), '-XX:TieredStopAtLevel=1', 'Replay.java']
+
+
+def test_both_versions_of_tls_with_an_agent_in_a_path_with_spaces(run, java, tls, tls12, build_dir):
+    shutil.copy(build_dir / 'recorder/extract-tls-secrets.jar', run.folder / 'my agent.jar')
+    assert run([*java, tls, tls12, tls, tls12], variables={'KAFKASHARK_JAVA_AGENT': 'my agent.jar'}).stdout == ''
+    assert run.keys() == ['a'] * 4
+
+
+def test_made_up_session_ids_in_another_order(run, java, pem):
+    """These servers issue tickets. The shell reverses the key log, as concurrent handshakes might."""
+    with contextlib.ExitStack() as stack:
+        contexts = [mock_broker.tls_context(pem, ssl.TLSVersion.TLSv1_2) for _ in range(3)]
+        ports = [stack.enter_context(mock_broker.listening(tls=context)) for context in contexts]
+        run(['sh', '-c', '"$@" && tac "$SSLKEYLOGFILE" >keys && cat keys >"$SSLKEYLOGFILE"', 'sh', *java, *ports])
+    assert run.keys() == ['a'] * 3
+
+
+def test_without_the_agent(run, java, tls):
+    errors = run([*java, tls], '--no-java-agent').stderr
+    assert 'Java needs the agent' in errors and 'extract-tls-secrets.jar' not in errors

@@ -1,0 +1,54 @@
+"""confluent-kafka, whose wheel hides its OpenSSL, and the manual's recipe for pytest.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import os
+import re
+import shutil
+import sys
+from pathlib import Path
+
+import confluent_kafka
+import pytest
+
+import kafkatest
+
+PRODUCER = """import os, sys, confluent_kafka
+producer = confluent_kafka.Producer({{'bootstrap.servers': '127.0.0.1:{port}', 'security.protocol': 'SASL_SSL',
+    'ssl.ca.location': {pem!r}, 'sasl.mechanism': 'PLAIN', 'sasl.username': 'app', 'sasl.password': 'test-password'}})
+for i in range(20): producer.produce('orders', os.environ.get('STATE', 'placed'), f'{{i:02}}')
+sys.exit(producer.flush(300))"""
+
+
+@pytest.mark.parametrize('listener', ['tls', 'tls12'])
+def test_sasl_ssl(run, pem, request, listener):
+    port = request.getfixturevalue(listener)
+    done = run(PRODUCER.format(port=port, pem=pem))
+    assert run.keys() == [f'{i:02}' for i in range(20)]
+    assert 'holds a SASL login and TLS keys' in done.stderr and 'incomplete' not in done.stderr
+    assert re.search(
+        rf'run.pcapng has \d Kafka connections?.*\n +kafkashark diagnose run.pcapng --port {port}\n$', done.stderr
+    )
+
+
+def test_stripped_library_runs_and_the_missing_keys_are_reported(run, pem, tls, require_tool):
+    package = Path(confluent_kafka.__file__).parent
+    for folder in package, package.with_suffix('.libs'):
+        shutil.copytree(folder, run.folder / folder.name)
+    run.execute([require_tool('strip'), *run.folder.glob('*.libs/librdkafka*')])
+    errors = run(PRODUCER.format(port=tls, pem=pem), '--port', tls).stderr
+    assert re.search(f'logged no TLS keys.*\n +sudo tcpdump .* port {tls}\n', errors) and 'holds' not in errors
+    assert 'tls_not_decrypted' in run.findings('--port', tls)
+
+
+def test_recipe_for_pytest(run, pem, tls):
+    manual = Path(kafkatest.ROOT, 'docs/regression-tests.md').read_text('utf-8')
+    (run.folder / 'test_recipe.py').write_text(re.search(r'```python\n(.*?)```', manual, re.S)[1])
+    (run.folder / 'place_orders.py').write_text(PRODUCER.format(port=tls, pem=pem))
+    run([sys.executable, 'place_orders.py'])
+    (run.folder / 'expected.txt').write_text(run.output('golden', '--stable'))
+    (run.folder / 'kafkashark').symlink_to(run.launcher)
+    command, variables = [sys.executable, '-m', 'pytest'], {'PATH': f'{run.folder}:{os.environ["PATH"]}'}
+    assert '1 passed' in run.execute(command, variables=variables).stdout
+    assert 'cancelled' in run.execute(command, status=1, variables=variables | {'STATE': 'cancelled'}).stdout

@@ -1,0 +1,61 @@
+"""Mistakes and unsupported systems fail before the program starts, and a capture named `run` is still diagnosed.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import shutil
+import sys
+from pathlib import Path
+
+import pytest
+
+import kafkatest
+
+MARK = ['--', 'touch', 'started']
+
+
+@pytest.mark.parametrize(
+    ('words', 'variables', 'phrase'),
+    [
+        (['-o', 'absent/run.pcapng', *MARK], {}, 'absent/run.pcapng: No such file'),
+        (['-o', 'tmp', *MARK], {}, 'not a regular file'),
+        (['-o', '-', *MARK], {}, 'not a regular file'),
+        (MARK, {}, 'required: -o'),
+        (['-o', 'run.pcapng', 'touch', 'started'], {}, 'must follow --'),
+        (['-o', 'run.pcapng', '--port', 'x', *MARK], {}, 'not a port'),
+        (['-o', 'run.pcapng', *MARK], {'KAFKASHARK_JAVA_AGENT': 'absent.jar'}, 'absent.jar'),
+        (['-o', 'run.pcapng', *MARK], kafkatest.BUILTIN, 'does not load the Kafkashark plugin'),
+    ],
+)
+def test_mistakes(run, words, variables, phrase):
+    assert phrase in run.execute([run.launcher, 'run', *words], status=125, variables=variables).stderr
+    assert list(run.folder.rglob('*')) == [run.temporary]
+
+
+@pytest.mark.parametrize('library', [None, b'for another C library'])
+def test_missing_or_unusable_library(run, library):
+    (folder := run.folder / 'build/recorder').mkdir(parents=True)
+    if library:
+        (folder / 'recorder.so').write_bytes(library)
+    done = run(MARK[1:], '--port', 9094, status=125, variables={'KAFKASHARK_BUILD': str(folder.parent)})
+    assert ('needs glibc' if library else 'is not installed') in done.stderr
+    assert done.stderr.endswith('tcp port 9094\n') and not (run.folder / 'started').exists()
+
+
+def test_other_system(run):
+    code = """import sys; from kafkashark import command; from kafkashark.base import system
+system.IS_LINUX = False; sys.modules.update(fcntl=None, resource=None); command.main()"""
+    variables = {'PYTHONPATH': str(Path(kafkatest.ROOT, 'python'))}
+    done = run.execute([sys.executable, '-c', code, 'run', '-o', 'a.pcapng', *MARK], status=125, variables=variables)
+    assert 'only on Linux' in done.stderr and 'sudo tcpdump' in done.stderr
+
+
+@pytest.mark.parametrize('is_folder', [False, True])
+def test_capture_named_run(run, is_folder):
+    if is_folder:
+        (run.folder / 'run').mkdir()
+    shutil.copy(Path(kafkatest.ROOT, 'pcaps/demo.pcap'), run.folder / 'run')
+    for more in [], ['--port', '9092'], ['--', '-o', 'kafka.slow_ms:200']:
+        expected = run.execute([run.launcher, 'diagnose', 'run', *more]).stdout
+        assert 'Kafka diagnosis' in expected and run.execute([run.launcher, 'run', *more]).stdout == expected
+    assert run(['echo', 'recorded']).stdout == 'recorded\n'
