@@ -29,6 +29,9 @@
 #define TICK_MS      10 /* the kernel's idle times may be too long by this much */
 #define STATE_CLOSED 7  /* TCP_CLOSE of <netinet/tcp.h>, whose struct tcp_info lacks the counters */
 
+/* A process without TCP makes no additional system calls. A sandbox, such as a browser's, may forbid them. */
+static bool uses_tcp;
+
 static uint64_t
 now(void)
 {
@@ -36,6 +39,12 @@ now(void)
 
     syscall(SYS_clock_gettime, CLOCK_MONOTONIC, &time);
     return (uint64_t)time.tv_sec * 1000000000 + (uint64_t)time.tv_nsec;
+}
+
+static uint64_t
+before(uint64_t time, uint32_t idle_ms)
+{
+    return time - MIN((MAX(idle_ms, TICK_MS) - TICK_MS) * UINT64_C(1000000), time);
 }
 
 static bool
@@ -59,21 +68,24 @@ kafka_begin_event(int fd, kafka_event_kind kind, kafka_event *event)
     int saved = errno;
     struct tcp_info tcp = { 0 };
     uint64_t cookie = 0;
-    bool is_tcp = kafka_is_recording() && get_option(fd, IPPROTO_TCP, TCP_INFO, &tcp, sizeof tcp) &&
+    bool is_tcp = (uses_tcp || kind == KAFKA_CONNECTS) && kafka_is_recording() &&
+                  get_option(fd, IPPROTO_TCP, TCP_INFO, &tcp, sizeof tcp) &&
                   get_option(fd, SOL_SOCKET, SO_COOKIE, &cookie, sizeof cookie);
 
     if (is_tcp) {
-        uint64_t time = now(), idle = (MAX(tcp.tcpi_last_data_recv, TICK_MS) - TICK_MS) * UINT64_C(1000000);
-        uint64_t unread = queued_bytes(fd, SIOCINQ);
+        uses_tcp = true;
+        uint64_t time = now(), unread = queued_bytes(fd, SIOCINQ);
         *event = (kafka_event){
             .magic = "\xf3KsEvnt",
             .cookie = cookie,
             .time = time,
-            .arrival = time - MIN(idle, time),
+            .arrival = before(time, tcp.tcpi_last_data_recv),
+            .last_ack = before(time, tcp.tcpi_last_ack_recv),
             .received = tcp.tcpi_bytes_received,
             .consumed = tcp.tcpi_bytes_received - MIN(unread, tcp.tcpi_bytes_received),
             .written = tcp.tcpi_bytes_acked > 0 ? tcp.tcpi_bytes_acked + queued_bytes(fd, SIOCOUTQ) : 0,
             .round_trip = tcp.tcpi_rtt,
+            .process = (uint32_t)syscall(SYS_getpid),
             .kind = kind,
             .state = tcp.tcpi_state,
         };
@@ -120,7 +132,7 @@ void
 kafka_store_failure(kafka_event *event, int error)
 {
     event->kind = KAFKA_FAILS;
-    event->error = (uint32_t)error;
+    event->error = (uint16_t)error;
     kafka_store_event(event, NULL, 0);
 }
 
@@ -145,11 +157,10 @@ kafka_store_close(int fd)
     errno = saved;
 }
 
-/* The kernel closes the remaining sockets of a process that exits. */
-__attribute__((destructor)) static void
-close_all(void)
+static void
+for_each_descriptor(void (*visit)(int fd))
 {
-    long folder = kafka_is_recording() ? syscall(SYS_openat, AT_FDCWD, "/proc/self/fd", O_RDONLY | O_CLOEXEC) : -1;
+    long folder = syscall(SYS_openat, AT_FDCWD, "/proc/self/fd", O_RDONLY | O_CLOEXEC);
     struct dirent64 entries[4];
 
     if (folder < 0)
@@ -161,9 +172,34 @@ close_all(void)
             for (const char *digit = entry->d_name; *digit >= '0'; digit++)
                 fd = fd * 10 + (*digit - '0');
             if (entry->d_type == DT_LNK)
-                kafka_store_close(fd);
+                visit(fd);
             at += entry->d_reclen;
         }
     }
     syscall(SYS_close, folder);
+}
+
+static void
+notice_socket(int fd)
+{
+    kafka_begin_event(fd, KAFKA_CONNECTS, &(kafka_event){ 0 });
+}
+
+/* A process may inherit a connection. */
+__attribute__((constructor)) static void
+notice_all(void)
+{
+    int saved = errno;
+
+    if (kafka_is_recording())
+        for_each_descriptor(notice_socket);
+    errno = saved;
+}
+
+/* The kernel closes the remaining sockets of a process that exits. */
+__attribute__((destructor)) static void
+close_all(void)
+{
+    if (uses_tcp)
+        for_each_descriptor(kafka_store_close);
 }

@@ -30,14 +30,16 @@ typedef struct {
     uint64_t cookie; /* identifies the socket in all processes */
     uint64_t time;
     uint64_t arrival;  /* by then, all bytes in `received` had arrived */
+    uint64_t last_ack; /* by then, the peer's last segment had arrived, which may be its FIN */
     uint64_t received; /* by the kernel */
     uint64_t consumed; /* by the program */
     uint64_t written;  /* by the program; 0 before the connection is established */
     uint32_t size;
     uint32_t round_trip; /* in microseconds */
-    uint32_t error;      /* errno */
-    uint16_t kind;
-    uint16_t state; /* of TCP */
+    uint32_t process;
+    uint16_t error; /* errno */
+    uint8_t kind;
+    uint8_t state; /* of TCP */
 } kafka_event;
 
 /* These functions keep errno. */
@@ -48,7 +50,7 @@ bool kafka_begin_event(int fd, kafka_event_kind kind, kafka_event *event);
 /** Stores the event with the first `size` bytes of `data`. A read gets the current time. */
 void kafka_store_event(kafka_event *event, const struct iovec *data, size_t size);
 
-/** Stores the two addresses, unless the call has only asked for the result of an earlier connect(). */
+/** Stores the two addresses, unless the socket was already connecting or connected. */
 void kafka_store_connect(int fd, kafka_event *event, const struct sockaddr *peer, socklen_t length);
 
 void kafka_store_failure(kafka_event *event, int error);

@@ -13,10 +13,17 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
+#include <sys/statfs.h>
 #include <sys/syscall.h>
 #include <unistd.h>
+
+#include "wrapper.h"
+
+#define MAX_RESERVE (64 << 20) /* bytes of the disk that are left for the program; at most an eighth of it */
 
 static const char *const names[KAFKA_FILE_COUNT] = { "/events", "/keys", "/intact" };
 static char paths[KAFKA_FILE_COUNT][PATH_MAX];
@@ -30,7 +37,7 @@ start(void)
         return;
     has_started = true;
 
-    const char *folder = secure_getenv("KAFKASHARK_RECORDING"), *key_log = getenv("SSLKEYLOGFILE");
+    const char *folder = secure_getenv("KAFKASHARK_RECORDING");
     if (!folder || strlen(folder) >= PATH_MAX - NAME_MAX)
         return;
     for (int file = 0; file < KAFKA_FILE_COUNT; file++)
@@ -38,8 +45,6 @@ start(void)
 
     int saved = errno;
     is_on = syscall(SYS_faccessat, AT_FDCWD, paths[KAFKA_EVENTS], W_OK) == 0;
-    if (!is_on && key_log && strcmp(key_log, paths[KAFKA_KEYS]) == 0)
-        unsetenv("SSLKEYLOGFILE"); /* Python raises an exception if it cannot open that file */
     errno = saved;
 }
 
@@ -48,6 +53,16 @@ kafka_is_recording(void)
 {
     start();
     return is_on;
+}
+
+static bool
+has_room(long fd, long size)
+{
+    struct statfs disk;
+
+    if (syscall(SYS_fstatfs, fd, &disk) != 0 || disk.f_blocks == 0)
+        return true;
+    return disk.f_bavail * disk.f_bsize >= size + MIN(disk.f_blocks * disk.f_bsize / 8, MAX_RESERVE);
 }
 
 /* Beyond RLIMIT_FSIZE, a write raises SIGXFSZ, which would end the program. */
@@ -59,6 +74,8 @@ write_all(long fd, const struct iovec *pieces, int count)
 
     for (int i = 0; i < count; i++)
         size += (long)pieces[i].iov_len;
+    if (!has_room(fd, size))
+        return false;
     sigemptyset(&too_large);
     sigaddset(&too_large, SIGXFSZ);
     sigprocmask(SIG_BLOCK, &too_large, &before);
@@ -83,4 +100,14 @@ kafka_append(kafka_file file, const struct iovec *pieces, int count)
     if (fd >= 0)
         syscall(SYS_close, fd);
     errno = saved;
+}
+
+/* Python raises an exception if it cannot open SSLKEYLOGFILE, as after a change of its user. */
+WRAPPER(FILE *, fopen64, (const char *path, const char *mode))
+{
+    FILE *file = NEXT(fopen64)(path, mode);
+
+    if (!file && path && *path && strcmp(path, paths[KAFKA_KEYS]) == 0)
+        return NEXT(fopen64)("/dev/null", mode);
+    return file;
 }

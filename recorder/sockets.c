@@ -4,25 +4,11 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include <dlfcn.h>
 #include <errno.h>
 #include <stddef.h>
 
 #include "events.h"
-
-/*
- * Begins the function that the program gets for `name`, and declares NEXT(name), which it would get otherwise. That is
- * looked up at the start, because dlsym() is not safe in a signal handler and resets dlerror().
- */
-#define WRAPPER(type, name, parameters)                                                \
-    __attribute__((visibility("default"))) type wrap_##name parameters __asm__(#name); \
-    static __typeof__(wrap_##name) *next_##name;                                       \
-    __attribute__((constructor)) static void find_##name(void)                         \
-    {                                                                                  \
-        next_##name = dlsym(RTLD_NEXT, #name);                                         \
-    }                                                                                  \
-    type wrap_##name parameters
-#define NEXT(name) (next_##name ? next_##name : (find_##name(), next_##name))
+#include "wrapper.h"
 
 /* `pieces` is evaluated only if the kernel has accepted it. */
 #define TRANSFER(kind, name, parameters, arguments, pieces, count, flags)                 \

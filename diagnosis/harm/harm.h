@@ -124,6 +124,7 @@ typedef struct {
     uint64_t retransmissions;
     uint64_t stalls;   /* connections on which bytes have waited long for a retransmission or a zero window */
     bool is_encrypted; /* any of the connections uses TLS, apart from `failed_tls` */
+    bool is_synthetic; /* any of them was recorded at its socket, which shows no retransmissions or stalls */
 } kafka_peer;
 
 /** The bytes of TCP payload in one direction, without retransmissions. */

@@ -68,6 +68,7 @@ on_retired(const kafka_event *event)
     peer->resets += connection->is_established && connection->is_reset && connection->closed_by == KAFKA_BROKER;
     peer->stalls += MAX(client->path.longest_stall, broker->path.longest_stall) > kafka_slow_ms * KAFKA_MILLISECOND;
     peer->is_encrypted |= (connection->tls.is_used && !is_failed_tls(connection)) || undecrypted > 0;
+    peer->is_synthetic |= connection->is_synthetic;
 }
 
 const kafka_analyzer kafka_peers_analyzer = { .on_retired = on_retired };
@@ -135,6 +136,8 @@ append_health(GString *page, const kafka_peer *sum, bool has_problems)
         g_string_append_printf(page, "TCP shows %s.\n", faults->str);
     else if (sum->to_broker == 0 || sum->from_broker == 0)
         g_string_append(page, "Data flows in one direction only.\n");
+    else if (sum->is_synthetic)
+        g_string_append(page, "No connection was refused or reset.\n");
     else if (has_problems) /* such as a pause of a broker, which no counter of a connection shows */
         g_string_append(page, "TCP shows no loss or refused connections.\n");
     else
@@ -158,6 +161,7 @@ kafka_append_encrypted_peers(GString *page, bool has_problems)
         sum.failed_connections += peer->failed_connections;
         sum.failed_tls += peer->failed_tls;
         sum.resets += peer->resets;
+        sum.is_synthetic |= peer->is_synthetic;
     }
     if (sum.undecrypted > (sum.to_broker + sum.from_broker) / 2) {
         g_string_append(page, "\nMost traffic is encrypted. ");

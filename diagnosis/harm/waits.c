@@ -240,8 +240,9 @@ is_still_waiting(const kafka_event *event, const kafka_request *request)
     const connection_state *state = event->state;
     const uint32_t *last_blackout = kafka_table_get(&blackouts, (kafka_key){ 0 });
 
-    return event->connection->from_client->last_acknowledgment >= request->sent.frame && !request->is_cut_by_close &&
-           !state->stalls[true].is_reported && *last_blackout < request->sent.frame &&
+    return event->connection->from_client->last_acknowledgment >= request->sent.frame &&
+           !event->connection->is_synthetic && !request->is_cut_by_close && !state->stalls[true].is_reported &&
+           *last_blackout < request->sent.frame &&
            event->now.ns - state->last_segment < MAX_SILENCE + request->wait_ms * KAFKA_MILLISECOND;
 }
 

@@ -61,3 +61,14 @@ def test_request_may_not_have_arrived(tmp_path):
 
     assert 'network' not in found(gives_up, tmp_path, False)['unanswered']['evidence']
     assert 'whether the network has delivered' in found(gives_up, tmp_path, True)['unanswered']['evidence']
+
+
+def test_synthetic_ack_is_no_proof_of_delivery(tmp_path):
+    def waits(net, _):
+        other = net.connect('other').metadata()
+        net.connect().ask('Metadata', 4).ask('Metadata', 4).answer()
+        net.pause(20_000)
+        other.metadata()
+
+    assert "acknowledged by the broker's host" in str(found(waits, tmp_path, False))
+    assert "acknowledged by the broker's host" not in str(found(waits, tmp_path, True))

@@ -58,4 +58,4 @@ def test_made_up_session_ids_in_another_order(run, java, pem):
 
 def test_without_the_agent(run, java, tls):
     errors = run([*java, tls], '--no-java-agent').stderr
-    assert 'Java needs the agent' in errors and 'extract-tls-secrets.jar' not in errors
+    assert 'Java logs none with --no-java-agent' in errors and 'extract-tls-secrets.jar' not in errors

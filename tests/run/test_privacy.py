@@ -3,9 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import os
 import re
-import signal
 import subprocess
 
 import pytest
@@ -60,14 +58,13 @@ def test_capture_is_private_and_replaces_the_old_one(run, plain):
 
 
 def test_folder_of_a_killed_run_is_removed_but_not_that_of_a_live_one(run, plain):
-    command = run.command(f'Producer(dial({plain})).produce("a"); print(os.getpid(), flush=True); input()')
+    command = run.command(f'Producer(dial({plain})).produce("a"); print(flush=True); input()')
     options = {'cwd': run.folder, 'env': run.environment, 'stdin': subprocess.PIPE, 'stdout': subprocess.PIPE}
     with running(command, **options) as process:
-        program = int(process.stdout.readline())
+        process.stdout.readline()
         run(['true'])
         (events,) = run.temporary.glob('*/events')
         assert events.stat().st_size > 0
         process.kill()
-        os.kill(program, signal.SIGKILL)
         process.stdout.read()
     wait_until(lambda: run(['true']) and not any(run.temporary.iterdir()), 'the removal')

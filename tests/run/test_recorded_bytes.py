@@ -77,6 +77,8 @@ def test_killed_program_blames_no_broker(run, plain):
 if not os.fork(): producer = Producer(dial({plain})).send('a').await_response(); os.kill(os.getpid(), 9)
 os.wait(); time.sleep(1); other.produce('b')"""
     assert f'the end of 1 connection to port {plain} was not seen' in run(code).stderr
+    assert len(run.fields('tcp.flags.fin == 1', 'frame.number')) == 1
+    assert 'It is not known how long they have waited' in run.output('diagnose', '--json')
     assert 'unanswered' not in run.findings()
 
 
@@ -87,7 +89,8 @@ producer.read().produce('b').produce('c')""")
     assert f'incomplete: it lacks {done.stdout.strip()} bytes of 1 connection' in done.stderr
     assert run.keys() == ['a', 'b', 'c']
     findings = run.findings()
-    assert 'sendfile()' in findings['dropped_packets']['advice'] and 'packet_loss' not in findings
+    assert 'sendfile()' in findings['dropped_packets']['advice']
+    assert {cause for cause, finding in findings.items() if finding['severity'] != 'note'} == {'dropped_packets'}
 
 
 def test_healthy_run_has_only_the_note_on_its_recording(run, tls, pem):
@@ -112,6 +115,37 @@ def test_refused_connections_and_the_next_command(run):
     assert 'connection_failed' in run.findings('--port', port)
 
 
+def test_connect_that_asks_for_its_result_is_one_attempt(run):
+    with socket.socket() as reserved:
+        reserved.bind(('127.0.0.1', 0))
+        address = reserved.getsockname()
+        code = f"""s = socket.socket(); s.setblocking(False); s.connect_ex({address})
+select.select([], [s], []); s.connect_ex({address})"""
+        run(code, '--port', address[1])
+    assert run.fields('tcp', 'tcp.flags') == ['0x0002', '0x0014']
+
+
+def test_connect_without_an_answer(run):
+    """A listener whose queue is full ignores SYNs."""
+    with socket.create_server(('127.0.0.1', 0), backlog=0) as server, socket.create_connection(server.getsockname()):
+        port = server.getsockname()[1]
+        run(f'try: socket.create_connection(("127.0.0.1", {port}), 4)\nexcept OSError: pass', '--port', port)
+    assert 'connection_failed' in run.findings('--port', port)
+
+
+def test_exit_of_a_forked_child_closes_nothing(run, plain):
+    code = f"""producer = Producer(dial({plain})).send('a')
+if not os.fork(): sys.exit()
+os.wait(); os.kill(os.getpid(), 9)"""
+    assert 'was not seen' in run(code, status=-9).stderr
+
+
+def test_connection_survives_exec(run, plain):
+    later = 'producer = Producer(socket.socket(fileno=9)).produce("after")'
+    run(f'os.dup2(dial({plain}).detach(), 9); os.execv(sys.executable, {run.python(later)!r})')
+    assert run.keys() == ['after']
+
+
 def test_rejected_certificate(run, tls12):
     code = f"""for _ in range(3):
     try: dial({tls12}, '')
@@ -123,14 +157,15 @@ def test_rejected_certificate(run, tls12):
 def test_broker_that_closes_first(run):
     with mock_broker.listening(lambda connection: connection.recv(999)) as port:
         run(f"""s = dial({port}); s.sendall(Traffic().connect().request_bytes('ApiVersions', 0))
-select.select([s], [], []); s.close()""")
-    assert run.fields('tcp.flags.fin == 1', 'tcp.srcport')[0] == str(port)
+select.select([s], [], []); time.sleep(1); s.close()""")
+    first, second = (line.split() for line in run.fields('tcp.flags.fin == 1', 'tcp.srcport', 'frame.time_relative'))
+    assert first[0] == str(port) and float(second[1]) - float(first[1]) > 0.9
     assert 'closes the connection without answering' in run.findings()['unanswered']['summary']
 
 
 def test_events_after_a_torn_one_are_read(tmp_path):
     def event(time, data):
-        header = events.HEADER.pack(1, time, 0, 0, 0, 0, len(data), 0, 0, events.SENDS, 1)
+        header = events.HEADER.pack(1, time, 0, 0, 0, 0, 0, len(data), 0, 0, 0, events.SENDS, 1)
         return events.MAGIC + header[len(events.MAGIC) :] + data + events.TRAILER.pack(time)
 
     torn, last = event(2, b'torn' * 30), event(4, b'last' * 30)

@@ -58,4 +58,5 @@ def test_capture_named_run(run, is_folder):
     for more in [], ['--port', '9092'], ['--', '-o', 'kafka.slow_ms:200']:
         expected = run.execute([run.launcher, 'diagnose', 'run', *more]).stdout
         assert 'Kafka diagnosis' in expected and run.execute([run.launcher, 'run', *more]).stdout == expected
+    assert 'must follow --' in run.execute([run.launcher, 'run', '-o', 'a', 'true'], status=125).stderr
     assert run(['echo', 'recorded']).stdout == 'recorded\n'

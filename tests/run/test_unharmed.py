@@ -13,7 +13,7 @@ import termios
 import pytest
 
 import kafkatest
-from waiting import running, wait_until
+from waiting import TIMEOUT, running, wait_until
 
 ADDED = {'LD_PRELOAD', 'KAFKASHARK_RECORDING', 'SSLKEYLOGFILE', 'ASAN_OPTIONS'}
 
@@ -79,7 +79,8 @@ def test_sigterm_is_passed_on(run, plain):
     assert (process.returncode, run.keys()) == (5, ['after', 'before'])
 
 
-def test_ctrl_c_arrives_once(run, plain):
+@pytest.mark.parametrize('is_typed', [True, False])
+def test_signal_for_the_group_arrives_once(run, plain, is_typed):
     keyboard, terminal = os.openpty()
 
     def prepare():
@@ -91,11 +92,36 @@ def test_ctrl_c_arrives_once(run, plain):
         wait_until((run.folder / 'ready').exists, 'the start', process)
         process.send_signal(signal.SIGSTOP)  # or a copy could merge with the terminal's signal
         os.waitpid(process.pid, os.WUNTRACED)
-        os.write(keyboard, b'\3')
+        os.write(keyboard, b'\3') if is_typed else os.killpg(process.pid, signal.SIGINT)
         wait_until((run.folder / 'signaled').exists, 'the signal', process)
         process.send_signal(signal.SIGUSR1)
         process.send_signal(signal.SIGCONT)
     assert (process.returncode, run.keys()) == (5, ['after', 'before'])
+
+
+def test_sigkill_ends_the_program_too(run):
+    with running(
+        run.command('print(flush=True); time.sleep(999)'), cwd=run.folder, env=run.environment, stdout=subprocess.PIPE
+    ) as process:
+        process.stdout.readline()
+        process.kill()
+        process.communicate(timeout=TIMEOUT)
+
+
+def test_process_without_tcp_may_forbid_socket_calls(run, require_tool):
+    """Strict seccomp allows only read, write and exit."""
+    (run.folder / 'main.c').write_text("""#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+int main(void) { prctl(PR_SET_SECCOMP, 1); return syscall(SYS_exit, write(1, "ok", 2)); }""")
+    run.execute([require_tool('cc'), 'main.c'])
+    assert run(['./a.out'], status=2).stdout == 'ok'
+
+
+def test_python_that_cannot_open_the_key_log(run):
+    """A change of the user has the same effect as this removal."""
+    done = run('import shutil; shutil.rmtree(os.environ["KAFKASHARK_RECORDING"]); ssl.create_default_context()')
+    assert 'the recording is incomplete' in done.stderr
 
 
 def test_full_disk_costs_only_the_rest_of_the_capture(run, plain):

@@ -71,6 +71,7 @@ typedef struct {
     kafka_run late;     /* connections without their SYN */
     kafka_run exported; /* connections without any TCP header */
     kafka_run recorded; /* connections with synthetic ones */
+    unsigned unclosed;  /* those of them that end with a request, and without a close */
 } coverage;
 
 static kafka_table captures = KAFKA_TABLE_OF(coverage, "captures", .lifetime = KAFKA_LASTING);
@@ -150,8 +151,13 @@ report_exported(void)
 static void
 report_recorded(void)
 {
-    static const char advice[] = "If you suspect the network, capture with tcpdump: see docs/capturing.md.";
-    const kafka_run *recorded = &((const coverage *)kafka_table_get(&captures, (kafka_key){ 0 }))->recorded;
+    static const char advice[] =
+        "If you suspect the network, or if the program hangs, capture with tcpdump: see docs/capturing.md.";
+    static const char unclosed[] =
+        " Some requests are open on a connection that the program did not close, as when it is "
+        "killed. It is not known how long they have waited, or whether a response was left unread.";
+    const coverage *known = kafka_table_get(&captures, (kafka_key){ 0 });
+    const kafka_run *recorded = &known->recorded;
 
     if (recorded->count == 0)
         return;
@@ -161,8 +167,8 @@ report_recorded(void)
     found.when.ns = 0; /* nothing began there */
     kafka_add_evidence(&found,
                        "kafkashark run has recorded %" PRIu64 " connection%s. The packets are synthetic, and show no "
-                       "DNS, packet loss, retransmissions or receive windows.",
-                       recorded->count, KAFKA_PLURAL(recorded->count));
+                       "DNS, packet loss, retransmissions or receive windows.%s",
+                       recorded->count, KAFKA_PLURAL(recorded->count), known->unclosed > 0 ? unclosed : "");
     kafka_report(&found, "The capture was recorded at the program's sockets, so network faults cannot be seen");
 }
 
@@ -287,6 +293,7 @@ on_retired(const kafka_event *event)
         kafka_extend_run(&known->recorded, connection, connection->first_seen, 0);
     else if (connection->requests > 0 && connection->opened.frame == 0)
         kafka_extend_run(&known->late, connection, connection->from_client->last_data, 0);
+    known->unclosed += connection->is_synthetic && connection->outstanding && connection->closed_by == KAFKA_NOBODY;
     check_assignment(connection);
     for (unsigned i = 0; i < G_N_ELEMENTS(connection->directions); i++)
         if (connection->directions[i].faults.skipped.bytes > 0)

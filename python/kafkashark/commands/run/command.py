@@ -69,7 +69,11 @@ def main() -> int:
         except Unsupported as error:
             raise program.Failure(f'{error}. Otherwise, capture with tcpdump:{tcpdump(arguments.port)}') from error
         ending = session.run(command)
-        notes = session.save()
+        try:
+            notes = session.save()
+        except program.Terminated:
+            program.warn('aborted, so there is no capture')
+            raise
         with contextlib.suppress(OSError):  # the terminal may be gone
             for note in notes:
                 program.warn(note)

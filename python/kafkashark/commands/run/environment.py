@@ -66,11 +66,11 @@ def find_library(folder: Path) -> Path:
 
 
 def find_agent() -> Path | None:
-    if (chosen := os.environ.get('KAFKASHARK_JAVA_AGENT')) is None:
+    if not (chosen := os.environ.get('KAFKASHARK_JAVA_AGENT')):
         return installed(AGENT)
-    if chosen and not (os.path.isfile(chosen) and os.access(chosen, os.R_OK)):
+    if not (os.path.isfile(chosen) and os.access(chosen, os.R_OK)):
         raise Failure(f'KAFKASHARK_JAVA_AGENT names {chosen}, which is not a readable file')
-    return Path(chosen).absolute() if chosen else None
+    return Path(chosen).absolute()
 
 
 def recording_environment(folder: Path, agent: Path | None) -> dict[str, str]:

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 CONNECTS, SENDS, RECEIVES, FAILS, SHUTS_DOWN, CLOSES = range(6)
 MAGIC = b'\xf3KsEvnt\0'
-HEADER, TRAILER = struct.Struct('=8x6Q3I2H'), struct.Struct('=Q')
+HEADER, TRAILER = struct.Struct('=8x7Q3IH2B'), struct.Struct('=Q')
 SEARCH_SIZE = 1 << 16
 
 
@@ -18,11 +18,13 @@ class Event(NamedTuple):
     cookie: int
     time: int
     arrival: int
+    last_ack: int
     received: int
     consumed: int
     written: int
     size: int
     round_trip: int
+    process: int
     error: int
     kind: int
     state: int

@@ -18,9 +18,10 @@ from .sockets import Step
 
 TLS_KEY_LOG = 0x544C534B  # the type of secrets
 COMMENT = "Recorded at a program's sockets by kafkashark run. The IP and TCP headers are synthetic."
-# An experimental TCP option, for plugin/conversation/sequence.c. Unlike the comment, it survives merging and conversion.
+# An experimental TCP option, for plugin/conversation/sequence.c. Unlike the comment, it survives merging.
 MARK = b'\xfd\x0ckafkashark'
 WINDOW_SCALE = b'\x01\x03\x03\x0e'  # so that the window is never full
+SPREAD = 2_654_435_761  # between the first sequence numbers of connections
 MAX_HEADER, MAX_HEADER_DELAY = 5, 10_000_000  # bytes and nanoseconds
 
 
@@ -58,8 +59,8 @@ class Capture(Feed):
         connections: dict[int, TcpConnection] = {}
         for step, following in itertools.pairwise(itertools.chain(self._steps(), [None])):
             assert step
-            if step.number == 1:  # a port may be used again, but not with the same sequence number
-                connections[step.connection] = self._tcp(self._connections[step.connection], step.time // 4)
+            if step.flags == SYN:  # a port may be used again, but not with the same sequence number
+                connections[step.connection] = self._tcp(self._connections[step.connection], step.connection * SPREAD)
             tcp = connections[step.connection]
             tcp.next[step.is_from_client] += step.missing
             if 0 < step.size <= MAX_HEADER - len(header) and continues(step, following):

@@ -68,17 +68,20 @@ class Recording:
         sockets: dict[int, Socket] = {}
         count = 0
         for event in self.events:
-            if event.kind == CONNECTS:
-                if event.cookie in sockets:
-                    yield from sockets[event.cookie].end()
+            known = sockets.get(event.cookie)
+            if event.kind == CONNECTS and known and known.is_connecting:  # it asks for the result of the first call
+                yield from known.apply(event._replace(size=0))
+            elif event.kind == CONNECTS:
+                if known:
+                    yield from known.end()
                 if count == len(self.connections):
                     ends = endpoints(self.events.read(event.offset, event.size))
                     self.connections.append(Connection(count, *ends, [b'', b'']))
-                sockets[event.cookie] = Socket(count, event.time)
+                sockets[event.cookie] = Socket(count, event)
                 count += 1
                 yield sockets[event.cookie].begin()
-            elif event.cookie in sockets:
-                yield from sockets[event.cookie].apply(event)
+            elif known:
+                yield from known.apply(event)
             elif event.size and event.kind != CLOSES:
                 self.unconnected.add(event.cookie)
         for one in sockets.values():

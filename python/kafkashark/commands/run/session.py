@@ -20,6 +20,8 @@ from .recording import Recording
 from .selection import Selection
 from .workspace import Workspace
 
+NOT_STORED = 'the temporary folder (TMPDIR) was nearly full, or the program reached a limit of ulimit -f or -n'
+
 
 def check_output(path: str) -> None:
     if path == '-' or path.startswith(saving.DESCRIPTORS) or os.path.exists(path) and not os.path.isfile(path):
@@ -33,16 +35,15 @@ class Session:
         self._arguments = arguments
         check_output(arguments.output)
         self._workspace = Workspace(program.until_end)
-        self._agent = None if arguments.no_java_agent else environment.find_agent()
-        self._environment = environment.recording_environment(self._workspace.folder, self._agent)
+        agent = None if arguments.no_java_agent else environment.find_agent()
+        self._environment = environment.recording_environment(self._workspace.folder, agent)
         check_plugin()
 
     def run(self, command: list[str]) -> int:
         """Return the program's exit status, or the negative number of the signal that has ended it."""
-        child = process.start(command, self._environment)
-        self._workspace.is_used = process.wait(child)
+        status, self._workspace.is_used = process.run(command, self._environment)
         process.postpone_one_signal()
-        return child.returncode
+        return status
 
     def _key_logs(self) -> list[IO[bytes]]:
         """Some programs prefer the user's own SSLKEYLOGFILE to ours."""
@@ -57,21 +58,20 @@ class Session:
         path, ports = self._arguments.output, self._arguments.port
         recording = Recording(EventFile(self._workspace.events.fileno()))
         selection = Selection(recording, Keys(recording, key_logs), ports)
-        loss = loss or 'a process was killed while its bytes were being stored' * recording.events.is_damaged
-        losses = [f'the recording is incomplete: {loss}'] * bool(loss)
+        if recording.events.is_damaged and not loss:
+            loss = 'a process was killed while its bytes were being stored'
         with saving.replacing(path) as file:
             os.fchmod(file.fileno(), 0o600)
-            note = f'It is incomplete: {loss}.' * bool(loss)
-            Capture(recording, selection.kept, selection.keys, note).write(file)
-        omissions = summary.omissions(recording, selection, ports, bool(self._agent))
-        return [*losses, *omissions, *summary.conclusion(path, selection)]
+            Capture(recording, selection.kept, selection.keys, loss and f'It is incomplete: {loss}.').write(file)
+        notes = [f'the recording is incomplete: {loss}'] if loss else []
+        notes += summary.omissions(recording, selection, self._arguments)
+        return [*notes, *summary.conclusion(path, selection)]
 
     def save(self) -> list[str]:
         """Write the capture, and return what the user must know. If there is no room, write less."""
         workspace, events, key_logs = self._workspace, self._workspace.events, self._key_logs()
         notes = ['the program has left processes running, which are no longer recorded'] * workspace.is_used
-        no_room = 'the program could not write all of it to the temporary folder (TMPDIR). Is that disk full?'
-        loss = '' if workspace.is_intact else no_room
+        loss = '' if workspace.is_intact else NOT_STORED
         workspace.stop()
         with contextlib.suppress(OSError):  # a test must not check an old capture instead
             os.unlink(os.path.realpath(self._arguments.output))

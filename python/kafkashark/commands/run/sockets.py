@@ -3,7 +3,6 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import collections
 import errno
 import socket
 import struct
@@ -15,6 +14,7 @@ from kafkashark.capture.segments import ACK, FIN, PUSH, RESET, SYN, Endpoint
 from .events import CLOSES, FAILS, RECEIVES, SENDS, SHUTS_DOWN, Event
 
 CLOSE_WAIT = 8  # the state of TCP after the peer's FIN
+SYN_TIMEOUT = 1_000_000_000  # nanoseconds after which Linux repeats a SYN
 MAPPED_IPV4 = bytes(10) + b'\xff\xff'  # Java uses IPv6 sockets for all addresses
 
 
@@ -45,12 +45,13 @@ def endpoints(raw: bytes) -> tuple[Endpoint, Endpoint]:
 class Socket:
     """One attempt to connect. Its end is known only after all events, because processes may share the socket."""
 
-    def __init__(self, connection: int, began: int) -> None:
+    def __init__(self, connection: int, first: Event) -> None:
         self.connection = connection
+        self._user = first.process  # the last one to use it. The close of any other process is that of a copy
         self._steps = 0
         self._is_open = False
-        self._clocks, self._positions = [began, began], [0, 0]  # of the server and of the client
-        self._arrivals: collections.deque[tuple[int, int]] = collections.deque()  # positions, and their times
+        self._clocks, self._positions = [first.time, first.time], [0, 0]  # of the server and of the client
+        self._arrivals: list[tuple[int, int]] = []  # positions, and their times
         self._ends: dict[tuple[bool, int], int] = {}  # the time of each side's FIN or RST
         self._close: Event | None = None
 
@@ -76,15 +77,17 @@ class Socket:
         while offset < end or missing:
             position = self._positions[False]
             while self._arrivals and self._arrivals[0][0] <= position:
-                self._arrivals.popleft()
+                self._arrivals.pop(0)
             limit, time = self._arrivals[0] if self._arrivals else (position + event.size, event.time)
             size = min(end - offset, limit - position)
             yield self._step(time, False, PUSH | ACK, offset, size, missing)
             offset, missing = offset + size, 0
 
     def _send(self, event: Event, size: int) -> Iterator[Step]:
-        if (missing := self._skip_to(event.written - 1, True)) or size:
-            yield self._step(event.time, True, PUSH | ACK, event.offset, size, missing)
+        if missing := self._skip_to(event.written - 1, True):  # as early as possible, so before any response to them
+            yield self._step(0, True, ACK, missing=missing)
+        if size:
+            yield self._step(event.time, True, PUSH | ACK, event.offset, size)
 
     @property
     def is_cut_short(self) -> bool:
@@ -92,6 +95,10 @@ class Socket:
         return (
             self._positions[True] > 0 and self._clocks[True] > self._clocks[False] and not (self._close or self._ends)
         )
+
+    @property
+    def is_connecting(self) -> bool:
+        return not (self._is_open or self._ends or self._close)
 
     def begin(self) -> Step:
         return self._step(0, True, SYN)
@@ -104,31 +111,34 @@ class Socket:
             yield self._step(opened, True, ACK)
         if event.received > (self._arrivals[-1][0] if self._arrivals else self._positions[False]):
             self._arrivals.append((event.received, event.arrival))
-        if event.state == CLOSE_WAIT or event.kind == RECEIVES and not event.size:
-            self._ends.setdefault((False, FIN), event.time - 1)
+        if event.state == CLOSE_WAIT:
+            self._ends.setdefault((False, FIN), event.last_ack - 1)
+        elif event.kind == RECEIVES and not event.size:
+            self._ends.setdefault((False, FIN), event.time)
 
         if event.kind == CLOSES:
-            self._close = event
+            self._close = event if event.process == self._user else self._close
         elif event.kind == SHUTS_DOWN:
             self._ends.setdefault((True, FIN), event.time)
         elif event.kind == FAILS and (event.error != errno.EPIPE or (True, FIN) not in self._ends):
             self._ends.setdefault((False, RESET), event.time)
         elif event.size:
-            self._close = None
+            self._close, self._user = None, event.process
             yield from self._send(event, event.size) if event.kind == SENDS else self._receive(event)
 
     def end(self) -> Iterator[Step]:
-        """If no close was seen, as after SIGKILL, the connection ends with its last bytes. That blames nobody."""
+        """If no close was seen, as after SIGKILL, the connection stays open."""
         if self._close and self._is_open:
             yield from self._send(self._close, 0)
             if self._close.consumed >= self._positions[False]:  # or else another thread has read them after all
                 yield from self._receive(self._close)
-        self._ends.setdefault(
-            (True, FIN), self._close.time if self._close else max([*self._clocks, *self._ends.values()])
-        )
+        if self._close:
+            self._ends.setdefault((True, FIN), self._close.time)
         for (is_from_client, flag), time in sorted(self._ends.items(), key=lambda end: end[1]):
             if flag == RESET:
                 yield self._step(max(time, *self._clocks), False, RESET | ACK)
                 break
             if self._is_open:
                 yield self._step(time, is_from_client, FIN | ACK)
+            elif is_from_client and time - self._clocks[True] > SYN_TIMEOUT:  # shows how long it has waited
+                yield self._step(time, True, SYN)

@@ -3,11 +3,13 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import argparse
 from collections.abc import Collection, Iterable, Iterator
 
 from kafkashark.base import installation, system
 from kafkashark.base.program import counted
 
+from .environment import find_agent
 from .recording import Connection, Recording
 from .selection import Selection
 
@@ -31,16 +33,22 @@ def described(connections: Collection[Connection]) -> str:
     return f'{counted(len(connections), "connection")} to port {listed}'
 
 
-def missing_keys(connections: Collection[Connection], has_agent: bool) -> str:
-    how = '`scripts/deps --java-agent` gets' if installation.IS_CHECKOUT else 'KAFKASHARK_JAVA_AGENT names'
-    java = '' if has_agent else f' Java needs the agent extract-tls-secrets, which {how}.'
+def missing_keys(connections: Collection[Connection], arguments: argparse.Namespace) -> str:
+    if arguments.no_java_agent:
+        java = 'Java logs none with --no-java-agent. '
+    elif find_agent():
+        java = ''
+    elif installation.IS_CHECKOUT:
+        java = 'For Java, run `scripts/deps --java-agent` first. '
+    else:
+        java = 'For Java, set KAFKASHARK_JAVA_AGENT to the jar of extract-tls-secrets. '
     return (
-        f'the program logged no TLS keys for {described(connections)}, which cannot be decrypted.{java} Otherwise, '
+        f'the program logged no TLS keys for {described(connections)}. {java}To decrypt any client, '
         f'write a key log on the broker (docs/tls.md), and capture there:{tcpdump(ports_of(connections))}'
     )
 
 
-def omissions(recording: Recording, selection: Selection, named_ports: list[int], has_agent: bool) -> Iterator[str]:
+def omissions(recording: Recording, selection: Selection, arguments: argparse.Namespace) -> Iterator[str]:
     if gapped := [one for one in selection.kept if one.missing]:
         yield (
             f'the recording is incomplete: it lacks {counted(sum(one.missing for one in gapped), "byte")} of '
@@ -53,16 +61,22 @@ def omissions(recording: Recording, selection: Selection, named_ports: list[int]
         )
     if recording.unconnected:
         yield f'left out {counted(len(recording.unconnected), "connection")} that the program has accepted or inherited'
-    if others := selection.left_out - selection.doubtful:
+    if unsent := {one for one in selection.left_out - selection.doubtful if not one.client[1]}:
+        yield f'{described(unsent)} failed before any packet was sent, for example for lack of a route'
+    if others := selection.left_out - selection.doubtful - unsent:
         yield f'left out {described(others)}, in which no Kafka request was recognized'
     if selection.doubtful:
-        yield f'left out {described(selection.doubtful)}, failed or encrypted. If that is Kafka, add --port'
-    if encrypted := selection.without_keys & selection.kept if selection.kafka else selection.without_keys:
-        yield missing_keys(encrypted, has_agent)
-    if not selection.kept and not encrypted:
         yield (
-            'no Kafka traffic was recorded. Go programs and static programs bypass the recording, and so does all that '
-            f'a daemon such as Docker starts. Capture those with tcpdump:{tcpdump(named_ports)}'
+            f'left out {described(selection.doubtful)}, failed or encrypted. If that is Kafka, run again with --port '
+            + ','.join(map(str, ports_of(selection.doubtful)[:MAX_PORTS]))
+        )
+    if encrypted := selection.without_keys & selection.kept if selection.kafka else selection.without_keys:
+        yield missing_keys(encrypted, arguments)
+    if not (selection.kept or selection.doubtful or unsent):
+        yield (
+            'no Kafka traffic was recorded. These cannot be recorded: Go programs, static programs, brokers, processes '
+            'of another user or with a cleared environment, and what a daemon such as Docker starts. Capture them with '
+            f'tcpdump:{tcpdump(arguments.port)}'
         )
 
 
@@ -71,13 +85,16 @@ def conclusion(path: str, selection: Selection) -> Iterator[str]:
         revealed = 'the password or token, and all records' if selection.has_login else 'all records'
         yield f'the capture holds {" and ".join(secrets)}, and so reveals {revealed}. Do not upload it from CI'
 
-    kafka = counted(len(selection.kafka), 'Kafka connection') if selection.kafka else 'no Kafka connections'
-    counts = (
-        f'{path} has {kafka} with {counted(sum(one.size for one in selection.kafka), "byte")}, and '
-        f'{len(selection.unread):,} that failed or stay encrypted; {len(selection.left_out):,} left out'
-    )
-    ports = ','.join(str(port) for port in ports_of(selection.kept) if port != DEFAULT_PORT)
-    operand = system.quote(f'./{path}' if path.startswith('-') else path)
-    yield counts + f'. Next:\n    kafkashark diagnose {operand}{f" --port {ports}" * bool(ports)}' * bool(
-        selection.kept
-    )
+    size = counted(sum(one.size for one in selection.kafka), 'byte')
+    line = f'{path} has {counted(len(selection.kafka), "Kafka connection")} with {size}'
+    if not selection.kafka:
+        line = f'{path} has no Kafka messages'
+    if selection.unread:
+        line += f', and {counted(len(selection.unread), "failed or encrypted connection")}'
+    if selection.left_out:
+        line += f'; {len(selection.left_out):,} left out'
+    if selection.kept:
+        line += f'. Next:\n    kafkashark diagnose {system.quote(f"./{path}" if path.startswith("-") else path)}'
+    if ports := [str(port) for port in ports_of(selection.kept) if port != DEFAULT_PORT]:
+        line += f' --port {",".join(ports)}'
+    yield line
