@@ -11,8 +11,8 @@ endif()
 add_library(run-recorder MODULE events.c files.c keys.c sockets.c symbols.c)
 set_target_properties(run-recorder PROPERTIES PREFIX "" OUTPUT_NAME recorder)
 target_compile_definitions(run-recorder PRIVATE _GNU_SOURCE)
-# It is loaded into programs that have no sanitizer.
-target_compile_options(run-recorder PRIVATE -fno-sanitize=all)
+# It is loaded at the start of programs, which have no sanitizer. With this TLS model, no thread needs an allocation.
+target_compile_options(run-recorder PRIVATE -fno-sanitize=all -ftls-model=initial-exec)
 target_link_options(run-recorder PRIVATE -fno-sanitize=all LINKER:-z,now)
 target_link_libraries(run-recorder PRIVATE ${CMAKE_DL_LIBS})
 

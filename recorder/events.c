@@ -10,6 +10,7 @@
 #include "events.h"
 
 #include <dirent.h>
+#include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/sockios.h>
@@ -26,18 +27,22 @@
 #include "files.h"
 
 #define MAX_PIECES   32
+#define BURST_NS     1000000
 #define TICK_MS      10 /* the kernel's idle times may be too long by this much */
 #define STATE_CLOSED 7  /* TCP_CLOSE of <netinet/tcp.h>, whose struct tcp_info lacks the counters */
 
 /* A process without TCP makes no additional system calls. A sandbox, such as a browser's, may forbid them. */
 static bool uses_tcp;
 
+/* A library that the user has preloaded, such as libfaketime, may replace clock_gettime(). */
+static __typeof__(clock_gettime) *read_clock = clock_gettime;
+
 static uint64_t
 now(void)
 {
     struct timespec time = { 0 };
 
-    syscall(SYS_clock_gettime, CLOCK_MONOTONIC, &time);
+    read_clock(CLOCK_MONOTONIC, &time);
     return (uint64_t)time.tv_sec * 1000000000 + (uint64_t)time.tv_nsec;
 }
 
@@ -62,34 +67,57 @@ queued_bytes(int fd, unsigned long queue)
     return (uint64_t)MAX(count, 0);
 }
 
+/* False unless it is TCP. */
+static bool
+read_counters(int fd, kafka_event *event)
+{
+    struct tcp_info tcp = { 0 };
+
+    if (!get_option(fd, IPPROTO_TCP, TCP_INFO, &tcp, sizeof tcp))
+        return false;
+
+    bool has_backlog = event->kind != KAFKA_RECEIVES && (tcp.tcpi_unacked > 0 || tcp.tcpi_notsent_bytes > 0);
+    uint64_t unread = event->kind == KAFKA_SENDS ? 0 : queued_bytes(fd, SIOCINQ);
+    uint64_t backlog = has_backlog ? queued_bytes(fd, SIOCOUTQ) : 0;
+
+    event->time = now();
+    event->arrival = before(event->time, tcp.tcpi_last_data_recv);
+    event->last_ack = before(event->time, tcp.tcpi_last_ack_recv);
+    event->received = tcp.tcpi_bytes_received;
+    event->consumed = tcp.tcpi_bytes_received - MIN(unread, tcp.tcpi_bytes_received);
+    event->written = tcp.tcpi_bytes_acked > 0 ? tcp.tcpi_bytes_acked + backlog : 0;
+    event->round_trip = tcp.tcpi_rtt;
+    event->state = tcp.tcpi_state;
+    if (event->kind != KAFKA_SENDS && event->kind != KAFKA_RECEIVES)
+        event->process = (uint32_t)syscall(SYS_getpid);
+    return true;
+}
+
+/* librdkafka writes a request in many small parts. Such a burst has the counters only once in a while. */
+static bool
+describe(int fd, kafka_event *event)
+{
+    static __thread uint64_t burst_cookie, burst_end;
+
+    if (!get_option(fd, SOL_SOCKET, SO_COOKIE, &event->cookie, sizeof event->cookie))
+        return false;
+    if (event->kind == KAFKA_SENDS && event->cookie == burst_cookie && (event->time = now()) < burst_end)
+        return true;
+    if (!read_counters(fd, event))
+        return false;
+    burst_cookie = event->cookie;
+    burst_end = event->kind == KAFKA_SENDS ? event->time + BURST_NS : 0;
+    return uses_tcp = true;
+}
+
 bool
 kafka_begin_event(int fd, kafka_event_kind kind, kafka_event *event)
 {
     int saved = errno;
-    struct tcp_info tcp = { 0 };
-    uint64_t cookie = 0;
-    bool is_tcp = (uses_tcp || kind == KAFKA_CONNECTS) && kafka_is_recording() &&
-                  get_option(fd, IPPROTO_TCP, TCP_INFO, &tcp, sizeof tcp) &&
-                  get_option(fd, SOL_SOCKET, SO_COOKIE, &cookie, sizeof cookie);
 
-    if (is_tcp) {
-        uses_tcp = true;
-        uint64_t time = now(), unread = queued_bytes(fd, SIOCINQ);
-        *event = (kafka_event){
-            .magic = "\xf3KsEvnt",
-            .cookie = cookie,
-            .time = time,
-            .arrival = before(time, tcp.tcpi_last_data_recv),
-            .last_ack = before(time, tcp.tcpi_last_ack_recv),
-            .received = tcp.tcpi_bytes_received,
-            .consumed = tcp.tcpi_bytes_received - MIN(unread, tcp.tcpi_bytes_received),
-            .written = tcp.tcpi_bytes_acked > 0 ? tcp.tcpi_bytes_acked + queued_bytes(fd, SIOCOUTQ) : 0,
-            .round_trip = tcp.tcpi_rtt,
-            .process = (uint32_t)syscall(SYS_getpid),
-            .kind = kind,
-            .state = tcp.tcpi_state,
-        };
-    }
+    *event = (kafka_event){ .magic = "\xf3KsEvnt", .kind = kind };
+
+    bool is_tcp = (uses_tcp || kind == KAFKA_CONNECTS) && kafka_is_recording() && describe(fd, event);
     errno = saved;
     return is_tcp;
 }
@@ -110,7 +138,7 @@ kafka_store_event(kafka_event *event, const struct iovec *data, size_t size)
             size -= length;
         }
         pieces[count++] = (struct iovec){ &event->time, sizeof event->time };
-        kafka_append(KAFKA_EVENTS, pieces, count);
+        kafka_append_event(pieces, count);
     } while (size > 0);
 }
 
@@ -191,6 +219,7 @@ notice_all(void)
 {
     int saved = errno;
 
+    read_clock = dlsym(RTLD_NEXT, "clock_gettime");
     if (kafka_is_recording())
         for_each_descriptor(notice_socket);
     errno = saved;

@@ -23,7 +23,7 @@ typedef enum {
 /**
  * The file has this struct, `size` bytes, and `time` again, by which a reader notices a write that was cut short.
  * python/kafkashark/commands/run/events.py reads it. Times are nanoseconds of CLOCK_MONOTONIC. The counters are the
- * kernel's, from before the call. They include the SYN of this side and both FINs, and may be too low.
+ * kernel's, from before the call. They include the SYN of this side and both FINs, and may be too low or 0.
  */
 typedef struct {
     char magic[8];
@@ -32,12 +32,12 @@ typedef struct {
     uint64_t arrival;  /* by then, all bytes in `received` had arrived */
     uint64_t last_ack; /* by then, the peer's last segment had arrived, which may be its FIN */
     uint64_t received; /* by the kernel */
-    uint64_t consumed; /* by the program */
+    uint64_t consumed; /* by the program; not for KAFKA_SENDS */
     uint64_t written;  /* by the program; 0 before the connection is established */
     uint32_t size;
     uint32_t round_trip; /* in microseconds */
-    uint32_t process;
-    uint16_t error; /* errno */
+    uint32_t process;    /* 0 for KAFKA_SENDS and KAFKA_RECEIVES */
+    uint16_t error;      /* errno */
     uint8_t kind;
     uint8_t state; /* of TCP */
 } kafka_event;

@@ -1,8 +1,8 @@
 /* files.c
  * The files of a recording, in the private folder that KAFKASHARK_RECORDING names
  *
- * No descriptor stays open, because the program may close or reuse any. The library makes its own system calls with
- * syscall(), which no other library wraps, and at which no thread is cancelled.
+ * The library makes its own system calls with syscall(), which no other library wraps, and at which no thread is
+ * cancelled.
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -13,17 +13,30 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <signal.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
 #include <sys/statfs.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 #include "wrapper.h"
 
-#define MAX_RESERVE (64 << 20) /* bytes of the disk that are left for the program; at most an eighth of it */
+#define MAX_RESERVE    (64 << 20) /* bytes of the disk that are left for the program; at most an eighth of it */
+#define CHECK_INTERVAL (64 << 10) /* bytes of events after which the disk is checked again */
+#define TAG            61 /* F_SETSIG marks our descriptor with this. It has no effect, and is cheaper to check than fstat() */
+
+/* The command creates them all. Removing KAFKA_INTACT reports a loss, and needs neither space nor a descriptor. */
+typedef enum {
+    KAFKA_EVENTS,
+    KAFKA_KEYS,
+    KAFKA_INTACT,
+    KAFKA_FILE_COUNT
+} kafka_file;
 
 static const char *const names[KAFKA_FILE_COUNT] = { "/events", "/keys", "/intact" };
 static char paths[KAFKA_FILE_COUNT][PATH_MAX];
@@ -55,27 +68,71 @@ kafka_is_recording(void)
     return is_on;
 }
 
-static bool
-has_room(long fd, long size)
+static long
+open_file(kafka_file file)
 {
+    return syscall(SYS_openat, AT_FDCWD, paths[file], O_WRONLY | O_APPEND | O_CLOEXEC | O_NOFOLLOW);
+}
+
+/*
+ * Opening the file for each event would double the cost. So its descriptor stays open, at a number that the program is
+ * unlikely to want. The program may still close or replace it at any time.
+ */
+static long
+open_events(void)
+{
+    static atomic_long kept = -1;
+    long fd = kept;
+
+    if (syscall(SYS_fcntl, fd, F_GETSIG) == TAG)
+        return fd;
+
+    struct rlimit limit = { 0 };
+    long low = open_file(KAFKA_EVENTS);
+    if (low < 0)
+        return -1;
+    getrlimit(RLIMIT_NOFILE, &limit);
+    syscall(SYS_fcntl, low, F_SETSIG, TAG);
+
+    long high = syscall(SYS_fcntl, low, F_DUPFD_CLOEXEC, MIN(limit.rlim_cur, FD_SETSIZE) * 7 / 8);
+    if (high >= 0)
+        syscall(SYS_close, low);
+    else
+        high = low;
+    if (atomic_compare_exchange_strong(&kept, &fd, high) || fd == high)
+        return high;
+    syscall(SYS_close, high); /* another thread was faster */
+    return fd;
+}
+
+/* False if the disk is nearly full, or if the command has removed the file to end the recording. */
+static bool
+may_write(long fd, long size)
+{
+    static atomic_long credit; /* bytes until the next check */
+    struct stat file;
     struct statfs disk;
 
-    if (syscall(SYS_fstatfs, fd, &disk) != 0 || disk.f_blocks == 0)
+    if ((credit -= size) >= 0)
         return true;
-    return disk.f_bavail * disk.f_bsize >= size + MIN(disk.f_blocks * disk.f_bsize / 8, MAX_RESERVE);
+    if (syscall(SYS_fstat, fd, &file) == 0 && file.st_nlink == 0)
+        return is_on = false;
+    if (syscall(SYS_fstatfs, fd, &disk) == 0 && disk.f_blocks > 0 &&
+        disk.f_bavail * disk.f_bsize < size + MIN(disk.f_blocks * disk.f_bsize / 8, MAX_RESERVE))
+        return false;
+    credit = CHECK_INTERVAL;
+    return true;
 }
 
 /* Beyond RLIMIT_FSIZE, a write raises SIGXFSZ, which would end the program. */
-static bool
-write_all(long fd, const struct iovec *pieces, int count)
+static long
+write_pieces(long fd, const struct iovec *pieces, int count)
 {
+    struct rlimit limit;
     sigset_t too_large, before;
-    long size = 0;
 
-    for (int i = 0; i < count; i++)
-        size += (long)pieces[i].iov_len;
-    if (!has_room(fd, size))
-        return false;
+    if (getrlimit(RLIMIT_FSIZE, &limit) == 0 && limit.rlim_cur == RLIM_INFINITY)
+        return syscall(SYS_writev, fd, pieces, count);
     sigemptyset(&too_large);
     sigaddset(&too_large, SIGXFSZ);
     sigprocmask(SIG_BLOCK, &too_large, &before);
@@ -84,19 +141,39 @@ write_all(long fd, const struct iovec *pieces, int count)
     if (written < 0 && errno == EFBIG)
         syscall(SYS_rt_sigtimedwait, &too_large, NULL, &(struct timespec){ 0 }, _NSIG / CHAR_BIT);
     sigprocmask(SIG_SETMASK, &before, NULL);
-    return written == size;
+    return written;
+}
+
+static void
+report_loss(void)
+{
+    syscall(SYS_unlinkat, AT_FDCWD, paths[KAFKA_INTACT], 0);
 }
 
 void
-kafka_append(kafka_file file, const struct iovec *pieces, int count)
+kafka_append_event(const struct iovec *pieces, int count)
 {
     int saved = errno;
-    long fd = syscall(SYS_openat, AT_FDCWD, paths[file], O_WRONLY | O_APPEND | O_CLOEXEC | O_NOFOLLOW);
+    long fd = open_events(), size = 0;
 
+    for (int i = 0; i < count; i++)
+        size += (long)pieces[i].iov_len;
     if (fd < 0 && errno == ENOENT)
         is_on = false;
-    if (fd < 0 || !write_all(fd, pieces, count))
-        syscall(SYS_unlinkat, AT_FDCWD, paths[KAFKA_INTACT], 0);
+    if (fd < 0 || !may_write(fd, size) || write_pieces(fd, pieces, count) != size)
+        report_loss();
+    errno = saved;
+}
+
+void
+kafka_append_key(const char *line)
+{
+    int saved = errno;
+    size_t length = strlen(line);
+    long fd = open_file(KAFKA_KEYS);
+
+    if (fd < 0 || write_pieces(fd, (struct iovec[]){ { (void *)line, length }, { "\n", 1 } }, 2) != (long)length + 1)
+        report_loss();
     if (fd >= 0)
         syscall(SYS_close, fd);
     errno = saved;

@@ -43,7 +43,7 @@ typedef struct {
 static void
 log_key(const void *connection __attribute__((unused)), const char *line)
 {
-    kafka_append(KAFKA_KEYS, (struct iovec[]){ { (void *)line, strlen(line) }, { "\n", 1 } }, 2);
+    kafka_append_key(line);
 }
 
 static void

@@ -148,12 +148,21 @@ resource.prlimit(os.getppid(), resource.RLIMIT_FSIZE, (200_000, 200_000))"""
 
 
 def test_program_without_free_descriptors(run, plain):
-    code = f"""import resource; producer = Producer(dial({plain})).produce('a'); lost = producer.request('lost')
+    code = f"""import resource; producer = Producer(dial({plain})).produce('a')
 limits = resource.getrlimit(resource.RLIMIT_NOFILE); resource.setrlimit(resource.RLIMIT_NOFILE, (0, limits[1]))
-producer.socket.sendall(lost); producer.read(); resource.setrlimit(resource.RLIMIT_NOFILE, limits)
-producer.produce('b').produce('c')"""
+producer.produce('b'); os.closerange(producer.socket.fileno() + 1, 2000)
+producer.produce('lost'); resource.setrlimit(resource.RLIMIT_NOFILE, limits)
+producer.produce('c').produce('d')"""
     assert 'the recording is incomplete' in run(code).stderr
-    assert run.keys() == ['a', 'b', 'c']
+    assert run.keys() == ['a', 'b', 'c', 'd']
+
+
+def test_program_takes_over_the_descriptor_of_the_recording(run, plain):
+    code = f"""producer, own = Producer(dial({plain})).produce('a'), os.open('own', os.O_CREAT | os.O_WRONLY)
+print(own - producer.socket.fileno()); os.dup2(own, max(map(int, os.listdir('/proc/self/fd'))))
+producer.produce('b')"""
+    assert run(code).stdout == '1\n'
+    assert (run.folder / 'own').read_bytes() == b'' and run.keys() == ['a', 'b']
 
 
 def test_process_that_outlives_the_run_can_still_use_tls(run, plain):

@@ -20,7 +20,7 @@ from .recording import Recording
 from .selection import Selection
 from .workspace import Workspace
 
-NOT_STORED = 'the temporary folder (TMPDIR) was nearly full, or the program reached a limit of ulimit -f or -n'
+NOT_STORED = 'the temporary folder (TMPDIR) was nearly full, or the program reached a limit on its files'
 
 
 def check_output(path: str) -> None:

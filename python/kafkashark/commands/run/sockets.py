@@ -47,7 +47,7 @@ class Socket:
 
     def __init__(self, connection: int, first: Event) -> None:
         self.connection = connection
-        self._user = first.process  # the last one to use it. The close of any other process is that of a copy
+        self._owner: int | None = first.process  # until it has closed the socket, others close only their copies
         self._steps = 0
         self._is_open = False
         self._clocks, self._positions = [first.time, first.time], [0, 0]  # of the server and of the client
@@ -117,13 +117,14 @@ class Socket:
             self._ends.setdefault((False, FIN), event.time)
 
         if event.kind == CLOSES:
-            self._close = event if event.process == self._user else self._close
+            if self._owner in (event.process, None):
+                self._close, self._owner = event, None
         elif event.kind == SHUTS_DOWN:
             self._ends.setdefault((True, FIN), event.time)
         elif event.kind == FAILS and (event.error != errno.EPIPE or (True, FIN) not in self._ends):
             self._ends.setdefault((False, RESET), event.time)
         elif event.size:
-            self._close, self._user = None, event.process
+            self._close = None
             yield from self._send(event, event.size) if event.kind == SENDS else self._receive(event)
 
     def end(self) -> Iterator[Step]:

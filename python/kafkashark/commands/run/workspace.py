@@ -64,6 +64,7 @@ class Workspace:
         for name in 'keys', 'events', 'intact':
             (self.folder / name).touch(0o600)
         self.events = until_end.enter_context((self.folder / 'events').open('r+b'))
+        until_end.callback(self.events.truncate, 0)  # a process that goes on has it open too
         self.keys = until_end.enter_context((self.folder / 'keys').open('rb'))
 
     @property
