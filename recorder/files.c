@@ -28,7 +28,9 @@
 
 #define MAX_RESERVE    (64 << 20) /* bytes of the disk that are left for the program; at most an eighth of it */
 #define CHECK_INTERVAL (64 << 10) /* bytes of events after which the disk is checked again */
-#define TAG            61 /* F_SETSIG marks our descriptor with this. It has no effect, and is cheaper to check than fstat() */
+
+/* F_SETSIG marks our descriptor with this number. That has no effect, and is cheaper to check than fstat(). */
+#define TAG 61
 
 /* The command creates them all. Removing KAFKA_INTACT reports a loss, and needs neither space nor a descriptor. */
 typedef enum {

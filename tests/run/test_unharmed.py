@@ -143,7 +143,7 @@ def test_capture_that_does_not_fit_is_shortened(run, plain):
     code = f"""import resource; producer = Producer(dial({plain}))
 for i in range(100): producer.produce(f'{{i:02}}', 5000)
 resource.prlimit(os.getppid(), resource.RLIMIT_FSIZE, (200_000, 200_000))"""
-    assert 'incomplete: there was room for only its first 25%' in run(code).stderr
+    assert 'incomplete: the capture had room for only the first 25%' in run(code).stderr
     assert run.keys()[:20] == [f'{i:02}' for i in range(20)]
 
 

@@ -71,7 +71,7 @@ class Session:
         """Write the capture, and return what the user must know. If there is no room, write less."""
         workspace, events, key_logs = self._workspace, self._workspace.events, self._key_logs()
         notes = ['the program has left processes running, which are no longer recorded'] * workspace.is_used
-        loss = '' if workspace.is_intact else NOT_STORED
+        loss = first_loss = '' if workspace.is_intact else NOT_STORED
         workspace.stop()
         with contextlib.suppress(OSError):  # a test must not check an old capture instead
             os.unlink(os.path.realpath(self._arguments.output))
@@ -83,4 +83,7 @@ class Session:
                 if error.errno not in saving.NO_SPACE or not size:
                     raise
                 size = events.truncate(size // 2)
-                loss = f'there was room for only its first {size / whole:.0%} ({error.strerror})'
+                cut = (
+                    f'the capture had room for only the first {size / whole:.0%} of what was stored ({error.strerror})'
+                )
+                loss = f'{first_loss}. Also, {cut}' if first_loss else cut
