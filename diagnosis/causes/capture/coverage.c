@@ -129,6 +129,17 @@ report_partial_view(void)
     }
 }
 
+/* Each advice is a finding of its own. */
+static kafka_occurrence
+view_of(const kafka_run *connections, const char *advice)
+{
+    kafka_occurrence found = omission(&partial_view, connections->first, advice, advice);
+
+    found.connection = connections->first_connection;
+    found.when.ns = 0; /* nothing began there */
+    return found;
+}
+
 static void
 report_exported(void)
 {
@@ -138,9 +149,7 @@ report_exported(void)
     if (exported->count == 0)
         return;
 
-    kafka_occurrence found = omission(&partial_view, exported->first, advice, advice);
-    found.connection = exported->first_connection;
-    found.when.ns = 0; /* nothing began there */
+    kafka_occurrence found = view_of(exported, advice);
     kafka_add_evidence(&found,
                        "The file has exported PDUs of %" PRIu64 " connection%s. They show no failed connections, TLS "
                        "handshakes, packet loss or full receive windows.",
@@ -162,9 +171,7 @@ report_recorded(void)
     if (recorded->count == 0)
         return;
 
-    kafka_occurrence found = omission(&partial_view, recorded->first, advice, advice);
-    found.connection = recorded->first_connection;
-    found.when.ns = 0; /* nothing began there */
+    kafka_occurrence found = view_of(recorded, advice);
     kafka_add_evidence(&found,
                        "kafkashark run has recorded %" PRIu64 " connection%s. The packets are synthetic, and show no "
                        "DNS, packet loss, retransmissions or receive windows.%s",
