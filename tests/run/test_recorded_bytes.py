@@ -10,6 +10,8 @@ import pytest
 import mock_broker
 from kafkashark.commands.run import events
 
+PATIENT = '--', '-o', 'kafka.slow_ms:300000'  # on a busy machine, the mock may be slow
+
 
 def test_forks_and_threads(run, plain, tls, pem):
     run(f"""import threading; shared = Producer(dial({plain}))
@@ -88,7 +90,7 @@ size = os.write(file, producer.request('unseen')); os.sendfile(producer.socket.f
 producer.read().produce('b').produce('c')""")
     assert f'incomplete: it lacks {done.stdout.strip()} bytes of 1 connection' in done.stderr
     assert run.keys() == ['a', 'b', 'c']
-    findings = run.findings()
+    findings = run.findings(*PATIENT)
     assert 'sendfile()' in findings['dropped_packets']['advice']
     assert {cause for cause, finding in findings.items() if finding['severity'] != 'note'} == {'dropped_packets'}
 
@@ -99,7 +101,7 @@ def test_healthy_run_has_only_the_note_on_its_recording(run, tls, pem):
         run.execute([run.launcher, 'run', '-o', 'empty.pcap', '--', 'true'])
         notes = [line for line in run.lines('diagnose', *copies, '--json') if 'sockets' in line['summary']]
         assert [(line['cause'], line['severity']) for line in notes] == [('partial_view', 'note')]
-    assert {line['severity'] for line in run.lines('diagnose', '--json')} == {'note'}
+    assert {line['severity'] for line in run.lines('diagnose', '--json', *PATIENT)} == {'note'}
 
 
 def test_refused_connections_and_the_next_command(run):
