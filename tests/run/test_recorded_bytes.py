@@ -80,7 +80,7 @@ if not os.fork(): producer = Producer(dial({plain})).send('a').await_response();
 os.wait(); time.sleep(1); other.produce('b')"""
     assert f'the end of 1 connection to port {plain} was not seen' in run(code).stderr
     assert len(run.fields('tcp.flags.fin == 1', 'frame.number')) == 1
-    assert 'It is not known how long they have waited' in run.output('diagnose', '--json')
+    assert 'The recording ends with open requests' in run.output('diagnose')
     assert 'unanswered' not in run.findings()
 
 

@@ -71,7 +71,7 @@ typedef struct {
     kafka_run late;     /* connections without their SYN */
     kafka_run exported; /* connections without any TCP header */
     kafka_run recorded; /* connections with synthetic ones */
-    unsigned unclosed;  /* those of them that end with a request, and without a close */
+    kafka_run unclosed; /* those of them that end with a request, and without a close */
 } coverage;
 
 static kafka_table captures = KAFKA_TABLE_OF(coverage, "captures", .lifetime = KAFKA_LASTING);
@@ -160,23 +160,25 @@ report_exported(void)
 static void
 report_recorded(void)
 {
-    static const char advice[] =
-        "If you suspect the network, or if the program hangs, capture with tcpdump: see docs/capturing.md.";
-    static const char unclosed[] =
-        " Some requests are open on a connection that the program did not close, as when it is "
-        "killed. It is not known how long they have waited, or whether a response was left unread.";
     const coverage *known = kafka_table_get(&captures, (kafka_key){ 0 });
-    const kafka_run *recorded = &known->recorded;
+    kafka_occurrence found;
 
-    if (recorded->count == 0)
-        return;
-
-    kafka_occurrence found = view_of(recorded, advice);
-    kafka_add_evidence(&found,
-                       "kafkashark run has recorded %" PRIu64 " connection%s. The packets are synthetic, and show no "
-                       "DNS, packet loss, retransmissions or receive windows.%s",
-                       recorded->count, KAFKA_PLURAL(recorded->count), known->unclosed > 0 ? unclosed : "");
-    kafka_report(&found, "The capture was recorded at the program's sockets, so network faults cannot be seen");
+    if (known->recorded.count > 0) {
+        found = view_of(&known->recorded, "If you suspect the network, capture with tcpdump: see docs/capturing.md.");
+        kafka_add_evidence(&found,
+                           "kafkashark run has recorded %" PRIu64 " connection%s. The packets are synthetic, and show "
+                           "no DNS, packet loss, retransmissions or receive windows.",
+                           known->recorded.count, KAFKA_PLURAL(known->recorded.count));
+        kafka_report(&found, "The capture was recorded at the program's sockets, so network faults cannot be seen");
+    }
+    if (known->unclosed.count > 0) {
+        found = view_of(&known->unclosed, "If the program hangs, let its requests time out, or capture with tcpdump.");
+        kafka_add_evidence(&found,
+                           "The program was not seen to close %" PRIu64 " connection%s, as when it is killed. It may "
+                           "have waited for the broker, or left a response unread.",
+                           known->unclosed.count, KAFKA_PLURAL(known->unclosed.count));
+        kafka_report(&found, "The recording ends with open requests, and cannot show whether the broker answered them");
+    }
 }
 
 static void
@@ -300,7 +302,8 @@ on_retired(const kafka_event *event)
         kafka_extend_run(&known->recorded, connection, connection->first_seen, 0);
     else if (connection->requests > 0 && connection->opened.frame == 0)
         kafka_extend_run(&known->late, connection, connection->from_client->last_data, 0);
-    known->unclosed += connection->is_synthetic && connection->outstanding && connection->closed_by == KAFKA_NOBODY;
+    if (connection->is_synthetic && connection->outstanding && connection->closed_by == KAFKA_NOBODY)
+        kafka_extend_run(&known->unclosed, connection, connection->outstanding->sent, 0);
     check_assignment(connection);
     for (unsigned i = 0; i < G_N_ELEMENTS(connection->directions); i++)
         if (connection->directions[i].faults.skipped.bytes > 0)
