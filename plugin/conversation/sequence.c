@@ -124,8 +124,8 @@ has_sent_close_notify(const kafka_connection *connection, kafka_moment now)
 }
 
 /* python/kafkashark/commands/run/packets.py puts this option into each segment. */
-static bool
-has_mark_of_recording(const kafka_tcp_segment *segment)
+bool
+kafka_is_recorded_segment(const kafka_tcp_segment *segment)
 {
     static const char mark[] = "kafkashark";
     unsigned length;
@@ -143,7 +143,7 @@ kafka_apply_flags(kafka_direction *direction, const kafka_tcp_segment *segment, 
     if (segment->flags & TH_SYN && connection->opened.frame == 0)
         connection->opened = now;
     if (connection->first_seen.frame == now.frame)
-        connection->is_synthetic = has_mark_of_recording(segment);
+        connection->is_synthetic = kafka_is_recorded_segment(segment);
     if (!is_reset && (!is_from_client || segment->flags & TH_ACK))
         connection->is_established = true;
     if (new_bytes > 0) {

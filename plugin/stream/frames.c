@@ -27,6 +27,15 @@ static dissector_handle_t replay_handle;
 static kafka_connection *ending;   /* whose streams are flushed at the end of the capture */
 static kafka_connection *replaced; /* by the connection of the current frame */
 
+static kafka_direction *
+begin_connection(packet_info *pinfo, const kafka_tcp_segment *segment, bool is_from_client)
+{
+    kafka_direction *direction = kafka_direction_of_segment(pinfo, segment, true);
+
+    kafka_set_server(&direction->connection->conversation, pinfo, is_from_client);
+    return direction;
+}
+
 /* The analysis needs connections from their SYN on, as does a redirect. Others, once TCP may withhold segments. */
 static kafka_direction *
 find_direction(packet_info *pinfo, const kafka_tcp_segment *segment)
@@ -36,6 +45,10 @@ find_direction(packet_info *pinfo, const kafka_tcp_segment *segment)
 
     if (direction || !kafka_plugin_is_chosen())
         return direction;
+    if (segment->flags == TH_SYN && kafka_is_recorded_segment(segment)) { /* it is Kafka's, whatever its ports are */
+        conversation_set_dissector(find_or_create_conversation(pinfo), kafka_handle());
+        return begin_connection(pinfo, segment, true);
+    }
     if (!kafka_analysis_is_active() && !kafka_has_connections() &&
         !(segment->flags & TH_SYN && kafka_find_other_half(pinfo, segment, &half)))
         return NULL;
@@ -44,9 +57,7 @@ find_direction(packet_info *pinfo, const kafka_tcp_segment *segment)
     if (segment->flags & TH_SYN ? !kafka_may_be_broker(is_from_client ? pinfo->destport : pinfo->srcport)
                                 : !kafka_find_broker_end(pinfo, &is_from_client))
         return NULL;
-    direction = kafka_direction_of_segment(pinfo, segment, true);
-    kafka_set_server(&direction->connection->conversation, pinfo, is_from_client);
-    return direction;
+    return begin_connection(pinfo, segment, is_from_client);
 }
 
 /* TCP chooses a dissector for each stream, and the port of a proxy does not lead to Kafka's. */

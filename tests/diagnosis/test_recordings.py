@@ -26,6 +26,16 @@ def found(scenario, folder, is_recorded):
     return {finding['cause']: finding for finding in findings(build, True, folder)}
 
 
+def test_other_port_needs_no_option(tmp_path):
+    def refused(net, _):
+        for _ in range(5):
+            net.refuse(port=31012)
+            net.pause(1000)
+
+    assert 'connection_failed' not in found(refused, tmp_path, False)
+    assert 'connection_failed' in found(refused, tmp_path, True)
+
+
 def test_bursts_are_no_small_window(tmp_path):
     def bursts(net, _):
         test_network.long_transfer(net, [32000] * 12)

@@ -8,7 +8,7 @@ import socket
 import pytest
 
 import mock_broker
-from kafkashark.commands.run import events
+from kafkashark.commands.run import events, sockets
 
 PATIENT = '--', '-o', 'kafka.slow_ms:300000'  # on a busy machine, the mock may be slow
 
@@ -46,6 +46,26 @@ Producer(s); print(s.getsockname()[1])"""
     port = run(code).stdout.strip()
     assert run.fields('kafka.request_header', 'ip.src', 'tcp.srcport', 'tcp.dstport') == [f'127.0.0.5\t{port}\t{plain}']
     assert run.fields('tcp.flags.fin == 1', 'tcp.srcport') == [port]
+
+
+def test_port_of_another_dissector(run, plain, tls, pem):
+    """Wireshark has 44818 for EtherNet/IP, and the kernel may give it to any client."""
+    run(f"""context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT); context.load_verify_locations({pem!r})
+def bound(port):
+    s = socket.socket(); s.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    s.bind(('127.0.0.77', 44818)); s.connect(('127.0.0.1', port)); return s
+Producer(bound({plain})).produce('a')
+Producer(context.wrap_socket(bound({tls}), server_hostname='127.0.0.1')).produce('b')""")
+    assert run.keys() == ['a', 'b']
+
+
+def test_response_never_precedes_its_request():
+    """On a busy machine, the kernel's idle time may be too long."""
+    blank = events.Event(*[0] * len(events.Event._fields))
+    connection = sockets.Socket(0, blank._replace(time=1000))
+    *_, request = connection.apply(blank._replace(kind=events.SENDS, time=5000, written=1, size=9))
+    (response,) = connection.apply(blank._replace(kind=events.RECEIVES, time=9000, arrival=2000, received=9, size=9))
+    assert request < response and response.time == 5000
 
 
 def test_ipv6_and_mapped_ipv4(run, plain):
@@ -153,7 +173,7 @@ def test_rejected_certificate(run, tls12):
     try: dial({tls12}, '')
     except OSError: time.sleep(0.5)"""
     assert 'no TLS keys' not in run(code, '--port', tls12).stderr
-    assert 'untrusted_certificate' in run.findings('--port', tls12)
+    assert 'untrusted_certificate' in run.findings()
 
 
 def test_broker_that_closes_first(run):

@@ -24,6 +24,8 @@ NETWORK, CLIENT_PORT, SERVER_PORT = 10 << 24, 61001, 61002  # no dissector has t
 class Heads(Capture):
     """Each connection gets a server of its own, and no known port. On 9092, a PostgreSQL login passes as Kafka."""
 
+    mark = b''  # the plugin takes a marked connection for Kafka's
+
     def _steps(self) -> Iterator[Step]:
         left = dict.fromkeys(self._connections, HEAD_SIZE)
         for step in itertools.takewhile(lambda one: one.time <= self._recording.end_of_heads, self._recording.steps()):

@@ -38,6 +38,7 @@ def continues(header: Step, step: Step | None) -> bool:
 
 class Capture(Feed):
     bytes_read = 0
+    mark = MARK
 
     def __init__(self, recording: Recording, connections: Iterable[Connection], keys: bytes, note: str = '') -> None:
         super().__init__()
@@ -68,7 +69,7 @@ class Capture(Feed):
                 continue
             for start in range(0, step.size or 1, MAX_SEGMENT):
                 payload, header = header + read(step.offset + start, min(MAX_SEGMENT, step.size - start)), b''
-                options = WINDOW_SCALE + MARK if step.flags & SYN else MARK
+                options = WINDOW_SCALE + self.mark if step.flags & SYN else self.mark
                 packet = tcp.segment(step.is_from_client, step.flags, payload, len(payload), options)
                 writing.append_packet(output, 0, epoch + step.time, len(packet), packet)
                 if len(output) >= CHUNK_SIZE:

@@ -48,6 +48,7 @@ class Socket:
     def __init__(self, connection: int, first: Event) -> None:
         self.connection = connection
         self._owner: int | None = first.process  # until it has closed the socket, others close only their copies
+        self._previous = first.time
         self._steps = 0
         self._is_open = False
         self._clocks, self._positions = [first.time, first.time], [0, 0]  # of the server and of the client
@@ -104,15 +105,18 @@ class Socket:
         return self._step(0, True, SYN)
 
     def apply(self, event: Event) -> Iterator[Step]:
+        # The kernel's idle times are coarse. Whatever is new has arrived after the previous event.
+        earliest, self._previous = min(self._previous, event.time), event.time
+        arrival, last_ack = max(event.arrival, earliest), max(event.last_ack, earliest + 2)
         if not self._is_open and (event.written or event.size):
             self._is_open = True
-            opened = min(self._clocks[True] + event.round_trip * 1000, event.arrival if event.received else event.time)
+            opened = min(self._clocks[True] + event.round_trip * 1000, arrival if event.received else event.time)
             yield self._step(opened, False, SYN | ACK)
             yield self._step(opened, True, ACK)
         if event.received > (self._arrivals[-1][0] if self._arrivals else self._positions[False]):
-            self._arrivals.append((event.received, event.arrival))
+            self._arrivals.append((event.received, arrival))
         if event.state == CLOSE_WAIT:
-            self._ends.setdefault((False, FIN), event.last_ack - 1)
+            self._ends.setdefault((False, FIN), last_ack - 1)
         elif event.kind == RECEIVES and not event.size:
             self._ends.setdefault((False, FIN), event.time)
 
