@@ -78,7 +78,8 @@ open_file(kafka_file file)
 
 /*
  * Opening the file for each event would double the cost. So its descriptor stays open, at a number that the program is
- * unlikely to want. The program may still close or replace it at any time.
+ * unlikely to want. The program may still close or replace it at any time. If several threads then open it at once, all
+ * their descriptors stay open, because yet another thread may be using any of them.
  */
 static long
 open_events(void)
@@ -94,17 +95,14 @@ open_events(void)
     if (low < 0)
         return -1;
     getrlimit(RLIMIT_NOFILE, &limit);
-    syscall(SYS_fcntl, low, F_SETSIG, TAG);
 
     long high = syscall(SYS_fcntl, low, F_DUPFD_CLOEXEC, MIN(limit.rlim_cur, FD_SETSIZE) * 7 / 8);
     if (high >= 0)
         syscall(SYS_close, low);
     else
         high = low;
-    if (atomic_compare_exchange_strong(&kept, &fd, high) || fd == high)
-        return high;
-    syscall(SYS_close, high); /* another thread was faster */
-    return fd;
+    syscall(SYS_fcntl, high, F_SETSIG, TAG);
+    return kept = high;
 }
 
 /* False if the disk is nearly full, or if the command has removed the file to end the recording. */
