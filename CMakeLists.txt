@@ -20,6 +20,7 @@ if(NOT PROJECT_IS_TOP_LEVEL)
 endif()
 
 option(KAFKASHARK_PLUGIN_ONLY "Build only the plugin, from the committed generated/" ${WIN32})
+option(KAFKASHARK_RECORDER "Build the library of `kafkashark run` even with KAFKASHARK_PLUGIN_ONLY" OFF)
 option(KAFKASHARK_WERROR "Warnings are errors" OFF)
 option(KAFKASHARK_COVERAGE "Instrument for gcov" OFF)
 set(KAFKASHARK_SANITIZE "" CACHE STRING "Sanitizers, as for -fsanitize=: address,undefined")
@@ -54,8 +55,12 @@ add_custom_target(uninstall-personal
     COMMENT "Removing what scripts/install-personal has installed"
     VERBATIM)
 
+# pip builds the plugin and the recorder.
+if(KAFKASHARK_RECORDER OR (KAFKASHARK_DIAGNOSIS AND NOT KAFKASHARK_PLUGIN_ONLY))
+    add_subdirectory(recorder)
+endif()
+
 if(KAFKASHARK_PLUGIN_ONLY OR NOT KAFKASHARK_DIAGNOSIS)
-    add_subdirectory(recorder EXCLUDE_FROM_ALL)     # for pip, which asks for its target
     return()
 endif()
 
@@ -64,7 +69,6 @@ enable_testing()
 
 add_subdirectory(generator)
 add_subdirectory(log)
-add_subdirectory(recorder)
 add_dependencies(install-personal kafkashark-log)
 if(BUILD_TESTING)
     add_subdirectory(tests)

@@ -52,14 +52,14 @@ def build_plugin(source: Path, build: Path, native: Path) -> None:
     options = [
         '-GNinja',
         '-DKAFKASHARK_PLUGIN_ONLY=ON',
+        '-DKAFKASHARK_RECORDER=ON',
         '-DCMAKE_BUILD_TYPE=Release',
         '-DCMAKE_C_FLAGS_RELEASE=-O2 -DNDEBUG',
     ]
     subprocess.run(['cmake', '-S', source, '-B', build, *options], check=True)
     subprocess.run(['cmake', '--build', build], check=True)
     shutil.copytree(build / 'plugins', native / 'plugins')
-    if (build / 'recorder/CMakeFiles/run-recorder.dir').is_dir():  # on Linux with glibc
-        subprocess.run(['cmake', '--build', build, '--target', 'run-recorder'], check=True)
+    if (build / 'recorder/recorder.so').is_file():  # on Linux with glibc
         (native / 'lib/kafkashark').mkdir(parents=True)
         shutil.copy(build / 'recorder/recorder.so', native / 'lib/kafkashark')
     (native / 'licenses').mkdir()
