@@ -159,6 +159,8 @@ kafka_store_connect(int fd, kafka_event *event, const struct sockaddr *peer, soc
 void
 kafka_store_failure(kafka_event *event, int error)
 {
+    if (error != ECONNREFUSED && error != ECONNRESET && error != EPIPE)
+        return;
     event->kind = KAFKA_FAILS;
     event->error = (uint16_t)error;
     kafka_store_event(event, NULL, 0);

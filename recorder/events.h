@@ -53,6 +53,7 @@ void kafka_store_event(kafka_event *event, const struct iovec *data, size_t size
 /** Stores the two addresses, unless the socket was already connecting or connected. */
 void kafka_store_connect(int fd, kafka_event *event, const struct sockaddr *peer, socklen_t length);
 
+/** Stores the error if it shows that the peer has reset the connection. */
 void kafka_store_failure(kafka_event *event, int error);
 
 /** To be called before a descriptor of any kind is closed. */

@@ -11,34 +11,29 @@
 #include "wrapper.h"
 
 /* `pieces` is evaluated only if the kernel has accepted it. */
-#define TRANSFER(kind, name, parameters, arguments, pieces, count, flags)                 \
-    WRAPPER(ssize_t, name, parameters)                                                    \
-    {                                                                                     \
-        kafka_event event;                                                                \
-        if (!kafka_begin_event(fd, kind, &event))                                         \
-            return NEXT(name) arguments;                                                  \
-        ssize_t result = NEXT(name) arguments;                                            \
-        if (result < 0)                                                                   \
-            store_error(&event, errno);                                                   \
-        else if (!((flags) & (MSG_TRUNC | MSG_ERRQUEUE | MSG_OOB)))                       \
-            store_transfer(&event, pieces, count, (flags) & MSG_PEEK ? -result : result); \
-        return result;                                                                    \
+#define TRANSFER(kind, name, parameters, arguments, pieces, count, flags) \
+    WRAPPER(ssize_t, name, parameters)                                    \
+    {                                                                     \
+        kafka_event event;                                                \
+        if (!kafka_begin_event(fd, kind, &event))                         \
+            return NEXT(name) arguments;                                  \
+        ssize_t result = NEXT(name) arguments;                            \
+        if (result < 0)                                                   \
+            kafka_store_failure(&event, errno);                           \
+        else                                                              \
+            store_transfer(&event, pieces, count, flags, (size_t)result); \
+        return result;                                                    \
     }
 #define BUFFER (&(struct iovec){ (void *)data, size })
 
+/* Peeked bytes stay in the socket. A read of nothing is the end only if it has asked for more. */
 static void
-store_error(kafka_event *event, int error)
+store_transfer(kafka_event *event, const struct iovec *pieces, size_t count, int flags, size_t size)
 {
-    if (error == ECONNREFUSED || error == ECONNRESET || error == EPIPE)
-        kafka_store_failure(event, error);
-}
-
-/* A negative size counts bytes that stay in the socket. A read of nothing is the end only if it has asked for more. */
-static void
-store_transfer(kafka_event *event, const struct iovec *pieces, size_t count, ssize_t size)
-{
-    if (size > 0 || (size == 0 && event->kind == KAFKA_RECEIVES && count > 0 && pieces->iov_len > 0))
-        kafka_store_event(event, pieces, (size_t)size);
+    if (flags & (MSG_TRUNC | MSG_ERRQUEUE | MSG_OOB))
+        return;
+    if (size > 0 ? !(flags & MSG_PEEK) : event->kind == KAFKA_RECEIVES && count > 0 && pieces->iov_len > 0)
+        kafka_store_event(event, pieces, size);
 }
 
 /* clang-format off */
@@ -77,7 +72,7 @@ WRAPPER(int, connect, (int fd, const struct sockaddr *peer, socklen_t length))
     if (is_tcp && (result == 0 || (errno != EFAULT && errno != EINVAL)))
         kafka_store_connect(fd, &event, peer, length);
     if (is_tcp && result < 0)
-        store_error(&event, errno);
+        kafka_store_failure(&event, errno);
     return result;
 }
 
@@ -89,7 +84,7 @@ WRAPPER(int, getsockopt, (int fd, int level, int name, void *value, socklen_t *s
 
     if (result == 0 && level == SOL_SOCKET && name == SO_ERROR && *size == sizeof(int) && *(int *)value != 0 &&
         kafka_begin_event(fd, KAFKA_FAILS, &event))
-        store_error(&event, *(int *)value);
+        kafka_store_failure(&event, *(int *)value);
     return result;
 }
 

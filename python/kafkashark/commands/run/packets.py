@@ -29,7 +29,8 @@ def continues(header: Step, step: Step | None) -> bool:
     """Return whether the program has read the header of a message or TLS record, and at once its body."""
     return bool(
         step
-        and (header.connection, False, False) == (step.connection, header.is_from_client, step.is_from_client)
+        and step.connection == header.connection
+        and not (header.is_from_client or step.is_from_client)
         and step.flags & PUSH
         and step.time - header.time < MAX_HEADER_DELAY
         and not step.missing

@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterable, Iterator
 
 from kafkashark.base import installation, system
 from kafkashark.base.program import counted
+from kafkashark.commands.next_commands import as_operand
 
 from .environment import find_agent
 from .recording import Connection, Recording
@@ -94,7 +95,7 @@ def conclusion(path: str, selection: Selection) -> Iterator[str]:
     if selection.left_out:
         line += f'; {len(selection.left_out):,} left out'
     if selection.kept:
-        line += f'. Next:\n    kafkashark diagnose {system.quote(f"./{path}" if path.startswith("-") else path)}'
+        line += f'. Next:\n    kafkashark diagnose {system.quote(as_operand(path))}'
     if ports := [str(port) for port in ports_of(selection.kept) if port != DEFAULT_PORT]:
         line += f' --port {",".join(ports)}'
     yield line
