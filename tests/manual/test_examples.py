@@ -31,12 +31,17 @@ EXAMPLES = [
 def test_commands_print_what_the_manual_shows(block, tmp_path):
     for step in re.split(r'^\$ ', block, flags=re.M)[1:]:
         command, *shown = step.splitlines()
-        script = PROGRAMS + command.replace('pcaps/', '"$0"/pcaps/')
+        script = PROGRAMS + re.sub(r'\b(pcaps|tests)/', r'"$0"/\1/', command)
         done = subprocess.run(
             ['bash', '-c', script, ROOT], cwd=tmp_path, capture_output=True, check=False, timeout=TIMEOUT
         )
         printed = (done.stdout + done.stderr).decode()
-        if 'Dissecting assuming v12' in printed:  # The README quotes the built-in dissector of 4.0; later ones guess.
-            shown = ['Unsupported Metadata version', 'Topic Name: codecs']
         for line in shown:
             assert re.search('.*'.join(map(re.escape, line.split('…'))), printed), printed
+
+
+def test_the_readme_quotes_its_source_files():
+    quoted = re.findall(r'^(\S.*?) +// (\S+)$', (ROOT / 'README.md').read_text('utf-8'), re.M)
+    assert quoted
+    for line, path in quoted:
+        assert line in (ROOT / path).read_text('utf-8')

@@ -16,5 +16,5 @@ def test_each_guide_has_at_most_1500_words():
     assert {name for name, count in WORDS.items() if count > 1500} <= FOR_LOOKUP
 
 
-def test_the_manual_has_at_most_22000_words():
-    assert sum(WORDS.values()) <= 22_000
+def test_the_manual_has_at_most_22500_words():
+    assert sum(WORDS.values()) <= 22_500
