@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import gzip
+import json
 import re
 import shutil
 import struct
@@ -20,6 +21,7 @@ STORED = Path(__file__).resolve().parent / 'stored' / '0.1.0'
 STORED_0_3 = STORED.with_name('0.3.0')
 STORED_0_4 = STORED.with_name('0.4.0')
 STORED_0_5 = STORED.with_name('0.5.0')
+STORED_0_6 = STORED.with_name('0.6.0')
 INCIDENTS = Path(kafkatest.ROOT, 'pcaps', 'incidents')
 
 
@@ -76,6 +78,19 @@ def test_golden_text_with_options_in_its_first_line():
     """The text has one of the four clients of the first run, and a declared format."""
     second_run = INCIDENTS.with_name('runs') / 'transactions-2.pcap'
     run('kafkashark-golden', second_run, '--check', STORED_0_5 / 'selected.stable.txt')
+
+
+def test_golden_texts_of_format_3():
+    """One text has a consumer that rewinds. The other was written from the first run, with an ignored field."""
+    run('kafkashark-golden', INCIDENTS / '17-stuck_offset.pcap.gz', '--check', STORED_0_6 / 'rewinds.stable.txt')
+    second_run = INCIDENTS.with_name('runs') / 'transactions-2.pcap'
+    run('kafkashark-golden', second_run, '--check', STORED_0_6 / 'ignored.stable.txt')
+
+
+def test_recording_opens_decrypted():
+    """`run` has recorded the producer of tests/run/test_real_clients.py, with SASL_SSL on an unassigned port."""
+    lines = run('kafkashark', 'records', STORED_0_6 / 'recording.pcapng').splitlines()
+    assert [json.loads(line)['key'] for line in lines] == [f'{i:02}' for i in range(20)]
 
 
 def test_exact_golden_text_with_transaction_markers():
