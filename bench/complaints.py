@@ -13,13 +13,14 @@ import counting
 from exchanges import Exchange
 
 PI_WARN = 0x600000
-# Wireshark's groups Undecoded, Malformed and Assumption. The others describe the traffic, as an error code does.
-GROUPS = 0x5000000, 0x7000000, 0xD000000
+# Wireshark's groups Undecoded, Malformed, Protocol and Assumption. Others describe the traffic, such as error codes.
+GROUPS = 0x5000000, 0x7000000, 0x9000000, 0xD000000
+WITHOUT_DIAGNOSIS = '-okafka.find_causes:FALSE'  # it would object to the oracle's random names
 FIELDS = 'frame.protocols', '_ws.expert.severity', '_ws.expert.group', '_ws.expert.message'
 SEPARATOR = '\x1f'
 API_VERSIONS = 18
-# The built-in dissector warns of each unknown API that an ApiVersions response lists, but reads the message.
-LISTED_API = re.compile(r'Unknown -?\d+ API key|Unsupported (?!ApiVersions )')
+# The built-in dissector warns of each unknown API and version in an ApiVersions response, but reads the message.
+LISTED_API = re.compile(r'Unknown -?\d+ API key|Unsupported ')
 
 
 def of_frame(line: str) -> list[str]:
@@ -35,6 +36,7 @@ def of_exchanges(bench: counting.Bench, plugins: str, source: Sequence[Exchange]
     path = str(Path(bench.folder, 'candidates.pcap'))
     frames = captures.write_apart(source, path)
     options = ['-r', path, '-Tfields', f'-Eaggregator={SEPARATOR}', *(f'-e{field}' for field in FIELDS)]
+    options += [WITHOUT_DIAGNOSIS] if plugins == 'with' else []
     lines = bench.run(plugins, options, stdout=subprocess.PIPE)[0].decode('utf-8', 'replace').split('\n')
     found = []
     for exchange, (request, response) in zip(source, frames, strict=True):
