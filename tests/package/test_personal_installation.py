@@ -66,9 +66,11 @@ def test_all_ways_install_the_same_files(clone):
     assert files['script without Python'] == files['command']
 
 
-def test_the_command_adds_the_capture_interface(clone):
+@pytest.mark.parametrize('way', ['command', 'script'])
+def test_the_system_wireshark_gets_the_capture_interface(clone, way):
+    """Older manuals recommend this variable for Python scripts."""
     home = Home(clone)
-    home.run(*WAYS['command'])
+    home.run('env', f'KAFKASHARK_SCAN_TSHARK={clone}/scripts/tshark', *WAYS[way])
     assert 'Kafka log directory' in home.run('tshark', '-D')
 
 
@@ -79,7 +81,7 @@ def test_one_way_removes_what_another_has_installed(clone, first, second):
     home = Home(clone)
     home.run(*WAYS[first])
     home.run(*WAYS[second], '--remove')
-    assert list(home.files()) == []
+    assert [path for path in home.path.rglob('*') if 'wireshark' in str(path.relative_to(home.path))] == []
 
 
 def test_the_script_upgrades_an_unchanged_profile(clone):

@@ -54,7 +54,7 @@ Scripts that do not select fields by name may need changes:
 - Labels have Kafka's names. For example, `Topic Name` is now `Name`.
 - The Info column does not begin with `Kafka`.
 - HTTP bodies with a schema registry's content type are dissected as JSON instead of `media`.
-- The installation adds [a capture interface](broker-logs.md), which can change the numbers in `tshark -D`.
+- Most installations add [a capture interface](broker-logs.md), which can change the numbers in `tshark -D`.
 - In Lua and C, looking up the dissector `kafka` by name still returns the built-in one. Use `Dissector.get("kafkashark")` or
   `find_dissector("kafkashark")`.
 
