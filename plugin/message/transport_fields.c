@@ -6,6 +6,7 @@
 
 #include "transport_fields.h"
 
+#include "conversation/connection.h"
 #include "wireshark/builtin.h"
 #include "wireshark/expert.h"
 #include "wireshark/tcp_segment.h"
@@ -13,6 +14,7 @@
 
 static int hf_incomplete = -1;
 static int hf_second_leg = -1;
+static int hf_after_close = -1;
 
 static const value_string reasons[] = {
     { KAFKA_INCOMPLETE_LOST, "lost_segment" },
@@ -40,13 +42,27 @@ static hf_register_info fields[] = {
     { &hf_second_leg,
       { "Second leg", "kafka.second_leg", FT_BOOLEAN, BASE_NONE, NULL, 0,
         "The connection repeats another one of the capture, after NAT or a proxy", HFILL } },
+    { &hf_after_close,
+      { "After the client's close", "kafka.after_close", FT_BOOLEAN, BASE_NONE, NULL, 0,
+        "The client had closed the connection before this response arrived", HFILL } },
 };
+
+static bool
+is_after_close(const kafka_message_summary *message)
+{
+    const kafka_connection *connection = kafka_connection_of(message->conversation);
+
+    return !message->is_request && connection->closed_by == KAFKA_CLIENT &&
+           connection->closed.frame < message->last_segment.frame;
+}
 
 void
 kafka_show_transport(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_message_summary *message)
 {
     if (message->is_second_leg)
         proto_item_set_generated(proto_tree_add_boolean(tree, hf_second_leg, tvb, 0, 0, true));
+    if (tree && is_after_close(message))
+        proto_item_set_hidden(proto_tree_add_boolean(tree, hf_after_close, tvb, 0, 0, true));
     if (!message->incomplete)
         return;
 

@@ -41,6 +41,7 @@ class Entry:
     is_waiting: bool = False  # for its response
     is_deferred: bool = False  # it has an error message that may repeat a secret of a later message
     is_dropped: bool = False
+    is_unread: bool = False
     is_selected: bool = False  # by either message
     frames: tuple[str | None, ...] = ()  # only if there are selectors
 
@@ -190,7 +191,7 @@ class Reader:
             entry.is_dropped = unanswered is not None and 'the broker ended' in unanswered.get('showname', '')
             entry.request = message
         else:
-            entry.response = message
+            entry.response, entry.is_unread = message, 'kafka.after_close' in items
         return entry
 
     def _load(self, message: Message) -> Field | None:
@@ -202,7 +203,7 @@ class Reader:
 
     def exchange(self, entry: Entry) -> Exchange:
         messages = self._load(entry.request), self._load(entry.response)
-        return Exchange(*entry.head, *messages, entry.is_dropped, entry.is_selected, entry.times)
+        return Exchange(*entry.head, *messages, entry.is_dropped, entry.is_selected, entry.times, entry.is_unread)
 
 
 def exchanges(
