@@ -19,7 +19,8 @@ typedef struct {
 } connection_state;
 
 typedef struct {
-    int64_t low, end; /* of the adjoining deliveries up to the last one */
+    int64_t low, end;  /* of the adjoining deliveries up to the last one */
+    uint64_t topic_id; /* its first half; 0: unknown */
 } offsets;
 
 bool kafka_counts_clients;
@@ -106,7 +107,10 @@ add_progress(kafka_usage *usage, kafka_moment now)
     usage->last_progress = now;
 }
 
-/* A log that ends before the delivered records has been truncated. A share group acquires parts of batches. */
+/*
+ * A log that ends before the delivered records has been truncated, and one with another topic ID has been created
+ * again. A share group acquires parts of batches.
+ */
 static void
 add_delivery(kafka_usage *usage, const kafka_partition_row *row, const kafka_event *event)
 {
@@ -114,9 +118,12 @@ add_delivery(kafka_usage *usage, const kafka_partition_row *row, const kafka_eve
     offsets *known =
         kafka_table_get(&delivered, (kafka_key){ usage, kafka_cluster_at(event->connection), row->partition });
     int64_t start = MAX(records->first_offset, 0);
+    uint64_t topic_id = known->topic_id;
 
-    if (known->end > row->high_watermark || start > known->end || records->next_offset <= known->low ||
-        records->acquired > 0)
+    if (row->topic->id)
+        memcpy(&topic_id, row->topic->id, sizeof topic_id);
+    if (known->end > row->high_watermark || (known->topic_id != 0 && known->topic_id != topic_id) ||
+        start > known->end || records->next_offset <= known->low || records->acquired > 0)
         known->low = known->end = start;
     usage->repeated +=
         (uint64_t)CLAMP(MIN(known->end, MAX(records->next_offset, 0)) - MAX(start, known->low), 0, records->count);
@@ -126,7 +133,7 @@ add_delivery(kafka_usage *usage, const kafka_partition_row *row, const kafka_eve
                     kafka_is_stuck(kafka_reading_in(kafka_account_of_client(event->connection), &topic, row));
     if ((start >= known->end || records->next_offset > known->end) && !is_stuck)
         add_progress(usage, event->now);
-    *known = (offsets){ MIN(known->low, start), MAX(known->end, records->next_offset) };
+    *known = (offsets){ MIN(known->low, start), MAX(known->end, records->next_offset), topic_id };
 }
 
 /* A compressed message of format 0 or 1 has at least one record. */
@@ -161,7 +168,7 @@ add_topic(const kafka_event *event, kafka_usage *usage, const kafka_topic_row *t
 
     usage->is_active = true;
     usage->is_follower |= message->exchange->is_of_follower;
-    if (topic->id && !usage->has_id) {
+    if (topic->id) {
         memcpy(usage->id, topic->id, sizeof usage->id);
         usage->has_id = true;
     }

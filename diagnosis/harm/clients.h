@@ -43,7 +43,7 @@ typedef struct {
     bool is_idempotent; /* a batch had a producer ID */
     bool is_follower;   /* it is a broker that replicates */
     bool has_id, has_acks;
-    uint8_t id[16]; /* of the topic */
+    uint8_t id[16]; /* the topic's latest */
     uint8_t codecs; /* see kafka_record_counts */
     int16_t acks;   /* of the last request */
     uint64_t records, bytes, batches;

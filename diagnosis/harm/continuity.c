@@ -6,6 +6,7 @@
 
 #include "harm.h"
 #include "ledger_rules.h"
+#include "transactors.h"
 
 #define SLACK        KAFKA_SECOND        /* events this close together count as simultaneous */
 #define MIN_SILENCE  (5 * KAFKA_SECOND)  /* of a client that has stopped */
@@ -46,7 +47,7 @@ typedef struct {
     rhythm work[KINDS];
     int64_t request, heartbeat, left; /* the last of each */
     int64_t newest, record_age;       /* in milliseconds */
-    bool has_readings, has_unread, has_uncommitted, never_commits;
+    bool has_readings, has_unread, has_uncommitted, never_commits, is_in_transaction;
 } history;
 
 typedef struct {
@@ -198,10 +199,21 @@ on_end(const kafka_event *event)
     }
 }
 
+/* Only the connection to its coordinator shows the end of a transaction. */
+static void
+find_open_transactions(void)
+{
+    for (const kafka_transactor *producer = kafka_first_transactor(); producer; producer = kafka_table_next(producer))
+        if (producer->open.began.connection.client && producer->coordinator.id != 0 && !producer->has_moved &&
+            !producer->is_committing)
+            history_of(producer->open.began.connection.client)->is_in_transaction = true;
+}
+
 /* What counts is the end of a partition as the consumer last saw it: a job finishes although later records arrive. */
 static void
 on_capture_end(const kafka_event *event _U_)
 {
+    find_open_transactions();
     for (const kafka_account *account = kafka_first_account(); account; account = kafka_table_next(account))
         for (const kafka_subscription *topic = kafka_first_subscription(account); topic && account->adopted_in == 0;
              topic = kafka_next_owned(topic))
@@ -257,6 +269,8 @@ describe_remainder(const history *known, const rhythm *work, bool has_left, bool
         return "later ones did not succeed";
     if (is_refused)
         return "later connections from its host failed";
+    if (known->is_in_transaction && work == &known->work[WRITING] && !work->is_open)
+        return "its connection is closed, and its transaction was not seen to end";
     if (known->heartbeat > recent)
         return "heartbeats go on";
     if (known->request > recent)
@@ -281,7 +295,7 @@ judge_work(const kafka_client *client, const history *known, work_kind kind)
     bool has_closed =
         !work->is_open && !is_referred && !is_refused && work->dropped < work->last &&
         (known->request <= work->closed + MIN_SILENCE || (known->work[WRITING].first && known->work[READING].first));
-    bool is_settled = work->asked <= work->last && work->unanswered < work->last;
+    bool is_settled = work->asked <= work->last && work->unanswered < work->last && !known->is_in_transaction;
     bool is_done = kind == READING ? known->has_readings && !known->has_unread && !known->has_uncommitted : is_settled;
     is_done &= kind != READING || known->heartbeat == 0 || has_left; /* a member that is killed does not leave */
     /* A consumer that has caught up gets fewer records, and so does a broker whose leaders have moved. */

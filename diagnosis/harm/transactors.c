@@ -26,6 +26,12 @@ kafka_transactor_of(const kafka_event *event)
     return producer;
 }
 
+const kafka_transactor *
+kafka_first_transactor(void)
+{
+    return kafka_table_first(&transactors);
+}
+
 /* InitProducerId aborts an open transaction, but completes one whose commit has reached the coordinator. */
 static kafka_transaction_end
 book_request(const kafka_event *event, kafka_transactor *producer, int16_t api)

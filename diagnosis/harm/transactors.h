@@ -41,6 +41,9 @@ typedef enum {
 /** The producer that a message is of, created if necessary. NULL if it has no transactional ID, or is a broker. */
 kafka_transactor *kafka_transactor_of(const kafka_event *event);
 
+/** kafka_table_next() finds the others. */
+const kafka_transactor *kafka_first_transactor(void);
+
 /** Applies a message. If that ends the transaction, the caller is to release the entries that the producer owns. */
 kafka_transaction_end kafka_book_transaction(const kafka_event *event, kafka_transactor *producer);
 

@@ -47,6 +47,8 @@ kafka_count_other_frame(const packet_info *pinfo, const kafka_tcp_segment *segme
                           : pinfo->ptype != PT_UDP && pinfo->fd->cap_len < MIN(pinfo->fd->pkt_len, MAX_HEADERS);
     if (is_cut)
         ((kafka_totals *)kafka_table_get(&totals, (kafka_key){ 0 }))->cut_frames++;
+    if (!segment && pinfo->ptype == PT_NONE && proto_is_frame_protocol(pinfo->layers, "kafka"))
+        ((kafka_totals *)kafka_table_get(&totals, (kafka_key){ 0 }))->log_frames++;
     if (segment && kafka_plugin_is_chosen())
         *(uint64_t *)kafka_table_get(&other_ports, (kafka_key){ .number = MIN(pinfo->srcport, pinfo->destport) }) +=
             !(segment->flags & TH_SYN);

@@ -14,6 +14,7 @@ typedef struct {
     uint64_t ignored; /* further connections, which carry another protocol */
     unsigned endpoints;
     uint64_t cut_frames; /* of no known connection: the snapshot length leaves too little to recognize Kafka */
+    uint64_t log_frames; /* from a broker's files */
 } kafka_totals;
 
 /** Adds a connection that is retired, or that the end of the capture finds. */

@@ -322,3 +322,42 @@ def test_records_that_are_fetched_ahead_of_a_stuck_offset_are_no_progress(net):
         client.fetch(end, HighWatermark=end + 1, Records=batch(1, end))
         net.pause(996)
     assert net.row('app')['last_progress'].startswith('2023-11-14T22:13:21.')
+
+
+def test_records_of_a_recreated_topic_are_not_repeated_ones(net):
+    client = net.connect()
+    for topic_id in b'a' * 16, b'b' * 16:
+        net.pause(1000)
+        client.ask('Metadata', 12).answer(Topics=[{'TopicId': topic_id, 'Name': 'orders'}])
+        client.ask('Fetch', 13, Topics=[{'TopicId': topic_id, 'Partitions': [{}]}])
+        client.answer(Responses=[{'TopicId': topic_id, 'Partitions': [{'HighWatermark': 10, 'Records': batch(10)}]}])
+    row = net.row('app')
+    assert (row['records'], row['repeated_records'], row['last_progress'][14:19]) == (20, 0, '13:22')
+
+
+@pytest.mark.parametrize(
+    ('sees_coordinator', 'ends', 'line'),
+    [
+        (True, False, 'its transaction was not seen to end'),
+        (True, True, 'Finished: 1 producer (app)'),
+        (False, False, 'Finished: 1 producer (app)'),
+    ],
+)
+def test_a_producer_that_leaves_within_a_transaction_has_not_finished(net, sees_coordinator, ends, line):
+    client = net.connect()
+    if sees_coordinator:
+        client.ask('InitProducerId', 1, TransactionalId='tx').answer()
+    data = [{'Name': 'orders', 'PartitionData': [{'Records': batch()}]}]
+    client.ask('Produce', 7, TransactionalId='tx', Acks=-1, TopicData=data)
+    client.answer(Responses=[{'Name': 'orders', 'PartitionResponses': [{}]}])
+    if ends:
+        client.ask('EndTxn', 1, TransactionalId='tx', Committed=True).answer()
+    client.close()
+    wait(net, 10)
+    assert line in net.page()
+
+
+def test_a_capture_of_log_files_gets_no_advice_on_capturing():
+    path = f'{kafkatest.ROOT}/tests/compatibility/stored/0.1.0/log.pcapng'
+    finding = json.loads(kafkatest.tshark('-qr', path, '-zkafka,findings').partition('\n')[0])
+    assert (finding['cause'], '-z expert' in finding['advice']) == ('no_kafka', True)

@@ -185,7 +185,12 @@ static void
 report_no_kafka(const kafka_event *event)
 {
     kafka_occurrence found = { .cause = &no_kafka, .when = event->now };
-    if (kafka_capture_totals().connections > 0)
+
+    if (kafka_capture_totals().log_frames > 0) {
+        found.advice = "List their damage and open transactions with tshark -q -z expert, and their records with "
+                       "kafkashark records.";
+        kafka_add_evidence(&found, "The capture holds a broker's files, which the diagnosis does not examine.");
+    } else if (kafka_capture_totals().connections > 0)
         kafka_add_evidence(&found, "There are connections on Kafka's ports, but no message begins in them.");
     else if (kafka_capture_totals().ignored > 0)
         kafka_add_evidence(&found,
