@@ -94,26 +94,26 @@ static const struct {
     const char *advice; /* NULL: that of the cause */
 } kinds[] = {
     [DROPPED] = { &dropped_packets, KAFKA_WARNING, "The capture has dropped packets, so counts may be too low",
-                  "were sent, but not captured" },
+                  "were sent, but not captured", NULL },
     [UNRECORDED] = { &dropped_packets, KAFKA_WARNING, "The recording lacks bytes, so counts may be too low",
                      "were not recorded",
                      "Either the program has used a call such as sendfile(), which kafkashark run cannot record, or "
                      "the temporary folder was full. In the first case, capture with tcpdump." },
     [TRUNCATED] = { &snaplen, KAFKA_WARNING, "A snapshot length cuts packets, so fields and records are missing",
-                    "are cut off" },
+                    "are cut off", NULL },
     [CUT_OFF] = { &snaplen, KAFKA_WARNING, "Packets were cut before they reached the capture, so records are missing",
                   "are missing from packets that are shorter than their IP header says",
                   "Usually, a mirror (VXLAN, GENEVE, ERSPAN) has cut packets that do not fit its MTU with the tunnel's "
                   "headers. Lower the MTU of the mirrored interface or raise that of the mirror's target, and turn off "
                   "any truncation in the mirror session. The options of tcpdump make no difference." },
     [ONE_WAY] = { &one_direction, KAFKA_WARNING, "One direction is missing, so requests and responses are not paired",
-                  "have no packet in the other direction" },
+                  "have no packet in the other direction", NULL },
     [ENCRYPTED] = { &not_decrypted, KAFKA_NOTE, "TLS is not decrypted, so its requests and responses are not examined",
-                    "remain encrypted" },
+                    "remain encrypted", NULL },
     [LATE] = { &late_segments, KAFKA_WARNING, "Out-of-order TCP segments stop TLS decryption",
-               "remain encrypted, although no segment is missing" },
+               "remain encrypted, although no segment is missing", NULL },
     [DUPLICATED] = { &duplicates, KAFKA_NOTE, "The capture has the same traffic more than once",
-                     "are copies or retransmissions" },
+                     "are copies or retransmissions", NULL },
 };
 
 /* Why connections remain encrypted. Each reason has another remedy. */
