@@ -9,6 +9,8 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import re
+import shlex
+import subprocess
 import sys
 from collections import Counter
 from itertools import zip_longest
@@ -29,6 +31,12 @@ def read_lines(path: Path) -> list[str]:
     return text.replace('\r\n', '\n').removesuffix('\n').split('\n')
 
 
+def in_windows_quotes(line: str) -> str:
+    """A suggested command is quoted for the system's shell."""
+    suggestion = re.fullmatch(r"( +)(kafkashark .*'.*)", line)
+    return suggestion[1] + subprocess.list2cmdline(shlex.split(suggestion[2])) if suggestion else line
+
+
 def compare(linux: list[str], windows: list[str], may_be_empty: bool) -> tuple[str | None, set[str]]:
     """Returns the first fault, if there is one, and the known differences before it."""
     known: set[str] = set()
@@ -39,7 +47,7 @@ def compare(linux: list[str], windows: list[str], may_be_empty: bool) -> tuple[s
             if expected != actual and pattern.findall(expected) != pattern.findall(actual):
                 expected, actual = pattern.sub('', expected), pattern.sub('', actual)
                 known.add(reason)
-        if expected != actual:
+        if expected != actual and in_windows_quotes(expected) != actual:
             return f'line {number}\n    Linux:   {expected[:300]}\n    Windows: {actual[:300]}', known
     return None, known
 
