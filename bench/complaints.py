@@ -31,7 +31,9 @@ def of_frame(line: str) -> list[str]:
     return [message for severity, group, message in infos if int(severity) >= PI_WARN and int(group) in GROUPS]
 
 
-def of_exchanges(bench: counting.Bench, plugins: str, source: Sequence[Exchange]) -> list[list[str]]:
+def of_exchanges(
+    bench: counting.Bench, plugins: str, source: Sequence[Exchange], harmless: re.Pattern[str] = LISTED_API
+) -> list[list[str]]:
     """Return the complaints about each exchange, which is read in a connection of its own."""
     path = str(Path(bench.folder, 'candidates.pcap'))
     frames = captures.write_apart(source, path)
@@ -42,6 +44,6 @@ def of_exchanges(bench: counting.Bench, plugins: str, source: Sequence[Exchange]
     for exchange, (request, response) in zip(source, frames, strict=True):
         of_response = of_frame(lines[response - 1])
         if exchange.key == API_VERSIONS:
-            of_response = [message for message in of_response if not LISTED_API.match(message)]
+            of_response = [message for message in of_response if not harmless.match(message)]
         found.append(of_frame(lines[request - 1]) + of_response)
     return found
