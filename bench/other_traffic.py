@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import functools
 import json
 import os
 import random
@@ -12,7 +13,8 @@ from collections.abc import Callable, Iterator
 import counting
 from kafkatraffic import Traffic
 
-FRAMES = 15_000  # enough to outweigh the variation of the startup; more would run out of client ports
+FRAMES = 15_000  # more would run out of client ports
+RUNS = 2
 MODES = {'plain': [], '-2': ['-2']}
 EXCHANGES = 10  # in a connection of HTTP or TLS
 NAMES = FRAMES // 2  # as many as there are lookups, so that most answers are new
@@ -73,6 +75,12 @@ def write(kind: str, path: str) -> int:
     return len(net.frames)
 
 
+@functools.cache
+def least(bench: counting.Bench, plugins: str, *options: str) -> int:
+    """Returns the lowest of a few counts, because tshark's startup sometimes takes half a percent more."""
+    return min(int(bench.count(plugins, options)) for _ in range(RUNS))
+
+
 def measure(bench: counting.Bench, empty: str) -> Iterator[tuple[bool, str]]:
     """Prints a table. Yields each limit, after whether it is kept."""
     print('\nwithout Kafka: instructions for each frame, start-up subtracted')
@@ -82,8 +90,7 @@ def measure(bench: counting.Bench, empty: str) -> Iterator[tuple[bool, str]]:
         frames = write(kind, path)
         for mode, options in MODES.items():
             without, with_plugin = (
-                bench.instructions(plugins, ['-r', path, *options])
-                - bench.instructions(plugins, ['-r', empty, *options])
+                least(bench, plugins, '-r', path, *options) - least(bench, plugins, '-r', empty, *options)
                 for plugins in ('without', 'with')
             )
             added = with_plugin / without - 1
