@@ -18,7 +18,7 @@ from kafkashark.commands.golden import plain, stable
 from pairs import batch, old_batch, texts_of
 
 MANUAL = Path(kafkatest.ROOT, 'docs/regression-tests.md').read_text('utf-8')
-NOT_LEADER, DENIED = 6, 30
+UNKNOWN_TOPIC, NOT_LEADER, DENIED = 3, 6, 30
 UUIDS = '11111111-2222-3333-4444-555555555555', 'aaaaaaaa-bbbb-cccc-dddd-eeeeeeeeeeee'
 TIMES = 1_700_000_000_000, 1_800_000_000_000
 TAG = b'\1\x63\1x'  # one unknown tagged field
@@ -72,6 +72,13 @@ def with_tail(api, version, tail, in_request=False):
         client.response(response if in_request else response[:-1] + end)
 
     return both(program, b'\0', tail)
+
+
+def closes_during_a_poll(client, is_answered):
+    """The teardown of a test deletes the topic, and the broker answers the poll of a consumer that has gone."""
+    client.fetch(0).ask('Fetch', 11).control(True, kafkatraffic.FIN | kafkatraffic.ACK)
+    if is_answered:
+        client.answer(Responses=[{'Topic': 'orders', 'Partitions': [{'ErrorCode': UNKNOWN_TOPIC}]}])
 
 
 def with_features(client, epoch):
@@ -172,6 +179,7 @@ SAME_IF_STABLE = {
     'the rest of each response': answers('Metadata', 4, 'ControllerId', 1, 2),
     'fetched records': both(lambda client, values: client.fetch(0, Records=batch(values)), 'ab', 'cd'),
     "the broker's features": (lambda new: new().ask('ApiVersions', 3).answer(), lambda new: with_features(new(), 7)),
+    'responses that arrive after the client has closed': both(closes_during_a_poll, False, True),
     'background requests: Heartbeat': adds(lambda client: client.heartbeat()),
     'OffsetForLeaderEpoch': adds(lambda client: client.ask('OffsetForLeaderEpoch', 3).answer()),
     'telemetry': adds(lambda client: client.ask('GetTelemetrySubscriptions', 0).answer()),

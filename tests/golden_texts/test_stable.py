@@ -8,11 +8,9 @@ import pytest
 import kafkarecords
 from kafkashark.commands.golden import plain as golden_plain
 from kafkashark.commands.golden import stable as golden_stable
-from kafkatraffic import ACK, FIN
 from pairs import batch, old_batch, texts_of
 
 NOT_LEADER, TOO_LARGE, NOT_CONTROLLER, TOPIC_EXISTS, REBALANCING, DENIED = 6, 10, 41, 36, 27, 29
-UNKNOWN_TOPIC = 3
 
 
 def create(client, *names, error=0):
@@ -32,13 +30,6 @@ def closes_early(new):
     client = reads(new).ask('Fetch', 11)
     client.stream(False, client.response_bytes()[:-3])
     client.close(by_client=False)
-
-
-def closes_during_a_poll(new):
-    """The teardown of a test deletes the topic, and the broker answers the poll of a consumer that has gone."""
-    client = reads(new).ask('Fetch', 11)
-    client.control(True, FIN | ACK)
-    client.answer(Responses=[{'Topic': 'orders', 'Partitions': [{'ErrorCode': UNKNOWN_TOPIC}]}])
 
 
 def dropped(new, api, version, by_client=False, **fields):
@@ -71,7 +62,6 @@ def tagged_header(new):
 
 
 SAME = {
-    'an error after the close': (lambda new: reads(new).ask('Fetch', 11).close(), closes_during_a_poll),
     'batches': (writes, lambda new: new().produce(batch('a')).produce(batch('bc'))),
     'a retry on another connection': (
         writes,
