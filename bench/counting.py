@@ -107,12 +107,15 @@ class Bench:
         count = re.search(r'^(\d+),,instructions', run.stderr, re.MULTILINE)
         return int(count.group(1)) if run.returncode == 0 and count else None
 
-    def instructions(self, plugins, options):
-        """The instructions of one run, in user mode; counted once."""
-        key = (plugins, *options)
-        if key not in self.counted:
-            self.counted[key] = self.count(plugins, options)
-        return self.counted[key]
+    def instructions(self, plugins, options, runs=1):
+        """
+        The instructions in user mode: the lowest count of at least `runs` runs, because tshark's startup sometimes takes
+        half a percent more. Earlier counts are reused.
+        """
+        counts = self.counted.setdefault((plugins, *options), [])
+        while len(counts) < runs:
+            counts.append(self.count(plugins, options))
+        return min(counts)
 
     def count(self, plugins, options):
         if self.can_perf:

@@ -3,7 +3,6 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import functools
 import json
 import os
 import random
@@ -75,12 +74,6 @@ def write(kind: str, path: str) -> int:
     return len(net.frames)
 
 
-@functools.cache
-def least(bench: counting.Bench, plugins: str, *options: str) -> int:
-    """Returns the lowest of a few counts, because tshark's startup sometimes takes half a percent more."""
-    return min(int(bench.count(plugins, options)) for _ in range(RUNS))
-
-
 def measure(bench: counting.Bench, empty: str) -> Iterator[tuple[bool, str]]:
     """Prints a table. Yields each limit, after whether it is kept."""
     print('\nwithout Kafka: instructions for each frame, start-up subtracted')
@@ -90,7 +83,8 @@ def measure(bench: counting.Bench, empty: str) -> Iterator[tuple[bool, str]]:
         frames = write(kind, path)
         for mode, options in MODES.items():
             without, with_plugin = (
-                least(bench, plugins, '-r', path, *options) - least(bench, plugins, '-r', empty, *options)
+                bench.instructions(plugins, ['-r', path, *options], RUNS)
+                - bench.instructions(plugins, ['-r', empty, *options], RUNS)
                 for plugins in ('without', 'with')
             )
             added = with_plugin / without - 1
