@@ -21,6 +21,38 @@ def dial(port, pem=None, host='127.0.0.1'):
     return context.wrap_socket(connection, server_hostname=host)
 
 
+class RecordByRecord:
+    """A TLS socket that writes each record with a call of its own, as Java does."""
+
+    def __init__(self, port, pem):
+        self.raw, self.input, self.output = dial(port), ssl.MemoryBIO(), ssl.MemoryBIO()
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        context.load_verify_locations(pem)
+        self.tls = context.wrap_bio(self.input, self.output, server_hostname='127.0.0.1')
+        self.complete(self.tls.do_handshake)
+
+    def flush(self):
+        while header := self.output.read(5):
+            self.raw.sendall(header + self.output.read(int.from_bytes(header[3:])))
+
+    def complete(self, call, *arguments):
+        while True:
+            try:
+                return call(*arguments)
+            except ssl.SSLWantReadError:
+                self.flush()
+                header = self.raw.recv(5, socket.MSG_WAITALL)
+                assert header, 'the server has closed the connection'
+                self.input.write(header + self.raw.recv(int.from_bytes(header[3:]), socket.MSG_WAITALL))
+
+    def sendall(self, data):
+        self.tls.write(data)
+        self.flush()
+
+    def recv(self, size):
+        return self.complete(self.tls.read, size)
+
+
 class Producer:
     def __init__(self, connection):
         self.socket, self.builder = connection, Traffic().connect('small')

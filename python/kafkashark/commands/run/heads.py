@@ -19,6 +19,11 @@ from .recording import HEAD_SIZE, Connection, Recording
 from .sockets import Step
 
 NETWORK, CLIENT_PORT, SERVER_PORT = 10 << 24, 61001, 61002  # no dissector has these ports
+# Only decrypted application data has a layer after TLS, apart from a certificate. The Finished message covers
+# connections without such data, but Wireshark 4.4 dissects it only in the frame of the ChangeCipherSpec.
+IS_DECRYPTED = (
+    'tls.handshake.type == 20 || (frame.protocols matches "tls:(?!tls)" && tls.app_data && !tls.handshake.certificate)'
+)
 
 
 class Heads(Capture):
@@ -38,14 +43,18 @@ class Heads(Capture):
         return TcpConnection((address, CLIENT_PORT), (address, SERVER_PORT), first)
 
 
-def rows(capture: Feed, display_filter: str, fields: Sequence[str]) -> Iterator[list[str]]:
+def rows(capture: Feed, display_filter: str, fields: Sequence[str], more: Sequence[str] = ()) -> Iterator[list[str]]:
     options = ['-n', '-okafka.headers_only:TRUE', '-Y', display_filter, '-Tfields', *(f'-e{name}' for name in fields)]
     with system.default_settings() as variables:
-        tshark = Tshark(capture, options, variables=variables)
+        tshark = Tshark(capture, [*options, *more], variables=variables)
         with tshark.output() as output:
             yield from (line.decode(errors='replace').rstrip('\n').split('\t') for line in output)
     if tshark.status:
         raise Failure(tshark.message)
+
+
+def connection_at(recording: Recording, address: str) -> Connection:
+    return recording.connections[int(ipaddress.ip_address(address)) - NETWORK]
 
 
 def dissect(
@@ -54,7 +63,13 @@ def dissect(
     """Yield the connection and the fields of each frame that matches."""
     if connections:
         for address, *values in rows(Heads(recording, connections, keys), display_filter, ['ip.src', *fields]):
-            yield recording.connections[int(ipaddress.ip_address(address)) - NETWORK], values
+            yield connection_at(recording, address), values
+
+
+def decrypted(recording: Recording, connections: list[Connection], keys: bytes) -> set[Connection]:
+    """Return the connections that the keys decrypt, whatever their protocol is."""
+    found = rows(Heads(recording, connections, keys), IS_DECRYPTED, ['ip.src'], [f'-dtls.port=={SERVER_PORT},data'])
+    return {connection_at(recording, address) for (address,) in found}
 
 
 def check_plugin() -> None:

@@ -9,7 +9,7 @@ import re
 from collections.abc import Iterable
 from typing import IO
 
-from .heads import dissect
+from .heads import decrypted
 from .recording import Connection, Recording
 
 # Java's agent names a key of TLS 1.2 by the session ID, and all others by the client's random.
@@ -53,7 +53,7 @@ class Keys:
         while left and masters and shift < min(max(len(left), len(masters)), MAX_SHIFT):
             pairs = dict(zip(left, itertools.islice(itertools.cycle(masters), shift, None), strict=False))
             lines = {one: b'CLIENT_RANDOM %s %s\n' % (client_random(one), master) for one, master in pairs.items()}
-            found = {one for one, _ in dissect(recording, left, b''.join(lines.values()), 'tls.handshake.type == 20')}
+            found = decrypted(recording, left, b''.join(lines.values()))
             self._lines.update({client_random(one): [lines[one]] for one in found})
             taken = {pairs[one] for one in found}
             left, masters = [one for one in left if one not in found], [one for one in masters if one not in taken]
