@@ -10,15 +10,20 @@ import kafkarecords
 from kafkatraffic import Traffic
 
 
-def dial(port, pem=None, host='127.0.0.1'):
-    """With `pem`, use TLS and trust that certificate. The context does not look at SSLKEYLOGFILE."""
-    connection = socket.create_connection((host, port))
-    if pem is None:
-        return connection
+def trusting(pem):
+    """The context does not look at SSLKEYLOGFILE."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     if pem:
         context.load_verify_locations(pem)
-    return context.wrap_socket(connection, server_hostname=host)
+    return context
+
+
+def dial(port, pem=None, host='127.0.0.1'):
+    """With `pem`, use TLS and trust that certificate."""
+    connection = socket.create_connection((host, port))
+    if pem is None:
+        return connection
+    return trusting(pem).wrap_socket(connection, server_hostname=host)
 
 
 class RecordByRecord:
@@ -26,9 +31,7 @@ class RecordByRecord:
 
     def __init__(self, port, pem):
         self.raw, self.input, self.output = dial(port), ssl.MemoryBIO(), ssl.MemoryBIO()
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        context.load_verify_locations(pem)
-        self.tls = context.wrap_bio(self.input, self.output, server_hostname='127.0.0.1')
+        self.tls = trusting(pem).wrap_bio(self.input, self.output, server_hostname='127.0.0.1')
         self.complete(self.tls.do_handshake)
 
     def flush(self):

@@ -53,23 +53,24 @@ def rows(capture: Feed, display_filter: str, fields: Sequence[str], more: Sequen
         raise Failure(tshark.message)
 
 
-def connection_at(recording: Recording, address: str) -> Connection:
-    return recording.connections[int(ipaddress.ip_address(address)) - NETWORK]
-
-
 def dissect(
-    recording: Recording, connections: list[Connection], keys: bytes, display_filter: str, *fields: str
+    recording: Recording,
+    connections: list[Connection],
+    keys: bytes,
+    display_filter: str,
+    *fields: str,
+    more: Sequence[str] = (),
 ) -> Iterator[tuple[Connection, list[str]]]:
     """Yield the connection and the fields of each frame that matches."""
     if connections:
-        for address, *values in rows(Heads(recording, connections, keys), display_filter, ['ip.src', *fields]):
-            yield connection_at(recording, address), values
+        for address, *values in rows(Heads(recording, connections, keys), display_filter, ['ip.src', *fields], more):
+            yield recording.connections[int(ipaddress.ip_address(address)) - NETWORK], values
 
 
 def decrypted(recording: Recording, connections: list[Connection], keys: bytes) -> set[Connection]:
     """Return the connections that the keys decrypt, whatever their protocol is."""
-    found = rows(Heads(recording, connections, keys), IS_DECRYPTED, ['ip.src'], [f'-dtls.port=={SERVER_PORT},data'])
-    return {connection_at(recording, address) for (address,) in found}
+    as_data = f'-dtls.port=={SERVER_PORT},data'
+    return {one for one, _ in dissect(recording, connections, keys, IS_DECRYPTED, more=[as_data])}
 
 
 def check_plugin() -> None:
