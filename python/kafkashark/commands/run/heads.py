@@ -43,10 +43,10 @@ class Heads(Capture):
         return TcpConnection((address, CLIENT_PORT), (address, SERVER_PORT), first)
 
 
-def rows(capture: Feed, display_filter: str, fields: Sequence[str], more: Sequence[str] = ()) -> Iterator[list[str]]:
+def rows(capture: Feed, display_filter: str, fields: Sequence[str]) -> Iterator[list[str]]:
     options = ['-n', '-okafka.headers_only:TRUE', '-Y', display_filter, '-Tfields', *(f'-e{name}' for name in fields)]
     with system.default_settings() as variables:
-        tshark = Tshark(capture, [*options, *more], variables=variables)
+        tshark = Tshark(capture, options, variables=variables)
         with tshark.output() as output:
             yield from (line.decode(errors='replace').rstrip('\n').split('\t') for line in output)
     if tshark.status:
@@ -54,23 +54,17 @@ def rows(capture: Feed, display_filter: str, fields: Sequence[str], more: Sequen
 
 
 def dissect(
-    recording: Recording,
-    connections: list[Connection],
-    keys: bytes,
-    display_filter: str,
-    *fields: str,
-    more: Sequence[str] = (),
+    recording: Recording, connections: list[Connection], keys: bytes, display_filter: str, *fields: str
 ) -> Iterator[tuple[Connection, list[str]]]:
     """Yield the connection and the fields of each frame that matches."""
     if connections:
-        for address, *values in rows(Heads(recording, connections, keys), display_filter, ['ip.src', *fields], more):
+        for address, *values in rows(Heads(recording, connections, keys), display_filter, ['ip.src', *fields]):
             yield recording.connections[int(ipaddress.ip_address(address)) - NETWORK], values
 
 
 def decrypted(recording: Recording, connections: list[Connection], keys: bytes) -> set[Connection]:
     """Return the connections that the keys decrypt, whatever their protocol is."""
-    as_data = f'-dtls.port=={SERVER_PORT},data'
-    return {one for one, _ in dissect(recording, connections, keys, IS_DECRYPTED, more=[as_data])}
+    return {one for one, _ in dissect(recording, connections, keys, IS_DECRYPTED)}
 
 
 def check_plugin() -> None:
