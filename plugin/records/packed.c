@@ -30,7 +30,7 @@ bool kafka_packs_records;
 
 typedef struct {
     GString *text;
-    int32_t index; /* of the current record */
+    int32_t record_index;
     uint64_t items;
     bool is_plain;
 } packing;
@@ -74,7 +74,7 @@ handle_role(kafka_reader *r, proto_tree *tree _U_, kafka_role role, const kafka_
         state->is_plain &= value->number == 0;
         break;
     case KAFKA_RECORD_OFFSET_DELTA:
-        state->is_plain &= value->number == state->index;
+        state->is_plain &= value->number == state->record_index;
         break;
     case KAFKA_RECORD_KEY:
     case KAFKA_RECORD_VALUE:
@@ -140,11 +140,11 @@ kafka_pack_records(const kafka_reader *r, proto_tree *tree, int32_t count)
     packing state = { .text = g_string_new(NULL), .items = PTREE_DATA(tree)->count, .is_plain = true };
     kafka_reader trial = kafka_reader_inside(r, r->tvb, r->offset, r->end, handle_role, &state);
     trial.quiet = true;
-    while (state.index < count && pack_record(&state, &trial))
-        state.index++;
+    while (state.record_index < count && pack_record(&state, &trial))
+        state.record_index++;
 
     bool is_packed =
-        state.index == count && left(&trial) == 0 && state.items < (uint64_t)prefs.gui_max_tree_items / 10 * 9;
+        state.record_index == count && left(&trial) == 0 && state.items < (uint64_t)prefs.gui_max_tree_items / 10 * 9;
     if (is_packed) {
         add_item(r, tree, state.text);
         PTREE_DATA(tree)->count = (unsigned)state.items;
