@@ -6,18 +6,13 @@
 
 #include "emitters.h"
 
-#define PRINTS_PER_LINE 5
-
+/* One fingerprint to a line, so that a new one does not move the others in a diff. */
 static void
 emit_prints(writer *w, const baseline *b)
 {
     writer_line(w, "const guint64 kafka_baseline_prints[] = {");
-    for (unsigned i = 0; i < b->count; i += PRINTS_PER_LINE) {
-        g_autoptr(GString) line = g_string_new(NULL);
-        for (unsigned j = i; j < MIN(i + PRINTS_PER_LINE, b->count); j++)
-            g_string_append_printf(line, " 0x%016" G_GINT64_MODIFIER "x,", b->prints[j]);
-        writer_line(w, "   %s", line->str);
-    }
+    for (unsigned i = 0; i < b->count; i++)
+        writer_line(w, "    0x%016" G_GINT64_MODIFIER "x,", b->prints[i]);
     if (b->count == 0)
         writer_line(w, "    0");
     writer_line(w, "};");

@@ -8,8 +8,16 @@
 #include "messages.h"
 
 const guint64 kafka_baseline_prints[] = {
-    0x146acd38a07666fb, 0x5c682b2341e941a0, 0x676e7ca9f30bee9f, 0x6f97ee7386c8e7c2, 0x7d4e6f047a283bea,
-    0xec942d1e88425962, 0xecd5ea4232adce2e, 0xedb50768679b0c3e, 0xfdf4f159cf30ffa8, 0xfdf65aeb23d0cc51,
+    0x146acd38a07666fb,
+    0x5c682b2341e941a0,
+    0x676e7ca9f30bee9f,
+    0x6f97ee7386c8e7c2,
+    0x7d4e6f047a283bea,
+    0xec942d1e88425962,
+    0xecd5ea4232adce2e,
+    0xedb50768679b0c3e,
+    0xfdf4f159cf30ffa8,
+    0xfdf65aeb23d0cc51,
 };
 const unsigned kafka_baseline_print_count = 10;
 

@@ -8,7 +8,11 @@
 #include "messages.h"
 
 const guint64 kafka_baseline_prints[] = {
-    0x139681097484f1d2, 0x32fc11d7a5b8e214, 0x591530c79cbce1f4, 0x5e72ad8fdf708643, 0xe1c12f909fdc3542,
+    0x139681097484f1d2,
+    0x32fc11d7a5b8e214,
+    0x591530c79cbce1f4,
+    0x5e72ad8fdf708643,
+    0xe1c12f909fdc3542,
     0xf614befa18ef0875,
 };
 const unsigned kafka_baseline_print_count = 6;

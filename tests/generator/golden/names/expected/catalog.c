@@ -8,11 +8,30 @@
 #include "messages.h"
 
 const guint64 kafka_baseline_prints[] = {
-    0x11d9eb88530a446b, 0x14dff4cc2c88fd32, 0x1648203fc8d428c5, 0x181e13d69c20aaf6, 0x2f415db345d61c3b,
-    0x301e895f3b0bd895, 0x340ca543a78af1db, 0x467c4c67e977e41e, 0x521b69938db90bd4, 0x565024f71c3974dc,
-    0x73fd0f13207f23b4, 0x74ea1834765cdd3f, 0x81a39f0dbd7c4b35, 0x88ec028ab5ea92ed, 0x8c7d846496075a39,
-    0x92d36256a71d4421, 0xaab61863ffc51f82, 0xb4929974edf4ceb5, 0xb9c7e9aa861deb96, 0xd4ee0672249c5a84,
-    0xd6dec1ed7c1e3a88, 0xf0b860b4c9884ff1, 0xf730aa66521cb511, 0xf7f536535f37707c,
+    0x11d9eb88530a446b,
+    0x14dff4cc2c88fd32,
+    0x1648203fc8d428c5,
+    0x181e13d69c20aaf6,
+    0x2f415db345d61c3b,
+    0x301e895f3b0bd895,
+    0x340ca543a78af1db,
+    0x467c4c67e977e41e,
+    0x521b69938db90bd4,
+    0x565024f71c3974dc,
+    0x73fd0f13207f23b4,
+    0x74ea1834765cdd3f,
+    0x81a39f0dbd7c4b35,
+    0x88ec028ab5ea92ed,
+    0x8c7d846496075a39,
+    0x92d36256a71d4421,
+    0xaab61863ffc51f82,
+    0xb4929974edf4ceb5,
+    0xb9c7e9aa861deb96,
+    0xd4ee0672249c5a84,
+    0xd6dec1ed7c1e3a88,
+    0xf0b860b4c9884ff1,
+    0xf730aa66521cb511,
+    0xf7f536535f37707c,
 };
 const unsigned kafka_baseline_print_count = 24;
 

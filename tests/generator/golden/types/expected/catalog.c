@@ -8,9 +8,18 @@
 #include "messages.h"
 
 const guint64 kafka_baseline_prints[] = {
-    0x1fa08b7d7ea3a576, 0x369dacb503c3cfa0, 0x795ab6e01981d591, 0x94b0f180a1be255c, 0x9762f3ae073ae741,
-    0xb636d11fba7e8164, 0xb78afc55fe3608e9, 0xc1625b4150e5e28c, 0xc63d2362f36c1173, 0xcb8435aa3d2287dd,
-    0xd0e900b255575395, 0xf92b79f5e826e12f,
+    0x1fa08b7d7ea3a576,
+    0x369dacb503c3cfa0,
+    0x795ab6e01981d591,
+    0x94b0f180a1be255c,
+    0x9762f3ae073ae741,
+    0xb636d11fba7e8164,
+    0xb78afc55fe3608e9,
+    0xc1625b4150e5e28c,
+    0xc63d2362f36c1173,
+    0xcb8435aa3d2287dd,
+    0xd0e900b255575395,
+    0xf92b79f5e826e12f,
 };
 const unsigned kafka_baseline_print_count = 12;
 
