@@ -10,7 +10,7 @@ import pytest
 
 import kafkatest
 import replaying
-from kafkatraffic import Encoder, Traffic, batch
+from kafkatraffic import Traffic, batch
 
 PROXIED = ('10.0.0.2', 9092), ('10.0.0.2', 9093)
 INTERNAL = '192.0.2.2', 9094
@@ -76,14 +76,7 @@ def refer(client, api='Produce', endpoint=INTERNAL):
     }[api]
     endpoints = [{'NodeId': 2, 'Host': endpoint[0], 'Port': endpoint[1]}]
     client.ask(api, version, **({'Acks': -1} if api == 'Produce' else {}))
-    if api.startswith('Share'):
-        client.answer(Responses=[rows], NodeEndpoints=endpoints)
-        return
-    encoder = Encoder(api + 'Response', version)
-    field = next(field for field in encoder.schema['fields'] if field['name'] == 'NodeEndpoints')
-    value = encoder.value(field, field['type'], endpoints)
-    untagged = client.response_bytes(Responses=[rows])[4:-1]
-    client.response(untagged + bytes((1, field['tag'], len(value))) + value)
+    client.answer(Responses=[rows], NodeEndpoints=endpoints)
 
 
 def blamed(net, folder):

@@ -317,10 +317,8 @@ def streams_not_ready(net, faulty):
 
 @scenario('from offset 17')
 def truncation(net, faulty):
-    client = net.connect().ask('Fetch', 12)
-    response = client.response_bytes(Responses=[{'Topic': 'orders', 'Partitions': [{}]}])
-    diverging_epoch = b'\1\0\x0d' + struct.pack('>iqx', 2, 17 if faulty else -1)
-    client.response(response[4:-3] + diverging_epoch + response[-2:])
+    partition = {'DivergingEpoch': {'Epoch': 2, 'EndOffset': 17 if faulty else -1}}
+    net.connect().ask('Fetch', 12).answer(Responses=[{'Topic': 'orders', 'Partitions': [partition]}])
 
 
 @scenario('Topic orders')

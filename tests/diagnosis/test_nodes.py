@@ -520,9 +520,8 @@ def test_truncation_is_a_warning_only_for_acknowledged_records(tmp_path, fetch_o
     def build(net, _):
         accept_write(send_write(metadata(connect(net, 3))), acknowledged)
         follower = replicate(connect(net, 1, 'broker-3-fetcher-0'), fetch_offset)
-        response = follower.response_bytes(Responses=[{'Topic': 'orders', 'Partitions': [{}]}])
-        diverging_epoch = b'\1\0\x0d' + struct.pack('>iqx', 2, 17)
-        follower.response(response[4:-3] + diverging_epoch + response[-2:])
+        partition = {'DivergingEpoch': {'Epoch': 2, 'EndOffset': 17}}
+        follower.answer(Responses=[{'Topic': 'orders', 'Partitions': [partition]}])
 
     assert [finding['severity'] for finding in found(build, True, tmp_path, 'truncation')] == severities
 

@@ -163,8 +163,8 @@ def test_a_message_that_is_cut_off_at_the_size_of_a_tagged_field_blames_nobody(t
     """The tagged field is TopicConfigErrorCode, an int16."""
     net = Traffic()
     client = net.connect()
-    octets = client.ask('CreateTopics', 5).response_bytes(Topics=[{'Name': 'orders'}])
-    client.stream(False, kafkatest.framed(octets[4:-2] + b'\1\0\2\0\x28\0')[:-4])
+    octets = client.ask('CreateTopics', 5).response_bytes(Topics=[{'Name': 'orders', 'TopicConfigErrorCode': 40}])
+    client.stream(False, octets[:-4])
     client.close()
     assert violations(net, tmp_path) == []
 

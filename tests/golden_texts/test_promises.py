@@ -82,9 +82,7 @@ def closes_during_a_poll(client, is_answered):
 
 
 def with_features(client, epoch):
-    request, response = client.request_bytes('ApiVersions', 3)[4:], client.response_bytes()[4:]
-    client.request(request)
-    client.response(response[:-1] + b'\1\1\x08' + struct.pack('>q', epoch))
+    client.ask('ApiVersions', 3).answer(FinalizedFeaturesEpoch=epoch)
 
 
 def by_topic_id(client, topic_id):

@@ -37,36 +37,75 @@ def unsigned_varint(number):
 
 
 class Encoder:
-    """Fields that are not given have their default value. Tagged fields are not written."""
+    """Writes the fields of a message from a dictionary of their names and values.
+
+    None is null. A number that is not given has its default value, a nullable struct is null, and any other field is
+    empty. A tagged field is written only if it is given. A key that is a number is an unknown tag with its bytes.
+    """
 
     def __init__(self, name, version):
         self.schema, self.version = schema(name), version
+        self.title = f'{name} v{version}'
         self.is_flexible = covers(self.schema['flexibleVersions'], version)
         self.common = {entry['name']: entry['fields'] for entry in self.schema.get('commonStructs', ())}
 
-    def length(self, number, code):
-        return unsigned_varint(number + 1) if self.is_flexible else struct.pack(code, number)
+    def length(self, number, kind):
+        if self.is_flexible:
+            return unsigned_varint(number + 1)
+        return struct.pack('>h' if kind == 'string' else '>i', number)
+
+    def members(self, field):
+        """The fields of the struct that a field or its elements are, or None if they are no struct."""
+        return field.get('fields', self.common.get(field['type'].removeprefix('[]')))
+
+    def is_nullable(self, field):
+        return covers(field.get('nullableVersions', 'none'), self.version)
+
+    def default(self, field):
+        kind = field['type']
+        if kind in NUMBERS:
+            return 0 if kind == 'bool' else int(str(field.get('default', 0)), 0)
+        if kind.startswith('[]') or self.members(field) is None:
+            return bytes(16 if kind == 'uuid' else 0)
+        return None if self.is_nullable(field) else {}
 
     def value(self, field, kind, value):
         if kind.startswith('[]'):
-            return self.length(len(value or ()), '>i') + b''.join(self.value(field, kind[2:], v) for v in value or ())
+            return self.length(len(value), kind) + b''.join(self.value(field, kind[2:], element) for element in value)
         if kind in NUMBERS:
-            default = 0 if kind == 'bool' else int(str(field.get('default', 0)), 0)
-            return struct.pack('>' + NUMBERS[kind], default if value is None else value)
+            return struct.pack('>' + NUMBERS[kind], value)
         if kind == 'uuid':
-            return value or bytes(16)
+            return value
         if kind in ('string', 'bytes', 'records'):
-            octets = value.encode() if isinstance(value, str) else bytes(value or b'')
-            return self.length(len(octets), '>h' if kind == 'string' else '>i') + octets
-        fields = field.get('fields') or self.common[kind]
-        if field['type'] == kind and 'nullableVersions' in field:
-            return b'\xff' if value is None else b'\1' + self.struct(fields, value)
-        return self.struct(fields, value or {})
+            octets = value.encode() if isinstance(value, str) else bytes(value)
+            return self.length(len(octets), kind) + octets
+        return self.struct(self.members(field), value)
+
+    def field(self, field, value):
+        kind = field['type']
+        if value is None and not self.is_nullable(field):
+            raise ValueError(f'{field["name"]} cannot be null in {self.title}')
+        if self.is_nullable(field) and not kind.startswith('[]') and self.members(field) is not None:
+            null_marker = b'\0' if 'tag' in field else b'\xff'
+            return null_marker if value is None else b'\1' + self.value(field, kind, value)
+        return self.length(-1, kind) if value is None else self.value(field, kind, value)
 
     def struct(self, fields, values):
-        present = [field for field in fields if covers(field['versions'], self.version) and 'tag' not in field]
-        assert values.keys() <= {field['name'] for field in present}
-        return b''.join(self.value(f, f['type'], values.get(f['name'])) for f in present) + bytes(self.is_flexible)
+        present = {field['name']: field for field in fields if covers(field['versions'], self.version)}
+        tagged = {tag: content for tag, content in values.items() if isinstance(tag, int) and self.is_flexible}
+        if unknown := values.keys() - present.keys() - tagged.keys():
+            raise ValueError(f'{self.title} has no field {unknown.pop()} here, only {", ".join(present)}')
+        octets = b''
+        for name, field in present.items():
+            if not covers(field.get('taggedVersions', 'none'), self.version):
+                octets += self.field(field, values[name] if name in values else self.default(field))
+            elif name in values:
+                tagged[int(field['tag'])] = self.field(field, values[name])
+        if self.is_flexible:
+            octets += unsigned_varint(len(tagged))
+            for tag, content in sorted(tagged.items()):
+                octets += unsigned_varint(tag) + unsigned_varint(len(content)) + content
+        return octets
 
 
 def batch(count=1, offset=0, size=1, sequence=None):
