@@ -69,7 +69,6 @@ kafkashark_test(called-by-name profile/dissectors.py)
 kafkashark_test(filters-documented profile/document.py)
 add_subdirectory(profile)
 kafkashark_test(spec spec/check.py)
-kafkashark_test(cases cases/run.py)
 kafkashark_test(truncate cases/truncate.py)
 kafkashark_test(oracle-smallest oracle/check.py smallest)
 kafkashark_test(oracle-random-1 oracle/check.py random-1)
@@ -163,7 +162,7 @@ kafkashark_test(speed ../bench/run --captures traffic --messages 6000 --modes pl
 
 # `scripts/test --quick` runs these tests and the unit tests.
 set(quick_tests
-    lint layout regenerate generator-run plugin fields spec cases truncate golden info-column captures
+    lint layout regenerate generator-run plugin fields spec cases-conversations truncate golden info-column captures
     oracle-smallest oracle-random-2 data records-random-2 records-damage internal-topics values-captures values-cut
     legacy-choice heuristic streams snaplen tls credentials signs statistics-limits scan-examples logs manual
     install-personal command-diagnose command-runner diagnosis-lookalikes diagnosis-outcomes)

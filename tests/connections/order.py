@@ -12,16 +12,15 @@ import sys
 import tempfile
 
 HERE = os.path.dirname(os.path.realpath(__file__))
-sys.path[:0] = [os.path.join(HERE, '..', 'lib'), os.path.join(HERE, '..', 'cases')]
+sys.path.insert(0, os.path.join(HERE, '..', 'lib'))
+import casefiles
 import kafkatest
-import run
 
 
 def main():
     capture = kafkatest.Capture()
-    for path in sorted(glob.glob(os.path.join(HERE, '..', 'cases', '*.case'))):
-        for case in run.read(path):
-            run.send(capture, case)
+    for case in casefiles.read_all():
+        casefiles.send(capture, case)
     reported = sorted(glob.glob(os.path.join(kafkatest.ROOT, 'pcaps', 'cases', '*.pcap')))
     reported = [path for path in reported if not path.endswith('http-request.pcap')]   # has no Kafka
     with tempfile.TemporaryDirectory() as folder:

@@ -85,7 +85,7 @@ def test_every_area_has_a_test_that_is_not_long(listed):
 
 
 def test_ctest_checks_the_plugin_even_for_a_single_test(listed):
-    assert {test['name'] for test in listed('-R', '^cases$')} == {'plugin', 'cases'}
+    assert {test['name'] for test in listed('-R', '^truncate$')} == {'plugin', 'truncate'}
 
 
 @pytest.mark.parametrize('variables', [kafkatest.BUILTIN, {'KAFKASHARK_BUILD': '/nonexistent'}], ids=str)

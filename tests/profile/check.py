@@ -17,11 +17,11 @@ import tempfile
 import xml.etree.ElementTree as ElementTree
 
 HERE = os.path.dirname(os.path.realpath(__file__))
-sys.path[:0] = [os.path.join(HERE, '..', folder) for folder in ('lib', 'oracle', 'cases')]
+sys.path[:0] = [os.path.join(HERE, '..', folder) for folder in ('lib', 'oracle')]
 import archive
 import builtin
+import casefiles
 import kafkatest
-import run as cases
 
 RUNS = 'random-1', 'random-2', 'smallest'       # of the oracle: messages of all versions
 CAPTURES = 'franz-go-1.22', 'kafkajs-2.2.4', 'old-1.1.1-mixed-formats'
@@ -173,9 +173,9 @@ class Comparison:
     def check_faults(self, path):
         """Both find the faults in builtin.case by the names there."""
         capture = kafkatest.Capture()
-        faults = cases.read(os.path.join(HERE, '..', 'cases', 'builtin.case'))
+        faults = casefiles.read(os.path.join(casefiles.FOLDER, 'builtin.case'))
         for case in faults:
-            cases.send(capture, case)
+            casefiles.send(capture, case)
         capture.write(path)
         for dissector, names in (self.old, self.compared), (self.new, self.found):
             found = dissector.listener(path)

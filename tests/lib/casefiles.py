@@ -1,25 +1,17 @@
-#!/usr/bin/env python3
-"""Dissects small inputs and compares the fields with those that the .case files expect.
+"""Reads the .case files, and compares the dissection of their conversations with what they expect.
 
-    run.py [-k WORD]        only cases with that word in their name
-
-README.md describes the format of the .case files. All cases become connections of one capture, so that tshark runs only
-twice: for the trees, and for the Info column.
+tests/cases/README.md describes the format.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
-import argparse
 import glob
 import os
 import re
 import struct
-import sys
-import tempfile
 
-HERE = os.path.dirname(os.path.realpath(__file__))
-sys.path.insert(0, os.path.join(HERE, '..', 'lib'))
 import kafkatest
 
+FOLDER = os.path.join(kafkatest.ROOT, 'tests', 'cases')
 TOKEN = re.compile(r'\s*(?:(?P<kind>[sc]?)"(?P<text>[^"]*)"|(?P<hex>(?:[0-9a-fA-F]{2})+)(?:\*(?P<times>\d+))?|'
                    r'(?P<cut>/)|(?P<comment>#.*)$)')
 # What must be expected by name: whatever is found of these but not expected is a fault.
@@ -34,7 +26,8 @@ class Message:
 
 
 class Case:
-    def __init__(self, name):
+    def __init__(self, file, name):
+        self.file = file
         self.name, self.sentence, self.port, self.messages = name, '', 9092, []
         self.client_port, self.late = None, False
 
@@ -53,7 +46,7 @@ def assemble(text, where):
     while at < len(text.rstrip()):
         m = TOKEN.match(text, at)
         if not m:
-            sys.exit('%s: what is this? %s' % (where, text[at:]))
+            raise ValueError('%s: what is this? %s' % (where, text[at:]))
         at = m.end()
         if m['text'] is not None:
             content = m['text'].encode()
@@ -76,10 +69,10 @@ def read(path):
             if not line or line.startswith('#'):
                 continue
             if line.startswith('== '):
-                cases.append(Case(line[3:]))
+                cases.append(Case(os.path.basename(path), line[3:]))
                 continue
             if not cases:
-                sys.exit('%s: a case begins with ==' % where)
+                raise ValueError('%s: a case begins with ==' % where)
             case = cases[-1]
             m = re.match(r'(\+?)([<>])(!?) (.*)', line)
             if m:
@@ -90,7 +83,7 @@ def read(path):
             elif line.startswith('    '):
                 m = re.match(r'(no )?([\w.]+)(?: (=|~) ?(.*))?$', line.strip())
                 if not m or not case.messages:
-                    sys.exit('%s: what is this? %s' % (where, line))
+                    raise ValueError('%s: what is this? %s' % (where, line))
                 case.messages[-1].expected.append((where, m[2], 'no' if m[1] else m[3] or 'is there', m[4] or ''))
             elif line.startswith('port '):
                 case.port = int(line[5:])
@@ -102,8 +95,12 @@ def read(path):
                 case.sentence += line + ' '
     for case in cases:
         if not case.sentence or not case.messages:
-            sys.exit('%s: the case %s lacks a sentence or a message' % (path, case.name))
+            raise ValueError('%s: the case %s lacks a sentence or a message' % (path, case.name))
     return cases
+
+
+def read_all():
+    return [case for path in sorted(glob.glob(os.path.join(FOLDER, '*.case'))) for case in read(path)]
 
 
 def send(capture, case):
@@ -162,35 +159,25 @@ def all_frames(cases):
     return ' || '.join(['frame', *sorted(names - {'info'})])
 
 
-def main():
-    parser = argparse.ArgumentParser()
-    parser.add_argument('-k', default='', dest='word')
-    parser.add_argument('--keep', metavar='FILE', help='write the capture there')
-    a = parser.parse_args()
-    files = sorted(glob.glob(os.path.join(HERE, '*.case')))
-    cases = [case for path in files for case in read(path) if a.word in case.name]
+def dissect(cases, path):
+    """Writes all cases into one capture, so that tshark runs only twice. Returns its packets and their Info columns."""
     capture = kafkatest.Capture()
     for case in cases:
         send(capture, case)
-    with tempfile.TemporaryDirectory() as folder:
-        path = a.keep or os.path.join(folder, 'cases.pcap')
-        capture.write(path)
-        packets = kafkatest.packets(path, '-Y', all_frames(cases))
-        infos = [' '.join(row[0]) for row in kafkatest.fields(path, ['_ws.col.Info'])]
+    capture.write(path)
+    infos = [' '.join(row[0]) for row in kafkatest.fields(path, ['_ws.col.Info'])]
+    return kafkatest.packets(path, '-Y', all_frames(cases)), infos
 
+
+def faults(case, packets, infos):
+    """Returns a line for each expectation of a case that the result of dissect() does not meet."""
     report = kafkatest.Report()
-    for case in cases:
-        for message in case.messages:
-            layers = packets[message.frame - 1].messages()
-            here = sum(1 for other in case.messages if other.frame == message.frame)
-            if report.check(len(layers) == here, '%s: %s: %d Kafka layers in frame %d, not %d' % (
-                    message.where, case.name, len(layers), message.frame, here)):
-                check(report, case, message, layers[message.layer], infos[message.frame - 1])
-            report.check(not packets[message.frame - 1].malformed(), '%s: %s: the dissector broke off' % (
-                message.where, case.name))
-    print('%d cases' % len(cases))
-    report.end()
-
-
-if __name__ == '__main__':
-    main()
+    for message in case.messages:
+        layers = packets[message.frame - 1].messages()
+        here = sum(1 for other in case.messages if other.frame == message.frame)
+        if report.check(len(layers) == here, '%s: %s: %d Kafka layers in frame %d, not %d' % (
+                message.where, case.name, len(layers), message.frame, here)):
+            check(report, case, message, layers[message.layer], infos[message.frame - 1])
+        report.check(not packets[message.frame - 1].malformed(), '%s: %s: the dissector broke off' % (
+            message.where, case.name))
+    return report.faults

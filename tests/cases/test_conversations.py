@@ -1,0 +1,28 @@
+"""Each conversation of the .case files in this folder is a test. README.md describes their format.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import pytest
+
+import casefiles
+
+CASES = casefiles.read_all()
+
+
+@pytest.fixture(scope='module')
+def capture(tmp_path_factory):
+    return str(tmp_path_factory.mktemp('cases') / 'cases.pcap')
+
+
+@pytest.fixture(scope='module')
+def dissection(capture):
+    return casefiles.dissect(CASES, capture)
+
+
+@pytest.mark.parametrize('case', CASES, ids=lambda case: f'{case.file}: {case.name}')
+def test_case(capture, dissection, case):
+    if faults := casefiles.faults(case, *dissection):
+        frames = ','.join(str(message.frame) for message in case.messages)
+        command = f"scripts/tshark -2 -O kafka -r {capture} -Y 'frame.number in {{{frames}}}'"
+        pytest.fail('\n'.join([*faults, f'To see the messages, run: {command}']), pytrace=False)
