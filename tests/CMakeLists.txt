@@ -116,9 +116,7 @@ kafkashark_test(upgrade package/upgrade.py)
 kafkashark_test(versions package/versions.py)
 kafkashark_test(readme readme/check.py)
 kafkashark_test(manual manual/check.py $<TARGET_FILE:kafka-gen> $<TARGET_FILE:kafkashark-log>)
-kafkashark_test(golden golden/check.py)
 kafkashark_test(golden-runs golden/runs.py)
-kafkashark_test(info-column info_column/check.py)
 kafkashark_test(loss connections/loss.py)
 kafkashark_test(connections-reported connections/reported.py)
 kafkashark_test(contradictions connections/contradictions.py)
@@ -162,7 +160,7 @@ kafkashark_test(speed ../bench/run --captures traffic --messages 6000 --modes pl
 
 # `scripts/test --quick` runs these tests and the unit tests.
 set(quick_tests
-    lint layout regenerate generator-run plugin fields spec cases-conversations truncate golden info-column captures
+    lint layout regenerate generator-run plugin fields spec cases-conversations truncate golden-snapshots captures
     oracle-smallest oracle-random-2 data records-random-2 records-damage internal-topics values-captures values-cut
     legacy-choice heuristic streams snaplen tls credentials signs statistics-limits scan-examples logs manual
     install-personal command-diagnose command-runner diagnosis-lookalikes diagnosis-outcomes)

@@ -18,7 +18,7 @@ import scanning
 from kafkashark_scan import captures
 
 DEMO = kafkatest.captures()['demo']
-EXCHANGES = 6  # in tests/golden/demo.txt
+EXCHANGES = 6  # in tests/golden/packet-list/demo.txt
 
 
 def report(*arguments, environment=None, folder=None):
