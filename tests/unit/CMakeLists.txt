@@ -1,4 +1,4 @@
-# Unit tests of the generator: each test_<x>.c is a program and the test unit-<x>
+# Unit tests of the generator: each test_<x>.c is the program unit-<x>, which has a row in ../programs.txt
 #
 # SPDX-License-Identifier: GPL-2.0-or-later
 
@@ -8,8 +8,6 @@ foreach(file ${tests})
     string(REPLACE "_" "-" name ${name})
     add_executable(unit-${name} ${file})
     target_link_libraries(unit-${name} PRIVATE kafka-gen-lib)
-    add_test(NAME unit-${name} COMMAND unit-${name})
-    set_tests_properties(unit-${name} PROPERTIES LABELS quick)
 endforeach()
 
 # The part of the plugin that needs no Wireshark.
