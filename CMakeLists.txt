@@ -42,12 +42,16 @@ include(cmake/Wireshark.cmake)
 
 add_subdirectory(plugin)
 
+# What tshark and the kafkashark command run, without the generator and the programs of the tests. scripts/demo builds it.
+add_custom_target(runtime)
+add_dependencies(runtime kafkashark)
+
 add_custom_target(install-personal
     COMMAND ${CMAKE_COMMAND} -E env KAFKASHARK_BUILD=${PROJECT_BINARY_DIR} scripts/install-personal
     WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
     COMMENT "Installing for this user"
     VERBATIM)
-add_dependencies(install-personal kafkashark)
+add_dependencies(install-personal runtime)
 
 add_custom_target(uninstall-personal
     COMMAND ${CMAKE_COMMAND} -E env KAFKASHARK_BUILD=${PROJECT_BINARY_DIR} scripts/install-personal --remove
@@ -69,7 +73,7 @@ enable_testing()
 
 add_subdirectory(generator)
 add_subdirectory(log)
-add_dependencies(install-personal kafkashark-log)
+add_dependencies(runtime kafkashark-log)
 if(BUILD_TESTING)
     add_subdirectory(tests)
 endif()

@@ -25,6 +25,8 @@ set_target_properties(kafka-generated PROPERTIES
     UNITY_BUILD_BATCH_SIZE 32)
 target_include_directories(kafka-generated PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} ${generated})
 target_link_libraries(kafka-generated PUBLIC epan PkgConfig::GLIB)
+# Debug information on variables takes a third of the time of these files. Breakpoints and backtraces do not need it.
+target_compile_options(kafka-generated PRIVATE $<$<AND:$<CONFIG:RelWithDebInfo>,$<C_COMPILER_ID:GNU>>:-g1>)
 
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.c)
 set_source_files_properties(plugin.c PROPERTIES COMPILE_DEFINITIONS KAFKASHARK_VERSION="${KAFKASHARK_VERSION}")
@@ -44,6 +46,13 @@ if(NOT KAFKASHARK_INTERNALS STREQUAL "")        # see wireshark/internals.h
 endif()
 if(KAFKASHARK_DIAGNOSIS)
     add_subdirectory(${PROJECT_SOURCE_DIR}/diagnosis ${PROJECT_BINARY_DIR}/diagnosis)
+endif()
+
+# Parsing this header takes over a third of the time of a file. It is then included in every file, so the test
+# layout-includes and scripts/lint compile without it. CMAKE_DISABLE_PRECOMPILE_HEADERS=ON turns it off.
+if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_CROSSCOMPILING)
+    target_precompile_headers(kafka-written PRIVATE <epan/packet.h>)
+    set_source_files_properties(${front_end} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)     # these do not use Wireshark
 endif()
 
 if(PROJECT_IS_TOP_LEVEL)

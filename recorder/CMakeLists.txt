@@ -15,6 +15,7 @@ target_compile_definitions(run-recorder PRIVATE _GNU_SOURCE)
 target_compile_options(run-recorder PRIVATE -fno-sanitize=all -ftls-model=initial-exec)
 target_link_options(run-recorder PRIVATE -fno-sanitize=all LINKER:-z,now)
 target_link_libraries(run-recorder PRIVATE ${CMAKE_DL_LIBS})
+add_dependencies(runtime run-recorder)
 
 install(TARGETS run-recorder DESTINATION lib/kafkashark)
 # `scripts/deps --java-agent` puts the agent and its notice here.

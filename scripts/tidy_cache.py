@@ -13,10 +13,12 @@ import json
 import os
 import shutil
 import subprocess
+import tempfile
 import time
 from collections.abc import Sequence
 from pathlib import Path
 
+import compilations
 from tidy_header import INCLUDED, Header, Precompiler
 
 PROGRAM = __file__, Path(__file__).with_name('tidy_header.py')
@@ -44,11 +46,16 @@ class TidyCache:
         self.started = time.time()
         self.folder = build / 'tidy-cache'
         self.precompiler = Precompiler()
-        self.database = build / 'compile_commands.json'
-        self.compilations: dict[Path, list[dict[str, str]]] = {}
+        entries: list[compilations.Entry] = []
         with contextlib.suppress(OSError, ValueError):  # clang-tidy reports that
-            for entry in json.loads(self.database.read_bytes()):
-                self.compilations.setdefault(Path(entry['directory'], entry['file']).resolve(), []).append(entry)
+            entries = compilations.without_precompiled_header(build)
+        self.compilations: dict[Path, list[compilations.Entry]] = {}
+        for entry in entries:
+            self.compilations.setdefault(Path(entry['directory'], entry['file']).resolve(), []).append(entry)
+        # clang-tidy cannot read the compiler's precompiled header, so it gets its own copy of the commands.
+        self.database = tempfile.TemporaryDirectory()
+        if entries:
+            Path(self.database.name, compilations.NAME).write_text(json.dumps(entries))
         self.project_headers = sorted(
             header
             for path in root.iterdir()
@@ -63,7 +70,7 @@ class TidyCache:
             command,
             linter_version(command[0]),
             # For a file without an entry, such as a header, clang-tidy borrows the flags of a similar file.
-            self.compilations.get(source) or file_digest(self.database),
+            self.compilations.get(source) or file_digest(Path(self.database.name, compilations.NAME)),
             [os.environ.get(name) for name in INCLUDE_VARIABLES],
             [file_digest(folder / '.clang-tidy') for folder in source.parents],
             [(path, file_digest(path)) for path in (*PROGRAM, source, *headers)],
@@ -83,7 +90,7 @@ class TidyCache:
         )
         # A file may conflict with headers that it does not include, so only a run without them reports findings.
         for header in dict.fromkeys([precompiled, Header()]):
-            words = [*command, *header.options, '--extra-arg=-H']
+            words = [*command, '-p', self.database.name, *header.options, '--extra-arg=-H']
             result = subprocess.run(words, capture_output=True, text=True, errors='replace')
             if result.returncode == 0:
                 with contextlib.suppress(OSError):  # the cache is optional

@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -17,6 +18,8 @@ cmake_minimum_required(VERSION 3.25)
 project(sample C)
 include("{ROOT}/cmake/Compiler.cmake")
 add_executable(sample main.c)
+add_executable(tool main.c)
+add_custom_target(runtime DEPENDS sample)
 """
 AS_FOR_TESTS = '-DKAFKASHARK_WERROR=ON'
 
@@ -54,3 +57,22 @@ def test_an_error_is_shown_without_a_second_build(build, tmp_path, typo):
     (tmp_path / 'main.c').write_text(f'int main(void) {{ return {typo}; }}')
     run = build()
     assert run.returncode == 1 and 'missing' in run.stderr and 'without -Werror' not in run.stderr
+
+
+def test_the_demo_builds_a_part_and_the_tests_continue_from_it(build, tmp_path):
+    (tmp_path / 'main.c').write_text('int main(void) { return 0; }')
+    assert build('--runtime').returncode == 0
+    built = (tmp_path / 'build/sample').stat().st_mtime_ns
+    assert not (tmp_path / 'build/tool').exists()
+    assert build(AS_FOR_TESTS).returncode == 0
+    assert (tmp_path / 'build/sample').stat().st_mtime_ns == built
+    assert (tmp_path / 'build/tool').exists()
+
+
+def test_the_runtime_is_what_the_command_needs(build_dir):
+    graph = subprocess.check_output(['ninja', '-C', build_dir, '-t', 'commands', 'runtime'], text=True)
+    assert set(re.findall(r' -o (?:\S*/)?([\w-]+(?:\.so)?) ', graph)) == {
+        'kafkashark.so',
+        'kafkashark-log',
+        'recorder.so',
+    }
