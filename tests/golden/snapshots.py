@@ -11,13 +11,14 @@ import os
 import re
 import sys
 from concurrent.futures import ThreadPoolExecutor
+from decimal import Decimal
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE.parent / 'lib'), str(HERE.parent.parent / 'python')]
 import kafkatest  # noqa: E402
 import line_kinds  # noqa: E402
-from kafkashark.commands.golden.command import OTHERS, as_by_all_releases  # noqa: E402
+from kafkashark.commands.golden.command import OTHERS, SMALLER, as_by_all_releases  # noqa: E402
 
 # pcaps/cases has the damaged and malformed traffic.
 CAPTURES = kafkatest.captures() | {path.stem: path for path in sorted(Path(kafkatest.ROOT).glob('pcaps/cases/*.pcap'))}
@@ -31,6 +32,15 @@ TREES = {
     ),
 }
 HEADING = re.compile(r'Frame (\d+)\b')
+# Differences between Wireshark's series that as_by_all_releases() does not cover: the unit of a time within a line of
+# the compact tree, and TCP's opinion of a late segment.
+FOLDED_TIME = re.compile(r': (\d+\.\d+) (milli|micro|nano)seconds(?= \(send )')
+LATE_SEGMENT = re.compile(r'\[TCP (?:Out-Of-Order|Retransmission)\]')
+
+
+def normalized(line):
+    line = FOLDED_TIME.sub(lambda time: f': {Decimal(time[1]).scaleb(-SMALLER[time[2]]):.9f} seconds', line)
+    return as_by_all_releases(line)
 
 
 def tshark(name, *options):
@@ -46,10 +56,11 @@ def stored(folder, name):
     return path.read_text('utf-8').split('\n')[:-1] if path.exists() else []
 
 
+@functools.cache
 def packet_list(name, *options):
     """Return the lines of the packet list that are Kafka's, with the columns No., Protocol and Info."""
     lines = tshark(name, '-ogui.column.format:"No.","%m","Protocol","%p","Info","%i"', *options)
-    return [line for line in lines if re.match(r' *\d+ +Kafka', line)]
+    return [LATE_SEGMENT.sub('[TCP late segment]', line) for line in lines if re.match(r' *\d+ +Kafka', line)]
 
 
 def by_frame(lines):
@@ -68,7 +79,7 @@ def by_frame(lines):
 @functools.cache
 def trees(folder, name):
     """Return the tree that tshark now shows for each frame of a capture."""
-    return by_frame(map(as_by_all_releases, tshark(name, '-Okafka', *TREES[folder][0])))
+    return by_frame(map(normalized, tshark(name, '-Okafka', *TREES[folder][0])))
 
 
 def chosen_frames(folder, name):

@@ -48,8 +48,9 @@ def test_every_kind_of_line_is_in_a_snapshot(folder):
 
 
 @pytest.mark.parametrize('name', ['java44-admin', 'java44-trouble', 'java44-txn', 'old-0.10.2.2-java'])
-def test_the_packet_list_is_the_same_beside_a_visible_tree(name):
-    assert snapshots.packet_list(name, '-P', '-Okafka') == snapshots.packet_list(name)
+@pytest.mark.parametrize('options', ['-P -Okafka', '-Ykafka'], ids=['visible', 'filter'])
+def test_the_packet_list_is_the_same_with_a_tree(name, options):
+    assert snapshots.packet_list(name, *options.split()) == snapshots.packet_list(name)
 
 
 def test_every_api_of_the_samples_has_a_tree_in_both_directions():
