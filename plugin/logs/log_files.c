@@ -85,7 +85,7 @@ static void
 show_entry(kafka_reader *r, proto_tree *tree, bool has_time, int64_t base_offset, unsigned number)
 {
     open_item open = kafka_open_struct(r, tree, hf_entry, ett_entry);
-    int64_t time = has_time ? tvb_get_ntohi64(r->tvb, (int)r->offset) : 0;
+    int64_t timestamp = has_time ? tvb_get_ntohi64(r->tvb, (int)r->offset) : 0;
 
     if (has_time)
         kafka_int64(r, open.tree, hf_entry_timestamp, KAFKA_NO_ROLE);
@@ -102,7 +102,7 @@ show_entry(kafka_reader *r, proto_tree *tree, bool has_time, int64_t base_offset
     proto_item_set_text(open.item, "Entry[%u]: offset %" PRId64, number, offset);
     if (has_time) {
         char label[ITEM_LABEL_LENGTH];
-        kafka_format_timestamp(label, (uint64_t)time);
+        kafka_format_timestamp(label, (uint64_t)timestamp);
         proto_item_append_text(open.item, ", %s", label);
     } else
         proto_item_append_text(open.item, ", position %d", position);

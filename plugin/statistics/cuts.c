@@ -124,8 +124,8 @@ kafka_cuts_add_message(kafka_cuts *cuts, const kafka_message_summary *message)
     if (!c)
         return;
 
-    unsigned index = message->is_request ? c->to_server : !c->to_server;
-    direction *own = &c->directions[index], *peer = &c->directions[!index];
+    unsigned side = message->is_request ? c->to_server : !c->to_server;
+    direction *own = &c->directions[side], *peer = &c->directions[!side];
     if (message->is_legacy || (++own->messages > ONE_WAY_MESSAGES && !peer->has_packets)) {
         add_paired(c, own, frame, is_incomplete);
     } else if (!exchange || exchange->request_frame == 0) {
@@ -154,15 +154,15 @@ add_segment(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
     if (!shared || !shared->connection->is_dissected || !tcp->th_have_seglen)
         return TAP_PACKET_DONT_REDRAW;
 
-    unsigned index = (unsigned)(shared - shared->connection->directions);
+    unsigned side = (unsigned)(shared - shared->connection->directions);
     connection *c = (connection *)g_hash_table_lookup(cuts->connections, GSIZE_TO_POINTER(shared->connection->id));
     if (!c) {
         c = new_connection(shared->connection);
         g_hash_table_insert(cuts->connections, GSIZE_TO_POINTER(shared->connection->id), c);
     }
 
-    direction *d = &c->directions[index];
-    c->to_server = kafka_is_from_client(shared) ? index : !index;
+    direction *d = &c->directions[side];
+    c->to_server = kafka_is_from_client(shared) ? side : !side;
     for (unsigned i = 0; i < 2 && !d->has_packets; i++) { /* the second direction may show a redirect */
         wmem_free(NULL, c->directions[i].address);
         c->directions[i].address = address_to_str(NULL, &shared->connection->directions[i].source);

@@ -48,8 +48,8 @@ print_row(kafka_exchange_row *row, const char *unpaired)
 static void
 print_cut(const kafka_cut *cut)
 {
-    printf("\t\t\t%u\t%s\t%u\t%s\t%u\t\t\t\t\t\t\t\t\t\t\t\t\t\t\t%u\t%u\tcut", cut->stream, cut->client,
-           cut->client_port, cut->server, cut->server_port, cut->frames[0], cut->frames[cut->count - 1]);
+    fprintf(stdout, "\t\t\t%u\t%s\t%u\t%s\t%u\t\t\t\t\t\t\t\t\t\t\t\t\t\t\t%u\t%u\tcut", cut->stream,
+            cut->client, cut->client_port, cut->server, cut->server_port, cut->frames[0], cut->frames[cut->count - 1]);
     kafka_end_exchange_line("unpaired");
 }
 

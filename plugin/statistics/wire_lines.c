@@ -43,7 +43,7 @@ print_run(const kafka_wire_view *view, uint32_t start, uint32_t end, bool is_fir
 {
     char hex[2 * 1024];
 
-    printf("%s{\"offset\":%u,\"hex\":\"", is_first ? "" : ",", kafka_wire_offset(view->tvb, start));
+    fprintf(stdout, "%s{\"offset\":%u,\"hex\":\"", is_first ? "" : ",", kafka_wire_offset(view->tvb, start));
     for (uint32_t length; start < end; start += length) {
         length = MIN(end - start, (uint32_t)sizeof hex / 2);
         bytes_to_hexstr(hex, tvb_get_ptr(view->tvb, (int)start, (int)length), length);
@@ -58,7 +58,7 @@ print_bytes(const kafka_wire_view *view)
     kafka_omissions outer = kafka_set_omissions(view->omissions);
     uint32_t start = 0, captured = tvb_captured_length(view->tvb);
 
-    printf(",\"size\":%u,\"bytes\":[", kafka_wire_offset(view->tvb, tvb_reported_length(view->tvb)));
+    fprintf(stdout, ",\"size\":%u,\"bytes\":[", kafka_wire_offset(view->tvb, tvb_reported_length(view->tvb)));
     for (unsigned i = 0; i <= view->omissions.count; i++) {
         uint32_t end = i < view->omissions.count ? MIN(view->omissions.runs[i].offset, captured) : captured;
         if (start < end)

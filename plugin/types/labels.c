@@ -38,7 +38,7 @@ kafka_time_of(int64_t ms)
 void
 kafka_format_timestamp(char *out, uint64_t value)
 {
-    static kafka_time_text time;
+    static kafka_time_text last;
     int64_t ms = (int64_t)value;
     kafka_line label;
 
@@ -46,14 +46,14 @@ kafka_format_timestamp(char *out, uint64_t value)
     if (ms < 0) {
         kafka_append_digits(&label, ms);
     } else {
-        if (!kafka_update_time_text(&time, ms)) {
+        if (!kafka_update_time_text(&last, ms)) {
             nstime_t when = kafka_time_of(ms);
             char *text = abs_time_to_str(NULL, &when, ABSOLUTE_TIME_UTC, true);
-            g_strlcpy(time.text, text, sizeof time.text);
+            g_strlcpy(last.text, text, sizeof last.text);
             wmem_free(NULL, text);
-            kafka_keep_time_text(&time, ms);
+            kafka_keep_time_text(&last, ms);
         }
-        kafka_append(&label, time.text);
+        kafka_append(&label, last.text);
         kafka_append_number(&label, " (", ms);
         kafka_append(&label, ")");
     }
