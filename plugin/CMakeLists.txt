@@ -49,7 +49,7 @@ if(KAFKASHARK_DIAGNOSIS)
 endif()
 
 # Parsing this header takes over a third of the time of a file. It is then included in every file, so the test
-# layout-includes and scripts/lint compile without it. CMAKE_DISABLE_PRECOMPILE_HEADERS=ON turns it off.
+# layout-includes compiles without it. CMAKE_DISABLE_PRECOMPILE_HEADERS=ON turns it off.
 if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_CROSSCOMPILING)
     target_precompile_headers(kafka-written PRIVATE <epan/packet.h>)
     set_source_files_properties(${front_end} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)     # these do not use Wireshark

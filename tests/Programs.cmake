@@ -37,6 +37,8 @@ foreach(row ${rows})
     kafkashark_program_test(${words})
 endforeach()
 
-list(REMOVE_DUPLICATES paths)
-list(JOIN paths "\n" paths)
-file(GENERATE OUTPUT program-paths.txt CONTENT "${paths}\n")
+if(NOT CMAKE_CONFIGURATION_TYPES)       # with several configurations, a target has several paths
+    list(REMOVE_DUPLICATES paths)
+    list(JOIN paths "\n" paths)
+    file(GENERATE OUTPUT program-paths.txt CONTENT "${paths}\n")
+endif()

@@ -138,7 +138,7 @@ def get_stuck(net, others):
         client.fetch(29, HighWatermark=40, Records=batch(11, 29))
         if others:
             offset = 29 + 5 * number * (others == 'advances')
-            records = batch(5, offset) if others != 'is idle' else None
+            records = batch(5, offset) if others != 'is idle' else b''
             client.fetch(offset, PartitionIndex=1, HighWatermark=offset + 5 * bool(records), Records=records)
         run(net, 8 * (number < 5), client.heartbeat)
     return net.lines('findings')[0]

@@ -70,9 +70,8 @@ def test_the_demo_builds_a_part_and_the_tests_continue_from_it(build, tmp_path):
 
 
 def test_the_runtime_is_what_the_command_needs(build_dir):
+    if not (build_dir / 'build.ninja').exists():
+        pytest.skip('this build does not use Ninja')
     graph = subprocess.check_output(['ninja', '-C', build_dir, '-t', 'commands', 'runtime'], text=True)
-    assert set(re.findall(r' -o (?:\S*/)?([\w-]+(?:\.so)?) ', graph)) == {
-        'kafkashark.so',
-        'kafkashark-log',
-        'recorder.so',
-    }
+    recorder = {path.name for path in build_dir.glob('recorder/recorder.so')}  # only for 64-bit glibc
+    assert set(re.findall(r' -o (?:\S*/)?([\w-]+(?:\.so)?) ', graph)) == {'kafkashark.so', 'kafkashark-log', *recorder}

@@ -102,10 +102,12 @@ def test_pytest_can_collect_all_folders_at_once():
     assert [name for name in names if names.count(name) > 1] == []
 
 
-def test_pytest_runs_every_test_of_ctest(listed):
+def test_pytest_runs_every_test_of_ctest(listed, build_dir):
     command = sys.executable, '-Bm', 'pytest', '--collect-only', '-q', 'tests'
     output = subprocess.check_output(command, cwd=ROOT, env=kafkatest.ENVIRONMENT, text=True)
     files = {f'{area}-{name}'.replace('_', '-') for area, name in re.findall(r'^(\w+)/test_(\w+)\.py::', output, re.M)}
     programs = set(re.findall(r'^test_programs\.py::test_program\[(.*)\]$', output, re.M))
+    if not (build_dir / 'recorder/recorder.so').exists():
+        programs.remove('fuzz-symbols')
     assert files | programs | {'plugin'} == {test['name'] for test in listed()}
     assert {f'unit-{path.stem[5:]}'.replace('_', '-') for path in ROOT.glob('tests/unit/test_*.c')} <= programs

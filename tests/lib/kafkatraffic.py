@@ -65,8 +65,10 @@ class Encoder:
         kind = field['type']
         if kind in NUMBERS:
             return 0 if kind == 'bool' else int(str(field.get('default', 0)), 0)
-        if kind.startswith('[]') or self.members(field) is None:
-            return bytes(16 if kind == 'uuid' else 0)
+        if kind.startswith('[]'):
+            return []
+        if self.members(field) is None:
+            return bytes(16) if kind == 'uuid' else b''
         return None if self.is_nullable(field) else {}
 
     def value(self, field, kind, value):
