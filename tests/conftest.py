@@ -3,7 +3,10 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import gc
+import os
 import shutil
+import sys
 from pathlib import Path
 
 import pytest
@@ -19,6 +22,12 @@ def plugin_loaded():
         kafkatest.require_plugin()
     except SystemExit as error:
         pytest.exit(str(error), returncode=1)
+
+
+@pytest.fixture(scope='module', autouse=True)
+def without_garbage():
+    """kafkatest makes the collector rare, so the temporary files of earlier modules would still be open."""
+    gc.collect()
 
 
 @pytest.fixture(scope='session')
@@ -50,9 +59,24 @@ def pytest_runtest_makereport():
     return fail_skip_in_ci((yield))
 
 
-@pytest.hookimpl(wrapper=True)
-def pytest_make_collect_report():
-    return fail_skip_in_ci((yield))
+def change_to_the_python_of_the_build(config):
+    """Starts the run again in the environment that has the packages of the tests, unless it is there already."""
+    python = Path(kafkatest.BUILD, 'python', 'bin', 'python')
+    if not python.exists():
+        pytest.exit('These tests need Python packages. Run scripts/deps --python to install them.', returncode=1)
+    if not os.path.samefile(sys.prefix, python.parents[1]):
+        if capture := config.pluginmanager.get_plugin('capturemanager'):
+            capture.stop_global_capturing()
+        print(f'\nThis Python lacks packages of the tests. Starting again with {python}', flush=True)
+        os.execv(python, [python, '-Bm', 'pytest', *config.invocation_params.args])
+
+
+@pytest.hookimpl(wrapper=True, tryfirst=True)
+def pytest_make_collect_report(collector):
+    report = yield
+    if report.failed and 'ModuleNotFoundError' in report.longreprtext:
+        change_to_the_python_of_the_build(collector.config)
+    return fail_skip_in_ci(report)
 
 
 def pytest_sessionfinish(session, exitstatus):

@@ -25,6 +25,8 @@ def command_of(words, build_dir):
     for word in words:
         if word.startswith('{') and word not in paths:
             pytest.skip(f'{word.strip("{}")} is not part of this build')
+        if word.startswith('{') and not Path(paths[word]).exists():
+            pytest.fail(f'{paths[word]} is not built yet. Run scripts/build.', pytrace=False)
     command = [paths.get(word, word) for word in words]
     if words[0] in ('python', 'bash'):
         command[1] = Path(kafkatest.ROOT, words[1])

@@ -54,7 +54,7 @@ class OracleCase:
             if (key := json_key(field['name'])) in printed and covers(field['versions'], self.encoder.version)
         }
         unknown = [tag for tag in self.case.get('unknownTags', ()) if tag['path'] == path]
-        return values | {tag['tag']: bytes.fromhex(tag['hex']) for tag in unknown}
+        return values | ({'UnknownTags': {tag['tag']: bytes.fromhex(tag['hex']) for tag in unknown}} if unknown else {})
 
     def built(self):
         fields = self.encoder.schema['fields']
@@ -122,7 +122,7 @@ def test_null_is_not_empty(tmp_path, metadata_version, produce_version):
     [
         ('Fetch', 12, {'ReplicaState': {}}, 'FetchRequest v12 has no field ReplicaState here, only ClusterId, '),
         ('Metadata', 0, {'Topics': None}, 'Topics cannot be null in MetadataRequest v0'),
-        ('Metadata', 4, {'Topics': [{9: b'pear'}]}, 'MetadataRequest v4 has no field 9 here'),
+        ('Metadata', 4, {'UnknownTags': {9: b'pear'}}, 'MetadataRequest v4 has no field UnknownTags here'),
     ],
 )
 def test_the_builder_says_what_it_cannot_write(api, version, fields, message):

@@ -18,7 +18,7 @@ HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE.parent / 'lib'), str(HERE.parent.parent / 'python')]
 import kafkatest  # noqa: E402
 import line_kinds  # noqa: E402
-from kafkashark.commands.golden.command import OTHERS, SMALLER, as_by_all_releases  # noqa: E402
+from kafkashark.commands.golden.command import SMALLER, as_by_all_releases  # noqa: E402
 
 # pcaps/cases has the damaged and malformed traffic.
 CAPTURES = kafkatest.captures() | {path.stem: path for path in sorted(Path(kafkatest.ROOT).glob('pcaps/cases/*.pcap'))}
@@ -32,6 +32,9 @@ TREES = {
     ),
 }
 HEADING = re.compile(r'Frame (\d+)\b')
+OUR_LAYER = re.compile(
+    r'Kafka|\[\D'
+)  # also a remark such as "[Malformed Packet]", but not "[2 Reassembled TCP Segments"
 # Differences between Wireshark's series that as_by_all_releases() does not cover: the unit of a time within a line of
 # the compact tree, and TCP's opinion of a late segment.
 FOLDED_TIME = re.compile(r': (\d+\.\d+) (milli|micro|nano)seconds(?= \(send )')
@@ -70,7 +73,7 @@ def by_frame(lines):
         if heading := HEADING.match(line):
             number, is_ours = int(heading[1]), False
         elif not line.startswith(' '):
-            is_ours = not OTHERS.match(line) and ' Reassembled TLS segments ' not in line
+            is_ours = bool(OUR_LAYER.match(line))
         if is_ours:
             frames.setdefault(number, []).append(line)
     return frames

@@ -35,3 +35,22 @@ def test_missing_tool_and_module_in_pytest(tmp_path, ci, status, summary):
 def run_python(ci, *arguments):
     environment = dict(kafkatest.ENVIRONMENT, CI=ci, PYTHONPATH=str(TESTS / 'lib'))
     return subprocess.run([sys.executable, '-B', *arguments], env=environment, capture_output=True, text=True)
+
+
+@pytest.mark.parametrize(
+    ('has_environment', 'status', 'text'), [(True, 0, '1 passed'), (False, 1, 'Run scripts/deps --python')]
+)
+def test_a_pytest_without_the_packages_of_the_tests(tmp_path, build_dir, has_environment, status, text):
+    """The system's Python gets the packages of the build, except DuckDB."""
+    (tmp_path / 'packages').mkdir()
+    for package in Path(pytest.__file__).parents[1].iterdir():
+        if 'duckdb' not in package.name:
+            (tmp_path / 'packages' / package.name).symlink_to(package)
+    shutil.copy(TESTS / 'conftest.py', tmp_path)
+    (tmp_path / 'test_scan.py').write_text('import scanning\ndef test(): assert scanning.duckdb')
+    folders = f'{tmp_path}/packages:{TESTS}/lib:{TESTS}/scan'
+    build = str(build_dir if has_environment else tmp_path)
+    environment = dict(kafkatest.ENVIRONMENT, PYTHONPATH=folders, KAFKASHARK_BUILD=build)
+    command = Path(sys.executable).resolve(), '-SBm', 'pytest', 'test_scan.py'
+    result = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True)
+    assert result.returncode == status and text in result.stdout + result.stderr, result.stdout + result.stderr

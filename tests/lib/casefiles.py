@@ -4,6 +4,7 @@ tests/cases/README.md describes the format.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+import functools
 import glob
 import os
 import re
@@ -95,7 +96,7 @@ def read(path):
                 case.sentence += line + ' '
     for case in cases:
         if not case.sentence or not case.messages:
-            raise ValueError('%s: the case %s lacks a sentence or a message' % (path, case.name))
+            raise ValueError('%s: the case "%s" needs a line that describes it, and then a message' % (path, case.name))
     return cases
 
 
@@ -134,7 +135,9 @@ def check(report, case, message, layer, info):
         found = layer.find(field)
         shown = [item.show for item in found]
         labels = [item.label for item in found]
-        if field == 'info':
+        if field not in known_names():
+            report.check(False, '%s: %s: there is no field %s' % (where, case.name, field))
+        elif field == 'info':
             report.check(wanted in info, '%s: %s: Info is %s, without %s' % (where, case.name, info, wanted))
         elif relation == 'no':
             report.check(not found, '%s: %s: %s is there: %s' % (where, case.name, field, ' | '.join(labels)))
@@ -153,10 +156,15 @@ def check(report, case, message, layer, info):
             report.check(False, '%s: %s: nobody expects %s' % (message.where, case.name, item))
 
 
+@functools.cache
+def known_names():
+    return {'info', *re.findall(r'^[FP]\t[^\t]*\t([^\t\n]+)', kafkatest.tshark('-G', 'fields'), re.M)}
+
+
 def all_frames(cases):
     """A filter that all frames pass. It names what is expected: names across messages are there if one asks for them."""
     names = {field for case in cases for message in case.messages for _, field, _, _ in message.expected}
-    return ' || '.join(['frame', *sorted(names - {'info'})])
+    return ' || '.join(['frame', *sorted(names & known_names() - {'info'})])
 
 
 def dissect(cases, path):

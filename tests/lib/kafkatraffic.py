@@ -40,7 +40,7 @@ class Encoder:
     """Writes the fields of a message from a dictionary of their names and values.
 
     None is null. A number that is not given has its default value, a nullable struct is null, and any other field is
-    empty. A tagged field is written only if it is given. A key that is a number is an unknown tag with its bytes.
+    empty. A tagged field is written only if it is given. Any struct also takes `UnknownTags={NUMBER: BYTES}`.
     """
 
     def __init__(self, name, version):
@@ -94,8 +94,8 @@ class Encoder:
 
     def struct(self, fields, values):
         present = {field['name']: field for field in fields if covers(field['versions'], self.version)}
-        tagged = {tag: content for tag, content in values.items() if isinstance(tag, int) and self.is_flexible}
-        if unknown := values.keys() - present.keys() - tagged.keys():
+        tagged = dict(values.get('UnknownTags', {}))
+        if unknown := values.keys() - present.keys() - ({'UnknownTags'} if self.is_flexible else set()):
             raise ValueError(f'{self.title} has no field {unknown.pop()} here, only {", ".join(present)}')
         octets = b''
         for name, field in present.items():

@@ -22,6 +22,8 @@ REPORT = os.path.join(kafkatest.ROOT, 'scripts', 'report')
 try:
     import duckdb
 except ImportError:
+    if 'pytest' in sys.modules:         # tests/conftest.py changes to the environment
+        raise
     if not os.path.exists(PYTHON) or 'KAFKASHARK_IN_ENVIRONMENT' in os.environ:
         kafkatest.skip('there is no Python environment with DuckDB and others; `scripts/deps --python` makes it')
     os.environ['KAFKASHARK_IN_ENVIRONMENT'] = 'yes'
