@@ -55,7 +55,8 @@ set_tests_properties(gui PROPERTIES LABELS gui RUN_SERIAL ON)
 
 # `scripts/test --quick` runs these tests and the unit tests.
 set(quick_tests
-    lint layout layout-includes regenerate generator-run plugin fields spec cases-conversations truncate golden-snapshots captures
+    lint layout layout-includes regenerate generator-run plugin fields spec
+    cases-conversations truncate golden-snapshots captures
     oracle-smallest oracle-random-2 data records-random-2 records-damage internal-topics values-captures values-cut
     legacy-choice heuristic streams snaplen tls credentials signs statistics-limits scan-examples logs manual
     install-personal command-diagnose command-runner diagnosis-lookalikes diagnosis-outcomes)

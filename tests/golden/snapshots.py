@@ -32,9 +32,8 @@ TREES = {
     ),
 }
 HEADING = re.compile(r'Frame (\d+)\b')
-OUR_LAYER = re.compile(
-    r'Kafka|\[\D'
-)  # also a remark such as "[Malformed Packet]", but not "[2 Reassembled TCP Segments"
+# This includes a remark such as "[Malformed Packet]", but not "[2 Reassembled TCP Segments".
+OUR_LAYER = re.compile(r'Kafka|\[\D')
 # Differences between Wireshark's series that as_by_all_releases() does not cover: the unit of a time within a line of
 # the compact tree, and TCP's opinion of a late segment.
 FOLDED_TIME = re.compile(r': (\d+\.\d+) (milli|micro|nano)seconds(?= \(send )')
