@@ -70,7 +70,7 @@ def test_unusual_and_damaged_batches(tmp_path, options):
     generator, traffic = random.Random(91), Traffic()
     for index in range(30 if options else 300):
         client, error = traffic.connect(str(index)), generator.choice([0, 0, 0, 2])
-        client.ask('JoinGroup', 4, GroupId=generator.choice(PARTS)).answer()
+        client.ask('JoinGroup', 4, GroupId=generator.choice(PARTS) or b'').answer()
         client.produce(unusual_batch(generator), error=error).fetch(
             0, Records=unusual_batch(generator), ErrorCode=error
         )
