@@ -149,8 +149,8 @@ check_encoding(kafka_dissection *m, const kafka_message *body)
     int16_t version = m->exchange->api_version;
     bool has_failed = r->failure != KAFKA_FINE;
 
-    if (!has_failed && r->offset == r->end && !r->null_hf && !r->long_string_hf && !r->misplaced_tag_offset &&
-        !m->builder.summary.mistake)
+    if (!has_failed && r->offset == r->end && !r->checks.null_hf && !r->checks.long_string_hf &&
+        !r->checks.misplaced_tag_offset && !m->builder.summary.mistake)
         return true;
     if (!m->is_request && !is_intact(kafka_connection_of(m->conversation))) /* it may answer another request */
         return false;
@@ -161,15 +161,17 @@ check_encoding(kafka_dissection *m, const kafka_message *body)
     if (has_failed)
         KAFKA_VIOLATION(m, KAFKA_RULE_SCHEMA, NULL, r->failure_offset, "%s v%d cannot be decoded from byte %u on",
                         body->name, version, r->failure_offset);
-    else if (r->null_hf)
-        KAFKA_VIOLATION(m, KAFKA_RULE_NULL, NULL, r->null_end - 1, "%s is null in %s v%d",
-                        kafka_field_in_schema(r->pinfo->pool, r->null_hf), body->name, version);
-    else if (r->long_string_hf)
-        KAFKA_VIOLATION(m, KAFKA_RULE_STRING_LENGTH, NULL, r->long_string_offset, "%s has more than %d bytes in %s v%d",
-                        kafka_field_in_schema(r->pinfo->pool, r->long_string_hf), INT16_MAX, body->name, version);
-    else if (r->misplaced_tag_offset)
-        KAFKA_VIOLATION(m, KAFKA_RULE_TAG_VERSION, NULL, r->misplaced_tag_offset - 1,
-                        "%s v%d has tag %u, which belongs to other versions", body->name, version, r->misplaced_tag);
+    else if (r->checks.null_hf)
+        KAFKA_VIOLATION(m, KAFKA_RULE_NULL, NULL, r->checks.null_end - 1, "%s is null in %s v%d",
+                        kafka_field_in_schema(r->pinfo->pool, r->checks.null_hf), body->name, version);
+    else if (r->checks.long_string_hf)
+        KAFKA_VIOLATION(
+            m, KAFKA_RULE_STRING_LENGTH, NULL, r->checks.long_string_offset, "%s has more than %d bytes in %s v%d",
+            kafka_field_in_schema(r->pinfo->pool, r->checks.long_string_hf), INT16_MAX, body->name, version);
+    else if (r->checks.misplaced_tag_offset)
+        KAFKA_VIOLATION(m, KAFKA_RULE_TAG_VERSION, NULL, r->checks.misplaced_tag_offset - 1,
+                        "%s v%d has tag %u, which belongs to other versions", body->name, version,
+                        r->checks.misplaced_tag);
     else
         KAFKA_VIOLATION(m, KAFKA_RULE_TRAILING_BYTES, NULL, r->offset, "%s v%d has %u byte%s after its last field",
                         body->name, version, left(r), left(r) == 1 ? "" : "s");

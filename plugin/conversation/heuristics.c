@@ -121,7 +121,7 @@ begin_trial(kafka_reader *r, tvbuff_t *tvb, packet_info *pinfo, uint32_t offset,
     r->end = r->offset + kafka_kept_length(tvb, r->offset, size);
     r->captured = MIN(r->captured, r->end);
     r->quiet = true;
-    r->limits_tags = true;
+    r->checks.limits_tags = true;
     r->on_role = check_role;
     r->listeners = checked_roles;
     r->listening = 1;
@@ -157,7 +157,7 @@ try_message(kafka_reader *r, const kafka_message *header, const kafka_message *b
     }
     if (r->failure != KAFKA_FINE)
         return KAFKA_FITS_NOT;
-    named->unknown_tag = r->unknown_tag_end != 0;
+    named->unknown_tag = r->checks.unknown_tag_end != 0;
     if (cut)
         return KAFKA_FITS_SO_FAR;
     return r->offset == r->end ? KAFKA_FITS : KAFKA_FITS_NOT;
@@ -167,7 +167,7 @@ try_message(kafka_reader *r, const kafka_message *header, const kafka_message *b
 static kafka_fit
 discount_unknown_tag(const kafka_reader *r, kafka_fit fit, const names *named)
 {
-    return fit == KAFKA_FITS_SO_FAR && r->unknown_tag_end > r->captured && !named->topic ? KAFKA_FITS_TOO_SHORT : fit;
+    return fit == KAFKA_FITS_SO_FAR && r->checks.unknown_tag_end > r->captured && !named->topic ? KAFKA_FITS_TOO_SHORT : fit;
 }
 
 /* Is the length of the client id there, and not credible? The id itself may not be there yet. */
@@ -246,7 +246,7 @@ kafka_fit_newer_response(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, int
     if (!api || !kafka_has_version(api->response, api_version))
         return KAFKA_FITS_SO_FAR;
     r.listening = 0;
-    r.limits_tags = false;
+    r.checks.limits_tags = false;
     return try_message(&r, kafka_current_headers[false], api->response, api_version, &named);
 }
 

@@ -132,12 +132,12 @@ is_readable(const kafka_embedded *p, const kafka_message *message, int16_t versi
 {
     kafka_reader r = p->reader;
 
-    r.quiet = r.is_tolerant = true;
+    r.quiet = r.checks.is_tolerant = true;
     kafka_tell_roles(&r, NULL, NULL);
     r.offset += VERSION_LENGTH;
     kafka_read_message(&r, NULL, message, version);
-    return r.failure == KAFKA_FINE || (r.failure_offset == p->reader.end && r.failure_hf > 0 &&
-                                       proto_registrar_get_nth((unsigned)r.failure_hf)->type == FT_BYTES);
+    return r.failure == KAFKA_FINE || (r.failure_offset == p->reader.end && r.checks.failure_hf > 0 &&
+                                       proto_registrar_get_nth((unsigned)r.checks.failure_hf)->type == FT_BYTES);
 }
 
 /*

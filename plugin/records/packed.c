@@ -105,7 +105,7 @@ pack_record(packing *state, kafka_reader *r)
     g_string_append_c(state->text, ';');
     state->items += ITEMS_OF_RECORD;
     kafka_read_fields(r, NULL, &kafka_batch_record);
-    state->is_plain &= r->failure == KAFKA_FINE && left(r) == 0 && !r->null_hf;
+    state->is_plain &= r->failure == KAFKA_FINE && left(r) == 0 && !r->checks.null_hf;
     r->end = end;
     return state->is_plain;
 }
@@ -131,7 +131,7 @@ kafka_pack_records(const kafka_reader *r, proto_tree *tree, int32_t count)
 {
     kafka_budget *budget = kafka_budget_of(r->pinfo);
 
-    if (count <= 0 || (unsigned)count > budget->records || r->captured < r->end || r->null_hf ||
+    if (count <= 0 || (unsigned)count > budget->records || r->captured < r->end || r->checks.null_hf ||
         left(r) > MAX_RECORDS || g_strcmp0(r->topic, KAFKA_SCHEMAS_TOPIC) == 0)
         return false;
     if (kafka_has_compact_tree || kafka_has_wire_tree || kafka_has_string_lengths || prefs.display_hidden_proto_items)

@@ -323,7 +323,7 @@ show_records(kafka_reader *r, proto_tree *tree, batch *b)
         budget->records--;
         goes_on = show_record(r, tree, b, number);
     }
-    b->is_sound &= number == b->records_count && r->offset == end && b->errors == 0 && !r->null_hf;
+    b->is_sound &= number == b->records_count && r->offset == end && b->errors == 0 && !r->checks.null_hf;
     if (goes_on && r->offset < end)
         kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_BAD_RECORDS_COUNT,
                               "Trailing data (length %u) after %d records", end - r->offset, b->records_count);

@@ -100,8 +100,8 @@ show_batch(kafka_reader *r, proto_tree *tree, bool opens_records, const kafka_wr
     else if (magic == 0 || magic == 1)
         kafka_show_message(r, tree, opens_records, wrapper, set);
     else if (magic == KAFKA_BATCH_FORMAT && !wrapper) {
-        if (kafka_show_record_batch(r, tree, opens_records, is_abridged) && r->sound_end == r->offset)
-            r->sound_end = r->end;
+        if (kafka_show_record_batch(r, tree, opens_records, is_abridged) && r->checks.sound_end == r->offset)
+            r->checks.sound_end = r->end;
     } else {
         kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_UNKNOWN_MAGIC,
                               "Unexpected message format %d%s", magic, wrapper ? " inside a compressed message" : "");
@@ -208,9 +208,9 @@ show_content(const kafka_reader *r, proto_tree *tree, uint32_t offset, uint32_t 
     if (opens_records && r->topic)
         kafka_set_decode_as_topic(r->pinfo, r->topic);
     kafka_reader inside = kafka_reader_inside(r, r->tvb, offset, offset + length, NULL, NULL);
-    inside.sound_end = offset;
+    inside.checks.sound_end = offset;
     kafka_add_record_items(tree, show_field, &(records_field){ &inside, tree, opens_records });
-    return inside.sound_end;
+    return inside.checks.sound_end;
 }
 
 /* The same while the message is written as JSON. */
@@ -227,7 +227,7 @@ write_content(kafka_reader *r, proto_tree *tree, const kafka_value *value)
     unsigned depth = kafka_open_json_batches(json, value->hf);
     json->lacks_records |= value->length < value->number || (kafka_headers_only && value->length > 0);
     if (value->length > 0)
-        r->sound_end = show_content(r, tree, value->offset, (uint32_t)value->length);
+        r->checks.sound_end = show_content(r, tree, value->offset, (uint32_t)value->length);
     kafka_close_json(json, depth);
     kafka_attach_json(r);
 }
@@ -270,9 +270,9 @@ records(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullabl
 
     if (!peek_wire_length(r, tree, hf, &length, &prefix))
         return;
-    if (r->walk && length > 0 && start + prefix > r->walk->records_offset) {
-        r->walk->records_offset = start + prefix;
-        r->walk->records_length = (uint32_t)length;
+    if (r->checks.walk && length > 0 && start + prefix > r->checks.walk->records_offset) {
+        r->checks.walk->records_offset = start + prefix;
+        r->checks.walk->records_length = (uint32_t)length;
         kafka_fail(r, KAFKA_TRUNCATED); /* ends the trial */
         return;
     }
@@ -302,7 +302,7 @@ records(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullabl
     if (kafka_json_of(r) && !kafka_writes_outlines)
         write_content(r, subtree, &value);
     else if (kept > 0 && !r->quiet)
-        r->sound_end = show_content(r, subtree, start + prefix, kept);
+        r->checks.sound_end = show_content(r, subtree, start + prefix, kept);
     take(r, whole);                     /* throws only now, so that batches are shown as far as they were captured */
     if (length == NULL_LENGTH)
         kafka_check_null(r, value.item, hf, nullable);

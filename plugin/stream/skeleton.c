@@ -143,7 +143,7 @@ walk(kafka_skeleton *s, packet_info *pinfo)
     kafka_reader_init(&r, tvb, pinfo);
     r.quiet = true;
     r.offset = KAFKA_SIZE_LENGTH;
-    r.walk = &s->walk;
+    r.checks.walk = &s->walk;
     s->walk.depth = 0;
     s->walk.jumped = 0;
 

@@ -82,8 +82,8 @@ try_part(search *s, uint32_t offset, const kafka_message *part, int version, kaf
 
     kafka_reader_init(&r, s->reader->tvb, s->reader->pinfo);
     kafka_tell_roles(&r, on_role, s);
-    r.on_length = s->lengths.kinds || s->lengths.only ? correct_length : NULL;
-    r.quiet = r.limits_tags = true;
+    r.checks.on_length = s->lengths.kinds || s->lengths.only ? correct_length : NULL;
+    r.quiet = r.checks.limits_tags = true;
     r.offset = offset;
     if (s->budget <= 0 || offset == 0)
         kafka_fail(&r, KAFKA_TOO_MANY_ITEMS);
@@ -120,7 +120,7 @@ fits(search *s, uint32_t offset, int version)
 {
     kafka_reader r = try_part(s, offset, s->body, version, check_name);
 
-    return r.failure == KAFKA_FINE && left(&r) == 0 && !r.unknown_tag_end;
+    return r.failure == KAFKA_FINE && left(&r) == 0 && !r.checks.unknown_tag_end;
 }
 
 static bool
@@ -271,7 +271,7 @@ find_mistake(const kafka_message_summary *message, const kafka_reader *r, const 
     s.start = end_of_header(&s, kafka_header_of(s.body, s.version));
 
     /* Zeros after the last field fit many readings, and Kafka ignores them. But most batches end with a zero. */
-    bool is_padded = r->failure == KAFKA_FINE && !r->null_hf && !has_evidence(r, r->offset, 1);
+    bool is_padded = r->failure == KAFKA_FINE && !r->checks.null_hf && !has_evidence(r, r->offset, 1);
     bool may_be_named = !is_padded && s.start > 0 && has_evidence(r, s.start, MIN_EVIDENCE);
     bool is_found = has_other_header(&s) || has_short_records(&s) || (!is_padded && has_other_version(&s)) ||
                     (may_be_named && has_plain_count(&s)) || (s.start > 0 && is_odd_refusal(&s));
@@ -296,7 +296,7 @@ try_message(const kafka_message_summary *message, const kafka_message *body, int
     kafka_reader trial;
 
     kafka_reader_init(&trial, tvb, pinfo);
-    trial.quiet = trial.is_tolerant = true;
+    trial.quiet = trial.checks.is_tolerant = true;
     trial.offset = KAFKA_SIZE_LENGTH;
     kafka_read_message(&trial, NULL, header_of(message), kafka_header_of(body, version));
     kafka_read_message(&trial, NULL, body, version);

@@ -36,7 +36,7 @@ kafka_fill_record_counts(kafka_record_counts *records, kafka_message_summary *su
         .bytes = (uint32_t)MAX(value->number, value->length), /* the former if records are omitted */
         .at = value->offset,
         .end = end,
-        .sound_end = r->sound_end,
+        .sound_end = r->checks.sound_end,
         .producer = { KAFKA_ABSENT, KAFKA_ABSENT, KAFKA_ABSENT },
         .first_timestamp = KAFKA_ABSENT,
         .max_timestamp = KAFKA_ABSENT,

@@ -227,7 +227,7 @@ pass_over_elements(kafka_reader *r, const kafka_struct *structure, int32_t count
 static void
 walk_elements(kafka_reader *r, const kafka_struct *structure, int32_t count)
 {
-    kafka_walk *walk = r->walk;
+    kafka_walk *walk = r->checks.walk;
     kafka_bookmark fresh = { r->offset, r->offset, 0 }, *bookmark = &walk->bookmarks[walk->depth++];
 
     if (bookmark->array < r->offset)
@@ -274,7 +274,7 @@ structs(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure
     if (G_UNLIKELY(kafka_is_heard(r, structure->role)) && r->failure == KAFKA_FINE)
         r->on_role(r, open.tree, structure->role, &(kafka_value){ r->offset, 0, count, open.item, hf });
     open.tree = kafka_tree_for(r->references, open.tree, r->message, structure->items.first, structure->items.end);
-    if (G_UNLIKELY(r->walk) && count > 0 && r->walk->depth < KAFKA_WALK_DEPTH) {
+    if (G_UNLIKELY(r->checks.walk) && count > 0 && r->checks.walk->depth < KAFKA_WALK_DEPTH) {
         walk_elements(r, structure, count);
         return;
     }

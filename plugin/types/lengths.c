@@ -46,8 +46,8 @@ kafka_peek_other_length(kafka_reader *r, proto_tree *tree, int hf, length_kind k
         uint32_t varint;
         if (!peek_uvarint(r, tree, hf, &varint, prefix))
             return false;
-        if (kind == LENGTH_COMPACT && r->on_length)
-            varint = r->on_length(r, hf, failure, varint);
+        if (kind == LENGTH_COMPACT && r->checks.on_length)
+            varint = r->checks.on_length(r, hf, failure, varint);
         number = kind == LENGTH_COMPACT ? (int64_t)varint - 1 : zigzag(varint);
     } else {
         *prefix = kind == LENGTH_INT16 ? 2 : 4;
@@ -64,9 +64,10 @@ kafka_peek_other_length(kafka_reader *r, proto_tree *tree, int hf, length_kind k
                  left(r) - *prefix);
         return false;
     }
-    if (number > INT16_MAX && kind == LENGTH_COMPACT && failure == KAFKA_BAD_STRING_LENGTH && !r->long_string_hf) {
-        r->long_string_hf = hf;
-        r->long_string_offset = r->offset;
+    if (number > INT16_MAX && kind == LENGTH_COMPACT && failure == KAFKA_BAD_STRING_LENGTH &&
+        !r->checks.long_string_hf) {
+        r->checks.long_string_hf = hf;
+        r->checks.long_string_offset = r->offset;
     }
     *length = (int32_t)number;
     return true;

@@ -75,9 +75,9 @@ kafka_report_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafk
 void
 kafka_check_null(kafka_reader *r, proto_item *item, int hf, bool nullable)
 {
-    if (!nullable && !r->null_hf) {
-        r->null_hf = hf;
-        r->null_end = r->offset;
+    if (!nullable && !r->checks.null_hf) {
+        r->checks.null_hf = hf;
+        r->checks.null_end = r->offset;
     }
     if (!nullable)
         COMPLAIN(r, item, KAFKA_BAD_NULL, "%s must not be null in this version",

@@ -54,6 +54,23 @@ typedef uint32_t (*kafka_length_callback)(kafka_reader *r, int hf, kafka_expert 
 #define KAFKA_FOR_SUMMARY 0x8000
 #define KAFKA_FOR_JSON 0x4000           /* the same for the JSON writer */
 
+/** The options of a trial, and the mistakes that a reader has found. Decoding itself needs none of these. */
+typedef struct {
+    struct kafka_walk *walk;            /* of a trial that stops at the next records field: see walk.h; or NULL */
+    kafka_length_callback on_length;    /* of a trial; may be NULL */
+    bool limits_tags;                   /* a trial fails at a struct with more tagged fields than is credible */
+    bool is_tolerant;                   /* a trial goes on where a reader that is not quiet does: see COMPLAIN */
+    uint32_t unknown_tag_end;           /* of the last tagged field that the schema does not have; 0: none */
+    int failure_hf;                     /* the field that was not understood; 0: unknown */
+    int null_hf;                        /* the first field that is null but not nullable; 0: none */
+    uint32_t null_end;                  /* the offset after that field */
+    int long_string_hf;                 /* the first string that is longer than Kafka allows; 0: none */
+    uint32_t long_string_offset;        /* of its length */
+    uint32_t misplaced_tag;             /* the first tag that the schema has only in other versions … */
+    uint32_t misplaced_tag_offset;      /* … and the offset of its content; 0: none */
+    uint32_t sound_end;                 /* The batches of the last records field have no fault before this offset. */
+} kafka_reader_checks;
+
 struct kafka_reader {
     tvbuff_t *tvb;
     packet_info *pinfo;
@@ -64,22 +81,10 @@ struct kafka_reader {
     uint32_t element;                   /* where the struct begins that is read, the innermost of arrays; 0: in none */
     int16_t version;                    /* of the message */
     bool flexible;                      /* does the message's version have compact types and tagged fields? */
-    uint32_t unknown_tag_end;           /* of the last tagged field that the schema does not have; 0: none */
-    bool limits_tags;                   /* a trial fails at a struct with more tagged fields than is credible */
     bool quiet;                         /* no expert infos: a trial (see kafka_fits) */
-    bool is_tolerant;                   /* a trial goes on where a reader that is not quiet does: see COMPLAIN */
     kafka_expert failure;               /* KAFKA_FINE: none */
-    int failure_hf;                     /* the field that was not understood; 0: unknown */
     uint32_t failure_offset;            /* of the first byte that was not understood */
-    int null_hf;                        /* the first field that is null but not nullable; 0: none */
-    uint32_t null_end;                  /* the offset after that field */
-    int long_string_hf;                 /* the first string that is longer than Kafka allows; 0: none */
-    uint32_t long_string_offset;        /* of its length */
     uint32_t sized_content;             /* the offset of the last string or bytes that a tree got with its length */
-    uint32_t misplaced_tag;             /* the first tag that the schema has only in other versions … */
-    uint32_t misplaced_tag_offset;      /* … and the offset of its content; 0: none */
-    uint32_t sound_end;                 /* The batches of the last records field have no fault before this offset. */
-    kafka_length_callback on_length;    /* of a trial; may be NULL */
     kafka_role_callback on_role;        /* may be NULL */
     const uint16_t *listeners;          /* by role: who is told of it, each a bit … */
     uint16_t listening;                 /* … and which of them listen to this message; 0: nobody */
@@ -89,7 +94,6 @@ struct kafka_reader {
     const kafka_struct *structure;      /* the innermost one being read, if there is a tree; NULL: none */
     const struct kafka_program *program; /* of the loaded struct that is read next: see loading/program.h */
     kafka_references *references; /* what has to be shown: see references.h; NULL: all */
-    struct kafka_walk *walk;            /* of a trial that stops at the next records field: see walk.h; or NULL */
     const struct kafka_batch_observer *observer; /* see records/observer.h; NULL: none */
     const char *topic;                  /* of the fields being read, as far as there is a tree; NULL: not known */
     kafka_role decided_role;            /* the second role of fields in kafka_decided_roles; KAFKA_NO_ROLE: none */
@@ -99,6 +103,7 @@ struct kafka_reader {
     bool is_embedded;                   /* reads a structure in a byte field */
     bool is_produced;                   /* records are on the way to the broker, which gives them their offsets … */
     int64_t assigned_offset;            /* … from this one on; KAFKA_NO_OFFSET: no response has said it */
+    kafka_reader_checks checks;
 };
 
 /* ------------------------------------------------------------------------------------------ fields without a tree */
@@ -224,7 +229,7 @@ bool kafka_fail(kafka_reader *r, kafka_expert failure);
             kafka_add_expert_info((tree), (r)->pinfo, (r)->tvb, (r)->offset, 0, (ei), "%s: " format,   \
                                   kafka_name_of(hf), __VA_ARGS__);                                     \
         if (kafka_fail((r), (ei)))                                                                     \
-            (r)->failure_hf = (hf);                                                                    \
+            (r)->checks.failure_hf = (hf);                                                             \
     } while (0)
 
 /* The field breaks a rule, but all that follows can be read; only a trial fails, unless it is tolerant. */
@@ -232,7 +237,7 @@ bool kafka_fail(kafka_reader *r, kafka_expert failure);
     do {                                                            \
         if (!(r)->quiet)                                            \
             kafka_mark_item((item), (r)->pinfo, (ei), __VA_ARGS__); \
-        else if (!(r)->is_tolerant)                                 \
+        else if (!(r)->checks.is_tolerant)                          \
             kafka_fail((r), (ei));                                  \
     } while (0)
 

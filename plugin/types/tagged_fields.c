@@ -71,9 +71,9 @@ label_field(tagged_fields *all, proto_item *field, uint32_t tag, uint32_t size, 
 bool
 kafka_misplaced_tag(kafka_reader *r, uint32_t tag)
 {
-    if (!r->misplaced_tag_offset) {
-        r->misplaced_tag = tag;
-        r->misplaced_tag_offset = r->offset;
+    if (!r->checks.misplaced_tag_offset) {
+        r->checks.misplaced_tag = tag;
+        r->checks.misplaced_tag_offset = r->offset;
     }
     return false;
 }
@@ -112,7 +112,7 @@ tagged_field(kafka_reader *r, proto_tree *tree, tagged_fields *all)
     const proto_item *before = is_visible(tree) ? content_tree->last_child : NULL;
     bool known = all->dissect && all->dissect(r, content_tree, tag);
     if (!known)
-        r->unknown_tag_end = r->end;
+        r->checks.unknown_tag_end = r->end;
     if (r->failure != KAFKA_FINE)
         return;
     if (before)
@@ -176,7 +176,7 @@ kafka_read_tagged_fields(kafka_reader *r, proto_tree *tree, kafka_dissect_tagged
              "%u tagged fields exceed remaining message length %u", count, left(r) - prefix);
         return;
     }
-    if (count > MAX_CREDIBLE_TAGS && r->limits_tags) {
+    if (count > MAX_CREDIBLE_TAGS && r->checks.limits_tags) {
         kafka_fail(r, KAFKA_BAD_TAGGED_FIELD);
         return;
     }
