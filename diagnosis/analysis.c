@@ -55,7 +55,7 @@ wants_api(const kafka_analyzer *analyzer, int api_key)
 }
 
 static void
-mark_analyzed_roles(int16_t api_key, uint16_t *listeners, uint16_t listener)
+mark_analyzed_roles(int16_t api_key, uint32_t *listeners, uint32_t listener)
 {
     kafka_mark_roles(kafka_node_roles(api_key), listeners, listener);
     for (unsigned i = 0; i < analyzer_count; i++)

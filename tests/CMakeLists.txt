@@ -70,7 +70,7 @@ set(long_tests
     command-explain command-explain-page command-pasted-bytes command-selectors golden-texts-command
     golden-texts-quick-samples
     connections-exports connections-fast-path loss order passes ports
-    diagnosis-clients diagnosis-eviction diagnosis-incidents diagnosis-recovery
+    diagnosis-clients diagnosis-eviction diagnosis-incidents diagnosis-recovery diagnosis-role-lists
     fields-option-orders fields-same-values fields-shortcuts forks-commands forks-generator
     filters golden-runs legacy logs-findings logs-input logs-live manual-examples oracle-random-1 profile
     profile-folded-lines records-compression records-looking records-random-1 run-java-agent statistics values-small
@@ -81,9 +81,10 @@ set(long_tests
 set_property(TEST bounds bounds-growth command-diagnose command-runner records-compression run-unharmed
     scan-watch     PROPERTY ENVIRONMENT_MODIFICATION KAFKASHARK_SHARED_START=unset:)
 
+set_property(TEST ${quick_tests} APPEND PROPERTY LABELS quick)
 get_directory_property(all_tests TESTS)
 foreach(name ${all_tests})
-    if(name IN_LIST quick_tests OR name MATCHES "^unit-")
+    if(name MATCHES "^unit-")
         set_property(TEST ${name} APPEND PROPERTY LABELS quick)
     endif()
     if(name IN_LIST long_tests)

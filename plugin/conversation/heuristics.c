@@ -51,7 +51,7 @@ typedef struct {
     kafka_evidence evidence;            /* only in a trial with weigh_role() */
 } names;
 
-static const uint16_t checked_roles[KAFKA_ROLE_COUNT] = {
+static const uint32_t checked_roles[KAFKA_ROLE_COUNT] = {
     [KAFKA_TOPIC_NAME] = 1,
     [KAFKA_CLIENT_ID] = 1,
     [KAFKA_ERROR_CODE] = 1,
@@ -167,7 +167,8 @@ try_message(kafka_reader *r, const kafka_message *header, const kafka_message *b
 static kafka_fit
 discount_unknown_tag(const kafka_reader *r, kafka_fit fit, const names *named)
 {
-    return fit == KAFKA_FITS_SO_FAR && r->checks.unknown_tag_end > r->captured && !named->topic ? KAFKA_FITS_TOO_SHORT : fit;
+    return fit == KAFKA_FITS_SO_FAR && r->checks.unknown_tag_end > r->captured && !named->topic
+               ? KAFKA_FITS_TOO_SHORT : fit;
 }
 
 /* Is the length of the client id there, and not credible? The id itself may not be there yet. */

@@ -163,7 +163,7 @@ show_messages(message *m, proto_tree *tree, const kafka_value *value)
     if (value->length > 0 && (kafka_is_tapped() || m->reader.json)) {
         if (!m->builder.partition)
             kafka_add_implied_partition(&m->builder, NULL, KAFKA_ABSENT);
-        kafka_begin_export(m->reader.pinfo);
+        kafka_begin_export(&m->reader);
         if (m->builder.partition) {
             m->builder.partition->records = kafka_legacy_count_messages(&m->reader, value);
             m->builder.partition->values = kafka_exported_values(m->reader.pinfo);

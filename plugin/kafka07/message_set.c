@@ -275,7 +275,7 @@ kafka_legacy_show_messages(kafka_reader *r, proto_tree *tree, const kafka_value 
     kafka_embedded payload;
     message_set set = { origin, origin->offset, 0 };
 
-    if ((!tree && !kafka_expert_infos_are_listed() && !kafka_are_values_exported()) ||
+    if ((!tree && !kafka_expert_infos_are_listed() && !kafka_collects_records(r)) ||
         !kafka_embedded_open(&payload, r, tree, value))
         return;
     kafka_embedded_add_subtree(&payload);

@@ -8,10 +8,7 @@
 
 #include "cluster/batch_index.h"
 #include "messages.h"
-#include "records/exported.h"
 #include "records/record_batch.h"
-#include "types/json_writer.h"
-#include "wireshark/passes.h"
 #include "wireshark/registrar.h"
 
 #define MAX_LINKS 100 /* from a produced batch: a consumer that is stuck fetches it without end */
@@ -239,11 +236,12 @@ add_end(const kafka_dissection *m)
         kafka_add_batch_event(&event);
 }
 
-static bool
-adds_partitions(const kafka_dissection *m)
+bool
+kafka_delimits_transaction(const kafka_dissection *m)
 {
-    return m->is_request && m->exchange->api_key == KAFKA_API_ADD_PARTITIONS_TO_TXN &&
-           m->exchange->api_version < FIRST_BROKER_VERSION;
+    return m->exchange->api_key == KAFKA_API_END_TXN ||
+           (m->exchange->api_key == KAFKA_API_ADD_PARTITIONS_TO_TXN && m->is_request &&
+            m->exchange->api_version < FIRST_BROKER_VERSION);
 }
 
 static void
@@ -261,11 +259,9 @@ kafka_end_batch_links(const kafka_dissection *m)
 {
     const kafka_message_summary *message = &m->builder.summary;
 
-    if (!(m->reader.listening & KAFKA_FOR_BATCH_LINKS))
-        return;
     if (m->exchange->api_key == KAFKA_API_END_TXN)
         add_end(m);
-    else if (adds_partitions(m))
+    else if (kafka_delimits_transaction(m))
         add_partitions(m);
     if (m->is_request || !message->api->request->has_records)
         return;
@@ -295,7 +291,7 @@ show_history(void *context, proto_tree *tree, uint32_t at)
     const packet_info *pinfo = m->reader.pinfo;
     tvbuff_t *tvb = m->reader.tvb;
 
-    if (!m->shows_batch_links)
+    if (!kafka_wants(m, KAFKA_FOR_BATCH_LINKS))
         return false;
 
     kafka_batch_history history = kafka_history_of_batch(pinfo->pool, pinfo->num, m->ordinal, at);
@@ -318,28 +314,20 @@ show_history(void *context, proto_tree *tree, uint32_t at)
     return history.outcome == KAFKA_ABORTED;
 }
 
-static bool
-are_shown(const proto_tree *tree)
+bool
+kafka_batch_links_are_referenced(const proto_tree *tree)
 {
     for (unsigned i = 0; tree && i < array_length(fields); i++)
         if (kafka_is_referenced(tree, *fields[i].p_id))
             return true;
-    return kafka_is_referenced(tree, hf_kafka_record_aborted) || kafka_are_records_listed() || kafka_writes_outlines;
+    return kafka_is_referenced(tree, hf_kafka_record_aborted);
 }
 
 void
-kafka_begin_batch_links(kafka_dissection *m, const kafka_api *api)
+kafka_begin_batch_links(kafka_dissection *m)
 {
-    if (api->is_private || (!api->request->has_records && !(api->response->has_records && !m->is_request) &&
-                            m->exchange->api_key != KAFKA_API_END_TXN && !adds_partitions(m)))
-        return;
-    m->shows_batch_links = are_shown(m->tree);
-    if (kafka_is_only_pass && !m->shows_batch_links)
-        return;
     m->observer = (kafka_batch_observer){ add_batches, show_history, m };
     m->reader.observer = &m->observer;
-    if (!PINFO_FD_VISITED(m->reader.pinfo))
-        m->reader.listening |= KAFKA_FOR_BATCH_LINKS;
 }
 
 void

@@ -9,8 +9,14 @@
 
 #include "context.h"
 
-/** To be called before the body is read. Does nothing in a single pass that shows none of the results. */
-void kafka_begin_batch_links(kafka_dissection *m, const kafka_api *api);
+/** Does the message end a transaction, or add partitions to one? */
+bool kafka_delimits_transaction(const kafka_dissection *m);
+
+/** Can anybody see or use a link in this tree, which may be NULL? */
+bool kafka_batch_links_are_referenced(const proto_tree *tree);
+
+/** To be called before the body is read. */
+void kafka_begin_batch_links(kafka_dissection *m);
 
 /** To be called with the complete summary. */
 void kafka_end_batch_links(const kafka_dissection *m);

@@ -18,14 +18,13 @@
 #include "conversation/assumed_response.h"
 #include "conversation/heuristics.h"
 #include "conversation/server.h"
-#include "embedded/topic_dissectors.h"
+#include "demands.h"
 #include "frame_parties.h"
 #include "lag.h"
 #include "legs.h"
 #include "links.h"
 #include "message_json.h"
 #include "parties.h"
-#include "records/records.h"
 #include "request_response.h"
 #include "session_topics.h"
 #include "summary/time_parts.h"
@@ -84,17 +83,26 @@ body_version(kafka_dissection *m, const kafka_message *body, int16_t version)
     return known ? version : -1;
 }
 
-/* A single pass infers no names for the packet list alone. */
-static bool
-may_prove_topics(const kafka_dissection *m, const kafka_api *api)
+/* Shows the bytes after the last field that was read, or says why the message has none. */
+static void
+show_rest_of_body(kafka_dissection *m)
 {
-    if (kafka_is_only_pass && !m->tree && !m->is_analyzed && !m->reader.json)
-        return false;
-    if (!api->request->has_records && (m->is_request || !api->response->has_records))
-        return false;
-    return kafka_infers_topic_names && !api->is_private && !PINFO_FD_VISITED(m->reader.pinfo) &&
-           (!kafka_is_only_pass || m->is_analyzed || m->reader.json || kafka_is_inference_referenced(m->tree) ||
-            kafka_records_are_wanted(m->tree));
+    kafka_reader *r = &m->reader;
+    kafka_incomplete reason = m->builder.summary.incomplete;
+
+    m->has_excess_size = r->failure == KAFKA_FINE && r->offset == r->captured && left(r) > 0 &&
+                         (reason == KAFKA_INCOMPLETE_CLOSED ||
+                          (reason == KAFKA_INCOMPLETE_CAPTURE_END && left(r) == KAFKA_SIZE_LENGTH));
+    if (m->ends_at_error) {             /* handle_error_code() has stopped the reader, which is no failure */
+        r->failure = KAFKA_FINE;
+        r->end = tvb_reported_length(r->tvb);
+        kafka_show_undecoded(r, m->tree, r->offset, r->end);
+    } else if (!m->has_excess_size) {
+        kafka_show_remaining(r, m->tree);
+    } else if (left(r) == KAFKA_SIZE_LENGTH) {
+        kafka_add_expert_info(m->tree, r->pinfo, r->tvb, 0, 0, KAFKA_LIKELY_MISTAKE,
+                              "Likely mistake: the message is complete, and its size counts its own 4 bytes");
+    }
 }
 
 static void
@@ -122,54 +130,17 @@ show_body(kafka_dissection *m, const kafka_api *api, int16_t version)
     m->info.has_records = body->has_records && !m->builder.summary.incomplete;   /* or "no records" may be wrong */
     r->is_produced = m->is_request;
     r->assigned_offset = KAFKA_NO_OFFSET;
-    r->listeners = kafka_message_listeners(api);
-    if (m->is_request && kafka_has_assigned_offsets(m->exchange))
-        r->listening |= KAFKA_FOR_OFFSETS | KAFKA_FOR_PRODUCED;
-    if (!m->is_request && api->request->has_records && !PINFO_FD_VISITED(r->pinfo))
-        r->listening |= KAFKA_FOR_OFFSETS;
-    if (body->tells_topics || (!kafka_is_only_pass && !PINFO_FD_VISITED(r->pinfo)))   /* for exports */
-        r->listening |= KAFKA_FOR_LATER_TOPICS;
-    if (body->fallback >= 0)            /* with an error, its versions are none of the broker */
-        r->listening |= KAFKA_FOR_ERRORS;
-    m->proves_topics = may_prove_topics(m, api);
-    if (body->has_records && (m->is_request ? !PINFO_FD_VISITED(r->pinfo) || kafka_wants_total_records(m->tree)
-                                            : m->tree || m->proves_topics))
-        r->listening |= KAFKA_FOR_RECORDS;
-    kafka_begin_batch_links(m, api);
-    kafka_begin_session_topics(m);
-    if (r->references && body->has_records && kafka_records_are_wanted(m->tree))
-        r->references->shows_records = true;
-    if (m->is_shown && body->lacks_info) {
-        r->summary = &m->info.fields;
-        r->listening |= KAFKA_FOR_SUMMARY;
-    }
-    if (r->json) {
-        r->listening |= KAFKA_FOR_PARTIES;  /* a line lists its groups on any pass */
+    kafka_find_body_demands(m, api, body);
+    if (r->json)
         kafka_begin_json_part(r, true);
-    }
     kafka_read_message(r, m->tree, body, known);
     r->summary = NULL;
-    if (m->ends_at_error) {             /* handle_error_code() has stopped the reader, which is no failure */
-        r->failure = KAFKA_FINE;
-        r->end = tvb_reported_length(r->tvb);
-        kafka_show_undecoded(r, m->tree, r->offset, r->end);
-        return;
-    }
-    if (!kafka_is_only_pass && !PINFO_FD_VISITED(r->pinfo)) {
+    if (kafka_wants(m, KAFKA_FOR_LATER_PASSES)) {
         kafka_depend_on_group(r->pinfo, m->exchange);
         if (body->has_records)
             kafka_depend_on_schemas(r->pinfo);
     }
-
-    kafka_incomplete reason = m->builder.summary.incomplete;
-    m->has_excess_size = r->failure == KAFKA_FINE && r->offset == r->captured && left(r) > 0 &&
-                         (reason == KAFKA_INCOMPLETE_CLOSED ||
-                          (reason == KAFKA_INCOMPLETE_CAPTURE_END && left(r) == KAFKA_SIZE_LENGTH));
-    if (!m->has_excess_size)
-        kafka_show_remaining(&m->reader, m->tree);
-    else if (left(r) == KAFKA_SIZE_LENGTH)
-        kafka_add_expert_info(m->tree, r->pinfo, r->tvb, 0, 0, KAFKA_LIKELY_MISTAKE,
-                              "Likely mistake: the message is complete, and its size counts its own 4 bytes");
+    show_rest_of_body(m);
 }
 
 /* ------------------------------------------------------------------------------------------ requests and responses */
@@ -182,8 +153,6 @@ show_header(kafka_dissection *m, const kafka_message *header, int16_t version)
     kafka_set_exchange(&m->builder.summary, m->exchange, m->exchange ? kafka_api_of(m->exchange->api_key) : NULL);
     m->embedded.exchange = m->exchange;
     m->embedded.is_request = m->is_request;
-    if (m->exchange && !PINFO_FD_VISITED(r->pinfo))
-        r->listening |= KAFKA_FOR_PARTIES;
     m->lacks_links = true;
     if (r->json)
         kafka_begin_json_part(r, false);
@@ -360,7 +329,7 @@ show_token(kafka_dissection *m)
     kafka_reader *r = &m->reader;
     kafka_value value = { .offset = r->offset, .length = (int32_t)(r->end - r->offset) };
 
-    m->is_tapped = m->is_analyzed = false;
+    r->listening &= ~(KAFKA_FOR_TAP | KAFKA_FOR_OBSERVER);
     m->exchange = kafka_sasl_token_seen(m->conversation, r->pinfo, m->ordinal, m->is_request);
     m->title = m->is_request ? "SASL client token" : "SASL server token";
     if (m->is_request) {
@@ -414,17 +383,16 @@ write_title(kafka_line *line, const kafka_dissection *m)
 static void
 show_summary(kafka_dissection *m)
 {
-    if (!m->is_shown)
-        return;
-
     kafka_line line;
+
     write_title(&line, m);
     bool is_misread = !kafka_shows_malformed_values && m->exchange && m->builder.summary.is_malformed;
     if (is_misread)
         kafka_append(&line, " [malformed]");
 
     m->info.omits_client = /* the packet list has it in a column of its own */
-        !is_visible(m->tree) && !m->is_tapped && kafka_has_gui() && kafka_is_named(hf_kafka_frame_client);
+        !is_visible(m->tree) && !kafka_wants(m, KAFKA_FOR_TAP) && kafka_has_gui() &&
+        kafka_is_named(hf_kafka_frame_client);
 
     const kafka_message_summary *values =
         kafka_shows_malformed_values && m->builder.as_read ? m->builder.as_read : &m->builder.summary;
@@ -432,7 +400,7 @@ show_summary(kafka_dissection *m)
     if (is_visible(m->tree))
         kafka_info_label(m->tree, text);
     kafka_info_show(m->reader.pinfo, text);
-    if (m->is_tapped)
+    if (kafka_wants(m, KAFKA_FOR_TAP))
         m->builder.summary.info = wmem_strdup(m->reader.pinfo->pool, text);
 }
 
@@ -448,27 +416,6 @@ add_embedded(void *context, const kafka_reader *r, kafka_role role, const kafka_
     builder->origin = origin;
 }
 
-static void
-choose_listeners(kafka_dissection *m)
-{
-    kafka_reader *r = &m->reader;
-
-    r->listeners = kafka_message_listeners(NULL);
-    r->listening = KAFKA_FOR_LATER_MESSAGES | (m->is_shown ? KAFKA_FOR_INFO : 0) | (m->is_tapped ? KAFKA_FOR_TAP : 0);
-    if (m->tree || m->is_shown || m->is_tapped || r->json)
-        r->listening |= KAFKA_FOR_MESSAGE;
-    if (m->is_marked)
-        r->listening |= KAFKA_FOR_ERRORS;
-    if (m->is_analyzed ||
-        (m->tree && kafka_observing.will_show && kafka_observing.will_show(r->pinfo->num, m->ordinal)))
-        r->listening |= KAFKA_FOR_ANALYSIS | KAFKA_FOR_ASSIGNMENTS;
-    if (m->is_shown || m->is_tapped || m->is_analyzed) {
-        m->embedded.on_topic = add_embedded;
-        m->embedded.context = &m->builder;
-        m->embedded.reads_subscriptions = m->is_tapped;
-    }
-}
-
 /* Passes the summary to its readers, also after an exception. */
 static void
 end_message(kafka_dissection *m, const kafka_transport *transport)
@@ -481,33 +428,34 @@ end_message(kafka_dissection *m, const kafka_transport *transport)
     if (m->is_new_request && !m->exchange->no_response)
         kafka_wait_for_response(m->conversation, m->exchange);
     kafka_end_message_summary(&m->builder, r, m->tree);
-    if (!m->is_request && r->listening & KAFKA_FOR_OFFSETS && !kafka_is_only_pass)
+    if (!m->is_request && kafka_wants(m, KAFKA_FOR_OFFSETS) && !kafka_is_only_pass)
         kafka_keep_assigned_offsets(m);
-    if (summary->is_first_pass &&
-        (kafka_analysis_is_active() || kafka_is_tapped() || kafka_is_json_tapped() ||
-         kafka_second_leg_is_referenced(m->tree)))
+    if (kafka_wants(m, KAFKA_FOR_SECOND_LEGS))
         kafka_compare_legs(m, transport);
     m->builder.summary.is_second_leg = kafka_is_second_leg(m);
-    if (m->proves_topics && !summary->is_malformed)
+    if (kafka_wants(m, KAFKA_FOR_TOPIC_PROOFS) && !summary->is_malformed)
         kafka_look_for_topic_proofs(summary, r);
-    kafka_end_batch_links(m);
-    show_summary(m);
+    if (kafka_wants(m, KAFKA_FOR_BATCH_INDEX))
+        kafka_end_batch_links(m);
+    if (kafka_wants(m, KAFKA_FOR_INFO))
+        show_summary(m);
     if (m->exchange && summary->is_first_pass)
         kafka_keep_parties(m->exchange, summary, r->pinfo->pool);
     if (m->is_new_request)
         kafka_depend_on(r->pinfo, m->conversation->client_id_frame);
     kafka_show_parties(m->tree, r->tvb, summary);
-    kafka_end_session_topics(m);
+    if (kafka_wants(m, KAFKA_FOR_SESSION))
+        kafka_end_session_topics(m);
     kafka_show_totals(m->tree, r->tvb, summary);
     if (m->is_request && summary->is_first_pass)
         m->conversation->request_bytes += KAFKA_SIZE_LENGTH + (uint32_t)summary->size;
-    if (m->is_analyzed && kafka_analysis_is_active() && !summary->is_second_leg)
+    if (kafka_wants(m, KAFKA_FOR_OBSERVER) && kafka_analysis_is_active() && !summary->is_second_leg)
         KAFKA_NOTIFY(check_message, m);
-    if (m->is_analyzed)
-        kafka_observe_message(r->pinfo, summary, m->is_tapped);
-    if (m->is_marked)
+    if (kafka_wants(m, KAFKA_FOR_OBSERVER))
+        kafka_observe_message(r->pinfo, summary, kafka_wants(m, KAFKA_FOR_TAP));
+    if (kafka_wants(m, KAFKA_FOR_EXPERT_INFOS))
         KAFKA_NOTIFY(show_message, r->tvb, r->pinfo, m->tree, summary);
-    if (m->is_tapped) {
+    if (kafka_wants(m, KAFKA_FOR_TAP)) {
         kafka_keep_software(summary, r->pinfo->pool);
         kafka_tap(r->pinfo, summary);
     }
@@ -534,18 +482,16 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
     kafka_begin_wire_view(tvb, tree, transport->last.frame);
 
     /* Wherever there is a tree, it has the protocol: for frame.protocols and for Wireshark's protocol hierarchy. */
-    proto_item *item =
-        !tree || kafka_tree_is_full(tree) ? NULL : proto_tree_add_item(tree, proto_kafka, tvb, 0, -1, ENC_NA);
-    if (item && (kafka_message_is_wanted(tree) || kafka_subdissectors_are_wanted(tree)))
-        m.tree = proto_item_add_subtree(item, ett_kafka);
-    m.is_shown = is_visible(m.tree) || col_get_writable(pinfo->cinfo, COL_INFO);
-    m.is_tapped = kafka_is_tapped();
-    m.is_marked = m.tree || kafka_is_marked(NULL, pinfo);
-    m.is_analyzed = !PINFO_FD_VISITED(pinfo) && (m.is_tapped || kafka_analysis_is_active());
-    if (PINFO_FD_VISITED(pinfo) && !m.is_marked && !m.is_shown && !m.is_tapped && !kafka_credentials_are_listed())
+    if (tree && !kafka_tree_is_full(tree))
+        m.tree = proto_item_add_subtree(proto_tree_add_item(tree, proto_kafka, tvb, 0, -1, ENC_NA), ett_kafka);
+    if (!kafka_find_message_demands(&m))
         return (int)tvb_captured_length(tvb);           /* nobody looks, and nothing is learned on later passes */
     kafka_begin_message_summary(&m.builder, &m.reader, conversation, transport, m.ordinal, m.is_request);
-    choose_listeners(&m);
+    if (kafka_wants(&m, KAFKA_FOR_INFO | KAFKA_FOR_TAP | KAFKA_FOR_OBSERVER)) {
+        m.embedded.on_topic = add_embedded;
+        m.embedded.context = &m.builder;
+        m.embedded.reads_subscriptions = kafka_wants(&m, KAFKA_FOR_TAP);
+    }
     if (m.tree && kafka_find_references(&references, m.tree))
         m.reader.references = &references;
     TRY {

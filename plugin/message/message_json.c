@@ -106,16 +106,10 @@ add_expert(kafka_expert ei, const expert_field_info *info, const char *message)
         current.undecoded = wmem_strdup(pool, message);
 }
 
-bool
-kafka_is_json_tapped(void)
-{
-    return have_tap_listener(tap);
-}
-
 void
 kafka_begin_message_json(kafka_reader *r, bool is_legacy)
 {
-    if (!kafka_is_json_tapped())
+    if (!have_tap_listener(tap))
         return;
 
     wmem_strbuf_t *text = current.json.text ? current.json.text : wmem_strbuf_new(wmem_epan_scope(), "");

@@ -36,9 +36,6 @@ kafka_severity_name(uint32_t severity)
     return severity >= PI_ERROR ? "error" : severity >= PI_WARN ? "warning" : severity >= PI_NOTE ? "note" : "chat";
 }
 
-/** Does anybody listen? */
-bool kafka_is_json_tapped(void);
-
 /** If anybody listens, gives the reader of a message a writer, and collects expert infos from now on. */
 void kafka_begin_message_json(kafka_reader *r, bool is_legacy);
 

@@ -32,7 +32,7 @@ handle_topic(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role 
         kafka_learn_topic(r, &m->topics);
     if (is_name) {
         bool is_wanted = (tree && (!r->references || r->references->shows_records)) || kafka_names_schemas(r, value) ||
-                         r->json || (m->is_tapped && kafka_are_values_exported());
+                         r->json || (kafka_wants(m, KAFKA_FOR_TAP) && kafka_collects_records(r));
         bool is_topic = value->length > 0 && value->length <= KAFKA_LONGEST_TOPIC;
         r->topic = is_wanted && is_topic ? kafka_string_of(r, value) : NULL;
         return;
@@ -70,7 +70,7 @@ kafka_keep_assigned_offsets(kafka_dissection *m)
 static void
 export_values(kafka_dissection *m, const kafka_reader *r)
 {
-    if (m->is_tapped && m->builder.partition && kafka_are_values_exported())
+    if (kafka_wants(m, KAFKA_FOR_TAP) && m->builder.partition && kafka_collects_records(r))
         m->builder.partition->values = kafka_exported_values(r->pinfo);
 }
 
@@ -131,7 +131,7 @@ handle_forwarded(kafka_dissection *m, kafka_reader *r, proto_tree *tree, const k
     if (m->builder.origin == KAFKA_IN_ENVELOPE)
         return;
 
-    uint16_t listening = r->listening;
+    uint32_t listening = r->listening;
     m->builder.origin = KAFKA_IN_ENVELOPE;
     r->listening |= KAFKA_FOR_LATER_TOPICS;
     m->forwarded = kafka_show_forwarded(r, tree, value, m->exchange, m->is_request);
@@ -181,45 +181,6 @@ note_share_partition(kafka_reader *r, proto_tree *tree, const kafka_value *value
         kafka_report_role(r, tree, KAFKA_GROUP_ID, &(kafka_value){ value->offset, length, 0, value->item, value->hf });
 }
 
-/* Those that handle_role() knows, and for whom. */
-static const struct {
-    kafka_role role;
-    unsigned listeners;
-} handled_roles[] = {
-    { KAFKA_ERROR_CODE, KAFKA_FOR_ERRORS },
-    { KAFKA_ERROR_MESSAGE, KAFKA_FOR_MESSAGE },
-    { KAFKA_TOPIC_NAME, KAFKA_FOR_MESSAGE | KAFKA_FOR_LATER_TOPICS },
-    { KAFKA_TOPIC_ID, KAFKA_FOR_MESSAGE | KAFKA_FOR_LATER_TOPICS },
-    { KAFKA_FORGOTTEN_TOPIC_NAME, KAFKA_FOR_MESSAGE },
-    { KAFKA_FORGOTTEN_TOPIC_ID, KAFKA_FOR_MESSAGE | KAFKA_FOR_LATER_TOPICS },
-    { KAFKA_SNAPSHOT_PARTITION, KAFKA_FOR_LATER_MESSAGES },
-    { KAFKA_SNAPSHOT_END_OFFSET, KAFKA_FOR_LATER_MESSAGES },
-    { KAFKA_SNAPSHOT_EPOCH, KAFKA_FOR_LATER_MESSAGES },
-    { KAFKA_SNAPSHOT_SIZE, KAFKA_FOR_LATER_MESSAGES },
-    { KAFKA_SNAPSHOT_POSITION, KAFKA_FOR_LATER_MESSAGES },
-    { KAFKA_SNAPSHOT_RECORDS, KAFKA_FOR_LATER_MESSAGES },
-    { KAFKA_GROUP_ID, KAFKA_FOR_LATER_MESSAGES },
-    { KAFKA_SHARE_PARTITION_KEY, KAFKA_FOR_LATER_MESSAGES },
-    { KAFKA_PROTOCOL_TYPE, KAFKA_FOR_LATER_MESSAGES },
-    { KAFKA_PROTOCOL_NAME, KAFKA_FOR_LATER_MESSAGES },
-    { KAFKA_PROTOCOL_METADATA, KAFKA_FOR_MESSAGE },
-    { KAFKA_MEMBER_METADATA, KAFKA_FOR_MESSAGE },
-    { KAFKA_MEMBER_ASSIGNMENT, KAFKA_FOR_MESSAGE | KAFKA_FOR_ASSIGNMENTS },
-    { KAFKA_EMBEDDED_PRINCIPAL, KAFKA_FOR_MESSAGE },
-    { KAFKA_TELEMETRY_COMPRESSION, KAFKA_FOR_MESSAGE },
-    { KAFKA_TELEMETRY_METRICS, KAFKA_FOR_MESSAGE },
-    { KAFKA_EMBEDDED_REQUEST, KAFKA_FOR_LATER_MESSAGES },
-    { KAFKA_EMBEDDED_RESPONSE, KAFKA_FOR_LATER_MESSAGES },
-    { KAFKA_ACKS, KAFKA_FOR_LATER_MESSAGES },
-    { KAFKA_SASL_MECHANISM, KAFKA_FOR_LATER_MESSAGES },
-    { KAFKA_SASL_AUTH_BYTES, KAFKA_FOR_LATER_MESSAGES },
-    { KAFKA_API_VERSIONS, KAFKA_FOR_LATER_MESSAGES },
-    { KAFKA_FETCHING_REPLICA_ID, KAFKA_FOR_LATER_MESSAGES },
-    { KAFKA_ISOLATION_LEVEL, KAFKA_FOR_LATER_MESSAGES },
-    { KAFKA_RECORDS, KAFKA_FOR_MESSAGE },
-    { KAFKA_PARTITION, KAFKA_FOR_PRODUCED },
-};
-
 /* Roles of fields that contain others, which are not in the table of the message. */
 static const kafka_role containers[] = {
     KAFKA_PROTOCOL_METADATA, KAFKA_MEMBER_METADATA, KAFKA_MEMBER_ASSIGNMENT, KAFKA_EMBEDDED_PRINCIPAL,
@@ -227,70 +188,12 @@ static const kafka_role containers[] = {
     KAFKA_SASL_AUTH_BYTES, KAFKA_SNAPSHOT_RECORDS,
 };
 
-#define RECORD_ROLES \
-    KAFKA_PARTITION_ROLES, KAFKA_RECORDS, KAFKA_HIGH_WATERMARK, KAFKA_LAST_STABLE_OFFSET, KAFKA_PREFERRED_REPLICA_ID
-#define FORGOTTEN_ROLES KAFKA_FORGOTTEN_TOPIC_NAME, KAFKA_FORGOTTEN_TOPIC_ID, KAFKA_FORGOTTEN_PARTITION
-
-/* What each reader of the summary needs. The Info column also needs the roles under "info" in schemas/names.json. */
-static const struct {
-    uint16_t listener;
-    const kafka_role *roles;
-} summary_roles[] = {
-    { KAFKA_FOR_OFFSETS, KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_OFFSET, KAFKA_ERROR_CODE) },
-    { KAFKA_FOR_RECORDS, KAFKA_ROLES(RECORD_ROLES) },
-    { KAFKA_FOR_BATCH_LINKS,
-      KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_OFFSET, KAFKA_ERROR_CODE, KAFKA_ABORTED_PRODUCER_ID, KAFKA_FIRST_OFFSET,
-                  KAFKA_TRANSACTIONAL_ID, KAFKA_PRODUCER_ID, KAFKA_PRODUCER_EPOCH, KAFKA_TRANSACTION_RESULT) },
-    { KAFKA_FOR_SESSION, KAFKA_ROLES(KAFKA_PARTITION_ROLES, FORGOTTEN_ROLES, KAFKA_FETCH_SESSION_EPOCH) },
-    { KAFKA_FOR_PARTIES, KAFKA_ROLES(KAFKA_CLIENT_ID, KAFKA_GROUP_ID, KAFKA_TRANSACTIONAL_ID, KAFKA_PRODUCER_ID) },
-    { KAFKA_FOR_INFO, KAFKA_ROLES(KAFKA_PARTITION_ROLES, FORGOTTEN_ROLES, KAFKA_ERROR_CODE, KAFKA_OFFSET, KAFKA_RECORDS,
-                                  KAFKA_ACQUIRED_FIRST_OFFSET, KAFKA_ACQUIRED_LAST_OFFSET, KAFKA_QUOTA_ENTITY_NAME,
-                                  KAFKA_QUOTA_MATCH_TYPE) },
-    { KAFKA_FOR_TAP, KAFKA_ROLES(RECORD_ROLES, FORGOTTEN_ROLES, KAFKA_ERROR_CODE, KAFKA_OFFSET, KAFKA_GROUP_ID,
-                                 KAFKA_SNAPSHOT_PARTITION, KAFKA_FETCH_SESSION_EPOCH, KAFKA_THROTTLE_TIME,
-                                 KAFKA_MEMBER_EPOCH, KAFKA_CLIENT_SOFTWARE_NAME, KAFKA_CLIENT_SOFTWARE_VERSION) },
-};
-
-static uint16_t common_listeners[KAFKA_ROLE_COUNT];
-static uint16_t **api_listeners;        /* by API key, made on first use; the last one is for unknown and private APIs */
-
-const uint16_t *
-kafka_message_listeners(const kafka_api *api)
-{
-    unsigned key = kafka_apache_key(api);
-
-    if (!api_listeners[key]) {
-        api_listeners[key] = (uint16_t *)wmem_memdup(wmem_epan_scope(), common_listeners, sizeof common_listeners);
-        kafka_mark_observed_roles((int16_t)key, api_listeners[key], KAFKA_FOR_ANALYSIS);
-    }
-    return api_listeners[key];
-}
-
-static void
-listen_if(bool listens, unsigned role, unsigned listener)
-{
-    if (listens)
-        common_listeners[role] |= (uint16_t)listener;
-}
-
 void
 kafka_handoff_message_roles(void)
 {
-    api_listeners = wmem_alloc0_array(wmem_epan_scope(), uint16_t *, kafka_api_count + 1);
     for (unsigned role = 0; role < KAFKA_ROLE_COUNT; role++)
-        common_listeners[role] = KAFKA_FOR_SUMMARY | KAFKA_FOR_JSON;
-    for (unsigned i = 0; i < array_length(handled_roles); i++)
-        common_listeners[handled_roles[i].role] |= (uint16_t)handled_roles[i].listeners;
-    for (unsigned i = 0; i < array_length(summary_roles); i++)
-        for (const kafka_role *role = summary_roles[i].roles; *role != KAFKA_NO_ROLE; role++)
-            common_listeners[*role] |= summary_roles[i].listener;
-    for (unsigned i = KAFKA_NO_ROLE + 1; i < KAFKA_ROLE_COUNT; i++) {
-        kafka_role role = (kafka_role)i;
-        listen_if(kafka_decisions[role] || kafka_decided_roles[role], role, KAFKA_FOR_LATER_MESSAGES);
-        listen_if(kafka_info_part_of_role[role] > 0, role, KAFKA_FOR_INFO);
         if (kafka_decided_roles[role])  /* it may turn out to be any */
-            kafka_add_container(role);
-    }
+            kafka_add_container((kafka_role)role);
     for (unsigned i = 0; i < array_length(containers); i++)
         kafka_add_container(containers[i]);
     kafka_add_companion(KAFKA_TOPIC_ID, KAFKA_TOPIC_NAME);

@@ -7,7 +7,6 @@
 #include "session_topics.h"
 
 #include "cluster/connections.h"
-#include "messages.h"
 #include "types/text.h"
 #include "wireshark/dependencies.h"
 #include "types/role_fields.h"
@@ -195,25 +194,12 @@ show_topics(const session *one, const kafka_dissection *m)
 }
 
 void
-kafka_begin_session_topics(kafka_dissection *m)
-{
-    bool is_needed_later = m->is_request && !kafka_is_only_pass && !PINFO_FD_VISITED(m->reader.pinfo);
-
-    if (m->exchange->api_key == KAFKA_API_FETCH && m->exchange->request_frame != 0 &&
-        (is_needed_later || kafka_wants_hidden(m->tree, topic_name_field())))
-        m->reader.listening |= KAFKA_FOR_SESSION;
-}
-
-void
 kafka_end_session_topics(const kafka_dissection *m)
 {
     const kafka_message_summary *message = &m->builder.summary;
-
-    if (!(m->reader.listening & KAFKA_FOR_SESSION))
-        return;
-
     uint64_t connection = kafka_connection_of(m->conversation)->id;
     session *one = g_hash_table_lookup(sessions, &connection);
+
     if (m->is_request && message->is_first_pass && !message->is_malformed) {
         int64_t epoch = kafka_number_in(message, KAFKA_FETCH_SESSION_EPOCH, -1);
         if (!one && epoch >= 0)

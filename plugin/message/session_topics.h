@@ -9,9 +9,6 @@
 
 #include "context.h"
 
-/** To be called before the body is read. Does nothing in a single pass that does not refer to kafka.topic_name. */
-void kafka_begin_session_topics(kafka_dissection *m);
-
 /** With the complete summary: applies a request to its session, and adds the topics as hidden items. */
 void kafka_end_session_topics(const kafka_dissection *m);
 

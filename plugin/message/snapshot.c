@@ -190,7 +190,7 @@ show_fragment(kafka_snapshot_fragment *fragment, kafka_reader *r, proto_tree *tr
         return false;
     tvbuff_t *tvb = process_reassembled_data(r->tvb, (int)value->offset, r->pinfo, "Reassembled snapshot", all, &items,
                                              NULL, tree);
-    if (!tvb || !(tree || kafka_are_values_exported()))
+    if (!tvb || !(tree || kafka_collects_records(r)))
         return false;
 
     budget->snapshots--;

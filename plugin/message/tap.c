@@ -23,7 +23,7 @@ kafka_register_tap(void)
 bool
 kafka_is_tapped(void)
 {
-    return have_tap_listener(tap) || kafka_are_records_tapped();
+    return have_tap_listener(tap) || kafka_has_export_listener();
 }
 
 void

@@ -13,7 +13,7 @@
 #include "wireshark/registrar.h"
 
 static int hf_incomplete = -1;
-static int hf_second_leg = -1;
+int hf_kafka_second_leg = -1;
 static int hf_after_close = -1;
 
 static const value_string reasons[] = {
@@ -39,7 +39,7 @@ static hf_register_info fields[] = {
     { &hf_incomplete,
       { "Incomplete", "kafka.incomplete", FT_UINT8, BASE_DEC, VALS(reasons), 0,
         "Why the capture does not have all of the message", HFILL } },
-    { &hf_second_leg,
+    { &hf_kafka_second_leg,
       { "Second leg", "kafka.second_leg", FT_BOOLEAN, BASE_NONE, NULL, 0,
         "The connection repeats another one of the capture, after NAT or a proxy", HFILL } },
     { &hf_after_close,
@@ -60,7 +60,7 @@ void
 kafka_show_transport(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_message_summary *message)
 {
     if (message->is_second_leg)
-        proto_item_set_generated(proto_tree_add_boolean(tree, hf_second_leg, tvb, 0, 0, true));
+        proto_item_set_generated(proto_tree_add_boolean(tree, hf_kafka_second_leg, tvb, 0, 0, true));
     if (tree && is_after_close(message))
         proto_item_set_hidden(proto_tree_add_boolean(tree, hf_after_close, tvb, 0, 0, true));
     if (!message->incomplete)
@@ -79,12 +79,6 @@ kafka_show_transport(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const 
         col_append_fstr(pinfo->cinfo, COL_INFO, " [Incomplete: %s]", explanation);
         col_set_fence(pinfo->cinfo, COL_INFO);
     }
-}
-
-bool
-kafka_second_leg_is_referenced(proto_tree *tree)
-{
-    return tree && proto_field_is_referenced(tree, hf_second_leg);
 }
 
 const char *

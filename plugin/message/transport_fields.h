@@ -12,8 +12,7 @@
 /** Marks a message that is incomplete or on a second leg, after its summary is in the Info column. */
 void kafka_show_transport(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_message_summary *message);
 
-/** Would the mark of a second leg be seen in this tree, which may be NULL? */
-bool kafka_second_leg_is_referenced(proto_tree *tree);
+extern int hf_kafka_second_leg;
 
 /** The name of a reason, such as "lost_segment"; "" for a complete message. */
 const char *kafka_incomplete_name(kafka_incomplete reason);

@@ -21,7 +21,7 @@ struct kafka_dissection;
 /** All members are NULL in a build without the diagnosis. */
 typedef struct {
     /** Sets `listener` in the entries of `listeners` for the roles that the observer needs from an API. */
-    void (*mark_roles)(int16_t api_key, uint16_t *listeners, uint16_t listener);
+    void (*mark_roles)(int16_t api_key, uint32_t *listeners, uint32_t listener);
 
     /*
      * The first pass. Messages, segments and frames are passed on only while kafka_analysis_is_active().
@@ -87,10 +87,10 @@ kafka_analysis_is_active(void)
 void kafka_register_observation(void);
 
 /** Sets `listener` in the entries of `listeners` for a list of roles, which may be NULL. */
-void kafka_mark_roles(const kafka_role *roles, uint16_t *listeners, uint16_t listener);
+void kafka_mark_roles(const kafka_role *roles, uint32_t *listeners, uint32_t listener);
 
 /** The same for the roles that the model and the observer need from an API. */
-void kafka_mark_observed_roles(int16_t api_key, uint16_t *listeners, uint16_t listener);
+void kafka_mark_observed_roles(int16_t api_key, uint32_t *listeners, uint32_t listener);
 
 /** Sets the client and the broker of a connection, and again if its sides have turned out to be the other way round. */
 void kafka_identify_connection(kafka_connection *connection);

@@ -12,19 +12,7 @@
 
 #define VALUES_KEY UINT32_C(0xfffffffd) /* key of the packet data */
 
-static bool is_listing;
-
-void
-kafka_list_records(void)
-{
-    is_listing = true;
-}
-
-bool
-kafka_are_records_listed(void)
-{
-    return is_listing;
-}
+bool kafka_lists_records;
 
 bool
 kafka_has_export_listener(void)
@@ -37,25 +25,22 @@ kafka_has_export_listener(void)
 }
 
 bool
-kafka_are_records_tapped(void)
+kafka_collects_records(const kafka_reader *r)
 {
-    return is_listing || kafka_has_export_listener();
-}
-
-bool
-kafka_are_values_exported(void)
-{
-    return kafka_current_json || kafka_are_records_tapped();
+    return kafka_current_json || (kafka_lists_records && !r->is_unselected) || kafka_has_export_listener();
 }
 
 void
-kafka_begin_export(packet_info *pinfo)
+kafka_begin_export(const kafka_reader *r)
 {
-    if (!kafka_are_values_exported())
-        return;
-    p_remove_proto_data(pinfo->pool, pinfo, proto_kafkashark, VALUES_KEY);
-    p_add_proto_data(pinfo->pool, pinfo, proto_kafkashark, VALUES_KEY,
-                     wmem_array_new(pinfo->pool, sizeof(kafka_exported_record)));
+    packet_info *pinfo = r->pinfo;
+    bool collects = kafka_collects_records(r);
+
+    if (collects || r->is_unselected)   /* the list of a selected field must not get the records of this one */
+        p_remove_proto_data(pinfo->pool, pinfo, proto_kafkashark, VALUES_KEY);
+    if (collects)
+        p_add_proto_data(pinfo->pool, pinfo, proto_kafkashark, VALUES_KEY,
+                         wmem_array_new(pinfo->pool, sizeof(kafka_exported_record)));
 }
 
 wmem_array_t *
@@ -93,10 +78,11 @@ kafka_export_field(kafka_exported_record *record, kafka_reader *r, kafka_role ro
         if (role == KAFKA_RECORD_KEY)
             record->key_field = *value;
         *part = bytes_of(r, value);
-        if (is_listing || (r->json && (!kafka_writes_outlines || record->is_control)))
+        if (kafka_lists_records || (r->json && (!kafka_writes_outlines || record->is_control)))
             part->decoded = kafka_decode_part(r, role, value, record->key.bytes ? &record->key_field : NULL,
                                               record->is_control ? &record->control_type : NULL);
-    } else if ((is_listing || r->json) && (role == KAFKA_RECORD_HEADER_KEY || role == KAFKA_RECORD_HEADER_VALUE)) {
+    } else if ((kafka_lists_records || r->json) &&
+               (role == KAFKA_RECORD_HEADER_KEY || role == KAFKA_RECORD_HEADER_VALUE)) {
         add_header_field(record, r, role, value);
     }
 }

@@ -41,23 +41,17 @@ typedef struct {
     bool is_gap; /* not a record, but the place of an unknown number that could not be read */
 } kafka_exported_record;
 
-/** Has records collected from now on with their headers, and their keys and values decoded. */
-void kafka_list_records(void);
-
-/** Was that called? */
-bool kafka_are_records_listed(void);
+/** Set by -z kafka,records, which needs the headers of records too, and their decoded keys and values. */
+extern bool kafka_lists_records;
 
 /** Does Export Objects listen? */
 bool kafka_has_export_listener(void);
 
-/** Does anybody export or list records, and take them from the summaries of messages? */
-bool kafka_are_records_tapped(void);
-
-/** The same, or are they written as JSON? Then they are dissected even without a tree. */
-bool kafka_are_values_exported(void);
+/** Are the records that `r` reads next exported, listed or written as JSON? Then they are read even without a tree. */
+bool kafka_collects_records(const kafka_reader *r);
 
 /** Begins a new list, for a records field; nothing if nobody exports. */
-void kafka_begin_export(packet_info *pinfo);
+void kafka_begin_export(const kafka_reader *r);
 
 /** The kafka_exported_records of the records field that was dissected last in the packet; NULL if nobody exports. */
 wmem_array_t *kafka_exported_values(packet_info *pinfo);

@@ -176,7 +176,7 @@ is_looked_into(const kafka_reader *r, proto_tree *tree, bool *opens_records)
     *opens_records = !tree ? kafka_expert_infos_are_listed() || kafka_has_schemas(r)
                            : is_visible(tree) || is_content_wanted(tree) || kafka_expert_infos_are_wanted(tree) ||
                                  kafka_has_schemas(r);
-    *opens_records = *opens_records || kafka_are_values_exported();
+    *opens_records = *opens_records || kafka_collects_records(r);
 
     bool shows_batches = *opens_records || kafka_fields_are_referenced(tree, proto_kafka_batches);
     *opens_records = *opens_records && !kafka_headers_only;
@@ -235,7 +235,7 @@ write_content(kafka_reader *r, proto_tree *tree, const kafka_value *value)
 void
 kafka_show_records(const kafka_reader *r, proto_tree *tree, uint32_t offset, uint32_t length)
 {
-    kafka_begin_export(r->pinfo);
+    kafka_begin_export(r);
     show_content(r, tree, offset, length);
 }
 
@@ -294,7 +294,7 @@ records(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullabl
             proto_item_set_generated(proto_tree_add_uint(subtree, hf_omitted, r->tvb, (int)start, 0, on_wire - kept));
     }
     if (length > 0 && !r->quiet)
-        kafka_begin_export(r->pinfo);   /* before the role is reported, which gives the list to the partition */
+        kafka_begin_export(r);          /* before the role is reported, which gives the list to the partition */
     if (role == KAFKA_RECORDS && r->observer && kept > 0)
         r->observer->on_records(r->observer->context, r, start + prefix, kept);
     if (role == KAFKA_RECORDS && whole > r->captured - start)

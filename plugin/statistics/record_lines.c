@@ -303,7 +303,7 @@ start(const char *argument, void *data _U_)
                                       NULL);
     if (error)
         kafka_refuse_statistic(argument, error->str);
-    kafka_list_records();
+    kafka_lists_records = true;
     listeners = g_slist_append(listeners, self);
     return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
 }

@@ -250,10 +250,10 @@ read_elements(kafka_reader *r, const kafka_struct *structure, int32_t count)
 {
     kafka_summary *summary = r->summary;
     uint32_t around = r->element;
-    uint16_t listening = r->listening;
+    uint32_t listening = r->listening;
 
     r->summary = NULL;
-    r->listening &= (uint16_t)~KAFKA_FOR_SUMMARY;
+    r->listening &= (uint32_t)~KAFKA_FOR_SUMMARY;
     for (int32_t i = pass_over_elements(r, structure, count); i < count && r->failure == KAFKA_FINE; i++) {
         r->element = r->offset;
         structure->dissect(r, NULL);

@@ -13,7 +13,7 @@
 #include "references.h"
 #include "wire_view.h"
 
-static uint16_t all_roles[KAFKA_ROLE_COUNT];    /* the listeners of kafka_tell_roles() */
+static uint32_t all_roles[KAFKA_ROLE_COUNT];    /* the listeners of kafka_tell_roles() */
 
 void
 kafka_tell_roles(kafka_reader *r, kafka_role_callback on_role, void *context)

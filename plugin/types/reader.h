@@ -51,8 +51,8 @@ typedef uint32_t (*kafka_length_callback)(kafka_reader *r, int hf, kafka_expert 
 #define KAFKA_NO_OFFSET (-1)
 
 /* In kafka_reader.listeners, of all fields, with a role or not: the summary of the message takes them. */
-#define KAFKA_FOR_SUMMARY 0x8000
-#define KAFKA_FOR_JSON 0x4000           /* the same for the JSON writer */
+#define KAFKA_FOR_SUMMARY (1 << 30)
+#define KAFKA_FOR_JSON (1 << 29)        /* the same for the JSON writer */
 
 /** The options of a trial, and the mistakes that a reader has found. Decoding itself needs none of these. */
 typedef struct {
@@ -86,8 +86,8 @@ struct kafka_reader {
     uint32_t failure_offset;            /* of the first byte that was not understood */
     uint32_t sized_content;             /* the offset of the last string or bytes that a tree got with its length */
     kafka_role_callback on_role;        /* may be NULL */
-    const uint16_t *listeners;          /* by role: who is told of it, each a bit … */
-    uint16_t listening;                 /* … and which of them listen to this message; 0: nobody */
+    const uint32_t *listeners;          /* by role: who is told of it, each a bit … */
+    uint32_t listening;                 /* … and which of them listen to this message; 0: nobody */
     kafka_summary *summary;             /* of the struct that is read; NULL: its item is not visible */
     kafka_json_writer *json;            /* NULL: nobody wants the JSON of the message */
     const kafka_message *message;       /* whose fields are read */
@@ -101,6 +101,7 @@ struct kafka_reader {
     kafka_role callback_adds;           /* on_role adds the items of this role itself; KAFKA_NO_ROLE: of none */
     bool is_stored;                     /* reads what is in a record: fields have no names across messages */
     bool is_embedded;                   /* reads a structure in a byte field */
+    bool is_unselected;                 /* -z kafka,only has ruled out the message, or its current topic */
     bool is_produced;                   /* records are on the way to the broker, which gives them their offsets … */
     int64_t assigned_offset;            /* … from this one on; KAFKA_NO_OFFSET: no response has said it */
     kafka_reader_checks checks;
