@@ -142,14 +142,14 @@ kafka_json_free(kafka_json *root)
 bool
 kafka_json_is_valid(const char *text, size_t length)
 {
-    static GRegex *json;
+    static GRegex *json[2];             /* the second is machine code, whose stack suffices only for ordinary texts */
     size_t cost = 0;
 
-    if (!json)
-        json = g_regex_new("(?(DEFINE)(?<value>" VALUE "))\\A(?&value)\\z", (GRegexCompileFlags)0,
-                           (GRegexMatchFlags)0, NULL);
+    for (unsigned i = 0; i < 2 && !json[i]; i++)
+        json[i] = g_regex_new("(?(DEFINE)(?<value>" VALUE "))\\A(?&value)\\z", i ? G_REGEX_OPTIMIZE : 0, 0, NULL);
     return g_utf8_validate(text, (gssize)length, NULL) && is_flat_enough(text, length, &cost) &&
-           g_regex_match_full(json, text, (gssize)length, 0, (GRegexMatchFlags)0, NULL, NULL);
+           (g_regex_match_full(json[1], text, (gssize)length, 0, (GRegexMatchFlags)0, NULL, NULL) ||
+            g_regex_match_full(json[0], text, (gssize)length, 0, (GRegexMatchFlags)0, NULL, NULL));
 }
 
 kafka_json *
