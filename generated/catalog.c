@@ -2176,6 +2176,7 @@ const guint64 kafka_baseline_prints[] = {
     0xd4a313759ee2cf80,
     0xd4e3bf2c9574702f,
     0xd4e7ada5e8d8ffca,
+    0xd4f8cfd263d1bff0,
     0xd4f98e23a005793d,
     0xd51926d777c0224e,
     0xd5249478694b6858,
@@ -2627,7 +2628,7 @@ const guint64 kafka_baseline_prints[] = {
     0xffb468bb00dc148d,
     0xffe06881ba766003,
 };
-const unsigned kafka_baseline_print_count = 2618;
+const unsigned kafka_baseline_print_count = 2619;
 
 const kafka_named_format kafka_named_formats[] = {
     { "acknowledge_type", BASE_DEC|BASE_EXT_STRING, &kafka_acknowledge_type_values },

@@ -464,6 +464,8 @@ typedef enum {
     KAFKA_SNAPSHOT_SIZE,
     /** Position of the fragment in the metadata snapshot */
     KAFKA_SNAPSHOT_POSITION,
+    /** Topic that a member of a classic consumer group subscribes to */
+    KAFKA_SUBSCRIBED_TOPIC,
     KAFKA_ROLE_COUNT,
     /** One that a field behind will decide. */
     KAFKA_UNDECIDED

@@ -207,13 +207,7 @@ register_statistics(void)
 #ifdef KAFKASHARK_DIAGNOSIS
     kafka_register_diagnosis();
 #endif
-    kafka_register_transport_summary();
-    kafka_register_record_lines();
-    kafka_register_message_lines();
-    kafka_register_wire_lines();
-    kafka_register_outline_lines();
-    kafka_register_item_lines();
-    kafka_register_connection_lines();
+    kafka_register_line_statistics();
     kafka_register_follow_stream();
     kafka_register_follow_window();
     kafka_register_flow_graph();

@@ -50,7 +50,7 @@ static void
 dissect_consumer_protocol_subscription(kafka_reader *r, proto_tree *tree)
 {
     kafka_array(r, tree, hf_consumer_protocol_subscription_topics_count, kafka_string,
-                hf_consumer_protocol_subscription_topics, KAFKA_NO_ROLE);
+                hf_consumer_protocol_subscription_topics, KAFKA_SUBSCRIBED_TOPIC);
     kafka_nullable_bytes(r, tree, hf_consumer_protocol_subscription_user_data, KAFKA_USER_DATA);
     if (r->version >= 1)
         kafka_structs(r, tree, hf_consumer_protocol_subscription_owned_partitions,
@@ -110,8 +110,8 @@ static hf_register_info consumer_protocol_subscription_fields[] = {
 
 /* The roles of these fields. */
 static const uint8_t consumer_protocol_subscription_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
-    KAFKA_USER_DATA, KAFKA_NO_ROLE, KAFKA_GENERATION_ID, KAFKA_RACK
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE,
+    KAFKA_SUBSCRIBED_TOPIC, KAFKA_USER_DATA, KAFKA_NO_ROLE, KAFKA_GENERATION_ID, KAFKA_RACK
 };
 
 static int *const consumer_protocol_subscription_trees[] = {

@@ -50,6 +50,7 @@ static struct {
     uint32_t newest[KEYS][CHAINS];
     uint32_t count;
     bool has_nameless; /* until then, nothing is judged, and a fetch adds only its first batch */
+    bool has_named;    /* until then, there is no name to prove */
 } *ring;
 
 kafka_pref_bool kafka_infers_topic_names = true;
@@ -73,6 +74,7 @@ add_sighting(const sighting *seen)
     sighting *kept = &ring->all[++ring->count % CAPACITY];
 
     *kept = *seen;
+    ring->has_named |= seen->reference == BY_NAME;
     for (key_kind kind = 0; kind < (seen->is_produced ? KEYS : OF_REQUEST); kind++) {
         kept->previous[kind] = *chain_of(kind, seen->keys[kind]);
         *chain_of(kind, seen->keys[kind]) = ring->count;
@@ -316,6 +318,12 @@ kafka_look_for_topic_proofs(const kafka_message_summary *message, const kafka_re
             add_acknowledgment(message, row, r->pinfo);
         }
     }
+}
+
+bool
+kafka_may_prove_name(void)
+{
+    return ring && ring->has_named;
 }
 
 static void

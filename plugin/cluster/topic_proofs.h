@@ -30,6 +30,9 @@ extern kafka_pref_bool kafka_infers_topic_names;
  */
 void kafka_look_for_topic_proofs(const kafka_message_summary *message, const kafka_reader *r);
 
+/** Can the next message give a name to a topic ID? */
+bool kafka_may_prove_name(void);
+
 /** Registers the preference. */
 void kafka_register_topic_proofs(module_t *module);
 

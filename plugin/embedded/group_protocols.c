@@ -266,6 +266,7 @@ handle_payload_role(kafka_reader *r, proto_tree *tree, kafka_role role, const ka
         kafka_show_text(value->item, r, value);
         break;
     case KAFKA_ASSIGNED_PARTITIONS:
+    case KAFKA_SUBSCRIBED_TOPIC:
     case KAFKA_TOPIC_NAME:
     case KAFKA_PARTITION:
         if (context->assigned)

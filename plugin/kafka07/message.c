@@ -15,6 +15,7 @@
 #include "message/info_column.h"
 #include "message/message_json.h"
 #include "message/request_response.h"
+#include "message/selection.h"
 #include "message/tap.h"
 #include "message/transport_fields.h"
 #include "message_set.h"
@@ -154,6 +155,7 @@ show_sets(message *m, proto_tree *tree, const kafka_value *value)
 static void
 show_messages(message *m, proto_tree *tree, const kafka_value *value)
 {
+    kafka_reader r = m->reader;
     const kafka_legacy_origin origin = {
         .topic = m->part.topic,
         .offset = m->is_request ? KAFKA_NO_OFFSET : m->part.offset,
@@ -163,13 +165,14 @@ show_messages(message *m, proto_tree *tree, const kafka_value *value)
     if (value->length > 0 && (kafka_is_tapped() || m->reader.json)) {
         if (!m->builder.partition)
             kafka_add_implied_partition(&m->builder, NULL, KAFKA_ABSENT);
-        kafka_begin_export(&m->reader);
+        r.is_unselected |= !kafka_may_select_topic(r.pinfo->pool, m->builder.topic);
+        kafka_begin_export(&r);
         if (m->builder.partition) {
             m->builder.partition->records = kafka_legacy_count_messages(&m->reader, value);
             m->builder.partition->values = kafka_exported_values(m->reader.pinfo);
         }
     }
-    kafka_legacy_show_messages(&m->reader, tree, value, &origin);
+    kafka_legacy_show_messages(&r, tree, value, &origin);
 }
 
 static void
@@ -225,13 +228,17 @@ static void
 read_fields(message *m, const kafka_message *known)
 {
     kafka_reader *r = &m->reader;
+    bool is_body = known != &kafka_legacy_request_header && known != &kafka_legacy_response_header;
 
     if (r->failure != KAFKA_FINE)
         return;
+    if (is_body && kafka_selection.kinds && kafka_rule_out(r, &m->builder.summary, known, VERSION) &&
+        !kafka_message_is_wanted(m->tree))
+        m->tree = NULL;
     r->version = VERSION;
     r->flexible = false;
     if (r->json)
-        kafka_begin_json_part(r, known != &kafka_legacy_request_header && known != &kafka_legacy_response_header);
+        kafka_begin_json_part(r, is_body);
     open_item open = kafka_open_struct(r, m->tree, *known->hf, *known->ett);
     kafka_read_fields(r, open.tree, known);
     kafka_close_item(r, &open);
@@ -418,7 +425,7 @@ kafka_legacy_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree
             kafka_observe_message(pinfo, &m.builder.summary, false);
         if (kafka_is_tapped())
             kafka_tap(pinfo, &m.builder.summary);
-        if (m.reader.json)
+        if (m.reader.json || m.reader.is_unselected)
             kafka_end_message_json(&m.reader, &m.builder.summary, m.exchange);
         if (G_UNLIKELY(kafka_current_wire_view))
             kafka_finish_wire_view(m.tree);

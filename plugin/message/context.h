@@ -54,6 +54,12 @@ kafka_wants(const kafka_dissection *m, uint32_t consumers)
     return (m->reader.listening & consumers) != 0;
 }
 
+/** Before the header: sets the demands, and sets m->tree to NULL if nobody wants it. False: skip the message. */
+bool kafka_find_message_demands(kafka_dissection *m);
+
+/** Before the body: applies the selectors, adds the demands that depend on the API, and prepares the reader. */
+void kafka_find_body_demands(kafka_dissection *m, const kafka_api *api, const kafka_message *body, int16_t version);
+
 /** Called once, at handoff. */
 void kafka_handoff_message_roles(void);
 

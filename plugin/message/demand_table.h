@@ -69,8 +69,10 @@
        (m->tree && (kafka_is_inference_referenced(m->tree) || kafka_records_are_wanted(m->tree)))), KAFKA_NO_ROLE) \
     /* The headers of the batches give the producer, the lag and the number of records. */ \
     X(KAFKA_FOR_RECORDS, SUMMARY, body->has_records && (m->is_request \
-      ? is_first_pass || kafka_wants_total_records(m->tree) : m->tree || WANTS(KAFKA_FOR_TOPIC_PROOFS)), \
-      KAFKA_RECORD_ROLES) \
+      ? is_first_pass || (m->tree && kafka_is_named(hf_kafka_records_total)) \
+      : m->tree || WANTS(KAFKA_FOR_TOPIC_PROOFS)), KAFKA_RECORD_ROLES) \
+    /* In a list of records, the batches of topics that are not selected stay compressed. */ \
+    X(KAFKA_FOR_SELECTED_TOPICS, HANDLER, kafka_lists_records && !r->is_unselected, KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID) \
     /* The index learns where a batch is produced and fetched, and how its transaction ends. The links show that. */ \
     X(KAFKA_FOR_BATCH_LINKS, NOWHERE, has_batch_events && \
       (kafka_lists_records || kafka_writes_outlines || kafka_batch_links_are_referenced(m->tree)), KAFKA_NO_ROLE) \

@@ -4,16 +4,17 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "demands.h"
-
 #include "batch_links.h"
 #include "cluster/topic_proofs.h"
+#include "context.h"
 #include "conversation/apis.h"
 #include "embedded/topic_dissectors.h"
 #include "lag.h"
 #include "observer/observer.h"
+#include "parties.h"
 #include "records/exported.h"
 #include "records/records.h"
+#include "selection.h"
 #include "tap.h"
 #include "transport_fields.h"
 #include "types/json_writer.h"
@@ -68,14 +69,21 @@ kafka_find_message_demands(kafka_dissection *m)
 }
 
 void
-kafka_find_body_demands(kafka_dissection *m, const kafka_api *api, const kafka_message *body)
+kafka_find_body_demands(kafka_dissection *m, const kafka_api *api, const kafka_message *body, int16_t version)
 {
     kafka_reader *r = &m->reader;
     bool is_first_pass = !PINFO_FD_VISITED(r->pinfo);
     bool is_about_batches = (api->request->has_records || body->has_records) && !api->is_private;
     bool has_batch_events = is_about_batches || kafka_delimits_transaction(m);
-    uint32_t demands = r->listening;
 
+    if (G_UNLIKELY(kafka_selection.kinds)) {
+        if (m->is_new_request) /* the selectors need the client ID now */
+            kafka_keep_parties(m->exchange, &m->builder.summary, r->pinfo->pool);
+        if (kafka_rule_out(r, &m->builder.summary, body, version))
+            kafka_find_message_demands(m);
+    }
+
+    uint32_t demands = r->listening;
     KAFKA_BODY_DEMANDS(DECIDE)
     if (WANTS(KAFKA_FOR_INFO) && body->lacks_info) { /* the column then shows the first few fields */
         r->summary = &m->info.fields;

@@ -13,7 +13,7 @@
 static int hf_lag = -1;
 static int hf_partition = -1;
 static int hf_total = -1;
-static int hf_records = -1;
+int hf_kafka_records_total = -1;
 
 static hf_register_info fields[] = {
     { &hf_lag,
@@ -28,7 +28,7 @@ static hf_register_info fields[] = {
 static hf_register_info message_fields[] = {
     { &hf_total,
       { "Total lag", "kafka.lag.total", FT_INT64, BASE_DEC, NULL, 0, "Sum of the lags in a Fetch response", HFILL } },
-    { &hf_records,
+    { &hf_kafka_records_total,
       { "Total records", "kafka.records_total", FT_INT64, BASE_DEC, NULL, 0,
         "Records in the complete batches of a message, without transaction markers", HFILL } },
 };
@@ -52,12 +52,6 @@ kafka_show_lag(const kafka_reader *r, proto_tree *tree, kafka_summary_builder *b
     proto_item_set_hidden(proto_tree_add_string(tree, hf_partition, r->tvb, (int)at, 0, name));
 }
 
-bool
-kafka_wants_total_records(const proto_tree *tree)
-{
-    return tree && kafka_is_named(hf_records);
-}
-
 static void
 show_total_records(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summary *message)
 {
@@ -66,7 +60,7 @@ show_total_records(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summary 
     for (const kafka_partition_row *row = message->partitions; row; row = row->next)
         total += row->records ? kafka_delivered_records(row->records) : 0;
     if (total > 0)
-        proto_item_set_hidden(proto_tree_add_int64(tree, hf_records, tvb, 0, 0, total));
+        proto_item_set_hidden(proto_tree_add_int64(tree, hf_kafka_records_total, tvb, 0, 0, total));
 }
 
 void
@@ -75,7 +69,7 @@ kafka_show_totals(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summary *
     int64_t total = 0;
     bool has_lag = false;
 
-    if (kafka_wants_total_records(tree))
+    if (tree && kafka_is_named(hf_kafka_records_total))
         show_total_records(tree, tvb, message);
     if (!kafka_wants_hidden(tree, hf_total))
         return;

@@ -12,8 +12,7 @@
 /** Adds the lag of the current partition of a credible Fetch response, if any, at the byte offset of its records. */
 void kafka_show_lag(const kafka_reader *r, proto_tree *tree, kafka_summary_builder *builder, uint32_t at);
 
-/** Does something refer to kafka.records_total? The summary then needs the records. `tree` may be NULL. */
-bool kafka_wants_total_records(const proto_tree *tree);
+extern int hf_kafka_records_total;
 
 /** Adds the lag and the records of all partitions as hidden items, if there are any. `tree` may be NULL. */
 void kafka_show_totals(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summary *message);

@@ -18,7 +18,6 @@
 #include "conversation/assumed_response.h"
 #include "conversation/heuristics.h"
 #include "conversation/server.h"
-#include "demands.h"
 #include "frame_parties.h"
 #include "lag.h"
 #include "legs.h"
@@ -26,6 +25,7 @@
 #include "message_json.h"
 #include "parties.h"
 #include "request_response.h"
+#include "selection.h"
 #include "session_topics.h"
 #include "summary/time_parts.h"
 #include "tap.h"
@@ -130,7 +130,7 @@ show_body(kafka_dissection *m, const kafka_api *api, int16_t version)
     m->info.has_records = body->has_records && !m->builder.summary.incomplete;   /* or "no records" may be wrong */
     r->is_produced = m->is_request;
     r->assigned_offset = KAFKA_NO_OFFSET;
-    kafka_find_body_demands(m, api, body);
+    kafka_find_body_demands(m, api, body, known);
     if (r->json)
         kafka_begin_json_part(r, true);
     kafka_read_message(r, m->tree, body, known);
@@ -412,7 +412,8 @@ add_embedded(void *context, const kafka_reader *r, kafka_role role, const kafka_
     kafka_origin origin = builder->origin;
 
     builder->origin = is_assigned ? KAFKA_IN_ASSIGNMENT : KAFKA_IN_SUBSCRIPTION;
-    kafka_add_to_summary(builder, r, role, value);
+    if (role != KAFKA_SUBSCRIBED_TOPIC || kafka_selection.kinds)
+        kafka_add_to_summary(builder, r, role, value);
     builder->origin = origin;
 }
 
@@ -503,7 +504,7 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
     FINALLY {
         end_message(&m, transport);
         kafka_show_transport(tvb, pinfo, m.tree, &m.builder.summary);
-        if (m.reader.json)
+        if (m.reader.json || m.reader.is_unselected)
             kafka_end_message_json(&m.reader, &m.builder.summary, m.exchange);
         if (G_UNLIKELY(kafka_current_wire_view))
             kafka_finish_wire_view(m.tree);

@@ -11,8 +11,8 @@
 #include <epan/tap.h>
 
 #include "avro/avro_text.h"
+#include "conversation/apis.h"
 #include "conversation/topic_ids.h"
-#include "records/item_json.h"
 #include "transport_fields.h"
 #include "types/json_writer.h"
 #include "types/labels.h"
@@ -106,6 +106,19 @@ add_expert(kafka_expert ei, const expert_field_info *info, const char *message)
         current.undecoded = wmem_strdup(pool, message);
 }
 
+const char *
+kafka_schema_file_of(const kafka_message_summary *message)
+{
+    const kafka_message *body = message->is_request ? message->api->request : message->api->response;
+    int16_t version = message->exchange->api_version;
+
+    if (message->is_legacy)
+        return NULL;
+    if (kafka_has_version(body, version) && kafka_in_version(body, version)->file)
+        return kafka_in_version(body, version)->file;
+    return kafka_in_version(kafka_current_headers[message->is_request], kafka_header_of(body, version))->file;
+}
+
 void
 kafka_begin_message_json(kafka_reader *r, bool is_legacy)
 {
@@ -122,6 +135,13 @@ kafka_begin_message_json(kafka_reader *r, bool is_legacy)
     current.json.is_legacy = is_legacy;
     r->json = kafka_current_json = &current.json;
     kafka_expert_listener = add_expert;
+}
+
+void
+kafka_stop_message_json(kafka_reader *r)
+{
+    r->json = kafka_current_json = NULL;
+    kafka_expert_listener = NULL;
 }
 
 void
@@ -225,12 +245,13 @@ static kafka_message_json *
 finish(kafka_reader *r, const kafka_message_summary *summary, const kafka_exchange *exchange)
 {
     kafka_json_writer *json = r->json;
-    kafka_message_json *message = wmem_new(json->pool, kafka_message_json);
+    kafka_message_json *message = wmem_new(r->pinfo->pool, kafka_message_json);
 
     *message = (kafka_message_json){ .summary = *summary, .wire_view = kafka_current_wire_view };
     message->summary.exchange = exchange;
-    r->json = kafka_current_json = NULL;
-    kafka_expert_listener = NULL;
+    if (!json)
+        return message;
+    kafka_stop_message_json(r);
     kafka_close_json(json, 0);
     if (!current.has_header)
         wmem_strbuf_append(kafka_begin_json_member(json, "header"), "null");
@@ -249,13 +270,15 @@ finish(kafka_reader *r, const kafka_message_summary *summary, const kafka_exchan
 
     const char *text = wmem_strbuf_get_str(json->text), *escaped = kafka_escape_separators(json->pool, text);
     message->text = escaped ? escaped : wmem_memdup(json->pool, text, wmem_strbuf_get_len(json->text) + 1);
+    message->record_bounds = escaped ? NULL : json->record_bounds;
     return message;
 }
 
 void
 kafka_end_message_json(kafka_reader *r, const kafka_message_summary *summary, const kafka_exchange *exchange)
 {
-    pass_on(r->pinfo, finish(r, summary, exchange));
+    if (have_tap_listener(tap))
+        pass_on(r->pinfo, finish(r, summary, exchange));
 }
 
 void

@@ -23,7 +23,8 @@
 typedef struct kafka_message_json {
     struct kafka_message_json *next; /* another one of a frame that has too many to be tapped one by one; or NULL */
     kafka_message_summary summary;
-    const char *text; /* an object on one line: `header`, `body`, and what docs/json.md lists after them */
+    const char *text; /* an object with `header`, `body`, and what docs/json.md lists after them; NULL: not selected */
+    wmem_array_t *record_bounds;      /* in that text: see kafka_json_writer; may be NULL */
     const kafka_wire_view *wire_view; /* NULL: none was requested */
     const kafka_message *structure;   /* of KAFKA_STRUCTURE_TAP */
     int16_t structure_version;
@@ -36,8 +37,14 @@ kafka_severity_name(uint32_t severity)
     return severity >= PI_ERROR ? "error" : severity >= PI_WARN ? "warning" : severity >= PI_NOTE ? "note" : "chat";
 }
 
+/** The file of an overlay by which the body is decoded, or else the header; NULL if there is none. Needs an API. */
+const char *kafka_schema_file_of(const kafka_message_summary *message);
+
 /** If anybody listens, gives the reader of a message a writer, and collects expert infos from now on. */
 void kafka_begin_message_json(kafka_reader *r, bool is_legacy);
+
+/** Takes the writer away again. The listeners then get only the summary. */
+void kafka_stop_message_json(kafka_reader *r);
 
 /** What the reader takes next is the header, or the body. Nothing after a failure. Requires r->json. */
 void kafka_begin_json_part(kafka_reader *r, bool is_body);

@@ -13,6 +13,7 @@
 #include "message_json.h"
 #include "records/exported.h"
 #include "sasl/sasl.h"
+#include "selection.h"
 #include "telemetry.h"
 #include "types/references.h"
 #include "types/text.h"
@@ -30,6 +31,8 @@ handle_topic(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role 
 
     if (again && kafka_is_new_topic(&m->topics) && kafka_is_credible(&m->builder, &m->reader))
         kafka_learn_topic(r, &m->topics);
+    if (kafka_wants(m, KAFKA_FOR_SELECTED_TOPICS))
+        r->is_unselected = !kafka_may_select_topic(r->pinfo->pool, m->builder.topic);
     if (is_name) {
         bool is_wanted = (tree && (!r->references || r->references->shows_records)) || kafka_names_schemas(r, value) ||
                          r->json || (kafka_wants(m, KAFKA_FOR_TAP) && kafka_collects_records(r));
@@ -192,10 +195,9 @@ void
 kafka_handoff_message_roles(void)
 {
     for (unsigned role = 0; role < KAFKA_ROLE_COUNT; role++)
-        if (kafka_decided_roles[role])  /* it may turn out to be any */
-            kafka_add_container((kafka_role)role);
+        kafka_is_container[role] = kafka_decided_roles[role];   /* it may turn out to be any */
     for (unsigned i = 0; i < array_length(containers); i++)
-        kafka_add_container(containers[i]);
+        kafka_is_container[containers[i]] = true;
     kafka_add_companion(KAFKA_TOPIC_ID, KAFKA_TOPIC_NAME);
     kafka_add_companion(KAFKA_FORGOTTEN_TOPIC_ID, KAFKA_TOPIC_NAME);
     kafka_add_companion(KAFKA_SHARE_PARTITION_KEY, KAFKA_GROUP_ID);

@@ -83,18 +83,24 @@ kafka_write_json_record(kafka_json_writer *json, const kafka_exported_record *re
 {
     wmem_strbuf_t *text = kafka_begin_json_member(json, "record");
 
+    if (json->records++ == 0)
+        json->records_start = wmem_strbuf_get_len(text);
     wmem_strbuf_append_c(text, '{');
     kafka_add_json_number_or_null(text, "offset", offset, offset != -1);
     kafka_add_json_number_or_null(text, "timestamp", record->timestamp, record->timestamp != -1);
     kafka_append_record_content(text, record);
     wmem_strbuf_append_c(text, '}');
-    json->records++;
 }
 
 void
 kafka_end_json_batch(kafka_json_writer *json)
 {
     json->reader = NULL;
+    if (json->records > 0) {
+        if (!json->record_bounds)
+            json->record_bounds = wmem_array_new(json->pool, sizeof(size_t));
+        wmem_array_append(json->record_bounds, (size_t[]){ json->records_start, wmem_strbuf_get_len(json->text) }, 2);
+    }
     if (json->depth == json->batches_depth + 1)
         kafka_open_json(json, "records", true);
     kafka_close_json(json, json->batches_depth);

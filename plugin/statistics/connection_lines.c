@@ -7,16 +7,12 @@
 #include "statistics.h"
 
 #include <epan/dissectors/packet-tcp.h>
-#include <epan/stat_tap_ui.h>
-#include <epan/tap.h>
 #include <epan/to_str.h>
-#include <wsutil/ws_assert.h>
 
 #include "cells.h"
 #include "conversation/api_versions.h"
 #include "conversation/connection_table.h"
 #include "message_lines.h"
-#include "wireshark/compat.h"
 #include "wireshark/dns_answers.h"
 #include "wireshark/listeners.h"
 #include "wireshark/output.h"
@@ -235,23 +231,12 @@ print_end(void *data _U_)
         kafka_print_json_line(begin_line("end", kafka_timestamp_of(kafka_now), kafka_now));
 }
 
-static kafka_statistic_result
-start(const char *argument _U_, void *data _U_)
+void
+kafka_start_connection_lines(const char *argument, const char *rest _U_)
 {
     if (!streams) {
         streams = g_array_new(false, true, sizeof(tcp_stream));
         kafka_listen_to_tcp(streams, NULL, add_segment);
-        /* Only a filter could make this fail. */
-        if (register_tap_listener("dns", streams, NULL, TL_REQUIRES_NOTHING, NULL, add_dns, print_end, NULL))
-            ws_assert_not_reached();
+        kafka_listen(argument, "", "dns", streams, TL_REQUIRES_NOTHING, add_dns, print_end);
     }
-    return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): empty before Wireshark 4.6 */
-}
-
-void
-kafka_register_connection_lines(void)
-{
-    static stat_tap_ui statistic = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,connections", start, 0, NULL };
-
-    register_stat_tap_ui(&statistic, NULL);
 }

@@ -10,9 +10,7 @@
 
 #include <epan/packet.h>
 #include <epan/stat_tap_ui.h>
-#include <epan/tap.h>
 #include <epan/to_str.h>
-#include <wsutil/report_message.h>
 
 #include "cuts.h"
 #include "exchange_columns.h"
@@ -51,14 +49,6 @@ print_cut(const kafka_cut *cut)
     fprintf(stdout, "\t\t\t%u\t%s\t%u\t%s\t%u\t\t\t\t\t\t\t\t\t\t\t\t\t\t\t%u\t%u\tcut", cut->stream,
             cut->client, cut->client_port, cut->server, cut->server_port, cut->frames[0], cut->frames[cut->count - 1]);
     kafka_end_exchange_line("unpaired");
-}
-
-/* A second listener has the filter, so that add_message() receives both halves of each exchange. */
-static tap_packet_status
-note_match(void *matches, packet_info *pinfo _U_, epan_dissect_t *edt _U_, const void *tapped _U_, tap_flags_t flags _U_)
-{
-    *(bool *)matches = true;
-    return TAP_PACKET_DONT_REDRAW;
 }
 
 static tap_packet_status
@@ -135,13 +125,6 @@ end_file(void)
     }
 }
 
-void
-kafka_refuse_statistic(const char *argument, const char *reason)
-{
-    report_failure("Couldn't register the statistic %s: %s", argument, reason);
-    exit(1);
-}
-
 /* `argument` is what stands behind -z: a filter may follow the name. `data` is NULL if nobody wants to know of cuts. */
 static kafka_statistic_result
 listen(const char *argument, void *data)
@@ -153,10 +136,10 @@ listen(const char *argument, void *data)
     l->has_filter = filter != NULL;
     GString *error =
         register_tap_listener("kafka", l, NULL, TL_REQUIRES_NOTHING, forget, add_message, print_waiting, NULL);
-    if (!error && filter)       /* Wireshark calls the newest listener first */
-        error = register_tap_listener("kafka", &l->matches, filter + 1, TL_REQUIRES_NOTHING, NULL, note_match, NULL, NULL);
     if (error)
         kafka_refuse_statistic(argument, error->str);
+    if (filter)                 /* Wireshark calls the newest listener first */
+        kafka_listen(argument, filter, "kafka", &l->matches, TL_REQUIRES_NOTHING, kafka_note_match, NULL);
     listeners = g_slist_append(listeners, l);
     if (data)
         l->cuts = kafka_begin_cuts();

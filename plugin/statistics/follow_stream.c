@@ -122,7 +122,8 @@ add_messages(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void
         copy_address(&follow->server_ip, &connection->from_broker->source);
     }
     for (; message; message = message->next)
-        add_message(follow, pinfo, message);
+        if (message->text) /* -z kafka,only may have ruled it out */
+            add_message(follow, pinfo, message);
     return TAP_PACKET_DONT_REDRAW;
 }
 

@@ -37,7 +37,7 @@ add_messages(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void
 
     for (const kafka_message_json *message = tapped; message; message = message->next) {
         stream->messages++;
-        if (stream->text->len >= end)
+        if (stream->text->len >= end || !message->text)
             continue;
         GString *text = kafka_followed_text(pinfo, message);
         g_string_append_len(stream->text, text->str, (gssize)MIN(text->len, end - stream->text->len));

@@ -10,10 +10,7 @@
 
 #include <epan/epan_dissect.h>
 #include <epan/prefs.h>
-#include <epan/stat_tap_ui.h>
-#include <epan/tap.h>
 #include <wsutil/to_str.h>
-#include <wsutil/ws_assert.h>
 
 #include "records/packed.h"
 #include "wireshark/private_tree.h"
@@ -31,7 +28,6 @@
  * one field kafka.record.packed: see records/packed.h.
  */
 
-#define NAME           "kafka,items"
 #define END            "/\n"
 #define MAX_VALUE      35000 /* bytes; a string has at most 32 KiB */
 #define LONGEST_NUMBER 8     /* bytes */
@@ -224,25 +220,14 @@ print_frame(void *data, packet_info *pinfo, epan_dissect_t *edt, const void *tap
     return TAP_PACKET_DONT_REDRAW;
 }
 
-static kafka_statistic_result
-start(const char *argument, void *data _U_)
+void
+kafka_start_item_lines(const char *argument, const char *rest)
 {
     listener *l = g_new(listener, 1);
 
     *l = (listener){ .lines = g_string_new(NULL),
-                     .omitted = g_strsplit(argument + strlen(NAME), ",", -1),
+                     .omitted = g_strsplit(rest, ",", -1),
                      .known = g_hash_table_new(g_direct_hash, g_direct_equal) };
     kafka_packs_records = true;
-    /* Only a filter could make this fail. */
-    if (register_tap_listener("frame", l, NULL, TL_REQUIRES_PROTO_TREE, NULL, print_frame, NULL, NULL))
-        ws_assert_not_reached();
-    return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): empty before Wireshark 4.6 */
-}
-
-void
-kafka_register_item_lines(void)
-{
-    static stat_tap_ui statistic = { REGISTER_STAT_GROUP_GENERIC, NULL, NAME, start, 0, NULL };
-
-    register_stat_tap_ui(&statistic, NULL);
+    kafka_listen(argument, "", "frame", l, TL_REQUIRES_PROTO_TREE, print_frame, NULL);
 }

@@ -9,20 +9,24 @@
 
 #include <stdio.h>
 
-#include <epan/packet.h>
-#include <epan/stat_tap_ui.h>
-#include <epan/tap.h>
 #include <epan/to_str.h>
 
 #include "cells.h"
 #include "conversation/apis.h"
+#include "message/selection.h"
 #include "summary/time_parts.h"
 #include "types/json_line.h"
 #include "types/line.h"
 #include "wireshark/output.h"
 
-#define NAME  "kafka,messages"
-#define LABEL ",label="
+#define LABEL  ",label="
+#define MARKED ",marked"
+#define MARK   '\x1e' /* ASCII's record separator, which is not valid anywhere in JSON */
+
+typedef struct {
+    char *label;    /* a JSON string; NULL: none */
+    bool is_marked; /* the records of each batch stand between two marks, so that a program need not parse them */
+} listener;
 
 void
 kafka_add_time_and_frame(wmem_strbuf_t *line, const packet_info *pinfo, const kafka_message_summary *message)
@@ -61,20 +65,6 @@ kafka_add_place(wmem_strbuf_t *line, const packet_info *pinfo, const kafka_messa
     kafka_add_broker(line, pinfo->pool, &broker->source, broker->source_port);
 }
 
-/* The file of an overlay by which the body is decoded, or else the header; NULL if there is none. */
-static const char *
-schema_file_of(const kafka_message_summary *message)
-{
-    const kafka_message *body = message->is_request ? message->api->request : message->api->response;
-    int16_t version = message->exchange->api_version;
-
-    if (message->is_legacy)
-        return NULL;
-    if (kafka_has_version(body, version) && kafka_in_version(body, version)->file)
-        return kafka_in_version(body, version)->file;
-    return kafka_in_version(kafka_current_headers[message->is_request], kafka_header_of(body, version))->file;
-}
-
 void
 kafka_add_message_kind(wmem_strbuf_t *line, const kafka_message_summary *message)
 {
@@ -90,7 +80,7 @@ kafka_add_message_kind(wmem_strbuf_t *line, const kafka_message_summary *message
         kafka_add_json_number_or_null(line, "request_frame", exchange ? exchange->request_frame : 0,
                                       exchange && exchange->request_frame != 0);
     if (G_UNLIKELY(kafka_overlay_apis) && message->api)
-        kafka_add_json_text_if_any(line, "schema_file", schema_file_of(message));
+        kafka_add_json_text_if_any(line, "schema_file", kafka_schema_file_of(message));
     if (message->is_legacy)
         kafka_add_json_flag(line, "legacy", true);
     if (message->is_second_leg)
@@ -174,15 +164,21 @@ add_byte_fields(wmem_strbuf_t *line, const kafka_message_summary *message)
 }
 
 void
-kafka_print_members(wmem_strbuf_t *line, wmem_allocator_t *pool, const kafka_message_json *message)
+kafka_print_members(wmem_strbuf_t *line, wmem_allocator_t *pool, const char *object, wmem_array_t *marks)
 {
+    size_t start = strlen("{");
+
     wmem_strbuf_append_c(line, ',');
     fputs(kafka_finish_json(pool, line), stdout);
-    fwrite(message->text + strlen("{"), 1, strlen(message->text) - strlen("{}"), stdout);
+    for (unsigned i = 0; marks && i < wmem_array_get_count(marks); i++) {
+        start += fwrite(object + start, 1, *(size_t *)wmem_array_index(marks, i) - start, stdout);
+        putchar(MARK);
+    }
+    fwrite(object + start, 1, strlen(object + start) - strlen("}"), stdout);
 }
 
 void
-kafka_begin_message_line(const packet_info *pinfo, const kafka_message_json *message)
+kafka_begin_message_line(const packet_info *pinfo, const kafka_message_json *message, bool is_marked)
 {
     wmem_strbuf_t *line = wmem_strbuf_new(pinfo->pool, "{");
 
@@ -193,45 +189,40 @@ kafka_begin_message_line(const packet_info *pinfo, const kafka_message_json *mes
     add_groups(line, pinfo->pool, &message->summary);
     if (kafka_is_private(message->summary.api))
         add_byte_fields(line, &message->summary);
-    kafka_print_members(line, pinfo->pool, message);
+    kafka_print_members(line, pinfo->pool, message->text, is_marked ? message->record_bounds : NULL);
 }
 
+/* A listener with a label gets every message that was described. Otherwise an unselected one is at most context. */
 static tap_packet_status
-print_messages(void *ending, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
+print_messages(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
 {
+    const listener *self = data;
+
     for (const kafka_message_json *message = tapped; message; message = message->next) {
-        kafka_begin_message_line(pinfo, message);
-        puts(ending);
+        bool is_selected = self->label || kafka_select_message(pinfo->pool, message);
+        if (!message->text || !(is_selected || kafka_selection.names[KAFKA_AS_CONTEXT].given))
+            continue;
+        kafka_begin_message_line(pinfo, message, self->is_marked);
+        if (self->label || !is_selected)
+            fprintf(stdout, ",\"label\":%s", self->label ? self->label : "\"context\"");
+        puts("}");
     }
     kafka_flush_lines();
     return TAP_PACKET_DONT_REDRAW;
 }
 
-static kafka_statistic_result
-start(const char *argument, void *data _U_)
-{
-    const char *rest = argument + strlen(NAME);
-    wmem_strbuf_t *ending = wmem_strbuf_new(wmem_epan_scope(), "");
-
-    if (g_str_has_prefix(rest, LABEL)) {
-        rest += strlen(LABEL);
-        wmem_strbuf_append(ending, ",\"label\":");
-        kafka_append_quoted(ending, (const uint8_t *)rest, strcspn(rest, ","), SIZE_MAX);
-    }
-    wmem_strbuf_append_c(ending, '}');
-
-    const char *filter = strchr(rest, ',');
-    GString *error = register_tap_listener(KAFKA_JSON_TAP, wmem_strbuf_finalize(ending), filter ? filter + 1 : NULL,
-                                           TL_REQUIRES_NOTHING, NULL, print_messages, NULL, NULL);
-    if (error)
-        kafka_refuse_statistic(argument, error->str);
-    return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
-}
-
 void
-kafka_register_message_lines(void)
+kafka_start_message_lines(const char *argument, const char *rest)
 {
-    static stat_tap_ui messages = { REGISTER_STAT_GROUP_GENERIC, NULL, NAME, start, 0, NULL };
+    listener *self = wmem_new0(wmem_epan_scope(), listener);
 
-    register_stat_tap_ui(&messages, NULL);
+    self->is_marked = g_str_has_prefix(rest, MARKED);
+    rest += self->is_marked ? strlen(MARKED) : 0;
+    if (g_str_has_prefix(rest, LABEL)) {
+        wmem_strbuf_t *label = wmem_strbuf_new(wmem_epan_scope(), "");
+        rest += strlen(LABEL);
+        kafka_append_quoted(label, (const uint8_t *)rest, strcspn(rest, ","), SIZE_MAX);
+        self->label = wmem_strbuf_finalize(label);
+    }
+    kafka_listen(argument, rest, KAFKA_JSON_TAP, self, TL_REQUIRES_NOTHING, print_messages, NULL);
 }

@@ -21,13 +21,13 @@ void kafka_add_place(wmem_strbuf_t *line, const packet_info *pinfo, const kafka_
 /** Adds those of `response_ms`, `send_ms`, `receive_ms` and `retransmit_ms` that apply. */
 void kafka_add_times(wmem_strbuf_t *line, const packet_info *pinfo, const kafka_message_summary *message);
 
-/** Prints and consumes an open line from `pool`, and then the members of the message, without the final brace. */
-void kafka_print_members(wmem_strbuf_t *line, wmem_allocator_t *pool, const kafka_message_json *message);
+/** Prints and consumes an open line from `pool`, and then the members of an object. `marks` may be NULL. */
+void kafka_print_members(wmem_strbuf_t *line, wmem_allocator_t *pool, const char *object, wmem_array_t *marks);
 
 /** Adds the members that say what a message is, from `direction` on. */
 void kafka_add_message_kind(wmem_strbuf_t *line, const kafka_message_summary *message);
 
 /** Prints a line of kafka,messages, without the brace that ends it. */
-void kafka_begin_message_line(const packet_info *pinfo, const kafka_message_json *message);
+void kafka_begin_message_line(const packet_info *pinfo, const kafka_message_json *message, bool is_marked);
 
 #endif

@@ -8,15 +8,9 @@
 
 #include <stdio.h>
 
-#include <epan/packet.h>
-#include <epan/stat_tap_ui.h>
-#include <epan/tap.h>
-#include <wsutil/ws_assert.h>
-
 #include "avro/json.h"
-#include "compression/decompress.h"
 #include "conversation/apis.h"
-#include "conversation/topic_ids.h"
+#include "message/selection.h"
 #include "message_lines.h"
 #include "messages.h"
 #include "records/common.h"
@@ -30,6 +24,7 @@
  * A line is like that of kafka,messages, with the body as described at kafka_writes_outlines. It has `ms` on the
  * capture's clock instead of a time, the `number` of the exchange in its connection, and the `size` of the message.
  * `records` has an entry for each partition, with the counts of its batch headers and the shapes of its records.
+ * The first request of each API in a connection has a line without a body even if it is not selected.
  */
 
 #define MAX_SHAPES    16 /* of a partition in a message; further ones are counted together */
@@ -190,6 +185,9 @@ print_outlines(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, cons
         const kafka_message_summary *summary = &message->summary;
         const kafka_exchange *exchange = summary->exchange;
         kafka_moment end = summary->last_segment.frame ? summary->last_segment : kafka_now;
+        bool is_selected = kafka_select_message(pinfo->pool, message);
+        if (!is_selected && !(summary->is_request && exchange && (exchange->first_of_api || exchange->number == 1)))
+            continue;
         wmem_strbuf_t *line = wmem_strbuf_new(pinfo->pool, "{");
         kafka_add_place(line, pinfo, summary);
         kafka_add_json_number(line, "ms", (end.ns - kafka_clock_start) / KAFKA_MILLISECOND);
@@ -203,7 +201,7 @@ print_outlines(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, cons
         if (exchange && exchange->sasl)
             kafka_add_json_text_if_any(line, "user", exchange->sasl->user);
         add_records(line, pinfo->pool, summary);
-        kafka_print_members(line, pinfo->pool, message);
+        kafka_print_members(line, pinfo->pool, is_selected ? message->text : "{\"selected\":false}", NULL);
         puts("}");
     }
     kafka_flush_lines();
@@ -211,24 +209,12 @@ print_outlines(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, cons
 }
 
 /* A summary has its records only while the tap "kafka" has a listener. */
-static kafka_statistic_result
-start(const char *argument _U_, void *data _U_)
+void
+kafka_start_outline_lines(const char *argument, const char *rest _U_)
 {
     static char listeners[2];
 
     kafka_writes_outlines = true;
-    /* Only a filter could make this fail. */
-    if (register_tap_listener("kafka", listeners, NULL, TL_REQUIRES_NOTHING, NULL, NULL, NULL, NULL) ||
-        register_tap_listener(KAFKA_JSON_TAP, listeners + 1, NULL, TL_REQUIRES_NOTHING, NULL, print_outlines, NULL,
-                              NULL))
-        ws_assert_not_reached();
-    return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): empty before Wireshark 4.6 */
-}
-
-void
-kafka_register_outline_lines(void)
-{
-    static stat_tap_ui statistic = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,outlines", start, 0, NULL };
-
-    register_stat_tap_ui(&statistic, NULL);
+    kafka_listen(argument, "", "kafka", listeners, TL_REQUIRES_NOTHING, NULL, NULL);
+    kafka_listen(argument, "", KAFKA_JSON_TAP, listeners + 1, TL_REQUIRES_NOTHING, print_outlines, NULL);
 }

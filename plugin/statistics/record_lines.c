@@ -9,17 +9,13 @@
 #include "statistics.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
-#include <epan/packet.h>
-#include <epan/stat_tap_ui.h>
-#include <epan/tap.h>
 #include <wsutil/report_message.h>
 
+#include "message/selection.h"
 #include "record_json.h"
 #include "types/json_line.h"
 
-#define NAME              "kafka,records"
 #define MAX_WAITING_BYTES (256u << 20) /* of lines; beyond it, the oldest are printed without offsets */
 #define NO_RESPONSE       "response not captured"
 
@@ -130,7 +126,7 @@ finish_request(listener *self, GList *link, const kafka_message_summary *respons
     g_queue_delete_link(&self->waiting, link);
     self->size -= waiting->size;
     g_array_unref(waiting->partitions);
-    g_free(waiting);
+    wmem_free(NULL, waiting);
 }
 
 /* --------------------------------------------------------------------------------------------------------- messages */
@@ -177,65 +173,56 @@ keep_produced(request *waiting, const packet_info *pinfo, const kafka_message_su
         waiting->size += sizeof kept + strlen(kept.content);
     }
     waiting->size += sizeof partition + strlen(partition.origin);
+    if (!waiting->partitions)
+        waiting->partitions = g_array_new(false, false, sizeof partition);
     g_array_append_val(waiting->partitions, partition);
 }
 
 static void
-add_request(listener *self, const packet_info *pinfo, const kafka_message_summary *message)
+await_response(listener *self, request *waiting)
 {
-    request *waiting = NULL;
-
-    for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
-        if (count_of(row) == 0)
-            continue;
-        if (!waiting) {
-            waiting = g_new0(request, 1);
-            waiting->exchange = message->exchange;
-            waiting->partitions = g_array_new(false, false, sizeof(produced_partition));
-        }
-        keep_produced(waiting, pinfo, message, row);
-    }
-    if (!waiting)
-        return;
     kafka_hold_exchange(waiting->exchange);
     g_queue_push_tail(&self->waiting, waiting);
     g_hash_table_insert(self->links, (void *)waiting->exchange, self->waiting.tail);
     self->size += waiting->size;
-    if (message->exchange && message->exchange->no_response)
+    if (waiting->exchange && waiting->exchange->no_response)
         finish_request(self, self->waiting.tail, NULL, "no response expected");
     while (self->size > MAX_WAITING_BYTES)
         finish_request(self, self->waiting.head, NULL, "response not awaited");
 }
 
-/* Does the message hold records that are not in its lists? */
+/* Does the partition hold records that are not in its list? */
 static bool
-has_gap(const kafka_message_summary *message)
+has_gap(const kafka_partition_row *row)
 {
-    const kafka_message *body = !message->api         ? NULL
-                                : message->is_request ? message->api->request
-                                                      : message->api->response;
-
-    if (message->incomplete == KAFKA_INCOMPLETE_CLOSED) /* the rest was never sent */
-        return false;
-    if (body && body->has_records && (message->is_partial || message->incomplete))
-        return true;
-    for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
-        if (row->records && (row->records->count > count_of(row) || (row->records->is_count_partial && !count_of(row))))
+    for (unsigned i = 0; i < count_of(row); i++)
+        if (((const kafka_exported_record *)wmem_array_index(row->values, i))->is_gap)
             return true;
-        for (unsigned i = 0; i < count_of(row); i++)
-            if (((const kafka_exported_record *)wmem_array_index(row->values, i))->is_gap)
-                return true;
-    }
-    return false;
+    return row->records && (row->records->count > count_of(row) || (row->records->is_count_partial && !count_of(row)));
 }
 
-/* A second listener has the filter, so that add_message() also receives responses that do not match. */
-static tap_packet_status
-note_match(void *matches, packet_info *pinfo _U_, epan_dissect_t *edt _U_, const void *tapped _U_,
-           tap_flags_t flags _U_)
+/* Prints the selected records, or keeps them for the response. Returns true if some of them may be missing. */
+static bool
+add_records(listener *self, const packet_info *pinfo, const kafka_message_summary *message)
 {
-    *(bool *)matches = true;
-    return TAP_PACKET_DONT_REDRAW;
+    const kafka_api *api = message->api;
+    const kafka_message *body = !api ? NULL : message->is_request ? api->request : api->response;
+    bool lacks_records = body && body->has_records && (message->is_partial || message->incomplete);
+    request waiting = { .exchange = message->exchange };
+
+    for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
+        if (!(row->records || row->values || (row->is_snapshot && !message->is_request)) ||
+            !kafka_select_records(pinfo->pool, message, row))
+            continue;
+        lacks_records |= has_gap(row);
+        if (count_of(row) > 0 && message->is_request && !kafka_is_private(api))
+            keep_produced(&waiting, pinfo, message, row);
+        else if (count_of(row) > 0)
+            print_fetched(pinfo, message, row);
+    }
+    if (waiting.partitions)
+        await_response(self, wmem_memdup(NULL, &waiting, sizeof waiting));
+    return lacks_records && message->incomplete != KAFKA_INCOMPLETE_CLOSED; /* then the rest was never sent */
 }
 
 static tap_packet_status
@@ -250,17 +237,8 @@ add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
     self->matches = false;
     if (answered)
         finish_request(self, answered, message, NO_RESPONSE);
-    if (!is_selected)
-        return TAP_PACKET_REDRAW;
-    if (has_gap(message) && self->gaps++ == 0)
+    if (is_selected && add_records(self, pinfo, message) && self->gaps++ == 0)
         self->first_gap = message->last_segment.frame ? message->last_segment.frame : pinfo->num;
-
-    bool is_produced = message->is_request && !kafka_is_private(message->api);
-    if (is_produced)
-        add_request(self, pinfo, message);
-    for (const kafka_partition_row *row = is_produced ? NULL : message->partitions; row; row = row->next)
-        if (count_of(row) > 0)
-            print_fetched(pinfo, message, row);
     return TAP_PACKET_REDRAW;
 }
 
@@ -289,30 +267,18 @@ end_file(void)
         finish(at->data);
 }
 
-static kafka_statistic_result
-start(const char *argument, void *data _U_)
+void
+kafka_start_record_lines(const char *argument, const char *rest)
 {
-    const char *filter = strchr(argument + strlen(NAME), ',');
     listener *self = g_new0(listener, 1);
 
     self->links = g_hash_table_new(NULL, NULL);
-    self->has_filter = filter != NULL;
-    GString *error = register_tap_listener("kafka", self, NULL, TL_REQUIRES_NOTHING, NULL, add_message, finish, NULL);
-    if (!error && filter) /* Wireshark calls the newest listener first */
-        error = register_tap_listener("kafka", &self->matches, filter + 1, TL_REQUIRES_NOTHING, NULL, note_match, NULL,
-                                      NULL);
-    if (error)
-        kafka_refuse_statistic(argument, error->str);
+    self->has_filter = strchr(rest, ',') != NULL;
+    kafka_listen(argument, "", "kafka", self, TL_REQUIRES_NOTHING, add_message, finish);
+    if (self->has_filter) /* Wireshark calls the newest listener first */
+        kafka_listen(argument, rest, "kafka", &self->matches, TL_REQUIRES_NOTHING, kafka_note_match, NULL);
     kafka_lists_records = true;
+    if (!listeners)
+        register_cleanup_routine(end_file);
     listeners = g_slist_append(listeners, self);
-    return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
-}
-
-void
-kafka_register_record_lines(void)
-{
-    static stat_tap_ui records = { REGISTER_STAT_GROUP_GENERIC, NULL, NAME, start, 0, NULL };
-
-    register_stat_tap_ui(&records, NULL);
-    register_cleanup_routine(end_file);
 }

@@ -7,15 +7,22 @@
 #ifndef KAFKA_STATISTICS_STATISTICS_H
 #define KAFKA_STATISTICS_STATISTICS_H
 
+#include <epan/tap.h>
+
 /** Ends tshark because of an invalid argument of -z, as its own statistics do. For all that print lines. */
-void kafka_refuse_statistic(const char *argument, const char *reason);
+WS_NORETURN void kafka_refuse_statistic(const char *argument, const char *reason);
+
+/** Registers a tap listener, or refuses the statistic. The filter is what follows the first comma in `rest`. */
+void kafka_listen(const char *argument, const char *rest, const char *tap, void *data, unsigned flags,
+                  tap_packet_cb packet, tap_draw_cb draw);
+
+/** Sets the bool `matches`. A second listener has the filter, so that the first also gets what does not match. */
+tap_packet_status kafka_note_match(void *matches, packet_info *pinfo, epan_dissect_t *edt, const void *tapped,
+                                   tap_flags_t flags);
 
 /*
  * Each of these is called once, and is defined in the file that it is named after.
  */
-
-/** -z kafka,connections */
-void kafka_register_connection_lines(void);
 
 /** Filters for all messages of a packet's connection, client, group, transaction and producer. */
 void kafka_register_conversation_filters(void);
@@ -42,25 +49,17 @@ void kafka_register_follow_stream(void);
 /** Tools -> Follow Kafka Stream, where the Follow menu lists no plugins. */
 void kafka_register_follow_window(void);
 
-/** -z kafka,items */
-void kafka_register_item_lines(void);
-
-/** -z kafka,messages */
-void kafka_register_message_lines(void);
-
-/** -z kafka,outlines */
-void kafka_register_outline_lines(void);
-
-/** -z kafka,records */
-void kafka_register_record_lines(void);
-
 /** -z kafka,srt: a table with a row for each API, one for requests without a response, then one for each API. */
 void kafka_register_response_times(void);
 
-/** -z kafka,transport */
-void kafka_register_transport_summary(void);
+/** Registers the following statistics under their names. */
+void kafka_register_line_statistics(void);
 
-/** -z kafka,wire */
-void kafka_register_wire_lines(void);
+/** Starts a statistic. `argument` is that of -z, and `rest` is what follows the name in it. */
+typedef void kafka_statistic_start(const char *argument, const char *rest);
+
+kafka_statistic_start kafka_start_connection_lines, kafka_start_item_lines, kafka_start_message_lines,
+    kafka_start_outline_lines, kafka_start_record_lines, kafka_start_selectors, kafka_start_transport_summary,
+    kafka_start_wire_lines;
 
 #endif

@@ -7,14 +7,10 @@
 #include "statistics.h"
 
 #include <epan/dissectors/packet-tcp.h>
-#include <epan/stat_tap_ui.h>
-#include <epan/tap.h>
-#include <wsutil/ws_assert.h>
 #include <wiretap/wtap.h>
 
 #include "cuts.h"
 #include "types/json_line.h"
-#include "wireshark/compat.h"
 #include "wireshark/listeners.h"
 
 /*
@@ -186,8 +182,8 @@ print_summary(void *data)
     kafka_report_cuts(l->cuts, print_cut);
 }
 
-static kafka_statistic_result
-start(const char *argument _U_, void *data _U_)
+void
+kafka_start_transport_summary(const char *argument, const char *rest _U_)
 {
     listener *l = g_new0(listener, 1);
 
@@ -195,16 +191,5 @@ start(const char *argument _U_, void *data _U_)
     l->streams = g_array_new(FALSE, TRUE, sizeof(tcp_stream));
     l->proto_tls = proto_get_id_by_filter_name("tls");
     kafka_listen_to_tcp(l, NULL, add_segment);
-    /* Only a filter could make this fail. */
-    if (register_tap_listener("kafka", l, NULL, TL_REQUIRES_NOTHING, NULL, add_message, print_summary, NULL))
-        ws_assert_not_reached();
-    return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): empty before Wireshark 4.6 */
-}
-
-void
-kafka_register_transport_summary(void)
-{
-    static stat_tap_ui statistic = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,transport", start, 0, NULL };
-
-    register_stat_tap_ui(&statistic, NULL);
+    kafka_listen(argument, "", "kafka", l, TL_REQUIRES_NOTHING, add_message, print_summary);
 }

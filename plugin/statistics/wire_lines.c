@@ -9,24 +9,16 @@
 #include <stdio.h>
 
 #include <epan/expert.h>
-#include <epan/stat_tap_ui.h>
-#include <epan/tap.h>
-#include <wsutil/strtoi.h>
 #include <wsutil/to_str.h>
 
-#include "cells.h"
 #include "conversation/apis.h"
+#include "message/selection.h"
 #include "message_lines.h"
 #include "types/json_line.h"
 #include "types/wire_rows.h"
 #include "wireshark/output.h"
 
-#define NAME   "kafka,wire"
 #define FRAMES ",frames="
-
-typedef struct {
-    uint32_t first, last;
-} frame_range;
 
 /* Prints and frees a part of a line, so that the rows of a large message are never all in memory. */
 static void
@@ -157,7 +149,7 @@ print_structure(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, con
     kafka_add_json_text(line, "title", message->structure->name);
     kafka_add_json_number(line, "structure_version", message->structure_version);
     kafka_add_json_text_if_any(line, "schema_file", message->structure->file);
-    kafka_print_members(line, pinfo->pool, message);
+    kafka_print_members(line, pinfo->pool, message->text, NULL);
     end_line(message->wire_view);
     kafka_flush_lines();
     return TAP_PACKET_DONT_REDRAW;
@@ -166,13 +158,14 @@ print_structure(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, con
 static tap_packet_status
 print_messages(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
 {
-    const frame_range *frames = (const frame_range *)data;
+    const kafka_frame_range *frames = (const kafka_frame_range *)data;
 
     for (const kafka_message_json *message = tapped; message; message = message->next) {
         uint32_t frame = message->summary.last_segment.frame;
-        if (!message->wire_view || frame < frames->first || frame > frames->last)
+        if (frame < frames->first || frame > frames->last || !kafka_select_message(pinfo->pool, message) ||
+            !message->wire_view)
             continue;
-        kafka_begin_message_line(pinfo, message);
+        kafka_begin_message_line(pinfo, message, false);
         print_title(&message->summary);
         end_line(message->wire_view);
     }
@@ -180,36 +173,17 @@ print_messages(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const vo
     return TAP_PACKET_DONT_REDRAW;
 }
 
-static kafka_statistic_result
-start(const char *argument, void *data _U_)
+void
+kafka_start_wire_lines(const char *argument, const char *rest)
 {
-    frame_range *frames = wmem_new(wmem_epan_scope(), frame_range);
-    const char *rest = argument + strlen(NAME);
+    kafka_frame_range *frames = wmem_new(wmem_epan_scope(), kafka_frame_range);
 
-    *frames = (frame_range){ 1, UINT32_MAX };
-    if (g_str_has_prefix(rest, FRAMES) &&
-        !(ws_strtou32(rest + strlen(FRAMES), &rest, &frames->first) && *rest == '-' &&
-          ws_strtou32(rest + 1, &rest, &frames->last) && frames->first <= frames->last && frames->first > 0))
+    *frames = (kafka_frame_range){ 1, UINT32_MAX };
+    if (g_str_has_prefix(rest, FRAMES) && !(rest = kafka_parse_frames(rest + strlen(FRAMES), frames)))
         kafka_refuse_statistic(argument, "the frames are not of the form FIRST-LAST");
     if (*rest != '\0' && *rest != ',')
-        kafka_refuse_statistic(argument, "the form is " NAME "[,frames=FIRST-LAST][,FILTER]");
-
-    const char *filter = *rest ? rest + 1 : NULL;
-    GString *error =
-        register_tap_listener(KAFKA_JSON_TAP, frames, filter, TL_REQUIRES_PROTO_TREE, NULL, print_messages, NULL, NULL);
-    if (!error)
-        error = register_tap_listener(KAFKA_STRUCTURE_TAP, &frames->last, filter, TL_REQUIRES_PROTO_TREE, NULL,
-                                      print_structure, NULL, NULL);
-    if (error)
-        kafka_refuse_statistic(argument, error->str);
+        kafka_refuse_statistic(argument, "the form is kafka,wire[,frames=FIRST-LAST][,FILTER]");
+    kafka_listen(argument, rest, KAFKA_JSON_TAP, frames, TL_REQUIRES_PROTO_TREE, print_messages, NULL);
+    kafka_listen(argument, rest, KAFKA_STRUCTURE_TAP, &frames->last, TL_REQUIRES_PROTO_TREE, print_structure, NULL);
     kafka_request_wire_views(frames->first, frames->last);
-    return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
-}
-
-void
-kafka_register_wire_lines(void)
-{
-    static stat_tap_ui wire = { REGISTER_STAT_GROUP_GENERIC, NULL, NAME, start, 0, NULL };
-
-    register_stat_tap_ui(&wire, NULL);
 }

@@ -180,6 +180,7 @@ typedef struct {
     bool is_partial; /* fields may be missing: the message is malformed, not fully captured, or beyond a limit */
     kafka_field *fields;
     kafka_topic_row *topics;
+    kafka_topic_row *withheld_topics; /* for selectors alone: see kafka_withhold_values() */
     kafka_partition_row *partitions;
     kafka_error_row *errors;
     kafka_broker_row *brokers;

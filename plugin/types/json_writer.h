@@ -39,10 +39,12 @@ struct kafka_json_writer {
     kafka_value member_id; /* the last one that was written */
 
     /* Of records: see records/batch_json.h. */
-    unsigned batches_depth; /* of the open list of batches; 0: there is none */
-    const char *crc_status; /* of the current batch */
-    int64_t records;        /* written of it */
-    bool lacks_records;     /* in any batch of the message */
+    unsigned batches_depth;      /* of the open list of batches; 0: there is none */
+    const char *crc_status;      /* of the current batch */
+    int64_t records;             /* written of it */
+    size_t records_start;        /* where they begin in the text */
+    wmem_array_t *record_bounds; /* size_t: the start and the end of the records of each batch; NULL: none */
+    bool lacks_records;          /* in any batch of the message */
 };
 
 /**

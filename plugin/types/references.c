@@ -26,7 +26,7 @@ struct kafka_marks {
 static const hf_register_info *common_fields[MOST_COMMON_FIELDS];
 static unsigned common_count;
 
-static bool is_container[KAFKA_ROLE_COUNT];
+bool kafka_is_container[KAFKA_ROLE_COUNT];
 static uint8_t companions[KAFKA_ROLE_COUNT];    /* a role; KAFKA_NO_ROLE: none */
 
 static mark
@@ -42,12 +42,6 @@ kafka_add_common_fields(const hf_register_info *fields, unsigned count)
         DISSECTOR_ASSERT(common_count < MOST_COMMON_FIELDS);
         common_fields[common_count++] = &fields[i];
     }
-}
-
-void
-kafka_add_container(kafka_role role)
-{
-    is_container[role] = true;
 }
 
 void
@@ -99,8 +93,8 @@ add_marks_of_role(wmem_array_t *marks, kafka_role role)
 
     if (role == KAFKA_NO_ROLE)
         return;
-    if (is_container[role] || role == KAFKA_RECORDS)
-        add_mark(marks, is_container[role] ? &always : NULL);
+    if (kafka_is_container[role] || role == KAFKA_RECORDS)
+        add_mark(marks, kafka_is_container[role] ? &always : NULL);
     for (const header_field_info *const *field = kafka_fields_of_role(role); *field; field++)
         add_mark(marks, &(*field)->ref_type);
     add_marks_of_role(marks, (kafka_role)companions[role]);

@@ -28,8 +28,8 @@ typedef struct {
 /** Fields that any part of a message may have: if something refers to them, all is shown. The array is kept. */
 void kafka_add_common_fields(const hf_register_info *fields, unsigned count);
 
-/** Fields with this role contain others that are in no table: they are always shown. */
-void kafka_add_container(kafka_role role);
+/** Fields with these roles contain others that are in no table: they are always shown. */
+extern bool kafka_is_container[KAFKA_ROLE_COUNT];
 
 /** What is shown for fields with a role has the names of another role, too. */
 void kafka_add_companion(kafka_role role, kafka_role companion);

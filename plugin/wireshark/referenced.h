@@ -25,26 +25,18 @@ kafka_is_referenced(const proto_tree *tree, int hf)
     return tree && (PTREE_DATA(tree)->visible || proto_registrar_get_nth((unsigned)hf)->ref_type != HF_REF_TYPE_NONE);
 }
 
-/** Can the output have hidden items whose fields are not referenced? */
-static inline bool
-kafka_wants_all_hidden(const proto_tree *tree)
-{
-    return PTREE_DATA(tree)->visible && !kafka_prints_text;
-}
-
 /** Can anybody see or use a hidden item of the field? For a protocol: of any of its fields. `tree` may be NULL. */
-static inline bool
-kafka_wants_hidden(const proto_tree *tree, int hf)
-{
-    return tree && (kafka_wants_all_hidden(tree) ||
-                    proto_registrar_get_nth((unsigned)hf)->ref_type != HF_REF_TYPE_NONE);
-}
-
-/** The same without looking the field up. */
 static inline bool
 kafka_wants_hidden_field(const proto_tree *tree, const header_field_info *field)
 {
-    return tree && (kafka_wants_all_hidden(tree) || field->ref_type != HF_REF_TYPE_NONE);
+    return tree && ((PTREE_DATA(tree)->visible && !kafka_prints_text) || field->ref_type != HF_REF_TYPE_NONE);
+}
+
+/** Asks that by the field's ID. */
+static inline bool
+kafka_wants_hidden(const proto_tree *tree, int hf)
+{
+    return tree && kafka_wants_hidden_field(tree, proto_registrar_get_nth((unsigned)hf));
 }
 
 #endif

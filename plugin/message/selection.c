@@ -1,0 +1,219 @@
+/* selection.c
+ * Applies the selectors of -z kafka,only to messages and records
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "selection.h"
+
+#include <epan/to_str.h>
+#include <wsutil/strtoi.h>
+
+#include "cluster/brokers.h"
+#include "cluster/topic_proofs.h"
+#include "conversation/topic_ids.h"
+#include "types/labels.h"
+
+#define MAX_SEEN       10000 /* names of a kind, among which a command looks for the one that was meant */
+#define BIT(kind)      (1U << (kind))
+#define IS_GIVEN(kind) ((kafka_selection.kinds & BIT(kind)) != 0)
+#define IN_BODY        (BIT(KAFKA_BY_GROUP) | BIT(KAFKA_BY_TOPIC))
+
+/* What a comparison notes in kafka_selection. */
+#define NOTE_MATCHED 1U
+#define NOTE_SEEN    2U
+
+struct kafka_selection kafka_selection;
+
+const char *
+kafka_parse_frames(const char *text, kafka_frame_range *range)
+{
+    bool is_read =
+        ws_strtou32(text, &text, &range->first) && *text == '-' && ws_strtou32(text + 1, &text, &range->last);
+
+    return is_read && range->first > 0 && range->first <= range->last ? text : NULL;
+}
+
+/* Returns the bit of the kind if a name or its alias is given, and otherwise 0. Both may be NULL. */
+static unsigned
+match(kafka_selector_kind kind, const char *name, const char *alias, unsigned notes)
+{
+    GHashTable *seen = kafka_selection.names[kind].seen;
+    unsigned found = alias ? match(kind, alias, NULL, notes & NOTE_MATCHED) : 0;
+    char *given = name && IS_GIVEN(kind) ? g_hash_table_lookup(kafka_selection.names[kind].given, name) : NULL;
+
+    if (given && notes & NOTE_MATCHED)
+        g_hash_table_add(kafka_selection.names[kind].matched, given);
+    if (name && seen && notes & NOTE_SEEN && kafka_selection.selected == 0 && g_hash_table_size(seen) < MAX_SEEN)
+        g_hash_table_add(seen, g_strdup(name));
+    return given ? BIT(kind) : found;
+}
+
+static bool
+has_all(unsigned found)
+{
+    return (kafka_selection.kinds & ~(found | BIT(KAFKA_AS_CONTEXT))) == 0;
+}
+
+static unsigned
+match_topic(kafka_selector_kind kind, const char *name, const uint8_t *id, unsigned notes)
+{
+    char uuid[KAFKA_UUID_TEXT];
+
+    if (id)
+        kafka_format_uuid(uuid, id);
+    return match(kind, name && *name ? name : id ? uuid : NULL, id ? uuid : NULL, notes);
+}
+
+static unsigned
+match_fields(wmem_allocator_t *pool, const kafka_message_summary *message, kafka_role role, kafka_selector_kind kind,
+             unsigned notes)
+{
+    unsigned found = 0;
+
+    for (const kafka_field *field = IS_GIVEN(kind) ? message->fields : NULL; field; field = field->next)
+        if (field->role == role && field->value.length > 0)
+            found |= match(kind, kafka_span_text(pool, kafka_span_of(message, field)), NULL, notes);
+    return found;
+}
+
+/* Compares all kinds but the topic. A log segment has no connection, and so it has none of them. */
+static unsigned
+match_origin(wmem_allocator_t *pool, const kafka_message_summary *message, unsigned notes)
+{
+    const kafka_exchange *exchange = message->exchange;
+    unsigned found = 0, frame = message->last_segment.frame;
+
+    for (const GSList *at = kafka_selection.frames; at; at = at->next)
+        if (frame >= ((kafka_frame_range *)at->data)->first && frame <= ((kafka_frame_range *)at->data)->last)
+            found = BIT(KAFKA_BY_FRAMES);
+    if (!message->conversation || (IS_GIVEN(KAFKA_BY_FRAMES) && !found))
+        return found;
+
+    const kafka_connection *connection = kafka_connection_of(message->conversation);
+    if (IS_GIVEN(KAFKA_BY_API) && message->api)
+        found |= match(KAFKA_BY_API, message->api->name, wmem_ascii_strdown(pool, message->api->name, -1), notes);
+    if (IS_GIVEN(KAFKA_BY_API) && exchange && !(exchange->sasl && exchange->sasl->raw))
+        found |= match(KAFKA_BY_API, NULL, wmem_strdup_printf(pool, "%d", kafka_sent_key(exchange)), notes);
+    if (IS_GIVEN(KAFKA_BY_CLIENT)) {
+        const char *host = address_to_str(pool, &connection->from_client->source);
+        const char *client_id = exchange ? kafka_parties_of(exchange)->client_id : NULL;
+        bool has_id = client_id && *client_id;
+        found |= match(KAFKA_BY_CLIENT, has_id ? client_id : host, has_id ? host : "", notes);
+    }
+    if (IS_GIVEN(KAFKA_BY_BROKER)) {
+        const char *host = address_to_str(pool, &connection->from_broker->source);
+        found |=
+            match(KAFKA_BY_BROKER, kafka_endpoint_label(pool, host, connection->from_broker->source_port), host, notes);
+    }
+    found |= match_fields(pool, message, KAFKA_GROUP_ID, KAFKA_BY_GROUP, notes);
+    return found | match(KAFKA_BY_GROUP, exchange ? kafka_parties_of(exchange)->group_id : NULL, NULL, notes);
+}
+
+/* -------------------------------------------------------------------------------------------------- before the body */
+
+/* A field whose meaning or content shows only in the real reading may have any topic or group. */
+static void
+preview_field(kafka_reader *r, proto_tree *tree _U_, kafka_role role, const kafka_value *value)
+{
+    unsigned *found = r->context;
+    bool is_id = role == KAFKA_TOPIC_ID || role == KAFKA_FORGOTTEN_TOPIC_ID;
+
+    if (kafka_is_container[role] && role != KAFKA_SNAPSHOT_RECORDS) {
+        *found |= IN_BODY;
+    } else if (value->length > 0 &&
+               (is_id || role == KAFKA_TOPIC_NAME || role == KAFKA_FORGOTTEN_TOPIC_NAME || role == KAFKA_GROUP_ID)) {
+        kafka_span text = { (const char *)r->data + value->offset, (uint32_t)value->length, 0 };
+        const uint8_t *id = is_id ? r->data + value->offset : NULL;
+        const char *name = id ? kafka_topic_name(id) : kafka_span_text(r->pinfo->pool, text);
+        *found |= match_topic(role == KAFKA_GROUP_ID ? KAFKA_BY_GROUP : KAFKA_BY_TOPIC, name, id, 0);
+        *found |= match(KAFKA_AS_CONTEXT, name, NULL, 0) | (!name && kafka_may_prove_name() ? BIT(KAFKA_BY_TOPIC) : 0);
+    }
+}
+
+/* Reads the body in a trial, which passes over records. It would throw an exception in a truncated message. */
+static unsigned
+preview(const kafka_reader *r, const kafka_message_summary *message, const kafka_message *body, int16_t version)
+{
+    kafka_reader trial = *r;
+    unsigned found = 0;
+
+    if (r->captured < r->end)
+        return IN_BODY | BIT(KAFKA_AS_CONTEXT);
+    for (const kafka_topic_row *topic = message->topics; topic; topic = topic->next) /* of a request of Kafka 0.7 */
+        found |= kafka_may_select_topic(r->pinfo->pool, topic) ? BIT(KAFKA_BY_TOPIC) : 0;
+    trial.json = NULL;
+    trial.quiet = trial.checks.is_tolerant = true;
+    kafka_tell_roles(&trial, preview_field, &found);
+    kafka_read_message(&trial, NULL, body, version);
+    return found;
+}
+
+bool
+kafka_rule_out(kafka_reader *r, const kafka_message_summary *message, const kafka_message *body, int16_t version)
+{
+    if (!message->api || match(KAFKA_AS_CONTEXT, message->api->name, NULL, 0) ||
+        (IS_GIVEN(KAFKA_AS_CONTEXT) && kafka_schema_file_of(message)))
+        return false;
+
+    unsigned found = match_origin(r->pinfo->pool, message, 0);
+    if (!has_all(found) && (has_all(found | IN_BODY) || IS_GIVEN(KAFKA_AS_CONTEXT)))
+        found |= preview(r, message, body, version);
+    if (has_all(found) || found & kafka_selection.kinds & BIT(KAFKA_AS_CONTEXT))
+        return false;
+    kafka_stop_message_json(r);
+    if (kafka_current_wire_view && kafka_current_wire_view->is_requested)
+        kafka_end_wire_view(NULL);
+    r->is_unselected = true;
+    return true;
+}
+
+bool
+kafka_may_select_topic(wmem_allocator_t *pool, const kafka_topic_row *topic)
+{
+    return !IS_GIVEN(KAFKA_BY_TOPIC) ||
+           (topic && match_topic(KAFKA_BY_TOPIC, kafka_span_text(pool, topic->name), topic->id, 0));
+}
+
+/* ------------------------------------------------------------------------------------------ with the whole summary */
+
+/* Decides on `count` records of `row`, or on the message if that is NULL. The other kinds are compared first. */
+static bool
+decide(wmem_allocator_t *pool, const kafka_message_summary *message, const kafka_partition_row *row, int64_t count,
+       bool is_read)
+{
+    unsigned found = match_origin(pool, message, NOTE_MATCHED | NOTE_SEEN);
+    const kafka_topic_row *topic = row ? row->topic : message->topics ? message->topics : message->withheld_topics;
+    bool is_candidate = has_all(found | BIT(KAFKA_BY_TOPIC));
+    unsigned notes = NOTE_SEEN | (is_candidate ? NOTE_MATCHED : 0);
+    bool has_unnamed = message->is_legacy && !message->is_request && !message->exchange;
+
+    for (; topic && IS_GIVEN(KAFKA_BY_TOPIC); topic = row ? NULL : topic->next) {
+        /* The line of a message also has the names that the message itself has proven. */
+        bool is_looked_up = topic->id && topic->name.at == 0 && !row && is_read;
+        const char *name = is_looked_up ? kafka_topic_name(topic->id) : kafka_span_text(pool, topic->name);
+        has_unnamed |= topic->id && !(name && *name);
+        found |= match_topic(KAFKA_BY_TOPIC, name, topic->id, notes);
+    }
+    found |= match_fields(pool, message, KAFKA_SUBSCRIBED_TOPIC, KAFKA_BY_TOPIC, notes);
+
+    bool is_selected = is_read && has_all(found);
+    *(is_selected ? &kafka_selection.selected : &kafka_selection.left_out) += count;
+    kafka_selection.unnamed += is_candidate && has_unnamed && !is_selected ? count : 0;
+    return is_selected;
+}
+
+bool
+kafka_select_message(wmem_allocator_t *pool, const kafka_message_json *message)
+{
+    return !kafka_selection.kinds || decide(pool, &message->summary, NULL, 1, message->text != NULL);
+}
+
+bool
+kafka_select_records(wmem_allocator_t *pool, const kafka_message_summary *message, const kafka_partition_row *row)
+{
+    if (!kafka_selection.kinds || decide(pool, message, row, row->records ? row->records->count : 0, true))
+        return true;
+    kafka_selection.is_count_partial |= !row->records || row->records->is_count_partial;
+    return false;
+}

@@ -1,0 +1,53 @@
+/* selection.h
+ * Applies the selectors of -z kafka,only to messages and records
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_MESSAGE_SELECTION_H
+#define KAFKA_MESSAGE_SELECTION_H
+
+#include "message_json.h"
+
+/** A message must match one value of each kind that is given. */
+typedef enum {
+    KAFKA_BY_API,
+    KAFKA_BY_CLIENT,
+    KAFKA_BY_BROKER,
+    KAFKA_BY_GROUP,
+    KAFKA_BY_TOPIC,
+    KAFKA_BY_FRAMES,
+    KAFKA_AS_CONTEXT, /* selects nothing, but has these APIs and topics described, and all messages of an overlay */
+    KAFKA_SELECTOR_KINDS
+} kafka_selector_kind;
+
+typedef struct {
+    uint32_t first, last;
+} kafka_frame_range;
+
+/** The selectors, and what they have found so far. */
+extern struct kafka_selection {
+    unsigned kinds; /* a bit for each kind that is given */
+    struct {
+        GHashTable *given, *matched, *seen; /* sets of names; `seen` grows only until something is selected */
+    } names[KAFKA_SELECTOR_KINDS];
+    GSList *frames;             /* kafka_frame_range */
+    int64_t selected, left_out; /* messages or records */
+    int64_t unnamed;            /* those that are left out and have a topic whose name is unknown */
+    bool is_count_partial;      /* only decompression would tell how many records are left out */
+} kafka_selection;
+
+/** Reads FIRST-LAST. Returns the text after it, or NULL if it is no range of frames. */
+const char *kafka_parse_frames(const char *text, kafka_frame_range *range);
+
+/** Before the body: if the message cannot be selected, ends its JSON and its wire view, and returns true. */
+bool kafka_rule_out(kafka_reader *r, const kafka_message_summary *message, const kafka_message *body, int16_t version);
+
+/** Can the records of this topic be selected? `topic` may be NULL. */
+bool kafka_may_select_topic(wmem_allocator_t *pool, const kafka_topic_row *topic);
+
+/** For tap listeners: the final decisions on a message and on the records of a partition, which are counted. */
+bool kafka_select_message(wmem_allocator_t *pool, const kafka_message_json *message);
+bool kafka_select_records(wmem_allocator_t *pool, const kafka_message_summary *message, const kafka_partition_row *row);
+
+#endif

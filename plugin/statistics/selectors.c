@@ -1,0 +1,66 @@
+/* selectors.c
+ * tshark -z kafka,only,KIND=VALUE: takes the selectors, and ends the output with a JSON line on what they have found
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "statistics.h"
+
+#include "message/selection.h"
+
+static const char *const kinds[KAFKA_SELECTOR_KINDS] = { "api",   "client", "broker", "group",
+                                                         "topic", "frames", "context" };
+
+static void
+add_name(void *name, void *value _U_, void *line)
+{
+    kafka_add_json_text(line, NULL, name);
+}
+
+static void
+print_result(void *data _U_)
+{
+    wmem_strbuf_t *line = kafka_new_json_line();
+
+    kafka_add_json_text(line, "type", "selection");
+    kafka_add_json_number_or_null(line, "left_out", kafka_selection.left_out, !kafka_selection.is_count_partial);
+    kafka_add_json_number(line, "unnamed", kafka_selection.unnamed);
+    for (unsigned kind = 0; kind < KAFKA_BY_FRAMES; kind++) {
+        if (!kafka_selection.names[kind].given)
+            continue;
+        kafka_add_json(line, kinds[kind], "{\"matched\":[");
+        g_hash_table_foreach(kafka_selection.names[kind].matched, add_name, line);
+        wmem_strbuf_append(line, "],\"seen\":[");
+        g_hash_table_foreach(kafka_selection.names[kind].seen, add_name, line);
+        wmem_strbuf_append(line, "]}");
+    }
+    kafka_print_json_line(line);
+}
+
+void
+kafka_start_selectors(const char *argument, const char *rest)
+{
+    char **words = g_strsplit(rest + (*rest == ','), "=", 2);
+    unsigned kind = 0;
+
+    while (kind < KAFKA_SELECTOR_KINDS && g_strcmp0(words[0], kinds[kind]) != 0)
+        kind++;
+    if (kind == KAFKA_SELECTOR_KINDS || !words[1])
+        kafka_refuse_statistic(argument, "expected api=, client=, broker=, group=, topic= or frames=, and a value");
+    if (!kafka_selection.kinds) /* the listener also gives each summary its topics and groups */
+        kafka_listen(argument, "", "kafka", &kafka_selection, TL_REQUIRES_NOTHING, NULL, print_result);
+    if (!kafka_selection.names[kind].given) {
+        kafka_selection.names[kind].given = g_hash_table_new(wmem_str_hash, g_str_equal);
+        kafka_selection.names[kind].matched = g_hash_table_new(NULL, NULL);
+        kafka_selection.names[kind].seen = g_hash_table_new_full(wmem_str_hash, g_str_equal, g_free, NULL);
+    }
+    kafka_selection.kinds |= 1U << kind;
+    g_hash_table_add(kafka_selection.names[kind].given,
+                     kind == KAFKA_BY_API ? g_ascii_strdown(words[1], -1) : g_strdup(words[1]));
+    if (kind == KAFKA_BY_FRAMES) {
+        kafka_selection.frames = g_slist_prepend(kafka_selection.frames, g_new(kafka_frame_range, 1));
+        if (g_strcmp0(kafka_parse_frames(words[1], kafka_selection.frames->data), "") != 0)
+            kafka_refuse_statistic(argument, "the frames are not of the form FIRST-LAST");
+    }
+    g_strfreev(words);
+}

@@ -1,0 +1,36 @@
+/* statistics.c
+ * Starts the tap listeners of the statistics that print lines, or refuses their arguments
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "statistics.h"
+
+#include <stdlib.h>
+#include <wsutil/report_message.h>
+
+void
+kafka_refuse_statistic(const char *argument, const char *reason)
+{
+    report_failure("Couldn't register the statistic %s: %s", argument, reason);
+    exit(1);
+}
+
+void
+kafka_listen(const char *argument, const char *rest, const char *tap, void *data, unsigned flags, tap_packet_cb packet,
+             tap_draw_cb draw)
+{
+    const char *comma = strchr(rest, ',');
+    GString *error = register_tap_listener(tap, data, comma ? comma + 1 : NULL, flags, NULL, packet, draw, NULL);
+
+    if (error)
+        kafka_refuse_statistic(argument, error->str);
+}
+
+tap_packet_status
+kafka_note_match(void *matches, packet_info *pinfo _U_, epan_dissect_t *edt _U_, const void *tapped _U_,
+                 tap_flags_t flags _U_)
+{
+    *(bool *)matches = true;
+    return TAP_PACKET_DONT_REDRAW;
+}
