@@ -234,7 +234,7 @@ def written(
             yield from write(exchanges(capture, options, None, selection, is_quick=True))
             return
         if selection:
-            selection.forget_omissions()
+            selection.unnamed = 0  # the same messages are counted again
     yield from write(exchanges(capture, options, cut_mark, selection))
 
 

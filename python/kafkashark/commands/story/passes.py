@@ -1,0 +1,48 @@
+"""The two passes over a capture from which any number of stories are built.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+from collections.abc import Sequence
+
+from kafkashark.base.terminal import Progress
+from kafkashark.cli import listing, reading, selection
+from kafkashark.cli.inputs import Inputs
+
+from .clients import ClientIndex
+from .events import Events
+
+# The index has the final names of topics, so this pass infers none.
+OUTLINES = ['-okafka.find_causes:FALSE', '-zkafka,outlines', '-zkafka,connections', '-okafka.infer_topic_names:FALSE']
+
+
+def read_index(inputs: Inputs, decoding: list[str], progress: Progress, lookups: Sequence[str] = ()) -> ClientIndex:
+    index = reading.read_best(lambda tcp: ClientIndex(inputs, tcp, [*decoding, *lookups]), inputs, decoding, progress)
+    if not index.transport.capture:
+        raise index.failure()
+    index.finish()
+    return index
+
+
+class Outlines(reading.Probe):
+    """The second pass. The plugin describes only the messages of the chosen clients, and those without a client ID."""
+
+    is_bulk = True
+
+    def __init__(self, index: ClientIndex, decoding: list[str], readers: list[Events]) -> None:
+        clients = {selection.client_selector(*key) for events in readers for key in events.stories}
+        selectors = selection.narrowing('client', clients | {selection.NO_CLIENT_ID})
+        super().__init__(index.inputs, index.transport.tcp, [*listing.PREFERENCES, *decoding, *OUTLINES, *selectors])
+        self._readers = readers
+
+    def add(self, line: bytes) -> None:
+        if not line.startswith(selection.RESULT):
+            for events in self._readers:
+                events.add(line)
+
+
+def read_events(index: ClientIndex, decoding: list[str], progress: Progress, readers: list[Events]) -> None:
+    outlines = Outlines(index, decoding, readers)
+    outlines.read(progress, 'Reading again')
+    if not outlines.transport.capture:
+        raise outlines.failure()
