@@ -10,10 +10,11 @@ import tarfile
 
 import pytest
 
+import kafkatest
 import scanning
 from kafkatraffic import Traffic, batch
 
-MESSAGE_TOO_LARGE = 10
+MESSAGE_TOO_LARGE, TOPIC_AUTHORIZATION_FAILED = 10, 29
 
 
 def section(folder, *arguments):
@@ -59,6 +60,20 @@ def assert_story_of_writer(text):
 def test_the_story_of_the_harmed_client_has_its_strips(tmp_path):
     incident().write(tmp_path / 'one.pcap')
     assert_story_of_writer(section(tmp_path, tmp_path / 'one.pcap'))
+
+
+def test_all_stories_share_their_passes(tmp_path, monkeypatch):
+    net = incident()
+    second = net.connect('second')
+    for _ in range(5):
+        second.produce(batch(), error=TOPIC_AUTHORIZATION_FAILED)
+        net.pause(1000)
+    net.write(tmp_path / 'one.pcap')
+    (logging := tmp_path / 'tshark').write_text(f'#!/bin/sh\necho "$*" >> "$0.log"\nexec "{kafkatest.TSHARK}" "$@"\n')
+    logging.chmod(0o755)
+    monkeypatch.setenv('KAFKASHARK_SCAN_TSHARK', str(logging))
+    assert {title.split()[0] for title in titles(section(tmp_path, tmp_path / 'one.pcap'))} == {'writer', 'second'}
+    assert (tmp_path / 'tshark.log').read_text().count('kafka,outlines') == 1
 
 
 def test_a_ring_buffer_has_one_story(tmp_path, require_tool):
