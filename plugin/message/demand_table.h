@@ -77,7 +77,7 @@
     X(KAFKA_FOR_BATCH_LINKS, NOWHERE, has_batch_events && \
       (kafka_lists_records || kafka_writes_outlines || kafka_batch_links_are_referenced(m->tree)), KAFKA_NO_ROLE) \
     X(KAFKA_FOR_BATCH_INDEX, SUMMARY, \
-      has_batch_events && is_first_pass && WANTS(KAFKA_FOR_BATCH_LINKS | KAFKA_FOR_LATER_PASSES), \
+      has_batch_events && is_first_pass && (had_wire_view || WANTS(KAFKA_FOR_BATCH_LINKS | KAFKA_FOR_LATER_PASSES)), \
       KAFKA_PARTITION_ROLES, KAFKA_OFFSET, KAFKA_ERROR_CODE, KAFKA_ABORTED_PRODUCER_ID, KAFKA_FIRST_OFFSET, \
       KAFKA_TRANSACTIONAL_ID, KAFKA_PRODUCER_ID, KAFKA_PRODUCER_EPOCH, KAFKA_TRANSACTION_RESULT) \
     /* An incremental Fetch gets the topics of its session as hidden items. */ \

@@ -75,6 +75,7 @@ kafka_find_body_demands(kafka_dissection *m, const kafka_api *api, const kafka_m
     bool is_first_pass = !PINFO_FD_VISITED(r->pinfo);
     bool is_about_batches = (api->request->has_records || body->has_records) && !api->is_private;
     bool has_batch_events = is_about_batches || kafka_delimits_transaction(m);
+    bool had_wire_view = kafka_current_wire_view != NULL; /* a selected message may link to one that is ruled out */
 
     if (G_UNLIKELY(kafka_selection.kinds)) {
         if (m->is_new_request) /* the selectors need the client ID now */

@@ -7,8 +7,6 @@
 #include "message.h"
 
 #include <epan/exceptions.h>
-#include <wsutil/str_util.h>
-#include <wsutil/to_str.h>
 
 #include "observer/observer.h"
 #include "batch_links.h"
@@ -395,7 +393,7 @@ show_summary(kafka_dissection *m)
         kafka_is_named(hf_kafka_frame_client);
 
     const kafka_message_summary *values =
-        kafka_shows_malformed_values && m->builder.as_read ? m->builder.as_read : &m->builder.summary;
+        kafka_shows_malformed_values && m->builder.summary.as_read ? m->builder.summary.as_read : &m->builder.summary;
     const char *text = is_misread ? kafka_line_text(&line) : kafka_info_text(&m->info, values, &m->reader, &line);
     if (is_visible(m->tree))
         kafka_info_label(m->tree, text);

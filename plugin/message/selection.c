@@ -183,7 +183,8 @@ decide(wmem_allocator_t *pool, const kafka_message_summary *message, const kafka
        bool is_read)
 {
     unsigned found = match_origin(pool, message, NOTE_MATCHED | NOTE_SEEN);
-    const kafka_topic_row *topic = row ? row->topic : message->topics ? message->topics : message->withheld_topics;
+    const kafka_message_summary *as_read = message->as_read ? message->as_read : message;
+    const kafka_topic_row *topic = row ? row->topic : as_read->topics;
     bool is_candidate = has_all(found | BIT(KAFKA_BY_TOPIC));
     unsigned notes = NOTE_SEEN | (is_candidate ? NOTE_MATCHED : 0);
     bool has_unnamed = message->is_legacy && !message->is_request && !message->exchange;
@@ -195,7 +196,7 @@ decide(wmem_allocator_t *pool, const kafka_message_summary *message, const kafka
         has_unnamed |= topic->id && !(name && *name);
         found |= match_topic(KAFKA_BY_TOPIC, name, topic->id, notes);
     }
-    found |= match_fields(pool, message, KAFKA_SUBSCRIBED_TOPIC, KAFKA_BY_TOPIC, notes);
+    found |= match_fields(pool, as_read, KAFKA_SUBSCRIBED_TOPIC, KAFKA_BY_TOPIC, notes);
 
     bool is_selected = is_read && has_all(found);
     *(is_selected ? &kafka_selection.selected : &kafka_selection.left_out) += count;
@@ -214,6 +215,6 @@ kafka_select_records(wmem_allocator_t *pool, const kafka_message_summary *messag
 {
     if (!kafka_selection.kinds || decide(pool, message, row, row->records ? row->records->count : 0, true))
         return true;
-    kafka_selection.is_count_partial |= !row->records || row->records->is_count_partial;
+    kafka_selection.is_count_partial |= !row->records || row->records->is_count_partial || message->incomplete;
     return false;
 }

@@ -34,7 +34,7 @@ extern struct kafka_selection {
     GSList *frames;             /* kafka_frame_range */
     int64_t selected, left_out; /* messages or records */
     int64_t unnamed;            /* those that are left out and have a topic whose name is unknown */
-    bool is_count_partial;      /* only decompression would tell how many records are left out */
+    bool is_count_partial;      /* the batches' headers do not tell how many records are left out */
 } kafka_selection;
 
 /** Reads FIRST-LAST. Returns the text after it, or NULL if it is no range of frames. */

@@ -10,7 +10,6 @@
 
 #include <epan/packet.h>
 #include <epan/stat_tap_ui.h>
-#include <epan/to_str.h>
 
 #include "cuts.h"
 #include "exchange_columns.h"

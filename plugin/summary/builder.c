@@ -423,7 +423,7 @@ withhold(kafka_summary_builder *builder, const kafka_reader *r, proto_tree *tree
     summary->is_malformed |= builder->verdict.is_malformed;
     if (!summary->is_request && summary->is_first_pass && summary->api->response->fallback >= 0)
         summary->conversation->broker_versions = NULL;
-    builder->as_read = (const kafka_message_summary *)wmem_memdup(builder->pool, summary, sizeof *summary);
+    summary->as_read = (const kafka_message_summary *)wmem_memdup(builder->pool, summary, sizeof *summary);
     kafka_withhold_values(summary, builder->pool);
 }
 

@@ -24,7 +24,6 @@ typedef struct {
     bool may_be_behind;  /* a partition without records may have some: the response is full, or names a replica */
     bool is_judged;      /* `verdict` is valid */
     kafka_verdict verdict;
-    const kafka_message_summary *as_read; /* before its values were withheld; NULL: they are facts */
 
     kafka_topic_row *topic;         /* the current one; NULL: none */
     kafka_partition_row *partition; /* the current one; NULL: none */

@@ -34,7 +34,7 @@ kafka_withhold_values(kafka_message_summary *message, wmem_allocator_t *pool)
     message->fields = client ? (kafka_field *)wmem_memdup(pool, client, sizeof *client) : NULL;
     if (message->fields)
         message->fields->next = NULL;
-    message->withheld_topics = g_steal_pointer(&message->topics);
+    message->topics = NULL;
     message->partitions = NULL;
     message->brokers = NULL;
     message->members = NULL;

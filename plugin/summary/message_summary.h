@@ -156,7 +156,7 @@ enum {
 };
 
 /** A request, a response, or a record batch from a log segment. */
-typedef struct {
+typedef struct kafka_message_summary {
     kafka_conversation *conversation; /* NULL for a log segment */
     const kafka_exchange *exchange;   /* API key, version, frames, parties; NULL: the request is unknown */
     const kafka_api *api;             /* NULL: unknown */
@@ -180,13 +180,13 @@ typedef struct {
     bool is_partial; /* fields may be missing: the message is malformed, not fully captured, or beyond a limit */
     kafka_field *fields;
     kafka_topic_row *topics;
-    kafka_topic_row *withheld_topics; /* for selectors alone: see kafka_withhold_values() */
     kafka_partition_row *partitions;
     kafka_error_row *errors;
     kafka_broker_row *brokers;
     kafka_member_row *members;
-    const struct kafka_mistake *mistake; /* see mistakes.h; NULL: none is known */
-    struct kafka_violation *violations;  /* the observer adds them for itself, on the first pass */
+    const struct kafka_message_summary *as_read; /* before its values were withheld; NULL: they are facts */
+    const struct kafka_mistake *mistake;         /* see mistakes.h; NULL: none is known */
+    struct kafka_violation *violations;          /* the observer adds them for itself, on the first pass */
 } kafka_message_summary;
 
 /** The first field with this role, from `field` on, that is not in a forwarded message; NULL if there is none. */

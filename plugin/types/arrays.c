@@ -8,7 +8,6 @@
 
 #include <epan/exceptions.h>
 
-#include "aliases.h"
 #include "fields.h"
 #include "item_label.h"
 #include "lengths.h"

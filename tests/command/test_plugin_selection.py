@@ -46,7 +46,8 @@ def test_only_the_name_of_a_topic_is_a_topic(kafkashark, saved):
     net.connect('member').ask('JoinGroup', 4, GroupId='g', ProtocolType='consumer', Protocols=[protocol])
     cut = net.connect('malformed')
     cut.request(cut.request_bytes('DeleteTopics', 3, TopicNames=['pears'])[4:-2])
-    path, expected = saved(net), ['of-topic', 'filter', 'envelope', 'member', 'malformed']
+    cut.request(cut.request_bytes('JoinGroup', 4, ProtocolType='consumer', Protocols=[protocol] * 2)[4:-2])
+    path, expected = saved(net), ['of-topic', 'filter', 'envelope', 'member', 'malformed', 'malformed']
     assert [line['client_id'] for line in parse(kafkashark('messages', path, '--topic=pears')[0])] == expected
     assert [line['client_id'] for line in parse(kafkashark('messages', path, '--group=pears')[0])] == ['of-group']
     assert len(re.findall(r'^Frame \d', kafkashark('explain', path, '--topic=pears')[0], re.M)) == len(expected)
@@ -124,6 +125,15 @@ def test_an_argument_that_would_be_ignored_is_refused(argument):
     command = [kafkatest.TSHARK, '-qr', Path(kafkatest.ROOT, 'pcaps/demo.pcap'), f'-zkafka,{argument}']
     run = subprocess.run(command, capture_output=True, text=True, env=kafkatest.ENVIRONMENT)
     assert (run.returncode, run.stdout) == (1, '') and f'the statistic kafka,{argument}: ' in run.stderr
+
+
+def test_explain_links_a_batch_to_a_produce_that_is_not_selected(kafkashark, saved):
+    net = Traffic()
+    net.connect('till').produce(batch(3))
+    produced_in = len(net.frames) - 1
+    net.connect('reader').fetch(0, Records=batch(3))
+    for selector in '--client=reader', '--api=Fetch':
+        assert re.findall(r'Produced in\D+(\d+)', kafkashark('explain', saved(net), selector)[0]) == [str(produced_in)]
 
 
 def test_explain_stops_after_its_frame_unless_a_message_continues(kafkashark, saved):
