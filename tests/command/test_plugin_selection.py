@@ -14,7 +14,7 @@ import pytest
 import kafkarecords
 import kafkatest
 import replaying
-from kafkashark.commands.explain.capture import LOOK_AHEAD
+from kafkashark.commands.explain.capture import MARGIN
 from kafkatraffic import Traffic, batch
 
 TOPIC, GROUP = 2, 3  # Kafka's ResourceType
@@ -143,7 +143,7 @@ def test_explain_stops_after_its_frame_unless_a_message_continues(kafkashark, sa
     client.send(True, request[:-9])
     other = net.connect('other').heartbeat()
     last = len(net.frames)
-    for _ in range(LOOK_AHEAD + 1):
+    for _ in range(MARGIN + 1):
         other.control(True)
     client.send(True, request[-9:])
     path = saved(net)
