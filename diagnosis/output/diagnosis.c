@@ -129,10 +129,7 @@ start(const char *argument, void *data)
         self->print = print_client_lines;
     else if (strchr(argument + strlen("kafka,"), ','))
         kafka_refuse_statistic(argument, "it takes no filter, because its rules need whole connections");
-
-    GString *error = register_tap_listener("frame", self, NULL, TL_REQUIRES_NOTHING, NULL, count_frame, draw, NULL);
-    if (error)
-        kafka_refuse_statistic(argument, error->str);
+    kafka_listen(argument, "", "frame", self, TL_REQUIRES_NOTHING, count_frame, draw);
     kafka_findings_are_required = true;
     kafka_counts_clients |= self->print != print_findings && self->print != print_outcomes;
     listeners = g_slist_append(listeners, self);

@@ -282,9 +282,7 @@ start(const char *argument, void *data _U_)
     if (!self->is_json && strcmp(argument, "kafka,follow") != 0)
         kafka_refuse_statistic(argument, "it takes no other argument than json");
 
-    GString *error = register_tap_listener("frame", self, NULL, TL_REQUIRES_NOTHING, NULL, on_frame, on_end, NULL);
-    if (error)
-        kafka_refuse_statistic(argument, error->str);
+    kafka_listen(argument, "", "frame", self, TL_REQUIRES_NOTHING, on_frame, on_end);
     kafka_findings_are_required = true;
     listeners = g_slist_append(listeners, self);
     return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */

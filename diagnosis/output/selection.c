@@ -316,8 +316,7 @@ start(const char *argument, void *data _U_)
     g_strfreev(words);
     if ((kind == TOPIC || kind == GROUP) && !is_listening) {
         is_listening = true;
-        if (register_tap_listener("kafka", selectors, NULL, TL_REQUIRES_NOTHING, NULL, add_message, NULL, NULL))
-            ws_assert_not_reached(); /* only a filter could make it fail */
+        kafka_listen(argument, "", "kafka", selectors, TL_REQUIRES_NOTHING, add_message, NULL);
     }
     return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
 }
