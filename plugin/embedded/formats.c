@@ -20,7 +20,7 @@
 #include "wireshark/builtin.h"
 #include "wireshark/referenced.h"
 #include "wireshark/registrar.h"
-#include "wireshark/subdissector.h"
+#include "wireshark/value_dissectors.h"
 
 #define UUID_TEXT_LENGTH 36
 
@@ -190,11 +190,11 @@ kafka_show_formatted(kafka_embedded *p, kafka_format format, const kafka_formatt
     }
     if (value->misreading.is_misread)
         proto_item_set_generated(proto_tree_add_item(p->tree, hf_misread, r->tvb, start, 0, ENC_NA));
-    if (format < KAFKA_FORMAT_MSGPACK)
+    if (format < KAFKA_FORMAT_MSGPACK || value->misreading.readable == 0)
         return;
 
-    tvbuff_t *bytes = tvb_new_subset_length(r->tvb, start, length);
-    kafka_call_for_valid_bytes(kafka_format_handle(format), bytes, value->misreading.readable, r->pinfo, p->tree);
+    tvbuff_t *bytes = tvb_new_subset_length(r->tvb, start, (int)value->misreading.readable);
+    kafka_call_for_value(kafka_format_handle(format), bytes, r->pinfo, p->tree, NULL, true);
 }
 
 /* The handles only name a choice: the items belong to a key or a value, which a dissector would not know. */

@@ -10,15 +10,13 @@
 #include <zlib.h>
 
 #include "embedded/embedded.h"
-#include "embedded/internal_topics.h"
 #include "messages.h"
-#include "compression/budget.h"
 #include "records/batch_json.h"
 #include "records/common.h"
+#include "records/detail.h"
 #include "records/exported.h"
 #include "types/fields.h"
 #include "wireshark/builtin.h"
-#include "wireshark/item_limit.h"
 #include "wireshark/registrar.h"
 
 #define LENGTH_SIZE            4                     /* length of LENGTH */
@@ -48,6 +46,7 @@ typedef struct {
     const kafka_legacy_origin *origin;
     int64_t offset;                     /* of the next message, or KAFKA_NO_OFFSET */
     unsigned depth;                     /* level of compression */
+    kafka_reader *reader;               /* stands at the next message */
 } message_set;
 
 /* The current message; the context of its role callback. */
@@ -56,7 +55,7 @@ typedef struct {
     unsigned codec;
 } message;
 
-static void show_set(kafka_reader *r, proto_tree *tree, message_set *set);
+static void show_set(proto_tree *tree, void *context);
 
 bool
 kafka_legacy_limit(const kafka_reader *r, kafka_reader *part)
@@ -117,9 +116,8 @@ show_compressed(kafka_reader *r, proto_tree *tree, const message *m, const kafka
         return;
 
     kafka_legacy_origin origin = { m->set->origin->topic, KAFKA_NO_OFFSET, opened.is_cut };
-    message_set inner = { &origin, KAFKA_NO_OFFSET, m->set->depth + 1 };
     kafka_reader inside = kafka_reader_inside(r, opened.tvb, 0, tvb_reported_length(opened.tvb), NULL, NULL);
-    show_set(&inside, opened.tree, &inner);
+    show_set(opened.tree, &(message_set){ &origin, KAFKA_NO_OFFSET, m->set->depth + 1, &inside });
 }
 
 static void
@@ -130,7 +128,6 @@ export_message(kafka_reader *r, const message_set *set, const kafka_value *value
 
     if (!records)
         return;
-    r->topic = set->origin->topic;
     kafka_export_field(&record, r, KAFKA_RECORD_VALUE, value);
     wmem_array_append_one(records, record);
     if (kafka_json_of_batches(r))
@@ -155,7 +152,8 @@ handle_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_valu
         m->codec = (uint8_t)value->number;
         break;
     case KAFKA_RECORD_VALUE:
-        kafka_show_value(r, tree, m->set->origin->topic, NULL, value);
+        r->topic = m->set->origin->topic;
+        kafka_decode_record_part(r, tree, role, NULL, value);
         kafka_show_record_text(r, tree, role, value);
         export_message(r, m->set, value);
         break;
@@ -224,9 +222,10 @@ show_last_part(kafka_reader *r, proto_tree *tree, const kafka_legacy_origin *ori
 }
 
 static void
-show_set(kafka_reader *r, proto_tree *tree, message_set *set)
+show_set(proto_tree *tree, void *context)
 {
-    kafka_budget *budget = kafka_budget_of(r->pinfo);
+    message_set *set = (message_set *)context;
+    kafka_reader *r = set->reader;
     kafka_json_writer *json = set->depth == 0 ? kafka_json_of_batches(r) : NULL;
 
     for (unsigned i = 0; left(r) > 0; i++) {
@@ -235,14 +234,11 @@ show_set(kafka_reader *r, proto_tree *tree, message_set *set)
             show_last_part(r, tree, set->origin);
             return;
         }
-        if (kafka_tree_is_crowded(tree) || budget->records == 0) {
-            kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_TOO_MANY_ITEMS,
-                                  "Remaining messages not shown: too many items");
-            kafka_export_gap(r->pinfo);
-            kafka_show_record_data(r, tree, r->offset, r->end);
+        if (!kafka_admit_record(r, tree, false)) {
+            if (!kafka_omit_records(r, tree, show_set, set))
+                kafka_export_gap(r->pinfo);
             return;
         }
-        budget->records--;
         tvb_ensure_bytes_exist(r->tvb, (int)r->offset, (int)(one.end - r->offset));
         if (json)
             kafka_begin_json_batch(json);
@@ -255,31 +251,18 @@ show_set(kafka_reader *r, proto_tree *tree, message_set *set)
     }
 }
 
-typedef struct {
-    kafka_embedded *payload;
-    message_set *set;
-} messages_field;
-
-static void
-show_field(void *context)
-{
-    const messages_field *field = (const messages_field *)context;
-
-    show_set(&field->payload->reader, field->payload->tree, field->set);
-}
-
 void
 kafka_legacy_show_messages(kafka_reader *r, proto_tree *tree, const kafka_value *value,
                            const kafka_legacy_origin *origin)
 {
     kafka_embedded payload;
-    message_set set = { origin, origin->offset, 0 };
+    message_set set = { origin, origin->offset, 0, &payload.reader };
 
     if ((!tree && !kafka_expert_infos_are_listed() && !kafka_collects_records(r)) ||
         !kafka_embedded_open(&payload, r, tree, value))
         return;
     kafka_embedded_add_subtree(&payload);
-    kafka_add_record_items(tree, show_field, &(messages_field){ &payload, &set });
+    kafka_add_record_items(&payload.reader, payload.tree, KAFKA_COUNT_NOTHING, show_set, &set);
 }
 
 kafka_record_counts *

@@ -278,7 +278,8 @@ kafka_end_batch_links(const kafka_dissection *m)
 static proto_item *
 show_number(proto_tree *tree, int hf, tvbuff_t *tvb, uint32_t at, uint32_t number)
 {
-    proto_item *item = number != 0 ? proto_tree_add_uint(tree, hf, tvb, (int)at, 0, number) : NULL;
+    proto_item *item =
+        number != 0 && kafka_wants_detail(tree, hf) ? proto_tree_add_uint(tree, hf, tvb, (int)at, 0, number) : NULL;
 
     proto_item_set_generated(item);
     return item;
@@ -296,7 +297,7 @@ show_history(void *context, proto_tree *tree, uint32_t at)
 
     kafka_batch_history history = kafka_history_of_batch(pinfo->pool, pinfo->num, m->ordinal, at);
     show_number(tree, hf_produced_in, tvb, at, history.produced_in);
-    if (history.produced_in != 0) {
+    if (history.produced_in != 0 && kafka_wants_detail(tree, hf_since_produce)) {
         nstime_t since, produced = kafka_nstime(history.produced_ns);
         nstime_delta(&since, &pinfo->abs_ts, &produced);
         proto_item_set_generated(proto_tree_add_time(tree, hf_since_produce, tvb, (int)at, 0, &since));

@@ -76,7 +76,7 @@ kafka_show_record_position(kafka_reader *r, proto_tree *tree, int64_t offset, in
 
     if (kafka_has_offsets(r) && proto_field_is_referenced(tree, hf_record_offset))
         proto_item_set_generated(kafka_add_int64(tree, hf_record_offset, r->tvb, r->offset, 0, offset));
-    if (timestamp != KAFKA_NO_TIMESTAMP && proto_field_is_referenced(tree, hf_record_timestamp))
+    if (timestamp != KAFKA_NO_TIMESTAMP && kafka_wants_detail(tree, hf_record_timestamp))
         proto_item_set_generated(kafka_add_time(tree, hf_record_timestamp, r->tvb, r->offset, timestamp, &label));
 }
 
@@ -144,7 +144,7 @@ kafka_show_record_text(kafka_reader *r, proto_tree *tree, kafka_role role, const
     text[length] = '\0';
 
     proto_item *item = proto_tree_add_string(tree, hf, r->tvb, (int)value->offset, length, text);
-    if (length > 0 && kafka_has_selectable_lines(tree))
+    if (length > 0 && value->item != tree && kafka_has_selectable_lines(tree))
         kafka_take_over_line(item, line_of(tree, value), false);
     else
         proto_item_set_hidden(item);
@@ -210,11 +210,11 @@ kafka_show_checksum(kafka_reader *r, proto_tree *tree, int hf, int hf_status, ui
 
     if (computes)
         computed = checksum(kafka_bytes_at(r, behind, (int)(r->end - behind)), r->end - behind);
-    else if (!proto_field_is_referenced(tree, hf) && !proto_field_is_referenced(tree, hf_status))
-        return;
-    proto_tree_add_checksum(tree, r->tvb, offset, hf, hf_status, kafka_expert_field(KAFKA_BAD_CRC), r->pinfo, computed,
-                            ENC_BIG_ENDIAN, computes ? PROTO_CHECKSUM_VERIFY : PROTO_CHECKSUM_NO_FLAGS);
+
     bool is_good = !computes || computed == pntoh32(kafka_bytes_at(r, offset, sizeof computed));
+    if (!is_good || kafka_wants_detail(tree, hf) || kafka_wants_detail(tree, hf_status))
+        proto_tree_add_checksum(tree, r->tvb, offset, hf, hf_status, kafka_expert_field(KAFKA_BAD_CRC), r->pinfo,
+                                computed, ENC_BIG_ENDIAN, computes ? PROTO_CHECKSUM_VERIFY : PROTO_CHECKSUM_NO_FLAGS);
     if (!is_good)
         kafka_add_expert_message(tree, KAFKA_BAD_CRC,
                                  wmem_strdup_printf(r->pinfo->pool, "Bad CRC [should be 0x%08x]", computed));
@@ -286,8 +286,9 @@ kafka_open_compressed(kafka_reader *r, proto_tree *tree, proto_item *item, unsig
     tvb_set_free_cb(opened.tvb, g_free);
     kafka_add_data_source(r->pinfo, opened.tvb, "Decompressed records");
     float ratio = (float)length / (float)made.length;
-    proto_item_set_generated(
-        proto_tree_add_float_format_value(tree, hf_reduction, r->tvb, (int)offset, 0, ratio, "%.2f", ratio));
+    if (kafka_wants_detail(tree, hf_reduction))
+        proto_item_set_generated(
+            proto_tree_add_float_format_value(tree, hf_reduction, r->tvb, (int)offset, 0, ratio, "%.2f", ratio));
     item = proto_tree_add_item(tree, hf_decompressed, opened.tvb, 0, (int)made.length, ENC_NA);
     if (is_visible(tree))
         proto_item_set_text(item, "Decompressed records: %zu bytes, %s", made.length, kafka_codec_name(codec));

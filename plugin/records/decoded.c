@@ -81,6 +81,8 @@ kafka_decode_part(kafka_reader *r, kafka_role role, const kafka_value *value, co
 
     epan_dissect_t *scratch = kafka_new_private_tree(r->pinfo);
     const kafka_decoded *volatile decoded = NULL;
+    const kafka_item_omission omitted = kafka_omitted_items;
+    kafka_omitted_items = KAFKA_OMITS_NOTHING;
     TRY
     {
         kafka_value shown = *value;
@@ -94,6 +96,7 @@ kafka_decode_part(kafka_reader *r, kafka_role role, const kafka_value *value, co
     }
     FINALLY
     {
+        kafka_omitted_items = omitted;
         kafka_free_private_tree(scratch);
     }
     ENDTRY;

@@ -10,6 +10,7 @@
 #include <wsutil/pint.h>
 
 #include "batch_json.h"
+#include "detail.h"
 #include "embedded/internal_topics.h"
 #include "exported.h"
 #include "messages.h"
@@ -77,13 +78,13 @@ handle_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_valu
         break;
     case KAFKA_RECORD_KEY:
         if (e->opens_records)
-            e->key_line = if_declared(r, value, true, kafka_show_key(r, tree, r->topic, value));
+            e->key_line = if_declared(r, value, true, kafka_decode_record_part(r, tree, role, NULL, value));
         kafka_show_record_text(r, tree, role, value);
         e->key = *value;
         break;
     case KAFKA_RECORD_VALUE:
         if (e->opens_records)
-            e->value_line = if_declared(r, value, false, kafka_show_value(r, tree, r->topic, &e->key, value));
+            e->value_line = if_declared(r, value, false, kafka_decode_record_part(r, tree, role, &e->key, value));
         kafka_show_record_text(r, tree, role, value);
         e->value = *value;
         break;

@@ -18,20 +18,16 @@
 #include "values/registry.h"
 #include "wireshark/builtin.h"
 
-#define PACKED_KEY      UINT32_C(0xffffff10) /* key of the packet data: the records, by their item */
-#define MAX_HEADER_KEY  100                  /* bytes; the label of a longer one may be cut */
-#define MAX_PART        (1 << 20)            /* bytes of a key or value */
-#define MAX_RECORDS     (4 << 20)            /* bytes of all records, which a reader of the item holds at once */
-/* Upper bounds of the items that are saved. They still count, so that packing never hides the limit of items. */
-#define ITEMS_OF_RECORD 21
-#define ITEMS_OF_HEADER 10
+#define PACKED_KEY     UINT32_C(0xffffff10) /* key of the packet data: the records, by their item */
+#define MAX_HEADER_KEY 100                  /* bytes; the label of a longer one may be cut */
+#define MAX_PART       (1 << 20)            /* bytes of a key or value */
+#define MAX_RECORDS    (4 << 20)            /* bytes of all records, which a reader of the item holds at once */
 
 bool kafka_packs_records;
 
 typedef struct {
     GString *text;
     int32_t record_index;
-    uint64_t items;
     bool is_plain;
 } packing;
 
@@ -83,7 +79,6 @@ handle_role(kafka_reader *r, proto_tree *tree _U_, kafka_role role, const kafka_
         break;
     case KAFKA_RECORD_HEADER_KEY:
         state->is_plain &= is_plain_name(r, value);
-        state->items += ITEMS_OF_HEADER;
         append_part(state, r, value);
         break;
     case KAFKA_RECORD_HEADER_VALUE:
@@ -103,7 +98,6 @@ pack_record(packing *state, kafka_reader *r)
         return false;
     r->end = r->offset + prefix + (uint32_t)zigzag(raw);
     g_string_append_c(state->text, ';');
-    state->items += ITEMS_OF_RECORD;
     kafka_read_fields(r, NULL, &kafka_batch_record);
     state->is_plain &= r->failure == KAFKA_FINE && left(r) == 0 && !r->checks.null_hf;
     r->end = end;
@@ -137,17 +131,15 @@ kafka_pack_records(const kafka_reader *r, proto_tree *tree, int32_t count)
     if (kafka_has_compact_tree || kafka_has_wire_tree || kafka_has_string_lengths || prefs.display_hidden_proto_items)
         return false; /* these change the items of a record */
 
-    packing state = { .text = g_string_new(NULL), .items = PTREE_DATA(tree)->count, .is_plain = true };
+    packing state = { .text = g_string_new(NULL), .is_plain = true };
     kafka_reader trial = kafka_reader_inside(r, r->tvb, r->offset, r->end, handle_role, &state);
     trial.quiet = true;
     while (state.record_index < count && pack_record(&state, &trial))
         state.record_index++;
 
-    bool is_packed =
-        state.record_index == count && left(&trial) == 0 && state.items < (uint64_t)prefs.gui_max_tree_items / 10 * 9;
+    bool is_packed = state.record_index == count && left(&trial) == 0;
     if (is_packed) {
         add_item(r, tree, state.text);
-        PTREE_DATA(tree)->count = (unsigned)state.items;
         budget->records -= (unsigned)count;
     }
     g_string_free(state.text, true);

@@ -7,9 +7,8 @@
 #include "record_batch.h"
 
 #include "batch_json.h"
-#include "compression/budget.h"
 #include "control_records.h"
-#include "embedded/internal_topics.h"
+#include "detail.h"
 #include "exported.h"
 #include "messages.h"
 #include "observer.h"
@@ -20,7 +19,6 @@
 #include "types/text.h"
 #include "wireshark/builtin.h"
 #include "types/item_label.h"
-#include "wireshark/item_limit.h"
 #include "wireshark/registrar.h"
 
 #define MIN_RECORD_LENGTH     6         /* minimum length of a record: one byte for each field */
@@ -54,6 +52,7 @@ typedef struct {
     int64_t producer_id;
     bool is_transactional;
     bool is_aborted;
+    int32_t number;                     /* of the record with which show_remaining_records() begins */
     /* The current record. */
     int64_t timestamp_delta;
     int32_t offset_delta;
@@ -123,7 +122,7 @@ handle_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_valu
         if (b->is_control)
             b->control_type = kafka_show_control_key(r, tree, value);
         else if (b->opens_records)
-            b->key_line = kafka_show_key(r, tree, r->topic, value);
+            b->key_line = kafka_decode_record_part(r, tree, role, NULL, value);
         if (!b->is_control)
             kafka_show_record_text(r, tree, role, value);
         b->key = *value;
@@ -132,7 +131,7 @@ handle_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_valu
         if (b->is_control)
             kafka_show_control_value(r, tree, b->control_type, value);
         else if (b->opens_records)
-            b->value_line = kafka_show_value(r, tree, r->topic, &b->key, value);
+            b->value_line = kafka_decode_record_part(r, tree, role, &b->key, value);
         if (!b->is_control)
             kafka_show_record_text(r, tree, role, value);
         b->value = *value;
@@ -141,6 +140,8 @@ handle_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_valu
         b->header_key = *value;
         break;
     case KAFKA_RECORD_HEADER_VALUE:
+        kafka_count_record_bytes(&b->header_key);
+        kafka_count_record_bytes(value);
         kafka_show_header_pair(r, tree, &b->header_key, value);
         kafka_show_text(value->item, r, value);
         kafka_show_record_text(r, tree, role, value);
@@ -299,29 +300,30 @@ show_record(kafka_reader *r, proto_tree *tree, batch *b, int32_t number)
     return b->errors < MAX_ERRORS;
 }
 
+/* Dissects the records from the offset of the reader, whose context is the batch. */
 static void
-show_records(kafka_reader *r, proto_tree *tree, batch *b)
+show_remaining_records(proto_tree *tree, void *reader)
 {
-    kafka_budget *budget = kafka_budget_of(r->pinfo);
-    int32_t number = 0;
+    kafka_reader *r = (kafka_reader *)reader;
+    batch *b = (batch *)r->context;
+    int32_t number = b->number;
     uint32_t end = r->end;
     bool goes_on = true;
 
-    b->is_sound = !b->is_cut;
-    if (G_UNLIKELY(kafka_packs_records) && is_visible(tree) && !b->is_cut && !b->is_control && !b->exported &&
-        b->last_offset_delta + INT64_C(1) == b->records_count && kafka_pack_records(r, tree, b->records_count))
-        return;
     for (; goes_on && number < b->records_count && left(r) > 0; number += goes_on) {
-        if (kafka_tree_is_crowded(tree) || budget->records == 0 || (b->is_cut && number == MAX_RECORDS_OF_CUT)) {
-            if (budget->records == 0)
-                kafka_warn_of_item_limit(r->pinfo);
+        if (b->is_cut && number == MAX_RECORDS_OF_CUT) {
             kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_TOO_MANY_ITEMS,
-                                  "Records from %d of %d on not shown: too many items", number, b->records_count);
+                                  "This batch is incomplete, so only the first %d of its %d records are shown; if it "
+                                  "is too large, raise the preference kafka.decompress_limit", number, b->records_count);
             goes_on = false;
-            break;
+        } else if (kafka_admit_record(r, tree, false)) {
+            goes_on = show_record(r, tree, b, number);
+        } else {
+            b->number = number;
+            if (!kafka_omit_records(r, tree, show_remaining_records, r))
+                b->is_sound = false;
+            return;
         }
-        budget->records--;
-        goes_on = show_record(r, tree, b, number);
     }
     b->is_sound &= number == b->records_count && r->offset == end && b->errors == 0 && !r->checks.null_hf;
     if (goes_on && r->offset < end)
@@ -331,6 +333,16 @@ show_records(kafka_reader *r, proto_tree *tree, batch *b)
         kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_BAD_RECORDS_COUNT,
                               "Batch contains %d records, but its header says %d", number, b->records_count);
     kafka_show_record_data(r, tree, r->offset, end);
+}
+
+static void
+show_records(kafka_reader *r, proto_tree *tree, batch *b)
+{
+    b->is_sound = !b->is_cut;
+    if (G_UNLIKELY(kafka_packs_records) && is_visible(tree) && !b->is_cut && !b->is_control && !b->exported &&
+        b->last_offset_delta + INT64_C(1) == b->records_count && kafka_pack_records(r, tree, b->records_count))
+        return;
+    show_remaining_records(tree, r);
 }
 
 static void

@@ -10,6 +10,7 @@
 
 #include "batch_json.h"
 #include "compression/budget.h"
+#include "detail.h"
 #include "embedded/topic_dissectors.h"
 #include "exported.h"
 #include "headers.h"
@@ -26,7 +27,6 @@
 #include "types/wire_view.h"
 #include "values/registry.h"
 #include "values/values.h"
-#include "wireshark/item_limit.h"
 #include "wireshark/referenced.h"
 #include "wireshark/registrar.h"
 
@@ -113,33 +113,40 @@ show_batch(kafka_reader *r, proto_tree *tree, bool opens_records, const kafka_wr
     return true;
 }
 
-/* Dissects all batches or messages; `wrapper` is the message that contained them, or NULL. */
+typedef struct {
+    kafka_reader *reader;
+    bool opens_records;
+    const kafka_wrapper *wrapper;       /* the message that contained them, or NULL */
+} batches;
+
+/* Dissects all batches or messages from the reader's offset. */
 static void
-show_batches(kafka_reader *r, proto_tree *tree, bool opens_records, const kafka_wrapper *wrapper)
+show_batches(proto_tree *tree, void *context)
 {
-    kafka_budget *budget = kafka_budget_of(r->pinfo);
+    const batches *all = (const batches *)context;
+    kafka_reader *r = all->reader;
+    const kafka_wrapper *wrapper = all->wrapper;
     kafka_json_writer *json = wrapper ? NULL : kafka_json_of_batches(r);
 
     while (left(r) > 0) {
-        if (!kafka_tree_has_room_for_batch(tree) || budget->records == 0) {
-            kafka_warn_of_item_limit(r->pinfo);
-            kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_TOO_MANY_ITEMS, KAFKA_NOT_SHOWN,
-                                  "records");
-            kafka_export_gap(r->pinfo);
-            break;
+        bool is_batch = !kafka_holds(r, UP_TO_MAGIC) || r->data[r->offset + KAFKA_MAGIC_OFFSET] == KAFKA_BATCH_FORMAT;
+        if (!kafka_admit_record(r, tree, is_batch)) {
+            if (!kafka_omit_records(r, tree, show_batches, context))
+                kafka_export_gap(r->pinfo);
+            return;
         }
-        budget->records--;
         kafka_compressed_set set = { .is_open = false };
         if (json)
             kafka_begin_json_batch(json);
-        bool has_next = show_batch(r, tree, opens_records, wrapper, &set);
+        bool has_next = show_batch(r, tree, all->opens_records, wrapper, &set);
         if (set.is_open)
-            show_batches(&set.reader, set.tree, opens_records, &set.wrapper);
+            show_batches(set.tree, &(batches){ &set.reader, all->opens_records, &set.wrapper });
         if (json)
             kafka_end_json_batch(json);
         if (!has_next)
             break;
-        budget->messages += wrapper != NULL;
+        if (wrapper)
+            kafka_budget_of(r->pinfo)->messages++;
         if (set.is_compressed && (!set.is_open || set.is_cut))
             kafka_export_gap(r->pinfo);
         if (set.is_open)
@@ -183,23 +190,9 @@ is_looked_into(const kafka_reader *r, proto_tree *tree, bool *opens_records)
     return shows_batches;
 }
 
-typedef struct {
-    kafka_reader *reader;
-    proto_tree *tree;
-    bool opens_records;
-} records_field;
-
-static void
-show_field(void *context)
-{
-    const records_field *field = (const records_field *)context;
-
-    show_batches(field->reader, field->tree, field->opens_records, NULL);
-}
-
 /* Returns the offset after the first batches whose records were all read without a fault. */
 static uint32_t
-show_content(const kafka_reader *r, proto_tree *tree, uint32_t offset, uint32_t length)
+show_content(const kafka_reader *r, proto_tree *tree, uint32_t offset, uint32_t length, kafka_record_count count)
 {
     bool opens_records;
 
@@ -209,7 +202,7 @@ show_content(const kafka_reader *r, proto_tree *tree, uint32_t offset, uint32_t 
         kafka_set_decode_as_topic(r->pinfo, r->topic);
     kafka_reader inside = kafka_reader_inside(r, r->tvb, offset, offset + length, NULL, NULL);
     inside.checks.sound_end = offset;
-    kafka_add_record_items(tree, show_field, &(records_field){ &inside, tree, opens_records });
+    kafka_add_record_items(&inside, tree, count, show_batches, &(batches){ &inside, opens_records, NULL });
     return inside.checks.sound_end;
 }
 
@@ -227,7 +220,7 @@ write_content(kafka_reader *r, proto_tree *tree, const kafka_value *value)
     unsigned depth = kafka_open_json_batches(json, value->hf);
     json->lacks_records |= value->length < value->number || (kafka_headers_only && value->length > 0);
     if (value->length > 0)
-        r->checks.sound_end = show_content(r, tree, value->offset, (uint32_t)value->length);
+        r->checks.sound_end = show_content(r, tree, value->offset, (uint32_t)value->length, KAFKA_COUNT_MESSAGE);
     kafka_close_json(json, depth);
     kafka_attach_json(r);
 }
@@ -236,7 +229,7 @@ void
 kafka_show_records(const kafka_reader *r, proto_tree *tree, uint32_t offset, uint32_t length)
 {
     kafka_begin_export(r);
-    show_content(r, tree, offset, length);
+    show_content(r, tree, offset, length, KAFKA_COUNT_FIELD);
 }
 
 /* The length of a records field counts omitted bytes, too. */
@@ -302,7 +295,7 @@ records(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullabl
     if (kafka_json_of(r) && !kafka_writes_outlines)
         write_content(r, subtree, &value);
     else if (kept > 0 && !r->quiet)
-        r->checks.sound_end = show_content(r, subtree, start + prefix, kept);
+        r->checks.sound_end = show_content(r, subtree, start + prefix, kept, KAFKA_COUNT_MESSAGE);
     take(r, whole);                     /* throws only now, so that batches are shown as far as they were captured */
     if (length == NULL_LENGTH)
         kafka_check_null(r, value.item, hf, nullable);

@@ -33,6 +33,7 @@ open_array(kafka_reader *r, proto_tree *tree, int hf, bool nullable, length_kind
     open->item = NULL;
     open->tree = tree;
     open->start = r->offset;
+    open->lacks_elements = false;
     if (!kafka_peek_length(r, tree, hf, kind, KAFKA_BAD_ARRAY_LENGTH, &count, &prefix))
         return 0;
     r->offset += prefix;
@@ -93,7 +94,7 @@ close_json(kafka_json_writer *json)
 proto_tree *
 kafka_tree_of_element(kafka_reader *r, open_item *open)
 {
-    if (G_UNLIKELY(kafka_tree_is_crowded(open->tree))) {
+    if (G_UNLIKELY(kafka_tree_is_nearly_full(open->tree))) {
         kafka_mark_item(open->item ? open->item : open->tree, r->pinfo, KAFKA_TOO_MANY_ITEMS,
                         KAFKA_NOT_SHOWN, "elements");
         open->tree = NULL;
@@ -169,9 +170,34 @@ visible_element(kafka_reader *r, proto_tree *tree, const kafka_struct *structure
 }
 
 static void
+stop_if_remarkable(kafka_reader *r, proto_tree *tree _U_, kafka_role role, const kafka_value *value)
+{
+    if ((role == KAFKA_ERROR_CODE && value->number != 0) || (role == KAFKA_RECORDS && value->length > 0))
+        kafka_fail(r, KAFKA_TOO_MANY_ITEMS);
+}
+
+/* A crowded tree gets only the elements that are damaged, or have an error, records or tagged fields. */
+static G_GNUC_NO_INLINE proto_tree *
+crowded_tree_of_element(kafka_reader *r, open_item *open, const kafka_struct *structure)
+{
+    if (!kafka_tree_of_element(r, open))
+        return NULL;
+
+    kafka_reader trial = kafka_trial_reader(r, stop_if_remarkable, NULL);
+    structure->dissect(&trial, NULL);
+    if (trial.failure != KAFKA_FINE || trial.checks.has_tags)
+        return open->tree;
+    if (!open->lacks_elements)
+        kafka_mark_item(open->item ? open->item : open->tree, r->pinfo, KAFKA_TOO_MANY_ITEMS, KAFKA_NOT_SHOWN,
+                        "elements without errors");
+    open->lacks_elements = true;
+    return NULL;
+}
+
+static void
 struct_element(kafka_reader *r, open_item *open, const kafka_struct *structure, int32_t i, bool is_only)
 {
-    proto_tree *tree = kafka_tree_of_element(r, open);
+    proto_tree *tree = kafka_tree_is_crowded(open->tree) ? crowded_tree_of_element(r, open, structure) : open->tree;
     kafka_summary *outer = r->summary;
     const kafka_struct *parent = r->structure;
     uint32_t around = r->element;

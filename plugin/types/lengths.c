@@ -77,7 +77,7 @@ static void
 show_length(kafka_reader *r, proto_tree *tree, int hf, length_kind kind, uint32_t start, uint32_t prefix,
             int32_t length)
 {
-    if (!proto_field_is_referenced(tree, hf))
+    if (!kafka_wants_detail(tree, hf))
         return;
 
     proto_item *item = kind == LENGTH_COMPACT ? kafka_add_uint(tree, hf, r->tvb, start, prefix, (uint32_t)(length + 1))

@@ -13,11 +13,11 @@
 #include "labels.h"
 #include "line.h"
 
-/* The compact tree takes an item with a label for one that says more than its value. */
+/* The compact tree takes an item with a label for one that says more than its value. Large packets save the memory. */
 static bool
 is_printed(proto_item *item)
 {
-    return is_visible(item) && !kafka_has_compact_tree;
+    return is_visible(item) && !kafka_has_compact_tree && kafka_omitted_items < KAFKA_OMITS_DETAILS;
 }
 
 /* The name of a value in a plain or extended value_string; NULL if it has none, or if the field has another form. */

@@ -16,7 +16,7 @@
 static inline bool
 is_shown(proto_tree *tree, int hf)
 {
-    return tree && proto_field_is_referenced(tree, hf);
+    return kafka_wants_detail(tree, hf);
 }
 
 /* Takes a number without a tree. */
@@ -242,7 +242,7 @@ bits_of(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, const kafka_
     uint32_t start = r->offset;
     proto_item *item =
         is_shown(tree, hf) ? kafka_add_int(tree, hf, r->tvb, start, length, number) : tree;
-    proto_tree *subtree = is_visible(tree) ? proto_item_add_subtree(item, *bits->ett) : tree;
+    proto_tree *subtree = is_visible(tree) && item != tree ? proto_item_add_subtree(item, *bits->ett) : tree;
 
     r->offset += length;
     kafka_field_read(r, tree, role, &(kafka_value){ start, (int32_t)length, number, item, hf });

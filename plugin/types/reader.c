@@ -44,6 +44,17 @@ kafka_reader_init(kafka_reader *r, tvbuff_t *tvb, packet_info *pinfo)
     r->listeners = all_roles;
 }
 
+kafka_reader
+kafka_trial_reader(const kafka_reader *r, kafka_role_callback on_role, void *context)
+{
+    kafka_reader trial = { .tvb = r->tvb, .pinfo = r->pinfo, .data = r->data, .captured = r->captured,
+                           .offset = r->offset, .end = MAX(MIN(r->end, r->captured), r->offset), .version = r->version,
+                           .flexible = r->flexible, .quiet = true, .message = r->message, .program = r->program };
+
+    kafka_tell_roles(&trial, on_role, context);
+    return trial;
+}
+
 const char *
 kafka_name_of(int hf)
 {
@@ -107,6 +118,7 @@ void
 kafka_read_message(kafka_reader *r, proto_tree *tree, const kafka_message *message, int16_t version)
 {
     message = kafka_in_version(message, version);
+    r->message_offset = r->offset;
     r->version = version;
     r->flexible = version >= message->flexible.first && version <= message->flexible.last;
     if (r->failure != KAFKA_FINE)

@@ -60,6 +60,7 @@ typedef struct {
     kafka_length_callback on_length;    /* of a trial; may be NULL */
     bool limits_tags;                   /* a trial fails at a struct with more tagged fields than is credible */
     bool is_tolerant;                   /* a trial goes on where a reader that is not quiet does: see COMPLAIN */
+    bool has_tags;                      /* a struct had tagged fields */
     uint32_t unknown_tag_end;           /* of the last tagged field that the schema does not have; 0: none */
     int failure_hf;                     /* the field that was not understood; 0: unknown */
     int null_hf;                        /* the first field that is null but not nullable; 0: none */
@@ -91,6 +92,7 @@ struct kafka_reader {
     kafka_summary *summary;             /* of the struct that is read; NULL: its item is not visible */
     kafka_json_writer *json;            /* NULL: nobody wants the JSON of the message */
     const kafka_message *message;       /* whose fields are read */
+    uint32_t message_offset;            /* where kafka_read_message() has begun to read them */
     const kafka_struct *structure;      /* the innermost one being read, if there is a tree; NULL: none */
     const struct kafka_program *program; /* of the loaded struct that is read next: see loading/program.h */
     kafka_references *references; /* what has to be shown: see references.h; NULL: all */
@@ -168,6 +170,9 @@ void kafka_set_buffer(kafka_reader *r, tvbuff_t *tvb);
 
 /** Calls `on_role` for all fields that have a role; NULL: for none. */
 void kafka_tell_roles(kafka_reader *r, kafka_role_callback on_role, void *context);
+
+/** Returns a copy of `r` that reads ahead without any effect but the calls of `on_role`, and that never throws. */
+kafka_reader kafka_trial_reader(const kafka_reader *r, kafka_role_callback on_role, void *context);
 
 /** Reads a message's fields in r->version, from where the reader stands, without an item around them. */
 static inline void
@@ -256,6 +261,7 @@ typedef struct {
     proto_item *item;
     proto_tree *tree;                   /* where its parts go */
     uint32_t start;
+    bool lacks_elements;                /* an expert info says that the array does not show all of them */
 } open_item;
 
 /** Opens an item, an FT_NONE, for what begins where the reader stands. */

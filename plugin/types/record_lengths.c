@@ -39,7 +39,7 @@ kafka_show_part_length(const kafka_reader *r, proto_tree *tree, kafka_role role,
              : role == KAFKA_RECORD_HEADER_KEY ? hf_header_key
                                                : hf_header_value;
 
-    if (!proto_field_is_referenced(tree, hf))
+    if (!kafka_wants_detail(tree, hf))
         return;
 
     proto_item *item = kafka_add_int(tree, hf, r->tvb, start, prefix, length);

@@ -96,7 +96,8 @@ content(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullabl
         }
 
         int shown = kafka_name_here(r, tree, hf, role, length <= 0);
-        if (proto_field_is_referenced(tree, shown))
+        if (role == KAFKA_RECORD_HEADER_KEY || role == KAFKA_RECORD_HEADER_VALUE
+                ? kafka_wants_item(tree, shown, KAFKA_OMITS_HEADER_FIELDS) : kafka_is_referenced(tree, shown))
             item = show(r, tree, shown, start, prefix, length);
         kafka_restore_label(item, shown, hf);
         if (G_UNLIKELY(kafka_shows_string_lengths()))

@@ -140,6 +140,7 @@ read_all(kafka_reader *r, proto_tree *struct_tree, open_item *open, kafka_dissec
 {
     tagged_fields all;
 
+    r->checks.has_tags = true;
     all.dissect = dissect;
     all.previous_tag = -1;
     all.struct_tree = kafka_is_compact(struct_tree) ? struct_tree : NULL;

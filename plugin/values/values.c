@@ -19,7 +19,7 @@
 #include "types/text.h"
 #include "wireshark/builtin.h"
 #include "wireshark/registrar.h"
-#include "wireshark/subdissector.h"
+#include "wireshark/value_dissectors.h"
 
 #define JSON_CHECKED 100 /* bytes of a value */
 #define JSON_SHOWN   200
@@ -256,7 +256,7 @@ show_by_other(const kafka_reader *r, proto_tree *tree, const kafka_schema_match 
     const char *type =
         match->message ? kafka_protobuf_argument(r, tree, match->choice.schema, match->message, match->topic) : NULL;
     tvbuff_t *data = tvb_new_subset_length(r->tvb, (int)r->offset, (int)left(r));
-    if (!kafka_call_subdissector(is_protobuf ? "protobuf" : "json", data, r->pinfo, tree, type))
+    if (!kafka_call_for_value(find_dissector(is_protobuf ? "protobuf" : "json"), data, r->pinfo, tree, type, false))
         show_data(r, tree);
     if (!is_protobuf)
         add_json(r, tree, json_field(tree, match));

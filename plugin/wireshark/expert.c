@@ -281,17 +281,23 @@ kafka_expert_field(kafka_expert ei)
 }
 
 bool
-kafka_expert_infos_are_listed(void)
+kafka_expert_infos_are_tapped(void)
 {
     static int tap;
 
     if (tap == 0)
         tap = find_tap_id("expert");
-    return kafka_expert_listener || (tap > 0 && have_tap_listener(tap));
+    return tap > 0 && have_tap_listener(tap);
 }
 
 bool
-kafka_expert_infos_are_referenced(const proto_tree *tree)
+kafka_expert_infos_are_listed(void)
+{
+    return kafka_expert_listener || kafka_expert_infos_are_tapped();
+}
+
+bool
+kafka_all_expert_infos_are_referenced(void)
 {
     static int wireshark_expert, malformed;     /* Wireshark adds the latter for those of PI_MALFORMED */
 
@@ -299,9 +305,14 @@ kafka_expert_infos_are_referenced(const proto_tree *tree)
         wireshark_expert = proto_get_id_by_filter_name("_ws.expert");
         malformed = proto_get_id_by_filter_name("_ws.malformed");
     }
-    return kafka_fields_are_referenced(tree, proto_kafka_expert) ||
-           (tree && (proto_registrar_get_nth((unsigned)wireshark_expert)->ref_type != HF_REF_TYPE_NONE ||
-                     proto_registrar_get_nth((unsigned)malformed)->ref_type != HF_REF_TYPE_NONE));
+    return proto_registrar_get_nth((unsigned)wireshark_expert)->ref_type != HF_REF_TYPE_NONE ||
+           proto_registrar_get_nth((unsigned)malformed)->ref_type != HF_REF_TYPE_NONE;
+}
+
+bool
+kafka_expert_infos_are_referenced(const proto_tree *tree)
+{
+    return kafka_fields_are_referenced(tree, proto_kafka_expert) || (tree && kafka_all_expert_infos_are_referenced());
 }
 
 bool
@@ -380,6 +391,20 @@ kafka_mark_with_severity(proto_item *item, packet_info *pinfo, kafka_expert ei, 
     }
     FINALLY {
         info_of(ei)->severity = configured;
+    }
+    ENDTRY;
+}
+
+void
+kafka_add_loss(proto_tree *tree, packet_info *pinfo, tvbuff_t *tvb, uint32_t offset, const char *text)
+{
+    int configured = kafka_override_severity(info_of(KAFKA_TOO_MANY_ITEMS), PI_WARN);
+
+    TRY {
+        kafka_add_expert_info(tree, pinfo, tvb, offset, 0, KAFKA_TOO_MANY_ITEMS, "%s", text);
+    }
+    FINALLY {
+        info_of(KAFKA_TOO_MANY_ITEMS)->severity = configured;
     }
     ENDTRY;
 }

@@ -105,6 +105,15 @@ struct expert_field *kafka_expert_field(kafka_expert ei);
 /** Are expert infos collected even without a tree: by Wireshark's Expert Information dialog or by tshark -z expert? */
 bool kafka_expert_infos_are_listed(void);
 
+/** Does Wireshark itself list them, with those of other dissectors? */
+bool kafka_expert_infos_are_tapped(void);
+
+/** Does something refer to the fields that the expert infos of all dissectors share? */
+bool kafka_all_expert_infos_are_referenced(void);
+
+/** Adds KAFKA_TOO_MANY_ITEMS as a warning, because filters miss something too. */
+void kafka_add_loss(proto_tree *tree, packet_info *pinfo, tvbuff_t *tvb, uint32_t offset, const char *text);
+
 /** Does a filter, a column or -T fields refer to expert infos? `tree` may be NULL. */
 bool kafka_expert_infos_are_referenced(const proto_tree *tree);
 

@@ -7,7 +7,7 @@
 #ifndef KAFKA_WIRESHARK_OUTPUT_H
 #define KAFKA_WIRESHARK_OUTPUT_H
 
-#include <epan/proto.h>
+#include <epan/packet.h>
 #include <stdbool.h>
 
 #include "compat.h"
@@ -23,6 +23,26 @@
 
 /** Is the tree only printed as text? Then nobody sees a hidden item, unless its field is referenced. */
 extern bool kafka_prints_text;
+
+/** The items that a visible tree gets only if their fields are referenced. Each value includes the earlier ones. */
+typedef enum {
+    KAFKA_OMITS_NOTHING,
+    KAFKA_OMITS_HIDDEN,
+    KAFKA_OMITS_DETAILS,       /* such as the numbers and lengths in a record or in the header of a batch */
+    KAFKA_OMITS_HEADER_FIELDS, /* the key and the value of a record's header, which its line shows too */
+} kafka_item_omission;
+
+/** This follows from kafka_prints_text, but records/detail.c raises it within the records of a large packet. */
+extern kafka_item_omission kafka_omitted_items;
+
+/** Marks the fields of -e as referenced for the rest of the frame, which Wireshark does itself from 4.4 on. */
+void kafka_mark_printed_fields(proto_tree *tree);
+
+/** Logs once that tshark prints records without some details, unless it prints only the fields of -e. */
+void kafka_warn_of_hidden_details(const packet_info *pinfo);
+
+/** Is a protocol referenced other than Kafka, TCP and their usual lower layers? This looks at all protocols. */
+bool kafka_refers_to_other_protocols(void);
 
 /** Are only referenced fields printed, even if the tree is still visible? Known after the first frame. */
 extern bool kafka_prints_fields;

@@ -9,7 +9,6 @@
 #include <epan/exceptions.h>
 #include <epan/strutil.h>
 #include <epan/to_str.h>
-#include <wiretap/wtap.h>
 #include <wsutil/str_util.h>
 #include <wsutil/utf8_entities.h>
 
@@ -18,12 +17,6 @@
 
 static const char private_name[] = "kafkashark";
 static const address private_address = ADDRESS_INIT(AT_STRINGZ, sizeof private_name, private_name);
-
-typedef struct {
-    epan_dissect_t dissection;
-    frame_data frame;
-    wtap_rec record;
-} private_packet;
 
 void
 kafka_use_private_conversation(packet_info *pinfo)
@@ -35,22 +28,25 @@ kafka_use_private_conversation(packet_info *pinfo)
  * Three properties keep a dissector from leaving traces. In a visited frame, it stores no state. For frame number 0,
  * Wireshark drops expert infos. From an error packet, such as the one that ICMP quotes, taps receive nothing.
  */
-static void
-isolate(private_packet *packet, const packet_info *outer)
+void
+kafka_begin_private_packet(kafka_private_packet *packet, const packet_info *outer, wmem_allocator_t *pool)
 {
     packet_info *pinfo = &packet->dissection.pi;
 
+    memset(packet, 0, sizeof *packet);
+    epan_dissect_init(&packet->dissection, (epan_t *)outer->epan, true, true);
     packet->frame.visited = true;
     pinfo->num = 0;
     pinfo->flags.in_error_pkt = true;
 
-    pinfo->pool = outer->pool; /* the tap queue and the X.509 dissector keep pointers until the frame ends */
+    packet->unused_pool = pinfo->pool;
+    pinfo->pool = pool;
     pinfo->epan = outer->epan;
     pinfo->current_proto = outer->current_proto;
     pinfo->fd = &packet->frame;
     pinfo->rec = &packet->record;
     pinfo->pseudo_header = &packet->record.rec_header.packet_header.pseudo_header;
-    pinfo->layers = wmem_list_new(outer->pool);
+    pinfo->layers = wmem_list_new(pinfo->pool);
     pinfo->noreassembly_reason = "";
     kafka_use_private_conversation(pinfo);
 }
@@ -85,6 +81,17 @@ drop_index(proto_tree *tree)
         g_hash_table_foreach_steal(PTREE_DATA(tree)->interesting_hfids, free_items, NULL);
 }
 
+void
+kafka_end_private_packet(kafka_private_packet *packet)
+{
+    for (GSList *at = packet->dissection.pi.frame_end_routines; at; at = g_slist_delete_link(at, at))
+        ((void (*)(void))(uintptr_t)at->data)();
+    drop_index(packet->dissection.tree);
+    packet->dissection.pi.pool = packet->unused_pool;
+    epan_dissect_cleanup(&packet->dissection);
+    frame_data_destroy(&packet->frame);
+}
+
 epan_dissect_t *
 kafka_new_private_tree(const packet_info *pinfo)
 {
@@ -103,13 +110,11 @@ kafka_dissect_privately(packet_info *pinfo, const char *name, const uint8_t *byt
                         kafka_tree_reader read, void *data)
 {
     dissector_handle_t handle = find_dissector(name);
-    private_packet *packet = wmem_new0(pinfo->pool, private_packet);
+    kafka_private_packet *packet = wmem_new(pinfo->pool, kafka_private_packet);
     epan_dissect_t *dissection = &packet->dissection;
 
-    epan_dissect_init(dissection, (epan_t *)pinfo->epan, true, true);
-
-    wmem_allocator_t *own_pool = dissection->pi.pool;
-    isolate(packet, pinfo);
+    /* The tap queue and the X.509 dissector keep pointers until the frame ends. */
+    kafka_begin_private_packet(packet, pinfo, pinfo->pool);
     dissection->tvb = tvb_new_real_data(bytes, length, (int)length);
     if (handle)
         call_catching(handle, dissection);
@@ -117,10 +122,8 @@ kafka_dissect_privately(packet_info *pinfo, const char *name, const uint8_t *byt
         read(dissection->tree, data);
 
     pinfo->frame_end_routines = g_slist_concat(pinfo->frame_end_routines, dissection->pi.frame_end_routines);
-    drop_index(dissection->tree);
-    dissection->pi.pool = own_pool;
-    epan_dissect_cleanup(dissection);
-    frame_data_destroy(&packet->frame);
+    dissection->pi.frame_end_routines = NULL;
+    kafka_end_private_packet(packet);
 }
 
 const proto_node *

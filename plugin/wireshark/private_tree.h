@@ -11,6 +11,7 @@
 #include <epan/packet.h>
 #include <stdbool.h>
 #include <stdint.h>
+#include <wiretap/wtap.h>
 
 /*
  * Most dissectors publish their results only as tree items, and a first pass usually has no tree. To ask for one would
@@ -18,6 +19,20 @@
  */
 
 #define KAFKA_MAX_ITEM_TEXT 255 /* bytes; no host name is longer (RFC 1035, 2.3.4) */
+
+/** A made-up packet with a visible tree. */
+typedef struct {
+    epan_dissect_t dissection;
+    frame_data frame;
+    wtap_rec record;
+    wmem_allocator_t *unused_pool; /* the one that Wireshark has given it */
+} kafka_private_packet;
+
+/** Prepares the packet so that a dissector leaves no traces in the capture of `outer`. */
+void kafka_begin_private_packet(kafka_private_packet *packet, const packet_info *outer, wmem_allocator_t *pool);
+
+/** Frees the packet's tree and its buffer. The caller may then free the pool. */
+void kafka_end_private_packet(kafka_private_packet *packet);
 
 /** Reads a private tree. Its items are valid only during the call. */
 typedef void (*kafka_tree_reader)(const proto_node *tree, void *data);

@@ -25,18 +25,33 @@ kafka_is_referenced(const proto_tree *tree, int hf)
     return tree && (PTREE_DATA(tree)->visible || proto_registrar_get_nth((unsigned)hf)->ref_type != HF_REF_TYPE_NONE);
 }
 
+/** Is an item wanted that a visible tree omits from `omission` on? `tree` may be NULL. */
+static inline bool
+kafka_wants_item(const proto_tree *tree, int hf, kafka_item_omission omission)
+{
+    return tree && ((PTREE_DATA(tree)->visible && kafka_omitted_items < omission) ||
+                    proto_registrar_get_nth((unsigned)hf)->ref_type != HF_REF_TYPE_NONE);
+}
+
+/** Asks that for an item that gives way in the records of a large packet. */
+static inline bool
+kafka_wants_detail(const proto_tree *tree, int hf)
+{
+    return kafka_wants_item(tree, hf, KAFKA_OMITS_DETAILS);
+}
+
 /** Can anybody see or use a hidden item of the field? For a protocol: of any of its fields. `tree` may be NULL. */
 static inline bool
 kafka_wants_hidden_field(const proto_tree *tree, const header_field_info *field)
 {
-    return tree && ((PTREE_DATA(tree)->visible && !kafka_prints_text) || field->ref_type != HF_REF_TYPE_NONE);
+    return tree && ((PTREE_DATA(tree)->visible && !kafka_omitted_items) || field->ref_type != HF_REF_TYPE_NONE);
 }
 
 /** Asks that by the field's ID. */
 static inline bool
 kafka_wants_hidden(const proto_tree *tree, int hf)
 {
-    return tree && kafka_wants_hidden_field(tree, proto_registrar_get_nth((unsigned)hf));
+    return kafka_wants_item(tree, hf, KAFKA_OMITS_HIDDEN);
 }
 
 #endif

@@ -18,30 +18,38 @@
 #define BYTES_OF_ITEM 2   /* some dissectors take a KiB of memory for each byte */
 #define ROOM_KEY      UINT32_C(0xfffffffc) /* key of the packet data */
 
-/* Takes the bytes from what a packet has for other dissectors; false, with an expert info, if that is too little. */
-static bool
-take_room(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
+size_t
+kafka_subdissector_limit(void)
 {
-    size_t length = tvb_captured_length(tvb);
+    return (size_t)prefs.gui_max_tree_items * BYTES_OF_ITEM;
+}
+
+bool
+kafka_take_subdissector_room(packet_info *pinfo, size_t length)
+{
     size_t *room = (size_t *)p_get_proto_data(pinfo->pool, pinfo, proto_kafkashark, ROOM_KEY);
 
     if (!room) {
         room = wmem_new(pinfo->pool, size_t);
-        *room = (size_t)prefs.gui_max_tree_items * BYTES_OF_ITEM;
+        *room = kafka_subdissector_limit();
         p_add_proto_data(pinfo->pool, pinfo, proto_kafkashark, ROOM_KEY, room);
     }
-    if (length > *room) {
-        kafka_warn_of_item_limit(pinfo);
-        kafka_add_expert_info(tree, pinfo, tvb, 0, 0, KAFKA_TOO_MANY_ITEMS, KAFKA_NOT_SHOWN, "contents");
+    if (length > *room)
         return false;
-    }
     *room -= length;
     return true;
 }
 
+void
+kafka_note_undissected(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
+{
+    kafka_add_expert_info(tree, pinfo, tvb, 0, 0, KAFKA_TOO_MANY_ITEMS, KAFKA_NOT_SHOWN, "contents");
+}
+
 /* Leaves all but the tree as it was, also the layers of the packet, of which Wireshark allows 500. */
-static bool
-call(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const char *data, bool is_valid)
+bool
+kafka_call_handle(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const char *data,
+                  bool is_valid)
 {
     uint16_t can_desegment = pinfo->can_desegment;
     int desegment_offset = pinfo->desegment_offset;
@@ -69,27 +77,15 @@ call(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinfo, proto_tree *t
     pinfo->desegment_offset = desegment_offset;
     pinfo->desegment_len = desegment_len;
     col_set_writable(pinfo->cinfo, -1, writable);
+    /* JSON and XML add an entry for each call, and all later lookups in the packet would have to pass it. */
+    p_remove_proto_data(pinfo->pool, pinfo, dissector_handle_get_protocol_index(handle), 0);
     return taken > 0;
-}
-
-bool
-kafka_call_handle(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const char *data)
-{
-    return take_room(tvb, pinfo, tree) && call(handle, tvb, pinfo, tree, data, false);
 }
 
 void
 kafka_show_data(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
 {
-    call(find_dissector("data"), tvb, pinfo, tree, NULL, false);
-}
-
-void
-kafka_call_for_valid_bytes(dissector_handle_t handle, tvbuff_t *tvb, uint32_t length, packet_info *pinfo,
-                           proto_tree *tree)
-{
-    if (handle && take_room(tvb, pinfo, tree) && length > 0)
-        call(handle, tvb_new_subset_length(tvb, 0, (int)length), pinfo, tree, NULL, true);
+    kafka_call_handle(find_dissector("data"), tvb, pinfo, tree, NULL, false);
 }
 
 bool
@@ -97,5 +93,10 @@ kafka_call_subdissector(const char *name, tvbuff_t *tvb, packet_info *pinfo, pro
 {
     dissector_handle_t handle = find_dissector(name);
 
-    return handle && kafka_call_handle(handle, tvb, pinfo, tree, data);
+    if (handle && !kafka_take_subdissector_room(pinfo, tvb_captured_length(tvb))) {
+        kafka_warn_of_item_limit(pinfo);
+        kafka_note_undissected(tvb, pinfo, tree);
+        return false;
+    }
+    return handle && kafka_call_handle(handle, tvb, pinfo, tree, data, false);
 }
