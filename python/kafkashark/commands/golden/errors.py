@@ -8,6 +8,8 @@ import itertools
 import re
 from collections.abc import Iterable, Iterator
 
+from kafkashark.base.program import Failure
+
 from . import tree
 from .requests import Path, failed_part, identity, structs
 from .tree import Exchange, Field
@@ -31,7 +33,7 @@ class FinalErrors:
     def __init__(self, exchanges: Iterable[Exchange] = ()) -> None:
         # Both are by the subject of the request.
         self._dropped: dict[Path, Field] = {}
-        self._failed: dict[tuple[Path, Path], Field] = {}
+        self._failed: dict[tuple[Path, Path], Field | None] = {}  # None: a success may have been left out
         for exchange in exchanges:
             self.add(exchange)
 
@@ -43,6 +45,8 @@ class FinalErrors:
         self._dropped.pop(subject, None)
         if exchange.request and exchange.is_dropped:
             self._dropped[subject] = exchange.request.having([*subject, tree.DROPPED])
+        if self._failed and tree.lacks_successes(exchange.response):
+            self._failed.update({key: None for key in self._failed if key[0] == subject})
         for path, has_failed in errors_of(exchange.response).items():
             if has_failed and exchange.response:
                 self._failed[subject, path] = exchange.response
@@ -53,5 +57,7 @@ class FinalErrors:
         yield from self._dropped.values()
         responses: dict[int, tuple[Field, set[Path]]] = {}
         for (_, path), response in self._failed.items():
+            if response is None:
+                raise Failure(tree.INCOMPLETE)
             responses.setdefault(id(response), (response, set()))[1].add(path)
         yield from filter(None, itertools.starmap(failed_part, responses.values()))

@@ -85,7 +85,7 @@ class Reader:
         self._length = 0  # of the output so far
         self._messages = 0
         self._may_have_secrets = False  # then only the whole message shows what to conceal
-        self._has_packed = self._has_lost_items = False  # in the current packet
+        self._has_packed = False  # in the current packet
 
     def read(self, capture: str, options: Sequence[str], is_quick: bool, warns: bool = True) -> Iterator[Entry]:
         """Yield the entries in the order of their requests."""
@@ -129,12 +129,10 @@ class Reader:
         items = tree.first_items(element)
         values = secrets.values_in(element)
         may_have_secrets = secrets.may_be_in(element, items, values)
-        # The plugin overestimates the items of packed records, so it may have reached their limit too early.
         self._has_packed |= tree.PACKED in items
         if tree.LOST_ITEMS in items:
-            self._has_lost_items = True
             tree.mark_lost_items(element)
-        if self._has_packed and (self._has_lost_items or may_have_secrets):
+        if self._has_packed and may_have_secrets:
             raise NeedsPdml
         has_lengths = not formats.RECORD_LENGTHS.isdisjoint(items)
         is_deferred = 'kafka.error_message' in items and bool(secrets.error_messages(element))
@@ -164,7 +162,7 @@ class Reader:
             entry.is_selected |= not self._selector or self._selector.matches(ends, stream, layer, items)
             entry.frames += (frame,) if self._selector else ()
         packet.clear()
-        self._may_have_secrets = self._has_packed = self._has_lost_items = False
+        self._may_have_secrets = self._has_packed = False
 
     def _add(self, key: tuple[str, str | None], layer: Element, items: Items, is_deferred: bool) -> Entry:
         self._messages += 1
