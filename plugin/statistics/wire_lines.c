@@ -9,6 +9,7 @@
 #include <stdio.h>
 
 #include <epan/expert.h>
+#include <wsutil/strtoi.h>
 #include <wsutil/to_str.h>
 
 #include "conversation/apis.h"
@@ -19,6 +20,12 @@
 #include "wireshark/output.h"
 
 #define FRAMES ",frames="
+#define ROWS   ",rows="
+
+typedef struct {
+    kafka_frame_range frames;
+    uint32_t max_rows; /* in a line */
+} listener;
 
 /* Prints and frees a part of a line, so that the rows of a large message are never all in memory. */
 static void
@@ -76,7 +83,8 @@ add_field(wmem_strbuf_t *json, const kafka_wire_row *row)
 }
 
 typedef struct {
-    bool has_rows;
+    uint32_t max_rows;
+    uint32_t rows;    /* in the current line */
     bool is_skipping; /* the current child of the message is about the exchange; only its expert infos count */
 } row_list;
 
@@ -89,9 +97,12 @@ print_row(const kafka_wire_row *row, void *data)
         list->is_skipping = row->is_computed && !row->severity;
     if ((list->is_skipping && !row->severity) || row->is_repeated)
         return;
+    if (list->rows == list->max_rows) {
+        fputs("],\"more_rows\":true}\n{\"rows\":[", stdout);
+        list->rows = 0;
+    }
 
-    wmem_strbuf_t *json = wmem_strbuf_new(NULL, list->has_rows ? ",{" : "{");
-    list->has_rows = true;
+    wmem_strbuf_t *json = wmem_strbuf_new(NULL, list->rows++ > 0 ? ",{" : "{");
     kafka_add_json_number(json, "depth", list->is_skipping ? 1 : row->depth);
     kafka_add_json_text(json, "label", row->label);
     if (row->severity)
@@ -128,17 +139,18 @@ print_title(const kafka_message_summary *message)
 }
 
 static void
-end_line(const kafka_wire_view *view)
+end_line(const listener *self, const kafka_wire_view *view)
 {
     print_bytes(view);
     fputs(",\"rows\":[", stdout);
-    kafka_read_wire_rows(view, print_row, &(row_list){ 0 });
+    kafka_read_wire_rows(view, print_row, &(row_list){ .max_rows = self->max_rows });
     puts("]}");
 }
 
 static tap_packet_status
-print_structure(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
+print_structure(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
 {
+    const listener *self = data;
     const kafka_message_json *message = tapped;
 
     if (!message->wire_view)
@@ -150,7 +162,7 @@ print_structure(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, con
     kafka_add_json_number(line, "structure_version", message->structure_version);
     kafka_add_json_text_if_any(line, "schema_file", message->structure->file);
     kafka_print_members(line, pinfo->pool, message->text, NULL);
-    end_line(message->wire_view);
+    end_line(self, message->wire_view);
     kafka_flush_lines();
     return TAP_PACKET_DONT_REDRAW;
 }
@@ -158,16 +170,16 @@ print_structure(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, con
 static tap_packet_status
 print_messages(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
 {
-    const kafka_frame_range *frames = (const kafka_frame_range *)data;
+    const listener *self = data;
 
     for (const kafka_message_json *message = tapped; message; message = message->next) {
         uint32_t frame = message->summary.last_segment.frame;
-        if (frame < frames->first || frame > frames->last || !kafka_select_message(pinfo->pool, message) ||
+        if (frame < self->frames.first || frame > self->frames.last || !kafka_select_message(pinfo->pool, message) ||
             !message->wire_view)
             continue;
         kafka_begin_message_line(pinfo, message, false);
         print_title(&message->summary);
-        end_line(message->wire_view);
+        end_line(self, message->wire_view);
     }
     kafka_flush_lines();
     return TAP_PACKET_DONT_REDRAW;
@@ -176,14 +188,18 @@ print_messages(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const vo
 void
 kafka_start_wire_lines(const char *argument, const char *rest)
 {
-    kafka_frame_range *frames = wmem_new(wmem_epan_scope(), kafka_frame_range);
+    listener *self = wmem_new(wmem_epan_scope(), listener);
 
-    *frames = (kafka_frame_range){ 1, UINT32_MAX };
-    if (g_str_has_prefix(rest, FRAMES) && !(rest = kafka_parse_frames(rest + strlen(FRAMES), frames)))
+    *self = (listener){ { 1, UINT32_MAX }, UINT32_MAX };
+    if (g_str_has_prefix(rest, FRAMES) && !(rest = kafka_parse_frames(rest + strlen(FRAMES), &self->frames)))
         kafka_refuse_statistic(argument, "the frames are not of the form FIRST-LAST");
+    if (g_str_has_prefix(rest, ROWS) && !(ws_strtou32(rest + strlen(ROWS), &rest, &self->max_rows) && self->max_rows))
+        kafka_refuse_statistic(argument, "the count of rows is not a positive number");
     if (*rest != '\0' && *rest != ',')
-        kafka_refuse_statistic(argument, "the form is kafka,wire[,frames=FIRST-LAST][,FILTER]");
-    kafka_listen(argument, rest, KAFKA_JSON_TAP, frames, TL_REQUIRES_PROTO_TREE, print_messages, NULL);
-    kafka_listen(argument, rest, KAFKA_STRUCTURE_TAP, &frames->last, TL_REQUIRES_PROTO_TREE, print_structure, NULL);
-    kafka_request_wire_views(frames->first, frames->last);
+        kafka_refuse_statistic(argument, "the form is kafka,wire[,frames=FIRST-LAST][,rows=COUNT][,FILTER]");
+    kafka_listen(argument, rest, KAFKA_JSON_TAP, self, TL_REQUIRES_PROTO_TREE, print_messages, NULL);
+    /* Wireshark identifies a listener by its data, so the second one gets a copy. */
+    kafka_listen(argument, rest, KAFKA_STRUCTURE_TAP, wmem_memdup(wmem_epan_scope(), self, sizeof *self),
+                 TL_REQUIRES_PROTO_TREE, print_structure, NULL);
+    kafka_request_wire_views(self->frames.first, self->frames.last);
 }

@@ -173,3 +173,14 @@ def test_assumed_response(tmp_path, value):
     [line] = wire_lines(capture, f'-okafka.assume_response:{value}')
     assert (line['api'], line['api_version'], line['body']['errorCode']) == ('Heartbeat', 1, 27)
     assert any('kafka.assume_response' in expert['message'] for expert in line['expert'])
+
+
+def test_rows_continue_in_further_lines(fetch):
+    (whole,) = wire_lines(fetch)
+    rows = whole['rows']
+    assert wire_lines(fetch, arguments=f',rows={len(rows)}') == [whole]
+    assert wire_lines(fetch, arguments=',frames=1-9,rows=1,kafka') == [
+        whole | {'rows': rows[:1], 'more_rows': True},
+        *({'rows': [row], 'more_rows': True} for row in rows[1:-1]),
+        {'rows': rows[-1:]},
+    ]
