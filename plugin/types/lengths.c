@@ -82,7 +82,7 @@ show_length(kafka_reader *r, proto_tree *tree, int hf, length_kind kind, uint32_
 
     proto_item *item = kind == LENGTH_COMPACT ? kafka_add_uint(tree, hf, r->tvb, start, prefix, (uint32_t)(length + 1))
                                               : kafka_add_int(tree, hf, r->tvb, start, prefix, length);
-    if (G_UNLIKELY(kafka_current_wire_view))
+    if (G_UNLIKELY(kafka_current_wire_view) && kind != LENGTH_COMPACT) /* a compact length has its own field */
         kafka_name_wire_type(item, kafka_wire_type_of_length(kind));
 }
 

@@ -74,7 +74,7 @@ const char *
 kafka_wire_type_of_field(int hf)
 {
     if (hf == hf_kafka_tagged_fields || hf == hf_kafka_tagged_fields_count || hf == hf_kafka_tag ||
-        hf == hf_kafka_tag_size)
+        hf == hf_kafka_tag_size || hf == hf_kafka_compact_length || hf == hf_kafka_compact_string_length)
         return "uvarint";
     switch (proto_registrar_get_ftype(hf)) {
     case FT_BOOLEAN:
