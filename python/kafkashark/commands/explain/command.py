@@ -8,6 +8,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import argparse
 import contextlib
+import itertools
 import os
 import re
 import sys
@@ -21,6 +22,7 @@ from kafkashark.pasted import structures
 
 from . import reference, samples, subjects
 from .layout import Form, Message
+from .rows import CHUNK
 from .samples import Choice
 from .text import Text
 
@@ -124,14 +126,15 @@ def explain_inputs(arguments: argparse.Namespace, form: Form, write: Write) -> i
 
     explanation = Explanation(arguments)
 
-    def render(message: Message) -> bytes:
+    def show(message: Message) -> None:
         """Text is printed by the explanation, which has to clear its progress line first."""
-        if not arguments.output:
-            return form.message(message).encode()
-        write((form.title(explanation.inputs.label) if explanation.printed == 1 else '') + form.message(message))
-        return b''
+        if arguments.output and explanation.printed == 1:
+            write(form.title(explanation.inputs.label))
+        lines = form.message(message)
+        while text := ''.join(itertools.islice(lines, CHUNK)):
+            (write if arguments.output else explanation.write)(text)
 
-    return explanation.print_all(render)
+    return explanation.print_all(show)
 
 
 @contextlib.contextmanager

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple, Protocol
 
 from kafkashark.base.program import counted
 
-Row = dict[str, Any]
+from .rows import Row, Rows
 
 WIDTH = 16  # bytes in a line
 AROUND_FAULT = 3  # lines that stay on either side
@@ -37,7 +37,7 @@ class ByteLine(NamedTuple):
 
 def printable(text: str) -> str:
     """Escape what would control a terminal, end a line or reorder it."""
-    return UNPRINTABLE.sub(lambda match: ascii(match[0])[1:-1], text)
+    return text if text.isprintable() else UNPRINTABLE.sub(lambda match: ascii(match[0])[1:-1], text)
 
 
 def is_on_wire(row: Row) -> bool:
@@ -73,13 +73,15 @@ class Message:
         self.origin = printable(origin)
         self.notes: list[str] = []
         self.size: int = line['size']
-        self.rows: list[Row] = line['rows']
+        self.rows = Rows()
+        self.top_rows: list[Row] = []
+        self.is_compressed = False
+        self.faults: set[int] = set()  # the offsets to mark, with the end of the message if more was expected there
         # Each run of captured bytes has its offset, its bytes, and for each byte an index into PART_NAMES.
         self.runs = [
             (run['offset'], bytes.fromhex(run['hex']), bytearray(len(run['hex']) // 2)) for run in line['bytes']
         ]
-        for row in filter(is_on_wire, self.rows):
-            self.paint(row['offset'], row['size'], row['part'])
+        self.add_rows(line['rows'])
         title, header = printable(line['title']), line.get('header_version')
         number = line.get('api_version', line.get('structure_version'))
         version = '' if number is None else f' v{number}'
@@ -87,6 +89,17 @@ class Message:
         self.heading = f'{title}{version}{header_text}, {counted(self.size, "byte").replace(",", "")} on the wire'
         self.root = f'{title} message{version} [0x0000, {self.size}B]'
         self.digits = max(4, len(f'{self.size:x}'))
+
+    def add_rows(self, rows: list[Row]) -> None:
+        self.rows.extend(rows)
+        self.top_rows += (row for row in rows if row['depth'] == 1)
+        for row in rows:
+            if is_on_wire(row):
+                self.paint(row['offset'], row['size'], row['part'])
+            elif row.get('decompressed'):
+                self.is_compressed = True
+            elif is_fault(row) and 'offset' in row:
+                self.faults.add(min(row['offset'], self.size))
 
     def paint(self, offset: int, size: int, part: str) -> None:
         for start, _, parts in self.runs:
@@ -115,11 +128,6 @@ class Message:
         order = [*PART_NAMES[1:], PART_NAMES[0]]
         return [part for part in order if self.has_part(0, self.size, part) or part == 'lost' and is_lost]
 
-    def faults(self) -> set[int]:
-        """Return the offsets to mark. The end of the message is among them if more was expected there."""
-        rows = (row for row in self.rows if is_fault(row) and 'offset' in row and not row.get('decompressed'))
-        return {min(row['offset'], self.size) for row in rows}
-
     def _line(self, offset: int) -> ByteLine:
         cells = [('??', 'lost')] * min(WIDTH, self.size - offset)
         for start, data, parts in self.runs:
@@ -138,8 +146,7 @@ class Message:
 
     def byte_lines(self, limit: int | None) -> Iterator[ByteLine | str]:
         """Yield the lines to show, and a sentence for each gap. Beyond `limit` captured bytes, the middle is cut."""
-        faults = self.faults()
-        count = max(self.size - 1, *faults, 0) // WIDTH + 1
+        count = max(self.size - 1, *self.faults, 0) // WIDTH + 1
         numbers = [
             number
             for start, data, _ in self.runs
@@ -147,7 +154,7 @@ class Message:
         ]
         if limit and len(numbers) > limit // WIDTH:
             numbers = numbers[: limit // WIDTH // 2] + numbers[-limit // WIDTH // 4 :]
-        for fault in faults:
+        for fault in self.faults:
             numbers += range(max(fault // WIDTH - AROUND_FAULT, 0), min(fault // WIDTH + AROUND_FAULT + 1, count))
         end = 0
         for offset in sorted({number * WIDTH for number in numbers}):
@@ -157,16 +164,6 @@ class Message:
             end = offset + WIDTH
         if end < self.size:
             yield self._gap(end, self.size)
-
-    def tree(self) -> Iterator[tuple[str, Row]]:
-        """Yield each row with the branches that are drawn before it."""
-        branches: list[str] = []
-        continues: list[bool] = []  # by depth: whether another row follows at that depth under the same parent
-        for row in reversed(self.rows):
-            above = (continues + [False] * row['depth'])[: row['depth'] - 1]
-            branches.append(''.join('|   ' if one else '    ' for one in above) + '+-- ')
-            continues = [*above, True]
-        return zip(reversed(branches), self.rows, strict=True)
 
 
 class Link(str):
@@ -185,11 +182,11 @@ class Absent(str):
 
 
 class Form(Protocol):
-    """Text or a page. Each method returns a piece of the output; title() comes first, but text needs none."""
+    """Text or a page. Each method returns or yields a part of the output; title() comes first, but text needs none."""
 
     def title(self, text: str) -> str: ...
     def heading(self, text: str) -> str: ...
     def paragraph(self, *parts: str) -> str: ...
     def table(self, rows: list[list[str]], has_head: bool = False) -> str: ...
-    def message(self, message: Message) -> str: ...
+    def message(self, message: Message) -> Iterator[str]: ...
     def end(self) -> str: ...

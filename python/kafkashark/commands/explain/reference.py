@@ -138,7 +138,7 @@ def page(choice: Choice, messages: list[Message], form: Form) -> str:
         text += form.paragraph(' '.join(changed))
     text += form.paragraph(about_samples(choice, filters))
     for message, schema in zip(messages, subject.schemas_of(version), strict=True):
-        text += form.message(message) + schema_table(schema, version, form)
+        text += ''.join(form.message(message)) + schema_table(schema, version, form)
     for inner in [] if subject.api else within:  # the header and the batch would lengthen the page of every API
         own = version if version in inner.versions and subject.is_structure else inner.versions[-1]
         text += schema_table(inner.schemas_of(own)[0], own, form)

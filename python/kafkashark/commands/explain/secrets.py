@@ -7,14 +7,18 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import base64
 import contextlib
+import functools
+import itertools
 import re
+from collections.abc import Iterator
 
 from kafkashark.base import apis, schemas
 from kafkashark.concealing import secret_apis
 from kafkashark.concealing.message_secrets import Concealer, Json
 from kafkashark.concealing.secret_apis import MIN_ECHO
 
-from .layout import MASK, Message, Row, is_on_wire
+from .layout import MASK, Message, is_on_wire
+from .rows import Row, Rows
 
 # The values of parents that cannot repeat a secret
 HARMLESS_SUMMARY = re.compile(r'struct|\d+ (element|RecordBatch|record|byte)(e?s)?')
@@ -22,6 +26,7 @@ CONCEALED = 'Bytes shown as ** and values shown as * may hold a password, key or
 WHOLE_BODY = 'The whole body is concealed, because a secret may be anywhere in it.'
 # How a ConfigRecord and a UserScramCredentialRecord begin. A batch on its own does not say which topic it is from.
 SECRET_METADATA = re.compile('01(04|0b)00')
+TEXT_TYPES = {prefix + name: name for prefix in ('', 'nullable_') for name in ('string', 'bytes')}
 CLIENT_ID_OFFSET = 14  # of its content in a request
 LOST_END = b'x' * 60 + b'@'  # completes a token, or the password in a URL, that is cut short
 
@@ -34,12 +39,20 @@ def encodings(value: object) -> list[bytes]:
     return forms
 
 
-def conceal_value(message: Message, field: str, value: object) -> bool:
+def ends_of_fields(message: Message, fields: set[str]) -> dict[str, set[int]]:
+    """Return the offsets at which the rows of each field end. The names are in lower case."""
+    ends: dict[str, set[int]] = {field: set() for field in fields}
+    for row in filter(is_on_wire, message.rows if fields else ()):
+        if (name := row['name'].lower()) in ends:
+            ends[name].add(row['offset'] + row['size'])
+    return ends
+
+
+def conceal_value(message: Message, value: object, field_ends: set[int]) -> bool:
     """Conceal a value wherever it occurs, or a short one at the end of rows of its field. Return if it was found."""
     is_found = False
     for form in filter(None, encodings(value)):
-        rows = (row for row in message.rows if is_on_wire(row) and row['name'].lower() == field.lower())
-        ends = {row['offset'] + row['size'] for row in rows} if len(form) < MIN_ECHO else None
+        ends = field_ends if len(form) < MIN_ECHO else None
         for start, data, _ in message.runs:
             at = -1
             while (at := data.find(form, at + 1)) >= 0:
@@ -52,13 +65,17 @@ def conceal_value(message: Message, field: str, value: object) -> bool:
 
 def text_type(row: Row) -> str | None:
     """Return string or bytes for a row of such a type."""
-    match = re.fullmatch('(?:nullable_)?(string|bytes)', row.get('type', ''))
-    return match[1] if match else None
+    return TEXT_TYPES.get(row.get('type', ''))
+
+
+@functools.lru_cache(maxsize=4096)
+def is_secret_label(label: str) -> bool:
+    return bool(secret_apis.IN_NAME.search(label))
 
 
 def has_secret_name(row: Row) -> bool:
     """The user's own records are not inspected."""
-    return row['part'] != 'record' and bool(secret_apis.IN_NAME.search(row['label']))
+    return row['part'] != 'record' and is_secret_label(row['label'])
 
 
 def masked(row: Row) -> Row:
@@ -80,7 +97,7 @@ def is_secret_field(data: bytes) -> bool:
 
 def conceal_unseen(message: Message, may_have_secrets: bool) -> None:
     """Conceal what the JSON lacks: bytes that are not decoded, and names that are decoded from a byte field."""
-    for row, following in zip(message.rows, [*message.rows[1:], {'depth': 0}], strict=False):
+    for row, following in itertools.pairwise(itertools.chain(message.rows, [{'depth': 0}])):
         kind = text_type(row)
         is_leaf = kind == 'string' or following['depth'] <= row['depth'] or 'severity' in following
         if not (kind and is_leaf and is_on_wire(row)) or message.has_part(row['offset'], row['size'], 'concealed'):
@@ -94,9 +111,8 @@ def conceal_unseen(message: Message, may_have_secrets: bool) -> None:
             message.paint(offset, size, 'concealed')
 
 
-def conceal_rows(message: Message) -> None:
+def concealed_rows(message: Message) -> Iterator[Row]:
     """Mask the rows that overlap concealed bytes. What is decoded from a concealed value is left out."""
-    rows: list[Row] = []
     is_hidden = [False]  # by depth; a row without bytes of its own follows its parent
     value: Row | None = None  # the concealed string or bytes that the current row is below
     for row in message.rows:
@@ -111,8 +127,7 @@ def conceal_rows(message: Message) -> None:
             continue
         elif not value and is_hidden[-1] and text_type(row):
             value = row
-        rows.append(masked(row) if is_hidden[-1] and shows_value(row) or has_secret_name(row) else row)
-    message.rows = rows
+        yield masked(row) if is_hidden[-1] and shows_value(row) or has_secret_name(row) else row
 
 
 def is_metadata(name: str) -> bool:
@@ -129,16 +144,17 @@ def conceal(message: Message, line: Json, concealer: Concealer) -> None:
         concealer.conceal_structure(line, is_metadata(line['title']))
     else:
         concealer.conceal({key: line[key] for key in keys if key in line})
-    head = (row for row in message.rows if row['depth'] == 1 and is_on_wire(row) and row['part'] in ('frame', 'header'))
+    head = (row for row in message.top_rows if is_on_wire(row) and row['part'] in ('frame', 'header'))
     body_start = max((row['offset'] + row['size'] for row in head), default=0)
-    has_rest = any(row['depth'] == 1 and row['part'] == 'undecoded' for row in message.rows)
+    has_rest = any(row['part'] == 'undecoded' for row in message.top_rows)
     is_unclear = concealer.may_have_secrets and (has_rest or 'malformed' in line or 'incomplete' in line)
     is_unclear |= is_structure and any(
         SECRET_METADATA.match(row.get('value', '')) for row in message.rows if row['part'] == 'record'
     )
-    is_compressed = any(row.get('decompressed') for row in message.rows)
+    ends = ends_of_fields(message, {str(field).lower() for _, field, _ in concealer.replaced})
     for parent, field, value in concealer.replaced:
-        if not conceal_value(message, str(field), value) or is_compressed and parent is not line['header']:
+        is_found = conceal_value(message, value, ends[str(field).lower()])
+        if not is_found or message.is_compressed and parent is not line['header']:
             is_unclear = True
     if is_unclear:
         client_id = message.captured(CLIENT_ID_OFFSET, body_start - CLIENT_ID_OFFSET - 1)  # a tag count may follow
@@ -147,7 +163,7 @@ def conceal(message: Message, line: Json, concealer: Concealer) -> None:
             start = 4
         message.paint(start, message.size - start, 'concealed')
     conceal_unseen(message, concealer.may_have_secrets)
-    before = message.rows
-    conceal_rows(message)
-    if message.rows != before or message.has_part(0, message.size, 'concealed'):
+    has_secret_row = (has_secret_name(row) and masked(row) != row for row in message.rows)
+    if message.has_part(0, message.size, 'concealed') or any(has_secret_row):
+        message.rows = Rows(concealed_rows(message))
         message.notes.append(f'{WHOLE_BODY} {CONCEALED}' if is_unclear else CONCEALED)

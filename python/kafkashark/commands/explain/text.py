@@ -11,7 +11,8 @@ from collections.abc import Iterator
 
 from kafkashark.base import terminal
 
-from .layout import PARTS, WIDTH, Absent, Message, Row, label_of, position_of
+from .layout import PARTS, WIDTH, Absent, Message, label_of, position_of
+from .rows import Row
 
 STYLES = {
     'frame': '35',
@@ -83,7 +84,7 @@ class Text:
         return self._block(lines)
 
     def _bytes(self, message: Message) -> Iterator[str]:
-        margin, faults = ' ' * (message.digits + 2), message.faults()
+        margin, faults = ' ' * (message.digits + 2), message.faults
         yield self._styled(margin + spaced([f'{column:2X}' for column in range(WIDTH)]), 'dim')
         for line in message.byte_lines(self._limit):
             if isinstance(line, str):
@@ -112,13 +113,13 @@ class Text:
         words = self._styled(name, row['part']) + label[len(name) :], position, self._styled(description, 'dim')
         return self._styled(branches, 'dim') + ' '.join(filter(None, words))
 
-    def message(self, message: Message) -> str:
-        lines = [message.origin] * bool(message.origin) + [self._styled(message.heading, 'heading'), '']
-        lines += [*self._bytes(message), '', self._styled(message.root, 'heading')]
-        lines += [self._row(branches, row) for branches, row in message.tree()]
-        for note in message.notes:
-            lines += ['', *self._wrapped(note)]
-        return self._block(lines)
+    def message(self, message: Message) -> Iterator[str]:
+        yield self._block([message.origin] * bool(message.origin) + [self._styled(message.heading, 'heading'), ''])
+        yield from (f'{line}\n' for line in self._bytes(message))
+        yield self._block([self._styled(message.root, 'heading')])
+        for branches, row in message.rows.tree():
+            yield self._row(branches, row) + '\n'
+        yield from map(self.paragraph, message.notes)
 
     def end(self) -> str:
         return ''
