@@ -262,6 +262,8 @@ kafka_check_rules(kafka_dissection *m)
 
     if (m->is_request && has_request)
         remember_request(m);
+    else if (m->is_request && r->failure == KAFKA_BAD_SIZE) /* the broker may accept this size, and respond */
+        m->conversation->is_out_of_step = true;
     if (G_UNLIKELY(m->conversation->overrun_frames[m->is_request]) && kafka_check_previous_size(m, has_request))
         return;
     if (G_UNLIKELY(message->incomplete || kafka_is_misfit(r)) && has_request && is_intact(connection))

@@ -227,8 +227,10 @@ kafka_add_request(kafka_connection *connection, const kafka_message_summary *mes
         read_expected_node(connection, message);
     if (message->exchange->no_response && !request->is_cut_by_close)
         return;
-    if (connection->outstanding_count == KAFKA_MAX_OUTSTANDING)
+    if (connection->outstanding_count == KAFKA_MAX_OUTSTANDING) {
         drop_oldest(connection);
+        connection->untracked++;
+    }
 
     for (const kafka_partition_row *row = message->partitions; row && parties->group_id && rows == 0; row = row->next)
         offsets += row->offset >= 0;

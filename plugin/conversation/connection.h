@@ -113,6 +113,7 @@ typedef struct kafka_connection {
     struct kafka_request *outstanding; /* the oldest one; NULL: none */
     struct kafka_request *newest;
     unsigned outstanding_count;
+    uint64_t untracked;        /* outstanding requests that were dropped at KAFKA_MAX_OUTSTANDING */
     unsigned fetch_generation; /* counts full Fetch requests: see cluster/fetch_sessions.h */
     kafka_moment last_response;
     int64_t busy_until;       /* when the broker reads the next request */

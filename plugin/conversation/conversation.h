@@ -129,7 +129,7 @@ typedef struct kafka_conversation {
     uint64_t request_bytes;             /* of all messages from the client so far */
     uint32_t first_acks0_id, acks0_ids; /* the last run of consecutive correlation IDs with acks=0 */
     uint32_t overrun_frames[2];         /* of the last response and request, if it may end with the next one's size */
-    bool is_out_of_step;                /* a response was out of order or unpaired, so later ones prove nothing */
+    bool is_out_of_step;                /* a message was out of order or unpaired, so later ones prove nothing */
     kafka_sasl_state sasl;
     bool sure_of_server;                /* is the server known? */
 } kafka_conversation;

@@ -38,9 +38,10 @@ static kafka_cause malformed = {
 };
 
 static kafka_cause not_analyzed = {
-    .on_wire = "Some traffic was not analyzed. The reason is Kafka 0.7, [an unknown API or version](forks.md), "
-               "the limit `kafka.analysis_entries`, a clock that steps back, `tshark -R`, or "
-               "[BIG TCP](capturing.md#big-tcp)",
+    .on_wire =
+        "Some traffic was not analyzed. The reason is Kafka 0.7, [an unknown API or version](forks.md), "
+        "the limit `kafka.analysis_entries`, too many outstanding requests, a clock that steps back, `tshark -R`, or "
+        "[BIG TCP](capturing.md#big-tcp)",
     .name = "not_analyzed",
     .title = "Part of the capture was not analyzed",
     .advice = "Use tshark -z kafka,exchanges and -z expert for this part.",
@@ -250,13 +251,19 @@ static void
 on_unreadable(const kafka_event *event)
 {
     static const char advice[] = "The server has sent no Kafka response. Check that a broker listens on this port.";
+    static const char size_advice[] =
+        "If the broker accepts requests of this size, raise the preference kafka.max_message_size to its "
+        "socket.request.max.bytes with tshark's option -o kafka.max_message_size:BYTES; give it to kafkashark after "
+        "--. "
+        "Otherwise the request is too large for the broker, or these bytes are not the size of a request.";
     const kafka_connection *connection = event->connection;
     kafka_occurrence found = kafka_occurrence_at(event, &malformed);
 
-    if (!event->message->is_request && connection->begins_with_syn && !connection->broker->has_responded) {
-        found.subject.variant = advice;
+    if (!event->message->is_request && connection->begins_with_syn && !connection->broker->has_responded)
         found.advice = advice;
-    }
+    else if (event->message->is_request && event->message->size > (int64_t)kafka_max_size)
+        found.advice = size_advice;
+    found.subject.variant = found.advice;
     found.subject.broker = kafka_broker_of(connection);
     kafka_add_evidence(&found, "The size in frame %u is too small for a header, or above kafka.max_message_size.",
                        event->now.frame);
@@ -277,6 +284,19 @@ report_skipped(const kafka_connection *connection, const kafka_fault *skipped)
     kafka_add_evidence(&found, "Frame %u has the payload length 0, as with BIG TCP, and ipv6.tso_support is off.",
                        skipped->first_frame);
     kafka_report(&found, "Wireshark skips large IPv6 packets, so messages are missing");
+}
+
+static void
+report_untracked(const kafka_connection *connection)
+{
+    static const char advice[] = "List all requests and their responses with tshark -q -z kafka,exchanges.";
+    kafka_occurrence found = omission(&not_analyzed, connection->from_client->last_data, advice, advice);
+
+    found.connection = kafka_ref(connection);
+    kafka_add_evidence(&found, "The analysis has dropped the oldest %" PRIu64 " of them on a connection to %s.",
+                       connection->untracked, kafka_broker_of(connection)->label);
+    kafka_report(&found, "A connection has more than %d outstanding requests, so counts of them are capped",
+                 KAFKA_MAX_OUTSTANDING);
 }
 
 /* A member that does not even commit for auto.commit.interval.ms may have no partitions, or use other brokers. */
@@ -310,6 +330,8 @@ on_retired(const kafka_event *event)
     if (connection->is_synthetic && connection->outstanding && connection->closed_by == KAFKA_NOBODY)
         kafka_extend_run(&known->unclosed, connection, connection->outstanding->sent, 0);
     check_assignment(connection);
+    if (connection->untracked > 0 && connection->from_broker->segments > 0) /* both directions were captured */
+        report_untracked(connection);
     for (unsigned i = 0; i < G_N_ELEMENTS(connection->directions); i++)
         if (connection->directions[i].faults.skipped.bytes > 0)
             report_skipped(connection, &connection->directions[i].faults.skipped);
