@@ -17,6 +17,7 @@ from kafkatraffic import Traffic, batch
 from pairs import run
 
 LIMIT = '-ogui.max_tree_items:2000'
+UNPACKED = '-Ykafka.len'  # with a filter, each record has its own items
 
 
 @pytest.fixture
@@ -172,7 +173,7 @@ def test_selectors_of_kafka_07():
 
 def test_records_beyond_the_limit_are_bytes(tmp_path):
     path = written(tmp_path, lambda client: client.produce(compressed([b'first', *[b'v'] * 500, b'last'])))
-    text, errors = run(path, '--stable', LIMIT)
+    text, errors = run(path, '--stable', LIMIT, UNPACKED)
     assert 'value: "first"' in text and b'last'.hex() in text and 'Frame 4 has too many items' in errors
 
 
@@ -187,10 +188,11 @@ def test_a_text_that_lacks_elements_is_refused(tmp_path, kind):
 
 def test_a_text_that_lacks_records_is_refused_unless_it_leaves_them_out(tmp_path):
     records = compressed([b'%6000d' % number for number in range(400)])
-    assert 'incomplete' in run(written(tmp_path, lambda one: one.produce(records)), '--stable', LIMIT, status=2)[1]
+    path = written(tmp_path, lambda one: one.produce(records))
+    assert 'incomplete' in run(path, '--stable', LIMIT, UNPACKED, status=2)[1]
     path = written(tmp_path, lambda client: client.fetch(0, Records=records))
-    assert 'starts at: 0' in run(path, '--stable', LIMIT)[0]
-    assert 'incomplete' in run(path, LIMIT, status=2)[1]
+    assert 'starts at: 0' in run(path, '--stable', LIMIT, UNPACKED)[0]
+    assert 'incomplete' in run(path, LIMIT, UNPACKED, status=2)[1]
 
 
 def test_a_long_text_is_compared_in_blocks(monkeypatch, capsys):

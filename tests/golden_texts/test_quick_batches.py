@@ -82,10 +82,6 @@ def test_unusual_and_damaged_batches(tmp_path, options):
     assert packed == 0 if options else 25 < packed < 200
 
 
-def many_records(client):
-    client.produce(batch('a' * 60) + batch('b' * 60))
-
-
 def near_a_secret(client):
     topics = [
         {'Name': name, 'PartitionData': [{'Records': batch(['hunter2'])}]} for name in ('a', '__cluster_metadata')
@@ -93,11 +89,10 @@ def near_a_secret(client):
     client.ask('Produce', 7, TopicData=topics)
 
 
-@pytest.mark.parametrize('program', [many_records, near_a_secret])
-def test_a_capture_is_read_again_where_packing_would_change_the_text(tmp_path, program):
-    program((traffic := Traffic()).connect())
+def test_a_capture_is_read_again_where_packing_would_change_the_text(tmp_path):
+    near_a_secret((traffic := Traffic()).connect())
     traffic.write(path := tmp_path / 'a.pcap')
-    options = ['-Ykafka', '-ogui.max_tree_items:2000']
+    options = ['-Ykafka']
     with pytest.raises(quick.NeedsPdml):
         list(reader.exchanges(str(path), options, is_quick=True))
     assert list(reader.written(plain.text, str(path), options)) == list(

@@ -168,8 +168,6 @@ class Reader:
         self._messages += 1
         title, api, version = tree.title_of(layer)
         message: Message = self._shelf.put(layer) if is_deferred else tree.message(layer, items, title)
-        if not is_deferred and self._entries and self._length - self._entries[0].start > MOST_IN_MEMORY:
-            message = self._shelf.put(message)
         is_request = title.endswith('Request')
         if not is_request and key in self._waiting:
             entry = self._waiting[key].pop(0)
@@ -181,6 +179,13 @@ class Reader:
             entry = Entry(self._heads.setdefault(head, head), self._length, (self._messages, self._messages))
             self._entries.append(entry)
         entry.is_deferred |= is_deferred
+        oldest = self._entries[0]  # once it is complete, it is passed on at once
+        if (
+            not is_deferred
+            and (entry is not oldest or entry.is_deferred)
+            and self._length - oldest.start > MOST_IN_MEMORY
+        ):
+            message = self._shelf.put(message)
         entry.is_waiting = is_request and 'kafka.no_response' not in items
         if entry.is_waiting:
             self._waiting[key].append(entry)
