@@ -239,6 +239,14 @@ has_room_for_filters(const plan *p)
     return field->budget->records > 0 && p->unseen_items <= share(REFERENCED);
 }
 
+/* Expert Information builds no visible tree, so it gets this forecast. */
+static bool
+is_too_large_to_show(const plan *p)
+{
+    return p->records * LEAST_DETAILED > share(DETAILED) ||
+           (p->bytes > kafka_subdissector_limit() && kafka_topic_dissectors_are_chosen());
+}
+
 static G_GNUC_NO_INLINE bool
 admit_after_sample(plan *p, const kafka_reader *r, proto_tree *tree, bool is_batch)
 {
@@ -250,10 +258,9 @@ admit_after_sample(plan *p, const kafka_reader *r, proto_tree *tree, bool is_bat
         return admit_visible(p, r, tree, is_batch);
     if (p->unseen_items > share(DETAILED))
         p->level = MAX(p->level, NO_DECODED_VALUES);
-
-    /* Expert Information builds no visible tree, so it gets a forecast. */
-    if (p->notes == 0 && p->records * LEAST_DETAILED > share(DETAILED) && ++p->notes && kafka_expert_infos_are_tapped())
-        note_omission(r, NULL, "some details of the records");
+    if (p->notes == 0 && is_too_large_to_show(p) && ++p->notes && kafka_expert_infos_are_tapped())
+        kafka_add_expert_info(NULL, r->pinfo, r->tvb, r->offset, 0, KAFKA_TOO_MANY_ITEMS,
+                              "The tree of this large frame may lack details of its records" KAFKA_RECORDS_REMEDY);
     return true;
 }
 

@@ -192,7 +192,7 @@ def test_wireshark_gets_all_messagepack_with_a_caution_where_it_misreads(tmp_pat
 @pytest.mark.parametrize(('items', 'is_left_out'), [(10_000, True), (20_000, False)])
 def test_messagepack_beyond_the_limit_of_other_dissectors_says_so(tmp_path, items, is_left_out):
     """Other dissectors get two bytes for each tree item. Wireshark misreads binary data."""
-    path = capture(tmp_path, batch((None, struct.pack('>BH', 0xC5, 30_000) + bytes(30_000))))
+    path = capture(tmp_path, batch((None, struct.pack('>BBH', 0x92, 0xDA, 30_000) + b'x' * 30_000 + b'\xc4\1x')))
     options = '-okafka.value_format:msgpack', f'-ogui.max_tree_items:{items}'
     assert any(fields(path, *options, '-Ykafka.record.misread && kafka.expert.too_many_items', '-eframe.number')) == (
         is_left_out

@@ -50,7 +50,8 @@ def test_every_partition_is_shown_and_the_cut_is_reported_once(capture):
         assert response['kafka_kafka_partition_id'] == [str(i) for i in range(PARTITIONS + 1)]
         assert response['kafka_kafka_error'] == ['0'] * PARTITIONS + ['6']
         assert response['kafka_kafka_lag'] == ['7'] * PARTITIONS
-        assert 'Remaining records not shown' in str(response)
+        assert 'are not shown, but filters find them' in str(response)
+    assert 'the remaining records are not shown' in output
     assert 'Dissector bug' not in output + warnings
     assert warnings.count('-o gui.max_tree_items:60000') == 1
 
@@ -75,4 +76,4 @@ def test_every_partition_of_kafka_07_is_shown(tmp_path):
     capture.write(path)
     request = json.loads(kafkatest.tshark('-r', path, LIMIT, '-Ykafka', '-Tek').splitlines()[1])['layers']['kafka']
     assert request['kafka_kafka_partition_id'] == [str(i) for i in range(PARTITIONS)]
-    assert 'Remaining messages not shown' in str(request)
+    assert 'of later records are not shown' in str(request)

@@ -1,0 +1,212 @@
+"""In a large packet, details give way before records do, and filters see everything.
+
+All limits are multiples of gui.max_tree_items. LIMIT is a hundredth of the default, so 2,000 records stand for 200,000.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import json
+import re
+
+import pytest
+
+import kafkarecords
+import kafkatest
+
+LIMIT = '-ogui.max_tree_items:10000'
+JSON = '-okafka.json:TRUE'
+REMEDY = 'raise the preference gui.max_tree_items, or run "kafkashark records"'
+PARTITIONS = 4
+SCHEMA = {'type': 'record', 'name': 'Order', 'fields': [{'name': 'id', 'type': 'long'}]}
+
+
+def as_json(number):
+    return b'{"id":%d,"state":"paid"}' % number
+
+
+def batch_of(numbers, value, headers, codec):
+    pairs = [(b'h%d' % index, b'trace') for index in range(headers)]
+    records = [kafkarecords.record(i, b'k%d' % number, value(number), pairs) for i, number in enumerate(numbers)]
+    payload = kafkarecords.gzipped(b''.join(records)) if codec else None
+    return kafkarecords.batch(records, codec, base_offset=numbers[0], payload=payload)
+
+
+def messages_of(numbers, value, _, codec):
+    messages = b''.join(kafkarecords.message(number, b'k%d' % number, value(number)) for number in numbers)
+    return (
+        kafkarecords.message(numbers[-1], None, kafkarecords.gzipped(messages), attributes=codec) if codec else messages
+    )
+
+
+@pytest.fixture
+def fetch(tmp_path):
+    """Write a Fetch whose records have their offset in the key and the value, after an Avro schema with the ID 1."""
+
+    def write(count, value=as_json, headers=0, size=50, codec=0, form=batch_of):
+        parts = [range(start, start + count // PARTITIONS) for start in range(0, count, count // PARTITIONS)]
+        fields = [
+            b''.join(form(part[at : at + size], value, headers, codec) for at in range(0, len(part), size))
+            for part in parts
+        ]
+        schema = json.dumps({'subject': 't-value', 'version': 1, 'id': 1, 'schema': json.dumps(SCHEMA)}).encode()
+        capture = kafkatest.Capture()
+        if value(0)[0] == 0:
+            learned = kafkarecords.batch([kafkarecords.record(0, b'{}', schema)])
+            capture.connection().request(kafkarecords.produce_request(learned, b'_schemas'))
+        kafkarecords.send(capture, fields)
+        capture.write(path := str(tmp_path / 'fetch.pcap'))
+        return path
+
+    return write
+
+
+def tree_of(path, *options):
+    text = kafkatest.tshark('-r', path, '-Okafka', *options)
+    assert 'Dissector bug' not in text and 'Malformed' not in text
+    return text
+
+
+def assigned(dissector):
+    return f'-ouat:kafka_topics:"t","value","none","{dissector}",""'
+
+
+def numbers(count):
+    return [str(number) for number in range(count)]
+
+
+SHAPES = {
+    'plain': {},
+    'compressed': {'codec': kafkarecords.GZIP},
+    'one header': {'headers': 1},
+    'six headers': {'headers': 6},
+    'a batch for each': {'size': 1, 'codec': kafkarecords.GZIP},
+    'format 0': {'form': messages_of},
+    'format 0, compressed': {'form': messages_of, 'codec': kafkarecords.GZIP},
+}
+
+
+@pytest.mark.parametrize('shape', SHAPES.values(), ids=SHAPES)
+def test_every_record_keeps_its_line_offset_key_value_and_headers(fetch, shape):
+    tree = tree_of(fetch(2000, **shape), LIMIT, JSON)
+    for line in (
+        r'(?:Record\[\d+]|Message v0): offset (\d+), k',
+        r'\[offset: (\d+)]',
+        r'key: "k(\d+)"',
+        r'value: ".{6}(\d+),',
+    ):
+        assert re.findall(' ' + line, tree) == numbers(2000)
+    assert len(re.findall(r'Header\[\d]: h\d\W+trace', tree)) == 2000 * shape.get('headers', 0)
+    assert 'Path with value: /id:0]' in tree and f'are not shown, but filters find them; {REMEDY}' in tree
+
+
+@pytest.mark.parametrize(('count', 'options'), [(720, []), (320, [JSON])])
+def test_a_message_that_just_fits_has_all_details(fetch, count, options):
+    path = fetch(count, size=count)
+    assert tree_of(path, LIMIT, *options) == tree_of(path, *options)
+
+
+def test_decoded_values_give_way_before_lengths(fetch):
+    tree = tree_of(fetch(600), LIMIT, JSON)
+    assert tree.count(' offsetDelta: ') == 600 > tree.count('JavaScript Object Notation') > 0
+    assert 'the decoded contents of later keys and values are not shown' in tree
+
+
+def test_the_records_of_later_partitions_count_in_advance(fetch):
+    assert tree_of(fetch(1000), LIMIT).count(' offsetDelta: ') < 50
+
+
+def test_a_wrong_count_in_a_header_takes_no_details_away(fetch):
+    def lying(part, *_):
+        return kafkarecords.batch([kafkarecords.record(i, None, b'v') for i in range(len(part))], count=10**9)
+
+    assert kafkatest.tshark('-r', fetch(400, form=lying), LIMIT, '-V').count(' offsetDelta: ') == 400
+
+
+def test_a_bad_crc_is_shown_in_a_batch_without_its_fields(fetch):
+    def damaged(part, *_):
+        return kafkarecords.batch([kafkarecords.record(0, None, b'v')], crc=0 if part[0] == 1999 else None)
+
+    tree = kafkatest.tshark('-r', fetch(2000, size=1, form=damaged), LIMIT, '-V')
+    assert tree.count('CRC status: Bad') == 1 and tree.count('CRC status: Good') < 100
+
+
+VALUES = {
+    'json.value.number': (as_json, JSON),
+    'xml.cdata': (lambda number: b'<id>%d</id>' % number, '-okafka.xml:TRUE'),
+    'protobuf.field.value.uint32': (lambda number: b'\x08' + kafkarecords.unsigned(number), assigned('protobuf')),
+    'kafka.avro.long': (lambda number: b'\0\0\0\0\1' + kafkarecords.varint(number), '-n'),
+    'kafka.record.value.number': (lambda number: number.to_bytes(8, 'big'), '-okafka.value_format:int64'),
+}
+
+
+@pytest.mark.parametrize('field', VALUES)
+def test_filters_fields_and_columns_see_every_value(fetch, field):
+    value, option = VALUES[field]
+    path = fetch(count := 12000, value)
+    for passes in '-n', '-2':
+        assert kafkatest.fields(path, [field], LIMIT, option, passes)[-1] == [numbers(count)]
+    column = f'-ogui.column.format:"Last","%Cus:{field}:-1:U"'
+    for view in '-n', '-V':
+        text, warnings = kafkatest.tshark(
+            '-r', path, LIMIT, option, f'-Ycount({field}) == {count}', column, '-P', view, stderr=True
+        )
+        assert text.split()[0] == str(count - 1) and 'left out of filters' not in warnings
+
+
+@pytest.mark.parametrize('count', [2000, 4000])
+def test_fields_that_have_given_way_are_the_same(fetch, count):
+    names = """record.key record.value.length record.timestamp record.header.key record.header.pair message_value offset
+               record_batch.crc.status record_batch.producer_id batch_codec batch_transactional"""
+    fields = [f'kafka.{name}' for name in names.split()]
+    path = fetch(count, headers=2, size=4, codec=kafkarecords.GZIP)
+    whole = kafkatest.fields(path, fields)[-1]
+    assert min(map(len, whole)) == count // 4
+    # A protocol among the fields makes the tree visible.
+    assert kafkatest.fields(path, [*fields, 'ip'], LIMIT)[-1][:-1] == whole
+
+
+def test_records_that_the_tree_lacks_are_still_listed(fetch):
+    text = tree_of(fetch(8000), LIMIT, '-zkafka,records')
+    assert f'the remaining records are not shown, but filters find them; {REMEDY}' in text
+    assert re.findall(r'"key":"k(\d+)"', text) == numbers(8000)
+
+
+def test_expert_information_lists_what_the_tree_omits(fetch):
+    assert REMEDY in kafkatest.tshark('-r', fetch(2000), LIMIT, '-qzexpert')
+    assert REMEDY in kafkatest.tshark('-r', fetch(720), LIMIT, JSON, '-qzexpert')
+    assert REMEDY not in kafkatest.tshark('-r', fetch(720), LIMIT, '-qzexpert')
+
+
+def test_a_warning_says_where_filters_stop(fetch):
+    path = fetch(800, lambda number: b'{"id":%-993d}' % number)
+    text, warnings = kafkatest.tshark('-r', path, LIMIT, JSON, '-Ycount(json.value.number) == 640', stderr=True)
+    assert 'Fetch' in text and 'left out of filters' in warnings
+    assert 'see only the first 640000 bytes' in kafkatest.tshark('-r', path, LIMIT, JSON, '-qzexpert,warn')
+
+
+@pytest.mark.parametrize(
+    ('condition', 'calls'), [('kafka.record.key && tcp', 0), ('count(json.value.number) == 2000', 2000)]
+)
+def test_a_dissector_runs_only_for_its_fields_and_those_of_its_callees(fetch, tmp_path, condition, calls):
+    kafkatest.require_lua()
+    (script := tmp_path / 'order.lua').write_text("""
+        local order = Proto("order", "Order")
+        function order.dissector(bytes, pinfo, tree)
+            print("called")
+            return Dissector.get("json"):call(bytes, pinfo, tree)
+        end
+        DissectorTable.get("kafka.topic"):add("t", order)""")
+    text = kafkatest.tshark('-r', fetch(2000), LIMIT, '-X', f'lua_script:{script}', '-Y', condition)
+    assert 'Fetch' in text and text.count('called') == calls
+
+
+@pytest.mark.parametrize(('count', 'is_whole'), [(120, True), (240, False)])
+def test_the_window_decodes_fewer_values_and_says_so(fetch, count, is_whole):
+    with kafkatest.Sharkd() as sharkd:
+        for name, value in ('gui.max_tree_items', '10000'), ('kafka.json', 'TRUE'), ('kafka.compact_tree', 'TRUE'):
+            sharkd.ask('setconf', name=name, value=value)
+        sharkd.ask('load', file=fetch(count))
+        (frame,) = sharkd.ask('frames', filter=f'json.path_with_value == "/id:{count - 1}"')
+        tree = str(sharkd.ask('frame', frame=frame['num'], proto=True))
+    assert len(re.findall(r'Record\[\d+]', tree)) == count and 'Path with value: /id:0' in tree
+    assert (f'Path with value: /id:{count - 1}' in tree) == (REMEDY not in tree) == is_whole
