@@ -24,6 +24,22 @@ extern kafka_pref_bool kafka_headers_only; /* a preference: records are skipped 
 #define KAFKA_CODEC_MASK 7              /* of the compression type, in the last byte of the attributes */
 #define KAFKA_NO_TIMESTAMP (-1)
 
+#define KAFKA_MESSAGE_MIN_LENGTH 14     /* minimum size of a message */
+
+#define KAFKA_BATCH_FORMAT 2            /* its magic */
+#define KAFKA_BATCH_CRC_OFFSET 17
+#define KAFKA_BATCH_CODEC_OFFSET 22     /* of the byte with the compression type */
+#define KAFKA_BATCH_LAST_DELTA_OFFSET 23 /* of the last record's offset, relative to the base offset */
+#define KAFKA_BATCH_PRODUCER_OFFSET 43  /* of the producer's ID, its epoch and the first sequence number */
+#define KAFKA_BATCH_SEQUENCE_OFFSET 53
+#define KAFKA_BATCH_COUNT_OFFSET 57     /* of the number of records */
+#define KAFKA_BATCH_MIN_LENGTH 49       /* minimum length of a batch */
+
+/* Bits of a batch's attributes. */
+#define KAFKA_BATCH_HAS_LOG_APPEND_TIME 0x08
+#define KAFKA_BATCH_IS_TRANSACTIONAL 0x10
+#define KAFKA_BATCH_IS_CONTROL 0x20
+
 /** A copy of `outer` for the bytes from `offset` to `end` of `tvb`, with another role callback. */
 kafka_reader kafka_reader_inside(const kafka_reader *outer, tvbuff_t *tvb, uint32_t offset, uint32_t end,
                                  kafka_role_callback on_role, void *context);

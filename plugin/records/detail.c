@@ -18,6 +18,7 @@
 #include "record_count.h"
 #include "types/text.h"
 #include "types/wire_view.h"
+#include "values/registry.h"
 #include "wireshark/item_limit.h"
 #include "wireshark/passes.h"
 #include "wireshark/subdissector.h"
@@ -31,11 +32,10 @@
 #define DETAILED      90  /* Records that need no more than this are shown whole. */
 #define WITH_HEADERS  290 /* If the records would need more, each header gets a single line. */
 #define VISIBLE       300 /* These items take less than 2 GB. */
-#define REFERENCED    800
+#define REFERENCED    400 /* Filters see this, and up to as much again with an item for each byte on the wire. */
 
-#define LEAST_DETAILED 10  /* items of a record with all details */
+#define LEAST_DETAILED 10  /* items of a record with all details; the header of a batch has twice as many */
 #define LEAST_BRIEF    9   /* items that are set aside for a record, which may have a compressed batch of its own */
-#define BYTES_OF_ITEM  256 /* of keys and values, which take as much memory as an item */
 #define MAX_NOTES      200 /* of a packet */
 
 /* Each level also lacks what the earlier ones lack. */
@@ -48,17 +48,17 @@ typedef enum {
 } level;
 
 static const char *const notes[] = {
-    [NO_DECODED_VALUES] = "the decoded contents of later keys and values",
-    [NO_LENGTHS] = "the decoded contents, lengths and timestamps of later records",
-    [ONLY_LINES] = "the fields of later batches and headers, and the details of records,",
+    [NO_DECODED_VALUES] = "the fields within later keys and values (such as JSON members)",
+    [NO_LENGTHS] = "the lengths, timestamps and decoded fields of later records",
+    [ONLY_LINES] = "the details of later batches, records and headers",
 };
 
 /* What the records of a packet have used so far. */
 typedef struct {
     level level;
     uint64_t items, value_items; /* in a visible tree; the latter are among the former */
-    uint64_t unseen_items;       /* in invisible trees, and the copies from side trees */
-    uint64_t bytes, records;
+    uint64_t unseen_items;       /* which only filters, columns and -e need */
+    uint64_t wire_bytes, bytes, batches, records;
     uint64_t items_at_level, records_at_level; /* when the current level began */
     uint64_t expected_records;                 /* by the end of the message that `counted` has */
     const tvbuff_t *counted;
@@ -92,8 +92,12 @@ take_count(plan *p, proto_tree *tree)
 {
     if (!tree)
         return;
-    *(PTREE_DATA(tree)->visible ? &p->items : &p->unseen_items) += PTREE_DATA(tree)->count;
-    PTREE_DATA(tree)->count = 0;
+
+    tree_data_t *data = PTREE_DATA(tree);
+    unsigned unseen = data->visible ? MIN(kafka_items_for_filters, data->count) : data->count;
+    p->unseen_items += unseen;
+    p->items += data->count - unseen;
+    data->count = kafka_items_for_filters = 0;
 }
 
 void
@@ -118,9 +122,10 @@ kafka_add_record_items(const kafka_reader *r, proto_tree *tree, kafka_record_cou
                               .sample = share(SAMPLE),
                               .omitted = kafka_omitted_items };
 
+    p->wire_bytes += left(r);
     current.budget->records += left(r) / KAFKA_SHORTEST_RECORD; /* only compression can exceed the budget */
     if (tree)
-        PTREE_DATA(tree)->count = 0;
+        PTREE_DATA(tree)->count = kafka_items_for_filters = 0;
     field = &current;
     TRY
     {
@@ -157,7 +162,7 @@ remaining_records(plan *p)
 static uint64_t
 weight(const plan *p)
 {
-    return p->items + p->value_items + p->bytes / BYTES_OF_ITEM;
+    return p->items + p->value_items + p->bytes / KAFKA_BYTES_OF_ITEM;
 }
 
 /* A golden text and the wire view would be wrong without the details. */
@@ -204,8 +209,7 @@ level_for_display(plan *p, packet_info *pinfo)
 static void
 note_omission(const kafka_reader *r, proto_tree *tree, const char *what)
 {
-    kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_TOO_MANY_ITEMS,
-                          "In this large frame, %s are not shown, but filters find them" KAFKA_RECORDS_REMEDY, what);
+    kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_TOO_MANY_ITEMS, KAFKA_ONLY_FOR_FILTERS, what);
 }
 
 static bool
@@ -218,7 +222,7 @@ admit_visible(plan *p, const kafka_reader *r, proto_tree *tree, bool is_batch)
         p->items_at_level = p->items;
         p->records_at_level = p->records;
         kafka_mark_printed_fields(tree);
-        kafka_warn_of_hidden_details(r->pinfo);
+        kafka_warn_of_unprinted(next == NO_RECORDS ? KAFKA_MISSING_RECORDS : KAFKA_MISSING_DETAILS, r->pinfo);
     }
     kafka_omitted_items = field->omitted;
     if (next == NO_RECORDS)
@@ -236,14 +240,14 @@ admit_visible(plan *p, const kafka_reader *r, proto_tree *tree, bool is_batch)
 static bool
 has_room_for_filters(const plan *p)
 {
-    return field->budget->records > 0 && p->unseen_items <= share(REFERENCED);
+    return field->budget->records > 0 && p->unseen_items <= share(REFERENCED) + MIN(p->wire_bytes, share(REFERENCED));
 }
 
-/* Expert Information builds no visible tree, so it gets this forecast. */
+/* Expert Information and filters build no visible tree, so they get this forecast. */
 static bool
 is_too_large_to_show(const plan *p)
 {
-    return p->records * LEAST_DETAILED > share(DETAILED) ||
+    return (p->records + 2 * p->batches) * LEAST_DETAILED > share(DETAILED) ||
            (p->bytes > kafka_subdissector_limit() && kafka_topic_dissectors_are_chosen());
 }
 
@@ -258,9 +262,12 @@ admit_after_sample(plan *p, const kafka_reader *r, proto_tree *tree, bool is_bat
         return admit_visible(p, r, tree, is_batch);
     if (p->unseen_items > share(DETAILED))
         p->level = MAX(p->level, NO_DECODED_VALUES);
-    if (p->notes == 0 && is_too_large_to_show(p) && ++p->notes && kafka_expert_infos_are_tapped())
-        kafka_add_expert_info(NULL, r->pinfo, r->tvb, r->offset, 0, KAFKA_TOO_MANY_ITEMS,
+    if (p->notes == 0 && is_too_large_to_show(p) &&
+        (kafka_expert_infos_are_tapped() || kafka_expert_infos_are_referenced(tree))) {
+        p->notes++;
+        kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_TOO_MANY_ITEMS,
                               "The tree of this large frame may lack details of its records" KAFKA_RECORDS_REMEDY);
+    }
     return true;
 }
 
@@ -276,7 +283,7 @@ kafka_admit_record(const kafka_reader *r, proto_tree *tree, bool is_batch)
     if (field->budget->records == 0)
         return false;
     field->budget->records--;
-    p->records += !is_batch;
+    ++*(is_batch ? &p->batches : &p->records);
     return true;
 }
 
@@ -315,7 +322,7 @@ kafka_omit_records(kafka_reader *r, proto_tree *tree, kafka_tree_filler add_rest
         note_omission(r, tree, "the remaining records");
     } else if (is_visible(tree) || !p->has_lost_records) {
         p->has_lost_records = true;
-        kafka_warn_of_item_limit(r->pinfo);
+        kafka_warn_once(KAFKA_MISSING_FIELDS, r->pinfo);
         kafka_add_loss(tree, r->pinfo, r->tvb, start,
                        "This frame has too many records, so the remaining ones are not shown and filters miss "
                        "them" KAFKA_RECORDS_REMEDY);
@@ -365,15 +372,16 @@ kafka_decode_record_part(kafka_reader *r, proto_tree *tree, kafka_role role, con
     kafka_count_record_bytes(part);
     if (G_LIKELY(p->level == ALL_DETAILS || !tree)) {
         take_count(p, tree);
+        uint64_t before = p->items;
         const char *line = decode(&what, tree, part);
-        p->value_items += is_visible(tree) ? PTREE_DATA(tree)->count : 0;
         take_count(p, tree);
+        p->value_items += p->items - before;
         return line;
     }
     if (has_readers(p, tree) && kafka_may_have_content(r, part, role == KAFKA_RECORD_KEY))
         p->unseen_items += kafka_fill_side_tree(tree, decode_for_filters, &what);
-    else
-        decode(&what, NULL, part); /* this learns the schemas of a registry */
+    else if (role == KAFKA_RECORD_VALUE)
+        kafka_learn_schema_record(r, tree, part);
     kafka_show_text(part->item, r, part);
     return NULL;
 }

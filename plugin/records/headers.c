@@ -7,8 +7,6 @@
 #include "headers.h"
 
 #include "common.h"
-#include "message_set.h"
-#include "record_batch.h"
 #include "types/omissions.h"
 
 #define BATCH_TIMESTAMPS_OFFSET  27 /* of the first timestamp, which the maximum follows */

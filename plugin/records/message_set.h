@@ -9,8 +9,6 @@
 
 #include "common.h"
 
-#define KAFKA_MESSAGE_MIN_LENGTH 14     /* minimum size of a message */
-
 /** A message whose value is a compressed message set. */
 typedef struct {
     int64_t base_offset;                /* to be added to inner offsets; 0: these are absolute */

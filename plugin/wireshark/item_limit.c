@@ -13,17 +13,23 @@
 #define ITEMS_OF_MESSAGE 1000 /* more than a message adds outside of arrays and records */
 
 void
-kafka_warn_of_item_limit(const packet_info *pinfo)
+kafka_warn_once(kafka_missing what, const packet_info *pinfo)
 {
-    static bool has_warned;
+    static const char *const texts[] = {
+        [KAFKA_MISSING_FIELDS] = "some records or array elements are left out of filters and output",
+        [KAFKA_MISSING_RECORDS] = "some records are not printed, although filters and -e see them",
+        [KAFKA_MISSING_DETAILS] = "some details of records are not printed, although filters and -e see them",
+        [KAFKA_MISSING_EXPERT_INFOS] = "the dissectors of some keys and values add no expert infos",
+    };
+    static bool has_warned[G_N_ELEMENTS(texts)];
 
-    if (has_warned)
+    if (has_warned[what])
         return;
-    has_warned = true;
+    has_warned[what] = true;
     ws_log(KAFKA_LOG_DOMAIN, LOG_LEVEL_WARNING,
-           "Frame %u has too many items: some records or array elements are left out of filters and output, possibly "
-           "in later frames too. Raise the limit, for example with -o gui.max_tree_items:%" PRIu64,
-           pinfo->num, MIN((uint64_t)prefs.gui_max_tree_items * 10, INT32_MAX));
+           "Frame %u has too many items: %s. This may apply to later frames too. Raise the limit, for example with "
+           "-o gui.max_tree_items:%" PRIu64,
+           pinfo->num, texts[what], MIN((uint64_t)prefs.gui_max_tree_items * 10, INT32_MAX));
 }
 
 static bool
@@ -31,7 +37,7 @@ exceeds(const proto_tree *tree, unsigned limit)
 {
     if (G_LIKELY(!tree || PTREE_DATA(tree)->count <= limit))
         return false;
-    kafka_warn_of_item_limit(PTREE_DATA(tree)->pinfo);
+    kafka_warn_once(KAFKA_MISSING_FIELDS, PTREE_DATA(tree)->pinfo);
     return true;
 }
 

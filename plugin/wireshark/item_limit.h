@@ -14,7 +14,7 @@
  * DissectorError, which ends the dissection of the frame. Arrays stop before the limit, to leave room for the messages
  * that follow in the same frame. Records are counted separately, in records/detail.c. `tree` may be NULL.
  *
- * The tests below are for callers that have something to add: if there is no room, they call kafka_warn_of_item_limit().
+ * The tests below are for callers that have something to add: if there is no room, they call kafka_warn_once().
  */
 
 #define KAFKA_LOG_DOMAIN "Kafka"
@@ -25,14 +25,24 @@
 /** The end of that expert info where records are concerned. */
 #define KAFKA_RECORDS_REMEDY "; raise the preference gui.max_tree_items, or run \"kafkashark records\""
 
+/** Its format where only the display lacks something of the records. */
+#define KAFKA_ONLY_FOR_FILTERS "In this large frame, %s are not shown, but filters find them" KAFKA_RECORDS_REMEDY
+
 /** Should arrays of structs and decoded values stop adding ordinary items? */
 bool kafka_tree_is_crowded(const proto_tree *tree);
 
 /** Must all arrays stop? Between the two limits, there is room for the elements that have errors. */
 bool kafka_tree_is_nearly_full(const proto_tree *tree);
 
+typedef enum {
+    KAFKA_MISSING_FIELDS,
+    KAFKA_MISSING_RECORDS,
+    KAFKA_MISSING_DETAILS,
+    KAFKA_MISSING_EXPERT_INFOS,
+} kafka_missing;
+
 /** Logs once, on stderr, that items are missing and how to get them: a script that prints fields sees no expert info. */
-void kafka_warn_of_item_limit(const packet_info *pinfo);
+void kafka_warn_once(kafka_missing what, const packet_info *pinfo);
 
 /** Is there no room for another message, even without its arrays and records? */
 bool kafka_tree_is_full(const proto_tree *tree);

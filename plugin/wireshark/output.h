@@ -11,6 +11,7 @@
 #include <stdbool.h>
 
 #include "compat.h"
+#include "item_limit.h"
 
 /*
  * Wireshark gives a dissector the same visible tree for -V, for -T json and, before 4.4, for -T fields. Only tshark's
@@ -35,11 +36,14 @@ typedef enum {
 /** This follows from kafka_prints_text, but records/detail.c raises it within the records of a large packet. */
 extern kafka_item_omission kafka_omitted_items;
 
+/** Counts the omitted items that were referenced, so that they take no room from the records that are shown. */
+extern unsigned kafka_items_for_filters;
+
 /** Marks the fields of -e as referenced for the rest of the frame, which Wireshark does itself from 4.4 on. */
 void kafka_mark_printed_fields(proto_tree *tree);
 
-/** Logs once that tshark prints records without some details, unless it prints only the fields of -e. */
-void kafka_warn_of_hidden_details(const packet_info *pinfo);
+/** Calls kafka_warn_once() if tshark prints the tree, and not only the fields of -e. */
+void kafka_warn_of_unprinted(kafka_missing what, const packet_info *pinfo);
 
 /** Is a protocol referenced other than Kafka, TCP and their usual lower layers? This looks at all protocols. */
 bool kafka_refers_to_other_protocols(void);

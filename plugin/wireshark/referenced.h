@@ -25,12 +25,22 @@ kafka_is_referenced(const proto_tree *tree, int hf)
     return tree && (PTREE_DATA(tree)->visible || proto_registrar_get_nth((unsigned)hf)->ref_type != HF_REF_TYPE_NONE);
 }
 
+/** Asked for an item that is added only if its field is referenced. */
+static inline bool
+kafka_wants_for_filters(const header_field_info *field)
+{
+    if (field->ref_type == HF_REF_TYPE_NONE)
+        return false;
+    kafka_items_for_filters++;
+    return true;
+}
+
 /** Is an item wanted that a visible tree omits from `omission` on? `tree` may be NULL. */
 static inline bool
 kafka_wants_item(const proto_tree *tree, int hf, kafka_item_omission omission)
 {
     return tree && ((PTREE_DATA(tree)->visible && kafka_omitted_items < omission) ||
-                    proto_registrar_get_nth((unsigned)hf)->ref_type != HF_REF_TYPE_NONE);
+                    kafka_wants_for_filters(proto_registrar_get_nth((unsigned)hf)));
 }
 
 /** Asks that for an item that gives way in the records of a large packet. */
@@ -44,7 +54,7 @@ kafka_wants_detail(const proto_tree *tree, int hf)
 static inline bool
 kafka_wants_hidden_field(const proto_tree *tree, const header_field_info *field)
 {
-    return tree && ((PTREE_DATA(tree)->visible && !kafka_omitted_items) || field->ref_type != HF_REF_TYPE_NONE);
+    return tree && ((PTREE_DATA(tree)->visible && !kafka_omitted_items) || kafka_wants_for_filters(field));
 }
 
 /** Asks that by the field's ID. */

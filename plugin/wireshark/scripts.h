@@ -27,4 +27,7 @@ kafka_has_lua_protocol(void)
     return false;
 }
 
+/** Gives the same answer quickly, while a capture is open. */
+bool kafka_dissects_with_lua(void);
+
 #endif

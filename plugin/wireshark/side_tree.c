@@ -7,11 +7,14 @@
 #include "side_tree.h"
 
 #include <epan/exceptions.h>
+#include <wsutil/inet_addr.h>
 
 #include "compat.h"
 #include "output.h"
 #include "passes.h"
 #include "private_tree.h"
+#include "scripts.h"
+#include "internals.h"
 
 typedef struct {
     dissector_handle_t handle;
@@ -43,6 +46,19 @@ kafka_has_field_readers(proto_tree *tree)
         return true;
     kafka_mark_printed_fields(tree);
     return kafka_is_tshark() || PTREE_DATA(tree)->pinfo->cinfo;
+}
+
+/* Only the text of an address is available in all versions. */
+static proto_item *
+add_address(proto_tree *tree, field_info *field, tvbuff_t *tvb, int start, int length)
+{
+    char *text = fvalue_to_string_repr(PNODE_POOL(tree), KAFKA_VALUE_OF(field), FTREPR_DISPLAY, BASE_NONE);
+    ws_in4_addr v4;
+    ws_in6_addr v6;
+
+    if (ws_inet_pton4(text, &v4))
+        return proto_tree_add_ipv4(tree, field->hfinfo->id, tvb, start, length, v4);
+    return ws_inet_pton6(text, &v6) ? proto_tree_add_ipv6(tree, field->hfinfo->id, tvb, start, length, &v6) : NULL;
 }
 
 static proto_item *
@@ -84,21 +100,31 @@ add_copy(proto_tree *tree, field_info *field, tvbuff_t *tvb, int start, int leng
         return proto_tree_add_none_format(tree, hf, tvb, start, length, "%s", label);
     case FT_PROTOCOL:
         return proto_tree_add_protocol_format(tree, hf, tvb, start, length, "%s", label);
-    default: /* addresses and other rare types are read again */
+    case FT_IPv4: case FT_IPv6:
+        return add_address(tree, field, tvb, start, length);
+    default: /* rare types are read again */
         return length == 0 ? NULL : proto_tree_add_item(tree, hf, tvb, start, length,
                                                         field->flags & FI_LITTLE_ENDIAN ? ENC_LITTLE_ENDIAN : 0);
     }
     /* clang-format on */
 }
 
+static size_t
+size_of_value(field_info *field)
+{
+    if (field->hfinfo->type == FT_STRING)
+        return strlen(fvalue_get_string(KAFKA_VALUE_OF(field)));
+    return field->hfinfo->type == FT_BYTES ? KAFKA_LENGTH_OF(KAFKA_VALUE_OF(field)) : 0;
+}
+
 /* The buffers of another dissector are freed with the side tree, so its copies refer to `original` instead. */
 static unsigned
 copy_referenced(const epan_dissect_t *side, proto_tree *tree, tvbuff_t *original)
 {
-    const proto_node *top = side->tree->first_child;
     unsigned count = PTREE_DATA(tree)->count, copies = 0;
 
-    for (const proto_node *item = top; (item = kafka_next_item(top, item)) != NULL;) {
+    /* Protobuf adds some fields beside the first item, instead of below it. */
+    for (const proto_node *item = side->tree->first_child; (item = kafka_next_item(side->tree, item)) != NULL;) {
         field_info *field = PITEM_FINFO(item);
         if (!field || field->hfinfo->ref_type < HF_REF_TYPE_DIRECT)
             continue;
@@ -108,9 +134,33 @@ copy_referenced(const epan_dissect_t *side, proto_tree *tree, tvbuff_t *original
                          tvb_bytes_exist(tvb, field->start, field->length);
         proto_item_set_hidden(add_copy(tree, field, tvb, has_bytes ? field->start : 0, has_bytes ? field->length : 0));
         PTREE_DATA(tree)->count = count;
-        copies++;
+        copies += 1 + (unsigned)(size_of_value(field) / KAFKA_BYTES_OF_ITEM);
     }
     return copies;
+}
+
+static void
+inherit_last_item(void *hf, void *all, void *index)
+{
+    GPtrArray *items = all, *last = g_ptr_array_new();
+
+    if (items->len > 0)
+        g_ptr_array_add(last, items->pdata[items->len - 1]);
+    g_hash_table_insert(index, hf, last);
+}
+
+/* Expert infos add no items without a frame number. A script may ask for a field of the frame, such as the topic. */
+static void
+inherit(epan_dissect_t *side, const tree_data_t *outer)
+{
+    side->pi.num = outer->pinfo->num;
+    side->pi.abs_ts = outer->pinfo->abs_ts;
+    side->pi.srcport = outer->pinfo->srcport;
+    side->pi.destport = outer->pinfo->destport;
+    if (KAFKA_USES_INTERNALS && outer->interesting_hfids && kafka_dissects_with_lua()) {
+        PTREE_DATA(side->tree)->interesting_hfids = g_hash_table_new(g_direct_hash, NULL);
+        g_hash_table_foreach(outer->interesting_hfids, inherit_last_item, PTREE_DATA(side->tree)->interesting_hfids);
+    }
 }
 
 static unsigned
@@ -120,7 +170,7 @@ fill_and_copy(kafka_private_packet *packet, proto_tree *tree, tvbuff_t *original
     wmem_allocator_t *volatile pool = borrow_pool();
 
     kafka_begin_private_packet(packet, PTREE_DATA(tree)->pinfo, pool);
-    packet->dissection.pi.num = PTREE_DATA(tree)->pinfo->num; /* or expert infos would add no items */
+    inherit(&packet->dissection, PTREE_DATA(tree));
 
     /* Wireshark skips unreferenced items only below a real item, which must be hidden from version 4.4 on. */
     proto_tree *top = proto_tree_add_none_format(packet->dissection.tree, hf_text_only, NULL, 0, 0, "Side tree");

@@ -15,13 +15,16 @@
  * other memory is freed at once. The copies do not count against Wireshark's limit, so the caller must limit them.
  */
 
+#define KAFKA_BYTES_OF_ITEM 256 /* Content of this length takes as much memory as an item, and counts as one. */
+
 /** Can a filter, a column or -e read this tree? If so, their fields are marked as referenced afterwards. */
 bool kafka_has_field_readers(proto_tree *tree);
 
 /** Adds items to a tree. */
 typedef void (*kafka_tree_filler)(proto_tree *tree, void *context);
 
-/** Calls `fill` with a side tree of `tree`, and returns the number of copies. Exceptions are passed on. */
+/** Calls `fill` with a side tree of `tree`, and returns how many items the copies count as. Exceptions are passed on.
+ */
 unsigned kafka_fill_side_tree(proto_tree *tree, kafka_tree_filler fill, void *context);
 
 /**

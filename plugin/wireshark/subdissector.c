@@ -40,12 +40,6 @@ kafka_take_subdissector_room(packet_info *pinfo, size_t length)
     return true;
 }
 
-void
-kafka_note_undissected(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
-{
-    kafka_add_expert_info(tree, pinfo, tvb, 0, 0, KAFKA_TOO_MANY_ITEMS, KAFKA_NOT_SHOWN, "contents");
-}
-
 /* Leaves all but the tree as it was, also the layers of the packet, of which Wireshark allows 500. */
 bool
 kafka_call_handle(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const char *data,
@@ -94,8 +88,8 @@ kafka_call_subdissector(const char *name, tvbuff_t *tvb, packet_info *pinfo, pro
     dissector_handle_t handle = find_dissector(name);
 
     if (handle && !kafka_take_subdissector_room(pinfo, tvb_captured_length(tvb))) {
-        kafka_warn_of_item_limit(pinfo);
-        kafka_note_undissected(tvb, pinfo, tree);
+        kafka_warn_once(KAFKA_MISSING_FIELDS, pinfo);
+        kafka_add_expert_info(tree, pinfo, tvb, 0, 0, KAFKA_TOO_MANY_ITEMS, KAFKA_NOT_SHOWN, "contents");
         return false;
     }
     return handle && kafka_call_handle(handle, tvb, pinfo, tree, data, false);

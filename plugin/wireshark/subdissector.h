@@ -15,9 +15,6 @@ size_t kafka_subdissector_limit(void);
 /** Takes `length` bytes from what remains of that limit. Returns false, and takes nothing, if that is too little. */
 bool kafka_take_subdissector_room(packet_info *pinfo, size_t length);
 
-/** Adds the expert info for bytes that have found no such room. */
-void kafka_note_undissected(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree);
-
 /**
  * Calls another dissector for bytes within a message; `data` is passed to it and may be NULL. It cannot change the
  * columns or request reassembly. Exceptions are caught and shown under `tree`, but bytes that are known to be valid

@@ -16,6 +16,7 @@
 #include "item_limit.h"
 #include "output.h"
 #include "passes.h"
+#include "scripts.h"
 #include "side_tree.h"
 #include "subdissector.h"
 
@@ -55,8 +56,8 @@ kafka_check_value_bytes(packet_info *pinfo, proto_tree *tree, tvbuff_t *tvb, uin
         kafka_add_loss(tree, pinfo, tvb, offset,
                        wmem_strdup_printf(pinfo->pool,
                                           "Filters on the fields of other dissectors, such as JSON, see only the first "
-                                          "%" PRIu64 " bytes of this frame's keys and values" KAFKA_RECORDS_REMEDY,
-                                          limit));
+                                          "%g MB of this frame's keys and values" KAFKA_RECORDS_REMEDY,
+                                          (double)limit / 1e6));
     }
     return bytes <= limit;
 }
@@ -67,40 +68,49 @@ is_marked(int hf)
     return hf >= 0 && proto_registrar_get_nth((unsigned)hf)->ref_type != HF_REF_TYPE_NONE;
 }
 
-/* The dissector may call any other, so only a filter on nothing but Kafka and the layers below it rules it out. */
+/* These call no other dissector and have no tap, unless a script extends them. */
 static bool
-may_be_wanted(int protocol, proto_tree *tree, usage *used)
+is_self_contained(dissector_handle_t handle)
+{
+    static const char *const names[] = { "json", "protobuf", "msgpack", "cbor", NULL };
+    const char *name = dissector_handle_get_dissector_name(handle);
+
+    return name && g_strv_contains(names, name) && !kafka_dissects_with_lua();
+}
+
+/* Could a filter, a column or -e name a field that the dissector adds? Most dissectors may call any other. */
+static bool
+is_referenced(dissector_handle_t handle, usage *used)
 {
     static usage of_only_pass; /* which marks the same fields for each frame */
     usage *known = kafka_is_only_pass ? &of_only_pass : used;
 
-    if (PTREE_DATA(tree)->visible || !PTREE_DATA(tree)->fake_protocols || is_marked(protocol) ||
-        is_marked(hf_text_only) || kafka_expert_infos_are_tapped())
+    if (is_marked(dissector_handle_get_protocol_index(handle)) || is_marked(hf_text_only))
         return true;
+    if (is_self_contained(handle))
+        return is_marked(proto_get_id_by_filter_name("protobuf_json"));
     if (!known->knows_references)
         known->has_other_references = kafka_refers_to_other_protocols();
     known->knows_references = true;
     return known->has_other_references;
 }
 
-/* By now, the last layers of the packet show which other protocols the dissectors of its values call. */
 static bool
-is_referenced(int protocol, const packet_info *pinfo)
+wants_expert_infos(void)
 {
-    bool is_found = is_marked(protocol), is_in_value = false;
+    return kafka_expert_infos_are_tapped() || kafka_all_expert_infos_are_referenced();
+}
 
-    for (wmem_list_frame_t *at = wmem_list_head(pinfo->layers); at && !is_found; at = wmem_list_frame_next(at)) {
-        int layer = GPOINTER_TO_INT(wmem_list_frame_data(at));
-        is_found = is_in_value && layer != proto_kafka && is_marked(layer);
-        is_in_value |= layer == protocol;
-    }
-    return is_found;
+static bool
+wants_layers(const proto_tree *tree)
+{
+    return !PTREE_DATA(tree)->fake_protocols || is_marked(proto_registrar_get_id_byname("frame.protocols"));
 }
 
 static void
 add_too_large(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
 {
-    kafka_warn_of_item_limit(pinfo);
+    kafka_warn_once(KAFKA_MISSING_FIELDS, pinfo);
     kafka_add_loss(tree, pinfo, tvb, 0,
                    "This key or value is too large for its dissector, so its fields are not shown and filters miss "
                    "them" KAFKA_RECORDS_REMEDY);
@@ -129,8 +139,8 @@ call_for_fields(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinfo, pr
 static void
 note_expert_infos(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, usage *used)
 {
-    if (!used->has_noted_expert_infos && (kafka_expert_infos_are_tapped() || kafka_all_expert_infos_are_referenced())) {
-        kafka_warn_of_item_limit(pinfo);
+    if (!used->has_noted_expert_infos && wants_expert_infos()) {
+        kafka_warn_once(KAFKA_MISSING_EXPERT_INFOS, pinfo);
         kafka_add_expert_info(tree, pinfo, tvb, 0, 0, KAFKA_TOO_MANY_ITEMS, KAFKA_NOT_SHOWN,
                               "expert infos of the dissectors of keys and values");
     }
@@ -146,8 +156,8 @@ kafka_call_for_value(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinf
 
     usage *used = usage_of(pinfo);
     size_t length = tvb_captured_length(tvb);
-    int protocol = dissector_handle_get_protocol_index(handle);
-    bool is_wanted = may_be_wanted(protocol, tree, used), is_visible = PTREE_DATA(tree)->visible;
+    bool is_visible = PTREE_DATA(tree)->visible;
+    bool is_wanted = is_visible || is_referenced(handle, used) || wants_expert_infos() || wants_layers(tree);
     if (length > kafka_subdissector_limit()) {
         if (is_wanted || kafka_expert_infos_are_wanted(tree))
             add_too_large(tvb, pinfo, tree);
@@ -156,22 +166,26 @@ kafka_call_for_value(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinf
     used->bytes += length;
     if (!is_wanted)
         return true;
-    if (kafka_take_subdissector_room(pinfo, length))
+
+    bool saves_memory = KAFKA_USES_INTERNALS && used->bytes > kafka_subdissector_limit() / 8 && !is_visible &&
+                        is_self_contained(handle) && !wants_expert_infos() && !wants_layers(tree);
+    if (!saves_memory && kafka_take_subdissector_room(pinfo, length))
         return kafka_call_handle(handle, tvb, pinfo, tree, data, is_valid);
 
     if (is_visible) {
-        kafka_warn_of_hidden_details(pinfo);
-        kafka_note_undissected(tvb, pinfo, tree);
+        kafka_warn_of_unprinted(KAFKA_MISSING_DETAILS, pinfo);
+        kafka_add_expert_info(tree, pinfo, tvb, 0, 0, KAFKA_TOO_MANY_ITEMS, KAFKA_ONLY_FOR_FILTERS,
+                              "the fields of this key or value");
     } else {
         note_expert_infos(tvb, pinfo, tree, used);
     }
 
     bool is_private = is_visible && PTREE_DATA(tree)->pinfo != pinfo;
-    if (is_private || !kafka_has_field_readers(tree) || !is_referenced(protocol, pinfo))
+    if (is_private || !kafka_has_field_readers(tree) || !is_referenced(handle, used))
         return !is_visible;
     if (kafka_check_value_bytes(pinfo, tree, tvb, 0, used->bytes) && KAFKA_USES_INTERNALS)
         call_for_fields(handle, tvb, pinfo, tree, data);
     else
-        kafka_warn_of_item_limit(pinfo);
+        kafka_warn_once(KAFKA_MISSING_FIELDS, pinfo);
     return !is_visible;
 }

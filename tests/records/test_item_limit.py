@@ -53,7 +53,7 @@ def test_every_partition_is_shown_and_the_cut_is_reported_once(capture):
         assert 'are not shown, but filters find them' in str(response)
     assert 'the remaining records are not shown' in output
     assert 'Dissector bug' not in output + warnings
-    assert warnings.count('-o gui.max_tree_items:60000') == 1
+    assert warnings.count('some records are not printed') == 1 and '-o gui.max_tree_items:60000' in warnings
 
 
 def test_filter_builds_only_the_items_it_needs(capture):

@@ -24,6 +24,10 @@ def as_json(number):
     return b'{"id":%d,"state":"paid"}' % number
 
 
+def as_protobuf(number):
+    return b'\x08' + kafkarecords.unsigned(number)
+
+
 def batch_of(numbers, value, headers, codec):
     pairs = [(b'h%d' % index, b'trace') for index in range(headers)]
     records = [kafkarecords.record(i, b'k%d' % number, value(number), pairs) for i, number in enumerate(numbers)]
@@ -66,8 +70,8 @@ def tree_of(path, *options):
     return text
 
 
-def assigned(dissector):
-    return f'-ouat:kafka_topics:"t","value","none","{dissector}",""'
+def assigned(dissector, parameter=''):
+    return f'-ouat:kafka_topics:"t","value","none","{dissector}","{parameter}"'
 
 
 def numbers(count):
@@ -105,10 +109,15 @@ def test_a_message_that_just_fits_has_all_details(fetch, count, options):
     assert tree_of(path, LIMIT, *options) == tree_of(path, *options)
 
 
+def test_the_fields_of_a_filter_take_no_room_from_the_records(fetch):
+    tree = tree_of(fetch(2000, headers=5), LIMIT, '-Ykafka.record.header.key && kafka.record.header.pair')
+    assert re.findall(r' key: "k(\d+)"', tree) == numbers(2000)
+
+
 def test_decoded_values_give_way_before_lengths(fetch):
     tree = tree_of(fetch(600), LIMIT, JSON)
     assert tree.count(' offsetDelta: ') == 600 > tree.count('JavaScript Object Notation') > 0
-    assert 'the decoded contents of later keys and values are not shown' in tree
+    assert 'later keys and values (such as JSON members) are not shown' in tree
 
 
 def test_the_records_of_later_partitions_count_in_advance(fetch):
@@ -133,7 +142,7 @@ def test_a_bad_crc_is_shown_in_a_batch_without_its_fields(fetch):
 VALUES = {
     'json.value.number': (as_json, JSON),
     'xml.cdata': (lambda number: b'<id>%d</id>' % number, '-okafka.xml:TRUE'),
-    'protobuf.field.value.uint32': (lambda number: b'\x08' + kafkarecords.unsigned(number), assigned('protobuf')),
+    'protobuf.field.value.uint32': (as_protobuf, assigned('protobuf')),
     'kafka.avro.long': (lambda number: b'\0\0\0\0\1' + kafkarecords.varint(number), '-n'),
     'kafka.record.value.number': (lambda number: number.to_bytes(8, 'big'), '-okafka.value_format:int64'),
 }
@@ -174,6 +183,7 @@ def test_records_that_the_tree_lacks_are_still_listed(fetch):
 def test_expert_information_lists_what_the_tree_omits(fetch):
     assert REMEDY in kafkatest.tshark('-r', fetch(2000), LIMIT, '-qzexpert')
     assert REMEDY in kafkatest.tshark('-r', fetch(720), LIMIT, JSON, '-qzexpert')
+    assert 'Fetch' in kafkatest.tshark('-r', fetch(400, size=1), LIMIT, '-Ykafka.expert.too_many_items')
     assert REMEDY not in kafkatest.tshark('-r', fetch(720), LIMIT, '-qzexpert')
 
 
@@ -181,7 +191,7 @@ def test_a_warning_says_where_filters_stop(fetch):
     path = fetch(800, lambda number: b'{"id":%-993d}' % number)
     text, warnings = kafkatest.tshark('-r', path, LIMIT, JSON, '-Ycount(json.value.number) == 640', stderr=True)
     assert 'Fetch' in text and 'left out of filters' in warnings
-    assert 'see only the first 640000 bytes' in kafkatest.tshark('-r', path, LIMIT, JSON, '-qzexpert,warn')
+    assert 'see only the first 0.64 MB' in kafkatest.tshark('-r', path, LIMIT, JSON, '-qzexpert,warn')
 
 
 @pytest.mark.parametrize(
@@ -198,6 +208,34 @@ def test_a_dissector_runs_only_for_its_fields_and_those_of_its_callees(fetch, tm
         DissectorTable.get("kafka.topic"):add("t", order)""")
     text = kafkatest.tshark('-r', fetch(2000), LIMIT, '-X', f'lua_script:{script}', '-Y', condition)
     assert 'Fetch' in text and text.count('called') == calls
+
+
+def test_a_script_knows_its_topic_and_keeps_its_own_values(fetch, tmp_path):
+    kafkatest.require_lua()
+    (script := tmp_path / 'order.lua').write_text("""
+        local order, topic = Proto("order", "Order"), Field.new("kafka.topic_name")
+        local place, host = ProtoField.string("order.place"), ProtoField.ipv4("order.host")
+        order.fields = {place, host}
+        function order.dissector(bytes, pinfo, tree)
+            tree:add(place, bytes(), topic().value .. pinfo.src_port)
+            tree:add(host, bytes(0, 4), ByteArray.new("0a010203"):tvb()():ipv4())
+        end
+        DissectorTable.get("kafka.topic"):add("t", order)""")
+    found = kafkatest.fields(fetch(2000), ['order.place', 'order.host'], LIMIT, '-X', f'lua_script:{script}')[-1]
+    assert found == [['t9092'] * 2000, ['10.1.2.3'] * 2000]
+
+
+def test_the_fields_of_a_protobuf_schema_are_all_there(fetch, tmp_path):
+    (folder := tmp_path / 'protos').mkdir()
+    (folder / 'order.proto').write_text('syntax = "proto3"; message Order { int32 id = 1; }')
+    options = [
+        f'-ouat:protobuf_search_paths:"{folder}","TRUE"',
+        '-oprotobuf.preload_protos:TRUE',
+        '-oprotobuf.pbf_as_hf:TRUE',
+        assigned('protobuf', 'Order'),
+    ]
+    path = fetch(12000, as_protobuf)
+    assert kafkatest.fields(path, ['pbf.Order.id'], LIMIT, *options)[-1] == [numbers(12000)]
 
 
 @pytest.mark.parametrize(('count', 'is_whole'), [(120, True), (240, False)])

@@ -27,7 +27,16 @@ CASES = {
     'headers of one record': (b'', HEADERS * 400, 1, 50, ['-V', TENTH], 500, 'the remaining records are not shown'),
     'referenced items': (b'', HEADERS, 100, 2000, ['-Ykafka.record.header.key', TENTH], 600, LOST),
     'referenced items of values': (DENSE, (), 100, 300, ['-Yjson.value.number', JSON, TENTH], 700, LOST),
-    'bytes of values': (b'["%2000d"]' % 1, (), 100, 1000, ['-Yjson.key', JSON, TENTH], 700, 'first 6400000 bytes'),
+    'long referenced items': (
+        b'{"%1000d":%s}' % (1, DENSE),
+        (),
+        10,
+        300,
+        ['-Yjson.path_with_value', JSON, TENTH],
+        1200,
+        LOST,
+    ),
+    'bytes of values': (b'["%2000d"]' % 1, (), 100, 1000, ['-Yjson.key', JSON, TENTH], 700, 'first 6.4 MB'),
     'one value': (b'[' + b'1,' * 150000 + b'1]', (), 1, 50, ['-Yjson.key', JSON, TENTH], 400, 'is too large'),
     'records': (b'', (), 20000, 1000, ['-Ykafka.record.key'], 700, LOST),
 }
