@@ -29,6 +29,7 @@
 /* These are percentages of gui.max_tree_items. */
 #define SAMPLE        3   /* The first records have all details, so that the user sees which fields there are. */
 #define WINDOW_VALUES 25  /* More decoded values would make a click take seconds. */
+#define SHOWN_RECORDS 30  /* This counts records. If they are small, half of the memory remains for a filter. */
 #define DETAILED      90  /* Records that need no more than this are shown whole. */
 #define WITH_HEADERS  290 /* If the records would need more, each header gets a single line. */
 #define VISIBLE       300 /* These items take less than 2 GB. */
@@ -189,7 +190,7 @@ values_give_way(const plan *p, packet_info *pinfo, uint64_t remaining)
 static level
 level_for_display(plan *p, packet_info *pinfo)
 {
-    if (p->items > share(DETAILED) && weight(p) > share(VISIBLE))
+    if (p->items > share(DETAILED) && (weight(p) > share(VISIBLE) || p->records >= share(SHOWN_RECORDS)))
         return NO_RECORDS;
     if (keeps_details() || p->level >= ONLY_LINES)
         return p->level;

@@ -22,7 +22,7 @@ LOST = 'the remaining ones are not shown and filters miss them'
 # A case has the value and the headers of each record, the number of records in a batch, the number of batches, the
 # options, the cap in MB, and the expected sentence. Without its limit, each would need several times the cap.
 CASES = {
-    'visible items': (b'v' * 200, (), 1000, 3000, ['-V'], 2000, 'the remaining records are not shown'),
+    'visible items': (b'v' * 200, HEADERS[:10], 1000, 3000, ['-V'], 2000, 'the remaining records are not shown'),
     'visible headers': (b'', HEADERS, 100, 1000, ['-V', TENTH], 500, 'the remaining records are not shown'),
     'headers of one record': (b'', HEADERS * 400, 1, 50, ['-V', TENTH], 500, 'the remaining records are not shown'),
     'referenced items': (b'', HEADERS, 100, 2000, ['-Ykafka.record.header.key', TENTH], 600, LOST),

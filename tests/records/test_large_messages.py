@@ -177,6 +177,7 @@ def test_fields_that_have_given_way_are_the_same(fetch, count):
 def test_records_that_the_tree_lacks_are_still_listed(fetch):
     text = tree_of(fetch(8000), LIMIT, '-zkafka,records')
     assert f'the remaining records are not shown, but filters find them; {REMEDY}' in text
+    assert len(re.findall(r' Record\[', text)) == 3000
     assert re.findall(r'"key":"k(\d+)"', text) == numbers(8000)
 
 

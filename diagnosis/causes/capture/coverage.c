@@ -254,8 +254,7 @@ on_unreadable(const kafka_event *event)
     static const char size_advice[] =
         "If the broker accepts requests of this size, raise the preference kafka.max_message_size to its "
         "socket.request.max.bytes with tshark's option -o kafka.max_message_size:BYTES; give it to kafkashark after "
-        "--. "
-        "Otherwise the request is too large for the broker, or these bytes are not the size of a request.";
+        "--. Otherwise the request is too large for the broker, or these bytes are not the size of a request.";
     const kafka_connection *connection = event->connection;
     kafka_occurrence found = kafka_occurrence_at(event, &malformed);
 
