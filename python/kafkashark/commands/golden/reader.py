@@ -102,8 +102,7 @@ class Reader:
             fresh += elements[taken:]
             if self._length - packet_start > LARGE_PACKET:
                 self._show_to_selector(fresh)
-                for element in fresh:
-                    self._fold(element)
+                self._fold(fresh)
                 fresh = []
             while self._entries and not (self._entries[0].is_waiting or self._entries[0].is_deferred):
                 yield self._entries.popleft()
@@ -114,15 +113,25 @@ class Reader:
             for element in elements:
                 self._selector.add_element(element)
 
-    def _fold(self, element: Element) -> None:
-        name = element.get('name', '')
-        if name == 'kafka':
-            self._may_have_secrets = False
-        elif name in secrets.SIGNS:
-            self._may_have_secrets |= secrets.is_sign_of_secrets(element)
-        elif len(element) and not self._may_have_secrets and is_foldable(element):
-            self._prepare(element)
-            tree.fold(element)
+    def _fold(self, elements: list[Element]) -> None:
+        """The elements are in the order of their ends. Those within another one are folded as a part of it."""
+        parents = []
+        for element in elements:
+            name = element.get('name', '')
+            if name == 'kafka':
+                self._may_have_secrets = False
+            elif name in secrets.SIGNS:
+                self._may_have_secrets |= secrets.is_sign_of_secrets(element)
+            elif len(element) and not self._may_have_secrets:
+                parents.append(element)
+        outermost: list[Element] = []
+        within: set[Element] = set()
+        for element in reversed(parents):
+            if element not in within and is_foldable(element):
+                outermost.append(element)
+                within = set(element.iter())
+        for element in reversed(outermost):
+            tree.fold(element, self._prepare(element)[0])
 
     def _prepare(self, element: Element) -> tuple[Items, bool]:
         """Conceal the secrets of a message or of a part of one. Return its items, and whether it must be deferred."""
