@@ -68,7 +68,7 @@ is_marked(int hf)
     return hf >= 0 && proto_registrar_get_nth((unsigned)hf)->ref_type != HF_REF_TYPE_NONE;
 }
 
-/* These call no other dissector and have no tap, unless a script extends them. */
+/* These have no tap, and is_referenced() knows all their protocols, unless a script extends them. */
 static bool
 is_self_contained(dissector_handle_t handle)
 {
@@ -87,8 +87,9 @@ is_referenced(dissector_handle_t handle, usage *used)
 
     if (is_marked(dissector_handle_get_protocol_index(handle)) || is_marked(hf_text_only))
         return true;
-    if (is_self_contained(handle))
-        return is_marked(proto_get_id_by_filter_name("protobuf_json"));
+    if (is_self_contained(handle)) /* JSON shows what it cannot parse as lines of text */
+        return is_marked(proto_get_id_by_filter_name("protobuf_json")) ||
+               is_marked(proto_get_id_by_filter_name("data-text-lines"));
     if (!known->knows_references)
         known->has_other_references = kafka_refers_to_other_protocols();
     known->knows_references = true;

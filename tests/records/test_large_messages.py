@@ -211,6 +211,11 @@ def test_a_dissector_runs_only_for_its_fields_and_those_of_its_callees(fetch, tm
     assert 'Fetch' in text and text.count('called') == calls
 
 
+def test_a_filter_finds_the_text_that_is_not_json(fetch):
+    path = fetch(2000, lambda number: b'oops' if number == 1999 else as_json(number))
+    assert 'Fetch' in kafkatest.tshark('-r', path, LIMIT, assigned('json'), '-Ydata-text-lines contains "oops"')
+
+
 def test_a_script_knows_its_topic_and_keeps_its_own_values(fetch, tmp_path):
     kafkatest.require_lua()
     (script := tmp_path / 'order.lua').write_text("""
