@@ -51,12 +51,13 @@ kafka_needs_no_escapes(const char *text, size_t length)
 /**
  * proto_item_set_text() without a format. A label that fits is copied, which costs a fraction of printf, if Wireshark
  * would store it as it is. Version 4.0 always does. Later ones escape all but printable characters, and 4.6 also notes
- * where the value begins, which does not matter if the tree is only printed.
+ * where the value begins, which does not matter if the tree is only printed. The records of a large packet do without
+ * that too, because the escaped copy would double the memory of their labels.
  */
 static inline void
 kafka_set_label(proto_item *item, const char *text)
 {
-    size_t length = KAFKA_WIRESHARK < 402 || kafka_prints_text ? strlen(text) : SIZE_MAX;
+    size_t length = KAFKA_WIRESHARK < 402 || kafka_omitted_items ? strlen(text) : SIZE_MAX;
 
     if (item && PTREE_DATA(item)->visible && PITEM_FINFO(item) && !proto_item_is_hidden(item) &&
         length < ITEM_LABEL_LENGTH && (KAFKA_WIRESHARK < 402 || kafka_needs_no_escapes(text, length)))

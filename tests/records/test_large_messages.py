@@ -103,7 +103,7 @@ def test_every_record_keeps_its_line_offset_key_value_and_headers(fetch, shape):
     assert 'Path with value: /id:0]' in tree and f'are not shown, but filters find them; {REMEDY}' in tree
 
 
-@pytest.mark.parametrize(('count', 'options'), [(720, []), (320, [JSON])])
+@pytest.mark.parametrize(('count', 'options'), [(720, []), (324, [JSON])])
 def test_a_message_that_just_fits_has_all_details(fetch, count, options):
     path = fetch(count, size=count)
     assert tree_of(path, LIMIT, *options) == tree_of(path, *options)
