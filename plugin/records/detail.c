@@ -180,9 +180,9 @@ keeps_details(void)
 static bool
 values_give_way(const plan *p, packet_info *pinfo, uint64_t remaining)
 {
-    uint64_t bytes = kafka_value_bytes(pinfo), cost = MAX(p->value_items, bytes / 2);
+    uint64_t cost = MAX(p->value_items, kafka_value_bytes(pinfo) / 2);
 
-    if (bytes > kafka_subdissector_limit() || p->items + remaining * LEAST_DETAILED > share(DETAILED))
+    if (p->items + remaining * LEAST_DETAILED > share(DETAILED))
         return true;
     return !kafka_is_tshark() && cost > field->sample && cost + cost / p->records * remaining > share(WINDOW_VALUES);
 }

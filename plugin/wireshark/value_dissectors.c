@@ -183,10 +183,10 @@ kafka_call_for_value(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinf
 
     bool is_private = is_visible && PTREE_DATA(tree)->pinfo != pinfo;
     if (is_private || !kafka_has_field_readers(tree) || !is_referenced(handle, used))
-        return !is_visible;
+        return true;
     if (kafka_check_value_bytes(pinfo, tree, tvb, 0, used->bytes) && KAFKA_USES_INTERNALS)
         call_for_fields(handle, tvb, pinfo, tree, data);
     else
         kafka_warn_once(KAFKA_MISSING_FIELDS, pinfo);
-    return !is_visible;
+    return true;
 }

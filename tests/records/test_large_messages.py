@@ -120,6 +120,17 @@ def test_decoded_values_give_way_before_lengths(fetch):
     assert 'later keys and values (such as JSON members) are not shown' in tree
 
 
+def test_long_json_values_take_nothing_from_the_values_that_the_plugin_decodes(fetch):
+    def json_and_avro(number):
+        return b'{"id":%-993d}' % number if number % 2 else b'\0\0\0\0\1' + kafkarecords.varint(number)
+
+    tree = tree_of(fetch(200, json_and_avro), LIMIT, JSON)
+    assert re.findall(r'^ +id: (\d+)$', tree, re.MULTILINE) == numbers(200)[::2]
+    assert tree.partition('FetchResponse')[2].count('/id:') == 20  # other dissectors get 20,000 bytes at this limit
+    assert tree.count('(Note/Undecoded): In this large frame, the fields of this key or value') == 80
+    assert 'Data (' not in tree  # a dump of each value would take 63 lines
+
+
 def test_the_records_of_later_partitions_count_in_advance(fetch):
     assert tree_of(fetch(1000), LIMIT).count(' offsetDelta: ') < 50
 
