@@ -40,6 +40,27 @@ def test_an_error_that_an_omitted_element_may_resolve_is_not_reported_as_final(t
     assert 'incomplete' in run(cluster(tmp_path / 'a.pcap', NO_LEADER, 0), '--stable', LIMIT, status=2)[1]
 
 
+def test_a_fetch_response_that_lacks_partitions_is_refused(tmp_path):
+    client = (traffic := Traffic()).connect()
+    client.ask('Fetch', 11, Topics=[{'Topic': 't', 'Partitions': [{'Partition': 0}]}])
+    partitions = [{'PartitionIndex': index, 'Records': batch([record(0, None, b'v')])} for index in range(800)]
+    client.answer(Responses=[{'Topic': 't', 'Partitions': [*partitions, {'PartitionIndex': 800, 'ErrorCode': 29}]}])
+    traffic.write(path := tmp_path / 'a.pcap')
+    assert 'TOPIC_AUTHORIZATION_FAILED' in run(path, '--stable')[0]
+    assert 'incomplete' in run(path, '--stable', LIMIT, status=2)[1]
+
+
+@pytest.mark.parametrize(('api', 'status'), [('Fetch', 2), ('Produce', 0)])
+def test_omitted_committed_offsets_matter_only_to_a_text_with_fetches(tmp_path, api, status):
+    client = (traffic := Traffic()).connect()
+    client.ask('OffsetFetch', 5, GroupId='g', Topics=None)
+    client.answer(Topics=[{'Name': 't', 'Partitions': [{'PartitionIndex': index} for index in range(2000)]}])
+    client.fetch(5)
+    client.produce(batch([record(0, None, b'v')]))
+    traffic.write(path := tmp_path / 'a.pcap')
+    assert ('incomplete' in run(path, '--stable', '--api', api, LIMIT, status=status)[1]) == bool(status)
+
+
 def test_a_crowded_tree_still_has_the_errors(tmp_path):
     tree = kafkatest.tshark('-r', str(cluster(tmp_path / 'a.pcap', NO_LEADER)), LIMIT, '-Okafka')
     assert f'Name: topic-{TOPICS - 1}' in tree and f'Name: topic-{TOPICS - 2}' not in tree

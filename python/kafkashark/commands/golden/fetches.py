@@ -9,6 +9,8 @@ import math
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
+from kafkashark.base.program import Failure
+
 from . import tree
 from .records import is_remarkable
 from .requests import number
@@ -72,6 +74,10 @@ def is_rebalance(exchange: Exchange) -> bool:
     if exchange.api.endswith('GroupHeartbeat'):
         return any(field.name == PARTITION for field in exchange.response.walk()) if exchange.response else False
     return exchange.api in ('JoinGroup', 'SyncGroup')
+
+
+def is_cut(message: Field) -> bool:
+    return tree.lacks_successes(message) or tree.lacks_elements(message)
 
 
 def forgotten(request: Field) -> Iterator[Key]:
@@ -158,6 +164,7 @@ class Fetches:
         self._partitions: dict[Key, Partition] = collections.defaultdict(Partition)
         self._time = self._rebalanced_at = 0  # the first is that of the current request
         self._group = ''  # of the last rebalance
+        self._is_incomplete = False  # the plugin has left out partitions that may explain an offset
         self._connections: dict[str, Connection] = collections.defaultdict(Connection)  # by stream
         self._starting: Shelved[tuple[int, Field, list[Start]]] = Shelved(shelf)
 
@@ -183,11 +190,13 @@ class Fetches:
             self._rebalanced_at = max(self._rebalanced_at, answered_at)  # a client fetches on until the response
             self._group = exchange.request.get('GroupId') if exchange.request else self._group
         elif exchange.api == 'OffsetFetch' and exchange.response:
+            self._is_incomplete |= is_cut(exchange.response)
             for key, struct in partitions(exchange.response):
                 partition, committed = self._partition(key), number(struct.get('CommittedOffset'))
                 if partition.looked_up_at < self._rebalanced_at and committed is not None:
                     partition.committed, partition.looked_up_at = committed, answered_at
         elif exchange.api == 'OffsetForLeaderEpoch' and exchange.request:
+            self._is_incomplete |= is_cut(exchange.request)
             for key, _ in partitions(exchange.request):
                 for cursor in self._partition(key).cursors.values():
                     cursor.is_validated = True
@@ -246,6 +255,8 @@ class Fetches:
         """
         started: set[tuple[Key, int]] = set()
         for time, request, starts in self._starting:
+            if self._is_incomplete:
+                raise Failure(tree.INCOMPLETE)
             labels = {}
             for key, offset, is_new, is_jump, former_stream in starts:
                 is_seek = is_jump and (former_stream is None or self._connections[former_stream].fetched_at < time)
