@@ -132,7 +132,10 @@ copy_referenced(const epan_dissect_t *side, proto_tree *tree, tvbuff_t *original
         tvbuff_t *tvb = original ? original : field->ds_tvb;
         bool has_bytes = tvb && (!original || field->ds_tvb == side->tvb) && field->length >= 0 &&
                          tvb_bytes_exist(tvb, field->start, field->length);
-        proto_item_set_hidden(add_copy(tree, field, tvb, has_bytes ? field->start : 0, has_bytes ? field->length : 0));
+        proto_item *copy = add_copy(tree, field, tvb, has_bytes ? field->start : 0, has_bytes ? field->length : 0);
+        proto_item_set_hidden(copy);
+        if (copy && PITEM_FINFO(copy) && !field->rep) /* -e prints a protocol's label only if it has one */
+            PITEM_FINFO(copy)->rep = NULL;
         PTREE_DATA(tree)->count = count;
         copies += 1 + (unsigned)(size_of_value(field) / KAFKA_BYTES_OF_ITEM);
     }
