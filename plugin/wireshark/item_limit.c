@@ -17,6 +17,8 @@ kafka_warn_once(kafka_missing what, const packet_info *pinfo)
 {
     static const char *const texts[] = {
         [KAFKA_MISSING_FIELDS] = "some records or array elements are left out of filters and output",
+        [KAFKA_MISSING_VALUE_FIELDS] =
+            "the fields within some keys and values (such as JSON members) are left out of filters and output",
         [KAFKA_MISSING_RECORDS] = "some records are not printed, although filters and -e see them",
         [KAFKA_MISSING_DETAILS] = "some details of records are not printed, although filters and -e see them",
         [KAFKA_MISSING_EXPERT_INFOS] = "the dissectors of some keys and values add no expert infos",
@@ -28,7 +30,8 @@ kafka_warn_once(kafka_missing what, const packet_info *pinfo)
     has_warned[what] = true;
     ws_log(KAFKA_LOG_DOMAIN, LOG_LEVEL_WARNING,
            "Frame %u has too many items: %s. This may apply to later frames too. Raise the limit, for example with "
-           "-o gui.max_tree_items:%" PRIu64,
+           "-o gui.max_tree_items:%" PRIu64 ", which can take gigabytes of memory. The command \"kafkashark records\" "
+           "lists all records with much less.",
            pinfo->num, texts[what], MIN((uint64_t)prefs.gui_max_tree_items * 10, INT32_MAX));
 }
 

@@ -36,6 +36,7 @@ bool kafka_tree_is_nearly_full(const proto_tree *tree);
 
 typedef enum {
     KAFKA_MISSING_FIELDS,
+    KAFKA_MISSING_VALUE_FIELDS,
     KAFKA_MISSING_RECORDS,
     KAFKA_MISSING_DETAILS,
     KAFKA_MISSING_EXPERT_INFOS,

@@ -111,7 +111,7 @@ wants_layers(const proto_tree *tree)
 static void
 add_too_large(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
 {
-    kafka_warn_once(KAFKA_MISSING_FIELDS, pinfo);
+    kafka_warn_once(KAFKA_MISSING_VALUE_FIELDS, pinfo);
     kafka_add_loss(tree, pinfo, tvb, 0,
                    "This key or value is too large for its dissector, so its fields are not shown and filters miss "
                    "them" KAFKA_RECORDS_REMEDY);
@@ -187,6 +187,6 @@ kafka_call_for_value(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinf
     if (kafka_check_value_bytes(pinfo, tree, tvb, 0, used->bytes) && KAFKA_USES_INTERNALS)
         call_for_fields(handle, tvb, pinfo, tree, data);
     else
-        kafka_warn_once(KAFKA_MISSING_FIELDS, pinfo);
+        kafka_warn_once(KAFKA_MISSING_VALUE_FIELDS, pinfo);
     return true;
 }
