@@ -34,6 +34,9 @@ void kafka_set_decode_as_topic(packet_info *pinfo, const char *topic);
 /** Is any dissector assigned, so that records have to be decoded? */
 bool kafka_topic_dissectors_are_chosen(void);
 
+/** Would another dissector get this key or value, judging by the preferences and by its first and last bytes? */
+bool kafka_may_go_to_dissector(const kafka_reader *r, const kafka_value *value, bool is_key);
+
 /** Must records be opened for them? For the preferences for JSON and XML, only if something refers to those. */
 bool kafka_topic_dissectors_are_wanted(proto_tree *tree);
 

@@ -151,32 +151,42 @@ kafka_show_record_text(kafka_reader *r, proto_tree *tree, kafka_role role, const
 }
 
 /* In hex if it is not text: a string would end at a NUL byte, and lose what is not UTF-8. */
-static const char *
-text_of(kafka_reader *r, const kafka_value *part)
+static void
+append_text_of(GString *text, kafka_reader *r, const kafka_value *part)
 {
-    kafka_value cut = { .offset = part->offset, .length = MIN(part->length, (int32_t)LARGE_DATA) };
+    int32_t length = MIN(part->length, (int32_t)LARGE_DATA);
 
-    if (cut.length <= 0)
-        return "";
+    if (length <= 0)
+        return;
 
-    const uint8_t *bytes = kafka_bytes_at(r, cut.offset, cut.length);
-    if (kafka_is_text(bytes, (size_t)cut.length))
-        return kafka_string_of(r, &cut);
+    const uint8_t *bytes = kafka_bytes_at(r, part->offset, length);
+    if (kafka_is_text(bytes, (size_t)length)) {
+        g_string_append_len(text, (const char *)bytes, length);
+        return;
+    }
 
-    char *hex = wmem_alloc(r->pinfo->pool, sizeof "0x" + 2 * (size_t)cut.length);
-    *bytes_to_hexstr(g_stpcpy(hex, "0x"), bytes, (size_t)cut.length) = '\0';
-    return hex;
+    size_t start = g_string_append(text, "0x")->len;
+    bytes_to_hexstr(g_string_set_size(text, start + 2 * (size_t)length)->str + start, bytes, (size_t)length);
 }
 
 void
 kafka_show_header_pair(kafka_reader *r, proto_tree *tree, const kafka_value *key, const kafka_value *value)
 {
-    if (!kafka_wants_hidden(tree, hf_header_pair))
+    bool is_only_item = is_visible(tree) && kafka_omitted_items == KAFKA_OMITS_HEADER_FIELDS;
+
+    if (!is_only_item && !kafka_wants_hidden(tree, hf_header_pair))
         return;
 
-    const char *pair =
-        wmem_strconcat(r->pinfo->pool, text_of(r, key), value->length < 0 ? "" : "=", text_of(r, value), NULL);
-    proto_item_set_hidden(proto_tree_add_string(tree, hf_header_pair, r->tvb, (int)key->offset, 0, pair));
+    static GString *pair; /* The item copies it; a copy in the packet's pool would double the memory. */
+    pair = pair ? g_string_truncate(pair, 0) : g_string_new(NULL);
+    append_text_of(pair, r, key);
+    if (value->length >= 0)
+        append_text_of(g_string_append_c(pair, '='), r, value);
+
+    proto_item *item = proto_tree_add_string(tree, hf_header_pair, r->tvb, (int)key->offset,
+                                             is_only_item ? (int)(r->offset - key->offset) : 0, pair->str);
+    if (!is_only_item)
+        proto_item_set_hidden(item);
 }
 
 /* ------------------------------------------------------------------------------------------------------- checksums */

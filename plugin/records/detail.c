@@ -21,7 +21,6 @@
 #include "values/registry.h"
 #include "wireshark/item_limit.h"
 #include "wireshark/passes.h"
-#include "wireshark/subdissector.h"
 #include "wireshark/value_dissectors.h"
 
 #define PLAN_KEY UINT32_C(0xffffff00) /* key of the packet data */
@@ -60,11 +59,13 @@ typedef struct {
     uint64_t items, value_items; /* in a visible tree; the latter are among the former */
     uint64_t unseen_items;       /* which only filters, columns and -e need */
     uint64_t wire_bytes, bytes, batches, records;
+    uint64_t foreign_bytes; /* of the keys and values after the sample that other dissectors would get */
+    uint64_t pairs;         /* headers that have a single item */
     uint64_t items_at_level, records_at_level; /* when the current level began */
     uint64_t expected_records;                 /* by the end of the message that `counted` has */
     const tvbuff_t *counted;
     unsigned notes;
-    bool has_lost_records, knows_readers, has_readers;
+    bool counts_foreign_bytes, has_lost_records, knows_readers, has_readers;
 } plan;
 
 /* The records field that is being dissected. */
@@ -159,11 +160,11 @@ remaining_records(plan *p)
     return MIN(MAX(p->expected_records, p->records) - p->records, field->budget->records);
 }
 
-/* Decoded values count twice, for the memory of their parsers. */
+/* Decoded values count twice, for the memory of their parsers. A header's pair has no label, and counts less. */
 static uint64_t
 weight(const plan *p)
 {
-    return p->items + p->value_items + p->bytes / KAFKA_BYTES_OF_ITEM;
+    return p->items + p->value_items - MIN(p->pairs, p->items) * 2 / 5 + p->bytes / KAFKA_BYTES_OF_ITEM;
 }
 
 /* A golden text and the wire view would be wrong without the details. */
@@ -248,15 +249,18 @@ has_room_for_filters(const plan *p)
 static bool
 is_too_large_to_show(const plan *p)
 {
-    return (p->records + 2 * p->batches) * LEAST_DETAILED > share(DETAILED) ||
-           (p->bytes > kafka_subdissector_limit() && kafka_topic_dissectors_are_chosen());
+    uint64_t value_items = p->foreign_bytes * 3 / 4; /* as in JSON with short keys and values */
+
+    return (p->records + 2 * p->batches) * LEAST_DETAILED + value_items > share(DETAILED) ||
+           (value_items > share(WINDOW_VALUES) && !kafka_is_tshark());
 }
 
 static G_GNUC_NO_INLINE bool
 admit_after_sample(plan *p, const kafka_reader *r, proto_tree *tree, bool is_batch)
 {
-    if (kafka_topic_dissectors_are_chosen()) /* also without such a filter, for the window's tree and its list */
-        kafka_check_value_bytes(r->pinfo, tree, r->tvb, r->offset, p->bytes);
+    p->counts_foreign_bytes = kafka_topic_dissectors_are_chosen();
+    if (p->foreign_bytes > 0) /* also without such a filter, for the window's tree and its list */
+        kafka_check_value_bytes(r->pinfo, tree, r->tvb, r->offset, p->foreign_bytes);
     if (!has_room_for_filters(p))
         return false;
     if (is_visible(tree))
@@ -288,10 +292,17 @@ kafka_admit_record(const kafka_reader *r, proto_tree *tree, bool is_batch)
     return true;
 }
 
-void
-kafka_count_record_bytes(const kafka_value *value)
+static inline uint32_t
+length_of(const kafka_value *value)
 {
-    field->plan->bytes += (uint32_t)MAX(value->length, 0);
+    return (uint32_t)MAX(value->length, 0);
+}
+
+void
+kafka_count_record_header(const kafka_value *key, const kafka_value *value)
+{
+    field->plan->bytes += length_of(key) + length_of(value);
+    field->plan->pairs += field->plan->level == ONLY_LINES;
 }
 
 /* ----------------------------------------------------------------------------------------------- what has given way */
@@ -370,7 +381,9 @@ kafka_decode_record_part(kafka_reader *r, proto_tree *tree, kafka_role role, con
     record_part what = { r, role, key, part };
     plan *p = field->plan;
 
-    kafka_count_record_bytes(part);
+    p->bytes += length_of(part);
+    if (G_UNLIKELY(p->counts_foreign_bytes) && kafka_may_go_to_dissector(r, part, role == KAFKA_RECORD_KEY))
+        p->foreign_bytes += length_of(part);
     if (G_LIKELY(p->level == ALL_DETAILS || !tree)) {
         take_count(p, tree);
         uint64_t before = p->items;

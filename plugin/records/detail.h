@@ -30,8 +30,8 @@ void kafka_add_record_items(const kafka_reader *r, proto_tree *tree, kafka_recor
  */
 bool kafka_admit_record(const kafka_reader *r, proto_tree *tree, bool is_batch);
 
-/** Counts the bytes of a key, a value or a header, of which their item has a copy. */
-void kafka_count_record_bytes(const kafka_value *value);
+/** Counts a header's bytes, of which its items have a copy. */
+void kafka_count_record_header(const kafka_value *key, const kafka_value *value);
 
 /**
  * Takes the records from the reader's offset to its end, for which there is no room. If only the display lacks room,

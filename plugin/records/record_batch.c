@@ -140,10 +140,10 @@ handle_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_valu
         b->header_key = *value;
         break;
     case KAFKA_RECORD_HEADER_VALUE:
-        kafka_count_record_bytes(&b->header_key);
-        kafka_count_record_bytes(value);
+        kafka_count_record_header(&b->header_key, value);
         kafka_show_header_pair(r, tree, &b->header_key, value);
-        kafka_show_text(value->item, r, value);
+        if (value->item != tree)
+            kafka_show_text(value->item, r, value);
         kafka_show_record_text(r, tree, role, value);
         break;
     default:

@@ -207,11 +207,11 @@ struct_element(kafka_reader *r, open_item *open, const kafka_struct *structure, 
     r->structure = structure;
     if (json)
         kafka_open_json(json, NULL, false);
-    if (is_visible(tree))
+    if (is_visible(tree) && kafka_omitted_items < KAFKA_OMITS_HEADER_FIELDS)
         visible_element(r, tree, structure, i, is_only);
     else {
         open_item element = { .tree = tree };
-        if (tree && proto_field_is_referenced(tree, *structure->hf))
+        if (kafka_wants_item(tree, *structure->hf, KAFKA_OMITS_HEADER_FIELDS))
             element = kafka_open_struct(r, tree, *structure->hf, *structure->ett);
         r->summary = NULL;
         structure->dissect(r, element.tree);

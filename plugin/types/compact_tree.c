@@ -177,7 +177,7 @@ compact(proto_node *node, field_kind kind, bool joins)
     if (joins && shown > 1)
         join_numbers(node);
     for (proto_node *child = visible_from(node->first_child); joins && child; child = visible_from(child->next))
-        if (kind_of(child) != FOREIGN)
+        if (kind_of(child) != FOREIGN && kind != ARRAY) /* the headers of a large packet are too many for labels */
             kafka_label_field(child);
     return false;
 }

@@ -30,7 +30,7 @@ typedef enum {
     KAFKA_OMITS_NOTHING,
     KAFKA_OMITS_HIDDEN,
     KAFKA_OMITS_DETAILS,       /* such as the numbers and lengths in a record or in the header of a batch */
-    KAFKA_OMITS_HEADER_FIELDS, /* the key and the value of a record's header, which its line shows too */
+    KAFKA_OMITS_HEADER_FIELDS, /* all items of a record's header except kafka.record.header.pair */
 } kafka_item_omission;
 
 /** This follows from kafka_prints_text, but records/detail.c raises it within the records of a large packet. */

@@ -13,6 +13,7 @@ import kafkatest
 
 TENTH = '-ogui.max_tree_items:100000'  # of all these limits
 JSON = '-okafka.json:TRUE'
+COMPACT = '-okafka.compact_tree:TRUE'
 SECONDS = 100
 NOISE = random.Random(1).randbytes(200)  # keeps the data below the limit of the compression ratio
 DENSE = b'[' + b'1,' * 1000 + b'1]'
@@ -24,6 +25,7 @@ LOST = 'the remaining ones are not shown and filters miss them'
 CASES = {
     'visible items': (b'v' * 200, HEADERS[:10], 1000, 3000, ['-V'], 2000, 'the remaining records are not shown'),
     'visible headers': (b'', HEADERS, 100, 1000, ['-V', TENTH], 500, 'the remaining records are not shown'),
+    'compact headers': (b'', HEADERS, 100, 1000, ['-V', TENTH, COMPACT], 500, 'the remaining records are not shown'),
     'headers of one record': (b'', HEADERS * 400, 1, 50, ['-V', TENTH], 500, 'the remaining records are not shown'),
     'referenced items': (b'', HEADERS, 100, 2000, ['-Ykafka.record.header.key', TENTH], 600, LOST),
     'referenced items of values': (DENSE, (), 100, 300, ['-Yjson.value.number', JSON, TENTH], 700, LOST),

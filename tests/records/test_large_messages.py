@@ -82,7 +82,7 @@ SHAPES = {
     'plain': {},
     'compressed': {'codec': kafkarecords.GZIP},
     'one header': {'headers': 1},
-    'six headers': {'headers': 6},
+    'ten headers': {'headers': 10},
     'a batch for each': {'size': 1, 'codec': kafkarecords.GZIP},
     'format 0': {'form': messages_of},
     'format 0, compressed': {'form': messages_of, 'codec': kafkarecords.GZIP},
@@ -99,8 +99,19 @@ def test_every_record_keeps_its_line_offset_key_value_and_headers(fetch, shape):
         r'value: ".{6}(\d+),',
     ):
         assert re.findall(' ' + line, tree) == numbers(2000)
-    assert len(re.findall(r'Header\[\d]: h\d\W+trace', tree)) == 2000 * shape.get('headers', 0)
+    assert len(re.findall(r'(?:Header\[\d]|header as text): h\d\W+trace', tree)) == 2000 * shape.get('headers', 0)
     assert 'Path with value: /id:0]' in tree and f'are not shown, but filters find them; {REMEDY}' in tree
+
+
+@pytest.mark.parametrize('view', [['-V'], ['-V', '-okafka.compact_tree:TRUE'], ['-Tjson']], ids=' '.join)
+def test_a_header_with_a_single_item_keeps_its_whole_value(fetch, view):
+    def with_headers(part, *_):
+        headers = [(b'traceparent', b'00-%052d-01' % part[0]), (b'binary', b'\0\xff'), (b'null', None), (b'empty', b'')]
+        return kafkarecords.batch([kafkarecords.record(i, None, b'v', headers) for i in range(len(part))])
+
+    text = kafkatest.tshark('-r', fetch(2000, form=with_headers), LIMIT, *view)
+    last = text.rpartition('traceparent=')[2]
+    assert re.match(r'00-0{48}1950-01\W.*?binary=0x00ff\W.*?null(?![=\w]).*?empty=\W', last, re.DOTALL)
 
 
 @pytest.mark.parametrize(('count', 'options'), [(720, []), (324, [JSON])])
@@ -199,10 +210,24 @@ def test_expert_information_lists_what_the_tree_omits(fetch):
     assert REMEDY not in kafkatest.tshark('-r', fetch(720), LIMIT, '-qzexpert')
 
 
+def test_expert_information_lists_a_frame_whose_small_json_values_give_way(fetch):
+    path = fetch(200, lambda number: b'{"id":%d,"a":[1,2,3,4,5,6,7,8,9],"b":{"c":1,"d":2,"e":3},"f":"paid"}' % number)
+    assert REMEDY in tree_of(path, LIMIT, JSON) and REMEDY in kafkatest.tshark('-r', path, LIMIT, JSON, '-qzexpert')
+
+
+def test_values_that_no_dissector_gets_count_against_none_of_their_limits(fetch):
+    path = fetch(400, lambda number: b'\xff' * 2000)
+    assert REMEDY not in tree_of(path, LIMIT, JSON) + kafkatest.tshark('-r', path, LIMIT, JSON, '-qzexpert')
+
+
+def test_a_protocol_among_the_fields_has_one_value_for_all_records(fetch):
+    assert kafkatest.fields(fetch(800), ['json'], LIMIT, JSON)[-1] == [['json'] * 800]
+
+
 def test_a_warning_says_where_filters_stop(fetch):
     path = fetch(800, lambda number: b'{"id":%-993d}' % number)
     text, warnings = kafkatest.tshark('-r', path, LIMIT, JSON, '-Ycount(json.value.number) == 640', stderr=True)
-    assert 'Fetch' in text and 'left out of filters' in warnings
+    assert 'Fetch' in text and '(such as JSON members) are left out of filters' in warnings
     assert 'see only the first 0.64 MB' in kafkatest.tshark('-r', path, LIMIT, JSON, '-qzexpert,warn')
 
 
