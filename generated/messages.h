@@ -494,6 +494,10 @@ extern value_string_ext kafka_streams_error_values;
 /** The expert info for an error code other than 0, by its kind: "errors" in names.json. */
 kafka_expert kafka_expert_of_error(int64_t code);
 
+/** The name of an error code, its meaning, and whether clients retry; NULL if it is unknown. */
+const char *kafka_describe_error(int64_t code);
+const char *kafka_describe_legacy_error(int64_t code);
+
 void kafka_format_acl_operations(char *out, uint32_t value);
 
 #endif

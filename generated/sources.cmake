@@ -106,6 +106,7 @@ set(KAFKA_GENERATED_SOURCES
     embedded/cooperative_sticky_assignor_data.c
     embedded/sticky_assignor_data.c
     embedded/streams_assignment_info.c
+    error_meanings.c
     index.c
     legacy/legacy_compressed_message.c
     legacy/legacy_fetch_request.c

@@ -134,6 +134,7 @@ emit(const model *m, const baseline *b, const overlay *over, const names *n, con
         emit_message(g_array_index(over->layers, layer, i).message, n, o);
     emit_catalog(b, over, n, o);
     emit_index(m, n, o);
+    emit_error_meanings(n, o);
     emit_contents(m, o);
     emit_roles(n, o);
     writer *smallest = emit_smallest(m, over, n);

@@ -36,6 +36,12 @@ void emit_decisions(writer *w, const names *n);
 /** messages.h, index.c, values.c */
 void emit_index(const model *m, const names *n, output *o);
 
+/* error_meanings.c */
+/** error_meanings.c, if names.json has any. */
+void emit_error_meanings(const names *n, output *o);
+/** The declarations of its functions, for messages.h. */
+void emit_error_meaning_declarations(writer *w, const names *n);
+
 /* contents.c */
 /** contents.c */
 void emit_contents(const model *m, output *o);

@@ -115,6 +115,7 @@ messages_header(const GPtrArray *messages, const names *n)
         writer_line(w, "/** The expert info for an error code other than 0, by its kind: \"errors\" in names.json. */");
         writer_line(w, "kafka_expert kafka_expert_of_error(int64_t code);");
     }
+    emit_error_meaning_declarations(w, n);
     if (n->bits->len > 0)
         writer_blank(w);
     for (unsigned i = 0; i < n->bits->len; i++) {

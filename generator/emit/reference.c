@@ -6,6 +6,7 @@
 
 #include "reference.h"
 
+#include "names/error_meanings.h"
 #include "part.h"
 #include "sample.h"
 
@@ -144,12 +145,49 @@ emit_reference_of_overlay(writer *w, const model *m, const overlay *over)
     writer_line(w, "]");
 }
 
+/* The suffix of the error's filter kafka.expert.…, or NULL for the general one. */
+static const char *
+kind_of_error(const names *n, const error_meaning *meaning)
+{
+    for (unsigned i = 0; g_str_equal(meaning->enumeration, "error") && i < n->errors->len; i++) {
+        const value_set *kind = n->errors->pdata[i];
+        if (value_set_find(kind, meaning->name))
+            return kind->name;
+    }
+    return NULL;
+}
+
+/* Writes the errors of an enumeration under the plural of its name. */
+static void
+emit_errors(writer *w, const names *n, const char *enumeration)
+{
+    const char *separator = " ";
+
+    writer_line(w, "\"%ss\": [", enumeration);
+    for (unsigned i = 0; i < n->error_meanings->len; i++) {
+        const error_meaning *meaning = n->error_meanings->pdata[i];
+        if (!g_str_equal(meaning->enumeration, enumeration))
+            continue;
+        g_autoptr(GString) line = g_string_new(NULL);
+        add_text(line, "name", meaning->name);
+        add_text(line, "meaning", meaning->text);
+        add_text(line, "clients", meaning->reaction->sentence);
+        add_text(line, "kind", kind_of_error(n, meaning));
+        writer_line(w, "%s {\"code\": %d%s, \"retriable\": %s}", separator, meaning->code, line->str,
+                    meaning->reaction->retries ? "true" : "false");
+        separator = ",";
+    }
+    writer_line(w, "],");
+}
+
 writer *
 emit_reference(const model *m, const overlay *over, const names *n)
 {
     writer *w = writer_new();
 
     writer_line(w, "{\"comment\": \"" EMIT_MARK " from schemas/. Do not edit.\",");
+    emit_errors(w, n, "error");
+    emit_errors(w, n, "legacy_error");
     writer_line(w, "\"overlay\":");
     emit_reference_of_overlay(w, m, over);
     writer_line(w, ", \"schemas\": [");

@@ -5,6 +5,7 @@
  */
 
 #include "check.h"
+#include "error_meanings.h"
 
 #include <string.h>
 
@@ -131,6 +132,7 @@ names_check(const names *n, diag *d)
     names_check_decisions(n, d);
     for (unsigned i = 0; i < n->errors->len; i++)
         check_error_kind(n, d, n->errors->pdata[i]);
+    error_meanings_check(n, d);
     for (unsigned i = 0; i < n->info->len; i++) {
         const info_part *part = n->info->pdata[i];
         check_role(n, d, part->at, part->role);

@@ -5,6 +5,7 @@
  */
 
 #include "names.h"
+#include "error_meanings.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -104,6 +105,7 @@ names_new(void)
     n->info = g_ptr_array_new_with_free_func(free_info_part);
     n->decisions = g_ptr_array_new_with_free_func(free_decision);
     n->errors = g_ptr_array_new_with_free_func(value_set_free);
+    n->error_meanings = error_meanings_new();
     n->fields = new_table(free_entry);
     n->structs = new_table(free_entry);
     n->messages = new_table(free_entry);
@@ -125,6 +127,7 @@ names_free(names *n)
     g_ptr_array_unref(n->info);
     g_ptr_array_unref(n->decisions);
     g_ptr_array_unref(n->errors);
+    g_ptr_array_unref(n->error_meanings);
     g_hash_table_unref(n->fields);
     g_hash_table_unref(n->structs);
     g_hash_table_unref(n->messages);

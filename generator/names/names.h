@@ -95,6 +95,7 @@ typedef struct {
     GPtrArray *info;                    /* info_part*, as in the file */
     GPtrArray *decisions;               /* decision*, as in the file */
     GPtrArray *errors;                  /* value_set*, as in the file: the kinds of errors */
+    GPtrArray *error_meanings;          /* see error_meanings.h */
     /* key -> entry* */
     GHashTable *fields;                 /* role, format, filter */
     GHashTable *structs;                /* Message.Struct: the last part of its filter */

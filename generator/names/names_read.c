@@ -6,6 +6,7 @@
 
 #include "names_read.h"
 #include "check.h"
+#include "error_meanings.h"
 #include "schema/members.h"
 #include "schema/source.h"
 
@@ -297,6 +298,7 @@ read_names_member(names *n, cursor *c, const char *name)
         const char *name;
         read_member read;
     } parts[] = {
+        { "error_meanings", error_meanings_read },
         { "words", read_word },         { "roles", read_role },   { "decisions", read_decision },
         { "enums", read_enum },         { "bits", read_bits },    { "fields", read_field },
         { "structs", read_struct },     { "messages", read_message },

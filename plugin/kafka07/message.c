@@ -190,10 +190,10 @@ handle_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_valu
             set_part_field(m, role, value->number);
         break;
     case KAFKA_ERROR_CODE:
-        if (value->number != 0)
-            kafka_mark_item(
-                value->item, r->pinfo, KAFKA_ERROR_IN_RESPONSE, "%s",
-                val_to_str_ext_const((uint32_t)value->number, &kafka_legacy_error_values, "Unknown error code"));
+        if (value->number != 0 && kafka_is_marked(value->item, r->pinfo))
+            kafka_mark_error(value->item, r->pinfo, KAFKA_ERROR_IN_RESPONSE, 0,
+                             kafka_error_name(&m->builder.summary, (int16_t)value->number),
+                             kafka_describe_legacy_error(value->number));
         if (m->show_part && tree)
             show_part(m, tree, value->offset);
         break;

@@ -92,8 +92,8 @@ mark_error_code(const kafka_dissection *m, packet_info *pinfo, const kafka_value
     int severity = kafka_observing.severity_of_error ? kafka_observing.severity_of_error(pinfo, name) : 0;
     int16_t code = kafka_as_held(&kafka_replaced_codes, (int16_t)value->number);
 
-    kafka_mark_with_severity(value->item, pinfo, expert_of_error(m->exchange, code), severity,
-                             name ? name : "Unknown error code");
+    kafka_mark_error(value->item, pinfo, expert_of_error(m->exchange, code), severity, name,
+                     kafka_describe_error(code));
 }
 
 /* An error code other than 0. */

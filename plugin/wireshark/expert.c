@@ -356,9 +356,9 @@ kafka_is_marked(const proto_item *item, packet_info *pinfo)
 }
 
 static void
-mark(proto_item *item, packet_info *pinfo, kafka_expert ei, const char *text)
+mark(proto_item *item, packet_info *pinfo, kafka_expert ei, const char *text, const char *long_text)
 {
-    expert_add_info_format(pinfo, item, &experts[ei], "%s", text);
+    expert_add_info_format(pinfo, item, &experts[ei], "%s", long_text);
     if (ei != KAFKA_PARTIAL_BATCH)      /* normal at the end of a fetch: not worth a column */
         kafka_add_expert_message(item, ei, text);
     if (item && alias[ei] > 0 && kafka_wants_hidden(item, alias[ei]))
@@ -377,17 +377,20 @@ kafka_mark_item(proto_item *item, packet_info *pinfo, kafka_expert ei, const cha
     vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
     kafka_tell_expert_listener(ei, text);
-    mark(item, pinfo, ei, text);
+    mark(item, pinfo, ei, text, text);
 }
 
 void
-kafka_mark_with_severity(proto_item *item, packet_info *pinfo, kafka_expert ei, int severity, const char *text)
+kafka_mark_error(proto_item *item, packet_info *pinfo, kafka_expert ei, int severity, const char *name,
+                 const char *description)
 {
+    const char *text = name ? name : "Unknown error code";
+
     kafka_tell_expert_listener(ei, text); /* JSON is the same in one pass and in two */
 
     int configured = kafka_override_severity(info_of(ei), severity);
     TRY {
-        mark(item, pinfo, ei, text);
+        mark(item, pinfo, ei, text, description ? description : text);
     }
     FINALLY {
         info_of(ei)->severity = configured;

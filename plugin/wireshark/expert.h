@@ -130,7 +130,11 @@ bool kafka_is_marked(const proto_item *item, packet_info *pinfo);
 void kafka_mark_item(proto_item *item, packet_info *pinfo, kafka_expert ei, const char *format, ...)
     G_GNUC_PRINTF(4, 5);
 
-/** The same for an item that kafka_is_marked(), with another severity than the usual one unless `severity` is 0. */
-void kafka_mark_with_severity(proto_item *item, packet_info *pinfo, kafka_expert ei, int severity, const char *text);
+/**
+ * Marks an error code whose item kafka_is_marked(), with another severity than the usual one unless `severity` is 0.
+ * Wireshark's expert info has the description, if there is one; kafka.expert_message and the listener get the name.
+ */
+void kafka_mark_error(proto_item *item, packet_info *pinfo, kafka_expert ei, int severity, const char *name,
+                      const char *description);
 
 #endif

@@ -1,0 +1,38 @@
+/* error_meanings.h
+ * "error_meanings" in names.json: what each error code means, and whether clients retry
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_GEN_ERROR_MEANINGS_H
+#define KAFKA_GEN_ERROR_MEANINGS_H
+
+#include "names.h"
+#include "schema/members.h"
+
+/** What clients do after an error. */
+typedef struct {
+    const char *key; /* the value of "clients" */
+    const char *sentence;
+    bool retries;
+} client_reaction;
+
+typedef struct {
+    place at;
+    char *enumeration; /* error, legacy_error */
+    char *name;
+    char *text;
+    const client_reaction *reaction;
+    int code; /* set by error_meanings_check() */
+} error_meaning;
+
+/** An empty list of error_meaning*, which owns its elements. */
+GPtrArray *error_meanings_new(void);
+
+/** Reads the meanings for one enumeration of error codes. */
+void error_meanings_read(names *n, cursor *c, const char *enumeration);
+
+/** Finds the code of each meaning. Warns of a code other than 0 that has none, if its enumeration has any. */
+void error_meanings_check(const names *n, diag *d);
+
+#endif
