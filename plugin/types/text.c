@@ -14,6 +14,7 @@
 #include <wsutil/utf8_entities.h>
 
 #include "item_label.h"
+#include "labels.h"
 #include "wireshark/compat.h"
 
 /* Bytes in a label, as they are and as text: Wireshark's labels have 240 characters. */
@@ -154,6 +155,18 @@ value_name(const header_field_info *field, uint32_t number)
     if (field->display & BASE_EXT_STRING)
         return try_val_to_str_ext(number, (value_string_ext *)(uintptr_t)field->strings);
     return try_val_to_str(number, (const value_string *)field->strings);
+}
+
+bool
+kafka_is_unset(const kafka_value *value)
+{
+    if (value->number >= 0)
+        return false;
+
+    const header_field_info *field = proto_registrar_get_nth((unsigned)value->hf);
+    if (FIELD_DISPLAY(field->display) == BASE_CUSTOM)
+        return field->strings != CF_FUNC(kafka_format_offset_time);
+    return !value_name(field, (uint32_t)value->number);
 }
 
 static const char *

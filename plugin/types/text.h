@@ -85,9 +85,15 @@ const char *kafka_escape(const kafka_reader *r, const char *text, size_t longest
 const char *kafka_with_ellipsis(const kafka_reader *r, const char *text, bool is_cut);
 
 /**
- * The value of a field as its item shows it: with the name that an enumeration has for it, in its unit, or a text of at
- * most `longest` bytes, with an ellipsis if there is more, in which control characters are escaped. In packet scope; ""
- * for null and for what has no text.
+ * Whether a number only says "none", "unknown", "not given", "unchanged" or "default", so that a summary can leave it
+ * out. False for special values that state a fact, such as acks ALL or LEAVE_GROUP, and for values that are no numbers.
+ */
+bool kafka_is_unset(const kafka_value *value);
+
+/**
+ * The value of a field in short: the name alone if it has one, a number in its unit, or a text of at most `longest`
+ * bytes, with an ellipsis if there is more, in which control characters are escaped. In packet scope; "" for null and
+ * for what has no text.
  */
 const char *kafka_format_value(const kafka_reader *r, const kafka_value *value, int longest);
 
