@@ -466,6 +466,36 @@ typedef enum {
     KAFKA_SNAPSHOT_POSITION,
     /** Topic that a member of a classic consumer group subscribes to */
     KAFKA_SUBSCRIBED_TOPIC,
+    /** ID of the controller */
+    KAFKA_CONTROLLER_ID,
+    /** ID of a broker that is to have a replica of the new partition */
+    KAFKA_ASSIGNED_BROKER_ID,
+    /** Leader epoch whose end offset is requested, or to which the end offset belongs */
+    KAFKA_ASKED_LEADER_EPOCH,
+    /** Partitions that the member currently has, by topic; null: unchanged */
+    KAFKA_OWNED_PARTITIONS,
+    /** Parts of the topology of a Streams application */
+    KAFKA_SUBTOPOLOGIES,
+    /** Active tasks of the Streams member, by subtopology; null: unchanged */
+    KAFKA_ACTIVE_TASKS,
+    /** Standby tasks of the Streams member, by subtopology; null: unchanged */
+    KAFKA_STANDBY_TASKS,
+    /** Warm-up tasks of the Streams member, by subtopology; null: unchanged */
+    KAFKA_WARMUP_TASKS,
+    /** Offset from which the share group has records in flight or still to read */
+    KAFKA_SHARE_START_OFFSET,
+    /** Name of the quota */
+    KAFKA_QUOTA_KEY,
+    /** Whether the broker asks for a controlled shutdown */
+    KAFKA_WANTS_SHUTDOWN,
+    /** Whether the broker asks to be fenced, or to stay fenced */
+    KAFKA_WANTS_FENCE,
+    /** SCRAM credentials to delete */
+    KAFKA_CREDENTIAL_DELETIONS,
+    /** Number of partitions of an internal topic of Streams */
+    KAFKA_INTERNAL_NUM_PARTITIONS,
+    /** Replication factor of an internal topic of Streams */
+    KAFKA_INTERNAL_REPLICATION_FACTOR,
     KAFKA_ROLE_COUNT,
     /** One that a field behind will decide. */
     KAFKA_UNDECIDED
@@ -489,7 +519,7 @@ extern int *const *const kafka_role_aliases[KAFKA_ROLE_COUNT];
 /** The alias that is the filter name of fields with this role and its type; NULL: none. */
 extern int *const kafka_role_names[KAFKA_ROLE_COUNT];
 
-/** "group=%s": 's' stands for the field's value, 'd' for its number, 'u' for how many there are, 0 for none. */
+/** "group=%s": `value` is the letter after the percent sign, or 0. See schemas/README.md. */
 typedef struct {
     const char *before;
     char value;
@@ -503,12 +533,15 @@ typedef struct {
 typedef struct {
     kafka_phrase phrases[2];
     char second;                        /* 0: there is none */
+    bool is_for_array;                  /* of structs */
+    bool is_of_partition;               /* a note on the partition that has the field */
+    const char *const *values;          /* pairs of a value's name and its text, up to NULL; or NULL */
 } kafka_info_part;
 
 /** In the order of the column: see schemas/README.md. */
 extern const kafka_info_part kafka_info_parts[];
-/** The number of a role's part, from 1; 0 if it has none. */
-extern const uint8_t kafka_info_part_of_role[KAFKA_ROLE_COUNT];
+/** The number of a role's part in responses and in requests, from 1; 0 if it has none. */
+extern const uint8_t kafka_info_part_of_role[KAFKA_ROLE_COUNT][2];
 
 extern hf_register_info kafka_alias_fields[];
 extern const unsigned kafka_alias_field_count;

@@ -196,7 +196,6 @@ const kafka_message kafka_partition_record = {
     .flexible = { 0, KAFKA_NEWEST },
     .is_stored = true,
     .tells_topics = true,
-    .lacks_info = true,
     .fallback = -1,
     .fields = partition_record_fields,
     .field_count = array_length(partition_record_fields),

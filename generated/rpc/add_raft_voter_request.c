@@ -54,7 +54,7 @@ dissect_add_raft_voter_request(kafka_reader *r, proto_tree *tree)
 {
     kafka_nullable_string(r, tree, hf_add_raft_voter_request_cluster_id, KAFKA_CLUSTER_ID);
     kafka_int32(r, tree, hf_add_raft_voter_request_timeout_ms, KAFKA_TIMEOUT);
-    kafka_int32(r, tree, hf_add_raft_voter_request_voter_id, KAFKA_BROKER_ID);
+    kafka_int32(r, tree, hf_add_raft_voter_request_voter_id, KAFKA_CONTROLLER_ID);
     kafka_uuid(r, tree, hf_add_raft_voter_request_voter_directory_id, KAFKA_NO_ROLE);
     kafka_structs(r, tree, hf_add_raft_voter_request_listeners, &add_raft_voter_request_listener);
     if (r->version >= 1)
@@ -108,7 +108,7 @@ static hf_register_info add_raft_voter_request_fields[] = {
 /* The roles of these fields. */
 static const uint8_t add_raft_voter_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_LISTENER_NAME, KAFKA_HOST, KAFKA_PORT, KAFKA_CLUSTER_ID, KAFKA_TIMEOUT,
-    KAFKA_BROKER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
+    KAFKA_CONTROLLER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
 static int *const add_raft_voter_request_trees[] = {

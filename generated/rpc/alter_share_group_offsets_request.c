@@ -27,7 +27,7 @@ static void
 dissect_alter_share_group_offsets_request_partition(kafka_reader *r, proto_tree *tree)
 {
     kafka_int32(r, tree, hf_alter_share_group_offsets_request_partition_partition_index, KAFKA_PARTITION);
-    kafka_int64(r, tree, hf_alter_share_group_offsets_request_partition_start_offset, KAFKA_NO_ROLE);
+    kafka_int64(r, tree, hf_alter_share_group_offsets_request_partition_start_offset, KAFKA_SHARE_START_OFFSET);
     kafka_tagged_fields(r, tree, NULL);
 }
 
@@ -108,8 +108,8 @@ static hf_register_info alter_share_group_offsets_request_fields[] = {
 
 /* The roles of these fields. */
 static const uint8_t alter_share_group_offsets_request_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE,
-    KAFKA_GROUP_ID, KAFKA_NO_ROLE
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_SHARE_START_OFFSET, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME,
+    KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_NO_ROLE
 };
 
 static int *const alter_share_group_offsets_request_trees[] = {

@@ -38,6 +38,7 @@ static const kafka_struct alter_user_scram_credentials_request_scram_credential_
     .name = "ScramCredentialDeletion",
     .dissect = dissect_alter_user_scram_credentials_request_scram_credential_deletion,
     .hf = &hf_alter_user_scram_credentials_request_scram_credential_deletion,
+    .role = KAFKA_CREDENTIAL_DELETIONS,
     .ett = &ett_alter_user_scram_credentials_request_scram_credential_deletion,
     .items = { 1, 4 },
 };
@@ -132,7 +133,7 @@ static hf_register_info alter_user_scram_credentials_request_fields[] = {
 /* The roles of these fields. */
 static const uint8_t alter_user_scram_credentials_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PRINCIPAL_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PRINCIPAL_NAME,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_CREDENTIAL_DELETIONS, KAFKA_NO_ROLE
 };
 
 static int *const alter_user_scram_credentials_request_trees[] = {

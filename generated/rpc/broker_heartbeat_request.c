@@ -55,8 +55,8 @@ dissect_broker_heartbeat_request(kafka_reader *r, proto_tree *tree)
     kafka_int32(r, tree, hf_broker_heartbeat_request_broker_id, KAFKA_BROKER_ID);
     kafka_int64(r, tree, hf_broker_heartbeat_request_broker_epoch, KAFKA_BROKER_EPOCH);
     kafka_int64(r, tree, hf_broker_heartbeat_request_current_metadata_offset, KAFKA_NO_ROLE);
-    kafka_bool(r, tree, hf_broker_heartbeat_request_want_fence, KAFKA_NO_ROLE);
-    kafka_bool(r, tree, hf_broker_heartbeat_request_want_shut_down, KAFKA_NO_ROLE);
+    kafka_bool(r, tree, hf_broker_heartbeat_request_want_fence, KAFKA_WANTS_FENCE);
+    kafka_bool(r, tree, hf_broker_heartbeat_request_want_shut_down, KAFKA_WANTS_SHUTDOWN);
     kafka_tagged_fields(r, tree, dissect_broker_heartbeat_request_tagged);
 }
 
@@ -103,8 +103,8 @@ static hf_register_info broker_heartbeat_request_fields[] = {
 
 /* The roles of these fields. */
 static const uint8_t broker_heartbeat_request_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_BROKER_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
+    KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_BROKER_EPOCH, KAFKA_NO_ROLE, KAFKA_WANTS_FENCE, KAFKA_WANTS_SHUTDOWN,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
 static int *const broker_heartbeat_request_trees[] = {

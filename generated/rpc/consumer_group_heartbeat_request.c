@@ -42,6 +42,7 @@ static const kafka_struct consumer_group_heartbeat_request_topic_partition = {
     .name = "TopicPartitions",
     .dissect = dissect_consumer_group_heartbeat_request_topic_partition,
     .hf = &hf_consumer_group_heartbeat_request_topic_partition,
+    .role = KAFKA_OWNED_PARTITIONS,
     .ett = &ett_consumer_group_heartbeat_request_topic_partition,
     .items = { 1, 5 },
 };
@@ -146,7 +147,7 @@ static hf_register_info consumer_group_heartbeat_request_fields[] = {
 static const uint8_t consumer_group_heartbeat_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_GROUP_ID, KAFKA_MEMBER_ID,
     KAFKA_MEMBER_EPOCH, KAFKA_GROUP_INSTANCE_ID, KAFKA_RACK, KAFKA_REBALANCE_TIMEOUT, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME,
-    KAFKA_SUBSCRIBED_PATTERN, KAFKA_NO_ROLE, KAFKA_NO_ROLE
+    KAFKA_SUBSCRIBED_PATTERN, KAFKA_NO_ROLE, KAFKA_OWNED_PARTITIONS
 };
 
 static int *const consumer_group_heartbeat_request_trees[] = {

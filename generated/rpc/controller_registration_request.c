@@ -79,7 +79,7 @@ static const kafka_struct controller_registration_request_feature = {
 static void
 dissect_controller_registration_request(kafka_reader *r, proto_tree *tree)
 {
-    kafka_int32(r, tree, hf_controller_registration_request_controller_id, KAFKA_BROKER_ID);
+    kafka_int32(r, tree, hf_controller_registration_request_controller_id, KAFKA_CONTROLLER_ID);
     kafka_uuid(r, tree, hf_controller_registration_request_incarnation_id, KAFKA_NO_ROLE);
     kafka_bool(r, tree, hf_controller_registration_request_zk_migration_ready, KAFKA_NO_ROLE);
     kafka_structs(r, tree, hf_controller_registration_request_listeners, &controller_registration_request_listener);
@@ -149,7 +149,7 @@ static hf_register_info controller_registration_request_fields[] = {
 /* The roles of these fields. */
 static const uint8_t controller_registration_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_LISTENER_NAME, KAFKA_HOST, KAFKA_PORT, KAFKA_SECURITY_PROTOCOL, KAFKA_NO_ROLE,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_CONTROLLER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE
 };
 

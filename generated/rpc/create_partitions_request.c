@@ -28,7 +28,7 @@ static void
 dissect_create_partitions_request_create_partitions_assignment(kafka_reader *r, proto_tree *tree)
 {
     kafka_array(r, tree, hf_create_partitions_request_create_partitions_assignment_broker_ids_count, kafka_int32,
-                hf_create_partitions_request_create_partitions_assignment_broker_ids, KAFKA_BROKER_ID);
+                hf_create_partitions_request_create_partitions_assignment_broker_ids, KAFKA_ASSIGNED_BROKER_ID);
     kafka_tagged_fields(r, tree, NULL);
 }
 
@@ -122,7 +122,7 @@ static hf_register_info create_partitions_request_fields[] = {
 
 /* The roles of these fields. */
 static const uint8_t create_partitions_request_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ASSIGNED_BROKER_ID, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME,
     KAFKA_PARTITION_COUNT, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TIMEOUT, KAFKA_VALIDATE_ONLY
 };
 

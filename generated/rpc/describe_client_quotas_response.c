@@ -51,7 +51,7 @@ static const kafka_struct describe_client_quotas_response_entity_data = {
 static void
 dissect_describe_client_quotas_response_value_data(kafka_reader *r, proto_tree *tree)
 {
-    kafka_string(r, tree, hf_describe_client_quotas_response_value_data_key, KAFKA_NO_ROLE);
+    kafka_string(r, tree, hf_describe_client_quotas_response_value_data_key, KAFKA_QUOTA_KEY);
     kafka_float64(r, tree, hf_describe_client_quotas_response_value_data_value, KAFKA_NO_ROLE);
     kafka_tagged_fields(r, tree, NULL);
 }
@@ -162,7 +162,7 @@ static hf_register_info describe_client_quotas_response_fields[] = {
 
 /* The roles of these fields. */
 static const uint8_t describe_client_quotas_response_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_QUOTA_ENTITY_TYPE, KAFKA_QUOTA_ENTITY_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_QUOTA_ENTITY_TYPE, KAFKA_QUOTA_ENTITY_NAME, KAFKA_NO_ROLE, KAFKA_QUOTA_KEY,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE,
     KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE
 };

@@ -42,7 +42,7 @@ static void
 dissect_describe_share_group_offsets_response_partition(kafka_reader *r, proto_tree *tree)
 {
     kafka_int32(r, tree, hf_describe_share_group_offsets_response_partition_partition_index, KAFKA_PARTITION);
-    kafka_int64(r, tree, hf_describe_share_group_offsets_response_partition_start_offset, KAFKA_NO_ROLE);
+    kafka_int64(r, tree, hf_describe_share_group_offsets_response_partition_start_offset, KAFKA_SHARE_START_OFFSET);
     kafka_int32(r, tree, hf_describe_share_group_offsets_response_partition_leader_epoch, KAFKA_LEADER_EPOCH);
     if (r->version >= 1)
         kafka_int64(r, tree, hf_describe_share_group_offsets_response_partition_lag, KAFKA_NO_ROLE);
@@ -195,9 +195,10 @@ static hf_register_info describe_share_group_offsets_response_fields[] = {
 
 /* The roles of these fields. */
 static const uint8_t describe_share_group_offsets_response_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE, KAFKA_ERROR_CODE,
-    KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_GROUP_ID,
-    KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_SHARE_START_OFFSET, KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE,
+    KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_NO_ROLE,
+    KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_THROTTLE_TIME,
+    KAFKA_NO_ROLE
 };
 
 static int *const describe_share_group_offsets_response_trees[] = {

@@ -30,7 +30,7 @@ dissect_initialize_share_group_state_request_partition_data(kafka_reader *r, pro
 {
     kafka_int32(r, tree, hf_initialize_share_group_state_request_partition_data_partition, KAFKA_PARTITION);
     kafka_int32(r, tree, hf_initialize_share_group_state_request_partition_data_state_epoch, KAFKA_NO_ROLE);
-    kafka_int64(r, tree, hf_initialize_share_group_state_request_partition_data_start_offset, KAFKA_NO_ROLE);
+    kafka_int64(r, tree, hf_initialize_share_group_state_request_partition_data_start_offset, KAFKA_SHARE_START_OFFSET);
     kafka_tagged_fields(r, tree, NULL);
 }
 
@@ -118,8 +118,8 @@ static hf_register_info initialize_share_group_state_request_fields[] = {
 
 /* The roles of these fields. */
 static const uint8_t initialize_share_group_state_request_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID,
-    KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_NO_ROLE
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_SHARE_START_OFFSET, KAFKA_NO_ROLE,
+    KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_NO_ROLE
 };
 
 static int *const initialize_share_group_state_request_trees[] = {

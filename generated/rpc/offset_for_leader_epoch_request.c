@@ -33,7 +33,7 @@ dissect_offset_for_leader_epoch_request_offset_for_leader_partition(kafka_reader
         kafka_int32(r, tree, hf_offset_for_leader_epoch_request_offset_for_leader_partition_current_leader_epoch,
                     KAFKA_CURRENT_LEADER_EPOCH);
     kafka_int32(r, tree, hf_offset_for_leader_epoch_request_offset_for_leader_partition_leader_epoch,
-                KAFKA_LEADER_EPOCH);
+                KAFKA_ASKED_LEADER_EPOCH);
     kafka_tagged_fields(r, tree, NULL);
 }
 
@@ -121,7 +121,7 @@ static hf_register_info offset_for_leader_epoch_request_fields[] = {
 
 /* The roles of these fields. */
 static const uint8_t offset_for_leader_epoch_request_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_CURRENT_LEADER_EPOCH, KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_CURRENT_LEADER_EPOCH, KAFKA_ASKED_LEADER_EPOCH, KAFKA_NO_ROLE,
     KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_NO_ROLE
 };
 

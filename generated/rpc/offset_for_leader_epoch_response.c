@@ -33,7 +33,8 @@ dissect_offset_for_leader_epoch_response_epoch_end_offset(kafka_reader *r, proto
     kafka_int16(r, tree, hf_offset_for_leader_epoch_response_epoch_end_offset_error_code, KAFKA_ERROR_CODE);
     kafka_int32(r, tree, hf_offset_for_leader_epoch_response_epoch_end_offset_partition, KAFKA_PARTITION);
     if (r->version >= 1)
-        kafka_int32(r, tree, hf_offset_for_leader_epoch_response_epoch_end_offset_leader_epoch, KAFKA_LEADER_EPOCH);
+        kafka_int32(r, tree, hf_offset_for_leader_epoch_response_epoch_end_offset_leader_epoch,
+                    KAFKA_ASKED_LEADER_EPOCH);
     kafka_int64(r, tree, hf_offset_for_leader_epoch_response_epoch_end_offset_end_offset, KAFKA_END_OFFSET);
     kafka_tagged_fields(r, tree, NULL);
 }
@@ -126,7 +127,7 @@ static hf_register_info offset_for_leader_epoch_response_fields[] = {
 
 /* The roles of these fields. */
 static const uint8_t offset_for_leader_epoch_response_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_PARTITION, KAFKA_LEADER_EPOCH, KAFKA_END_OFFSET,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_PARTITION, KAFKA_ASKED_LEADER_EPOCH, KAFKA_END_OFFSET,
     KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };
 

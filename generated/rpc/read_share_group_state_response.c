@@ -68,7 +68,7 @@ dissect_read_share_group_state_response_partition_result(kafka_reader *r, proto_
     kafka_nullable_string(r, tree, hf_read_share_group_state_response_partition_result_error_message,
                           KAFKA_ERROR_MESSAGE);
     kafka_int32(r, tree, hf_read_share_group_state_response_partition_result_state_epoch, KAFKA_NO_ROLE);
-    kafka_int64(r, tree, hf_read_share_group_state_response_partition_result_start_offset, KAFKA_NO_ROLE);
+    kafka_int64(r, tree, hf_read_share_group_state_response_partition_result_start_offset, KAFKA_SHARE_START_OFFSET);
     kafka_structs(r, tree, hf_read_share_group_state_response_partition_result_state_batches,
                   &read_share_group_state_response_state_batch);
     kafka_tagged_fields(r, tree, NULL);
@@ -184,8 +184,8 @@ static hf_register_info read_share_group_state_response_fields[] = {
 /* The roles of these fields. */
 static const uint8_t read_share_group_state_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_FIRST_OFFSET, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
-    KAFKA_PARTITION, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
-    KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE
+    KAFKA_PARTITION, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE, KAFKA_SHARE_START_OFFSET, KAFKA_NO_ROLE,
+    KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
 static int *const read_share_group_state_response_trees[] = {
@@ -223,7 +223,6 @@ const kafka_message kafka_read_share_group_state_response = {
     .headers = read_share_group_state_response_headers,
     .header_count = array_length(read_share_group_state_response_headers),
     .tells_topics = true,
-    .lacks_info = true,
     .fallback = -1,
     .fields = read_share_group_state_response_fields,
     .field_count = array_length(read_share_group_state_response_fields),

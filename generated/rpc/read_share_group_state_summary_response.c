@@ -41,7 +41,8 @@ dissect_read_share_group_state_summary_response_partition_result(kafka_reader *r
                           KAFKA_ERROR_MESSAGE);
     kafka_int32(r, tree, hf_read_share_group_state_summary_response_partition_result_state_epoch, KAFKA_NO_ROLE);
     kafka_int32(r, tree, hf_read_share_group_state_summary_response_partition_result_leader_epoch, KAFKA_LEADER_EPOCH);
-    kafka_int64(r, tree, hf_read_share_group_state_summary_response_partition_result_start_offset, KAFKA_NO_ROLE);
+    kafka_int64(r, tree, hf_read_share_group_state_summary_response_partition_result_start_offset,
+                KAFKA_SHARE_START_OFFSET);
     if (r->version >= 1)
         kafka_int32(r, tree, hf_read_share_group_state_summary_response_partition_result_delivery_complete_count,
                     KAFKA_NO_ROLE);
@@ -145,7 +146,8 @@ static hf_register_info read_share_group_state_summary_response_fields[] = {
 /* The roles of these fields. */
 static const uint8_t read_share_group_state_summary_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE,
-    KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE
+    KAFKA_LEADER_EPOCH, KAFKA_SHARE_START_OFFSET, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_NO_ROLE,
+    KAFKA_NO_ROLE
 };
 
 static int *const read_share_group_state_summary_response_trees[] = {
@@ -181,7 +183,6 @@ const kafka_message kafka_read_share_group_state_summary_response = {
     .headers = read_share_group_state_summary_response_headers,
     .header_count = array_length(read_share_group_state_summary_response_headers),
     .tells_topics = true,
-    .lacks_info = true,
     .fallback = -1,
     .fields = read_share_group_state_summary_response_fields,
     .field_count = array_length(read_share_group_state_summary_response_fields),

@@ -21,7 +21,7 @@ static void
 dissect_remove_raft_voter_request(kafka_reader *r, proto_tree *tree)
 {
     kafka_nullable_string(r, tree, hf_remove_raft_voter_request_cluster_id, KAFKA_CLUSTER_ID);
-    kafka_int32(r, tree, hf_remove_raft_voter_request_voter_id, KAFKA_BROKER_ID);
+    kafka_int32(r, tree, hf_remove_raft_voter_request_voter_id, KAFKA_CONTROLLER_ID);
     kafka_uuid(r, tree, hf_remove_raft_voter_request_voter_directory_id, KAFKA_NO_ROLE);
     kafka_tagged_fields(r, tree, NULL);
 }
@@ -47,7 +47,7 @@ static hf_register_info remove_raft_voter_request_fields[] = {
 
 /* The roles of these fields. */
 static const uint8_t remove_raft_voter_request_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_CLUSTER_ID, KAFKA_BROKER_ID, KAFKA_NO_ROLE
+    KAFKA_NO_ROLE, KAFKA_CLUSTER_ID, KAFKA_CONTROLLER_ID, KAFKA_NO_ROLE
 };
 
 static int *const remove_raft_voter_request_trees[] = {

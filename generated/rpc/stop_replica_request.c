@@ -128,7 +128,7 @@ static const kafka_struct stop_replica_request_stop_replica_topic_state = {
 static void
 dissect_stop_replica_request(kafka_reader *r, proto_tree *tree)
 {
-    kafka_int32(r, tree, hf_stop_replica_request_controller_id, KAFKA_BROKER_ID);
+    kafka_int32(r, tree, hf_stop_replica_request_controller_id, KAFKA_CONTROLLER_ID);
     if (r->version >= 4)
         kafka_bool(r, tree, hf_stop_replica_request_is_kraft_controller, KAFKA_IS_KRAFT_CONTROLLER);
     kafka_int32(r, tree, hf_stop_replica_request_controller_epoch, KAFKA_CONTROLLER_EPOCH);
@@ -237,7 +237,7 @@ static hf_register_info stop_replica_request_fields[] = {
 static const uint8_t stop_replica_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE,
     KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_LEADER_EPOCH, KAFKA_DELETE_PARTITION, KAFKA_NO_ROLE,
-    KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_IS_KRAFT_CONTROLLER, KAFKA_CONTROLLER_EPOCH,
+    KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_CONTROLLER_ID, KAFKA_IS_KRAFT_CONTROLLER, KAFKA_CONTROLLER_EPOCH,
     KAFKA_BROKER_EPOCH, KAFKA_DELETE_PARTITIONS, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

@@ -132,8 +132,9 @@ static void
 dissect_streams_group_describe_response_topic_info(kafka_reader *r, proto_tree *tree)
 {
     kafka_string(r, tree, hf_streams_group_describe_response_topic_info_name, KAFKA_TOPIC_NAME);
-    kafka_int32(r, tree, hf_streams_group_describe_response_topic_info_partitions, KAFKA_NUM_PARTITIONS);
-    kafka_int16(r, tree, hf_streams_group_describe_response_topic_info_replication_factor, KAFKA_REPLICATION_FACTOR);
+    kafka_int32(r, tree, hf_streams_group_describe_response_topic_info_partitions, KAFKA_INTERNAL_NUM_PARTITIONS);
+    kafka_int16(r, tree, hf_streams_group_describe_response_topic_info_replication_factor,
+                KAFKA_INTERNAL_REPLICATION_FACTOR);
     kafka_structs(r, tree, hf_streams_group_describe_response_topic_info_topic_configs,
                   &streams_group_describe_response_key_value);
     kafka_tagged_fields(r, tree, NULL);
@@ -172,6 +173,7 @@ static const kafka_struct streams_group_describe_response_subtopology = {
     .name = "Subtopology",
     .dissect = dissect_streams_group_describe_response_subtopology,
     .hf = &hf_streams_group_describe_response_subtopology,
+    .role = KAFKA_SUBTOPOLOGIES,
     .ett = &ett_streams_group_describe_response_subtopology,
     .items = { 1, 17 },
 };
@@ -803,18 +805,19 @@ static hf_register_info streams_group_describe_response_fields[] = {
 
 /* The roles of these fields. */
 static const uint8_t streams_group_describe_response_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NUM_PARTITIONS,
-    KAFKA_REPLICATION_FACTOR, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME,
-    KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_HOST, KAFKA_PORT,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_OFFSET, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
-    KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_MEMBER_ID, KAFKA_MEMBER_EPOCH,
-    KAFKA_GROUP_INSTANCE_ID, KAFKA_RACK, KAFKA_MEMBER_CLIENT_ID, KAFKA_CLIENT_HOST, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME,
+    KAFKA_INTERNAL_NUM_PARTITIONS, KAFKA_INTERNAL_REPLICATION_FACTOR, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
+    KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
+    KAFKA_SUBTOPOLOGIES, KAFKA_HOST, KAFKA_PORT, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_OFFSET,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
+    KAFKA_NO_ROLE, KAFKA_MEMBER_ID, KAFKA_MEMBER_EPOCH, KAFKA_GROUP_INSTANCE_ID, KAFKA_RACK, KAFKA_MEMBER_CLIENT_ID,
+    KAFKA_CLIENT_HOST, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE,
+    KAFKA_TOPIC_NAME, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE,
-    KAFKA_GROUP_ID, KAFKA_GROUP_STATE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
-    KAFKA_GROUP_OPERATIONS, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
+    KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_GROUP_ID, KAFKA_GROUP_STATE, KAFKA_NO_ROLE,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_GROUP_OPERATIONS, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
+    KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };
 
 static int *const streams_group_describe_response_trees[] = {

@@ -101,8 +101,9 @@ static void
 dissect_streams_group_heartbeat_request_topic_info(kafka_reader *r, proto_tree *tree)
 {
     kafka_string(r, tree, hf_streams_group_heartbeat_request_topic_info_name, KAFKA_TOPIC_NAME);
-    kafka_int32(r, tree, hf_streams_group_heartbeat_request_topic_info_partitions, KAFKA_NUM_PARTITIONS);
-    kafka_int16(r, tree, hf_streams_group_heartbeat_request_topic_info_replication_factor, KAFKA_REPLICATION_FACTOR);
+    kafka_int32(r, tree, hf_streams_group_heartbeat_request_topic_info_partitions, KAFKA_INTERNAL_NUM_PARTITIONS);
+    kafka_int16(r, tree, hf_streams_group_heartbeat_request_topic_info_replication_factor,
+                KAFKA_INTERNAL_REPLICATION_FACTOR);
     kafka_structs(r, tree, hf_streams_group_heartbeat_request_topic_info_topic_configs,
                   &streams_group_heartbeat_request_key_value);
     kafka_tagged_fields(r, tree, NULL);
@@ -172,6 +173,7 @@ static const kafka_struct streams_group_heartbeat_request_subtopology = {
     .name = "Subtopology",
     .dissect = dissect_streams_group_heartbeat_request_subtopology,
     .hf = &hf_streams_group_heartbeat_request_subtopology,
+    .role = KAFKA_SUBTOPOLOGIES,
     .ett = &ett_streams_group_heartbeat_request_subtopology,
     .items = { 1, 27 },
 };
@@ -211,6 +213,7 @@ static const kafka_struct streams_group_heartbeat_request_task_ids = {
     .name = "TaskIds",
     .dissect = dissect_streams_group_heartbeat_request_task_ids,
     .hf = &hf_streams_group_heartbeat_request_task_ids,
+    .role = KAFKA_ACTIVE_TASKS,
     .ett = &ett_streams_group_heartbeat_request_task_ids,
     .items = { 29, 33 },
 };
@@ -527,14 +530,15 @@ static hf_register_info streams_group_heartbeat_request_fields[] = {
 
 /* The roles of these fields. */
 static const uint8_t streams_group_heartbeat_request_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NUM_PARTITIONS,
-    KAFKA_REPLICATION_FACTOR, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_HOST, KAFKA_PORT, KAFKA_NO_ROLE,
-    KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_OFFSET, KAFKA_GROUP_ID, KAFKA_MEMBER_ID, KAFKA_MEMBER_EPOCH, KAFKA_NO_ROLE,
-    KAFKA_GROUP_INSTANCE_ID, KAFKA_RACK, KAFKA_REBALANCE_TIMEOUT, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME,
+    KAFKA_INTERNAL_NUM_PARTITIONS, KAFKA_INTERNAL_REPLICATION_FACTOR, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
+    KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_SUBTOPOLOGIES, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
+    KAFKA_PARTITION, KAFKA_HOST, KAFKA_PORT, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_OFFSET,
+    KAFKA_GROUP_ID, KAFKA_MEMBER_ID, KAFKA_MEMBER_EPOCH, KAFKA_NO_ROLE, KAFKA_GROUP_INSTANCE_ID, KAFKA_RACK,
+    KAFKA_REBALANCE_TIMEOUT, KAFKA_NO_ROLE, KAFKA_ACTIVE_TASKS, KAFKA_STANDBY_TASKS, KAFKA_WARMUP_TASKS, KAFKA_NO_ROLE,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
 static int *const streams_group_heartbeat_request_trees[] = {

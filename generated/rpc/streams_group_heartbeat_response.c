@@ -83,6 +83,7 @@ static const kafka_struct streams_group_heartbeat_response_task_ids = {
     .name = "TaskIds",
     .dissect = dissect_streams_group_heartbeat_response_task_ids,
     .hf = &hf_streams_group_heartbeat_response_task_ids,
+    .role = KAFKA_ACTIVE_TASKS,
     .ett = &ett_streams_group_heartbeat_response_task_ids,
     .items = { 4, 8 },
 };
@@ -335,8 +336,8 @@ static const uint8_t streams_group_heartbeat_response_roles[] = {
     KAFKA_PARTITION, KAFKA_HOST, KAFKA_PORT, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE,
     KAFKA_ERROR_MESSAGE, KAFKA_MEMBER_ID, KAFKA_MEMBER_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
-    KAFKA_NO_ROLE
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ACTIVE_TASKS, KAFKA_STANDBY_TASKS, KAFKA_WARMUP_TASKS, KAFKA_NO_ROLE,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
 static int *const streams_group_heartbeat_response_trees[] = {

@@ -16,7 +16,7 @@ static int ett_unregister_controller_request = -1;
 static void
 dissect_unregister_controller_request(kafka_reader *r, proto_tree *tree)
 {
-    kafka_int32(r, tree, hf_unregister_controller_request_controller_id, KAFKA_BROKER_ID);
+    kafka_int32(r, tree, hf_unregister_controller_request_controller_id, KAFKA_CONTROLLER_ID);
     kafka_tagged_fields(r, tree, NULL);
 }
 
@@ -33,7 +33,7 @@ static hf_register_info unregister_controller_request_fields[] = {
 
 /* The roles of these fields. */
 static const uint8_t unregister_controller_request_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_BROKER_ID
+    KAFKA_NO_ROLE, KAFKA_CONTROLLER_ID
 };
 
 static int *const unregister_controller_request_trees[] = {

@@ -75,7 +75,7 @@ dissect_update_raft_voter_request(kafka_reader *r, proto_tree *tree)
 {
     kafka_nullable_string(r, tree, hf_update_raft_voter_request_cluster_id, KAFKA_CLUSTER_ID);
     kafka_int32(r, tree, hf_update_raft_voter_request_current_leader_epoch, KAFKA_CURRENT_LEADER_EPOCH);
-    kafka_int32(r, tree, hf_update_raft_voter_request_voter_id, KAFKA_BROKER_ID);
+    kafka_int32(r, tree, hf_update_raft_voter_request_voter_id, KAFKA_CONTROLLER_ID);
     kafka_uuid(r, tree, hf_update_raft_voter_request_voter_directory_id, KAFKA_NO_ROLE);
     kafka_structs(r, tree, hf_update_raft_voter_request_listeners, &update_raft_voter_request_listener);
     kafka_one_struct(r, tree, hf_update_raft_voter_request_kraft_version_feature,
@@ -137,7 +137,7 @@ static hf_register_info update_raft_voter_request_fields[] = {
 /* The roles of these fields. */
 static const uint8_t update_raft_voter_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_LISTENER_NAME, KAFKA_HOST, KAFKA_PORT, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
-    KAFKA_CLUSTER_ID, KAFKA_CURRENT_LEADER_EPOCH, KAFKA_BROKER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
+    KAFKA_CLUSTER_ID, KAFKA_CURRENT_LEADER_EPOCH, KAFKA_CONTROLLER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
 static int *const update_raft_voter_request_trees[] = {

@@ -67,7 +67,7 @@ dissect_write_share_group_state_request_partition_data(kafka_reader *r, proto_tr
     kafka_int32(r, tree, hf_write_share_group_state_request_partition_data_partition, KAFKA_PARTITION);
     kafka_int32(r, tree, hf_write_share_group_state_request_partition_data_state_epoch, KAFKA_NO_ROLE);
     kafka_int32(r, tree, hf_write_share_group_state_request_partition_data_leader_epoch, KAFKA_LEADER_EPOCH);
-    kafka_int64(r, tree, hf_write_share_group_state_request_partition_data_start_offset, KAFKA_NO_ROLE);
+    kafka_int64(r, tree, hf_write_share_group_state_request_partition_data_start_offset, KAFKA_SHARE_START_OFFSET);
     if (r->version >= 1)
         kafka_int32(r, tree, hf_write_share_group_state_request_partition_data_delivery_complete_count, KAFKA_NO_ROLE);
     kafka_structs(r, tree, hf_write_share_group_state_request_partition_data_state_batches,
@@ -189,8 +189,8 @@ static hf_register_info write_share_group_state_request_fields[] = {
 /* The roles of these fields. */
 static const uint8_t write_share_group_state_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_FIRST_OFFSET, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
-    KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
-    KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_NO_ROLE
+    KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_LEADER_EPOCH, KAFKA_SHARE_START_OFFSET, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
+    KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_NO_ROLE
 };
 
 static int *const write_share_group_state_request_trees[] = {

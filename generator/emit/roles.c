@@ -5,6 +5,7 @@
  */
 
 #include "emitters.h"
+#include "names/info_parts.h"
 
 #include <string.h>
 
@@ -53,7 +54,7 @@ roles_header(const names *n)
     writer_line(w, "/** The alias that is the filter name of fields with this role and its type; NULL: none. */");
     writer_line(w, "extern int *const kafka_role_names[KAFKA_ROLE_COUNT];");
     writer_blank(w);
-    writer_line(w, "/** \"group=%%s\": 's' stands for the field's value, 'd' for its number, 'u' for how many there are, 0 for none. */");
+    writer_line(w, "/** \"group=%%s\": `value` is the letter after the percent sign, or 0. See schemas/README.md. */");
     writer_line(w, "typedef struct {");
     writer_line(w, "    const char *before;");
     writer_line(w, "    char value;");
@@ -67,12 +68,15 @@ roles_header(const names *n)
     writer_line(w, "typedef struct {");
     writer_line(w, "    kafka_phrase phrases[2];");
     writer_line(w, "    char second;                        /* 0: there is none */");
+    writer_line(w, "    bool is_for_array;                  /* of structs */");
+    writer_line(w, "    bool is_of_partition;               /* a note on the partition that has the field */");
+    writer_line(w, "    const char *const *values;          /* pairs of a value's name and its text, up to NULL; or NULL */");
     writer_line(w, "} kafka_info_part;");
     writer_blank(w);
     writer_line(w, "/** In the order of the column: see schemas/README.md. */");
     writer_line(w, "extern const kafka_info_part kafka_info_parts[];");
-    writer_line(w, "/** The number of a role's part, from 1; 0 if it has none. */");
-    writer_line(w, "extern const uint8_t kafka_info_part_of_role[KAFKA_ROLE_COUNT];");
+    writer_line(w, "/** The number of a role's part in responses and in requests, from 1; 0 if it has none. */");
+    writer_line(w, "extern const uint8_t kafka_info_part_of_role[KAFKA_ROLE_COUNT][2];");
     writer_blank(w);
     writer_line(w, "extern hf_register_info kafka_alias_fields[];");
     writer_line(w, "extern const unsigned kafka_alias_field_count;");
@@ -144,16 +148,28 @@ phrase_initializer(const char *phrase, size_t length)
     return g_strdup_printf("{ %s, %s, %s }", before, value, after);
 }
 
-/* { { { "group=", 's', "" }, { "", 'u', " groups" } }, ';' } */
-static char *
-part_initializer(const char *format)
+/* { .phrases = { { "group=", 's', "" }, { "", 'u', " groups" } }, .second = ';' }, */
+static void
+emit_info_part(writer *w, const info_part *p)
 {
-    size_t length = strcspn(format, "|;/");
-    g_autofree char *first = phrase_initializer(format, length);
-    if (format[length] == '\0')
-        return g_strdup_printf("{ { %s }, 0 }", first);
-    g_autofree char *second = phrase_initializer(format + length + 1, strlen(format + length + 1));
-    return g_strdup_printf("{ { %s, %s }, '%c' }", first, second, format[length]);
+    size_t length = strcspn(p->format, "|;/");
+    const char *rest = p->format + length;
+    g_autofree char *first = phrase_initializer(p->format, length);
+    g_autofree char *second = *rest ? phrase_initializer(rest + 1, strlen(rest + 1)) : NULL;
+    g_autoptr(GString) line = g_string_new(NULL);
+
+    if (second)
+        g_string_printf(line, ".phrases = { %s, %s }, .second = '%c'", first, second, *rest);
+    else
+        g_string_printf(line, ".phrases = { %s }", first);
+    g_string_append(line, info_part_is_for_array(p) ? ", .is_for_array = true" : "");
+    g_string_append(line, p->is_of_partition ? ", .is_of_partition = true" : "");
+    for (unsigned i = 0; i < p->values->len; i++) {
+        g_autofree char *quoted = writer_quote(p->values->pdata[i]);
+        g_string_append_printf(line, "%s%s, %s", i == 0 ? ", .values = (const char *const[]){ " : "", quoted,
+                               i + 1 == p->values->len ? "NULL }" : "");
+    }
+    writer_line(w, "{ %s },", line->str);
 }
 
 static void
@@ -166,17 +182,19 @@ emit_info(writer *w, const names *n)
     for (unsigned i = 0; i < n->info->len; i++) {
         const info_part *p = n->info->pdata[i];
         g_autofree char *constant = role_constant(p->role);
-        g_autofree char *initializer = part_initializer(p->format);
-        writer_line(w, "%s,", initializer);
-        writer_line(table, "    [%s] = %u,", constant, i + 1);
+        emit_info_part(w, p);
+        if (p->is_in_requests && p->is_in_responses)
+            writer_line(table, "    [%s] = { %u, %u },", constant, i + 1, i + 1);
+        else
+            writer_line(table, "    [%s][%d] = %u,", constant, p->is_in_requests, i + 1);
     }
     if (n->info->len == 0)
-        writer_line(w, "{ { { NULL, 0, NULL } }, 0 },");
+        writer_line(w, "{ .second = 0 },");
     writer_outdent(w);
     writer_line(w, "};");
     writer_blank(w);
-    writer_line(w, "const uint8_t kafka_info_part_of_role[KAFKA_ROLE_COUNT] = {");
-    writer_line(w, "%s};", n->info->len > 0 ? writer_text(table) : "    [KAFKA_NO_ROLE] = 0,\n");
+    writer_line(w, "const uint8_t kafka_info_part_of_role[KAFKA_ROLE_COUNT][2] = {");
+    writer_line(w, "%s};", n->info->len > 0 ? writer_text(table) : "    [KAFKA_NO_ROLE] = { 0, 0 },\n");
     writer_blank(w);
 }
 

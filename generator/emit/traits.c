@@ -56,11 +56,11 @@ message_tells_topics(const message *m)
     return has_field(m, needs_topic, NULL);
 }
 
-/* Any response may have a throttle time. */
+/* Any response may have a throttle time and an error message. */
 static bool
 has_info(const field *f, const names *n)
 {
-    return f->role && !g_str_equal(f->role, "throttle_time") &&
+    return f->role && !g_str_equal(f->role, "throttle_time") && !g_str_equal(f->role, "error_message") &&
            (names_has_info(n, f->role) || names_is_decided(n, f->role));
 }
 

@@ -6,6 +6,7 @@
 
 #include "check.h"
 #include "error_meanings.h"
+#include "info_parts.h"
 
 #include <string.h>
 
@@ -27,7 +28,7 @@ check_format(const names *n, diag *d, place at, const char *format)
 static void
 check_info_part(diag *d, const info_part *part)
 {
-    static const char phrase[] = "[^%|;/]*(%[sud][^%|;/]*)?";
+    static const char phrase[] = "[^%|;/]*(%[suldptk][^%|;/]*)?";
     g_autofree char *pattern = g_strdup_printf("^%s([|;/]%s)?$", phrase, phrase);
 
     if (!g_regex_match_simple(pattern, part->format, G_REGEX_DOLLAR_ENDONLY, 0))

@@ -6,6 +6,7 @@
 
 #include "names.h"
 #include "error_meanings.h"
+#include "info_parts.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -46,15 +47,6 @@ free_alias(void *data)
     g_free(a->format);
     g_ptr_array_unref(a->roles);
     g_free(a);
-}
-
-static void
-free_info_part(void *data)
-{
-    info_part *part = data;
-    g_free(part->role);
-    g_free(part->format);
-    g_free(part);
 }
 
 static void
@@ -102,7 +94,7 @@ names_new(void)
     n->enums = g_ptr_array_new_with_free_func(value_set_free);
     n->bits = g_ptr_array_new_with_free_func(value_set_free);
     n->aliases = g_ptr_array_new_with_free_func(free_alias);
-    n->info = g_ptr_array_new_with_free_func(free_info_part);
+    n->info = info_parts_new();
     n->decisions = g_ptr_array_new_with_free_func(free_decision);
     n->errors = g_ptr_array_new_with_free_func(value_set_free);
     n->error_meanings = error_meanings_new();
@@ -209,7 +201,7 @@ names_is_count(const names *n, const char *role_name)
 {
     for (unsigned i = 0; i < n->info->len; i++) {
         const info_part *part = n->info->pdata[i];
-        if (g_str_equal(part->role, role_name) && (strstr(part->format, "%d") || strchr(part->format, '/')))
+        if (g_str_equal(part->role, role_name) && info_part_is_for_array(part))
             return true;
     }
     return false;

@@ -46,13 +46,6 @@ typedef struct {
     GPtrArray *roles;                   /* char* */
 } alias;
 
-/** How the Info column shows fields with a role. */
-typedef struct {
-    place at;
-    char *role;
-    char *format;                       /* group=%s;%u groups */
-} info_part;
-
 /** A value of the field that decides, and the role that it gives to others. */
 typedef struct {
     place at;
@@ -92,7 +85,7 @@ typedef struct {
     GPtrArray *enums;                   /* value_set*, as in the file */
     GPtrArray *bits;                    /* value_set*, as in the file */
     GPtrArray *aliases;                 /* alias*, as in the file */
-    GPtrArray *info;                    /* info_part*, as in the file */
+    GPtrArray *info;                    /* see info_parts.h; as in the file */
     GPtrArray *decisions;               /* decision*, as in the file */
     GPtrArray *errors;                  /* value_set*, as in the file: the kinds of errors */
     GPtrArray *error_meanings;          /* see error_meanings.h */

@@ -7,6 +7,7 @@
 #include "names_read.h"
 #include "check.h"
 #include "error_meanings.h"
+#include "info_parts.h"
 #include "schema/members.h"
 #include "schema/source.h"
 
@@ -92,20 +93,6 @@ read_role(names *n, cursor *c, const char *name)
         r->name = g_strdup(name);
         r->text = g_strdup(text);
         names_add_role(n, r);
-    }
-}
-
-static void
-read_info_part(names *n, cursor *c, const char *role_name)
-{
-    const char *format = read_string(c, role_name);
-
-    if (format) {
-        info_part *part = g_new0(info_part, 1);
-        part->at = member_place(c, role_name);
-        part->role = g_strdup(role_name);
-        part->format = g_strdup(format);
-        g_ptr_array_add(n->info, part);
     }
 }
 
@@ -302,7 +289,7 @@ read_names_member(names *n, cursor *c, const char *name)
         { "words", read_word },         { "roles", read_role },   { "decisions", read_decision },
         { "enums", read_enum },         { "bits", read_bits },    { "fields", read_field },
         { "structs", read_struct },     { "messages", read_message },
-        { "info", read_info_part },       { "errors", read_error_kind },
+        { "info", info_parts_read },      { "errors", read_error_kind },
     };
     cursor in;
 

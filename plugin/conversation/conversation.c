@@ -65,6 +65,8 @@ kafka_release_exchange(const kafka_exchange *exchange)
     wmem_free(wmem_file_scope(), released->sasl);
     wmem_free(wmem_file_scope(), released->inner);
     wmem_free(wmem_file_scope(), released->learned);
+    if (released->requested)
+        wmem_free(wmem_file_scope(), released->requested);
     wmem_free(wmem_file_scope(), released);
 }
 

@@ -63,6 +63,7 @@ typedef struct kafka_exchange {
     bool are_offsets_sorted : 1;        /* see assigned_offsets.h */
     bool is_of_follower : 1;            /* a Fetch by a broker that replicates */
     bool is_read_committed : 1;         /* a Fetch that returns no records of open transactions */
+    bool has_party_in_entry : 1;        /* the request may be about other groups than that of `parties`, too */
     uint16_t decided_role;              /* kafka_role: what the request decided for the response, see kafka_reader */
     nstime_t request_time;
     const kafka_broker_versions *broker_versions; /* known before the request; NULL: unknown */
@@ -74,6 +75,7 @@ typedef struct kafka_exchange {
     struct kafka_exchange *inner;       /* the forwarded request in an Envelope; only API key and version are set */
     wmem_array_t *legacy_parts;         /* kafka_legacy_part: partitions in a request of Kafka 0.7, in order, or NULL */
     struct kafka_group *group;          /* for responses without the group ID, see embedded/group_protocols.h */
+    struct kafka_requested *requested;  /* see message/error_subjects.h; NULL: nothing */
     struct kafka_learned *learned;      /* see cluster/connections.h; NULL: nothing */
 } kafka_exchange;
 

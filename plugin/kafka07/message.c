@@ -12,6 +12,7 @@
 #include "conversation/conversation.h"
 #include "conversation/server.h"
 #include "heuristics.h"
+#include "message/error_subjects.h"
 #include "message/info_column.h"
 #include "message/message_json.h"
 #include "message/request_response.h"
@@ -138,8 +139,8 @@ show_sets(message *m, proto_tree *tree, const kafka_value *value)
             return;
         }
         m->show_part = take_part(m, i);
-        if (i > 0 && m->builder.partition)
-            kafka_select_partition(&m->builder, m->builder.partition->next);
+        if (i == 0 || m->builder.partition)
+            kafka_select_partition(&m->builder, i == 0 ? m->builder.summary.partitions : m->builder.partition->next);
         unsigned depth = set.json ? kafka_open_json(set.json, NULL, false) : 0;
         if (set.json)
             kafka_attach_json(&set);
@@ -172,6 +173,9 @@ show_messages(message *m, proto_tree *tree, const kafka_value *value)
             m->builder.partition->values = kafka_exported_values(m->reader.pinfo);
         }
     }
+    if (value->length > 0 && m->builder.partition && !m->builder.partition->records &&
+        col_get_writable(r.pinfo->cinfo, COL_INFO))
+        m->builder.partition->records = kafka_legacy_count_messages(&m->reader, value);
     kafka_legacy_show_messages(&r, tree, value, &origin);
 }
 
@@ -307,7 +311,9 @@ add_request_parts(message *m)
 {
     for (unsigned i = 0; take_part(m, i); i++)
         kafka_add_implied_partition(&m->builder, m->part.topic, m->part.partition);
-    kafka_select_partition(&m->builder, m->builder.summary.partitions);
+
+    kafka_partition_row *first = m->builder.summary.partitions;
+    kafka_select_partition(&m->builder, first && !first->next ? first : NULL);  /* the header is about all of them */
 }
 
 static void
@@ -420,6 +426,8 @@ kafka_legacy_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree
     FINALLY {
         kafka_end_message_summary(&m.builder, &m.reader, m.tree);
         show_summary(&m);
+        if (kafka_wants_error_subjects(m.tree))
+            kafka_end_error_subjects(&m.builder.summary, NULL, &m.reader, m.tree);
         kafka_show_transport(tvb, pinfo, m.tree, &m.builder.summary);
         if (!PINFO_FD_VISITED(pinfo) && kafka_analysis_is_active())
             kafka_observe_message(pinfo, &m.builder.summary, false);

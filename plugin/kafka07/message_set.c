@@ -272,6 +272,7 @@ kafka_legacy_count_messages(const kafka_reader *r, const kafka_value *value)
     uint32_t at = value->offset, end = MIN(at + (uint32_t)value->length, r->captured);
 
     counts->bytes = (uint32_t)value->length;
+    counts->first_offset = KAFKA_ABSENT;
     while (at + COMPRESSION_OFFSET < end && pntoh32(r->data + at) <= end - at - LENGTH_SIZE) {
         uint32_t length = LENGTH_SIZE + pntoh32(r->data + at);
         if (r->data[at + LENGTH_SIZE] == MAGIC_WITH_COMPRESSION && r->data[at + COMPRESSION_OFFSET] != 0)

@@ -32,7 +32,6 @@ typedef struct kafka_dissection {
     bool lacks_links;                   /* to the request or response, which are shown behind the header */
     bool has_excess_size;               /* the body is complete, and the rest that the size announces was not sent */
     bool ends_at_error;                 /* the body is a refusal of which only the error code can be read */
-    kafka_value error_message;          /* the last one in the message */
     kafka_group_protocol embedded;
     int64_t compression;                /* compression type of the metrics that follow */
     kafka_snapshot_fragment fragment;

@@ -24,10 +24,12 @@ decided_role(const kafka_decision *decision, const kafka_reader *r, const kafka_
 }
 
 static void
-report(kafka_reader *r, proto_tree *tree, const kafka_value *value)
+report(kafka_reader *r, proto_tree *tree, kafka_role first_role, const kafka_value *value)
 {
+    r->first_role = first_role;
     if (r->decided_role != KAFKA_NO_ROLE && value->length >= 0)         /* null names none */
         kafka_report_role(r, tree, r->decided_role, value);
+    r->first_role = KAFKA_NO_ROLE;
 }
 
 void
@@ -36,13 +38,13 @@ kafka_decide_role(kafka_undecided *undecided, kafka_reader *r, proto_tree *tree,
 {
     if (kafka_decisions[role]) {
         r->decided_role = decided_role(kafka_decisions[role], r, value);
-        if (undecided->waits)
-            report(r, undecided->tree, &undecided->value);
-        undecided->waits = false;
+        if (undecided->role != KAFKA_NO_ROLE)
+            report(r, undecided->tree, undecided->role, &undecided->value);
+        undecided->role = KAFKA_NO_ROLE;
     } else if (kafka_decided_roles[role]) {
         if (r->decided_role == KAFKA_UNDECIDED)
-            *undecided = (kafka_undecided){ tree, *value, true };
+            *undecided = (kafka_undecided){ tree, *value, role };
         else
-            report(r, tree, value);
+            report(r, tree, role, value);
     }
 }

@@ -13,7 +13,7 @@
 typedef struct {
     proto_tree *tree;
     kafka_value value;
-    bool waits;
+    kafka_role role;                    /* KAFKA_NO_ROLE: no field waits */
 } kafka_undecided;
 
 /**

@@ -31,7 +31,9 @@
     /* The Info column and the message's own line also need the roles under "info" in schemas/names.json. */ \
     X(KAFKA_FOR_INFO, SUMMARY, is_visible(m->tree) || col_get_writable(r->pinfo->cinfo, COL_INFO), \
       KAFKA_PARTITION_ROLES, KAFKA_FORGOTTEN_ROLES, KAFKA_ERROR_CODE, KAFKA_OFFSET, KAFKA_RECORDS, \
-      KAFKA_ACQUIRED_FIRST_OFFSET, KAFKA_ACQUIRED_LAST_OFFSET, KAFKA_QUOTA_ENTITY_NAME, KAFKA_QUOTA_MATCH_TYPE) \
+      KAFKA_ACQUIRED_FIRST_OFFSET, KAFKA_ACQUIRED_LAST_OFFSET, KAFKA_QUOTA_ENTITY_NAME, KAFKA_QUOTA_MATCH_TYPE, \
+      KAFKA_REPLICA_ID, KAFKA_ISR_ID, KAFKA_OFFLINE_REPLICA_ID, KAFKA_PORT, KAFKA_FIRST_OFFSET, \
+      KAFKA_ACKNOWLEDGED_LAST_OFFSET, KAFKA_SNAPSHOT_PARTITION) \
     X(KAFKA_FOR_TAP, SUMMARY, kafka_is_tapped(), \
       KAFKA_RECORD_ROLES, KAFKA_FORGOTTEN_ROLES, KAFKA_ERROR_CODE, KAFKA_OFFSET, KAFKA_GROUP_ID, \
       KAFKA_SNAPSHOT_PARTITION, KAFKA_FETCH_SESSION_EPOCH, KAFKA_THROTTLE_TIME, KAFKA_MEMBER_EPOCH, \
@@ -39,7 +41,7 @@
     X(KAFKA_FOR_EXPERT_INFOS, BOTH, m->tree || kafka_is_marked(NULL, r->pinfo), KAFKA_ERROR_CODE) \
     /* Every description of a message has the names of topic IDs, and the structures within byte fields. */ \
     X(KAFKA_FOR_DESCRIPTION, HANDLER, m->tree || r->json || WANTS(KAFKA_FOR_INFO | KAFKA_FOR_TAP), \
-      KAFKA_ERROR_MESSAGE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_FORGOTTEN_TOPIC_NAME, KAFKA_FORGOTTEN_TOPIC_ID, \
+      KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_FORGOTTEN_TOPIC_NAME, KAFKA_FORGOTTEN_TOPIC_ID, \
       KAFKA_PROTOCOL_METADATA, KAFKA_MEMBER_METADATA, KAFKA_MEMBER_ASSIGNMENT, KAFKA_EMBEDDED_PRINCIPAL, \
       KAFKA_TELEMETRY_COMPRESSION, KAFKA_TELEMETRY_METRICS, KAFKA_RECORDS) \
     X(KAFKA_FOR_PARTIES, SUMMARY, is_first_pass || r->json, \
@@ -80,11 +82,16 @@
       has_batch_events && is_first_pass && (had_wire_view || WANTS(KAFKA_FOR_BATCH_LINKS | KAFKA_FOR_LATER_PASSES)), \
       KAFKA_PARTITION_ROLES, KAFKA_OFFSET, KAFKA_ERROR_CODE, KAFKA_ABORTED_PRODUCER_ID, KAFKA_FIRST_OFFSET, \
       KAFKA_TRANSACTIONAL_ID, KAFKA_PRODUCER_ID, KAFKA_PRODUCER_EPOCH, KAFKA_TRANSACTION_RESULT) \
-    /* An incremental Fetch gets the topics of its session as hidden items. */ \
+    /* An error code may apply to all that the request names, which is kept unless each code has its partition. */ \
+    X(KAFKA_FOR_ERROR_SUBJECTS, SUMMARY, m->is_request \
+      ? is_first_pass && !body->has_records && (WANTS(KAFKA_FOR_LATER_PASSES) || kafka_wants_error_subjects(m->tree)) \
+      : WANTS(KAFKA_FOR_LATER_PASSES) || kafka_wants_error_subjects(m->tree), \
+      KAFKA_PARTITION_ROLES, KAFKA_GROUP_ID, KAFKA_ERROR_CODE) \
+    /* An incremental Fetch gets the topics of its session as hidden items, and in the Info column. */ \
     X(KAFKA_FOR_SESSION, SUMMARY, m->exchange->api_key == KAFKA_API_FETCH && m->exchange->request_frame != 0 && \
-      ((m->is_request && WANTS(KAFKA_FOR_LATER_PASSES)) || \
+      ((m->is_request && WANTS(KAFKA_FOR_LATER_PASSES | KAFKA_FOR_INFO)) || \
        kafka_wants_hidden_field(m->tree, kafka_fields_of_role(KAFKA_TOPIC_NAME)[0])), \
-      KAFKA_PARTITION_ROLES, KAFKA_FORGOTTEN_ROLES, KAFKA_FETCH_SESSION_EPOCH)
+      KAFKA_PARTITION_ROLES, KAFKA_FORGOTTEN_ROLES, KAFKA_FETCH_SESSION_EPOCH, KAFKA_FETCH_SESSION_ID)
 
 #define KAFKA_DEMANDS(X) KAFKA_MESSAGE_DEMANDS(X) KAFKA_BODY_DEMANDS(X)
 #define KAFKA_DEMAND_ROW(name, ...) name##_ROW,

@@ -9,7 +9,7 @@
 #include <wsutil/to_str.h>
 #include <wsutil/utf8_entities.h>
 
-#include "messages.h"
+#include "info_phrases.h"
 #include "places.h"
 #include "types/ascii.h"
 #include "types/safe_text.h"
@@ -17,316 +17,312 @@
 #include "types/item_label.h"
 #include "wireshark/passes.h"
 
-#define LONGEST_VALUE 100               /* bytes of a value in it */
+#define MAX_CODES     2                 /* error codes, or entries with errors, that are named */
+#define ENTRIES_WIDTH 110               /* bytes of the line after which further entries are only counted */
 
-/* Of ACLs, the pattern types that make a name stand for several: Kafka's PatternType. */
-#define MATCH    2
-#define PREFIXED 4
-
-#define SPECIFIED 2                     /* of quotas: any name matches */
-
-#define KAFKA_INFO_PARTS 12             /* fields that are shown */
-#define MAX_LISTED       3              /* endpoints or mechanisms that are named; others are counted */
-
-/* A field with a role in "info": the first value, and how many there are. */
-typedef struct {
-    unsigned part;                      /* in kafka_info_parts */
-    unsigned count;
-    bool differs;                       /* they are not all the same number */
-    bool is_known;                      /* it was said already, as a topic or a group */
-    kafka_value value;
-} kafka_info_value;
-
-/* The fields of a summary that are shown. */
-typedef struct {
-    const kafka_message_summary *message;
-    unsigned value_count;
-    const char *without_topics;         /* what it means that the message names none; NULL: nothing */
-    bool is_any_entity;                 /* do quotas of any name match? */
-    kafka_info_value values[KAFKA_INFO_PARTS];  /* in the order of the parts */
-} selection;
-
-/* ---------------------------------------------------------------------------------------------------------- fields */
-
-/* Null, a negative number without a name and no time at all mean that there is nothing to say. */
-static bool
-says_nothing(const kafka_value *value)
-{
-    const header_field_info *field = proto_registrar_get_nth((unsigned)value->hf);
-    bool has_names = field->strings && !(field->display & BASE_UNIT_STRING);
-
-    return value->length < 0 || (value->number < 0 && !has_names) ||
-           (value->number == 0 && field->display & BASE_UNIT_STRING);
-}
-
-/* Was the same field added with another role: as a topic, a group? */
-static bool
-is_known(const selection *info, const kafka_field *field)
-{
-    if (field->value.length == 0)
-        return false;
-    for (unsigned i = 0; i < info->value_count; i++)
-        if (info->values[i].value.offset == field->value.offset)
-            return true;
-    return kafka_decided_roles[field->role] && field->decided_role == KAFKA_TOPIC_NAME;
-}
-
-/* Several fields with the same number are said like one. */
-static bool
-is_other_value(const kafka_value *a, const kafka_value *b)
-{
-    return a->number != b->number || a->hf != b->hf ||
-           proto_registrar_get_nth((unsigned)a->hf)->type == FT_STRING;
-}
+/* ---------------------------------------------------------------------------------------------------------- errors */
 
 static void
-add_value(selection *info, unsigned part, const kafka_value *value, bool known)
+append_code(const kafka_info_scope *scope, const kafka_error_row *error)
 {
-    for (unsigned i = 0; i < info->value_count; i++) {
-        if (info->values[i].part == part) {
-            info->values[i].count++;
-            info->values[i].differs = info->values[i].differs || is_other_value(&info->values[i].value, value);
-            return;
-        }
+    const char *name = kafka_error_name(scope->message, error->code);
+
+    if (name)
+        kafka_append_word(scope->line, name);
+    else
+        kafka_append_number(scope->line, " error ", error->code);
+    if (error->secondary_hf) {
+        kafka_append(scope->line, " in");
+        kafka_append_word(scope->line, kafka_name_of(error->secondary_hf));
     }
-    if (info->value_count == KAFKA_INFO_PARTS)
-        return;
-
-    unsigned place = info->value_count++;
-    for (; place > 0 && info->values[place - 1].part > part; place--)
-        info->values[place] = info->values[place - 1];
-    info->values[place] = (kafka_info_value){ part, 1, false, known, *value };
 }
 
-/* A client or user without a name: those that have no quota of their own, or all of them where quotas are described. */
+/* For entries that name nothing, such as the results of CreateAcls: "for 1 of 3". */
 static void
-add_unnamed_entity(selection *info, const kafka_field *field)
+append_share(const kafka_info_scope *scope, const kafka_error_row *first)
 {
-    unsigned part = field->decided_role < KAFKA_ROLE_COUNT ? kafka_info_part_of_role[field->decided_role] : 0;
-    kafka_value unnamed = field->value;
+    unsigned same = 0, all = scope->message->successes;
 
-    unnamed.number = info->is_any_entity;
-    if (unnamed.length < 0 && part > 0)
-        add_value(info, part - 1, &unnamed, false);
+    for (const kafka_error_row *error = scope->message->errors; error; error = error->next) {
+        same += error->entry != 0 && error->code == first->code;
+        all += error->entry != 0;
+    }
+    if (same < all) {
+        kafka_append_number(scope->line, " for ", same);
+        kafka_append_number(scope->line, " of ", all);
+    }
 }
 
 /*
- * Is a pattern type, or a reason to join a group, the one that most messages have? Then it says nothing. The reason is
- * the Java client's, which joins with the member ID that the broker has just given it.
+ * Appends each error code with its places. Codes without a place come last, since they apply to all that follows.
+ * Returns the text that has to precede the remaining places; NULL if there is no error.
  */
-static bool
-is_usual(const kafka_reader *r, kafka_role role, const kafka_value *value)
+static G_GNUC_NO_INLINE const char *
+append_errors(const kafka_info_scope *scope)
 {
-    if (role == KAFKA_ACL_PATTERN_TYPE)
-        return value->number != MATCH && value->number != PREFIXED;
-    return kafka_begins_with(r, value, "need to re-join with the given member-id");
-}
+    const kafka_error_row *named[MAX_CODES];
+    unsigned count = 0;
+    bool has_others = false, has_general = false, ends_with_place = false;
 
-static void
-add_by_part(selection *info, unsigned part, const kafka_field *field)
-{
-    const kafka_value *value = &field->value;
-
-    if (kafka_info_parts[part].second == '/') {
-        if (value->number <= 0)
-            info->without_topics = kafka_info_parts[part].phrases[value->number == 0].before;
-    } else if (value->number > 0 || !says_nothing(value))
-        add_value(info, part, value, is_known(info, field));
-}
-
-static void
-add_field(selection *info, const kafka_reader *r, const kafka_field *field)
-{
-    const kafka_value *value = &field->value;
-    kafka_role role = field->role;
-
-    switch (role) {
-    case KAFKA_QUOTA_MATCH_TYPE:
-        info->is_any_entity = value->number == SPECIFIED;
-        break;
-    case KAFKA_QUOTA_ENTITY_NAME:
-        add_unnamed_entity(info, field);
-        break;
-    case KAFKA_ACL_PATTERN_TYPE:
-    case KAFKA_JOIN_REASON:
-        if (is_usual(r, role, value))
-            break;
-        /* fall through */
-    default:
-        if (kafka_info_part_of_role[role] > 0)
-            add_by_part(info, kafka_info_part_of_role[role] - 1u, field);
-        break;
-    }
-}
-
-/* ------------------------------------------------------------------------------------------------------------ text */
-
-static void
-append_part(kafka_line *line, const char *part)
-{
-    kafka_append(line, " ");
-    kafka_append(line, part);
-}
-
-/* The first two different error codes. */
-static void
-append_errors(kafka_line *line, const kafka_message_summary *message)
-{
-    int16_t named[2] = { 0, 0 };
-
-    for (const kafka_error_row *error = message->errors; error; error = error->next) {
-        if (error->code == named[0] || error->code == named[1])
+    for (const kafka_error_row *error = scope->message->errors; error; error = error->next) {
+        unsigned i = 0;
+        if (!kafka_is_in_scope(scope, error->entry))
             continue;
-        if (named[1] != 0) {
-            kafka_append(line, " and other errors");
-            return;
-        }
-        named[named[0] != 0] = error->code;
-
-        const char *name = kafka_error_name(message, error->code);
-        if (!name)
-            kafka_append_number(line, " error ", error->code);
-        else
-            append_part(line, name);
+        has_general |= !kafka_has_place(error);
+        while (i < count && (named[i]->code != error->code || named[i]->secondary_hf != error->secondary_hf))
+            i++;
+        if (i == MAX_CODES)
+            has_others = true;
+        else if (i == count)
+            named[count++] = error;
     }
+    if (count == 0)
+        return NULL;
+
+    bool is_swapped = count == MAX_CODES && !kafka_has_place(named[0]) && kafka_has_place(named[1]);
+    for (unsigned i = 0; i < count; i++) {
+        const kafka_error_row *error = named[i ^ is_swapped];
+        kafka_append(scope->line, i > 0 ? ";" : "");
+        append_code(scope, error);
+        if (error->entry != 0 && scope->entry == KAFKA_ALL_ENTRIES && !kafka_has_place(error))
+            append_share(scope, error);
+        ends_with_place = kafka_append_failed_places(scope, error);
+    }
+    kafka_append(scope->line, has_others ? "; other errors" : "");
+    return !has_general ? "; no error:" : ends_with_place && !has_others ? "," : "";
 }
 
-/* Of several values that are one number, only a phrase for them says more than the first one. */
-static const kafka_phrase *
-phrase_for(const kafka_info_value *field)
-{
-    const kafka_info_part *part = &kafka_info_parts[field->part];
-    const kafka_phrase *second = &part->phrases[1];
-    bool is_second = part->second == '|'
-                         ? field->value.number != 0
-                         : part->second == ';' && field->count > 1 &&
-                               (*second->before || second->value || field->differs || field->value.number == 0);
+/* ---------------------------------------------------------------------------------------------------------- places */
 
-    return &part->phrases[is_second];
-}
-
+/* A phrase with a verb and places: ", assigned orders-0". */
 static void
-append_phrase(kafka_line *line, const kafka_info_value *field, const kafka_phrase *phrase, const kafka_reader *r)
+append_verb(const kafka_info_scope *scope, const kafka_phrase *phrase)
 {
-    int64_t number = phrase->value == 'u' ? field->count : field->value.number;
-    const char *value = NULL;           /* of what is neither a text nor a number alone */
-    bool is_text = phrase->value == 's' && proto_registrar_get_ftype((unsigned)field->value.hf) == FT_STRING;
+    const char *verb = g_strchomp(wmem_strdup(scope->pool, phrase->before));
 
-    if ((field->count == 1 && field->is_known) || !(*phrase->before || phrase->value) ||
-        (is_text && field->value.length == 0) || (phrase->value == 'd' && number <= 0))
-        return;
-    if (phrase->value == 's' && !is_text) {
-        value = kafka_format_value(r, &field->value, LONGEST_VALUE);
-        if (!*value || (number < 0 && *value == '-'))
-            return;
+    if (phrase->value != 'p') {
+        kafka_append_places(scope, KAFKA_ONLY_TOPICS, verb);
+    } else if (!kafka_append_places(scope, KAFKA_ONLY_PARTITIONS, verb)) {
+        kafka_append(scope->line, verb);
+        kafka_append(scope->line, " no partitions");
     }
-
-    if (!*phrase->before || g_ascii_isalnum(*phrase->before))
-        kafka_append(line, " ");
-    kafka_append(line, phrase->before);
-    if (is_text && field->value.length < 0)
-        kafka_append(line, field->value.number ? "<any>" : "<default>");
-    else if (is_text)
-        kafka_append_text(line, r, field->value.offset, field->value.length, LONGEST_VALUE);
-    else if (value)
-        kafka_append(line, value);
-    else if (phrase->value)
-        kafka_append_digits(line, number);
-    kafka_append(line, phrase->after);
-    if (number == 1 && g_str_has_suffix(phrase->after, "s"))
-        line->length--;                 /* "1 partition" */
-}
-
-static void
-append_value(kafka_line *line, const kafka_info_value *field, const kafka_reader *r)
-{
-    const kafka_info_part *part = &kafka_info_parts[field->part];
-
-    if (part->second != '|' || !field->differs) {
-        append_phrase(line, field, phrase_for(field), r);
-        return;
-    }
-    append_phrase(line, field, &part->phrases[0], r);
-    kafka_append(line, *part->phrases[0].before ? " and" : "");
-    append_phrase(line, field, &part->phrases[1], r);
 }
 
 static bool
-is_part_of(const kafka_info_value *field, kafka_role role)
+is_verb(const kafka_info_value *value)
 {
-    return field->part + 1 == kafka_info_part_of_role[role];
+    return value->first && (value->part->phrases[0].value == 'p' || value->part->phrases[0].value == 't');
 }
 
-/* Does the message itself name the group or transaction that it is about? */
+/*
+ * Requests with a member epoch name the topics of a subscription like any others, but without partitions. Returns the
+ * part that is said of them, or NULL.
+ */
+static const kafka_info_part *
+subscription_part(const kafka_info_scope *scope, const kafka_info_values *values)
+{
+    const kafka_message_summary *message = scope->message;
+
+    if (!message->is_request || !message->topics || message->topics->partitions ||
+        !kafka_find_info_value(values, KAFKA_MEMBER_EPOCH) || kafka_find_info_value(values, KAFKA_SUBTOPOLOGIES))
+        return NULL;
+    return kafka_info_part_for(message, KAFKA_SUBSCRIBED_TOPIC);
+}
+
+/* What it means that the message names no topic: "all topics". */
+static const char *
+without_places(const kafka_info *info, const kafka_info_values *values)
+{
+    for (unsigned i = 0; !info->without_places && i < values->count; i++) {
+        const kafka_info_value *value = &values->values[i];
+        if (value->part->second == '/' && value->first->value.number <= 0)
+            return value->part->phrases[value->first->value.number == 0].before;
+    }
+    return info->without_places ? info->without_places : "";
+}
+
+/* ------------------------------------------------------------------------------------------------------------ parts */
+
+/* The state while the parts of a scope are written in their order. */
+typedef struct {
+    const kafka_info_scope *scope;
+    const kafka_info_values *values;
+    unsigned next;
+    bool has_errors;
+    bool shows_message;                 /* of an error: nothing that has succeeded stands between them */
+} cursor;
+
+/* Beside an error, a number that has no default of its own is 0, which would pass for a producer or an epoch. */
 static bool
-names_subject(const selection *info)
+is_shown(const cursor *at, const kafka_info_value *value)
 {
-    for (unsigned i = 0; i < info->value_count; i++)
-        if ((is_part_of(&info->values[i], KAFKA_GROUP_ID) || is_part_of(&info->values[i], KAFKA_TRANSACTIONAL_ID)) &&
-            info->values[i].value.length > 0)
-            return true;
-    return false;
+    if (!value->first || value->part->second == '/')
+        return false;
+    if (value->first->role == KAFKA_ERROR_MESSAGE)
+        return at->shows_message;
+    return !at->has_errors || value->first->value.number != 0 || value->part->phrases[0].value != 's' ||
+           proto_registrar_get_ftype((unsigned)value->first->value.hf) == FT_STRING;
 }
 
-/* A group or transaction that the request named, as append_value() writes it. */
+/* Appends the values that come before the part of a role, or with KAFKA_NO_ROLE all that are left. */
 static void
-append_subject(kafka_line *line, const kafka_reader *r, kafka_role role, const char *id)
+append_values_before(cursor *at, kafka_role role)
+{
+    const kafka_info_part *end = kafka_info_part_for(at->scope->message, role);
+
+    for (; at->next < at->values->count && (!end || at->values->values[at->next].part < end); at->next++) {
+        const kafka_info_value *value = &at->values->values[at->next];
+        if (is_verb(value))
+            append_verb(at->scope, &value->part->phrases[0]);
+        else if (is_shown(at, value))
+            kafka_append_info_value(at->scope, value);
+    }
+}
+
+/* A group or transaction that the request named. */
+static void
+append_party(const kafka_info_scope *scope, kafka_role role, const char *id)
 {
     if (!id)
         return;
-    append_part(line, kafka_info_parts[kafka_info_part_of_role[role] - 1u].phrases[0].before);
-    kafka_append(line, kafka_escape(r, id, LONGEST_VALUE));
+    kafka_append_word(scope->line, kafka_info_part_for(scope->message, role)->phrases[0].before);
+    kafka_append(scope->line, kafka_escape(scope->r, id, KAFKA_INFO_VALUE_LENGTH));
 }
 
 static void
-append_endpoints(kafka_line *line, const kafka_broker_row *broker, const kafka_reader *r)
+append_parties(const kafka_info_scope *scope)
 {
-    unsigned count = 0;
+    const kafka_exchange *exchange = scope->message->exchange;
 
-    for (; broker; broker = broker->next) {
-        if (broker->host.length == 0 || count++ >= MAX_LISTED)
-            continue;
-        kafka_append(line, count > 1 ? ", " : " ");
-        kafka_append_text(line, r, broker->host.at, (int32_t)broker->host.length, LONGEST_VALUE);
-        kafka_append_number(line, ":", broker->port);
-    }
-    if (count > MAX_LISTED)
-        kafka_append_number(line, " +", count - MAX_LISTED);
+    if (!exchange || !exchange->parties || scope->message->is_request)
+        return;
+    append_party(scope, KAFKA_GROUP_ID, exchange->has_party_in_entry ? NULL : exchange->parties->group_id);
+    append_party(scope, KAFKA_TRANSACTIONAL_ID, exchange->parties->transactional_id);
 }
+
+static void append_entries(kafka_info *info, const kafka_info_scope *scope, const kafka_info_values *all);
+
+/* `all` has the values of the whole message if that is described entry by entry, and else is NULL. */
+static void
+append_scope(kafka_info *info, const kafka_info_scope *scope, const kafka_info_values *values,
+             const kafka_info_values *all)
+{
+    const kafka_message_summary *message = scope->message;
+    const kafka_info_part *subscription = subscription_part(scope, values);
+    bool is_whole = scope->entry == KAFKA_ALL_ENTRIES || scope->entry == 0;
+    const char *before_rest = message->errors ? append_errors(scope) : NULL;
+    cursor at = { scope, values, 0, before_rest != NULL, before_rest && is_whole };
+    bool lists_places = message->topics && !subscription;
+
+    for (unsigned i = 0; lists_places && i < values->count; i++)
+        lists_places = !is_verb(&values->values[i]);
+    if (at.has_errors && lists_places && kafka_append_places(scope, KAFKA_ALL_PLACES, before_rest))
+        at.shows_message &= *before_rest != ';';
+    if (info->remark)
+        kafka_append_word(scope->line, kafka_escape(scope->r, info->remark, KAFKA_INFO_LENGTH));
+    else if (info->fields.fields > 0 && !message->topics)
+        kafka_append_word(scope->line, kafka_summary_text(&info->fields));
+    append_values_before(&at, KAFKA_TOPIC_NAME);
+    if (all)
+        append_entries(info, scope, all);
+    else if (!at.has_errors && !(lists_places && kafka_append_places(scope, KAFKA_ALL_PLACES, "")))
+        kafka_append_word(scope->line, without_places(info, values));
+    append_values_before(&at, KAFKA_GROUP_ID);
+    if (!values->names_subject && is_whole)
+        append_parties(scope);
+    if (subscription) {
+        append_values_before(&at, KAFKA_SUBSCRIBED_TOPIC);
+        append_verb(scope, &subscription->phrases[0]);
+    }
+    append_values_before(&at, KAFKA_NO_ROLE);
+}
+
+/* ---------------------------------------------------------------------------------------------------------- entries */
 
 static void
-append_list(kafka_line *line, const kafka_field *field, kafka_role role, const kafka_reader *r)
+append_entry(kafka_info *info, const kafka_info_scope *outer, uint32_t entry)
 {
-    unsigned count = 0;
+    const kafka_info_scope scope = { outer->message, outer->r, outer->pool, outer->line, entry };
+    kafka_info_values values;
 
-    for (; (field = kafka_find_field(field, role)); field = field->next) {
-        if (count++ >= MAX_LISTED)
-            continue;
-        kafka_append(line, count > 1 ? ", " : " ");
-        kafka_append_text(line, r, field->value.offset, field->value.length, LONGEST_VALUE);
-    }
-    if (count > MAX_LISTED)
-        kafka_append_number(line, " +", count - MAX_LISTED);
+    kafka_collect_info_values(&values, &scope, true);
+    append_scope(info, &scope, &values, NULL);
 }
 
-/* The fields from `first` on, up to the place of a role, if any. Returns the first that is behind it. */
+/* Appends the first entries that have errors, and returns how many have. */
 static unsigned
-append_values_before(kafka_line *line, const selection *info, const kafka_reader *r, unsigned first,
-                     kafka_role role)
+append_failed_entries(kafka_info *info, const kafka_info_scope *scope)
 {
-    unsigned end = role == KAFKA_NO_ROLE ? UINT_MAX : kafka_info_part_of_role[role] - 1u;
+    unsigned count = 0;
+    uint32_t entry = 0;
 
-    for (; first < info->value_count && info->values[first].part < end; first++) {
-        const kafka_info_value *field = &info->values[first];
-        if (is_part_of(field, KAFKA_HOST))
-            append_endpoints(line, info->message->brokers, r);
-        else if (is_part_of(field, KAFKA_SASL_MECHANISM_OFFERED))
-            append_list(line, info->message->fields, KAFKA_SASL_MECHANISM_OFFERED, r);
-        else if (!is_part_of(field, KAFKA_PORT))
-            append_value(line, field, r);
+    for (const kafka_error_row *error = scope->message->errors; error; error = error->next) {
+        if (error->entry == entry || error->entry == 0)
+            continue;
+        entry = error->entry;
+        if (++count > MAX_CODES)
+            continue;
+        kafka_append(scope->line, count > 1 ? ";" : "");
+        append_entry(info, scope, entry);
     }
-    return first;
+    if (count > MAX_CODES) {
+        kafka_append_number(scope->line, "; ", count - MAX_CODES);
+        kafka_append(scope->line, " more with errors");
+    }
+    return count;
 }
+
+/* "3 groups:", if each entry is one thing of the same kind. */
+static void
+append_entry_count(kafka_line *line, const kafka_info_values *all)
+{
+    const kafka_info_value *counted = NULL;
+
+    for (const kafka_info_value *value = all->values; value < all->values + all->count; value++) {
+        if (!kafka_counts_entries(value->part))
+            continue;
+        if (counted)
+            return;
+        counted = value;
+    }
+    if (counted && counted->count <= all->entries) {
+        kafka_append_number(line, " ", all->entries);
+        kafka_append(line, counted->part->phrases[1].after);
+        kafka_append(line, ":");
+    }
+}
+
+static void
+append_entries(kafka_info *info, const kafka_info_scope *scope, const kafka_info_values *all)
+{
+    const kafka_error_row *error = scope->message->errors;
+    unsigned failed = append_failed_entries(info, scope), shown = 0, others = 0;
+    uint32_t entry = 0;
+
+    if (failed == 0)
+        append_entry_count(scope->line, all);
+    for (const kafka_field *field = scope->message->fields; field; field = field->next) {
+        if (field->entry == entry || !kafka_names_entry(scope->message, field))
+            continue;
+        entry = field->entry;
+        while (error && error->entry < entry)
+            error = error->next;
+        if (error && error->entry == entry)
+            continue;
+        if (others > 0 || shown == KAFKA_MAX_NAMED || (shown > 0 && scope->line->length > ENTRIES_WIDTH)) {
+            others++;
+            continue;
+        }
+        kafka_append(scope->line, shown++ > 0 ? ";" : failed > 0 ? "; no error:" : "");
+        append_entry(info, scope, entry);
+    }
+    if (others > 0) {
+        kafka_append_number(scope->line, "; ", others);
+        kafka_append(scope->line, " more");
+    }
+}
+
+/* ----------------------------------------------------------------------------------------------------------- column */
 
 /* Ends a line that has more than `longest` bytes behind `kept` of them, with an ellipsis. */
 static void
@@ -341,31 +337,17 @@ cut_line(kafka_line *line, size_t longest, size_t kept)
 const char *
 kafka_info_text(kafka_info *info, const kafka_message_summary *message, const kafka_reader *r, kafka_line *line)
 {
-    selection shown;
+    kafka_info_scope scope = { message, r, r->pinfo->pool, line, KAFKA_ALL_ENTRIES };
+    kafka_info_values values, outside;
 
-    memset(&shown, 0, offsetof(selection, values));
-    shown.message = message;
-    for (const kafka_field *field = message->fields; field; field = field->next)
-        if (field->role != KAFKA_CLIENT_ID || field->is_forwarded || !info->omits_client)
-            add_field(&shown, r, field);
-    append_errors(line, message);
-    if (info->remark)
-        append_part(line, kafka_escape(r, info->remark, KAFKA_INFO_LENGTH));
-    else if (info->fields.fields > 0 && !message->topics)
-        append_part(line, kafka_summary_text(&info->fields));
-
-    unsigned i = append_values_before(line, &shown, r, 0, KAFKA_TOPIC_NAME);
-    bool has_places = message->topics && kafka_append_places(line, message, r->pinfo->pool);
-    if (!has_places && info->has_records)
-        kafka_append(line, " no records");
-    else if (!has_places && shown.without_topics && *shown.without_topics)
-        append_part(line, shown.without_topics);
-    i = append_values_before(line, &shown, r, i, KAFKA_GROUP_ID);
-    if (message->exchange && !message->is_request && !names_subject(&shown)) {
-        append_subject(line, r, KAFKA_GROUP_ID, kafka_parties_of(message->exchange)->group_id);
-        append_subject(line, r, KAFKA_TRANSACTIONAL_ID, kafka_parties_of(message->exchange)->transactional_id);
+    kafka_collect_info_values(&values, &scope, info->omits_client);
+    if (values.entries > 1) {
+        scope.entry = 0;
+        kafka_collect_info_values(&outside, &scope, info->omits_client);
+        append_scope(info, &scope, &outside, &values);
+    } else {
+        append_scope(info, &scope, &values, NULL);
     }
-    append_values_before(line, &shown, r, i, KAFKA_NO_ROLE);
     cut_line(line, KAFKA_INFO_LENGTH, KAFKA_INFO_LENGTH - 1);
     return kafka_line_text(line);
 }

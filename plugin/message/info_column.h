@@ -12,15 +12,15 @@
 #include "types/text.h"
 
 /*
- * What the Info column says of a message: error codes, then the fields whose roles are listed under "info" in
- * schemas/names.json, in that order.
+ * What the Info column says of a message: each error code with what it applies to, then the fields whose roles are
+ * listed under "info" in schemas/names.json, in that order.
  */
 
 #define KAFKA_INFO_LENGTH 240           /* bytes of what is said of a message */
 
 /** What the Info column says besides the message summary. */
 typedef struct {
-    bool has_records;                   /* the message has a field for records, if only an empty one */
+    const char *without_places;         /* said if it lists no topic: "no records"; NULL: nothing */
     bool omits_client;
     const char *remark;                 /* added at the end; NULL: none. In packet scope */
     kafka_summary fields;               /* of a message without such roles: its first few fields */
@@ -30,8 +30,8 @@ typedef struct {
 static inline void
 kafka_begin_info(kafka_info *info)
 {
-    info->has_records = info->omits_client = false;
-    info->remark = NULL;
+    info->omits_client = false;
+    info->remark = info->without_places = NULL;
     kafka_begin_summary(&info->fields, true);
 }
 

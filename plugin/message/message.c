@@ -16,6 +16,7 @@
 #include "conversation/assumed_response.h"
 #include "conversation/heuristics.h"
 #include "conversation/server.h"
+#include "error_subjects.h"
 #include "frame_parties.h"
 #include "lag.h"
 #include "legs.h"
@@ -125,7 +126,8 @@ show_body(kafka_dissection *m, const kafka_api *api, int16_t version)
     if (known != version)
         kafka_add_expert_info(m->tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_FALLBACK,
                               "The broker does not support %s v%d and responds in v%d", api->name, version, known);
-    m->info.has_records = body->has_records && !m->builder.summary.incomplete;   /* or "no records" may be wrong */
+    if (body->has_records && !m->builder.summary.incomplete)    /* or that may be wrong */
+        m->info.without_places = "no records";
     r->is_produced = m->is_request;
     r->assigned_offset = KAFKA_NO_OFFSET;
     kafka_find_body_demands(m, api, body, known);
@@ -406,11 +408,12 @@ show_summary(kafka_dissection *m)
 static void
 add_embedded(void *context, const kafka_reader *r, kafka_role role, const kafka_value *value, bool is_assigned)
 {
-    kafka_summary_builder *builder = (kafka_summary_builder *)context;
+    kafka_dissection *m = (kafka_dissection *)context;
+    kafka_summary_builder *builder = &m->builder;
     kafka_origin origin = builder->origin;
 
     builder->origin = is_assigned ? KAFKA_IN_ASSIGNMENT : KAFKA_IN_SUBSCRIPTION;
-    if (role != KAFKA_SUBSCRIBED_TOPIC || kafka_selection.kinds)
+    if (role != KAFKA_SUBSCRIBED_TOPIC || kafka_selection.kinds || (m->is_request && kafka_wants(m, KAFKA_FOR_INFO)))
         kafka_add_to_summary(builder, r, role, value);
     builder->origin = origin;
 }
@@ -436,6 +439,8 @@ end_message(kafka_dissection *m, const kafka_transport *transport)
         kafka_look_for_topic_proofs(summary, r);
     if (kafka_wants(m, KAFKA_FOR_BATCH_INDEX))
         kafka_end_batch_links(m);
+    if (kafka_wants(m, KAFKA_FOR_SESSION))
+        kafka_end_session_topics(m);
     if (kafka_wants(m, KAFKA_FOR_INFO))
         show_summary(m);
     if (m->exchange && summary->is_first_pass)
@@ -443,8 +448,8 @@ end_message(kafka_dissection *m, const kafka_transport *transport)
     if (m->is_new_request)
         kafka_depend_on(r->pinfo, m->conversation->client_id_frame);
     kafka_show_parties(m->tree, r->tvb, summary);
-    if (kafka_wants(m, KAFKA_FOR_SESSION))
-        kafka_end_session_topics(m);
+    if (kafka_wants(m, KAFKA_FOR_ERROR_SUBJECTS))
+        kafka_end_error_subjects(&m->builder.summary, m->exchange, r, m->tree);
     kafka_show_totals(m->tree, r->tvb, summary);
     if (m->is_request && summary->is_first_pass)
         m->conversation->request_bytes += KAFKA_SIZE_LENGTH + (uint32_t)summary->size;
@@ -488,8 +493,8 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
     kafka_begin_message_summary(&m.builder, &m.reader, conversation, transport, m.ordinal, m.is_request);
     if (kafka_wants(&m, KAFKA_FOR_INFO | KAFKA_FOR_TAP | KAFKA_FOR_OBSERVER)) {
         m.embedded.on_topic = add_embedded;
-        m.embedded.context = &m.builder;
-        m.embedded.reads_subscriptions = kafka_wants(&m, KAFKA_FOR_TAP);
+        m.embedded.context = &m;
+        m.embedded.reads_subscriptions = kafka_wants(&m, m.is_request ? KAFKA_FOR_TAP | KAFKA_FOR_INFO : KAFKA_FOR_TAP);
     }
     if (m.tree && kafka_find_references(&references, m.tree))
         m.reader.references = &references;
@@ -523,6 +528,7 @@ kafka_register_message(void)
     kafka_register_parties();
     kafka_register_frame_parties();
     kafka_register_lag();
+    kafka_register_error_subjects();
     kafka_register_batch_links();
     kafka_register_session_topics();
     kafka_register_tap();

@@ -115,8 +115,11 @@ kafka_keep_parties(kafka_exchange *exchange, const kafka_message_summary *messag
     kafka_conversation *conversation = message->conversation;
     kafka_parties all = *kafka_parties_of(exchange);
 
-    for (const kafka_field *field = message->fields; field; field = field->next)
+    for (const kafka_field *field = message->fields; field; field = field->next) {
         add_field(&all, message, field, pool);
+        if (field->role == KAFKA_GROUP_ID && field->entry != 0 && message->is_request)
+            exchange->has_party_in_entry = true;
+    }
     if (message->is_request) {
         all.client_id = conversation->client_id;
         for (const kafka_partition_row *row = message->partitions; row && row->has_records_field; row = row->next)

@@ -6,44 +6,44 @@
 
 #include "places.h"
 
+#include "partition_notes.h"
 #include "types/ascii.h"
-
-#define LONGEST_TOPIC 100               /* bytes of a topic's name that are shown */
-#define MAX_NAMED     3                 /* topics or partitions that are named; others are only counted */
 
 /* A topic, or one of its partitions. */
 typedef struct {
     const kafka_topic_row *topic;       /* its first row */
     const kafka_partition_row *row;     /* NULL: the topic alone */
-    bool has_error;
+    bool is_notable;
     bool is_forgotten;
 } place;
 
 typedef struct {
-    place named[MAX_NAMED];
-    unsigned count, forgotten;          /* places, including those that are only counted */
+    const kafka_message_summary *message;
+    place named[KAFKA_MAX_NAMED];
+    unsigned count, forgotten, notable; /* places, including those that are only counted */
     unsigned topics, forgotten_topics;
-    bool has_offsets;                   /* or records */
-    bool shows_empty;                   /* partitions without records, too */
+    bool has_details;                   /* more is known of a partition than its number */
+    bool has_failed_partitions;         /* which are not among the places */
 } selection;
 
 static unsigned
 named_count(const selection *places)
 {
-    return MIN(places->count, MAX_NAMED);
+    return MIN(places->count, KAFKA_MAX_NAMED);
 }
 
-/* A place with an error is named, even if others that have none came before it. */
+/* A notable place is named, even if others came before it. */
 static void
 add_place(selection *places, place added)
 {
     places->forgotten += added.is_forgotten;
-    if (places->count++ < MAX_NAMED) {
+    places->notable += added.is_notable;
+    if (places->count++ < KAFKA_MAX_NAMED) {
         places->named[places->count - 1] = added;
         return;
     }
-    for (unsigned i = MAX_NAMED; added.has_error && i-- > 0;) {
-        if (!places->named[i].has_error) {
+    for (unsigned i = KAFKA_MAX_NAMED; added.is_notable && i-- > 0;) {
+        if (!places->named[i].is_notable) {
             places->named[i] = added;
             return;
         }
@@ -53,27 +53,36 @@ add_place(selection *places, place added)
 static bool
 has_records(const kafka_partition_row *row)
 {
-    return row->has_records_field && row->records && (row->records->count > 0 || row->records->is_count_partial);
+    return row->records && (row->records->count > 0 || row->records->is_count_partial);
 }
 
-/* The first partition takes the place of its topic. One with neither records nor an error is left out. */
+static bool
+has_details(const kafka_message_summary *message, const kafka_partition_row *row)
+{
+    const kafka_info_part *part = row->fields ? kafka_info_part_for(message, row->fields->role) : NULL;
+
+    return row->has_records_field || row->records || row->has_offset_field || (part && part->is_of_partition) ||
+           (row->replicas && row->leader < 0);
+}
+
+/* The first partition takes the place of its topic. One with an empty field for records is left out. */
 static void
 add_partition(selection *places, const kafka_topic_row *topic, const kafka_partition_row *row)
 {
-    bool has_error = row->error != 0 || (row->topic->error != 0 && row == row->topic->partitions);
+    bool is_notable = kafka_is_notable(row);
 
-    if (row->has_records_field && !has_records(row) && !has_error && !places->shows_empty)
+    places->has_failed_partitions |= row->error != 0;
+    if (row->error != 0 || (row->has_records_field && !has_records(row) && !is_notable && !places->message->is_logged))
         return;
-    places->has_offsets |= row->has_records_field || row->offset >= 0;
+    places->has_details = places->has_details || is_notable || has_details(places->message, row);
     for (place *named = places->named; named < places->named + named_count(places); named++) {
         if (named->topic == topic && (!named->row || named->row->partition == row->partition)) {
             if (!named->row || has_records(row) || (named->row->offset < 0 && row->offset >= 0))
                 named->row = row;
-            named->has_error |= has_error;
             return;
         }
     }
-    add_place(places, (place){ topic, row, has_error, row->topic->is_forgotten });
+    add_place(places, (place){ topic, row, is_notable, row->topic->is_forgotten });
 }
 
 static bool
@@ -86,7 +95,7 @@ static void
 add_topic(selection *places, const kafka_topic_row *topic)
 {
     const kafka_topic_row *first = topic;
-    const kafka_partition_row *row = topic->partitions && !topic->partitions->is_snapshot ? topic->partitions : NULL;
+    const kafka_partition_row *row = topic->partitions;
 
     for (unsigned i = 0; i < named_count(places); i++)
         if (is_same_topic(places->named[i].topic, topic))
@@ -95,7 +104,7 @@ add_topic(selection *places, const kafka_topic_row *topic)
         places->topics++;
         places->forgotten_topics += topic->is_forgotten;
         if (!row)
-            add_place(places, (place){ topic, NULL, topic->error != 0, topic->is_forgotten });
+            add_place(places, (place){ topic, NULL, false, topic->is_forgotten });
     }
     for (; row && row->topic == topic; row = row->next)
         add_partition(places, first, row);
@@ -104,10 +113,10 @@ add_topic(selection *places, const kafka_topic_row *topic)
 /* ------------------------------------------------------------------------------------------------------------ text */
 
 static void
-append_records(kafka_line *line, const kafka_record_counts *records, bool has_offsets)
+append_records(kafka_line *line, const kafka_record_counts *records, const kafka_message_summary *message)
 {
     if (records->is_count_partial) {
-        kafka_append(line, ": compressed records");
+        kafka_append(line, message->is_legacy ? ": compressed messages" : ": compressed records");
         return;
     }
     kafka_append(line, ": ");
@@ -116,31 +125,38 @@ append_records(kafka_line *line, const kafka_record_counts *records, bool has_of
         kafka_append(line, " of ");
     }
     kafka_append_digits(line, records->count);
-    kafka_append(line, records->count == 1 ? " record" : " records");
-    if (has_offsets && records->first_offset >= 0)
+    kafka_append(line, message->is_legacy ? " message" : " record");
+    kafka_append(line, records->count == 1 ? "" : "s");
+    if (!message->is_request && records->first_offset >= 0)
         kafka_append_number(line, " from ", records->first_offset);
 }
 
-static void
-append_topic(kafka_line *line, const kafka_topic_row *topic, wmem_allocator_t *pool)
+void
+kafka_append_topic(kafka_line *line, const kafka_topic_row *topic, wmem_allocator_t *pool)
 {
     kafka_span name = topic->name;
 
-    if (name.length > 0 && name.length <= LONGEST_TOPIC && kafka_is_printable(name.bytes, name.length))
+    if (name.length > 0 && name.length <= KAFKA_INFO_VALUE_LENGTH && kafka_is_printable(name.bytes, name.length))
         kafka_append_bytes(line, name.bytes, name.length);
     else
-        kafka_append(line, kafka_topic_in_tree(pool, topic, LONGEST_TOPIC));
+        kafka_append(line, kafka_topic_in_tree(pool, topic, KAFKA_INFO_VALUE_LENGTH));
 }
 
 static void
-append_partition(kafka_line *line, const kafka_partition_row *row, bool is_request)
+append_partition(const kafka_info_scope *scope, const kafka_partition_row *row)
 {
+    const kafka_message_summary *message = scope->message;
+
     if (row->partition >= 0)
-        kafka_append_number(line, "-", row->partition);
+        kafka_append_number(scope->line, "-", row->partition);
     if (has_records(row))
-        append_records(line, row->records, !is_request);
-    else if (row->offset >= 0)
-        kafka_append_number(line, "@", row->offset);
+        append_records(scope->line, row->records, message);
+    else if (row->offset >= 0 && row->error == 0)
+        kafka_append_number(scope->line, "@", row->offset);
+    else if (row->has_offset_field && row->error == 0 && !message->is_request)
+        kafka_append(scope->line, ": no offset");
+    if (scope->r && (row->replicas || row->leader >= 0 || row->fields))
+        kafka_append_partition_notes(scope, row);
 }
 
 /* Was the place's topic named before it? */
@@ -153,40 +169,89 @@ is_topic_known(const selection *places, const place *one)
     return false;
 }
 
-bool
-kafka_append_places(kafka_line *line, const kafka_message_summary *message, wmem_allocator_t *pool)
+static bool
+is_listed(const kafka_info_scope *scope, const kafka_topic_row *topic, kafka_place_kinds kinds)
 {
-    selection places = { .shows_empty = message->is_logged };
+    return kafka_is_in_scope(scope, topic->entry) && topic->origin != KAFKA_IN_SUBSCRIPTION &&
+           !(topic->is_resource && scope->r) && topic->error == 0 && (topic->name.length > 0 || topic->id) &&
+           kinds != (topic->partitions ? KAFKA_ONLY_TOPICS : KAFKA_ONLY_PARTITIONS);
+}
 
-    for (const kafka_topic_row *topic = message->topics; topic; topic = topic->next)
-        if (topic->origin != KAFKA_IN_SUBSCRIPTION && (topic->name.length > 0 || topic->id))
-            add_topic(&places, topic);
-    if (places.count == 0)
-        return false;
-
-    /* Of many partitions of which no more is known than their numbers, the topics are enough. */
-    bool topics_only = !places.has_offsets && places.count > MAX_NAMED, is_forgotten = false;
-    unsigned all = topics_only ? places.topics : places.count, shown = 0;
-    unsigned forgotten = topics_only ? places.forgotten_topics : places.forgotten;
-    for (int has_error = true; has_error >= false; has_error--) {       /* first those with errors, then the others */
-        for (const place *one = places.named; one < places.named + named_count(&places); one++) {
-            if (one->has_error != has_error || (topics_only && is_topic_known(&places, one)))
-                continue;
-            kafka_append(line, one->is_forgotten && !is_forgotten ? " without " : shown > 0 ? ", " : " ");
-            is_forgotten = one->is_forgotten;
-            shown++;
-            append_topic(line, one->topic, pool);
-            if (one->row && !topics_only)
-                append_partition(line, one->row, message->is_request);
-        }
+/* Counts the places that are not named. Forgotten ones come last, so after one of them all others are like it. */
+static void
+append_counts(kafka_line *line, unsigned others, unsigned notable, unsigned forgotten)
+{
+    if (notable > 0) {
+        kafka_append_number(line, " +", notable);
+        kafka_append(line, " like these");
     }
-    if (is_forgotten)
-        forgotten = 0;                  /* they come last: all that are left are like the last one */
-    if (all > shown + forgotten)
-        kafka_append_number(line, " +", all - shown - forgotten);
+    if (others > notable + forgotten)
+        kafka_append_number(line, " +", others - notable - forgotten);
+    if (others > notable + forgotten && notable > 0)
+        kafka_append(line, " others");
     if (forgotten > 0) {
         kafka_append_number(line, " without ", forgotten);
         kafka_append(line, forgotten == 1 ? " other" : " others");
     }
+}
+
+bool
+kafka_append_places(const kafka_info_scope *scope, kafka_place_kinds kinds, const char *before)
+{
+    selection places = { .message = scope->message };
+    kafka_line *line = scope->line;
+
+    for (const kafka_topic_row *topic = scope->message->topics; topic; topic = topic->next)
+        if (is_listed(scope, topic, kinds))
+            add_topic(&places, topic);
+    if (places.count == 0)
+        return false;
+    if (*before)
+        kafka_append(line, before);
+
+    /* Of many partitions of which no more is known than their numbers, the topics are enough. */
+    bool topics_only = !places.has_details && places.count > KAFKA_MAX_NAMED, is_forgotten = false;
+    if (topics_only && places.has_failed_partitions) {  /* the name of a topic would include those */
+        kafka_append_number(line, " ", places.count);
+        kafka_append(line, " other partitions");
+        return true;
+    }
+
+    unsigned shown = 0;
+    for (int is_notable = places.notable > 0; is_notable >= false; is_notable--) {
+        for (const place *one = places.named; one < places.named + named_count(&places); one++) {
+            if (one->is_notable != is_notable || (topics_only && is_topic_known(&places, one)))
+                continue;
+            kafka_append(line, one->is_forgotten && !is_forgotten ? " without " : shown > 0 ? ", " : " ");
+            is_forgotten = one->is_forgotten;
+            shown++;
+            kafka_append_topic(line, one->topic, scope->pool);
+            if (one->row && !topics_only)
+                append_partition(scope, one->row);
+        }
+    }
+    if (places.count > KAFKA_MAX_NAMED)
+        append_counts(line, (topics_only ? places.topics : places.count) - shown,
+                      places.notable - MIN(places.notable, shown),
+                      is_forgotten ? 0 : topics_only ? places.forgotten_topics : places.forgotten);
     return true;
+}
+
+bool
+kafka_append_failed_places(const kafka_info_scope *scope, const kafka_error_row *first)
+{
+    unsigned count = 0;
+
+    for (const kafka_error_row *error = first; error; error = error->next) {
+        if (error->code != first->code || error->secondary_hf != first->secondary_hf || !kafka_has_place(error) ||
+            !kafka_is_in_scope(scope, error->entry) || ++count > KAFKA_MAX_NAMED)
+            continue;
+        kafka_append(scope->line, count > 1 ? ", " : " ");
+        kafka_append_topic(scope->line, error->topic, scope->pool);
+        if (error->partition)
+            append_partition(scope, error->partition);
+    }
+    if (count > KAFKA_MAX_NAMED)
+        kafka_append_number(scope->line, " +", count - KAFKA_MAX_NAMED);
+    return count > 0;
 }

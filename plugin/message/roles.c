@@ -115,18 +115,6 @@ handle_mechanism(kafka_dissection *m, kafka_reader *r, const kafka_value *value)
     m->info.remark = kafka_string_of(r, value);
 }
 
-/* A SASL token; if the server rejects the client, an error message precedes it. */
-static void
-handle_token(kafka_dissection *m, kafka_reader *r, const kafka_value *value)
-{
-    const char *remark = kafka_sasl_show_token(m->conversation, m->exchange, r, m->is_request, value);
-
-    if (m->error_message.length > 0)
-        remark = wmem_strdup_printf(r->pinfo->pool, "%s%s%s", remark ? remark : "", remark ? ": " : "",
-                                    kafka_string_of(r, &m->error_message));
-    m->info.remark = remark;
-}
-
 /* The forwarded message in an Envelope; an Envelope inside of it is not dissected. */
 static void
 handle_forwarded(kafka_dissection *m, kafka_reader *r, proto_tree *tree, const kafka_value *value)
@@ -163,7 +151,7 @@ handle_connection_role(kafka_dissection *m, kafka_reader *r, kafka_role role, co
         handle_mechanism(m, r, value);
         break;
     case KAFKA_SASL_AUTH_BYTES:
-        handle_token(m, r, value);
+        m->info.remark = kafka_sasl_show_token(m->conversation, m->exchange, r, m->is_request, value);
         break;
     default:                            /* versions that the broker supports */
         if (!PINFO_FD_VISITED(r->pinfo) && value->number > 0)
@@ -222,9 +210,6 @@ handle_role(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role r
     switch (role) {
     case KAFKA_ERROR_CODE:
         handle_error_code(m, r, value);
-        break;
-    case KAFKA_ERROR_MESSAGE:
-        m->error_message = *value;
         break;
     case KAFKA_TOPIC_NAME:
         handle_topic(m, r, tree, role, value);
@@ -317,8 +302,10 @@ kafka_message_on_role(kafka_reader *r, proto_tree *tree, kafka_role role, const 
     kafka_dissection *m = (kafka_dissection *)r->context;
     unsigned listeners = r->listeners[role] & r->listening;
 
-    if (role == KAFKA_ERROR_CODE && value->number == 0)
+    if (role == KAFKA_ERROR_CODE && value->number == 0) {
+        kafka_add_success(&m->builder, r);
         return;
+    }
     if (listeners & KAFKA_SUMMARY_READERS && listeners & KAFKA_ROLE_HANDLERS)
         summarize_and_handle(m, r, tree, role, value);
     else if (listeners & KAFKA_SUMMARY_READERS)

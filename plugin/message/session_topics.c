@@ -7,6 +7,8 @@
 #include "session_topics.h"
 
 #include "cluster/connections.h"
+#include "places.h"
+#include "types/ascii.h"
 #include "types/text.h"
 #include "wireshark/dependencies.h"
 #include "types/role_fields.h"
@@ -193,20 +195,47 @@ show_topics(const session *one, const kafka_dissection *m)
     }
 }
 
+/* A capture that begins in the middle knows only the topics that have been listed since. */
+static const char *
+describe_session(const session *one, const kafka_dissection *m)
+{
+    wmem_allocator_t *pool = m->reader.pinfo->pool;
+    unsigned count = 0;
+    kafka_line line;
+
+    kafka_begin_line(&line, "continues session");
+    for (unsigned i = 0; one && i < one->topics->len; i++) {
+        const session_topic *topic = one->topics->pdata[i];
+        if (!is_in_session(topic, m->exchange->number) || ++count > KAFKA_MAX_NAMED)
+            continue;
+
+        const char *name = topic->name ? topic->name : kafka_topic_name(topic->id);
+        const kafka_topic_row row = { .name = kafka_span_from(name ? name : ""), .id = topic->name ? NULL : topic->id };
+        kafka_append(&line, count > 1 ? ", " : " with ");
+        kafka_append_topic(&line, &row, pool);
+    }
+    if (count > KAFKA_MAX_NAMED)
+        kafka_append_number(&line, " +", count - KAFKA_MAX_NAMED);
+    return kafka_copy_text(pool, line.text, line.length);
+}
+
 void
-kafka_end_session_topics(const kafka_dissection *m)
+kafka_end_session_topics(kafka_dissection *m)
 {
     const kafka_message_summary *message = &m->builder.summary;
     uint64_t connection = kafka_connection_of(m->conversation)->id;
     session *one = g_hash_table_lookup(sessions, &connection);
+    int64_t epoch = kafka_number_in(message, KAFKA_FETCH_SESSION_EPOCH, -1);
 
     if (m->is_request && message->is_first_pass && !message->is_malformed) {
-        int64_t epoch = kafka_number_in(message, KAFKA_FETCH_SESSION_EPOCH, -1);
         if (!one && epoch >= 0)
             one = new_session(connection);
         if (one)
             apply_request(one, m, epoch);
     }
+    if (m->is_request && epoch != 0 && !message->topics && kafka_wants(m, KAFKA_FOR_INFO))
+        m->info.without_places = epoch > 0 ? describe_session(one, m)
+                                 : kafka_number_in(message, KAFKA_FETCH_SESSION_ID, 0) ? "closes session" : NULL;
     if (one && kafka_wants_hidden(m->tree, topic_name_field()))
         show_topics(one, m);
 }

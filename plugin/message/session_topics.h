@@ -9,8 +9,8 @@
 
 #include "context.h"
 
-/** With the complete summary: applies a request to its session, and adds the topics as hidden items. */
-void kafka_end_session_topics(const kafka_dissection *m);
+/** With the complete summary: applies a request to its session, and adds the topics as hidden items and to Info. */
+void kafka_end_session_topics(kafka_dissection *m);
 
 /** Called once. */
 void kafka_register_session_topics(void);

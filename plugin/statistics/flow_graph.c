@@ -95,10 +95,11 @@ static void
 add_contents(kafka_line *label, wmem_allocator_t *pool, const kafka_message_summary *message)
 {
     kafka_line places;
+    const kafka_info_scope scope = { message, NULL, pool, &places, KAFKA_ALL_ENTRIES };
     int64_t records = 0;
 
     kafka_begin_line(&places, "");
-    if (kafka_append_places(&places, message, pool) && add_if_fits(label, kafka_line_text(&places)))
+    if (kafka_append_places(&scope, KAFKA_ALL_PLACES, "") && add_if_fits(label, kafka_line_text(&places)))
         return;
     for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
         if (row->records && row->records->is_count_partial)

@@ -39,6 +39,31 @@ has_room(kafka_summary_builder *builder, unsigned *count)
     return true;
 }
 
+static inline uint32_t
+entry_of(const kafka_reader *r)
+{
+    return r->depth > 0 ? r->path[0] : 0;
+}
+
+/* Is the reader still within the element that began there? */
+static inline bool
+is_within(const kafka_reader *r, uint32_t element, uint32_t depth)
+{
+    return depth == 0 || (depth <= r->depth && (depth > KAFKA_PATH_LENGTH || r->path[depth - 1] == element));
+}
+
+static inline kafka_topic_row *
+current_topic(const kafka_summary_builder *builder, const kafka_reader *r)
+{
+    return is_within(r, builder->topic_element, builder->topic_depth) ? builder->topic : NULL;
+}
+
+static inline const kafka_field *
+current_group(const kafka_summary_builder *builder, const kafka_reader *r)
+{
+    return is_within(r, builder->group_element, builder->group_depth) ? builder->group : NULL;
+}
+
 /* ----------------------------------------------------------------------------------------------------------- errors */
 
 static G_GNUC_NO_INLINE void
@@ -50,13 +75,17 @@ add_error(kafka_summary_builder *builder, const kafka_reader *r, const kafka_val
     int16_t code = (int16_t)value->number;
     kafka_error_row *error = NEW_ROW(builder, kafka_error_row);
     *error = (kafka_error_row){
-        .topic = builder->topic_element <= r->element ? builder->topic : NULL,
-        .group = builder->group_element <= r->element ? builder->group : NULL,
+        .topic = builder->topic_element <= r->element ? current_topic(builder, r) : NULL,
+        .group = current_group(builder, r),
+        .item = value->item,
+        .secondary_hf = r->depth > 0 && builder->coded_element == r->element ? value->hf : 0,
+        .entry = entry_of(r),
         .at = value->offset,
         .code = (int16_t)(builder->summary.is_legacy ? code : kafka_as_held(&kafka_replaced_codes, code)),
         .is_forwarded = builder->origin == KAFKA_IN_ENVELOPE,
     };
     APPEND(builder->summary.errors, builder->last_error, error);
+    builder->coded_element = r->element;
     if (builder->partition && builder->partition_element == r->element) {
         error->partition = builder->partition;
         builder->partition->error = error->code;
@@ -80,7 +109,7 @@ claim_early_errors(kafka_summary_builder *builder, const kafka_reader *r)
     for (kafka_error_row *error = first; error; error = error->next) {
         error->topic = builder->topic;
         error->partition = builder->partition;
-        error->group = builder->group;
+        error->group = current_group(builder, r);
     }
     return first->code;
 }
@@ -100,6 +129,7 @@ begin_topic(kafka_summary_builder *builder, uint32_t element)
     APPEND(builder->summary.topics, builder->last_topic, topic);
     builder->topic = topic;
     builder->topic_element = element;
+    builder->topic_depth = 0;
     return topic;
 }
 
@@ -116,6 +146,10 @@ add_topic(kafka_summary_builder *builder, const kafka_reader *r, const kafka_val
         topic = begin_topic(builder, r->element);
         if (!topic)
             return;
+        builder->topic_depth = r->depth;
+        topic->entry = entry_of(r);
+        topic->group = current_group(builder, r);
+        topic->is_resource = r->first_role != KAFKA_NO_ROLE;
         topic->is_forgotten = is_forgotten;
         topic->error = claim_early_errors(builder, r);
     }
@@ -165,8 +199,9 @@ begin_partition(kafka_summary_builder *builder, int32_t partition, uint32_t elem
 static G_GNUC_NO_INLINE void
 add_partition(kafka_summary_builder *builder, const kafka_reader *r, kafka_role role, const kafka_value *value)
 {
-    kafka_partition_row *row = begin_partition(builder, (int32_t)value->number, r->element);
+    builder->topic = current_topic(builder, r); /* the tasks of a Streams member follow the topics of its topology */
 
+    kafka_partition_row *row = begin_partition(builder, (int32_t)value->number, r->element);
     if (row) {
         row->at = value->offset;
         row->is_snapshot = role == KAFKA_SNAPSHOT_PARTITION;
@@ -225,6 +260,7 @@ add_broker(kafka_summary_builder *builder)
         .host = kafka_span_of(&builder->summary, builder->host),
         .port = (int32_t)builder->port->value.number,
         .node_id = builder->node_id ? (int32_t)builder->node_id->value.number : KAFKA_ABSENT,
+        .entry = builder->host->entry,
     };
     APPEND(builder->summary.brokers, builder->last_broker, broker);
     builder->host = builder->port = NULL;
@@ -247,8 +283,17 @@ add_field(kafka_summary_builder *builder, const kafka_reader *r, kafka_role role
         return;
 
     kafka_field *field = NEW_ROW(builder, kafka_field);
-    *field = (kafka_field){ NULL, *value, role, (uint16_t)r->decided_role, builder->origin == KAFKA_IN_ENVELOPE };
+    *field = (kafka_field){
+        .value = *value,
+        .role = role,
+        .entry = entry_of(r),
+        .decided_role = (uint16_t)r->decided_role,
+        .first_role = (uint16_t)r->first_role,
+        .is_forwarded = builder->origin == KAFKA_IN_ENVELOPE,
+    };
     APPEND(builder->summary.fields, builder->last_field, field);
+    if (builder->partition && !builder->partition->fields)
+        builder->partition->fields = field;
     if (role == KAFKA_DIVERGING_OFFSET && builder->partition)
         builder->partition->diverging = field;
     if (value->length <= 0 && role != KAFKA_MEMBER_METADATA && role != KAFKA_HOST)
@@ -257,6 +302,7 @@ add_field(kafka_summary_builder *builder, const kafka_reader *r, kafka_role role
     case KAFKA_GROUP_ID:
         builder->group = field;
         builder->group_element = r->element;
+        builder->group_depth = r->depth;
         builder->topic = NULL;
         builder->partition = NULL;
         claim_early_errors(builder, r);
@@ -300,17 +346,19 @@ add_replica(kafka_summary_builder *builder, kafka_partition_row *row, kafka_role
         return;
     if (at == replicas->count)
         replicas->ids[replicas->count++] = id;
-    if (role != KAFKA_REPLICA_ID)
-        *(role == KAFKA_ISR_ID ? &replicas->in_sync : &replicas->offline) |= (uint16_t)(1U << at);
+    *(role == KAFKA_REPLICA_ID ? &replicas->listed
+      : role == KAFKA_ISR_ID   ? &replicas->in_sync
+                               : &replicas->offline) |= (uint16_t)(1U << at);
 }
 
-/* False if the role is not a column of the row. */
+/* False if the value has no column in the row. */
 static inline bool
 set_column(kafka_summary_builder *builder, kafka_partition_row *row, const kafka_reader *r, kafka_role role,
            const kafka_value *value)
 {
     switch (role) {
     case KAFKA_OFFSET:
+        row->has_offset_field = true;
         if (row->offset < 0)
             row->offset = value->number;
         break;
@@ -322,6 +370,7 @@ set_column(kafka_summary_builder *builder, kafka_partition_row *row, const kafka
         break;
     case KAFKA_LEADER_ID:
         row->leader = (int32_t)value->number;
+        row->is_leaderless = value->number < 0;
         break;
     case KAFKA_LEADER_EPOCH:
         row->leader_epoch = (int32_t)value->number;
@@ -334,7 +383,7 @@ set_column(kafka_summary_builder *builder, kafka_partition_row *row, const kafka
     case KAFKA_PREFERRED_REPLICA_ID:
         row->is_redirected = value->number >= 0;
         builder->may_be_behind |= row->is_redirected;
-        break;
+        return !row->is_redirected; /* the row does not have the ID */
     case KAFKA_RECORDS:
         add_records(builder, row, r, value);
         break;

@@ -30,6 +30,8 @@ typedef struct {
     const kafka_field *group;
     kafka_error_row *early_errors; /* the first error of `error_element`, whose subject may still follow */
     uint32_t topic_element, partition_element, group_element, error_element;
+    uint32_t topic_depth, group_depth;
+    uint32_t coded_element; /* that had the last error code, even if that was 0 */
     const kafka_field *node_id, *host, *port, *member;
     int64_t first_acquired;
 
@@ -50,6 +52,14 @@ void kafka_begin_message_summary(kafka_summary_builder *builder, const kafka_rea
 /** Adds a field. Fields must be added in wire order. */
 void kafka_add_to_summary(kafka_summary_builder *builder, const kafka_reader *r, kafka_role role,
                           const kafka_value *value);
+
+/** Notes an error code of 0. */
+static inline void
+kafka_add_success(kafka_summary_builder *builder, const kafka_reader *r)
+{
+    builder->coded_element = r->element;
+    builder->summary.successes += r->depth == 1;
+}
 
 /** Adds a partition that the message does not name itself. `topic` may be NULL, and must outlive the summary. */
 void kafka_add_implied_partition(kafka_summary_builder *builder, const char *topic, int32_t partition);

@@ -15,6 +15,9 @@
 /*
  * A summary is plain data in packet scope, filled by builder.c. It contains only the roles that one of its readers has
  * asked for; all others appear as absent. Lists are linked by `next`, in wire order.
+ *
+ * An entry is an element of one of the message's own arrays of structs, with all that it contains: one of several
+ * groups, topics or ACLs. The member `entry` of a row is the byte offset of its entry, or 0 if it is in none.
  */
 
 #define KAFKA_ABSENT (-1) /* a partition, offset or node ID that the message does not contain */
@@ -39,7 +42,9 @@ typedef struct kafka_field {
     struct kafka_field *next;
     kafka_value value;
     kafka_role role;
+    uint32_t entry;
     uint16_t decided_role; /* see kafka_reader */
+    uint16_t first_role;   /* if `role` is the field's second role; else KAFKA_NO_ROLE */
     bool is_forwarded;
 } kafka_field;
 
@@ -50,8 +55,11 @@ typedef struct kafka_topic_row {
     kafka_span name;                        /* from the message, or looked up by the ID */
     const uint8_t *id;                      /* 16 bytes; NULL: none */
     const void *model;                      /* cache of kafka_topic_of(), see cluster/names.h */
+    const kafka_field *group;               /* that the message names for it; NULL: none */
     kafka_origin origin;
+    uint32_t entry;
     int16_t error;
+    bool is_resource;  /* of an ACL or of settings */
     bool is_forgotten; /* a Fetch request removes its partitions from the session */
     bool is_inferred;  /* its name: see cluster/topic_proofs.h */
 } kafka_topic_row;
@@ -94,7 +102,7 @@ kafka_delivered_records(const kafka_record_counts *counts)
 typedef struct {
     int32_t ids[KAFKA_MAX_REPLICAS];
     uint16_t count;
-    uint16_t in_sync, offline; /* a bit for each index in `ids` */
+    uint16_t listed, in_sync, offline; /* a bit for each index in `ids` */
 } kafka_replicas;
 
 /** A partition. */
@@ -105,6 +113,7 @@ typedef struct kafka_partition_row {
     wmem_array_t *values;         /* kafka_exported_value; NULL unless objects are being exported */
     kafka_replicas *replicas;     /* NULL: none */
     const kafka_field *diverging; /* the offset from which the fetcher's log differs; NULL: none */
+    const kafka_field *fields;    /* the first of the message's fields after its number; NULL: it has none */
     int64_t offset;               /* requested, committed, assigned or listed */
     int64_t high_watermark;
     int64_t last_stable_offset;
@@ -115,10 +124,19 @@ typedef struct kafka_partition_row {
     uint32_t at; /* byte offset of its number in the message; 0: it is implied */
     int16_t error;
     bool has_records_field;
+    bool has_offset_field;
+    bool is_leaderless; /* It has a field for the leader, which names none. */
     bool is_held;       /* a read_committed consumer has reached an open transaction */
     bool is_redirected; /* the response names a replica to fetch from (KIP-392) */
     bool is_snapshot;   /* the message transfers a snapshot of the partition */
 } kafka_partition_row;
+
+/** A topic, partition or group that an error code applies to. */
+typedef struct {
+    const char *topic; /* its name, or else its ID, as valid UTF-8; NULL: none */
+    const char *group; /* NULL: none */
+    int32_t partition; /* or KAFKA_ABSENT */
+} kafka_error_subject;
 
 /** An error code other than 0, and what it refers to. */
 typedef struct kafka_error_row {
@@ -126,6 +144,11 @@ typedef struct kafka_error_row {
     const kafka_topic_row *topic;         /* may be NULL */
     const kafka_partition_row *partition; /* may be NULL */
     const kafka_field *group;             /* may be NULL */
+    const kafka_error_subject *subjects;        /* also those that only the request names: see message/error_subjects.h */
+    unsigned subject_count;
+    proto_item *item;                     /* of the code; may be NULL */
+    int secondary_hf;                     /* of a code that follows another one in its struct; else 0 */
+    uint32_t entry;
     uint32_t at;                          /* byte offset in the message */
     int16_t code;                         /* as it is held: see conversation/replaced.h */
     bool is_forwarded;
@@ -137,6 +160,7 @@ typedef struct kafka_broker_row {
     kafka_span host;
     int32_t port;
     int32_t node_id;
+    uint32_t entry;
 } kafka_broker_row;
 
 /** A member in the member list of a group. */
@@ -178,6 +202,7 @@ typedef struct kafka_message_summary {
     bool is_first_pass;
     bool is_malformed;
     bool is_partial; /* fields may be missing: the message is malformed, not fully captured, or beyond a limit */
+    unsigned successes; /* entries whose own error code is 0 */
     kafka_field *fields;
     kafka_topic_row *topics;
     kafka_partition_row *partitions;

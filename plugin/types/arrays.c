@@ -194,6 +194,14 @@ crowded_tree_of_element(kafka_reader *r, open_item *open, const kafka_struct *st
     return NULL;
 }
 
+static inline void
+enter_element(kafka_reader *r)
+{
+    r->element = r->offset;
+    if (r->depth <= KAFKA_PATH_LENGTH)
+        r->path[r->depth - 1] = r->offset;
+}
+
 static void
 struct_element(kafka_reader *r, open_item *open, const kafka_struct *structure, int32_t i, bool is_only)
 {
@@ -203,7 +211,8 @@ struct_element(kafka_reader *r, open_item *open, const kafka_struct *structure, 
     uint32_t around = r->element;
     kafka_json_writer *json = kafka_json_of(r);
 
-    r->element = r->offset;
+    r->depth++;
+    enter_element(r);
     r->structure = structure;
     if (json)
         kafka_open_json(json, NULL, false);
@@ -220,6 +229,7 @@ struct_element(kafka_reader *r, open_item *open, const kafka_struct *structure, 
     close_json(json);
     r->summary = outer;
     r->structure = parent;
+    r->depth--;
     r->element = around;
 }
 
@@ -279,12 +289,14 @@ read_elements(kafka_reader *r, const kafka_struct *structure, int32_t count)
 
     r->summary = NULL;
     r->listening &= (uint32_t)~KAFKA_FOR_SUMMARY;
+    r->depth++;
     for (int32_t i = pass_over_elements(r, structure, count); i < count && r->failure == KAFKA_FINE; i++) {
-        r->element = r->offset;
+        enter_element(r);
         structure->dissect(r, NULL);
     }
     r->summary = summary;
     r->listening = listening;
+    r->depth--;
     r->element = around;
 }
 

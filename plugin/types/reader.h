@@ -72,6 +72,8 @@ typedef struct {
     uint32_t sound_end;                 /* The batches of the last records field have no fault before this offset. */
 } kafka_reader_checks;
 
+#define KAFKA_PATH_LENGTH 4             /* deeper elements have no topic or group of their own */
+
 struct kafka_reader {
     tvbuff_t *tvb;
     packet_info *pinfo;
@@ -80,6 +82,8 @@ struct kafka_reader {
     uint32_t offset;                    /* of the next byte */
     uint32_t end;                       /* of what may be read: of the message, or of a tagged field */
     uint32_t element;                   /* where the struct begins that is read, the innermost of arrays; 0: in none */
+    uint32_t depth;                     /* the number of arrays of structs around it … */
+    uint32_t path[KAFKA_PATH_LENGTH];   /* … and where their current elements begin, from the outermost on */
     int16_t version;                    /* of the message */
     bool flexible;                      /* does the message's version have compact types and tagged fields? */
     bool quiet;                         /* no expert infos: a trial (see kafka_fits) */
@@ -99,6 +103,7 @@ struct kafka_reader {
     const struct kafka_batch_observer *observer; /* see records/observer.h; NULL: none */
     const char *topic;                  /* of the fields being read, as far as there is a tree; NULL: not known */
     kafka_role decided_role;            /* the second role of fields in kafka_decided_roles; KAFKA_NO_ROLE: none */
+    kafka_role first_role;              /* of a field whose second role is being reported; else KAFKA_NO_ROLE */
     void *context;                      /* for on_role */
     kafka_role callback_adds;           /* on_role adds the items of this role itself; KAFKA_NO_ROLE: of none */
     bool is_stored;                     /* reads what is in a record: fields have no names across messages */

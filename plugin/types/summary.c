@@ -172,7 +172,7 @@ kafka_summarize(kafka_summary *summary, const kafka_reader *r, kafka_role role, 
 
     if (!has_room(summary) || !says_something(summary, role, field, value) ||
         (role == KAFKA_ERROR_CODE && value->number == 0) ||
-        (summary->is_for_info && (role == KAFKA_ERROR_CODE || role == KAFKA_THROTTLE_TIME)))
+        (summary->is_for_info && (role == KAFKA_ERROR_CODE || role == KAFKA_ERROR_MESSAGE || role == KAFKA_THROTTLE_TIME)))
         return;
 
     char digits[LONGEST_NUMBER + 1] = "";

@@ -384,7 +384,7 @@ void
 kafka_mark_error(proto_item *item, packet_info *pinfo, kafka_expert ei, int severity, const char *name,
                  const char *description)
 {
-    const char *text = name ? name : "Unknown error code";
+    const char *volatile text = name ? name : "Unknown error code";
 
     kafka_tell_expert_listener(ei, text); /* JSON is the same in one pass and in two */
 

@@ -1,0 +1,262 @@
+/* error_subjects.c
+ * The topics, partitions and groups that error codes apply to: kafka.error.topic, .partition and .group
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "error_subjects.h"
+
+#include "conversation/topic_ids.h"
+#include "types/labels.h"
+#include "wireshark/item_limit.h"
+#include "wireshark/referenced.h"
+#include "wireshark/registrar.h"
+
+#define MAX_SUBJECTS 1000000 /* that are looked at for all error codes of a message together */
+
+static int hf_topic = -1;
+static int hf_partition = -1;
+static int hf_group = -1;
+
+static hf_register_info fields[] = {
+    { &hf_topic,
+      { "Topic of the error", "kafka.error.topic", FT_STRING, BASE_NONE, NULL, 0,
+        "Topic that an error code applies to, or its ID if the name is unknown", HFILL } },
+    { &hf_partition,
+      { "Partition of the error", "kafka.error.partition", FT_STRING, BASE_NONE, NULL, 0,
+        "Topic and partition that an error code applies to, such as orders-3", HFILL } },
+    { &hf_group,
+      { "Group of the error", "kafka.error.group", FT_STRING, BASE_NONE, NULL, 0,
+        "Group that an error code applies to", HFILL } },
+};
+
+typedef struct {
+    kafka_span name, group;
+    const uint8_t *id; /* NULL: none */
+    const int32_t *partitions;
+    unsigned partition_count;
+} requested_topic;
+
+/* One allocation, in which the partitions and then the texts follow the topics. */
+struct kafka_requested {
+    unsigned count;
+    requested_topic topics[];
+};
+
+bool
+kafka_wants_error_subjects(const proto_tree *tree)
+{
+    return tree && (kafka_is_referenced(tree, hf_topic) || kafka_is_referenced(tree, hf_partition) ||
+                    kafka_is_referenced(tree, hf_group));
+}
+
+/* --------------------------------------------------------------------------------------------------------- requests */
+
+/* The topics within the bytes that classic members exchange mean nothing to the broker. */
+static bool
+is_requested(const kafka_topic_row *topic)
+{
+    return (topic->origin == KAFKA_IN_BODY || topic->origin == KAFKA_IN_ENVELOPE) && !topic->is_forgotten &&
+           (topic->name.length > 0 || topic->id);
+}
+
+static const char *
+copy_bytes(char **end, const void *bytes, size_t length)
+{
+    *end += length;
+    return length > 0 ? memcpy(*end - length, bytes, length) : "";
+}
+
+static kafka_span
+copy_span(char **end, kafka_span span)
+{
+    return (kafka_span){ copy_bytes(end, span.bytes, span.length), span.length, 0 };
+}
+
+/* NULL if the message names no topic. A group is copied once for all of its topics. */
+static struct kafka_requested *
+copy_requested(wmem_allocator_t *scope, const kafka_message_summary *message)
+{
+    const kafka_field *group = NULL;
+    size_t topics = 0, partitions = 0, bytes = 0;
+
+    for (const kafka_topic_row *topic = message->topics; topic; group = topic->group, topic = topic->next) {
+        topics += is_requested(topic);
+        bytes += topic->name.length + GUID_LEN + (topic->group != group ? kafka_span_of(message, topic->group).length : 0);
+    }
+    if (topics == 0)
+        return NULL;
+    for (const kafka_partition_row *row = message->partitions; row; row = row->next)
+        partitions++;
+
+    struct kafka_requested *kept =
+        wmem_alloc(scope, sizeof *kept + topics * sizeof(requested_topic) + partitions * sizeof(int32_t) + bytes);
+    int32_t *numbers = (int32_t *)(kept->topics + topics);
+    char *texts = (char *)(numbers + partitions);
+    kafka_span group_name = kafka_span_from("");
+
+    kept->count = 0;
+    group = NULL;
+    for (const kafka_topic_row *topic = message->topics; topic; group = topic->group, topic = topic->next) {
+        if (topic->group != group)
+            group_name = copy_span(&texts, kafka_span_of(message, topic->group));
+        if (!is_requested(topic))
+            continue;
+
+        requested_topic *copy = &kept->topics[kept->count++];
+        *copy = (requested_topic){ copy_span(&texts, topic->name), group_name, NULL, numbers, 0 };
+        if (topic->id)
+            copy->id = (const uint8_t *)copy_bytes(&texts, topic->id, GUID_LEN);
+        for (const kafka_partition_row *row = topic->partitions; row && row->topic == topic; row = row->next)
+            numbers[copy->partition_count++] = row->partition;
+        numbers += copy->partition_count;
+    }
+    return kept;
+}
+
+/* -------------------------------------------------------------------------------------------------------- responses */
+
+typedef struct {
+    const kafka_message_summary *message;
+    const struct kafka_requested *requested; /* NULL: nothing */
+    const char *group;                       /* of the whole request; NULL: none */
+    wmem_allocator_t *pool;
+    unsigned steps; /* see MAX_SUBJECTS */
+} search;
+
+static const char *
+topic_text(wmem_allocator_t *pool, kafka_span name, const uint8_t *id)
+{
+    if (name.length > 0)
+        return kafka_span_text(pool, name);
+    if (!id || kafka_topic_name(id))
+        return id ? kafka_topic_name(id) : NULL;
+
+    char *text = wmem_alloc(pool, KAFKA_UUID_TEXT);
+    kafka_format_uuid(text, id);
+    return text;
+}
+
+static void
+add_requested(search *s, wmem_array_t *subjects, const kafka_error_row *error, const char *group)
+{
+    kafka_span wanted = kafka_span_of(s->message, error->group), last = wanted;
+
+    for (unsigned i = 0; i < s->requested->count && s->steps++ < MAX_SUBJECTS; i++) {
+        const requested_topic *topic = &s->requested->topics[i];
+        if (error->group && !kafka_spans_equal(topic->group, wanted))
+            continue;
+        if (!error->group && topic->group.length > 0 && topic->group.bytes != last.bytes)
+            group = kafka_span_text(s->pool, last = topic->group);
+
+        kafka_error_subject subject = { topic_text(s->pool, topic->name, topic->id), group, KAFKA_ABSENT };
+        for (unsigned j = 0; j < MAX(topic->partition_count, 1); j++) {
+            subject.partition = j < topic->partition_count ? topic->partitions[j] : KAFKA_ABSENT;
+            wmem_array_append_one(subjects, subject);
+        }
+        s->steps += topic->partition_count;
+    }
+}
+
+/* An entry that names neither a topic nor a group, such as a log directory, is not about the request's topics. */
+static bool
+applies_to_request(const kafka_error_row *error)
+{
+    return !error->topic && (error->entry == 0 || error->group);
+}
+
+static void
+find_subjects(search *s, kafka_error_row *error)
+{
+    wmem_array_t *subjects = wmem_array_new(s->pool, sizeof(kafka_error_subject));
+    kafka_error_subject own = {
+        .topic = error->topic ? topic_text(s->pool, error->topic->name, error->topic->id) : NULL,
+        .group = error->group ? kafka_span_text(s->pool, kafka_span_of(s->message, error->group)) : s->group,
+        .partition = error->partition ? error->partition->partition : KAFKA_ABSENT,
+    };
+
+    if (s->requested && applies_to_request(error))
+        add_requested(s, subjects, error, own.group);
+    if (wmem_array_get_count(subjects) == 0 && (own.topic || own.group))
+        wmem_array_append_one(subjects, own);
+    error->subjects = wmem_array_get_raw(subjects);
+    error->subject_count = wmem_array_get_count(subjects);
+}
+
+static void
+show_text(proto_tree *tree, int hf, const kafka_reader *r, const kafka_error_row *error, const char *text)
+{
+    if (kafka_is_referenced(tree, hf))
+        proto_item_set_generated(proto_tree_add_string(tree, hf, r->tvb, (int)error->at, sizeof(int16_t), text));
+}
+
+/* Only a visible tree has an item for each code. False if the tree has no room for all subjects. */
+static bool
+show_subjects(const kafka_reader *r, proto_tree *tree, const kafka_error_row *error)
+{
+    const kafka_error_subject *last = NULL;
+
+    if (is_visible(tree) && error->item)
+        tree = proto_item_get_subtree(error->item) ? error->item : tree;
+    for (const kafka_error_subject *one = error->subjects; one < error->subjects + error->subject_count; last = one++) {
+        if (kafka_tree_is_nearly_full(tree))
+            return false;
+        if (one->group && (!last || one->group != last->group))
+            show_text(tree, hf_group, r, error, one->group);
+        if (one->topic && (!last || g_strcmp0(one->topic, last->topic) != 0))
+            show_text(tree, hf_topic, r, error, one->topic);
+        if (one->topic && one->partition >= 0)
+            show_text(tree, hf_partition, r, error,
+                      wmem_strdup_printf(r->pinfo->pool, "%s-%d", one->topic, one->partition));
+    }
+    return true;
+}
+
+static G_GNUC_NO_INLINE void
+end_errors(kafka_message_summary *message, const kafka_exchange *exchange, const kafka_reader *r, proto_tree *tree)
+{
+    search s = { .message = message, .pool = r->pinfo->pool };
+    bool is_complete = true;
+
+    s.requested = exchange ? exchange->requested : copy_requested(s.pool, message);
+    if (exchange && !exchange->has_party_in_entry)
+        s.group = kafka_parties_of(exchange)->group_id;
+    for (kafka_error_row *error = message->errors; error; error = error->next) {
+        find_subjects(&s, error);
+        is_complete = is_complete && (!tree || show_subjects(r, tree, error));
+    }
+    if (!is_complete || s.steps > MAX_SUBJECTS)
+        kafka_add_loss(tree, r->pinfo, r->tvb, 0, "Not all error codes have their topics, partitions and groups");
+}
+
+static bool
+needs_request(const kafka_message_summary *message)
+{
+    for (const kafka_error_row *error = message->errors; error; error = error->next)
+        if (applies_to_request(error))
+            return true;
+    return false;
+}
+
+void
+kafka_end_error_subjects(kafka_message_summary *message, kafka_exchange *exchange, const kafka_reader *r,
+                         proto_tree *tree)
+{
+    if (message->is_request) {
+        if (exchange && !exchange->requested)
+            exchange->requested = copy_requested(wmem_file_scope(), message);
+        return;
+    }
+    if (message->errors)
+        end_errors(message, exchange, r, kafka_wants_error_subjects(tree) ? tree : NULL);
+    if (exchange && exchange->requested && message->is_first_pass && !needs_request(message)) {
+        wmem_free(wmem_file_scope(), exchange->requested);
+        exchange->requested = NULL;
+    }
+}
+
+void
+kafka_register_error_subjects(void)
+{
+    kafka_adopt_fields(proto_kafka, fields, array_length(fields));
+}

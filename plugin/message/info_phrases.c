@@ -1,0 +1,402 @@
+/* info_phrases.c
+ * The phrases of the Info column for the roles that are listed under "info" in schemas/names.json
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "info_phrases.h"
+
+#include "types/text.h"
+
+#define ANY_NAME_MATCHES 2 /* Kafka's MATCH_TYPE_SPECIFIED, of quotas */
+#define MAX_ACKNOWLEDGE_TYPES 8
+
+/* ------------------------------------------------------------------------------------------------------- collection */
+
+static bool
+is_text(const kafka_field *field)
+{
+    return proto_registrar_get_ftype((unsigned)field->value.hf) == FT_STRING;
+}
+
+/* A quota for a user or client without a name is shown with the part of the role that a name would have. */
+static const kafka_info_part *
+part_of(const kafka_message_summary *message, const kafka_field *field)
+{
+    if (field->role == KAFKA_QUOTA_ENTITY_NAME && field->value.length < 0 && field->decided_role < KAFKA_ROLE_COUNT)
+        return kafka_info_part_for(message, field->decided_role);
+    if (field->first_role != KAFKA_NO_ROLE && kafka_info_part_for(message, field->first_role))
+        return NULL; /* the same field is shown with that role */
+    return kafka_info_part_for(message, field->role);
+}
+
+bool
+kafka_names_entry(const kafka_message_summary *message, const kafka_field *field)
+{
+    const kafka_info_part *part = field->entry != 0 ? part_of(message, field) : NULL;
+
+    return part && kafka_counts_entries(part);
+}
+
+static bool
+says_nothing(const kafka_info_scope *scope, const kafka_info_part *part, const kafka_field *field)
+{
+    const kafka_value *value = &field->value;
+
+    if (value->number > 0 || part->second == '/' || field->role == KAFKA_QUOTA_ENTITY_NAME)
+        return false;
+    if (part->is_for_array)
+        return value->number < 0;
+    /* The Java client joins for this reason whenever the broker has just given it a member ID. */
+    if (field->role == KAFKA_JOIN_REASON && kafka_begins_with(scope->r, value, "need to re-join with the given member"))
+        return true;
+    if (value->length <= 0 && is_text(field))
+        return true;
+    return kafka_is_unset(value) || (field->role == KAFKA_THROTTLE_TIME && value->number == 0);
+}
+
+static bool
+are_equal(const kafka_message_summary *message, const kafka_field *a, const kafka_field *b)
+{
+    if (is_text(a))
+        return kafka_spans_equal(kafka_span_of(message, a), kafka_span_of(message, b));
+    return a->value.number == b->value.number && a->value.hf == b->value.hf;
+}
+
+/* NULL if there is no room for another role. */
+static kafka_info_value *
+value_for(kafka_info_values *values, const kafka_info_part *part)
+{
+    for (unsigned i = 0; i < values->count; i++)
+        if (values->values[i].part == part)
+            return &values->values[i];
+    if (values->count == KAFKA_INFO_PARTS)
+        return NULL;
+
+    unsigned place = values->count++;
+    for (; place > 0 && values->values[place - 1].part > part; place--)
+        values->values[place] = values->values[place - 1];
+    values->values[place] = (kafka_info_value){ .part = part };
+    return &values->values[place];
+}
+
+static void
+add_field(kafka_info_values *values, const kafka_info_scope *scope, const kafka_field *field)
+{
+    const kafka_info_part *part = part_of(scope->message, field);
+
+    if (!part || part->is_of_partition)
+        return;
+
+    bool is_silent = says_nothing(scope, part, field);
+    kafka_info_value *value = is_silent && field->entry == 0 ? NULL : value_for(values, part);
+    if (!value)
+        return;
+    if (is_silent)
+        value->has_silent = true;
+    else if (value->count++ == 0)
+        value->first = field;
+    else if (!value->differs)
+        value->differs = !are_equal(scope->message, value->first, field);
+    if (field->entry != values->last_entry && field->entry != 0 && kafka_counts_entries(part)) {
+        values->last_entry = field->entry;
+        values->entries++;
+    }
+}
+
+void
+kafka_collect_info_values(kafka_info_values *values, const kafka_info_scope *scope, bool omits_client)
+{
+    memset(values, 0, offsetof(kafka_info_values, values));
+    for (const kafka_field *field = scope->message->fields; field; field = field->next) {
+        if (field->role == KAFKA_GROUP_ID || field->role == KAFKA_TRANSACTIONAL_ID)
+            values->names_subject |= field->value.length > 0;
+        if (kafka_is_in_scope(scope, field->entry) &&
+            (field->role != KAFKA_CLIENT_ID || field->is_forwarded || !omits_client))
+            add_field(values, scope, field);
+    }
+}
+
+const kafka_info_value *
+kafka_find_info_value(const kafka_info_values *values, kafka_role role)
+{
+    for (unsigned i = 0; i < values->count; i++)
+        if (values->values[i].first && values->values[i].first->role == role)
+            return &values->values[i];
+    return NULL;
+}
+
+/* ------------------------------------------------------------------------------------------------------------- text */
+
+/* The next field after this one that is shown with the same part; NULL if there is none. */
+static const kafka_field *
+next_of(const kafka_info_scope *scope, const kafka_info_part *part, const kafka_field *field)
+{
+    do
+        field = field->next;
+    while (field && !(kafka_is_in_scope(scope, field->entry) && part_of(scope->message, field) == part));
+    return field;
+}
+
+/* The match type precedes the name; a message that has none is about the default quota. */
+static const char *
+unnamed_entity(const kafka_message_summary *message, const kafka_field *name)
+{
+    bool is_any = false;
+
+    for (const kafka_field *field = message->fields; field != name; field = field->next)
+        if (field->role == KAFKA_QUOTA_MATCH_TYPE)
+            is_any = field->value.number == ANY_NAME_MATCHES;
+    return is_any ? "<any>" : "<default>";
+}
+
+static const char *
+text_of(const kafka_info_scope *scope, const kafka_field *field)
+{
+    if (field->role == KAFKA_QUOTA_ENTITY_NAME)
+        return unnamed_entity(scope->message, field);
+    return kafka_format_value(scope->r, &field->value, KAFKA_INFO_VALUE_LENGTH);
+}
+
+/* Writes the first distinct values to `list`, and returns how many there are. */
+static unsigned
+make_list(kafka_line *list, const kafka_info_scope *scope, const kafka_info_value *value)
+{
+    wmem_map_t *seen = wmem_map_new(scope->pool, wmem_str_hash, g_str_equal);
+    unsigned count = 0;
+
+    kafka_begin_line(list, "");
+    for (const kafka_field *field = value->first; field; field = next_of(scope, value->part, field)) {
+        const char *text = text_of(scope, field);
+        if (!*text || wmem_map_insert(seen, text, seen) || ++count > KAFKA_MAX_NAMED)
+            continue;
+        kafka_append(list, count > 1 ? ", " : "");
+        kafka_append(list, text);
+    }
+    if (count > KAFKA_MAX_NAMED)
+        kafka_append_number(list, " +", count - KAFKA_MAX_NAMED);
+    return count;
+}
+
+/* The partitions in an array of structs, which ends where the next array with a role begins. */
+static unsigned
+count_partitions(const kafka_message_summary *message, const kafka_field *array)
+{
+    const kafka_field *next = array->next;
+    unsigned count = 0;
+
+    while (next && !(part_of(message, next) && part_of(message, next)->is_for_array))
+        next = next->next;
+    for (const kafka_partition_row *row = message->partitions; row; row = row->next)
+        count += row->at >= array->value.offset && (!next || row->at < next->value.offset);
+    return count;
+}
+
+static void
+begin_phrase(kafka_line *line, const char *before)
+{
+    if (*before != ',')
+        kafka_append(line, " ");
+    kafka_append(line, before);
+}
+
+static void
+end_phrase(kafka_line *line, const char *after, int64_t number)
+{
+    kafka_append(line, after);
+    if (number == 1 && g_str_has_suffix(after, "s"))
+        line->length--; /* "1 partition" */
+}
+
+static void
+append_count(kafka_line *line, const kafka_phrase *phrase, int64_t count)
+{
+    begin_phrase(line, phrase->before);
+    kafka_append_digits(line, count);
+    end_phrase(line, phrase->after, count);
+}
+
+/* The text that names.json has in place of the phrase for a named value; NULL if it has none. */
+static const char *
+text_for_value(const kafka_info_part *part, const char *name)
+{
+    for (const char *const *pair = part->values; pair && *pair; pair += 2)
+        if (strcmp(pair[0], name) == 0)
+            return pair[1];
+    return NULL;
+}
+
+static void
+append_field(const kafka_info_scope *scope, const kafka_info_value *value, const kafka_phrase *phrase)
+{
+    const kafka_value *first = &value->first->value;
+
+    if (first->length > 0 && is_text(value->first)) {
+        begin_phrase(scope->line, phrase->before);
+        kafka_append_text(scope->line, scope->r, first->offset, first->length,
+                          value->first->role == KAFKA_ERROR_MESSAGE ? KAFKA_LONGEST_LINE : KAFKA_INFO_VALUE_LENGTH);
+        kafka_append(scope->line, phrase->after);
+        return;
+    }
+
+    const char *text = text_of(scope, value->first);
+    const char *replacement = text_for_value(value->part, text);
+    if (replacement) {
+        kafka_append_word(scope->line, replacement);
+    } else if (*text && phrase->value) {
+        begin_phrase(scope->line, phrase->before);
+        kafka_append(scope->line, text);
+        end_phrase(scope->line, phrase->after, first->number);
+    }
+}
+
+/* "subscribes to a, b", or with a count "2 groups (a, b)". */
+static G_GNUC_NO_INLINE void
+append_list(const kafka_info_scope *scope, const kafka_info_value *value, const kafka_phrase *phrase)
+{
+    kafka_line list;
+    unsigned count = make_list(&list, scope, value);
+
+    if (phrase->value == 'u') {
+        append_count(scope->line, phrase, count);
+        kafka_append(scope->line, " (");
+    } else {
+        begin_phrase(scope->line, phrase->before);
+    }
+    kafka_append(scope->line, kafka_line_text(&list));
+    kafka_append(scope->line, phrase->value == 'u' ? ")" : phrase->after);
+}
+
+static void
+append_phrase(const kafka_info_scope *scope, const kafka_info_value *value, const kafka_phrase *phrase)
+{
+    int64_t count = value->first->value.number;
+
+    switch (phrase->value) {
+    case 'k':
+        count = count_partitions(scope->message, value->first);
+        /* fall through */
+    case 'd':
+        if (count > 0 || (phrase->value == 'k' && *phrase->before))
+            append_count(scope->line, phrase, count);
+        break;
+    case 'u':
+        if (!is_text(value->first)) {
+            append_count(scope->line, phrase, value->count);
+            break;
+        }
+        /* fall through */
+    case 'l':
+        append_list(scope, value, phrase);
+        break;
+    case 's':
+        append_field(scope, value, phrase);
+        break;
+    default:
+        if (*phrase->before)
+            begin_phrase(scope->line, phrase->before);
+        else if (value->part->values && phrase == &value->part->phrases[0])
+            append_field(scope, value, phrase);
+        break;
+    }
+}
+
+/* Equal values are shown like one, unless the second phrase counts things that have no name. */
+static bool
+needs_second_phrase(const kafka_info_value *value)
+{
+    const kafka_phrase *second = &value->part->phrases[1];
+
+    switch (value->part->second) {
+    case '|':
+        return value->first->value.number != 0;
+    case ';':
+        if (!*second->before && !second->value)
+            return value->differs || value->has_silent;
+        return value->differs || (value->count > 1 && !is_text(value->first));
+    default:
+        return false;
+    }
+}
+
+/* Metadata lists the brokers before the partitions. Endpoints after partitions are notes on their leaders. */
+static void
+append_endpoints(const kafka_info_scope *scope)
+{
+    const kafka_message_summary *message = scope->message;
+    uint32_t end = message->partitions && !message->is_request ? message->partitions->at : UINT32_MAX;
+    unsigned count = 0;
+
+    for (const kafka_broker_row *broker = message->brokers; broker && broker->host.at < end; broker = broker->next) {
+        if (broker->host.length == 0 || !kafka_is_in_scope(scope, broker->entry) || count++ >= KAFKA_MAX_NAMED)
+            continue;
+        kafka_append(scope->line, count > 1 ? ", " : " ");
+        kafka_append_text(scope->line, scope->r, broker->host.at, (int32_t)broker->host.length,
+                          KAFKA_INFO_VALUE_LENGTH);
+        kafka_append_number(scope->line, ":", broker->port);
+    }
+    if (count > KAFKA_MAX_NAMED)
+        kafka_append_number(scope->line, " +", count - KAFKA_MAX_NAMED);
+}
+
+/* A batch of acknowledgements has one type for all of its offsets, or one for each (KIP-932). */
+static void
+append_acknowledgements(const kafka_info_scope *scope, const kafka_info_value *value)
+{
+    const kafka_field *examples[MAX_ACKNOWLEDGE_TYPES] = { NULL };
+    int64_t counts[MAX_ACKNOWLEDGE_TYPES] = { 0 }, first = 0, last = 0, total = 0;
+    const kafka_field *previous = NULL;
+
+    for (const kafka_field *field = scope->message->fields; field; previous = field, field = field->next) {
+        int64_t number = field->value.number;
+        if (field->role == KAFKA_FIRST_OFFSET)
+            first = MAX(number, 0);
+        if (field->role == KAFKA_ACKNOWLEDGED_LAST_OFFSET)
+            last = MAX(number, first);
+        if (field->role != KAFKA_ACKNOWLEDGE_TYPE || number < 0 || number >= MAX_ACKNOWLEDGE_TYPES)
+            continue;
+        bool is_alone =
+            !(previous && previous->role == field->role) && !(field->next && field->next->role == field->role);
+        counts[number] += is_alone ? CLAMP(last - first, 0, INT32_MAX) + 1 : 1;
+        examples[number] = field;
+    }
+    for (unsigned type = MAX_ACKNOWLEDGE_TYPES; type-- > 0;) { /* the rarer types have the higher numbers */
+        if (!examples[type])
+            continue;
+        const char *name = text_of(scope, examples[type]);
+        const char *verb = text_for_value(value->part, name);
+        kafka_append(scope->line, total > 0 ? ", " : " ");
+        kafka_append(scope->line, verb ? verb : name);
+        kafka_append_number(scope->line, " ", counts[type]);
+        total += counts[type];
+    }
+    if (total > 0)
+        kafka_append(scope->line, total == 1 ? " record in" : " records in");
+}
+
+void
+kafka_append_info_value(const kafka_info_scope *scope, const kafka_info_value *value)
+{
+    const kafka_message_summary *message = scope->message;
+    const kafka_info_part *part = value->part;
+
+    switch (value->first->role) {
+    case KAFKA_HOST:
+        append_endpoints(scope);
+        return;
+    case KAFKA_ACKNOWLEDGE_TYPE:
+        append_acknowledgements(scope, value);
+        return;
+    case KAFKA_BROKER_ID:
+        if (message->partitions && !message->is_request) /* it is the ID of an endpoint */
+            return;
+        break;
+    default:
+        break;
+    }
+    if (part->second == '|' && value->differs && *part->phrases[0].before) {
+        append_phrase(scope, value, &part->phrases[0]);
+        kafka_append(scope->line, " and");
+    }
+    append_phrase(scope, value, &part->phrases[(part->second == '|' && value->differs) || needs_second_phrase(value)]);
+}

@@ -1,0 +1,54 @@
+/* info_scope.h
+ * The part of a message that the Info column is describing
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_MESSAGE_INFO_SCOPE_H
+#define KAFKA_MESSAGE_INFO_SCOPE_H
+
+#include "summary/message_summary.h"
+#include "types/line.h"
+
+#define KAFKA_INFO_VALUE_LENGTH 100 /* bytes that are shown of a name or another text */
+#define KAFKA_MAX_NAMED         3   /* things of one kind that are named; the others are counted */
+#define KAFKA_ALL_ENTRIES       UINT32_MAX
+
+/**
+ * A message with several groups, ACLs or the like is described entry by entry, so that the values of two entries never
+ * end up in one phrase. See `entry` in message_summary.h.
+ */
+typedef struct {
+    const kafka_message_summary *message;
+    const kafka_reader *r; /* NULL: only places are written, without notes */
+    wmem_allocator_t *pool;
+    kafka_line *line;
+    uint32_t entry; /* 0: only what is outside all entries */
+} kafka_info_scope;
+
+static inline bool
+kafka_is_in_scope(const kafka_info_scope *scope, uint32_t entry)
+{
+    return scope->entry == KAFKA_ALL_ENTRIES || scope->entry == entry;
+}
+
+/** The part of a role in the direction of the message; NULL if the role is not shown there. */
+static inline const kafka_info_part *
+kafka_info_part_for(const kafka_message_summary *message, unsigned role)
+{
+    unsigned number = kafka_info_part_of_role[role][message->is_request];
+
+    return number > 0 ? &kafka_info_parts[number - 1] : NULL;
+}
+
+/** Appends a space and a text, unless the text is empty. */
+static inline void
+kafka_append_word(kafka_line *line, const char *text)
+{
+    if (*text) {
+        kafka_append(line, " ");
+        kafka_append(line, text);
+    }
+}
+
+#endif

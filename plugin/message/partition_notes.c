@@ -1,0 +1,110 @@
+/* partition_notes.c
+ * What the Info column says of a partition in parentheses: its leader, its replicas, and so on
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "partition_notes.h"
+
+#include <wsutil/bits_count_ones.h>
+
+#include "cluster/error_codes.h"
+#include "types/text.h"
+
+typedef struct {
+    kafka_line *line;
+    unsigned count;
+} notes;
+
+static void
+begin_note(notes *all, const char *text)
+{
+    kafka_append(all->line, all->count++ > 0 ? ", " : " (");
+    kafka_append(all->line, text);
+}
+
+/* "ISR 1,2" */
+static void
+add_replica_ids(notes *all, const char *text, const kafka_replicas *replicas, unsigned chosen)
+{
+    const char *separator = " ";
+
+    begin_note(all, text);
+    for (unsigned i = 0; i < replicas->count; i++) {
+        if (chosen & 1U << i) {
+            kafka_append_number(all->line, separator, replicas->ids[i]);
+            separator = ",";
+        }
+    }
+}
+
+/* A message that describes a partition gets a note only if something is amiss. One that sets a list shows the list. */
+static void
+add_replicas(notes *all, const kafka_partition_row *row)
+{
+    const kafka_replicas *replicas = row->replicas;
+
+    if (row->is_leaderless)
+        begin_note(all, "no leader");
+    if (!replicas->listed) {
+        add_replica_ids(all, "ISR", replicas, replicas->in_sync);
+    } else if (replicas->in_sync && replicas->listed & ~replicas->in_sync) {
+        begin_note(all, "ISR");
+        kafka_append_number(all->line, " ", ws_count_ones(replicas->in_sync));
+        kafka_append_number(all->line, " of ", replicas->count);
+    } else if (!replicas->in_sync && !row->is_leaderless && row->leader < 0) {
+        add_replica_ids(all, "replicas", replicas, replicas->listed);
+    }
+    if (replicas->offline)
+        add_replica_ids(all, "offline", replicas, replicas->offline);
+}
+
+/* With these two errors, a response may name the leader and its endpoint (KIP-951). Otherwise the ID is a default. */
+static void
+add_leader(notes *all, const kafka_info_scope *scope, const kafka_partition_row *row)
+{
+    const kafka_broker_row *broker = scope->message->brokers;
+
+    if (row->error != KAFKA_CODE_NOT_LEADER_OR_FOLLOWER && row->error != KAFKA_CODE_FENCED_LEADER_EPOCH)
+        return;
+    while (broker && broker->node_id != row->leader)
+        broker = broker->next;
+    if (!broker)
+        return;
+    begin_note(all, "leader is node");
+    kafka_append_number(all->line, " ", row->leader);
+    kafka_append(all->line, " at ");
+    kafka_append_text(all->line, scope->r, broker->host.at, (int32_t)broker->host.length, KAFKA_INFO_VALUE_LENGTH);
+    kafka_append_number(all->line, ":", broker->port);
+}
+
+/* The fields whose entry in names.json has "of_partition". */
+static void
+add_fields(notes *all, const kafka_info_scope *scope, const kafka_partition_row *row)
+{
+    uint32_t end = row->next ? row->next->at : UINT32_MAX;
+
+    for (const kafka_field *field = row->fields; field && field->value.offset < end; field = field->next) {
+        const kafka_info_part *part = kafka_info_part_for(scope->message, field->role);
+        if (part && part->is_of_partition && !kafka_is_unset(&field->value)) {
+            begin_note(all, part->phrases[0].before);
+            kafka_append(all->line, kafka_format_value(scope->r, &field->value, KAFKA_INFO_VALUE_LENGTH));
+            kafka_append(all->line, part->phrases[0].after);
+        }
+    }
+}
+
+void
+kafka_append_partition_notes(const kafka_info_scope *scope, const kafka_partition_row *row)
+{
+    notes all = { scope->line, 0 };
+
+    if (row->replicas)
+        add_replicas(&all, row);
+    else if (row->leader >= 0)
+        add_leader(&all, scope, row);
+    if (row->error == 0)
+        add_fields(&all, scope, row);
+    if (all.count > 0)
+        kafka_append(scope->line, ")");
+}
