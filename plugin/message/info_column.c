@@ -220,7 +220,7 @@ append_scope(kafka_info *info, const kafka_info_scope *scope, const kafka_info_v
         at.shows_message &= *before_rest != ';';
     if (info->remark)
         kafka_append_word(scope->line, kafka_escape(scope->r, info->remark, KAFKA_INFO_LENGTH));
-    else if (info->fields.fields > 0 && !message->topics)
+    else if (info->fields.fields > 0 && !message->topics && !at.has_errors)
         kafka_append_word(scope->line, kafka_summary_text(&info->fields));
     append_values_before(&at, KAFKA_TOPIC_NAME);
     if (all)
