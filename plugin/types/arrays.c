@@ -52,12 +52,8 @@ open_array(kafka_reader *r, proto_tree *tree, int hf, bool nullable, length_kind
         if (kind != LENGTH_VARINT || count > 0 || kafka_current_wire_view)
             kafka_show_length(r, open->tree, kind, open->start, prefix, count);
     }
-    if (G_UNLIKELY(count == NULL_LENGTH)) {
+    if (G_UNLIKELY(count == NULL_LENGTH))
         kafka_check_null(r, open->item ? open->item : tree, hf, nullable);
-        return count;
-    }
-    if (r->summary)
-        kafka_summarize_count(r->summary, count, kafka_name_of(hf));
     return count;
 }
 
@@ -113,10 +109,15 @@ any_array(kafka_reader *r, proto_tree *tree, int hf, bool nullable, kafka_elemen
 
     if (G_UNLIKELY(kafka_current_wire_view))
         set_array_type(open.item, kafka_wire_type_of_field(hf_element));
-    r->summary = NULL;                  /* it says how many there are */
+    if (summary) {
+        kafka_summarize_array(summary, role, r->failure == KAFKA_FINE ? count : NULL_LENGTH, kafka_name_of(hf));
+        r->summary = summary->array.is_listing ? summary : NULL;
+    }
     for (int32_t i = 0; i < count && r->failure == KAFKA_FINE; i++)
         element(r, kafka_tree_of_element(r, &open), hf_element, role);
     r->summary = summary;
+    if (summary)
+        kafka_end_summarized_array(summary, count, kafka_name_of(hf));
     close_json(json);
     kafka_close_item(r, &open);
 }
@@ -140,12 +141,13 @@ array(kafka_reader *r, proto_tree *tree, int hf, bool nullable, kafka_element el
 static void
 label_element(proto_item *item, const kafka_struct *structure, int32_t i, kafka_summary *summary)
 {
+    const char *text = kafka_summary_text(summary);
     kafka_line label;
 
     kafka_begin_line(&label, structure->name);
     kafka_append_number(&label, "[", i);
-    kafka_append(&label, summary->fields > 0 ? "]: " : "]");
-    kafka_append(&label, kafka_summary_text(summary));
+    kafka_append(&label, *text ? "]: " : "]");
+    kafka_append(&label, text);
     kafka_set_label(item, kafka_line_text(&label));
 }
 
@@ -153,7 +155,7 @@ static void
 visible_element(kafka_reader *r, proto_tree *tree, const kafka_struct *structure, int32_t i, bool is_only)
 {
     open_item element = { .start = r->offset };
-    kafka_summary summary;
+    kafka_summary summary, *outer = r->summary;
 
     kafka_begin_summary(&summary, false);
     element.item = proto_tree_add_item(tree, *structure->hf, r->tvb, (int)r->offset, 0, ENC_NA);
@@ -166,6 +168,8 @@ visible_element(kafka_reader *r, proto_tree *tree, const kafka_struct *structure
         label_element(element.item, structure, i, &summary);
     }
     ENDTRY;
+    if (outer)
+        kafka_summarize_element(outer, &summary);
     kafka_close_item(r, &element);
 }
 
@@ -296,6 +300,8 @@ structs(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure
 
     if (G_UNLIKELY(kafka_current_wire_view))
         set_array_type(open.item, structure->name);
+    if (r->summary)
+        kafka_summarize_array(r->summary, KAFKA_NO_ROLE, count, kafka_name_of(hf));
     if (G_UNLIKELY(kafka_is_heard(r, structure->role)) && r->failure == KAFKA_FINE)
         r->on_role(r, open.tree, structure->role, &(kafka_value){ r->offset, 0, count, open.item, hf });
     open.tree = kafka_tree_for(r->references, open.tree, r->message, structure->items.first, structure->items.end);
@@ -305,14 +311,14 @@ structs(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure
     }
     if (!open.tree && !r->json) {
         read_elements(r, structure, count);
-        kafka_close_item(r, &open);
-        return;
+    } else {
+        kafka_json_writer *json = open_json_array(r, hf, count);
+        for (int32_t i = 0; i < count && r->failure == KAFKA_FINE; i++)
+            struct_element(r, &open, structure, i, count == 1);
+        close_json(json);
     }
-
-    kafka_json_writer *json = open_json_array(r, hf, count);
-    for (int32_t i = 0; i < count && r->failure == KAFKA_FINE; i++)
-        struct_element(r, &open, structure, i, count == 1);
-    close_json(json);
+    if (r->summary)
+        kafka_end_summarized_array(r->summary, count, kafka_name_of(hf));
     kafka_close_item(r, &open);
 }
 

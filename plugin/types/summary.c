@@ -9,23 +9,45 @@
 #include <inttypes.h>
 #include <string.h>
 #include <wsutil/to_str.h>
+#include <wsutil/utf8_entities.h>
 
 #include "labels.h"
 #include "text.h"
 #include "words.h"
 
-#define LONGEST_SUMMARY 159             /* bytes */
+#define LONGEST_SUMMARY 185             /* bytes: what a label has room for after the name of a struct */
+#define FULL_SUMMARY  159               /* bytes, after which no further field begins */
 #define MOST_FIELDS   4                 /* that are written with their name */
+#define MAX_LISTED    8                 /* elements of an array; a longer one is only counted */
 #define LONGEST_VALUE 40                /* bytes of a value in a summary … */
 #define LONGEST_NUMBER 20               /* of an int64 */
 #define LONGEST_RECORD 80               /* … and of a record's value */
 
+static void
+end_list(kafka_summary *summary, bool is_complete)
+{
+    kafka_append(&summary->line, !is_complete && summary->array.elements > 0 ? ", " : "");
+    kafka_append(&summary->line, is_complete ? "]" : UTF8_HORIZONTAL_ELLIPSIS "]");
+    summary->array.is_listing = false;
+}
+
 const char *
 kafka_summary_text(kafka_summary *summary)
 {
-    if (summary->line.length > LONGEST_SUMMARY)
-        summary->line.length = kafka_length_within(kafka_line_text(&summary->line), LONGEST_SUMMARY);
-    return kafka_line_text(&summary->line);
+    kafka_line *line = &summary->line;
+
+    if (summary->array.is_listing)      /* the capture ends within the array */
+        end_list(summary, false);
+    if (summary->sentence) {
+        kafka_append(line, line->length > 0 ? ": " : "");
+        kafka_append(line, summary->sentence);
+        summary->sentence = NULL;
+    }
+    if (line->length > LONGEST_SUMMARY) {
+        line->length = kafka_length_within(kafka_line_text(line), LONGEST_SUMMARY - strlen(UTF8_HORIZONTAL_ELLIPSIS));
+        kafka_append(line, UTF8_HORIZONTAL_ELLIPSIS);
+    }
+    return kafka_line_text(line);
 }
 
 static void
@@ -53,6 +75,19 @@ style_of(kafka_role role)
         [KAFKA_ERROR_CODE] = { ", ", false, false },
         [KAFKA_BROKER_ID] = { ", ", true, true },
         [KAFKA_LEADER_ID] = { ", ", true, true },
+        [KAFKA_QUORUM_LEADER_ID] = { ", ", true, true },
+        [KAFKA_REPLICA_ID] = { ", ", true, true },
+        [KAFKA_ISR_ID] = { ", ", true, true },
+        [KAFKA_PREFERRED_REPLICA_ID] = { ", ", true, true },
+        [KAFKA_CANDIDATE_ID] = { ", ", true, true },
+        [KAFKA_FIRST_OFFSET] = { ", ", true, true },
+        [KAFKA_ACQUIRED_FIRST_OFFSET] = { ", ", true, true },
+        [KAFKA_END_OFFSET] = { ", ", true, true },
+        [KAFKA_LOW_WATERMARK] = { ", ", true, true },
+        [KAFKA_CONTROL_RECORD_TYPE] = { ", ", true, true },
+        [KAFKA_BATCH_INDEX] = { ", ", true, true },
+        [KAFKA_PRODUCER_ID] = { ", ", true, true },
+        [KAFKA_ABORTED_PRODUCER_ID] = { ", ", true, true },
         [KAFKA_PRODUCER_EPOCH] = { " epoch ", false, false },
         [KAFKA_COORDINATOR_EPOCH] = { ", coordinator epoch ", false, false },
         [KAFKA_TRANSACTION_START_OFFSET] = { ", ", true, true },
@@ -88,16 +123,51 @@ is_topic_id(kafka_role role)
     return role == KAFKA_TOPIC_ID || role == KAFKA_FORGOTTEN_TOPIC_ID;
 }
 
-/* Is the value worth a place? A topic's ID is not where its name stands already. */
+static bool
+begins_range(kafka_role role)
+{
+    return role == KAFKA_FIRST_OFFSET || role == KAFKA_ACQUIRED_FIRST_OFFSET;
+}
+
+/* Is it a text for people? The detail of a Streams status has no role, but follows its code. */
+static bool
+is_sentence(const kafka_summary *summary, kafka_role role, const header_field_info *field)
+{
+    return role == KAFKA_ERROR_MESSAGE || role == KAFKA_BATCH_INDEX_ERROR_MESSAGE || role == KAFKA_LEAVE_REASON ||
+           (summary->previous == KAFKA_STREAMS_STATUS && field->type == FT_STRING);
+}
+
+/* Is it news that the field is unset? After an error, no offset is expected. */
+static bool
+is_missed(const kafka_summary *summary, kafka_role role)
+{
+    return role == KAFKA_LEADER_ID || role == KAFKA_QUORUM_LEADER_ID || (role == KAFKA_OFFSET && !summary->has_error);
+}
+
+static bool
+may_be_secret(const kafka_summary *summary, kafka_role role, const header_field_info *field)
+{
+    if (role == KAFKA_TOKEN_HMAC || role == KAFKA_SASL_AUTH_BYTES) /* the Flow Graph would pass a token on */
+        return true;
+    return summary->is_of_content &&
+           (role == KAFKA_CONFIG_VALUE || (field->type == FT_BYTES && role != KAFKA_TEXT_BYTES));
+}
+
+/* Is the value worth a place? A topic's ID has none where its name stands already. */
 static bool
 says_something(const kafka_summary *summary, kafka_role role, const header_field_info *field, const kafka_value *value)
 {
-    if (is_text(field))                 /* the Flow Graph would pass a token on */
-        return value->length > 0 && role != KAFKA_TOKEN_HMAC && role != KAFKA_SASL_AUTH_BYTES &&
-               (!is_topic_id(role) || summary->fields == 0);
-    if (value->number < 0)              /* it may have a name */
-        return role == KAFKA_ERROR_CODE || FIELD_DISPLAY(field->display) == BASE_CUSTOM;
-    return value->number > 0 || field->type == FT_DOUBLE || style_of(role)->is_said_if_zero;
+    if (is_topic_id(role))
+        return summary->fields == 0 || (summary->is_of_content && !summary->has_topic);
+    if (is_text(field))
+        return value->length > 0 && !may_be_secret(summary, role, field);
+    if (role == KAFKA_ERROR_CODE)
+        return value->number != 0;
+    if (kafka_is_unset(value))
+        return is_missed(summary, role);
+    if (value->number != 0 || field->type == FT_DOUBLE || begins_range(summary->previous))
+        return true;
+    return style_of(role)->is_said_if_zero && !(role == KAFKA_PRODUCER_ID && summary->has_error);
 }
 
 /* A set of bits as "READ|WRITE"; "" if it is negative, which says that nobody has asked for it. */
@@ -144,7 +214,7 @@ text_of(const kafka_reader *r, kafka_role role, const header_field_info *field, 
 static bool
 has_room(const kafka_summary *summary)
 {
-    return summary->named < MOST_FIELDS && summary->line.length < LONGEST_SUMMARY;
+    return summary->named < MOST_FIELDS && summary->line.length < FULL_SUMMARY;
 }
 
 static void
@@ -152,7 +222,7 @@ begin_field(kafka_summary *summary, const style *how)
 {
     const char *before = how->before;
 
-    while (summary->fields == 0 && *before && !g_ascii_isalnum(*before))
+    while (summary->line.length == 0 && *before && !g_ascii_isalnum(*before))
         before++;
     kafka_append(&summary->line, before);
 }
@@ -165,40 +235,162 @@ kafka_summarize_text(kafka_summary *summary, const kafka_reader *r, kafka_role r
     end_field(summary, false);
 }
 
+/* The text that an element begins with is its name. Content may begin with anything. */
+static bool
+names_struct(const kafka_summary *summary, kafka_role role, const header_field_info *field)
+{
+    return summary->fields == 0 && is_text(field) &&
+           (!summary->is_of_content || role == KAFKA_GROUP_ID || role == KAFKA_TRANSACTIONAL_ID ||
+            role == KAFKA_TOPIC_NAME || is_topic_id(role));
+}
+
+static void
+add_field(kafka_summary *summary, const kafka_reader *r, kafka_role role, const header_field_info *field,
+          const kafka_value *value)
+{
+    char digits[LONGEST_NUMBER + 1] = "";
+    const char *text = text_of(r, role, field, value, digits);
+    const style *how = style_of(role);
+    bool is_absent = value->number < 0 && g_str_has_prefix(text, "No "); /* "No leader" needs no field name */
+
+    if (!*text || (value->number < 0 && *text == '-'))
+        return;
+    begin_field(summary, how);
+    if (is_absent) {
+        kafka_append(&summary->line, "n");
+        text++;
+    } else if (how->has_name && !names_struct(summary, role, field)) {
+        kafka_append(&summary->line, is_topic_id(role) ? "topic" : kafka_words_of(field->name)->plain);
+        kafka_append(&summary->line, field->type == FT_BOOLEAN ? "" : " ");
+    }
+    if (field->type != FT_BOOLEAN || !how->has_name)
+        kafka_append(&summary->line, text);
+    summary->has_topic |= role == KAFKA_TOPIC_NAME || is_topic_id(role);
+    end_field(summary, how->has_name);
+}
+
+static void
+list_element(kafka_summary *summary, const kafka_reader *r, kafka_role role, const header_field_info *field,
+             const kafka_value *value)
+{
+    char digits[LONGEST_NUMBER + 1] = "";
+    uint64_t bit = role == KAFKA_ACKNOWLEDGE_TYPE && (uint64_t)value->number < 64 ? UINT64_C(1) << value->number : 0;
+
+    if (!(summary->array.values & bit)) {
+        kafka_append(&summary->line, summary->array.elements > 0 ? ", " : "");
+        kafka_append(&summary->line, text_of(r, role, field, value, digits));
+    }
+    summary->array.values |= bit;
+    summary->array.elements++;
+}
+
+static void
+measure_range(kafka_summary *summary, kafka_role role, int64_t offset)
+{
+    if (role == KAFKA_ACQUIRED_FIRST_OFFSET)
+        summary->range_start = offset;
+    else if (summary->previous == KAFKA_ACQUIRED_FIRST_OFFSET && summary->range_start >= 0 &&
+             offset >= summary->range_start && offset - summary->range_start < INT32_MAX)
+        summary->members = offset - summary->range_start + 1;
+}
+
 void
 kafka_summarize(kafka_summary *summary, const kafka_reader *r, kafka_role role, const kafka_value *value)
 {
     const header_field_info *field = proto_registrar_get_nth((unsigned)value->hf);
 
-    if (!has_room(summary) || !says_something(summary, role, field, value) ||
-        (role == KAFKA_ERROR_CODE && value->number == 0) ||
-        (summary->is_for_info && (role == KAFKA_ERROR_CODE || role == KAFKA_THROTTLE_TIME)))
+    if (summary->array.is_listing) {
+        list_element(summary, r, role, field, value);
         return;
-
-    char digits[LONGEST_NUMBER + 1] = "";
-    const char *text = text_of(r, role, field, value, digits);
-    const style *how = style_of(role);
-    if (!*text || (value->number < 0 && *text == '-'))
-        return;
-
-    begin_field(summary, how);
-    if (how->has_name && !(summary->fields == 0 && is_text(field))) {       /* what a struct begins with is its name */
-        kafka_append(&summary->line, kafka_words_of(field->name)->plain);
-        kafka_append(&summary->line, field->type == FT_BOOLEAN ? "" : " ");
     }
-    if (field->type != FT_BOOLEAN || !how->has_name)
-        kafka_append(&summary->line, text);
-    end_field(summary, how->has_name);
+    if (value->length > 0 && is_sentence(summary, role, field) && !summary->sentence) {
+        summary->sentence = kafka_format_value(r, value, LONGEST_SUMMARY);
+        end_field(summary, false);
+    } else if (has_room(summary) && says_something(summary, role, field, value) &&
+               !(summary->is_for_info && (role == KAFKA_ERROR_CODE || role == KAFKA_THROTTLE_TIME))) {
+        add_field(summary, r, role, field, value);
+    }
+    measure_range(summary, role, value->number);
+    summary->has_error |= role == KAFKA_ERROR_CODE && value->number != 0;
+    summary->previous = role;
+}
+
+static void
+append_count(kafka_summary *summary, int64_t count, const char *name)
+{
+    kafka_append_number(&summary->line, summary->line.length > 0 ? ", " : "", count);
+    kafka_append(&summary->line, " ");
+    kafka_append(&summary->line, count == 1 ? kafka_words_of(name)->singular : kafka_words_of(name)->plural);
+}
+
+static bool
+is_replica(kafka_role role)
+{
+    return role == KAFKA_REPLICA_ID || role == KAFKA_ISR_ID || role == KAFKA_OFFLINE_REPLICA_ID;
+}
+
+static bool
+is_partition(kafka_role role)
+{
+    return role == KAFKA_PARTITION || role == KAFKA_FORGOTTEN_PARTITION;
+}
+
+/* Do the elements of an array tell more than their number? An empty ISR is news. */
+static bool
+is_listed(kafka_role role, int32_t count)
+{
+    if (count <= 0)
+        return count == 0 && role == KAFKA_ISR_ID;
+    if (role == KAFKA_ACKNOWLEDGE_TYPE) /* each type is listed once */
+        return true;
+    return count <= MAX_LISTED &&
+           (is_replica(role) || is_partition(role) || role == KAFKA_TOPIC_NAME || role == KAFKA_SUBSCRIBED_TOPIC);
 }
 
 void
-kafka_summarize_count(kafka_summary *summary, int64_t count, const char *name)
+kafka_summarize_array(kafka_summary *summary, kafka_role role, int32_t count, const char *name)
 {
-    if (count <= 0 || !has_room(summary))
+    bool lists = !summary->is_for_info && is_listed(role, count);
+
+    summary->array.start = SIZE_MAX;
+    summary->array.elements = 0;
+    summary->array.members = 0;
+    summary->array.values = 0;
+    if (is_partition(role))
+        summary->members = count;
+    if ((count <= 0 && !lists) || !(is_replica(role) ? summary->line.length < FULL_SUMMARY : has_room(summary)))
         return;
-    kafka_append_number(&summary->line, summary->fields > 0 ? ", " : "", count);
-    kafka_append(&summary->line, " ");
-    kafka_append(&summary->line, count == 1 ? kafka_words_of(name)->singular : kafka_words_of(name)->plural);
+    summary->array.start = summary->line.length;
+    summary->array.is_listing = lists;
+    if (!lists) {
+        append_count(summary, count, name);
+        return;
+    }
+    kafka_append(&summary->line, summary->line.length > 0 ? ", " : "");
+    kafka_append(&summary->line, is_partition(role) ? "partitions" : kafka_words_of(name)->plain);
+    kafka_append(&summary->line, " [");
+}
+
+static bool
+is_named_for_members(const char *name)
+{
+    const char *words = kafka_words_of(name)->plural;
+
+    return g_str_has_suffix(words, "records") || g_str_has_suffix(words, "partitions") ||
+           g_str_has_suffix(words, "tasks");
+}
+
+void
+kafka_end_summarized_array(kafka_summary *summary, int32_t count, const char *name)
+{
+    if (summary->array.start == SIZE_MAX)
+        return;
+    if (summary->array.is_listing) {
+        end_list(summary, summary->array.elements == count);
+    } else if (summary->array.elements == count && is_named_for_members(name)) {
+        summary->line.length = summary->array.start;
+        append_count(summary, summary->array.members, name);
+    }
     end_field(summary, true);
 }
 
@@ -222,7 +414,7 @@ insert_after_first(kafka_summary *summary, const char *before, int64_t number, c
 void
 kafka_summarize_records(kafka_summary *summary, int64_t count)
 {
-    insert_after_first(summary, summary->fields > 0 ? ", " : "", count,
+    insert_after_first(summary, summary->first > 0 ? ", " : "", count,
                        count < 0 ? "compressed records" : count == 0 ? "no records" : count == 1 ? " record" : " records");
 }
 
