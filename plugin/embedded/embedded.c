@@ -10,6 +10,8 @@
 #include "types/numbers.h"
 #include "types/reader.h"
 #include "types/strings.h"
+#include "types/summary.h"
+#include "types/wire_view.h"
 #include "wireshark/builtin.h"
 #include "wireshark/registrar.h"
 
@@ -99,15 +101,50 @@ kafka_embedded_add_subtree(kafka_embedded *p)
         proto_item_set_hidden(length);
 }
 
+/* "Assignment: 1 partition (orders-0), ConsumerProtocolAssignment v3" */
+void
+kafka_embedded_describe(kafka_embedded *p, const char *facts)
+{
+    kafka_line label;
+
+    if (!p->message)
+        return;
+    p->facts = wmem_strdup(p->reader.pinfo->pool, facts);
+    kafka_begin_line(&label, facts);
+    kafka_append(&label, *facts ? ", " : "");
+    kafka_append(&label, p->message->name);
+    kafka_append_number(&label, " v", p->reader.version);
+    kafka_set_named_label(p->item, kafka_name_of(p->value->hf), "", kafka_line_text(&label));
+}
+
+static void
+read_and_describe(kafka_embedded *p, const kafka_message *message, int16_t version)
+{
+    kafka_summary summary;
+
+    kafka_begin_summary(&summary, false);
+    summary.is_of_content = true;
+    p->reader.summary = &summary;
+    kafka_read_message(&p->reader, p->tree, message, version);
+    p->reader.summary = NULL;
+    p->message = message;
+    kafka_embedded_describe(p, kafka_summary_text(&summary));
+}
+
 void
 kafka_embedded_show(kafka_embedded *p, const kafka_message *message, int16_t version)
 {
     kafka_reader *r = &p->reader;
+    bool has_label = p->item && is_visible(p->tree);
 
     r->is_embedded = true;
-    if (p->item && is_visible(p->tree))
-        proto_item_append_text(p->item, ", %s v%d", message->name, version);
-    kafka_read_message(r, p->tree, message, version);
+    if (has_label && !kafka_current_wire_view) {
+        read_and_describe(p, message, version);
+    } else {
+        if (has_label)
+            proto_item_append_text(p->item, ", %s v%d", message->name, version);
+        kafka_read_message(r, p->tree, message, version);
+    }
 
     uint32_t start = r->failure == KAFKA_FINE ? r->offset : r->failure_offset;
     uint32_t end = p->value->offset + (uint32_t)p->value->length;

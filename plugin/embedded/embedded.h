@@ -18,6 +18,8 @@ typedef struct {
     proto_tree *tree;                   /* subtree of the item */
     const kafka_value *value;
     const char *line;                   /* what is in it, for lines above the item; NULL: its text, if it is text */
+    const kafka_message *message;       /* the structure that kafka_embedded_show() has labeled it with; NULL: none */
+    const char *facts;                  /* the summary of that structure, in packet scope; may be "" */
 } kafka_embedded;
 
 /** How certain the type of the content is. */
@@ -46,8 +48,14 @@ bool kafka_embedded_fits(const kafka_embedded *p, const kafka_message *message, 
 /** Adds a subtree to the field's item, with its length unless another item shows that. Precedes items below it. */
 void kafka_embedded_add_subtree(kafka_embedded *p);
 
-/** Dissects a structure at the reader's offset, and shows what follows it as bytes. */
+/**
+ * Dissects a structure at the reader's offset, and shows what follows it as bytes. The label of the field gets the
+ * structure's summary in place of the bytes, except in the wire view.
+ */
 void kafka_embedded_show(kafka_embedded *p, const kafka_message *message, int16_t version);
+
+/** Replaces that summary, if the label has one. */
+void kafka_embedded_describe(kafka_embedded *p, const char *facts);
 
 /**
  * Dissects content that begins with an int16 version. With KAFKA_LENIENT, an unknown newer version is read as the

@@ -13,6 +13,8 @@
 #include "types/text.h"
 #include "wireshark/dependencies.h"
 
+#define LONGEST_ASSIGNMENT 170          /* bytes in a label, which also has the names of the field and the structure */
+
 /* What is known about a group, in file scope. Once it has another protocol, that is another one of these. */
 struct kafka_group {
     const char *id;
@@ -45,7 +47,7 @@ static const struct {
     { "cooperative-sticky", &kafka_cooperative_sticky_assignor_data, NULL, false },
 };
 
-/* The partitions of an assignment, for the line of its member. */
+/* The partitions of an assignment, for its own line and that of its member. */
 typedef struct {
     bool is_known;
     int64_t count;
@@ -229,7 +231,7 @@ add_assigned(assigned_partitions *assigned, const kafka_reader *r, kafka_role ro
 
 /* "2 partitions (orders-0, orders-1)" */
 static void
-summarize_assigned(assigned_partitions *assigned, const kafka_reader *r)
+summarize_assigned(assigned_partitions *assigned, kafka_embedded *p, const kafka_reader *r)
 {
     kafka_line line;
 
@@ -240,7 +242,9 @@ summarize_assigned(assigned_partitions *assigned, const kafka_reader *r)
         kafka_append(&line, kafka_line_text(&assigned->names));
         kafka_append(&line, ")");
     }
-    kafka_summarize_text(r->summary, r, KAFKA_MEMBER_ASSIGNMENT, kafka_line_text(&line));
+    kafka_embedded_describe(p, kafka_escape(r, kafka_line_text(&line), LONGEST_ASSIGNMENT));
+    if (r->summary && !r->summary->is_for_info)
+        kafka_summarize_text(r->summary, r, KAFKA_MEMBER_ASSIGNMENT, kafka_line_text(&line));
 }
 
 /* The role callback for the content of a field. */
@@ -295,7 +299,7 @@ static void
 show_of_member(kafka_group_protocol *e, kafka_reader *r, proto_tree *tree, const kafka_value *value, bool is_assignment)
 {
     const char *type = type_of(e, r);
-    bool has_line = is_assignment && r->summary && !r->summary->is_for_info;
+    bool has_line = is_assignment && is_visible(tree);
     assigned_partitions *assigned = has_line ? wmem_new0(r->pinfo->pool, assigned_partitions) : NULL;
     payload_context context = { name_of(e, r), is_assignment, e, assigned };
     kafka_embedded p;
@@ -312,7 +316,7 @@ show_of_member(kafka_group_protocol *e, kafka_reader *r, proto_tree *tree, const
         if (certain || !type) {
             bool is_shown = show_as(&p, i, is_assignment, certain ? KAFKA_LENIENT : KAFKA_GUESSED);
             if (is_shown && assigned && assigned->is_known && p.reader.failure == KAFKA_FINE)
-                summarize_assigned(assigned, r);
+                summarize_assigned(assigned, &p, r);
             if (is_shown || certain)
                 return;
         }

@@ -100,11 +100,11 @@ handle_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_valu
         bool again = kafka_topic_seen(&context->topics, r, role, value);
         if (again && kafka_is_new_topic(&context->topics))
             kafka_learn_topic(r, &context->topics);
-        const char *name = role == KAFKA_TOPIC_ID && !again
-                               ? kafka_topic_name(tvb_get_ptr(r->tvb, (int)value->offset, value->length))
-                               : NULL;
-        if (name)
-            kafka_show_topic_name(r, tree, value->offset, name);
+        /* Summaries name an ID by r->topic, which would otherwise be the internal topic. */
+        r->topic = role == KAFKA_TOPIC_ID ? kafka_topic_name(tvb_get_ptr(r->tvb, (int)value->offset, value->length))
+                                          : NULL;
+        if (r->topic && !again)
+            kafka_show_topic_name(r, tree, value->offset, r->topic);
     }
     if (role == KAFKA_LEADER_RECOVERY_STATE && value->number == RECOVERING)
         kafka_mark_item(value->item, r->pinfo, KAFKA_UNCLEAN_EPOCH,
@@ -243,6 +243,15 @@ open_content(kafka_embedded *p, kafka_reader *r, proto_tree *tree, const kafka_v
     return true;
 }
 
+/* The type of a record and the summary of the part that has this type: "OffsetCommit billing, topic orders". */
+static const char *
+describe_record(const kafka_embedded *p)
+{
+    const char *name = p->message->name;
+    size_t length = strlen(name) - (g_str_has_suffix(name, "Key") ? strlen("Key") : 0);
+    return wmem_strdup_printf(p->reader.pinfo->pool, "%.*s%s%s", (int)length, name, *p->facts ? " " : "", p->facts);
+}
+
 const char *
 kafka_show_key(kafka_reader *r, proto_tree *tree, const char *topic, const kafka_value *key)
 {
@@ -257,7 +266,7 @@ kafka_show_key(kafka_reader *r, proto_tree *tree, const char *topic, const kafka
         show_typed_key(&p, internal);
     else if (!kafka_show_by_topic_dissector(&p, r, topic, KAFKA_KEY_PART))
         kafka_show_text(key->item, r, key);
-    return p.line;
+    return p.message ? describe_record(&p) : p.line;
 }
 
 const char *
@@ -269,7 +278,7 @@ kafka_show_value(kafka_reader *r, proto_tree *tree, const char *topic, const kaf
 
     kafka_learn_schema_record(r, tree, value);
     if (!open_content(&p, r, tree, value, &context))
-        return NULL;
+        return value->length < 0 && is_visible(tree) && internal_topic(topic) ? "tombstone" : NULL;
 
     const kafka_internal_topic *internal = internal_topic(topic);
     if (internal && internal->framing == KAFKA_FRAMED_BY_KEY)
@@ -278,7 +287,9 @@ kafka_show_value(kafka_reader *r, proto_tree *tree, const char *topic, const kaf
         show_framed_value(&p, internal);
     else if (!kafka_show_by_topic_dissector(&p, r, topic, KAFKA_VALUE_PART))
         kafka_show_text(value->item, r, value);
-    return p.line;
+    if (!internal || !p.message)
+        return p.line;
+    return internal->framing != KAFKA_FRAMED_BY_KEY ? describe_record(&p) : *p.facts ? p.facts : p.message->name;
 }
 
 bool

@@ -162,6 +162,8 @@ show_value(kafka_token *token, proto_tree *tree, const char *key, kafka_token_ra
     if (strcmp(key, "auth") != 0 || g_ascii_strncasecmp(text, SCHEME, strlen(SCHEME)) != 0)
         return;
 
+    token->step = "bearer token";
+
     kafka_token_range bearer = { value.start + (uint32_t)strlen(SCHEME), value.end };
     proto_item *item = kafka_show_part(&below, hf_token, bearer, bearer.end, text + strlen(SCHEME));
     show_jwt(token, tree ? proto_item_add_subtree(item, ett_kafka_sasl_part) : NULL, bearer);
@@ -197,6 +199,7 @@ show_failure(kafka_token *token)
     kafka_token_range all = { 0, token->length };
     proto_item *item = kafka_show_part(token, hf_failure, all, all.end, token->text);
 
+    token->step = "error from the server";
     if (token->tree && token->text[0] == '{')
         kafka_call_subdissector("json", token->tvb, token->pinfo, proto_item_add_subtree(item, ett_kafka_sasl_part),
                                 NULL);

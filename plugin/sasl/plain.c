@@ -67,6 +67,7 @@ kafka_show_plain(kafka_token *token)
     }
 
     kafka_token_range password = { behind_user, token->length };
+    token->step = "credentials";
     token->user = kafka_part_text(token, user);
     kafka_show_part(token, hf_kafka_sasl_authorization_id, id, behind_id, kafka_part_text(token, id));
     kafka_show_part(token, hf_kafka_sasl_user, user, behind_user, token->user);

@@ -12,6 +12,8 @@
 
 #include "conversation/apis.h"
 #include "mechanisms.h"
+#include "types/text.h"
+#include "types/wire_view.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
 #include "wireshark/dependencies.h"
@@ -21,6 +23,7 @@
 #define GSSAPI "GSSAPI"
 #define GSSAPI_TOKEN    0x60            /* first byte of the initial GSSAPI token: RFC 2743, 3.1 */
 #define MAX_NAME_LENGTH 255             /* longer names are shown, but not remembered */
+#define MAX_IN_LABEL    80              /* bytes of a name */
 #define MAX_TOKENS      16              /* of a login that an export keeps together; mechanisms need up to 6 */
 #define SPNEGO_INIT 0xa0                /* first bytes of SPNEGO tokens without a GSSAPI header: RFC 4178, 4.2 */
 #define SPNEGO_RESPONSE 0xa1
@@ -186,6 +189,7 @@ show_gssapi(kafka_token *token)
     uint8_t first = (uint8_t)token->text[0];
     bool is_spnego = first == SPNEGO_INIT || first == SPNEGO_RESPONSE;
 
+    token->step = "token";
     kafka_call_subdissector(is_spnego ? "spnego" : "gssapi", token->tvb, token->pinfo, token->tree, NULL);
 }
 
@@ -284,6 +288,26 @@ show_content(kafka_conversation *conversation, kafka_exchange *exchange, kafka_t
     remember(conversation, exchange, token);
 }
 
+/* "AuthBytes: SCRAM-SHA-256 client-first message, user alice". The wire view keeps the bytes. */
+static void
+describe(const kafka_token *token, const char *mechanism, const kafka_reader *r, proto_item *item)
+{
+    kafka_line line;
+
+    if (!token->step || !is_visible(token->tree) || kafka_current_wire_view)
+        return;
+    kafka_begin_line(&line, kafka_escape(r, mechanism, MAX_IN_LABEL));
+    if (strcmp(mechanism, "SCRAM-") == 0) /* a guess, without the hash function */
+        line.length--;
+    kafka_append(&line, " ");
+    kafka_append(&line, token->step);
+    if (token->user) {
+        kafka_append(&line, token->is_delegation ? ", delegation token " : ", user ");
+        kafka_append(&line, kafka_escape(r, token->user, MAX_IN_LABEL));
+    }
+    kafka_set_named_label(item, PITEM_FINFO(item)->hfinfo->name, "", kafka_line_text(&line));
+}
+
 const char *
 kafka_sasl_show_token(kafka_conversation *conversation, kafka_exchange *exchange, kafka_reader *r, bool from_client,
                       const kafka_value *value)
@@ -298,6 +322,7 @@ kafka_sasl_show_token(kafka_conversation *conversation, kafka_exchange *exchange
     if (value->length > 0) {
         kafka_token token = token_of(r, from_client, value);
         show_content(conversation, exchange, &token);
+        describe(&token, exchange->sasl->mechanism, r, value->item);
     }
 
     const kafka_sasl_step *step = exchange->sasl;

@@ -97,6 +97,18 @@ field_of(char name)
     return hf_extension;
 }
 
+/* Each of these attributes occurs in only one of the four messages. */
+static const char *
+step_of(int hf)
+{
+    return hf == hf_kafka_sasl_user ? "client-first message"
+           : hf == hf_salt          ? "server-first message"
+           : hf == hf_proof         ? "client-final message"
+           : hf == hf_signature     ? "server-final message"
+           : hf == hf_error         ? "server-final message with an error"
+                                    : NULL;
+}
+
 static void
 show_attribute(kafka_token *token, kafka_token_range part, uint32_t behind)
 {
@@ -117,6 +129,8 @@ show_attribute(kafka_token *token, kafka_token_range part, uint32_t behind)
         kafka_bad_token(token, part.start, "Attribute without a value");
 
     int hf = is_single ? field_of(text[0]) : hf_extension;
+    if (step_of(hf))
+        token->step = step_of(hf);
     kafka_show_part(token, hf, part, behind, hf == hf_extension ? text : text + 2);
 }
 
