@@ -193,23 +193,51 @@ is_zero_uuid(proto_node *node)
     return is_uuid(node) && memcmp(fvalue_get_guid(KAFKA_VALUE_OF(node->finfo)), &zero, sizeof zero) == 0;
 }
 
+bool
+kafka_says_nothing(proto_node *node)
+{
+    field_info *item = node->finfo;
+
+    if (item->hfinfo->type == FT_STRING)
+        return *fvalue_get_string(KAFKA_VALUE_OF(item)) == '\0';
+    return item->hfinfo->type == FT_INT16 && fvalue_get_sinteger(KAFKA_VALUE_OF(item)) == 0 &&
+           strcmp(item->hfinfo->abbrev, "kafka.error") == 0;
+}
+
+typedef enum {
+    EARLY,
+    LONG_ID,
+    SAYS_NOTHING
+} place;
+
+static place
+place_in_line(proto_node *field)
+{
+    return is_uuid(field) ? LONG_ID : kafka_says_nothing(field) ? SAYS_NOTHING : EARLY;
+}
+
 proto_node *
 kafka_first_listed(proto_node *first, const proto_node *end)
 {
-    for (proto_node *field = first; field != end; field = visible_from(field->next))
-        if (!is_uuid(field))
-            return field;
-    return first;
+    proto_node *lead = first;
+
+    for (proto_node *field = first; field != end && place_in_line(lead) != EARLY; field = visible_from(field->next))
+        if (place_in_line(field) < place_in_line(lead))
+            lead = field;
+    return lead;
 }
 
 void
 kafka_append_fields(kafka_line *line, proto_node *first, const proto_node *end, proto_node *owner, size_t longest)
 {
     size_t start = line->length;
+    place last = EARLY;
 
-    for (unsigned uuids = 0; uuids < 2; uuids++) {
+    for (place now = EARLY; now <= last; now++) {
         for (proto_node *field = first; field != end; field = visible_from(field->next)) {
-            if (is_uuid(field) != uuids || (line->length > start && is_zero_uuid(field)))
+            place own = place_in_line(field);
+            last = MAX(last, own);
+            if (own != now || (line->length > start && is_zero_uuid(field)))
                 continue;
             kafka_append(line, line->length > start ? ", " : "");
             if (line->length > longest) {

@@ -61,7 +61,12 @@ void kafka_append_label(kafka_line *line, proto_node *node, bool has_name);
 /** Appends a field to a list, in the brackets of a computed one if the line does not have them. */
 void kafka_append_member(kafka_line *line, proto_node *node, bool has_name, proto_node *owner);
 
-/** Lists the fields from `first` to before `end` until the line is longer than `longest`. UUIDs are long, so come last.
+/** Is it a null or empty string, or the error code NONE? */
+bool kafka_says_nothing(proto_node *node);
+
+/**
+ * Lists the fields from `first` to before `end` until the line is longer than `longest`. UUIDs are long, so they come
+ * after the others, and fields that say nothing come last.
  */
 void kafka_append_fields(kafka_line *line, proto_node *first, const proto_node *end, proto_node *owner, size_t longest);
 

@@ -31,4 +31,13 @@ void kafka_move_below(proto_item *item, proto_item *parent);
  */
 void kafka_take_over_line(proto_item *item, proto_item *owner, bool shows_owner);
 
+/**
+ * Makes the line of `owner` stand for a copy of `field`, which stays where it is. The line keeps its label, its bytes
+ * and its subtree. Filters and columns do not see the copy, and still see the owner's own field, which is now hidden.
+ */
+void kafka_stand_for(proto_item *owner, const proto_item *field);
+
+/** Adds a line before `next` that stands for a copy of `field`, with its bytes. NULL if the field cannot be copied. */
+proto_item *kafka_insert_stand_in(proto_item *next, const proto_item *field);
+
 #endif

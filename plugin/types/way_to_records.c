@@ -51,13 +51,15 @@ describe_batch_header(kafka_line *line, proto_node *first, const proto_node *end
             kafka_append(line, lead ? ", " : "Header: ");
             kafka_append_member(line, field, true, batch);
             lead = lead ? lead : field;
+            if (lead->finfo->hfinfo->type == FT_INT64 && fvalue_get_sinteger64(KAFKA_VALUE_OF(lead->finfo)) < 0)
+                break; /* without a producer ID, there is no epoch or sequence either */
         }
     }
     kafka_append(line, lead ? ", " UTF8_HORIZONTAL_ELLIPSIS : "");
     return lead;
 }
 
-/* Makes one collapsed line of the items from `first` to `last`. It is the line of the field that it begins with. */
+/* Makes one collapsed line of the items from `first` to `last`. It stands for the field that it begins with. */
 static void
 group(proto_node *parent, proto_node *first, const proto_node *last)
 {
@@ -71,14 +73,16 @@ group(proto_node *parent, proto_node *first, const proto_node *last)
         kafka_append_fields(&line, first, end, parent, LONGEST_GROUP);
         lead = kafka_first_listed(first, end);
     }
+
+    proto_node *shared = kafka_insert_stand_in(first, lead);
+    if (!shared)
+        return;
+    shared->finfo->tree_type = ett_kafka_folded;
+    kafka_set_label(shared, kafka_line_text(&line));
     for (proto_node *node = first; node != after; node = next) {
         next = node->next;
-        if (node != lead)
-            kafka_move_below(node, lead);
+        kafka_move_below(node, shared);
     }
-    lead->finfo->tree_type = ett_kafka_folded;
-    kafka_set_label(lead, kafka_line_text(&line));
-    FI_RESET_FLAG(lead->finfo, FI_GENERATED); /* the label has the brackets of each computed field */
 }
 
 static void

@@ -61,8 +61,8 @@ add_address(proto_tree *tree, field_info *field, tvbuff_t *tvb, int start, int l
     return ws_inet_pton6(text, &v6) ? proto_tree_add_ipv6(tree, field->hfinfo->id, tvb, start, length, &v6) : NULL;
 }
 
-static proto_item *
-add_copy(proto_tree *tree, field_info *field, tvbuff_t *tvb, int start, int length)
+proto_item *
+kafka_add_copy(proto_tree *tree, field_info *field, tvbuff_t *tvb, int start, int length)
 {
     const header_field_info *info = field->hfinfo;
     const char *label = field->rep ? field->rep->representation : info->name;
@@ -132,7 +132,8 @@ copy_referenced(const epan_dissect_t *side, proto_tree *tree, tvbuff_t *original
         tvbuff_t *tvb = original ? original : field->ds_tvb;
         bool has_bytes = tvb && (!original || field->ds_tvb == side->tvb) && field->length >= 0 &&
                          tvb_bytes_exist(tvb, field->start, field->length);
-        proto_item *copy = add_copy(tree, field, tvb, has_bytes ? field->start : 0, has_bytes ? field->length : 0);
+        proto_item *copy =
+            kafka_add_copy(tree, field, tvb, has_bytes ? field->start : 0, has_bytes ? field->length : 0);
         proto_item_set_hidden(copy);
         if (copy && PITEM_FINFO(copy) && !field->rep) /* -e prints a protocol's label only if it has one */
             PITEM_FINFO(copy)->rep = NULL;

@@ -20,6 +20,9 @@
 /** Can a filter, a column or -e read this tree? If so, their fields are marked as referenced afterwards. */
 bool kafka_has_field_readers(proto_tree *tree);
 
+/** Adds an item with the field and the value of `field`, for other bytes. NULL for a rare type without bytes. */
+proto_item *kafka_add_copy(proto_tree *tree, field_info *field, tvbuff_t *tvb, int start, int length);
+
 /** Adds items to a tree. */
 typedef void (*kafka_tree_filler)(proto_tree *tree, void *context);
 

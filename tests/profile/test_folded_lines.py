@@ -19,6 +19,7 @@ PCAPS = Path(kafkatest.ROOT) / 'pcaps'
 SAMPLES = sorted(path.stem for path in PCAPS.glob('*.pcap') if path.stem != 'demo')
 
 FIELD = re.compile(r'kafka\.\S+ == ')
+ELEMENT = re.compile(r'\w+\[\d+\](:|$)|RecordBatch v')
 NO_VALUE = re.compile(r'(^(size|count|marker|tag|tagged_fields)|[lL]ength|Size): | elements?$')
 
 
@@ -60,6 +61,14 @@ def field(node):
     return node.get('f', ''), str(node.get('h'))
 
 
+def filters(nodes):
+    return [node.get('f') for node in nodes]
+
+
+def is_value(node):
+    return re.match(r'kafka\.\S+ == (\d+|"[^"]+")$', node.get('f', '')) and node['f'] != 'kafka.error == 0'
+
+
 def begins_with(folded, label):
     """Is `label` the first field in a line? The name of a struct may precede it, and an element loses its index."""
     name, _, value = label.partition(': ')
@@ -68,21 +77,26 @@ def begins_with(folded, label):
 
 
 def test_every_folded_line_filters_on_the_field_that_it_begins_with(window, tmp_path):
-    """A line is folded if the full tree does not have it. No value loses its line."""
+    """A line is folded if the full tree does not have it. Each value keeps a line of its own."""
     capture, folded_fields = merged.write(tmp_path / 'samples.pcapng', *SAMPLES), set()
     with window(capture) as compact, window(capture, is_compact=False) as full:
         for frame in frames(full, 'kafka'):
             labels = collections.defaultdict(set)
             for node in lines(full, frame):
                 labels[field(node)].add(node['l'])
-            shown = lines(compact, frame)
+            shown, unfolded = lines(compact, frame), set().union(*labels.values())
             for lost in labels.keys() - set(map(field, shown)):
                 assert not FIELD.match(lost[0]) or all(map(NO_VALUE.search, labels[lost])), (frame, labels[lost])
             for node in shown:
-                if node['l'] not in labels[field(node)]:
+                if node['l'] not in unfolded:
                     assert FIELD.match(node.get('f', '')), (frame, node['l'])
-                    assert any(begins_with(node['l'], label) for label in labels[field(node)]), (frame, node['l'])
+                    below = {child['l'] for child in walk(node.get('n', [])) if child.get('f') == node['f']}
+                    own = below or labels[field(node)]  # a number above its bits, or a time above its parts
+                    assert any(begins_with(node['l'], label) for label in own), (frame, node['l'])
                     folded_fields.add(node['f'].split()[0])
+                elif ELEMENT.match(node['l']) and any(map(is_value, node.get('n', []))):
+                    assert FIELD.match(node['f']), (frame, node['l'])
+                    assert node['f'] in filters(walk(node['n'])), (frame, node['l'])
     assert {'kafka.topic_name', 'kafka.client_id', 'kafka.record_batch.producer_id', 'kafka.time'} <= folded_fields
 
 
@@ -91,7 +105,7 @@ def test_filter_on_a_topic_beside_its_id_finds_all_frames_of_the_topic(window):
         topic = line(sharkd, 42, '[Topic: txn-t], TopicId: ')
         assert topic['f'] == 'kafka.topic_name == "txn-t"'
         assert not topic.get('g')  # the window would put the whole line in brackets
-        assert [node['f'].split()[0] for node in topic['n']] == ['kafka.topic_id']
+        assert [node['f'].split()[0] for node in topic['n']] == ['kafka.topic_id', 'kafka.topic_name']
         assert len(frames(sharkd, topic['f'])) == 34
 
 
@@ -102,7 +116,37 @@ def test_filter_on_a_list_has_its_first_element_and_not_its_length(window, tmp_p
     with window(tmp_path / 'metadata.pcap') as sharkd:
         [frame] = frames(sharkd, 'kafka.metadata_response')
         nodes = line(sharkd, frame, 'IsrNodes: [7, 8]')
-        assert [node['f'].split()[1:] for node in walk([nodes])] == [['==', '7'], ['==', '8']]
+        assert [node['f'].split()[1:] for node in walk([nodes])] == [['==', '7'], ['==', '7'], ['==', '8']]
+        assert [node['l'] for node in nodes['n']] == ['IsrNodes: 7', 'IsrNodes: 8']
+
+
+def test_line_of_a_partition_begins_with_its_number_and_leader(window, tmp_path):
+    net = Traffic()
+    net.connect().metadata(in_sync=(7, 8))
+    net.write(tmp_path / 'metadata.pcap')
+    with window(tmp_path / 'metadata.pcap') as sharkd:
+        [frame] = frames(sharkd, 'kafka.metadata_response')
+        partition = line(sharkd, frame, 'MetadataResponsePartition[0]: PartitionIndex: 0, LeaderId: ')
+        assert partition['f'] == 'kafka.partition_id == 0'
+        assert partition['l'].endswith(', ErrorCode: NONE (0)')
+        assert partition['n'][0]['l'] == 'ErrorCode: NONE (0)'  # the expanded line has the order of the wire
+
+
+@pytest.mark.parametrize(
+    ('start', 'expected'),
+    [
+        ('FetchableTopicResponse[0]: txn-t', 'kafka.topic_name == "txn-t"'),
+        ('PartitionData[0]: partition 0', 'kafka.partition_id == 0'),
+        ('RecordBatch v2: offset', 'kafka.record_batch.base_offset == 0'),
+        ('Record[1]: offset 1,', 'kafka.record.offset == 1'),
+    ],
+)
+def test_filter_on_a_line_with_a_summary_has_what_the_line_is_about(window, start, expected):
+    with window(PCAPS / 'java44-txn.pcap') as sharkd:
+        node = line(sharkd, 105, start)
+        assert node['f'] == expected
+        assert node['h'][1] > 8  # the line still selects all bytes of its struct
+        assert 105 in frames(sharkd, expected)
 
 
 def test_batch_header_that_a_bad_crc_splits_keeps_its_fields(window, tmp_path):
