@@ -70,7 +70,7 @@ kafka_register_annotations(void)
 }
 
 static ei_register_info *
-register_expert(const kafka_cause *cause, const char *prefix, const char *description)
+register_expert(const kafka_cause *cause, const char *prefix, const char *heading, const char *description)
 {
     expert_field *ids = wmem_new(wmem_epan_scope(), expert_field);
     ei_register_info *info = wmem_new(wmem_epan_scope(), ei_register_info);
@@ -79,11 +79,18 @@ register_expert(const kafka_cause *cause, const char *prefix, const char *descri
     *info = (ei_register_info){
         ids,
         { wmem_strconcat(wmem_epan_scope(), prefix, cause->name, NULL),
-          cause->expert_group ? cause->expert_group : PI_SEQUENCE, severities[cause->severity], cause->title, EXPFILL },
+          cause->expert_group ? cause->expert_group : PI_SEQUENCE, severities[cause->severity], heading, EXPFILL },
     };
     info->eiinfo.hf_info.hfinfo.blurb = description;
     expert_register_field_array(expert_register_protocol(proto_kafka_expert), info, 1);
     return info;
+}
+
+/* Expert Information has a heading for each field, so the two fields of one cause must not have the same. */
+static const char *
+heading_of_layer(const kafka_cause *cause)
+{
+    return cause->expert ? wmem_strconcat(wmem_epan_scope(), cause->title, " (related frames)", NULL) : cause->title;
 }
 
 void
@@ -94,11 +101,12 @@ kafka_register_cause(kafka_cause *cause, kafka_area folder)
     cause->symptoms = kafka_symptoms_of(cause->name);
     g_ptr_array_add(kafka_causes, cause);
     if (cause->placement != KAFKA_ELSEWHERE)
-        cause->expert = register_expert(cause, "kafka.expert.", NULL);
+        cause->expert = register_expert(cause, "kafka.expert.", cause->title, NULL);
     if (cause->placement == KAFKA_ON_FRAME)
         cause->layer_expert = cause->expert;
     else
-        cause->layer_expert = register_expert(cause, "kafka.finding.", "A finding of this cause, with its severity");
+        cause->layer_expert = register_expert(cause, "kafka.finding.", heading_of_layer(cause),
+                                              "A finding of this cause, with its severity");
     if (cause->field)
         kafka_adopt_fields(proto_kafka, cause->field, 1);
 }
@@ -407,13 +415,37 @@ show_layer(const kafka_annotation *const *annotations, unsigned count, const kaf
             show_further(annotations[i], lead, where);
 }
 
-/* A title always has the same color, so a symptom that is less severe than its cause keeps its own. */
-static const char *
-title_in_column(const kafka_finding *finding, const packet_info *pinfo)
+/*
+ * Appends a title to the facts in Info, unless it would only repeat them. A title always has the same color, so a
+ * symptom that is less severe than its cause keeps its own.
+ */
+static void
+show_title(const kafka_annotation *const *annotations, unsigned count, const kafka_finding *finding, packet_info *pinfo)
 {
     const kafka_finding *root = root_of(finding);
+    const kafka_cause *cause = (severity_of(finding, pinfo) == severity_of(root, pinfo) ? root : finding)->cause;
+    const char *title = cause->is_class_of_errors ? NULL : cause->title;
 
-    return (severity_of(finding, pinfo) == severity_of(root, pinfo) ? root : finding)->cause->title;
+    for (unsigned i = 0; i < count; i++)
+        if (annotations[i]->title_in_column && annotations[i]->finding->cause == cause)
+            title = annotations[i]->title_in_column;
+    if (title && proto_is_frame_protocol(pinfo->layers, "kafka"))
+        col_append_fstr(pinfo->cinfo, COL_INFO, " [%s]", title);
+    else if (title) /* the Info of a bare segment fills the column with sequence numbers and options */
+        col_prepend_fence_fstr(pinfo->cinfo, COL_INFO, "[%s] ", title);
+}
+
+/*
+ * Protocol Hierarchy would count the layer as a protocol. Its tree is neither shown nor filtered. In the window, fields
+ * may still be marked from an earlier use, but no other invisible tree keeps all protocols there.
+ */
+static bool
+wants_layer(proto_tree *tree)
+{
+    if (!tree || is_visible(tree))
+        return tree != NULL;
+    return (PTREE_DATA(tree)->fake_protocols || !kafka_has_gui()) &&
+           (kafka_expert_infos_are_referenced(tree) || kafka_cause_fields_are_referenced());
 }
 
 void
@@ -429,8 +461,9 @@ kafka_show_frame_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, b
     const kafka_finding *weightiest = find_weightiest(annotations, count, pinfo);
     const char *protocol = pinfo->current_proto;
     pinfo->current_proto = "Kafka"; /* in the list of expert infos */
-    show_layer(annotations, count, weightiest, (place){ .tvb = tvb, .pinfo = pinfo, .tree = tree });
+    show_layer(annotations, count, weightiest,
+               (place){ .tvb = tvb, .pinfo = pinfo, .tree = wants_layer(tree) ? tree : NULL });
     pinfo->current_proto = protocol;
     if (is_in_column) /* not in tshark, whose Info column scripts and golden texts rely on */
-        col_prepend_fence_fstr(pinfo->cinfo, COL_INFO, "[%s] ", title_in_column(weightiest, pinfo));
+        show_title(annotations, count, weightiest, pinfo);
 }

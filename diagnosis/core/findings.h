@@ -67,6 +67,7 @@ typedef struct {
     unsigned min_repeats; /* a finding with this many occurrences is at least a warning; 0: no such rule */
     bool limits_verdict;  /* it is about what the capture lacks */
     bool is_cluster_wide; /* it explains the harm and the symptoms of any subject in its cluster */
+    bool is_class_of_errors;   /* its title tells no more than the error code, so Info does without it */
     bool advice_discards_data; /* so a finding that is a symptom gets the advice of its cause instead */
     kafka_placement placement;
     int expert_group;        /* 0: PI_SEQUENCE */
@@ -111,6 +112,7 @@ typedef struct {
     char *evidence, *marked_evidence; /* see kafka_add_evidence() */
     const char *expert_text;          /* of its expert info, if stored golden texts fix that; NULL: the summary */
     const char *error_name;           /* if it is about one error code */
+    const char *title_in_column;      /* a lasting text, if the cause's title is not true of this frame */
     const kafka_episode *episode;     /* the harm that it explains for certain; NULL: none */
     kafka_moment settled;             /* see kafka_finding */
     kafka_sighting examples[KAFKA_FINDING_FRAMES];
@@ -168,6 +170,7 @@ typedef struct kafka_annotation {
     struct kafka_annotation *next;
     const kafka_finding *finding;
     char *text;
+    const char *title_in_column; /* see kafka_occurrence */
     int64_t value;
     uint32_t at;
     uint32_t repeat;    /* of its frame: see kafka_moment */

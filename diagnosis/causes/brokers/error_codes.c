@@ -9,8 +9,9 @@
 
 #define MAX_MESSAGE 200 /* bytes of a broker's error message */
 
-#define OF_ERROR_CODES \
-    .chart = KAFKA_CHART_ERRORS, .explains = KAFKA_REJECTED, .is_by_outcome = true, .placement = KAFKA_ELSEWHERE
+#define OF_ERROR_CODES                                                                                          \
+    .chart = KAFKA_CHART_ERRORS, .explains = KAFKA_REJECTED, .is_by_outcome = true, .is_class_of_errors = true, \
+    .placement = KAFKA_ELSEWHERE
 
 static kafka_cause data_loss = {
     .on_wire = "An error that means missing or damaged records, and that retrying cannot fix",

@@ -129,6 +129,7 @@ occurrence_of(const outage *stop, kafka_cause *cause)
     kafka_occurrence found = kafka_occurrence_between(cause, stop->began, stop->last);
 
     found.subject = (kafka_subject){ .broker = stop->endpoint, .variant = kafka_variant_of(stop->began) };
+    found.title_in_column = stop->is_back ? "Broker is back" : NULL;
     return found;
 }
 
