@@ -6,18 +6,27 @@
 
 #include "request_response.h"
 
+#include <epan/proto_data.h>
+#include <epan/unit_strings.h>
+
 #include "types/compact_tree.h"
 #include "types/fields.h"
 #include "types/line.h"
 #include "wireshark/builtin.h"
 #include "wireshark/registrar.h"
 
+#define COLUMN_KEY UINT32_C(0xffffffe0) /* key of the packet data */
+
 int hf_kafka_request_frame = -1;
 int hf_kafka_response_frame = -1;
 int hf_kafka_no_response = -1;
 static int hf_time = -1;
 static int hf_time_ms = -1;
+static int hf_column_fraction = -1;
+static int hf_column_whole = -1;
 static int hf_parts[KAFKA_TIME_PARTS] = { -1, -1, -1, -1, -1 };
+
+static const unit_name_string no_tenths = { ".0", NULL };
 
 static hf_register_info fields[] = {
     { &hf_kafka_request_frame,
@@ -32,6 +41,12 @@ static hf_register_info fields[] = {
     { &hf_time_ms,
       { "Response time (ms)", "kafka.time_ms", FT_DOUBLE, BASE_NONE, NULL, 0,
         "kafka.time in milliseconds, rounded to one decimal", HFILL } },
+    { &hf_column_fraction,
+      { "Response time (ms), with tenths", "kafka.column.ms", FT_DOUBLE, BASE_NONE, NULL, 0,
+        "For a column: the first kafka.time_ms of the frame, unless it is a whole number", HFILL } },
+    { &hf_column_whole,
+      { "Response time (ms), whole", "kafka.column.whole_ms", FT_INT64, BASE_DEC | BASE_UNIT_STRING, &no_tenths, 0,
+        "For a column: the first kafka.time_ms of the frame, if it is a whole number", HFILL } },
     { &hf_parts[KAFKA_SEND_TIME],
       { "Time to send the request", "kafka.time.send", FT_RELATIVE_TIME, BASE_NONE, NULL, 0,
         "Time from the first to the last segment of the request; not part of kafka.time", HFILL } },
@@ -65,6 +80,20 @@ kafka_show_frame_link(proto_tree *tree, tvbuff_t *tvb, int hf, uint32_t frame)
         proto_item_set_generated(proto_tree_add_uint(tree, hf, tvb, 0, 0, frame));
 }
 
+/*
+ * Wireshark drops the decimal of 4.0, and sorts a column with a custom format as text. It accepts a unit, so whole
+ * numbers have a field with the unit ".0". A column of both fields would list two values, so a frame has only one.
+ */
+static void
+show_time_for_column(proto_tree *tree, tvbuff_t *tvb, packet_info *pinfo, double milliseconds, bool is_whole)
+{
+    if (p_get_proto_data(pinfo->pool, pinfo, proto_kafkashark, COLUMN_KEY))
+        return;
+    p_add_proto_data(pinfo->pool, pinfo, proto_kafkashark, COLUMN_KEY, pinfo);
+    proto_item_set_hidden(is_whole ? proto_tree_add_int64(tree, hf_column_whole, tvb, 0, 0, (int64_t)milliseconds)
+                                   : proto_tree_add_double(tree, hf_column_fraction, tvb, 0, 0, milliseconds));
+}
+
 void
 kafka_show_time(proto_tree *tree, tvbuff_t *tvb, const packet_info *pinfo, const kafka_exchange *exchange)
 {
@@ -75,16 +104,20 @@ kafka_show_time(proto_tree *tree, tvbuff_t *tvb, const packet_info *pinfo, const
                               "The response time is unknown: the capture's clock steps between request and response");
         return;
     }
-    if (!kafka_is_referenced(tree, hf_time) && !kafka_is_referenced(tree, hf_time_ms))
+
+    bool is_in_column = tree && (kafka_is_named(hf_column_fraction) || kafka_is_named(hf_column_whole));
+    if (!is_in_column && !kafka_is_referenced(tree, hf_time) && !kafka_is_referenced(tree, hf_time_ms))
         return;
     nstime_delta(&delta, &pinfo->abs_ts, &exchange->request_time);
     if (delta.secs < 0 || delta.nsecs < 0) /* frames of different interfaces may be slightly out of order */
         nstime_set_zero(&delta);
-    if (kafka_is_named(hf_time_ms)) {
-        int tenths = (delta.nsecs + 50000) / 100000;
-        proto_item_set_hidden(
-            proto_tree_add_double(tree, hf_time_ms, tvb, 0, 0, ((double)delta.secs * 10000 + tenths) / 10));
-    }
+
+    int tenths = (delta.nsecs + 50000) / 100000;
+    double milliseconds = ((double)delta.secs * 10000 + tenths) / 10;
+    if (kafka_is_named(hf_time_ms))
+        proto_item_set_hidden(proto_tree_add_double(tree, hf_time_ms, tvb, 0, 0, milliseconds));
+    if (is_in_column)
+        show_time_for_column(tree, tvb, (packet_info *)pinfo, milliseconds, tenths % 10 == 0 && delta.secs < INT32_MAX);
     proto_item_set_generated(proto_tree_add_time(tree, hf_time, tvb, 0, 0, &delta));
 }
 
@@ -119,7 +152,7 @@ kafka_show_time_parts(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summa
     if (folds)
         tree = proto_item_add_subtree(total, ett_kafka_folded);
     for (unsigned part = 0; part < KAFKA_TIME_PARTS && tree && message->has_times; part++) {
-        bool is_hidden = part == KAFKA_RETRANSMIT_TIME ? times[part] == 0 : !is_split;
+        bool is_hidden = times[part] == 0 || (part != KAFKA_RETRANSMIT_TIME && !is_split);
         if (times[part] == KAFKA_ABSENT ||
             !(is_hidden ? kafka_wants_hidden(tree, hf_parts[part]) : kafka_is_referenced(tree, hf_parts[part])))
             continue;

@@ -16,6 +16,7 @@ import pytest
 import kafkarecords
 import kafkatest
 import profiles
+from kafkatraffic import Traffic
 
 ROOT = Path(kafkatest.ROOT)
 PROFILE = ROOT / 'profile' / 'Kafka'
@@ -129,6 +130,80 @@ def test_response_time_is_in_milliseconds(tshark):
     for seconds, milliseconds in rows:
         assert abs(float(seconds.split(',')[0]) * 1000 - float(milliseconds.split(',')[0])) <= 0.0501
         assert len(milliseconds.split(',')[0].partition('.')[2]) <= 1
+
+
+def test_column_of_response_times_always_has_one_decimal(tshark):
+    cells = [row['Resp. ms'] for row in packet_list(tshark, TROUBLE, 'kafka.time')]
+    times = [float(values.split(',')[0]) for (values,) in fields(tshark, TROUBLE, 'kafka.time', 'kafka.time_ms')]
+    assert any(time.is_integer() for time in times)
+    assert cells == [f'{time:.1f}' for time in times]
+
+
+def rebalances(tshark, capture):
+    """Returns the frames of the button, which must be those that the coloring rule would color."""
+    assert f'@Kafka: rebalance@{BUTTONS["Rebalances"]}@' in (PROFILE / 'colorfilters').read_text('utf-8')
+    return {int(frame) for (frame,) in fields(tshark, capture, BUTTONS['Rebalances'], 'frame.number')}
+
+
+def test_rebalances_have_the_heartbeats_that_announce_one(tshark):
+    assert {473, 545, 550} <= rebalances(tshark, TROUBLE)
+
+
+@pytest.mark.parametrize(
+    ('api', 'acknowledged', 'assigned'),
+    [
+        ('ConsumerGroupHeartbeat', {'TopicPartitions': []}, {'Assignment': {'TopicPartitions': []}}),
+        ('ShareGroupHeartbeat', None, {'Assignment': {'TopicPartitions': []}}),
+        ('StreamsGroupHeartbeat', {'ActiveTasks': []}, {'ActiveTasks': []}),
+    ],
+)
+def test_rebalances_have_joins_assignments_and_leaves_but_no_idle_heartbeats(
+    tshark, tmp_path, api, acknowledged, assigned
+):
+    net, version = Traffic(), int(api == 'ShareGroupHeartbeat')
+    member = net.connect()
+    for epoch, request, response in (0, {}, assigned), (5, acknowledged or {}, {}), (5, {}, {}), (-1, {}, {}):
+        request, response = (dict.fromkeys(acknowledged or ()) | request, dict.fromkeys(assigned) | response)
+        member.ask(api, version, GroupId='g', MemberId='m', MemberEpoch=epoch, **request)
+        member.answer(MemberEpoch=epoch or 5, **response)
+    net.write(tmp_path / 'group.pcap')
+    shown = rebalances(tshark, tmp_path / 'group.pcap')
+    messages = [int(frame) in shown for (frame,) in fields(tshark, tmp_path / 'group.pcap', 'kafka', 'frame.number')]
+    assert messages == [True, True, bool(acknowledged), False, False, False, True, True]
+
+
+def test_message_in_a_bad_segment_has_the_color_of_bad_tcp(tshark, tmp_path):
+    """A segment is missing before the second request."""
+    net = Traffic()
+    client = net.connect()
+    client.metadata()
+    client.metadata()
+    client.metadata()
+    del net.frames[-4:-2]
+    net.write(tmp_path / 'gap.pcap')
+    display_filter = 'kafka && tcp.analysis.lost_segment && !kafka.finding'
+    assert {rule for (rule,) in fields(tshark, tmp_path / 'gap.pcap', display_filter, 'frame.coloring_rule.name')} == {
+        'Bad TCP'
+    }
+
+
+def test_no_part_of_a_response_time_has_a_line_if_it_is_zero():
+    tree = kafkatest.tshark('-2', '-r', str(TROUBLE), '-Okafka', '-Ykafka.time')
+    parts = re.findall(r'\[Time (?:to|behind|at|lost) [a-z ]+: (.*)\]', tree)
+    assert parts
+    assert not [part for part in parts if not re.search('[1-9]', part)]
+
+
+def test_protocol_hierarchy_does_not_count_the_diagnosis():
+    hierarchy = kafkatest.tshark('-2', '-r', str(TROUBLE), '-qz', 'io,phs')
+    assert ' kafka ' in hierarchy
+    assert 'expert' not in hierarchy
+
+
+def test_expert_information_has_no_heading_twice_for_a_cause():
+    rows = [line.split('\t') for line in kafkatest.tshark('-G', 'fields').splitlines()]
+    headings = {row[2]: row[1] for row in rows if row[2].startswith(('kafka.expert.', 'kafka.finding.'))}
+    assert headings['kafka.finding.missing_topic'] == headings['kafka.expert.missing_topic'] + ' (related frames)'
 
 
 def graph_values(tshark, capture, name):

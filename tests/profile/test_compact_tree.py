@@ -94,7 +94,9 @@ def test_parts_of_the_response_time_have_their_unit():
     text = kafkatest.tshark('-2', '-r', capture, '-Okafka', '-Yframe.number == 105', COMPACT)
     parts = re.search(r'\[Time from request: [^(\n]*\((.*)\)\]', text)[1].split(', ')
     assert 'broker 4.615 ms' in parts
-    assert parts == [f'{name} {float(value) * 1000:g} ms' for name, [value] in zip(names, seconds, strict=True)]
+    assert parts == [
+        f'{name} {float(value) * 1000:g} ms' for name, [value] in zip(names, seconds, strict=True) if float(value)
+    ]
 
 
 def test_summaries_count_in_english_and_list_the_partitions_of_a_member():
