@@ -10,7 +10,7 @@ import argparse
 import os
 import shutil
 
-from desktop import BUTTON_ROW, LOG, SIZE, Desktop, require_programs, series
+from desktop import BUTTON_ROW, LOG, SIZE, Desktop, plain, require_programs, series
 import kafkalogs
 import kafkatest
 from kafkatraffic import Traffic, batch
@@ -38,14 +38,25 @@ def packets(desktop):
         [
             'Resp. ms',
             'Kafka Findings',
-            '[Client throttled because of a quota] Produce',
             'throttled 2047ms',
+            '[Client throttled because of a quota]',
             'java-greedy 127.0.0.1:9092',
             'Profile: Kafka',
         ],
         LIST,
         STATUS_BAR,
     )
+
+
+def titles(desktop):
+    """A finding's title follows the facts, is left out if it repeats the error code, and is true of its frame."""
+    desktop.open(TROUBLE)
+    desktop.keys('ctrl+slash')
+    desktop.write('frame.number == 36 || (kafka.finding && tcp.flags == 0x12)')
+    desktop.keys('Return')
+    desktop.expect('root', 'COORDINATOR_LOAD_IN_PROGRESS', LIST)
+    assert plain('Retriable') not in desktop.text('root', LIST)
+    return 'root', ['[Broker is back]'], LIST
 
 
 def lag(desktop):
@@ -376,7 +387,7 @@ def export_objects(desktop):
     """File → Export Objects → Kafka: the third entry from the end of one menu, the fifth of the other"""
     desktop.open(TROUBLE)
     desktop.keys('alt+f', 'Up', 'Up', 'Up', 'Right', 'Down', 'Down', 'Down', 'Down', 'Return')
-    return desktop.window('Export · Kafka'), ['Content Type', 'text/plain', 'orders-0-frame49-0.txt']
+    return desktop.window('Export · Kafka'), ['Content Type', 'text/plain', 'orders-0-frame49-0.txt', '127.0.0.1, key']
 
 
 def flow_graph(desktop):
@@ -557,6 +568,7 @@ def logs(desktop):
 WINDOWS = {
     'status-light': status_light,
     'packets': packets,
+    'titles': titles,
     'lag': lag,
     'reloaded': reloaded,
     'finding': finding,
