@@ -749,6 +749,398 @@ static const value_string api_values[] = {
 };
 value_string_ext kafka_api_values = VALUE_STRING_EXT_INIT(api_values);
 
+static const kafka_special_value topic_id_special_values[] = {
+    { 0, "No topic ID", NULL, true },
+    { 1, "The metadata topic", NULL, false },
+    { .name = NULL }
+};
+static const kafka_special_value log_directory_special_values[] = {
+    { 0, "MIGRATING, directory not recorded yet", NULL, false },
+    { 1, "UNASSIGNED, no directory yet", NULL, false },
+    { 2, "LOST, in an offline directory", NULL, false },
+    { .name = NULL }
+};
+static const kafka_special_value changed_log_directory_special_values[] = {
+    { 0, "MIGRATING, directory not recorded yet", NULL, false },
+    { 1, "UNASSIGNED, no directory yet", NULL, false },
+    { 2, "LOST, in an offline directory", NULL, false },
+    { .name = NULL }
+};
+static const kafka_special_value quorum_directory_special_values[] = {
+    { 0, "No directory ID", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value new_client_instance_special_values[] = {
+    { 0, "Not assigned yet", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value known_client_instance_special_values[] = {
+    { 0, "As in the request", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value leader_special_values[] = {
+    { -1, "No leader", NULL, true },
+    { -2, "Being deleted", NULL, false },
+    { .name = NULL }
+};
+static const kafka_special_value current_leader_special_values[] = {
+    { -1, "Leader not known", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value leader_epoch_special_values[] = {
+    { -1, "Not known", NULL, true },
+    { -2, "Being deleted", NULL, false },
+    { .name = NULL }
+};
+static const kafka_special_value broker_special_values[] = {
+    { -1, "No broker", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value controller_special_values[] = {
+    { -1, "No controller", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value coordinator_special_values[] = {
+    { -1, "No coordinator", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value port_special_values[] = {
+    { -1, "No port", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value preferred_replica_special_values[] = {
+    { -1, "No preference", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value vote_special_values[] = {
+    { -1, "Has not voted", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value assigned_epoch_special_values[] = {
+    { -1, "None assigned", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value previous_broker_epoch_special_values[] = {
+    { -1, "No clean shutdown known", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value metadata_offset_special_values[] = {
+    { -1, "No metadata yet", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value not_known_special_values[] = {
+    { -1, "Not known", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value not_given_special_values[] = {
+    { -1, "Not given", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value none_special_values[] = {
+    { -1, "None", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value unchanged_special_values[] = {
+    { -1, "Unchanged", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value none_or_unchanged_special_values[] = {
+    { .name = NULL }
+};
+static const kafka_special_value topology_special_values[] = {
+    { .name = NULL }
+};
+static const kafka_special_value all_special_values[] = {
+    { .name = NULL }
+};
+static const kafka_special_value any_special_values[] = {
+    { .name = NULL }
+};
+static const kafka_special_value default_entity_special_values[] = {
+    { .name = NULL }
+};
+static const kafka_special_value canceled_reassignment_special_values[] = {
+    { .name = NULL }
+};
+static const kafka_special_value deleted_setting_special_values[] = {
+    { .name = NULL }
+};
+static const kafka_special_value offset_special_values[] = {
+    { -1, "No offset", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value committed_offset_special_values[] = {
+    { -1, "No committed offset", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value deletion_offset_special_values[] = {
+    { -1, "Up to the high watermark", NULL, false },
+    { .name = NULL }
+};
+static const kafka_special_value share_start_offset_special_values[] = {
+    { -1, "Not initialized", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value offset_sum_special_values[] = {
+    { -3, "Not known", NULL, true },
+    { -2, "Active and running", NULL, false },
+    { .name = NULL }
+};
+static const kafka_special_value known_high_watermark_special_values[] = {
+    { -1, "Not known", NULL, true },
+    { 9223372036854775807, "Not supported", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value divergence_special_values[] = {
+    { -1, "No divergence", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value snapshot_special_values[] = {
+    { -1, "No snapshot", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value fetch_session_special_values[] = {
+    { 0, "No session", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value size_limit_special_values[] = {
+    { 2147483647, "No limit", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value share_size_limit_special_values[] = {
+    { 0, "Only acknowledges", NULL, false },
+    { .name = NULL }
+};
+static const kafka_special_value timestamp_special_values[] = {
+    { -1, "No timestamp", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value append_time_special_values[] = {
+    { -1, "Not used with CreateTime", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value commit_time_special_values[] = {
+    { -1, "The broker's time", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value offset_expiry_special_values[] = {
+    { -1, "By the broker's retention", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value assignment_time_special_values[] = {
+    { 0, "Not known", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value next_rebalance_special_values[] = {
+    { 9223372036854775807, "None scheduled", NULL, true },
+    { 0, "Immediately", NULL, false },
+    { .name = NULL }
+};
+static const kafka_special_value broker_default_special_values[] = {
+    { -1, "The broker's default", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value token_expiry_special_values[] = {
+    { -1, "Immediately", NULL, false },
+    { .name = NULL }
+};
+static const kafka_special_value session_lifetime_special_values[] = {
+    { 0, "No re-authentication", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value new_topic_special_values[] = {
+    { -1, "The broker's default, or as in Assignments", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value streams_partitions_special_values[] = {
+    { 0, "Not enforced", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value streams_replication_special_values[] = {
+    { -1, "The broker's default", NULL, true },
+    { 0, "The default", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value recovery_lag_special_values[] = {
+    { -1, "Not supported by the broker", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value stored_topology_special_values[] = {
+    { -1, "None", NULL, true },
+    { -2, "Uncertain", NULL, false },
+    { .name = NULL }
+};
+static const kafka_special_value generation_special_values[] = {
+    { -1, "No generation", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value member_epoch_special_values[] = {
+    { -2, "Has left, and will rejoin as a static member", NULL, false },
+    { -1, "Has left the group", NULL, false },
+    { .name = NULL }
+};
+static const kafka_special_value producer_id_special_values[] = {
+    { -1, "No producer ID", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value batch_producer_id_special_values[] = {
+    { -1, "Not idempotent", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value open_transaction_special_values[] = {
+    { -1, "No open transaction", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value transaction_timeout_special_values[] = {
+    { 2147483647, "No timeout, for two-phase commit", NULL, false },
+    { .name = NULL }
+};
+static const kafka_special_value requested_transaction_timeout_special_values[] = {
+    { -1, "Unused without a transactional ID", "", false },
+    { 2147483647, "Unused without a transactional ID", "", false },
+    { .name = NULL }
+};
+static const kafka_special_value transaction_duration_special_values[] = {
+    { -1, "Any duration", NULL, true },
+    { .name = NULL }
+};
+static const kafka_special_value feature_level_special_values[] = {
+    { 1, "3.0-IV1", "metadata.version", false },
+    { 2, "3.1-IV0", "metadata.version", false },
+    { 3, "3.2-IV0", "metadata.version", false },
+    { 4, "3.3-IV0", "metadata.version", false },
+    { 5, "3.3-IV1", "metadata.version", false },
+    { 6, "3.3-IV2", "metadata.version", false },
+    { 7, "3.3-IV3", "metadata.version", false },
+    { 8, "3.4-IV0", "metadata.version", false },
+    { 9, "3.5-IV0", "metadata.version", false },
+    { 10, "3.5-IV1", "metadata.version", false },
+    { 11, "3.5-IV2", "metadata.version", false },
+    { 12, "3.6-IV0", "metadata.version", false },
+    { 13, "3.6-IV1", "metadata.version", false },
+    { 14, "3.6-IV2", "metadata.version", false },
+    { 15, "3.7-IV0", "metadata.version", false },
+    { 16, "3.7-IV1", "metadata.version", false },
+    { 17, "3.7-IV2", "metadata.version", false },
+    { 18, "3.7-IV3", "metadata.version", false },
+    { 19, "3.7-IV4", "metadata.version", false },
+    { 20, "3.8-IV0", "metadata.version", false },
+    { 21, "3.9-IV0", "metadata.version", false },
+    { 22, "4.0-IV0", "metadata.version", false },
+    { 23, "4.0-IV1", "metadata.version", false },
+    { 24, "4.0-IV2", "metadata.version", false },
+    { 25, "4.0-IV3", "metadata.version", false },
+    { 26, "4.1-IV0", "metadata.version", false },
+    { 27, "4.1-IV1", "metadata.version", false },
+    { 28, "4.2-IV0", "metadata.version", false },
+    { 29, "4.2-IV1", "metadata.version", false },
+    { 30, "4.3-IV0", "metadata.version", false },
+    { 31, "4.4-IV0", "metadata.version", false },
+    { 32, "4.4-IV1", "metadata.version", false },
+    { 33, "4.4-IV2", "metadata.version", false },
+    { 34, "4.5-IV0", "metadata.version", false },
+    { 0, "Static quorum", "kraft.version", false },
+    { 1, "Dynamic quorum", "kraft.version", false },
+    { 0, "Original transactions", "transaction.version", false },
+    { 1, "Flexible state records", "transaction.version", false },
+    { 2, "New epoch per transaction", "transaction.version", false },
+    { 0, "Classic protocol only", "group.version", false },
+    { 1, "Consumer rebalance protocol", "group.version", false },
+    { 0, "Disabled", "eligible.leader.replicas.version", false },
+    { 1, "Enabled", "eligible.leader.replicas.version", false },
+    { 0, "Disabled", "share.version", false },
+    { 1, "Share groups", "share.version", false },
+    { 2, "Share groups with dead-letter queues", "share.version", false },
+    { 0, "Disabled", "streams.version", false },
+    { 1, "Streams groups", "streams.version", false },
+    { .name = NULL }
+};
+static const kafka_special_value kraft_level_special_values[] = {
+    { 0, "Static quorum", NULL, false },
+    { 1, "Dynamic quorum", NULL, false },
+    { .name = NULL }
+};
+static const kafka_special_value client_address_special_values[] = {
+    { .name = NULL }
+};
+static const kafka_special_value config_source_special_values[] = {
+    { .name = NULL }
+};
+static const kafka_special_value always_set_special_values[] = {
+    { .name = NULL }
+};
+const kafka_special_set kafka_special_sets[] = {
+    { .name = NULL },
+    { "topic_id", topic_id_special_values, NULL, false },
+    { "log_directory", log_directory_special_values, NULL, false },
+    { "changed_log_directory", changed_log_directory_special_values, "Unchanged", false },
+    { "quorum_directory", quorum_directory_special_values, NULL, false },
+    { "new_client_instance", new_client_instance_special_values, NULL, false },
+    { "known_client_instance", known_client_instance_special_values, NULL, false },
+    { "leader", leader_special_values, NULL, false },
+    { "current_leader", current_leader_special_values, NULL, false },
+    { "leader_epoch", leader_epoch_special_values, NULL, false },
+    { "broker", broker_special_values, NULL, false },
+    { "controller", controller_special_values, NULL, false },
+    { "coordinator", coordinator_special_values, NULL, false },
+    { "port", port_special_values, NULL, false },
+    { "preferred_replica", preferred_replica_special_values, NULL, false },
+    { "vote", vote_special_values, NULL, false },
+    { "assigned_epoch", assigned_epoch_special_values, NULL, false },
+    { "previous_broker_epoch", previous_broker_epoch_special_values, NULL, false },
+    { "metadata_offset", metadata_offset_special_values, NULL, false },
+    { "not_known", not_known_special_values, NULL, false },
+    { "not_given", not_given_special_values, NULL, false },
+    { "none", none_special_values, NULL, false },
+    { "unchanged", unchanged_special_values, "Unchanged", false },
+    { "none_or_unchanged", none_or_unchanged_special_values, "None, or unchanged", false },
+    { "topology", topology_special_values, "Only sent to join", false },
+    { "all", all_special_values, "All", false },
+    { "any", any_special_values, "Any", false },
+    { "default_entity", default_entity_special_values, "The default", false },
+    { "canceled_reassignment", canceled_reassignment_special_values, "Cancel the reassignment", false },
+    { "deleted_setting", deleted_setting_special_values, "Delete the setting", false },
+    { "offset", offset_special_values, NULL, false },
+    { "committed_offset", committed_offset_special_values, NULL, false },
+    { "deletion_offset", deletion_offset_special_values, NULL, false },
+    { "share_start_offset", share_start_offset_special_values, NULL, false },
+    { "offset_sum", offset_sum_special_values, NULL, false },
+    { "known_high_watermark", known_high_watermark_special_values, NULL, false },
+    { "divergence", divergence_special_values, NULL, false },
+    { "snapshot", snapshot_special_values, NULL, false },
+    { "fetch_session", fetch_session_special_values, NULL, false },
+    { "size_limit", size_limit_special_values, NULL, false },
+    { "share_size_limit", share_size_limit_special_values, NULL, false },
+    { "timestamp", timestamp_special_values, NULL, false },
+    { "append_time", append_time_special_values, NULL, false },
+    { "commit_time", commit_time_special_values, NULL, false },
+    { "offset_expiry", offset_expiry_special_values, NULL, false },
+    { "assignment_time", assignment_time_special_values, NULL, false },
+    { "next_rebalance", next_rebalance_special_values, NULL, false },
+    { "broker_default", broker_default_special_values, NULL, false },
+    { "token_expiry", token_expiry_special_values, NULL, false },
+    { "session_lifetime", session_lifetime_special_values, NULL, false },
+    { "new_topic", new_topic_special_values, NULL, false },
+    { "streams_partitions", streams_partitions_special_values, NULL, false },
+    { "streams_replication", streams_replication_special_values, NULL, false },
+    { "recovery_lag", recovery_lag_special_values, NULL, false },
+    { "stored_topology", stored_topology_special_values, NULL, false },
+    { "generation", generation_special_values, NULL, false },
+    { "member_epoch", member_epoch_special_values, NULL, false },
+    { "producer_id", producer_id_special_values, NULL, false },
+    { "batch_producer_id", batch_producer_id_special_values, NULL, false },
+    { "open_transaction", open_transaction_special_values, NULL, false },
+    { "transaction_timeout", transaction_timeout_special_values, NULL, false },
+    { "requested_transaction_timeout", requested_transaction_timeout_special_values, NULL, false },
+    { "transaction_duration", transaction_duration_special_values, NULL, false },
+    { "feature_level", feature_level_special_values, NULL, false },
+    { "kraft_level", kraft_level_special_values, NULL, false },
+    { "client_address", client_address_special_values, NULL, true },
+    { "config_source", config_source_special_values, NULL, false },
+    { "always_set", always_set_special_values, NULL, false },
+    { .name = NULL }
+};
+
 kafka_expert
 kafka_expert_of_error(int64_t code)
 {

@@ -163,8 +163,8 @@ static void
 register_schemas(void)
 {
     for (unsigned i = 0; i < kafka_message_count; i++) {
-        kafka_adopt_fields(kafka_protocol_of(kafka_messages[i]), kafka_messages[i]->fields,
-                           kafka_messages[i]->field_count);
+        kafka_adopt_variants(kafka_protocol_of(kafka_messages[i]), kafka_messages[i]->fields,
+                             kafka_messages[i]->special_sets, kafka_messages[i]->field_count);
         proto_register_subtree_array(kafka_messages[i]->trees, (int)kafka_messages[i]->tree_count);
     }
     kafka_prefer_fields(proto_kafka, kafka_alias_fields, kafka_alias_field_count);

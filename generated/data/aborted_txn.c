@@ -56,6 +56,10 @@ static const uint8_t aborted_txn_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_FIRST_OFFSET, KAFKA_NO_ROLE, KAFKA_LAST_STABLE_OFFSET
 };
 
+static const uint8_t aborted_txn_special_sets[array_length(aborted_txn_fields)] = {
+    [4] = KAFKA_SPECIAL_NOT_KNOWN, /* LastStableOffset */
+};
+
 static int *const aborted_txn_trees[] = {
     &ett_aborted_txn,
 };
@@ -73,6 +77,7 @@ const kafka_message kafka_aborted_txn = {
     .fields = aborted_txn_fields,
     .field_count = array_length(aborted_txn_fields),
     .roles = aborted_txn_roles,
+    .special_sets = aborted_txn_special_sets,
     .trees = aborted_txn_trees,
     .tree_count = array_length(aborted_txn_trees),
 };

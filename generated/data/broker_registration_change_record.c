@@ -108,6 +108,15 @@ static const uint8_t broker_registration_change_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t broker_registration_change_record_special_sets[array_length(broker_registration_change_record_fields)] = {
+    [1] = KAFKA_SPECIAL_BROKER, /* BrokerId */
+    [2] = KAFKA_SPECIAL_NOT_KNOWN, /* BrokerEpoch */
+    [5] = KAFKA_SPECIAL_LOG_DIRECTORY, /* LogDirs */
+    [6] = KAFKA_SPECIAL_LOG_DIRECTORY, /* LogDirs */
+    [7] = KAFKA_SPECIAL_CHANGED_LOG_DIRECTORY, /* CordonedLogDirs */
+    [8] = KAFKA_SPECIAL_CHANGED_LOG_DIRECTORY, /* CordonedLogDirs */
+};
+
 static int *const broker_registration_change_record_trees[] = {
     &ett_broker_registration_change_record,
 };
@@ -124,6 +133,7 @@ const kafka_message kafka_broker_registration_change_record = {
     .fields = broker_registration_change_record_fields,
     .field_count = array_length(broker_registration_change_record_fields),
     .roles = broker_registration_change_record_roles,
+    .special_sets = broker_registration_change_record_special_sets,
     .trees = broker_registration_change_record_trees,
     .tree_count = array_length(broker_registration_change_record_trees),
 };

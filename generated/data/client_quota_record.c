@@ -91,6 +91,10 @@ static const uint8_t client_quota_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t client_quota_record_special_sets[array_length(client_quota_record_fields)] = {
+    [3] = KAFKA_SPECIAL_DEFAULT_ENTITY, /* EntityName */
+};
+
 static int *const client_quota_record_trees[] = {
     &ett_client_quota_record_entity_data,
     &ett_client_quota_record,
@@ -108,6 +112,7 @@ const kafka_message kafka_client_quota_record = {
     .fields = client_quota_record_fields,
     .field_count = array_length(client_quota_record_fields),
     .roles = client_quota_record_roles,
+    .special_sets = client_quota_record_special_sets,
     .trees = client_quota_record_trees,
     .tree_count = array_length(client_quota_record_trees),
 };

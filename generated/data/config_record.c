@@ -55,6 +55,10 @@ static const uint8_t config_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_CONFIG_RESOURCE_TYPE, KAFKA_CONFIG_RESOURCE_NAME, KAFKA_CONFIG_KEY, KAFKA_CONFIG_VALUE
 };
 
+static const uint8_t config_record_special_sets[array_length(config_record_fields)] = {
+    [4] = KAFKA_SPECIAL_DELETED_SETTING, /* Value */
+};
+
 static int *const config_record_trees[] = {
     &ett_config_record,
 };
@@ -71,6 +75,7 @@ const kafka_message kafka_config_record = {
     .fields = config_record_fields,
     .field_count = array_length(config_record_fields),
     .roles = config_record_roles,
+    .special_sets = config_record_special_sets,
     .trees = config_record_trees,
     .tree_count = array_length(config_record_trees),
 };

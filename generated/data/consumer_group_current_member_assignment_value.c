@@ -140,6 +140,12 @@ static const uint8_t consumer_group_current_member_assignment_value_roles[] = {
     KAFKA_MEMBER_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t consumer_group_current_member_assignment_value_special_sets[array_length(consumer_group_current_member_assignment_value_fields)] = {
+    [2] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [7] = KAFKA_SPECIAL_MEMBER_EPOCH, /* MemberEpoch */
+    [8] = KAFKA_SPECIAL_NONE, /* PreviousMemberEpoch */
+};
+
 static int *const consumer_group_current_member_assignment_value_trees[] = {
     &ett_consumer_group_current_member_assignment_value_topic_partitions,
     &ett_consumer_group_current_member_assignment_value,
@@ -158,6 +164,7 @@ const kafka_message kafka_consumer_group_current_member_assignment_value = {
     .fields = consumer_group_current_member_assignment_value_fields,
     .field_count = array_length(consumer_group_current_member_assignment_value_fields),
     .roles = consumer_group_current_member_assignment_value_roles,
+    .special_sets = consumer_group_current_member_assignment_value_special_sets,
     .trees = consumer_group_current_member_assignment_value_trees,
     .tree_count = array_length(consumer_group_current_member_assignment_value_trees),
 };

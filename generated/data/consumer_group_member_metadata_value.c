@@ -179,6 +179,10 @@ static const uint8_t consumer_group_member_metadata_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_REBALANCE_TIMEOUT, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t consumer_group_member_metadata_value_special_sets[array_length(consumer_group_member_metadata_value_fields)] = {
+    [13] = KAFKA_SPECIAL_NOT_GIVEN, /* RebalanceTimeoutMs */
+};
+
 static int *const consumer_group_member_metadata_value_trees[] = {
     &ett_consumer_group_member_metadata_value_classic_protocol,
     &ett_consumer_group_member_metadata_value_classic_member_metadata,
@@ -197,6 +201,7 @@ const kafka_message kafka_consumer_group_member_metadata_value = {
     .fields = consumer_group_member_metadata_value_fields,
     .field_count = array_length(consumer_group_member_metadata_value_fields),
     .roles = consumer_group_member_metadata_value_roles,
+    .special_sets = consumer_group_member_metadata_value_special_sets,
     .trees = consumer_group_member_metadata_value_trees,
     .tree_count = array_length(consumer_group_member_metadata_value_trees),
 };

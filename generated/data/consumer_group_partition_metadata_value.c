@@ -130,6 +130,10 @@ static const uint8_t consumer_group_partition_metadata_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NUM_PARTITIONS, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t consumer_group_partition_metadata_value_special_sets[array_length(consumer_group_partition_metadata_value_fields)] = {
+    [6] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const consumer_group_partition_metadata_value_trees[] = {
     &ett_consumer_group_partition_metadata_value_partition_metadata,
     &ett_consumer_group_partition_metadata_value_topic_metadata,
@@ -149,6 +153,7 @@ const kafka_message kafka_consumer_group_partition_metadata_value = {
     .fields = consumer_group_partition_metadata_value_fields,
     .field_count = array_length(consumer_group_partition_metadata_value_fields),
     .roles = consumer_group_partition_metadata_value_roles,
+    .special_sets = consumer_group_partition_metadata_value_special_sets,
     .trees = consumer_group_partition_metadata_value_trees,
     .tree_count = array_length(consumer_group_partition_metadata_value_trees),
 };

@@ -56,6 +56,10 @@ static const uint8_t consumer_group_regular_expression_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t consumer_group_regular_expression_value_special_sets[array_length(consumer_group_regular_expression_value_fields)] = {
+    [4] = KAFKA_SPECIAL_TIMESTAMP, /* Timestamp */
+};
+
 static int *const consumer_group_regular_expression_value_trees[] = {
     &ett_consumer_group_regular_expression_value,
 };
@@ -73,6 +77,7 @@ const kafka_message kafka_consumer_group_regular_expression_value = {
     .fields = consumer_group_regular_expression_value_fields,
     .field_count = array_length(consumer_group_regular_expression_value_fields),
     .roles = consumer_group_regular_expression_value_roles,
+    .special_sets = consumer_group_regular_expression_value_special_sets,
     .trees = consumer_group_regular_expression_value_trees,
     .tree_count = array_length(consumer_group_regular_expression_value_trees),
 };

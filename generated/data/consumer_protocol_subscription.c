@@ -114,6 +114,10 @@ static const uint8_t consumer_protocol_subscription_roles[] = {
     KAFKA_SUBSCRIBED_TOPIC, KAFKA_USER_DATA, KAFKA_NO_ROLE, KAFKA_GENERATION_ID, KAFKA_RACK
 };
 
+static const uint8_t consumer_protocol_subscription_special_sets[array_length(consumer_protocol_subscription_fields)] = {
+    [9] = KAFKA_SPECIAL_GENERATION, /* GenerationId */
+};
+
 static int *const consumer_protocol_subscription_trees[] = {
     &ett_consumer_protocol_subscription_topic_partition,
     &ett_consumer_protocol_subscription,
@@ -131,6 +135,7 @@ const kafka_message kafka_consumer_protocol_subscription = {
     .fields = consumer_protocol_subscription_fields,
     .field_count = array_length(consumer_protocol_subscription_fields),
     .roles = consumer_protocol_subscription_roles,
+    .special_sets = consumer_protocol_subscription_special_sets,
     .trees = consumer_protocol_subscription_trees,
     .tree_count = array_length(consumer_protocol_subscription_trees),
 };

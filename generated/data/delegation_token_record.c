@@ -85,6 +85,12 @@ static const uint8_t delegation_token_record_roles[] = {
     KAFKA_TOKEN_MAX_TIME, KAFKA_TOKEN_EXPIRY_TIME, KAFKA_TOKEN_ID
 };
 
+static const uint8_t delegation_token_record_special_sets[array_length(delegation_token_record_fields)] = {
+    [5] = KAFKA_SPECIAL_TIMESTAMP, /* IssueTimestamp */
+    [6] = KAFKA_SPECIAL_TIMESTAMP, /* MaxTimestamp */
+    [7] = KAFKA_SPECIAL_TIMESTAMP, /* ExpirationTimestamp */
+};
+
 static int *const delegation_token_record_trees[] = {
     &ett_delegation_token_record,
 };
@@ -101,6 +107,7 @@ const kafka_message kafka_delegation_token_record = {
     .fields = delegation_token_record_fields,
     .field_count = array_length(delegation_token_record_fields),
     .roles = delegation_token_record_roles,
+    .special_sets = delegation_token_record_special_sets,
     .trees = delegation_token_record_trees,
     .tree_count = array_length(delegation_token_record_trees),
 };

@@ -35,6 +35,10 @@ static const uint8_t end_txn_marker_roles[] = {
     KAFKA_NO_ROLE, KAFKA_COORDINATOR_EPOCH
 };
 
+static const uint8_t end_txn_marker_special_sets[array_length(end_txn_marker_fields)] = {
+    [1] = KAFKA_SPECIAL_NONE, /* CoordinatorEpoch */
+};
+
 static int *const end_txn_marker_trees[] = {
     &ett_end_txn_marker,
 };
@@ -52,6 +56,7 @@ const kafka_message kafka_end_txn_marker = {
     .fields = end_txn_marker_fields,
     .field_count = array_length(end_txn_marker_fields),
     .roles = end_txn_marker_roles,
+    .special_sets = end_txn_marker_special_sets,
     .trees = end_txn_marker_trees,
     .tree_count = array_length(end_txn_marker_trees),
 };

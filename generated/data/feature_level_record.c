@@ -41,6 +41,10 @@ static const uint8_t feature_level_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t feature_level_record_special_sets[array_length(feature_level_record_fields)] = {
+    [2] = KAFKA_SPECIAL_FEATURE_LEVEL, /* FeatureLevel */
+};
+
 static int *const feature_level_record_trees[] = {
     &ett_feature_level_record,
 };
@@ -58,6 +62,7 @@ const kafka_message kafka_feature_level_record = {
     .fields = feature_level_record_fields,
     .field_count = array_length(feature_level_record_fields),
     .roles = feature_level_record_roles,
+    .special_sets = feature_level_record_special_sets,
     .trees = feature_level_record_trees,
     .tree_count = array_length(feature_level_record_trees),
 };

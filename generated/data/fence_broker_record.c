@@ -41,6 +41,11 @@ static const uint8_t fence_broker_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_BROKER_EPOCH
 };
 
+static const uint8_t fence_broker_record_special_sets[array_length(fence_broker_record_fields)] = {
+    [1] = KAFKA_SPECIAL_BROKER, /* Id */
+    [2] = KAFKA_SPECIAL_NOT_KNOWN, /* Epoch */
+};
+
 static int *const fence_broker_record_trees[] = {
     &ett_fence_broker_record,
 };
@@ -57,6 +62,7 @@ const kafka_message kafka_fence_broker_record = {
     .fields = fence_broker_record_fields,
     .field_count = array_length(fence_broker_record_fields),
     .roles = fence_broker_record_roles,
+    .special_sets = fence_broker_record_special_sets,
     .trees = fence_broker_record_trees,
     .tree_count = array_length(fence_broker_record_trees),
 };

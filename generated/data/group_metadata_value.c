@@ -154,6 +154,12 @@ static const uint8_t group_metadata_value_roles[] = {
     KAFKA_GENERATION_ID, KAFKA_PROTOCOL_NAME, KAFKA_GROUP_LEADER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t group_metadata_value_special_sets[array_length(group_metadata_value_fields)] = {
+    [6] = KAFKA_SPECIAL_NOT_GIVEN, /* rebalanceTimeout */
+    [11] = KAFKA_SPECIAL_GENERATION, /* generation */
+    [14] = KAFKA_SPECIAL_TIMESTAMP, /* currentStateTimestamp */
+};
+
 static int *const group_metadata_value_trees[] = {
     &ett_group_metadata_value_member_metadata,
     &ett_group_metadata_value,
@@ -171,6 +177,7 @@ const kafka_message kafka_group_metadata_value = {
     .fields = group_metadata_value_fields,
     .field_count = array_length(group_metadata_value_fields),
     .roles = group_metadata_value_roles,
+    .special_sets = group_metadata_value_special_sets,
     .trees = group_metadata_value_trees,
     .tree_count = array_length(group_metadata_value_trees),
 };

@@ -92,6 +92,12 @@ static const uint8_t leader_change_message_roles[] = {
     KAFKA_NO_ROLE
 };
 
+static const uint8_t leader_change_message_special_sets[array_length(leader_change_message_fields)] = {
+    [2] = KAFKA_SPECIAL_BROKER, /* VoterId */
+    [3] = KAFKA_SPECIAL_QUORUM_DIRECTORY, /* VoterDirectoryId */
+    [5] = KAFKA_SPECIAL_LEADER, /* LeaderId */
+};
+
 static int *const leader_change_message_trees[] = {
     &ett_leader_change_message_voter,
     &ett_leader_change_message,
@@ -109,6 +115,7 @@ const kafka_message kafka_leader_change_message = {
     .fields = leader_change_message_fields,
     .field_count = array_length(leader_change_message_fields),
     .roles = leader_change_message_roles,
+    .special_sets = leader_change_message_special_sets,
     .trees = leader_change_message_trees,
     .tree_count = array_length(leader_change_message_trees),
 };

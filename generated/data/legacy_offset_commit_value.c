@@ -49,6 +49,11 @@ static const uint8_t legacy_offset_commit_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_OFFSET, KAFKA_COMMIT_METADATA, KAFKA_COMMIT_TIME
 };
 
+static const uint8_t legacy_offset_commit_value_special_sets[array_length(legacy_offset_commit_value_fields)] = {
+    [1] = KAFKA_SPECIAL_OFFSET, /* offset */
+    [3] = KAFKA_SPECIAL_TIMESTAMP, /* commitTimestamp */
+};
+
 static int *const legacy_offset_commit_value_trees[] = {
     &ett_legacy_offset_commit_value,
 };
@@ -66,6 +71,7 @@ const kafka_message kafka_legacy_offset_commit_value = {
     .fields = legacy_offset_commit_value_fields,
     .field_count = array_length(legacy_offset_commit_value_fields),
     .roles = legacy_offset_commit_value_roles,
+    .special_sets = legacy_offset_commit_value_special_sets,
     .trees = legacy_offset_commit_value_trees,
     .tree_count = array_length(legacy_offset_commit_value_trees),
 };

@@ -84,6 +84,14 @@ static const uint8_t offset_commit_value_roles[] = {
     KAFKA_TOPIC_ID
 };
 
+static const uint8_t offset_commit_value_special_sets[array_length(offset_commit_value_fields)] = {
+    [1] = KAFKA_SPECIAL_OFFSET, /* offset */
+    [2] = KAFKA_SPECIAL_NOT_KNOWN, /* leaderEpoch */
+    [4] = KAFKA_SPECIAL_TIMESTAMP, /* commitTimestamp */
+    [5] = KAFKA_SPECIAL_OFFSET_EXPIRY, /* expireTimestamp */
+    [6] = KAFKA_SPECIAL_TOPIC_ID, /* topicId */
+};
+
 static int *const offset_commit_value_trees[] = {
     &ett_offset_commit_value,
 };
@@ -102,6 +110,7 @@ const kafka_message kafka_offset_commit_value = {
     .fields = offset_commit_value_fields,
     .field_count = array_length(offset_commit_value_fields),
     .roles = offset_commit_value_roles,
+    .special_sets = offset_commit_value_special_sets,
     .trees = offset_commit_value_trees,
     .tree_count = array_length(offset_commit_value_trees),
 };

@@ -184,6 +184,25 @@ static const uint8_t partition_change_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_REPLICA_ID
 };
 
+static const uint8_t partition_change_record_special_sets[array_length(partition_change_record_fields)] = {
+    [1] = KAFKA_SPECIAL_ALWAYS_SET, /* PartitionId */
+    [2] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [3] = KAFKA_SPECIAL_UNCHANGED, /* Isr */
+    [4] = KAFKA_SPECIAL_UNCHANGED, /* Isr */
+    [6] = KAFKA_SPECIAL_UNCHANGED, /* Replicas */
+    [7] = KAFKA_SPECIAL_UNCHANGED, /* Replicas */
+    [8] = KAFKA_SPECIAL_UNCHANGED, /* RemovingReplicas */
+    [9] = KAFKA_SPECIAL_UNCHANGED, /* RemovingReplicas */
+    [10] = KAFKA_SPECIAL_UNCHANGED, /* AddingReplicas */
+    [11] = KAFKA_SPECIAL_UNCHANGED, /* AddingReplicas */
+    [13] = KAFKA_SPECIAL_CHANGED_LOG_DIRECTORY, /* Directories */
+    [14] = KAFKA_SPECIAL_CHANGED_LOG_DIRECTORY, /* Directories */
+    [15] = KAFKA_SPECIAL_UNCHANGED, /* EligibleLeaderReplicas */
+    [16] = KAFKA_SPECIAL_UNCHANGED, /* EligibleLeaderReplicas */
+    [17] = KAFKA_SPECIAL_UNCHANGED, /* LastKnownElr */
+    [18] = KAFKA_SPECIAL_UNCHANGED, /* LastKnownElr */
+};
+
 static int *const partition_change_record_trees[] = {
     &ett_partition_change_record,
 };
@@ -202,6 +221,7 @@ const kafka_message kafka_partition_change_record = {
     .fields = partition_change_record_fields,
     .field_count = array_length(partition_change_record_fields),
     .roles = partition_change_record_roles,
+    .special_sets = partition_change_record_special_sets,
     .trees = partition_change_record_trees,
     .tree_count = array_length(partition_change_record_trees),
 };

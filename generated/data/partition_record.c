@@ -183,6 +183,16 @@ static const uint8_t partition_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_REPLICA_ID
 };
 
+static const uint8_t partition_record_special_sets[array_length(partition_record_fields)] = {
+    [1] = KAFKA_SPECIAL_ALWAYS_SET, /* PartitionId */
+    [2] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [11] = KAFKA_SPECIAL_LEADER, /* Leader */
+    [13] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [14] = KAFKA_SPECIAL_ALWAYS_SET, /* PartitionEpoch */
+    [15] = KAFKA_SPECIAL_LOG_DIRECTORY, /* Directories */
+    [16] = KAFKA_SPECIAL_LOG_DIRECTORY, /* Directories */
+};
+
 static int *const partition_record_trees[] = {
     &ett_partition_record,
 };
@@ -201,6 +211,7 @@ const kafka_message kafka_partition_record = {
     .fields = partition_record_fields,
     .field_count = array_length(partition_record_fields),
     .roles = partition_record_roles,
+    .special_sets = partition_record_special_sets,
     .trees = partition_record_trees,
     .tree_count = array_length(partition_record_trees),
 };

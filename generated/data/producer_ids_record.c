@@ -50,6 +50,11 @@ static const uint8_t producer_ids_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_BROKER_EPOCH, KAFKA_NO_ROLE
 };
 
+static const uint8_t producer_ids_record_special_sets[array_length(producer_ids_record_fields)] = {
+    [1] = KAFKA_SPECIAL_BROKER, /* BrokerId */
+    [2] = KAFKA_SPECIAL_NOT_KNOWN, /* BrokerEpoch */
+};
+
 static int *const producer_ids_record_trees[] = {
     &ett_producer_ids_record,
 };
@@ -66,6 +71,7 @@ const kafka_message kafka_producer_ids_record = {
     .fields = producer_ids_record_fields,
     .field_count = array_length(producer_ids_record_fields),
     .roles = producer_ids_record_roles,
+    .special_sets = producer_ids_record_special_sets,
     .trees = producer_ids_record_trees,
     .tree_count = array_length(producer_ids_record_trees),
 };

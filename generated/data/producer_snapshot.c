@@ -120,6 +120,15 @@ static const uint8_t producer_snapshot_roles[] = {
     KAFKA_NO_ROLE, KAFKA_COORDINATOR_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t producer_snapshot_special_sets[array_length(producer_snapshot_fields)] = {
+    [3] = KAFKA_SPECIAL_NONE, /* Epoch */
+    [4] = KAFKA_SPECIAL_NONE, /* LastSequence */
+    [5] = KAFKA_SPECIAL_NONE, /* LastOffset */
+    [7] = KAFKA_SPECIAL_TIMESTAMP, /* Timestamp */
+    [8] = KAFKA_SPECIAL_NONE, /* CoordinatorEpoch */
+    [9] = KAFKA_SPECIAL_OPEN_TRANSACTION, /* CurrentTxnFirstOffset */
+};
+
 static int *const producer_snapshot_trees[] = {
     &ett_producer_snapshot_producer_entry,
     &ett_producer_snapshot,
@@ -137,6 +146,7 @@ const kafka_message kafka_producer_snapshot = {
     .fields = producer_snapshot_fields,
     .field_count = array_length(producer_snapshot_fields),
     .roles = producer_snapshot_roles,
+    .special_sets = producer_snapshot_special_sets,
     .trees = producer_snapshot_trees,
     .tree_count = array_length(producer_snapshot_trees),
 };

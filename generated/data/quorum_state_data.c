@@ -108,6 +108,14 @@ static const uint8_t quorum_state_data_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t quorum_state_data_special_sets[array_length(quorum_state_data_fields)] = {
+    [2] = KAFKA_SPECIAL_BROKER, /* VoterId */
+    [4] = KAFKA_SPECIAL_CURRENT_LEADER, /* LeaderId */
+    [5] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [6] = KAFKA_SPECIAL_VOTE, /* VotedId */
+    [7] = KAFKA_SPECIAL_QUORUM_DIRECTORY, /* VotedDirectoryId */
+};
+
 static int *const quorum_state_data_trees[] = {
     &ett_quorum_state_data_voter,
     &ett_quorum_state_data,
@@ -125,6 +133,7 @@ const kafka_message kafka_quorum_state_data = {
     .fields = quorum_state_data_fields,
     .field_count = array_length(quorum_state_data_fields),
     .roles = quorum_state_data_roles,
+    .special_sets = quorum_state_data_special_sets,
     .trees = quorum_state_data_trees,
     .tree_count = array_length(quorum_state_data_trees),
 };

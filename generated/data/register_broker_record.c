@@ -232,6 +232,18 @@ static const uint8_t register_broker_record_roles[] = {
     KAFKA_NO_ROLE
 };
 
+static const uint8_t register_broker_record_special_sets[array_length(register_broker_record_fields)] = {
+    [4] = KAFKA_SPECIAL_PORT, /* Port */
+    [8] = KAFKA_SPECIAL_FEATURE_LEVEL, /* MinSupportedVersion */
+    [9] = KAFKA_SPECIAL_FEATURE_LEVEL, /* MaxSupportedVersion */
+    [10] = KAFKA_SPECIAL_BROKER, /* BrokerId */
+    [13] = KAFKA_SPECIAL_NOT_KNOWN, /* BrokerEpoch */
+    [19] = KAFKA_SPECIAL_LOG_DIRECTORY, /* LogDirs */
+    [20] = KAFKA_SPECIAL_LOG_DIRECTORY, /* LogDirs */
+    [21] = KAFKA_SPECIAL_LOG_DIRECTORY, /* CordonedLogDirs */
+    [22] = KAFKA_SPECIAL_LOG_DIRECTORY, /* CordonedLogDirs */
+};
+
 static int *const register_broker_record_trees[] = {
     &ett_register_broker_record_broker_endpoint,
     &ett_register_broker_record_broker_feature,
@@ -250,6 +262,7 @@ const kafka_message kafka_register_broker_record = {
     .fields = register_broker_record_fields,
     .field_count = array_length(register_broker_record_fields),
     .roles = register_broker_record_roles,
+    .special_sets = register_broker_record_special_sets,
     .trees = register_broker_record_trees,
     .tree_count = array_length(register_broker_record_trees),
 };

@@ -157,6 +157,13 @@ static const uint8_t register_controller_record_roles[] = {
     KAFKA_NO_ROLE
 };
 
+static const uint8_t register_controller_record_special_sets[array_length(register_controller_record_fields)] = {
+    [4] = KAFKA_SPECIAL_PORT, /* Port */
+    [8] = KAFKA_SPECIAL_FEATURE_LEVEL, /* MinSupportedVersion */
+    [9] = KAFKA_SPECIAL_FEATURE_LEVEL, /* MaxSupportedVersion */
+    [10] = KAFKA_SPECIAL_CONTROLLER, /* ControllerId */
+};
+
 static int *const register_controller_record_trees[] = {
     &ett_register_controller_record_controller_endpoint,
     &ett_register_controller_record_controller_feature,
@@ -175,6 +182,7 @@ const kafka_message kafka_register_controller_record = {
     .fields = register_controller_record_fields,
     .field_count = array_length(register_controller_record_fields),
     .roles = register_controller_record_roles,
+    .special_sets = register_controller_record_special_sets,
     .trees = register_controller_record_trees,
     .tree_count = array_length(register_controller_record_trees),
 };

@@ -225,6 +225,14 @@ static const uint8_t remote_log_segment_metadata_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TEXT_BYTES, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t remote_log_segment_metadata_record_special_sets[array_length(remote_log_segment_metadata_record_fields)] = {
+    [2] = KAFKA_SPECIAL_TOPIC_ID, /* Id */
+    [7] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [8] = KAFKA_SPECIAL_OFFSET, /* Offset */
+    [13] = KAFKA_SPECIAL_TIMESTAMP, /* MaxTimestampMs */
+    [14] = KAFKA_SPECIAL_TIMESTAMP, /* EventTimestampMs */
+};
+
 static int *const remote_log_segment_metadata_record_trees[] = {
     &ett_remote_log_segment_metadata_record_topic_id_partition_entry,
     &ett_remote_log_segment_metadata_record_remote_log_segment_id_entry,
@@ -246,6 +254,7 @@ const kafka_message kafka_remote_log_segment_metadata_record = {
     .fields = remote_log_segment_metadata_record_fields,
     .field_count = array_length(remote_log_segment_metadata_record_fields),
     .roles = remote_log_segment_metadata_record_roles,
+    .special_sets = remote_log_segment_metadata_record_special_sets,
     .trees = remote_log_segment_metadata_record_trees,
     .tree_count = array_length(remote_log_segment_metadata_record_trees),
 };

@@ -159,6 +159,13 @@ static const uint8_t remote_log_segment_metadata_snapshot_record_roles[] = {
     KAFKA_NO_ROLE
 };
 
+static const uint8_t remote_log_segment_metadata_snapshot_record_special_sets[array_length(remote_log_segment_metadata_snapshot_record_fields)] = {
+    [2] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [3] = KAFKA_SPECIAL_OFFSET, /* Offset */
+    [8] = KAFKA_SPECIAL_TIMESTAMP, /* MaxTimestampMs */
+    [9] = KAFKA_SPECIAL_TIMESTAMP, /* EventTimestampMs */
+};
+
 static int *const remote_log_segment_metadata_snapshot_record_trees[] = {
     &ett_remote_log_segment_metadata_snapshot_record_segment_leader_epoch_entry,
     &ett_remote_log_segment_metadata_snapshot_record,
@@ -177,6 +184,7 @@ const kafka_message kafka_remote_log_segment_metadata_snapshot_record = {
     .fields = remote_log_segment_metadata_snapshot_record_fields,
     .field_count = array_length(remote_log_segment_metadata_snapshot_record_fields),
     .roles = remote_log_segment_metadata_snapshot_record_roles,
+    .special_sets = remote_log_segment_metadata_snapshot_record_special_sets,
     .trees = remote_log_segment_metadata_snapshot_record_trees,
     .tree_count = array_length(remote_log_segment_metadata_snapshot_record_trees),
 };

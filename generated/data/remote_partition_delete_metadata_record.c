@@ -96,6 +96,11 @@ static const uint8_t remote_partition_delete_metadata_record_roles[] = {
     KAFKA_NO_ROLE
 };
 
+static const uint8_t remote_partition_delete_metadata_record_special_sets[array_length(remote_partition_delete_metadata_record_fields)] = {
+    [2] = KAFKA_SPECIAL_TOPIC_ID, /* Id */
+    [6] = KAFKA_SPECIAL_TIMESTAMP, /* EventTimestampMs */
+};
+
 static int *const remote_partition_delete_metadata_record_trees[] = {
     &ett_remote_partition_delete_metadata_record_topic_id_partition_entry,
     &ett_remote_partition_delete_metadata_record,
@@ -115,6 +120,7 @@ const kafka_message kafka_remote_partition_delete_metadata_record = {
     .fields = remote_partition_delete_metadata_record_fields,
     .field_count = array_length(remote_partition_delete_metadata_record_fields),
     .roles = remote_partition_delete_metadata_record_roles,
+    .special_sets = remote_partition_delete_metadata_record_special_sets,
     .trees = remote_partition_delete_metadata_record_trees,
     .tree_count = array_length(remote_partition_delete_metadata_record_trees),
 };

@@ -36,6 +36,10 @@ static const uint8_t remove_topic_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_TOPIC_ID
 };
 
+static const uint8_t remove_topic_record_special_sets[array_length(remove_topic_record_fields)] = {
+    [1] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const remove_topic_record_trees[] = {
     &ett_remove_topic_record,
 };
@@ -54,6 +58,7 @@ const kafka_message kafka_remove_topic_record = {
     .fields = remove_topic_record_fields,
     .field_count = array_length(remove_topic_record_fields),
     .roles = remove_topic_record_roles,
+    .special_sets = remove_topic_record_special_sets,
     .trees = remove_topic_record_trees,
     .tree_count = array_length(remove_topic_record_trees),
 };

@@ -100,6 +100,12 @@ static const uint8_t share_group_current_member_assignment_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t share_group_current_member_assignment_value_special_sets[array_length(share_group_current_member_assignment_value_fields)] = {
+    [2] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [5] = KAFKA_SPECIAL_MEMBER_EPOCH, /* MemberEpoch */
+    [6] = KAFKA_SPECIAL_NONE, /* PreviousMemberEpoch */
+};
+
 static int *const share_group_current_member_assignment_value_trees[] = {
     &ett_share_group_current_member_assignment_value_topic_partitions,
     &ett_share_group_current_member_assignment_value,
@@ -118,6 +124,7 @@ const kafka_message kafka_share_group_current_member_assignment_value = {
     .fields = share_group_current_member_assignment_value_fields,
     .field_count = array_length(share_group_current_member_assignment_value_fields),
     .roles = share_group_current_member_assignment_value_roles,
+    .special_sets = share_group_current_member_assignment_value_special_sets,
     .trees = share_group_current_member_assignment_value_trees,
     .tree_count = array_length(share_group_current_member_assignment_value_trees),
 };

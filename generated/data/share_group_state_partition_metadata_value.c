@@ -139,6 +139,11 @@ static const uint8_t share_group_state_partition_metadata_value_roles[] = {
     KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t share_group_state_partition_metadata_value_special_sets[array_length(share_group_state_partition_metadata_value_fields)] = {
+    [2] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [7] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const share_group_state_partition_metadata_value_trees[] = {
     &ett_share_group_state_partition_metadata_value_topic_partitions_info,
     &ett_share_group_state_partition_metadata_value_topic_info,
@@ -159,6 +164,7 @@ const kafka_message kafka_share_group_state_partition_metadata_value = {
     .fields = share_group_state_partition_metadata_value_fields,
     .field_count = array_length(share_group_state_partition_metadata_value_fields),
     .roles = share_group_state_partition_metadata_value_roles,
+    .special_sets = share_group_state_partition_metadata_value_special_sets,
     .trees = share_group_state_partition_metadata_value_trees,
     .tree_count = array_length(share_group_state_partition_metadata_value_trees),
 };

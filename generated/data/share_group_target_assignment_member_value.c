@@ -78,6 +78,10 @@ static const uint8_t share_group_target_assignment_member_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE
 };
 
+static const uint8_t share_group_target_assignment_member_value_special_sets[array_length(share_group_target_assignment_member_value_fields)] = {
+    [2] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const share_group_target_assignment_member_value_trees[] = {
     &ett_share_group_target_assignment_member_value_topic_partition,
     &ett_share_group_target_assignment_member_value,
@@ -97,6 +101,7 @@ const kafka_message kafka_share_group_target_assignment_member_value = {
     .fields = share_group_target_assignment_member_value_fields,
     .field_count = array_length(share_group_target_assignment_member_value_fields),
     .roles = share_group_target_assignment_member_value_roles,
+    .special_sets = share_group_target_assignment_member_value_special_sets,
     .trees = share_group_target_assignment_member_value_trees,
     .tree_count = array_length(share_group_target_assignment_member_value_trees),
 };

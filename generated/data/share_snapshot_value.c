@@ -148,6 +148,15 @@ static const uint8_t share_snapshot_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t share_snapshot_value_special_sets[array_length(share_snapshot_value_fields)] = {
+    [7] = KAFKA_SPECIAL_NOT_GIVEN, /* StateEpoch */
+    [8] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [9] = KAFKA_SPECIAL_SHARE_START_OFFSET, /* StartOffset */
+    [10] = KAFKA_SPECIAL_NOT_KNOWN, /* DeliveryCompleteCount */
+    [11] = KAFKA_SPECIAL_TIMESTAMP, /* CreateTimestamp */
+    [12] = KAFKA_SPECIAL_TIMESTAMP, /* WriteTimestamp */
+};
+
 static int *const share_snapshot_value_trees[] = {
     &ett_share_snapshot_value_state_batch,
     &ett_share_snapshot_value,
@@ -166,6 +175,7 @@ const kafka_message kafka_share_snapshot_value = {
     .fields = share_snapshot_value_fields,
     .field_count = array_length(share_snapshot_value_fields),
     .roles = share_snapshot_value_roles,
+    .special_sets = share_snapshot_value_special_sets,
     .trees = share_snapshot_value_trees,
     .tree_count = array_length(share_snapshot_value_trees),
 };

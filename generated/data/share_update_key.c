@@ -49,6 +49,10 @@ static const uint8_t share_update_key_roles[] = {
     KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_TOPIC_ID, KAFKA_PARTITION
 };
 
+static const uint8_t share_update_key_special_sets[array_length(share_update_key_fields)] = {
+    [2] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const share_update_key_trees[] = {
     &ett_share_update_key,
 };
@@ -66,6 +70,7 @@ const kafka_message kafka_share_update_key = {
     .fields = share_update_key_fields,
     .field_count = array_length(share_update_key_fields),
     .roles = share_update_key_roles,
+    .special_sets = share_update_key_special_sets,
     .trees = share_update_key_trees,
     .tree_count = array_length(share_update_key_trees),
 };

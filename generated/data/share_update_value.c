@@ -127,6 +127,12 @@ static const uint8_t share_update_value_roles[] = {
     KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t share_update_value_special_sets[array_length(share_update_value_fields)] = {
+    [7] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [8] = KAFKA_SPECIAL_UNCHANGED, /* StartOffset */
+    [9] = KAFKA_SPECIAL_NOT_KNOWN, /* DeliveryCompleteCount */
+};
+
 static int *const share_update_value_trees[] = {
     &ett_share_update_value_state_batch,
     &ett_share_update_value,
@@ -145,6 +151,7 @@ const kafka_message kafka_share_update_value = {
     .fields = share_update_value_fields,
     .field_count = array_length(share_update_value_fields),
     .roles = share_update_value_roles,
+    .special_sets = share_update_value_special_sets,
     .trees = share_update_value_trees,
     .tree_count = array_length(share_update_value_trees),
 };

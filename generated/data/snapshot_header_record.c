@@ -43,6 +43,10 @@ static const uint8_t snapshot_header_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t snapshot_header_record_special_sets[array_length(snapshot_header_record_fields)] = {
+    [2] = KAFKA_SPECIAL_TIMESTAMP, /* LastContainedLogTimestamp */
+};
+
 static int *const snapshot_header_record_trees[] = {
     &ett_snapshot_header_record,
 };
@@ -60,6 +64,7 @@ const kafka_message kafka_snapshot_header_record = {
     .fields = snapshot_header_record_fields,
     .field_count = array_length(snapshot_header_record_fields),
     .roles = snapshot_header_record_roles,
+    .special_sets = snapshot_header_record_special_sets,
     .trees = snapshot_header_record_trees,
     .tree_count = array_length(snapshot_header_record_trees),
 };

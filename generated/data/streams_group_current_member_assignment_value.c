@@ -170,6 +170,11 @@ static const uint8_t streams_group_current_member_assignment_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t streams_group_current_member_assignment_value_special_sets[array_length(streams_group_current_member_assignment_value_fields)] = {
+    [7] = KAFKA_SPECIAL_MEMBER_EPOCH, /* MemberEpoch */
+    [8] = KAFKA_SPECIAL_NONE, /* PreviousMemberEpoch */
+};
+
 static int *const streams_group_current_member_assignment_value_trees[] = {
     &ett_streams_group_current_member_assignment_value_task_ids,
     &ett_streams_group_current_member_assignment_value,
@@ -187,6 +192,7 @@ const kafka_message kafka_streams_group_current_member_assignment_value = {
     .fields = streams_group_current_member_assignment_value_fields,
     .field_count = array_length(streams_group_current_member_assignment_value_fields),
     .roles = streams_group_current_member_assignment_value_roles,
+    .special_sets = streams_group_current_member_assignment_value_special_sets,
     .trees = streams_group_current_member_assignment_value_trees,
     .tree_count = array_length(streams_group_current_member_assignment_value_trees),
 };

@@ -160,6 +160,11 @@ static const uint8_t streams_group_member_metadata_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t streams_group_member_metadata_value_special_sets[array_length(streams_group_member_metadata_value_fields)] = {
+    [2] = KAFKA_SPECIAL_PORT, /* Port */
+    [10] = KAFKA_SPECIAL_NOT_GIVEN, /* RebalanceTimeoutMs */
+};
+
 static int *const streams_group_member_metadata_value_trees[] = {
     &ett_streams_group_member_metadata_value_endpoint,
     &ett_streams_group_member_metadata_value_key_value,
@@ -178,6 +183,7 @@ const kafka_message kafka_streams_group_member_metadata_value = {
     .fields = streams_group_member_metadata_value_fields,
     .field_count = array_length(streams_group_member_metadata_value_fields),
     .roles = streams_group_member_metadata_value_roles,
+    .special_sets = streams_group_member_metadata_value_special_sets,
     .trees = streams_group_member_metadata_value_trees,
     .tree_count = array_length(streams_group_member_metadata_value_trees),
 };

@@ -126,6 +126,12 @@ static const uint8_t streams_group_metadata_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t streams_group_metadata_value_special_sets[array_length(streams_group_metadata_value_fields)] = {
+    [6] = KAFKA_SPECIAL_NONE, /* ValidatedTopologyEpoch */
+    [8] = KAFKA_SPECIAL_STORED_TOPOLOGY, /* StoredDescriptionTopologyEpoch */
+    [9] = KAFKA_SPECIAL_NONE, /* FailedDescriptionTopologyEpoch */
+};
+
 static int *const streams_group_metadata_value_trees[] = {
     &ett_streams_group_metadata_value_last_assignment_config,
     &ett_streams_group_metadata_value,
@@ -144,6 +150,7 @@ const kafka_message kafka_streams_group_metadata_value = {
     .fields = streams_group_metadata_value_fields,
     .field_count = array_length(streams_group_metadata_value_fields),
     .roles = streams_group_metadata_value_roles,
+    .special_sets = streams_group_metadata_value_special_sets,
     .trees = streams_group_metadata_value_trees,
     .tree_count = array_length(streams_group_metadata_value_trees),
 };

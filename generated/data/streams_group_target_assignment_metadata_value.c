@@ -55,6 +55,10 @@ static const uint8_t streams_group_target_assignment_metadata_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t streams_group_target_assignment_metadata_value_special_sets[array_length(streams_group_target_assignment_metadata_value_fields)] = {
+    [2] = KAFKA_SPECIAL_ASSIGNMENT_TIME, /* AssignmentTimestamp */
+};
+
 static int *const streams_group_target_assignment_metadata_value_trees[] = {
     &ett_streams_group_target_assignment_metadata_value,
 };
@@ -72,6 +76,7 @@ const kafka_message kafka_streams_group_target_assignment_metadata_value = {
     .fields = streams_group_target_assignment_metadata_value_fields,
     .field_count = array_length(streams_group_target_assignment_metadata_value_fields),
     .roles = streams_group_target_assignment_metadata_value_roles,
+    .special_sets = streams_group_target_assignment_metadata_value_special_sets,
     .trees = streams_group_target_assignment_metadata_value_trees,
     .tree_count = array_length(streams_group_target_assignment_metadata_value_trees),
 };

@@ -284,6 +284,11 @@ static const uint8_t streams_group_topology_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t streams_group_topology_value_special_sets[array_length(streams_group_topology_value_fields)] = {
+    [6] = KAFKA_SPECIAL_STREAMS_PARTITIONS, /* Partitions */
+    [7] = KAFKA_SPECIAL_STREAMS_REPLICATION, /* ReplicationFactor */
+};
+
 static int *const streams_group_topology_value_trees[] = {
     &ett_streams_group_topology_value_topic_config,
     &ett_streams_group_topology_value_topic_info,
@@ -304,6 +309,7 @@ const kafka_message kafka_streams_group_topology_value = {
     .fields = streams_group_topology_value_fields,
     .field_count = array_length(streams_group_topology_value_fields),
     .roles = streams_group_topology_value_roles,
+    .special_sets = streams_group_topology_value_special_sets,
     .trees = streams_group_topology_value_trees,
     .tree_count = array_length(streams_group_topology_value_trees),
 };

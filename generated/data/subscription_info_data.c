@@ -272,6 +272,12 @@ static const uint8_t subscription_info_data_roles[] = {
     KAFKA_TEXT_BYTES, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t subscription_info_data_special_sets[array_length(subscription_info_data_fields)] = {
+    [6] = KAFKA_SPECIAL_OFFSET_SUM, /* offsetSum */
+    [10] = KAFKA_SPECIAL_OFFSET_SUM, /* offsetSum */
+    [17] = KAFKA_SPECIAL_NOT_KNOWN, /* latestSupportedVersion */
+};
+
 static int *const subscription_info_data_trees[] = {
     &ett_subscription_info_data_task_id,
     &ett_subscription_info_data_partition_to_offset_sum,
@@ -293,6 +299,7 @@ const kafka_message kafka_subscription_info_data = {
     .fields = subscription_info_data_fields,
     .field_count = array_length(subscription_info_data_fields),
     .roles = subscription_info_data_roles,
+    .special_sets = subscription_info_data_special_sets,
     .trees = subscription_info_data_trees,
     .tree_count = array_length(subscription_info_data_trees),
 };

@@ -39,6 +39,10 @@ static const uint8_t topic_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID
 };
 
+static const uint8_t topic_record_special_sets[array_length(topic_record_fields)] = {
+    [2] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const topic_record_trees[] = {
     &ett_topic_record,
 };
@@ -56,6 +60,7 @@ const kafka_message kafka_topic_record = {
     .fields = topic_record_fields,
     .field_count = array_length(topic_record_fields),
     .roles = topic_record_roles,
+    .special_sets = topic_record_special_sets,
     .trees = topic_record_trees,
     .tree_count = array_length(topic_record_trees),
 };

@@ -168,6 +168,17 @@ static const uint8_t transaction_log_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t transaction_log_value_special_sets[array_length(transaction_log_value_fields)] = {
+    [5] = KAFKA_SPECIAL_PRODUCER_ID, /* ProducerId */
+    [6] = KAFKA_SPECIAL_PRODUCER_ID, /* PreviousProducerId */
+    [7] = KAFKA_SPECIAL_PRODUCER_ID, /* NextProducerId */
+    [8] = KAFKA_SPECIAL_NONE, /* ProducerEpoch */
+    [9] = KAFKA_SPECIAL_NONE, /* NextProducerEpoch */
+    [10] = KAFKA_SPECIAL_TRANSACTION_TIMEOUT, /* TransactionTimeoutMs */
+    [13] = KAFKA_SPECIAL_TIMESTAMP, /* TransactionLastUpdateTimestampMs */
+    [14] = KAFKA_SPECIAL_OPEN_TRANSACTION, /* TransactionStartTimestampMs */
+};
+
 static int *const transaction_log_value_trees[] = {
     &ett_transaction_log_value_partitions_schema,
     &ett_transaction_log_value,
@@ -185,6 +196,7 @@ const kafka_message kafka_transaction_log_value = {
     .fields = transaction_log_value_fields,
     .field_count = array_length(transaction_log_value_fields),
     .roles = transaction_log_value_roles,
+    .special_sets = transaction_log_value_special_sets,
     .trees = transaction_log_value_trees,
     .tree_count = array_length(transaction_log_value_trees),
 };

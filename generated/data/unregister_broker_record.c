@@ -43,6 +43,11 @@ static const uint8_t unregister_broker_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_BROKER_EPOCH
 };
 
+static const uint8_t unregister_broker_record_special_sets[array_length(unregister_broker_record_fields)] = {
+    [1] = KAFKA_SPECIAL_BROKER, /* BrokerId */
+    [2] = KAFKA_SPECIAL_NOT_KNOWN, /* BrokerEpoch */
+};
+
 static int *const unregister_broker_record_trees[] = {
     &ett_unregister_broker_record,
 };
@@ -59,6 +64,7 @@ const kafka_message kafka_unregister_broker_record = {
     .fields = unregister_broker_record_fields,
     .field_count = array_length(unregister_broker_record_fields),
     .roles = unregister_broker_record_roles,
+    .special_sets = unregister_broker_record_special_sets,
     .trees = unregister_broker_record_trees,
     .tree_count = array_length(unregister_broker_record_trees),
 };

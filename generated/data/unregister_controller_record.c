@@ -36,6 +36,10 @@ static const uint8_t unregister_controller_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_BROKER_ID
 };
 
+static const uint8_t unregister_controller_record_special_sets[array_length(unregister_controller_record_fields)] = {
+    [1] = KAFKA_SPECIAL_CONTROLLER, /* ControllerId */
+};
+
 static int *const unregister_controller_record_trees[] = {
     &ett_unregister_controller_record,
 };
@@ -52,6 +56,7 @@ const kafka_message kafka_unregister_controller_record = {
     .fields = unregister_controller_record_fields,
     .field_count = array_length(unregister_controller_record_fields),
     .roles = unregister_controller_record_roles,
+    .special_sets = unregister_controller_record_special_sets,
     .trees = unregister_controller_record_trees,
     .tree_count = array_length(unregister_controller_record_trees),
 };

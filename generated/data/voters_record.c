@@ -156,6 +156,14 @@ static const uint8_t voters_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t voters_record_special_sets[array_length(voters_record_fields)] = {
+    [4] = KAFKA_SPECIAL_PORT, /* Port */
+    [5] = KAFKA_SPECIAL_KRAFT_LEVEL, /* MinSupportedVersion */
+    [6] = KAFKA_SPECIAL_KRAFT_LEVEL, /* MaxSupportedVersion */
+    [8] = KAFKA_SPECIAL_BROKER, /* VoterId */
+    [9] = KAFKA_SPECIAL_QUORUM_DIRECTORY, /* VoterDirectoryId */
+};
+
 static int *const voters_record_trees[] = {
     &ett_voters_record_endpoint,
     &ett_voters_record_kraft_version_feature,
@@ -175,6 +183,7 @@ const kafka_message kafka_voters_record = {
     .fields = voters_record_fields,
     .field_count = array_length(voters_record_fields),
     .roles = voters_record_roles,
+    .special_sets = voters_record_special_sets,
     .trees = voters_record_trees,
     .tree_count = array_length(voters_record_trees),
 };

@@ -123,6 +123,10 @@ static const uint8_t connect_assignment_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t connect_assignment_special_sets[array_length(connect_assignment_fields)] = {
+    [8] = KAFKA_SPECIAL_OFFSET, /* configOffset */
+};
+
 static int *const connect_assignment_trees[] = {
     &ett_connect_assignment_connector_tasks,
     &ett_connect_assignment,
@@ -141,6 +145,7 @@ const kafka_message kafka_connect_assignment = {
     .fields = connect_assignment_fields,
     .field_count = array_length(connect_assignment_fields),
     .roles = connect_assignment_roles,
+    .special_sets = connect_assignment_special_sets,
     .trees = connect_assignment_trees,
     .tree_count = array_length(connect_assignment_trees),
 };

@@ -50,6 +50,10 @@ static const uint8_t connect_metadata_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_CONNECT_ALLOCATION
 };
 
+static const uint8_t connect_metadata_special_sets[array_length(connect_metadata_fields)] = {
+    [2] = KAFKA_SPECIAL_OFFSET, /* configOffset */
+};
+
 static int *const connect_metadata_trees[] = {
     &ett_connect_metadata,
 };
@@ -67,6 +71,7 @@ const kafka_message kafka_connect_metadata = {
     .fields = connect_metadata_fields,
     .field_count = array_length(connect_metadata_fields),
     .roles = connect_metadata_roles,
+    .special_sets = connect_metadata_special_sets,
     .trees = connect_metadata_trees,
     .tree_count = array_length(connect_metadata_trees),
 };

@@ -35,6 +35,10 @@ static const uint8_t cooperative_sticky_assignor_data_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t cooperative_sticky_assignor_data_special_sets[array_length(cooperative_sticky_assignor_data_fields)] = {
+    [1] = KAFKA_SPECIAL_GENERATION, /* generation */
+};
+
 static int *const cooperative_sticky_assignor_data_trees[] = {
     &ett_cooperative_sticky_assignor_data,
 };
@@ -52,6 +56,7 @@ const kafka_message kafka_cooperative_sticky_assignor_data = {
     .fields = cooperative_sticky_assignor_data_fields,
     .field_count = array_length(cooperative_sticky_assignor_data_fields),
     .roles = cooperative_sticky_assignor_data_roles,
+    .special_sets = cooperative_sticky_assignor_data_special_sets,
     .trees = cooperative_sticky_assignor_data_trees,
     .tree_count = array_length(cooperative_sticky_assignor_data_trees),
 };

@@ -83,6 +83,10 @@ static const uint8_t sticky_assignor_data_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t sticky_assignor_data_special_sets[array_length(sticky_assignor_data_fields)] = {
+    [6] = KAFKA_SPECIAL_GENERATION, /* generation */
+};
+
 static int *const sticky_assignor_data_trees[] = {
     &ett_sticky_assignor_data_topic_assignment,
     &ett_sticky_assignor_data,
@@ -101,6 +105,7 @@ const kafka_message kafka_sticky_assignor_data = {
     .fields = sticky_assignor_data_fields,
     .field_count = array_length(sticky_assignor_data_fields),
     .roles = sticky_assignor_data_roles,
+    .special_sets = sticky_assignor_data_special_sets,
     .trees = sticky_assignor_data_trees,
     .tree_count = array_length(sticky_assignor_data_trees),
 };

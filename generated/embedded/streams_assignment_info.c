@@ -380,6 +380,11 @@ static const uint8_t streams_assignment_info_roles[] = {
     KAFKA_NO_ROLE
 };
 
+static const uint8_t streams_assignment_info_special_sets[array_length(streams_assignment_info_fields)] = {
+    [27] = KAFKA_SPECIAL_NOT_KNOWN, /* commonlySupportedVersion */
+    [35] = KAFKA_SPECIAL_NEXT_REBALANCE, /* nextRebalanceMs */
+};
+
 static int *const streams_assignment_info_trees[] = {
     &ett_streams_assignment_info_task_id,
     &ett_streams_assignment_info_topic_partition,
@@ -404,6 +409,7 @@ const kafka_message kafka_streams_assignment_info = {
     .fields = streams_assignment_info_fields,
     .field_count = array_length(streams_assignment_info_fields),
     .roles = streams_assignment_info_roles,
+    .special_sets = streams_assignment_info_special_sets,
     .trees = streams_assignment_info_trees,
     .tree_count = array_length(streams_assignment_info_trees),
 };

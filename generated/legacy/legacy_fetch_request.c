@@ -54,6 +54,11 @@ static const uint8_t legacy_fetch_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_PARTITION, KAFKA_OFFSET, KAFKA_MAX_BYTES
 };
 
+static const uint8_t legacy_fetch_request_special_sets[array_length(legacy_fetch_request_fields)] = {
+    [3] = KAFKA_SPECIAL_OFFSET, /* OFFSET */
+    [4] = KAFKA_SPECIAL_SIZE_LIMIT, /* MAX_SIZE */
+};
+
 static int *const legacy_fetch_request_trees[] = {
     &ett_legacy_fetch_request,
 };
@@ -79,6 +84,7 @@ const kafka_message kafka_legacy_fetch_request = {
     .fields = legacy_fetch_request_fields,
     .field_count = array_length(legacy_fetch_request_fields),
     .roles = legacy_fetch_request_roles,
+    .special_sets = legacy_fetch_request_special_sets,
     .qualified_names = legacy_fetch_request_qualified_names,
     .qualified_count = array_length(legacy_fetch_request_qualified_names),
     .trees = legacy_fetch_request_trees,

@@ -79,6 +79,11 @@ static const uint8_t legacy_multifetch_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_PARTITION, KAFKA_OFFSET, KAFKA_MAX_BYTES, KAFKA_NO_ROLE
 };
 
+static const uint8_t legacy_multifetch_request_special_sets[array_length(legacy_multifetch_request_fields)] = {
+    [4] = KAFKA_SPECIAL_OFFSET, /* OFFSET */
+    [5] = KAFKA_SPECIAL_SIZE_LIMIT, /* MAX_SIZE */
+};
+
 static int *const legacy_multifetch_request_trees[] = {
     &ett_legacy_multifetch_request_fetch,
     &ett_legacy_multifetch_request,
@@ -108,6 +113,7 @@ const kafka_message kafka_legacy_multifetch_request = {
     .fields = legacy_multifetch_request_fields,
     .field_count = array_length(legacy_multifetch_request_fields),
     .roles = legacy_multifetch_request_roles,
+    .special_sets = legacy_multifetch_request_special_sets,
     .qualified_names = legacy_multifetch_request_qualified_names,
     .qualified_count = array_length(legacy_multifetch_request_qualified_names),
     .trees = legacy_multifetch_request_trees,

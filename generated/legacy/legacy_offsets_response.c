@@ -41,6 +41,11 @@ static const uint8_t legacy_offsets_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_OFFSET
 };
 
+static const uint8_t legacy_offsets_response_special_sets[array_length(legacy_offsets_response_fields)] = {
+    [1] = KAFKA_SPECIAL_OFFSET, /* OFFSETS */
+    [2] = KAFKA_SPECIAL_OFFSET, /* OFFSETS */
+};
+
 static int *const legacy_offsets_response_trees[] = {
     &ett_legacy_offsets_response,
 };
@@ -61,6 +66,7 @@ const kafka_message kafka_legacy_offsets_response = {
     .fields = legacy_offsets_response_fields,
     .field_count = array_length(legacy_offsets_response_fields),
     .roles = legacy_offsets_response_roles,
+    .special_sets = legacy_offsets_response_special_sets,
     .trees = legacy_offsets_response_trees,
     .tree_count = array_length(legacy_offsets_response_trees),
 };

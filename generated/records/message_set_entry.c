@@ -106,6 +106,10 @@ static const uint8_t message_set_entry_roles[] = {
     KAFKA_RECORD_KEY, KAFKA_RECORD_VALUE
 };
 
+static const uint8_t message_set_entry_special_sets[array_length(message_set_entry_fields)] = {
+    [8] = KAFKA_SPECIAL_TIMESTAMP, /* timestamp */
+};
+
 static int *const message_set_entry_trees[] = {
     &ett_message_set_entry,
     &ett_message_set_entry_attributes_bits,
@@ -124,6 +128,7 @@ const kafka_message kafka_message_set_entry = {
     .fields = message_set_entry_fields,
     .field_count = array_length(message_set_entry_fields),
     .roles = message_set_entry_roles,
+    .special_sets = message_set_entry_special_sets,
     .trees = message_set_entry_trees,
     .tree_count = array_length(message_set_entry_trees),
 };

@@ -103,6 +103,10 @@ static const uint8_t message_set_wrapper_roles[] = {
     KAFKA_MESSAGE_SET
 };
 
+static const uint8_t message_set_wrapper_special_sets[array_length(message_set_wrapper_fields)] = {
+    [8] = KAFKA_SPECIAL_TIMESTAMP, /* timestamp */
+};
+
 static int *const message_set_wrapper_trees[] = {
     &ett_message_set_wrapper,
     &ett_message_set_wrapper_attributes_bits,
@@ -121,6 +125,7 @@ const kafka_message kafka_message_set_wrapper = {
     .fields = message_set_wrapper_fields,
     .field_count = array_length(message_set_wrapper_fields),
     .roles = message_set_wrapper_roles,
+    .special_sets = message_set_wrapper_special_sets,
     .trees = message_set_wrapper_trees,
     .tree_count = array_length(message_set_wrapper_trees),
 };

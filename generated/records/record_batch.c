@@ -162,6 +162,15 @@ static const uint8_t record_batch_roles[] = {
     KAFKA_BATCH_RECORDS_COUNT
 };
 
+static const uint8_t record_batch_special_sets[array_length(record_batch_fields)] = {
+    [3] = KAFKA_SPECIAL_NOT_GIVEN, /* partitionLeaderEpoch */
+    [13] = KAFKA_SPECIAL_TIMESTAMP, /* baseTimestamp */
+    [14] = KAFKA_SPECIAL_TIMESTAMP, /* maxTimestamp */
+    [15] = KAFKA_SPECIAL_BATCH_PRODUCER_ID, /* producerId */
+    [16] = KAFKA_SPECIAL_NONE, /* producerEpoch */
+    [17] = KAFKA_SPECIAL_NONE, /* baseSequence */
+};
+
 static int *const record_batch_trees[] = {
     &ett_record_batch,
     &ett_record_batch_attributes_bits,
@@ -179,6 +188,7 @@ const kafka_message kafka_record_batch = {
     .fields = record_batch_fields,
     .field_count = array_length(record_batch_fields),
     .roles = record_batch_roles,
+    .special_sets = record_batch_special_sets,
     .trees = record_batch_trees,
     .tree_count = array_length(record_batch_trees),
 };

@@ -55,6 +55,11 @@ static const uint8_t add_offsets_to_txn_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_TRANSACTIONAL_ID, KAFKA_PRODUCER_ID, KAFKA_PRODUCER_EPOCH, KAFKA_GROUP_ID
 };
 
+static const uint8_t add_offsets_to_txn_request_special_sets[array_length(add_offsets_to_txn_request_fields)] = {
+    [2] = KAFKA_SPECIAL_PRODUCER_ID, /* ProducerId */
+    [3] = KAFKA_SPECIAL_NONE, /* ProducerEpoch */
+};
+
 static int *const add_offsets_to_txn_request_trees[] = {
     &ett_add_offsets_to_txn_request,
 };
@@ -81,6 +86,7 @@ const kafka_message kafka_add_offsets_to_txn_request = {
     .fields = add_offsets_to_txn_request_fields,
     .field_count = array_length(add_offsets_to_txn_request_fields),
     .roles = add_offsets_to_txn_request_roles,
+    .special_sets = add_offsets_to_txn_request_special_sets,
     .qualified_names = add_offsets_to_txn_request_qualified_names,
     .qualified_count = array_length(add_offsets_to_txn_request_qualified_names),
     .trees = add_offsets_to_txn_request_trees,

@@ -171,6 +171,13 @@ static const uint8_t add_partitions_to_txn_request_roles[] = {
     KAFKA_TRANSACTIONAL_ID, KAFKA_PRODUCER_ID, KAFKA_PRODUCER_EPOCH, KAFKA_NO_ROLE
 };
 
+static const uint8_t add_partitions_to_txn_request_special_sets[array_length(add_partitions_to_txn_request_fields)] = {
+    [7] = KAFKA_SPECIAL_PRODUCER_ID, /* ProducerId */
+    [8] = KAFKA_SPECIAL_NONE, /* ProducerEpoch */
+    [13] = KAFKA_SPECIAL_PRODUCER_ID, /* V3AndBelowProducerId */
+    [14] = KAFKA_SPECIAL_NONE, /* V3AndBelowProducerEpoch */
+};
+
 static int *const add_partitions_to_txn_request_trees[] = {
     &ett_add_partitions_to_txn_request_add_partitions_to_txn_topic,
     &ett_add_partitions_to_txn_request_add_partitions_to_txn_transaction,
@@ -216,6 +223,7 @@ const kafka_message kafka_add_partitions_to_txn_request = {
     .fields = add_partitions_to_txn_request_fields,
     .field_count = array_length(add_partitions_to_txn_request_fields),
     .roles = add_partitions_to_txn_request_roles,
+    .special_sets = add_partitions_to_txn_request_special_sets,
     .qualified_names = add_partitions_to_txn_request_qualified_names,
     .qualified_count = array_length(add_partitions_to_txn_request_qualified_names),
     .trees = add_partitions_to_txn_request_trees,

@@ -111,6 +111,12 @@ static const uint8_t add_raft_voter_request_roles[] = {
     KAFKA_BROKER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t add_raft_voter_request_special_sets[array_length(add_raft_voter_request_fields)] = {
+    [4] = KAFKA_SPECIAL_PORT, /* Port */
+    [7] = KAFKA_SPECIAL_BROKER, /* VoterId */
+    [8] = KAFKA_SPECIAL_QUORUM_DIRECTORY, /* VoterDirectoryId */
+};
+
 static int *const add_raft_voter_request_trees[] = {
     &ett_add_raft_voter_request_listener,
     &ett_add_raft_voter_request,
@@ -141,6 +147,7 @@ const kafka_message kafka_add_raft_voter_request = {
     .fields = add_raft_voter_request_fields,
     .field_count = array_length(add_raft_voter_request_fields),
     .roles = add_raft_voter_request_roles,
+    .special_sets = add_raft_voter_request_special_sets,
     .qualified_names = add_raft_voter_request_qualified_names,
     .qualified_count = array_length(add_raft_voter_request_qualified_names),
     .trees = add_raft_voter_request_trees,

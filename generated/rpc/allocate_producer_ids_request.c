@@ -43,6 +43,11 @@ static const uint8_t allocate_producer_ids_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_BROKER_EPOCH
 };
 
+static const uint8_t allocate_producer_ids_request_special_sets[array_length(allocate_producer_ids_request_fields)] = {
+    [1] = KAFKA_SPECIAL_BROKER, /* BrokerId */
+    [2] = KAFKA_SPECIAL_NOT_KNOWN, /* BrokerEpoch */
+};
+
 static int *const allocate_producer_ids_request_trees[] = {
     &ett_allocate_producer_ids_request,
 };
@@ -67,6 +72,7 @@ const kafka_message kafka_allocate_producer_ids_request = {
     .fields = allocate_producer_ids_request_fields,
     .field_count = array_length(allocate_producer_ids_request_fields),
     .roles = allocate_producer_ids_request_roles,
+    .special_sets = allocate_producer_ids_request_special_sets,
     .qualified_names = allocate_producer_ids_request_qualified_names,
     .qualified_count = array_length(allocate_producer_ids_request_qualified_names),
     .trees = allocate_producer_ids_request_trees,

@@ -154,6 +154,10 @@ static const uint8_t alter_client_quotas_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_VALIDATE_ONLY
 };
 
+static const uint8_t alter_client_quotas_request_special_sets[array_length(alter_client_quotas_request_fields)] = {
+    [3] = KAFKA_SPECIAL_DEFAULT_ENTITY, /* EntityName */
+};
+
 static int *const alter_client_quotas_request_trees[] = {
     &ett_alter_client_quotas_request_entity_data,
     &ett_alter_client_quotas_request_op_data,
@@ -180,6 +184,7 @@ const kafka_message kafka_alter_client_quotas_request = {
     .fields = alter_client_quotas_request_fields,
     .field_count = array_length(alter_client_quotas_request_fields),
     .roles = alter_client_quotas_request_roles,
+    .special_sets = alter_client_quotas_request_special_sets,
     .qualified_names = alter_client_quotas_request_qualified_names,
     .qualified_count = array_length(alter_client_quotas_request_qualified_names),
     .trees = alter_client_quotas_request_trees,

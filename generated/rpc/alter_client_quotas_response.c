@@ -122,6 +122,10 @@ static const uint8_t alter_client_quotas_response_roles[] = {
     KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };
 
+static const uint8_t alter_client_quotas_response_special_sets[array_length(alter_client_quotas_response_fields)] = {
+    [3] = KAFKA_SPECIAL_DEFAULT_ENTITY, /* EntityName */
+};
+
 static int *const alter_client_quotas_response_trees[] = {
     &ett_alter_client_quotas_response_entity_data,
     &ett_alter_client_quotas_response_entry_data,
@@ -151,6 +155,7 @@ const kafka_message kafka_alter_client_quotas_response = {
     .fields = alter_client_quotas_response_fields,
     .field_count = array_length(alter_client_quotas_response_fields),
     .roles = alter_client_quotas_response_roles,
+    .special_sets = alter_client_quotas_response_special_sets,
     .qualified_names = alter_client_quotas_response_qualified_names,
     .qualified_count = array_length(alter_client_quotas_response_qualified_names),
     .trees = alter_client_quotas_response_trees,

@@ -130,6 +130,11 @@ static const uint8_t alter_partition_reassignments_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_TIMEOUT, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t alter_partition_reassignments_request_special_sets[array_length(alter_partition_reassignments_request_fields)] = {
+    [3] = KAFKA_SPECIAL_CANCELED_REASSIGNMENT, /* Replicas */
+    [4] = KAFKA_SPECIAL_CANCELED_REASSIGNMENT, /* Replicas */
+};
+
 static int *const alter_partition_reassignments_request_trees[] = {
     &ett_alter_partition_reassignments_request_reassignable_partition,
     &ett_alter_partition_reassignments_request_reassignable_topic,
@@ -165,6 +170,7 @@ const kafka_message kafka_alter_partition_reassignments_request = {
     .fields = alter_partition_reassignments_request_fields,
     .field_count = array_length(alter_partition_reassignments_request_fields),
     .roles = alter_partition_reassignments_request_roles,
+    .special_sets = alter_partition_reassignments_request_special_sets,
     .qualified_names = alter_partition_reassignments_request_qualified_names,
     .qualified_count = array_length(alter_partition_reassignments_request_qualified_names),
     .trees = alter_partition_reassignments_request_trees,

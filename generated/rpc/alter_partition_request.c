@@ -204,6 +204,14 @@ static const uint8_t alter_partition_request_roles[] = {
     KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_BROKER_EPOCH, KAFKA_NO_ROLE
 };
 
+static const uint8_t alter_partition_request_special_sets[array_length(alter_partition_request_fields)] = {
+    [3] = KAFKA_SPECIAL_NOT_KNOWN, /* BrokerEpoch */
+    [6] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [14] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [16] = KAFKA_SPECIAL_BROKER, /* BrokerId */
+    [17] = KAFKA_SPECIAL_NOT_KNOWN, /* BrokerEpoch */
+};
+
 static int *const alter_partition_request_trees[] = {
     &ett_alter_partition_request_broker_state,
     &ett_alter_partition_request_partition_data,
@@ -246,6 +254,7 @@ const kafka_message kafka_alter_partition_request = {
     .fields = alter_partition_request_fields,
     .field_count = array_length(alter_partition_request_fields),
     .roles = alter_partition_request_roles,
+    .special_sets = alter_partition_request_special_sets,
     .qualified_names = alter_partition_request_qualified_names,
     .qualified_count = array_length(alter_partition_request_qualified_names),
     .trees = alter_partition_request_trees,

@@ -172,6 +172,12 @@ static const uint8_t alter_partition_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_NO_ROLE
 };
 
+static const uint8_t alter_partition_response_special_sets[array_length(alter_partition_response_fields)] = {
+    [4] = KAFKA_SPECIAL_LEADER, /* LeaderId */
+    [5] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [12] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const alter_partition_response_trees[] = {
     &ett_alter_partition_response_partition_data,
     &ett_alter_partition_response_topic_data,
@@ -213,6 +219,7 @@ const kafka_message kafka_alter_partition_response = {
     .fields = alter_partition_response_fields,
     .field_count = array_length(alter_partition_response_fields),
     .roles = alter_partition_response_roles,
+    .special_sets = alter_partition_response_special_sets,
     .qualified_names = alter_partition_response_qualified_names,
     .qualified_count = array_length(alter_partition_response_qualified_names),
     .trees = alter_partition_response_trees,

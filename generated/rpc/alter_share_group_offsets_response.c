@@ -142,6 +142,10 @@ static const uint8_t alter_share_group_offsets_response_roles[] = {
     KAFKA_NO_ROLE
 };
 
+static const uint8_t alter_share_group_offsets_response_special_sets[array_length(alter_share_group_offsets_response_fields)] = {
+    [7] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const alter_share_group_offsets_response_trees[] = {
     &ett_alter_share_group_offsets_response_partition,
     &ett_alter_share_group_offsets_response_topic,
@@ -182,6 +186,7 @@ const kafka_message kafka_alter_share_group_offsets_response = {
     .fields = alter_share_group_offsets_response_fields,
     .field_count = array_length(alter_share_group_offsets_response_fields),
     .roles = alter_share_group_offsets_response_roles,
+    .special_sets = alter_share_group_offsets_response_special_sets,
     .qualified_names = alter_share_group_offsets_response_qualified_names,
     .qualified_count = array_length(alter_share_group_offsets_response_qualified_names),
     .trees = alter_share_group_offsets_response_trees,

@@ -61,6 +61,10 @@ static const uint8_t api_versions_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_CLIENT_SOFTWARE_NAME, KAFKA_CLIENT_SOFTWARE_VERSION, KAFKA_CLUSTER_ID, KAFKA_BROKER_ID
 };
 
+static const uint8_t api_versions_request_special_sets[array_length(api_versions_request_fields)] = {
+    [4] = KAFKA_SPECIAL_NOT_GIVEN, /* NodeId */
+};
+
 static int *const api_versions_request_trees[] = {
     &ett_api_versions_request,
 };
@@ -87,6 +91,7 @@ const kafka_message kafka_api_versions_request = {
     .fields = api_versions_request_fields,
     .field_count = array_length(api_versions_request_fields),
     .roles = api_versions_request_roles,
+    .special_sets = api_versions_request_special_sets,
     .qualified_names = api_versions_request_qualified_names,
     .qualified_count = array_length(api_versions_request_qualified_names),
     .trees = api_versions_request_trees,

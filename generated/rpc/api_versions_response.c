@@ -230,6 +230,14 @@ static const uint8_t api_versions_response_roles[] = {
     KAFKA_NO_ROLE
 };
 
+static const uint8_t api_versions_response_special_sets[array_length(api_versions_response_fields)] = {
+    [7] = KAFKA_SPECIAL_FEATURE_LEVEL, /* MinVersion */
+    [8] = KAFKA_SPECIAL_FEATURE_LEVEL, /* MaxVersion */
+    [11] = KAFKA_SPECIAL_FEATURE_LEVEL, /* MaxVersionLevel */
+    [12] = KAFKA_SPECIAL_FEATURE_LEVEL, /* MinVersionLevel */
+    [17] = KAFKA_SPECIAL_NOT_KNOWN, /* FinalizedFeaturesEpoch */
+};
+
 static int *const api_versions_response_trees[] = {
     &ett_api_versions_response_api_version,
     &ett_api_versions_response_supported_feature_key,
@@ -263,6 +271,7 @@ const kafka_message kafka_api_versions_response = {
     .fields = api_versions_response_fields,
     .field_count = array_length(api_versions_response_fields),
     .roles = api_versions_response_roles,
+    .special_sets = api_versions_response_special_sets,
     .qualified_names = api_versions_response_qualified_names,
     .qualified_count = array_length(api_versions_response_qualified_names),
     .trees = api_versions_response_trees,

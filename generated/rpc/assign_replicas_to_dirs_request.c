@@ -153,6 +153,14 @@ static const uint8_t assign_replicas_to_dirs_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_BROKER_EPOCH, KAFKA_NO_ROLE
 };
 
+static const uint8_t assign_replicas_to_dirs_request_special_sets[array_length(assign_replicas_to_dirs_request_fields)] = {
+    [4] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [7] = KAFKA_SPECIAL_LOG_DIRECTORY, /* Id */
+    [9] = KAFKA_SPECIAL_BROKER, /* BrokerId */
+    [10] = KAFKA_SPECIAL_NOT_KNOWN, /* BrokerEpoch */
+    [11] = KAFKA_SPECIAL_LOG_DIRECTORY, /* Directories */
+};
+
 static int *const assign_replicas_to_dirs_request_trees[] = {
     &ett_assign_replicas_to_dirs_request_partition_data,
     &ett_assign_replicas_to_dirs_request_topic_data,
@@ -186,6 +194,7 @@ const kafka_message kafka_assign_replicas_to_dirs_request = {
     .fields = assign_replicas_to_dirs_request_fields,
     .field_count = array_length(assign_replicas_to_dirs_request_fields),
     .roles = assign_replicas_to_dirs_request_roles,
+    .special_sets = assign_replicas_to_dirs_request_special_sets,
     .qualified_names = assign_replicas_to_dirs_request_qualified_names,
     .qualified_count = array_length(assign_replicas_to_dirs_request_qualified_names),
     .trees = assign_replicas_to_dirs_request_trees,

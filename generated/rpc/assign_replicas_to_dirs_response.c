@@ -160,6 +160,12 @@ static const uint8_t assign_replicas_to_dirs_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_NO_ROLE
 };
 
+static const uint8_t assign_replicas_to_dirs_response_special_sets[array_length(assign_replicas_to_dirs_response_fields)] = {
+    [5] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [8] = KAFKA_SPECIAL_LOG_DIRECTORY, /* Id */
+    [12] = KAFKA_SPECIAL_LOG_DIRECTORY, /* Directories */
+};
+
 static int *const assign_replicas_to_dirs_response_trees[] = {
     &ett_assign_replicas_to_dirs_response_partition_data,
     &ett_assign_replicas_to_dirs_response_topic_data,
@@ -197,6 +203,7 @@ const kafka_message kafka_assign_replicas_to_dirs_response = {
     .fields = assign_replicas_to_dirs_response_fields,
     .field_count = array_length(assign_replicas_to_dirs_response_fields),
     .roles = assign_replicas_to_dirs_response_roles,
+    .special_sets = assign_replicas_to_dirs_response_special_sets,
     .qualified_names = assign_replicas_to_dirs_response_qualified_names,
     .qualified_count = array_length(assign_replicas_to_dirs_response_qualified_names),
     .trees = assign_replicas_to_dirs_response_trees,

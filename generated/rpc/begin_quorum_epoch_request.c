@@ -184,6 +184,14 @@ static const uint8_t begin_quorum_epoch_request_roles[] = {
     KAFKA_CLUSTER_ID, KAFKA_VOTER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t begin_quorum_epoch_request_special_sets[array_length(begin_quorum_epoch_request_fields)] = {
+    [3] = KAFKA_SPECIAL_QUORUM_DIRECTORY, /* VoterDirectoryId */
+    [4] = KAFKA_SPECIAL_CURRENT_LEADER, /* LeaderId */
+    [5] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [12] = KAFKA_SPECIAL_PORT, /* Port */
+    [14] = KAFKA_SPECIAL_NOT_GIVEN, /* VoterId */
+};
+
 static int *const begin_quorum_epoch_request_trees[] = {
     &ett_begin_quorum_epoch_request_partition_data,
     &ett_begin_quorum_epoch_request_topic_data,
@@ -221,6 +229,7 @@ const kafka_message kafka_begin_quorum_epoch_request = {
     .fields = begin_quorum_epoch_request_fields,
     .field_count = array_length(begin_quorum_epoch_request_fields),
     .roles = begin_quorum_epoch_request_roles,
+    .special_sets = begin_quorum_epoch_request_special_sets,
     .qualified_names = begin_quorum_epoch_request_qualified_names,
     .qualified_count = array_length(begin_quorum_epoch_request_qualified_names),
     .trees = begin_quorum_epoch_request_trees,

@@ -187,6 +187,13 @@ static const uint8_t begin_quorum_epoch_response_roles[] = {
     KAFKA_ERROR_CODE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t begin_quorum_epoch_response_special_sets[array_length(begin_quorum_epoch_response_fields)] = {
+    [4] = KAFKA_SPECIAL_CURRENT_LEADER, /* LeaderId */
+    [5] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [10] = KAFKA_SPECIAL_BROKER, /* NodeId */
+    [12] = KAFKA_SPECIAL_PORT, /* Port */
+};
+
 static int *const begin_quorum_epoch_response_trees[] = {
     &ett_begin_quorum_epoch_response_partition_data,
     &ett_begin_quorum_epoch_response_topic_data,
@@ -225,6 +232,7 @@ const kafka_message kafka_begin_quorum_epoch_response = {
     .fields = begin_quorum_epoch_response_fields,
     .field_count = array_length(begin_quorum_epoch_response_fields),
     .roles = begin_quorum_epoch_response_roles,
+    .special_sets = begin_quorum_epoch_response_special_sets,
     .qualified_names = begin_quorum_epoch_response_qualified_names,
     .qualified_count = array_length(begin_quorum_epoch_response_qualified_names),
     .trees = begin_quorum_epoch_response_trees,

@@ -107,6 +107,16 @@ static const uint8_t broker_heartbeat_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t broker_heartbeat_request_special_sets[array_length(broker_heartbeat_request_fields)] = {
+    [1] = KAFKA_SPECIAL_BROKER, /* BrokerId */
+    [2] = KAFKA_SPECIAL_NOT_KNOWN, /* BrokerEpoch */
+    [3] = KAFKA_SPECIAL_METADATA_OFFSET, /* CurrentMetadataOffset */
+    [6] = KAFKA_SPECIAL_LOG_DIRECTORY, /* OfflineLogDirs */
+    [7] = KAFKA_SPECIAL_LOG_DIRECTORY, /* OfflineLogDirs */
+    [8] = KAFKA_SPECIAL_LOG_DIRECTORY, /* CordonedLogDirs */
+    [9] = KAFKA_SPECIAL_LOG_DIRECTORY, /* CordonedLogDirs */
+};
+
 static int *const broker_heartbeat_request_trees[] = {
     &ett_broker_heartbeat_request,
 };
@@ -131,6 +141,7 @@ const kafka_message kafka_broker_heartbeat_request = {
     .fields = broker_heartbeat_request_fields,
     .field_count = array_length(broker_heartbeat_request_fields),
     .roles = broker_heartbeat_request_roles,
+    .special_sets = broker_heartbeat_request_special_sets,
     .qualified_names = broker_heartbeat_request_qualified_names,
     .qualified_count = array_length(broker_heartbeat_request_qualified_names),
     .trees = broker_heartbeat_request_trees,

@@ -190,6 +190,16 @@ static const uint8_t broker_registration_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_RACK, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t broker_registration_request_special_sets[array_length(broker_registration_request_fields)] = {
+    [4] = KAFKA_SPECIAL_PORT, /* Port */
+    [8] = KAFKA_SPECIAL_FEATURE_LEVEL, /* MinSupportedVersion */
+    [9] = KAFKA_SPECIAL_FEATURE_LEVEL, /* MaxSupportedVersion */
+    [10] = KAFKA_SPECIAL_BROKER, /* BrokerId */
+    [17] = KAFKA_SPECIAL_LOG_DIRECTORY, /* LogDirs */
+    [18] = KAFKA_SPECIAL_LOG_DIRECTORY, /* LogDirs */
+    [19] = KAFKA_SPECIAL_PREVIOUS_BROKER_EPOCH, /* PreviousBrokerEpoch */
+};
+
 static int *const broker_registration_request_trees[] = {
     &ett_broker_registration_request_listener,
     &ett_broker_registration_request_feature,
@@ -223,6 +233,7 @@ const kafka_message kafka_broker_registration_request = {
     .fields = broker_registration_request_fields,
     .field_count = array_length(broker_registration_request_fields),
     .roles = broker_registration_request_roles,
+    .special_sets = broker_registration_request_special_sets,
     .qualified_names = broker_registration_request_qualified_names,
     .qualified_count = array_length(broker_registration_request_qualified_names),
     .trees = broker_registration_request_trees,

@@ -50,6 +50,10 @@ static const uint8_t broker_registration_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_BROKER_EPOCH
 };
 
+static const uint8_t broker_registration_response_special_sets[array_length(broker_registration_response_fields)] = {
+    [3] = KAFKA_SPECIAL_ASSIGNED_EPOCH, /* BrokerEpoch */
+};
+
 static int *const broker_registration_response_trees[] = {
     &ett_broker_registration_response,
 };
@@ -76,6 +80,7 @@ const kafka_message kafka_broker_registration_response = {
     .fields = broker_registration_response_fields,
     .field_count = array_length(broker_registration_response_fields),
     .roles = broker_registration_response_roles,
+    .special_sets = broker_registration_response_special_sets,
     .qualified_names = broker_registration_response_qualified_names,
     .qualified_count = array_length(broker_registration_response_qualified_names),
     .trees = broker_registration_response_trees,

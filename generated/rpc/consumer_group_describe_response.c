@@ -309,6 +309,11 @@ static const uint8_t consumer_group_describe_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_GROUP_OPERATIONS, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };
 
+static const uint8_t consumer_group_describe_response_special_sets[array_length(consumer_group_describe_response_fields)] = {
+    [2] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [11] = KAFKA_SPECIAL_MEMBER_EPOCH, /* MemberEpoch */
+};
+
 static int *const consumer_group_describe_response_trees[] = {
     &ett_consumer_group_describe_response_topic_partitions,
     &ett_consumer_group_describe_response_assignment,
@@ -372,6 +377,7 @@ const kafka_message kafka_consumer_group_describe_response = {
     .fields = consumer_group_describe_response_fields,
     .field_count = array_length(consumer_group_describe_response_fields),
     .roles = consumer_group_describe_response_roles,
+    .special_sets = consumer_group_describe_response_special_sets,
     .qualified_names = consumer_group_describe_response_qualified_names,
     .qualified_count = array_length(consumer_group_describe_response_qualified_names),
     .trees = consumer_group_describe_response_trees,

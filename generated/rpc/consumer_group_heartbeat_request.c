@@ -149,6 +149,18 @@ static const uint8_t consumer_group_heartbeat_request_roles[] = {
     KAFKA_SUBSCRIBED_PATTERN, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t consumer_group_heartbeat_request_special_sets[array_length(consumer_group_heartbeat_request_fields)] = {
+    [2] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [8] = KAFKA_SPECIAL_NONE_OR_UNCHANGED, /* InstanceId */
+    [9] = KAFKA_SPECIAL_NONE_OR_UNCHANGED, /* RackId */
+    [10] = KAFKA_SPECIAL_UNCHANGED, /* RebalanceTimeoutMs */
+    [11] = KAFKA_SPECIAL_UNCHANGED, /* SubscribedTopicNames */
+    [12] = KAFKA_SPECIAL_UNCHANGED, /* SubscribedTopicNames */
+    [13] = KAFKA_SPECIAL_UNCHANGED, /* SubscribedTopicRegex */
+    [14] = KAFKA_SPECIAL_NONE_OR_UNCHANGED, /* ServerAssignor */
+    [15] = KAFKA_SPECIAL_UNCHANGED, /* TopicPartitions */
+};
+
 static int *const consumer_group_heartbeat_request_trees[] = {
     &ett_consumer_group_heartbeat_request_topic_partition,
     &ett_consumer_group_heartbeat_request,
@@ -190,6 +202,7 @@ const kafka_message kafka_consumer_group_heartbeat_request = {
     .fields = consumer_group_heartbeat_request_fields,
     .field_count = array_length(consumer_group_heartbeat_request_fields),
     .roles = consumer_group_heartbeat_request_roles,
+    .special_sets = consumer_group_heartbeat_request_special_sets,
     .qualified_names = consumer_group_heartbeat_request_qualified_names,
     .qualified_count = array_length(consumer_group_heartbeat_request_qualified_names),
     .trees = consumer_group_heartbeat_request_trees,

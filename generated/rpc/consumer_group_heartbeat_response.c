@@ -146,6 +146,12 @@ static const uint8_t consumer_group_heartbeat_response_roles[] = {
     KAFKA_NO_ROLE
 };
 
+static const uint8_t consumer_group_heartbeat_response_special_sets[array_length(consumer_group_heartbeat_response_fields)] = {
+    [2] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [10] = KAFKA_SPECIAL_MEMBER_EPOCH, /* MemberEpoch */
+    [12] = KAFKA_SPECIAL_UNCHANGED, /* Assignment */
+};
+
 static int *const consumer_group_heartbeat_response_trees[] = {
     &ett_consumer_group_heartbeat_response_topic_partitions,
     &ett_consumer_group_heartbeat_response_assignment,
@@ -185,6 +191,7 @@ const kafka_message kafka_consumer_group_heartbeat_response = {
     .fields = consumer_group_heartbeat_response_fields,
     .field_count = array_length(consumer_group_heartbeat_response_fields),
     .roles = consumer_group_heartbeat_response_roles,
+    .special_sets = consumer_group_heartbeat_response_special_sets,
     .qualified_names = consumer_group_heartbeat_response_qualified_names,
     .qualified_count = array_length(consumer_group_heartbeat_response_qualified_names),
     .trees = consumer_group_heartbeat_response_trees,

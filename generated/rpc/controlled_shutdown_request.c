@@ -44,6 +44,11 @@ static const uint8_t controlled_shutdown_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_BROKER_EPOCH
 };
 
+static const uint8_t controlled_shutdown_request_special_sets[array_length(controlled_shutdown_request_fields)] = {
+    [1] = KAFKA_SPECIAL_BROKER, /* BrokerId */
+    [2] = KAFKA_SPECIAL_NOT_KNOWN, /* BrokerEpoch */
+};
+
 static int *const controlled_shutdown_request_trees[] = {
     &ett_controlled_shutdown_request,
 };
@@ -68,6 +73,7 @@ const kafka_message kafka_controlled_shutdown_request = {
     .fields = controlled_shutdown_request_fields,
     .field_count = array_length(controlled_shutdown_request_fields),
     .roles = controlled_shutdown_request_roles,
+    .special_sets = controlled_shutdown_request_special_sets,
     .qualified_names = controlled_shutdown_request_qualified_names,
     .qualified_count = array_length(controlled_shutdown_request_qualified_names),
     .trees = controlled_shutdown_request_trees,

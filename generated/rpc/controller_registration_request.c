@@ -153,6 +153,13 @@ static const uint8_t controller_registration_request_roles[] = {
     KAFKA_NO_ROLE
 };
 
+static const uint8_t controller_registration_request_special_sets[array_length(controller_registration_request_fields)] = {
+    [4] = KAFKA_SPECIAL_PORT, /* Port */
+    [8] = KAFKA_SPECIAL_FEATURE_LEVEL, /* MinSupportedVersion */
+    [9] = KAFKA_SPECIAL_FEATURE_LEVEL, /* MaxSupportedVersion */
+    [10] = KAFKA_SPECIAL_CONTROLLER, /* ControllerId */
+};
+
 static int *const controller_registration_request_trees[] = {
     &ett_controller_registration_request_listener,
     &ett_controller_registration_request_feature,
@@ -184,6 +191,7 @@ const kafka_message kafka_controller_registration_request = {
     .fields = controller_registration_request_fields,
     .field_count = array_length(controller_registration_request_fields),
     .roles = controller_registration_request_roles,
+    .special_sets = controller_registration_request_special_sets,
     .qualified_names = controller_registration_request_qualified_names,
     .qualified_count = array_length(controller_registration_request_qualified_names),
     .trees = controller_registration_request_trees,

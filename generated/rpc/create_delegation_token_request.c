@@ -96,6 +96,10 @@ static const uint8_t create_delegation_token_request_roles[] = {
     KAFKA_PRINCIPAL_NAME, KAFKA_NO_ROLE, KAFKA_TOKEN_MAX_LIFETIME
 };
 
+static const uint8_t create_delegation_token_request_special_sets[array_length(create_delegation_token_request_fields)] = {
+    [7] = KAFKA_SPECIAL_BROKER_DEFAULT, /* MaxLifetimeMs */
+};
+
 static int *const create_delegation_token_request_trees[] = {
     &ett_create_delegation_token_request_creatable_renewers,
     &ett_create_delegation_token_request,
@@ -131,6 +135,7 @@ const kafka_message kafka_create_delegation_token_request = {
     .fields = create_delegation_token_request_fields,
     .field_count = array_length(create_delegation_token_request_fields),
     .roles = create_delegation_token_request_roles,
+    .special_sets = create_delegation_token_request_special_sets,
     .qualified_names = create_delegation_token_request_qualified_names,
     .qualified_count = array_length(create_delegation_token_request_qualified_names),
     .trees = create_delegation_token_request_trees,

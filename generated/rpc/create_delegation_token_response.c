@@ -110,6 +110,12 @@ static const uint8_t create_delegation_token_response_roles[] = {
     KAFKA_TOKEN_HMAC, KAFKA_THROTTLE_TIME
 };
 
+static const uint8_t create_delegation_token_response_special_sets[array_length(create_delegation_token_response_fields)] = {
+    [6] = KAFKA_SPECIAL_TIMESTAMP, /* IssueTimestampMs */
+    [7] = KAFKA_SPECIAL_TIMESTAMP, /* ExpiryTimestampMs */
+    [8] = KAFKA_SPECIAL_TIMESTAMP, /* MaxTimestampMs */
+};
+
 static int *const create_delegation_token_response_trees[] = {
     &ett_create_delegation_token_response,
 };
@@ -145,6 +151,7 @@ const kafka_message kafka_create_delegation_token_response = {
     .fields = create_delegation_token_response_fields,
     .field_count = array_length(create_delegation_token_response_fields),
     .roles = create_delegation_token_response_roles,
+    .special_sets = create_delegation_token_response_special_sets,
     .qualified_names = create_delegation_token_response_qualified_names,
     .qualified_count = array_length(create_delegation_token_response_qualified_names),
     .trees = create_delegation_token_response_trees,

@@ -181,6 +181,11 @@ static const uint8_t create_topics_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TIMEOUT, KAFKA_VALIDATE_ONLY
 };
 
+static const uint8_t create_topics_request_special_sets[array_length(create_topics_request_fields)] = {
+    [10] = KAFKA_SPECIAL_NEW_TOPIC, /* NumPartitions */
+    [11] = KAFKA_SPECIAL_NEW_TOPIC, /* ReplicationFactor */
+};
+
 static int *const create_topics_request_trees[] = {
     &ett_create_topics_request_creatable_replica_assignment,
     &ett_create_topics_request_creatable_topic_config,
@@ -224,6 +229,7 @@ const kafka_message kafka_create_topics_request = {
     .fields = create_topics_request_fields,
     .field_count = array_length(create_topics_request_fields),
     .roles = create_topics_request_roles,
+    .special_sets = create_topics_request_special_sets,
     .qualified_names = create_topics_request_qualified_names,
     .qualified_count = array_length(create_topics_request_qualified_names),
     .trees = create_topics_request_trees,

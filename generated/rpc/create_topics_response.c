@@ -195,6 +195,13 @@ static const uint8_t create_topics_response_roles[] = {
     KAFKA_ERROR_CODE, KAFKA_NUM_PARTITIONS, KAFKA_REPLICATION_FACTOR, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };
 
+static const uint8_t create_topics_response_special_sets[array_length(create_topics_response_fields)] = {
+    [5] = KAFKA_SPECIAL_CONFIG_SOURCE, /* ConfigSource */
+    [9] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [13] = KAFKA_SPECIAL_NOT_KNOWN, /* NumPartitions */
+    [14] = KAFKA_SPECIAL_NOT_KNOWN, /* ReplicationFactor */
+};
+
 static int *const create_topics_response_trees[] = {
     &ett_create_topics_response_creatable_topic_configs,
     &ett_create_topics_response_creatable_topic_result,
@@ -247,6 +254,7 @@ const kafka_message kafka_create_topics_response = {
     .fields = create_topics_response_fields,
     .field_count = array_length(create_topics_response_fields),
     .roles = create_topics_response_roles,
+    .special_sets = create_topics_response_special_sets,
     .qualified_names = create_topics_response_qualified_names,
     .qualified_count = array_length(create_topics_response_qualified_names),
     .trees = create_topics_response_trees,

@@ -109,6 +109,12 @@ static const uint8_t delete_acls_request_roles[] = {
     KAFKA_ACL_PRINCIPAL, KAFKA_ACL_HOST, KAFKA_ACL_OPERATION, KAFKA_ACL_PERMISSION_TYPE, KAFKA_NO_ROLE
 };
 
+static const uint8_t delete_acls_request_special_sets[array_length(delete_acls_request_fields)] = {
+    [3] = KAFKA_SPECIAL_ANY, /* ResourceNameFilter */
+    [5] = KAFKA_SPECIAL_ANY, /* PrincipalFilter */
+    [6] = KAFKA_SPECIAL_ANY, /* HostFilter */
+};
+
 static int *const delete_acls_request_trees[] = {
     &ett_delete_acls_request_delete_acls_filter,
     &ett_delete_acls_request,
@@ -146,6 +152,7 @@ const kafka_message kafka_delete_acls_request = {
     .fields = delete_acls_request_fields,
     .field_count = array_length(delete_acls_request_fields),
     .roles = delete_acls_request_roles,
+    .special_sets = delete_acls_request_special_sets,
     .qualified_names = delete_acls_request_qualified_names,
     .qualified_count = array_length(delete_acls_request_qualified_names),
     .trees = delete_acls_request_trees,

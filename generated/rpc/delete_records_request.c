@@ -114,6 +114,10 @@ static const uint8_t delete_records_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_TIMEOUT
 };
 
+static const uint8_t delete_records_request_special_sets[array_length(delete_records_request_fields)] = {
+    [3] = KAFKA_SPECIAL_DELETION_OFFSET, /* Offset */
+};
+
 static int *const delete_records_request_trees[] = {
     &ett_delete_records_request_delete_records_partition,
     &ett_delete_records_request_delete_records_topic,
@@ -144,6 +148,7 @@ const kafka_message kafka_delete_records_request = {
     .fields = delete_records_request_fields,
     .field_count = array_length(delete_records_request_fields),
     .roles = delete_records_request_roles,
+    .special_sets = delete_records_request_special_sets,
     .qualified_names = delete_records_request_qualified_names,
     .qualified_count = array_length(delete_records_request_qualified_names),
     .trees = delete_records_request_trees,

@@ -121,6 +121,10 @@ static const uint8_t delete_records_response_roles[] = {
     KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };
 
+static const uint8_t delete_records_response_special_sets[array_length(delete_records_response_fields)] = {
+    [3] = KAFKA_SPECIAL_NOT_KNOWN, /* LowWatermark */
+};
+
 static int *const delete_records_response_trees[] = {
     &ett_delete_records_response_delete_records_partition_result,
     &ett_delete_records_response_delete_records_topic_result,
@@ -155,6 +159,7 @@ const kafka_message kafka_delete_records_response = {
     .fields = delete_records_response_fields,
     .field_count = array_length(delete_records_response_fields),
     .roles = delete_records_response_roles,
+    .special_sets = delete_records_response_special_sets,
     .qualified_names = delete_records_response_qualified_names,
     .qualified_count = array_length(delete_records_response_qualified_names),
     .trees = delete_records_response_trees,

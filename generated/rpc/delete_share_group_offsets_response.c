@@ -106,6 +106,10 @@ static const uint8_t delete_share_group_offsets_response_roles[] = {
     KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE
 };
 
+static const uint8_t delete_share_group_offsets_response_special_sets[array_length(delete_share_group_offsets_response_fields)] = {
+    [3] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const delete_share_group_offsets_response_trees[] = {
     &ett_delete_share_group_offsets_response_topic,
     &ett_delete_share_group_offsets_response,
@@ -144,6 +148,7 @@ const kafka_message kafka_delete_share_group_offsets_response = {
     .fields = delete_share_group_offsets_response_fields,
     .field_count = array_length(delete_share_group_offsets_response_fields),
     .roles = delete_share_group_offsets_response_roles,
+    .special_sets = delete_share_group_offsets_response_special_sets,
     .qualified_names = delete_share_group_offsets_response_qualified_names,
     .qualified_count = array_length(delete_share_group_offsets_response_qualified_names),
     .trees = delete_share_group_offsets_response_trees,

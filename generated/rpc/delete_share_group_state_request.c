@@ -108,6 +108,10 @@ static const uint8_t delete_share_group_state_request_roles[] = {
     KAFKA_NO_ROLE
 };
 
+static const uint8_t delete_share_group_state_request_special_sets[array_length(delete_share_group_state_request_fields)] = {
+    [4] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const delete_share_group_state_request_trees[] = {
     &ett_delete_share_group_state_request_partition_data,
     &ett_delete_share_group_state_request_delete_state_data,
@@ -139,6 +143,7 @@ const kafka_message kafka_delete_share_group_state_request = {
     .fields = delete_share_group_state_request_fields,
     .field_count = array_length(delete_share_group_state_request_fields),
     .roles = delete_share_group_state_request_roles,
+    .special_sets = delete_share_group_state_request_special_sets,
     .qualified_names = delete_share_group_state_request_qualified_names,
     .qualified_count = array_length(delete_share_group_state_request_qualified_names),
     .trees = delete_share_group_state_request_trees,

@@ -117,6 +117,10 @@ static const uint8_t delete_share_group_state_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t delete_share_group_state_response_special_sets[array_length(delete_share_group_state_response_fields)] = {
+    [6] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const delete_share_group_state_response_trees[] = {
     &ett_delete_share_group_state_response_partition_result,
     &ett_delete_share_group_state_response_delete_state_result,
@@ -155,6 +159,7 @@ const kafka_message kafka_delete_share_group_state_response = {
     .fields = delete_share_group_state_response_fields,
     .field_count = array_length(delete_share_group_state_response_fields),
     .roles = delete_share_group_state_response_roles,
+    .special_sets = delete_share_group_state_response_special_sets,
     .qualified_names = delete_share_group_state_response_qualified_names,
     .qualified_count = array_length(delete_share_group_state_response_qualified_names),
     .trees = delete_share_group_state_response_trees,

@@ -92,6 +92,10 @@ static const uint8_t delete_topics_request_roles[] = {
     KAFKA_TIMEOUT
 };
 
+static const uint8_t delete_topics_request_special_sets[array_length(delete_topics_request_fields)] = {
+    [3] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const delete_topics_request_trees[] = {
     &ett_delete_topics_request_delete_topic_state,
     &ett_delete_topics_request,
@@ -122,6 +126,7 @@ const kafka_message kafka_delete_topics_request = {
     .fields = delete_topics_request_fields,
     .field_count = array_length(delete_topics_request_fields),
     .roles = delete_topics_request_roles,
+    .special_sets = delete_topics_request_special_sets,
     .qualified_names = delete_topics_request_qualified_names,
     .qualified_count = array_length(delete_topics_request_qualified_names),
     .trees = delete_topics_request_trees,

@@ -100,6 +100,10 @@ static const uint8_t delete_topics_response_roles[] = {
     KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };
 
+static const uint8_t delete_topics_response_special_sets[array_length(delete_topics_response_fields)] = {
+    [3] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const delete_topics_response_trees[] = {
     &ett_delete_topics_response_deletable_topic_result,
     &ett_delete_topics_response,
@@ -133,6 +137,7 @@ const kafka_message kafka_delete_topics_response = {
     .fields = delete_topics_response_fields,
     .field_count = array_length(delete_topics_response_fields),
     .roles = delete_topics_response_roles,
+    .special_sets = delete_topics_response_special_sets,
     .qualified_names = delete_topics_response_qualified_names,
     .qualified_count = array_length(delete_topics_response_qualified_names),
     .trees = delete_topics_response_trees,

@@ -80,6 +80,12 @@ static const uint8_t describe_acls_request_roles[] = {
     KAFKA_ACL_HOST, KAFKA_ACL_OPERATION, KAFKA_ACL_PERMISSION_TYPE
 };
 
+static const uint8_t describe_acls_request_special_sets[array_length(describe_acls_request_fields)] = {
+    [2] = KAFKA_SPECIAL_ANY, /* ResourceNameFilter */
+    [4] = KAFKA_SPECIAL_ANY, /* PrincipalFilter */
+    [5] = KAFKA_SPECIAL_ANY, /* HostFilter */
+};
+
 static int *const describe_acls_request_trees[] = {
     &ett_describe_acls_request,
 };
@@ -109,6 +115,7 @@ const kafka_message kafka_describe_acls_request = {
     .fields = describe_acls_request_fields,
     .field_count = array_length(describe_acls_request_fields),
     .roles = describe_acls_request_roles,
+    .special_sets = describe_acls_request_special_sets,
     .qualified_names = describe_acls_request_qualified_names,
     .qualified_count = array_length(describe_acls_request_qualified_names),
     .trees = describe_acls_request_trees,

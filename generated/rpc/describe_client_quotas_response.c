@@ -167,6 +167,10 @@ static const uint8_t describe_client_quotas_response_roles[] = {
     KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE
 };
 
+static const uint8_t describe_client_quotas_response_special_sets[array_length(describe_client_quotas_response_fields)] = {
+    [3] = KAFKA_SPECIAL_DEFAULT_ENTITY, /* EntityName */
+};
+
 static int *const describe_client_quotas_response_trees[] = {
     &ett_describe_client_quotas_response_entity_data,
     &ett_describe_client_quotas_response_value_data,
@@ -196,6 +200,7 @@ const kafka_message kafka_describe_client_quotas_response = {
     .fields = describe_client_quotas_response_fields,
     .field_count = array_length(describe_client_quotas_response_fields),
     .roles = describe_client_quotas_response_roles,
+    .special_sets = describe_client_quotas_response_special_sets,
     .qualified_names = describe_client_quotas_response_qualified_names,
     .qualified_count = array_length(describe_client_quotas_response_qualified_names),
     .trees = describe_client_quotas_response_trees,

@@ -141,6 +141,12 @@ static const uint8_t describe_cluster_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_CLUSTER_OPERATIONS
 };
 
+static const uint8_t describe_cluster_response_special_sets[array_length(describe_cluster_response_fields)] = {
+    [2] = KAFKA_SPECIAL_BROKER, /* BrokerId */
+    [4] = KAFKA_SPECIAL_PORT, /* Port */
+    [12] = KAFKA_SPECIAL_CONTROLLER, /* ControllerId */
+};
+
 static int *const describe_cluster_response_trees[] = {
     &ett_describe_cluster_response_describe_cluster_broker,
     &ett_describe_cluster_response,
@@ -179,6 +185,7 @@ const kafka_message kafka_describe_cluster_response = {
     .fields = describe_cluster_response_fields,
     .field_count = array_length(describe_cluster_response_fields),
     .roles = describe_cluster_response_roles,
+    .special_sets = describe_cluster_response_special_sets,
     .qualified_names = describe_cluster_response_qualified_names,
     .qualified_count = array_length(describe_cluster_response_qualified_names),
     .trees = describe_cluster_response_trees,

@@ -104,6 +104,11 @@ static const uint8_t describe_configs_request_roles[] = {
     KAFKA_CONFIG_KEY, KAFKA_NO_ROLE, KAFKA_CONFIG_INCLUDE_SYNONYMS, KAFKA_CONFIG_INCLUDE_DOCUMENTATION
 };
 
+static const uint8_t describe_configs_request_special_sets[array_length(describe_configs_request_fields)] = {
+    [4] = KAFKA_SPECIAL_ALL, /* ConfigurationKeys */
+    [5] = KAFKA_SPECIAL_ALL, /* ConfigurationKeys */
+};
+
 static int *const describe_configs_request_trees[] = {
     &ett_describe_configs_request_describe_configs_resource,
     &ett_describe_configs_request,
@@ -139,6 +144,7 @@ const kafka_message kafka_describe_configs_request = {
     .fields = describe_configs_request_fields,
     .field_count = array_length(describe_configs_request_fields),
     .roles = describe_configs_request_roles,
+    .special_sets = describe_configs_request_special_sets,
     .qualified_names = describe_configs_request_qualified_names,
     .qualified_count = array_length(describe_configs_request_qualified_names),
     .trees = describe_configs_request_trees,

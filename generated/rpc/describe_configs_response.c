@@ -243,6 +243,10 @@ static const uint8_t describe_configs_response_roles[] = {
     KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };
 
+static const uint8_t describe_configs_response_special_sets[array_length(describe_configs_response_fields)] = {
+    [10] = KAFKA_SPECIAL_CONFIG_SOURCE, /* ConfigSource */
+};
+
 static int *const describe_configs_response_trees[] = {
     &ett_describe_configs_response_describe_configs_synonym,
     &ett_describe_configs_response_describe_configs_resource_result,
@@ -312,6 +316,7 @@ const kafka_message kafka_describe_configs_response = {
     .fields = describe_configs_response_fields,
     .field_count = array_length(describe_configs_response_fields),
     .roles = describe_configs_response_roles,
+    .special_sets = describe_configs_response_special_sets,
     .qualified_names = describe_configs_response_qualified_names,
     .qualified_count = array_length(describe_configs_response_qualified_names),
     .trees = describe_configs_response_trees,

@@ -74,6 +74,10 @@ static const uint8_t describe_delegation_token_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PRINCIPAL_TYPE, KAFKA_PRINCIPAL_NAME, KAFKA_NO_ROLE
 };
 
+static const uint8_t describe_delegation_token_request_special_sets[array_length(describe_delegation_token_request_fields)] = {
+    [4] = KAFKA_SPECIAL_ALL, /* Owners */
+};
+
 static int *const describe_delegation_token_request_trees[] = {
     &ett_describe_delegation_token_request_describe_delegation_token_owner,
     &ett_describe_delegation_token_request,
@@ -103,6 +107,7 @@ const kafka_message kafka_describe_delegation_token_request = {
     .fields = describe_delegation_token_request_fields,
     .field_count = array_length(describe_delegation_token_request_fields),
     .roles = describe_delegation_token_request_roles,
+    .special_sets = describe_delegation_token_request_special_sets,
     .qualified_names = describe_delegation_token_request_qualified_names,
     .qualified_count = array_length(describe_delegation_token_request_qualified_names),
     .trees = describe_delegation_token_request_trees,

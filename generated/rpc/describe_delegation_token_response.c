@@ -195,6 +195,12 @@ static const uint8_t describe_delegation_token_response_roles[] = {
     KAFKA_THROTTLE_TIME
 };
 
+static const uint8_t describe_delegation_token_response_special_sets[array_length(describe_delegation_token_response_fields)] = {
+    [9] = KAFKA_SPECIAL_TIMESTAMP, /* IssueTimestamp */
+    [10] = KAFKA_SPECIAL_TIMESTAMP, /* ExpiryTimestamp */
+    [11] = KAFKA_SPECIAL_TIMESTAMP, /* MaxTimestamp */
+};
+
 static int *const describe_delegation_token_response_trees[] = {
     &ett_describe_delegation_token_response_described_delegation_token_renewer,
     &ett_describe_delegation_token_response_described_delegation_token,
@@ -246,6 +252,7 @@ const kafka_message kafka_describe_delegation_token_response = {
     .fields = describe_delegation_token_response_fields,
     .field_count = array_length(describe_delegation_token_response_fields),
     .roles = describe_delegation_token_response_roles,
+    .special_sets = describe_delegation_token_response_special_sets,
     .qualified_names = describe_delegation_token_response_qualified_names,
     .qualified_count = array_length(describe_delegation_token_response_qualified_names),
     .trees = describe_delegation_token_response_trees,

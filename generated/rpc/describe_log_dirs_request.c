@@ -77,6 +77,10 @@ static const uint8_t describe_log_dirs_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_WANTED_TOPICS
 };
 
+static const uint8_t describe_log_dirs_request_special_sets[array_length(describe_log_dirs_request_fields)] = {
+    [5] = KAFKA_SPECIAL_ALL, /* Topics */
+};
+
 static int *const describe_log_dirs_request_trees[] = {
     &ett_describe_log_dirs_request_describable_log_dir_topic,
     &ett_describe_log_dirs_request,
@@ -106,6 +110,7 @@ const kafka_message kafka_describe_log_dirs_request = {
     .fields = describe_log_dirs_request_fields,
     .field_count = array_length(describe_log_dirs_request_fields),
     .roles = describe_log_dirs_request_roles,
+    .special_sets = describe_log_dirs_request_special_sets,
     .qualified_names = describe_log_dirs_request_qualified_names,
     .qualified_count = array_length(describe_log_dirs_request_qualified_names),
     .trees = describe_log_dirs_request_trees,

@@ -202,6 +202,12 @@ static const uint8_t describe_log_dirs_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_NO_ROLE
 };
 
+static const uint8_t describe_log_dirs_response_special_sets[array_length(describe_log_dirs_response_fields)] = {
+    [4] = KAFKA_SPECIAL_NOT_KNOWN, /* OffsetLag */
+    [13] = KAFKA_SPECIAL_NOT_KNOWN, /* TotalBytes */
+    [14] = KAFKA_SPECIAL_NOT_KNOWN, /* UsableBytes */
+};
+
 static int *const describe_log_dirs_response_trees[] = {
     &ett_describe_log_dirs_response_describe_log_dirs_partition,
     &ett_describe_log_dirs_response_describe_log_dirs_topic,
@@ -243,6 +249,7 @@ const kafka_message kafka_describe_log_dirs_response = {
     .fields = describe_log_dirs_response_fields,
     .field_count = array_length(describe_log_dirs_response_fields),
     .roles = describe_log_dirs_response_roles,
+    .special_sets = describe_log_dirs_response_special_sets,
     .qualified_names = describe_log_dirs_response_qualified_names,
     .qualified_count = array_length(describe_log_dirs_response_qualified_names),
     .trees = describe_log_dirs_response_trees,

@@ -196,6 +196,15 @@ static const uint8_t describe_producers_response_roles[] = {
     KAFKA_NO_ROLE
 };
 
+static const uint8_t describe_producers_response_special_sets[array_length(describe_producers_response_fields)] = {
+    [2] = KAFKA_SPECIAL_PRODUCER_ID, /* ProducerId */
+    [3] = KAFKA_SPECIAL_NONE, /* ProducerEpoch */
+    [4] = KAFKA_SPECIAL_NONE, /* LastSequence */
+    [5] = KAFKA_SPECIAL_TIMESTAMP, /* LastTimestamp */
+    [6] = KAFKA_SPECIAL_NONE, /* CoordinatorEpoch */
+    [7] = KAFKA_SPECIAL_OPEN_TRANSACTION, /* CurrentTxnStartOffset */
+};
+
 static int *const describe_producers_response_trees[] = {
     &ett_describe_producers_response_producer_state,
     &ett_describe_producers_response_partition_response,
@@ -235,6 +244,7 @@ const kafka_message kafka_describe_producers_response = {
     .fields = describe_producers_response_fields,
     .field_count = array_length(describe_producers_response_fields),
     .roles = describe_producers_response_roles,
+    .special_sets = describe_producers_response_special_sets,
     .qualified_names = describe_producers_response_qualified_names,
     .qualified_count = array_length(describe_producers_response_qualified_names),
     .trees = describe_producers_response_trees,

@@ -304,6 +304,18 @@ static const uint8_t describe_quorum_response_roles[] = {
     KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t describe_quorum_response_special_sets[array_length(describe_quorum_response_fields)] = {
+    [3] = KAFKA_SPECIAL_QUORUM_DIRECTORY, /* ReplicaDirectoryId */
+    [4] = KAFKA_SPECIAL_NOT_KNOWN, /* LogEndOffset */
+    [5] = KAFKA_SPECIAL_NOT_KNOWN, /* LastFetchTimestamp */
+    [6] = KAFKA_SPECIAL_NOT_KNOWN, /* LastCaughtUpTimestamp */
+    [11] = KAFKA_SPECIAL_CURRENT_LEADER, /* LeaderId */
+    [12] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [13] = KAFKA_SPECIAL_NOT_KNOWN, /* HighWatermark */
+    [22] = KAFKA_SPECIAL_PORT, /* Port */
+    [24] = KAFKA_SPECIAL_BROKER, /* NodeId */
+};
+
 static int *const describe_quorum_response_trees[] = {
     &ett_describe_quorum_response_replica_state,
     &ett_describe_quorum_response_partition_data,
@@ -351,6 +363,7 @@ const kafka_message kafka_describe_quorum_response = {
     .fields = describe_quorum_response_fields,
     .field_count = array_length(describe_quorum_response_fields),
     .roles = describe_quorum_response_roles,
+    .special_sets = describe_quorum_response_special_sets,
     .qualified_names = describe_quorum_response_qualified_names,
     .qualified_count = array_length(describe_quorum_response_qualified_names),
     .trees = describe_quorum_response_trees,

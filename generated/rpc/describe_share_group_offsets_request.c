@@ -111,6 +111,10 @@ static const uint8_t describe_share_group_offsets_request_roles[] = {
     KAFKA_WANTED_TOPICS, KAFKA_NO_ROLE
 };
 
+static const uint8_t describe_share_group_offsets_request_special_sets[array_length(describe_share_group_offsets_request_fields)] = {
+    [7] = KAFKA_SPECIAL_ALL, /* Topics */
+};
+
 static int *const describe_share_group_offsets_request_trees[] = {
     &ett_describe_share_group_offsets_request_topic,
     &ett_describe_share_group_offsets_request_group,
@@ -141,6 +145,7 @@ const kafka_message kafka_describe_share_group_offsets_request = {
     .fields = describe_share_group_offsets_request_fields,
     .field_count = array_length(describe_share_group_offsets_request_fields),
     .roles = describe_share_group_offsets_request_roles,
+    .special_sets = describe_share_group_offsets_request_special_sets,
     .qualified_names = describe_share_group_offsets_request_qualified_names,
     .qualified_count = array_length(describe_share_group_offsets_request_qualified_names),
     .trees = describe_share_group_offsets_request_trees,

@@ -200,6 +200,13 @@ static const uint8_t describe_share_group_offsets_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };
 
+static const uint8_t describe_share_group_offsets_response_special_sets[array_length(describe_share_group_offsets_response_fields)] = {
+    [3] = KAFKA_SPECIAL_SHARE_START_OFFSET, /* StartOffset */
+    [4] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [5] = KAFKA_SPECIAL_NOT_KNOWN, /* Lag */
+    [10] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const describe_share_group_offsets_response_trees[] = {
     &ett_describe_share_group_offsets_response_partition,
     &ett_describe_share_group_offsets_response_topic,
@@ -246,6 +253,7 @@ const kafka_message kafka_describe_share_group_offsets_response = {
     .fields = describe_share_group_offsets_response_fields,
     .field_count = array_length(describe_share_group_offsets_response_fields),
     .roles = describe_share_group_offsets_response_roles,
+    .special_sets = describe_share_group_offsets_response_special_sets,
     .qualified_names = describe_share_group_offsets_response_qualified_names,
     .qualified_count = array_length(describe_share_group_offsets_response_qualified_names),
     .trees = describe_share_group_offsets_response_trees,

@@ -262,6 +262,12 @@ static const uint8_t describe_topic_partitions_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t describe_topic_partitions_response_special_sets[array_length(describe_topic_partitions_response_fields)] = {
+    [4] = KAFKA_SPECIAL_LEADER, /* LeaderId */
+    [5] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [19] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const describe_topic_partitions_response_trees[] = {
     &ett_describe_topic_partitions_response_partition,
     &ett_describe_topic_partitions_response_topic,
@@ -319,6 +325,7 @@ const kafka_message kafka_describe_topic_partitions_response = {
     .fields = describe_topic_partitions_response_fields,
     .field_count = array_length(describe_topic_partitions_response_fields),
     .roles = describe_topic_partitions_response_roles,
+    .special_sets = describe_topic_partitions_response_special_sets,
     .qualified_names = describe_topic_partitions_response_qualified_names,
     .qualified_count = array_length(describe_topic_partitions_response_qualified_names),
     .trees = describe_topic_partitions_response_trees,

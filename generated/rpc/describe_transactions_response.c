@@ -165,6 +165,13 @@ static const uint8_t describe_transactions_response_roles[] = {
     KAFKA_PRODUCER_EPOCH, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };
 
+static const uint8_t describe_transactions_response_special_sets[array_length(describe_transactions_response_fields)] = {
+    [9] = KAFKA_SPECIAL_TRANSACTION_TIMEOUT, /* TransactionTimeoutMs */
+    [10] = KAFKA_SPECIAL_OPEN_TRANSACTION, /* TransactionStartTimeMs */
+    [11] = KAFKA_SPECIAL_PRODUCER_ID, /* ProducerId */
+    [12] = KAFKA_SPECIAL_NONE, /* ProducerEpoch */
+};
+
 static int *const describe_transactions_response_trees[] = {
     &ett_describe_transactions_response_topic_data,
     &ett_describe_transactions_response_transaction_state,
@@ -210,6 +217,7 @@ const kafka_message kafka_describe_transactions_response = {
     .fields = describe_transactions_response_fields,
     .field_count = array_length(describe_transactions_response_fields),
     .roles = describe_transactions_response_roles,
+    .special_sets = describe_transactions_response_special_sets,
     .qualified_names = describe_transactions_response_qualified_names,
     .qualified_count = array_length(describe_transactions_response_qualified_names),
     .trees = describe_transactions_response_trees,

@@ -63,6 +63,10 @@ static const uint8_t describe_user_scram_credentials_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PRINCIPAL_NAME, KAFKA_NO_ROLE
 };
 
+static const uint8_t describe_user_scram_credentials_request_special_sets[array_length(describe_user_scram_credentials_request_fields)] = {
+    [3] = KAFKA_SPECIAL_ALL, /* Users */
+};
+
 static int *const describe_user_scram_credentials_request_trees[] = {
     &ett_describe_user_scram_credentials_request_user_name,
     &ett_describe_user_scram_credentials_request,
@@ -88,6 +92,7 @@ const kafka_message kafka_describe_user_scram_credentials_request = {
     .fields = describe_user_scram_credentials_request_fields,
     .field_count = array_length(describe_user_scram_credentials_request_fields),
     .roles = describe_user_scram_credentials_request_roles,
+    .special_sets = describe_user_scram_credentials_request_special_sets,
     .qualified_names = describe_user_scram_credentials_request_qualified_names,
     .qualified_count = array_length(describe_user_scram_credentials_request_qualified_names),
     .trees = describe_user_scram_credentials_request_trees,

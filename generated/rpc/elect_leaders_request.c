@@ -92,6 +92,10 @@ static const uint8_t elect_leaders_request_roles[] = {
     KAFKA_WANTED_TOPICS, KAFKA_TIMEOUT
 };
 
+static const uint8_t elect_leaders_request_special_sets[array_length(elect_leaders_request_fields)] = {
+    [6] = KAFKA_SPECIAL_ALL, /* TopicPartitions */
+};
+
 static int *const elect_leaders_request_trees[] = {
     &ett_elect_leaders_request_topic_partition,
     &ett_elect_leaders_request,
@@ -123,6 +127,7 @@ const kafka_message kafka_elect_leaders_request = {
     .fields = elect_leaders_request_fields,
     .field_count = array_length(elect_leaders_request_fields),
     .roles = elect_leaders_request_roles,
+    .special_sets = elect_leaders_request_special_sets,
     .qualified_names = elect_leaders_request_qualified_names,
     .qualified_count = array_length(elect_leaders_request_qualified_names),
     .trees = elect_leaders_request_trees,

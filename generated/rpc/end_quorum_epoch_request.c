@@ -226,6 +226,14 @@ static const uint8_t end_quorum_epoch_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t end_quorum_epoch_request_special_sets[array_length(end_quorum_epoch_request_fields)] = {
+    [2] = KAFKA_SPECIAL_BROKER, /* CandidateId */
+    [3] = KAFKA_SPECIAL_QUORUM_DIRECTORY, /* CandidateDirectoryId */
+    [6] = KAFKA_SPECIAL_CURRENT_LEADER, /* LeaderId */
+    [7] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [17] = KAFKA_SPECIAL_PORT, /* Port */
+};
+
 static int *const end_quorum_epoch_request_trees[] = {
     &ett_end_quorum_epoch_request_replica_info,
     &ett_end_quorum_epoch_request_partition_data,
@@ -267,6 +275,7 @@ const kafka_message kafka_end_quorum_epoch_request = {
     .fields = end_quorum_epoch_request_fields,
     .field_count = array_length(end_quorum_epoch_request_fields),
     .roles = end_quorum_epoch_request_roles,
+    .special_sets = end_quorum_epoch_request_special_sets,
     .qualified_names = end_quorum_epoch_request_qualified_names,
     .qualified_count = array_length(end_quorum_epoch_request_qualified_names),
     .trees = end_quorum_epoch_request_trees,

@@ -186,6 +186,13 @@ static const uint8_t end_quorum_epoch_response_roles[] = {
     KAFKA_ERROR_CODE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t end_quorum_epoch_response_special_sets[array_length(end_quorum_epoch_response_fields)] = {
+    [4] = KAFKA_SPECIAL_CURRENT_LEADER, /* LeaderId */
+    [5] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [10] = KAFKA_SPECIAL_BROKER, /* NodeId */
+    [12] = KAFKA_SPECIAL_PORT, /* Port */
+};
+
 static int *const end_quorum_epoch_response_trees[] = {
     &ett_end_quorum_epoch_response_partition_data,
     &ett_end_quorum_epoch_response_topic_data,
@@ -224,6 +231,7 @@ const kafka_message kafka_end_quorum_epoch_response = {
     .fields = end_quorum_epoch_response_fields,
     .field_count = array_length(end_quorum_epoch_response_fields),
     .roles = end_quorum_epoch_response_roles,
+    .special_sets = end_quorum_epoch_response_special_sets,
     .qualified_names = end_quorum_epoch_response_qualified_names,
     .qualified_count = array_length(end_quorum_epoch_response_qualified_names),
     .trees = end_quorum_epoch_response_trees,

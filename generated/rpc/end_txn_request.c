@@ -57,6 +57,11 @@ static const uint8_t end_txn_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_TRANSACTIONAL_ID, KAFKA_PRODUCER_ID, KAFKA_PRODUCER_EPOCH, KAFKA_TRANSACTION_RESULT
 };
 
+static const uint8_t end_txn_request_special_sets[array_length(end_txn_request_fields)] = {
+    [2] = KAFKA_SPECIAL_PRODUCER_ID, /* ProducerId */
+    [3] = KAFKA_SPECIAL_NONE, /* ProducerEpoch */
+};
+
 static int *const end_txn_request_trees[] = {
     &ett_end_txn_request,
 };
@@ -82,6 +87,7 @@ const kafka_message kafka_end_txn_request = {
     .fields = end_txn_request_fields,
     .field_count = array_length(end_txn_request_fields),
     .roles = end_txn_request_roles,
+    .special_sets = end_txn_request_special_sets,
     .qualified_names = end_txn_request_qualified_names,
     .qualified_count = array_length(end_txn_request_qualified_names),
     .trees = end_txn_request_trees,

@@ -59,6 +59,11 @@ static const uint8_t end_txn_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_PRODUCER_ID, KAFKA_PRODUCER_EPOCH
 };
 
+static const uint8_t end_txn_response_special_sets[array_length(end_txn_response_fields)] = {
+    [3] = KAFKA_SPECIAL_PRODUCER_ID, /* ProducerId */
+    [4] = KAFKA_SPECIAL_NONE, /* ProducerEpoch */
+};
+
 static int *const end_txn_response_trees[] = {
     &ett_end_txn_response,
 };
@@ -85,6 +90,7 @@ const kafka_message kafka_end_txn_response = {
     .fields = end_txn_response_fields,
     .field_count = array_length(end_txn_response_fields),
     .roles = end_txn_response_roles,
+    .special_sets = end_txn_response_special_sets,
     .qualified_names = end_txn_response_qualified_names,
     .qualified_count = array_length(end_txn_response_qualified_names),
     .trees = end_txn_response_trees,

@@ -50,6 +50,10 @@ static const uint8_t envelope_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_EMBEDDED_REQUEST, KAFKA_EMBEDDED_PRINCIPAL, KAFKA_EMBEDDED_ADDRESS
 };
 
+static const uint8_t envelope_request_special_sets[array_length(envelope_request_fields)] = {
+    [3] = KAFKA_SPECIAL_CLIENT_ADDRESS, /* ClientHostAddress */
+};
+
 static int *const envelope_request_trees[] = {
     &ett_envelope_request,
 };
@@ -70,6 +74,7 @@ const kafka_message kafka_envelope_request = {
     .fields = envelope_request_fields,
     .field_count = array_length(envelope_request_fields),
     .roles = envelope_request_roles,
+    .special_sets = envelope_request_special_sets,
     .trees = envelope_request_trees,
     .tree_count = array_length(envelope_request_trees),
 };

@@ -43,6 +43,10 @@ static const uint8_t expire_delegation_token_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_TOKEN_HMAC, KAFKA_TOKEN_EXPIRY_PERIOD
 };
 
+static const uint8_t expire_delegation_token_request_special_sets[array_length(expire_delegation_token_request_fields)] = {
+    [2] = KAFKA_SPECIAL_TOKEN_EXPIRY, /* ExpiryTimePeriodMs */
+};
+
 static int *const expire_delegation_token_request_trees[] = {
     &ett_expire_delegation_token_request,
 };
@@ -69,6 +73,7 @@ const kafka_message kafka_expire_delegation_token_request = {
     .fields = expire_delegation_token_request_fields,
     .field_count = array_length(expire_delegation_token_request_fields),
     .roles = expire_delegation_token_request_roles,
+    .special_sets = expire_delegation_token_request_special_sets,
     .qualified_names = expire_delegation_token_request_qualified_names,
     .qualified_count = array_length(expire_delegation_token_request_qualified_names),
     .trees = expire_delegation_token_request_trees,

@@ -50,6 +50,10 @@ static const uint8_t expire_delegation_token_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_TOKEN_EXPIRY_TIME, KAFKA_THROTTLE_TIME
 };
 
+static const uint8_t expire_delegation_token_response_special_sets[array_length(expire_delegation_token_response_fields)] = {
+    [2] = KAFKA_SPECIAL_TIMESTAMP, /* ExpiryTimestampMs */
+};
+
 static int *const expire_delegation_token_response_trees[] = {
     &ett_expire_delegation_token_response,
 };
@@ -76,6 +80,7 @@ const kafka_message kafka_expire_delegation_token_response = {
     .fields = expire_delegation_token_response_fields,
     .field_count = array_length(expire_delegation_token_response_fields),
     .roles = expire_delegation_token_response_roles,
+    .special_sets = expire_delegation_token_response_special_sets,
     .qualified_names = expire_delegation_token_response_qualified_names,
     .qualified_count = array_length(expire_delegation_token_response_qualified_names),
     .trees = expire_delegation_token_response_trees,

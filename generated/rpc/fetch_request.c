@@ -358,6 +358,21 @@ static const uint8_t fetch_request_roles[] = {
     KAFKA_ISOLATION_LEVEL, KAFKA_FETCH_SESSION_ID, KAFKA_FETCH_SESSION_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_RACK
 };
 
+static const uint8_t fetch_request_special_sets[array_length(fetch_request_fields)] = {
+    [2] = KAFKA_SPECIAL_NOT_KNOWN, /* ReplicaEpoch */
+    [5] = KAFKA_SPECIAL_NOT_KNOWN, /* CurrentLeaderEpoch */
+    [6] = KAFKA_SPECIAL_OFFSET, /* FetchOffset */
+    [7] = KAFKA_SPECIAL_NONE, /* LastFetchedEpoch */
+    [8] = KAFKA_SPECIAL_NOT_GIVEN, /* LogStartOffset */
+    [9] = KAFKA_SPECIAL_SIZE_LIMIT, /* PartitionMaxBytes */
+    [10] = KAFKA_SPECIAL_QUORUM_DIRECTORY, /* ReplicaDirectoryId */
+    [11] = KAFKA_SPECIAL_KNOWN_HIGH_WATERMARK, /* HighWatermark */
+    [14] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [18] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [26] = KAFKA_SPECIAL_SIZE_LIMIT, /* MaxBytes */
+    [28] = KAFKA_SPECIAL_FETCH_SESSION, /* SessionId */
+};
+
 static int *const fetch_request_trees[] = {
     &ett_fetch_request_replica_state,
     &ett_fetch_request_fetch_partition,
@@ -408,6 +423,7 @@ const kafka_message kafka_fetch_request = {
     .fields = fetch_request_fields,
     .field_count = array_length(fetch_request_fields),
     .roles = fetch_request_roles,
+    .special_sets = fetch_request_special_sets,
     .qualified_names = fetch_request_qualified_names,
     .qualified_count = array_length(fetch_request_qualified_names),
     .trees = fetch_request_trees,

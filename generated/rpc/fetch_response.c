@@ -413,6 +413,23 @@ static const uint8_t fetch_response_roles[] = {
     KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_FETCH_SESSION_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t fetch_response_special_sets[array_length(fetch_response_fields)] = {
+    [1] = KAFKA_SPECIAL_DIVERGENCE, /* Epoch */
+    [2] = KAFKA_SPECIAL_DIVERGENCE, /* EndOffset */
+    [3] = KAFKA_SPECIAL_CURRENT_LEADER, /* LeaderId */
+    [4] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [5] = KAFKA_SPECIAL_SNAPSHOT, /* EndOffset */
+    [6] = KAFKA_SPECIAL_SNAPSHOT, /* Epoch */
+    [13] = KAFKA_SPECIAL_NOT_KNOWN, /* HighWatermark */
+    [14] = KAFKA_SPECIAL_NOT_KNOWN, /* LastStableOffset */
+    [15] = KAFKA_SPECIAL_NOT_KNOWN, /* LogStartOffset */
+    [20] = KAFKA_SPECIAL_PREFERRED_REPLICA, /* PreferredReadReplica */
+    [24] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [27] = KAFKA_SPECIAL_BROKER, /* NodeId */
+    [29] = KAFKA_SPECIAL_PORT, /* Port */
+    [33] = KAFKA_SPECIAL_FETCH_SESSION, /* SessionId */
+};
+
 static int *const fetch_response_trees[] = {
     &ett_fetch_response_epoch_end_offset,
     &ett_fetch_response_leader_id_and_epoch,
@@ -471,6 +488,7 @@ const kafka_message kafka_fetch_response = {
     .fields = fetch_response_fields,
     .field_count = array_length(fetch_response_fields),
     .roles = fetch_response_roles,
+    .special_sets = fetch_response_special_sets,
     .qualified_names = fetch_response_qualified_names,
     .qualified_count = array_length(fetch_response_qualified_names),
     .trees = fetch_response_trees,

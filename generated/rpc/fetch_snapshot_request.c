@@ -205,6 +205,13 @@ static const uint8_t fetch_snapshot_request_roles[] = {
     KAFKA_REPLICA_ID, KAFKA_MAX_BYTES, KAFKA_NO_ROLE
 };
 
+static const uint8_t fetch_snapshot_request_special_sets[array_length(fetch_snapshot_request_fields)] = {
+    [5] = KAFKA_SPECIAL_NOT_KNOWN, /* CurrentLeaderEpoch */
+    [8] = KAFKA_SPECIAL_QUORUM_DIRECTORY, /* ReplicaDirectoryId */
+    [13] = KAFKA_SPECIAL_NOT_GIVEN, /* ReplicaId */
+    [14] = KAFKA_SPECIAL_SIZE_LIMIT, /* MaxBytes */
+};
+
 static int *const fetch_snapshot_request_trees[] = {
     &ett_fetch_snapshot_request_snapshot_id,
     &ett_fetch_snapshot_request_partition_snapshot,
@@ -237,6 +244,7 @@ const kafka_message kafka_fetch_snapshot_request = {
     .fields = fetch_snapshot_request_fields,
     .field_count = array_length(fetch_snapshot_request_fields),
     .roles = fetch_snapshot_request_roles,
+    .special_sets = fetch_snapshot_request_special_sets,
     .qualified_names = fetch_snapshot_request_qualified_names,
     .qualified_count = array_length(fetch_snapshot_request_qualified_names),
     .trees = fetch_snapshot_request_trees,

@@ -288,6 +288,13 @@ static const uint8_t fetch_snapshot_response_roles[] = {
     KAFKA_BROKER_ID, KAFKA_HOST, KAFKA_PORT, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t fetch_snapshot_response_special_sets[array_length(fetch_snapshot_response_fields)] = {
+    [3] = KAFKA_SPECIAL_CURRENT_LEADER, /* LeaderId */
+    [4] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [17] = KAFKA_SPECIAL_BROKER, /* NodeId */
+    [19] = KAFKA_SPECIAL_PORT, /* Port */
+};
+
 static int *const fetch_snapshot_response_trees[] = {
     &ett_fetch_snapshot_response_snapshot_id,
     &ett_fetch_snapshot_response_leader_id_and_epoch,
@@ -331,6 +338,7 @@ const kafka_message kafka_fetch_snapshot_response = {
     .fields = fetch_snapshot_response_fields,
     .field_count = array_length(fetch_snapshot_response_fields),
     .roles = fetch_snapshot_response_roles,
+    .special_sets = fetch_snapshot_response_special_sets,
     .qualified_names = fetch_snapshot_response_qualified_names,
     .qualified_count = array_length(fetch_snapshot_response_qualified_names),
     .trees = fetch_snapshot_response_trees,

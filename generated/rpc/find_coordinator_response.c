@@ -141,6 +141,13 @@ static const uint8_t find_coordinator_response_roles[] = {
     KAFKA_PORT, KAFKA_NO_ROLE
 };
 
+static const uint8_t find_coordinator_response_special_sets[array_length(find_coordinator_response_fields)] = {
+    [3] = KAFKA_SPECIAL_COORDINATOR, /* NodeId */
+    [5] = KAFKA_SPECIAL_PORT, /* Port */
+    [11] = KAFKA_SPECIAL_COORDINATOR, /* NodeId */
+    [13] = KAFKA_SPECIAL_PORT, /* Port */
+};
+
 static int *const find_coordinator_response_trees[] = {
     &ett_find_coordinator_response_coordinator,
     &ett_find_coordinator_response,
@@ -182,6 +189,7 @@ const kafka_message kafka_find_coordinator_response = {
     .fields = find_coordinator_response_fields,
     .field_count = array_length(find_coordinator_response_fields),
     .roles = find_coordinator_response_roles,
+    .special_sets = find_coordinator_response_special_sets,
     .qualified_names = find_coordinator_response_qualified_names,
     .qualified_count = array_length(find_coordinator_response_qualified_names),
     .trees = find_coordinator_response_trees,

@@ -36,6 +36,10 @@ static const uint8_t get_telemetry_subscriptions_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t get_telemetry_subscriptions_request_special_sets[array_length(get_telemetry_subscriptions_request_fields)] = {
+    [1] = KAFKA_SPECIAL_NEW_CLIENT_INSTANCE, /* ClientInstanceId */
+};
+
 static int *const get_telemetry_subscriptions_request_trees[] = {
     &ett_get_telemetry_subscriptions_request,
 };
@@ -56,6 +60,7 @@ const kafka_message kafka_get_telemetry_subscriptions_request = {
     .fields = get_telemetry_subscriptions_request_fields,
     .field_count = array_length(get_telemetry_subscriptions_request_fields),
     .roles = get_telemetry_subscriptions_request_roles,
+    .special_sets = get_telemetry_subscriptions_request_special_sets,
     .trees = get_telemetry_subscriptions_request_trees,
     .tree_count = array_length(get_telemetry_subscriptions_request_trees),
 };

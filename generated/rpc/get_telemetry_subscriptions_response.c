@@ -105,6 +105,10 @@ static const uint8_t get_telemetry_subscriptions_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t get_telemetry_subscriptions_response_special_sets[array_length(get_telemetry_subscriptions_response_fields)] = {
+    [3] = KAFKA_SPECIAL_KNOWN_CLIENT_INSTANCE, /* ClientInstanceId */
+};
+
 static int *const get_telemetry_subscriptions_response_trees[] = {
     &ett_get_telemetry_subscriptions_response,
 };
@@ -132,6 +136,7 @@ const kafka_message kafka_get_telemetry_subscriptions_response = {
     .fields = get_telemetry_subscriptions_response_fields,
     .field_count = array_length(get_telemetry_subscriptions_response_fields),
     .roles = get_telemetry_subscriptions_response_roles,
+    .special_sets = get_telemetry_subscriptions_response_special_sets,
     .qualified_names = get_telemetry_subscriptions_response_qualified_names,
     .qualified_count = array_length(get_telemetry_subscriptions_response_qualified_names),
     .trees = get_telemetry_subscriptions_response_trees,

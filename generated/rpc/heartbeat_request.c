@@ -56,6 +56,10 @@ static const uint8_t heartbeat_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_GENERATION_ID, KAFKA_MEMBER_ID, KAFKA_GROUP_INSTANCE_ID
 };
 
+static const uint8_t heartbeat_request_special_sets[array_length(heartbeat_request_fields)] = {
+    [2] = KAFKA_SPECIAL_GENERATION, /* GenerationId */
+};
+
 static int *const heartbeat_request_trees[] = {
     &ett_heartbeat_request,
 };
@@ -82,6 +86,7 @@ const kafka_message kafka_heartbeat_request = {
     .fields = heartbeat_request_fields,
     .field_count = array_length(heartbeat_request_fields),
     .roles = heartbeat_request_roles,
+    .special_sets = heartbeat_request_special_sets,
     .qualified_names = heartbeat_request_qualified_names,
     .qualified_count = array_length(heartbeat_request_qualified_names),
     .trees = heartbeat_request_trees,

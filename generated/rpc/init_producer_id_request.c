@@ -76,6 +76,12 @@ static const uint8_t init_producer_id_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t init_producer_id_request_special_sets[array_length(init_producer_id_request_fields)] = {
+    [2] = KAFKA_SPECIAL_REQUESTED_TRANSACTION_TIMEOUT, /* TransactionTimeoutMs */
+    [3] = KAFKA_SPECIAL_PRODUCER_ID, /* ProducerId */
+    [4] = KAFKA_SPECIAL_NONE, /* ProducerEpoch */
+};
+
 static int *const init_producer_id_request_trees[] = {
     &ett_init_producer_id_request,
 };
@@ -103,6 +109,7 @@ const kafka_message kafka_init_producer_id_request = {
     .fields = init_producer_id_request_fields,
     .field_count = array_length(init_producer_id_request_fields),
     .roles = init_producer_id_request_roles,
+    .special_sets = init_producer_id_request_special_sets,
     .qualified_names = init_producer_id_request_qualified_names,
     .qualified_count = array_length(init_producer_id_request_qualified_names),
     .trees = init_producer_id_request_trees,

@@ -74,6 +74,13 @@ static const uint8_t init_producer_id_response_roles[] = {
     KAFKA_ONGOING_PRODUCER_ID, KAFKA_ONGOING_PRODUCER_EPOCH
 };
 
+static const uint8_t init_producer_id_response_special_sets[array_length(init_producer_id_response_fields)] = {
+    [3] = KAFKA_SPECIAL_PRODUCER_ID, /* ProducerId */
+    [4] = KAFKA_SPECIAL_NONE, /* ProducerEpoch */
+    [5] = KAFKA_SPECIAL_OPEN_TRANSACTION, /* OngoingTxnProducerId */
+    [6] = KAFKA_SPECIAL_OPEN_TRANSACTION, /* OngoingTxnProducerEpoch */
+};
+
 static int *const init_producer_id_response_trees[] = {
     &ett_init_producer_id_response,
 };
@@ -104,6 +111,7 @@ const kafka_message kafka_init_producer_id_response = {
     .fields = init_producer_id_response_fields,
     .field_count = array_length(init_producer_id_response_fields),
     .roles = init_producer_id_response_roles,
+    .special_sets = init_producer_id_response_special_sets,
     .qualified_names = init_producer_id_response_qualified_names,
     .qualified_count = array_length(init_producer_id_response_qualified_names),
     .trees = init_producer_id_response_trees,

@@ -122,6 +122,12 @@ static const uint8_t initialize_share_group_state_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_NO_ROLE
 };
 
+static const uint8_t initialize_share_group_state_request_special_sets[array_length(initialize_share_group_state_request_fields)] = {
+    [3] = KAFKA_SPECIAL_NOT_GIVEN, /* StateEpoch */
+    [4] = KAFKA_SPECIAL_SHARE_START_OFFSET, /* StartOffset */
+    [6] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const initialize_share_group_state_request_trees[] = {
     &ett_initialize_share_group_state_request_partition_data,
     &ett_initialize_share_group_state_request_initialize_state_data,
@@ -154,6 +160,7 @@ const kafka_message kafka_initialize_share_group_state_request = {
     .fields = initialize_share_group_state_request_fields,
     .field_count = array_length(initialize_share_group_state_request_fields),
     .roles = initialize_share_group_state_request_roles,
+    .special_sets = initialize_share_group_state_request_special_sets,
     .qualified_names = initialize_share_group_state_request_qualified_names,
     .qualified_count = array_length(initialize_share_group_state_request_qualified_names),
     .trees = initialize_share_group_state_request_trees,

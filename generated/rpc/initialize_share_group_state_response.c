@@ -117,6 +117,10 @@ static const uint8_t initialize_share_group_state_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t initialize_share_group_state_response_special_sets[array_length(initialize_share_group_state_response_fields)] = {
+    [6] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const initialize_share_group_state_response_trees[] = {
     &ett_initialize_share_group_state_response_partition_result,
     &ett_initialize_share_group_state_response_initialize_state_result,
@@ -155,6 +159,7 @@ const kafka_message kafka_initialize_share_group_state_response = {
     .fields = initialize_share_group_state_response_fields,
     .field_count = array_length(initialize_share_group_state_response_fields),
     .roles = initialize_share_group_state_response_roles,
+    .special_sets = initialize_share_group_state_response_special_sets,
     .qualified_names = initialize_share_group_state_response_qualified_names,
     .qualified_count = array_length(initialize_share_group_state_response_qualified_names),
     .trees = initialize_share_group_state_response_trees,

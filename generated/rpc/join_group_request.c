@@ -123,6 +123,10 @@ static const uint8_t join_group_request_roles[] = {
     KAFKA_JOIN_REASON
 };
 
+static const uint8_t join_group_request_special_sets[array_length(join_group_request_fields)] = {
+    [6] = KAFKA_SPECIAL_NOT_GIVEN, /* RebalanceTimeoutMs */
+};
+
 static int *const join_group_request_trees[] = {
     &ett_join_group_request_protocol,
     &ett_join_group_request,
@@ -156,6 +160,7 @@ const kafka_message kafka_join_group_request = {
     .fields = join_group_request_fields,
     .field_count = array_length(join_group_request_fields),
     .roles = join_group_request_roles,
+    .special_sets = join_group_request_special_sets,
     .qualified_names = join_group_request_qualified_names,
     .qualified_count = array_length(join_group_request_qualified_names),
     .trees = join_group_request_trees,

@@ -143,6 +143,10 @@ static const uint8_t join_group_response_roles[] = {
     KAFKA_SKIP_ASSIGNMENT, KAFKA_MEMBER_ID, KAFKA_NO_ROLE
 };
 
+static const uint8_t join_group_response_special_sets[array_length(join_group_response_fields)] = {
+    [7] = KAFKA_SPECIAL_GENERATION, /* GenerationId */
+};
+
 static int *const join_group_response_trees[] = {
     &ett_join_group_response_member,
     &ett_join_group_response,
@@ -180,6 +184,7 @@ const kafka_message kafka_join_group_response = {
     .fields = join_group_response_fields,
     .field_count = array_length(join_group_response_fields),
     .roles = join_group_response_roles,
+    .special_sets = join_group_response_special_sets,
     .qualified_names = join_group_response_qualified_names,
     .qualified_count = array_length(join_group_response_qualified_names),
     .trees = join_group_response_trees,

@@ -312,6 +312,16 @@ static const uint8_t leader_and_isr_request_roles[] = {
     KAFKA_TOPIC_INCLUSION_TYPE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t leader_and_isr_request_special_sets[array_length(leader_and_isr_request_fields)] = {
+    [5] = KAFKA_SPECIAL_LEADER, /* Leader */
+    [6] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [20] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [23] = KAFKA_SPECIAL_BROKER, /* BrokerId */
+    [25] = KAFKA_SPECIAL_PORT, /* Port */
+    [26] = KAFKA_SPECIAL_CONTROLLER, /* ControllerId */
+    [29] = KAFKA_SPECIAL_NOT_KNOWN, /* BrokerEpoch */
+};
+
 static int *const leader_and_isr_request_trees[] = {
     &ett_leader_and_isr_request_leader_and_isr_partition_state,
     &ett_leader_and_isr_request_leader_and_isr_topic_state,
@@ -387,6 +397,7 @@ const kafka_message kafka_leader_and_isr_request = {
     .fields = leader_and_isr_request_fields,
     .field_count = array_length(leader_and_isr_request_fields),
     .roles = leader_and_isr_request_roles,
+    .special_sets = leader_and_isr_request_special_sets,
     .qualified_names = leader_and_isr_request_qualified_names,
     .qualified_count = array_length(leader_and_isr_request_qualified_names),
     .trees = leader_and_isr_request_trees,

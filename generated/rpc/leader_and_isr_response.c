@@ -131,6 +131,10 @@ static const uint8_t leader_and_isr_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t leader_and_isr_response_special_sets[array_length(leader_and_isr_response_fields)] = {
+    [6] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const leader_and_isr_response_trees[] = {
     &ett_leader_and_isr_response_leader_and_isr_partition_error,
     &ett_leader_and_isr_response_leader_and_isr_topic_error,
@@ -169,6 +173,7 @@ const kafka_message kafka_leader_and_isr_response = {
     .fields = leader_and_isr_response_fields,
     .field_count = array_length(leader_and_isr_response_fields),
     .roles = leader_and_isr_response_roles,
+    .special_sets = leader_and_isr_response_special_sets,
     .qualified_names = leader_and_isr_response_qualified_names,
     .qualified_count = array_length(leader_and_isr_response_qualified_names),
     .trees = leader_and_isr_response_trees,

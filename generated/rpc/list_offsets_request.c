@@ -146,6 +146,10 @@ static const uint8_t list_offsets_request_roles[] = {
     KAFKA_TIMEOUT
 };
 
+static const uint8_t list_offsets_request_special_sets[array_length(list_offsets_request_fields)] = {
+    [3] = KAFKA_SPECIAL_NOT_KNOWN, /* CurrentLeaderEpoch */
+};
+
 static int *const list_offsets_request_trees[] = {
     &ett_list_offsets_request_list_offsets_partition,
     &ett_list_offsets_request_list_offsets_topic,
@@ -179,6 +183,7 @@ const kafka_message kafka_list_offsets_request = {
     .fields = list_offsets_request_fields,
     .field_count = array_length(list_offsets_request_fields),
     .roles = list_offsets_request_roles,
+    .special_sets = list_offsets_request_special_sets,
     .qualified_names = list_offsets_request_qualified_names,
     .qualified_count = array_length(list_offsets_request_qualified_names),
     .trees = list_offsets_request_trees,

@@ -153,6 +153,14 @@ static const uint8_t list_offsets_response_roles[] = {
     KAFKA_OFFSET, KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };
 
+static const uint8_t list_offsets_response_special_sets[array_length(list_offsets_response_fields)] = {
+    [4] = KAFKA_SPECIAL_OFFSET, /* OldStyleOffsets */
+    [5] = KAFKA_SPECIAL_OFFSET, /* OldStyleOffsets */
+    [6] = KAFKA_SPECIAL_TIMESTAMP, /* Timestamp */
+    [7] = KAFKA_SPECIAL_OFFSET, /* Offset */
+    [8] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+};
+
 static int *const list_offsets_response_trees[] = {
     &ett_list_offsets_response_list_offsets_partition_response,
     &ett_list_offsets_response_list_offsets_topic_response,
@@ -186,6 +194,7 @@ const kafka_message kafka_list_offsets_response = {
     .fields = list_offsets_response_fields,
     .field_count = array_length(list_offsets_response_fields),
     .roles = list_offsets_response_roles,
+    .special_sets = list_offsets_response_special_sets,
     .qualified_names = list_offsets_response_qualified_names,
     .qualified_count = array_length(list_offsets_response_qualified_names),
     .trees = list_offsets_response_trees,

@@ -90,6 +90,10 @@ static const uint8_t list_partition_reassignments_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_TIMEOUT, KAFKA_WANTED_TOPICS
 };
 
+static const uint8_t list_partition_reassignments_request_special_sets[array_length(list_partition_reassignments_request_fields)] = {
+    [6] = KAFKA_SPECIAL_ALL, /* Topics */
+};
+
 static int *const list_partition_reassignments_request_trees[] = {
     &ett_list_partition_reassignments_request_list_partition_reassignments_topics,
     &ett_list_partition_reassignments_request,
@@ -121,6 +125,7 @@ const kafka_message kafka_list_partition_reassignments_request = {
     .fields = list_partition_reassignments_request_fields,
     .field_count = array_length(list_partition_reassignments_request_fields),
     .roles = list_partition_reassignments_request_roles,
+    .special_sets = list_partition_reassignments_request_special_sets,
     .qualified_names = list_partition_reassignments_request_qualified_names,
     .qualified_count = array_length(list_partition_reassignments_request_qualified_names),
     .trees = list_partition_reassignments_request_trees,

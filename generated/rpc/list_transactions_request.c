@@ -71,6 +71,13 @@ static const uint8_t list_transactions_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PRODUCER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t list_transactions_request_special_sets[array_length(list_transactions_request_fields)] = {
+    [3] = KAFKA_SPECIAL_PRODUCER_ID, /* ProducerIdFilters */
+    [4] = KAFKA_SPECIAL_PRODUCER_ID, /* ProducerIdFilters */
+    [5] = KAFKA_SPECIAL_TRANSACTION_DURATION, /* DurationFilter */
+    [6] = KAFKA_SPECIAL_ANY, /* TransactionalIdPattern */
+};
+
 static int *const list_transactions_request_trees[] = {
     &ett_list_transactions_request,
 };
@@ -94,6 +101,7 @@ const kafka_message kafka_list_transactions_request = {
     .fields = list_transactions_request_fields,
     .field_count = array_length(list_transactions_request_fields),
     .roles = list_transactions_request_roles,
+    .special_sets = list_transactions_request_special_sets,
     .qualified_names = list_transactions_request_qualified_names,
     .qualified_count = array_length(list_transactions_request_qualified_names),
     .trees = list_transactions_request_trees,

@@ -107,6 +107,10 @@ static const uint8_t list_transactions_response_roles[] = {
     KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t list_transactions_response_special_sets[array_length(list_transactions_response_fields)] = {
+    [3] = KAFKA_SPECIAL_PRODUCER_ID, /* ProducerId */
+};
+
 static int *const list_transactions_response_trees[] = {
     &ett_list_transactions_response_transaction_state,
     &ett_list_transactions_response,
@@ -136,6 +140,7 @@ const kafka_message kafka_list_transactions_response = {
     .fields = list_transactions_response_fields,
     .field_count = array_length(list_transactions_response_fields),
     .roles = list_transactions_response_roles,
+    .special_sets = list_transactions_response_special_sets,
     .qualified_names = list_transactions_response_qualified_names,
     .qualified_count = array_length(list_transactions_response_qualified_names),
     .trees = list_transactions_response_trees,

@@ -103,6 +103,11 @@ static const uint8_t metadata_request_roles[] = {
     KAFKA_ALLOW_AUTO_TOPIC_CREATION, KAFKA_INCLUDE_CLUSTER_OPERATIONS, KAFKA_INCLUDE_TOPIC_OPERATIONS
 };
 
+static const uint8_t metadata_request_special_sets[array_length(metadata_request_fields)] = {
+    [2] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [4] = KAFKA_SPECIAL_ALL, /* Topics */
+};
+
 static int *const metadata_request_trees[] = {
     &ett_metadata_request_topic,
     &ett_metadata_request,
@@ -134,6 +139,7 @@ const kafka_message kafka_metadata_request = {
     .fields = metadata_request_fields,
     .field_count = array_length(metadata_request_fields),
     .roles = metadata_request_roles,
+    .special_sets = metadata_request_special_sets,
     .qualified_names = metadata_request_qualified_names,
     .qualified_count = array_length(metadata_request_qualified_names),
     .trees = metadata_request_trees,

@@ -292,6 +292,15 @@ static const uint8_t metadata_response_roles[] = {
     KAFKA_BROKER_ID, KAFKA_NO_ROLE, KAFKA_CLUSTER_OPERATIONS, KAFKA_ERROR_CODE
 };
 
+static const uint8_t metadata_response_special_sets[array_length(metadata_response_fields)] = {
+    [2] = KAFKA_SPECIAL_BROKER, /* NodeId */
+    [4] = KAFKA_SPECIAL_PORT, /* Port */
+    [9] = KAFKA_SPECIAL_LEADER, /* LeaderId */
+    [10] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [20] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [27] = KAFKA_SPECIAL_CONTROLLER, /* ControllerId */
+};
+
 static int *const metadata_response_trees[] = {
     &ett_metadata_response_broker,
     &ett_metadata_response_partition,
@@ -342,6 +351,7 @@ const kafka_message kafka_metadata_response = {
     .fields = metadata_response_fields,
     .field_count = array_length(metadata_response_fields),
     .roles = metadata_response_roles,
+    .special_sets = metadata_response_special_sets,
     .qualified_names = metadata_response_qualified_names,
     .qualified_count = array_length(metadata_response_qualified_names),
     .trees = metadata_response_trees,

@@ -175,6 +175,15 @@ static const uint8_t offset_commit_request_roles[] = {
     KAFKA_GENERATION_ID, KAFKA_MEMBER_ID, KAFKA_GROUP_INSTANCE_ID, KAFKA_RETENTION_TIME, KAFKA_NO_ROLE
 };
 
+static const uint8_t offset_commit_request_special_sets[array_length(offset_commit_request_fields)] = {
+    [3] = KAFKA_SPECIAL_OFFSET, /* CommittedOffset */
+    [4] = KAFKA_SPECIAL_NOT_KNOWN, /* CommittedLeaderEpoch */
+    [5] = KAFKA_SPECIAL_COMMIT_TIME, /* CommitTimestamp */
+    [9] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [12] = KAFKA_SPECIAL_GENERATION, /* GenerationIdOrMemberEpoch */
+    [15] = KAFKA_SPECIAL_BROKER_DEFAULT, /* RetentionTimeMs */
+};
+
 static int *const offset_commit_request_trees[] = {
     &ett_offset_commit_request_partition,
     &ett_offset_commit_request_topic,
@@ -213,6 +222,7 @@ const kafka_message kafka_offset_commit_request = {
     .fields = offset_commit_request_fields,
     .field_count = array_length(offset_commit_request_fields),
     .roles = offset_commit_request_roles,
+    .special_sets = offset_commit_request_special_sets,
     .qualified_names = offset_commit_request_qualified_names,
     .qualified_count = array_length(offset_commit_request_qualified_names),
     .trees = offset_commit_request_trees,

@@ -123,6 +123,10 @@ static const uint8_t offset_commit_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };
 
+static const uint8_t offset_commit_response_special_sets[array_length(offset_commit_response_fields)] = {
+    [6] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const offset_commit_response_trees[] = {
     &ett_offset_commit_response_partition,
     &ett_offset_commit_response_topic,
@@ -156,6 +160,7 @@ const kafka_message kafka_offset_commit_response = {
     .fields = offset_commit_response_fields,
     .field_count = array_length(offset_commit_response_fields),
     .roles = offset_commit_response_roles,
+    .special_sets = offset_commit_response_special_sets,
     .qualified_names = offset_commit_response_qualified_names,
     .qualified_count = array_length(offset_commit_response_qualified_names),
     .trees = offset_commit_response_trees,

@@ -202,6 +202,13 @@ static const uint8_t offset_fetch_request_roles[] = {
     KAFKA_WANTED_TOPICS, KAFKA_GROUP_ID, KAFKA_WANTED_TOPICS, KAFKA_NO_ROLE, KAFKA_REQUIRE_STABLE
 };
 
+static const uint8_t offset_fetch_request_special_sets[array_length(offset_fetch_request_fields)] = {
+    [7] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [13] = KAFKA_SPECIAL_NOT_GIVEN, /* MemberEpoch */
+    [14] = KAFKA_SPECIAL_ALL, /* Topics */
+    [16] = KAFKA_SPECIAL_ALL, /* Topics */
+};
+
 static int *const offset_fetch_request_trees[] = {
     &ett_offset_fetch_request_topic,
     &ett_offset_fetch_request_group_topic,
@@ -247,6 +254,7 @@ const kafka_message kafka_offset_fetch_request = {
     .fields = offset_fetch_request_fields,
     .field_count = array_length(offset_fetch_request_fields),
     .roles = offset_fetch_request_roles,
+    .special_sets = offset_fetch_request_special_sets,
     .qualified_names = offset_fetch_request_qualified_names,
     .qualified_count = array_length(offset_fetch_request_qualified_names),
     .trees = offset_fetch_request_trees,

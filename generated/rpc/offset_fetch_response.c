@@ -293,6 +293,14 @@ static const uint8_t offset_fetch_response_roles[] = {
     KAFKA_ERROR_CODE, KAFKA_NO_ROLE
 };
 
+static const uint8_t offset_fetch_response_special_sets[array_length(offset_fetch_response_fields)] = {
+    [3] = KAFKA_SPECIAL_COMMITTED_OFFSET, /* CommittedOffset */
+    [4] = KAFKA_SPECIAL_NOT_KNOWN, /* CommittedLeaderEpoch */
+    [12] = KAFKA_SPECIAL_COMMITTED_OFFSET, /* CommittedOffset */
+    [13] = KAFKA_SPECIAL_NOT_KNOWN, /* CommittedLeaderEpoch */
+    [18] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const offset_fetch_response_trees[] = {
     &ett_offset_fetch_response_partition,
     &ett_offset_fetch_response_topic,
@@ -346,6 +354,7 @@ const kafka_message kafka_offset_fetch_response = {
     .fields = offset_fetch_response_fields,
     .field_count = array_length(offset_fetch_response_fields),
     .roles = offset_fetch_response_roles,
+    .special_sets = offset_fetch_response_special_sets,
     .qualified_names = offset_fetch_response_qualified_names,
     .qualified_count = array_length(offset_fetch_response_qualified_names),
     .trees = offset_fetch_response_trees,

@@ -125,6 +125,11 @@ static const uint8_t offset_for_leader_epoch_request_roles[] = {
     KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_NO_ROLE
 };
 
+static const uint8_t offset_for_leader_epoch_request_special_sets[array_length(offset_for_leader_epoch_request_fields)] = {
+    [3] = KAFKA_SPECIAL_NOT_KNOWN, /* CurrentLeaderEpoch */
+    [4] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+};
+
 static int *const offset_for_leader_epoch_request_trees[] = {
     &ett_offset_for_leader_epoch_request_offset_for_leader_partition,
     &ett_offset_for_leader_epoch_request_offset_for_leader_topic,
@@ -156,6 +161,7 @@ const kafka_message kafka_offset_for_leader_epoch_request = {
     .fields = offset_for_leader_epoch_request_fields,
     .field_count = array_length(offset_for_leader_epoch_request_fields),
     .roles = offset_for_leader_epoch_request_roles,
+    .special_sets = offset_for_leader_epoch_request_special_sets,
     .qualified_names = offset_for_leader_epoch_request_qualified_names,
     .qualified_count = array_length(offset_for_leader_epoch_request_qualified_names),
     .trees = offset_for_leader_epoch_request_trees,

@@ -130,6 +130,11 @@ static const uint8_t offset_for_leader_epoch_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };
 
+static const uint8_t offset_for_leader_epoch_response_special_sets[array_length(offset_for_leader_epoch_response_fields)] = {
+    [4] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [5] = KAFKA_SPECIAL_NOT_KNOWN, /* EndOffset */
+};
+
 static int *const offset_for_leader_epoch_response_trees[] = {
     &ett_offset_for_leader_epoch_response_epoch_end_offset,
     &ett_offset_for_leader_epoch_response_offset_for_leader_topic_result,
@@ -165,6 +170,7 @@ const kafka_message kafka_offset_for_leader_epoch_response = {
     .fields = offset_for_leader_epoch_response_fields,
     .field_count = array_length(offset_for_leader_epoch_response_fields),
     .roles = offset_for_leader_epoch_response_roles,
+    .special_sets = offset_for_leader_epoch_response_special_sets,
     .qualified_names = offset_for_leader_epoch_response_qualified_names,
     .qualified_count = array_length(offset_for_leader_epoch_response_qualified_names),
     .trees = offset_for_leader_epoch_response_trees,

@@ -139,6 +139,10 @@ static const uint8_t produce_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_TRANSACTIONAL_ID, KAFKA_ACKS, KAFKA_TIMEOUT, KAFKA_NO_ROLE
 };
 
+static const uint8_t produce_request_special_sets[array_length(produce_request_fields)] = {
+    [6] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const produce_request_trees[] = {
     &ett_produce_request_partition_produce_data,
     &ett_produce_request_topic_produce_data,
@@ -174,6 +178,7 @@ const kafka_message kafka_produce_request = {
     .fields = produce_request_fields,
     .field_count = array_length(produce_request_fields),
     .roles = produce_request_roles,
+    .special_sets = produce_request_special_sets,
     .qualified_names = produce_request_qualified_names,
     .qualified_count = array_length(produce_request_qualified_names),
     .trees = produce_request_trees,

@@ -320,6 +320,17 @@ static const uint8_t produce_response_roles[] = {
     KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };
 
+static const uint8_t produce_response_special_sets[array_length(produce_response_fields)] = {
+    [4] = KAFKA_SPECIAL_CURRENT_LEADER, /* LeaderId */
+    [5] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [9] = KAFKA_SPECIAL_OFFSET, /* BaseOffset */
+    [10] = KAFKA_SPECIAL_APPEND_TIME, /* LogAppendTimeMs */
+    [11] = KAFKA_SPECIAL_NOT_KNOWN, /* LogStartOffset */
+    [17] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [20] = KAFKA_SPECIAL_BROKER, /* NodeId */
+    [22] = KAFKA_SPECIAL_PORT, /* Port */
+};
+
 static int *const produce_response_trees[] = {
     &ett_produce_response_batch_index_and_error_message,
     &ett_produce_response_leader_id_and_epoch,
@@ -374,6 +385,7 @@ const kafka_message kafka_produce_response = {
     .fields = produce_response_fields,
     .field_count = array_length(produce_response_fields),
     .roles = produce_response_roles,
+    .special_sets = produce_response_special_sets,
     .qualified_names = produce_response_qualified_names,
     .qualified_count = array_length(produce_response_qualified_names),
     .trees = produce_response_trees,

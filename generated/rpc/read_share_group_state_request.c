@@ -114,6 +114,11 @@ static const uint8_t read_share_group_state_request_roles[] = {
     KAFKA_GROUP_ID, KAFKA_NO_ROLE
 };
 
+static const uint8_t read_share_group_state_request_special_sets[array_length(read_share_group_state_request_fields)] = {
+    [3] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [5] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const read_share_group_state_request_trees[] = {
     &ett_read_share_group_state_request_partition_data,
     &ett_read_share_group_state_request_read_state_data,
@@ -144,6 +149,7 @@ const kafka_message kafka_read_share_group_state_request = {
     .fields = read_share_group_state_request_fields,
     .field_count = array_length(read_share_group_state_request_fields),
     .roles = read_share_group_state_request_roles,
+    .special_sets = read_share_group_state_request_special_sets,
     .qualified_names = read_share_group_state_request_qualified_names,
     .qualified_count = array_length(read_share_group_state_request_qualified_names),
     .trees = read_share_group_state_request_trees,

@@ -188,6 +188,12 @@ static const uint8_t read_share_group_state_response_roles[] = {
     KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t read_share_group_state_response_special_sets[array_length(read_share_group_state_response_fields)] = {
+    [10] = KAFKA_SPECIAL_NOT_GIVEN, /* StateEpoch */
+    [11] = KAFKA_SPECIAL_SHARE_START_OFFSET, /* StartOffset */
+    [14] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const read_share_group_state_response_trees[] = {
     &ett_read_share_group_state_response_state_batch,
     &ett_read_share_group_state_response_partition_result,
@@ -228,6 +234,7 @@ const kafka_message kafka_read_share_group_state_response = {
     .fields = read_share_group_state_response_fields,
     .field_count = array_length(read_share_group_state_response_fields),
     .roles = read_share_group_state_response_roles,
+    .special_sets = read_share_group_state_response_special_sets,
     .qualified_names = read_share_group_state_response_qualified_names,
     .qualified_count = array_length(read_share_group_state_response_qualified_names),
     .trees = read_share_group_state_response_trees,

@@ -115,6 +115,11 @@ static const uint8_t read_share_group_state_summary_request_roles[] = {
     KAFKA_GROUP_ID, KAFKA_NO_ROLE
 };
 
+static const uint8_t read_share_group_state_summary_request_special_sets[array_length(read_share_group_state_summary_request_fields)] = {
+    [3] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [5] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const read_share_group_state_summary_request_trees[] = {
     &ett_read_share_group_state_summary_request_partition_data,
     &ett_read_share_group_state_summary_request_read_state_summary_data,
@@ -148,6 +153,7 @@ const kafka_message kafka_read_share_group_state_summary_request = {
     .fields = read_share_group_state_summary_request_fields,
     .field_count = array_length(read_share_group_state_summary_request_fields),
     .roles = read_share_group_state_summary_request_roles,
+    .special_sets = read_share_group_state_summary_request_special_sets,
     .qualified_names = read_share_group_state_summary_request_qualified_names,
     .qualified_count = array_length(read_share_group_state_summary_request_qualified_names),
     .trees = read_share_group_state_summary_request_trees,

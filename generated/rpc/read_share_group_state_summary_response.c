@@ -148,6 +148,14 @@ static const uint8_t read_share_group_state_summary_response_roles[] = {
     KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t read_share_group_state_summary_response_special_sets[array_length(read_share_group_state_summary_response_fields)] = {
+    [5] = KAFKA_SPECIAL_NOT_GIVEN, /* StateEpoch */
+    [6] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [7] = KAFKA_SPECIAL_SHARE_START_OFFSET, /* StartOffset */
+    [8] = KAFKA_SPECIAL_NOT_KNOWN, /* DeliveryCompleteCount */
+    [10] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const read_share_group_state_summary_response_trees[] = {
     &ett_read_share_group_state_summary_response_partition_result,
     &ett_read_share_group_state_summary_response_read_state_summary_result,
@@ -186,6 +194,7 @@ const kafka_message kafka_read_share_group_state_summary_response = {
     .fields = read_share_group_state_summary_response_fields,
     .field_count = array_length(read_share_group_state_summary_response_fields),
     .roles = read_share_group_state_summary_response_roles,
+    .special_sets = read_share_group_state_summary_response_special_sets,
     .qualified_names = read_share_group_state_summary_response_qualified_names,
     .qualified_count = array_length(read_share_group_state_summary_response_qualified_names),
     .trees = read_share_group_state_summary_response_trees,

@@ -50,6 +50,11 @@ static const uint8_t remove_raft_voter_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_CLUSTER_ID, KAFKA_BROKER_ID, KAFKA_NO_ROLE
 };
 
+static const uint8_t remove_raft_voter_request_special_sets[array_length(remove_raft_voter_request_fields)] = {
+    [2] = KAFKA_SPECIAL_BROKER, /* VoterId */
+    [3] = KAFKA_SPECIAL_QUORUM_DIRECTORY, /* VoterDirectoryId */
+};
+
 static int *const remove_raft_voter_request_trees[] = {
     &ett_remove_raft_voter_request,
 };
@@ -74,6 +79,7 @@ const kafka_message kafka_remove_raft_voter_request = {
     .fields = remove_raft_voter_request_fields,
     .field_count = array_length(remove_raft_voter_request_fields),
     .roles = remove_raft_voter_request_roles,
+    .special_sets = remove_raft_voter_request_special_sets,
     .qualified_names = remove_raft_voter_request_qualified_names,
     .qualified_count = array_length(remove_raft_voter_request_qualified_names),
     .trees = remove_raft_voter_request_trees,

@@ -43,6 +43,10 @@ static const uint8_t renew_delegation_token_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_TOKEN_HMAC, KAFKA_TOKEN_RENEW_PERIOD
 };
 
+static const uint8_t renew_delegation_token_request_special_sets[array_length(renew_delegation_token_request_fields)] = {
+    [2] = KAFKA_SPECIAL_BROKER_DEFAULT, /* RenewPeriodMs */
+};
+
 static int *const renew_delegation_token_request_trees[] = {
     &ett_renew_delegation_token_request,
 };
@@ -69,6 +73,7 @@ const kafka_message kafka_renew_delegation_token_request = {
     .fields = renew_delegation_token_request_fields,
     .field_count = array_length(renew_delegation_token_request_fields),
     .roles = renew_delegation_token_request_roles,
+    .special_sets = renew_delegation_token_request_special_sets,
     .qualified_names = renew_delegation_token_request_qualified_names,
     .qualified_count = array_length(renew_delegation_token_request_qualified_names),
     .trees = renew_delegation_token_request_trees,

@@ -50,6 +50,10 @@ static const uint8_t renew_delegation_token_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_TOKEN_EXPIRY_TIME, KAFKA_THROTTLE_TIME
 };
 
+static const uint8_t renew_delegation_token_response_special_sets[array_length(renew_delegation_token_response_fields)] = {
+    [2] = KAFKA_SPECIAL_TIMESTAMP, /* ExpiryTimestampMs */
+};
+
 static int *const renew_delegation_token_response_trees[] = {
     &ett_renew_delegation_token_response,
 };
@@ -76,6 +80,7 @@ const kafka_message kafka_renew_delegation_token_response = {
     .fields = renew_delegation_token_response_fields,
     .field_count = array_length(renew_delegation_token_response_fields),
     .roles = renew_delegation_token_response_roles,
+    .special_sets = renew_delegation_token_response_special_sets,
     .qualified_names = renew_delegation_token_response_qualified_names,
     .qualified_count = array_length(renew_delegation_token_response_qualified_names),
     .trees = renew_delegation_token_response_trees,

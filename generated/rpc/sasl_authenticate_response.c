@@ -58,6 +58,10 @@ static const uint8_t sasl_authenticate_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_SASL_AUTH_BYTES, KAFKA_SESSION_LIFETIME
 };
 
+static const uint8_t sasl_authenticate_response_special_sets[array_length(sasl_authenticate_response_fields)] = {
+    [4] = KAFKA_SPECIAL_SESSION_LIFETIME, /* SessionLifetimeMs */
+};
+
 static int *const sasl_authenticate_response_trees[] = {
     &ett_sasl_authenticate_response,
 };
@@ -86,6 +90,7 @@ const kafka_message kafka_sasl_authenticate_response = {
     .fields = sasl_authenticate_response_fields,
     .field_count = array_length(sasl_authenticate_response_fields),
     .roles = sasl_authenticate_response_roles,
+    .special_sets = sasl_authenticate_response_special_sets,
     .qualified_names = sasl_authenticate_response_qualified_names,
     .qualified_count = array_length(sasl_authenticate_response_qualified_names),
     .trees = sasl_authenticate_response_trees,

@@ -184,6 +184,10 @@ static const uint8_t share_acknowledge_request_roles[] = {
     KAFKA_GROUP_ID, KAFKA_MEMBER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t share_acknowledge_request_special_sets[array_length(share_acknowledge_request_fields)] = {
+    [10] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const share_acknowledge_request_trees[] = {
     &ett_share_acknowledge_request_acknowledgement_batch,
     &ett_share_acknowledge_request_acknowledge_partition,
@@ -220,6 +224,7 @@ const kafka_message kafka_share_acknowledge_request = {
     .fields = share_acknowledge_request_fields,
     .field_count = array_length(share_acknowledge_request_fields),
     .roles = share_acknowledge_request_roles,
+    .special_sets = share_acknowledge_request_special_sets,
     .qualified_names = share_acknowledge_request_qualified_names,
     .qualified_count = array_length(share_acknowledge_request_qualified_names),
     .trees = share_acknowledge_request_trees,

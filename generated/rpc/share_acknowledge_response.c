@@ -234,6 +234,14 @@ static const uint8_t share_acknowledge_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t share_acknowledge_response_special_sets[array_length(share_acknowledge_response_fields)] = {
+    [1] = KAFKA_SPECIAL_CURRENT_LEADER, /* LeaderId */
+    [2] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [9] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [12] = KAFKA_SPECIAL_BROKER, /* NodeId */
+    [14] = KAFKA_SPECIAL_PORT, /* Port */
+};
+
 static int *const share_acknowledge_response_trees[] = {
     &ett_share_acknowledge_response_leader_id_and_epoch,
     &ett_share_acknowledge_response_partition_data,
@@ -283,6 +291,7 @@ const kafka_message kafka_share_acknowledge_response = {
     .fields = share_acknowledge_response_fields,
     .field_count = array_length(share_acknowledge_response_fields),
     .roles = share_acknowledge_response_roles,
+    .special_sets = share_acknowledge_response_special_sets,
     .qualified_names = share_acknowledge_response_qualified_names,
     .qualified_count = array_length(share_acknowledge_response_qualified_names),
     .trees = share_acknowledge_response_trees,

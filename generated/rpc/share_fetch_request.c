@@ -285,6 +285,13 @@ static const uint8_t share_fetch_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t share_fetch_request_special_sets[array_length(share_fetch_request_fields)] = {
+    [8] = KAFKA_SPECIAL_SHARE_SIZE_LIMIT, /* PartitionMaxBytes */
+    [11] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [14] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [22] = KAFKA_SPECIAL_SIZE_LIMIT, /* MaxBytes */
+};
+
 static int *const share_fetch_request_trees[] = {
     &ett_share_fetch_request_acknowledgement_batch,
     &ett_share_fetch_request_fetch_partition,
@@ -327,6 +334,7 @@ const kafka_message kafka_share_fetch_request = {
     .fields = share_fetch_request_fields,
     .field_count = array_length(share_fetch_request_fields),
     .roles = share_fetch_request_roles,
+    .special_sets = share_fetch_request_special_sets,
     .qualified_names = share_fetch_request_qualified_names,
     .qualified_count = array_length(share_fetch_request_qualified_names),
     .trees = share_fetch_request_trees,

@@ -308,6 +308,14 @@ static const uint8_t share_fetch_response_roles[] = {
     KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t share_fetch_response_special_sets[array_length(share_fetch_response_fields)] = {
+    [1] = KAFKA_SPECIAL_CURRENT_LEADER, /* LeaderId */
+    [2] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [17] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [20] = KAFKA_SPECIAL_BROKER, /* NodeId */
+    [22] = KAFKA_SPECIAL_PORT, /* Port */
+};
+
 static int *const share_fetch_response_trees[] = {
     &ett_share_fetch_response_leader_id_and_epoch,
     &ett_share_fetch_response_acquired_records,
@@ -365,6 +373,7 @@ const kafka_message kafka_share_fetch_response = {
     .fields = share_fetch_response_fields,
     .field_count = array_length(share_fetch_response_fields),
     .roles = share_fetch_response_roles,
+    .special_sets = share_fetch_response_special_sets,
     .qualified_names = share_fetch_response_qualified_names,
     .qualified_count = array_length(share_fetch_response_qualified_names),
     .trees = share_fetch_response_trees,

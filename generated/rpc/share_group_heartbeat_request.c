@@ -68,6 +68,12 @@ static const uint8_t share_group_heartbeat_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_MEMBER_ID, KAFKA_MEMBER_EPOCH, KAFKA_RACK, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME
 };
 
+static const uint8_t share_group_heartbeat_request_special_sets[array_length(share_group_heartbeat_request_fields)] = {
+    [4] = KAFKA_SPECIAL_NONE_OR_UNCHANGED, /* RackId */
+    [5] = KAFKA_SPECIAL_UNCHANGED, /* SubscribedTopicNames */
+    [6] = KAFKA_SPECIAL_UNCHANGED, /* SubscribedTopicNames */
+};
+
 static int *const share_group_heartbeat_request_trees[] = {
     &ett_share_group_heartbeat_request,
 };
@@ -96,6 +102,7 @@ const kafka_message kafka_share_group_heartbeat_request = {
     .fields = share_group_heartbeat_request_fields,
     .field_count = array_length(share_group_heartbeat_request_fields),
     .roles = share_group_heartbeat_request_roles,
+    .special_sets = share_group_heartbeat_request_special_sets,
     .qualified_names = share_group_heartbeat_request_qualified_names,
     .qualified_count = array_length(share_group_heartbeat_request_qualified_names),
     .trees = share_group_heartbeat_request_trees,

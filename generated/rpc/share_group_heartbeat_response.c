@@ -146,6 +146,12 @@ static const uint8_t share_group_heartbeat_response_roles[] = {
     KAFKA_NO_ROLE
 };
 
+static const uint8_t share_group_heartbeat_response_special_sets[array_length(share_group_heartbeat_response_fields)] = {
+    [2] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [10] = KAFKA_SPECIAL_MEMBER_EPOCH, /* MemberEpoch */
+    [12] = KAFKA_SPECIAL_UNCHANGED, /* Assignment */
+};
+
 static int *const share_group_heartbeat_response_trees[] = {
     &ett_share_group_heartbeat_response_topic_partitions,
     &ett_share_group_heartbeat_response_assignment,
@@ -181,6 +187,7 @@ const kafka_message kafka_share_group_heartbeat_response = {
     .fields = share_group_heartbeat_response_fields,
     .field_count = array_length(share_group_heartbeat_response_fields),
     .roles = share_group_heartbeat_response_roles,
+    .special_sets = share_group_heartbeat_response_special_sets,
     .qualified_names = share_group_heartbeat_response_qualified_names,
     .qualified_count = array_length(share_group_heartbeat_response_qualified_names),
     .trees = share_group_heartbeat_response_trees,

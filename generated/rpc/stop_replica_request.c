@@ -241,6 +241,12 @@ static const uint8_t stop_replica_request_roles[] = {
     KAFKA_BROKER_EPOCH, KAFKA_DELETE_PARTITIONS, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t stop_replica_request_special_sets[array_length(stop_replica_request_fields)] = {
+    [10] = KAFKA_SPECIAL_LEADER_EPOCH, /* LeaderEpoch */
+    [15] = KAFKA_SPECIAL_CONTROLLER, /* ControllerId */
+    [18] = KAFKA_SPECIAL_NOT_KNOWN, /* BrokerEpoch */
+};
+
 static int *const stop_replica_request_trees[] = {
     &ett_stop_replica_request_stop_replica_partition_v0,
     &ett_stop_replica_request_stop_replica_topic_v1,
@@ -289,6 +295,7 @@ const kafka_message kafka_stop_replica_request = {
     .fields = stop_replica_request_fields,
     .field_count = array_length(stop_replica_request_fields),
     .roles = stop_replica_request_roles,
+    .special_sets = stop_replica_request_special_sets,
     .qualified_names = stop_replica_request_qualified_names,
     .qualified_count = array_length(stop_replica_request_qualified_names),
     .trees = stop_replica_request_trees,

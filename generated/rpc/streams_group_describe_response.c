@@ -817,6 +817,14 @@ static const uint8_t streams_group_describe_response_roles[] = {
     KAFKA_GROUP_OPERATIONS, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };
 
+static const uint8_t streams_group_describe_response_special_sets[array_length(streams_group_describe_response_fields)] = {
+    [6] = KAFKA_SPECIAL_STREAMS_PARTITIONS, /* Partitions */
+    [7] = KAFKA_SPECIAL_STREAMS_REPLICATION, /* ReplicationFactor */
+    [20] = KAFKA_SPECIAL_PORT, /* Port */
+    [24] = KAFKA_SPECIAL_OFFSET, /* Offset */
+    [34] = KAFKA_SPECIAL_MEMBER_EPOCH, /* MemberEpoch */
+};
+
 static int *const streams_group_describe_response_trees[] = {
     &ett_streams_group_describe_response_key_value,
     &ett_streams_group_describe_response_topic_info,
@@ -899,6 +907,7 @@ const kafka_message kafka_streams_group_describe_response = {
     .fields = streams_group_describe_response_fields,
     .field_count = array_length(streams_group_describe_response_fields),
     .roles = streams_group_describe_response_roles,
+    .special_sets = streams_group_describe_response_special_sets,
     .qualified_names = streams_group_describe_response_qualified_names,
     .qualified_count = array_length(streams_group_describe_response_qualified_names),
     .trees = streams_group_describe_response_trees,

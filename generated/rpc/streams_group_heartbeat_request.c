@@ -537,6 +537,26 @@ static const uint8_t streams_group_heartbeat_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t streams_group_heartbeat_request_special_sets[array_length(streams_group_heartbeat_request_fields)] = {
+    [6] = KAFKA_SPECIAL_STREAMS_PARTITIONS, /* Partitions */
+    [7] = KAFKA_SPECIAL_STREAMS_REPLICATION, /* ReplicationFactor */
+    [34] = KAFKA_SPECIAL_PORT, /* Port */
+    [38] = KAFKA_SPECIAL_OFFSET, /* Offset */
+    [42] = KAFKA_SPECIAL_NONE, /* EndpointInformationEpoch */
+    [43] = KAFKA_SPECIAL_NONE_OR_UNCHANGED, /* InstanceId */
+    [44] = KAFKA_SPECIAL_NONE_OR_UNCHANGED, /* RackId */
+    [45] = KAFKA_SPECIAL_UNCHANGED, /* RebalanceTimeoutMs */
+    [46] = KAFKA_SPECIAL_TOPOLOGY, /* Topology */
+    [47] = KAFKA_SPECIAL_UNCHANGED, /* ActiveTasks */
+    [48] = KAFKA_SPECIAL_UNCHANGED, /* StandbyTasks */
+    [49] = KAFKA_SPECIAL_UNCHANGED, /* WarmupTasks */
+    [50] = KAFKA_SPECIAL_UNCHANGED, /* ProcessId */
+    [51] = KAFKA_SPECIAL_NONE_OR_UNCHANGED, /* UserEndpoint */
+    [52] = KAFKA_SPECIAL_UNCHANGED, /* ClientTags */
+    [53] = KAFKA_SPECIAL_UNCHANGED, /* TaskOffsets */
+    [54] = KAFKA_SPECIAL_UNCHANGED, /* TaskEndOffsets */
+};
+
 static int *const streams_group_heartbeat_request_trees[] = {
     &ett_streams_group_heartbeat_request_key_value,
     &ett_streams_group_heartbeat_request_topic_info,
@@ -591,6 +611,7 @@ const kafka_message kafka_streams_group_heartbeat_request = {
     .fields = streams_group_heartbeat_request_fields,
     .field_count = array_length(streams_group_heartbeat_request_fields),
     .roles = streams_group_heartbeat_request_roles,
+    .special_sets = streams_group_heartbeat_request_special_sets,
     .qualified_names = streams_group_heartbeat_request_qualified_names,
     .qualified_count = array_length(streams_group_heartbeat_request_qualified_names),
     .trees = streams_group_heartbeat_request_trees,

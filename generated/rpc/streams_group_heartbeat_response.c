@@ -339,6 +339,17 @@ static const uint8_t streams_group_heartbeat_response_roles[] = {
     KAFKA_NO_ROLE
 };
 
+static const uint8_t streams_group_heartbeat_response_special_sets[array_length(streams_group_heartbeat_response_fields)] = {
+    [9] = KAFKA_SPECIAL_PORT, /* Port */
+    [22] = KAFKA_SPECIAL_MEMBER_EPOCH, /* MemberEpoch */
+    [26] = KAFKA_SPECIAL_RECOVERY_LAG, /* AcceptableRecoveryLag */
+    [28] = KAFKA_SPECIAL_UNCHANGED, /* ActiveTasks */
+    [29] = KAFKA_SPECIAL_UNCHANGED, /* StandbyTasks */
+    [30] = KAFKA_SPECIAL_UNCHANGED, /* WarmupTasks */
+    [32] = KAFKA_SPECIAL_NONE, /* EndpointInformationEpoch */
+    [33] = KAFKA_SPECIAL_UNCHANGED, /* PartitionsByUserEndpoint */
+};
+
 static int *const streams_group_heartbeat_response_trees[] = {
     &ett_streams_group_heartbeat_response_status_entry,
     &ett_streams_group_heartbeat_response_task_ids,
@@ -386,6 +397,7 @@ const kafka_message kafka_streams_group_heartbeat_response = {
     .fields = streams_group_heartbeat_response_fields,
     .field_count = array_length(streams_group_heartbeat_response_fields),
     .roles = streams_group_heartbeat_response_roles,
+    .special_sets = streams_group_heartbeat_response_special_sets,
     .qualified_names = streams_group_heartbeat_response_qualified_names,
     .qualified_count = array_length(streams_group_heartbeat_response_qualified_names),
     .trees = streams_group_heartbeat_response_trees,

@@ -115,6 +115,10 @@ static const uint8_t sync_group_request_roles[] = {
     KAFKA_MEMBER_ID, KAFKA_GROUP_INSTANCE_ID, KAFKA_PROTOCOL_TYPE, KAFKA_PROTOCOL_NAME, KAFKA_NO_ROLE
 };
 
+static const uint8_t sync_group_request_special_sets[array_length(sync_group_request_fields)] = {
+    [5] = KAFKA_SPECIAL_GENERATION, /* GenerationId */
+};
+
 static int *const sync_group_request_trees[] = {
     &ett_sync_group_request_assignment,
     &ett_sync_group_request,
@@ -148,6 +152,7 @@ const kafka_message kafka_sync_group_request = {
     .fields = sync_group_request_fields,
     .field_count = array_length(sync_group_request_fields),
     .roles = sync_group_request_roles,
+    .special_sets = sync_group_request_special_sets,
     .qualified_names = sync_group_request_qualified_names,
     .qualified_count = array_length(sync_group_request_qualified_names),
     .trees = sync_group_request_trees,

@@ -180,6 +180,15 @@ static const uint8_t txn_offset_commit_request_roles[] = {
     KAFKA_NO_ROLE
 };
 
+static const uint8_t txn_offset_commit_request_special_sets[array_length(txn_offset_commit_request_fields)] = {
+    [3] = KAFKA_SPECIAL_OFFSET, /* CommittedOffset */
+    [4] = KAFKA_SPECIAL_NOT_KNOWN, /* CommittedLeaderEpoch */
+    [8] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [12] = KAFKA_SPECIAL_PRODUCER_ID, /* ProducerId */
+    [13] = KAFKA_SPECIAL_NONE, /* ProducerEpoch */
+    [14] = KAFKA_SPECIAL_GENERATION, /* GenerationIdOrMemberEpoch */
+};
+
 static int *const txn_offset_commit_request_trees[] = {
     &ett_txn_offset_commit_request_partition,
     &ett_txn_offset_commit_request_topic,
@@ -221,6 +230,7 @@ const kafka_message kafka_txn_offset_commit_request = {
     .fields = txn_offset_commit_request_fields,
     .field_count = array_length(txn_offset_commit_request_fields),
     .roles = txn_offset_commit_request_roles,
+    .special_sets = txn_offset_commit_request_special_sets,
     .qualified_names = txn_offset_commit_request_qualified_names,
     .qualified_count = array_length(txn_offset_commit_request_qualified_names),
     .trees = txn_offset_commit_request_trees,

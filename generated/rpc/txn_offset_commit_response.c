@@ -122,6 +122,10 @@ static const uint8_t txn_offset_commit_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };
 
+static const uint8_t txn_offset_commit_response_special_sets[array_length(txn_offset_commit_response_fields)] = {
+    [6] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const txn_offset_commit_response_trees[] = {
     &ett_txn_offset_commit_response_partition,
     &ett_txn_offset_commit_response_topic,
@@ -156,6 +160,7 @@ const kafka_message kafka_txn_offset_commit_response = {
     .fields = txn_offset_commit_response_fields,
     .field_count = array_length(txn_offset_commit_response_fields),
     .roles = txn_offset_commit_response_roles,
+    .special_sets = txn_offset_commit_response_special_sets,
     .qualified_names = txn_offset_commit_response_qualified_names,
     .qualified_count = array_length(txn_offset_commit_response_qualified_names),
     .trees = txn_offset_commit_response_trees,

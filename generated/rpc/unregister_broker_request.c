@@ -36,6 +36,10 @@ static const uint8_t unregister_broker_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_BROKER_ID
 };
 
+static const uint8_t unregister_broker_request_special_sets[array_length(unregister_broker_request_fields)] = {
+    [1] = KAFKA_SPECIAL_BROKER, /* BrokerId */
+};
+
 static int *const unregister_broker_request_trees[] = {
     &ett_unregister_broker_request,
 };
@@ -59,6 +63,7 @@ const kafka_message kafka_unregister_broker_request = {
     .fields = unregister_broker_request_fields,
     .field_count = array_length(unregister_broker_request_fields),
     .roles = unregister_broker_request_roles,
+    .special_sets = unregister_broker_request_special_sets,
     .qualified_names = unregister_broker_request_qualified_names,
     .qualified_count = array_length(unregister_broker_request_qualified_names),
     .trees = unregister_broker_request_trees,

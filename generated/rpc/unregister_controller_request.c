@@ -36,6 +36,10 @@ static const uint8_t unregister_controller_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_BROKER_ID
 };
 
+static const uint8_t unregister_controller_request_special_sets[array_length(unregister_controller_request_fields)] = {
+    [1] = KAFKA_SPECIAL_CONTROLLER, /* ControllerId */
+};
+
 static int *const unregister_controller_request_trees[] = {
     &ett_unregister_controller_request,
 };
@@ -59,6 +63,7 @@ const kafka_message kafka_unregister_controller_request = {
     .fields = unregister_controller_request_fields,
     .field_count = array_length(unregister_controller_request_fields),
     .roles = unregister_controller_request_roles,
+    .special_sets = unregister_controller_request_special_sets,
     .qualified_names = unregister_controller_request_qualified_names,
     .qualified_count = array_length(unregister_controller_request_qualified_names),
     .trees = unregister_controller_request_trees,

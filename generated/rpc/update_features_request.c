@@ -103,6 +103,10 @@ static const uint8_t update_features_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_VALIDATE_ONLY
 };
 
+static const uint8_t update_features_request_special_sets[array_length(update_features_request_fields)] = {
+    [3] = KAFKA_SPECIAL_FEATURE_LEVEL, /* MaxVersionLevel */
+};
+
 static int *const update_features_request_trees[] = {
     &ett_update_features_request_feature_update_key,
     &ett_update_features_request,
@@ -128,6 +132,7 @@ const kafka_message kafka_update_features_request = {
     .fields = update_features_request_fields,
     .field_count = array_length(update_features_request_fields),
     .roles = update_features_request_roles,
+    .special_sets = update_features_request_special_sets,
     .qualified_names = update_features_request_qualified_names,
     .qualified_count = array_length(update_features_request_qualified_names),
     .trees = update_features_request_trees,

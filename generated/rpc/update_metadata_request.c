@@ -358,6 +358,17 @@ static const uint8_t update_metadata_request_roles[] = {
     KAFKA_CONTROLLER_EPOCH, KAFKA_BROKER_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t update_metadata_request_special_sets[array_length(update_metadata_request_fields)] = {
+    [5] = KAFKA_SPECIAL_LEADER, /* Leader */
+    [6] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [16] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+    [19] = KAFKA_SPECIAL_PORT, /* Port */
+    [24] = KAFKA_SPECIAL_BROKER, /* Id */
+    [26] = KAFKA_SPECIAL_PORT, /* V0Port */
+    [29] = KAFKA_SPECIAL_CONTROLLER, /* ControllerId */
+    [33] = KAFKA_SPECIAL_NOT_KNOWN, /* BrokerEpoch */
+};
+
 static int *const update_metadata_request_trees[] = {
     &ett_update_metadata_request_update_metadata_partition_state,
     &ett_update_metadata_request_update_metadata_topic_state,
@@ -434,6 +445,7 @@ const kafka_message kafka_update_metadata_request = {
     .fields = update_metadata_request_fields,
     .field_count = array_length(update_metadata_request_fields),
     .roles = update_metadata_request_roles,
+    .special_sets = update_metadata_request_special_sets,
     .qualified_names = update_metadata_request_qualified_names,
     .qualified_count = array_length(update_metadata_request_qualified_names),
     .trees = update_metadata_request_trees,

@@ -140,6 +140,15 @@ static const uint8_t update_raft_voter_request_roles[] = {
     KAFKA_CLUSTER_ID, KAFKA_CURRENT_LEADER_EPOCH, KAFKA_BROKER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t update_raft_voter_request_special_sets[array_length(update_raft_voter_request_fields)] = {
+    [4] = KAFKA_SPECIAL_PORT, /* Port */
+    [5] = KAFKA_SPECIAL_KRAFT_LEVEL, /* MinSupportedVersion */
+    [6] = KAFKA_SPECIAL_KRAFT_LEVEL, /* MaxSupportedVersion */
+    [8] = KAFKA_SPECIAL_NOT_KNOWN, /* CurrentLeaderEpoch */
+    [9] = KAFKA_SPECIAL_BROKER, /* VoterId */
+    [10] = KAFKA_SPECIAL_QUORUM_DIRECTORY, /* VoterDirectoryId */
+};
+
 static int *const update_raft_voter_request_trees[] = {
     &ett_update_raft_voter_request_listener,
     &ett_update_raft_voter_request_kraft_version_feature,
@@ -170,6 +179,7 @@ const kafka_message kafka_update_raft_voter_request = {
     .fields = update_raft_voter_request_fields,
     .field_count = array_length(update_raft_voter_request_fields),
     .roles = update_raft_voter_request_roles,
+    .special_sets = update_raft_voter_request_special_sets,
     .qualified_names = update_raft_voter_request_qualified_names,
     .qualified_count = array_length(update_raft_voter_request_qualified_names),
     .trees = update_raft_voter_request_trees,

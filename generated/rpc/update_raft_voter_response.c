@@ -103,6 +103,12 @@ static const uint8_t update_raft_voter_response_roles[] = {
     KAFKA_NO_ROLE
 };
 
+static const uint8_t update_raft_voter_response_special_sets[array_length(update_raft_voter_response_fields)] = {
+    [1] = KAFKA_SPECIAL_CURRENT_LEADER, /* LeaderId */
+    [2] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [4] = KAFKA_SPECIAL_PORT, /* Port */
+};
+
 static int *const update_raft_voter_response_trees[] = {
     &ett_update_raft_voter_response_current_leader,
     &ett_update_raft_voter_response,
@@ -134,6 +140,7 @@ const kafka_message kafka_update_raft_voter_response = {
     .fields = update_raft_voter_response_fields,
     .field_count = array_length(update_raft_voter_response_fields),
     .roles = update_raft_voter_response_roles,
+    .special_sets = update_raft_voter_response_special_sets,
     .qualified_names = update_raft_voter_response_qualified_names,
     .qualified_count = array_length(update_raft_voter_response_qualified_names),
     .trees = update_raft_voter_response_trees,

@@ -164,6 +164,12 @@ static const uint8_t vote_request_roles[] = {
     KAFKA_CLUSTER_ID, KAFKA_VOTER_ID, KAFKA_NO_ROLE
 };
 
+static const uint8_t vote_request_special_sets[array_length(vote_request_fields)] = {
+    [5] = KAFKA_SPECIAL_QUORUM_DIRECTORY, /* ReplicaDirectoryId */
+    [6] = KAFKA_SPECIAL_QUORUM_DIRECTORY, /* VoterDirectoryId */
+    [14] = KAFKA_SPECIAL_NOT_GIVEN, /* VoterId */
+};
+
 static int *const vote_request_trees[] = {
     &ett_vote_request_partition_data,
     &ett_vote_request_topic_data,
@@ -195,6 +201,7 @@ const kafka_message kafka_vote_request = {
     .fields = vote_request_fields,
     .field_count = array_length(vote_request_fields),
     .roles = vote_request_roles,
+    .special_sets = vote_request_special_sets,
     .qualified_names = vote_request_qualified_names,
     .qualified_count = array_length(vote_request_qualified_names),
     .trees = vote_request_trees,

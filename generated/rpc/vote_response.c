@@ -190,6 +190,13 @@ static const uint8_t vote_response_roles[] = {
     KAFKA_PORT, KAFKA_ERROR_CODE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t vote_response_special_sets[array_length(vote_response_fields)] = {
+    [4] = KAFKA_SPECIAL_CURRENT_LEADER, /* LeaderId */
+    [5] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [11] = KAFKA_SPECIAL_BROKER, /* NodeId */
+    [13] = KAFKA_SPECIAL_PORT, /* Port */
+};
+
 static int *const vote_response_trees[] = {
     &ett_vote_response_partition_data,
     &ett_vote_response_topic_data,
@@ -226,6 +233,7 @@ const kafka_message kafka_vote_response = {
     .fields = vote_response_fields,
     .field_count = array_length(vote_response_fields),
     .roles = vote_response_roles,
+    .special_sets = vote_response_special_sets,
     .qualified_names = vote_response_qualified_names,
     .qualified_count = array_length(vote_response_qualified_names),
     .trees = vote_response_trees,

@@ -193,6 +193,14 @@ static const uint8_t write_share_group_state_request_roles[] = {
     KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_NO_ROLE
 };
 
+static const uint8_t write_share_group_state_request_special_sets[array_length(write_share_group_state_request_fields)] = {
+    [8] = KAFKA_SPECIAL_NOT_GIVEN, /* StateEpoch */
+    [9] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */
+    [10] = KAFKA_SPECIAL_UNCHANGED, /* StartOffset */
+    [11] = KAFKA_SPECIAL_NOT_KNOWN, /* DeliveryCompleteCount */
+    [14] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const write_share_group_state_request_trees[] = {
     &ett_write_share_group_state_request_state_batch,
     &ett_write_share_group_state_request_partition_data,
@@ -226,6 +234,7 @@ const kafka_message kafka_write_share_group_state_request = {
     .fields = write_share_group_state_request_fields,
     .field_count = array_length(write_share_group_state_request_fields),
     .roles = write_share_group_state_request_roles,
+    .special_sets = write_share_group_state_request_special_sets,
     .qualified_names = write_share_group_state_request_qualified_names,
     .qualified_count = array_length(write_share_group_state_request_qualified_names),
     .trees = write_share_group_state_request_trees,

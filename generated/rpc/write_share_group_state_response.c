@@ -117,6 +117,10 @@ static const uint8_t write_share_group_state_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t write_share_group_state_response_special_sets[array_length(write_share_group_state_response_fields)] = {
+    [6] = KAFKA_SPECIAL_TOPIC_ID, /* TopicId */
+};
+
 static int *const write_share_group_state_response_trees[] = {
     &ett_write_share_group_state_response_partition_result,
     &ett_write_share_group_state_response_write_state_result,
@@ -155,6 +159,7 @@ const kafka_message kafka_write_share_group_state_response = {
     .fields = write_share_group_state_response_fields,
     .field_count = array_length(write_share_group_state_response_fields),
     .roles = write_share_group_state_response_roles,
+    .special_sets = write_share_group_state_response_special_sets,
     .qualified_names = write_share_group_state_response_qualified_names,
     .qualified_count = array_length(write_share_group_state_response_qualified_names),
     .trees = write_share_group_state_response_trees,

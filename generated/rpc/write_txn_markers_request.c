@@ -141,6 +141,12 @@ static const uint8_t write_txn_markers_request_roles[] = {
     KAFKA_PRODUCER_EPOCH, KAFKA_TRANSACTION_RESULT, KAFKA_NO_ROLE, KAFKA_COORDINATOR_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t write_txn_markers_request_special_sets[array_length(write_txn_markers_request_fields)] = {
+    [6] = KAFKA_SPECIAL_PRODUCER_ID, /* ProducerId */
+    [7] = KAFKA_SPECIAL_NONE, /* ProducerEpoch */
+    [10] = KAFKA_SPECIAL_NONE, /* CoordinatorEpoch */
+};
+
 static int *const write_txn_markers_request_trees[] = {
     &ett_write_txn_markers_request_writable_txn_marker_topic,
     &ett_write_txn_markers_request_writable_txn_marker,
@@ -178,6 +184,7 @@ const kafka_message kafka_write_txn_markers_request = {
     .fields = write_txn_markers_request_fields,
     .field_count = array_length(write_txn_markers_request_fields),
     .roles = write_txn_markers_request_roles,
+    .special_sets = write_txn_markers_request_special_sets,
     .qualified_names = write_txn_markers_request_qualified_names,
     .qualified_count = array_length(write_txn_markers_request_qualified_names),
     .trees = write_txn_markers_request_trees,

@@ -146,6 +146,10 @@ static const uint8_t write_txn_markers_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_PRODUCER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
+static const uint8_t write_txn_markers_response_special_sets[array_length(write_txn_markers_response_fields)] = {
+    [8] = KAFKA_SPECIAL_PRODUCER_ID, /* ProducerId */
+};
+
 static int *const write_txn_markers_response_trees[] = {
     &ett_write_txn_markers_response_writable_txn_marker_partition_result,
     &ett_write_txn_markers_response_writable_txn_marker_topic_result,
@@ -183,6 +187,7 @@ const kafka_message kafka_write_txn_markers_response = {
     .fields = write_txn_markers_response_fields,
     .field_count = array_length(write_txn_markers_response_fields),
     .roles = write_txn_markers_response_roles,
+    .special_sets = write_txn_markers_response_special_sets,
     .qualified_names = write_txn_markers_response_qualified_names,
     .qualified_count = array_length(write_txn_markers_response_qualified_names),
     .trees = write_txn_markers_response_trees,

@@ -24,7 +24,7 @@ emit_headers(writer *w, const message *m)
 }
 
 static void
-emit_constant(writer *w, const message *m, const names *n, bool has_qualified_names)
+emit_constant(writer *w, const message *m, const names *n, bool has_special_values, bool has_qualified_names)
 {
     g_autofree char *valid = versions_initializer(m->valid);
     g_autofree char *flexible = versions_initializer(m->flexible);
@@ -58,6 +58,8 @@ emit_constant(writer *w, const message *m, const names *n, bool has_qualified_na
     writer_line(w, ".fields = %s_fields,", c_name);
     writer_line(w, ".field_count = array_length(%s_fields),", c_name);
     writer_line(w, ".roles = %s_roles,", c_name);
+    if (has_special_values)
+        writer_line(w, ".special_sets = %s_special_sets,", c_name);
     if (has_qualified_names) {
         writer_line(w, ".qualified_names = %s_qualified_names,", c_name);
         writer_line(w, ".qualified_count = array_length(%s_qualified_names),", c_name);
@@ -92,10 +94,10 @@ emit_message(const message *m, const names *n, output *o)
     emit_bits(w, m);
     for (unsigned i = 0; i < parts->len; i++)
         emit_part(w, parts->pdata[i], n);
-    emit_registration(w, m, n);
+    bool has_special_values = emit_registration(w, m, n);
     bool has_qualified_names = emit_qualified_names(w, m);
     emit_headers(w, m);
-    emit_constant(w, m, n, has_qualified_names);
+    emit_constant(w, m, n, has_special_values, has_qualified_names);
 
     output_add(o, file, w);
 }

@@ -17,8 +17,8 @@
 void emit_variables(writer *w, const message *m);
 /** The constants that tell the reader about the bit fields of a message. */
 void emit_bits(writer *w, const message *m);
-/** The arrays with which a message's fields and trees are registered. */
-void emit_registration(writer *w, const message *m, const names *n);
+/** The arrays with which a message's fields and trees are registered. True if some fields have special values. */
+bool emit_registration(writer *w, const message *m, const names *n);
 /** The qualified names of the fields that are registered under another name. False if there are none. */
 bool emit_qualified_names(writer *w, const message *m);
 
@@ -35,6 +35,14 @@ void emit_decisions(writer *w, const names *n);
 /* index.c */
 /** messages.h, index.c, values.c */
 void emit_index(const model *m, const names *n, output *o);
+
+/* special_sets.c */
+/** KAFKA_SPECIAL_LEADER, for the caller to free. */
+char *special_set_constant(const struct special_set *set);
+/** The enumeration of these constants. */
+void emit_special_set_constants(writer *w, const names *n);
+/** The table kafka_special_sets. */
+void emit_special_sets(writer *w, const names *n);
 
 /* contents.c */
 /** contents.c */

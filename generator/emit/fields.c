@@ -96,9 +96,19 @@ add_role(GPtrArray *roles, const char *role_name)
     g_ptr_array_add(roles, role_constant(role_name));
 }
 
-/* Adds the role of each item to `roles`. */
+/* Gives the item at `index` the special values of its field. */
 static void
-emit_field_items(writer *w, const field *f, const names *n, GPtrArray *roles)
+add_special_set(writer *special_sets, const field *f, unsigned index)
+{
+    g_autofree char *constant = f->special_set ? special_set_constant(f->special_set) : NULL;
+
+    if (constant)
+        writer_line(special_sets, "    [%u] = %s, /* %s */", index, constant, f->name);
+}
+
+/* Adds the role of each item to `roles`, and its special values to `special_sets`. */
+static void
+emit_field_items(writer *w, const field *f, const names *n, GPtrArray *roles, writer *special_sets)
 {
     if (f->array) {
         bool elements = field_has_elements(f);
@@ -108,10 +118,12 @@ emit_field_items(writer *w, const field *f, const names *n, GPtrArray *roles)
         emit_item(w, c_name, f->label, filter, counted ? "FT_INT32" : "FT_NONE",
                   counted ? "BASE_DEC|BASE_UNIT_STRING" : "BASE_NONE", counted ? "UNS(&kafka_units_elements)" : NULL, 0,
                   f->blurb);
+        add_special_set(special_sets, f, roles->len);
         add_role(roles, elements ? NULL : f->role);
     }
     if (!f->array || field_has_elements(f)) {
         emit_simple_item(w, f, n);
+        add_special_set(special_sets, f, roles->len);
         add_role(roles, f->role);
     }
     for (unsigned i = 0; f->bits && i < f->bits->len; i++) {
@@ -144,12 +156,13 @@ emit_roles_of(writer *w, const message *m, GPtrArray *roles)
     writer_blank(w);
 }
 
-void
+bool
 emit_registration(writer *w, const message *m, const names *n)
 {
     g_autoptr(GPtrArray) parts = message_parts(m);
     g_autoptr(GPtrArray) fields = message_items(m);
     g_autoptr(GPtrArray) roles = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(writer) special_sets = writer_new();
 
     writer_line(w, "static hf_register_info %s_fields[] = {", m->c_name);
     writer_indent(w);
@@ -160,13 +173,19 @@ emit_registration(writer *w, const message *m, const names *n)
         if (part_is_element(parts->pdata[i]))
             emit_element_item(w, ((const part *)parts->pdata[i])->structure, roles);
         for (unsigned j = 0; j < items->len; j++)
-            emit_field_items(w, items->pdata[j], n, roles);
+            emit_field_items(w, items->pdata[j], n, roles, special_sets);
     }
     writer_outdent(w);
     writer_line(w, "};");
     writer_blank(w);
 
     emit_roles_of(w, m, roles);
+    bool has_special_values = *writer_text(special_sets) != '\0';
+    if (has_special_values) {
+        writer_line(w, "static const uint8_t %s_special_sets[array_length(%s_fields)] = {", m->c_name, m->c_name);
+        writer_line(w, "%s};", writer_text(special_sets));
+        writer_blank(w);
+    }
     writer_line(w, "static int *const %s_trees[] = {", m->c_name);
     for (unsigned i = 0; i < parts->len; i++)
         writer_line(w, "    &ett_%s,", ((const part *)parts->pdata[i])->c_name);
@@ -177,6 +196,7 @@ emit_registration(writer *w, const message *m, const names *n)
     }
     writer_line(w, "};");
     writer_blank(w);
+    return has_special_values;
 }
 
 /* A row of the table, unless `filter` is NULL. The first row opens the table. */

@@ -85,6 +85,7 @@ messages_header(const GPtrArray *messages, const names *n)
     writer_line(w, "#include \"types/arrays.h\"");
     writer_line(w, "#include \"types/labels.h\"");
     writer_line(w, "#include \"types/numbers.h\"");
+    writer_line(w, "#include \"types/special_values.h\"");
     writer_line(w, "#include \"types/strings.h\"");
     writer_line(w, "#include \"types/tagged_fields.h\"");
     writer_blank(w);
@@ -110,6 +111,7 @@ messages_header(const GPtrArray *messages, const names *n)
         writer_blank(w);
     for (unsigned i = 0; i < n->enums->len; i++)
         writer_line(w, "extern value_string_ext kafka_%s_values;", ((const value_set *)n->enums->pdata[i])->name);
+    emit_special_set_constants(w, n);
     if (n->errors->len > 0) {
         writer_blank(w);
         writer_line(w, "/** The expert info for an error code other than 0, by its kind: \"errors\" in names.json. */");
@@ -315,6 +317,7 @@ values_source(const GPtrArray *requests, const names *n)
         g_free(name);
     }
     emit_api_values(w, requests);
+    emit_special_sets(w, n);
     emit_error_kinds(w, n);
     return w;
 }

@@ -6,6 +6,7 @@
 
 #include "reference.h"
 
+#include "names/special_values.h"
 #include "part.h"
 #include "sample.h"
 
@@ -50,6 +51,24 @@ add_bits(GString *line, const field *f)
     }
 }
 
+/* Adds the special values of a field, by number. Those that depend on a string have it in front: "kraft.version 1". */
+static void
+add_special_values(GString *line, const special_set *set)
+{
+    for (unsigned i = 0; i < set->values->len; i++) {
+        const special_value *value = &g_array_index(set->values, special_value, i);
+        g_autofree char *key = value->is_null
+                                   ? g_strdup("null")
+                                   : g_strdup_printf("%s%s%" G_GINT64_FORMAT, value->condition ? value->condition : "",
+                                                     value->condition ? " " : "", value->number);
+        g_autofree char *quoted_key = writer_json_string(key);
+        g_autofree char *quoted_name = writer_json_string(value->name);
+        g_string_append_printf(line, "%s%s: %s%s", i ? ", " : ", \"special_values\": {", quoted_key, quoted_name,
+                               i + 1 < set->values->len ? "" : "}");
+    }
+    add_text(line, "exempt", set->exemption);
+}
+
 /* Writes one line for each field, after `head`. A struct is referred to by its name. */
 static void
 emit_fields(writer *w, const char *head, const GPtrArray *fields, const char *tail)
@@ -69,6 +88,9 @@ emit_fields(writer *w, const char *head, const GPtrArray *fields, const char *ta
         add_text(line, "default", f->default_value);
         add_text(line, "length", length_name(f->length));
         add_text(line, "filter", f->filter);
+        add_text(line, "format", f->format);
+        if (f->special_set)
+            add_special_values(line, f->special_set);
         add_bits(line, f);
         writer_line(w, "%s}%s", line->str, i + 1 < fields->len ? "," : "");
     }

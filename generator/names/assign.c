@@ -8,6 +8,7 @@
 #include "check.h"
 #include "private_fields.h"
 #include "qualified.h"
+#include "special_values.h"
 
 #include <string.h>
 
@@ -331,6 +332,7 @@ name_field(const context *c, field *f, const char *c_owner, const char *filter_o
     if (c->baseline)
         limit_attributes(c, f, found);
     set_role_and_format(c, f, found[ATTRIBUTE_ROLE], found[ATTRIBUTE_FORMAT]);
+    f->special_set = special_set_of(c->names, f, c->message->is_private ? NULL : key);
     const alias *shared = found[ATTRIBUTE_FILTER] || !f->role ? NULL : alias_of(c, f);
     const char *given = shared ? shared->filter : found[ATTRIBUTE_FILTER];
     g_autofree char *exact = g_strconcat(filter_owner, ".", snake, NULL);

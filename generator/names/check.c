@@ -5,6 +5,7 @@
  */
 
 #include "check.h"
+#include "special_values.h"
 
 #include <string.h>
 
@@ -128,6 +129,7 @@ names_check(const names *n, diag *d)
     }
     for (unsigned i = 0; i < n->aliases->len; i++)
         check_alias(n, d, n->aliases->pdata[i]);
+    special_sets_check(n, d);
     names_check_decisions(n, d);
     for (unsigned i = 0; i < n->errors->len; i++)
         check_error_kind(n, d, n->errors->pdata[i]);
@@ -157,6 +159,7 @@ void
 names_check_used(const names *n, diag *d)
 {
     check_used(d, n->fields, "field");
+    check_used(d, n->special_fields, "field");
     check_used(d, n->structs, "struct");
     check_used(d, n->messages, "message");
     check_used(d, n->glossary, "field or message");

@@ -5,6 +5,7 @@
  */
 
 #include "names.h"
+#include "special_values.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -104,6 +105,9 @@ names_new(void)
     n->info = g_ptr_array_new_with_free_func(free_info_part);
     n->decisions = g_ptr_array_new_with_free_func(free_decision);
     n->errors = g_ptr_array_new_with_free_func(value_set_free);
+    n->special_sets = g_ptr_array_new_with_free_func(special_set_free);
+    n->special_roles = new_table(free_entry);
+    n->special_fields = new_table(free_entry);
     n->fields = new_table(free_entry);
     n->structs = new_table(free_entry);
     n->messages = new_table(free_entry);
@@ -125,6 +129,9 @@ names_free(names *n)
     g_ptr_array_unref(n->info);
     g_ptr_array_unref(n->decisions);
     g_ptr_array_unref(n->errors);
+    g_ptr_array_unref(n->special_sets);
+    g_hash_table_unref(n->special_roles);
+    g_hash_table_unref(n->special_fields);
     g_hash_table_unref(n->fields);
     g_hash_table_unref(n->structs);
     g_hash_table_unref(n->messages);

@@ -83,6 +83,7 @@ typedef struct {
         bool given;
         char *text;                     /* NULL: null, which overrides what less specific keys say */
     } attributes[ATTRIBUTES];
+    const struct special_set *special_set;      /* only in `special_roles` and `special_fields` */
 } entry;
 
 typedef struct {
@@ -95,7 +96,10 @@ typedef struct {
     GPtrArray *info;                    /* info_part*, as in the file */
     GPtrArray *decisions;               /* decision*, as in the file */
     GPtrArray *errors;                  /* value_set*, as in the file: the kinds of errors */
+    GPtrArray *special_sets;            /* special_set*, as in the file */
     /* key -> entry* */
+    GHashTable *special_roles;          /* the roles and the fields that have special values */
+    GHashTable *special_fields;
     GHashTable *fields;                 /* role, format, filter */
     GHashTable *structs;                /* Message.Struct: the last part of its filter */
     GHashTable *messages;               /* filter, label */

@@ -8,6 +8,7 @@
 #include "check.h"
 #include "schema/members.h"
 #include "schema/source.h"
+#include "special_values.h"
 
 #include <string.h>
 
@@ -201,6 +202,13 @@ read_bits(names *n, cursor *c, const char *name)
 }
 
 static void
+read_special_set(names *n, cursor *c, const char *name)
+{
+    if (check_snake(c, name, name))
+        special_set_read(n, c, name);
+}
+
+static void
 read_choice(decision *d, cursor *c, const char *value)
 {
     const char *role_name = read_string(c, value);
@@ -299,6 +307,7 @@ read_names_member(names *n, cursor *c, const char *name)
     } parts[] = {
         { "words", read_word },         { "roles", read_role },   { "decisions", read_decision },
         { "enums", read_enum },         { "bits", read_bits },    { "fields", read_field },
+        { "special_values", read_special_set },
         { "structs", read_struct },     { "messages", read_message },
         { "info", read_info_part },       { "errors", read_error_kind },
     };

@@ -11,6 +11,7 @@
 /* The generator's headers come last, because its types have names that parameters in the plugin's headers have. */
 #include "compile.h"
 #include "emit/traits.h"
+#include "names/special_values.h"
 
 static const struct {
     ftenum_t type;
@@ -37,8 +38,8 @@ static const kafka_named_format no_format = { NULL, BASE_NONE, NULL };
 
 typedef struct {
     const names *names;
-    wmem_array_t *fields, *roles, *qualified, *trees, *headers; /* the tables of kafka_message */
-    GHashTable *programs;                                       /* structure -> kafka_program */
+    wmem_array_t *fields, *roles, *special_sets, *qualified, *trees, *headers; /* the tables of kafka_message */
+    GHashTable *programs;                                                      /* structure -> kafka_program */
 } compiler;
 
 static const char *
@@ -80,16 +81,18 @@ format_of(const field *f)
 
 static int *
 add_item(compiler *c, const char *label, const char *filter, ftenum_t type, kafka_named_format format,
-         const char *blurb, kafka_role meaning)
+         const char *blurb, kafka_role meaning, const special_set *special)
 {
     hf_register_info item = {
         new_id(),
         { keep(label), keep(filter), type, format.display, format.strings, 0, keep(blurb), HFILL },
     };
     uint8_t role_byte = (uint8_t)meaning;
+    uint8_t special_place = special ? kafka_special_set_named(special->name) : 0;
 
     wmem_array_append_one(c->fields, item);
     wmem_array_append_one(c->roles, role_byte);
+    wmem_array_append_one(c->special_sets, special_place);
     return item.p_id;
 }
 
@@ -109,11 +112,12 @@ add_items(compiler *c, const field *f, kafka_step *step, const kafka_struct *own
 
     if (f->array) {
         step->hf = add_item(c, f->label, has_elements ? f->count_filter : f->filter, FT_INT32, count, f->blurb,
-                            has_elements ? KAFKA_NO_ROLE : step->role);
+                            has_elements ? KAFKA_NO_ROLE : step->role, f->special_set);
         qualify(c, step->hf, owner, has_elements ? f->qualified_count_filter : f->qualified_filter);
     }
     if (!f->array || has_elements) {
-        const int *hf = add_item(c, f->label, f->filter, types[f->kind].type, format_of(f), f->blurb, step->role);
+        const int *hf =
+            add_item(c, f->label, f->filter, types[f->kind].type, format_of(f), f->blurb, step->role, f->special_set);
         *(has_elements ? &step->hf_element : &step->hf) = hf;
         qualify(c, hf, owner, f->qualified_filter);
     }
@@ -160,7 +164,7 @@ compile_part(compiler *c, const part *p)
     wmem_array_append_one(c->trees, s->ett);
     if (part_is_element(p)) {
         g_autofree char *blurb = g_strconcat("Element of ", p->structure->array->label, NULL);
-        s->hf = add_item(c, p->name, p->structure->filter, FT_NONE, no_format, blurb, KAFKA_NO_ROLE);
+        s->hf = add_item(c, p->name, p->structure->filter, FT_NONE, no_format, blurb, KAFKA_NO_ROLE, NULL);
         s->role = role_named(c, p->structure->array->role);
     }
     program->steps = wmem_alloc_array(wmem_epan_scope(), kafka_step, p->fields->len);
@@ -186,12 +190,13 @@ kafka_compile_message(const message *m, const names *n)
         .names = n,
         .fields = new_table(sizeof(hf_register_info)),
         .roles = new_table(sizeof(uint8_t)),
+        .special_sets = new_table(sizeof(uint8_t)),
         .qualified = new_table(sizeof(kafka_qualified_name)),
         .trees = new_table(sizeof(int *)),
         .headers = new_table(sizeof(kafka_header_version)),
         .programs = programs,
     };
-    int *hf = add_item(&c, m->label, m->filter, FT_NONE, no_format, m->blurb, KAFKA_NO_ROLE);
+    int *hf = add_item(&c, m->label, m->filter, FT_NONE, no_format, m->blurb, KAFKA_NO_ROLE, NULL);
 
     for (unsigned i = 0; i < parts->len; i++)
         compile_part(&c, parts->pdata[i]);
@@ -220,6 +225,7 @@ kafka_compile_message(const message *m, const names *n)
         .fields = wmem_array_get_raw(c.fields),
         .field_count = wmem_array_get_count(c.fields),
         .roles = wmem_array_get_raw(c.roles),
+        .special_sets = wmem_array_get_raw(c.special_sets),
         .qualified_names = wmem_array_get_raw(c.qualified),
         .qualified_count = wmem_array_get_count(c.qualified),
         .trees = wmem_array_get_raw(c.trees),

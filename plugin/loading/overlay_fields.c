@@ -67,7 +67,8 @@ register_message(registration *all, const kafka_layer *layer)
 
     for (hf_register_info *field = message->fields; field < message->fields + message->field_count; field++) {
         choose_name(all, &field->hfinfo, known);
-        kafka_adopt_fields(kafka_protocol_of(message), field, 1);
+        kafka_adopt_variants(kafka_protocol_of(message), field,
+                             message->special_sets ? &message->special_sets[field - message->fields] : NULL, 1);
         g_hash_table_add(all->ids, GINT_TO_POINTER(*field->p_id));
         int earlier = field->hfinfo.same_name_prev_id;
         if (field->hfinfo.id == *field->p_id && (earlier <= 0 || has_id(overlay_ids, earlier)))

@@ -139,7 +139,7 @@ write_outline_field(kafka_json_writer *json, const kafka_reader *r, kafka_role r
         return;
 
     const uint8_t *bytes = field->type == FT_BYTES ? NULL : kafka_bytes_at(r, value->offset, value->length);
-    const char *text = has_names ? kafka_format_value(r, value, 0) : "";
+    const char *text = has_names && !kafka_is_unset(value) ? kafka_format_value(r, value, 0) : "";
     kafka_line name;
     wmem_strbuf_t *out = kafka_begin_json_member(json, key ? key : name_of(json, value->hf, &name));
     if (field->type == FT_BYTES)

@@ -82,6 +82,8 @@ show_length(kafka_reader *r, proto_tree *tree, int hf, length_kind kind, uint32_
 
     proto_item *item = kind == LENGTH_COMPACT ? kafka_add_uint(tree, hf, r->tvb, start, prefix, (uint32_t)(length + 1))
                                               : kafka_add_int(tree, hf, r->tvb, start, prefix, length);
+    if (length == NULL_LENGTH && kind != LENGTH_COMPACT && is_visible(tree))
+        proto_item_set_text(item, "%s: null (-1)", kafka_name_of(hf));
     if (G_UNLIKELY(kafka_current_wire_view) && kind != LENGTH_COMPACT) /* a compact length has its own field */
         kafka_name_wire_type(item, kafka_wire_type_of_length(kind));
 }

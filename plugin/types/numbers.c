@@ -7,10 +7,10 @@
 #include "numbers.h"
 
 #include "filter_names.h"
-#include "labels.h"
 #include "lengths.h"
 #include "number_items.h"
 #include "summary.h"
+#include "value_labels.h"
 #include "wire_view.h"
 
 static inline bool
@@ -29,6 +29,15 @@ take_number(kafka_reader *r, int hf, kafka_role role, uint32_t length, int64_t n
     kafka_field_read(r, NULL, role, &(kafka_value){ start, (int32_t)length, number, NULL, hf });
 }
 
+/* Gives the new item of an integer its label. It was added as `shown`, in place of its own field `hf`. */
+static inline proto_item *
+with_own_label(proto_item *item, int shown, int hf, int64_t number)
+{
+    if (is_visible(item) && !kafka_explain_integer(item, hf, number))
+        kafka_restore_label(kafka_with_label(item, number), shown, hf);
+    return item;
+}
+
 /* Shows and takes a signed integer of `length` bytes that were checked. */
 static inline void
 signed_integer(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, uint32_t length, int32_t number)
@@ -41,8 +50,10 @@ signed_integer(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, uint3
     uint32_t start = r->offset;
     int shown = kafka_name_here(r, tree, hf, role, false);
     bool shows = is_shown(tree, shown) && (role == KAFKA_NO_ROLE || role != r->callback_adds);
-    proto_item *item = shows ? kafka_add_int(tree, shown, r->tvb, start, length, number) : tree;
-    kafka_restore_label(item, shown, hf);
+    proto_item *item = tree;
+    if (shows)
+        item = with_own_label(proto_tree_add_int(tree, shown, r->tvb, (int)start, (int)length, number), shown, hf,
+                              number);
 
     r->offset += length;
     kafka_field_read(r, tree, role, &(kafka_value){ start, (int32_t)length, number, item, hf });
@@ -54,7 +65,9 @@ unsigned_integer(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, uin
     uint32_t start = r->offset;
 
     bool shows = is_shown(tree, hf) && (role == KAFKA_NO_ROLE || role != r->callback_adds);
-    proto_item *item = shows ? kafka_add_uint(tree, hf, r->tvb, start, length, number) : tree;
+    proto_item *item = tree;
+    if (shows)
+        item = with_own_label(proto_tree_add_uint(tree, hf, r->tvb, (int)start, (int)length, number), hf, hf, number);
 
     r->offset += length;
     kafka_field_read(r, tree, role, &(kafka_value){ start, (int32_t)length, number, item, hf });
@@ -70,10 +83,10 @@ long_integer(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, uint32_
 
     uint32_t start = r->offset;
     int shown = kafka_name_here(r, tree, hf, role, false);
-    proto_item *item = is_shown(tree, shown)
-                           ? kafka_add_int64(tree, shown, r->tvb, start, length, number)
-                           : tree;
-    kafka_restore_label(item, shown, hf);
+    proto_item *item = tree;
+    if (is_shown(tree, shown))
+        item = with_own_label(proto_tree_add_int64(tree, shown, r->tvb, (int)start, (int)length, number), shown, hf,
+                              number);
 
     r->offset += length;
     kafka_field_read(r, tree, role, &(kafka_value){ start, (int32_t)length, number, item, hf });
@@ -157,6 +170,8 @@ kafka_float64(kafka_reader *r, proto_tree *tree, int hf, kafka_role role)
     uint32_t start = r->offset;
     r->offset += 8;
     proto_item *item = proto_tree_add_item(tree, hf, r->tvb, (int)start, 8, ENC_BIG_ENDIAN);
+    if (is_visible(tree))
+        kafka_explain_double(item, hf, tvb_get_ntohieee_double(r->tvb, (int)start));
     kafka_field_read(r, tree, role, &(kafka_value){ start, 8, 0, item, hf });
 }
 
@@ -177,11 +192,8 @@ kafka_uuid(kafka_reader *r, proto_tree *tree, int hf, kafka_role role)
     proto_item *item =
         is_shown(tree, shown) ? proto_tree_add_item(tree, shown, r->tvb, (int)start, 16, ENC_BIG_ENDIAN) : tree;
     kafka_restore_label(item, shown, hf);
-    if (is_visible(tree)) {
-        char text[KAFKA_UUID_TEXT];
-        kafka_format_uuid(text, kafka_bytes_at(r, start, 16));
-        proto_item_append_text(item, " (%s)", text);
-    }
+    if (is_visible(tree))
+        kafka_explain_uuid(item, hf, kafka_bytes_at(r, start, 16));
     kafka_field_read(r, tree, role, &(kafka_value){ start, 16, 0, item, hf });
 }
 

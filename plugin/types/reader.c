@@ -11,6 +11,7 @@
 #include "item_label.h"
 #include "line.h"
 #include "references.h"
+#include "value_labels.h"
 #include "wire_view.h"
 
 static uint32_t all_roles[KAFKA_ROLE_COUNT];    /* the listeners of kafka_tell_roles() */
@@ -86,6 +87,8 @@ kafka_report_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafk
 void
 kafka_check_null(kafka_reader *r, proto_item *item, int hf, bool nullable)
 {
+    if (nullable && is_visible(item))
+        kafka_explain_null(item, hf);
     if (!nullable && !r->checks.null_hf) {
         r->checks.null_hf = hf;
         r->checks.null_end = r->offset;

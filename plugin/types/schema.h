@@ -89,6 +89,7 @@ typedef struct kafka_message {
     hf_register_info *fields;
     unsigned field_count;
     const uint8_t *roles;               /* of each field */
+    const uint8_t *special_sets;        /* of each field, its place in kafka_special_sets; NULL: all are 0 */
     const kafka_qualified_name *qualified_names;
     unsigned qualified_count;
     int *const *trees;

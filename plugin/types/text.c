@@ -15,11 +15,12 @@
 
 #include "item_label.h"
 #include "labels.h"
+#include "value_labels.h"
 #include "wireshark/compat.h"
 
-/* Bytes in a label, as they are and as text: Wireshark's labels have 240 characters. */
-#define SHOWN_IN_HEX 36
-#define SHOWN 100
+#define SHOWN_IN_HEX 36                 /* bytes in a label, which has 240 characters */
+#define ENOUGH_TEXT 100                 /* bytes at the beginning of a value that make it text, whatever follows */
+#define LONGEST_ESCAPE 4                /* characters for one byte: \033 */
 
 #define LONGEST_CHARACTER 4 /* bytes of UTF-8 */
 
@@ -96,7 +97,9 @@ kafka_is_topic(const uint8_t *name, int32_t length)
 void
 kafka_shorten_bytes(proto_item *item, const kafka_reader *r, const uint8_t *bytes, size_t length)
 {
-    if (KAFKA_WIRESHARK >= 404 && item && length > SHOWN_IN_HEX && PTREE_DATA(item)->visible &&
+    if (!is_visible(item) || kafka_explain_bytes(item, PITEM_FINFO(item)->hfinfo->id, bytes, length))
+        return;
+    if (KAFKA_WIRESHARK >= 404 && length > SHOWN_IN_HEX &&
         !kafka_is_text(bytes, length))  /* which Wireshark shows as such */
         proto_item_set_text(item, "%s: %s", PITEM_FINFO(item)->hfinfo->name,
                             bytes_to_str_maxlen(r->pinfo->pool, bytes, length, SHOWN_IN_HEX));
@@ -118,31 +121,38 @@ kafka_set_named_label(proto_item *item, const char *name, const char *suffix, co
     kafka_set_label(item, kafka_line_text(&label));
 }
 
-/* The text that a field begins with, not longer than a label shows; its length, or 0. */
+/* How many of a field's first `most` bytes are text; 0 unless all are, but for a character that is cut. */
 static size_t
-text_for_label(const kafka_reader *r, const kafka_value *value, const uint8_t **text)
+leading_text(const kafka_reader *r, const kafka_value *value, int32_t most)
 {
-    if (value->length <= 0)
-        return 0;
-    *text = kafka_bytes_at(r, value->offset, MIN(value->length, SHOWN));
-    return kafka_text_length(*text, (size_t)MIN(value->length, SHOWN), value->length <= SHOWN);
+    int32_t length = MIN(value->length, most);
+
+    return kafka_text_length(kafka_bytes_at(r, value->offset, length), (size_t)length, length == value->length);
 }
 
 void
 kafka_show_text(proto_item *item, const kafka_reader *r, const kafka_value *value)
 {
-    const uint8_t *text;
     kafka_line label;
 
-    if (!item || !PTREE_DATA(item)->visible)
-        return;
-    size_t length = text_for_label(r, value, &text);
-    if (length == 0)
+    if (!is_visible(item) || value->length <= 0)
         return;
     kafka_begin_line(&label, PITEM_FINFO(item)->hfinfo->name);
     kafka_append(&label, ": \"");
-    kafka_append_text(&label, r, value->offset, (int32_t)length, SHOWN);
-    kafka_append(&label, value->length <= SHOWN ? "\"" : "\"...");
+
+    size_t start = label.length, longest = ITEM_LABEL_LENGTH - 1 - sizeof "\"...";
+    size_t length = leading_text(r, value, (int32_t)(longest - start));
+    if (length == 0 && value->length > ENOUGH_TEXT)
+        length = leading_text(r, value, ENOUGH_TEXT);
+    if (length == 0)
+        return;
+    kafka_append_text(&label, r, value->offset, (int32_t)length, (int32_t)length);
+    while (label.length > longest) {    /* escapes take more room than their bytes */
+        length = leading_text(r, value, (int32_t)(length - 1 - (label.length - longest) / LONGEST_ESCAPE));
+        label.length = start;
+        kafka_append_text(&label, r, value->offset, (int32_t)length, (int32_t)length);
+    }
+    kafka_append(&label, length == (size_t)value->length ? "\"" : "\"...");
     kafka_set_label(item, kafka_line_text(&label));
 }
 
@@ -157,9 +167,20 @@ value_name(const header_field_info *field, uint32_t number)
     return try_val_to_str(number, (const value_string *)field->strings);
 }
 
+static bool
+is_integer(ftenum_t type)
+{
+    return type == FT_INT8 || type == FT_INT16 || type == FT_INT32 || type == FT_INT64 || type == FT_UINT16 ||
+           type == FT_UINT32;
+}
+
 bool
 kafka_is_unset(const kafka_value *value)
 {
+    const kafka_special_value *special = kafka_find_special_value(value->hf, value->number, NULL);
+
+    if (special)                        /* the number of a UUID is always 0 */
+        return special->is_unset && is_integer(proto_registrar_get_ftype(value->hf));
     if (value->number >= 0)
         return false;
 
@@ -172,8 +193,15 @@ kafka_is_unset(const kafka_value *value)
 static const char *
 format_number(wmem_allocator_t *pool, const header_field_info *field, int64_t number)
 {
+    const kafka_special_value *special = kafka_find_special_value(field->id, number, NULL);
     char text[ITEM_LABEL_LENGTH];
+    kafka_line scaled;
 
+    if (special)
+        return special->name;
+    scaled.length = 0;
+    if (number >= KAFKA_SMALLEST_SCALED && kafka_append_scaled(&scaled, field, number))
+        return wmem_strdup(pool, kafka_line_text(&scaled));
     if (FIELD_DISPLAY(field->display) == BASE_CUSTOM) {
         if (field->type == FT_INT64)
             ((custom_fmt_func_64_t)field->strings)(text, (uint64_t)number);
@@ -275,17 +303,17 @@ kafka_format_value(const kafka_reader *r, const kafka_value *value, int longest)
 {
     const header_field_info *field = proto_registrar_get_nth((unsigned)value->hf);
 
+    if (is_integer(field->type))
+        return format_number(r->pinfo->pool, field, value->number);
     switch (field->type) {
     case FT_BOOLEAN:
         return value->number ? "true" : "false";
-    case FT_INT8: case FT_INT16: case FT_INT32: case FT_INT64: case FT_UINT16: case FT_UINT32:
-        return format_number(r->pinfo->pool, field, value->number);
     case FT_STRING:
         return value->length <= 0 ? "" : kafka_format_text(r, value->offset, value->length, longest);
     case FT_DOUBLE: {
-        char *text = (char *)wmem_alloc(r->pinfo->pool, G_ASCII_DTOSTR_BUF_SIZE);
-        return g_ascii_formatd(text, G_ASCII_DTOSTR_BUF_SIZE, "%g",
-                               tvb_get_ntohieee_double(r->tvb, (int)value->offset));
+        kafka_line text = { 0 };
+        kafka_append_double(&text, tvb_get_ntohieee_double(r->tvb, (int)value->offset));
+        return wmem_strdup(r->pinfo->pool, kafka_line_text(&text));
     }
     default:
         return "";

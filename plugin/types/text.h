@@ -56,7 +56,7 @@ kafka_name kafka_name_at(const kafka_value *value, uint32_t longest);
 const char *kafka_name_text(kafka_name *name, const kafka_reader *r);
 
 /**
- * Has the label of an item of bytes show the first of them only. Wireshark 4.4 and
+ * Has the label of an item of bytes show an address as such, and of others the first only. Wireshark 4.4 and
  * later show as many as a label has place for, and cut off what is added behind
  * them. Nothing if the item is NULL or in a tree that is not visible.
  */
@@ -91,9 +91,9 @@ const char *kafka_with_ellipsis(const kafka_reader *r, const char *text, bool is
 bool kafka_is_unset(const kafka_value *value);
 
 /**
- * The value of a field in short: the name alone if it has one, a number in its unit, or a text of at most `longest`
- * bytes, with an ellipsis if there is more, in which control characters are escaped. In packet scope; "" for null and
- * for what has no text.
+ * The value of a field in short: the name alone if it has one, a number in its unit or, if it is large, only its
+ * readable form, or a text of at most `longest` bytes, with an ellipsis if there is more, in which control characters are
+ * escaped. In packet scope; "" for null and for what has no text. A name that depends on another field is not used.
  */
 const char *kafka_format_value(const kafka_reader *r, const kafka_value *value, int longest);
 

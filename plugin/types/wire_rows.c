@@ -162,6 +162,9 @@ describe_field(const walk *w, kafka_wire_row *row, char *label)
     if (info->bitmask)
         row->type = type_of_bits(w->pool, info->bitmask);
 
+    if (type && row->value && g_str_has_suffix(row->value, " (null)"))
+        row->value = number_first(w->pool, "null", row->value);
+
     if (type && type->form == KAFKA_WIRE_STRING) {
         describe_string(w->pool, row, type);
     } else if (type && type->form == KAFKA_WIRE_RECORDS) {

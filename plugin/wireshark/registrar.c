@@ -10,6 +10,10 @@
 
 #define NAME_HASHES 65521               /* a prime, some 20 times the number of fields */
 #define HASH_FACTOR UINT64_C(0x9e3779b97f4a7c15)
+#define SPARE_VARIANTS 8192             /* more than the fields of the schemas, so that the table seldom grows */
+
+uint8_t *kafka_field_variants;                /* by field ID */
+unsigned kafka_field_variant_count;
 
 static int last_builtin_field;
 static bool *is_taken;                  /* for each ID from proto_kafka to last_builtin_field */
@@ -94,12 +98,14 @@ earlier_namesake(const header_field_info *field)
  * just like it.
  */
 static header_field_info *
-find_field(header_field_info *field, int proto, const header_field_info *ours)
+find_field(header_field_info *field, int proto, const header_field_info *ours, uint8_t variant)
 {
     for (; field; field = earlier_namesake(field)) {
         if (field->type != ours->type)
             continue;
-        if (is_own_field(field->id) ? field->parent == proto && look_the_same(field, ours) : field->parent == proto_kafka)
+        if (is_own_field(field->id)
+                ? field->parent == proto && kafka_field_variant(field->id) == variant && look_the_same(field, ours)
+                : field->parent == proto_kafka)
             break;
     }
     return field;
@@ -124,8 +130,28 @@ keep_value_names(const header_field_info *field)
         wmem_map_insert(builtin_names, field->abbrev, (void *)field->strings);
 }
 
+static void
+set_variant(int hf, uint8_t variant)
+{
+    if (variant == 0)
+        return;
+    if ((unsigned)hf >= kafka_field_variant_count) {
+        unsigned count = (unsigned)hf + SPARE_VARIANTS;
+        kafka_field_variants = (uint8_t *)wmem_realloc(wmem_epan_scope(), kafka_field_variants, count);
+        memset(kafka_field_variants + kafka_field_variant_count, 0, count - kafka_field_variant_count);
+        kafka_field_variant_count = count;
+    }
+    kafka_field_variants[hf] = variant;
+}
+
 void
 kafka_adopt_fields(int proto, hf_register_info *fields, unsigned count)
+{
+    kafka_adopt_variants(proto, fields, NULL, count);
+}
+
+void
+kafka_adopt_variants(int proto, hf_register_info *fields, const uint8_t *variants, unsigned count)
 {
     if (!builtin_names) {
         builtin_names = wmem_map_new(wmem_epan_scope(), wmem_str_hash, g_str_equal);
@@ -137,13 +163,15 @@ kafka_adopt_fields(int proto, hf_register_info *fields, unsigned count)
         const char *abbrev = fields[i].hfinfo.abbrev;
         int *last = &fields_by_hash[hash_name(abbrev) % NAME_HASHES];
         header_field_info *namesake = find_namesake(abbrev, *last);
-        header_field_info *field = find_field(namesake, proto, &fields[i].hfinfo);
+        uint8_t variant = variants ? variants[i] : 0;
+        header_field_info *field = find_field(namesake, proto, &fields[i].hfinfo, variant);
 
         if (!field) {
             if (namesake)               /* one text for both: see kafka_have_same_name() */
                 fields[i].hfinfo.abbrev = namesake->abbrev;
             proto_register_field_array(proto, &fields[i], 1);
             *last = *fields[i].p_id;
+            set_variant(*last, variant);
             continue;
         }
         keep_value_names(field);
@@ -153,6 +181,7 @@ kafka_adopt_fields(int proto, hf_register_info *fields, unsigned count)
             is_taken[field->id - proto_kafka] = true;
         }
         *fields[i].p_id = field->id;
+        set_variant(field->id, variant);
         field->name = fields[i].hfinfo.name;
         field->display = fields[i].hfinfo.display;
         field->strings = fields[i].hfinfo.strings;

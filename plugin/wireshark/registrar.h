@@ -17,6 +17,23 @@
 void kafka_adopt_fields(int proto, hf_register_info *fields, unsigned count);
 
 /**
+ * The same for fields that differ in more than Wireshark knows of. `variants` has a number for each of them, or is NULL
+ * if all are 0. Only fields of the same variant become one.
+ */
+void kafka_adopt_variants(int proto, hf_register_info *fields, const uint8_t *variants, unsigned count);
+
+/* For kafka_field_variant(). */
+extern uint8_t *kafka_field_variants;
+extern unsigned kafka_field_variant_count;
+
+/** The variant that a field was registered with; 0 for any other ID. */
+static inline uint8_t
+kafka_field_variant(int hf)
+{
+    return (unsigned)hf < kafka_field_variant_count ? kafka_field_variants[hf] : 0;
+}
+
+/**
  * Makes fields that are registered already the ones by which Wireshark knows their filter names, among all fields with
  * the same name: those that statistics, graphs and conversions of filter values look at. Called after all others are
  * registered. The fields get new IDs.

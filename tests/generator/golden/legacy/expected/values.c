@@ -17,3 +17,8 @@ static const value_string api_values[] = {
     { 0, NULL }
 };
 value_string_ext kafka_api_values = VALUE_STRING_EXT_INIT(api_values);
+
+const kafka_special_set kafka_special_sets[] = {
+    { .name = NULL },
+    { .name = NULL }
+};

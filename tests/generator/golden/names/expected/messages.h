@@ -11,6 +11,7 @@
 #include "types/arrays.h"
 #include "types/labels.h"
 #include "types/numbers.h"
+#include "types/special_values.h"
 #include "types/strings.h"
 #include "types/tagged_fields.h"
 
@@ -37,6 +38,14 @@ extern value_string_ext kafka_api_values;
 extern value_string_ext kafka_error_values;
 extern value_string_ext kafka_isolation_level_values;
 extern value_string_ext kafka_voter_state_values;
+
+/** The places in kafka_special_sets. */
+enum {
+    KAFKA_SPECIAL_ALL = 1,
+    KAFKA_SPECIAL_DURATION,
+    KAFKA_SPECIAL_LEVEL,
+    KAFKA_SPECIAL_NEVER_NEGATIVE,
+};
 
 void kafka_format_rights(char *out, uint32_t value);
 

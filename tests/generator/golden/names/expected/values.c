@@ -44,3 +44,28 @@ static const value_string api_values[] = {
     { 0, NULL }
 };
 value_string_ext kafka_api_values = VALUE_STRING_EXT_INIT(api_values);
+
+static const kafka_special_value all_special_values[] = {
+    { .name = NULL }
+};
+static const kafka_special_value duration_special_values[] = {
+    { -1, "No \"limit\"", NULL, true },
+    { INT64_MIN, "Least", NULL, true },
+    { 0, "At once", NULL, false },
+    { .name = NULL }
+};
+static const kafka_special_value level_special_values[] = {
+    { 1, "First", "a.version", false },
+    { .name = NULL }
+};
+static const kafka_special_value never_negative_special_values[] = {
+    { .name = NULL }
+};
+const kafka_special_set kafka_special_sets[] = {
+    { .name = NULL },
+    { "all", all_special_values, "All", false },
+    { "duration", duration_special_values, NULL, false },
+    { "level", level_special_values, NULL, false },
+    { "never_negative", never_negative_special_values, NULL, false },
+    { .name = NULL }
+};

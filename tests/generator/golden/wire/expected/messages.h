@@ -11,6 +11,7 @@
 #include "types/arrays.h"
 #include "types/labels.h"
 #include "types/numbers.h"
+#include "types/special_values.h"
 #include "types/strings.h"
 #include "types/tagged_fields.h"
 

@@ -165,6 +165,13 @@ static const uint8_t add_kraft_voter_request_roles[] = {
     KAFKA_TOPIC_NAME, KAFKA_WANTED_VOTERS, KAFKA_NO_ROLE
 };
 
+static const uint8_t add_kraft_voter_request_special_sets[array_length(add_kraft_voter_request_fields)] = {
+    [2] = KAFKA_SPECIAL_LEVEL, /* SinceTimestampMs */
+    [3] = KAFKA_SPECIAL_DURATION, /* TimeoutMs */
+    [4] = KAFKA_SPECIAL_NEVER_NEGATIVE, /* RetryMs */
+    [15] = KAFKA_SPECIAL_ALL, /* Voters */
+};
+
 static int *const add_kraft_voter_request_trees[] = {
     &ett_add_kraft_voter_request_voter,
     &ett_add_kraft_voter_request_voter_name_struct,
@@ -192,6 +199,7 @@ const kafka_message kafka_add_kraft_voter_request = {
     .fields = add_kraft_voter_request_fields,
     .field_count = array_length(add_kraft_voter_request_fields),
     .roles = add_kraft_voter_request_roles,
+    .special_sets = add_kraft_voter_request_special_sets,
     .qualified_names = add_kraft_voter_request_qualified_names,
     .qualified_count = array_length(add_kraft_voter_request_qualified_names),
     .trees = add_kraft_voter_request_trees,
