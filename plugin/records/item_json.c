@@ -13,6 +13,7 @@
 #include "types/fields.h"
 #include "types/json_line.h"
 #include "types/text.h"
+#include "types/value_labels.h"
 #include "wireshark/private_tree.h"
 
 #define PROTOBUF_VALUE "protobuf.field.value"
@@ -144,24 +145,13 @@ is_framing(const proto_item *item)
            hf == hf_kafka_tag || hf == hf_kafka_tag_size || hf == hf_kafka_tag_data;
 }
 
-/* Only the label tells null from empty. */
-static bool
-is_null(const proto_item *item)
-{
-    const item_label_t *label = PITEM_FINFO(item)->rep;
-    const char *name = field_of(item)->name;
-
-    return label && g_str_has_prefix(label->representation, name) &&
-           strcmp(label->representation + strlen(name), ": null") == 0;
-}
-
 static void
 append_value(wmem_strbuf_t *json, const proto_item *item)
 {
     const proto_item *structure = field_of(item)->type == FT_BYTES ? kafka_find_structure(item) : NULL;
     int subtree = PITEM_FINFO(item)->tree_type;
 
-    if (is_null(item)) {
+    if (kafka_shows_null(item)) {
         wmem_strbuf_append(json, "null");
     } else if (subtree == ett_kafka_array) {
         wmem_strbuf_append_c(json, '[');

@@ -94,6 +94,21 @@ kafka_explain_null(proto_item *item, int hf)
 }
 
 bool
+kafka_shows_null(const proto_item *item)
+{
+    field_info *field = PITEM_FINFO(item);
+    const char *name = field->hfinfo->name;
+
+    if (!field->rep || !g_str_has_prefix(field->rep->representation, name) ||
+        (field->hfinfo->type == FT_STRING && *fvalue_get_string(KAFKA_VALUE_OF(field))))
+        return false;
+
+    const char *value = field->rep->representation + strlen(name);
+    return strcmp(value, ": null") == 0 ||
+           (kafka_special_set_of(field->hfinfo->id)->null_name && g_str_has_suffix(value, " (null)"));
+}
+
+bool
 kafka_explain_bytes(proto_item *item, int hf, const uint8_t *bytes, size_t length)
 {
     char text[WS_INET6_ADDRSTRLEN];

@@ -33,6 +33,9 @@ void kafka_explain_uuid(proto_item *item, int hf, const uint8_t *bytes);
 /** "SubscribedTopicNames: Unchanged (null)", if null has a name in this field. */
 void kafka_explain_null(proto_item *item, int hf);
 
+/** Whether an item's value is null, with or without a name. Only its label tells null from empty. */
+bool kafka_shows_null(const proto_item *item);
+
 /** "ClientHostAddress: 127.0.0.1". False, and the label stays, unless the field holds an IP address. */
 bool kafka_explain_bytes(proto_item *item, int hf, const uint8_t *bytes, size_t length);
 

@@ -263,3 +263,10 @@ def test_find_packet_sees_as_much_text_as_a_label_holds(tmp_path, value, pattern
     body = struct.pack('>hii', 1, 1000, 1) + string('t') + struct.pack('>iii', 1, 0, len(entry)) + entry
     (label,) = labels(write(tmp_path, request(0, 0, body)), 'value')
     assert re.fullmatch(pattern, label)
+
+
+def test_null_with_a_name_stays_null_in_json():
+    """The capture has a ConfigRecord that deletes a setting."""
+    (capture,) = ROOT.glob('pcaps/java44-quorum-admin-envelope.pcap*')
+    assert 'Value: Delete the setting (null)' in kafkatest.tshark('-r', capture, '-Ykafka', '-Okafka')
+    assert '"Value":null}' in kafkatest.tshark('-r', capture, '-qzkafka,records')
