@@ -7,6 +7,7 @@
 #include "names.h"
 #include "error_meanings.h"
 #include "info_parts.h"
+#include "special_values.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -98,6 +99,9 @@ names_new(void)
     n->decisions = g_ptr_array_new_with_free_func(free_decision);
     n->errors = g_ptr_array_new_with_free_func(value_set_free);
     n->error_meanings = error_meanings_new();
+    n->special_sets = g_ptr_array_new_with_free_func(special_set_free);
+    n->special_roles = new_table(free_entry);
+    n->special_fields = new_table(free_entry);
     n->fields = new_table(free_entry);
     n->structs = new_table(free_entry);
     n->messages = new_table(free_entry);
@@ -120,6 +124,9 @@ names_free(names *n)
     g_ptr_array_unref(n->decisions);
     g_ptr_array_unref(n->errors);
     g_ptr_array_unref(n->error_meanings);
+    g_ptr_array_unref(n->special_sets);
+    g_hash_table_unref(n->special_roles);
+    g_hash_table_unref(n->special_fields);
     g_hash_table_unref(n->fields);
     g_hash_table_unref(n->structs);
     g_hash_table_unref(n->messages);

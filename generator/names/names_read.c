@@ -10,6 +10,7 @@
 #include "info_parts.h"
 #include "schema/members.h"
 #include "schema/source.h"
+#include "special_values.h"
 
 #include <string.h>
 
@@ -189,6 +190,13 @@ read_bits(names *n, cursor *c, const char *name)
 }
 
 static void
+read_special_set(names *n, cursor *c, const char *name)
+{
+    if (check_snake(c, name, name))
+        special_set_read(n, c, name);
+}
+
+static void
 read_choice(decision *d, cursor *c, const char *value)
 {
     const char *role_name = read_string(c, value);
@@ -288,6 +296,7 @@ read_names_member(names *n, cursor *c, const char *name)
         { "error_meanings", error_meanings_read },
         { "words", read_word },         { "roles", read_role },   { "decisions", read_decision },
         { "enums", read_enum },         { "bits", read_bits },    { "fields", read_field },
+        { "special_values", read_special_set },
         { "structs", read_struct },     { "messages", read_message },
         { "info", info_parts_read },      { "errors", read_error_kind },
     };
