@@ -44,6 +44,12 @@ void emit_special_set_constants(writer *w, const names *n);
 /** The table kafka_special_sets. */
 void emit_special_sets(writer *w, const names *n);
 
+/* error_meanings.c */
+/** error_meanings.c, if names.json has any. */
+void emit_error_meanings(const names *n, output *o);
+/** The declarations of its functions, for messages.h. */
+void emit_error_meaning_declarations(writer *w, const names *n);
+
 /* contents.c */
 /** contents.c */
 void emit_contents(const model *m, output *o);

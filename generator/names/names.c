@@ -6,6 +6,7 @@
 
 #include "names.h"
 #include "special_values.h"
+#include "error_meanings.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -108,6 +109,7 @@ names_new(void)
     n->special_sets = g_ptr_array_new_with_free_func(special_set_free);
     n->special_roles = new_table(free_entry);
     n->special_fields = new_table(free_entry);
+    n->error_meanings = error_meanings_new();
     n->fields = new_table(free_entry);
     n->structs = new_table(free_entry);
     n->messages = new_table(free_entry);
@@ -132,6 +134,7 @@ names_free(names *n)
     g_ptr_array_unref(n->special_sets);
     g_hash_table_unref(n->special_roles);
     g_hash_table_unref(n->special_fields);
+    g_ptr_array_unref(n->error_meanings);
     g_hash_table_unref(n->fields);
     g_hash_table_unref(n->structs);
     g_hash_table_unref(n->messages);

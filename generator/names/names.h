@@ -97,6 +97,7 @@ typedef struct {
     GPtrArray *decisions;               /* decision*, as in the file */
     GPtrArray *errors;                  /* value_set*, as in the file: the kinds of errors */
     GPtrArray *special_sets;            /* special_set*, as in the file */
+    GPtrArray *error_meanings;          /* see error_meanings.h */
     /* key -> entry* */
     GHashTable *special_roles;          /* the roles and the fields that have special values */
     GHashTable *special_fields;
