@@ -2535,6 +2535,7 @@ const guint64 kafka_baseline_prints[] = {
     0xf62410def3b7913e,
     0xf63521c565588c11,
     0xf65590530bcf93bf,
+    0xf6657efad73aa498,
     0xf667c49c4e07e930,
     0xf6882d6e71551776,
     0xf69d610b606818c5,
@@ -2643,7 +2644,7 @@ const guint64 kafka_baseline_prints[] = {
     0xffb468bb00dc148d,
     0xffe06881ba766003,
 };
-const unsigned kafka_baseline_print_count = 2634;
+const unsigned kafka_baseline_print_count = 2635;
 
 const kafka_named_format kafka_named_formats[] = {
     { "acknowledge_type", BASE_DEC|BASE_EXT_STRING, &kafka_acknowledge_type_values },

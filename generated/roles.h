@@ -496,6 +496,8 @@ typedef enum {
     KAFKA_INTERNAL_NUM_PARTITIONS,
     /** Replication factor of an internal topic of Streams */
     KAFKA_INTERNAL_REPLICATION_FACTOR,
+    /** ID of a controller that the resigning leader proposes as its successor */
+    KAFKA_SUCCESSOR_ID,
     KAFKA_ROLE_COUNT,
     /** One that a field behind will decide. */
     KAFKA_UNDECIDED

@@ -113,7 +113,6 @@ static const uint8_t add_raft_voter_request_roles[] = {
 
 static const uint8_t add_raft_voter_request_special_sets[array_length(add_raft_voter_request_fields)] = {
     [4] = KAFKA_SPECIAL_PORT, /* Port */
-    [7] = KAFKA_SPECIAL_BROKER, /* VoterId */
     [8] = KAFKA_SPECIAL_QUORUM_DIRECTORY, /* VoterDirectoryId */
 };
 

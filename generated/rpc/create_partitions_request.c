@@ -126,11 +126,6 @@ static const uint8_t create_partitions_request_roles[] = {
     KAFKA_PARTITION_COUNT, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TIMEOUT, KAFKA_VALIDATE_ONLY
 };
 
-static const uint8_t create_partitions_request_special_sets[array_length(create_partitions_request_fields)] = {
-    [2] = KAFKA_SPECIAL_BROKER, /* BrokerIds */
-    [3] = KAFKA_SPECIAL_BROKER, /* BrokerIds */
-};
-
 static int *const create_partitions_request_trees[] = {
     &ett_create_partitions_request_create_partitions_assignment,
     &ett_create_partitions_request_create_partitions_topic,
@@ -162,7 +157,6 @@ const kafka_message kafka_create_partitions_request = {
     .fields = create_partitions_request_fields,
     .field_count = array_length(create_partitions_request_fields),
     .roles = create_partitions_request_roles,
-    .special_sets = create_partitions_request_special_sets,
     .qualified_names = create_partitions_request_qualified_names,
     .qualified_count = array_length(create_partitions_request_qualified_names),
     .trees = create_partitions_request_trees,

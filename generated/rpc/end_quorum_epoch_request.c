@@ -40,7 +40,7 @@ static int ett_end_quorum_epoch_request = -1;
 static void
 dissect_end_quorum_epoch_request_replica_info(kafka_reader *r, proto_tree *tree)
 {
-    kafka_int32(r, tree, hf_end_quorum_epoch_request_replica_info_candidate_id, KAFKA_BROKER_ID);
+    kafka_int32(r, tree, hf_end_quorum_epoch_request_replica_info_candidate_id, KAFKA_CANDIDATE_ID);
     kafka_uuid(r, tree, hf_end_quorum_epoch_request_replica_info_candidate_directory_id, KAFKA_NO_ROLE);
     kafka_tagged_fields(r, tree, NULL);
 }
@@ -68,7 +68,7 @@ dissect_end_quorum_epoch_request_partition_data(kafka_reader *r, proto_tree *tre
     kafka_int32(r, tree, hf_end_quorum_epoch_request_partition_data_leader_epoch, KAFKA_LEADER_EPOCH);
     if (r->version == 0)
         kafka_array(r, tree, hf_end_quorum_epoch_request_partition_data_preferred_successors_count, kafka_int32,
-                    hf_end_quorum_epoch_request_partition_data_preferred_successors, KAFKA_REPLICA_ID);
+                    hf_end_quorum_epoch_request_partition_data_preferred_successors, KAFKA_SUCCESSOR_ID);
     if (r->version >= 1)
         kafka_structs(r, tree, hf_end_quorum_epoch_request_partition_data_preferred_candidates,
                       &end_quorum_epoch_request_replica_info);
@@ -220,14 +220,13 @@ static hf_register_info end_quorum_epoch_request_fields[] = {
 
 /* The roles of these fields. */
 static const uint8_t end_quorum_epoch_request_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION,
-    KAFKA_QUORUM_LEADER_ID, KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_CANDIDATE_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION,
+    KAFKA_QUORUM_LEADER_ID, KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE, KAFKA_SUCCESSOR_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_LISTENER_NAME, KAFKA_HOST, KAFKA_PORT, KAFKA_CLUSTER_ID,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
 static const uint8_t end_quorum_epoch_request_special_sets[array_length(end_quorum_epoch_request_fields)] = {
-    [2] = KAFKA_SPECIAL_BROKER, /* CandidateId */
     [3] = KAFKA_SPECIAL_QUORUM_DIRECTORY, /* CandidateDirectoryId */
     [6] = KAFKA_SPECIAL_CURRENT_LEADER, /* LeaderId */
     [7] = KAFKA_SPECIAL_NOT_KNOWN, /* LeaderEpoch */

@@ -51,7 +51,6 @@ static const uint8_t remove_raft_voter_request_roles[] = {
 };
 
 static const uint8_t remove_raft_voter_request_special_sets[array_length(remove_raft_voter_request_fields)] = {
-    [2] = KAFKA_SPECIAL_BROKER, /* VoterId */
     [3] = KAFKA_SPECIAL_QUORUM_DIRECTORY, /* VoterDirectoryId */
 };
 

@@ -145,7 +145,6 @@ static const uint8_t update_raft_voter_request_special_sets[array_length(update_
     [5] = KAFKA_SPECIAL_KRAFT_LEVEL, /* MinSupportedVersion */
     [6] = KAFKA_SPECIAL_KRAFT_LEVEL, /* MaxSupportedVersion */
     [8] = KAFKA_SPECIAL_NOT_KNOWN, /* CurrentLeaderEpoch */
-    [9] = KAFKA_SPECIAL_BROKER, /* VoterId */
     [10] = KAFKA_SPECIAL_QUORUM_DIRECTORY, /* VoterDirectoryId */
 };
 

@@ -80,6 +80,8 @@ style_of(kafka_role role)
         [KAFKA_ISR_ID] = { ", ", true, true },
         [KAFKA_PREFERRED_REPLICA_ID] = { ", ", true, true },
         [KAFKA_CANDIDATE_ID] = { ", ", true, true },
+        [KAFKA_SHARE_START_OFFSET] = { ", ", true, true },
+        [KAFKA_ASKED_LEADER_EPOCH] = { ", ", true, true },
         [KAFKA_FIRST_OFFSET] = { ", ", true, true },
         [KAFKA_ACQUIRED_FIRST_OFFSET] = { ", ", true, true },
         [KAFKA_END_OFFSET] = { ", ", true, true },
@@ -303,11 +305,13 @@ kafka_summarize(kafka_summary *summary, const kafka_reader *r, kafka_role role, 
         list_element(summary, r, role, field, value);
         return;
     }
+    if (summary->is_for_info && kafka_info_part_of_role[role][false])   /* the column has a phrase for it */
+        return;
     if (value->length > 0 && is_sentence(summary, role, field) && !summary->sentence) {
         summary->sentence = kafka_format_value(r, value, LONGEST_SUMMARY);
         end_field(summary, false);
     } else if (has_room(summary) && says_something(summary, role, field, value) &&
-               !(summary->is_for_info && (role == KAFKA_ERROR_CODE || role == KAFKA_THROTTLE_TIME))) {
+               !(summary->is_for_info && role == KAFKA_ERROR_CODE)) {
         add_field(summary, r, role, field, value);
     }
     measure_range(summary, role, value->number);
