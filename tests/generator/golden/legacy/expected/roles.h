@@ -35,7 +35,7 @@ extern int *const *const kafka_role_aliases[KAFKA_ROLE_COUNT];
 /** The alias that is the filter name of fields with this role and its type; NULL: none. */
 extern int *const kafka_role_names[KAFKA_ROLE_COUNT];
 
-/** "group=%s": 's' stands for the field's value, 'd' for its number, 'u' for how many there are, 0 for none. */
+/** "group=%s": `value` is the letter after the percent sign, or 0. See schemas/README.md. */
 typedef struct {
     const char *before;
     char value;
@@ -49,12 +49,15 @@ typedef struct {
 typedef struct {
     kafka_phrase phrases[2];
     char second;                        /* 0: there is none */
+    bool is_for_array;                  /* of structs */
+    bool is_of_partition;               /* a note on the partition that has the field */
+    const char *const *values;          /* pairs of a value's name and its text, up to NULL; or NULL */
 } kafka_info_part;
 
 /** In the order of the column: see schemas/README.md. */
 extern const kafka_info_part kafka_info_parts[];
-/** The number of a role's part, from 1; 0 if it has none. */
-extern const uint8_t kafka_info_part_of_role[KAFKA_ROLE_COUNT];
+/** The number of a role's part in responses and in requests, from 1; 0 if it has none. */
+extern const uint8_t kafka_info_part_of_role[KAFKA_ROLE_COUNT][2];
 
 extern hf_register_info kafka_alias_fields[];
 extern const unsigned kafka_alias_field_count;

@@ -47,6 +47,10 @@ enum {
     KAFKA_SPECIAL_NEVER_NEGATIVE,
 };
 
+/** The name of an error code, its meaning, and whether clients retry; NULL if it is unknown. */
+const char *kafka_describe_error(int64_t code);
+const char *kafka_describe_legacy_error(int64_t code);
+
 void kafka_format_rights(char *out, uint32_t value);
 
 #endif

@@ -6,6 +6,7 @@
 set(KAFKA_GENERATED_SOURCES
     catalog.c
     contents.c
+    error_meanings.c
     index.c
     records/vote.c
     roles.c

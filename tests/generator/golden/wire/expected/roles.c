@@ -20,11 +20,11 @@ int *const kafka_role_names[KAFKA_ROLE_COUNT] = {
 };
 
 const kafka_info_part kafka_info_parts[] = {
-    { { { NULL, 0, NULL } }, 0 },
+    { .second = 0 },
 };
 
-const uint8_t kafka_info_part_of_role[KAFKA_ROLE_COUNT] = {
-    [KAFKA_NO_ROLE] = 0,
+const uint8_t kafka_info_part_of_role[KAFKA_ROLE_COUNT][2] = {
+    [KAFKA_NO_ROLE] = { 0, 0 },
 };
 
 const kafka_decision *const kafka_decisions[KAFKA_ROLE_COUNT] = {
