@@ -26,8 +26,8 @@ static hf_register_info fields[] = {
       { "Partition of the error", "kafka.error.partition", FT_STRING, BASE_NONE, NULL, 0,
         "Topic and partition that an error code applies to, such as orders-3", HFILL } },
     { &hf_group,
-      { "Group of the error", "kafka.error.group", FT_STRING, BASE_NONE, NULL, 0,
-        "Group that an error code applies to", HFILL } },
+      { "Group of the error", "kafka.error.group", FT_STRING, BASE_NONE, NULL, 0, "Group that an error code applies to",
+        HFILL } },
 };
 
 typedef struct {
@@ -82,7 +82,8 @@ copy_requested(wmem_allocator_t *scope, const kafka_message_summary *message)
 
     for (const kafka_topic_row *topic = message->topics; topic; group = topic->group, topic = topic->next) {
         topics += is_requested(topic);
-        bytes += topic->name.length + GUID_LEN + (topic->group != group ? kafka_span_of(message, topic->group).length : 0);
+        bytes +=
+            topic->name.length + GUID_LEN + (topic->group != group ? kafka_span_of(message, topic->group).length : 0);
     }
     if (topics == 0)
         return NULL;

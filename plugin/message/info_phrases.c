@@ -8,7 +8,6 @@
 
 #include "types/text.h"
 
-#define ANY_NAME_MATCHES 2 /* Kafka's MATCH_TYPE_SPECIFIED, of quotas */
 #define MAX_ACKNOWLEDGE_TYPES 8
 
 /* ------------------------------------------------------------------------------------------------------- collection */
@@ -138,23 +137,11 @@ next_of(const kafka_info_scope *scope, const kafka_info_part *part, const kafka_
     return field;
 }
 
-/* The match type precedes the name; a message that has none is about the default quota. */
-static const char *
-unnamed_entity(const kafka_message_summary *message, const kafka_field *name)
-{
-    bool is_any = false;
-
-    for (const kafka_field *field = message->fields; field != name; field = field->next)
-        if (field->role == KAFKA_QUOTA_MATCH_TYPE)
-            is_any = field->value.number == ANY_NAME_MATCHES;
-    return is_any ? "<any>" : "<default>";
-}
-
 static const char *
 text_of(const kafka_info_scope *scope, const kafka_field *field)
 {
     if (field->role == KAFKA_QUOTA_ENTITY_NAME)
-        return unnamed_entity(scope->message, field);
+        return field->matches_any ? "<any>" : "<default>";
     return kafka_format_value(scope->r, &field->value, KAFKA_INFO_VALUE_LENGTH);
 }
 

@@ -23,9 +23,9 @@ typedef struct {
 /** The fields in a scope that are shown. */
 typedef struct {
     unsigned count;
-    unsigned entries;    /* that name a group, an ACL or something else that the column counts */
-    uint32_t last_entry; /* of these */
-    bool names_subject;  /* A field names a group or a transaction. */
+    unsigned entries;                          /* that name a group, an ACL or something else that the column counts */
+    uint32_t last_entry;                       /* of these */
+    bool names_subject;                        /* A field names a group or a transaction. */
     kafka_info_value values[KAFKA_INFO_PARTS]; /* in the order of the column */
 } kafka_info_values;
 

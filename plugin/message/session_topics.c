@@ -234,8 +234,9 @@ kafka_end_session_topics(kafka_dissection *m)
             apply_request(one, m, epoch);
     }
     if (m->is_request && epoch != 0 && !message->topics && kafka_wants(m, KAFKA_FOR_INFO))
-        m->info.without_places = epoch > 0 ? describe_session(one, m)
-                                 : kafka_number_in(message, KAFKA_FETCH_SESSION_ID, 0) ? "closes session" : NULL;
+        m->info.without_places = epoch > 0                                             ? describe_session(one, m)
+                                 : kafka_number_in(message, KAFKA_FETCH_SESSION_ID, 0) ? "closes session"
+                                                                                       : NULL;
     if (one && kafka_wants_hidden(m->tree, topic_name_field()))
         show_topics(one, m);
 }

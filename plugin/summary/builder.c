@@ -13,6 +13,8 @@
 
 #define APPEND(first, last, row) (*((last) ? &(last)->next : &(first)) = (row), (last) = (row))
 
+#define MATCH_TYPE_SPECIFIED 2 /* as in Kafka's DescribeClientQuotasRequest */
+
 #define NEW_ROW(builder, type) ((type *)allocate((builder), sizeof(type)))
 #define CHUNK_SIZE             512 /* bytes: enough for most messages, and cheaper than an allocation for each row */
 
@@ -290,6 +292,9 @@ add_field(kafka_summary_builder *builder, const kafka_reader *r, kafka_role role
         .decided_role = (uint16_t)r->decided_role,
         .first_role = (uint16_t)r->first_role,
         .is_forwarded = builder->origin == KAFKA_IN_ENVELOPE,
+        .matches_any = role == KAFKA_QUOTA_ENTITY_NAME && builder->last_field &&
+                       builder->last_field->role == KAFKA_QUOTA_MATCH_TYPE &&
+                       builder->last_field->value.number == MATCH_TYPE_SPECIFIED,
     };
     APPEND(builder->summary.fields, builder->last_field, field);
     if (builder->partition && !builder->partition->fields)

@@ -46,6 +46,7 @@ typedef struct kafka_field {
     uint16_t decided_role; /* see kafka_reader */
     uint16_t first_role;   /* if `role` is the field's second role; else KAFKA_NO_ROLE */
     bool is_forwarded;
+    bool matches_any; /* the null name of a quota's entity stands for all names, and not for the default */
 } kafka_field;
 
 /** A topic. Partitions that belong to none, such as Streams tasks, get one without name and ID. */
@@ -144,13 +145,13 @@ typedef struct kafka_error_row {
     const kafka_topic_row *topic;         /* may be NULL */
     const kafka_partition_row *partition; /* may be NULL */
     const kafka_field *group;             /* may be NULL */
-    const kafka_error_subject *subjects;        /* also those that only the request names: see message/error_subjects.h */
+    const kafka_error_subject *subjects;  /* also those that only the request names: see message/error_subjects.h */
     unsigned subject_count;
-    proto_item *item;                     /* of the code; may be NULL */
-    int secondary_hf;                     /* of a code that follows another one in its struct; else 0 */
+    proto_item *item; /* of the code; may be NULL */
+    int secondary_hf; /* of a code that follows another one in its struct; else 0 */
     uint32_t entry;
-    uint32_t at;                          /* byte offset in the message */
-    int16_t code;                         /* as it is held: see conversation/replaced.h */
+    uint32_t at;  /* byte offset in the message */
+    int16_t code; /* as it is held: see conversation/replaced.h */
     bool is_forwarded;
 } kafka_error_row;
 
@@ -201,7 +202,7 @@ typedef struct kafka_message_summary {
     bool is_logged;
     bool is_first_pass;
     bool is_malformed;
-    bool is_partial; /* fields may be missing: the message is malformed, not fully captured, or beyond a limit */
+    bool is_partial;    /* fields may be missing: the message is malformed, not fully captured, or beyond a limit */
     unsigned successes; /* entries whose own error code is 0 */
     kafka_field *fields;
     kafka_topic_row *topics;

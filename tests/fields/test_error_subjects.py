@@ -6,8 +6,9 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import json
 from pathlib import Path
 
-import kafkatest
 import pytest
+
+import kafkatest
 from kafkatraffic import Traffic
 
 ROOT = Path(kafkatest.ROOT)
@@ -35,7 +36,7 @@ def test_every_error_code_has_a_sentence_and_says_whether_clients_retry(tmp_path
 
 
 def test_what_clients_do_follows_kafkas_exceptions(tmp_path):
-    """NotLeaderOrFollowerException is retriable, AbstractCoordinator joins again, and authorization failures are fatal."""
+    """NotLeaderOrFollowerException is retriable, AbstractCoordinator joins again, and a denial is fatal."""
     messages = [message for message, _ in expert_messages(tmp_path, [6, 27, 30, 999])]
     assert [message.rpartition('. ')[2] for message in messages] == [
         'Clients retry.',
@@ -84,5 +85,7 @@ def test_a_filter_that_is_typed_after_the_file_was_read_finds_them():
 
 
 def test_errors_of_kafka_07_have_the_partitions_of_their_request():
-    rows = kafkatest.fields(str(ROOT / 'pcaps/kafka07-brod-0.4.3.pcap'), ['kafka.error.partition'], '-Ykafka.error == 3')
+    rows = kafkatest.fields(
+        str(ROOT / 'pcaps/kafka07-brod-0.4.3.pcap'), ['kafka.error.partition'], '-Ykafka.error == 3'
+    )
     assert rows == [[['brod-9']]]
