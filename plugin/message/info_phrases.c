@@ -15,7 +15,7 @@
 static bool
 is_text(const kafka_field *field)
 {
-    return proto_registrar_get_ftype((unsigned)field->value.hf) == FT_STRING;
+    return proto_registrar_get_nth((unsigned)field->value.hf)->type == FT_STRING;
 }
 
 /* A quota for a user or client without a name is shown with the part of the role that a name would have. */
@@ -46,12 +46,12 @@ says_nothing(const kafka_info_scope *scope, const kafka_info_part *part, const k
         return false;
     if (part->is_for_array)
         return value->number < 0;
+    if (field->role == KAFKA_THROTTLE_TIME)
+        return true;
     /* The Java client joins for this reason whenever the broker has just given it a member ID. */
     if (field->role == KAFKA_JOIN_REASON && kafka_begins_with(scope->r, value, "need to re-join with the given member"))
         return true;
-    if (value->length <= 0 && is_text(field))
-        return true;
-    return kafka_is_unset(value) || (field->role == KAFKA_THROTTLE_TIME && value->number == 0);
+    return is_text(field) ? value->length <= 0 : kafka_is_unset(value);
 }
 
 static bool
@@ -274,7 +274,10 @@ append_phrase(const kafka_info_scope *scope, const kafka_info_value *value, cons
         }
         /* fall through */
     case 'l':
-        append_list(scope, value, phrase);
+        if (value->differs)
+            append_list(scope, value, phrase);
+        else
+            append_field(scope, value, phrase);
         break;
     case 's':
         append_field(scope, value, phrase);
