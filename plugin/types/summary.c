@@ -12,6 +12,7 @@
 #include <wsutil/utf8_entities.h>
 
 #include "labels.h"
+#include "special_values.h"
 #include "text.h"
 #include "words.h"
 
@@ -193,6 +194,11 @@ text_of(const kafka_reader *r, kafka_role role, const header_field_info *field, 
 {
     if (role == KAFKA_TRANSACTION_RESULT)
         return value->number ? "COMMIT" : "ABORT";
+
+    const kafka_special_value *special =
+        is_text(field) ? NULL : kafka_find_special_value(value->hf, value->number, NULL);
+    if (special)
+        return special->name;
     if ((!field->strings && !is_text(field) && field->type != FT_DOUBLE) ||
         (field->strings == &kafka_units_bytes && kafka_words_of(field->name)->names_unit) ||
         (field->strings == &kafka_units_seconds && kafka_words_of(field->name)->names_unit))

@@ -387,7 +387,7 @@ def export_objects(desktop):
     """File → Export Objects → Kafka: the third entry from the end of one menu, the fifth of the other"""
     desktop.open(TROUBLE)
     desktop.keys('alt+f', 'Up', 'Up', 'Up', 'Right', 'Down', 'Down', 'Down', 'Down', 'Return')
-    return desktop.window('Export · Kafka'), ['Content Type', 'text/plain', 'orders-0-frame49-0.txt', '127.0.0.1, key']
+    return desktop.window('Export · Kafka'), ['Content Type', 'text/plain', 'orders-0-frame49-0.txt']
 
 
 def flow_graph(desktop):

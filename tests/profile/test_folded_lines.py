@@ -149,6 +149,32 @@ def test_filter_on_a_line_with_a_summary_has_what_the_line_is_about(window, star
         assert 105 in frames(sharkd, expected)
 
 
+def test_header_of_a_batch_says_once_that_it_has_no_producer(window, tmp_path):
+    net = Traffic()
+    net.connect().produce(kafkarecords.batch([kafkarecords.record(0, b'k', b'value')]))
+    net.write(tmp_path / 'plain.pcap')
+    with window(tmp_path / 'plain.pcap') as sharkd:
+        [frame] = frames(sharkd, 'kafka.produce_request')
+        header = line(sharkd, frame, 'Header: ')
+        assert header['l'] == 'Header: producerId: Not idempotent (-1), …'
+        assert {'producerId', 'producerEpoch', 'baseSequence'} <= {node['l'].partition(':')[0] for node in header['n']}
+
+
+def test_export_objects_lists_the_keys(window, tmp_path):
+    net = Traffic()
+    keys = b'k\n1', b'\0\xff', None, b'x' * 50
+    net.connect().produce(kafkarecords.batch([kafkarecords.record(i, key, b'v') for i, key in enumerate(keys)]))
+    net.write(tmp_path / 'keys.pcap')
+    with window(tmp_path / 'keys.pcap') as sharkd:
+        [tap] = sharkd.ask('tap', tap0='eo:kafka')['taps']
+    assert [entry['hostname'].removeprefix('10.0.0.2') for entry in tap['objects']] == [
+        ', key k\\n1',
+        ', key 0x00ff',
+        '',
+        f', key {"x" * 40}…',
+    ]
+
+
 def test_batch_header_that_a_bad_crc_splits_keeps_its_fields(window, tmp_path):
     net = Traffic()
     intact = kafkarecords.batch([kafkarecords.record(0, b'k', b'value')])
