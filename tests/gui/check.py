@@ -305,7 +305,7 @@ def added_column(desktop):
     desktop.close()
     desktop.open('demo', '-Y', 'kafka.produce_request')
     desktop.click_word('root', 'Acks', 430)
-    desktop.keys('Right', 'Down', 'Down', 'ctrl+shift+i')
+    desktop.keys('Right', 'Down', 'Down', 'Down', 'ctrl+shift+i')
     desktop.arguments = None  # the next case needs the original columns
     desktop.expect('root', 'Lag TimeoutMs Info', HEADER)
     return 'root', ['30000'], '98x15+611+128'
