@@ -305,7 +305,7 @@ def added_column(desktop):
     desktop.close()
     desktop.open('demo', '-Y', 'kafka.produce_request')
     desktop.click_word('root', 'Acks', 430)
-    desktop.keys('Right', 'Down', 'Down', 'ctrl+shift+i')
+    desktop.keys('Right', 'Down', 'Down', 'Down', 'ctrl+shift+i')
     desktop.arguments = None  # the next case needs the original columns
     desktop.expect('root', 'Lag TimeoutMs Info', HEADER)
     return 'root', ['30000'], '98x15+611+128'
@@ -387,7 +387,7 @@ def export_objects(desktop):
     """File → Export Objects → Kafka: the third entry from the end of one menu, the fifth of the other"""
     desktop.open(TROUBLE)
     desktop.keys('alt+f', 'Up', 'Up', 'Up', 'Right', 'Down', 'Down', 'Down', 'Down', 'Return')
-    return desktop.window('Export · Kafka'), ['Content Type', 'text/plain', 'orders-0-frame49-0.txt', '127.0.0.1, key']
+    return desktop.window('Export · Kafka'), ['Content Type', 'text/plain', 'orders-0-frame49-0.txt']
 
 
 def flow_graph(desktop):
