@@ -377,7 +377,9 @@ kafka_info_show(packet_info *pinfo, const char *text)
         col_set_str(pinfo->cinfo, COL_INFO, kafka_copy_text(pinfo->pool, text, length));
     } else {
         const char *escaped = kafka_escape_separators(pinfo->pool, text);
-        col_append_sep_fstr(pinfo->cinfo, COL_INFO, " | ", "%s", escaped ? escaped : text);
+        const char *before = col_get_writable(pinfo->cinfo, COL_INFO) ? col_get_text(pinfo->cinfo, COL_INFO) : NULL;
+        bool follows_remark = before && g_str_has_suffix(before, "] "); /* of TCP, such as "[TCP ZeroWindow] " */
+        col_append_sep_fstr(pinfo->cinfo, COL_INFO, follows_remark ? "" : " | ", "%s", escaped ? escaped : text);
     }
     col_set_fence(pinfo->cinfo, COL_INFO);
 }

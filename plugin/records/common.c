@@ -93,11 +93,9 @@ kafka_append_record_offset(kafka_line *line, const kafka_reader *r, int64_t offs
 static void
 add_part(kafka_summary *summary, const kafka_reader *r, kafka_role role, kafka_described_part part)
 {
-    if (part.value->length <= 0)
-        return;
     if (part.line)
         kafka_summarize_text(summary, r, role, part.line);
-    else
+    else if (part.value->length > 0)
         kafka_summarize(summary, r, role, part.value);
 }
 

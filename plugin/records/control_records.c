@@ -49,6 +49,14 @@ kafka_marker_name(int32_t type)
     return type == COMMIT ? "COMMIT" : type == ABORT ? "ABORT" : NULL;
 }
 
+const char *
+kafka_control_record_name(int32_t type)
+{
+    if (type < 0 || (uint32_t)type >= kafka_control_record_count || !kafka_control_records[type])
+        return NULL;
+    return kafka_marker_name(type) ? kafka_marker_name(type) : kafka_control_records[type]->name;
+}
+
 static void
 show_unframed(kafka_embedded *p, const kafka_message *message)
 {

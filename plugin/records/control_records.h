@@ -23,4 +23,7 @@ void kafka_show_control_value(kafka_reader *r, proto_tree *tree, int32_t type, c
 /** "COMMIT" or "ABORT" for the type of a transaction marker; NULL for any other. */
 const char *kafka_marker_name(int32_t type);
 
+/** The name of a marker, or else that of the record's schema; NULL if the type is unknown. */
+const char *kafka_control_record_name(int32_t type);
+
 #endif

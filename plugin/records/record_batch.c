@@ -263,8 +263,10 @@ show_label(const kafka_reader *r, proto_item *item, const batch *b, int32_t numb
         kafka_set_label(item, kafka_line_text(&line));
     if (b->is_aborted)
         proto_item_append_text(item, ABORTED);
-    if (b->is_control && kafka_marker_name(b->control_type))
-        proto_item_append_text(item, "%s %s", kafka_has_offsets(r) ? "," : ":", kafka_marker_name(b->control_type));
+
+    const char *control = b->is_control ? kafka_control_record_name(b->control_type) : NULL;
+    if (control)
+        proto_item_append_text(item, "%s %s", kafka_has_offsets(r) ? "," : ":", control);
 }
 
 /* Dissects the record at the reader's offset; false if the start of the next one is unknown. */

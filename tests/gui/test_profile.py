@@ -185,6 +185,8 @@ def test_message_in_a_bad_segment_has_the_color_of_bad_tcp(tshark, tmp_path):
     assert {rule for (rule,) in fields(tshark, tmp_path / 'gap.pcap', display_filter, 'frame.coloring_rule.name')} == {
         'Bad TCP'
     }
+    rows = packet_list(tshark, tmp_path / 'gap.pcap', display_filter)
+    assert all(row['Info'].count('not captured] Metadata') for row in rows)
 
 
 def test_no_part_of_a_response_time_has_a_line_if_it_is_zero():

@@ -154,3 +154,11 @@ def test_line_of_a_metadata_record_has_no_setting_and_no_credential():
         line.endswith('UserScramCredentialRecord name carol, mechanism SCRAM_SHA_256, iterations 4096')
         for line in records
     )
+
+
+def test_tombstones_and_control_records_of_internal_topics_are_named():
+    shown = sample('java44-internal-topics', '-Yframe.number == 42')
+    assert 'Record[3]: offset 42, ConsumerGroupPartitionMetadata g-pattern = tombstone' in shown
+    assert any(
+        re.fullmatch(r'Record\[0\]: offset \d+, LeaderChangeMessage', line) for line in sample('java44-quorum-form')
+    )
