@@ -120,12 +120,21 @@ def test_every_link_leads_to_a_page_and_every_page_is_reached(folder):
         if (name := waiting.pop()) not in reached:
             reached.add(name)
             for target in re.findall(r'(?:href|src)="([^"]*)"', pages[name]):
-                assert f'id="{target[1:]}"' in pages[name] if target[0] == '#' else target in pages
-                waiting += [target] * (target[0] != '#')
+                page, _, place = target.partition('#')
+                assert (page or name) in pages and (not place or f'id="{place}"' in pages[page or name])
+                waiting.append(page or name)
     assert reached == pages.keys()
     assert {'Fetch-v11.html', 'Fetch-v12-tagged.html', 'RecordBatch-v2.html'} <= set(
         re.findall('href="(.*?)"', pages['Fetch-v12.html'])
     )
+
+
+def test_error_codes_have_a_page_that_their_fields_link_to(folder):
+    page = (folder / 'errors.html').read_text('utf-8')
+    assert re.search('<td>6<td><a id="NOT_LEADER_OR_FOLLOWER".*?<td>retry<td>[^<]*<td>This broker does not lead', page)
+    assert '<a href="errors.html">kafka.error</a>' in (folder / 'Produce-v9.html').read_text('utf-8')
+    assert 'href="errors.html#' in (folder / 'LegacyFetch-v0.html').read_text('utf-8')
+    assert 'href="errors.html"' in (folder / 'index.html').read_text('utf-8')
 
 
 @pytest.mark.parametrize(

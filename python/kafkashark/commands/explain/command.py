@@ -20,7 +20,7 @@ from kafkashark.base.program import INVALID, Failure
 from kafkashark.cli import options
 from kafkashark.pasted import structures
 
-from . import reference, samples, subjects
+from . import errors, reference, samples, subjects
 from .layout import Form, Message
 from .rows import CHUNK
 from .samples import Choice
@@ -28,20 +28,25 @@ from .text import Text
 
 Write = Callable[[str], object]
 
+USAGE = '[NAME [VERSION] | error CODE | FILE...]'
 DESCRIPTION = """Show the bytes of Kafka messages, and each field with its name, type, value, offset and size.
 Without an argument, list the APIs and structures. For one of their names, show the smallest legal sample and the
-schema, by default in the newest version. FILE is a capture, or bytes that were pasted as text or saved as they are.
+schema, by default in the newest version. For the name of an error, or `error CODE`, show what it means and whether
+clients retry; `errors` lists them. FILE is a capture, or bytes that were pasted as text or saved as they are.
 Passwords, keys and tokens are concealed."""
 EXAMPLES = """examples:
   kafkashark explain BeginQuorumEpoch v1
   kafkashark explain RecordBatch
+  kafkashark explain NOT_LEADER_OR_FOLLOWER
+  kafkashark explain error 6
   kafkashark explain --site reference
   kafkashark explain capture.pcap --frame 54
   kafkashark explain capture.pcap --api JoinGroup -o page.html
   kafkashark explain bytes.txt --response Produce:7
   kafkashark explain value.bin --as OffsetCommitValue"""
-STATUSES = """exit status: 0 on success, 1 if nothing was explained, 2 for invalid options or an unknown API,
+STATUSES = """exit status: 0 on success, 1 if nothing was explained, 2 for invalid options or an unknown name,
 3 if some captures could not be read"""
+LISTS_ERRORS = ' `kafkashark explain errors` lists the error codes.'
 CAPTURE_OPTIONS = 'frame', 'api', *options.SELECTORS, 'filter', 'all', 'request', 'response', 'structure'
 MAX_FRAME = 2_000_000_000  # tshark counts packets in 31 bits
 
@@ -63,7 +68,7 @@ def subject(word: str) -> str:
 
 
 def parse_arguments() -> argparse.Namespace:
-    parser = options.create_parser('kafkashark explain', '[NAME [VERSION] | FILE...]', DESCRIPTION, EXAMPLES, STATUSES)
+    parser = options.create_parser('kafkashark explain', USAGE, DESCRIPTION, EXAMPLES, STATUSES)
     add = parser.add_argument
     add('files', nargs='*', type=subject, metavar='FILE', help='a capture, pasted bytes, or - for standard input')
     add('--frame', action='extend', default=[], type=frame_ranges, help='the messages that end in frame 54, or 54-60')
@@ -93,6 +98,31 @@ def parse_arguments() -> argparse.Namespace:
     return arguments
 
 
+def chosen_errors(arguments: argparse.Namespace) -> list[errors.Error]:
+    """Return the error that the arguments name, or all of them. Files and the names of APIs come first."""
+    first, *rest = arguments.files
+    if os.path.lexists(first) or any(getattr(arguments, option, None) for option in CAPTURE_OPTIONS):
+        return []
+    if first.lower() in errors.WORDS:
+        found = [errors.require(rest.pop(0))] if rest else errors.all_errors()
+    elif re.fullmatch(r'[\w-]+', first) and not subjects.find(first) and (error := errors.find(first)):
+        found = [error]
+    else:
+        return []
+    if rest:
+        raise Failure('name one error; `kafkashark explain errors` lists all', INVALID)
+    return found
+
+
+def advice_for(name: str) -> str:
+    if re.fullmatch('[0-9]+', name):
+        return f'For an error code: kafkashark explain error {name}'
+    advice = apis.suggestion(name, [one.name for one in subjects.all_subjects()])
+    is_like_error = '_' in name or name.endswith('Exception') or not advice.endswith('?')
+    nearest = errors.similar_names(name) if is_like_error else []
+    return f'Did you mean the error {" or ".join(nearest)}?' if nearest else advice
+
+
 def chosen_page(arguments: argparse.Namespace) -> Choice | None:
     """Return the page that the arguments name, or None if they name files."""
     first, *rest = arguments.files
@@ -108,8 +138,7 @@ def chosen_page(arguments: argparse.Namespace) -> Choice | None:
     if re.fullmatch('[0-9a-fA-F]{16,}', name):
         raise Failure('bytes are read from a file or from standard input: echo HEX | kafkashark explain -', INVALID)
     if not found:
-        advice = apis.suggestion(name, [one.name for one in subjects.all_subjects()])
-        raise Failure(f'there is no API or file {name!r}. {advice}', INVALID)
+        raise Failure(f'there is no API or file {name!r}. {advice_for(name)}', INVALID)
     versions += rest
     if has_selection or len(versions) > 1:
         usage = f'For pasted bytes: FILE --as {found.name}'
@@ -157,7 +186,8 @@ def explain() -> int:
 
         site.write(Path(arguments.site), arguments.decoding)
         return 0
-    chosen = chosen_page(arguments) if arguments.files else None
+    named_errors = chosen_errors(arguments) if arguments.files else []
+    chosen = chosen_page(arguments) if arguments.files and not named_errors else None
     if arguments.tagged and not chosen:
         raise Failure('--tagged changes a sample, and so needs the name of an API or structure', INVALID)
     form: Form = Text(arguments.full)
@@ -173,11 +203,16 @@ def explain() -> int:
         if chosen:
             (messages,) = samples.dissected([chosen], arguments.decoding)
             write(form.title(chosen.subject.name) + reference.page(chosen, messages, form))
+        elif len(named_errors) == 1:
+            write(form.title(named_errors[0].name) + errors.page(named_errors[0], form))
+        elif named_errors:
+            write((form.title(errors.TITLE) if arguments.output else '') + errors.index(form, bool(arguments.output)))
+            write(form.paragraph('`kafkashark explain NAME` and `kafkashark explain error CODE` show one of these.'))
         elif arguments.files:
             status = explain_inputs(arguments, form, write)
         else:
             write((form.title(reference.TITLE) if arguments.output else '') + reference.index(form))
-            write(form.paragraph('`kafkashark explain NAME [VERSION]` shows one of these.'))
+            write(form.paragraph('`kafkashark explain NAME [VERSION]` shows one of these.', LISTS_ERRORS))
         write(form.end())
     return status
 

@@ -177,6 +177,14 @@ class Link(str):
         return link
 
 
+class Anchor(str):
+    """A cell that a link can lead to, by its text."""
+
+
+def anchor(heading: str) -> str:
+    return re.sub(r'\W+', '-', heading.lower())
+
+
 class Absent(str):
     """A cell about a field that the version does not have."""
 

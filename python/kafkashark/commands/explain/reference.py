@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from kafkashark.base import apis
 from kafkashark.base.schemas import Schema, has_version
 
-from . import changes, subjects
+from . import changes, errors, subjects
 from .layout import Absent, Form, Link, Message, printable
 from .samples import Choice
 from .subjects import Subject
@@ -121,8 +121,8 @@ def schema_table(schema: Schema, version: int, form: Form) -> str:
         )
         default = '' if field.default is None else printable(field.default) or '""'
         tag = '' if field.tag is None else str(field.tag) + f' ({field.tagged})' * (field.tagged != field.versions)
-        cells = [name, kind, field.versions, field.nullable, default, tag, field.filter]
-        rows.append(cells if is_present else list(map(Absent, cells)))
+        cells = [name, kind, field.versions, field.nullable, default, tag]
+        rows.append([*(cells if is_present else map(Absent, cells)), errors.link_of_field(field.filter)])
     heading = form.heading(printable(f'Schema of {schema.name}' + f', from {schema.file}' * bool(schema.file)))
     return heading + (form.table(rows, has_head=True) if len(rows) > 1 else form.paragraph('It has no fields.'))
 

@@ -11,7 +11,7 @@ from kafkashark import __version__
 from kafkashark.base import saving
 from kafkashark.base.program import Failure, counted, warn
 
-from . import reference, samples, subjects
+from . import errors, reference, samples, subjects
 from .layout import Link
 from .page import GENERATOR, Page
 from .samples import Choice
@@ -54,7 +54,7 @@ def write(folder: Path, decoding: list[str]) -> None:
     """The index is written last, so that it never links to a missing page."""
     chosen = list(choices())
     names = [reference.file_name(*choice) for choice in chosen]
-    check_folder(folder, [INDEX, *names])
+    check_folder(folder, [INDEX, errors.FILE, *names])
     pages = samples.dissected(chosen, decoding)
     folder.mkdir(parents=True, exist_ok=True)
     form = Page(is_full=True, has_links=True)
@@ -66,7 +66,10 @@ def write(folder: Path, decoding: list[str]) -> None:
     for name, choice, messages in zip(names, chosen, pages, strict=True):
         title = choice.subject.name + f' v{choice.version}' * (len(choice.subject.versions) > 1)
         save(name, form.title(title) + form.navigation(navigation(choice)) + reference.page(choice, messages, form))
+    head = form.title(errors.TITLE) + form.navigation([[Link('All pages', INDEX)]])
+    save(errors.FILE, head + errors.index(form, has_meanings=True))
     groups = dict.fromkeys(subject.group for subject in subjects.all_subjects())
     head = form.title(reference.TITLE) + form.paragraph(INTRODUCTION) + form.contents(list(groups))
+    head += form.paragraph(Link(errors.TITLE, errors.FILE), ' says what each error means, and whether clients retry.')
     save(INDEX, head + reference.index(form, has_purposes=True))
-    warn(f'wrote {counted(len(names) + 1, "page")}; open {folder / INDEX}')
+    warn(f'wrote {counted(len(names) + 2, "page")}; open {folder / INDEX}')
