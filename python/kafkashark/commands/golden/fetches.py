@@ -76,10 +76,6 @@ def is_rebalance(exchange: Exchange) -> bool:
     return exchange.api in ('JoinGroup', 'SyncGroup')
 
 
-def is_cut(message: Field) -> bool:
-    return tree.lacks_successes(message) or tree.lacks_elements(message)
-
-
 def forgotten(request: Field) -> Iterator[Key]:
     """Yield the partitions that a request removes from its fetch session."""
     for array in (child for child in request.children if child.label == 'ForgottenTopicsData'):
@@ -190,13 +186,13 @@ class Fetches:
             self._rebalanced_at = max(self._rebalanced_at, answered_at)  # a client fetches on until the response
             self._group = exchange.request.get('GroupId') if exchange.request else self._group
         elif exchange.api == 'OffsetFetch' and exchange.response:
-            self._is_incomplete |= is_cut(exchange.response)
+            self._is_incomplete |= tree.is_cut(exchange.response)
             for key, struct in partitions(exchange.response):
                 partition, committed = self._partition(key), number(struct.get('CommittedOffset'))
                 if partition.looked_up_at < self._rebalanced_at and committed is not None:
                     partition.committed, partition.looked_up_at = committed, answered_at
         elif exchange.api == 'OffsetForLeaderEpoch' and exchange.request:
-            self._is_incomplete |= is_cut(exchange.request)
+            self._is_incomplete |= tree.is_cut(exchange.request)
             for key, _ in partitions(exchange.request):
                 for cursor in self._partition(key).cursors.values():
                     cursor.is_validated = True

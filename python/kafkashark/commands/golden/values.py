@@ -1,0 +1,93 @@
+"""Writes the values of Kafka's fields for the plain and the stable text, whatever their labels say about them.
+
+A label may name a special value or add a readable form, and its wording may change in any release. These texts must
+not, so they have a number with the unit or the name that it had when their formats were defined. Never change the
+tables here or value_names.json: that would change the texts that users have committed.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import base64
+import functools
+import json
+import re
+import uuid
+from pathlib import Path
+from typing import Any
+
+# The names of these values are Kafka's own, and each release of Kafka has more of them.
+AS_LABELLED = frozenset({'kafka.error', 'kafka.api_key', 'kafka.api_versions.api_key'})
+# Fields that have no names in these messages, although they have in others
+UNNAMED_IN = {
+    f'kafka.{message}': f'kafka.{field}'
+    for field, messages in {
+        'replica_id': 'describe_quorum_response fetch_snapshot_request',
+        'partition_id': 'legacy.fetch_request legacy.multifetch_request legacy.offsets_request',
+        'member_epoch': """consumer_group_heartbeat_response share_group_heartbeat_response offset_fetch_request
+            streams_group_heartbeat_response streams_group_describe_response""",
+    }.items()
+    for message in messages.split()
+}
+# These match a filter name and a label, with a space between them.
+TIMESTAMP = re.compile(r'.*(Timestamp(Ms)?| timestamp| TIME| LogAppendTimeMs| TransactionStartTimeMs| nextRebalanceMs)')
+MILLISECONDS = re.compile(r'.*(Ms| DurationFilter| delay| rebalanceTimeout| sessionTimeout)')
+BYTES = re.compile(r'.*(Bytes| PartitionSize| MAX_SIZE)|kafka\.fetch_snapshot_\S+ (Size|Position)')
+NO_OPERATIONS = {'-2147483648': '0x80000000 (OMITTED)'}
+
+INTEGER = re.compile(r'-?\d+')
+EXPONENT = re.compile(r'-?\d(\.\d+)?e[-+]\d+')
+UUID = re.compile(r'[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}')
+# A value with a remark after it, or in parentheses after its name or its readable form
+PLAIN = rf'({UUID.pattern}|0x[0-9a-f]+|-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?|null)(?:ms| bytes?| elements?)?'
+STATED = re.compile(rf'(?!null \(-?\d){PLAIN}(?: \(.*\))?|.* \({PLAIN}\)')
+LONGEST_TEXT = 100  # bytes; longer text is taken from the bytes, which escapes it differently
+
+
+def stated(label: str) -> str | None:
+    """Return the number, UUID or null in the value of a label: -1 for `No leader (-1)`, and 9 for `9ms`."""
+    match = STATED.fullmatch(label)
+    return match and (match[1] or match[2])
+
+
+@functools.cache
+def enumerations() -> dict[str, dict[str, Any]]:
+    table = json.loads(Path(__file__).with_name('value_names.json').read_text('utf-8'))
+    return {field: enumeration for enumeration in table for field in enumeration['fields']}
+
+
+@functools.cache
+def unit_of(field: str) -> str:
+    if TIMESTAMP.fullmatch(field):
+        return ''
+    return 'ms' if MILLISECONDS.fullmatch(field) else ' bytes' if BYTES.fullmatch(field) else ''
+
+
+def integer(field: str, number: str, label: str) -> str:
+    if (enumeration := enumerations().get(field)) and (
+        name := enumeration['names'].get(number, enumeration.get('others'))
+    ):
+        return f'{name} ({number})'
+    if field.endswith('AuthorizedOperations'):
+        return NO_OPERATIONS.get(number, label)
+    if label == number or stated(label) != number or label.endswith((' element', ' elements')):
+        return label
+    if not number.startswith('-') and TIMESTAMP.fullmatch(field) and ' UTC (' in label:
+        return label
+    return number + unit_of(field).removesuffix('s' if number == '1' and unit_of(field) != 'ms' else '')
+
+
+def written(name: str, title: str, show: str, label: str) -> str:
+    """Return the value of a field, given its filter name, its name, its value in PDML, and its value in its label."""
+    if name in AS_LABELLED:
+        return label
+    if label != show and stated(label) == 'null' and stated(show) != 'null':
+        return 'null'
+    if INTEGER.fullmatch(show):
+        return integer(f'{name} {title}', show, label)
+    if label == show:
+        return label
+    if UUID.fullmatch(show):
+        return f'{show} ({base64.urlsafe_b64encode(uuid.UUID(show).bytes).decode().rstrip("=")})'
+    if EXPONENT.fullmatch(show):
+        return show
+    return show.replace(':', '') if name.endswith('.client_host_address') and show else label
