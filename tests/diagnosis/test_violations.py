@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import json
 import pathlib
+import re
 import struct
 import subprocess
 import zlib
@@ -319,7 +320,7 @@ def test_the_gate_counts_only_its_cause_and_also_a_symptom(tmp_path):
     assert 'Did you mean protocol_violation?' in done.stderr
 
 
-def test_the_expert_info_is_at_the_field_and_not_in_golden_texts(tmp_path):
+def test_the_expert_info_is_at_the_field_and_older_golden_texts_need_not_have_it(tmp_path):
     path = capture(
         tmp_path,
         produce(batch(TWO, last_offset_delta=2)),
@@ -332,9 +333,11 @@ def test_the_expert_info_is_at_the_field_and_not_in_golden_texts(tmp_path):
     assert any(line.endswith('ApiVersions v3 Response [malformed]') for line in lines)
     golden = [pathlib.Path(kafkatest.ROOT, 'scripts', 'golden'), '--exact', path]
     text = subprocess.run(golden, capture_output=True, text=True, check=True).stdout
-    assert 'lastOffsetDelta: 2' in text
-    assert 'violation' not in text
-    assert '[malformed]' not in text
+    violation = r'^(?: +Protocol violation .*\n)? +\[Expert Info .*: Protocol violation .*\n(?:.*\n){3}'
+    older, count = re.subn(violation, '', text, flags=re.M)
+    assert count >= 2
+    (tmp_path / 'older').write_text(older)
+    subprocess.run([*golden, '--check', tmp_path / 'older'], check=True)
 
 
 def test_an_illegal_name_explains_why_its_topic_is_missing(tmp_path):

@@ -18,7 +18,6 @@ HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE.parent / 'lib'), str(HERE.parent.parent / 'python')]
 import kafkatest  # noqa: E402
 import line_kinds  # noqa: E402
-from kafkashark.commands.golden.command import SMALLER, as_by_all_releases  # noqa: E402
 
 # pcaps/cases has the damaged and malformed traffic.
 CAPTURES = kafkatest.captures() | {path.stem: path for path in sorted(Path(kafkatest.ROOT).glob('pcaps/cases/*.pcap'))}
@@ -34,15 +33,29 @@ TREES = {
 HEADING = re.compile(r'Frame (\d+)\b')
 # This includes a remark such as "[Malformed Packet]", but not "[2 Reassembled TCP Segments".
 OUR_LAYER = re.compile(r'Kafka|\[\D')
-# Differences between Wireshark's series that as_by_all_releases() does not cover: the unit of a time within a line of
-# the compact tree, and TCP's opinion of a late segment.
-FOLDED_TIME = re.compile(r': (\d+\.\d+) (milli|micro|nano)seconds(?= \(send )')
-LATE_SEGMENT = re.compile(r'\[TCP (?:Out-Of-Order|Retransmission)\]')
+# What Wireshark's releases write in ways of their own. Of bytes those before 4.4 show the first 36; a label that is too
+# long has another mark since then, and not the same length; from 4.6 on a time is in a unit that fits, and a large
+# floating-point number has an exponent. One in JSON has the exponent that was written, before 4.4. Text of Kafka's that
+# looks alike, 1.7976931348623157E308, is as it is.
+LONG_BYTES = re.compile(r'^([^:]*?)(?: \[…\])?: ([0-9a-f]{72})[0-9a-f]+…?$')
+CUT = re.compile(r'^([^:]*?) \[(?:truncated|…)\]: (.{,150}).*')
+DURATION = re.compile(r': (\d+\.\d+) (milli|micro|nano)seconds(?=\]$| \(send )')
+EXPONENT = re.compile(r'(?<=: )-?\d(?:\.\d+)?e\+\d+$|(?<=Number value: )-?\d(?:\.\d+)?[eE]\+?\d+$')
+# Each line that normalized() changes has one of these. One search for them is much faster than its five steps.
+MAY_DIFFER = re.compile(r': [0-9a-f]{73}|\[(?:truncated|…)\]|[io]seconds|: -?[\d.]+[eE]|<UNKNOWN>')
+SMALLER = {'milli': 3, 'micro': 6, 'nano': 9}
+LATE_SEGMENT = re.compile(r'\[TCP (?:Out-Of-Order|Retransmission)\]')  # the releases judge it differently
 
 
 def normalized(line):
-    line = FOLDED_TIME.sub(lambda time: f': {Decimal(time[1]).scaleb(-SMALLER[time[2]]):.9f} seconds', line)
-    return as_by_all_releases(line)
+    """Return a line as Wireshark 4.0 has it, whichever release has written it."""
+    if not MAY_DIFFER.search(line):
+        return line
+    line = LONG_BYTES.sub(r'\1: \2…', line)
+    line = CUT.sub(r'\1 [truncated]: \2', line)
+    line = DURATION.sub(lambda time: f': {Decimal(time[1]).scaleb(-SMALLER[time[2]]):.9f} seconds', line)
+    line = EXPONENT.sub(lambda number: f'{Decimal(number[0]):f}', line)
+    return line.replace('<UNKNOWN> Message Type', '<UNKNOWN>')  # the dissector of Protobuf
 
 
 def tshark(name, *options):

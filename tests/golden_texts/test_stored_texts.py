@@ -74,22 +74,6 @@ def test_exact_text_with_earlier_summaries_passes_but_a_changed_field_does_not(t
     assert [subprocess.run([*command, text], capture_output=True).returncode for text in (stored, changed)] == [0, 1]
 
 
-@pytest.mark.parametrize(
-    ('stored', 'current', 'is_reworded'),
-    [
-        ('  Topic[0]: a, 2 partition data', '  Topic[0]: a, 2 partitions', True),
-        ('  Topic[0]: a, 3 isr', '  Topic[0]: a, 3 isr entries', True),
-        ('frame 7: X v0 Response max bytes 9 bytes', 'frame 7: X v0 Response max bytes 9', True),
-        ('  Topic[0]: a, 2 partition data', '  Topic[1]: a, 2 partitions', False),
-        ('  Topic[0]: a, 2 partitions', '  Topic[0]: b, 2 partitions', False),
-        ('  Record[0]: 2 partition data', '  Record[0]: 2 partitions', False),
-        ('  Name: 2 partition data', '  Name: 2 partitions', False),
-    ],
-)
-def test_only_reworded_summaries_are_converted(stored, current, is_reworded):
-    assert golden.golden_format.with_current_summaries([stored], [current]) == [current if is_reworded else stored]
-
-
 def test_exact_text_passes_whatever_the_diagnosis_calls_its_findings(tmp_path):
     stored = Path(kafkatest.ROOT, 'tests/golden_texts/0.3.0/findings.exact.txt').read_text('utf-8')
     command = [f'{kafkatest.ROOT}/scripts/golden', kafkatest.captures()['java44-trouble'], '--exact']
@@ -99,10 +83,10 @@ def test_exact_text_passes_whatever_the_diagnosis_calls_its_findings(tmp_path):
     (tmp_path / 'stored').write_text(reworded, 'utf-8')
     assert subprocess.run(command).returncode == 0
 
-    # A severity, and the text of an expert info that is not the diagnosis's, are still compared.
-    changed = reworded.replace('level: Note', 'level: Chat', 1).replace(
-        'Response): MEMBER_ID', 'Response): GROUP_ID', 1
+    # A severity and an error code are still compared.
+    changed = reworded.replace('Info (Note/', 'Info (Chat/', 1).replace(
+        'MEMBER_ID_REQUIRED (79)', 'UNKNOWN_MEMBER_ID (25)'
     )
     (tmp_path / 'stored').write_text(changed, 'utf-8')
     diff = subprocess.run(command, capture_output=True, encoding='utf-8').stdout
-    assert re.search(r'^-.*level: Chat', diff, re.M) and re.search(r'^-.*GROUP_ID_REQUIRED', diff, re.M)
+    assert re.search(r'^-.*Info \(Chat/', diff, re.M) and re.search(r'^-.*UNKNOWN_MEMBER_ID', diff, re.M)

@@ -150,7 +150,7 @@ def test_the_name_and_the_id_select(proven, topic):
     assert '"direction":"fetched","topic":"orders"' in command('records', '--topic', topic, proven.path)
 
 
-@pytest.mark.parametrize('kind', [[], ['--stable'], ['--exact']])
+@pytest.mark.parametrize('kind', [[], ['--stable']])
 def test_golden_texts_do_not_have_inferred_names(proven, kind):
     assert 'orders' not in command('golden', *kind, '--api', 'Fetch', proven.path)
 

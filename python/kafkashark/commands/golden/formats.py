@@ -19,11 +19,11 @@ from kafkashark.base.program import Failure, warn
 
 STABLE_2 = '--stable in format 2'  # a kind of text; format 3 adds the rewinds of consumers
 CURRENT_KINDS = {'format 1': 'plain', STABLE_2: '--stable'}  # what --update makes of the older ones
-# Texts of format 1 have no such line, and those of --exact only if they have options.
+# Texts of format 1 have no such line, and those of --exact in format 2 only if they have options.
 FIRST_LINES = {
     'plain': '# kafkashark golden, format 2',
     STABLE_2: '# kafkashark golden --stable, format 2',
-    '--exact': '# kafkashark golden --exact, format 2',
+    '--exact': '# kafkashark golden --exact, format 3',
     '--stable': '# kafkashark golden --stable, format 3',
 }
 FIRST_LINE = re.compile(r'# kafkashark golden(?: (--stable|--exact))?( -.*)?, format [23]')  # with the options
@@ -82,7 +82,7 @@ def kind_of(first: str) -> str | None:
     """Return the kind of the text that begins with this line: plain, format 1, --stable, STABLE_2 or --exact."""
     if match := FIRST_LINE.fullmatch(first.strip()):
         if match[0].endswith('3'):
-            return '--stable' if match[1] == '--stable' else None
+            return match[1]
         return STABLE_2 if match[1] == '--stable' else match[1] or 'plain'
     return 'format 1' if first.strip().startswith('connection of ') else '--exact' if INFO_COLUMN.match(first) else None
 
@@ -139,48 +139,6 @@ def without_secrets(stored: list[str], revealing: list[str], concealed: list[str
     return text.split('\n')[1:-1]
 
 
-# The lines of --exact that repeat fields in a summary: the Info column, a message's title, an element of an array.
-SUMMARY_LINE = re.compile(r'(frame \d+|    Kafka, \w+ v\d+ Re(?:quest|sponse)| +(?!Record\[)\w+\[\d+\])(.*)')
-# Wordings that only earlier releases wrote in a summary, and those that only later ones write.
-EARLIER_WORDING = re.compile(
-    r'(bytes|seconds)[a-z ]* \d+ (byte|second)|operations 0x'
-    r'|\b\d+ [a-z ]*(data|statu|status|entity|result|ment|name|filter|s by [a-z0-9 ]+|s with [a-z ]+)(,|$| \[)'
-)
-LATER_WORDING = re.compile(r'\b\d+ [a-z ]+ entr(y|ies)\b|\b\d+ partitions? \(|\bno partitions\b')
-WITH_TOKEN = re.compile(r'SaslAuthenticate v|DelegationToken( v|\[)')  # earlier summaries had a printable token
-LONGEST_SUMMARY = 155  # at least; what follows may be cut in the middle of a later wording
-
-
-def is_reworded(stored: str, current: str) -> bool:
-    """Return whether two lines are summaries of the same item, and differ in a wording that has changed."""
-    old, new = SUMMARY_LINE.fullmatch(stored), SUMMARY_LINE.fullmatch(current)
-    if not old or not new or old[1] != new[1]:
-        return False
-    is_cut = len(new[2].encode()) >= LONGEST_SUMMARY and new[2].startswith(old[2])
-    has_later_wording = bool(LATER_WORDING.search(new[2])) and not LATER_WORDING.search(old[2])
-    has_earlier_wording = EARLIER_WORDING.findall(old[2]) != EARLIER_WORDING.findall(new[2])
-    return is_cut or has_later_wording or has_earlier_wording or bool(WITH_TOKEN.search(current))
-
-
-def with_current_summaries(stored: list[str], current: list[str]) -> list[str]:
-    """Convert a text of --exact whose summaries have earlier wordings.
-
-    This hides no difference in the messages: a summary only repeats fields that have lines of their own.
-    """
-
-    def without_summaries(lines: list[str]) -> list[str]:
-        return [match[1] if (match := SUMMARY_LINE.fullmatch(line)) else line for line in lines]
-
-    old, new = without_summaries(stored), without_summaries(current)
-    blocks = [(0, 0, len(old))] if old == new else difflib.SequenceMatcher(None, old, new).get_matching_blocks()
-    converted = list(stored)
-    for start, current_start, size in blocks:
-        for index, line in enumerate(current[current_start : current_start + size], start):
-            if stored[index] != line and is_reworded(stored[index], line):
-                converted[index] = line
-    return converted
-
-
 def is_bytes(show: str) -> bool:
     """Return whether a PDML value is like 01:ab. A pattern with a repeated group takes 100 bytes for each of them."""
     colons = show[2::3]
@@ -198,59 +156,8 @@ def is_newer_expert(item: Element) -> bool:
     return any(name.startswith('kafka.expert.') and name not in VERSION_1_EXPERTS for name in names)
 
 
-# The beginnings of generated lines that are newer than version 1, and that --exact therefore leaves out as well.
-NEWER_LINES = (
-    'Kafka diagnosis: ',
-    '    [Time to send the request: ',
-    '    [Time behind earlier requests: ',
-    '    [Time at the broker: ',
-    '    [Time to receive the response: ',
-    '    [Time lost to retransmissions: ',
-    '    [Second leg: ',
-    '    [Commit lag of the group: ',
-)
-# The same for the expert info of a protocol violation or a likely mistake: its own item, if any, and its four lines.
-VIOLATION_LINES = re.compile(
-    r'^(?: +(?:Protocol violation by the|Likely mistake:) .*\n)?'
-    r' +\[Expert Info \(\w+/Protocol\): (?:Protocol violation by the|Likely mistake:) .*\n(?:.*\n){3}',
-    re.M,
-)
-# The same for what other frames say of a batch or record: lines of their own, and a mark at the end of its line.
-# The type at the end of a transaction marker's lines is as new, and so is the lag in the line of a partition.
-HISTORY_OF_RECORDS = re.compile(
-    r'^ +\[(?:Produced in|Time since Produce|Fetched in|Transaction outcome|EndTxn in|Aborted): .*\]\n'
-    r'| \[aborted\]$(?=\n +(?:baseOffset|length): )'
-    r'| \[lag \d+\](?=(?:,.*)?\n +Partition(?:Index)?: )'
-    r'|[,:] (?:COMMIT|ABORT)$(?=\n +(?:baseOffset: |length: .*\n +attributes: ))',
-    re.M,
-)
 # In version 1, the length of a record's key, value or header was part of the item of its content.
 RECORD_LENGTHS = frozenset(f'kafka.record.{part}.length' for part in ('key', 'value', 'header.key', 'header.value'))
-RECORD_LENGTH_LINES = re.compile(r'^( +)(key|value) length: \d+\n(?=\1\2\b)', re.M)
-# There, a decoded key or value had its length as its first item.
-DECODED_PART = re.compile(r'^( +)(key|value) length: (\d+)\n\1\2\b.*\n(?=\1    (?!\[Expert Info))', re.M)
-TAGGED_LINE = re.compile(r'^( +)(?:(tagged_fields: \d+)(?: \(.*)?|Tag \d+, .*|tagged_field)$', re.M)
-
-
-def with_lengths_inside(text: str, options: list[str]) -> str:
-    """Show the lengths of keys and values as version 1 does. With the preference for all lengths, it has none."""
-    if not any(re.search(r'(?i)kafka\.show_string_bytes_lengths: *true', option) for option in options):
-        text = DECODED_PART.sub(r'\g<0>\1    length: \3\n', text)
-    return RECORD_LENGTH_LINES.sub('', text)
-
-
-def with_numbered_tags(text: str) -> str:
-    """Label tagged fields as version 1 does: by their position, without the names that the lines below them have."""
-    positions: dict[int, Iterator[int]] = {}  # by indentation
-
-    def relabel(line: re.Match[str]) -> str:
-        indent, count = line.groups()
-        if count:
-            positions[len(indent) + 4] = itertools.count()
-            return indent + count
-        return f'{indent}tagged_field[{next(positions[len(indent)])}]' if len(indent) in positions else line[0]
-
-    return TAGGED_LINE.sub(relabel, text)
 
 
 def join_record_lengths(pdml: Element) -> Element:

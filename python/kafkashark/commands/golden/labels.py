@@ -33,8 +33,3 @@ def cut_items(pdml: Element, mark: str) -> None:
     for item in pdml.iter('field'):
         if is_cut(label := item.get('showname', '')):
             item.set('showname', marked(label, mark))
-
-
-def cut_line(line: str, mark: str) -> str:
-    label = line.lstrip(' ')
-    return line.removesuffix(label) + marked(label, mark) if is_cut(label) else line

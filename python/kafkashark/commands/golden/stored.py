@@ -61,11 +61,11 @@ def described(stored: list[tuple[str, str]]) -> str:
 
 
 def first_lines(kind: str, arguments: argparse.Namespace) -> list[str]:
-    """Return the line that begins a text. Format 1 has none, and neither has --exact without options."""
+    """Return the line that begins a text. Format 1 has none."""
     stored = options_to_store(arguments)
     for name in dict.fromkeys(name for name, value in stored if value == WITHHELD and not arguments.check):
         warn(f'warning: {flag_of(name)} has a secret or a control character and is not stored; always repeat it')
-    if kind == 'format 1' or kind == '--exact' and not stored:
+    if kind == 'format 1':
         return []
     start, _, end = formats.FIRST_LINES[kind].partition(', ')
     return [f'{start} {described(stored)}, {end}' if stored else f'{start}, {end}']
@@ -110,6 +110,7 @@ class Stored:
         self.first = next(formats.without_edits(self._text), '')
         match = formats.FIRST_LINE.fullmatch(self.first.strip())
         self.options = self._parse(match[2] or '') if match else None
+        self.is_as_printed = bool(match and match[1] == '--exact' and match[0].endswith('3'))
 
     def _parse(self, text: str) -> list[tuple[str, str]]:
         names = {flag_of(name): name for name in STORED_OPTIONS}

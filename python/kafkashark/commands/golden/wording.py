@@ -1,0 +1,54 @@
+"""Tells whether two labels show the same value, in the wording of any release of the plugin or of Wireshark.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import contextlib
+import ipaddress
+import re
+from decimal import Decimal
+
+from . import values
+
+DURATION = re.compile(r'(-?\d+\.\d+) (|milli|micro|nano)seconds(?: \(.*\))?')
+EXPONENTS = {'': 0, 'milli': -3, 'micro': -6, 'nano': -9}
+HEX = re.compile(r'[0-9a-f]+(…|\.\.\.)?')
+CUT_END = re.compile(r'"?(…|\.\.\.)"?$')
+# What a cut may have left of a character or of its escape
+CUT_CHARACTER = re.compile(r'(\ufffd+|\\\w{0,8})$')
+SHORTEST_CUT = 32  # characters; a shorter value that ends with dots is whole
+NUMBERS = re.compile(r'\d+')
+
+
+def quantity(value: str) -> Decimal | str | None:
+    """Return the number, the seconds, the UUID or the null in a value."""
+    if duration := DURATION.fullmatch(value):
+        return Decimal(duration[1]).scaleb(EXPONENTS[duration[2]])
+    found = values.stated(value)
+    if found and re.fullmatch(r'0x[0-9a-f]{8}', found):  # a set of bits is an int32
+        return Decimal(int.from_bytes(bytes.fromhex(found[2:]), 'big', signed=True))
+    if found and re.fullmatch(r'-?(0|[1-9]\d*)(\.\d+)?([eE][-+]?\d{1,3})?', found):
+        return Decimal(found)
+    return found
+
+
+def is_same_quantity(stored: str, current: str) -> bool:
+    if HEX.fullmatch(stored) and HEX.fullmatch(current):  # bytes such as 1e02 are no number
+        return False
+    with contextlib.suppress(ValueError):
+        return ipaddress.ip_address(current).packed.hex() == stored
+    found = quantity(stored)
+    return found is not None and found == quantity(current)
+
+
+def is_beginning(part: str, is_marked: bool, whole: str) -> bool:
+    """Return whether `part` is a value that was cut. `is_marked` says that Wireshark has put its mark on the label."""
+    if len(part) < SHORTEST_CUT or not (is_marked or CUT_END.search(part)):
+        return False
+    start = CUT_CHARACTER.sub('', CUT_END.sub('', part))
+    return whole.startswith(start) and (is_marked or whole[len(start) :] not in ('', '"'))
+
+
+def has_same_numbers(stored: str, current: str) -> bool:
+    """Compare two sentences."""
+    return NUMBERS.findall(stored) == NUMBERS.findall(current)
