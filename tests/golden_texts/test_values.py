@@ -26,6 +26,7 @@ def item(name, label, show):
         ('min_bytes', 'MinBytes: 1 byte', '1', '1 byte'),
         ('offset_time', 'LogAppendTimeMs: CreateTime (-1)', '-1', '-1'),
         ('offset_time', 'LogAppendTimeMs: Jan  1, 1970 00:00:00.005000000 UTC (5)', '5', '*'),
+        ('streams_assignment_info.next_rebalance_ms', 'nextRebalanceMs: At once (0)', '0', '*'),
         ('required_acks', 'Acks: All replicas (-1)', '-1', 'ALL (-1)'),
         ('required_acks', 'Acks: Illegal (7)', '7', 'Unknown (7)'),
         ('fetch_request.session_epoch', 'SessionEpoch: No session (-1)', '-1', 'FINAL_EPOCH (-1)'),
@@ -35,6 +36,7 @@ def item(name, label, show):
         ('rack', 'RackId: east (null)', 'east (null)', 'east (null)'),
         ('rack', 'RackId: east (1)', 'east (1)', 'east (1)'),
         ('client_quota_record.value', 'Value: 100000000000000000000', '1e+20', '1e+20'),
+        ('client_quota_record.value', 'Value: 0.30000000000000004', '0.3', '0.3'),
         ('envelope_request.client_host_address', 'ClientHostAddress: 127.0.0.1', '7f:00:00:01', '7f000001'),
     ],
 )

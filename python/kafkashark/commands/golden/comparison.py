@@ -58,7 +58,7 @@ class Item:
     @property
     def is_content(self) -> bool:
         """Return whether its parent only summarizes it."""
-        return self.is_on_wire and self.name != 'length' and not tree.BITS.match(self.name)
+        return self.is_on_wire and self.name.partition(' ')[0] != 'length' and not tree.BITS.match(self.name)
 
 
 def classify(item: Item, depth: int) -> None:

@@ -15,8 +15,8 @@ import uuid
 from pathlib import Path
 from typing import Any
 
-# The names of these values are Kafka's own, and each release of Kafka has more of them.
-AS_LABELLED = frozenset({'kafka.error', 'kafka.api_key', 'kafka.api_versions.api_key'})
+# The names of errors and APIs are Kafka's own, and each release of Kafka has more of them.
+AS_LABELLED = frozenset({'kafka.error', 'kafka.api_key', 'kafka.api_versions.api_key', 'kafka.compact_string_length'})
 # Fields that have no names in these messages, although they have in others
 UNNAMED_IN = {
     f'kafka.{message}': f'kafka.{field}'
@@ -33,9 +33,11 @@ TIMESTAMP = re.compile(r'.*(Timestamp(Ms)?| timestamp| TIME| LogAppendTimeMs| Tr
 MILLISECONDS = re.compile(r'.*(Ms| DurationFilter| delay| rebalanceTimeout| sessionTimeout)')
 BYTES = re.compile(r'.*(Bytes| PartitionSize| MAX_SIZE)|kafka\.fetch_snapshot_\S+ (Size|Position)')
 NO_OPERATIONS = {'-2147483648': '0x80000000 (OMITTED)'}
+YEAR_10000 = 253402300800000
+LAST_TIME = {'9223372036854775807': 'Aug 17, 292278994 07:12:55.807000000 UTC (9223372036854775807)'}
 
 INTEGER = re.compile(r'-?\d+')
-EXPONENT = re.compile(r'-?\d(\.\d+)?e[-+]\d+')
+FLOAT = re.compile(r'-?(\d+(\.\d+)?(e[-+]?\d+)?|nan|inf(inity)?)', re.I)
 UUID = re.compile(r'[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}')
 # A value with a remark after it, or in parentheses after its name or its readable form
 PLAIN = rf'({UUID.pattern}|0x[0-9a-f]+|-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?|null)(?:ms| bytes?| elements?)?'
@@ -71,8 +73,8 @@ def integer(field: str, number: str, label: str) -> str:
         return NO_OPERATIONS.get(number, label)
     if label == number or stated(label) != number or label.endswith((' element', ' elements')):
         return label
-    if not number.startswith('-') and TIMESTAMP.fullmatch(field) and ' UTC (' in label:
-        return label
+    if not number.startswith('-') and TIMESTAMP.fullmatch(field):
+        return '*' if int(number) < YEAR_10000 else LAST_TIME.get(number, label)
     return number + unit_of(field).removesuffix('s' if number == '1' and unit_of(field) != 'ms' else '')
 
 
@@ -82,12 +84,12 @@ def written(name: str, title: str, show: str, label: str) -> str:
         return label
     if label != show and stated(label) == 'null' and stated(show) != 'null':
         return 'null'
+    if label != show and FLOAT.fullmatch(label) and FLOAT.fullmatch(show):
+        return show  # the label may have more digits, and no exponent
     if INTEGER.fullmatch(show):
         return integer(f'{name} {title}', show, label)
     if label == show:
         return label
     if UUID.fullmatch(show):
         return f'{show} ({base64.urlsafe_b64encode(uuid.UUID(show).bytes).decode().rstrip("=")})'
-    if EXPONENT.fullmatch(show):
-        return show
     return show.replace(':', '') if name.endswith('.client_host_address') and show else label

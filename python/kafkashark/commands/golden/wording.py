@@ -17,6 +17,8 @@ CUT_END = re.compile(r'"?(…|\.\.\.)"?$')
 # What a cut may have left of a character or of its escape
 CUT_CHARACTER = re.compile(r'(\ufffd+|\\\w{0,8})$')
 SHORTEST_CUT = 32  # characters; a shorter value that ends with dots is whole
+FLOAT = re.compile(r'-?\d+[.e][-+e\d]+')  # but no integer
+FLOAT_DIGITS = 15  # that Wireshark shows
 NUMBERS = re.compile(r'\d+')
 
 
@@ -37,8 +39,10 @@ def is_same_quantity(stored: str, current: str) -> bool:
         return False
     with contextlib.suppress(ValueError):
         return ipaddress.ip_address(current).packed.hex() == stored
-    found = quantity(stored)
-    return found is not None and found == quantity(current)
+    old, new = quantity(stored), quantity(current)
+    if isinstance(new, Decimal) and (FLOAT.fullmatch(stored) or FLOAT.fullmatch(current)):
+        return old == new or old == Decimal(f'{new:.{FLOAT_DIGITS}g}')
+    return old is not None and old == new
 
 
 def is_beginning(part: str, is_marked: bool, whole: str) -> bool:
