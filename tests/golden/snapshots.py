@@ -39,7 +39,7 @@ OUR_LAYER = re.compile(r'Kafka|\[\D')
 # looks alike, 1.7976931348623157E308, is as it is.
 LONG_BYTES = re.compile(r'^([^:]*?)(?: \[…\])?: ([0-9a-f]{72})[0-9a-f]+…?$')
 CUT = re.compile(r'^([^:]*?) \[(?:truncated|…)\]: (.{,150}).*')
-DURATION = re.compile(r': (\d+\.\d+) (milli|micro|nano)seconds(?=\]$| \(send )')
+DURATION = re.compile(r': (\d+\.\d+) (milli|micro|nano)seconds(?=\]$| \()')
 EXPONENT = re.compile(r'(?<=: )-?\d(?:\.\d+)?e\+\d+$|(?<=Number value: )-?\d(?:\.\d+)?[eE]\+?\d+$')
 # Each line that normalized() changes has one of these. One search for them is much faster than its five steps.
 MAY_DIFFER = re.compile(r': [0-9a-f]{73}|\[(?:truncated|…)\]|[io]seconds|: -?[\d.]+[eE]|<UNKNOWN>')

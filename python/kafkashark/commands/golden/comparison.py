@@ -15,7 +15,7 @@ import itertools
 import re
 from collections.abc import Callable, Iterable, Iterator
 
-from . import tree, wording
+from . import tree, values, wording
 from .inspection import CUT_MARK, Inspection, beginning
 
 FRAME = re.compile(r'frame (\d+): ')
@@ -159,7 +159,10 @@ def move_lengths_inside(current: Item, pairs: dict[Item, Item]) -> None:
 
 
 def form_of(content: str) -> str:
-    return 'hex' if wording.HEX.fullmatch(content) else content[:1] if content.startswith(('"', '{', '[', 'ey')) else ''
+    """Return how a key, value or token is written, or nothing if its label is only a summary."""
+    if wording.HEX.fullmatch(content) or values.stated(content) == content:
+        return 'digits'
+    return content[0] if content.startswith(('"', '{', '[', 'ey')) else ''
 
 
 class Comparison:
