@@ -784,7 +784,7 @@ static const kafka_special_value leader_special_values[] = {
     { .name = NULL }
 };
 static const kafka_special_value current_leader_special_values[] = {
-    { -1, "Leader not known", NULL, true },
+    { -1, "No known leader", NULL, true },
     { .name = NULL }
 };
 static const kafka_special_value leader_epoch_special_values[] = {

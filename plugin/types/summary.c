@@ -13,6 +13,7 @@
 
 #include "labels.h"
 #include "special_values.h"
+#include "fields.h"
 #include "text.h"
 #include "words.h"
 
@@ -166,11 +167,14 @@ says_something(const kafka_summary *summary, kafka_role role, const header_field
         return value->length > 0 && !may_be_secret(summary, role, field);
     if (role == KAFKA_ERROR_CODE)
         return value->number != 0;
+    if (value->hf == hf_kafka_struct_marker)
+        return false;
     if (kafka_is_unset(value))
         return is_missed(summary, role);
     if (value->number != 0 || field->type == FT_DOUBLE || begins_range(summary->previous))
         return true;
-    return style_of(role)->is_said_if_zero && !(role == KAFKA_PRODUCER_ID && summary->has_error);
+    return style_of(role)->is_said_if_zero &&   /* after an error, 0 is only the default of these two */
+           !(summary->has_error && (role == KAFKA_PRODUCER_ID || role == KAFKA_LEADER_ID));
 }
 
 /* A set of bits as "READ|WRITE"; "" if it is negative, which says that nobody has asked for it. */
