@@ -11,7 +11,7 @@
 
 #include "item_label.h"
 #include "labels.h"
-#include "text.h"
+#include "wireshark/compat.h"
 
 #define IPV4_LENGTH 4
 #define IPV6_LENGTH 16
@@ -90,7 +90,7 @@ kafka_explain_null(proto_item *item, int hf)
     const char *name = kafka_special_set_of(hf)->null_name;
 
     if (name)
-        proto_item_set_text(item, "%s: %s (null)", kafka_name_of(hf), name);
+        proto_item_set_text(item, "%s: %s (null)", proto_registrar_get_nth((unsigned)hf)->name, name);
 }
 
 bool
@@ -119,6 +119,6 @@ kafka_explain_bytes(proto_item *item, int hf, const uint8_t *bytes, size_t lengt
         ws_inet_ntop4(bytes, text, sizeof text);
     else
         ws_inet_ntop6(bytes, text, sizeof text);
-    kafka_set_named_label(item, kafka_name_of(hf), "", text);
+    proto_item_set_text(item, "%s: %s", proto_registrar_get_nth((unsigned)hf)->name, text);
     return true;
 }
