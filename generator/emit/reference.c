@@ -6,7 +6,6 @@
 
 #include "reference.h"
 
-#include "names/special_values.h"
 #include "names/error_meanings.h"
 #include "part.h"
 #include "sample.h"

@@ -5,7 +5,6 @@
  */
 
 #include "emitters.h"
-#include "names/special_values.h"
 
 char *
 special_set_constant(const special_set *set)

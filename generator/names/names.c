@@ -5,7 +5,6 @@
  */
 
 #include "names.h"
-#include "special_values.h"
 #include "error_meanings.h"
 
 #include <stdlib.h>
@@ -32,6 +31,17 @@ value_set_free(void *data)
     value_set *set = data;
     g_array_unref(set->values);
     g_free(set->name);
+    g_free(set);
+}
+
+static void
+free_special_set(void *data)
+{
+    special_set *set = data;
+
+    g_array_unref(set->values);
+    g_free(set->name);
+    g_free(set->exemption);
     g_free(set);
 }
 
@@ -106,7 +116,7 @@ names_new(void)
     n->info = g_ptr_array_new_with_free_func(free_info_part);
     n->decisions = g_ptr_array_new_with_free_func(free_decision);
     n->errors = g_ptr_array_new_with_free_func(value_set_free);
-    n->special_sets = g_ptr_array_new_with_free_func(special_set_free);
+    n->special_sets = g_ptr_array_new_with_free_func(free_special_set);
     n->special_roles = new_table(free_entry);
     n->special_fields = new_table(free_entry);
     n->error_meanings = error_meanings_new();

@@ -46,6 +46,23 @@ typedef struct {
     GPtrArray *roles;                   /* char* */
 } alias;
 
+typedef struct {
+    char *condition; /* the text that the first string of the struct must have; NULL: any */
+    gint64 number;   /* of an integer, or of a UUID whose first half is 0 */
+    bool is_null;    /* the value is null, and not a number */
+    bool is_unset;   /* it only says "none", "unknown" or the like */
+    char *name;
+} special_value;
+
+/** The special values that some fields share. */
+typedef struct special_set {
+    place at;
+    char *name;
+    GArray *values;  /* special_value, as in the file */
+    bool is_address; /* the bytes are an IP address */
+    char *exemption; /* why the default of its fields needs no name, or NULL */
+} special_set;
+
 /** How the Info column shows fields with a role. */
 typedef struct {
     place at;
@@ -83,7 +100,7 @@ typedef struct {
         bool given;
         char *text;                     /* NULL: null, which overrides what less specific keys say */
     } attributes[ATTRIBUTES];
-    const struct special_set *special_set;      /* only in `special_roles` and `special_fields` */
+    const special_set *special_set;     /* only in `special_roles` and `special_fields` */
 } entry;
 
 typedef struct {

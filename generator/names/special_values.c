@@ -20,17 +20,6 @@ clear_value(void *data)
     g_free(value->name);
 }
 
-void
-special_set_free(void *data)
-{
-    special_set *set = data;
-
-    g_array_unref(set->values);
-    g_free(set->name);
-    g_free(set->exemption);
-    g_free(set);
-}
-
 /* Programs find the parts of a label by its colon and its parentheses, and the plugin does not escape a name. */
 static bool
 fits_into_label(const char *name)

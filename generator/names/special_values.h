@@ -11,25 +11,6 @@
 #include "names.h"
 #include "schema/members.h"
 
-typedef struct {
-    char *condition; /* the text that the first string of the struct must have; NULL: any */
-    gint64 number;   /* of an integer, or of a UUID whose first half is 0 */
-    bool is_null;    /* the value is null, and not a number */
-    bool is_unset;   /* it only says "none", "unknown" or the like */
-    char *name;
-} special_value;
-
-/** The special values that some fields share. */
-typedef struct special_set {
-    place at;
-    char *name;
-    GArray *values;  /* special_value, as in the file */
-    bool is_address; /* the bytes are an IP address */
-    char *exemption; /* why the default of its fields needs no name, or NULL */
-} special_set;
-
-void special_set_free(void *data);
-
 /** Reads the set `name`, a member of the object that `c` is at, and the roles and fields that it is for. */
 void special_set_read(names *n, cursor *c, const char *name);
 

@@ -11,7 +11,6 @@
 /* The generator's headers come last, because its types have names that parameters in the plugin's headers have. */
 #include "compile.h"
 #include "emit/traits.h"
-#include "names/special_values.h"
 
 static const struct {
     ftenum_t type;

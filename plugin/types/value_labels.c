@@ -8,6 +8,7 @@
 
 #include <epan/unit_strings.h>
 #include <wsutil/inet_addr.h>
+#include <wsutil/pint.h>
 
 #include "item_label.h"
 #include "labels.h"
