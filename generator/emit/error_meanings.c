@@ -5,7 +5,6 @@
  */
 
 #include "emitters.h"
-#include "names/error_meanings.h"
 
 static const char *const enumerations[] = { "error", "legacy_error" };
 

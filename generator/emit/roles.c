@@ -5,7 +5,6 @@
  */
 
 #include "emitters.h"
-#include "names/info_parts.h"
 
 #include <string.h>
 

@@ -6,7 +6,6 @@
 
 #include "check.h"
 #include "error_meanings.h"
-#include "info_parts.h"
 #include "special_values.h"
 
 #include <string.h>

@@ -16,23 +16,6 @@ static const client_reaction reactions[] = {
     { "stop", "Clients do not retry.", false },
 };
 
-static void
-free_meaning(void *data)
-{
-    error_meaning *meaning = data;
-
-    g_free(meaning->enumeration);
-    g_free(meaning->name);
-    g_free(meaning->text);
-    g_free(meaning);
-}
-
-GPtrArray *
-error_meanings_new(void)
-{
-    return g_ptr_array_new_with_free_func(free_meaning);
-}
-
 static const client_reaction *
 read_reaction(cursor *c)
 {

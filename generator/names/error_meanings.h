@@ -10,25 +10,6 @@
 #include "names.h"
 #include "schema/members.h"
 
-/** What clients do after an error. */
-typedef struct {
-    const char *key; /* the value of "clients" */
-    const char *sentence;
-    bool retries;
-} client_reaction;
-
-typedef struct {
-    place at;
-    char *enumeration; /* error, legacy_error */
-    char *name;
-    char *text;
-    const client_reaction *reaction;
-    int code; /* set by error_meanings_check() */
-} error_meaning;
-
-/** An empty list of error_meaning*, which owns its elements. */
-GPtrArray *error_meanings_new(void);
-
 /** Reads the meanings for one enumeration of error codes. */
 void error_meanings_read(names *n, cursor *c, const char *enumeration);
 

@@ -6,25 +6,6 @@
 
 #include "info_parts.h"
 
-#include <string.h>
-
-static void
-free_part(void *data)
-{
-    info_part *part = data;
-
-    g_ptr_array_unref(part->values);
-    g_free(part->role);
-    g_free(part->format);
-    g_free(part);
-}
-
-GPtrArray *
-info_parts_new(void)
-{
-    return g_ptr_array_new_with_free_func(free_part);
-}
-
 /* Adds a part with the format in the member `key`, and returns it; NULL if there is no such string. */
 static info_part *
 add_part(names *n, cursor *c, const char *key, const char *role_name)
@@ -87,12 +68,4 @@ info_parts_read(names *n, cursor *c, const char *role_name)
     if (added == 0 || (added > 1 && member_node(&in, "format", false)))
         member_error(c, role_name, "\"%s\" needs either \"format\", or one or both of \"requests\" and \"responses\"",
                      role_name);
-}
-
-bool
-info_part_is_for_array(const info_part *part)
-{
-    const char *percent = strchr(part->format, '%');
-
-    return strchr(part->format, '/') || (percent && percent[1] != '\0' && strchr("dptk", percent[1]));
 }

@@ -5,8 +5,6 @@
  */
 
 #include "names.h"
-#include "error_meanings.h"
-#include "info_parts.h"
 #include "special_values.h"
 
 #include <stdlib.h>
@@ -33,6 +31,39 @@ value_set_free(void *data)
     value_set *set = data;
     g_array_unref(set->values);
     g_free(set->name);
+    g_free(set);
+}
+
+static void
+free_info_part(void *data)
+{
+    info_part *part = data;
+
+    g_ptr_array_unref(part->values);
+    g_free(part->role);
+    g_free(part->format);
+    g_free(part);
+}
+
+static void
+free_meaning(void *data)
+{
+    error_meaning *meaning = data;
+
+    g_free(meaning->enumeration);
+    g_free(meaning->name);
+    g_free(meaning->text);
+    g_free(meaning);
+}
+
+static void
+free_special_set(void *data)
+{
+    special_set *set = data;
+
+    g_array_unref(set->values);
+    g_free(set->name);
+    g_free(set->exemption);
     g_free(set);
 }
 
@@ -95,11 +126,11 @@ names_new(void)
     n->enums = g_ptr_array_new_with_free_func(value_set_free);
     n->bits = g_ptr_array_new_with_free_func(value_set_free);
     n->aliases = g_ptr_array_new_with_free_func(free_alias);
-    n->info = info_parts_new();
+    n->info = g_ptr_array_new_with_free_func(free_info_part);
     n->decisions = g_ptr_array_new_with_free_func(free_decision);
     n->errors = g_ptr_array_new_with_free_func(value_set_free);
-    n->error_meanings = error_meanings_new();
-    n->special_sets = g_ptr_array_new_with_free_func(special_set_free);
+    n->error_meanings = g_ptr_array_new_with_free_func(free_meaning);
+    n->special_sets = g_ptr_array_new_with_free_func(free_special_set);
     n->special_roles = new_table(free_entry);
     n->special_fields = new_table(free_entry);
     n->fields = new_table(free_entry);
@@ -201,6 +232,14 @@ role *
 names_role(const names *n, const char *name)
 {
     return g_hash_table_lookup(n->roles_by_name, name);
+}
+
+bool
+info_part_is_for_array(const info_part *part)
+{
+    const char *percent = strchr(part->format, '%');
+
+    return strchr(part->format, '/') || (percent && percent[1] != '\0' && strchr("dptk", percent[1]));
 }
 
 bool

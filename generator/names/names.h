@@ -46,6 +46,49 @@ typedef struct {
     GPtrArray *roles;                   /* char* */
 } alias;
 
+typedef struct {
+    char *condition; /* the text that the first string of the struct must have; NULL: any */
+    gint64 number;   /* of an integer, or of a UUID whose first half is 0 */
+    bool is_null;    /* the value is null, and not a number */
+    bool is_unset;   /* it only says "none", "unknown" or the like */
+    char *name;
+} special_value;
+
+/** The special values that some fields share. */
+typedef struct special_set {
+    place at;
+    char *name;
+    GArray *values;  /* special_value, as in the file */
+    bool is_address; /* the bytes are an IP address */
+    char *exemption; /* why the default of its fields needs no name, or NULL */
+} special_set;
+
+/** A role has one part for both directions, or one for each direction in which it is shown. */
+typedef struct {
+    place at;
+    char *role;
+    char *format;      /* group=%s;%u groups */
+    GPtrArray *values; /* char*: in turn the name of a value, and the text that stands for it */
+    bool is_in_requests, is_in_responses;
+    bool is_of_partition;
+} info_part;
+
+/** What clients do after an error. */
+typedef struct {
+    const char *key; /* the value of "clients" */
+    const char *sentence;
+    bool retries;
+} client_reaction;
+
+typedef struct {
+    place at;
+    char *enumeration; /* error, legacy_error */
+    char *name;
+    char *text;
+    const client_reaction *reaction;
+    int code; /* set by error_meanings_check() */
+} error_meaning;
+
 /** A value of the field that decides, and the role that it gives to others. */
 typedef struct {
     place at;
@@ -76,7 +119,7 @@ typedef struct {
         bool given;
         char *text;                     /* NULL: null, which overrides what less specific keys say */
     } attributes[ATTRIBUTES];
-    const struct special_set *special_set;      /* only in `special_roles` and `special_fields` */
+    const special_set *special_set;     /* only in `special_roles` and `special_fields` */
 } entry;
 
 typedef struct {
@@ -86,10 +129,10 @@ typedef struct {
     GPtrArray *enums;                   /* value_set*, as in the file */
     GPtrArray *bits;                    /* value_set*, as in the file */
     GPtrArray *aliases;                 /* alias*, as in the file */
-    GPtrArray *info;                    /* see info_parts.h; as in the file */
+    GPtrArray *info;                    /* info_part*, as in the file */
     GPtrArray *decisions;               /* decision*, as in the file */
     GPtrArray *errors;                  /* value_set*, as in the file: the kinds of errors */
-    GPtrArray *error_meanings;          /* see error_meanings.h */
+    GPtrArray *error_meanings;          /* error_meaning*, as in the file */
     GPtrArray *special_sets;            /* special_set*, as in the file */
     /* key -> entry* */
     GHashTable *special_roles;          /* the roles and the fields that have special values */
@@ -136,6 +179,9 @@ void names_add_role(names *n, role *r);
 
 /** The role with that name, or NULL. */
 role *names_role(const names *n, const char *name);
+
+/** Whether the format is for an array of structs. */
+bool info_part_is_for_array(const info_part *part);
 
 /** Whether the role is that of an array of structs: its format is for a number of elements, or for none. */
 bool names_is_count(const names *n, const char *role_name);

@@ -15,6 +15,7 @@
 #include "numbers.h"
 #include "references.h"
 #include "summary.h"
+#include "value_labels.h"
 #include "walk.h"
 #include "wire_view.h"
 #include "wireshark/item_limit.h"
@@ -464,8 +465,10 @@ nullable_struct(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *s
     kafka_int8(r, open.tree, hf_kafka_struct_marker, KAFKA_NO_ROLE);
     if (marker == 1)
         read_struct(r, open.tree, hf, structure);
-    else if (is_visible(tree))
+    else if (is_visible(tree)) {
         proto_item_append_text(open.item, ": null");
+        kafka_explain_null(open.item, hf);
+    }
     if (marker != 1 && kafka_json_of(r))
         kafka_write_json_null(r->json, hf);
     kafka_close_item(r, &open);
