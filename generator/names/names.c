@@ -5,7 +5,6 @@
  */
 
 #include "names.h"
-#include "special_values.h"
 
 #include <stdlib.h>
 #include <string.h>
