@@ -99,7 +99,7 @@ kafka_describe_error(int64_t code)
     case 43:
         return "UNSUPPORTED_FOR_MESSAGE_FORMAT: The topic is stored in an old message format that lacks what the request needs, such as idempotence or timestamps. Clients do not retry.";
     case 44:
-        return "POLICY_VIOLATION: A policy or a limit that is configured on the cluster forbids this change. Clients do not retry.";
+        return "POLICY_VIOLATION: A policy forbids this change, such as a limit of the cluster, or a cleanup.policy without delete when records are to be deleted. Clients do not retry.";
     case 45:
         return "OUT_OF_ORDER_SEQUENCE_NUMBER: The batch does not continue the producer's sequence in the partition, usually because an earlier batch has failed. Clients adjust and retry.";
     case 46:

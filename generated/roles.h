@@ -490,8 +490,16 @@ typedef enum {
     KAFKA_WANTS_SHUTDOWN,
     /** Whether the broker asks to be fenced, or to stay fenced */
     KAFKA_WANTS_FENCE,
-    /** SCRAM credentials to delete */
-    KAFKA_CREDENTIAL_DELETIONS,
+    /** SCRAM mechanism of the credential to delete */
+    KAFKA_DELETED_MECHANISM,
+    /** SCRAM mechanism of the credential to store */
+    KAFKA_STORED_MECHANISM,
+    /** Whether the quota is removed instead of set */
+    KAFKA_IS_QUOTA_REMOVED,
+    /** Whether the level of the feature is raised or lowered */
+    KAFKA_UPGRADE_TYPE,
+    /** Epoch of the share session, increased with each request */
+    KAFKA_SHARE_SESSION_EPOCH,
     /** Number of partitions of an internal topic of Streams */
     KAFKA_INTERNAL_NUM_PARTITIONS,
     /** Replication factor of an internal topic of Streams */

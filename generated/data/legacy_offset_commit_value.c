@@ -66,7 +66,6 @@ const kafka_message kafka_legacy_offset_commit_value = {
     .versions = { 0, 0 },
     .flexible = { 1, 0 },
     .is_stored = true,
-    .lacks_info = true,
     .fallback = -1,
     .fields = legacy_offset_commit_value_fields,
     .field_count = array_length(legacy_offset_commit_value_fields),

@@ -105,7 +105,6 @@ const kafka_message kafka_offset_commit_value = {
     .flexible = { 4, KAFKA_NEWEST },
     .is_stored = true,
     .tells_topics = true,
-    .lacks_info = true,
     .fallback = -1,
     .fields = offset_commit_value_fields,
     .field_count = array_length(offset_commit_value_fields),

@@ -249,7 +249,6 @@ const kafka_message kafka_remote_log_segment_metadata_record = {
     .flexible = { 0, KAFKA_NEWEST },
     .is_stored = true,
     .tells_topics = true,
-    .lacks_info = true,
     .fallback = -1,
     .fields = remote_log_segment_metadata_record_fields,
     .field_count = array_length(remote_log_segment_metadata_record_fields),

@@ -179,7 +179,6 @@ const kafka_message kafka_remote_log_segment_metadata_snapshot_record = {
     .versions = { 0, 0 },
     .flexible = { 0, KAFKA_NEWEST },
     .is_stored = true,
-    .lacks_info = true,
     .fallback = -1,
     .fields = remote_log_segment_metadata_snapshot_record_fields,
     .field_count = array_length(remote_log_segment_metadata_snapshot_record_fields),

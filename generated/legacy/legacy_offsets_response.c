@@ -61,7 +61,6 @@ const kafka_message kafka_legacy_offsets_response = {
     .flexible = { 1, 0 },
     .headers = legacy_offsets_response_headers,
     .header_count = array_length(legacy_offsets_response_headers),
-    .lacks_info = true,
     .fallback = -1,
     .fields = legacy_offsets_response_fields,
     .field_count = array_length(legacy_offsets_response_fields),

@@ -53,7 +53,7 @@ dissect_alter_client_quotas_request_op_data(kafka_reader *r, proto_tree *tree)
 {
     kafka_string(r, tree, hf_alter_client_quotas_request_op_data_key, KAFKA_QUOTA_KEY);
     kafka_float64(r, tree, hf_alter_client_quotas_request_op_data_value, KAFKA_NO_ROLE);
-    kafka_bool(r, tree, hf_alter_client_quotas_request_op_data_remove, KAFKA_NO_ROLE);
+    kafka_bool(r, tree, hf_alter_client_quotas_request_op_data_remove, KAFKA_IS_QUOTA_REMOVED);
     kafka_tagged_fields(r, tree, NULL);
 }
 
@@ -151,7 +151,8 @@ static hf_register_info alter_client_quotas_request_fields[] = {
 /* The roles of these fields. */
 static const uint8_t alter_client_quotas_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_QUOTA_ENTITY_TYPE, KAFKA_QUOTA_ENTITY_NAME, KAFKA_NO_ROLE, KAFKA_QUOTA_KEY,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_VALIDATE_ONLY
+    KAFKA_NO_ROLE, KAFKA_IS_QUOTA_REMOVED, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
+    KAFKA_VALIDATE_ONLY
 };
 
 static const uint8_t alter_client_quotas_request_special_sets[array_length(alter_client_quotas_request_fields)] = {

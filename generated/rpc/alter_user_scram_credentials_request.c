@@ -30,7 +30,8 @@ static void
 dissect_alter_user_scram_credentials_request_scram_credential_deletion(kafka_reader *r, proto_tree *tree)
 {
     kafka_string(r, tree, hf_alter_user_scram_credentials_request_scram_credential_deletion_name, KAFKA_PRINCIPAL_NAME);
-    kafka_int8(r, tree, hf_alter_user_scram_credentials_request_scram_credential_deletion_mechanism, KAFKA_NO_ROLE);
+    kafka_int8(r, tree, hf_alter_user_scram_credentials_request_scram_credential_deletion_mechanism,
+               KAFKA_DELETED_MECHANISM);
     kafka_tagged_fields(r, tree, NULL);
 }
 
@@ -38,7 +39,6 @@ static const kafka_struct alter_user_scram_credentials_request_scram_credential_
     .name = "ScramCredentialDeletion",
     .dissect = dissect_alter_user_scram_credentials_request_scram_credential_deletion,
     .hf = &hf_alter_user_scram_credentials_request_scram_credential_deletion,
-    .role = KAFKA_CREDENTIAL_DELETIONS,
     .ett = &ett_alter_user_scram_credentials_request_scram_credential_deletion,
     .items = { 1, 4 },
 };
@@ -54,7 +54,8 @@ dissect_alter_user_scram_credentials_request_scram_credential_upsertion(kafka_re
 {
     kafka_string(r, tree, hf_alter_user_scram_credentials_request_scram_credential_upsertion_name,
                  KAFKA_PRINCIPAL_NAME);
-    kafka_int8(r, tree, hf_alter_user_scram_credentials_request_scram_credential_upsertion_mechanism, KAFKA_NO_ROLE);
+    kafka_int8(r, tree, hf_alter_user_scram_credentials_request_scram_credential_upsertion_mechanism,
+               KAFKA_STORED_MECHANISM);
     kafka_int32(r, tree, hf_alter_user_scram_credentials_request_scram_credential_upsertion_iterations, KAFKA_NO_ROLE);
     kafka_bytes(r, tree, hf_alter_user_scram_credentials_request_scram_credential_upsertion_salt, KAFKA_NO_ROLE);
     kafka_bytes(r, tree, hf_alter_user_scram_credentials_request_scram_credential_upsertion_salted_password,
@@ -132,8 +133,8 @@ static hf_register_info alter_user_scram_credentials_request_fields[] = {
 
 /* The roles of these fields. */
 static const uint8_t alter_user_scram_credentials_request_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PRINCIPAL_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PRINCIPAL_NAME,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_CREDENTIAL_DELETIONS, KAFKA_NO_ROLE
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PRINCIPAL_NAME, KAFKA_DELETED_MECHANISM, KAFKA_NO_ROLE, KAFKA_PRINCIPAL_NAME,
+    KAFKA_STORED_MECHANISM, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
 static int *const alter_user_scram_credentials_request_trees[] = {

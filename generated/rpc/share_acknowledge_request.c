@@ -103,7 +103,7 @@ dissect_share_acknowledge_request(kafka_reader *r, proto_tree *tree)
 {
     kafka_nullable_string(r, tree, hf_share_acknowledge_request_group_id, KAFKA_GROUP_ID);
     kafka_nullable_string(r, tree, hf_share_acknowledge_request_member_id, KAFKA_MEMBER_ID);
-    kafka_int32(r, tree, hf_share_acknowledge_request_share_session_epoch, KAFKA_NO_ROLE);
+    kafka_int32(r, tree, hf_share_acknowledge_request_share_session_epoch, KAFKA_SHARE_SESSION_EPOCH);
     if (r->version >= 2)
         kafka_bool(r, tree, hf_share_acknowledge_request_is_renew_ack, KAFKA_NO_ROLE);
     kafka_structs(r, tree, hf_share_acknowledge_request_topics, &share_acknowledge_request_acknowledge_topic);
@@ -181,7 +181,7 @@ static hf_register_info share_acknowledge_request_fields[] = {
 static const uint8_t share_acknowledge_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_FIRST_OFFSET, KAFKA_ACKNOWLEDGED_LAST_OFFSET, KAFKA_NO_ROLE,
     KAFKA_ACKNOWLEDGE_TYPE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_NO_ROLE,
-    KAFKA_GROUP_ID, KAFKA_MEMBER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
+    KAFKA_GROUP_ID, KAFKA_MEMBER_ID, KAFKA_SHARE_SESSION_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
 static const uint8_t share_acknowledge_request_special_sets[array_length(share_acknowledge_request_fields)] = {

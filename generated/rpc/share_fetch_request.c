@@ -144,7 +144,7 @@ dissect_share_fetch_request(kafka_reader *r, proto_tree *tree)
 {
     kafka_nullable_string(r, tree, hf_share_fetch_request_group_id, KAFKA_GROUP_ID);
     kafka_nullable_string(r, tree, hf_share_fetch_request_member_id, KAFKA_MEMBER_ID);
-    kafka_int32(r, tree, hf_share_fetch_request_share_session_epoch, KAFKA_NO_ROLE);
+    kafka_int32(r, tree, hf_share_fetch_request_share_session_epoch, KAFKA_SHARE_SESSION_EPOCH);
     kafka_int32(r, tree, hf_share_fetch_request_max_wait_ms, KAFKA_MAX_WAIT_TIME);
     kafka_int32(r, tree, hf_share_fetch_request_min_bytes, KAFKA_MIN_BYTES);
     kafka_int32(r, tree, hf_share_fetch_request_max_bytes, KAFKA_MAX_BYTES);
@@ -281,7 +281,7 @@ static const uint8_t share_fetch_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_FIRST_OFFSET, KAFKA_ACKNOWLEDGED_LAST_OFFSET, KAFKA_NO_ROLE,
     KAFKA_ACKNOWLEDGE_TYPE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_MAX_BYTES, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_FORGOTTEN_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_FORGOTTEN_PARTITION,
-    KAFKA_GROUP_ID, KAFKA_MEMBER_ID, KAFKA_NO_ROLE, KAFKA_MAX_WAIT_TIME, KAFKA_MIN_BYTES, KAFKA_MAX_BYTES,
+    KAFKA_GROUP_ID, KAFKA_MEMBER_ID, KAFKA_SHARE_SESSION_EPOCH, KAFKA_MAX_WAIT_TIME, KAFKA_MIN_BYTES, KAFKA_MAX_BYTES,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

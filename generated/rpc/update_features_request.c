@@ -32,7 +32,7 @@ dissect_update_features_request_feature_update_key(kafka_reader *r, proto_tree *
     if (r->version == 0)
         kafka_bool(r, tree, hf_update_features_request_feature_update_key_allow_downgrade, KAFKA_NO_ROLE);
     if (r->version >= 1)
-        kafka_int8(r, tree, hf_update_features_request_feature_update_key_upgrade_type, KAFKA_NO_ROLE);
+        kafka_int8(r, tree, hf_update_features_request_feature_update_key_upgrade_type, KAFKA_UPGRADE_TYPE);
     kafka_tagged_fields(r, tree, NULL);
 }
 
@@ -99,7 +99,7 @@ static hf_register_info update_features_request_fields[] = {
 
 /* The roles of these fields. */
 static const uint8_t update_features_request_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_FEATURE_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TIMEOUT,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_FEATURE_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_UPGRADE_TYPE, KAFKA_TIMEOUT,
     KAFKA_NO_ROLE, KAFKA_VALIDATE_ONLY
 };
 

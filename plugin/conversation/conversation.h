@@ -63,7 +63,8 @@ typedef struct kafka_exchange {
     bool are_offsets_sorted : 1;        /* see assigned_offsets.h */
     bool is_of_follower : 1;            /* a Fetch by a broker that replicates */
     bool is_read_committed : 1;         /* a Fetch that returns no records of open transactions */
-    bool has_party_in_entry : 1;        /* the request may be about other groups than that of `parties`, too */
+    bool has_party_in_entry : 1;        /* the request may be about other groups or transactions than `parties`, too */
+    bool only_validates : 1;            /* the request changes nothing */
     uint16_t decided_role;              /* kafka_role: what the request decided for the response, see kafka_reader */
     nstime_t request_time;
     const kafka_broker_versions *broker_versions; /* known before the request; NULL: unknown */

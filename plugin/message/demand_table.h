@@ -25,7 +25,8 @@
       KAFKA_SNAPSHOT_PARTITION, KAFKA_SNAPSHOT_END_OFFSET, KAFKA_SNAPSHOT_EPOCH, KAFKA_SNAPSHOT_SIZE, \
       KAFKA_SNAPSHOT_POSITION, KAFKA_SNAPSHOT_RECORDS, KAFKA_GROUP_ID, KAFKA_SHARE_PARTITION_KEY, KAFKA_PROTOCOL_TYPE, \
       KAFKA_PROTOCOL_NAME, KAFKA_EMBEDDED_REQUEST, KAFKA_EMBEDDED_RESPONSE, KAFKA_ACKS, KAFKA_SASL_MECHANISM, \
-      KAFKA_SASL_AUTH_BYTES, KAFKA_API_VERSIONS, KAFKA_FETCHING_REPLICA_ID, KAFKA_ISOLATION_LEVEL) \
+      KAFKA_SASL_AUTH_BYTES, KAFKA_API_VERSIONS, KAFKA_FETCHING_REPLICA_ID, KAFKA_ISOLATION_LEVEL, \
+      KAFKA_VALIDATE_ONLY) \
     /* Exports and later passes need to know on which frames this one depends. */ \
     X(KAFKA_FOR_LATER_PASSES, NOWHERE, is_first_pass && !kafka_is_only_pass, KAFKA_NO_ROLE) \
     /* The Info column and the message's own line also need the roles under "info" in schemas/names.json. */ \
@@ -86,7 +87,7 @@
     X(KAFKA_FOR_ERROR_SUBJECTS, SUMMARY, m->is_request \
       ? is_first_pass && !body->has_records && (WANTS(KAFKA_FOR_LATER_PASSES) || kafka_wants_error_subjects(m->tree)) \
       : WANTS(KAFKA_FOR_LATER_PASSES) || kafka_wants_error_subjects(m->tree), \
-      KAFKA_PARTITION_ROLES, KAFKA_GROUP_ID, KAFKA_ERROR_CODE) \
+      KAFKA_PARTITION_ROLES, KAFKA_SNAPSHOT_PARTITION, KAFKA_GROUP_ID, KAFKA_ERROR_CODE) \
     /* An incremental Fetch gets the topics of its session as hidden items, and in the Info column. */ \
     X(KAFKA_FOR_SESSION, SUMMARY, m->exchange->api_key == KAFKA_API_FETCH && m->exchange->request_frame != 0 && \
       ((m->is_request && WANTS(KAFKA_FOR_LATER_PASSES | KAFKA_FOR_INFO)) || \

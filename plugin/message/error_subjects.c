@@ -12,7 +12,9 @@
 #include "wireshark/referenced.h"
 #include "wireshark/registrar.h"
 
-#define MAX_SUBJECTS 1000000 /* that are looked at for all error codes of a message together */
+/* The search for all error codes of a message ends after this many steps. Each topic that it looks at is one. */
+#define MAX_STEPS     50000000
+#define SUBJECT_STEPS 50 /* for each subject that it finds, so there are at most a million */
 
 static int hf_topic = -1;
 static int hf_partition = -1;
@@ -30,11 +32,15 @@ static hf_register_info fields[] = {
         HFILL } },
 };
 
+#define NO_POSITION (-1)
+
+/* A topic, or without a name and an ID, a group that is the resource of an ACL or of settings. */
 typedef struct {
     kafka_span name, group;
     const uint8_t *id; /* NULL: none */
     const int32_t *partitions;
     unsigned partition_count;
+    int32_t acl_position; /* The results of CreateAcls and DeleteAcls are in the order of the request. */
 } requested_topic;
 
 /* One allocation, in which the partitions and then the texts follow the topics. */
@@ -58,6 +64,18 @@ is_requested(const kafka_topic_row *topic)
 {
     return (topic->origin == KAFKA_IN_BODY || topic->origin == KAFKA_IN_ENVELOPE) && !topic->is_forgotten &&
            (topic->name.length > 0 || topic->id);
+}
+
+static bool
+is_resource_group(const kafka_field *field)
+{
+    return field->role == KAFKA_GROUP_ID && field->first_role != KAFKA_NO_ROLE && field->entry != 0;
+}
+
+static int32_t
+acl_position(unsigned first_role, int32_t position)
+{
+    return first_role == KAFKA_ACL_RESOURCE_NAME ? position : NO_POSITION;
 }
 
 static const char *
@@ -85,6 +103,10 @@ copy_requested(wmem_allocator_t *scope, const kafka_message_summary *message)
         bytes +=
             topic->name.length + GUID_LEN + (topic->group != group ? kafka_span_of(message, topic->group).length : 0);
     }
+    for (const kafka_field *field = message->fields; field; field = field->next) {
+        topics += is_resource_group(field);
+        bytes += is_resource_group(field) ? kafka_span_of(message, field).length : 0;
+    }
     if (topics == 0)
         return NULL;
     for (const kafka_partition_row *row = message->partitions; row; row = row->next)
@@ -105,13 +127,19 @@ copy_requested(wmem_allocator_t *scope, const kafka_message_summary *message)
             continue;
 
         requested_topic *copy = &kept->topics[kept->count++];
-        *copy = (requested_topic){ copy_span(&texts, topic->name), group_name, NULL, numbers, 0 };
+        *copy = (requested_topic){ copy_span(&texts, topic->name), group_name, NULL, numbers, 0, acl_position(topic->first_role, topic->position) };
         if (topic->id)
             copy->id = (const uint8_t *)copy_bytes(&texts, topic->id, GUID_LEN);
         for (const kafka_partition_row *row = topic->partitions; row && row->topic == topic; row = row->next)
             numbers[copy->partition_count++] = row->partition;
         numbers += copy->partition_count;
     }
+    for (const kafka_field *field = message->fields; field; field = field->next)
+        if (is_resource_group(field))
+            kept->topics[kept->count++] = (requested_topic){
+                .group = copy_span(&texts, kafka_span_of(message, field)),
+                .acl_position = acl_position(field->first_role, field->position),
+            };
     return kept;
 }
 
@@ -122,7 +150,7 @@ typedef struct {
     const struct kafka_requested *requested; /* NULL: nothing */
     const char *group;                       /* of the whole request; NULL: none */
     wmem_allocator_t *pool;
-    unsigned steps; /* see MAX_SUBJECTS */
+    unsigned steps; /* see MAX_STEPS */
 } search;
 
 static const char *
@@ -138,14 +166,16 @@ topic_text(wmem_allocator_t *pool, kafka_span name, const uint8_t *id)
     return text;
 }
 
+/* An entry without a topic or group is about the ACL at its position. Others, such as log directories, have no subject. */
 static void
 add_requested(search *s, wmem_array_t *subjects, const kafka_error_row *error, const char *group)
 {
     kafka_span wanted = kafka_span_of(s->message, error->group), last = wanted;
 
-    for (unsigned i = 0; i < s->requested->count && s->steps++ < MAX_SUBJECTS; i++) {
+    for (unsigned i = 0; i < s->requested->count && s->steps++ < MAX_STEPS; i++) {
         const requested_topic *topic = &s->requested->topics[i];
-        if (error->group && !kafka_spans_equal(topic->group, wanted))
+        if (error->group ? !kafka_spans_equal(topic->group, wanted)
+                         : error->entry != 0 && topic->acl_position != error->position)
             continue;
         if (!error->group && topic->group.length > 0 && topic->group.bytes != last.bytes)
             group = kafka_span_text(s->pool, last = topic->group);
@@ -155,15 +185,8 @@ add_requested(search *s, wmem_array_t *subjects, const kafka_error_row *error, c
             subject.partition = j < topic->partition_count ? topic->partitions[j] : KAFKA_ABSENT;
             wmem_array_append_one(subjects, subject);
         }
-        s->steps += topic->partition_count;
+        s->steps += SUBJECT_STEPS * MAX(topic->partition_count, 1);
     }
-}
-
-/* An entry that names neither a topic nor a group, such as a log directory, is not about the request's topics. */
-static bool
-applies_to_request(const kafka_error_row *error)
-{
-    return !error->topic && (error->entry == 0 || error->group);
 }
 
 static void
@@ -176,7 +199,7 @@ find_subjects(search *s, kafka_error_row *error)
         .partition = error->partition ? error->partition->partition : KAFKA_ABSENT,
     };
 
-    if (s->requested && applies_to_request(error))
+    if (s->requested && !error->topic)
         add_requested(s, subjects, error, own.group);
     if (wmem_array_get_count(subjects) == 0 && (own.topic || own.group))
         wmem_array_append_one(subjects, own);
@@ -188,7 +211,7 @@ static void
 show_text(proto_tree *tree, int hf, const kafka_reader *r, const kafka_error_row *error, const char *text)
 {
     if (kafka_is_referenced(tree, hf))
-        proto_item_set_generated(proto_tree_add_string(tree, hf, r->tvb, (int)error->at, sizeof(int16_t), text));
+        proto_item_set_generated(proto_tree_add_string(tree, hf, r->tvb, (int)error->at, 0, text));
 }
 
 /* Only a visible tree has an item for each code. False if the tree has no room for all subjects. */
@@ -202,7 +225,7 @@ show_subjects(const kafka_reader *r, proto_tree *tree, const kafka_error_row *er
     for (const kafka_error_subject *one = error->subjects; one < error->subjects + error->subject_count; last = one++) {
         if (kafka_tree_is_nearly_full(tree))
             return false;
-        if (one->group && (!last || one->group != last->group))
+        if (one->group && (!last || g_strcmp0(one->group, last->group) != 0))
             show_text(tree, hf_group, r, error, one->group);
         if (one->topic && (!last || g_strcmp0(one->topic, last->topic) != 0))
             show_text(tree, hf_topic, r, error, one->topic);
@@ -226,7 +249,7 @@ end_errors(kafka_message_summary *message, const kafka_exchange *exchange, const
         find_subjects(&s, error);
         is_complete = is_complete && (!tree || show_subjects(r, tree, error));
     }
-    if (!is_complete || s.steps > MAX_SUBJECTS)
+    if (!is_complete || s.steps > MAX_STEPS)
         kafka_add_loss(tree, r->pinfo, r->tvb, 0, "Not all error codes have their topics, partitions and groups");
 }
 
@@ -234,7 +257,7 @@ static bool
 needs_request(const kafka_message_summary *message)
 {
     for (const kafka_error_row *error = message->errors; error; error = error->next)
-        if (applies_to_request(error))
+        if (!error->topic)
             return true;
     return false;
 }

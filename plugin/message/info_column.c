@@ -17,7 +17,7 @@
 #include "types/item_label.h"
 #include "wireshark/passes.h"
 
-#define MAX_CODES     2                 /* error codes, or entries with errors, that are named */
+#define MAX_CODES     3                 /* error codes, or entries with errors, that are named */
 #define ENTRIES_WIDTH 110               /* bytes of the line after which further entries are only counted */
 
 /* ---------------------------------------------------------------------------------------------------------- errors */
@@ -37,7 +37,7 @@ append_code(const kafka_info_scope *scope, const kafka_error_row *error)
     }
 }
 
-/* For entries that name nothing, such as the results of CreateAcls: "for 1 of 3". */
+/* For entries that name nothing, such as the results of CreateAcls: "for entry 2 of 3", or "for 2 of 3 entries". */
 static void
 append_share(const kafka_info_scope *scope, const kafka_error_row *first)
 {
@@ -47,49 +47,68 @@ append_share(const kafka_info_scope *scope, const kafka_error_row *first)
         same += error->entry != 0 && error->code == first->code;
         all += error->entry != 0;
     }
-    if (same < all) {
-        kafka_append_number(scope->line, " for ", same);
-        kafka_append_number(scope->line, " of ", all);
-    }
+    if (same == all)
+        return;
+    kafka_append_number(scope->line, same == 1 ? " for entry " : " for ", same == 1 ? first->position + 1LL : same);
+    kafka_append_number(scope->line, " of ", all);
+    kafka_append(scope->line, same == 1 ? "" : " entries");
 }
 
-/*
- * Appends each error code with its places. Codes without a place come last, since they apply to all that follows.
- * Returns the text that has to precede the remaining places; NULL if there is no error.
- */
-static G_GNUC_NO_INLINE const char *
-append_errors(const kafka_info_scope *scope)
+static void
+append_more_errors(kafka_line *line, unsigned count)
 {
-    const kafka_error_row *named[MAX_CODES];
-    unsigned count = 0;
-    bool has_others = false, has_general = false, ends_with_place = false;
+    kafka_append_number(line, "; ", count);
+    kafka_append(line, count == 1 ? " more error" : " more errors");
+}
 
+/* The errors in a scope. */
+typedef struct {
+    const kafka_error_row *named[MAX_CODES];    /* the first row of each code */
+    unsigned codes;
+    unsigned others;                    /* rows with further codes */
+    bool has_general;                   /* one has no place, and so applies to all that follows */
+    bool ends_with_place;               /* of the text */
+} outcome;
+
+static void
+find_errors(outcome *found, const kafka_info_scope *scope)
+{
     for (const kafka_error_row *error = scope->message->errors; error; error = error->next) {
         unsigned i = 0;
         if (!kafka_is_in_scope(scope, error->entry))
             continue;
-        has_general |= !kafka_has_place(error);
-        while (i < count && (named[i]->code != error->code || named[i]->secondary_hf != error->secondary_hf))
+        found->has_general |= !kafka_has_place(error);
+        while (i < found->codes &&
+               (found->named[i]->code != error->code || found->named[i]->secondary_hf != error->secondary_hf))
             i++;
         if (i == MAX_CODES)
-            has_others = true;
-        else if (i == count)
-            named[count++] = error;
+            found->others++;
+        else if (i == found->codes)
+            found->named[found->codes++] = error;
     }
-    if (count == 0)
-        return NULL;
+}
 
-    bool is_swapped = count == MAX_CODES && !kafka_has_place(named[0]) && kafka_has_place(named[1]);
-    for (unsigned i = 0; i < count; i++) {
-        const kafka_error_row *error = named[i ^ is_swapped];
-        kafka_append(scope->line, i > 0 ? ";" : "");
-        append_code(scope, error);
-        if (error->entry != 0 && scope->entry == KAFKA_ALL_ENTRIES && !kafka_has_place(error))
-            append_share(scope, error);
-        ends_with_place = kafka_append_failed_places(scope, error);
+/* Appends each error code with its places. Codes without a place come last. */
+static G_GNUC_NO_INLINE void
+append_errors(outcome *found, const kafka_info_scope *scope)
+{
+    unsigned shown = 0;
+
+    find_errors(found, scope);
+    for (int has_place = true; has_place >= false; has_place--) {
+        for (unsigned i = 0; i < found->codes; i++) {
+            const kafka_error_row *error = found->named[i];
+            if (kafka_has_place(error) != has_place)
+                continue;
+            kafka_append(scope->line, shown++ > 0 ? ";" : "");
+            append_code(scope, error);
+            if (error->entry != 0 && scope->entry == KAFKA_ALL_ENTRIES && !has_place)
+                append_share(scope, error);
+            found->ends_with_place = kafka_append_failed_places(scope, error);
+        }
     }
-    kafka_append(scope->line, has_others ? "; other errors" : "");
-    return !has_general ? "; no error:" : ends_with_place && !has_others ? "," : "";
+    if (found->others > 0)
+        append_more_errors(scope->line, found->others);
 }
 
 /* ---------------------------------------------------------------------------------------------------------- places */
@@ -149,7 +168,7 @@ typedef struct {
     const kafka_info_values *values;
     unsigned next;
     bool has_errors;
-    bool shows_message;                 /* of an error: nothing that has succeeded stands between them */
+    bool shows_message;                 /* The error message is due at the position of its part. */
 } cursor;
 
 /* Beside an error, a number that has no default of its own is 0, which would pass for a producer or an epoch. */
@@ -194,13 +213,37 @@ append_parties(const kafka_info_scope *scope)
 {
     const kafka_exchange *exchange = scope->message->exchange;
 
-    if (!exchange || !exchange->parties || scope->message->is_request)
+    if (!exchange || !exchange->parties || exchange->has_party_in_entry || scope->message->is_request)
         return;
-    append_party(scope, KAFKA_GROUP_ID, exchange->has_party_in_entry ? NULL : exchange->parties->group_id);
+    append_party(scope, KAFKA_GROUP_ID, exchange->parties->group_id);
     append_party(scope, KAFKA_TRANSACTIONAL_ID, exchange->parties->transactional_id);
 }
 
 static void append_entries(kafka_info *info, const kafka_info_scope *scope, const kafka_info_values *all);
+
+/*
+ * Appends the errors and then the other places. An error message is shown only if there is one code that it can belong
+ * to, and before anything that has succeeded.
+ */
+static G_GNUC_NO_INLINE void
+append_outcome(cursor *at, bool lists_places)
+{
+    kafka_info_scope scope = *at->scope;
+    const kafka_info_value *message = kafka_find_info_value(at->values, KAFKA_ERROR_MESSAGE);
+    outcome found = { .codes = 0 };
+
+    append_errors(&found, &scope);
+    at->has_errors = found.codes > 0;
+    at->shows_message = found.codes == 1 && (scope.entry == KAFKA_ALL_ENTRIES || !scope.message->errors->next);
+    if (at->shows_message && message && !found.has_general) {
+        kafka_append_info_value(&scope, message);
+        at->shows_message = false;
+    }
+    scope.has_failed = found.has_general;
+    if (at->has_errors && lists_places && found.others == 0)
+        kafka_append_places(&scope, KAFKA_ALL_PLACES,
+                            !found.has_general ? "; no error:" : found.ends_with_place ? "," : "");
+}
 
 /* `all` has the values of the whole message if that is described entry by entry, and else is NULL. */
 static void
@@ -210,14 +253,15 @@ append_scope(kafka_info *info, const kafka_info_scope *scope, const kafka_info_v
     const kafka_message_summary *message = scope->message;
     const kafka_info_part *subscription = subscription_part(scope, values);
     bool is_whole = scope->entry == KAFKA_ALL_ENTRIES || scope->entry == 0;
-    const char *before_rest = message->errors ? append_errors(scope) : NULL;
-    cursor at = { scope, values, 0, before_rest != NULL, before_rest && is_whole };
     bool lists_places = message->topics && !subscription;
+    cursor at = { scope, values, 0, false, false };
 
     for (unsigned i = 0; lists_places && i < values->count; i++)
         lists_places = !is_verb(&values->values[i]);
-    if (at.has_errors && lists_places && kafka_append_places(scope, KAFKA_ALL_PLACES, before_rest))
-        at.shows_message &= *before_rest != ';';
+    if (is_whole && message->exchange && message->exchange->only_validates && !message->is_request)
+        kafka_append_word(scope->line, kafka_info_part_for(message, KAFKA_VALIDATE_ONLY)->phrases[1].before);
+    if (message->errors)
+        append_outcome(&at, lists_places);
     if (info->remark)
         kafka_append_word(scope->line, kafka_escape(scope->r, info->remark, KAFKA_INFO_LENGTH));
     else if (info->fields.fields > 0 && !message->topics && !at.has_errors)
@@ -242,7 +286,7 @@ append_scope(kafka_info *info, const kafka_info_scope *scope, const kafka_info_v
 static void
 append_entry(kafka_info *info, const kafka_info_scope *outer, uint32_t entry)
 {
-    const kafka_info_scope scope = { outer->message, outer->r, outer->pool, outer->line, entry };
+    const kafka_info_scope scope = { outer->message, outer->r, outer->pool, outer->line, entry, false };
     kafka_info_values values;
 
     kafka_collect_info_values(&values, &scope, true);
@@ -265,64 +309,76 @@ append_failed_entries(kafka_info *info, const kafka_info_scope *scope)
         kafka_append(scope->line, count > 1 ? ";" : "");
         append_entry(info, scope, entry);
     }
-    if (count > MAX_CODES) {
-        kafka_append_number(scope->line, "; ", count - MAX_CODES);
-        kafka_append(scope->line, " more with errors");
-    }
+    if (count > MAX_CODES)
+        append_more_errors(scope->line, count - MAX_CODES);
     return count;
 }
 
-/* "3 groups:", if each entry is one thing of the same kind. */
-static void
-append_entry_count(kafka_line *line, const kafka_info_values *all)
+/* The fields by which the entries are counted, as in "3 groups:"; NULL if they are not things of one kind. */
+static const kafka_info_value *
+unit_of_entries(const kafka_info_values *all)
 {
-    const kafka_info_value *counted = NULL;
+    const kafka_info_value *unit = NULL;
 
     for (const kafka_info_value *value = all->values; value < all->values + all->count; value++) {
         if (!kafka_counts_entries(value->part))
             continue;
-        if (counted)
-            return;
-        counted = value;
+        if (unit)
+            return unit->count == all->entries ? unit : NULL;
+        unit = value;
     }
-    if (counted && counted->count <= all->entries) {
-        kafka_append_number(line, " ", all->entries);
-        kafka_append(line, counted->part->phrases[1].after);
-        kafka_append(line, ":");
-    }
+    return unit;
 }
 
 static void
 append_entries(kafka_info *info, const kafka_info_scope *scope, const kafka_info_values *all)
 {
     const kafka_error_row *error = scope->message->errors;
+    const kafka_info_value *unit = unit_of_entries(all);
+    bool counts_fields = unit && unit->count > all->entries;   /* a resource may have several ACLs */
     unsigned failed = append_failed_entries(info, scope), shown = 0, others = 0;
     uint32_t entry = 0;
 
-    if (failed == 0)
-        append_entry_count(scope->line, all);
+    if (failed == 0 && unit) {
+        kafka_append_number(scope->line, " ", MAX(unit->count, all->entries));
+        kafka_append(scope->line, unit->part->phrases[1].after);
+        kafka_append(scope->line, ":");
+    }
     for (const kafka_field *field = scope->message->fields; field; field = field->next) {
-        if (field->entry == entry || !kafka_names_entry(scope->message, field))
+        if (!kafka_names_entry(scope->message, field))
             continue;
+
+        bool is_new = field->entry != entry;
         entry = field->entry;
         while (error && error->entry < entry)
             error = error->next;
         if (error && error->entry == entry)
             continue;
-        if (others > 0 || shown == KAFKA_MAX_NAMED || (shown > 0 && scope->line->length > ENTRIES_WIDTH)) {
+        if (others > 0 || !is_new) {
+            others += others > 0 && (is_new || counts_fields);
+        } else if (failed > MAX_CODES || shown == KAFKA_MAX_NAMED || (shown > 0 && scope->line->length > ENTRIES_WIDTH)) {
             others++;
-            continue;
+        } else {
+            kafka_append(scope->line, shown++ > 0 ? ";" : failed > 0 ? "; no error:" : "");
+            append_entry(info, scope, entry);
         }
-        kafka_append(scope->line, shown++ > 0 ? ";" : failed > 0 ? "; no error:" : "");
-        append_entry(info, scope, entry);
     }
     if (others > 0) {
         kafka_append_number(scope->line, "; ", others);
-        kafka_append(scope->line, " more");
+        kafka_append(scope->line, failed > 0 ? " more without errors" : " more");
     }
 }
 
 /* ----------------------------------------------------------------------------------------------------------- column */
+
+static bool
+has_error_outside(const kafka_message_summary *message, uint32_t entry)
+{
+    for (const kafka_error_row *error = message->errors; error; error = error->next)
+        if (error->entry != 0 && error->entry != entry)
+            return true;
+    return false;
+}
 
 /* Ends a line that has more than `longest` bytes behind `kept` of them, with an ellipsis. */
 static void
@@ -337,11 +393,11 @@ cut_line(kafka_line *line, size_t longest, size_t kept)
 const char *
 kafka_info_text(kafka_info *info, const kafka_message_summary *message, const kafka_reader *r, kafka_line *line)
 {
-    kafka_info_scope scope = { message, r, r->pinfo->pool, line, KAFKA_ALL_ENTRIES };
+    kafka_info_scope scope = { message, r, r->pinfo->pool, line, KAFKA_ALL_ENTRIES, false };
     kafka_info_values values, outside;
 
     kafka_collect_info_values(&values, &scope, info->omits_client);
-    if (values.entries > 1) {
+    if (values.entries > 1 || (values.entries == 1 && has_error_outside(message, values.last_entry))) {
         scope.entry = 0;
         kafka_collect_info_values(&outside, &scope, info->omits_client);
         append_scope(info, &scope, &outside, &values);

@@ -8,6 +8,7 @@
 
 #include "types/text.h"
 
+#define LONGEST_MESSAGE 120 /* bytes of an error message, which leave room for what has succeeded */
 #define MAX_ACKNOWLEDGE_TYPES 8
 
 /* ------------------------------------------------------------------------------------------------------- collection */
@@ -18,8 +19,15 @@ is_text(const kafka_field *field)
     return proto_registrar_get_nth((unsigned)field->value.hf)->type == FT_STRING;
 }
 
+/* Do equal values name the same thing? Two ACLs that both allow something are still two. */
+static bool
+is_name(const kafka_field *field)
+{
+    return is_text(field) || field->role == KAFKA_PRODUCER_ID || field->entry == 0;
+}
+
 /* A quota for a user or client without a name is shown with the part of the role that a name would have. */
-static const kafka_info_part *
+static inline const kafka_info_part *
 part_of(const kafka_message_summary *message, const kafka_field *field)
 {
     if (field->role == KAFKA_QUOTA_ENTITY_NAME && field->value.length < 0 && field->decided_role < KAFKA_ROLE_COUNT)
@@ -221,7 +229,7 @@ append_field(const kafka_info_scope *scope, const kafka_info_value *value, const
     if (first->length > 0 && is_text(value->first)) {
         begin_phrase(scope->line, phrase->before);
         kafka_append_text(scope->line, scope->r, first->offset, first->length,
-                          value->first->role == KAFKA_ERROR_MESSAGE ? KAFKA_LONGEST_LINE : KAFKA_INFO_VALUE_LENGTH);
+                          value->first->role == KAFKA_ERROR_MESSAGE ? LONGEST_MESSAGE : KAFKA_INFO_VALUE_LENGTH);
         kafka_append(scope->line, phrase->after);
         return;
     }
@@ -268,7 +276,7 @@ append_phrase(const kafka_info_scope *scope, const kafka_info_value *value, cons
             append_count(scope->line, phrase, count);
         break;
     case 'u':
-        if (!is_text(value->first)) {
+        if (!is_name(value->first)) {
             append_count(scope->line, phrase, value->count);
             break;
         }
@@ -303,7 +311,7 @@ needs_second_phrase(const kafka_info_value *value)
     case ';':
         if (!*second->before && !second->value)
             return value->differs || value->has_silent;
-        return value->differs || (value->count > 1 && !is_text(value->first));
+        return value->differs || (value->count > 1 && !is_name(value->first));
     default:
         return false;
     }
@@ -361,7 +369,7 @@ append_acknowledgements(const kafka_info_scope *scope, const kafka_info_value *v
         total += counts[type];
     }
     if (total > 0)
-        kafka_append(scope->line, total == 1 ? " record in" : " records in");
+        kafka_append(scope->line, total == 1 ? " record;" : " records;");
 }
 
 void

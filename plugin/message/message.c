@@ -175,7 +175,7 @@ show_unknown_api(kafka_dissection *m)
 static void
 forget_body(kafka_exchange *exchange)
 {
-    exchange->no_response = exchange->is_of_follower = exchange->is_read_committed = false;
+    exchange->no_response = exchange->is_of_follower = exchange->is_read_committed = exchange->only_validates = false;
     exchange->decided_role = KAFKA_NO_ROLE;
 }
 

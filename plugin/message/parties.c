@@ -117,7 +117,8 @@ kafka_keep_parties(kafka_exchange *exchange, const kafka_message_summary *messag
 
     for (const kafka_field *field = message->fields; field; field = field->next) {
         add_field(&all, message, field, pool);
-        if (field->role == KAFKA_GROUP_ID && field->entry != 0 && message->is_request)
+        if (field->entry != 0 && message->is_request &&
+            (field->role == KAFKA_GROUP_ID || field->role == KAFKA_TRANSACTIONAL_ID))
             exchange->has_party_in_entry = true;
     }
     if (message->is_request) {

@@ -11,6 +11,8 @@
 #include "cluster/error_codes.h"
 #include "types/text.h"
 
+#define LEADER_DURING_DELETE (-2) /* as in Kafka's class LeaderAndIsr */
+
 typedef struct {
     kafka_line *line;
     unsigned count;
@@ -23,19 +25,20 @@ begin_note(notes *all, const char *text)
     kafka_append(all->line, text);
 }
 
-/* "ISR 1,2" */
+/* "ISR [1, 2]" */
 static void
 add_replica_ids(notes *all, const char *text, const kafka_replicas *replicas, unsigned chosen)
 {
-    const char *separator = " ";
+    const char *separator = " [";
 
     begin_note(all, text);
     for (unsigned i = 0; i < replicas->count; i++) {
         if (chosen & 1U << i) {
             kafka_append_number(all->line, separator, replicas->ids[i]);
-            separator = ",";
+            separator = ", ";
         }
     }
+    kafka_append(all->line, chosen ? "]" : " []");
 }
 
 /* A message that describes a partition gets a note only if something is amiss. One that sets a list shows the list. */
@@ -44,6 +47,10 @@ add_replicas(notes *all, const kafka_partition_row *row)
 {
     const kafka_replicas *replicas = row->replicas;
 
+    if (row->leader == LEADER_DURING_DELETE) {
+        begin_note(all, "being deleted");
+        return;
+    }
     if (row->is_leaderless)
         begin_note(all, "no leader");
     if (!replicas->listed) {
@@ -101,6 +108,8 @@ kafka_append_partition_notes(const kafka_info_scope *scope, const kafka_partitio
 
     if (row->replicas)
         add_replicas(&all, row);
+    else if (row->has_null_replicas && scope->message->is_request)
+        begin_note(&all, "cancels");
     else if (row->leader >= 0)
         add_leader(&all, scope, row);
     if (row->error == 0)

@@ -9,18 +9,23 @@
 
 #include "info_scope.h"
 
-/** Is something amiss with the partition, so that it is named before others even without an error code? */
-static inline bool
-kafka_is_notable(const kafka_partition_row *row)
+/** Partitions of a higher rank are named before others, even without an error code. */
+typedef enum { KAFKA_ORDINARY, KAFKA_NOTABLE, KAFKA_LEADERLESS } kafka_partition_rank;
+
+static inline kafka_partition_rank
+kafka_rank_of(const kafka_partition_row *row)
 {
     const kafka_replicas *replicas = row->replicas;
 
-    if (replicas)
-        return row->is_leaderless || replicas->offline || (replicas->in_sync && replicas->listed & ~replicas->in_sync);
-    return row->is_redirected || (row->diverging && row->diverging->value.number >= 0);
+    if (replicas && row->is_leaderless)
+        return KAFKA_LEADERLESS;
+
+    bool is_notable = replicas ? replicas->offline || (replicas->in_sync && replicas->listed & ~replicas->in_sync)
+                               : row->is_redirected || (row->diverging && row->diverging->value.number >= 0);
+    return is_notable ? KAFKA_NOTABLE : KAFKA_ORDINARY;
 }
 
-/** Appends the notes on a partition, if it has any: " (no leader, offline 2)". */
+/** Appends the notes on a partition, if it has any: " (no leader, offline [2])". */
 void kafka_append_partition_notes(const kafka_info_scope *scope, const kafka_partition_row *row);
 
 #endif

@@ -13,7 +13,7 @@
 typedef struct {
     const kafka_topic_row *topic;       /* its first row */
     const kafka_partition_row *row;     /* NULL: the topic alone */
-    bool is_notable;
+    kafka_partition_rank rank;
     bool is_forgotten;
 } place;
 
@@ -21,6 +21,7 @@ typedef struct {
     const kafka_message_summary *message;
     place named[KAFKA_MAX_NAMED];
     unsigned count, forgotten, notable; /* places, including those that are only counted */
+    const kafka_topic_row *named_topics[KAFKA_MAX_NAMED];
     unsigned topics, forgotten_topics;
     bool has_details;                   /* more is known of a partition than its number */
     bool has_failed_partitions;         /* which are not among the places */
@@ -32,22 +33,25 @@ named_count(const selection *places)
     return MIN(places->count, KAFKA_MAX_NAMED);
 }
 
-/* A notable place is named, even if others came before it. */
+/* A place takes the room of the last one with the lowest rank, if its own is higher. */
 static void
 add_place(selection *places, place added)
 {
     places->forgotten += added.is_forgotten;
-    places->notable += added.is_notable;
+    places->notable += added.rank != KAFKA_ORDINARY;
     if (places->count++ < KAFKA_MAX_NAMED) {
         places->named[places->count - 1] = added;
         return;
     }
-    for (unsigned i = KAFKA_MAX_NAMED; added.is_notable && i-- > 0;) {
-        if (!places->named[i].is_notable) {
-            places->named[i] = added;
-            return;
-        }
-    }
+    if (added.rank == KAFKA_ORDINARY)
+        return;
+
+    place *lowest = places->named;
+    for (place *other = lowest + 1; other < places->named + KAFKA_MAX_NAMED; other++)
+        if (other->rank <= lowest->rank)
+            lowest = other;
+    if (lowest->rank < added.rank)
+        *lowest = added;
 }
 
 static bool
@@ -62,14 +66,15 @@ has_details(const kafka_message_summary *message, const kafka_partition_row *row
     const kafka_info_part *part = row->fields ? kafka_info_part_for(message, row->fields->role) : NULL;
 
     return row->has_records_field || row->records || row->has_offset_field || (part && part->is_of_partition) ||
-           (row->replicas && row->leader < 0);
+           (row->replicas && row->leader < 0) || (row->has_null_replicas && message->is_request);
 }
 
 /* The first partition takes the place of its topic. One with an empty field for records is left out. */
 static void
 add_partition(selection *places, const kafka_topic_row *topic, const kafka_partition_row *row)
 {
-    bool is_notable = kafka_is_notable(row);
+    kafka_partition_rank rank = kafka_rank_of(row);
+    bool is_notable = rank != KAFKA_ORDINARY;
 
     places->has_failed_partitions |= row->error != 0;
     if (row->error != 0 || (row->has_records_field && !has_records(row) && !is_notable && !places->message->is_logged))
@@ -82,7 +87,7 @@ add_partition(selection *places, const kafka_topic_row *topic, const kafka_parti
             return;
         }
     }
-    add_place(places, (place){ topic, row, is_notable, row->topic->is_forgotten });
+    add_place(places, (place){ topic, row, rank, row->topic->is_forgotten });
 }
 
 static bool
@@ -97,14 +102,16 @@ add_topic(selection *places, const kafka_topic_row *topic)
     const kafka_topic_row *first = topic;
     const kafka_partition_row *row = topic->partitions;
 
-    for (unsigned i = 0; i < named_count(places); i++)
-        if (is_same_topic(places->named[i].topic, topic))
-            first = places->named[i].topic;
+    for (unsigned i = 0; i < MIN(places->topics, KAFKA_MAX_NAMED); i++)
+        if (is_same_topic(places->named_topics[i], topic))
+            first = places->named_topics[i];
     if (first == topic) {
+        if (places->topics < KAFKA_MAX_NAMED)
+            places->named_topics[places->topics] = topic;
         places->topics++;
         places->forgotten_topics += topic->is_forgotten;
         if (!row)
-            add_place(places, (place){ topic, NULL, false, topic->is_forgotten });
+            add_place(places, (place){ topic, NULL, KAFKA_ORDINARY, topic->is_forgotten });
     }
     for (; row && row->topic == topic; row = row->next)
         add_partition(places, first, row);
@@ -153,27 +160,17 @@ append_partition(const kafka_info_scope *scope, const kafka_partition_row *row)
         append_records(scope->line, row->records, message);
     else if (row->offset >= 0 && row->error == 0)
         kafka_append_number(scope->line, "@", row->offset);
-    else if (row->has_offset_field && row->error == 0 && !message->is_request)
+    else if (row->has_offset_field && row->error == 0 && !message->is_request && !scope->has_failed)
         kafka_append(scope->line, ": no offset");
-    if (scope->r && (row->replicas || row->leader >= 0 || row->fields))
+    if (scope->r && (row->replicas || row->leader >= 0 || row->fields || row->has_null_replicas))
         kafka_append_partition_notes(scope, row);
-}
-
-/* Was the place's topic named before it? */
-static bool
-is_topic_known(const selection *places, const place *one)
-{
-    for (const place *other = places->named; other < one; other++)
-        if (other->topic == one->topic)
-            return true;
-    return false;
 }
 
 static bool
 is_listed(const kafka_info_scope *scope, const kafka_topic_row *topic, kafka_place_kinds kinds)
 {
     return kafka_is_in_scope(scope, topic->entry) && topic->origin != KAFKA_IN_SUBSCRIPTION &&
-           !(topic->is_resource && scope->r) && topic->error == 0 && (topic->name.length > 0 || topic->id) &&
+           !(topic->first_role != KAFKA_NO_ROLE && scope->r) && topic->error == 0 && (topic->name.length > 0 || topic->id) &&
            kinds != (topic->partitions ? KAFKA_ONLY_TOPICS : KAFKA_ONLY_PARTITIONS);
 }
 
@@ -190,16 +187,47 @@ append_counts(kafka_line *line, unsigned others, unsigned notable, unsigned forg
     if (others > notable + forgotten && notable > 0)
         kafka_append(line, " others");
     if (forgotten > 0) {
-        kafka_append_number(line, " without ", forgotten);
+        kafka_append_number(line, ", forgets ", forgotten);
         kafka_append(line, forgotten == 1 ? " other" : " others");
     }
+}
+
+/* Appends the topic as the next one of a list, and returns whether it is forgotten. */
+static bool
+append_next(const kafka_info_scope *scope, const kafka_topic_row *topic, bool is_forgotten, bool follows_forgotten,
+            unsigned shown)
+{
+    kafka_append(scope->line, shown > 0 ? ", " : " ");
+    if (is_forgotten && !follows_forgotten)
+        kafka_append(scope->line, "forgets ");
+    kafka_append_topic(scope->line, topic, scope->pool);
+    return is_forgotten;
+}
+
+/* Of many partitions of which no more is known than their numbers, the topics are enough. */
+static void
+append_topics(const kafka_info_scope *scope, const selection *places, kafka_place_kinds kinds)
+{
+    unsigned shown = 0;
+    bool is_forgotten = false;
+
+    if (places->has_failed_partitions || kinds == KAFKA_ONLY_PARTITIONS) {  /* these are not whole topics */
+        kafka_append_number(scope->line, " ", places->count);
+        kafka_append(scope->line, " partitions of");
+    }
+    for (; shown < MIN(places->topics, KAFKA_MAX_NAMED); shown++) {
+        const kafka_topic_row *topic = places->named_topics[shown];
+        is_forgotten = append_next(scope, topic, topic->is_forgotten, is_forgotten, shown);
+    }
+    append_counts(scope->line, places->topics - shown, 0, is_forgotten ? 0 : places->forgotten_topics);
 }
 
 bool
 kafka_append_places(const kafka_info_scope *scope, kafka_place_kinds kinds, const char *before)
 {
     selection places = { .message = scope->message };
-    kafka_line *line = scope->line;
+    unsigned shown = 0;
+    bool is_forgotten = false;
 
     for (const kafka_topic_row *topic = scope->message->topics; topic; topic = topic->next)
         if (is_listed(scope, topic, kinds))
@@ -207,33 +235,23 @@ kafka_append_places(const kafka_info_scope *scope, kafka_place_kinds kinds, cons
     if (places.count == 0)
         return false;
     if (*before)
-        kafka_append(line, before);
-
-    /* Of many partitions of which no more is known than their numbers, the topics are enough. */
-    bool topics_only = !places.has_details && places.count > KAFKA_MAX_NAMED, is_forgotten = false;
-    if (topics_only && places.has_failed_partitions) {  /* the name of a topic would include those */
-        kafka_append_number(line, " ", places.count);
-        kafka_append(line, " other partitions");
+        kafka_append(scope->line, before);
+    if (!places.has_details && places.count > KAFKA_MAX_NAMED) {
+        append_topics(scope, &places, kinds);
         return true;
     }
-
-    unsigned shown = 0;
-    for (int is_notable = places.notable > 0; is_notable >= false; is_notable--) {
+    for (int rank = places.notable > 0 ? KAFKA_LEADERLESS : KAFKA_ORDINARY; rank >= KAFKA_ORDINARY; rank--) {
         for (const place *one = places.named; one < places.named + named_count(&places); one++) {
-            if (one->is_notable != is_notable || (topics_only && is_topic_known(&places, one)))
+            if ((int)one->rank != rank)
                 continue;
-            kafka_append(line, one->is_forgotten && !is_forgotten ? " without " : shown > 0 ? ", " : " ");
-            is_forgotten = one->is_forgotten;
-            shown++;
-            kafka_append_topic(line, one->topic, scope->pool);
-            if (one->row && !topics_only)
+            is_forgotten = append_next(scope, one->topic, one->is_forgotten, is_forgotten, shown++);
+            if (one->row)
                 append_partition(scope, one->row);
         }
     }
-    if (places.count > KAFKA_MAX_NAMED)
-        append_counts(line, (topics_only ? places.topics : places.count) - shown,
-                      places.notable - MIN(places.notable, shown),
-                      is_forgotten ? 0 : topics_only ? places.forgotten_topics : places.forgotten);
+    if (places.count > shown)
+        append_counts(scope->line, places.count - shown, places.notable - MIN(places.notable, shown),
+                      is_forgotten ? 0 : places.forgotten);
     return true;
 }
 

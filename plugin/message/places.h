@@ -26,7 +26,7 @@ void kafka_append_topic(kafka_line *line, const kafka_topic_row *topic, wmem_all
 static inline bool
 kafka_has_place(const kafka_error_row *error)
 {
-    return error->topic && !error->topic->is_resource && (error->topic->name.length > 0 || error->topic->id);
+    return error->topic && error->topic->first_role == KAFKA_NO_ROLE && (error->topic->name.length > 0 || error->topic->id);
 }
 
 /** Appends the first places that have the same error as `first`, from that row on. False if there are none. */

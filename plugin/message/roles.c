@@ -261,6 +261,9 @@ handle_role(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role r
     case KAFKA_EMBEDDED_PRINCIPAL:
         kafka_group_protocol_field(&m->embedded, r, tree, role, value);
         break;
+    case KAFKA_VALIDATE_ONLY:
+        m->exchange->only_validates = value->number != 0;
+        break;
     case KAFKA_TELEMETRY_COMPRESSION:
         m->compression = value->number;
         break;

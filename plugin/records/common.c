@@ -107,6 +107,8 @@ kafka_label_record(const kafka_reader *r, proto_item *item, kafka_line *line, in
 
     kafka_begin_summary(&summary, false);
     add_part(&summary, r, KAFKA_RECORD_KEY, key);
+    if (!value.line && value.value->length < 0 && key.value->length >= 0)
+        value.line = "tombstone";
     add_part(&summary, r, KAFKA_RECORD_VALUE, value);
     if (kafka_has_offsets(r) || summary.fields > 0)
         kafka_append(line, ": ");

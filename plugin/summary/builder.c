@@ -82,6 +82,7 @@ add_error(kafka_summary_builder *builder, const kafka_reader *r, const kafka_val
         .item = value->item,
         .secondary_hf = r->depth > 0 && builder->coded_element == r->element ? value->hf : 0,
         .entry = entry_of(r),
+        .position = r->position,
         .at = value->offset,
         .code = (int16_t)(builder->summary.is_legacy ? code : kafka_as_held(&kafka_replaced_codes, code)),
         .is_forwarded = builder->origin == KAFKA_IN_ENVELOPE,
@@ -151,7 +152,8 @@ add_topic(kafka_summary_builder *builder, const kafka_reader *r, const kafka_val
         builder->topic_depth = r->depth;
         topic->entry = entry_of(r);
         topic->group = current_group(builder, r);
-        topic->is_resource = r->first_role != KAFKA_NO_ROLE;
+        topic->position = r->position;
+        topic->first_role = (uint16_t)r->first_role;
         topic->is_forgotten = is_forgotten;
         topic->error = claim_early_errors(builder, r);
     }
@@ -289,6 +291,7 @@ add_field(kafka_summary_builder *builder, const kafka_reader *r, kafka_role role
         .value = *value,
         .role = role,
         .entry = entry_of(r),
+        .position = r->position,
         .decided_role = (uint16_t)r->decided_role,
         .first_role = (uint16_t)r->first_role,
         .is_forwarded = builder->origin == KAFKA_IN_ENVELOPE,
@@ -366,7 +369,7 @@ set_column(kafka_summary_builder *builder, kafka_partition_row *row, const kafka
         row->has_offset_field = true;
         if (row->offset < 0)
             row->offset = value->number;
-        break;
+        return value->number >= 0 || !builder->summary.is_request; /* the name of a special value needs its field */
     case KAFKA_HIGH_WATERMARK:
         row->high_watermark = value->number;
         break;
@@ -375,7 +378,7 @@ set_column(kafka_summary_builder *builder, kafka_partition_row *row, const kafka
         break;
     case KAFKA_LEADER_ID:
         row->leader = (int32_t)value->number;
-        row->is_leaderless = value->number < 0;
+        row->is_leaderless = value->number == KAFKA_ABSENT;
         break;
     case KAFKA_LEADER_EPOCH:
         row->leader_epoch = (int32_t)value->number;
@@ -383,7 +386,10 @@ set_column(kafka_summary_builder *builder, kafka_partition_row *row, const kafka
     case KAFKA_REPLICA_ID:
     case KAFKA_ISR_ID:
     case KAFKA_OFFLINE_REPLICA_ID:
-        add_replica(builder, row, role, (int32_t)value->number);
+        if (value->length < 0)
+            row->has_null_replicas = true;
+        else
+            add_replica(builder, row, role, (int32_t)value->number);
         break;
     case KAFKA_PREFERRED_REPLICA_ID:
         row->is_redirected = value->number >= 0;

@@ -17,7 +17,8 @@
  * asked for; all others appear as absent. Lists are linked by `next`, in wire order.
  *
  * An entry is an element of one of the message's own arrays of structs, with all that it contains: one of several
- * groups, topics or ACLs. The member `entry` of a row is the byte offset of its entry, or 0 if it is in none.
+ * groups, topics or ACLs. The member `entry` of a row is the byte offset of its entry, or 0 if it is in none, and
+ * `position` is the index of that entry in its array.
  */
 
 #define KAFKA_ABSENT (-1) /* a partition, offset or node ID that the message does not contain */
@@ -43,6 +44,7 @@ typedef struct kafka_field {
     kafka_value value;
     kafka_role role;
     uint32_t entry;
+    int32_t position;
     uint16_t decided_role; /* see kafka_reader */
     uint16_t first_role;   /* if `role` is the field's second role; else KAFKA_NO_ROLE */
     bool is_forwarded;
@@ -59,8 +61,9 @@ typedef struct kafka_topic_row {
     const kafka_field *group;               /* that the message names for it; NULL: none */
     kafka_origin origin;
     uint32_t entry;
+    int32_t position;
+    uint16_t first_role; /* if it is the resource of an ACL or of settings: see kafka_field */
     int16_t error;
-    bool is_resource;  /* of an ACL or of settings */
     bool is_forgotten; /* a Fetch request removes its partitions from the session */
     bool is_inferred;  /* its name: see cluster/topic_proofs.h */
 } kafka_topic_row;
@@ -126,6 +129,7 @@ typedef struct kafka_partition_row {
     int16_t error;
     bool has_records_field;
     bool has_offset_field;
+    bool has_null_replicas;
     bool is_leaderless; /* It has a field for the leader, which names none. */
     bool is_held;       /* a read_committed consumer has reached an open transaction */
     bool is_redirected; /* the response names a replica to fetch from (KIP-392) */
@@ -150,6 +154,7 @@ typedef struct kafka_error_row {
     proto_item *item; /* of the code; may be NULL */
     int secondary_hf; /* of a code that follows another one in its struct; else 0 */
     uint32_t entry;
+    int32_t position;
     uint32_t at;  /* byte offset in the message */
     int16_t code; /* as it is held: see conversation/replaced.h */
     bool is_forwarded;

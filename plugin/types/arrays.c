@@ -114,6 +114,8 @@ any_array(kafka_reader *r, proto_tree *tree, int hf, bool nullable, kafka_elemen
         kafka_summarize_array(summary, role, r->failure == KAFKA_FINE ? count : NULL_LENGTH, kafka_name_of(hf));
         r->summary = summary->array.is_listing ? summary : NULL;
     }
+    if (count < 0 && role == KAFKA_REPLICA_ID && kafka_is_heard(r, role))     /* null cancels a reassignment */
+        r->on_role(r, NULL, role, &(kafka_value){ r->offset, NULL_LENGTH, 0, open.item, hf });
     for (int32_t i = 0; i < count && r->failure == KAFKA_FINE; i++)
         element(r, kafka_tree_of_element(r, &open), hf_element, role);
     r->summary = summary;
@@ -130,7 +132,7 @@ array(kafka_reader *r, proto_tree *tree, int hf, bool nullable, kafka_element el
     int32_t count;
     uint32_t prefix;
 
-    if (tree || r->summary || r->json || !peek_short_length(r, usual_length(r), &count, &prefix)) {
+    if (tree || r->summary || r->json || !peek_short_length(r, usual_length(r), &count, &prefix) || count < 0) {
         any_array(r, tree, hf, nullable, element, hf_element, role);
         return;
     }
@@ -200,9 +202,11 @@ crowded_tree_of_element(kafka_reader *r, open_item *open, const kafka_struct *st
 }
 
 static inline void
-enter_element(kafka_reader *r)
+enter_element(kafka_reader *r, int32_t i)
 {
     r->element = r->offset;
+    if (r->depth == 1)
+        r->position = i;
     if (r->depth <= KAFKA_PATH_LENGTH)
         r->path[r->depth - 1] = r->offset;
 }
@@ -217,7 +221,7 @@ struct_element(kafka_reader *r, open_item *open, const kafka_struct *structure, 
     kafka_json_writer *json = kafka_json_of(r);
 
     r->depth++;
-    enter_element(r);
+    enter_element(r, i);
     r->structure = structure;
     if (json)
         kafka_open_json(json, NULL, false);
@@ -296,7 +300,7 @@ read_elements(kafka_reader *r, const kafka_struct *structure, int32_t count)
     r->listening &= (uint32_t)~KAFKA_FOR_SUMMARY;
     r->depth++;
     for (int32_t i = pass_over_elements(r, structure, count); i < count && r->failure == KAFKA_FINE; i++) {
-        enter_element(r);
+        enter_element(r, i);
         structure->dissect(r, NULL);
     }
     r->summary = summary;

@@ -84,6 +84,7 @@ struct kafka_reader {
     uint32_t element;                   /* where the struct begins that is read, the innermost of arrays; 0: in none */
     uint32_t depth;                     /* the number of arrays of structs around it … */
     uint32_t path[KAFKA_PATH_LENGTH];   /* … and where their current elements begin, from the outermost on */
+    int32_t position;                   /* the index of the outermost one in its array */
     int16_t version;                    /* of the message */
     bool flexible;                      /* does the message's version have compact types and tagged fields? */
     bool quiet;                         /* no expert infos: a trial (see kafka_fits) */

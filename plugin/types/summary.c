@@ -202,7 +202,7 @@ text_of(const kafka_reader *r, kafka_role role, const header_field_info *field, 
         return value->number ? "COMMIT" : "ABORT";
 
     const kafka_special_value *special =
-        is_text(field) ? NULL : kafka_find_special_value(value->hf, value->number, NULL);
+        is_text(field) ? NULL : kafka_find_special_value(value->hf, value->number, value->item);
     if (special)
         return special->name;
     if ((!field->strings && !is_text(field) && field->type != FT_DOUBLE) ||

@@ -120,7 +120,9 @@ def advice_for(name: str) -> str:
     advice = apis.suggestion(name, [one.name for one in subjects.all_subjects()])
     is_like_error = '_' in name or name.endswith('Exception') or not advice.endswith('?')
     nearest = errors.similar_names(name) if is_like_error else []
-    return f'Did you mean the error {" or ".join(nearest)}?' if nearest else advice
+    if nearest:
+        return f'Did you mean the error {" or ".join(nearest)}?'
+    return '`kafkashark explain errors` lists the errors' if re.fullmatch('[A-Z]+(_[A-Z]+)+', name) else advice
 
 
 def chosen_page(arguments: argparse.Namespace) -> Choice | None:
