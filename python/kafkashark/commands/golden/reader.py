@@ -15,7 +15,7 @@ from xml.etree.ElementTree import Element
 
 from kafkashark.cli.selection import Selection
 
-from . import formats, labels, pdml, quick, secrets, tree
+from . import compact, formats, labels, pdml, quick, secrets, tree
 from .quick import NeedsPdml
 from .selection import Selector, endpoints
 from .shelf import Shelf
@@ -86,10 +86,12 @@ class Reader:
         self._messages = 0
         self._may_have_secrets = False  # then only the whole message shows what to conceal
         self._has_packed = False  # in the current packet
+        self._is_compact = False
 
     def read(self, capture: str, options: Sequence[str], is_quick: bool, warns: bool = True) -> Iterator[Entry]:
         """Yield the entries in the order of their requests."""
-        chunks = quick.chunks if is_quick else pdml.chunks
+        self._is_compact = pdml.layout_of(options) == pdml.COMPACT
+        chunks = quick.chunks if is_quick and not self._is_compact else pdml.chunks  # which has all hidden fields
         fresh: list[Element] = []  # the elements of the current packet that nothing has looked at
         packet_start = 0
         for length, elements in chunks(capture, options, bool(self._selector), warns):
@@ -135,6 +137,8 @@ class Reader:
 
     def _prepare(self, element: Element) -> tuple[Items, bool]:
         """Conceal the secrets of a message or of a part of one. Return its items, and whether it must be deferred."""
+        if self._is_compact:
+            compact.restore(element)
         items = tree.first_items(element)
         values = secrets.values_in(element)
         may_have_secrets = secrets.may_be_in(element, items, values)

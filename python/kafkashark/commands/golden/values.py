@@ -30,7 +30,7 @@ UNNAMED_IN = {
 }
 # These match a filter name and a label, with a space between them.
 TIMESTAMP = re.compile(r'.*(Timestamp(Ms)?| timestamp| TIME| LogAppendTimeMs| TransactionStartTimeMs| nextRebalanceMs)')
-MILLISECONDS = re.compile(r'.*(Ms| DurationFilter| delay| rebalanceTimeout| sessionTimeout)')
+MILLISECONDS = re.compile(r'.*(Ms| DurationFilter| delay| rebalanceTimeout| sessionTimeout| timestampDelta)')
 BYTES = re.compile(r'.*(Bytes| PartitionSize| MAX_SIZE)|kafka\.fetch_snapshot_\S+ (Size|Position)')
 NO_OPERATIONS = {'-2147483648': '0x80000000 (OMITTED)'}
 YEAR_10000 = 253402300800000
@@ -42,6 +42,7 @@ UUID = re.compile(r'[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}')
 # A value with a remark after it, or in parentheses after its name or its readable form
 PLAIN = rf'({UUID.pattern}|0x[0-9a-f]+|-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?|null)(?:ms| bytes?| elements?)?'
 STATED = re.compile(rf'(?!null \(-?\d){PLAIN}(?: \(.*\))?|.* \({PLAIN}\)')
+JOINED = re.compile(r'(, | \()\w+: |\), |^-?\d+, ')  # a line of the compact tree with several values
 LONGEST_TEXT = 100  # bytes; longer text is taken from the bytes, which escapes it differently
 
 
@@ -80,7 +81,7 @@ def integer(field: str, number: str, label: str) -> str:
 
 def written(name: str, title: str, show: str, label: str) -> str:
     """Return the value of a field, given its filter name, its name, its value in PDML, and its value in its label."""
-    if name in AS_LABELLED:
+    if name in AS_LABELLED or not label or JOINED.search(label):  # a row of the wire tree has its value in its name
         return label
     if label != show and stated(label) == 'null' and stated(show) != 'null':
         return 'null'
