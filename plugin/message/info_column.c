@@ -9,6 +9,7 @@
 #include <wsutil/to_str.h>
 #include <wsutil/utf8_entities.h>
 
+#include "info_errors.h"
 #include "info_phrases.h"
 #include "places.h"
 #include "types/ascii.h"
@@ -17,99 +18,7 @@
 #include "types/item_label.h"
 #include "wireshark/passes.h"
 
-#define MAX_CODES     3                 /* error codes, or entries with errors, that are named */
 #define ENTRIES_WIDTH 110               /* bytes of the line after which further entries are only counted */
-
-/* ---------------------------------------------------------------------------------------------------------- errors */
-
-static void
-append_code(const kafka_info_scope *scope, const kafka_error_row *error)
-{
-    const char *name = kafka_error_name(scope->message, error->code);
-
-    if (name)
-        kafka_append_word(scope->line, name);
-    else
-        kafka_append_number(scope->line, " error ", error->code);
-    if (error->secondary_hf) {
-        kafka_append(scope->line, " in");
-        kafka_append_word(scope->line, kafka_name_of(error->secondary_hf));
-    }
-}
-
-/* For entries that name nothing, such as the results of CreateAcls: "for entry 2 of 3", or "for 2 of 3 entries". */
-static void
-append_share(const kafka_info_scope *scope, const kafka_error_row *first)
-{
-    unsigned same = 0, all = scope->message->successes;
-
-    for (const kafka_error_row *error = scope->message->errors; error; error = error->next) {
-        same += error->entry != 0 && error->code == first->code;
-        all += error->entry != 0;
-    }
-    if (same == all)
-        return;
-    kafka_append_number(scope->line, same == 1 ? " for entry " : " for ", same == 1 ? first->position + 1LL : same);
-    kafka_append_number(scope->line, " of ", all);
-    kafka_append(scope->line, same == 1 ? "" : " entries");
-}
-
-static void
-append_more_errors(kafka_line *line, unsigned count)
-{
-    kafka_append_number(line, "; ", count);
-    kafka_append(line, count == 1 ? " more error" : " more errors");
-}
-
-/* The errors in a scope. */
-typedef struct {
-    const kafka_error_row *named[MAX_CODES];    /* the first row of each code */
-    unsigned codes;
-    unsigned others;                    /* rows with further codes */
-    bool has_general;                   /* one has no place, and so applies to all that follows */
-    bool ends_with_place;               /* of the text */
-} outcome;
-
-static void
-find_errors(outcome *found, const kafka_info_scope *scope)
-{
-    for (const kafka_error_row *error = scope->message->errors; error; error = error->next) {
-        unsigned i = 0;
-        if (!kafka_is_in_scope(scope, error->entry))
-            continue;
-        found->has_general |= !kafka_has_place(error);
-        while (i < found->codes &&
-               (found->named[i]->code != error->code || found->named[i]->secondary_hf != error->secondary_hf))
-            i++;
-        if (i == MAX_CODES)
-            found->others++;
-        else if (i == found->codes)
-            found->named[found->codes++] = error;
-    }
-}
-
-/* Appends each error code with its places. Codes without a place come last. */
-static G_GNUC_NO_INLINE void
-append_errors(outcome *found, const kafka_info_scope *scope)
-{
-    unsigned shown = 0;
-
-    find_errors(found, scope);
-    for (int has_place = true; has_place >= false; has_place--) {
-        for (unsigned i = 0; i < found->codes; i++) {
-            const kafka_error_row *error = found->named[i];
-            if (kafka_has_place(error) != has_place)
-                continue;
-            kafka_append(scope->line, shown++ > 0 ? ";" : "");
-            append_code(scope, error);
-            if (error->entry != 0 && scope->entry == KAFKA_ALL_ENTRIES && !has_place)
-                append_share(scope, error);
-            found->ends_with_place = kafka_append_failed_places(scope, error);
-        }
-    }
-    if (found->others > 0)
-        append_more_errors(scope->line, found->others);
-}
 
 /* ---------------------------------------------------------------------------------------------------------- places */
 
@@ -230,12 +139,14 @@ append_outcome(cursor *at, bool lists_places)
 {
     kafka_info_scope scope = *at->scope;
     const kafka_info_value *message = kafka_find_info_value(at->values, KAFKA_ERROR_MESSAGE);
-    outcome found = { .codes = 0 };
+    kafka_outcome found = { .codes = 0 };
 
-    append_errors(&found, &scope);
+    kafka_append_errors(&found, &scope);
     at->has_errors = found.codes > 0;
-    at->shows_message = found.codes == 1 && (scope.entry == KAFKA_ALL_ENTRIES || !scope.message->errors->next);
-    if (at->shows_message && message && !found.has_general) {
+    at->shows_message = message && found.codes == 1 &&
+                        (scope.entry == KAFKA_ALL_ENTRIES || !scope.message->errors->next) &&
+                        kafka_may_quote_errors(scope.message);
+    if (at->shows_message && !found.has_general) {
         kafka_append_info_value(&scope, message);
         at->shows_message = false;
     }
@@ -304,13 +215,13 @@ append_failed_entries(kafka_info *info, const kafka_info_scope *scope)
         if (error->entry == entry || error->entry == 0)
             continue;
         entry = error->entry;
-        if (++count > MAX_CODES)
+        if (++count > KAFKA_MAX_NAMED)
             continue;
         kafka_append(scope->line, count > 1 ? ";" : "");
         append_entry(info, scope, entry);
     }
-    if (count > MAX_CODES)
-        append_more_errors(scope->line, count - MAX_CODES);
+    if (count > KAFKA_MAX_NAMED)
+        kafka_append_more_errors(scope->line, count - KAFKA_MAX_NAMED);
     return count;
 }
 
@@ -356,7 +267,7 @@ append_entries(kafka_info *info, const kafka_info_scope *scope, const kafka_info
             continue;
         if (others > 0 || !is_new) {
             others += others > 0 && (is_new || counts_fields);
-        } else if (failed > MAX_CODES || shown == KAFKA_MAX_NAMED || (shown > 0 && scope->line->length > ENTRIES_WIDTH)) {
+        } else if (failed > KAFKA_MAX_NAMED || shown == KAFKA_MAX_NAMED || (shown > 0 && scope->line->length > ENTRIES_WIDTH)) {
             others++;
         } else {
             kafka_append(scope->line, shown++ > 0 ? ";" : failed > 0 ? "; no error:" : "");

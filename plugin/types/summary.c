@@ -201,8 +201,8 @@ text_of(const kafka_reader *r, kafka_role role, const header_field_info *field, 
     if (role == KAFKA_TRANSACTION_RESULT)
         return value->number ? "COMMIT" : "ABORT";
 
-    const kafka_special_value *special =
-        is_text(field) ? NULL : kafka_find_special_value(value->hf, value->number, value->item);
+    const proto_item *item = is_visible(value->item) ? value->item : NULL;
+    const kafka_special_value *special = is_text(field) ? NULL : kafka_find_special_value(value->hf, value->number, item);
     if (special)
         return special->name;
     if ((!field->strings && !is_text(field) && field->type != FT_DOUBLE) ||

@@ -252,9 +252,9 @@ def test_an_event_has_one_severity_and_its_color(tshark, capture):
 
 
 def test_a_denied_request_is_listed_once(tshark):
-    assert fields(tshark, TROUBLE, 'frame.number == 109 && kafka.finding.access_denied', '_ws.expert.message') == [
-        ['TOPIC_AUTHORIZATION_FAILED']
-    ]
+    ((texts,),) = fields(tshark, TROUBLE, 'frame.number == 109 && kafka.finding.access_denied', '_ws.expert.message')
+    assert texts.startswith('TOPIC_AUTHORIZATION_FAILED: ')
+    assert texts.endswith('Clients do not retry.') and ',' not in texts
 
 
 def test_the_preference_leaves_the_judged_severity_to_the_layer(tshark):

@@ -170,5 +170,5 @@ def test_info_names_mechanisms_and_endpoints(tmp_path):
         [('a.test', 9092)] * 2
     )
     text = net.run(tmp_path)
-    assert 'SaslHandshake v1 Response PLAIN\n' in text
+    assert 'SaslHandshake v1 Response offers PLAIN\n' in text
     assert 'a.test:9092, a.test:9092\n' in text
