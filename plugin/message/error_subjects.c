@@ -127,7 +127,12 @@ copy_requested(wmem_allocator_t *scope, const kafka_message_summary *message)
             continue;
 
         requested_topic *copy = &kept->topics[kept->count++];
-        *copy = (requested_topic){ copy_span(&texts, topic->name), group_name, NULL, numbers, 0, acl_position(topic->first_role, topic->position) };
+        *copy = (requested_topic){ copy_span(&texts, topic->name),
+                                   group_name,
+                                   NULL,
+                                   numbers,
+                                   0,
+                                   acl_position(topic->first_role, topic->position) };
         if (topic->id)
             copy->id = (const uint8_t *)copy_bytes(&texts, topic->id, GUID_LEN);
         for (const kafka_partition_row *row = topic->partitions; row && row->topic == topic; row = row->next)
@@ -166,7 +171,8 @@ topic_text(wmem_allocator_t *pool, kafka_span name, const uint8_t *id)
     return text;
 }
 
-/* An entry without a topic or group is about the ACL at its position. Others, such as log directories, have no subject. */
+/* An entry without a topic or group is about the ACL at its position. Others, such as log directories, have no subject.
+ */
 static void
 add_requested(search *s, wmem_array_t *subjects, const kafka_error_row *error, const char *group)
 {

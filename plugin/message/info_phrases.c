@@ -8,7 +8,7 @@
 
 #include "types/text.h"
 
-#define LONGEST_MESSAGE 120 /* bytes of an error message, which leave room for what has succeeded */
+#define LONGEST_MESSAGE       120 /* bytes of an error message, which leave room for what has succeeded */
 #define MAX_ACKNOWLEDGE_TYPES 8
 
 /* ------------------------------------------------------------------------------------------------------- collection */

@@ -23,7 +23,7 @@ typedef struct {
     const kafka_reader *r; /* NULL: only places are written, without notes */
     wmem_allocator_t *pool;
     kafka_line *line;
-    uint32_t entry; /* 0: only what is outside all entries */
+    uint32_t entry;  /* 0: only what is outside all entries */
     bool has_failed; /* An error code applies to all of it. */
 } kafka_info_scope;
 

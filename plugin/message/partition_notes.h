@@ -10,7 +10,11 @@
 #include "info_scope.h"
 
 /** Partitions of a higher rank are named before others, even without an error code. */
-typedef enum { KAFKA_ORDINARY, KAFKA_NOTABLE, KAFKA_LEADERLESS } kafka_partition_rank;
+typedef enum {
+    KAFKA_ORDINARY,
+    KAFKA_NOTABLE,
+    KAFKA_LEADERLESS
+} kafka_partition_rank;
 
 static inline kafka_partition_rank
 kafka_rank_of(const kafka_partition_row *row)

@@ -121,8 +121,8 @@ static bool
 is_bookkeeping(kafka_role role)
 {
     return role == KAFKA_FETCH_SESSION_ID || role == KAFKA_FETCH_SESSION_EPOCH || role == KAFKA_LEADER_EPOCH ||
-           role == KAFKA_ASKED_LEADER_EPOCH ||
-           role == KAFKA_CURRENT_LEADER_EPOCH || role == KAFKA_LAST_FETCHED_EPOCH || role == KAFKA_LEGACY_MESSAGES;
+           role == KAFKA_ASKED_LEADER_EPOCH || role == KAFKA_CURRENT_LEADER_EPOCH || role == KAFKA_LAST_FETCHED_EPOCH ||
+           role == KAFKA_LEGACY_MESSAGES;
 }
 
 /* Operators know acks by its number. */

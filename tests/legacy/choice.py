@@ -52,7 +52,7 @@ def check_missing(report, folder):
     connection.send(True, request)
     connection.send(False, response)
     made.write(path)
-    report.check(infos(path) == ['FETCH Request topic-0@50', 'FETCH Response topic-0'],
+    report.check(infos(path) == ['FETCH Request topic-0@50', 'FETCH Response topic-0: 1 message'],
                  'both ends on port 9092: %s' % infos(path))
 
     path = os.path.join(folder, 'middle.pcap')
@@ -62,7 +62,7 @@ def check_missing(report, folder):
     made.add(False, ports, 3000, 7000 + 2 * len(request), made.PUSH, response)
     made.write(path)
     report.check(infos(path) == ['Continuation data | FETCH Request topic-0@50',
-                                 'FETCH Response topic-0'], 'no beginning: %s' % infos(path))
+                                 'FETCH Response topic-0: 1 message'], 'no beginning: %s' % infos(path))
 
     path = os.path.join(folder, 'lost.pcap')
     made = kafkatest.Capture()
@@ -73,8 +73,8 @@ def check_missing(report, folder):
     connection.send(False, response)
     made.write(path)
     found = infos(path, '-o', 'tcp.reassemble_out_of_order:FALSE')
-    report.check(found == ['PRODUCE Request topic-0', 'Continuation data | FETCH Request topic-0@50',
-                           'FETCH Response topic-0'], 'a lost segment: %s' % found)
+    report.check(found == ['PRODUCE Request topic-0: 1 message', 'Continuation data | FETCH Request topic-0@50',
+                           'FETCH Response topic-0: 1 message'], 'a lost segment: %s' % found)
 
     path = os.path.join(folder, 'cut.pcap')
     made = kafkatest.Capture()
@@ -85,7 +85,9 @@ def check_missing(report, folder):
     connection.send(False, response)
     made.write(path, snaplen=150)
     found = infos(path)
-    report.check([info.split('[')[0] for info in found] == ['FETCH Request topic-0@50', 'FETCH Response topic-0'] * 2,
+    report.check([info.split('[')[0] for info in found] == ['FETCH Request topic-0@50', 'FETCH Response topic-0',
+                                                            'FETCH Request topic-0@50',
+                                                            'FETCH Response topic-0: 1 message'],
                  'frames that are cut: %s' % found)
 
 
@@ -101,8 +103,8 @@ def main():
             'preference over another port': ('-o', 'kafka.tcp.port:%d' % PORT, '-o', 'kafka.legacy.tcp.port:%d' % PORT),
         }
         expected = ['FETCH Request with blank-2@100', 'FETCH Response OFFSET_OUT_OF_RANGE with blank-2',
-                    'FETCH Request %s…-3@7' % ('x' * 100), 'FETCH Response %s…-3' % ('x' * 100),
-                    'MULTIPRODUCE Request a-1, b']
+                    'FETCH Request %s…-3@7' % ('x' * 100), 'FETCH Response %s…-3: 2 messages' % ('x' * 100),
+                    'MULTIPRODUCE Request a-1: compressed messages, b: 1 message']
         for name, options in chosen.items():
             shown = infos(path, *options)
             report.check(shown == expected, '%s: %s' % (name, shown))
