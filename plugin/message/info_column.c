@@ -238,7 +238,7 @@ unit_of_entries(const kafka_info_values *all)
             return unit->count == all->entries ? unit : NULL;
         unit = value;
     }
-    return unit;
+    return unit && unit->count > all->entries && kafka_is_identity(unit->first) ? NULL : unit;     /* a name may repeat */
 }
 
 static void

@@ -19,9 +19,8 @@ is_text(const kafka_field *field)
     return proto_registrar_get_nth((unsigned)field->value.hf)->type == FT_STRING;
 }
 
-/* Do equal values name the same thing? Two ACLs that both allow something are still two. */
-static bool
-is_name(const kafka_field *field)
+bool
+kafka_is_identity(const kafka_field *field)
 {
     return is_text(field) || field->role == KAFKA_PRODUCER_ID || field->entry == 0;
 }
@@ -276,7 +275,7 @@ append_phrase(const kafka_info_scope *scope, const kafka_info_value *value, cons
             append_count(scope->line, phrase, count);
         break;
     case 'u':
-        if (!is_name(value->first)) {
+        if (!kafka_is_identity(value->first)) {
             append_count(scope->line, phrase, value->count);
             break;
         }
@@ -311,7 +310,7 @@ needs_second_phrase(const kafka_info_value *value)
     case ';':
         if (!*second->before && !second->value)
             return value->differs || value->has_silent;
-        return value->differs || (value->count > 1 && !is_name(value->first));
+        return value->differs || (value->count > 1 && !kafka_is_identity(value->first));
     default:
         return false;
     }

@@ -42,6 +42,9 @@ kafka_counts_entries(const kafka_info_part *part)
     return part->phrases[1].value == 'u' && !*part->phrases[1].before;
 }
 
+/** Do equal values name the same thing? Two ACLs that both allow something are still two. */
+bool kafka_is_identity(const kafka_field *field);
+
 /** Is the field in an entry, and shown with such a part? */
 bool kafka_names_entry(const kafka_message_summary *message, const kafka_field *field);
 
