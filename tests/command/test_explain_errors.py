@@ -55,6 +55,7 @@ def test_other_words(kafkashark, words, expected):
         ('9999', 'kafkashark explain error 9999'),
         ('error 6 7', 'name one error'),
         ('FETCH_REQUEST', 'Did you mean Fetch?'),
+        ('NO_SUCH_THING_AT_ALL', '`kafkashark explain errors` lists the errors'),
     ],
 )
 def test_mistakes_get_advice(kafkashark, words, message):

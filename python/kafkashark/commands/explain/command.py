@@ -122,7 +122,9 @@ def advice_for(name: str) -> str:
     nearest = errors.similar_names(name) if is_like_error else []
     if nearest:
         return f'Did you mean the error {" or ".join(nearest)}?'
-    return '`kafkashark explain errors` lists the errors' if re.fullmatch('[A-Z]+(_[A-Z]+)+', name) else advice
+    if re.fullmatch('[A-Z]+(_[A-Z]+)+', name) and not advice.endswith('?'):
+        return '`kafkashark explain errors` lists the errors'
+    return advice
 
 
 def chosen_page(arguments: argparse.Namespace) -> Choice | None:
