@@ -86,8 +86,10 @@
     /* An error code may apply to all that the request names, which is kept unless each code has its partition. */ \
     X(KAFKA_FOR_ERROR_SUBJECTS, SUMMARY, m->is_request \
       ? is_first_pass && !body->has_records && (WANTS(KAFKA_FOR_LATER_PASSES) || kafka_wants_error_subjects(m->tree)) \
-      : WANTS(KAFKA_FOR_LATER_PASSES) || kafka_wants_error_subjects(m->tree), \
+      : kafka_wants_error_subjects(m->tree), \
       KAFKA_PARTITION_ROLES, KAFKA_SNAPSHOT_PARTITION, KAFKA_GROUP_ID, KAFKA_ERROR_CODE) \
+    /* It is freed when a response has no error. */ \
+    X(KAFKA_FOR_KEPT_SUBJECTS, SUMMARY, !m->is_request && is_first_pass && m->exchange->requested, KAFKA_ERROR_CODE) \
     /* An incremental Fetch gets the topics of its session as hidden items, and in the Info column. */ \
     X(KAFKA_FOR_SESSION, SUMMARY, m->exchange->api_key == KAFKA_API_FETCH && m->exchange->request_frame != 0 && \
       ((m->is_request && WANTS(KAFKA_FOR_LATER_PASSES | KAFKA_FOR_INFO)) || \

@@ -259,15 +259,6 @@ end_errors(kafka_message_summary *message, const kafka_exchange *exchange, const
         kafka_add_loss(tree, r->pinfo, r->tvb, 0, "Not all error codes have their topics, partitions and groups");
 }
 
-static bool
-needs_request(const kafka_message_summary *message)
-{
-    for (const kafka_error_row *error = message->errors; error; error = error->next)
-        if (!error->topic)
-            return true;
-    return false;
-}
-
 void
 kafka_end_error_subjects(kafka_message_summary *message, kafka_exchange *exchange, const kafka_reader *r,
                          proto_tree *tree)
@@ -279,10 +270,13 @@ kafka_end_error_subjects(kafka_message_summary *message, kafka_exchange *exchang
     }
     if (message->errors)
         end_errors(message, exchange, r, kafka_wants_error_subjects(tree) ? tree : NULL);
-    if (exchange && exchange->requested && message->is_first_pass && !needs_request(message)) {
-        wmem_free(wmem_file_scope(), exchange->requested);
-        exchange->requested = NULL;
-    }
+}
+
+void
+kafka_forget_requested(kafka_exchange *exchange)
+{
+    wmem_free(wmem_file_scope(), exchange->requested);
+    exchange->requested = NULL;
 }
 
 void

@@ -12,7 +12,7 @@
 /*
  * An error code within a topic or partition applies to that, and to the group around it or in the request. A code for
  * a group, or for the whole message, applies to all that the request names for it. That is kept with the exchange
- * until the response, and beyond it only if the response has such a code.
+ * until the response, and beyond it only if the response has an error.
  */
 
 /** Can anybody see or use these fields? `tree` may be NULL. */
@@ -25,6 +25,9 @@ bool kafka_wants_error_subjects(const proto_tree *tree);
  */
 void kafka_end_error_subjects(kafka_message_summary *message, kafka_exchange *exchange, const kafka_reader *r,
                               proto_tree *tree);
+
+/** Frees what was kept of the request. */
+void kafka_forget_requested(kafka_exchange *exchange);
 
 /** Registers the fields. */
 void kafka_register_error_subjects(void);

@@ -450,6 +450,8 @@ end_message(kafka_dissection *m, const kafka_transport *transport)
     kafka_show_parties(m->tree, r->tvb, summary);
     if (kafka_wants(m, KAFKA_FOR_ERROR_SUBJECTS))
         kafka_end_error_subjects(&m->builder.summary, m->exchange, r, m->tree);
+    if (kafka_wants(m, KAFKA_FOR_KEPT_SUBJECTS) && !summary->errors)
+        kafka_forget_requested(m->exchange);
     kafka_show_totals(m->tree, r->tvb, summary);
     if (m->is_request && summary->is_first_pass)
         m->conversation->request_bytes += KAFKA_SIZE_LENGTH + (uint32_t)summary->size;

@@ -58,8 +58,8 @@ set_producer(kafka_parties *parties, int64_t id)
 }
 
 static void
-add_field(kafka_parties *parties, const kafka_message_summary *message, const kafka_field *field,
-          wmem_allocator_t *pool)
+add_field(kafka_parties *parties, kafka_exchange *exchange, const kafka_message_summary *message,
+          const kafka_field *field, wmem_allocator_t *pool)
 {
     kafka_conversation *conversation = message->conversation;
     const kafka_parties *last = conversation->parties;
@@ -73,10 +73,12 @@ add_field(kafka_parties *parties, const kafka_message_summary *message, const ka
         conversation->client_id_frame = message->last_segment.frame;
         break;
     case KAFKA_GROUP_ID:
+        exchange->has_party_in_entry |= field->entry != 0 && message->is_request;
         if (!parties->group_id)
             parties->group_id = keep(pool, kafka_span_of(message, field), last ? last->group_id : NULL);
         break;
     case KAFKA_TRANSACTIONAL_ID:
+        exchange->has_party_in_entry |= field->entry != 0 && message->is_request;
         if (!parties->transactional_id)
             parties->transactional_id = keep(pool, kafka_span_of(message, field), last ? last->transactional_id : NULL);
         break;
@@ -115,12 +117,8 @@ kafka_keep_parties(kafka_exchange *exchange, const kafka_message_summary *messag
     kafka_conversation *conversation = message->conversation;
     kafka_parties all = *kafka_parties_of(exchange);
 
-    for (const kafka_field *field = message->fields; field; field = field->next) {
-        add_field(&all, message, field, pool);
-        if (field->entry != 0 && message->is_request &&
-            (field->role == KAFKA_GROUP_ID || field->role == KAFKA_TRANSACTIONAL_ID))
-            exchange->has_party_in_entry = true;
-    }
+    for (const kafka_field *field = message->fields; field; field = field->next)
+        add_field(&all, exchange, message, field, pool);
     if (message->is_request) {
         all.client_id = conversation->client_id;
         for (const kafka_partition_row *row = message->partitions; row && row->has_records_field; row = row->next)
