@@ -36,6 +36,7 @@ static const kafka_analyzer_row *analyzers;
 static unsigned analyzer_count;
 static size_t state_size;
 static subscription **on_request, **on_response; /* by API key; the last one is for unknown APIs */
+static bool *is_subscribed;                      /* the same */
 static subscription *on_violation, *on_setback, *on_recovery;
 static const kafka_event *current_event; /* NULL between events */
 static subscription *on_unreadable, *on_segment, *on_end, *on_retired;
@@ -64,33 +65,33 @@ mark_analyzed_roles(int16_t api_key, uint32_t *listeners, uint32_t listener)
 }
 
 static void
-subscribe(subscription **list, kafka_handler handler)
+subscribe(subscription **list, kafka_handler handler, size_t state_offset)
 {
     if (!handler)
         return;
     while (*list)
         list = &(*list)->next;
     *list = wmem_new(wmem_epan_scope(), subscription);
-    **list = (subscription){ NULL, handler, state_size };
+    **list = (subscription){ NULL, handler, state_offset };
+}
+
+static size_t
+aligned_state_size(const kafka_analyzer *analyzer)
+{
+    return (analyzer->state_size + STATE_ALIGNMENT - 1) / STATE_ALIGNMENT * STATE_ALIGNMENT;
 }
 
 static void
 subscribe_analyzer(const kafka_analyzer *analyzer)
 {
-    for (unsigned api = 0; api <= kafka_api_count; api++) {
-        if (wants_api(analyzer, (int)api)) {
-            subscribe(&on_request[api], analyzer->on_request);
-            subscribe(&on_response[api], analyzer->on_response);
-        }
-    }
-    subscribe(&on_unreadable, analyzer->on_unreadable);
-    subscribe(&on_violation, analyzer->on_violation);
-    subscribe(&on_setback, analyzer->on_setback);
-    subscribe(&on_recovery, analyzer->on_recovery);
-    subscribe(&on_segment, analyzer->on_segment);
-    subscribe(&on_end, analyzer->on_end);
-    subscribe(&on_retired, analyzer->on_retired);
-    state_size += (analyzer->state_size + STATE_ALIGNMENT - 1) / STATE_ALIGNMENT * STATE_ALIGNMENT;
+    subscribe(&on_unreadable, analyzer->on_unreadable, state_size);
+    subscribe(&on_violation, analyzer->on_violation, state_size);
+    subscribe(&on_setback, analyzer->on_setback, state_size);
+    subscribe(&on_recovery, analyzer->on_recovery, state_size);
+    subscribe(&on_segment, analyzer->on_segment, state_size);
+    subscribe(&on_end, analyzer->on_end, state_size);
+    subscribe(&on_retired, analyzer->on_retired, state_size);
+    state_size += aligned_state_size(analyzer);
 }
 
 /* Those that measure harm or examine the capture run without kafka.find_causes too. */
@@ -110,9 +111,29 @@ subscribe_all(void)
     state_size = 0;
     on_request = wmem_alloc0_array(wmem_epan_scope(), subscription *, kafka_api_count + 1);
     on_response = wmem_alloc0_array(wmem_epan_scope(), subscription *, kafka_api_count + 1);
+    is_subscribed = wmem_alloc0_array(wmem_epan_scope(), bool, kafka_api_count + 1);
     for (unsigned i = 0; i < analyzer_count; i++)
         if (is_enabled(analyzers[i].folder))
             subscribe_analyzer(analyzers[i].analyzer);
+}
+
+/* Before the first message of an API. A capture has few of them, and most runs analyze none. */
+static void
+subscribe_to_api(unsigned api)
+{
+    size_t state_offset = 0;
+
+    is_subscribed[api] = true;
+    for (unsigned i = 0; i < analyzer_count; i++) {
+        const kafka_analyzer *analyzer = analyzers[i].analyzer;
+        if (!is_enabled(analyzers[i].folder))
+            continue;
+        if (wants_api(analyzer, (int)api)) {
+            subscribe(&on_request[api], analyzer->on_request, state_offset);
+            subscribe(&on_response[api], analyzer->on_response, state_offset);
+        }
+        state_offset += aligned_state_size(analyzer);
+    }
 }
 
 /* ----------------------------------------------------------------------------------------------------------- events */
@@ -189,6 +210,8 @@ analyze_message(const packet_info *pinfo, kafka_connection *connection, const ka
         raise_event(on_violation, &event, connection);
     if (message->exchange) {
         unsigned api = kafka_apache_key(message->api);
+        if (!is_subscribed[api])
+            subscribe_to_api(api);
         raise_event(message->is_request ? on_request[api] : on_response[api], &event, connection);
     } else if (message->is_malformed) {
         raise_event(on_unreadable, &event, connection);

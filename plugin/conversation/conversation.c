@@ -62,11 +62,11 @@ kafka_release_exchange(const kafka_exchange *exchange)
         wmem_destroy_array(released->assigned_offsets);
     if (released->legacy_parts)
         wmem_destroy_array(released->legacy_parts);
-    wmem_free(wmem_file_scope(), released->sasl);
-    wmem_free(wmem_file_scope(), released->inner);
-    wmem_free(wmem_file_scope(), released->learned);
-    if (released->requested)
-        wmem_free(wmem_file_scope(), released->requested);
+
+    void *const parts[] = { released->sasl, released->inner, released->learned, released->requested };
+    for (unsigned i = 0; i < G_N_ELEMENTS(parts); i++)
+        if (parts[i])
+            wmem_free(wmem_file_scope(), parts[i]);
     wmem_free(wmem_file_scope(), released);
 }
 

@@ -61,6 +61,7 @@ typedef struct {
     bool is_assignment;
     const kafka_group_protocol *message;
     assigned_partitions *assigned;      /* NULL: no line shows them */
+    bool skips_user_data;
 } payload_context;
 
 void
@@ -252,12 +253,12 @@ static void
 handle_payload_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value)
 {
     const payload_context *context = (const payload_context *)r->context;
-    payload_context in_user_data = { NULL, false, context->message, NULL };
+    payload_context in_user_data = { NULL, false, context->message, NULL, false };
     kafka_embedded p;
 
     switch (role) {
     case KAFKA_USER_DATA:
-        if (!kafka_embedded_open(&p, r, tree, value))
+        if (context->skips_user_data || !kafka_embedded_open(&p, r, tree, value))
             break;
         kafka_tell_roles(&p.reader, handle_payload_role, &in_user_data);
         show_user_data_of(&p, context);
@@ -301,7 +302,8 @@ show_of_member(kafka_group_protocol *e, kafka_reader *r, proto_tree *tree, const
     const char *type = type_of(e, r);
     bool has_line = is_assignment && is_visible(tree);
     assigned_partitions *assigned = has_line ? wmem_new0(r->pinfo->pool, assigned_partitions) : NULL;
-    payload_context context = { name_of(e, r), is_assignment, e, assigned };
+    payload_context context = { name_of(e, r), is_assignment, e, assigned,
+                                !is_assignment && !tree && !e->reads_subscriptions && !e->json };
     kafka_embedded p;
 
     if (!kafka_embedded_open(&p, r, tree, value))
@@ -342,8 +344,9 @@ kafka_group_protocol_field(kafka_group_protocol *e, kafka_reader *r, proto_tree 
         break;
     case KAFKA_PROTOCOL_METADATA:
     case KAFKA_MEMBER_METADATA:
-        if (tree || e->reads_subscriptions || e->json)
+        if (tree || e->reads_subscriptions || e->json || e->reads_first_topics)
             show_of_member(e, r, tree, value, false);
+        e->reads_first_topics = false;
         break;
     case KAFKA_MEMBER_ASSIGNMENT:
         if (tree || e->on_topic || e->json)

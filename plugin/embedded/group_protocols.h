@@ -34,6 +34,7 @@ typedef struct {
     void (*on_topic)(void *context, const kafka_reader *r, kafka_role role, const kafka_value *value, bool is_assigned);
     void *context;
     bool reads_subscriptions;           /* also without a tree */
+    bool reads_first_topics;            /* else: of the next subscription, without its user data */
     kafka_json_writer *json;            /* takes the fields of the next structure; may be NULL */
 } kafka_group_protocol;
 

@@ -86,7 +86,7 @@
     /* An error code may apply to all that the request names, which is kept unless each code has its partition. */ \
     X(KAFKA_FOR_ERROR_SUBJECTS, SUMMARY, m->is_request \
       ? is_first_pass && !body->has_records && (WANTS(KAFKA_FOR_LATER_PASSES) || kafka_wants_error_subjects(m->tree)) \
-      : kafka_wants_error_subjects(m->tree), \
+      : m->tree && kafka_wants_error_subjects(m->tree), \
       KAFKA_PARTITION_ROLES, KAFKA_SNAPSHOT_PARTITION, KAFKA_GROUP_ID, KAFKA_ERROR_CODE) \
     /* It is freed when a response has no error. */ \
     X(KAFKA_FOR_KEPT_SUBJECTS, SUMMARY, !m->is_request && is_first_pass && m->exchange->requested, KAFKA_ERROR_CODE) \

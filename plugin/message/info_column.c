@@ -89,30 +89,32 @@ is_shown(const cursor *at, const kafka_info_value *value)
     if (value->first->role == KAFKA_ERROR_MESSAGE)
         return at->shows_message;
     return !at->has_errors || value->first->value.number != 0 || value->part->phrases[0].value != 's' ||
-           proto_registrar_get_ftype((unsigned)value->first->value.hf) == FT_STRING;
+           value->is_text;
+}
+
+static G_GNUC_NO_INLINE void
+append_value(const cursor *at, const kafka_info_value *value)
+{
+    if (is_verb(value))
+        append_verb(at->scope, &value->part->phrases[0]);
+    else if (is_shown(at, value))
+        kafka_append_info_value(at->scope, value);
 }
 
 /* Appends the values that come before the part of a role, or with KAFKA_NO_ROLE all that are left. */
-static void
+static inline void
 append_values_before(cursor *at, kafka_role role)
 {
     const kafka_info_part *end = kafka_info_part_for(at->scope->message, role);
 
-    for (; at->next < at->values->count && (!end || at->values->values[at->next].part < end); at->next++) {
-        const kafka_info_value *value = &at->values->values[at->next];
-        if (is_verb(value))
-            append_verb(at->scope, &value->part->phrases[0]);
-        else if (is_shown(at, value))
-            kafka_append_info_value(at->scope, value);
-    }
+    for (; at->next < at->values->count && (!end || at->values->values[at->next].part < end); at->next++)
+        append_value(at, &at->values->values[at->next]);
 }
 
 /* A group or transaction that the request named. */
 static void
 append_party(const kafka_info_scope *scope, kafka_role role, const char *id)
 {
-    if (!id)
-        return;
     kafka_append_word(scope->line, kafka_info_part_for(scope->message, role)->phrases[0].before);
     kafka_append(scope->line, kafka_escape(scope->r, id, KAFKA_INFO_VALUE_LENGTH));
 }
@@ -124,8 +126,10 @@ append_parties(const kafka_info_scope *scope)
 
     if (!exchange || !exchange->parties || exchange->has_party_in_entry || scope->message->is_request)
         return;
-    append_party(scope, KAFKA_GROUP_ID, exchange->parties->group_id);
-    append_party(scope, KAFKA_TRANSACTIONAL_ID, exchange->parties->transactional_id);
+    if (exchange->parties->group_id)
+        append_party(scope, KAFKA_GROUP_ID, exchange->parties->group_id);
+    if (exchange->parties->transactional_id)
+        append_party(scope, KAFKA_TRANSACTIONAL_ID, exchange->parties->transactional_id);
 }
 
 static void append_entries(kafka_info *info, const kafka_info_scope *scope, const kafka_info_values *all);

@@ -45,7 +45,7 @@ kafka_names_entry(const kafka_message_summary *message, const kafka_field *field
 }
 
 static bool
-says_nothing(const kafka_info_scope *scope, const kafka_info_part *part, const kafka_field *field)
+says_nothing(const kafka_info_scope *scope, const kafka_info_part *part, const kafka_field *field, bool is_string)
 {
     const kafka_value *value = &field->value;
 
@@ -58,7 +58,7 @@ says_nothing(const kafka_info_scope *scope, const kafka_info_part *part, const k
     /* The Java client joins for this reason whenever the broker has just given it a member ID. */
     if (field->role == KAFKA_JOIN_REASON && kafka_begins_with(scope->r, value, "need to re-join with the given member"))
         return true;
-    return is_text(field) ? value->length <= 0 : kafka_is_unset(value);
+    return is_string ? value->length <= 0 : kafka_is_unset(value);
 }
 
 static bool
@@ -94,16 +94,19 @@ add_field(kafka_info_values *values, const kafka_info_scope *scope, const kafka_
     if (!part || part->is_of_partition)
         return;
 
-    bool is_silent = says_nothing(scope, part, field);
+    bool is_string = field->value.number == 0 && is_text(field);
+    bool is_silent = says_nothing(scope, part, field, is_string);
     kafka_info_value *value = is_silent && field->entry == 0 ? NULL : value_for(values, part);
     if (!value)
         return;
-    if (is_silent)
+    if (is_silent) {
         value->has_silent = true;
-    else if (value->count++ == 0)
+    } else if (value->count++ == 0) {
         value->first = field;
-    else if (!value->differs)
+        value->is_text = is_string;
+    } else if (!value->differs) {
         value->differs = !are_equal(scope->message, value->first, field);
+    }
     if (field->entry != values->last_entry && field->entry != 0 && kafka_counts_entries(part)) {
         values->last_entry = field->entry;
         values->entries++;
@@ -186,17 +189,20 @@ count_partitions(const kafka_message_summary *message, const kafka_field *array)
     return count;
 }
 
-static void
+static inline void
 begin_phrase(kafka_line *line, const char *before)
 {
     if (*before != ',')
         kafka_append(line, " ");
-    kafka_append(line, before);
+    if (*before)
+        kafka_append(line, before);
 }
 
 static void
 end_phrase(kafka_line *line, const char *after, int64_t number)
 {
+    if (!*after)
+        return;
     kafka_append(line, after);
     if (number == 1 && g_str_has_suffix(after, "s"))
         line->length--; /* "1 partition" */
@@ -220,16 +226,23 @@ text_for_value(const kafka_info_part *part, const char *name)
     return NULL;
 }
 
+static inline void
+append_text(const kafka_info_scope *scope, const kafka_field *field, const kafka_phrase *phrase)
+{
+    begin_phrase(scope->line, phrase->before);
+    kafka_append_text(scope->line, scope->r, field->value.offset, field->value.length,
+                      field->role == KAFKA_ERROR_MESSAGE ? LONGEST_MESSAGE : KAFKA_INFO_VALUE_LENGTH);
+    if (*phrase->after)
+        kafka_append(scope->line, phrase->after);
+}
+
 static void
 append_field(const kafka_info_scope *scope, const kafka_info_value *value, const kafka_phrase *phrase)
 {
     const kafka_value *first = &value->first->value;
 
-    if (first->length > 0 && is_text(value->first)) {
-        begin_phrase(scope->line, phrase->before);
-        kafka_append_text(scope->line, scope->r, first->offset, first->length,
-                          value->first->role == KAFKA_ERROR_MESSAGE ? LONGEST_MESSAGE : KAFKA_INFO_VALUE_LENGTH);
-        kafka_append(scope->line, phrase->after);
+    if (value->is_text && first->length > 0) {
+        append_text(scope, value->first, phrase);
         return;
     }
 
@@ -371,8 +384,8 @@ append_acknowledgements(const kafka_info_scope *scope, const kafka_info_value *v
         kafka_append(scope->line, total == 1 ? " record;" : " records;");
 }
 
-void
-kafka_append_info_value(const kafka_info_scope *scope, const kafka_info_value *value)
+static G_GNUC_NO_INLINE void
+append_any_value(const kafka_info_scope *scope, const kafka_info_value *value)
 {
     const kafka_message_summary *message = scope->message;
     const kafka_info_part *part = value->part;
@@ -396,4 +409,17 @@ kafka_append_info_value(const kafka_info_scope *scope, const kafka_info_value *v
         kafka_append(scope->line, " and");
     }
     append_phrase(scope, value, &part->phrases[(part->second == '|' && value->differs) || needs_second_phrase(value)]);
+}
+
+/* Most values are one name, such as that of the client or the group. */
+void
+kafka_append_info_value(const kafka_info_scope *scope, const kafka_info_value *value)
+{
+    const kafka_phrase *phrase = &value->part->phrases[0];
+
+    if (value->is_text && !value->differs && !value->has_silent && phrase->value == 's' &&
+        value->first->value.length > 0 && value->first->role != KAFKA_HOST)
+        append_text(scope, value->first, phrase);
+    else
+        append_any_value(scope, value);
 }

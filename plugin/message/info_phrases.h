@@ -16,8 +16,9 @@ typedef struct {
     const kafka_info_part *part;
     const kafka_field *first; /* that says something; NULL: none does */
     unsigned count;           /* of those that say something */
-    bool differs;             /* They do not all have the same value. */
-    bool has_silent;          /* Another one is null or unset. */
+    bool is_text;
+    bool differs;    /* They do not all have the same value. */
+    bool has_silent; /* Another one is null or unset. */
 } kafka_info_value;
 
 /** The fields in a scope that are shown. */

@@ -496,7 +496,8 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
     if (kafka_wants(&m, KAFKA_FOR_INFO | KAFKA_FOR_TAP | KAFKA_FOR_OBSERVER)) {
         m.embedded.on_topic = add_embedded;
         m.embedded.context = &m;
-        m.embedded.reads_subscriptions = kafka_wants(&m, m.is_request ? KAFKA_FOR_TAP | KAFKA_FOR_INFO : KAFKA_FOR_TAP);
+        m.embedded.reads_subscriptions = kafka_wants(&m, KAFKA_FOR_TAP);
+        m.embedded.reads_first_topics = m.is_request && kafka_wants(&m, KAFKA_FOR_INFO);
     }
     if (m.tree && kafka_find_references(&references, m.tree))
         m.reader.references = &references;

@@ -309,6 +309,8 @@ kafka_message_on_role(kafka_reader *r, proto_tree *tree, kafka_role role, const 
         kafka_add_success(&m->builder, r);
         return;
     }
+    if (role == KAFKA_THROTTLE_TIME && value->number == 0)      /* as in most responses, and not for the column */
+        listeners &= ~(unsigned)KAFKA_FOR_INFO;
     if (listeners & KAFKA_SUMMARY_READERS && listeners & KAFKA_ROLE_HANDLERS)
         summarize_and_handle(m, r, tree, role, value);
     else if (listeners & KAFKA_SUMMARY_READERS)
