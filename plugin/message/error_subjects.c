@@ -163,8 +163,10 @@ topic_text(wmem_allocator_t *pool, kafka_span name, const uint8_t *id)
 {
     if (name.length > 0)
         return kafka_span_text(pool, name);
-    if (!id || kafka_topic_name(id))
-        return id ? kafka_topic_name(id) : NULL;
+
+    const char *known = id ? kafka_topic_name(id) : NULL;
+    if (known || !id)
+        return known;
 
     char *text = wmem_alloc(pool, KAFKA_UUID_TEXT);
     kafka_format_uuid(text, id);
