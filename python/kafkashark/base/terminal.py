@@ -6,6 +6,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import contextlib
 import os
 import re
+import shutil
 import sys
 import threading
 from collections.abc import Callable, Iterator
@@ -20,6 +21,9 @@ COLOURS = {b'error': b'\x1b[1;31m', b'warning': b'\x1b[1;33m', b'note': b'\x1b[1
 HEADING = re.compile(rb'(\S[^[]*)\[(error|warning|note)\](.*)')
 # The label of a problem, or of the clients that have stopped, at the top of the page
 LABEL = re.compile(rb'(ERROR|WARNING|Stopped:)( .*)')
+COLOR_MODES = 'auto', 'always', 'never'
+
+color_mode = 'auto'  # the value of --color
 
 
 def is_terminal(stream: TextIO, with_colours: bool = False) -> bool:
@@ -27,7 +31,13 @@ def is_terminal(stream: TextIO, with_colours: bool = False) -> bool:
 
 
 def has_colours() -> bool:
-    return not os.environ.get('NO_COLOR') and is_terminal(sys.stdout, with_colours=True)
+    is_capable = is_terminal(sys.stdout, with_colours=True)
+    return color_mode == 'always' or (color_mode == 'auto' and is_capable and not os.environ.get('NO_COLOR'))
+
+
+def width() -> int | None:
+    """Return the columns of the terminal that standard output is, or None for a pipe or a file."""
+    return shutil.get_terminal_size().columns if is_terminal(sys.stdout) else None
 
 
 def inform_plugin() -> None:
