@@ -53,9 +53,15 @@ kafka_update_connection(kafka_direction *direction, const kafka_tcp_segment *seg
 
 /* --------------------------------------------------------------------------------------------------------- requests */
 
+bool
+kafka_waits_for_group(const kafka_exchange *exchange)
+{
+    return exchange->api_key == KAFKA_API_JOIN_GROUP || exchange->api_key == KAFKA_API_SYNC_GROUP;
+}
+
 /* A Fetch waits for records, a JoinGroup for the other members, a SyncGroup for the group leader. */
-static int32_t
-allowed_wait(const kafka_message_summary *message)
+int32_t
+kafka_allowed_wait(const kafka_message_summary *message)
 {
     int64_t wait = 0;
 
@@ -211,7 +217,7 @@ kafka_add_request(kafka_connection *connection, const kafka_message_summary *mes
         .began = message->first_segment,
         .sent = message->last_segment,
         .size = message->size,
-        .wait_ms = allowed_wait(message),
+        .wait_ms = kafka_allowed_wait(message),
         .is_cut_by_close =
             message->incomplete == KAFKA_INCOMPLETE_CLOSED || message->incomplete == KAFKA_INCOMPLETE_CAPTURE_END,
     };

@@ -108,6 +108,12 @@ const kafka_sent_batch *kafka_batch_in(const kafka_request *request, const kafka
 /** The same for the offset that a group's request has for the partition; KAFKA_ABSENT if it is unknown. */
 int64_t kafka_offset_in(const kafka_request *request, const kafka_partition_row *row);
 
+/** Does the coordinator hold the request until other members of the group have sent theirs? */
+bool kafka_waits_for_group(const kafka_exchange *exchange);
+
+/** The `wait_ms` of a request that has an exchange. */
+int32_t kafka_allowed_wait(const kafka_message_summary *message);
+
 /**
  * How long the oldest outstanding request may wait by design: its own wait, and the time until the broker reads it. A
  * broker handles the requests of a connection one by one, and reads none while the client is throttled (KIP-219).

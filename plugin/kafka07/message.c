@@ -388,6 +388,15 @@ show_summary(message *m)
     }
 }
 
+static void
+list_message(const message *m)
+{
+    kafka_info info;
+
+    kafka_begin_info(&info);
+    kafka_list_message(&m->builder.summary, &info, &m->reader, m->builder.summary.api ? NULL : m->summary);
+}
+
 /* Like kafka_goes_to_server(), but for requests of Kafka 0.7. */
 static bool
 goes_to_server(kafka_conversation *conversation, tvbuff_t *tvb, packet_info *pinfo)
@@ -426,13 +435,15 @@ kafka_legacy_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree
     FINALLY {
         kafka_end_message_summary(&m.builder, &m.reader, m.tree);
         show_summary(&m);
-        if (kafka_wants_error_subjects(m.tree))
+        if (kafka_list_message || kafka_wants_error_subjects(m.tree))
             kafka_end_error_subjects(&m.builder.summary, NULL, &m.reader, m.tree);
         kafka_show_transport(tvb, pinfo, m.tree, &m.builder.summary);
         if (!PINFO_FD_VISITED(pinfo) && kafka_analysis_is_active())
             kafka_observe_message(pinfo, &m.builder.summary, false);
         if (kafka_is_tapped())
             kafka_tap(pinfo, &m.builder.summary);
+        if (kafka_list_message && !PINFO_FD_VISITED(pinfo))
+            list_message(&m);
         if (m.reader.json || m.reader.is_unselected)
             kafka_end_message_json(&m.reader, &m.builder.summary, m.exchange);
         if (G_UNLIKELY(kafka_current_wire_view))

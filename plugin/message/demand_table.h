@@ -29,8 +29,11 @@
       KAFKA_VALIDATE_ONLY) \
     /* Exports and later passes need to know on which frames this one depends. */ \
     X(KAFKA_FOR_LATER_PASSES, NOWHERE, is_first_pass && !kafka_is_only_pass, KAFKA_NO_ROLE) \
-    /* The Info column and the message's own line also need the roles under "info" in schemas/names.json. */ \
-    X(KAFKA_FOR_INFO, SUMMARY, is_visible(m->tree) || col_get_writable(r->pinfo->cinfo, COL_INFO), \
+    X(KAFKA_FOR_LIST, SUMMARY, kafka_list_message && is_first_pass, KAFKA_CONFIG_VALUE) \
+    /* The Info column and the message's own line. */ \
+    X(KAFKA_FOR_INFO_LINE, NOWHERE, is_visible(m->tree) || col_get_writable(r->pinfo->cinfo, COL_INFO), KAFKA_NO_ROLE) \
+    /* Their text also needs the roles under "info" in schemas/names.json. */ \
+    X(KAFKA_FOR_INFO, SUMMARY, WANTS(KAFKA_FOR_INFO_LINE | KAFKA_FOR_LIST), \
       KAFKA_PARTITION_ROLES, KAFKA_FORGOTTEN_ROLES, KAFKA_ERROR_CODE, KAFKA_OFFSET, KAFKA_RECORDS, \
       KAFKA_ACQUIRED_FIRST_OFFSET, KAFKA_ACQUIRED_LAST_OFFSET, KAFKA_QUOTA_ENTITY_NAME, KAFKA_QUOTA_MATCH_TYPE, \
       KAFKA_REPLICA_ID, KAFKA_ISR_ID, KAFKA_OFFLINE_REPLICA_ID, KAFKA_PORT, KAFKA_FIRST_OFFSET, \
@@ -85,8 +88,9 @@
       KAFKA_TRANSACTIONAL_ID, KAFKA_PRODUCER_ID, KAFKA_PRODUCER_EPOCH, KAFKA_TRANSACTION_RESULT) \
     /* An error code may apply to all that the request names, which is kept unless each code has its partition. */ \
     X(KAFKA_FOR_ERROR_SUBJECTS, SUMMARY, m->is_request \
-      ? is_first_pass && !body->has_records && (WANTS(KAFKA_FOR_LATER_PASSES) || kafka_wants_error_subjects(m->tree)) \
-      : m->tree && kafka_wants_error_subjects(m->tree), \
+      ? is_first_pass && !body->has_records && \
+        (WANTS(KAFKA_FOR_LATER_PASSES | KAFKA_FOR_LIST) || kafka_wants_error_subjects(m->tree)) \
+      : WANTS(KAFKA_FOR_LIST) || (m->tree && kafka_wants_error_subjects(m->tree)), \
       KAFKA_PARTITION_ROLES, KAFKA_SNAPSHOT_PARTITION, KAFKA_GROUP_ID, KAFKA_ERROR_CODE) \
     /* It is freed when a response has no error. */ \
     X(KAFKA_FOR_KEPT_SUBJECTS, SUMMARY, !m->is_request && is_first_pass && m->exchange->requested, KAFKA_ERROR_CODE) \

@@ -188,7 +188,7 @@ add_requested(search *s, wmem_array_t *subjects, const kafka_error_row *error, c
         if (!error->group && topic->group.length > 0 && topic->group.bytes != last.bytes)
             group = kafka_span_text(s->pool, last = topic->group);
 
-        kafka_error_subject subject = { topic_text(s->pool, topic->name, topic->id), group, KAFKA_ABSENT };
+        kafka_error_subject subject = { topic_text(s->pool, topic->name, topic->id), group, KAFKA_ABSENT, topic->id };
         for (unsigned j = 0; j < MAX(topic->partition_count, 1); j++) {
             subject.partition = j < topic->partition_count ? topic->partitions[j] : KAFKA_ABSENT;
             wmem_array_append_one(subjects, subject);
@@ -205,6 +205,7 @@ find_subjects(search *s, kafka_error_row *error)
         .topic = error->topic ? topic_text(s->pool, error->topic->name, error->topic->id) : NULL,
         .group = error->group ? kafka_span_text(s->pool, kafka_span_of(s->message, error->group)) : s->group,
         .partition = error->partition ? error->partition->partition : KAFKA_ABSENT,
+        .topic_id = error->topic ? error->topic->id : NULL,
     };
 
     if (s->requested && !error->topic)

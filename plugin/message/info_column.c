@@ -139,7 +139,7 @@ static void append_entries(kafka_info *info, const kafka_info_scope *scope, cons
  * to, and before anything that has succeeded.
  */
 static G_GNUC_NO_INLINE void
-append_outcome(cursor *at, bool lists_places)
+append_outcome(const kafka_info *info, cursor *at, bool lists_places)
 {
     kafka_info_scope scope = *at->scope;
     const kafka_info_value *message = kafka_find_info_value(at->values, KAFKA_ERROR_MESSAGE);
@@ -147,7 +147,7 @@ append_outcome(cursor *at, bool lists_places)
 
     kafka_append_errors(&found, &scope);
     at->has_errors = found.codes > 0;
-    at->shows_message = message && found.codes == 1 &&
+    at->shows_message = message && found.codes == 1 && !info->omits_error_message &&
                         (scope.entry == KAFKA_ALL_ENTRIES || !scope.message->errors->next) &&
                         kafka_may_quote_errors(scope.message);
     if (at->shows_message && !found.has_general) {
@@ -176,7 +176,7 @@ append_scope(kafka_info *info, const kafka_info_scope *scope, const kafka_info_v
     if (is_whole && message->exchange && message->exchange->only_validates && !message->is_request)
         kafka_append_word(scope->line, kafka_info_part_for(message, KAFKA_VALIDATE_ONLY)->phrases[1].before);
     if (message->errors)
-        append_outcome(&at, lists_places);
+        append_outcome(info, &at, lists_places);
     if (info->remark)
         kafka_append_word(scope->line, kafka_escape(scope->r, info->remark, KAFKA_INFO_LENGTH));
     else if (info->fields.fields > 0 && !message->topics && !at.has_errors)

@@ -22,6 +22,7 @@
 typedef struct {
     const char *without_places;         /* said if it lists no topic: "no records"; NULL: nothing */
     bool omits_client;
+    bool omits_error_message;
     const char *remark;                 /* added at the end; NULL: none. In packet scope */
     kafka_summary fields;               /* of a message without such roles: its first few fields */
 } kafka_info;
@@ -30,7 +31,7 @@ typedef struct {
 static inline void
 kafka_begin_info(kafka_info *info)
 {
-    info->omits_client = false;
+    info->omits_client = info->omits_error_message = false;
     info->remark = info->without_places = NULL;
     kafka_begin_summary(&info->fields, true);
 }

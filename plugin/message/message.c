@@ -404,6 +404,15 @@ show_summary(kafka_dissection *m)
         m->builder.summary.info = wmem_strdup(m->reader.pinfo->pool, text);
 }
 
+static G_GNUC_NO_INLINE void
+list_message(kafka_dissection *m)
+{
+    kafka_message_summary summary = m->builder.summary;
+
+    summary.exchange = m->exchange;     /* the summary of a SASL token lacks it */
+    kafka_list_message(&summary, &m->info, &m->reader, m->title ? m->title : m->forwarded);
+}
+
 /* A topic or partition in a member's subscription or assignment. */
 static void
 add_embedded(void *context, const kafka_reader *r, kafka_role role, const kafka_value *value, bool is_assigned)
@@ -441,7 +450,7 @@ end_message(kafka_dissection *m, const kafka_transport *transport)
         kafka_end_batch_links(m);
     if (kafka_wants(m, KAFKA_FOR_SESSION))
         kafka_end_session_topics(m);
-    if (kafka_wants(m, KAFKA_FOR_INFO))
+    if (kafka_wants(m, KAFKA_FOR_INFO_LINE))
         show_summary(m);
     if (m->exchange && summary->is_first_pass)
         kafka_keep_parties(m->exchange, summary, r->pinfo->pool);
@@ -465,6 +474,8 @@ end_message(kafka_dissection *m, const kafka_transport *transport)
         kafka_keep_software(summary, r->pinfo->pool);
         kafka_tap(r->pinfo, summary);
     }
+    if (kafka_wants(m, KAFKA_FOR_LIST))
+        list_message(m);
 }
 
 int

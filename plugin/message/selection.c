@@ -1,5 +1,5 @@
 /* selection.c
- * Applies the selectors of -z kafka,only to messages and records
+ * Applies the selectors of -z kafka,only to messages, exchanges and records
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -12,12 +12,14 @@
 #include "cluster/brokers.h"
 #include "cluster/topic_proofs.h"
 #include "conversation/topic_ids.h"
+#include "time_range.h"
 #include "types/labels.h"
 
 #define MAX_SEEN       10000 /* names of a kind, among which a command looks for the one that was meant */
 #define BIT(kind)      (1U << (kind))
 #define IS_GIVEN(kind) ((kafka_selection.kinds & BIT(kind)) != 0)
 #define IN_BODY        (BIT(KAFKA_BY_GROUP) | BIT(KAFKA_BY_TOPIC))
+#define BY_TIME        (BIT(KAFKA_BY_FROM) | BIT(KAFKA_BY_UNTIL))
 
 /* What a comparison notes in kafka_selection. */
 #define NOTE_MATCHED 1U
@@ -77,7 +79,13 @@ match_fields(wmem_allocator_t *pool, const kafka_message_summary *message, kafka
     return found;
 }
 
-/* Compares all kinds but the topic. A log segment has no connection, and so it has none of them. */
+static unsigned
+match_time(int64_t timestamp)
+{
+    return kafka_selection.kinds & BY_TIME && kafka_is_in_time_range(timestamp) ? BY_TIME : 0;
+}
+
+/* Compares all kinds but the time and the topic. A log segment has no connection, and so it has none of them. */
 static unsigned
 match_origin(wmem_allocator_t *pool, const kafka_message_summary *message, unsigned notes)
 {
@@ -156,7 +164,7 @@ kafka_rule_out(kafka_reader *r, const kafka_message_summary *message, const kafk
         (IS_GIVEN(KAFKA_AS_CONTEXT) && kafka_schema_file_of(message)))
         return false;
 
-    unsigned found = match_origin(r->pinfo->pool, message, 0);
+    unsigned found = match_time(kafka_timestamp_of(message->last_segment)) | match_origin(r->pinfo->pool, message, 0);
     if (!has_all(found) && (has_all(found | IN_BODY) || IS_GIVEN(KAFKA_AS_CONTEXT)))
         found |= preview(r, message, body, version);
     if (has_all(found) || found & kafka_selection.kinds & BIT(KAFKA_AS_CONTEXT))
@@ -177,12 +185,12 @@ kafka_may_select_topic(wmem_allocator_t *pool, const kafka_topic_row *topic)
 
 /* ------------------------------------------------------------------------------------------ with the whole summary */
 
-/* Decides on `count` records of `row`, or on the message if that is NULL. The other kinds are compared first. */
-static bool
-decide(wmem_allocator_t *pool, const kafka_message_summary *message, const kafka_partition_row *row, int64_t count,
-       bool is_read)
+/* Compares the records of `row`, or the message if that is NULL. `known` has the kinds that have matched already. */
+static kafka_match
+compare(wmem_allocator_t *pool, const kafka_message_summary *message, const kafka_partition_row *row, unsigned known,
+        bool is_read)
 {
-    unsigned found = match_origin(pool, message, NOTE_MATCHED | NOTE_SEEN);
+    unsigned found = known | match_origin(pool, message, NOTE_MATCHED | NOTE_SEEN);
     const kafka_message_summary *as_read = message->as_read ? message->as_read : message;
     const kafka_topic_row *topic = row ? row->topic : as_read->topics;
     bool is_candidate = has_all(found | BIT(KAFKA_BY_TOPIC));
@@ -197,24 +205,63 @@ decide(wmem_allocator_t *pool, const kafka_message_summary *message, const kafka
         found |= match_topic(KAFKA_BY_TOPIC, name, topic->id, notes);
     }
     found |= match_fields(pool, as_read, KAFKA_SUBSCRIBED_TOPIC, KAFKA_BY_TOPIC, notes);
+    return (kafka_match){ found, is_candidate && has_unnamed };
+}
 
-    bool is_selected = is_read && has_all(found);
+/* Decides on the records of `row`, or on the message if that is NULL. */
+static bool
+decide(wmem_allocator_t *pool, const kafka_message_summary *message, const kafka_partition_row *row, int64_t timestamp,
+       bool is_read)
+{
+    kafka_match result = compare(pool, message, row, match_time(timestamp), is_read);
+    bool is_selected = is_read && has_all(result.kinds);
+    int64_t count = !row ? 1 : row->records ? row->records->count : 0;
+
     *(is_selected ? &kafka_selection.selected : &kafka_selection.left_out) += count;
-    kafka_selection.unnamed += is_candidate && has_unnamed && !is_selected ? count : 0;
+    kafka_selection.unnamed += result.has_unnamed && !is_selected ? count : 0;
     return is_selected;
 }
 
 bool
 kafka_select_message(wmem_allocator_t *pool, const kafka_message_json *message)
 {
-    return !kafka_selection.kinds || decide(pool, &message->summary, NULL, 1, message->text != NULL);
+    return !kafka_selection.kinds || decide(pool, &message->summary, NULL,
+                                            kafka_timestamp_of(message->summary.last_segment), message->text != NULL);
 }
 
 bool
-kafka_select_records(wmem_allocator_t *pool, const kafka_message_summary *message, const kafka_partition_row *row)
+kafka_select_records(const packet_info *pinfo, const kafka_message_summary *message, const kafka_partition_row *row)
 {
-    if (!kafka_selection.kinds || decide(pool, message, row, row->records ? row->records->count : 0, true))
+    kafka_moment moment = message->last_segment; /* a log segment has none */
+    int64_t timestamp = moment.frame ? kafka_timestamp_of(moment) : kafka_nanoseconds(&pinfo->abs_ts);
+
+    if (!kafka_selection.kinds || decide(pinfo->pool, message, row, timestamp, true))
         return true;
     kafka_selection.is_count_partial |= !row->records || row->records->is_count_partial || message->incomplete;
     return false;
+}
+
+void
+kafka_match_exchange(kafka_match *so_far, wmem_allocator_t *pool, const kafka_message_summary *message,
+                     kafka_moment began)
+{
+    if (!kafka_selection.kinds)
+        return;
+
+    kafka_match result = compare(pool, message, NULL, so_far->kinds | match_time(kafka_timestamp_of(began)), true);
+    *so_far = (kafka_match){ result.kinds, so_far->has_unnamed || result.has_unnamed };
+    kafka_selection.selected += has_all(result.kinds);
+}
+
+bool
+kafka_is_selected(kafka_match so_far)
+{
+    return has_all(so_far.kinds);
+}
+
+bool
+kafka_select_subject(const kafka_error_subject *subject)
+{
+    return (!IS_GIVEN(KAFKA_BY_TOPIC) || match_topic(KAFKA_BY_TOPIC, subject->topic, subject->topic_id, 0)) &&
+           (!IS_GIVEN(KAFKA_BY_GROUP) || !subject->group || match(KAFKA_BY_GROUP, subject->group, NULL, 0));
 }

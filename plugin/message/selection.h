@@ -1,5 +1,5 @@
 /* selection.h
- * Applies the selectors of -z kafka,only to messages and records
+ * Applies the selectors of -z kafka,only to messages, exchanges and records
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -17,6 +17,8 @@ typedef enum {
     KAFKA_BY_GROUP,
     KAFKA_BY_TOPIC,
     KAFKA_BY_FRAMES,
+    KAFKA_BY_FROM, /* see time_range.h */
+    KAFKA_BY_UNTIL,
     KAFKA_AS_CONTEXT, /* selects nothing, but has these APIs and topics described, and all messages of an overlay */
     KAFKA_SELECTOR_KINDS
 } kafka_selector_kind;
@@ -48,6 +50,21 @@ bool kafka_may_select_topic(wmem_allocator_t *pool, const kafka_topic_row *topic
 
 /** For tap listeners: the final decisions on a message and on the records of a partition, which are counted. */
 bool kafka_select_message(wmem_allocator_t *pool, const kafka_message_json *message);
-bool kafka_select_records(wmem_allocator_t *pool, const kafka_message_summary *message, const kafka_partition_row *row);
+bool kafka_select_records(const packet_info *pinfo, const kafka_message_summary *message,
+                          const kafka_partition_row *row);
+
+/** What the messages of an exchange have matched so far. Initially zero. */
+typedef struct {
+    unsigned kinds;
+    bool has_unnamed; /* All other kinds match, and the name of a topic is unknown. */
+} kafka_match;
+
+/** Compares the request or the response of an exchange, whose time is `began`. Either message may match a kind. */
+void kafka_match_exchange(kafka_match *so_far, wmem_allocator_t *pool, const kafka_message_summary *message,
+                          kafka_moment began);
+bool kafka_is_selected(kafka_match so_far);
+
+/** Is an error in a selected exchange about a selected topic, and not about another group than the selected ones? */
+bool kafka_select_subject(const kafka_error_subject *subject);
 
 #endif

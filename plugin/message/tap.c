@@ -12,6 +12,8 @@
 
 #define MOST_MESSAGES 4000 /* of a packet: Wireshark passes on 5000 from all protocols, and then complains */
 
+kafka_message_listener *kafka_list_message;
+
 static int tap = -1;
 
 void

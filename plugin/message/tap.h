@@ -7,6 +7,7 @@
 #ifndef KAFKA_MESSAGE_TAP_H
 #define KAFKA_MESSAGE_TAP_H
 
+#include "info_column.h"
 #include "summary/message_summary.h"
 
 /*
@@ -19,6 +20,14 @@ bool kafka_is_tapped(void);
 
 /** Passes a copy of the summary to those who listen. */
 void kafka_tap(packet_info *pinfo, const kafka_message_summary *message);
+
+/**
+ * The listener of -z kafka,list, or NULL. On the first pass, it gets every message, also those that the taps lack. It
+ * may pass `info` and `r` to kafka_info_text(). `title` says what the message is if its API does not; it may be NULL.
+ */
+typedef void kafka_message_listener(const kafka_message_summary *message, kafka_info *info, const kafka_reader *r,
+                                    const char *title);
+extern kafka_message_listener *kafka_list_message;
 
 /** Registers the tap. */
 void kafka_register_tap(void);

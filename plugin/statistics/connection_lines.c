@@ -9,9 +9,9 @@
 #include <epan/dissectors/packet-tcp.h>
 #include <epan/to_str.h>
 
-#include "cells.h"
 #include "conversation/api_versions.h"
 #include "conversation/connection_table.h"
+#include "message/time_range.h"
 #include "message_lines.h"
 #include "wireshark/dns_answers.h"
 #include "wireshark/listeners.h"
@@ -48,14 +48,11 @@ begin_line(const char *event, int64_t timestamp, kafka_moment moment)
 {
     wmem_strbuf_t *line = kafka_new_json_line();
     nstime_t when = kafka_nstime(timestamp);
-    GString *text = g_string_new("");
 
-    kafka_put_time(text, &when, true);
     kafka_add_json_text(line, "event", event);
-    kafka_add_json_text(line, "time", text->str);
+    kafka_add_json_time(line, &when);
     kafka_add_json_number(line, "frame", moment.frame);
     kafka_add_json_number(line, "ms", (moment.ns - kafka_clock_start) / KAFKA_MILLISECOND);
-    g_string_free(text, true);
     return line;
 }
 
@@ -63,6 +60,15 @@ static wmem_strbuf_t *
 begin_packet_line(const char *event, const packet_info *pinfo)
 {
     return begin_line(event, kafka_nanoseconds(&pinfo->abs_ts), kafka_moment_of(kafka_arrival_of(pinfo)));
+}
+
+static void
+print_event(const packet_info *pinfo, wmem_strbuf_t *line)
+{
+    if (kafka_is_in_time_range(kafka_nanoseconds(&pinfo->abs_ts)))
+        kafka_print_json_line(line);
+    else
+        wmem_strbuf_destroy(line);
 }
 
 /* The connection has the broker's own address, even if the packet goes to a sidecar. */
@@ -77,10 +83,9 @@ begin_tcp_line(const char *event, const packet *p)
     kafka_add_json_number(line, "client_port", p->is_from_client ? pinfo->srcport : pinfo->destport);
     if (p->connection) {
         kafka_add_json_text_if_any(line, "client_id", p->connection->conversation.client_id);
-        kafka_add_broker(line, pinfo->pool, &p->connection->from_broker->source,
-                         p->connection->from_broker->source_port);
+        kafka_add_broker(line, &p->connection->from_broker->source, p->connection->from_broker->source_port);
     } else {
-        kafka_add_broker(line, pinfo->pool, p->is_from_client ? &pinfo->dst : &pinfo->src,
+        kafka_add_broker(line, p->is_from_client ? &pinfo->dst : &pinfo->src,
                          p->is_from_client ? pinfo->destport : pinfo->srcport);
     }
     return line;
@@ -95,7 +100,7 @@ print_close(const packet *p, bool is_reset)
 
     kafka_add_json_text(line, "by", is_by_client ? "client" : "broker");
     kafka_add_json_text(line, "flag", is_reset ? "RST" : "FIN");
-    kafka_print_json_line(line);
+    print_event(p->pinfo, line);
 }
 
 static void
@@ -104,7 +109,7 @@ print_retransmission(const packet *p)
     wmem_strbuf_t *line = begin_tcp_line("retransmit", p);
 
     kafka_add_json_text(line, "by", p->is_from_client ? "client" : "broker");
-    kafka_print_json_line(line);
+    print_event(p->pinfo, line);
 }
 
 /*
@@ -120,9 +125,9 @@ print_greeting(const packet *p, const kafka_tcp_segment *segment)
         wmem_strbuf_t *line = begin_tcp_line("api_versions", p);
         kafka_append_quoted(kafka_add_json_name(line, "client_id"), segment->payload + KAFKA_CLIENT_ID_AT, length,
                             SIZE_MAX);
-        kafka_print_json_line(line);
+        print_event(p->pinfo, line);
     } else if (kafka_is_client_hello(segment)) {
-        kafka_print_json_line(begin_tcp_line("client_hello", p));
+        print_event(p->pinfo, begin_tcp_line("client_hello", p));
     }
 }
 
@@ -139,7 +144,7 @@ print_reply(const packet *p, const kafka_tcp_segment *segment)
         if (segment->captured >= length && memcmp(segment->payload, protocols[i][0], length) == 0) {
             wmem_strbuf_t *line = begin_tcp_line("reply", p);
             kafka_add_json_text(line, "protocol", protocols[i][1]);
-            kafka_print_json_line(line);
+            print_event(p->pinfo, line);
         }
     }
 }
@@ -166,7 +171,7 @@ add_segment(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const v
         return TAP_PACKET_DONT_REDRAW;
     p.is_from_client = direction ? kafka_is_from_client(direction) : kafka_direction_index(pinfo) == stream->client;
     if (begins)
-        kafka_print_json_line(begin_tcp_line("connect", &p));
+        print_event(pinfo, begin_tcp_line("connect", &p));
     /*
      * A server that still knows the ports answers a SYN with a bare ACK, and the client resets that. The reset ends the
      * attempt, because newer releases of Wireshark give the next SYN another stream.
@@ -178,7 +183,7 @@ add_segment(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const v
             return TAP_PACKET_DONT_REDRAW;
         }
         stream->phase = is_reset ? CLOSED : OPEN;
-        kafka_print_json_line(begin_tcp_line(is_reset ? "refuse" : "accept", &p));
+        print_event(pinfo, begin_tcp_line(is_reset ? "refuse" : "accept", &p));
     }
     if (direction && has_payload && kafka_is_only_pass &&
         (direction->path.latest == KAFKA_TIMED_OUT_SEGMENT || direction->path.latest == KAFKA_REQUESTED_SEGMENT))
@@ -219,7 +224,7 @@ add_dns(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
             kafka_add_json_text(line, NULL, dns.addresses[i]);
         wmem_strbuf_append_c(line, ']');
     }
-    kafka_print_json_line(line);
+    print_event(pinfo, line);
     kafka_flush_lines();
     return TAP_PACKET_DONT_REDRAW;
 }

@@ -18,6 +18,7 @@ static struct statistic {
 } statistics[] = {
     { .name = "kafka,connections", .start = kafka_start_connection_lines },
     { .name = "kafka,items", .start = kafka_start_item_lines, .has_options = true },
+    { .name = "kafka,list", .start = kafka_start_list_lines, .has_options = true },
     { .name = "kafka,messages", .start = kafka_start_message_lines, .has_options = true },
     { .name = "kafka,only", .start = kafka_start_selectors, .has_options = true },
     { .name = "kafka,outlines", .start = kafka_start_outline_lines },

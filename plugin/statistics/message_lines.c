@@ -29,53 +29,69 @@ typedef struct {
 } listener;
 
 void
+kafka_add_json_time(wmem_strbuf_t *line, const nstime_t *when)
+{
+    GString *text = g_string_new("");
+
+    kafka_put_time(text, when, true);
+    kafka_add_json_text(line, "time", text->str);
+    g_string_free(text, true);
+}
+
+void
 kafka_add_time_and_frame(wmem_strbuf_t *line, const packet_info *pinfo, const kafka_message_summary *message)
 {
     kafka_moment moment = message->last_segment;
     nstime_t when = moment.frame ? kafka_nstime(kafka_timestamp_of(moment)) : pinfo->abs_ts;
-    GString *text = g_string_new("");
 
-    kafka_put_time(text, &when, true);
-    kafka_add_json_text(line, "time", text->str);
-    g_string_free(text, true);
+    kafka_add_json_time(line, &when);
     kafka_add_json_number(line, "frame", moment.frame ? moment.frame : pinfo->num);
 }
 
 void
-kafka_add_broker(wmem_strbuf_t *line, wmem_allocator_t *pool, const address *host, uint32_t port)
+kafka_add_broker(wmem_strbuf_t *line, const address *host, uint32_t port)
 {
+    char name[MAX_ADDR_STR_LEN];
     kafka_line text;
 
+    address_to_str_buf(host, name, sizeof name);
     kafka_begin_line(&text, host->type == AT_IPv6 ? "[" : "");
-    kafka_append(&text, address_to_str(pool, host));
+    kafka_append(&text, name);
     kafka_append_number(&text, host->type == AT_IPv6 ? "]:" : ":", port);
     kafka_add_json_text(line, "broker", kafka_line_text(&text));
 }
 
 void
-kafka_add_place(wmem_strbuf_t *line, const packet_info *pinfo, const kafka_message_summary *message)
+kafka_add_connection(wmem_strbuf_t *line, const kafka_connection *connection, const kafka_exchange *exchange)
 {
-    const kafka_connection *connection = kafka_connection_of(message->conversation);
     const kafka_direction *client = connection->from_client, *broker = connection->from_broker;
+    char host[MAX_ADDR_STR_LEN];
 
+    address_to_str_buf(&client->source, host, sizeof host);
     kafka_add_json_number(line, "stream", connection->stream);
-    kafka_add_json_text(line, "client", address_to_str(pinfo->pool, &client->source));
+    kafka_add_json_text(line, "client", host);
     kafka_add_json_number(line, "client_port", client->source_port);
-    kafka_add_json_text(line, "client_id", message->exchange ? kafka_parties_of(message->exchange)->client_id : NULL);
-    kafka_add_broker(line, pinfo->pool, &broker->source, broker->source_port);
+    kafka_add_json_text(line, "client_id", exchange ? kafka_parties_of(exchange)->client_id : NULL);
+    kafka_add_broker(line, &broker->source, broker->source_port);
+}
+
+void
+kafka_add_api(wmem_strbuf_t *line, const kafka_api *api, const kafka_exchange *exchange, bool is_legacy)
+{
+    bool has_api = exchange && !(exchange->sasl && exchange->sasl->raw);
+
+    kafka_add_json_text(line, "api", api ? api->name : NULL);
+    kafka_add_json_number_or_null(line, "api_key", has_api ? kafka_sent_key(exchange) : 0, has_api);
+    kafka_add_json_number_or_null(line, "api_version", has_api ? exchange->api_version : 0, has_api && !is_legacy);
 }
 
 void
 kafka_add_message_kind(wmem_strbuf_t *line, const kafka_message_summary *message)
 {
     const kafka_exchange *exchange = message->exchange;
-    bool has_api = exchange && !(exchange->sasl && exchange->sasl->raw);
 
     kafka_add_json_text(line, "direction", message->is_request ? "request" : "response");
-    kafka_add_json_text(line, "api", message->api ? message->api->name : NULL);
-    kafka_add_json_number_or_null(line, "api_key", has_api ? kafka_sent_key(exchange) : 0, has_api);
-    kafka_add_json_number_or_null(line, "api_version", has_api ? exchange->api_version : 0,
-                                  has_api && !message->is_legacy);
+    kafka_add_api(line, message->api, exchange, message->is_legacy);
     if (!message->is_request)
         kafka_add_json_number_or_null(line, "request_frame", exchange ? exchange->request_frame : 0,
                                       exchange && exchange->request_frame != 0);
@@ -87,8 +103,8 @@ kafka_add_message_kind(wmem_strbuf_t *line, const kafka_message_summary *message
         kafka_add_json_flag(line, "second_leg", true);
 }
 
-static void
-add_milliseconds(wmem_strbuf_t *line, const char *name, int64_t duration)
+void
+kafka_add_milliseconds(wmem_strbuf_t *line, const char *name, int64_t duration)
 {
     GString *text = g_string_new("");
 
@@ -105,7 +121,7 @@ add_response_time(wmem_strbuf_t *line, const packet_info *pinfo, const kafka_mes
     if (elapsed == KAFKA_ABSENT)
         kafka_add_json(line, "response_ms", "null");
     else
-        add_milliseconds(line, "response_ms", elapsed);
+        kafka_add_milliseconds(line, "response_ms", elapsed);
 }
 
 void
@@ -116,9 +132,9 @@ kafka_add_times(wmem_strbuf_t *line, const packet_info *pinfo, const kafka_messa
     if (!message->is_request)
         add_response_time(line, pinfo, message);
     if (last->ns > first->ns && !kafka_clock_steps_between(first->frame, last->frame))
-        add_milliseconds(line, message->is_request ? "send_ms" : "receive_ms", last->ns - first->ns);
+        kafka_add_milliseconds(line, message->is_request ? "send_ms" : "receive_ms", last->ns - first->ns);
     if (message->has_times && message->times[KAFKA_RETRANSMIT_TIME] > 0)
-        add_milliseconds(line, "retransmit_ms", message->times[KAFKA_RETRANSMIT_TIME]);
+        kafka_add_milliseconds(line, "retransmit_ms", message->times[KAFKA_RETRANSMIT_TIME]);
 }
 
 /* The groups that a message names, or else the one of its request. */
@@ -183,7 +199,7 @@ kafka_begin_message_line(const packet_info *pinfo, const kafka_message_json *mes
     wmem_strbuf_t *line = wmem_strbuf_new(pinfo->pool, "{");
 
     kafka_add_time_and_frame(line, pinfo, &message->summary);
-    kafka_add_place(line, pinfo, &message->summary);
+    kafka_add_connection(line, kafka_connection_of(message->summary.conversation), message->summary.exchange);
     kafka_add_message_kind(line, &message->summary);
     kafka_add_times(line, pinfo, &message->summary);
     add_groups(line, pinfo->pool, &message->summary);

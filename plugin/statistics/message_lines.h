@@ -9,14 +9,23 @@
 
 #include "message/message_json.h"
 
+/** Adds the member `time`. */
+void kafka_add_json_time(wmem_strbuf_t *line, const nstime_t *when);
+
+/** Adds a duration that is given in nanoseconds. A negative one becomes 0. */
+void kafka_add_milliseconds(wmem_strbuf_t *line, const char *name, int64_t duration);
+
 /** Adds the members `time` and `frame`, which are those of the message's last segment. */
 void kafka_add_time_and_frame(wmem_strbuf_t *line, const packet_info *pinfo, const kafka_message_summary *message);
 
 /** Adds the member `broker`: an address with its port. */
-void kafka_add_broker(wmem_strbuf_t *line, wmem_allocator_t *pool, const address *host, uint32_t port);
+void kafka_add_broker(wmem_strbuf_t *line, const address *host, uint32_t port);
 
-/** Adds the members about the connection, from `stream` to `broker`. */
-void kafka_add_place(wmem_strbuf_t *line, const packet_info *pinfo, const kafka_message_summary *message);
+/** Adds the members about the connection, from `stream` to `broker`. `exchange` may be NULL. */
+void kafka_add_connection(wmem_strbuf_t *line, const kafka_connection *connection, const kafka_exchange *exchange);
+
+/** Adds the members `api`, `api_key` and `api_version`. Both pointers may be NULL. */
+void kafka_add_api(wmem_strbuf_t *line, const kafka_api *api, const kafka_exchange *exchange, bool is_legacy);
 
 /** Adds those of `response_ms`, `send_ms`, `receive_ms` and `retransmit_ms` that apply. */
 void kafka_add_times(wmem_strbuf_t *line, const packet_info *pinfo, const kafka_message_summary *message);

@@ -189,7 +189,7 @@ print_outlines(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, cons
         if (!is_selected && !(summary->is_request && exchange && (exchange->first_of_api || exchange->number == 1)))
             continue;
         wmem_strbuf_t *line = wmem_strbuf_new(pinfo->pool, "{");
-        kafka_add_place(line, pinfo, summary);
+        kafka_add_connection(line, kafka_connection_of(summary->conversation), summary->exchange);
         kafka_add_json_number(line, "ms", (end.ns - kafka_clock_start) / KAFKA_MILLISECOND);
         kafka_add_json_number(line, "timestamp", kafka_timestamp_of(end) / KAFKA_MILLISECOND);
         kafka_add_json_number(line, "number", exchange && exchange->request_frame ? (int64_t)exchange->number : -1);

@@ -212,7 +212,7 @@ add_records(listener *self, const packet_info *pinfo, const kafka_message_summar
 
     for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
         if (!(row->records || row->values || (row->is_snapshot && !message->is_request)) ||
-            !kafka_select_records(pinfo->pool, message, row))
+            !kafka_select_records(pinfo, message, row))
             continue;
         lacks_records |= has_gap(row);
         if (count_of(row) > 0 && message->is_request && !kafka_is_private(api))

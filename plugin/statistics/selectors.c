@@ -7,9 +7,10 @@
 #include "statistics.h"
 
 #include "message/selection.h"
+#include "message/time_range.h"
 
-static const char *const kinds[KAFKA_SELECTOR_KINDS] = { "api",   "client", "broker", "group",
-                                                         "topic", "frames", "context" };
+static const char *const kinds[KAFKA_SELECTOR_KINDS] = { "api",    "client", "broker", "group",  "topic",
+                                                         "frames", "from",   "until",  "context" };
 
 static void
 add_name(void *name, void *value _U_, void *line)
@@ -46,7 +47,8 @@ kafka_start_selectors(const char *argument, const char *rest)
     while (kind < KAFKA_SELECTOR_KINDS && g_strcmp0(words[0], kinds[kind]) != 0)
         kind++;
     if (kind == KAFKA_SELECTOR_KINDS || !words[1])
-        kafka_refuse_statistic(argument, "expected api=, client=, broker=, group=, topic= or frames=, and a value");
+        kafka_refuse_statistic(
+            argument, "expected api=, client=, broker=, group=, topic=, frames=, from= or until=, and a value");
     if (!kafka_selection.kinds) /* the listener also gives each summary its topics and groups */
         kafka_listen(argument, "", "kafka", &kafka_selection, TL_REQUIRES_NOTHING, NULL, print_result);
     if (!kafka_selection.names[kind].given) {
@@ -62,5 +64,7 @@ kafka_start_selectors(const char *argument, const char *rest)
         if (g_strcmp0(kafka_parse_frames(words[1], kafka_selection.frames->data), "") != 0)
             kafka_refuse_statistic(argument, "the frames are not of the form FIRST-LAST");
     }
+    if ((kind == KAFKA_BY_FROM || kind == KAFKA_BY_UNTIL) && !kafka_set_time_bound(words[1], kind == KAFKA_BY_UNTIL))
+        kafka_refuse_statistic(argument, "a time is start+N, midnight+N or epoch+N, in nanoseconds");
     g_strfreev(words);
 }

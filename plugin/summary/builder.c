@@ -315,6 +315,11 @@ add_field(kafka_summary_builder *builder, const kafka_reader *r, kafka_role role
         builder->partition = NULL;
         claim_early_errors(builder, r);
         break;
+    case KAFKA_ERROR_MESSAGE: /* it follows its code, in the same struct */
+        if (builder->last_error && !builder->last_error->message && builder->coded_element == r->element &&
+            builder->last_error->at >= r->element)
+            builder->last_error->message = field;
+        break;
     case KAFKA_BROKER_ID:
         builder->node_id = field;
         break;

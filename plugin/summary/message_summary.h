@@ -138,9 +138,10 @@ typedef struct kafka_partition_row {
 
 /** A topic, partition or group that an error code applies to. */
 typedef struct {
-    const char *topic; /* its name, or else its ID, as valid UTF-8; NULL: none */
-    const char *group; /* NULL: none */
-    int32_t partition; /* or KAFKA_ABSENT */
+    const char *topic;       /* its name, or else its ID, as valid UTF-8; NULL: none */
+    const char *group;       /* NULL: none */
+    int32_t partition;       /* or KAFKA_ABSENT */
+    const uint8_t *topic_id; /* NULL: none */
 } kafka_error_subject;
 
 /** An error code other than 0, and what it refers to. */
@@ -149,6 +150,7 @@ typedef struct kafka_error_row {
     const kafka_topic_row *topic;         /* may be NULL */
     const kafka_partition_row *partition; /* may be NULL */
     const kafka_field *group;             /* may be NULL */
+    const kafka_field *message;           /* the broker's explanation; may be NULL */
     const kafka_error_subject *subjects;  /* also those that only the request names: see message/error_subjects.h */
     unsigned subject_count;
     proto_item *item; /* of the code; may be NULL */

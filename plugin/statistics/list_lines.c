@@ -1,0 +1,339 @@
+/* list_lines.c
+ * tshark -z kafka,list[,errors]: a JSON line for each exchange when it ends, and a last line with their counts
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "statistics.h"
+
+#include "cluster/connections.h"
+#include "conversation/apis.h"
+#include "list_json.h"
+#include "message/selection.h"
+#include "message/tap.h"
+#include "message_lines.h"
+#include "types/json_line.h"
+#include "types/safe_text.h"
+#include "wireshark/output.h"
+
+#define GRACE        (500 * KAFKA_MILLISECOND) /* after its wait, until a response is due; the default of kafka.slow_ms */
+#define UNKNOWN_WAIT (30 * KAFKA_SECOND)       /* the default of request.timeout.ms */
+
+/* The requests of a connection that wait for their responses. A broker handles them one by one. */
+typedef struct {
+    GQueue requests;
+    int64_t busy_until;     /* when the broker can begin with the oldest one */
+    uint32_t last_answered; /* the number of the newest request that has a response */
+} backlog;
+
+typedef struct {
+    kafka_list_row row;
+    kafka_match match;
+    backlog *backlog;
+    GList in_backlog, in_capture;
+} request;
+
+static void end_backlog(void *entry);
+
+static kafka_table backlogs =
+    KAFKA_TABLE_OF(backlog, "connections", .lifetime = KAFKA_LASTING, .has_owners = true, .conclude = end_backlog);
+static GQueue waiting;          /* request, the oldest first */
+static GHashTable *by_exchange; /* kafka_exchange -> request */
+static bool keeps_only_errors;
+static struct {
+    int64_t all;
+    int64_t selected[KAFKA_ENDINGS];
+    int64_t unnamed;   /* left out, with a topic whose name is unknown */
+    int64_t forwarded; /* Envelopes whose forwarded errors were left out */
+} counts;
+
+/* Counts an exchange. Returns its line if it is to be printed, and otherwise NULL. */
+static wmem_strbuf_t *
+begin_line(const request *asked, kafka_ending ending, bool has_any_error)
+{
+    bool is_wanted = !keeps_only_errors || ending == KAFKA_ENDS_WITH_ERROR || ending == KAFKA_ENDS_UNANSWERED;
+    bool is_selected = kafka_is_selected(asked->match);
+
+    counts.all++;
+    counts.selected[ending] += is_selected;
+    counts.unnamed += !is_selected && asked->match.has_unnamed && (is_wanted || has_any_error);
+    return is_selected && is_wanted ? kafka_begin_list_line(&asked->row, ending) : NULL;
+}
+
+/* Prints the line, which may be NULL, and frees the request. */
+static void
+end_exchange(request *asked, wmem_strbuf_t *line)
+{
+    if (line) {
+        kafka_print_json_line(line);
+        kafka_flush_lines();
+    }
+    if (asked->backlog) {
+        g_queue_unlink(&asked->backlog->requests, &asked->in_backlog);
+        g_queue_unlink(&waiting, &asked->in_capture);
+        g_hash_table_remove(by_exchange, asked->row.exchange);
+        kafka_release_exchange(asked->row.exchange);
+    }
+    g_free(asked->row.request);
+    wmem_free(NULL, asked->row.settings);
+    g_free(asked);
+}
+
+/* ----------------------------------------------------------------------------------------------- without a response */
+
+static bool
+is_token(const request *asked)
+{
+    return asked->row.exchange->sasl && asked->row.exchange->sasl->raw;
+}
+
+static bool
+has_gap(const request *asked)
+{
+    const kafka_direction *broker = asked->row.connection->from_broker;
+
+    return MAX(broker->faults.missing.last_frame, broker->faults.undecrypted.last_frame) >= asked->row.began.frame;
+}
+
+/* Takes the oldest request of its connection. */
+static void
+end_unanswered(request *asked)
+{
+    const kafka_list_row *row = &asked->row;
+    const kafka_connection *connection = row->connection;
+    bool is_skipped = row->exchange->number < asked->backlog->last_answered && !is_token(asked);
+    int64_t end = connection->closed_by ? connection->closed.ns : kafka_now.ns;
+
+    if (!is_skipped)
+        asked->backlog->busy_until = MAX(asked->backlog->busy_until, row->began.ns) +
+                                     (row->wait_ms < 0 ? UNKNOWN_WAIT : row->wait_ms * KAFKA_MILLISECOND);
+
+    bool is_due = is_skipped || connection->closed_by == KAFKA_BROKER || end > asked->backlog->busy_until + GRACE;
+    wmem_strbuf_t *line = begin_line(asked, is_due ? KAFKA_ENDS_UNANSWERED : KAFKA_ENDS_NOT_DUE, false);
+    if (line) {
+        kafka_add_json_text(line, "reason",
+                            has_gap(asked) || connection->from_broker->segments == 0 ? "packets_missing"
+                            : is_skipped                                             ? "skipped"
+                            : connection->closed_by == KAFKA_BROKER                  ? "broker_closed"
+                            : connection->closed_by == KAFKA_CLIENT                  ? "client_closed"
+                                                                                     : "no_more_packets");
+        if (!is_skipped)
+            kafka_add_milliseconds(line, "waited_ms", end - row->began.ns);
+    }
+    end_exchange(asked, line);
+}
+
+static void
+end_backlog(void *entry)
+{
+    for (GQueue *requests = &((backlog *)entry)->requests; requests->head;)
+        end_unanswered(requests->head->data);
+}
+
+/*
+ * Ends the requests before an answered one. Without a gap in the capture they go on waiting, because a faulty server
+ * may answer out of order. The last token of a GSSAPI login gets no answer.
+ */
+static void
+end_skipped(const request *answered)
+{
+    answered->backlog->last_answered = MAX(answered->backlog->last_answered, answered->row.exchange->number);
+    for (request *oldest; (oldest = g_queue_peek_head(&answered->backlog->requests)) != answered;) {
+        if (has_gap(oldest))
+            end_unanswered(oldest);
+        else if (is_token(oldest))
+            end_exchange(oldest, begin_line(oldest, KAFKA_ENDS_NO_RESPONSE_EXPECTED, false));
+        else
+            break;
+    }
+}
+
+/* --------------------------------------------------------------------------------------------------------- messages */
+
+static bool
+is_decoded(const kafka_message_summary *message)
+{
+    if (message->is_partial || message->is_malformed || !message->exchange)
+        return false;
+    if (!message->api)
+        return message->exchange->sasl != NULL;
+    return message->is_legacy || kafka_has_version(message->api->request, message->exchange->api_version);
+}
+
+static bool
+is_foreign(const kafka_message_summary *message)
+{
+    return message->api && kafka_schema_file_of(message);
+}
+
+/* The text of the Info column, without what has a member of its own. */
+static const char *
+describe(const kafka_message_summary *message, kafka_info *info, const kafka_reader *r, const char *title)
+{
+    kafka_line line;
+
+    kafka_begin_line(&line, title ? title : "");
+    kafka_append(&line, message->is_malformed ? " [malformed]" : "");
+    if (message->incomplete || (!message->is_malformed && !is_decoded(message)))
+        kafka_append(&line, message->incomplete || message->is_partial ? " [incomplete]" : " [not decoded]");
+    if (is_foreign(message)) /* a field without a role may be a secret */
+        kafka_begin_summary(&info->fields, true);
+    info->omits_client = info->omits_error_message = true;
+
+    const char *text = message->is_malformed ? kafka_line_text(&line) : kafka_info_text(info, message, r, &line);
+    text += strspn(text, ", ");
+
+    const char *concealed = kafka_conceal_secrets(r->pinfo->pool, text);
+    return concealed ? concealed : wmem_strdup(r->pinfo->pool, text);
+}
+
+static request *
+begin_exchange(const kafka_message_summary *message)
+{
+    request *asked = g_new0(request, 1);
+
+    asked->row = (kafka_list_row){
+        .connection = kafka_connection_of(message->conversation),
+        .exchange = message->exchange,
+        .api = message->api,
+        .began = message->last_segment,
+        .correlation_id = message->correlation_id,
+        .wait_ms = KAFKA_ABSENT,
+        .is_legacy = message->is_legacy,
+    };
+    return asked;
+}
+
+static void
+add_request(request *asked, wmem_allocator_t *pool, const kafka_message_summary *message)
+{
+    const kafka_exchange *exchange = message->exchange;
+
+    if (exchange)
+        asked->row.wait_ms = message->is_legacy ? 0 : kafka_allowed_wait(message);
+    if (!exchange || exchange->no_response) {
+        end_exchange(asked, begin_line(asked, exchange ? KAFKA_ENDS_NO_RESPONSE_EXPECTED : KAFKA_ENDS_UNKNOWN, false));
+        return;
+    }
+    if (is_decoded(message) && !is_foreign(message))
+        asked->row.settings = kafka_format_settings(pool, message);
+    asked->backlog = kafka_table_get(&backlogs, (kafka_key){ .first = &asked->row.connection->owner });
+    asked->in_backlog.data = asked->in_capture.data = asked;
+    g_queue_push_tail_link(&asked->backlog->requests, &asked->in_backlog);
+    g_queue_push_tail_link(&waiting, &asked->in_capture);
+    g_hash_table_insert(by_exchange, (void *)exchange, asked);
+    kafka_hold_exchange(exchange);
+}
+
+/*
+ * Returns the JSON of the errors that count, or NULL. A broker passes an error in an Envelope on to its client, so that
+ * one would count twice, unless a selector names the API.
+ */
+static const char *
+format_errors(const request *asked, wmem_allocator_t *pool, const kafka_message_summary *message)
+{
+    wmem_strbuf_t *json = wmem_strbuf_new(pool, "["), *left_out = wmem_strbuf_new(pool, "[");
+    bool has_errors = false, has_forwarded = false;
+
+    for (const kafka_error_row *error = message->errors; error; error = error->next) {
+        if (error->is_forwarded && !kafka_selection.names[KAFKA_BY_API].given)
+            has_forwarded = has_forwarded || kafka_add_list_error(left_out, pool, message, error, keeps_only_errors);
+        else
+            has_errors |= kafka_add_list_error(json, pool, message, error, keeps_only_errors);
+    }
+    counts.forwarded += has_forwarded && kafka_is_selected(asked->match);
+    wmem_strbuf_append_c(json, ']');
+    return has_errors ? wmem_strbuf_get_str(json) : NULL;
+}
+
+/* Returns the open line of the exchange, or NULL. */
+static wmem_strbuf_t *
+add_response(const request *asked, const packet_info *pinfo, const kafka_message_summary *message)
+{
+    if (asked->backlog) {
+        end_skipped(asked);
+        asked->backlog->busy_until = /* a broker reads nothing from a throttled client (KIP-219) */
+            message->last_segment.ns +
+            CLAMP(kafka_number_in(message, KAFKA_THROTTLE_TIME, 0), 0, INT32_MAX) * KAFKA_MILLISECOND;
+    }
+
+    const char *errors = message->errors ? format_errors(asked, pinfo->pool, message) : NULL;
+    kafka_ending ending = errors ? KAFKA_ENDS_WITH_ERROR : is_decoded(message) ? KAFKA_ENDS_OK : KAFKA_ENDS_UNKNOWN;
+    wmem_strbuf_t *line = begin_line(asked, ending, message->errors != NULL);
+    if (!line)
+        return NULL;
+
+    kafka_moment began = asked->row.began, ended = message->last_segment;
+    kafka_add_json_number(line, "response_frame", ended.frame);
+    if (!asked->row.request && message->exchange && message->exchange->request_frame != 0)
+        kafka_add_json_text(line, "reason", "late");
+    if (asked->row.request && !kafka_clock_steps_between(began.frame, ended.frame))
+        kafka_add_milliseconds(line, "response_ms", ended.ns - began.ns);
+    if (message->has_times && message->times[KAFKA_QUEUE_TIME] >= 0)
+        kafka_add_milliseconds(line, "queue_ms", message->times[KAFKA_QUEUE_TIME]);
+    if (errors) {
+        kafka_add_json(line, "errors", errors);
+        kafka_add_json(line, "settings", asked->row.settings ? asked->row.settings : "null");
+    }
+    return line;
+}
+
+static void
+add_message(const kafka_message_summary *message, kafka_info *info, const kafka_reader *r, const char *title)
+{
+    request *asked = message->is_request ? NULL : g_hash_table_lookup(by_exchange, message->exchange);
+
+    if (!asked)
+        asked = begin_exchange(message);
+    kafka_match_exchange(&asked->match, r->pinfo->pool, message, asked->row.began);
+    if (message->is_request) {
+        asked->row.request = g_strdup(describe(message, info, r, title));
+        add_request(asked, r->pinfo->pool, message);
+        return;
+    }
+
+    wmem_strbuf_t *line = add_response(asked, r->pinfo, message);
+    if (line)
+        kafka_add_json_text(line, "response", describe(message, info, r, NULL));
+    end_exchange(asked, line);
+}
+
+/* --------------------------------------------------------------------------------------------------------- listener */
+
+/* With tshark -M, connections and exchanges are freed several times before the capture ends. */
+static void
+end_waiting(void)
+{
+    while (waiting.head)
+        end_unanswered(waiting.head->data);
+}
+
+static void
+print_counts(void *data _U_)
+{
+    wmem_strbuf_t *line = kafka_new_json_line();
+
+    end_waiting();
+    kafka_add_json_text(line, "type", "list");
+    kafka_add_json_number(line, "frames", kafka_now.frame);
+    kafka_add_json_number(line, "exchanges", counts.all);
+    kafka_add_json_number(line, "unnamed", counts.unnamed);
+    kafka_add_json_number(line, "forwarded", counts.forwarded);
+    kafka_add_json(line, "selected", "{");
+    for (unsigned ending = 0; ending < KAFKA_ENDINGS; ending++)
+        kafka_add_json_number(line, kafka_ending_names[ending], counts.selected[ending]);
+    wmem_strbuf_append_c(line, '}');
+    kafka_print_json_line(line);
+}
+
+void
+kafka_start_list_lines(const char *argument, const char *rest)
+{
+    keeps_only_errors = strcmp(rest, ",errors") == 0;
+    if (by_exchange || (*rest && !keeps_only_errors))
+        kafka_refuse_statistic(argument, "the form is kafka,list[,errors], and it can be given only once");
+    by_exchange = g_hash_table_new(NULL, NULL);
+    kafka_list_message = add_message;
+    kafka_listen(argument, "", "kafka", &counts, TL_REQUIRES_NOTHING, NULL, print_counts);
+    register_cleanup_routine(end_waiting);
+}
