@@ -1,4 +1,4 @@
-"""Progress and colour on a terminal.
+"""Progress, colour and widths on a terminal.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -9,6 +9,7 @@ import re
 import shutil
 import sys
 import threading
+import unicodedata
 from collections.abc import Callable, Iterator
 from typing import TextIO
 
@@ -38,6 +39,28 @@ def has_colours() -> bool:
 def width() -> int | None:
     """Return the columns of the terminal that standard output is, or None for a pipe or a file."""
     return shutil.get_terminal_size().columns if is_terminal(sys.stdout) else None
+
+
+def columns_of(text: str) -> int:
+    """Return the display width of printable text. East Asian characters take two columns, and combining ones none."""
+    if text.isascii():
+        return len(text)
+    visible = (one for one in text if one == '\N{SOFT HYPHEN}' or unicodedata.category(one) not in ('Mn', 'Me', 'Cf'))
+    return sum(1 + (unicodedata.east_asian_width(one) in 'WF') for one in visible)
+
+
+def head(text: str, columns: int) -> str:
+    """Return the longest beginning of a text that fits the columns."""
+    for index, character in enumerate(text):
+        columns -= columns_of(character)
+        if columns < 0:
+            return text[:index]
+    return text
+
+
+def shortened(text: str, columns: int) -> str:
+    """Return the text, cut with an ellipsis if it is wider than the columns."""
+    return text if columns_of(text) <= columns else head(text, columns - 1) + '…' * (columns > 0)
 
 
 def inform_plugin() -> None:

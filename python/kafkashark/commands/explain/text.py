@@ -3,10 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import shutil
-import sys
 import textwrap
-import unicodedata
 from collections.abc import Iterator
 
 from kafkashark.base import terminal
@@ -41,15 +38,11 @@ def spaced(cells: list[str]) -> str:
     return f'{" ".join(cells[: WIDTH // 2])}  {" ".join(cells[WIDTH // 2 :])}'.rstrip()
 
 
-def columns(text: str) -> int:
-    return len(text) + (0 if text.isascii() else sum(unicodedata.east_asian_width(one) in 'WF' for one in text))
-
-
 class Text:
     def __init__(self, is_full: bool) -> None:
         self._limit = None if is_full else BYTE_LIMIT
         self._has_colours = terminal.has_colours()
-        self._width = shutil.get_terminal_size().columns if terminal.is_terminal(sys.stdout) else None
+        self._width = terminal.width()
         self._separator = ''
 
     def _styled(self, text: str, style: str) -> str:
@@ -106,9 +99,9 @@ class Text:
             return self._styled(branches, 'dim') + self._styled(label, row['severity'])
         description = row.get('description', '')
         if self._width:
-            room = self._width - columns(f'{branches}{label} {position}'.rstrip()) - 1
+            room = self._width - terminal.columns_of(f'{branches}{label} {position}'.rstrip()) - 1
             if len(description) > room:
-                description = description[: room - 1].rstrip() + '…' if room >= MIN_DESCRIPTION else ''
+                description = terminal.shortened(description, room) if room >= MIN_DESCRIPTION else ''
         name = label[: len(row['name'])]
         words = self._styled(name, row['part']) + label[len(name) :], position, self._styled(description, 'dim')
         return self._styled(branches, 'dim') + ' '.join(filter(None, words))
