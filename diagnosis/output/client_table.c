@@ -6,17 +6,17 @@
 
 #include "formats.h"
 
-#include <unistd.h>
-
 #include "diagnosis/core/format.h"
+#include "terminal.h"
 #include "wireshark/passes.h"
 
 #define TABLE_WIDTH  150
 #define WINDOW_WIDTH 108 /* in Wireshark */
 #define FIRST_ROWS   8
 #define GAP          2
-#define MOST_NAMES   3 /* of a detail */
-#define NARROWEST    9 /* of a name that is shortened */
+#define MOST_NAMES   3  /* of a detail */
+#define NARROWEST    9  /* of a name that is shortened */
+#define READABLE     24 /* a terminal loses columns before a name becomes narrower than this */
 #define ELLIPSIS     ".."
 #define INDENT       "    "
 
@@ -46,6 +46,12 @@ static const struct {
     { "Records", false, true },       { "Bytes", false, false },  { "First progress", false, false },
     { "Last progress", false, true }, { "Lag", false, true },     { "Commit lag", false, true },
 };
+
+static int
+table_width(void)
+{
+    return kafka_has_gui() ? WINDOW_WIDTH : kafka_terminal_width() ? kafka_terminal_width() : TABLE_WIDTH;
+}
 
 static char *
 format_last_progress(const kafka_usage *sum)
@@ -115,16 +121,28 @@ describe_traffic(GString *text, const char *before, const kafka_usage *sum)
                            kafka_format_size(sum->all.bytes).text);
 }
 
+/* What a terminal has no room for in the row itself: the cells of missing columns, and shortened names in full. */
 static void
-append_details(GString *table, const kafka_client_row *row, char *const *cells)
+describe_cut_cells(GString *text, char *const *cells, const int *widths, unsigned count)
 {
-    GString *text = g_string_new(NULL);
+    for (unsigned column = 0; column < count; column++) {
+        const char *title = columns[column].title;
+        if (columns[column].is_essential && cells[column] && kafka_columns_of(cells[column]) > widths[column])
+            g_string_append_printf(text, "; %c%s %s", g_ascii_tolower(*title), title + 1, cells[column]);
+    }
+}
+
+static void
+describe_row(GString *text, const kafka_client_row *row, char *const *cells, const int *widths)
+{
     int64_t age;
 
-    if (kafka_has_gui() && row->topic) /* a window lacks the room for these columns */
-        g_string_printf(text, "; %s partition%s; %s bytes", cells[PARTITIONS],
-                        KAFKA_PLURAL(g_hash_table_size(row->partitions)), cells[BYTES]);
-    if (kafka_has_gui() && cells[FIRST])
+    if (widths[PARTITIONS] == 0 && row->topic)
+        g_string_append_printf(text, "; %s partition%s", cells[PARTITIONS],
+                               KAFKA_PLURAL(g_hash_table_size(row->partitions)));
+    if (widths[BYTES] == 0 && row->topic)
+        g_string_append_printf(text, "; %s bytes", cells[BYTES]);
+    if (widths[FIRST] == 0 && cells[FIRST])
         g_string_append_printf(text, "; first progress %s", cells[FIRST]);
     if (row->probable_topic)
         g_string_append_printf(text, "; topic ID %s", row->topic);
@@ -146,11 +164,24 @@ append_details(GString *table, const kafka_client_row *row, char *const *cells)
     add_list(text, "removed from Kafka: ", row->removed_versions, UINT_MAX);
     if (row->sum.flow != KAFKA_NO_FLOW)
         describe_traffic(text, "client's total: ", &row->sum);
-    for (const char *rest = text->str + MIN(text->len, strlen("; ")); *rest;) {
-        kafka_span line = kafka_take_line(&rest, (kafka_has_gui() ? WINDOW_WIDTH : TABLE_WIDTH) - strlen(INDENT));
-        g_string_append_printf(table, INDENT "%.*s\n", (int)line.length, line.bytes);
+}
+
+/* Each detail begins with a semicolon. On a terminal, lines end between details. */
+static void
+append_details(GString *table, const char *details)
+{
+    int terminal = kafka_terminal_width(), margin = (int)strlen(INDENT);
+
+    while (*details) {
+        const char *line = details + strlen("; "), *end = kafka_skip_columns(line, terminal - margin);
+        details = terminal && *end ? g_strrstr_len(line, end - line + 2, "; ") : NULL;
+        if (!details)
+            details = terminal && strstr(end, "; ") ? strstr(end, "; ") : line + strlen(line);
+
+        char *text = g_strndup(line, (size_t)(details - line));
+        kafka_append_wrapped(table, "", margin, table_width(), text);
+        g_free(text);
     }
-    g_string_free(text, true);
 }
 
 /* ----------------------------------------------------------------------------------------------------------- layout */
@@ -158,30 +189,37 @@ append_details(GString *table, const kafka_client_row *row, char *const *cells)
 static int
 length_of(const char *cell)
 {
-    return cell ? (int)g_utf8_strlen(cell, -1) : 1;
+    return cell ? kafka_columns_of(cell) : 1;
 }
 
-/* Names in a pipe or a file stay whole, so that they can be given to selectors. kafkashark reads tshark through a pipe.
- */
-static bool
-may_shorten(void)
+/* By how much a row is too wide if no name is wider than `longest`. */
+static int
+excess_of(const int *widths, int longest)
 {
-    return kafka_has_gui() || isatty(STDOUT_FILENO) || g_getenv("KAFKASHARK_ON_TERMINAL");
+    int excess = -GAP - table_width();
+
+    for (unsigned column = 0; column < COLUMNS; column++)
+        if (widths[column] > 0)
+            excess += GAP + (columns[column].is_name ? MIN(widths[column], longest) : widths[column]);
+    return excess;
 }
 
-/* The widest names give way until the line fits. A column that is left out has the width 0. */
+/* A column that is left out has the width 0. Names in a pipe stay whole, so that they can be given to selectors. */
 static void
 choose_widths(int *widths, char *const *cells, unsigned lines, bool is_narrow)
 {
-    int excess = -GAP - (kafka_has_gui() ? WINDOW_WIDTH : TABLE_WIDTH);
+    static const unsigned giving_way[] = { FIRST, BYTES, PARTITIONS, GROUP, ADDRESS, COMMIT_LAG, LAST };
 
     for (unsigned column = 0; column < COLUMNS; column++) {
         widths[column] = 0;
         for (size_t line = 0; line < lines && (!is_narrow || columns[column].is_essential); line++)
             widths[column] = MAX(widths[column], length_of(cells[line * COLUMNS + column]));
-        excess += widths[column] > 0 ? widths[column] + GAP : 0;
     }
-    for (excess = may_shorten() ? excess : 0; excess > 0; excess--) {
+    for (unsigned i = 0; i < array_length(giving_way) && kafka_terminal_width(); i++)
+        if (excess_of(widths, columns[giving_way[i]].is_essential ? READABLE : INT_MAX) > 0)
+            widths[giving_way[i]] = 0;
+    for (int excess = kafka_has_gui() || kafka_terminal_width() ? excess_of(widths, INT_MAX) : 0; excess > 0;
+         excess--) {
         unsigned widest = CLIENT_ID;
         for (unsigned column = 0; column < COLUMNS; column++)
             if (columns[column].is_name && widths[column] > widths[widest])
@@ -201,20 +239,44 @@ append_cell(GString *table, const char *cell, int width, bool is_number)
     if (length <= width) {
         g_string_append(table, cell ? cell : "-");
     } else {
-        g_string_append_len(table, cell, g_utf8_offset_to_pointer(cell, kept - kept / 2) - cell);
-        g_string_append_printf(table, ELLIPSIS "%s", g_utf8_offset_to_pointer(cell, length - kept / 2));
+        size_t start = table->len;
+        g_string_append_len(table, cell, kafka_skip_columns(cell, kept - kept / 2) - cell);
+        const char *tail = kafka_skip_columns(cell, length - kept / 2);
+        if (kafka_columns_of(tail) > kept / 2) /* the cut is within a wide character */
+            tail = kafka_skip_columns(tail, 2);
+        g_string_append_printf(table, ELLIPSIS "%s", tail);
+        spaces = width - kafka_columns_of(table->str + start);
     }
     g_string_append_printf(table, "%*s", is_number ? 0 : spaces, "");
 }
 
-/* In place of the columns that a client without a topic would leave empty. */
+/* `row` is NULL for the titles. A client without a topic has a remark in place of its empty columns. */
 static void
-append_absence(GString *table, const kafka_client_row *row)
+append_row(GString *table, const kafka_client_row *row, char *const *cells, const int *widths, bool is_page)
 {
-    g_string_append(table, row->sum.is_partial ? "its requests could not be read" : "no Produce or Fetch request");
-    describe_traffic(table, "", &row->sum);
-    add_list(table, "group ", row->details[KAFKA_USED_GROUP], MOST_NAMES);
+    unsigned count = row && !row->topic && row->sum.flow == KAFKA_NO_FLOW ? DIRECTION : COLUMNS;
+    GString *details = g_string_new(NULL);
+
+    for (unsigned column = 0; column < count; column++) {
+        if (widths[column] > 0) {
+            g_string_append_printf(table, "%*s", column > 0 ? GAP : 0, "");
+            append_cell(table, cells[column], widths[column], column >= PARTITIONS);
+        }
+    }
+    if (row && kafka_terminal_width())
+        describe_cut_cells(details, cells, widths, count);
+    if (count < COLUMNS) {
+        GString *rest = kafka_terminal_width() ? details : table;
+        g_string_append(table,
+                        row->sum.is_partial ? "  its requests could not be read" : "  no Produce or Fetch request");
+        describe_traffic(rest, "", &row->sum);
+        add_list(rest, "group ", row->details[KAFKA_USED_GROUP], MOST_NAMES);
+    }
     g_string_append_c(table, '\n');
+    if (row && !is_page)
+        describe_row(details, row, cells, widths);
+    append_details(table, details->str);
+    g_string_free(details, true);
 }
 
 static void
@@ -235,22 +297,10 @@ append_table(GString *table, const GPtrArray *rows, unsigned count, bool is_page
         has_probable |= row->probable_topic != NULL;
     }
     choose_widths(widths, cells, count + 1, is_page || kafka_has_gui());
-    for (size_t i = 0; i < cell_count; i++) {
-        size_t column = i % COLUMNS;
-        bool is_last = column == COLUMNS - 1;
-        const kafka_client_row *row = i >= COLUMNS ? rows->pdata[i / COLUMNS - 1] : NULL;
-        if (column == 0 && !is_page && kafka_has_gui())
-            g_string_append_printf(table, "%c ",
-                                   row && i / COLUMNS <= KAFKA_NUMBERED_ROWS ? (int)('0' + i / COLUMNS) : ' ');
-        if (row && !row->topic && row->sum.flow == KAFKA_NO_FLOW && column >= DIRECTION) {
-            if (is_last)
-                append_absence(table, row);
-        } else if (widths[column] > 0) {
-            append_cell(table, cells[i], widths[column], column >= PARTITIONS);
-            g_string_append_printf(table, "%*s", is_last ? 1 : GAP, is_last ? "\n" : "");
-        }
-        if (is_last && row && !is_page)
-            append_details(table, row, &cells[i - column]);
+    for (size_t i = 0; i <= count; i++) {
+        if (!is_page && kafka_has_gui())
+            g_string_append_printf(table, "%c ", i > 0 && i <= KAFKA_NUMBERED_ROWS ? (int)('0' + i) : ' ');
+        append_row(table, i > 0 ? rows->pdata[i - 1] : NULL, &cells[i * COLUMNS], widths, is_page);
     }
     for (size_t i = 0; i < cell_count; i++)
         g_free(cells[i]);

@@ -18,6 +18,7 @@
 #include "diagnosis/judge/judge.h"
 #include "selection.h"
 #include "statistics/statistics.h"
+#include "terminal.h"
 #include "wireshark/passes.h"
 
 typedef struct listener {
@@ -49,10 +50,8 @@ static void
 print_page(const listener *self, const GPtrArray *findings)
 {
     GPtrArray *entries = kafka_group_findings(findings);
-    char *page = kafka_format_page((kafka_capture_size){ self->frames, self->end - self->start }, entries);
 
-    fputs(page, stdout);
-    g_free(page);
+    kafka_print_fitted(kafka_format_page((kafka_capture_size){ self->frames, self->end - self->start }, entries));
     g_ptr_array_unref(entries);
 }
 
@@ -66,10 +65,8 @@ static void
 print_client_table(const listener *self _U_, const GPtrArray *findings _U_)
 {
     GPtrArray *rows = kafka_list_client_rows(0);
-    char *table = kafka_format_clients(rows, NULL);
 
-    fputs(table, stdout);
-    g_free(table);
+    kafka_print_fitted(kafka_format_clients(rows, NULL));
     g_ptr_array_unref(rows);
 }
 

@@ -17,6 +17,7 @@
 #include "formats.h"
 #include "selection.h"
 #include "statistics/statistics.h"
+#include "terminal.h"
 
 /*
  * Now and then, this judges the capture as if it ended, and prints what has changed since. That is a trial, so the
@@ -98,12 +99,15 @@ print_event(listener *self, const kafka_finding *finding, const char *event)
     const char *who = subject->client ? subject->client->label : subject->broker ? subject->broker->label : NULL;
     /* The harm has ended, whereas a broker may still be down. */
     bool has_recovered = strcmp(event, "ended") == 0 && finding->harm && finding->harm->outcome == KAFKA_RECOVERED;
-    fprintf(stdout, "%s %s [%s] ", now ? now : "-", event, kafka_severity_name(finding->severity));
+    GString *line = g_string_new(NULL);
+    g_string_append_printf(line, "%s %s [%s] ", now ? now : "-", event, kafka_severity_name(finding->severity));
     if (self->lines > MAX_LINES)
-        fprintf(stdout, "More of the same (%s)\n", finding->cause->name);
+        g_string_append_printf(line, "More of the same (%s)\n", finding->cause->name);
     else
-        fprintf(stdout, "%s%s (%s%s%s)\n", finding->summary, has_recovered ? "; clients have recovered" : "",
-                finding->cause->name, who ? ", " : "", who ? who : "");
+        g_string_append_printf(line, "%s%s (%s%s%s)\n", finding->summary,
+                               has_recovered ? "; clients have recovered" : "", finding->cause->name, who ? ", " : "",
+                               who ? who : "");
+    kafka_print_fitted(g_string_free(line, false));
     g_free(now);
 }
 

@@ -14,7 +14,7 @@
 
 #define KAFKA_NUMBERED_ROWS 5 /* in the window, which also has fewer columns */
 
-/** Rows with their details, in lines of up to 150 columns. `heading` may be NULL. To be freed with g_free(). */
+/** Rows with their details, for kafka_print_fitted() or a window. `heading` may be NULL. To be freed with g_free(). */
 char *kafka_format_clients(const GPtrArray *rows, const char *heading);
 
 /** The first rows and how to see the rest, with fewer columns. Nothing if there is no row. */

@@ -9,11 +9,11 @@
 #include "diagnosis/core/origins.h"
 #include "diagnosis/model/totals.h"
 #include "diagnosis/harm/harm.h"
+#include "terminal.h"
 #include "verdict.h"
 
 #define PAGE_WIDTH    100
 #define NOTE_WIDTH    160 /* wider than the page: what an event has cost is at the end of its summary */
-#define TEXT_WIDTH    86  /* after the labels */
 #define MARGIN        9   /* for the labels of the overview */
 #define MAX_PER_CAUSE 5   /* entries; the JSON lines have all findings */
 #define MAX_SYMPTOMS  6
@@ -22,10 +22,10 @@
 static void
 append_paragraph(GString *page, const char *label, const char *text)
 {
-    for (; text && *text; label = "") {
-        kafka_span line = kafka_take_line(&text, TEXT_WIDTH);
-        g_string_append_printf(page, "   %-10s %.*s\n", label, (int)line.length, line.bytes);
-    }
+    char margin[sizeof KAFKA_FILTER_LINE];
+
+    g_snprintf(margin, sizeof margin, "   %s", label);
+    kafka_append_wrapped(page, margin, (int)strlen(KAFKA_FILTER_LINE), PAGE_WIDTH, text);
 }
 
 /* Frees `text`. */
@@ -88,7 +88,7 @@ append_places(GString *page, const kafka_entry *entry)
         g_string_append(frames, " on)");
     }
     take_paragraph(page, "Frames:", g_string_free(frames, false));
-    g_string_append_printf(page, "   %-10s %s\n", "Filter:", filter);
+    g_string_append_printf(page, KAFKA_FILTER_LINE "%s\n", filter);
     wmem_free(NULL, filter);
 }
 
@@ -143,7 +143,7 @@ kafka_format_entry(const kafka_entry *entry, unsigned number)
     return g_string_free(text, false);
 }
 
-/* One line: the summary gives way if necessary, but not to the name of a file, which may exceed the width. */
+/* Unless a terminal wraps the line, the summary gives way, but not to a file's name, which may exceed the width. */
 static void
 append_note(GString *page, const kafka_entry *entry)
 {
@@ -164,22 +164,13 @@ append_note(GString *page, const kafka_entry *entry)
     g_string_append_c(tail, ')');
 
     const char *rest = lead->summary;
-    size_t room = NOTE_WIDTH - strlen("- [note] ") - MIN(counted, MAX_TAIL);
+    size_t room = kafka_terminal_width() ? SIZE_MAX : NOTE_WIDTH - strlen("- [note] ") - MIN(counted, MAX_TAIL);
     kafka_span line = kafka_take_line(&rest, strlen(rest) > room ? room - strlen(" ...") : room);
     g_string_append_printf(page, "- [note] %.*s%s%s\n", (int)line.length, line.bytes, *rest ? " ..." : "", tail->str);
     g_string_free(tail, true);
 }
 
 /* --------------------------------------------------------------------------------------------------------- overview */
-
-static void
-append_wrapped(GString *page, const char *label, int margin, const char *text)
-{
-    for (; text && *text; label = "") {
-        kafka_span line = kafka_take_line(&text, (size_t)(PAGE_WIDTH - margin));
-        g_string_append_printf(page, "%-*s%.*s\n", margin, label, (int)line.length, line.bytes);
-    }
-}
 
 /* What, since when, and for whom. */
 static void
@@ -191,14 +182,14 @@ append_problem(GString *page, const kafka_entry *entry, const kafka_entry *previ
         is_only_harm(entry) ? NULL : kafka_describe_victims(entry, previous && previous->harm == entry->harm);
     GString *text = g_string_new(NULL);
 
-    append_wrapped(page, label, MARGIN, entry->lead->summary);
+    kafka_append_wrapped(page, label, MARGIN, PAGE_WIDTH, entry->lead->summary);
     if (since)
         g_string_printf(text, "From %.8s UTC%s", strchr(since, 'T') + 1, victims ? ": " : ".");
     if (victims)
         g_string_append_printf(text, "%s.", victims);
     if (kafka_probable_name(entry->lead->subject.topic))
         g_string_append_printf(text, " The topic is probably %s.", kafka_probable_name(entry->lead->subject.topic));
-    append_wrapped(page, "", MARGIN, text->str);
+    kafka_append_wrapped(page, "", MARGIN, PAGE_WIDTH, text->str);
     g_string_free(text, true);
     g_free(victims);
     g_free(since);
@@ -212,11 +203,12 @@ append_verdict_line(GString *page, const char *line)
 
     for (unsigned i = 0; i < array_length(labels); i++) {
         if (g_str_has_prefix(line, labels[i])) {
-            append_wrapped(page, labels[i], MAX(MARGIN, (int)strlen(labels[i])), line + strlen(labels[i]));
+            kafka_append_wrapped(page, labels[i], MAX(MARGIN, (int)strlen(labels[i])), PAGE_WIDTH,
+                                 line + strlen(labels[i]));
             return;
         }
     }
-    append_wrapped(page, "", 0, line);
+    kafka_append_wrapped(page, "", 0, PAGE_WIDTH, line);
 }
 
 static void
@@ -292,7 +284,7 @@ append_unseen(GString *page, GPtrArray *const *parts, const GPtrArray *sentences
     if (parts[GAPS]->len + parts[LIMITS]->len + sentences->len > 0)
         g_string_append(page, "\nWhat could not be seen:\n");
     for (unsigned i = 0; i < sentences->len; i++)
-        append_wrapped(page, "-", 2, sentences->pdata[i]);
+        kafka_append_wrapped(page, "-", 2, PAGE_WIDTH, sentences->pdata[i]);
     append_section(page, parts[LIMITS], 0);
     append_section(page, parts[GAPS], parts[PROBLEMS]->len);
 }
@@ -310,7 +302,7 @@ kafka_format_page(kafka_capture_size size, const GPtrArray *entries)
         g_ptr_array_add(parts[section_of(entries, i)], entries->pdata[i]);
 
     if (!verdict.has_problems)
-        append_wrapped(page, "", 0, verdict.headline);
+        kafka_append_wrapped(page, "", 0, PAGE_WIDTH, verdict.headline);
     for (unsigned i = 0; i < parts[PROBLEMS]->len; i++)
         append_problem(page, parts[PROBLEMS]->pdata[i], i > 0 ? parts[PROBLEMS]->pdata[i - 1] : NULL);
     for (unsigned i = 0; i < verdict.lines->len; i++)
@@ -322,7 +314,7 @@ kafka_format_page(kafka_capture_size size, const GPtrArray *entries)
 
     append_totals(page, size);
     if (verdict.has_problems)
-        append_wrapped(page, "", 0, verdict.headline);
+        kafka_append_wrapped(page, "", 0, PAGE_WIDTH, verdict.headline);
     for (unsigned i = parts[USUAL]->len; i-- > 0;)
         g_string_append_printf(page, "%s.%c", ((kafka_entry *)parts[USUAL]->pdata[i])->lead->summary, i ? ' ' : '\n');
     append_section(page, parts[PROBLEMS], 0);

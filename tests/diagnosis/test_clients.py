@@ -251,9 +251,9 @@ def test_names_stay_text_and_fit_a_terminal(net, path):
     assert row['user'].endswith('SharedAccessKey=*')
     assert row['client_id'].isprintable()
     assert replaying.run('--only-pass', '-zkafka,clients', path()).splitlines()[1].startswith(row['client_id'] + ' ')
-    terminal = {'KAFKASHARK_ON_TERMINAL': '1'}
+    terminal = {'KAFKASHARK_COLUMNS': '150'}
     lines = kafkatest.tshark('-r', str(path()), '-qzkafka,clients', environment=terminal).splitlines()
-    assert len(lines) == 4  # the details take two
+    assert row['client_id'] in ''.join(map(str.strip, lines[2:]))
     assert all(line.isprintable() and len(line) <= 150 and 'c2Vj' not in line for line in lines)
 
 

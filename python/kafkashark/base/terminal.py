@@ -64,9 +64,8 @@ def shortened(text: str, columns: int) -> str:
 
 
 def inform_plugin() -> None:
-    """Let the plugin shorten names in its tables if they end up on a terminal: tshark itself writes to a pipe."""
-    if is_terminal(sys.stdout):
-        os.environ['KAFKASHARK_ON_TERMINAL'] = '1'
+    """Let the plugin fit its pages to the terminal: tshark itself writes to a pipe."""
+    os.environ['KAFKASHARK_COLUMNS'] = str(width() or '')
 
 
 def colour(line: bytes) -> bytes:
