@@ -63,6 +63,18 @@ def shortened(text: str, columns: int) -> str:
     return text if columns_of(text) <= columns else head(text, columns - 1) + '…' * (columns > 0)
 
 
+def wrapped(text: str, columns: int | None, indent: str = '') -> Iterator[str]:
+    """Break a line at spaces, or within a word that is wider than a line. Further lines begin with `indent`."""
+    start = ''
+    while columns and (line := head(text, max(columns - len(start), 2))) != text:
+        line = text[: len(line) + 1].rpartition(' ')[0].rstrip(' ') or line
+        yield start + line
+        start, text = indent, text[len(line) :].lstrip(' ')
+        if not text:
+            return
+    yield start + text
+
+
 def inform_plugin() -> None:
     """Let the plugin fit its pages to the terminal: tshark itself writes to a pipe."""
     os.environ['KAFKASHARK_COLUMNS'] = str(width() or '')
