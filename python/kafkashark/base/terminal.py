@@ -81,7 +81,7 @@ def inform_plugin() -> None:
 
 
 def colour(line: bytes) -> bytes:
-    """Return a line of the diagnosis, in colour if standard output is a terminal and NO_COLOR is not set."""
+    """Return a line of the diagnosis, in colour if has_colours()."""
     match = LABEL.match(line) or HEADING.match(line)
     if not match or not has_colours():
         return line
