@@ -9,6 +9,7 @@ import re
 import shutil
 import sys
 import threading
+import time
 import unicodedata
 from collections.abc import Callable, Iterator
 from typing import TextIO
@@ -136,3 +137,14 @@ class Progress:
             sys.stdout.buffer.write(output)
             if flush or self._is_wanted and sys.stdout.line_buffering:
                 sys.stdout.buffer.flush()
+
+
+class Stopwatch(Progress):
+    def _text(self, verb: str, count: int) -> str:
+        return f'{verb}: {count} s'
+
+
+def working(verb: str, is_wanted: bool) -> contextlib.AbstractContextManager[None]:
+    """Show the elapsed time of a step that counts no bytes, as when tshark opens a file itself."""
+    start = time.monotonic()
+    return Stopwatch(is_wanted, None).showing(verb, lambda: int(time.monotonic() - start))
