@@ -73,6 +73,7 @@ free_row(void *data)
         g_ptr_array_unref(row->details[i]);
     g_ptr_array_unref(row->broker_racks);
     g_ptr_array_unref(row->codecs);
+    g_ptr_array_unref(row->libraries);
     g_ptr_array_unref(row->removed_versions);
     g_hash_table_unref(row->partitions);
     g_free(row->topic);
@@ -192,6 +193,8 @@ make_row(const kafka_usage *const *parts, unsigned count)
             is_selected = describe_brokers(row, set);
         row->details[detail] = take_sorted(set);
     }
+    kafka_collect_details(own, KAFKA_USED_SOFTWARE, set);
+    row->libraries = take_sorted(set);
     g_hash_table_unref(set);
     for (unsigned codec = 0; codec <= KAFKA_CODEC_MASK; codec++)
         if (row->sum.codecs >> codec & 1)

@@ -58,7 +58,13 @@ print_page(const listener *self, const GPtrArray *findings)
 static void
 print_client_lines(const listener *self _U_, const GPtrArray *findings _U_)
 {
-    kafka_print_clients();
+    kafka_print_clients(false);
+}
+
+static void
+print_libraries(const listener *self _U_, const GPtrArray *findings _U_)
+{
+    kafka_print_clients(true);
 }
 
 static void
@@ -124,6 +130,8 @@ start(const char *argument, void *data)
     *self = *(const listener *)data;
     if (strcmp(argument, "kafka,clients,json") == 0)
         self->print = print_client_lines;
+    else if (strcmp(argument, "kafka,clients,libraries") == 0)
+        self->print = print_libraries;
     else if (strchr(argument + strlen("kafka,"), ','))
         kafka_refuse_statistic(argument, "it takes no filter, because its rules need whole connections");
     kafka_listen(argument, "", "frame", self, TL_REQUIRES_NOTHING, count_frame, draw);

@@ -28,8 +28,8 @@ void kafka_print_finding(const kafka_finding *finding, const char *event);
 /** Prints the sentences of the verdict, and all episodes. */
 void kafka_print_outcomes(const GPtrArray *entries);
 
-/** A line for each row of the table of clients. All lines have the same keys. */
-void kafka_print_clients(void);
+/** A line for each row of the table of clients. All lines have the same keys. The short form is for --versions. */
+void kafka_print_clients(bool only_libraries);
 
 /* page.c */
 

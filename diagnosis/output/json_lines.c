@@ -289,12 +289,25 @@ print_client(void *data, void *unused _U_)
     kafka_print_json_line(line);
 }
 
+static void
+print_libraries(void *data, void *unused _U_)
+{
+    const kafka_client_row *row = data;
+    wmem_strbuf_t *line = kafka_new_json_line();
+
+    kafka_add_json_text(line, "client", row->sum.client->host);
+    kafka_add_json_text(line, "client_id", row->sum.client->id);
+    add_list(line, "software", row->libraries);
+    add_list(line, "removed_versions", row->removed_versions);
+    kafka_print_json_line(line);
+}
+
 void
-kafka_print_clients(void)
+kafka_print_clients(bool only_libraries)
 {
     GPtrArray *rows = kafka_list_client_rows(0);
 
-    g_ptr_array_foreach(rows, print_client, NULL);
+    g_ptr_array_foreach(rows, only_libraries ? print_libraries : print_client, NULL);
     g_ptr_array_unref(rows);
 }
 
