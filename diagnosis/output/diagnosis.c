@@ -18,6 +18,7 @@
 #include "diagnosis/judge/judge.h"
 #include "selection.h"
 #include "statistics/statistics.h"
+#include "terminal.h"
 #include "wireshark/passes.h"
 
 typedef struct listener {
@@ -49,27 +50,29 @@ static void
 print_page(const listener *self, const GPtrArray *findings)
 {
     GPtrArray *entries = kafka_group_findings(findings);
-    char *page = kafka_format_page((kafka_capture_size){ self->frames, self->end - self->start }, entries);
 
-    fputs(page, stdout);
-    g_free(page);
+    kafka_print_fitted(kafka_format_page((kafka_capture_size){ self->frames, self->end - self->start }, entries));
     g_ptr_array_unref(entries);
 }
 
 static void
 print_client_lines(const listener *self _U_, const GPtrArray *findings _U_)
 {
-    kafka_print_clients();
+    kafka_print_clients(false);
+}
+
+static void
+print_libraries(const listener *self _U_, const GPtrArray *findings _U_)
+{
+    kafka_print_clients(true);
 }
 
 static void
 print_client_table(const listener *self _U_, const GPtrArray *findings _U_)
 {
     GPtrArray *rows = kafka_list_client_rows(0);
-    char *table = kafka_format_clients(rows, NULL);
 
-    fputs(table, stdout);
-    g_free(table);
+    kafka_print_fitted(kafka_format_clients(rows, NULL));
     g_ptr_array_unref(rows);
 }
 
@@ -127,6 +130,8 @@ start(const char *argument, void *data)
     *self = *(const listener *)data;
     if (strcmp(argument, "kafka,clients,json") == 0)
         self->print = print_client_lines;
+    else if (strcmp(argument, "kafka,clients,libraries") == 0)
+        self->print = print_libraries;
     else if (strchr(argument + strlen("kafka,"), ','))
         kafka_refuse_statistic(argument, "it takes no filter, because its rules need whole connections");
     kafka_listen(argument, "", "frame", self, TL_REQUIRES_NOTHING, count_frame, draw);

@@ -1,4 +1,4 @@
-"""Progress and colour on a terminal.
+"""Progress, colour and widths on a terminal.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -9,6 +9,8 @@ import re
 import shutil
 import sys
 import threading
+import time
+import unicodedata
 from collections.abc import Callable, Iterator
 from typing import TextIO
 
@@ -40,14 +42,47 @@ def width() -> int | None:
     return shutil.get_terminal_size().columns if is_terminal(sys.stdout) else None
 
 
+def columns_of(text: str) -> int:
+    """Return the display width of printable text. East Asian characters take two columns, and combining ones none."""
+    if text.isascii():
+        return len(text)
+    visible = (one for one in text if one == '\N{SOFT HYPHEN}' or unicodedata.category(one) not in ('Mn', 'Me', 'Cf'))
+    return sum(1 + (unicodedata.east_asian_width(one) in 'WF') for one in visible)
+
+
+def head(text: str, columns: int) -> str:
+    """Return the longest beginning of a text that fits the columns."""
+    for index, character in enumerate(text):
+        columns -= columns_of(character)
+        if columns < 0:
+            return text[:index]
+    return text
+
+
+def shortened(text: str, columns: int) -> str:
+    """Return the text, cut with an ellipsis if it is wider than the columns."""
+    return text if columns_of(text) <= columns else head(text, columns - 1) + '…' * (columns > 0)
+
+
+def wrapped(text: str, columns: int | None, indent: str = '') -> Iterator[str]:
+    """Break a line at spaces, or within a word that is wider than a line. Further lines begin with `indent`."""
+    start = ''
+    while columns and (line := head(text, max(columns - len(start), 2))) != text:
+        line = text[: len(line) + 1].rpartition(' ')[0].rstrip(' ') or line
+        yield start + line
+        start, text = indent, text[len(line) :].lstrip(' ')
+        if not text:
+            return
+    yield start + text
+
+
 def inform_plugin() -> None:
-    """Let the plugin shorten names in its tables if they end up on a terminal: tshark itself writes to a pipe."""
-    if is_terminal(sys.stdout):
-        os.environ['KAFKASHARK_ON_TERMINAL'] = '1'
+    """Let the plugin fit its pages to the terminal: tshark itself writes to a pipe."""
+    os.environ['KAFKASHARK_COLUMNS'] = str(width() or '')
 
 
 def colour(line: bytes) -> bytes:
-    """Return a line of the diagnosis, in colour if standard output is a terminal and NO_COLOR is not set."""
+    """Return a line of the diagnosis, in colour if has_colours()."""
     match = LABEL.match(line) or HEADING.match(line)
     if not match or not has_colours():
         return line
@@ -102,3 +137,14 @@ class Progress:
             sys.stdout.buffer.write(output)
             if flush or self._is_wanted and sys.stdout.line_buffering:
                 sys.stdout.buffer.flush()
+
+
+class Stopwatch(Progress):
+    def _text(self, verb: str, count: int) -> str:
+        return f'{verb}: {count} s'
+
+
+def working(verb: str, is_wanted: bool) -> contextlib.AbstractContextManager[None]:
+    """Show the elapsed time of a step that counts no bytes, as when tshark opens a file itself."""
+    start = time.monotonic()
+    return Stopwatch(is_wanted, None).showing(verb, lambda: int(time.monotonic() - start))
