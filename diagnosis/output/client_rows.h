@@ -18,7 +18,7 @@ typedef struct {
     char topic_id[KAFKA_UUID_TEXT]; /* empty: the client has used only the name */
     GPtrArray *details[KAFKA_DETAILS];
     GPtrArray *broker_racks, *codecs, *removed_versions;
-    GPtrArray *libraries; /* of all connections of the client, also those without a topic */
+    GPtrArray *libraries;    /* of all connections of the client, also those without a topic */
     GHashTable *partitions;  /* number -> the client's kafka_reading, or NULL */
     int64_t lag, commit_lag; /* of the fetched and of the committed offsets; KAFKA_ABSENT: unknown */
 } kafka_client_row;

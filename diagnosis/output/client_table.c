@@ -298,6 +298,8 @@ append_table(GString *table, const GPtrArray *rows, unsigned count, bool is_page
     }
     choose_widths(widths, cells, count + 1, is_page || kafka_has_gui());
     for (size_t i = 0; i <= count; i++) {
+        if (!is_page && i > 1 && widths[GROUP] == 0) /* the details take several lines */
+            g_string_append_c(table, '\n');
         if (!is_page && kafka_has_gui())
             g_string_append_printf(table, "%c ", i > 0 && i <= KAFKA_NUMBERED_ROWS ? (int)('0' + i) : ' ');
         append_row(table, i > 0 ? rows->pdata[i - 1] : NULL, &cells[i * COLUMNS], widths, is_page);

@@ -32,7 +32,9 @@ def summarize(software: str, clients: list[Json]) -> Json:
         'clients': len(clients),
         'client_ids': client_ids(clients),
         'addresses': sorted({client['client'] for client in clients}),
-        'removed_versions': sorted({one for client in rejected for one in client['removed_versions']}, key=natural_order),
+        'removed_versions': sorted(
+            {one for client in rejected for one in client['removed_versions']}, key=natural_order
+        ),
         'rejected_clients': len(rejected),
         'rejected_client_ids': client_ids(rejected),
     }
@@ -53,7 +55,7 @@ def some(names: list[str]) -> str:
 
 def remarks(libraries: list[Json], clients: list[Json]) -> Iterator[str]:
     rejected = sum(bool(client['removed_versions']) for client in clients)
-    yield f'{counted(len(clients), "client")} in all; {rejected:,} seen with API versions that the newest Kafka rejects.'
+    yield f'{counted(len(clients), "client")} in all; {rejected:,} sent API versions that the newest Kafka rejects.'
     if untold := sum(not client['software'] for client in clients):
         yield (
             f'{counted(untold, "client")} did not tell the library. Only ApiVersions v3 and later name it, '

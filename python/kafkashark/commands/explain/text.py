@@ -131,7 +131,9 @@ class Text:
             yield f'{self._styled(below if number else branches, "dim")}{text}\n'
 
     def message(self, message: Message) -> Iterator[str]:
-        yield self._block([*map(self._fitted, message.origin.splitlines()), self._fitted(message.heading, 'heading'), ''])
+        yield self._block(
+            [*map(self._fitted, message.origin.splitlines()), self._fitted(message.heading, 'heading'), '']
+        )
         yield from (f'{line}\n' for line in self._bytes(message))
         yield self._block([self._fitted(message.root, 'heading')])
         end: tuple[str, Row] = '', {}
