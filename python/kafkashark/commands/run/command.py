@@ -21,10 +21,11 @@ cannot be recorded."""
 EPILOG = """example:
   kafkashark run -o test.pcapng -- python place_orders.py
 
-The capture reveals records and SASL passwords. Other protocols and their keys are left out.
+The capture reveals records and SASL passwords. Other protocols and their keys are
+left out.
 
-The exit status is the program's. Otherwise it is 125 if there is no capture, 126 if the program cannot be started,
-and 127 if it is not found."""
+The exit status is the program's. Otherwise it is 125 if there is no capture, 126
+if the program cannot be started, and 127 if it is not found."""
 
 
 class Parser(argparse.ArgumentParser):
@@ -32,7 +33,7 @@ class Parser(argparse.ArgumentParser):
         self.exit(OWN_FAILURE, f'{self.format_usage()}{self.prog}: error: {message}\n')
 
 
-def parse(words: list[str]) -> tuple[argparse.Namespace, list[str]]:
+def create_parser() -> argparse.ArgumentParser:
     parser = Parser(
         'kafkashark run',
         usage='%(prog)s -o FILE [OPTION]... -- COMMAND...',
@@ -45,6 +46,11 @@ def parse(words: list[str]) -> tuple[argparse.Namespace, list[str]]:
     add('-o', '--output', required=True, type=options.name, metavar='FILE', help='the capture to write, as pcapng')
     add('--port', action='extend', type=options.ports, default=[], help='also keep failed connections to this port')
     add('--no-java-agent', action='store_true', help="do not add the agent that logs Java's TLS keys")
+    return parser
+
+
+def parse(words: list[str]) -> tuple[argparse.Namespace, list[str]]:
+    parser = create_parser()
     end = words.index('--') if '--' in words else len(words)
     arguments, unknown = parser.parse_known_args(words[:end])
     if not words[end + 1 :]:
