@@ -6,6 +6,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import base64
+import datetime
 import decimal
 import json
 import os
@@ -13,15 +14,23 @@ import subprocess
 import sys
 import tempfile
 import warnings
-from collections.abc import Callable, Iterable, Iterator
-from typing import Any
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import Any, Literal, TypedDict, Unpack, cast
+
+from .results import Exchange
 
 Path = str | os.PathLike[str]
 Values = str | bytes | float | Iterable[str | bytes | float]  # of an option that may be repeated
+Numbers = int | str | range | Iterable[int | str | range]  # a string may be a range that includes its end: '5-9'
+Time = float | str | datetime.time | datetime.datetime  # seconds into the capture, or a time; without a zone, in UTC
 Lines = Iterator[dict[str, Any]]
 
 # Imports the package from where this copy is, and nothing from the current folder.
-LAUNCH = 'import sys; sys.path.insert(0, sys.argv.pop(1)); from kafkashark.command import main; main()'
+LAUNCH = (
+    'import sys; sys.path.insert(0, sys.argv.pop(1)); from kafkashark.command import main, program; '
+    'program.is_function = True; main()'
+)
+NO_MATCH = 10  # only such a process has this exit status in place of 1
 # The JSON in a record may have numbers that Python would round or refuse. They pass through as strings in these marks.
 NUMBER_MARK = os.urandom(16).hex()
 EMPTY_IS_NONE = 'keys', 'topic_names', 'message_schemas', 'request', 'response'
@@ -33,6 +42,25 @@ class Error(Exception):
     def __init__(self, message: str, status: int) -> None:
         super().__init__(message)
         self.status = status
+
+
+class NoMatch(Error):
+    """The captures were read completely and have Kafka's traffic, but nothing that was asked for."""
+
+
+class Common(TypedDict, total=False):
+    """The keyword arguments that all functions take."""
+
+    keys: Path | None
+    ports: Values
+    topic_names: Path | None
+    message_schemas: Path | None
+    request: str | None
+    response: str | None
+    client: Values
+    topic: Values
+    group: Values
+    broker: Values
 
 
 def decode(line: bytes, parse_huge: Callable[[str], object] = decimal.Decimal, **options: Any) -> Any:
@@ -52,20 +80,29 @@ def encode(value: object) -> str:
     return text.replace(f'"{NUMBER_MARK}', '').replace(f'{NUMBER_MARK}"', '')
 
 
-def options_for(arguments: dict[str, Any]) -> Iterator[str]:
+def as_text(value: Any) -> str:
+    if isinstance(value, range):
+        return f'{value[0]}-{value[-1]}' if value and value.step == 1 else ','.join(map(str, value))
+    if isinstance(value, bytes) and b'\0' in value:  # no argument can hold such a key
+        return base64.b64encode(value).decode()
+    return str(value) if isinstance(value, int | float | datetime.time | datetime.datetime) else os.fsdecode(value)
+
+
+def options_for(arguments: Mapping[str, Any]) -> Iterator[str]:
     """Yield the options of a command for the keyword arguments of its function."""
     for keyword, given in arguments.items():
-        option = '--' + {'ports': 'port'}.get(keyword, keyword).replace('_', '-')
+        option = '--' + {'ports': 'port', 'from_': 'from'}.get(keyword, keyword).replace('_', '-')
         if isinstance(given, bool):
             yield from [option] * given
+        elif isinstance(given, float) and keyword in ('from_', 'until'):
+            yield f'{option}={given:.9f}'
         elif given is not None and (given != '' or keyword not in EMPTY_IS_NONE):
-            for value in [given] if isinstance(given, str | bytes | int | float | os.PathLike) else given:
-                if isinstance(value, bytes) and b'\0' in value:  # no argument can hold such a key
-                    value = base64.b64encode(value)
-                yield f'{option}={value if isinstance(value, int | float) else os.fsdecode(value)}'
+            is_span = isinstance(given, range) and keyword in ('partition', 'offset')
+            is_single = is_span or isinstance(given, str | bytes | os.PathLike) or not isinstance(given, Iterable)
+            yield from (f'{option}={as_text(value)}' for value in ([given] if is_single else given))
 
 
-def read(words: list[str], paths: Iterable[Path], **arguments: Any) -> Lines:
+def read(words: list[str], paths: Iterable[Path], arguments: Mapping[str, Any], allow_empty: bool = False) -> Lines:
     words += options_for(arguments)
     files = [os.path.join('.', path) if os.fspath(path).startswith('-') else path for path in paths]
     command = [sys.executable, '-P', '-c', LAUNCH, os.path.dirname(os.path.dirname(__file__)), *words, *files]
@@ -78,70 +115,93 @@ def read(words: list[str], paths: Iterable[Path], **arguments: Any) -> Lines:
         status = process.wait()
         errors.seek(0)
         complaints = [line.removeprefix('kafkashark: ') for line in errors.read().decode(errors='replace').splitlines()]
-    if status:
-        raise Error('\n'.join(complaints), status)
+    if status == NO_MATCH and allow_empty:
+        del complaints[-1]  # it says that nothing matches
+    elif status:
+        raise NoMatch('\n'.join(complaints), 1) if status == NO_MATCH else Error('\n'.join(complaints), status)
     for complaint in complaints:
         warnings.warn(complaint, stacklevel=2)
 
 
-def common_arguments(
-    *,
-    keys: Path | None = None,
-    ports: Values = (),
-    topic_names: Path | None = None,
-    message_schemas: Path | None = None,
-    request: str | None = None,
-    response: str | None = None,
-    client: Values = (),
-    topic: Values = (),
-    group: Values = (),
-    broker: Values = (),
-) -> dict[str, Any]:
-    """Return the keyword arguments that all functions take. Any other one raises TypeError."""
-    return dict(locals())
+def checked(function: str, common: Common, /, **own: object) -> dict[str, object]:
+    """Return all keyword arguments of a function, or raise TypeError as Python would."""
+    for keyword in common:
+        if keyword not in Common.__annotations__:
+            raise TypeError(f'{function}() got an unexpected keyword argument {keyword!r}')
+    return {**own, **common}
+
+
+def exchanges(
+    *paths: Path,
+    api: Values = (),
+    errors: bool = False,
+    slowest: int | None = None,
+    from_: Time | None = None,
+    until: Time | None = None,
+    secrets: bool = False,
+    **common: Unpack[Common],
+) -> Iterator[Exchange]:
+    """Yield the lines of `kafkashark list --json`, which may be none. Raises Error without Kafka's traffic."""
+    own = {'api': api, 'errors': errors, 'slowest': slowest, 'from_': from_, 'until': until, 'secrets': secrets}
+    return cast(Iterator[Exchange], read(['list', '--json'], paths, checked('exchanges', common, **own)))
 
 
 def messages(
     *paths: Path,
     api: Values = (),
     filter: str | None = None,
+    from_: Time | None = None,
+    until: Time | None = None,
     schemas: Path | None = None,
     secrets: bool = False,
     connections: bool = False,
     key_format: str | None = None,
     value_format: str | None = None,
-    **common: Any,
+    allow_empty: bool = False,
+    **common: Unpack[Common],
 ) -> Lines:
-    """Yield the lines of `kafkashark messages`. Raises Error if there is none, or after an incomplete result."""
-    own = {'api': api, 'filter': filter, 'schemas': schemas, 'secrets': secrets, 'connections': connections}
-    own |= {'key_format': key_format, 'value_format': value_format}
-    return read(['messages'], paths, **own, **common_arguments(**common))
+    """Yield the lines of `kafkashark messages`. Raises NoMatch if there is none, unless `allow_empty` is set."""
+    given = checked('messages', common, api=api, filter=filter, secrets=secrets, connections=connections)
+    given.update(from_=from_, until=until, schemas=schemas, key_format=key_format, value_format=value_format)
+    return read(['messages'], paths, given, allow_empty)
 
 
 def records(
     *paths: Path,
     key: Values = (),
+    partition: Numbers = (),
+    offset: Numbers = (),
+    direction: Literal['produced', 'fetched', 'private', 'stored'] | None = None,
+    from_: Time | None = None,
+    until: Time | None = None,
     schemas: Path | None = None,
     key_format: str | None = None,
     value_format: str | None = None,
-    **common: Any,
+    allow_empty: bool = False,
+    **common: Unpack[Common],
 ) -> Lines:
-    """Yield the lines of `kafkashark records`. Raises Error if there is none, or after an incomplete result."""
-    own = {'key': key, 'schemas': schemas, 'key_format': key_format, 'value_format': value_format}
-    return read(['records'], paths, **own, **common_arguments(**common))
+    """Yield the lines of `kafkashark records`. Raises NoMatch if there is none, unless `allow_empty` is set."""
+    given = checked('records', common, key=key, partition=partition, offset=offset, direction=direction)
+    given.update(from_=from_, until=until, schemas=schemas, key_format=key_format, value_format=value_format)
+    return read(['records'], paths, given, allow_empty)
 
 
-def clients(*paths: Path, **common: Any) -> Lines:
-    """Yield the lines of `kafkashark clients --json`. Raises Error if there is none, or after an incomplete result."""
-    return read(['clients', '--json'], paths, **common_arguments(**common))
+def clients(*paths: Path, versions: bool = False, allow_empty: bool = False, **common: Unpack[Common]) -> Lines:
+    """Yield the lines of `kafkashark clients --json`. Raises NoMatch if there is none, unless `allow_empty` is set."""
+    return read(['clients', '--json'], paths, checked('clients', common, versions=versions), allow_empty)
 
 
-def story(*paths: Path, names: Values = (), **common: Any) -> Lines:
-    """Yield the lines of `kafkashark story --json`. Raises Error if there is none, or after an incomplete result."""
+def story(*paths: Path, names: Values = (), allow_empty: bool = False, **common: Unpack[Common]) -> Lines:
+    """Yield the lines of `kafkashark story --json`. Raises NoMatch if there is none, unless `allow_empty` is set."""
     files = [os.path.join('.', path) for path in paths]  # so that none is taken for a name
-    return read(['story', '--json'], files, name=names, **common_arguments(**common))
+    return read(['story', '--json'], files, checked('story', common, name=names), allow_empty)
 
 
-def findings(*paths: Path, cause: Values = (), ignore: Values = (), **common: Any) -> Lines:
-    """Yield the lines of `kafkashark diagnose --json`. Raises Error without a result, or after an incomplete one."""
-    return read(['diagnose', '--json'], paths, cause=cause, ignore=ignore, **common_arguments(**common))
+def findings(
+    *paths: Path, cause: Values = (), ignore: Values = (), allow_empty: bool = False, **common: Unpack[Common]
+) -> Lines:
+    """Yield the lines of `kafkashark diagnose --json`, which may be none.
+
+    Raises NoMatch if the capture lacks what a selector names, unless `allow_empty` is set.
+    """
+    return read(['diagnose', '--json'], paths, checked('findings', common, cause=cause, ignore=ignore), allow_empty)

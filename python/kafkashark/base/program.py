@@ -12,6 +12,8 @@ import traceback
 from collections.abc import Callable
 from typing import NoReturn
 
+from kafkashark.library import NO_MATCH
+
 from . import system
 
 FAILED, INVALID, INCOMPLETE = 1, 2, 3
@@ -20,6 +22,7 @@ BROKEN_PIPE = 141  # as a shell reports SIGPIPE
 name = 'kafkashark'  # begins each message
 until_end = contextlib.ExitStack()  # what is cleaned up when the command ends
 is_subcommand = False  # the user has typed `kafkashark golden`, not `kafkashark-golden`
+is_function = False  # a script has called one of the package's functions
 
 
 class Failure(Exception):
@@ -28,6 +31,13 @@ class Failure(Exception):
     def __init__(self, message: str, status: int = FAILED) -> None:
         super().__init__(message)
         self.status = status
+
+
+class NoMatch(Failure):
+    """All inputs were read and have Kafka's traffic, but nothing that was asked for."""
+
+    def __init__(self, message: str) -> None:
+        super().__init__(message, NO_MATCH if is_function else FAILED)
 
 
 class Terminated(BaseException):
@@ -45,6 +55,12 @@ def as_called(program: str) -> str:
 
 def warn(message: str) -> None:
     print(f'{name}: {message}', file=sys.stderr, flush=True)
+
+
+def remark(message: str) -> None:
+    """Tell a person something that is no reason to warn a script."""
+    if not is_function:
+        warn(message)
 
 
 def counted(count: int, noun: str) -> str:
