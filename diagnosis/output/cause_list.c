@@ -49,6 +49,7 @@ print_cause(const kafka_cause *cause)
     kafka_add_json_text(line, "on_wire", cause->on_wire);
     kafka_add_json_text(line, "chart", charts[cause->chart]);
     kafka_add_json_text(line, "expert", cause->expert ? cause->expert->eiinfo.name : NULL);
+    kafka_add_json_text(line, "advice", cause->advice);
     kafka_print_json_line(line);
 }
 

@@ -8,6 +8,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import argparse
 import contextlib
+import difflib
 import itertools
 import os
 import re
@@ -18,9 +19,10 @@ from pathlib import Path
 from kafkashark.base import apis, program, saving
 from kafkashark.base.program import INVALID, Failure
 from kafkashark.cli import options
+from kafkashark.concealing.message_secrets import Json
 from kafkashark.pasted import structures
 
-from . import errors, reference, samples, subjects
+from . import causes, errors, reference, samples, subjects
 from .layout import Form, Message
 from .rows import CHUNK
 from .samples import Choice
@@ -32,15 +34,16 @@ USAGE = '[NAME [VERSION] | error CODE | FILE...]'
 DESCRIPTION = """Show the bytes of Kafka messages, and each field with its name, type, value, offset and size.
 Without an argument, list the APIs and structures. For one of their names, show the smallest legal sample and the
 schema, by default in the newest version. For the name of an error, or `error CODE`, show what it means and whether
-clients retry; `errors` lists them. FILE is a capture, or bytes that were pasted as text or saved as they are.
-Passwords, keys and tokens are concealed."""
+clients retry; `errors` lists them. For a cause of the diagnosis, show its signs and the advice; `causes` lists them.
+FILE is a capture, or bytes that were pasted as text or saved as they are. Passwords, keys and tokens are concealed."""
 EXAMPLES = """examples:
   kafkashark explain BeginQuorumEpoch v1
   kafkashark explain RecordBatch
   kafkashark explain NOT_LEADER_OR_FOLLOWER
   kafkashark explain error 6
+  kafkashark explain stuck_offset
   kafkashark explain --site reference
-  kafkashark explain capture.pcap --frame 54
+  kafkashark explain capture.pcap --frame 54 --pair
   kafkashark explain capture.pcap --api JoinGroup -o page.html
   kafkashark explain bytes.txt --response Produce:7
   kafkashark explain value.bin --as OffsetCommitValue"""
@@ -67,11 +70,12 @@ def subject(word: str) -> str:
     return f'{name}:v{version}' if version.isdigit() and subjects.find(name) and not os.path.lexists(word) else word
 
 
-def parse_arguments() -> argparse.Namespace:
+def create_parser() -> argparse.ArgumentParser:
     parser = options.create_parser('kafkashark explain', USAGE, DESCRIPTION, EXAMPLES, STATUSES)
     add = parser.add_argument
     add('files', nargs='*', type=subject, metavar='FILE', help='a capture, pasted bytes, or - for standard input')
     add('--frame', action='extend', default=[], type=frame_ranges, help='the messages that end in frame 54, or 54-60')
+    add('--pair', action='store_true', help='with --frame, show both the request and its response')
     options.add_selectors(parser, 'messages', has_api=True)
     add('-Y', '--filter', type=options.name, help='the messages in frames that match this display filter')
     add('--all', action='store_true', help='all messages')
@@ -84,7 +88,15 @@ def parse_arguments() -> argparse.Namespace:
     options.add_formats(parser)
     add('-o', '--output', type=options.name, metavar='PAGE', help='write an HTML page instead of text')
     add('-q', '--quiet', action='store_true', help='show no progress')
+    options.add_color(parser)
+    return parser
+
+
+def parse_arguments() -> argparse.Namespace:
+    parser = create_parser()
     arguments = options.parse(parser)
+    if arguments.pair and (arguments.filter or not arguments.frame):
+        parser.error('--pair needs --frame, and takes no filter')
     if not arguments.files and any(getattr(arguments, name, None) for name in CAPTURE_OPTIONS):
         parser.error('these options need a FILE, or - for standard input')
     if re.match(r'\w+\.[\w.]+:', arguments.output or ''):
@@ -114,9 +126,26 @@ def chosen_errors(arguments: argparse.Namespace) -> list[errors.Error]:
     return found
 
 
+def chosen_causes(arguments: argparse.Namespace) -> list[Json]:
+    """Return the cause that the arguments name, or all of them. A name in capitals is an error's, if there is one."""
+    first, *rest = arguments.files
+    if os.path.lexists(first) or any(getattr(arguments, option, None) for option in CAPTURE_OPTIONS):
+        return []
+    if first.lower() in causes.WORDS:
+        if rest and (len(rest) > 1 or not causes.find(rest[0])):
+            raise Failure(f'there is no cause {" ".join(rest)!r}; `kafkashark explain causes` lists them', INVALID)
+        return [cause for cause in map(causes.find, rest or causes.all_causes()) if cause]
+    if rest or not re.fullmatch(r'[\w-]+', first) or subjects.find(first) or first.lower() in errors.WORDS:
+        return []
+    cause = causes.find(first) if first.islower() or not errors.find(first) else None
+    return [cause] if cause else []
+
+
 def advice_for(name: str) -> str:
     if re.fullmatch('[0-9]+', name):
         return f'For an error code: kafkashark explain error {name}'
+    if name.islower() and (similar := difflib.get_close_matches(name, causes.all_causes(), 2, 0.85)):
+        return f'Did you mean the cause {" or ".join(similar)}?'
     advice = apis.suggestion(name, [one.name for one in subjects.all_subjects()])
     is_like_error = '_' in name or name.endswith('Exception') or not advice.endswith('?')
     nearest = errors.similar_names(name) if is_like_error else []
@@ -190,8 +219,9 @@ def explain() -> int:
 
         site.write(Path(arguments.site), arguments.decoding)
         return 0
-    named_errors = chosen_errors(arguments) if arguments.files else []
-    chosen = chosen_page(arguments) if arguments.files and not named_errors else None
+    named_causes = chosen_causes(arguments) if arguments.files else []
+    named_errors = chosen_errors(arguments) if arguments.files and not named_causes else []
+    chosen = chosen_page(arguments) if arguments.files and not (named_causes or named_errors) else None
     if arguments.tagged and not chosen:
         raise Failure('--tagged changes a sample, and so needs the name of an API or structure', INVALID)
     form: Form = Text(arguments.full)
@@ -207,6 +237,10 @@ def explain() -> int:
         if chosen:
             (messages,) = samples.dissected([chosen], arguments.decoding)
             write(form.title(chosen.subject.name) + reference.page(chosen, messages, form))
+        elif len(named_causes) == 1:
+            write(form.title(named_causes[0]['cause']) + causes.page(named_causes[0], form))
+        elif named_causes:
+            write(form.title(causes.TITLE) + causes.index(form))
         elif len(named_errors) == 1:
             write(form.title(named_errors[0].name) + errors.page(named_errors[0], form))
         elif named_errors:

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from typing import Any, NamedTuple, Protocol
 
 from kafkashark.base.program import counted
+from kafkashark.base.wire_text import printable
 
 from .rows import Row, Rows
 
@@ -27,17 +28,11 @@ PARTS = {
     'lost': '?? not captured',
 }
 PART_NAMES = list(PARTS)
-UNPRINTABLE = re.compile('[\0-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ud800-\udfff]')
 
 
 class ByteLine(NamedTuple):
     offset: int
     cells: list[tuple[str, str]]  # two characters, and the part
-
-
-def printable(text: str) -> str:
-    """Escape what would control a terminal, end a line or reorder it."""
-    return text if text.isprintable() else UNPRINTABLE.sub(lambda match: ascii(match[0])[1:-1], text)
 
 
 def is_on_wire(row: Row) -> bool:

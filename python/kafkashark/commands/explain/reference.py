@@ -8,9 +8,10 @@ from collections.abc import Sequence
 
 from kafkashark.base import apis
 from kafkashark.base.schemas import Schema, has_version
+from kafkashark.base.wire_text import printable
 
 from . import changes, errors, subjects
-from .layout import Absent, Form, Link, Message, printable
+from .layout import Absent, Form, Link, Message
 from .samples import Choice
 from .subjects import Subject
 
