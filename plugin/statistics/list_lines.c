@@ -127,7 +127,7 @@ static void
 end_backlog(void *entry)
 {
     for (GQueue *requests = &((backlog *)entry)->requests; requests->head;)
-        end_unanswered(requests->head->data);
+        end_unanswered(g_queue_peek_head(requests));
 }
 
 /*
@@ -305,7 +305,7 @@ static void
 end_waiting(void)
 {
     while (waiting.head)
-        end_unanswered(waiting.head->data);
+        end_unanswered(g_queue_peek_head(&waiting));
 }
 
 static void

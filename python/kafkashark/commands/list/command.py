@@ -1,0 +1,171 @@
+"""kafkashark list: prints the lines of `tshark -z kafka,list`, and says what they leave out.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import argparse
+import json
+from collections.abc import Iterator
+
+from kafkashark.base import apis, program, schemas
+from kafkashark.base.program import Failure, counted
+from kafkashark.base.wire_text import json_line
+from kafkashark.cli import exchange_lines, listing, options, time_range
+from kafkashark.cli.inputs import Inputs
+from kafkashark.commands import partial
+from kafkashark.concealing.message_secrets import Json
+
+from . import rows
+from .ranking import Ranking
+from .text import Table
+
+DESCRIPTION = """Print a line for each exchange, which is a request with its response: the request's frame and time, the
+client, the API, the response time, what was asked, and how it ended. Lines are in the order in which exchanges end.
+Passwords, keys and tokens are concealed. Several files are read as one capture."""
+EXAMPLES = """examples:
+  kafkashark list capture.pcap --errors --topic orders
+  kafkashark list capture.pcap --slowest 10
+  kafkashark list capture.pcap --client billing --from 14:03 --until 14:05
+  sudo tcpdump -i any -U -w - port 9092 | kafkashark list -
+
+To see every field of an exchange: kafkashark explain FILE --frame 54 --pair"""
+STATUSES = """exit status: 0 on success, also if no exchange matches, 1 if there is no Kafka
+traffic, 2 for invalid options, 3 if some captures could not be read"""
+MAX_SLOWEST = 50_000  # these are kept in memory
+
+
+class Exchanges(listing.Printing):
+    noun = 'exchange'
+    preferences = exchange_lines.PREFERENCES
+    allows_empty = True
+
+    def __init__(self, arguments: argparse.Namespace) -> None:
+        statistic = exchange_lines.STATISTIC + ',errors' * arguments.errors
+        super().__init__(arguments, Inputs(arguments.files, arguments.kind), [statistic])
+        self._arguments = arguments
+        self._table = None if arguments.json else Table()
+        self._ranking = Ranking(arguments.slowest, bool(arguments.api)) if arguments.slowest else None
+        self._counts: Json = {}
+
+    def add_line(self, line: bytes) -> None:
+        if line.startswith(exchange_lines.COUNTS):
+            self._counts = json.loads(line)
+        elif self._ranking:
+            self._ranking.add(line)
+        else:
+            self._print(json.loads(line))
+
+    def _print(self, line: Json) -> None:
+        if not self._arguments.secrets:
+            rows.conceal(line)
+        row, table = rows.exchange_of(line, self.inputs), self._table
+        output = table.line(row).encode() if table else json_line(row)
+        if table and not self.printed:
+            output = table.heading().encode() + output
+        self.printed += 1
+        self._progress.write(output, flush=not self.is_bulk)
+
+    def _omissions(self) -> Iterator[str]:
+        """Yield what the result lacks, although it may belong there."""
+        selected = self._counts['selected']
+        if self._arguments.errors and selected['unknown']:
+            yield f'errors may be missing: {counted(selected["unknown"], "exchange")} could not be decoded completely'
+        if self._arguments.errors and (count := self._counts['forwarded']):
+            which = f'the errors of {counted(count, "request")} that brokers have forwarded to the controller'
+            yield f'left out: {which}; --api Envelope lists them'
+        if self._ranking and selected['unanswered']:
+            yield f'not ranked: {counted(selected["unanswered"], "request")} without a response; see `list --errors`'
+        if self._ranking and self._ranking.unknown:
+            yield f'not ranked: {counted(self._ranking.unknown, "response")} whose time or requested wait is unknown'
+
+    def _remarks(self) -> Iterator[str]:
+        """Yield what is normal, but worth telling a person."""
+        if self._arguments.errors and (count := self._counts['selected']['not_due']):
+            reason = 'whose response was not yet due when the connection or the capture ended'
+            yield f'not listed: {counted(count, "request")} {reason}'
+        if self._ranking and self._ranking.joins:
+            joins = f'{counted(self._ranking.joins, "request")} to join a group'
+            yield f'not ranked: {joins}. Joins wait on purpose, and rank only if --api names them'
+        if self._table and self._table.has_shortened:
+            yield 'texts with … are cut to fit the terminal; `| less -S` shows them'
+
+    def _report_nothing(self) -> None:
+        """A name that the capture lacks may be mistyped, so a script is warned of it too."""
+        total, selected = self._counts['exchanges'], sum(self._counts['selected'].values())
+        text = f'read {counted(total, self.noun)}, and none matches'
+        if not selected:
+            program.warn(text + self.hint())
+            return
+        lacks = 'can be ranked' if self._ranking else 'has an error'
+        lacks += ' for the topic' * bool(self._arguments.topic and not self._ranking)
+        program.remark(
+            f'read {counted(total, self.noun)}, and none{f" of the {selected:,} selected" * (selected < total)} {lacks}'
+        )
+
+    def print_all(self) -> int:
+        self.read(self._progress)
+        if not self._counts or self.tshark.status and not self._counts['exchanges']:
+            raise self.failure()
+        for line in self._ranking.lines() if self._ranking else ():
+            self._print(line)
+        self._progress.write(b'', flush=True)
+        self.selection.unnamed = self._counts['unnamed']
+        self.selection.has_selected = any(self._counts['selected'].values())
+        self.report()
+        if not self._counts['exchanges']:
+            raise Failure('no Kafka messages were found; `kafkashark diagnose` tells whether the traffic could be read')
+        if self._table:
+            partial.print_notice(self.is_interrupted and not self.inputs.has_pipe, self.inputs.lacks_packets)
+        if not self.printed:
+            self._report_nothing()
+        for omission in self._omissions():
+            program.warn(omission)
+        for remark in self._remarks():
+            program.remark(remark)
+        return 0 if self.inputs.is_complete else program.INCOMPLETE
+
+
+def count(text: str) -> int:
+    if not (text.isascii() and text.isdigit() and 0 < int(text) <= MAX_SLOWEST):
+        raise argparse.ArgumentTypeError(f'{text!r} is not a number from 1 to {MAX_SLOWEST}')
+    return int(text)
+
+
+def create_parser() -> argparse.ArgumentParser:
+    parser = options.create_parser('kafkashark list', 'FILE...', DESCRIPTION, EXAMPLES, STATUSES)
+    options.add_files(parser)
+    add = parser.add_argument
+    text = (
+        "only exchanges with an error code, or without a response that was due; with --topic, only that topic's errors"
+    )
+    add('--errors', action='store_true', help=text)
+    text = 'the N longest response times, less the wait that the request asked for; joins rank only with --api'
+    add('--slowest', type=count, metavar='N', help=text)
+    options.add_selectors(parser, 'exchanges', has_api=True)
+    time_range.add_options(parser)
+    add('--json', action='store_true', help='print a JSON line for each exchange')
+    add(
+        '--secrets', action='store_true', help="show client IDs and brokers' error messages even if they have passwords"
+    )
+    options.add_color(parser)
+    parser.set_defaults(schemas=None)
+    return parser
+
+
+def check_api(word: str) -> None:
+    """An empty list is a success, so a mistyped name must fail. A key needs no API that this release knows."""
+    if not word.isdigit() and not apis.find(word):
+        legacy = (schemas.messages_of(key, is_legacy=True)[0].name.lower() for key in schemas.legacy_keys())
+        if f'{word.lower()}request' not in legacy:
+            apis.require(word)
+
+
+def list_exchanges() -> int:
+    arguments = options.parse(create_parser())
+    for word in arguments.api:
+        check_api(word)
+    return Exchanges(arguments).print_all()
+
+
+def main() -> None:
+    program.end(program.call(list_exchanges))

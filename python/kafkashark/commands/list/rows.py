@@ -1,0 +1,68 @@
+"""Turns a line of `tshark -z kafka,list` into a line of `list --json`.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+from kafkashark.cli import exchange_lines, reading
+from kafkashark.cli.inputs import Inputs
+from kafkashark.concealing.message_secrets import Concealer, Json, concealed_name
+from kafkashark.results import Exchange
+
+
+def conceal(line: Json) -> None:
+    """The plugin has concealed the texts of the two messages. An error message may quote a setting of its request."""
+    line['client_id'] = line['client_id'] and concealed_name(line['client_id'])
+    if 'errors' not in line:
+        return
+    texts = [{'errorMessage': error['message']} for error in line['errors']]
+    concealer = Concealer(sees_requests=line['settings'] is not None)
+    concealer.conceal({'api': line['api'], 'settings': line['settings'], 'errors': texts})
+    for error, text in zip(line['errors'], texts, strict=True):
+        error['message'] = text['errorMessage']
+        for subject in error['subjects']:
+            subject[:] = (concealed_name(one) if isinstance(one, str) else one for one in subject)
+
+
+def exchange_of(line: Json, inputs: Inputs) -> Exchange:
+    request_file, request_frame = (
+        reading.locate(inputs, line['request_frame']) if line['request_frame'] else (None, None)
+    )
+    response_file, response_frame = (
+        reading.locate(inputs, line['response_frame']) if 'response_frame' in line else (None, None)
+    )
+    return {
+        'time': line['time'],
+        'seconds': line['elapsed_ns'] / 1e9,
+        'request_frame': request_frame,
+        'response_frame': response_frame,
+        'request_file': request_file,
+        'response_file': response_file,
+        'stream': line['stream'],
+        'client': line['client'],
+        'client_port': line['client_port'],
+        'client_id': line['client_id'],
+        'broker': line['broker'],
+        'second_leg': line['second_leg'],
+        'api': line['api'],
+        'api_key': line['api_key'],
+        'api_version': line['api_version'],
+        'correlation_id': line['correlation_id'],
+        'response_ms': line.get('response_ms'),
+        'max_wait_ms': line['max_wait_ms'],
+        'queue_ms': line.get('queue_ms'),
+        'request': line['request'],
+        'response': line.get('response'),
+        'outcome': line['outcome'],
+        'unpaired': exchange_lines.why_unpaired(line),
+        'errors': [
+            {
+                'error': error['error'],
+                'topic': topic,
+                'partition': partition,
+                'group': group,
+                'message': error['message'],
+            }
+            for error in line.get('errors', ())
+            for topic, partition, group in error['subjects']
+        ],
+    }
