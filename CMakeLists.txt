@@ -92,6 +92,10 @@ endforeach()
 install(DIRECTORY python DESTINATION ${CMAKE_INSTALL_DATADIR}/kafkashark PATTERN __pycache__ EXCLUDE)
 install(FILES generated/smallest_messages.json generated/reference.json
     DESTINATION ${CMAKE_INSTALL_DATADIR}/kafkashark/python/kafkashark)
+install(FILES python/kafkashark/commands/completion/kafkashark.bash
+    DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions RENAME kafkashark)
+install(FILES python/kafkashark/commands/completion/kafkashark.zsh
+    DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions RENAME _kafkashark)
 install(DIRECTORY docs/ DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/wireshark-kafkashark PATTERN man EXCLUDE)
 install(FILES docs/man/kafkashark.1 docs/man/kafkashark-fetch-schemas.1 docs/man/kafkashark-golden.1 docs/man/kafkashark-scan.1
     docs/man/kafkashark-report.1
