@@ -21,11 +21,11 @@ cannot be recorded."""
 EPILOG = """example:
   kafkashark run -o test.pcapng -- python place_orders.py
 
-The capture reveals records and SASL passwords. Other protocols and their keys are
-left out.
+The capture reveals records and SASL passwords. Other protocols and their keys
+are left out.
 
-The exit status is the program's. Otherwise it is 125 if there is no capture, 126
-if the program cannot be started, and 127 if it is not found."""
+The exit status is the program's. Otherwise it is 125 if there is no capture,
+126 if the program cannot be started, and 127 if it is not found."""
 
 
 class Parser(argparse.ArgumentParser):
