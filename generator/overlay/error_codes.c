@@ -8,6 +8,8 @@
 
 #include <string.h>
 
+#include "error_class.h"
+
 #define BLANKS       " \t\r\n"
 #define LONGEST_NAME 200
 #define MAX_ERRORS   2000
@@ -46,10 +48,10 @@ is_known(const baseline *b, int code, const char *name)
 void
 error_codes_read(diag *d, place at, const source_file *file, const baseline *b, value_set *errors)
 {
-    g_autofree char *text = g_strndup(file->text, file->length);
+    g_autofree char *text = g_str_has_suffix(file->name, ".class") ? error_class_source(file) : g_strdup(file->text);
     unsigned count = 0;
 
-    source_blank_comments(text, file->length);
+    source_blank_comments(text, strlen(text));
     for (const char *line = text; line && count <= MAX_ERRORS; line = strchr(line, '\n')) {
         named_value error;
         line += *line == '\n';
@@ -61,7 +63,7 @@ error_codes_read(diag *d, place at, const source_file *file, const baseline *b, 
             g_free(error.name);
     }
     if (count == 0)
-        diag_error(d, at, NULL, "no error codes found");
+        diag_error(d, at, NULL, "no error codes found, so Apache Kafka's are used");
     if (count > MAX_ERRORS)
         diag_error(d, at, NULL, "only the first %d error codes are used", MAX_ERRORS);
 }

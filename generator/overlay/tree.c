@@ -6,14 +6,16 @@
 
 #include "tree.h"
 
+#include <glib/gstdio.h>
 #include <string.h>
 
 #define MAX_FILES 2000 /* the largest known fork has 310 */
 #define RESOURCES "src/main/resources/"
 #define ERRORS    "org/apache/kafka/common/protocol/Errors.java"
+#define COMPILED  "org/apache/kafka/common/protocol/Errors.class"
 
 const char *const tree_jar_folders[] = { "common/message", "common/metadata", "message", NULL };
-const char *const tree_jar_files[] = { ERRORS, NULL };
+const char *const tree_jar_files[] = { ERRORS, COMPILED, NULL };
 
 typedef enum {
     CHECKOUT,
@@ -48,8 +50,13 @@ static const struct {
 };
 
 static const char *const error_files[] = {
-    "clients/src/main/java/" ERRORS, "src/main/java/" ERRORS, ERRORS, "Errors.java",
+    "clients/src/main/java/" ERRORS,
+    "src/main/java/" ERRORS,
+    ERRORS,
+    "Errors.java",
     "../../../java/" ERRORS, /* from the folder of the messages in a checkout */
+    COMPILED,
+    "../../" COMPILED, /* from the folder of the messages in a jar */
 };
 
 typedef struct {
@@ -61,6 +68,25 @@ typedef struct {
     gsize size;
     bool is_full;
 } reading;
+
+/* Returns NULL and the cause if the file cannot be read. */
+static char *
+read_file(const reading *r, const char *path, gsize *length, char **cause)
+{
+    g_autoptr(GError) error = NULL;
+    char *content = NULL;
+    GStatBuf status;
+
+    if (!g_str_has_suffix(path, ".class")) {
+        content = r->read(path, SOURCE_MAX_SIZE, cause);
+        *length = content ? strlen(content) : 0;
+    } else if (g_stat(path, &status) == 0 && status.st_size > (goffset)SOURCE_MAX_SIZE) {
+        *cause = g_strdup_printf("Longer than %d MiB", SOURCE_MAX_SIZE >> 20);
+    } else if (!source_read_file(path, &content, length, &error)) {
+        *cause = g_strdup(error->message);
+    }
+    return content;
+}
 
 static void
 add_file(reading *r, const char *name)
@@ -78,12 +104,12 @@ add_file(reading *r, const char *name)
         return;
     }
 
-    char *text = r->read(path, SOURCE_MAX_SIZE, &cause);
+    gsize length = 0;
+    char *text = read_file(r, path, &length, &cause);
     if (!text) {
         diag_error(r->d, (place){ diag_file(r->d, path), 0 }, NULL, "%s", cause);
         return;
     }
-    gsize length = strlen(text);
     r->size += length;
     source_add_file(r->files, g_strdup(name), text, length);
 }

@@ -10,8 +10,7 @@
 #include "model/diag.h"
 #include "schema/source.h"
 
-/** The folders of a jar that have schemas, and the file of a source jar that has the error codes. Both end with NULL.
- */
+/** The folders of a jar that have schemas, and the files that may have the error codes. Both end with NULL. */
 extern const char *const tree_jar_folders[];
 extern const char *const tree_jar_files[];
 
@@ -19,7 +18,7 @@ extern const char *const tree_jar_files[];
 typedef char *(*tree_reader)(const char *path, size_t max_size, char **cause);
 
 /**
- * Returns the schemas and Errors.java as source_file*, for the caller to unref. Only fixed subfolders are read, because
+ * Returns the schemas and error codes as source_file*, for the caller to unref. Only fixed subfolders are read, because
  * a checkout also has schemas for tests. Whatever is left out, and a folder without schemas, is an error in `d`.
  */
 GPtrArray *tree_read(diag *d, const char *folder, tree_reader read);

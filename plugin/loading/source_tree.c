@@ -64,7 +64,7 @@ kafka_source_tree_checksum(const kafka_source_tree *tree)
 
     for (unsigned i = 0; i < tree->files->len; i++) {
         const source_file *file = tree->files->pdata[i];
-        crc = add_to_checksum(add_to_checksum(crc, file->name), file->text);
+        crc = crc32(add_to_checksum(crc, file->name), (const Bytef *)file->text, (uInt)file->length + 1);
     }
     return (uint64_t)diag_count(tree->problems) << 32 | crc;
 }

@@ -110,6 +110,13 @@ def test_error_codes_in_the_class_file_of_a_jar(tmp_path):
             'org/apache/kafka/common/protocol/Errors.class', b'\xca\xfe\xba\xbe\0\0\0\x37\0\x07' + pool + code
         )
     assert 'ErrorCode: SHELF_FULL (501)' in kafkashark('golden', CAPTURE, '--message-schemas', jar)[0]
+    with zipfile.ZipFile(jar) as archive:
+        archive.extractall(unpacked := tmp_path / 'unpacked')
+    for folder in unpacked, unpacked / 'common/message':
+        assert 'SHELF_FULL' in kafkashark('tshark', '-r', CAPTURE, f'-okafka.message_schemas:{folder}')[0]
+    (compiled,) = unpacked.rglob('Errors.class')
+    compiled.write_bytes(compiled.read_bytes()[:23])
+    assert "Apache Kafka's are used" in kafkashark('messages', CAPTURE, '--message-schemas', unpacked)[1]
 
 
 def test_explain_takes_the_newest_version_that_has_both_messages(fork):

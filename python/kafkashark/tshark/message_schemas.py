@@ -19,7 +19,6 @@ from kafkashark.base import apis, program, schemas, system
 from kafkashark.base.program import Failure
 from kafkashark.capture.merging import InMemory
 
-from .error_class import java_source
 from .runner import Tshark, reported, warnings_in
 
 PREFERENCE = re.compile(r'(kafka\.message_schemas): *(.+)')
@@ -31,6 +30,7 @@ IN_FOLDER = '*.json', '*/*.json', 'common/*/*.json', 'src/main/resources/**/*.js
 ERROR_FILES = (
     'Errors.java',
     *(f'{top}{ERRORS}.java' for top in ('', 'src/main/java/', 'clients/src/main/java/', '../../../java/')),
+    *(f'{top}{ERRORS}.class' for top in ('', '../../')),
 )
 EMPTY_CAPTURE = bytes.fromhex('d4c3b2a1 0200 0400 00000000 00000000 00000400 01000000')
 
@@ -61,11 +61,6 @@ def has_files(folder: Path, files: dict[str, bytes]) -> bool:
 def unpacked(jar: str) -> Path:
     """Return a folder with the schemas of a jar. Its path is the same in each run, since datasets record it."""
     files = members_of(jar)
-    if (compiled := files.pop(f'{ERRORS}.class', None)) and f'{ERRORS}.java' not in files:
-        if source := java_source(compiled):
-            files[f'{ERRORS}.java'] = source
-        else:
-            program.warn(f"{jar}: its error codes cannot be read, so Apache Kafka's are used")
     if not files:
         raise Failure(f'{jar}: this jar has no message schemas; those of the APIs are in kafka-clients')
     digest = hashlib.sha256(repr(sorted(files.items())).encode()).hexdigest()[:16]
