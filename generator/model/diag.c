@@ -132,6 +132,26 @@ compare_problems(gconstpointer left, gconstpointer right)
     return order;
 }
 
+/* Texts and names of files come from other people. Their control characters must not reach a terminal. */
+static void G_GNUC_PRINTF(2, 3)
+append_escaped(GString *text, const char *format, ...)
+{
+    va_list arguments;
+
+    va_start(arguments, format);
+    g_autofree char *raw = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+
+    g_autofree char *valid = g_utf8_make_valid(raw, -1);
+    for (const char *at = valid; *at; at = g_utf8_next_char(at)) {
+        gunichar character = g_utf8_get_char(at);
+        if (g_unichar_isprint(character))
+            g_string_append_unichar(text, character);
+        else
+            g_string_append_printf(text, "\\u%04x", character);
+    }
+}
+
 char *
 diag_text(const diag *d, unsigned limit)
 {
@@ -147,15 +167,18 @@ diag_text(const diag *d, unsigned limit)
     for (unsigned i = 0; i < MIN(sorted->len, limit); i++) {
         const problem *p = g_ptr_array_index(sorted, i);
 
-        if (p->where && (g_strcmp0(p->where, where) != 0 || g_strcmp0(p->at.file, file) != 0))
-            g_string_append_printf(text, "In %s:\n", p->where);
+        if (p->where && (g_strcmp0(p->where, where) != 0 || g_strcmp0(p->at.file, file) != 0)) {
+            append_escaped(text, "In %s:", p->where);
+            g_string_append_c(text, '\n');
+        }
         file = p->at.file;
         where = p->where;
         if (p->at.file)
-            g_string_append_printf(text, "%s:", p->at.file);
+            append_escaped(text, "%s:", p->at.file);
         if (p->at.line > 0)
             g_string_append_printf(text, "%d:", p->at.line);
-        g_string_append_printf(text, "%s%s: %s\n", p->at.file ? " " : "", p->warning ? "warning" : "error", p->text);
+        append_escaped(text, "%s%s: %s", p->at.file ? " " : "", p->warning ? "warning" : "error", p->text);
+        g_string_append_c(text, '\n');
     }
     if (sorted->len > limit)
         g_string_append_printf(text, "These are the first %u of %u problems.\n", limit, sorted->len);

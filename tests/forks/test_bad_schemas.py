@@ -74,9 +74,16 @@ def test_bad_file(capture, tmp_path, kind):
 
 
 def test_broken_schema_of_apache_leaves_the_generated_code(capture, tmp_path):
-    folder = write(tmp_path / 'schemas', apaches('HeartbeatRequest', more_fields=[field('A', 'Missing')]))
-    assert 'unknown type "Missing"' in complaints_of(capture, folder)
+    folder = write(tmp_path / 'schemas', apaches('HeartbeatRequest', more_fields=[field('A', 'missing')]))
+    assert 'unknown type "missing"' in complaints_of(capture, folder)
     assert lines_of(capture, option(folder))[2]['body']['groupId'] == 'billing'
+
+
+def test_errors_have_no_control_characters(capture, tmp_path):
+    (tmp_path / 'schemas/\x1b[2J.json').write_text(request(name='a\a\n\x9b\u202e'))
+    complaints = complaints_of(capture, tmp_path / 'schemas')
+    assert r'\u001b[2J.json:2: error: invalid name "a\u0007\u000a\u009b\u202e"' in complaints
+    assert complaints.replace('\n', '').isprintable()
 
 
 def test_new_api_needs_both_messages_and_its_own_key(capture, tmp_path):
