@@ -14,6 +14,7 @@ typedef struct {
     const field *field;
     versions range;                     /* as in the schema */
     bool is_tagged;
+    bool is_fixed;                      /* the field's own "flexibleVersions" rule out a compact length */
 } piece;
 
 static int
@@ -32,7 +33,7 @@ pieces_of(const part *p, bool tagged)
     GArray *pieces = g_array_new(FALSE, FALSE, sizeof(piece));
     for (unsigned i = 0; i < p->fields->len; i++) {
         const field *f = p->fields->pdata[i];
-        piece one = { f, tagged ? field_tagged(f) : field_plain(f), tagged };
+        piece one = { f, tagged ? field_tagged(f) : field_plain(f), tagged, false };
         if (!versions_empty(versions_intersect(one.range, p->present)))
             g_array_append_val(pieces, one);
     }
@@ -105,7 +106,8 @@ static char *
 reader_of(const piece *one, bool nullable)
 {
     const field *f = one->field;
-    const char *length = f->has_flexible ? "int16" : f->length == LENGTH_BY_VERSION ? "" : length_name(f->length);
+    const char *fixed = f->kind == TYPE_STRING ? "int16" : "int32";
+    const char *length = one->is_fixed ? fixed : f->length == LENGTH_BY_VERSION ? "" : length_name(f->length);
 
     if (f->kind == TYPE_STRUCT && !f->array)
         return g_strdup(!nullable        ? "kafka_one_struct("
@@ -141,20 +143,20 @@ emit_call(writer *w, const piece *one, bool nullable)
     }
 }
 
-/* The condition for versions in which a piece is nullable. NULL if it always or never is, as *nullable tells. */
+/* The condition for a piece's versions that are in `range`. NULL if all or none are, as *is_ever tells. */
 static char *
-nullable_condition(const piece *one, versions known, bool *nullable)
+condition_within(const piece *one, versions range, versions known, bool *is_ever)
 {
     versions here = versions_intersect(one->range, known);
-    *nullable = !versions_empty(versions_intersect(one->field->nullable, here));
-    return *nullable ? versions_condition(one->field->nullable, here, "r->version") : NULL;
+    *is_ever = !versions_empty(versions_intersect(range, here));
+    return *is_ever ? versions_condition(range, here, "r->version") : NULL;
 }
 
 static void
-emit_read(writer *w, const piece *one, versions known)
+emit_by_nullability(writer *w, const piece *one, versions known)
 {
     bool nullable;
-    g_autofree char *condition = nullable_condition(one, known, &nullable);
+    g_autofree char *condition = condition_within(one, one->field->nullable, known, &nullable);
     if (condition) {
         writer_line(w, "if (%s)", condition);
         writer_indent(w);
@@ -169,12 +171,36 @@ emit_read(writer *w, const piece *one, versions known)
     }
 }
 
+static void
+emit_read(writer *w, const piece *one, versions known)
+{
+    bool is_ever_flexible;
+    g_autofree char *condition = condition_within(one, one->field->flexible, known, &is_ever_flexible);
+    piece otherwise = *one;
+
+    otherwise.is_fixed = one->field->has_flexible;
+    if (!condition) {
+        emit_by_nullability(w, is_ever_flexible ? one : &otherwise, known);
+        return;
+    }
+    writer_line(w, "if (%s) {", condition);
+    writer_indent(w);
+    emit_by_nullability(w, one, versions_intersect(known, one->field->flexible));
+    writer_outdent(w);
+    writer_line(w, "} else {");
+    writer_indent(w);
+    emit_by_nullability(w, &otherwise, known);
+    writer_outdent(w);
+    writer_line(w, "}");
+}
+
 static bool
 needs_braces(const piece *one, versions known)
 {
-    bool nullable;
-    g_autofree char *condition = nullable_condition(one, known, &nullable);
-    return condition != NULL;
+    bool is_ever;
+    g_autofree char *nullable = condition_within(one, one->field->nullable, known, &is_ever);
+    g_autofree char *flexible = condition_within(one, one->field->flexible, known, &is_ever);
+    return nullable || flexible;
 }
 
 /* The pieces from `first` that are in the same versions share one "if"; returns the one after them. */

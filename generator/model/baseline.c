@@ -74,7 +74,8 @@ static guint64
 layout_of_field(survey *s, const field *f, guint64 path)
 {
     bool is_nullable = versions_has(f->nullable, s->version);
-    guint64 layout = mix(f->kind == TYPE_RECORDS ? TYPE_BYTES : f->kind, f->array << 8 | f->has_flexible << 9);
+    bool is_fixed = f->has_flexible && !versions_has(f->flexible, s->version);
+    guint64 layout = mix(f->kind == TYPE_RECORDS ? TYPE_BYTES : f->kind, f->array << 8 | is_fixed << 9);
 
     if (is_nullable)
         note(s, mix(path, NULLABLE));

@@ -69,7 +69,7 @@ typedef struct {
     versions nullable;                  /* "nullableVersions", none by default */
     versions tagged;                    /* "taggedVersions", none by default */
     int tag;                            /* -1: no "tag" */
-    bool has_flexible;                  /* has "flexibleVersions" of its own (only "none", for strings) */
+    bool has_flexible;                  /* has "flexibleVersions" of its own (only a string or bytes) */
     versions flexible;
     length_form length;
     GPtrArray *bits;                    /* bit_field*, as in the schema, or NULL */

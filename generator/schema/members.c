@@ -32,6 +32,8 @@ member_node(cursor *c, const char *name, bool required)
 {
     const node *member = document_member(c->object, name);
 
+    if (member && member->kind == NODE_NULL && c->is_lenient)
+        member = NULL;
     if (!member && required)
         member_error(c, NULL, "\"%s\" is missing", name);
     return member;
@@ -48,7 +50,7 @@ member_of_kind(cursor *c, const char *name, bool required, node_kind kind)
 {
     const node *member = member_node(c, name, required);
 
-    if (!member || member->kind == kind)
+    if (!member || member->kind == kind || (c->is_lenient && kind == NODE_STRING && member->text))
         return member;
     member_wrong_kind(c, document_kind(&(node){ .kind = kind }), member);
     return NULL;
@@ -102,13 +104,19 @@ member_number(cursor *c, const char *name, int largest)
     return (int)value;
 }
 
-void
+bool
 member_versions(cursor *c, const char *name, bool required, versions *v)
 {
-    const char *text = member_string(c, name, required);
+    g_autofree char *text = g_strdup(member_string(c, name, required));
 
-    if (text && !versions_parse(text, v))
-        member_error(c, name, "\"%s\": invalid version range \"%s\"", name, text);
+    if (text && c->is_lenient)
+        g_strstrip(text);
+    if (!text || (c->is_lenient && !*text && !required))
+        return false;
+    if (versions_parse(text, v))
+        return true;
+    member_error(c, name, "\"%s\": invalid version range \"%s\"", name, text);
+    return false;
 }
 
 bool
@@ -161,7 +169,7 @@ member_name(cursor *c)
 void
 member_check_keys(cursor *c, const char *const *known)
 {
-    for (const node *member = c->object->first; member && !c->ignores_unknown_keys; member = member->next) {
+    for (const node *member = c->object->first; member && !c->is_lenient; member = member->next) {
         if (!g_strv_contains(known, member->key))
             member_error(c, member->key, "unknown key \"%s\"", member->key);
     }

@@ -16,12 +16,13 @@ typedef struct {
     document *doc;
     const node *object;                 /* whose members are read */
     const char *where;                  /* for errors: "FetchRequest.FetchTopic", or NULL */
-    bool ignores_unknown_keys;
+    bool is_lenient;                    /* ignores unknown keys, and accepts the notations of Kafka's generator */
 } cursor;
 
 /*
  * A member that is not there gives NULL, false or -1 or leaves *v as it is, and is an error only if `required`.
- * One of another kind is an error and gives the same.
+ * One of another kind is an error and gives the same. With `is_lenient`, null and a blank range count as missing, and
+ * a number or a Boolean also counts as a string.
  */
 const node *member_node(cursor *c, const char *name, bool required);
 const char *member_string(cursor *c, const char *name, bool required);
@@ -31,7 +32,8 @@ bool member_bool(cursor *c, const char *name);
 bool member_object(cursor *c, const char *name, cursor *inside);
 /** From 0 to `largest`, as a number or as a string of digits. */
 int member_number(cursor *c, const char *name, int largest);
-void member_versions(cursor *c, const char *name, bool required, versions *v);
+/** Returns whether it has set *v. */
+bool member_versions(cursor *c, const char *name, bool required, versions *v);
 /** The member "name", which must be there and fit member_is_name. */
 const char *member_name(cursor *c);
 

@@ -61,7 +61,7 @@ parse_common(cursor *outer, const node *array, message *m)
         c.where = where;
         member_versions(&c, "versions", true, &s->present);
         member_string(&c, "about", false);
-        fields = member_array(&c, "fields", true);
+        fields = member_array(&c, "fields", !c.is_lenient);
         if (fields)
             parse_fields(&c, fields, s->fields, where);
         g_ptr_array_add(m->common, s);
@@ -204,7 +204,7 @@ parse_root(cursor *c, schema_origin origin)
         check_unused(c);
     parse_headers(c, m);
 
-    fields = member_array(c, "fields", !versions_empty(m->valid));
+    fields = member_array(c, "fields", !c->is_lenient && !versions_empty(m->valid));
     if (fields)
         parse_fields(c, fields, m->fields, c->where);
     common = member_array(c, "commonStructs", false);

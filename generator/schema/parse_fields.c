@@ -111,8 +111,7 @@ parse_field(cursor *c, const char *message_name)
     f->present = f->tagged;
     member_versions(c, "versions", versions_empty(f->tagged), &f->present);
     f->tag = member_number(c, "tag", G_MAXINT);
-    f->has_flexible = member_node(c, "flexibleVersions", false) != NULL;
-    member_versions(c, "flexibleVersions", false, &f->flexible);
+    f->has_flexible = member_versions(c, "flexibleVersions", false, &f->flexible);
     parse_length(c, f);
     parse_bits(c, f);
     parse_default(c, f);

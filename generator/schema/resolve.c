@@ -41,7 +41,8 @@ same_field(const field *a, const field *b)
 {
     return same_text(a->name, b->name) && same_text(a->type, b->type) && versions_equal(a->present, b->present) &&
            versions_equal(a->nullable, b->nullable) && versions_equal(a->tagged, b->tagged) && a->tag == b->tag &&
-           a->has_flexible == b->has_flexible && a->length == b->length && same_fields(a->fields, b->fields);
+           a->has_flexible == b->has_flexible && versions_equal(a->flexible, b->flexible) && a->length == b->length &&
+           same_fields(a->fields, b->fields);
 }
 
 static bool
@@ -98,7 +99,11 @@ find_inline(context *c, const structure *owner, GPtrArray *fields)
         field *f = fields->pdata[i];
         f->array = g_str_has_prefix(f->type, "[]");
         const char *type_name = f->array ? f->type + 2 : f->type;
-        if (!simple_type(type_name, &f->kind)) {
+        bool is_simple = simple_type(type_name, &f->kind);
+        /* Kafka's generator ignores an empty list, and any list in an array of a simple type. */
+        if (c->message->overlay_file && f->fields && (f->fields->len == 0 || (is_simple && f->array)))
+            g_clear_pointer(&f->fields, g_ptr_array_unref);
+        if (!is_simple) {
             f->kind = TYPE_STRUCT;
             if (f->fields)
                 add_inline(c, owner, f, type_name);
@@ -129,7 +134,13 @@ tie(context *c, const structure *owner, GPtrArray *fields)
         field *f = fields->pdata[i];
         if (f->kind != TYPE_STRUCT)
             continue;
-        structure *s = g_hash_table_lookup(c->by_name, f->array ? f->type + 2 : f->type);
+        const char *name = f->array ? f->type + 2 : f->type;
+        /* For Kafka's generator, an unknown name with a capital first letter defines a struct without fields. */
+        if (c->message->overlay_file && g_ascii_isupper(*name) && !g_hash_table_contains(c->by_name, name)) {
+            f->fields = field_array_new();
+            add_inline(c, owner, f, name);
+        }
+        structure *s = g_hash_table_lookup(c->by_name, name);
         if (!s) {
             error_at(c, f->at, owner, "unknown type \"%s\" of field \"%s\"", f->type, f->name);
         } else if (g_hash_table_lookup(c->state, s) == GINT_TO_POINTER(VISITING)) {

@@ -70,9 +70,14 @@ tagged_versions(const scope *s, const field *f)
 static void
 flexible_of_field(const scope *s, const field *f)
 {
-    if (f->has_flexible && (!versions_empty(f->flexible) || f->kind != TYPE_STRING || f->array))
-        diag_error(s->diag, f->at, s->where,
-                   "field \"%s\": only a string can have \"flexibleVersions\", and only \"none\"", f->name);
+    if (!f->has_flexible)
+        return;
+    if (f->array || (f->kind != TYPE_STRING && f->kind != TYPE_BYTES))
+        diag_error(s->diag, f->at, s->where, "field \"%s\": only a string or bytes can have \"flexibleVersions\"",
+                   f->name);
+    else if (!versions_within(f->flexible, s->message->flexible))
+        diag_error(s->diag, f->at, s->where, "field \"%s\" is flexible in versions in which its message is not",
+                   f->name);
 }
 
 static void

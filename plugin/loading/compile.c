@@ -135,11 +135,16 @@ add_step(compiler *c, const part *p, kafka_program *program, unsigned at)
         .nullable = range_of(f->nullable),
         .tag = (uint32_t)f->tag,
         .is_array = f->array,
-        .read = f->has_flexible ? kafka_string_int16 : types[f->kind].read,
-        .read_nullable = f->has_flexible ? kafka_nullable_string_int16 : types[f->kind].read_nullable,
+        .read = types[f->kind].read,
+        .read_nullable = types[f->kind].read_nullable,
         .inner = f->structure ? g_hash_table_lookup(c->programs, f->structure) : NULL,
         .role = role_named(c, f->role),
     };
+    if (f->has_flexible) {
+        step->flexible = range_of(f->flexible);
+        step->read_fixed = f->kind == TYPE_STRING ? kafka_string_int16 : kafka_bytes_int32;
+        step->read_fixed_nullable = f->kind == TYPE_STRING ? kafka_nullable_string_int16 : kafka_nullable_bytes_int32;
+    }
     add_items(c, f, step, p->structure ? &program->structure : NULL);
     program->has_tags |= f->tag >= 0;
     if (step->inner)

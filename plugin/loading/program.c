@@ -25,6 +25,8 @@ run_step(kafka_reader *r, proto_tree *tree, const kafka_step *step)
     if (!step->inner && step->is_array)
         (is_nullable ? kafka_nullable_array : kafka_array)(r, tree, *step->hf, step->read, *step->hf_element,
                                                            step->role);
+    else if (step->read_fixed && !is_in(r, step->flexible))
+        (is_nullable ? step->read_fixed_nullable : step->read_fixed)(r, tree, *step->hf, step->role);
     else if (!step->inner)
         (is_nullable ? step->read_nullable : step->read)(r, tree, *step->hf, step->role);
     else if (step->is_array)

@@ -14,8 +14,10 @@ typedef struct {
     kafka_versions plain, tagged, nullable;
     uint32_t tag;
     bool is_array;
-    kafka_element read, read_nullable; /* NULL for a struct */
-    const struct kafka_program *inner; /* NULL unless it is a struct */
+    kafka_element read, read_nullable;             /* NULL for a struct */
+    kafka_versions flexible;                       /* its own "flexibleVersions" */
+    kafka_element read_fixed, read_fixed_nullable; /* for the other versions; NULL if it has no such key */
+    const struct kafka_program *inner;             /* NULL unless it is a struct */
     const int *hf, *hf_element;
     kafka_role role;
 } kafka_step;
