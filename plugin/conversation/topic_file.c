@@ -101,20 +101,26 @@ static const char *
 read_line(topic_file *file, char *line)
 {
     const char *words[MAX_WORDS];
-    unsigned count = split_words(line, words);
+    const char *label_end = line + strcspn(line, ":=");
+    const char *comma = line + strcspn(line, ",;");
+    bool has_empty_cell = *comma && comma[1 + strspn(comma + 1, " \"")] == *comma;
+    unsigned count = split_words(line, words), ids = 0;
 
     /* "Topic: NAME  TopicId: ID ..." or "Topic: NAME  Partition: 0 ...", possibly after the prefix of a log */
     for (unsigned i = 0; i + 3 < count; i++)
         if (strcmp(words[i], "Topic") == 0)
             return strcmp(words[i + 2], "TopicId") == 0 ? add_topic(file, words[i + 3], words[i + 1]) : NULL;
-    if (count == 2 && (resembles_id(words[0]) || resembles_id(words[1]))) {
-        bool is_name_first = id_likelihood(words[1]) > id_likelihood(words[0]);
-        return add_topic(file, words[is_name_first], words[!is_name_first]);
-    }
     for (unsigned i = 0; i < count; i++)
-        if (id_likelihood(words[i]) > 1)
-            return "expected one topic ID and one name";
-    return NULL;
+        ids += id_likelihood(words[i]) > 1;
+    if (count >= 2 && !(has_empty_cell && words[0] < comma && comma < words[1])) {
+        bool is_name_first = id_likelihood(words[1]) > id_likelihood(words[0]);
+        const char *id = words[is_name_first], *name = words[!is_name_first];
+        /* With further columns, the ID's neighbor may be a label or a row's number, and the name may come later. */
+        bool is_clear = ids == 1 && id_likelihood(id) > 1 && label_end > words[1] && name[strspn(name, G_CSET_DIGITS)];
+        if (count == 2 ? resembles_id(id) || resembles_id(name) : is_clear)
+            return add_topic(file, id, name);
+    }
+    return ids > 0 ? "expected one topic ID and one name in the first two columns" : NULL;
 }
 
 char *

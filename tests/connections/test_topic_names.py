@@ -28,6 +28,9 @@ DESCRIBED = ''.join(describe(name, f'TopicId: {text}\t') for name, text in zip(N
 FILES = {
     'describe': DESCRIBED.encode(),
     'powershell': ('Defaulted container "kafka"\n' + DESCRIBED).expandtabs().replace('\n', '\r\n').encode('utf-16'),
+    'more columns': ''.join(
+        f'{text},{name},12,team: a\n{name}\t{text}\tprod\n' for name, text in zip(NAMES, TEXTS, strict=True)
+    ).encode(),
     'pairs': f"""{TEXTS[0]} {NAMES[0]}
         id,name
         "{uuid.UUID(bytes=IDS[1])}","{NAMES[1]}"
@@ -77,8 +80,14 @@ def test_capture_takes_precedence(tmp_path):
     assert dissect(tmp_path, FILES['describe'], before=[metadata_v12]) == (['real', *NAMES[1:]], [])
 
 
+def test_no_name_is_guessed_among_several_columns(tmp_path):
+    lines = f'1,{TEXTS[0]},a\nid={TEXTS[1]} name=b\n{TEXTS[2]},{TEXTS[3]}\tc,d\n{TEXTS[4]},,prod'
+    names, (error,) = dissect(tmp_path, lines.encode())
+    assert not any(names) and 'in the first two columns. In all, 4 lines' in error
+
+
 def test_invalid_lines_cost_no_others(tmp_path):
-    lines = f'{TEXTS[0]} a\r\n{TEXTS[1][:-1]} b\r\n{TEXTS[0]} c\n{TEXTS[2]} d e\n{TEXTS[3]} f\x1b\n{TEXTS[4]} g'
+    lines = f'{TEXTS[0]} a\r\n{TEXTS[1][:-1]} b\r\n{TEXTS[0]} c\nd e {TEXTS[2]}\n{TEXTS[3]} f\x1b\n{TEXTS[4]} g'
     assert dissect(tmp_path, lines.encode()) == (
         ['a', '', '', '', 'g', ''],
         ['Line 2: invalid topic ID. In all, 4 lines were skipped.'],
