@@ -46,8 +46,9 @@ def script(path, text):
     return str(path)
 
 
-def test_a_checkout_adds_its_plugin_to_the_chosen_tshark():
-    output = run(LAUNCHER, 'tshark', 'WIRESHARK_PLUGIN_DIR', KAFKASHARK_TSHARK='printenv').stdout
+def test_a_checkout_adds_its_plugin_to_the_chosen_tshark(tmp_path):
+    tshark = script(tmp_path / 'tshark', 'printenv WIRESHARK_PLUGIN_DIR')
+    output = run(LAUNCHER, 'tshark', '-v', KAFKASHARK_TSHARK=tshark).stdout
     assert output.endswith('/plugins\n')
 
 
@@ -74,7 +75,7 @@ def test_an_installation_runs_the_chosen_tshark(tmp_path, variables, expected):
     programs = {name: script(tmp_path / 'bin' / name, f'echo {name}') for name in ('tshark', *variables)}
     chosen = {'KAFKASHARK_TSHARK': '', 'KAFKASHARK_BUILD': str(tmp_path)} | {name: programs[name] for name in variables}
     launcher = shutil.copy(LAUNCHER, tmp_path / 'bin')
-    assert run(launcher, 'tshark', PYTHONPATH=str(ROOT / 'python'), **chosen).stdout == f'{expected}\n'
+    assert run(launcher, 'tshark', '-v', PYTHONPATH=str(ROOT / 'python'), **chosen).stdout == f'{expected}\n'
 
 
 @pytest.mark.parametrize('tshark', ['tshark', kafkatest.TSHARK], ids=['system', 'checkout'])

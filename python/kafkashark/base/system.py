@@ -37,7 +37,7 @@ PLUGIN_FILE = 'kafkashark.dll' if IS_WINDOWS else 'kafkashark.so'
 GET_WIRESHARK = (
     'Install Wireshark with TShark, from https://www.wireshark.org'
     if IS_WINDOWS or IS_MACOS
-    else "On Debian and Ubuntu: apt install tshark. Kafkashark's platform wheel also has it"
+    else 'On Debian and Ubuntu: apt install tshark'
 )
 # A process may often open 1024 files on Linux, and 256 on macOS. A command line on Windows has 32,767 characters.
 MAX_FILE_ARGUMENTS = 500 if IS_LINUX else 100

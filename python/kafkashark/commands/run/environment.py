@@ -53,10 +53,9 @@ def plain_path(path: Path, link: Path) -> Path:
 def find_library(folder: Path) -> Path:
     """A library that the system cannot load would keep the program from starting, so a shell tries it first."""
     if not (found := installed(LIBRARY)):
-        remedy = (
-            'Run scripts/build' if installation.IS_CHECKOUT else 'The .deb, the tarball and the platform wheel have it'
+        raise Unsupported(
+            f'the library that records is not installed. {wireshark.not_built() or installation.BUILD_IN_CLONE}'
         )
-        raise Unsupported(f'the library that records is not installed. {remedy}')
     library = plain_path(found, folder / LIBRARY)
     with contextlib.suppress(FileNotFoundError):
         trial = subprocess.run(['/bin/sh', '-c', ':'], env={'LD_PRELOAD': str(library)}, capture_output=True)
