@@ -181,9 +181,10 @@ def converted(stream: Stream, head: bytes) -> Iterator[IO[bytes]]:
         process.wait()
         errors.seek(0)
         complaint = errors.read().decode(errors='replace').replace(f'"{path}"', '"-"').replace('editcap: ', '')
+        hint = f'. {file_kinds.EXPLAIN}' * (head[0] == 0)  # as a message's size and its API key begin
         # Wireshark also opens files that hold no packets, such as JSON and images.
         if "can't be written as" in complaint or "isn't a capture file" in complaint:
-            raise CaptureError(file_kinds.refusal(head) or f'{NO_CAPTURE} in a format that Wireshark knows')
+            raise CaptureError(file_kinds.refusal(head) or f'{NO_CAPTURE} in a format that Wireshark knows{hint}')
         if process.returncode or 'The file "-"' in complaint:  # editcap succeeds even if it cannot read to the end
             message = TRUNCATED if 'cut short' in complaint else wireshark.error_message(complaint)
             raise CaptureError(file_kinds.refusal(head) or message)

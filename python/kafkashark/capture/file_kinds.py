@@ -29,6 +29,7 @@ OLD_HEADER_SIZES = (20, 24)  # of a packet in the pcap files of Nokia and Red Ha
 
 HOW_TO_CAPTURE = 'Capture with tcpdump -w FILE'
 UNPACK = 'Unpack it first'
+EXPLAIN = 'kafkashark explain reads the bytes of a single message'
 TCPDUMP_TEXT = 'the text output of tcpdump, which lacks the packets'
 PLAIN_TEXT = f'text. {HOW_TO_CAPTURE}'
 BINARY_KINDS = {
@@ -45,13 +46,15 @@ BINARY_KINDS = {
     rb'\x89PNG|\xff\xd8\xff|GIF8': 'an image',
     rb'\x7fELF': 'a program or a core dump',
     rb'\0{8}.{8}\x02|\0{4}.{4}\0.{7}\x02': 'probably a Kafka log segment. kafkashark log turns it into a capture',
+    # A request's header with a client ID, perhaps after its size; or a response's size and a small correlation ID.
+    rb'(\0...)?\0.\0[\0-\x1f].{4}\0[^\0][ -~]|(?!\0{4})\0[\0-\x0f]..\0\0': f'probably a Kafka message. {EXPLAIN}',
     # PowerShell's > decodes a program's output as text, and writes it as UTF-16.
     rb'\xff\xfe(.{8}\x02\0\0\0\x04\0|\r\0\n\0\r\0\n\0.{0,20}M\0<\0\+\0)': (
         f'a capture that a redirection has damaged by writing it as UTF-16 text. {HOW_TO_CAPTURE}, not with >'
     ),
 }
 TEXT_KINDS = {
-    r'^(CLIENT_RANDOM|\w+_TRAFFIC_SECRET\w*) [0-9a-fA-F]{64} ': 'a TLS key log. Pass it with --keys',
+    r'^[ \t]*(CLIENT_RANDOM|\w+_TRAFFIC_SECRET\w*) [0-9a-fA-F]{64} ': 'a TLS key log. Pass it with --keys',
     r'^tcpdump: |\d\d:\d\d:\d\d\.\d+ .*(IP6? \S+ > |IP6? \(|ethertype )': f'{TCPDUMP_TEXT}. {HOW_TO_CAPTURE}',
     r'\A\+-{9}\+-{15}\+': 'K12 text, which is only read if it has Ethernet frames',
     r'\Aversion https://git-lfs': 'a Git LFS pointer. Fetch the file with git lfs pull',
