@@ -26,3 +26,17 @@ cpu_count()
 {
     nproc 2>/dev/null || getconf _NPROCESSORS_ONLN
 }
+
+# If this folder is on PATH, its tshark and test must not stand in for the system's programs.
+remove_scripts_from_path()
+{
+    local folder folders
+
+    PATH=:$PATH:
+    IFS=: read -ra folders <<<"$PATH"
+    for folder in "${folders[@]}"; do
+        [[ ! $folder -ef $top/scripts ]] || PATH=${PATH/":$folder:"/:}
+    done
+    PATH=${PATH#:}
+    PATH=${PATH%:}
+}
