@@ -42,7 +42,12 @@ def test_every_role_changes_no_statistic(monkeypatch, kind):
 
 @pytest.mark.parametrize(
     'options',
-    [['-2', '-P', '-Okafka', '-Y_ws.expert'], ['-zexpert'], ['-q', '-zkafka,tree', '-zkafka,srt', '-zkafka,messages']],
+    [
+        ['-2', '-P', '-Okafka', '-Y_ws.expert'],
+        ['-zexpert'],
+        ['-q', '-zkafka,tree', '-zkafka,srt', '-zkafka,messages'],
+        ['-q', '-zkafka,list'],
+    ],
     ids=' '.join,
 )
 def test_every_role_changes_no_output_of_tshark(all_captures, options):

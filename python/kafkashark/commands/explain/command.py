@@ -30,7 +30,7 @@ from .text import Text
 
 Write = Callable[[str], object]
 
-USAGE = '[NAME [VERSION] | error CODE | FILE...]'
+USAGE = '[NAME | FILE...]'
 DESCRIPTION = """Show the bytes of Kafka messages, and each field with its name, type, value, offset and size.
 Without an argument, list the APIs and structures. For one of their names, show the smallest legal sample and the
 schema, by default in the newest version. For the name of an error, or `error CODE`, show what it means and whether

@@ -39,7 +39,7 @@ def create_parser() -> argparse.ArgumentParser:
         usage='%(prog)s -o FILE [OPTION]... -- COMMAND...',
         description=DESCRIPTION,
         epilog=EPILOG,
-        formatter_class=argparse.RawDescriptionHelpFormatter,
+        formatter_class=options.HelpFormatter,
         allow_abbrev=False,
     )
     add = parser.add_argument

@@ -1,0 +1,70 @@
+"""kafkashark explain: the other message of an exchange, and the pages of causes.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import re
+
+import pytest
+
+import planted
+from kafkashark.commands.explain.capture import MARGIN
+from kafkatraffic import Traffic
+
+LATE = MARGIN + 108  # the frame of the Fetch response
+
+
+@pytest.fixture(scope='module')
+def capture(tmp_path_factory):
+    """Frame 4 has two requests, which 5 and 6 answer. Frame 7 is a long poll, and the last request has no response."""
+    net, path = Traffic(), tmp_path_factory.mktemp('pairs') / 'pairs.pcap'
+    client = net.connect('shop')
+    client.send(True, client.request_bytes('Metadata', 4) + client.request_bytes('AlterConfigs', 2, **planted.ALTER))
+    client.answer().answer(**planted.REJECTED).ask('Fetch', 11, MaxWaitMs=5000)
+    for _ in range(MARGIN + 100):
+        client.control(True)
+    client.answer().ask('Heartbeat', 2).close(by_client=False)
+    net.write(path)
+    return path
+
+
+def titles(output):
+    return re.findall(r'^(\w+) v\d+, ', output, re.M)
+
+
+@pytest.mark.parametrize(
+    ('frame', 'expected'),
+    [
+        (4, ['response in frame 5, response time 1.000 ms', 'response in frame 6, response time 2.000 ms']),
+        (6, ['request in frame 4, response time 2.000 ms']),
+        (7, [f'response in frame {LATE}, response time {LATE - 7}.000 ms']),
+        (LATE + 1, ['no response; the broker closed the connection after 1.0 ms']),
+    ],
+)
+def test_a_message_names_the_other_frame(kafkashark, capture, frame, expected):
+    output = kafkashark('explain', capture, '--frame', frame)[0]
+    assert re.findall('^Client shop, (.*)', output, re.M) == expected
+    assert kafkashark('explain', '-', '--frame', frame, stdin=capture.read_bytes())[0] == output
+
+
+def test_reading_further_repeats_no_message(kafkashark, capture):
+    assert titles(kafkashark('explain', capture, '--frame=6-7')[0]) == ['AlterConfigsResponse', 'FetchRequest']
+
+
+def test_a_pair_has_only_its_own_request_and_no_secret(kafkashark, capture):
+    output = kafkashark('explain', capture, '--frame=6', '--pair')[0]
+    assert titles(output) == ['AlterConfigsRequest', 'AlterConfigsResponse']
+    assert not planted.has_secret(output.encode())
+
+
+def test_a_pair_may_span_two_files(kafkashark, capture, split, tmp_path):
+    files = split(capture, tmp_path, 2)
+    output = kafkashark('explain', *files, '--frame=7', '--pair')[0]
+    assert titles(output) == ['FetchRequest', 'FetchResponse'] and f'request in frame 7 of {files[0]},' in output
+
+
+def test_a_cause_has_a_page_with_its_advice(kafkashark):
+    page = kafkashark('explain', 'stuck_offset')[0]
+    assert '--reset-offsets' in page and 'kafka.finding == "stuck_offset"' in page
+    assert re.search('^stuck_offset +Consumer', kafkashark('explain', 'causes')[0], re.M)
+    assert 'Did you mean the cause stuck_offset?' in kafkashark('explain', 'stuck_ofset', status=2)[1]

@@ -1,0 +1,81 @@
+"""The package's functions: empty results, keywords and types.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import datetime
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+import kafkashark as k
+import kafkatest
+from kafkatraffic import Traffic
+
+DEMO = Path(kafkatest.ROOT, 'pcaps/demo.pcap')
+SELECTING = ['messages', 'records', 'clients', 'story', 'findings']
+pytestmark = [pytest.mark.usefixtures('tshark_with_plugin'), pytest.mark.filterwarnings('error::UserWarning')]
+
+
+def test_a_healthy_capture_has_no_errors_and_no_warning():
+    assert list(k.exchanges(DEMO, api='Produce', errors=True)) == []
+    with pytest.warns(UserWarning, match="these topics: 'codecs'"):
+        assert list(k.exchanges(DEMO, topic='codex', errors=True)) == []
+
+
+@pytest.mark.parametrize('name', SELECTING)
+def test_no_match_may_be_allowed(name):
+    with pytest.raises(k.NoMatch) as raised:
+        list(getattr(k, name)(DEMO, topic='orders'))
+    assert isinstance(raised.value, k.Error) and raised.value.status == 1
+    assert list(getattr(k, name)(DEMO, topic='orders', allow_empty=True)) == []
+
+
+@pytest.mark.parametrize('name', SELECTING)
+def test_allow_empty_hides_no_failure(name, tmp_path):
+    net = Traffic()
+    net.connect(port=22).send(False, b'SSH-2.0-server\r\n')
+    net.write(tmp_path / 'ssh.pcap')
+    (tmp_path / 'damaged.pcap').write_bytes(DEMO.read_bytes() + b'\xff' * 100)
+    for file in 'missing.pcap', 'ssh.pcap', 'damaged.pcap':
+        with pytest.raises(k.Error) as raised:
+            list(getattr(k, name)(tmp_path / file, topic='orders', allow_empty=True))
+        assert type(raised.value) is k.Error
+
+
+@pytest.mark.parametrize('name', ['clients', 'story'])
+def test_one_unknown_name_does_not_empty_the_result_of_another(name):
+    with pytest.raises(k.Error, match='no topic .orders'):
+        list(getattr(k, name)(DEMO, topic=['codecs', 'orders'], allow_empty=True))
+
+
+@pytest.mark.parametrize('name', ['exchanges', *SELECTING])
+def test_a_wrong_keyword_names_the_function(name):
+    with pytest.raises(TypeError, match=rf"^{name}\(\) got an unexpected keyword argument 'topics'"):
+        getattr(k, name)(DEMO, topics='orders')
+
+
+def test_ranges_and_times_are_pythons():
+    assert [one['offset'] for one in k.records(DEMO, partition=0, offset=[0, range(5, 7), '38-'])] == [0, 5, 6, 38, 39]
+    found = k.exchanges(DEMO, from_=1e-5, until=datetime.time(12, 0, 44))
+    assert [one['request_frame'] for one in found] == [4]
+
+
+def test_a_type_checker_finds_the_mistakes_of_a_user(kafkashark, tmp_path):
+    lines = [
+        'import kafkashark as k',
+        'names: list[str] = [error["error"] for row in k.exchanges("a", topic="b") for error in row["errors"]]',
+        'k.records("a", offset=range(3), allow_empty=True)',
+        'k.records("a", filter="b")',
+        'next(k.exchanges("a"))["frame"]',
+        'k.exchange',
+    ]
+    (tmp_path / 'script.py').write_text('\n'.join(lines))
+    done = subprocess.run(
+        [sys.executable, '-m', 'mypy', '--strict', 'script.py'], cwd=tmp_path, capture_output=True, text=True
+    )
+    assert [line.split(': ')[0] for line in done.stdout.splitlines() if ': error:' in line] == [
+        f'script.py:{number}' for number in (4, 5, 6)
+    ]
