@@ -24,6 +24,7 @@
 typedef struct {
     kafka_topic_sink add;
     unsigned topics;
+    bool has_late_names; /* its heading puts them after the second column */
 } topic_file;
 
 /* Kafka prints IDs in URL-safe base64, librdkafka in standard base64, and tshark -T fields as UUIDs. */
@@ -96,6 +97,19 @@ split_words(char *line, const char **words)
     return count;
 }
 
+/* The first column whose title says that it has the names, or 0. */
+static unsigned
+column_of_names(const char *const *words, unsigned count)
+{
+    static const char *const titles[] = { "name", "topic", "topic_name", "topicname" };
+
+    for (unsigned column = 0; column < count; column++)
+        for (unsigned i = 0; i < G_N_ELEMENTS(titles); i++)
+            if (g_ascii_strcasecmp(words[column], titles[i]) == 0)
+                return column;
+    return 0;
+}
+
 /* Returns NULL, or what is wrong. */
 static const char *
 read_line(topic_file *file, char *line)
@@ -112,12 +126,14 @@ read_line(topic_file *file, char *line)
             return strcmp(words[i + 2], "TopicId") == 0 ? add_topic(file, words[i + 3], words[i + 1]) : NULL;
     for (unsigned i = 0; i < count; i++)
         ids += id_likelihood(words[i]) > 1;
+    if (ids == 0 && file->topics == 0 && count > 2)
+        file->has_late_names = column_of_names(words, count) >= 2;
     if (count >= 2 && !(has_empty_cell && words[0] < comma && comma < words[1])) {
         bool is_name_first = id_likelihood(words[1]) > id_likelihood(words[0]);
         const char *id = words[is_name_first], *name = words[!is_name_first];
         /* With further columns, the ID's neighbor may be a label or a row's number, and the name may come later. */
         bool is_clear = ids == 1 && id_likelihood(id) > 1 && label_end > words[1] && name[strspn(name, G_CSET_DIGITS)];
-        if (count == 2 ? resembles_id(id) || resembles_id(name) : is_clear)
+        if (count == 2 ? resembles_id(id) || resembles_id(name) : is_clear && !file->has_late_names)
             return add_topic(file, id, name);
     }
     return ids > 0 ? "expected one topic ID and one name in the first two columns" : NULL;
@@ -126,7 +142,7 @@ read_line(topic_file *file, char *line)
 char *
 kafka_read_topic_file(const char *path, kafka_topic_sink add)
 {
-    topic_file file = { add, 0 };
+    topic_file file = { .add = add };
     char *error, *text = kafka_read_text_file(path, MAX_FILE_SIZE, &error);
     unsigned number = 1, invalid = 0;
 

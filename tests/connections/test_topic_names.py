@@ -86,6 +86,11 @@ def test_no_name_is_guessed_among_several_columns(tmp_path):
     assert not any(names) and 'in the first two columns. In all, 4 lines' in error
 
 
+def test_a_heading_keeps_another_column_from_being_taken_for_the_names(tmp_path):
+    names, (error,) = dissect(tmp_path, f'ID,Cluster,Name\n{TEXTS[0]},prod,orders'.encode())
+    assert not any(names) and 'in the first two columns' in error
+
+
 def test_invalid_lines_cost_no_others(tmp_path):
     lines = f'{TEXTS[0]} a\r\n{TEXTS[1][:-1]} b\r\n{TEXTS[0]} c\nd e {TEXTS[2]}\n{TEXTS[3]} f\x1b\n{TEXTS[4]} g'
     assert dissect(tmp_path, lines.encode()) == (
