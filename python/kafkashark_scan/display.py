@@ -1,18 +1,16 @@
-"""The progress bars and the summary of a scan or a report, on standard error.
+"""The progress bars of a scan or a report, on standard error.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import contextlib
-import os
-import sys
 import threading
 from collections.abc import Iterator
 from typing import Any
 
 import tqdm
 
-from kafkashark.base import program, terminal
+from kafkashark.base import terminal
 
 
 @contextlib.contextmanager
@@ -32,8 +30,3 @@ def bar(is_quiet: bool, **settings: Any) -> Iterator[Any]:
         finally:
             done.set()
             thread.join(1)  # Ctrl-C within tqdm may leave its lock held
-
-
-def summarize(text: str) -> None:
-    width = os.get_terminal_size(sys.stderr.fileno()).columns if terminal.is_terminal(sys.stderr) else None
-    print(*terminal.wrapped(f'{program.name}: {text}', width, '  '), sep='\n', file=sys.stderr, flush=True)

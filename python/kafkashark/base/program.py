@@ -14,7 +14,7 @@ from typing import NoReturn
 
 from kafkashark.library import NO_MATCH
 
-from . import system
+from . import system, terminal
 
 FAILED, INVALID, INCOMPLETE = 1, 2, 3
 BROKEN_PIPE = 141  # as a shell reports SIGPIPE
@@ -60,7 +60,8 @@ def warn(message: str) -> None:
 def remark(message: str) -> None:
     """Tell a person something that is no reason to warn a script."""
     if not is_function:
-        warn(message)
+        width = os.get_terminal_size(sys.stderr.fileno()).columns if terminal.is_terminal(sys.stderr) else None
+        print(*terminal.wrapped(f'{name}: {message}', width, '  '), sep='\n', file=sys.stderr, flush=True)
 
 
 def counted(count: int, noun: str) -> str:

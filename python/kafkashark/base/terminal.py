@@ -23,6 +23,7 @@ COLOURS = {b'error': b'\x1b[1;31m', b'warning': b'\x1b[1;33m', b'note': b'\x1b[1
 HEADING = re.compile(rb'(\S[^[]*)\[(error|warning|note)\](.*)')
 # The label of a problem, or of the clients that have stopped, at the top of the page
 LABEL = re.compile(rb'(ERROR|WARNING|Stopped:)( .*)')
+NOT_SPACE = re.compile('[^ ]')
 COLOR_MODES = 'auto', 'always', 'never'
 
 color_mode = 'auto'  # the value of --color
@@ -66,14 +67,22 @@ def shortened(text: str, columns: int) -> str:
 
 def wrapped(text: str, columns: int | None, indent: str = '') -> Iterator[str]:
     """Break a line at spaces, or within a word that is wider than a line. Further lines begin with `indent`."""
-    start = ''
-    while columns and (line := head(text, max(columns - len(start), 2))) != text:
-        line = text[: len(line) + 1].rpartition(' ')[0].rstrip(' ') or line
+    start, at = '', 0
+    while columns:
+        room = max(columns - len(start), 2)
+        line = head(text[at : at + 4 * room], room)  # combining characters take no room
+        if at + len(line) == len(text):
+            break
+        line = text[at : at + len(line) + 1].rpartition(' ')[0].rstrip(' ') or line
         yield start + line
-        start, text = indent, text[len(line) :].lstrip(' ')
-        if not text:
+        if not (following := NOT_SPACE.search(text, at + len(line))):
             return
-    yield start + text
+        start, at = indent, following.start()
+    yield start + text[at:]
+
+
+def styled(text: str, style: bytes = BOLD) -> str:
+    return f'{style.decode()}{text}{RESET.decode()}' if has_colours() else text
 
 
 def inform_plugin() -> None:

@@ -15,7 +15,7 @@ from kafkashark.concealing.message_secrets import Json
 STATISTIC = '-zkafka,clients,libraries'  # its names are escaped, and their secrets concealed
 TITLES = ['Library', 'Version', 'Clients', 'Client IDs']
 MAX_NAMES = 3
-UNKNOWN = '(not told)'
+UNKNOWN = '(unknown)'
 
 
 def client_ids(clients: list[Json]) -> list[str]:
@@ -41,7 +41,7 @@ def summarize(software: str, clients: list[Json]) -> Json:
 
 
 def count(clients: list[Json]) -> list[Json]:
-    """Return a line for each library and version, and last one for the clients that have not told theirs."""
+    """Return a line for each library and version, and last one for the clients that have not reported theirs."""
     users = defaultdict(list)
     for client in clients:
         for software in client['software'] or ['']:
@@ -56,9 +56,9 @@ def some(names: list[str]) -> str:
 def remarks(libraries: list[Json], clients: list[Json]) -> Iterator[str]:
     rejected = sum(bool(client['removed_versions']) for client in clients)
     yield f'{counted(len(clients), "client")} in all; {rejected:,} sent API versions that the newest Kafka rejects.'
-    if untold := sum(not client['software'] for client in clients):
+    if unknown := sum(not client['software'] for client in clients):
         yield (
-            f'{counted(untold, "client")} did not tell the library. Only ApiVersions v3 and later name it, '
+            f'{counted(unknown, "client")} did not report a library. Only ApiVersions v3 and later name it, '
             'at the start of a connection, which the capture must show.'
         )
     if shared := sum(len(client['software']) > 1 for client in clients):
