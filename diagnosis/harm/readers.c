@@ -128,10 +128,9 @@ on_end(const kafka_event *event)
 {
     const kafka_request *request =
         event->connection->closed.frame == 0 ? kafka_unanswered_request(event->connection) : NULL;
-    int16_t api = request ? request->exchange->api_key : KAFKA_ABSENT;
     const char *group = request ? kafka_keep_string(kafka_parties_of(request->exchange)->group_id) : NULL;
 
-    if (group && request->member && (api == KAFKA_API_JOIN_GROUP || api == KAFKA_API_SYNC_GROUP))
+    if (group && request->member && kafka_waits_for_group(request->exchange))
         kafka_book_rejoining(event->connection, request, kafka_account_of_group(event->connection, group));
 }
 

@@ -12,6 +12,7 @@
 #include "cluster/brokers.h"
 #include "cluster/topic_proofs.h"
 #include "conversation/topic_ids.h"
+#include "session_topics.h"
 #include "time_range.h"
 #include "types/labels.h"
 
@@ -251,6 +252,19 @@ kafka_match_exchange(kafka_match *so_far, wmem_allocator_t *pool, const kafka_me
     kafka_match result = compare(pool, message, NULL, so_far->kinds | match_time(kafka_timestamp_of(began)), true);
     *so_far = (kafka_match){ result.kinds, so_far->has_unnamed || result.has_unnamed };
     kafka_selection.selected += has_all(result.kinds);
+}
+
+void
+kafka_match_session(kafka_match *so_far, const kafka_connection *connection, const kafka_exchange *exchange)
+{
+    kafka_error_subject topic;
+
+    if (has_all(so_far->kinds) || !has_all(so_far->kinds | BIT(KAFKA_BY_TOPIC)))
+        return;
+    for (unsigned next = 0; kafka_next_session_topic(connection, exchange, &next, &topic);) {
+        so_far->kinds |= match_topic(KAFKA_BY_TOPIC, topic.topic, topic.topic_id, NOTE_MATCHED);
+        so_far->has_unnamed |= !topic.topic;
+    }
 }
 
 bool

@@ -62,6 +62,10 @@ typedef struct {
 /** Compares the request or the response of an exchange, whose time is `began`. Either message may match a kind. */
 void kafka_match_exchange(kafka_match *so_far, wmem_allocator_t *pool, const kafka_message_summary *message,
                           kafka_moment began);
+
+/** For a Fetch that has failed as a whole: also compares the topics that are only in its session. */
+void kafka_match_session(kafka_match *so_far, const kafka_connection *connection, const kafka_exchange *exchange);
+
 bool kafka_is_selected(kafka_match so_far);
 
 /** Is an error in a selected exchange about a selected topic, and not about another group than the selected ones? */

@@ -7,6 +7,7 @@
 #include "session_topics.h"
 
 #include "cluster/connections.h"
+#include "messages.h"
 #include "places.h"
 #include "types/ascii.h"
 #include "types/text.h"
@@ -239,6 +240,25 @@ kafka_end_session_topics(kafka_dissection *m)
                                                                                        : NULL;
     if (one && kafka_wants_hidden(m->tree, topic_name_field()))
         show_topics(one, m);
+}
+
+bool
+kafka_next_session_topic(const kafka_connection *connection, const kafka_exchange *exchange, unsigned *next,
+                         kafka_error_subject *topic)
+{
+    const session *one =
+        exchange && exchange->api_key == KAFKA_API_FETCH ? g_hash_table_lookup(sessions, &connection->id) : NULL;
+
+    while (one && *next < one->topics->len) {
+        const session_topic *known = one->topics->pdata[(*next)++];
+        if (is_in_session(known, exchange->number)) {
+            *topic = (kafka_error_subject){ .topic = known->name ? known->name : kafka_topic_name(known->id),
+                                            .topic_id = known->name ? NULL : known->id,
+                                            .partition = KAFKA_ABSENT };
+            return true;
+        }
+    }
+    return false;
 }
 
 static void

@@ -12,6 +12,13 @@
 /** With the complete summary: applies a request to its session, and adds the topics as hidden items and to Info. */
 void kafka_end_session_topics(kafka_dissection *m);
 
+/**
+ * Iterates over the topics in the session of a Fetch, as far as the capture has shown them. `*next` is 0 at first.
+ * `topic->topic` is NULL if only the ID is known. Returns false at the end, and for any other API.
+ */
+bool kafka_next_session_topic(const kafka_connection *connection, const kafka_exchange *exchange, unsigned *next,
+                              kafka_error_subject *topic);
+
 /** Called once. */
 void kafka_register_session_topics(void);
 

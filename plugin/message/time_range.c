@@ -6,6 +6,8 @@
 
 #include "time_range.h"
 
+#include <string.h>
+
 #include <wsutil/strtoi.h>
 
 #include "state/clock.h"

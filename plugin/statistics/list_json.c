@@ -7,9 +7,13 @@
 #include "list_json.h"
 
 #include "cluster/connections.h"
+#include "conversation/apis.h"
 #include "message/selection.h"
+#include "message/session_topics.h"
+#include "message/transport_fields.h"
 #include "message_lines.h"
 #include "types/json_line.h"
+#include "types/safe_text.h"
 
 #define MAX_NAME 1000 /* bytes of a subject's name, which may be repeated for each of many errors */
 
@@ -17,10 +21,57 @@ const char *const kafka_ending_names[KAFKA_ENDINGS] = {
     "ok", "error", "unanswered", "not_due", "no_response_expected", "unknown"
 };
 
-char *
-kafka_format_settings(wmem_allocator_t *pool, const kafka_message_summary *request)
+bool
+kafka_is_decoded(const kafka_message_summary *message)
 {
-    wmem_strbuf_t *json = wmem_strbuf_new(NULL, "[");
+    if (message->is_partial || message->is_malformed || !message->exchange)
+        return false;
+    if (!message->api)
+        return message->exchange->sasl != NULL;
+    return message->is_legacy || kafka_has_version(message->api->request, message->exchange->api_version);
+}
+
+static bool
+is_foreign(const kafka_message_summary *message)
+{
+    return message->api && kafka_schema_file_of(message);
+}
+
+bool
+kafka_are_settings_known(const kafka_message_summary *request)
+{
+    return kafka_is_decoded(request) && !is_foreign(request);
+}
+
+const char *
+kafka_list_text(const kafka_message_summary *message, kafka_info *info, const kafka_reader *r, const char *title)
+{
+    kafka_line line;
+
+    kafka_begin_line(&line, title ? title : "");
+    kafka_append(&line, message->is_malformed ? " [malformed]" : "");
+    if (message->incomplete) {
+        kafka_append(&line, " [incomplete: ");
+        kafka_append(&line, kafka_incomplete_name(message->incomplete));
+        kafka_append(&line, "]");
+    } else if (!message->is_malformed && !kafka_is_decoded(message)) {
+        kafka_append(&line, message->is_partial ? " [decoded in part]" : " [not decoded]");
+    }
+    if (is_foreign(message)) /* a field without a role may be a secret */
+        kafka_begin_summary(&info->fields, true);
+    info->omits_client = info->omits_error_message = true;
+
+    const char *text = message->is_malformed ? kafka_line_text(&line) : kafka_info_text(info, message, r, &line);
+    text += strspn(text, ", ");
+
+    const char *concealed = kafka_conceal_secrets(r->pinfo->pool, text);
+    return concealed ? concealed : wmem_strdup(r->pinfo->pool, text);
+}
+
+void
+kafka_print_settings(wmem_allocator_t *pool, const kafka_message_summary *request)
+{
+    wmem_strbuf_t *json = NULL;
     const kafka_field *name = NULL;
 
     for (const kafka_field *field = request->fields; field; field = field->next) {
@@ -28,13 +79,17 @@ kafka_format_settings(wmem_allocator_t *pool, const kafka_message_summary *reque
             name = field;
         if (field->role != KAFKA_CONFIG_VALUE)
             continue;
+        if (!json)
+            json = wmem_strbuf_new(NULL, "{\"settings\":[");
         kafka_add_json(json, NULL, "{");
         kafka_add_json_text(json, "name", kafka_span_text(pool, kafka_span_of(request, name)));
         kafka_add_json_text(json, "value", kafka_span_text(pool, kafka_span_of(request, field)));
         wmem_strbuf_append_c(json, '}');
     }
-    wmem_strbuf_append_c(json, ']');
-    return wmem_strbuf_finalize(json);
+    if (json) {
+        wmem_strbuf_append_c(json, ']');
+        kafka_print_json_line(json);
+    }
 }
 
 static void
@@ -56,18 +111,47 @@ begin_error(wmem_strbuf_t *json, wmem_allocator_t *pool, const kafka_message_sum
     kafka_add_json_text(json, "error", name ? name : wmem_strdup_printf(pool, "%d", error->code));
     kafka_add_json_text(json, "message",
                         error->message ? kafka_span_text(pool, kafka_span_of(response, error->message)) : NULL);
+    kafka_add_json_flag(json, "routine",
+                        !response->is_legacy && kafka_expert_of_error(error->code) == KAFKA_ROUTINE_ERROR);
     kafka_add_json(json, "subjects", "[");
+}
+
+/* At least one, which may name nothing. An error of a whole Fetch also applies to the other topics of its session. */
+static wmem_array_t *
+subjects_of(wmem_allocator_t *pool, const kafka_message_summary *response, const kafka_error_row *error)
+{
+    const kafka_connection *connection = kafka_connection_of(response->conversation);
+    wmem_array_t *subjects = wmem_array_new(pool, sizeof(kafka_error_subject));
+    kafka_error_subject other = { .partition = KAFKA_ABSENT };
+
+    if (error->subject_count > 0)
+        wmem_array_append(subjects, error->subjects, error->subject_count);
+    if (error->entry == 0) {
+        wmem_map_t *listed = wmem_map_new(pool, wmem_str_hash, g_str_equal);
+        for (unsigned i = 0; i < error->subject_count; i++)
+            if (error->subjects[i].topic)
+                wmem_map_insert(listed, error->subjects[i].topic, NULL);
+        for (unsigned next = 0; kafka_next_session_topic(connection, response->exchange, &next, &other);) {
+            if (!other.topic)
+                other.topic = kafka_topic_label(pool, &(kafka_topic_row){ .id = other.topic_id }, MAX_NAME);
+            if (!wmem_map_contains(listed, other.topic))
+                wmem_array_append_one(subjects, other);
+        }
+    }
+    if (wmem_array_get_count(subjects) == 0)
+        wmem_array_append_one(subjects, other);
+    return subjects;
 }
 
 bool
 kafka_add_list_error(wmem_strbuf_t *json, wmem_allocator_t *pool, const kafka_message_summary *response,
                      const kafka_error_row *error, bool is_narrowed)
 {
-    static const kafka_error_subject none = { .partition = KAFKA_ABSENT };
+    wmem_array_t *subjects = subjects_of(pool, response, error);
     unsigned added = 0;
 
-    for (unsigned i = 0; i < MAX(error->subject_count, 1); i++) {
-        const kafka_error_subject *subject = i < error->subject_count ? &error->subjects[i] : &none;
+    for (unsigned i = 0; i < wmem_array_get_count(subjects); i++) {
+        const kafka_error_subject *subject = wmem_array_index(subjects, i);
         if (is_narrowed && !kafka_select_subject(subject))
             continue;
         if (added++ == 0)

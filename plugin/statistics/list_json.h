@@ -7,7 +7,7 @@
 #ifndef KAFKA_STATISTICS_LIST_JSON_H
 #define KAFKA_STATISTICS_LIST_JSON_H
 
-#include "summary/message_summary.h"
+#include "message/info_column.h"
 
 /** How an exchange has ended. */
 typedef enum {
@@ -29,17 +29,24 @@ typedef struct {
     const kafka_api *api;           /* NULL: unknown */
     kafka_moment began;             /* the last segment of the request, or of a response without one */
     char *request;                  /* its text; NULL: it was not captured */
-    char *settings;                 /* see kafka_format_settings() */
     int32_t correlation_id;
     int32_t wait_ms; /* see kafka_allowed_wait() */
     bool is_legacy;
+    bool are_settings_known;
 } kafka_list_row;
 
-/**
- * The names and values of the settings in a request, as a JSON array for wmem_free(NULL). With them, a program can
- * conceal a password that an error message quotes.
- */
-char *kafka_format_settings(wmem_allocator_t *pool, const kafka_message_summary *request);
+/** Were all fields of the message read? */
+bool kafka_is_decoded(const kafka_message_summary *message);
+
+/** Does kafka_print_settings() find every setting that the request may have? */
+bool kafka_are_settings_known(const kafka_message_summary *request);
+
+/** The text of the Info column in packet scope, without secrets and without what has a member of its own. */
+const char *kafka_list_text(const kafka_message_summary *message, kafka_info *info, const kafka_reader *r,
+                            const char *title);
+
+/** Prints a line with the settings in a request, if any, so that a program can conceal them in error messages. */
+void kafka_print_settings(wmem_allocator_t *pool, const kafka_message_summary *request);
 
 /** Adds an error code to an open array. Returns false, and adds nothing, if `is_narrowed` leaves it no subject. */
 bool kafka_add_list_error(wmem_strbuf_t *json, wmem_allocator_t *pool, const kafka_message_summary *response,

@@ -6,24 +6,30 @@
 
 #include "statistics.h"
 
+#include <epan/dissectors/packet-tcp.h>
+
 #include "cluster/connections.h"
-#include "conversation/apis.h"
+#include "conversation/connection_table.h"
 #include "list_json.h"
 #include "message/selection.h"
 #include "message/tap.h"
+#include "message/transport_fields.h"
 #include "message_lines.h"
 #include "types/json_line.h"
-#include "types/safe_text.h"
+#include "wireshark/listeners.h"
 #include "wireshark/output.h"
 
 #define GRACE        (500 * KAFKA_MILLISECOND) /* after its wait, until a response is due; the default of kafka.slow_ms */
 #define UNKNOWN_WAIT (30 * KAFKA_SECOND)       /* the default of request.timeout.ms */
+#define LINGER       KAFKA_MINUTE              /* after the first FIN, until no response is expected any more */
 
 /* The requests of a connection that wait for their responses. A broker handles them one by one. */
 typedef struct {
     GQueue requests;
     int64_t busy_until;     /* when the broker can begin with the oldest one */
     uint32_t last_answered; /* the number of the newest request that has a response */
+    GList in_closing;       /* `data` is NULL unless it is in that queue */
+    int64_t closed_at;
 } backlog;
 
 typedef struct {
@@ -39,13 +45,23 @@ static kafka_table backlogs =
     KAFKA_TABLE_OF(backlog, "connections", .lifetime = KAFKA_LASTING, .has_owners = true, .conclude = end_backlog);
 static GQueue waiting;          /* request, the oldest first */
 static GHashTable *by_exchange; /* kafka_exchange -> request */
+static GQueue closing;          /* backlog of each connection that one side has closed, the oldest first */
 static bool keeps_only_errors;
 static struct {
     int64_t all;
     int64_t selected[KAFKA_ENDINGS];
-    int64_t unnamed;   /* left out, with a topic whose name is unknown */
-    int64_t forwarded; /* Envelopes whose forwarded errors were left out */
+    int64_t unnamed;          /* left out, with a topic whose name is unknown */
+    int64_t forwarded;        /* Envelopes whose forwarded errors were left out */
+    int64_t undecoded;        /* responses that may have errors for their clients */
+    uint32_t first_undecoded; /* frame */
 } counts;
+
+/* Is it a response whose request has been ended without it? */
+static bool
+is_late(const kafka_list_row *row)
+{
+    return !row->request && row->exchange && row->exchange->request_frame != 0;
+}
 
 /* Counts an exchange. Returns its line if it is to be printed, and otherwise NULL. */
 static wmem_strbuf_t *
@@ -54,8 +70,8 @@ begin_line(const request *asked, kafka_ending ending, bool has_any_error)
     bool is_wanted = !keeps_only_errors || ending == KAFKA_ENDS_WITH_ERROR || ending == KAFKA_ENDS_UNANSWERED;
     bool is_selected = kafka_is_selected(asked->match);
 
-    counts.all++;
-    counts.selected[ending] += is_selected;
+    counts.all += !is_late(&asked->row);
+    counts.selected[ending] += is_selected && !is_late(&asked->row);
     counts.unnamed += !is_selected && asked->match.has_unnamed && (is_wanted || has_any_error);
     return is_selected && is_wanted ? kafka_begin_list_line(&asked->row, ending) : NULL;
 }
@@ -75,7 +91,6 @@ end_exchange(request *asked, wmem_strbuf_t *line)
         kafka_release_exchange(asked->row.exchange);
     }
     g_free(asked->row.request);
-    wmem_free(NULL, asked->row.settings);
     g_free(asked);
 }
 
@@ -95,30 +110,58 @@ has_gap(const request *asked)
     return MAX(broker->faults.missing.last_frame, broker->faults.undecrypted.last_frame) >= asked->row.began.frame;
 }
 
+/* When the broker should be done with the oldest request of a connection. */
+static int64_t
+end_of_wait(const request *asked)
+{
+    int64_t wait = asked->row.wait_ms < 0 ? UNKNOWN_WAIT : asked->row.wait_ms * KAFKA_MILLISECOND;
+
+    return MAX(asked->backlog->busy_until, asked->row.began.ns) + wait;
+}
+
+static int64_t
+end_of(const kafka_connection *connection)
+{
+    return connection->closed_by ? connection->closed.ns : kafka_now.ns;
+}
+
+static bool
+is_overdue(const request *oldest)
+{
+    return end_of(oldest->row.connection) > end_of_wait(oldest) + GRACE;
+}
+
+static const char *
+reason_for(const request *asked, bool is_skipped)
+{
+    const kafka_connection *connection = asked->row.connection;
+
+    if (has_gap(asked) || is_skipped)
+        return has_gap(asked) ? "packets_missing" : "skipped";
+    if (connection->from_broker->segments == 0)
+        return "no_packets_from_broker";
+    if (connection->closed_by)
+        return connection->closed_by == KAFKA_BROKER ? "broker_closed" : "client_closed";
+    return "no_more_packets";
+}
+
 /* Takes the oldest request of its connection. */
 static void
 end_unanswered(request *asked)
 {
     const kafka_list_row *row = &asked->row;
-    const kafka_connection *connection = row->connection;
     bool is_skipped = row->exchange->number < asked->backlog->last_answered && !is_token(asked);
-    int64_t end = connection->closed_by ? connection->closed.ns : kafka_now.ns;
+    bool is_due = is_skipped || row->connection->closed_by == KAFKA_BROKER || is_overdue(asked);
 
     if (!is_skipped)
-        asked->backlog->busy_until = MAX(asked->backlog->busy_until, row->began.ns) +
-                                     (row->wait_ms < 0 ? UNKNOWN_WAIT : row->wait_ms * KAFKA_MILLISECOND);
+        asked->backlog->busy_until = end_of_wait(asked);
+    if (is_due)
+        kafka_match_session(&asked->match, row->connection, row->exchange);
 
-    bool is_due = is_skipped || connection->closed_by == KAFKA_BROKER || end > asked->backlog->busy_until + GRACE;
     wmem_strbuf_t *line = begin_line(asked, is_due ? KAFKA_ENDS_UNANSWERED : KAFKA_ENDS_NOT_DUE, false);
     if (line) {
-        kafka_add_json_text(line, "reason",
-                            has_gap(asked) || connection->from_broker->segments == 0 ? "packets_missing"
-                            : is_skipped                                             ? "skipped"
-                            : connection->closed_by == KAFKA_BROKER                  ? "broker_closed"
-                            : connection->closed_by == KAFKA_CLIENT                  ? "client_closed"
-                                                                                     : "no_more_packets");
-        if (!is_skipped)
-            kafka_add_milliseconds(line, "waited_ms", end - row->began.ns);
+        kafka_add_json_text(line, "reason", reason_for(asked, is_skipped));
+        kafka_add_milliseconds(line, "waited_ms", end_of(row->connection) - row->began.ns);
     }
     end_exchange(asked, line);
 }
@@ -126,8 +169,35 @@ end_unanswered(request *asked)
 static void
 end_backlog(void *entry)
 {
-    for (GQueue *requests = &((backlog *)entry)->requests; requests->head;)
-        end_unanswered(g_queue_peek_head(requests));
+    backlog *ending = entry;
+
+    while (ending->requests.head)
+        end_unanswered(g_queue_peek_head(&ending->requests));
+    if (g_steal_pointer(&ending->in_closing.data))
+        g_queue_unlink(&closing, &ending->in_closing);
+}
+
+/*
+ * A broker that hangs never closes its side, so the connection does not end. A request that its client gives up is an
+ * error, even if a response follows. The whole list waits for that response, to show its time.
+ */
+static tap_packet_status
+add_segment(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tcp, tap_flags_t flags _U_)
+{
+    const kafka_direction *side = ((const tcp_info_t *)tcp)->th_flags & TH_FIN ? kafka_find_direction(pinfo) : NULL;
+    backlog *closed = side ? kafka_table_find(&backlogs, (kafka_key){ .first = &side->connection->owner }) : NULL;
+
+    if (closed && closed->requests.head && side->connection->closed_by && !closed->in_closing.data) {
+        closed->closed_at = kafka_now.ns;
+        closed->in_closing.data = closed;
+        g_queue_push_tail_link(&closing, &closed->in_closing);
+        while (keeps_only_errors && side->connection->closed_by == KAFKA_CLIENT && closed->requests.head &&
+               is_overdue(g_queue_peek_head(&closed->requests)))
+            end_unanswered(g_queue_peek_head(&closed->requests));
+    }
+    while (closing.head && ((backlog *)closing.head->data)->closed_at + LINGER < kafka_now.ns)
+        end_backlog(g_queue_peek_head(&closing));
+    return TAP_PACKET_DONT_REDRAW;
 }
 
 /*
@@ -149,43 +219,6 @@ end_skipped(const request *answered)
 }
 
 /* --------------------------------------------------------------------------------------------------------- messages */
-
-static bool
-is_decoded(const kafka_message_summary *message)
-{
-    if (message->is_partial || message->is_malformed || !message->exchange)
-        return false;
-    if (!message->api)
-        return message->exchange->sasl != NULL;
-    return message->is_legacy || kafka_has_version(message->api->request, message->exchange->api_version);
-}
-
-static bool
-is_foreign(const kafka_message_summary *message)
-{
-    return message->api && kafka_schema_file_of(message);
-}
-
-/* The text of the Info column, without what has a member of its own. */
-static const char *
-describe(const kafka_message_summary *message, kafka_info *info, const kafka_reader *r, const char *title)
-{
-    kafka_line line;
-
-    kafka_begin_line(&line, title ? title : "");
-    kafka_append(&line, message->is_malformed ? " [malformed]" : "");
-    if (message->incomplete || (!message->is_malformed && !is_decoded(message)))
-        kafka_append(&line, message->incomplete || message->is_partial ? " [incomplete]" : " [not decoded]");
-    if (is_foreign(message)) /* a field without a role may be a secret */
-        kafka_begin_summary(&info->fields, true);
-    info->omits_client = info->omits_error_message = true;
-
-    const char *text = message->is_malformed ? kafka_line_text(&line) : kafka_info_text(info, message, r, &line);
-    text += strspn(text, ", ");
-
-    const char *concealed = kafka_conceal_secrets(r->pinfo->pool, text);
-    return concealed ? concealed : wmem_strdup(r->pinfo->pool, text);
-}
 
 static request *
 begin_exchange(const kafka_message_summary *message)
@@ -215,8 +248,8 @@ add_request(request *asked, wmem_allocator_t *pool, const kafka_message_summary 
         end_exchange(asked, begin_line(asked, exchange ? KAFKA_ENDS_NO_RESPONSE_EXPECTED : KAFKA_ENDS_UNKNOWN, false));
         return;
     }
-    if (is_decoded(message) && !is_foreign(message))
-        asked->row.settings = kafka_format_settings(pool, message);
+    kafka_print_settings(pool, message);
+    asked->row.are_settings_known = kafka_are_settings_known(message);
     asked->backlog = kafka_table_get(&backlogs, (kafka_key){ .first = &asked->row.connection->owner });
     asked->in_backlog.data = asked->in_capture.data = asked;
     g_queue_push_tail_link(&asked->backlog->requests, &asked->in_backlog);
@@ -248,24 +281,37 @@ format_errors(const request *asked, wmem_allocator_t *pool, const kafka_message_
 
 /* Returns the open line of the exchange, or NULL. */
 static wmem_strbuf_t *
-add_response(const request *asked, const packet_info *pinfo, const kafka_message_summary *message)
+add_response(request *asked, const packet_info *pinfo, const kafka_message_summary *message)
 {
+    const kafka_connection *connection = asked->row.connection;
+    kafka_moment began = asked->row.began, ended = message->last_segment;
+    bool is_after_close = connection->closed_by == KAFKA_CLIENT && connection->closed.frame < ended.frame;
+
     if (asked->backlog) {
         end_skipped(asked);
-        asked->backlog->busy_until = /* a broker reads nothing from a throttled client (KIP-219) */
-            message->last_segment.ns +
-            CLAMP(kafka_number_in(message, KAFKA_THROTTLE_TIME, 0), 0, INT32_MAX) * KAFKA_MILLISECOND;
+        /* A broker reads nothing from a throttled client (KIP-219). A late response does not excuse the next one. */
+        int64_t throttle = CLAMP(kafka_number_in(message, KAFKA_THROTTLE_TIME, 0), 0, INT32_MAX) * KAFKA_MILLISECOND;
+        asked->backlog->busy_until = throttle > 0 ? ended.ns + throttle : MIN(ended.ns, end_of_wait(asked));
     }
+    if (message->errors && message->errors->entry == 0)
+        kafka_match_session(&asked->match, connection, message->exchange);
 
     const char *errors = message->errors ? format_errors(asked, pinfo->pool, message) : NULL;
-    kafka_ending ending = errors ? KAFKA_ENDS_WITH_ERROR : is_decoded(message) ? KAFKA_ENDS_OK : KAFKA_ENDS_UNKNOWN;
+    kafka_ending ending = errors                      ? KAFKA_ENDS_WITH_ERROR
+                          : kafka_is_decoded(message) ? KAFKA_ENDS_OK
+                                                      : KAFKA_ENDS_UNKNOWN;
     wmem_strbuf_t *line = begin_line(asked, ending, message->errors != NULL);
+    if (ending == KAFKA_ENDS_UNKNOWN && !is_after_close && kafka_is_selected(asked->match) && counts.undecoded++ == 0)
+        counts.first_undecoded = ended.frame;
     if (!line)
         return NULL;
 
-    kafka_moment began = asked->row.began, ended = message->last_segment;
     kafka_add_json_number(line, "response_frame", ended.frame);
-    if (!asked->row.request && message->exchange && message->exchange->request_frame != 0)
+    if (message->incomplete)
+        kafka_add_json_text(line, "incomplete", kafka_incomplete_name(message->incomplete));
+    if (is_after_close)
+        kafka_add_json_flag(line, "after_close", true);
+    if (is_late(&asked->row))
         kafka_add_json_text(line, "reason", "late");
     if (asked->row.request && !kafka_clock_steps_between(began.frame, ended.frame))
         kafka_add_milliseconds(line, "response_ms", ended.ns - began.ns);
@@ -273,7 +319,7 @@ add_response(const request *asked, const packet_info *pinfo, const kafka_message
         kafka_add_milliseconds(line, "queue_ms", message->times[KAFKA_QUEUE_TIME]);
     if (errors) {
         kafka_add_json(line, "errors", errors);
-        kafka_add_json(line, "settings", asked->row.settings ? asked->row.settings : "null");
+        kafka_add_json_flag(line, "settings_known", asked->row.are_settings_known);
     }
     return line;
 }
@@ -287,14 +333,14 @@ add_message(const kafka_message_summary *message, kafka_info *info, const kafka_
         asked = begin_exchange(message);
     kafka_match_exchange(&asked->match, r->pinfo->pool, message, asked->row.began);
     if (message->is_request) {
-        asked->row.request = g_strdup(describe(message, info, r, title));
+        asked->row.request = g_strdup(kafka_list_text(message, info, r, title));
         add_request(asked, r->pinfo->pool, message);
         return;
     }
 
     wmem_strbuf_t *line = add_response(asked, r->pinfo, message);
     if (line)
-        kafka_add_json_text(line, "response", describe(message, info, r, NULL));
+        kafka_add_json_text(line, "response", kafka_list_text(message, info, r, NULL));
     end_exchange(asked, line);
 }
 
@@ -306,6 +352,8 @@ end_waiting(void)
 {
     while (waiting.head)
         end_unanswered(g_queue_peek_head(&waiting));
+    while (closing.head)
+        end_backlog(g_queue_peek_head(&closing));
 }
 
 static void
@@ -319,6 +367,8 @@ print_counts(void *data _U_)
     kafka_add_json_number(line, "exchanges", counts.all);
     kafka_add_json_number(line, "unnamed", counts.unnamed);
     kafka_add_json_number(line, "forwarded", counts.forwarded);
+    kafka_add_json_number(line, "undecoded", counts.undecoded);
+    kafka_add_json_number(line, "first_undecoded", counts.first_undecoded);
     kafka_add_json(line, "selected", "{");
     for (unsigned ending = 0; ending < KAFKA_ENDINGS; ending++)
         kafka_add_json_number(line, kafka_ending_names[ending], counts.selected[ending]);
@@ -335,5 +385,6 @@ kafka_start_list_lines(const char *argument, const char *rest)
     by_exchange = g_hash_table_new(NULL, NULL);
     kafka_list_message = add_message;
     kafka_listen(argument, "", "kafka", &counts, TL_REQUIRES_NOTHING, NULL, print_counts);
+    kafka_listen_to_tcp(&closing, NULL, add_segment);
     register_cleanup_routine(end_waiting);
 }

@@ -80,6 +80,8 @@ add_field(wmem_strbuf_t *json, const kafka_wire_row *row)
         return;
     kafka_add_json_text(json, "field", field->abbrev);
     kafka_add_json_text_if_any(json, "description", field->blurb);
+    if (field->type == FT_FRAMENUM)
+        kafka_add_json_flag(json, "frame_link", true);
 }
 
 typedef struct {

@@ -38,4 +38,6 @@ class Exchange(TypedDict):
     response: str | None
     outcome: Literal['ok', 'error', 'unanswered', 'not_due', 'no_response_expected', 'unknown']
     unpaired: str | None
+    after_close: bool
+    routine: bool
     errors: list[ExchangeError]

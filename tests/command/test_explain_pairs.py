@@ -9,7 +9,7 @@ import pytest
 
 import planted
 from kafkashark.commands.explain.capture import MARGIN
-from kafkatraffic import Traffic
+from kafkatraffic import Traffic, batch
 
 LATE = MARGIN + 108  # the frame of the Fetch response
 
@@ -61,6 +61,31 @@ def test_a_pair_may_span_two_files(kafkashark, capture, split, tmp_path):
     files = split(capture, tmp_path, 2)
     output = kafkashark('explain', *files, '--frame=7', '--pair')[0]
     assert titles(output) == ['FetchRequest', 'FetchResponse'] and f'request in frame 7 of {files[0]},' in output
+
+
+def test_a_response_may_end_long_after_it_has_begun(kafkashark, tmp_path):
+    net = Traffic()
+    client = net.connect().ask('Fetch', 11)
+    response = client.response_bytes()
+    client.send(False, response[:-1])
+    for _ in range(MARGIN):
+        client.control(True)
+    client.send(False, response[-1:])
+    net.write(tmp_path / 'slow.pcap')
+    assert f'response in frame {len(net.frames)},' in kafkashark('explain', tmp_path / 'slow.pcap', '--frame=4')[0]
+
+
+def test_a_link_to_a_frame_names_its_file(kafkashark, split, tmp_path):
+    net = Traffic()
+    net.connect().heartbeat().heartbeat().produce(batch()).fetch(0, Records=batch()).control(True)
+    net.write(tmp_path / 'linked.pcap')
+    files = split(tmp_path / 'linked.pcap', tmp_path, 2)
+    assert f'Produced in: 2 of {files[1]} ' in kafkashark('explain', *files, '--frame=5')[0]
+
+
+def test_a_name_of_both_a_cause_and_an_error_shows_both(kafkashark):
+    page = kafkashark('explain', 'message_too_large')[0]
+    assert 'kafka.finding == "message_too_large"' in page and 'kafka.error == 10' in page
 
 
 def test_a_cause_has_a_page_with_its_advice(kafkashark):

@@ -57,6 +57,11 @@ def test_a_wrong_keyword_names_the_function(name):
         getattr(k, name)(DEMO, topics='orders')
 
 
+def test_allow_empty_does_not_hide_a_mistyped_api():
+    with pytest.raises(k.Error, match="these APIs: 'Produce'"):
+        list(k.messages(DEMO, api='Prodcue', allow_empty=True))
+
+
 def test_ranges_and_times_are_pythons():
     assert [one['offset'] for one in k.records(DEMO, partition=0, offset=[0, range(5, 7), '38-'])] == [0, 5, 6, 38, 39]
     found = k.exchanges(DEMO, from_=1e-5, until=datetime.time(12, 0, 44))

@@ -14,7 +14,7 @@ import kafkatest
 import planted
 from kafkashark import Exchange
 from kafkashark.base.terminal import columns_of
-from kafkatraffic import Traffic, batch
+from kafkatraffic import ACK, FIN, Traffic, batch
 from terminals import on_terminal
 from waiting import running, wait_until
 
@@ -124,6 +124,59 @@ def test_a_missing_response_is_an_error_only_if_it_was_due(kafkashark, listed, s
     assert 'not listed: 6 requests' in kafkashark('list', path, '--errors')[1]
 
 
+def test_a_client_that_gives_up_is_an_error_even_if_the_broker_answers_later(listed, saved):
+    net = Traffic()
+    client = net.connect().ask('Produce', 7, Acks=1).ask('Produce', 7, Acks=1)
+    net.pause(3000)
+    client.control(True, FIN | ACK)
+    net.pause(17000)
+    client.answer()
+    assert [(row['request_frame'], row['outcome']) for row in listed(saved(net), '--errors')] == [
+        (4, 'unanswered'),
+        (5, 'unanswered'),
+    ]
+    assert [(row['outcome'], row['after_close']) for row in listed(saved(net))] == [('ok', True), ('unanswered', False)]
+
+
+def test_the_requests_to_a_hung_broker_do_not_wait_for_the_end_of_the_capture(listed, saved):
+    net = Traffic()
+    client = net.connect('hung').ask('Metadata', 4)
+    net.pause(30000)
+    client.control(True, FIN | ACK)
+    for name in 'soon', 'later':
+        net.connect(name).heartbeat(error=25)
+        net.pause(61000)
+    assert [row['client_id'] for row in listed(saved(net), '--errors')] == ['hung', 'soon', 'later']
+    assert [row['client_id'] for row in listed(saved(net))] == ['soon', 'hung', 'later']
+
+
+def test_a_failed_fetch_counts_for_the_topics_of_its_session(listed, saved):
+    net = Traffic()
+    client = net.connect().fetch(0, request={'SessionEpoch': 0})
+    client.ask('Fetch', 11, SessionId=5, SessionEpoch=1).answer(ErrorCode=71)
+    client.ask('Fetch', 11, SessionId=5, SessionEpoch=2).close(by_client=False)
+    rows = listed(saved(net), '--errors', '--topic=orders')
+    assert [(row['outcome'], row['routine']) for row in rows] == [('error', True), ('unanswered', False)]
+    assert errors_in(rows) == [('INVALID_FETCH_SESSION_EPOCH', 'orders', None, None, None)]
+
+
+def test_errors_of_users_keep_their_names(kafkashark, saved):
+    net = Traffic()
+    results = [{'User': 'ann', 'ErrorCode': 91, 'ErrorMessage': 'Unknown'}, {'User': 'bob', 'ErrorCode': 92}]
+    net.connect().ask('DescribeUserScramCredentials', 0).answer(Results=results)
+    expected = 'RESOURCE_NOT_FOUND user=ann; DUPLICATE_RESOURCE user=bob; RESOURCE_NOT_FOUND: Unknown'
+    assert expected in kafkashark('list', saved(net))[0]
+
+
+def test_a_password_of_an_earlier_request_is_concealed(kafkashark, saved):
+    net = Traffic()
+    net.connect('first').ask('AlterConfigs', 2, **planted.ALTER).answer()
+    net.connect('second').ask('IncrementalAlterConfigs', 0).answer(**planted.REJECTED)
+    output, remarks = kafkashark('list', saved(net), '--errors', '--client=second')
+    assert 'key store with *' in output and '--secrets shows it' in remarks
+    assert not planted.has_secret(kafkashark('explain', saved(net), '--frame=10', '--pair')[0].encode())
+
+
 def test_a_gap_in_the_capture_is_not_blamed_on_the_broker(listed, saved):
     net = Traffic()
     client = net.connect().heartbeat().heartbeat()
@@ -185,10 +238,12 @@ def test_no_kafka_and_a_mistyped_api_are_failures(kafkashark, saved):
     assert 'Did you mean Produce?' in kafkashark('list', DEMO, '--api=Prodcue', status=2)[1]
 
 
-def test_frames_are_those_of_their_files(listed, split, tmp_path):
+def test_frames_are_those_of_their_files(kafkashark, listed, split, tmp_path):
     first, second = map(str, split(DEMO, tmp_path, 2))
     count = len(kafkatest.tshark('-r', first).splitlines())
     rows = listed(first, second)
+    shown = on_terminal([*kafkashark.program, 'list', first, second], 80, **kafkashark.environment)
+    assert f'In{second}:' in ''.join(shown.split())
     assert [(row['response_file'], row['response_frame']) for row in (rows[0], rows[-1])] == [
         (first, 6),
         (second, 28 - count),
@@ -238,4 +293,4 @@ def test_a_terminal_gets_every_error_whole(kafkashark, saved, columns):
 
 
 def test_color_alone_does_not_take_the_file(kafkashark):
-    assert '\x1b[1;31mCOORDINATOR_LOAD_IN_PROGRESS\x1b[0m' in kafkashark('list', '--color', DEMO)[0]
+    assert '\x1b[1;36mCOORDINATOR_LOAD_IN_PROGRESS [routine]\x1b[0m' in kafkashark('list', '--color', DEMO)[0]

@@ -8,6 +8,7 @@ import json
 import pytest
 
 import kafkarecords
+import kafkatest
 import planted
 from kafkatraffic import Traffic, batch
 
@@ -57,7 +58,33 @@ def test_messages_events_and_records_take_the_same_range(kafkashark, hourly):
 def test_a_wrong_range_is_explained(kafkashark, hourly):
     assert '22:14:20 to' in kafkashark('messages', hourly, '--until=21:00', status=1)[1]
     assert 'later than' in kafkashark('list', hourly, '--from=5', '--until=4', status=2)[1]
+    assert 'later than' in kafkashark('list', hourly, '--from=23:05', '--until=23:03', status=2)[1]
     assert 'neither seconds' in kafkashark('list', hourly, '--from=25:00', status=2)[1]
+
+
+def test_a_time_that_was_copied_from_a_line_includes_that_line(kafkashark):
+    words = f'{kafkatest.ROOT}/pcaps/demo.pcap', '--from=12:00:44.244', '--until=12:00:44.244'
+    assert values(kafkashark('list', '--json', *words), 'api') == ['Produce']
+
+
+def test_a_time_of_day_is_in_doubt_in_a_long_capture(kafkashark, tmp_path):
+    net = Traffic()
+    client = net.connect().heartbeat()
+    net.pause(23 * 3_600_000)
+    client.heartbeat()
+    net.write(tmp_path / 'day.pcap')
+    assert 'add its date' in kafkashark('list', tmp_path / 'day.pcap', '--from=11:00')[1]
+
+
+def test_a_group_has_the_records_from_before_the_name_of_their_topic(kafkashark, tmp_path):
+    net, topic = Traffic(), {'TopicId': bytes(range(16))}
+    client = net.connect()
+    for offset in 0, 1:
+        client.ask('Fetch', 13, Topics=[topic | {'Partitions': [{'FetchOffset': offset}]}])
+        client.answer(Responses=[topic | {'Partitions': [{'Records': batch(offset=offset)}]}])
+        client.ask('Metadata', 12).answer(Topics=[topic | {'Name': 'orders'}]).join(1).commit(offset + 1)
+    net.write(tmp_path / 'late.pcap')
+    assert values(kafkashark('records', tmp_path / 'late.pcap', '--group=billing'), 'offset') == [0, 1]
 
 
 def test_a_secret_of_a_request_before_the_range_stays_concealed(kafkashark, tmp_path):

@@ -112,7 +112,8 @@ def main():
 
     usage = ''.join(subprocess.check_output([os.path.join(kafkatest.ROOT, 'scripts', 'kafkashark'), command, '--help'],
                                             encoding='utf-8')
-                    for command in ('diagnose', 'run', 'story', 'clients', 'explain', 'messages', 'records', 'install'))
+                    for command in ('diagnose', 'run', 'story', 'clients', 'explain', 'messages', 'records', 'install',
+                                    'list', 'completion'))
     told, explained = (set(re.findall(r'(?<![\w-])--[a-z][\w-]*', text)) for text in (usage, render('kafkashark.1')))
     report.check(told == explained, 'kafkashark has %s, its man page %s' % (sorted(told), sorted(explained)))
 

@@ -64,6 +64,8 @@ def usage_cases(tshark: str, kafkashark: str) -> Iterator[Case]:
     for command in COMMANDS:
         yield Case(f'usage-keys-{command}', [kafkashark, command, *tls])
         yield Case(f'usage-pipe-{command}', [kafkashark, command, '-'], stdin='pcaps/demo.pcap')
+    yield Case('usage-list', [kafkashark, 'list', trouble])
+    yield Case('usage-pair', [kafkashark, 'explain', trouble, '--frame=250', '--pair'])
     yield Case('usage-story-clients', [kafkashark, 'story', trouble])
     yield Case('usage-story-group', [kafkashark, 'story', trouble, 'g-trouble'])
     yield Case('usage-story-pipe', [kafkashark, 'story', '--json', '-', '127.0.0.1'], stdin='pcaps/demo.pcap')

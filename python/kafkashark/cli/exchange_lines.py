@@ -8,12 +8,13 @@ from kafkashark.tshark.runner import HEADERS_ONLY
 
 STATISTIC = 'kafka,list'
 PREFERENCES = [*HEADERS_ONLY, '-okafka.find_causes:FALSE']
-EXCHANGE, COUNTS = b'{"outcome":', b'{"type":"list"'  # how the lines begin
+EXCHANGE, SETTINGS, COUNTS = b'{"outcome":', b'{"settings":', b'{"type":"list"'  # how the lines begin
 REASONS = {
     'broker_closed': 'no response; the broker closed the connection after {}',
     'client_closed': 'no response; the client closed the connection after {}',
     'no_more_packets': 'no response in the remaining {} of the capture',
     'packets_missing': 'no response in the capture, which lacks packets from the broker',
+    'no_packets_from_broker': 'no response in {}, and no packet from the broker on this connection',
     'skipped': 'no response in the capture, although a later request has one',
     'late': 'request listed earlier, without a response',
 }

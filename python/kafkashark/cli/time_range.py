@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 from kafkashark.base.program import INVALID, Failure
 
 SECOND, DAY = 10**9, 86400
+HALF_DAY = DAY * SECOND // 2
 MAX_SECONDS = 2**32 - 1  # of the plugin's clock
 SECONDS = re.compile(r'(?=\.?\d)(?P<whole>\d{0,20})(?:\.(?P<fraction>\d*))? ?s?', re.ASCII)
 TIME = re.compile(
@@ -44,19 +45,40 @@ def bound(text: str) -> Bound:
     )
 
 
+def end_bound(text: str) -> Bound:
+    """A time that was copied from a line or from a log includes all of its millisecond."""
+    found, match = bound(text), TIME.fullmatch(text.strip())
+    return found._replace(ns=found.ns + 999_999) if match and len(match['fraction'] or '') == 3 else found
+
+
 def add_options(parser: argparse.ArgumentParser) -> None:
-    text = 'begin at 12.5 seconds into the capture, at 14:03:20 in UTC, or at 15:03+01:00'
+    text = 'begin at this time: seconds into the capture (12.5), a time in UTC (14:03:20), or with a zone (15:03+01:00)'
     parser.add_argument('--from', type=bound, metavar='TIME', help=text)
-    parser.add_argument('--until', type=bound, metavar='TIME', help='end at this time')
+    parser.add_argument('--until', type=end_bound, metavar='TIME', help='end at this time')
 
 
 def plugin_options(arguments: argparse.Namespace) -> list[str]:
     """Raises Failure for an empty range. Two times of day may lie on either side of midnight."""
     given = {name: getattr(arguments, name, None) for name in ('from', 'until')}
     first, last = given.values()
-    if first and last and first.origin == last.origin != 'midnight' and first > last:
-        raise Failure('--from is later than --until', INVALID)
+    if first and last and first.origin == last.origin and first > last:
+        is_overnight = first.origin == 'midnight' and first.ns - last.ns >= HALF_DAY
+        if not is_overnight:
+            raise Failure(
+                '--from is later than --until' + '; for the next day, add dates' * (first.origin == 'midnight'), INVALID
+            )
     return [f'-zkafka,only,{name}={one.origin}+{one.ns}' for name, one in given.items() if one]
+
+
+def doubts(options: list[str], capture: dict[str, Any]) -> list[str]:
+    """The plugin chooses the day of a time before it knows how long the capture is. `capture` is as for hint()."""
+    if (
+        capture
+        and any('=midnight+' in option for option in options)
+        and capture['end_ns'] - capture['begin_ns'] > HALF_DAY
+    ):
+        return [f'a time of day may have been taken for the wrong day, so add its date{hint(capture)}']
+    return []
 
 
 def hint(capture: dict[str, Any]) -> str:
@@ -65,4 +87,4 @@ def hint(capture: dict[str, Any]) -> str:
         datetime.datetime.fromtimestamp(capture[key] // SECOND, datetime.UTC) for key in ('begin_ns', 'end_ns')
     )
     seconds = (capture['end_ns'] - capture['begin_ns']) / SECOND
-    return f'. The traffic lasts {seconds:.3f} s, from {first:%Y-%m-%d %H:%M:%S} to {last:%H:%M:%S} UTC'
+    return f'. The traffic lasts {seconds:.3f} s, from {first:%Y-%m-%d %H:%M:%S} to {last:%Y-%m-%d %H:%M:%S} UTC'

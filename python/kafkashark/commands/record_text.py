@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import base64
+import re
 from collections.abc import Iterator
 
 from kafkashark import library
@@ -12,6 +13,7 @@ from kafkashark.base.wire_text import printable
 from kafkashark.concealing.message_secrets import Json
 
 FLAGS = {'aborted': 'aborted', 'incomplete': 'incomplete message', 'second_leg': 'copy after NAT or a proxy'}
+PLACE = re.compile(r'(?<= )\S+@\S+')
 INDENT = ' ' * 8
 
 
@@ -45,7 +47,8 @@ def words(record: Json) -> Iterator[str]:
         yield f'[in {record["file"]}]'
 
 
-def line_of(line: bytes, width: int | None) -> bytes:
+def line_of(line: bytes, width: int | None, has_colors: bool) -> bytes:
     """On a terminal, a long record continues on indented lines."""
     text = printable(' '.join(words(library.decode(line, library.marked, parse_float=library.marked))))
-    return ''.join(f'{part}\n' for part in terminal.wrapped(text, width, INDENT)).encode()
+    text = ''.join(f'{part}\n' for part in terminal.wrapped(text, width, INDENT))
+    return (PLACE.sub(lambda place: terminal.styled(place[0]), text, count=1) if has_colors else text).encode()

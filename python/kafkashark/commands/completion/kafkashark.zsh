@@ -67,6 +67,7 @@ _shtab_kafkashark_clients_options=(
   "*--topic[only the rows of a topic]:topic:"
   "*--group[only the rows of a group ID]:group:"
   "*--broker[only the rows of a broker\: HOST, HOST\:PORT or a node ID]:broker:"
+  "--color[use colors\: always, never, or auto (on a terminal, the default)]:WHEN:(auto always never)"
   "*:a capture, archive, folder, hex dump, or - for a pipe:_files"
 )
 
@@ -214,7 +215,7 @@ _shtab_kafkashark_list_options=(
   "*--group[only the exchanges of a group ID]:group:"
   "*--broker[only the exchanges of a broker\: HOST, HOST\:PORT or a node ID]:broker:"
   "*--api[only the exchanges of an API, by name or key]:api:_kafkashark_apis"
-  "--from[begin at 12.5 seconds into the capture, at 14\:03\:20 in UTC, or at 15\:03\+01\:00]:TIME:"
+  "--from[begin at this time\: seconds into the capture (12.5), a time in UTC (14\:03\:20), or with a zone (15\:03\+01\:00)]:TIME:"
   "--until[end at this time]:TIME:"
   "--json[print a JSON line for each exchange]"
   "--secrets[show client IDs and brokers\' error messages even if they have passwords]"
@@ -248,7 +249,7 @@ _shtab_kafkashark_messages_options=(
   "*--group[only the messages of a group ID]:group:"
   "*--broker[only the messages of a broker\: HOST, HOST\:PORT or a node ID]:broker:"
   "*--api[only the messages of an API, by name or key]:api:_kafkashark_apis"
-  "--from[begin at 12.5 seconds into the capture, at 14\:03\:20 in UTC, or at 15\:03\+01\:00]:TIME:"
+  "--from[begin at this time\: seconds into the capture (12.5), a time in UTC (14\:03\:20), or with a zone (15\:03\+01\:00)]:TIME:"
   "--until[end at this time]:TIME:"
   "--schemas[the schemas that kafkashark fetch-schemas has saved]:FOLDER:_files"
   "*--key-format[read keys as string, int16, int32, int64, float, double, uuid, msgpack, cbor]:FORMAT:(string int16 int32 int64 float double uuid msgpack cbor)"
@@ -276,7 +277,7 @@ _shtab_kafkashark_records_options=(
   "*--topic[only the records of a topic]:topic:"
   "*--group[only the records of a group ID]:group:"
   "*--broker[only the records of a broker\: HOST, HOST\:PORT or a node ID]:broker:"
-  "--from[begin at 12.5 seconds into the capture, at 14\:03\:20 in UTC, or at 15\:03\+01\:00]:TIME:"
+  "--from[begin at this time\: seconds into the capture (12.5), a time in UTC (14\:03\:20), or with a zone (15\:03\+01\:00)]:TIME:"
   "--until[end at this time]:TIME:"
   "--schemas[the schemas that kafkashark fetch-schemas has saved]:FOLDER:_files"
   "*--key-format[read keys as string, int16, int32, int64, float, double, uuid, msgpack, cbor]:FORMAT:(string int16 int32 int64 float double uuid msgpack cbor)"
@@ -284,8 +285,9 @@ _shtab_kafkashark_records_options=(
   "*--key[only records with this key\: its text, number, decoded JSON, or base64]:key:"
   "*--partition[only those of this partition]:N:"
   "*--offset[only those at offset 5, at 5-9 including both, or at 5- and later]:A-B:"
-  "*--direction[only produced or only fetched records]:DIRECTION:(produced fetched private stored)"
+  "*--direction[produced or fetched\; stored in a broker\'s log\; or private, in an API of a fork]:DIRECTION:(produced fetched private stored)"
   "--text[print a readable line for each record instead of JSON]"
+  "--color[use colors\: always, never, or auto (on a terminal, the default)]:WHEN:(auto always never)"
   "*:a capture, archive, folder, hex dump, or - for a pipe:_files"
 )
 
@@ -361,6 +363,7 @@ _shtab_kafkashark_story_options=(
   "*--topic[only the stories of a topic]:topic:"
   "*--group[only the stories of a group ID]:group:"
   "*--broker[only the stories of a broker\: HOST, HOST\:PORT or a node ID]:broker:"
+  "--color[use colors\: always, never, or auto (on a terminal, the default)]:WHEN:(auto always never)"
   "*:a capture, archive, folder, hex dump, or - for a pipe:_files"
 )
 

@@ -16,7 +16,7 @@ import sys
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from kafkashark.base import apis, program, saving
+from kafkashark.base import apis, program, saving, wireshark
 from kafkashark.base.program import INVALID, Failure
 from kafkashark.cli import options
 from kafkashark.concealing.message_secrets import Json
@@ -55,13 +55,10 @@ MAX_FRAME = 2_000_000_000  # tshark counts packets in 31 bits
 
 
 def frame_ranges(text: str) -> list[range]:
-    ranges = []
-    for one in text.split(','):
-        match = re.fullmatch(r' *([0-9]{1,10})(?:-([0-9]{1,10}))? *', one)
-        if not match or not 1 <= int(match[1]) <= int(match[2] or match[1]) <= MAX_FRAME:
-            raise argparse.ArgumentTypeError(f'{one!r} is not a frame number, or a range such as 54-60')
-        ranges.append(range(int(match[1]), int(match[2] or match[1]) + 1))
-    return ranges
+    with contextlib.suppress(argparse.ArgumentTypeError):
+        if all(one[0] >= 1 and one[-1] <= MAX_FRAME for one in options.number_ranges(text)):
+            return options.number_ranges(text)
+    raise argparse.ArgumentTypeError(f'{text!r} is not a frame number, or a range such as 54-60')
 
 
 def subject(word: str) -> str:
@@ -137,8 +134,11 @@ def chosen_causes(arguments: argparse.Namespace) -> list[Json]:
         return [cause for cause in map(causes.find, rest or causes.all_causes()) if cause]
     if rest or not re.fullmatch(r'[\w-]+', first) or subjects.find(first) or first.lower() in errors.WORDS:
         return []
-    cause = causes.find(first) if first.islower() or not errors.find(first) else None
-    return [cause] if cause else []
+    is_error = bool(errors.find(first))
+    with contextlib.suppress(*[wireshark.SetupError] * is_error):  # the page of an error needs no tshark
+        if (first.islower() or not is_error) and (cause := causes.find(first)):
+            return [cause]
+    return []
 
 
 def advice_for(name: str) -> str:
@@ -220,7 +220,7 @@ def explain() -> int:
         site.write(Path(arguments.site), arguments.decoding)
         return 0
     named_causes = chosen_causes(arguments) if arguments.files else []
-    named_errors = chosen_errors(arguments) if arguments.files and not named_causes else []
+    named_errors = chosen_errors(arguments) if arguments.files else []
     chosen = chosen_page(arguments) if arguments.files and not (named_causes or named_errors) else None
     if arguments.tagged and not chosen:
         raise Failure('--tagged changes a sample, and so needs the name of an API or structure', INVALID)
@@ -239,6 +239,8 @@ def explain() -> int:
             write(form.title(chosen.subject.name) + reference.page(chosen, messages, form))
         elif len(named_causes) == 1:
             write(form.title(named_causes[0]['cause']) + causes.page(named_causes[0], form))
+            for error in named_errors:  # of the same name
+                write(form.heading(error.name) + errors.page(error, form))
         elif named_causes:
             write(form.title(causes.TITLE) + causes.index(form))
         elif len(named_errors) == 1:

@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import argparse
 import json
+import re
 
 from kafkashark.base.program import INVALID, Failure
 from kafkashark.cli import exchange_lines, listing, reading
@@ -34,9 +35,11 @@ def selectors(frames: list[range]) -> list[str]:
     return [f'kafka,only,frames={one[0]}-{one[-1]}' for one in frames]
 
 
-def cite(frame: int, inputs: Inputs) -> str:
-    file, number = reading.locate(inputs, frame)
-    return f'{number} of {file}' if file else str(number)
+def locate_links(rows: list[Json], inputs: Inputs) -> None:
+    """With several files, give the rows that link to a frame its file, and its number there."""
+    for row in rows if len(inputs.names) > 1 else ():
+        if row.get('frame_link') and (number := re.search(r'(?<=: )[1-9]\d*', row['label'])):
+            row['label'] = row['label'].replace(number[0], reading.cite(inputs, int(number[0])), 1)
 
 
 def describe(line: Json, exchange: Json | None, inputs: Inputs) -> str:
@@ -44,7 +47,7 @@ def describe(line: Json, exchange: Json | None, inputs: Inputs) -> str:
     words = [f'Client {line["client_id"]}' if line['client_id'] else 'No client ID']
     other, facts = ('response', exchange or {}) if line['direction'] == 'request' else ('request', line)
     if frame := facts.get(f'{other}_frame'):
-        words.append(f'{other} in frame {cite(frame, inputs)}')
+        words.append(f'{other} in frame {reading.cite(inputs, frame)}')
     elif other == 'request':
         return 'Its request was not captured'
     elif exchange:
@@ -67,7 +70,6 @@ class Search(listing.Printing):
         narrowing = selectors(self._frames) if len(inputs.names) == 1 else []
         super().__init__(arguments, inputs, [exchange_lines.STATISTIC, *narrowing])
         self.messages: set[Key] = set()
-        self.has_all_requests = True
         self.read(self._progress, 'Looking for the other message')
 
     def add_line(self, line: bytes) -> None:
@@ -75,4 +77,3 @@ class Search(listing.Printing):
         keys = [key_in(exchange, frame) for frame in FRAMES if exchange.get(frame)]
         if any(is_chosen(key[0], self._frames, self.inputs) for key in keys):
             self.messages.update(keys)
-            self.has_all_requests &= exchange.get('settings', []) is not None

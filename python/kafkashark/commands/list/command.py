@@ -7,11 +7,12 @@ import argparse
 import json
 from collections.abc import Iterator
 
-from kafkashark.base import apis, program, schemas
+from kafkashark.base import program
 from kafkashark.base.program import Failure, counted
 from kafkashark.base.wire_text import json_line
-from kafkashark.cli import exchange_lines, listing, options, time_range
+from kafkashark.cli import exchange_lines, listing, options, reading, time_range
 from kafkashark.cli.inputs import Inputs
+from kafkashark.cli.selection import check_apis
 from kafkashark.commands import partial
 from kafkashark.concealing.message_secrets import Json
 
@@ -43,21 +44,25 @@ class Exchanges(listing.Printing):
         statistic = exchange_lines.STATISTIC + ',errors' * arguments.errors
         super().__init__(arguments, Inputs(arguments.files, arguments.kind), [statistic])
         self._arguments = arguments
-        self._table = None if arguments.json else Table()
+        self._table = None if arguments.json else Table(is_whole=bool(arguments.slowest))
         self._ranking = Ranking(arguments.slowest, bool(arguments.api)) if arguments.slowest else None
         self._counts: Json = {}
+        self._secrets = rows.Secrets()
+        self._has_masks = False
 
-    def add_line(self, line: bytes) -> None:
-        if line.startswith(exchange_lines.COUNTS):
-            self._counts = json.loads(line)
-        elif self._ranking:
-            self._ranking.add(line)
+    def add_line(self, text: bytes) -> None:
+        line = json.loads(text)
+        if text.startswith(exchange_lines.COUNTS):
+            self._counts = line
+        elif text.startswith(exchange_lines.SETTINGS):
+            self._secrets.add_settings(line)
         else:
-            self._print(json.loads(line))
+            if not self._arguments.secrets:
+                self._secrets.conceal(line)
+            (self._ranking.add if self._ranking else self._print)(line)
 
     def _print(self, line: Json) -> None:
-        if not self._arguments.secrets:
-            rows.conceal(line)
+        self._has_masks |= 'has_mask' in line
         row, table = rows.exchange_of(line, self.inputs), self._table
         output = table.line(row).encode() if table else json_line(row)
         if table and not self.printed:
@@ -68,8 +73,9 @@ class Exchanges(listing.Printing):
     def _omissions(self) -> Iterator[str]:
         """Yield what the result lacks, although it may belong there."""
         selected = self._counts['selected']
-        if self._arguments.errors and selected['unknown']:
-            yield f'errors may be missing: {counted(selected["unknown"], "exchange")} could not be decoded completely'
+        if self._arguments.errors and (count := self._counts['undecoded']):
+            first = reading.cite(self.inputs, self._counts['first_undecoded'])
+            yield f'errors may be missing from {counted(count, "partly decoded response")}, first in frame {first}'
         if self._arguments.errors and (count := self._counts['forwarded']):
             which = f'the errors of {counted(count, "request")} that brokers have forwarded to the controller'
             yield f'left out: {which}; --api Envelope lists them'
@@ -86,6 +92,12 @@ class Exchanges(listing.Printing):
         if self._ranking and self._ranking.joins:
             joins = f'{counted(self._ranking.joins, "request")} to join a group'
             yield f'not ranked: {joins}. Joins wait on purpose, and rank only if --api names them'
+        if self._arguments.errors and not self.printed:
+            yield 'failed connections and lost writes with acks=0 have no error code; `kafkashark diagnose` finds them'
+        if self._arguments.group:
+            yield 'a consumer does not name its group when it fetches; --client selects those requests too'
+        if self._has_masks:
+            yield 'in error messages, * stands for what may be a secret; --secrets shows it'
         if self._table and self._table.has_shortened:
             yield 'texts with … are cut to fit the terminal; `| less -S` shows them'
 
@@ -152,18 +164,9 @@ def create_parser() -> argparse.ArgumentParser:
     return parser
 
 
-def check_api(word: str) -> None:
-    """An empty list is a success, so a mistyped name must fail. A key needs no API that this release knows."""
-    if not word.isdigit() and not apis.find(word):
-        legacy = (schemas.messages_of(key, is_legacy=True)[0].name.lower() for key in schemas.legacy_keys())
-        if f'{word.lower()}request' not in legacy:
-            apis.require(word)
-
-
 def list_exchanges() -> int:
     arguments = options.parse(create_parser())
-    for word in arguments.api:
-        check_api(word)
+    check_apis(arguments.api)
     return Exchanges(arguments).print_all()
 
 

@@ -9,18 +9,24 @@ from kafkashark.concealing.message_secrets import Concealer, Json, concealed_nam
 from kafkashark.results import Exchange
 
 
-def conceal(line: Json) -> None:
-    """The plugin has concealed the texts of the two messages. An error message may quote a setting of its request."""
-    line['client_id'] = line['client_id'] and concealed_name(line['client_id'])
-    if 'errors' not in line:
-        return
-    texts = [{'errorMessage': error['message']} for error in line['errors']]
-    concealer = Concealer(sees_requests=line['settings'] is not None)
-    concealer.conceal({'api': line['api'], 'settings': line['settings'], 'errors': texts})
-    for error, text in zip(line['errors'], texts, strict=True):
-        error['message'] = text['errorMessage']
-        for subject in error['subjects']:
-            subject[:] = (concealed_name(one) if isinstance(one, str) else one for one in subject)
+class Secrets:
+    """The plugin conceals the texts of messages. But an error message may quote a setting of any earlier request."""
+
+    def __init__(self) -> None:
+        self._concealer = Concealer()
+
+    def add_settings(self, line: Json) -> None:
+        self._concealer.conceal(line)
+
+    def conceal(self, line: Json) -> None:
+        """Change a line in place. It gets the key `has_mask` if an error message has changed."""
+        line['client_id'] = line['client_id'] and concealed_name(line['client_id'])
+        for error in line.get('errors', ()):
+            response = {'api': line['api'], 'errorMessage': error['message']}
+            if (self._concealer if line['settings_known'] else Concealer(sees_requests=False)).conceal(response):
+                error['message'], line['has_mask'] = response['errorMessage'], True
+            for subject in error['subjects']:
+                subject[:] = (concealed_name(one) if isinstance(one, str) else one for one in subject)
 
 
 def exchange_of(line: Json, inputs: Inputs) -> Exchange:
@@ -54,6 +60,8 @@ def exchange_of(line: Json, inputs: Inputs) -> Exchange:
         'response': line.get('response'),
         'outcome': line['outcome'],
         'unpaired': exchange_lines.why_unpaired(line),
+        'after_close': 'after_close' in line,
+        'routine': 'errors' in line and all(error['routine'] for error in line['errors']),
         'errors': [
             {
                 'error': error['error'],

@@ -3,10 +3,11 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import re
 from collections.abc import Iterator
 
 from kafkashark.base import terminal
-from kafkashark.base.terminal import columns_of, shortened
+from kafkashark.base.terminal import columns_of, shortened, styled
 from kafkashark.base.wire_text import printable
 from kafkashark.cli.exchange_lines import duration
 from kafkashark.results import Exchange
@@ -16,6 +17,9 @@ MIN_TEXT = 20  # columns of a line on a terminal that is too narrow for the tabl
 ARROW, INDENT = ' → ', ' ' * 8
 MAX_PARTITIONS = 5  # of a topic, which are named one by one; more become ranges
 NOTABLE_QUEUE_MS = 10
+BOTH_TEXTS = 45  # columns below which only the request is worth showing in part
+PARTY = re.compile(r'(?:^| )((?:group|transaction|member)=[^ ,]+)')
+NOTABLE = re.compile(r'throttled|refused|[A-Z]+_[A-Z]+')  # in a response without an error code of its own
 
 
 def ranges(numbers: list[int]) -> str:
@@ -34,6 +38,13 @@ def places(partitions: dict[str, list[int]]) -> Iterator[str]:
             yield from [f'{topic}-{number}' for number in numbers] or [topic]
 
 
+def describe_unplaced(response: str, errors: list[tuple[str, str | None]]) -> list[str]:
+    """For errors without a topic or a group, the text of the response names the transaction, the user or the like."""
+    if len(errors) == 1:
+        return [': '.join(filter(None, [response, errors[0][1]]))]
+    return [response] + [': '.join(filter(None, one)) for one in errors if one[1] or one[0] not in response]
+
+
 def describe_errors(row: Exchange) -> Iterator[str]:
     """Yield each error once, with all that it applies to."""
     kinds: dict[tuple[str, str | None, str | None], dict[str, list[int]]] = {}
@@ -41,21 +52,21 @@ def describe_errors(row: Exchange) -> Iterator[str]:
         topics = kinds.setdefault((error['error'], error['group'], error['message']), {})
         if error['topic'] is not None:
             topics.setdefault(error['topic'], []).extend([] if error['partition'] is None else [error['partition']])
+    if kinds and not any(topics or group for (_, group, _), topics in kinds.items()):
+        yield from describe_unplaced(row['response'] or '', [(name, message) for name, _, message in kinds])
+        return
     for (name, group, message), topics in kinds.items():
-        words = (
-            f'error {name}' if name.lstrip('-').isdigit() else name,
-            ', '.join(places(topics)),
-            group and f'group={group}',
-        )
-        text = ' '.join(filter(None, words))
-        if len(kinds) == 1 and not (topics or group):  # the response's text names a transaction, a user or the like
-            text = row['response'] or text
-        yield printable(text + (f': {message}' if message else ''))
+        words = 'error' * name.lstrip('-').isdigit(), name, ', '.join(places(topics)), group and f'group={group}'
+        yield ' '.join(filter(None, words)) + (f': {message}' if message else '')
 
 
 def remarks(row: Exchange) -> Iterator[str]:
-    """Yield what explains a response time, or a line that seems to be there twice."""
+    """Yield what explains an error, a response time, or a line that seems to be there twice."""
     elapsed, wait, queue = row['response_ms'] or 0, row['max_wait_ms'] or 0, row['queue_ms'] or 0
+    if row['routine']:
+        yield ' [routine]'
+    if row['after_close']:
+        yield ' [after the client had closed the connection]'
     if 0 < wait <= elapsed:
         yield f' [asked to wait {wait} ms]'
     if queue >= max(NOTABLE_QUEUE_MS, elapsed / 2):
@@ -64,18 +75,34 @@ def remarks(row: Exchange) -> Iterator[str]:
         yield ' [copy after NAT or a proxy]'
 
 
-class Table:
-    """In a pipe, each exchange has one whole line. A terminal gets shortened texts, but all of each error."""
+def describe_response(row: Exchange) -> str:
+    """Leave out the group, transaction or member that the request has named."""
+    text = row['response'] or ''
+    if '=' in text and ';' not in text:  # several entries keep their names
+        named = set(PARTY.findall(row['request'] or ''))
+        text = PARTY.sub(lambda party: '' if party[1] in named else party[0], text)
+    return text.lstrip(', ') or 'ok'
 
-    def __init__(self) -> None:
-        self._width, self._has_colors = terminal.width(), terminal.has_colours()
+
+def color_of(row: Exchange) -> bytes | None:
+    if row['errors']:
+        return terminal.COLOURS[b'note' if row['routine'] else b'error']
+    return terminal.COLOURS[b'warning'] if row['outcome'] == 'unanswered' else None
+
+
+class Table:
+    """In a pipe, each exchange has one whole line. A terminal gets shortened texts, but all of each error.
+
+    With `is_whole`, for a short list, all texts continue on further lines.
+    """
+
+    def __init__(self, is_whole: bool) -> None:
+        self._width, self._is_whole = terminal.width(), is_whole
+        self._file: str | None = None
         self._is_wide = not self._width or self._width >= WIDE
         self._name_width = 24 if self._is_wide else max((self._width or 0) // 8 + 5, 10)
         self._frame_width = len('Frame')
         self.has_shortened = False
-
-    def _styled(self, text: str, style: bytes) -> str:
-        return f'{style.decode()}{text}{terminal.RESET.decode()}' if self._has_colors else text
 
     def _cell(self, name: str, kept_end: int = 0) -> str:
         if self._width and columns_of(name) > self._name_width:
@@ -92,7 +119,7 @@ class Table:
 
     def heading(self) -> str:
         columns = self._columns('Frame', 'Time (UTC)' if self._is_wide else 'Second', 'Client', 'API', 'ms')
-        return self._styled(f'{columns}Request{ARROW}response', terminal.BOLD) + '\n'
+        return styled(f'{columns}Request{ARROW}response') + '\n'
 
     def _start(self, row: Exchange) -> str:
         api = row['api'] or ('-' if row['api_key'] is None else f'key {row["api_key"]}')
@@ -105,26 +132,45 @@ class Table:
             '-' if elapsed is None else f'{elapsed:.{int(elapsed < 1000)}f}',
         )
 
-    def line(self, row: Exchange) -> str:
-        start, file = self._start(row), row['request_file'] or row['response_file']
-        asked = printable(f'[{row["unpaired"]}]' if row['request'] is None else row['request'] or '-')
-        ended = printable(row['unpaired'] or '' if row['response'] is None else row['response'] or 'ok')
-        failures = [*describe_errors(row), *[ended] * (row['outcome'] == 'unanswered')]
-        ended = '; '.join(failures) or ended
-        notes, place = ''.join(remarks(row)), printable(f' [in {file}]' if file else '')
-        color = terminal.COLOURS[b'error' if row['errors'] else b'warning']
-        if not self._width or columns_of(start + asked + ARROW + ended + notes + place) <= self._width:
-            return f'{start}{asked}{ARROW}{self._styled(ended, color) if failures else ended}{notes}{place}\n'
-
-        room = max(self._width - columns_of(start), MIN_TEXT)
-        if failures:
-            self.has_shortened |= columns_of(asked) > room
-            failures[-1] += notes + place
-            below = (one for text in failures for one in terminal.wrapped(f'→ {text}', self._width - len(INDENT), '  '))
-            return f'{start}{shortened(asked, room)}\n' + ''.join(
-                f'{INDENT}{self._styled(one, color)}\n' for one in below
-            )
+    def _cut(self, asked: str, ended: str, room: int, is_plain: bool) -> str:
         self.has_shortened = True
         room -= len(ARROW)
-        ended = shortened(ended + notes + place, max(room // 2, room - columns_of(asked)))
-        return f'{start}{shortened(asked, room - columns_of(ended))}{ARROW}{ended}\n'
+        share = max(room // 2, room - columns_of(asked))
+        is_dropped = is_plain and room < BOTH_TEXTS and columns_of(ended) > share and not NOTABLE.search(ended)
+        ended = 'ok…' if is_dropped else shortened(ended, share)
+        return f'{shortened(asked, room - columns_of(ended))}{ARROW}{ended}'
+
+    def _lines(self, row: Exchange) -> Iterator[str]:
+        start, notes = self._start(row), ''.join(remarks(row))
+        asked = printable(f'[{row["unpaired"]}]' if row['request'] is None else row['request'] or '-')
+        results = list(describe_errors(row)) or [
+            row['unpaired'] or '' if row['response'] is None else describe_response(row)
+        ]
+        results = [*map(printable, results[:-1]), printable(results[-1]) + notes]
+        ended, color = '; '.join(results), color_of(row)
+        if not self._width or columns_of(start + asked + ARROW + ended) <= self._width:
+            yield f'{start}{asked}{ARROW}{styled(ended, color) if color else ended}'
+            return
+        room = max(self._width - columns_of(start), MIN_TEXT)
+        if not (color or self._is_whole):
+            yield start + self._cut(asked, ended, room, row['outcome'] == 'ok' and not row['after_close'])
+            return
+        if self._is_whole and columns_of(asked) > room:
+            yield start.rstrip()
+            yield from (INDENT + one for one in terminal.wrapped(asked, self._width - len(INDENT), '  '))
+        else:
+            self.has_shortened |= columns_of(asked) > room
+            yield start + shortened(asked, room)
+        for text in results:
+            for one in terminal.wrapped(f'→ {text}', self._width - len(INDENT), '  '):
+                yield INDENT + (styled(one, color) if color else one)
+
+    def line(self, row: Exchange) -> str:
+        """With several files, a terminal gets the name of one above its frames, and a pipe gets it in each line."""
+        lines, file = list(self._lines(row)), row['request_file'] or row['response_file']
+        if file and not self._width:
+            lines[-1] += printable(f' [in {file}]')
+        elif file != self._file:
+            lines[:0] = terminal.wrapped(printable(f'In {file}:'), self._width)
+        self._file = file
+        return '\n'.join(lines) + '\n'
