@@ -65,6 +65,9 @@ void kafka_handoff_message_roles(void);
 /** Keeps the offsets that a response has assigned to the records of its request. First pass only. */
 void kafka_keep_assigned_offsets(kafka_dissection *m);
 
+/** The kind of expert info for an error code in a response. */
+kafka_expert kafka_expert_of_error_in(const kafka_exchange *exchange, int64_t code);
+
 /** The role callback of the reader of a message. */
 void kafka_message_on_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value);
 

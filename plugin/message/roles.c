@@ -78,8 +78,8 @@ export_values(kafka_dissection *m, const kafka_reader *r)
 }
 
 /* A follower whose offset is out of range goes on where the leader's log begins or ends: that is routine. */
-static kafka_expert
-expert_of_error(const kafka_exchange *exchange, int64_t code)
+kafka_expert
+kafka_expert_of_error_in(const kafka_exchange *exchange, int64_t code)
 {
     return code == KAFKA_CODE_OFFSET_OUT_OF_RANGE && exchange->is_of_follower ? KAFKA_ROUTINE_ERROR
                                                                               : kafka_expert_of_error(code);
@@ -92,7 +92,7 @@ mark_error_code(const kafka_dissection *m, packet_info *pinfo, const kafka_value
     int severity = kafka_observing.severity_of_error ? kafka_observing.severity_of_error(pinfo, name) : 0;
     int16_t code = kafka_as_held(&kafka_replaced_codes, (int16_t)value->number);
 
-    kafka_mark_error(value->item, pinfo, expert_of_error(m->exchange, code), severity, name,
+    kafka_mark_error(value->item, pinfo, kafka_expert_of_error_in(m->exchange, code), severity, name,
                      kafka_describe_error(code));
 }
 

@@ -63,7 +63,7 @@ typedef struct {
 void kafka_match_exchange(kafka_match *so_far, wmem_allocator_t *pool, const kafka_message_summary *message,
                           kafka_moment began);
 
-/** For a Fetch that has failed as a whole: also compares the topics that are only in its session. */
+/** For a Fetch that is overdue or has failed as a whole: also compares the topics that are only in its session. */
 void kafka_match_session(kafka_match *so_far, const kafka_connection *connection, const kafka_exchange *exchange);
 
 bool kafka_is_selected(kafka_match so_far);

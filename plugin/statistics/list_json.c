@@ -7,7 +7,9 @@
 #include "list_json.h"
 
 #include "cluster/connections.h"
+#include "cluster/error_codes.h"
 #include "conversation/apis.h"
+#include "message/context.h"
 #include "message/selection.h"
 #include "message/session_topics.h"
 #include "message/transport_fields.h"
@@ -101,6 +103,16 @@ add_name(wmem_strbuf_t *json, const char *name)
         kafka_add_json(json, NULL, "null");
 }
 
+/* A client that is newer than its broker learns so from an error, and then asks in an older version (KIP-511). */
+static bool
+is_routine(const kafka_message_summary *response, int16_t code)
+{
+    if (response->is_legacy || !response->api)
+        return false;
+    return kafka_expert_of_error_in(response->exchange, code) == KAFKA_ROUTINE_ERROR ||
+           (code == KAFKA_CODE_UNSUPPORTED_VERSION && response->api->response->fallback >= 0);
+}
+
 static void
 begin_error(wmem_strbuf_t *json, wmem_allocator_t *pool, const kafka_message_summary *response,
             const kafka_error_row *error)
@@ -111,8 +123,7 @@ begin_error(wmem_strbuf_t *json, wmem_allocator_t *pool, const kafka_message_sum
     kafka_add_json_text(json, "error", name ? name : wmem_strdup_printf(pool, "%d", error->code));
     kafka_add_json_text(json, "message",
                         error->message ? kafka_span_text(pool, kafka_span_of(response, error->message)) : NULL);
-    kafka_add_json_flag(json, "routine",
-                        !response->is_legacy && kafka_expert_of_error(error->code) == KAFKA_ROUTINE_ERROR);
+    kafka_add_json_flag(json, "routine", is_routine(response, error->code));
     kafka_add_json(json, "subjects", "[");
 }
 

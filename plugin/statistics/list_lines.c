@@ -1,5 +1,5 @@
 /* list_lines.c
- * tshark -z kafka,list[,errors]: a JSON line for each exchange when it ends, and a last line with their counts
+ * tshark -z kafka,list[,errors][,early]: a JSON line for each exchange when it ends, and a last line with their counts
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -161,6 +161,7 @@ end_unanswered(request *asked)
     wmem_strbuf_t *line = begin_line(asked, is_due ? KAFKA_ENDS_UNANSWERED : KAFKA_ENDS_NOT_DUE, false);
     if (line) {
         kafka_add_json_text(line, "reason", reason_for(asked, is_skipped));
+        kafka_add_json_flag(line, "connection_ended", row->connection->has_ended);
         kafka_add_milliseconds(line, "waited_ms", end_of(row->connection) - row->began.ns);
     }
     end_exchange(asked, line);
@@ -178,6 +179,8 @@ end_backlog(void *entry)
 }
 
 /*
+ * With the option "early", in a single pass: ends requests before their connection.
+ *
  * A broker that hangs never closes its side, so the connection does not end. A request that its client gives up is an
  * error, even if a response follows. The whole list waits for that response, to show its time.
  */
@@ -286,14 +289,16 @@ add_response(request *asked, const packet_info *pinfo, const kafka_message_summa
     const kafka_connection *connection = asked->row.connection;
     kafka_moment began = asked->row.began, ended = message->last_segment;
     bool is_after_close = connection->closed_by == KAFKA_CLIENT && connection->closed.frame < ended.frame;
+    bool is_slow = false;
 
     if (asked->backlog) {
         end_skipped(asked);
+        is_slow = ended.ns > end_of_wait(asked) + GRACE;
         /* A broker reads nothing from a throttled client (KIP-219). A late response does not excuse the next one. */
         int64_t throttle = CLAMP(kafka_number_in(message, KAFKA_THROTTLE_TIME, 0), 0, INT32_MAX) * KAFKA_MILLISECOND;
         asked->backlog->busy_until = throttle > 0 ? ended.ns + throttle : MIN(ended.ns, end_of_wait(asked));
     }
-    if (message->errors && message->errors->entry == 0)
+    if (is_slow || (message->errors && message->errors->entry == 0))
         kafka_match_session(&asked->match, connection, message->exchange);
 
     const char *errors = message->errors ? format_errors(asked, pinfo->pool, message) : NULL;
@@ -379,12 +384,14 @@ print_counts(void *data _U_)
 void
 kafka_start_list_lines(const char *argument, const char *rest)
 {
-    keeps_only_errors = strcmp(rest, ",errors") == 0;
-    if (by_exchange || (*rest && !keeps_only_errors))
-        kafka_refuse_statistic(argument, "the form is kafka,list[,errors], and it can be given only once");
+    keeps_only_errors = g_str_has_prefix(rest, ",errors");
+    rest += keeps_only_errors ? strlen(",errors") : 0;
+    if (by_exchange || (*rest && strcmp(rest, ",early") != 0))
+        kafka_refuse_statistic(argument, "the form is kafka,list[,errors][,early], and it can be given only once");
     by_exchange = g_hash_table_new(NULL, NULL);
     kafka_list_message = add_message;
     kafka_listen(argument, "", "kafka", &counts, TL_REQUIRES_NOTHING, NULL, print_counts);
-    kafka_listen_to_tcp(&closing, NULL, add_segment);
+    if (*rest)
+        kafka_listen_to_tcp(&closing, NULL, add_segment);
     register_cleanup_routine(end_waiting);
 }

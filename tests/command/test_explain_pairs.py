@@ -7,6 +7,7 @@ import re
 
 import pytest
 
+import kafkatest
 import planted
 from kafkashark.commands.explain.capture import MARGIN
 from kafkatraffic import Traffic, batch
@@ -55,6 +56,11 @@ def test_a_pair_has_only_its_own_request_and_no_secret(kafkashark, capture):
     output = kafkashark('explain', capture, '--frame=6', '--pair')[0]
     assert titles(output) == ['AlterConfigsRequest', 'AlterConfigsResponse']
     assert not planted.has_secret(output.encode())
+
+
+def test_a_pair_shows_a_harmless_error_message(kafkashark):
+    output = kafkashark('explain', f'{kafkatest.ROOT}/pcaps/java44-admin.pcap', '--frame=24', '--pair')[0]
+    assert 'already exists."' in output
 
 
 def test_a_pair_may_span_two_files(kafkashark, capture, split, tmp_path):

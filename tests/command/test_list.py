@@ -138,7 +138,7 @@ def test_a_client_that_gives_up_is_an_error_even_if_the_broker_answers_later(lis
     assert [(row['outcome'], row['after_close']) for row in listed(saved(net))] == [('ok', True), ('unanswered', False)]
 
 
-def test_the_requests_to_a_hung_broker_do_not_wait_for_the_end_of_the_capture(listed, saved):
+def test_the_requests_to_a_hung_broker_do_not_wait_for_the_end_of_the_capture(kafkashark, listed, saved):
     net = Traffic()
     client = net.connect('hung').ask('Metadata', 4)
     net.pause(30000)
@@ -147,7 +147,25 @@ def test_the_requests_to_a_hung_broker_do_not_wait_for_the_end_of_the_capture(li
         net.connect(name).heartbeat(error=25)
         net.pause(61000)
     assert [row['client_id'] for row in listed(saved(net), '--errors')] == ['hung', 'soon', 'later']
-    assert [row['client_id'] for row in listed(saved(net))] == ['soon', 'hung', 'later']
+    piped = kafkashark('list', '-', stdin=saved(net).read_bytes())[0]
+    assert [line.split()[2] for line in piped.splitlines()[1:]] == ['soon', 'hung', 'later']
+    client.answer()
+    assert [row['response_ms'] // 1000 for row in listed(saved(net), '--slowest=1')] == [152]
+
+
+def test_a_slow_fetch_ranks_for_the_topics_of_its_session(listed, saved):
+    net = Traffic()
+    client = net.connect().fetch(0, request={'SessionEpoch': 0}).ask('Fetch', 11, SessionId=5, SessionEpoch=1)
+    net.pause(19999)
+    client.answer()
+    assert [row['response_ms'] for row in listed(saved(net), '--slowest=1', '--topic=orders')] == [20000]
+
+
+def test_whether_an_error_is_routine_depends_on_the_request(listed, saved):
+    net = Traffic()
+    client = net.connect().ask('ApiVersions', 0).answer(ErrorCode=35).heartbeat(error=35)
+    client.fetch(0, request={'ReplicaId': 2}, ErrorCode=1).fetch(0, request={'ReplicaId': -1}, ErrorCode=1)
+    assert [row['routine'] for row in listed(saved(net), '--errors')] == [True, False, True, False]
 
 
 def test_a_failed_fetch_counts_for_the_topics_of_its_session(listed, saved):
@@ -165,7 +183,9 @@ def test_errors_of_users_keep_their_names(kafkashark, saved):
     results = [{'User': 'ann', 'ErrorCode': 91, 'ErrorMessage': 'Unknown'}, {'User': 'bob', 'ErrorCode': 92}]
     net.connect().ask('DescribeUserScramCredentials', 0).answer(Results=results)
     expected = 'RESOURCE_NOT_FOUND user=ann; DUPLICATE_RESOURCE user=bob; RESOURCE_NOT_FOUND: Unknown'
-    assert expected in kafkashark('list', saved(net))[0]
+    net.connect().ask('DescribeUserScramCredentials', 0).answer(Results=[results[0], {'User': 'bob'}])
+    output = kafkashark('list', saved(net))[0]
+    assert expected in output and 'no error: user=bob; RESOURCE_NOT_FOUND: Unknown' in output
 
 
 def test_a_password_of_an_earlier_request_is_concealed(kafkashark, saved):

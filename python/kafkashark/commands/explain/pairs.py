@@ -10,7 +10,7 @@ import re
 from kafkashark.base.program import INVALID, Failure
 from kafkashark.cli import exchange_lines, listing, reading
 from kafkashark.cli.inputs import Inputs
-from kafkashark.concealing.message_secrets import Json
+from kafkashark.concealing.message_secrets import Concealer, Json
 
 Key = tuple[int, int, int | None]  # of a message: its frame in tshark, its TCP stream and its correlation ID
 FRAMES = 'request_frame', 'response_frame'
@@ -70,10 +70,15 @@ class Search(listing.Printing):
         narrowing = selectors(self._frames) if len(inputs.names) == 1 else []
         super().__init__(arguments, inputs, [exchange_lines.STATISTIC, *narrowing])
         self.messages: set[Key] = set()
+        self.concealer = Concealer()  # it learns the secret settings, which an error message may quote
         self.read(self._progress, 'Looking for the other message')
 
     def add_line(self, line: bytes) -> None:
         exchange = json.loads(line)
+        if line.startswith(exchange_lines.SETTINGS):
+            self.concealer.conceal(exchange)
         keys = [key_in(exchange, frame) for frame in FRAMES if exchange.get(frame)]
         if any(is_chosen(key[0], self._frames, self.inputs) for key in keys):
             self.messages.update(keys)
+            if exchange['outcome'] == 'unknown' or not exchange.get('settings_known', exchange['request_frame']):
+                self.concealer = Concealer(sees_requests=False)

@@ -41,8 +41,10 @@ class Exchanges(listing.Printing):
     allows_empty = True
 
     def __init__(self, arguments: argparse.Namespace) -> None:
-        statistic = exchange_lines.STATISTIC + ',errors' * arguments.errors
-        super().__init__(arguments, Inputs(arguments.files, arguments.kind), [statistic])
+        inputs = Inputs(arguments.files, arguments.kind)
+        is_early = (arguments.errors or inputs.has_pipe) and not arguments.slowest  # a late response loses its time
+        statistic = exchange_lines.STATISTIC + ',errors' * arguments.errors + ',early' * is_early
+        super().__init__(arguments, inputs, [statistic])
         self._arguments = arguments
         self._table = None if arguments.json else Table(is_whole=bool(arguments.slowest))
         self._ranking = Ranking(arguments.slowest, bool(arguments.api)) if arguments.slowest else None

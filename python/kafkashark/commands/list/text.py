@@ -40,7 +40,7 @@ def places(partitions: dict[str, list[int]]) -> Iterator[str]:
 
 def describe_unplaced(response: str, errors: list[tuple[str, str | None]]) -> list[str]:
     """For errors without a topic or a group, the text of the response names the transaction, the user or the like."""
-    if len(errors) == 1:
+    if len(errors) == 1 and ';' not in response:
         return [': '.join(filter(None, [response, errors[0][1]]))]
     return [response] + [': '.join(filter(None, one)) for one in errors if one[1] or one[0] not in response]
 
