@@ -14,7 +14,7 @@ import planted
 from forking import apaches, api, field, kafkashark, option
 from kafkashark import library
 from kafkashark.base import apis
-from kafkashark.commands import messages
+from kafkashark.base.wire_text import json_line
 from kafkashark.concealing import plain_lines
 from kafkashark.concealing.message_secrets import Concealer
 
@@ -30,7 +30,7 @@ def searched(capture, *options):
     concealer, lines = Concealer(), []
     for line in lines_of(capture, '-zkafka,messages', *options):
         message = library.decode(line, library.marked, parse_float=library.marked)
-        lines.append((messages.encode(message) if concealer.conceal(message) else line).decode())
+        lines.append((json_line(message) if concealer.conceal(message) else line).decode())
     return lines
 
 
