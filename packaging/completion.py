@@ -7,7 +7,6 @@ import argparse
 import importlib
 import re
 import textwrap
-from pathlib import Path
 
 import shtab
 
@@ -105,10 +104,6 @@ def script(shell: str) -> str:
     )
 
 
-def files() -> dict[Path, str]:
-    return {path: script(shell) for shell, path in SCRIPTS.items()}
-
-
 if __name__ == '__main__':
-    for path, content in files().items():
-        path.write_text(content, 'utf-8')
+    for shell, path in SCRIPTS.items():
+        path.write_text(script(shell), 'utf-8')

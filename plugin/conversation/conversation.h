@@ -87,6 +87,13 @@ kafka_sent_key(const kafka_exchange *exchange)
     return kafka_as_sent(&kafka_replaced_keys, exchange->api_key);
 }
 
+/** Are its messages SASL tokens without a Kafka header? `exchange` may be NULL. */
+static inline bool
+kafka_has_raw_tokens(const kafka_exchange *exchange)
+{
+    return exchange && exchange->sasl && exchange->sasl->raw;
+}
+
 /** Whom it is about; never NULL. */
 static inline const kafka_parties *
 kafka_parties_of(const kafka_exchange *exchange)

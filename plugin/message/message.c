@@ -316,7 +316,7 @@ is_token(kafka_dissection *m)
 
     if (PINFO_FD_VISITED(r->pinfo)) {
         const kafka_exchange *exchange = kafka_exchange_of(r->pinfo, m->ordinal, m->is_request);
-        return exchange && exchange->sasl && exchange->sasl->raw;
+        return kafka_has_raw_tokens(exchange);
     }
     return r->captured > KAFKA_SIZE_LENGTH - 1 && r->captured == r->end &&
            kafka_sasl_expects_token(m->conversation, m->is_request, r->data + KAFKA_SIZE_LENGTH,

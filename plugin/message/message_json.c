@@ -207,7 +207,7 @@ static void
 add_faults(kafka_json_writer *json, const kafka_reader *r, const kafka_message_summary *summary)
 {
     const kafka_exchange *exchange = summary->exchange;
-    bool is_token = exchange && exchange->sasl && exchange->sasl->raw;
+    bool is_token = kafka_has_raw_tokens(exchange);
     uint32_t read = r->failure != KAFKA_FINE ? r->failure_offset : r->offset;
     bool is_cut = summary->incomplete || r->captured < tvb_reported_length(r->tvb);
 

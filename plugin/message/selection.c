@@ -102,7 +102,7 @@ match_origin(wmem_allocator_t *pool, const kafka_message_summary *message, unsig
     const kafka_connection *connection = kafka_connection_of(message->conversation);
     if (IS_GIVEN(KAFKA_BY_API) && message->api)
         found |= match(KAFKA_BY_API, message->api->name, wmem_ascii_strdown(pool, message->api->name, -1), notes);
-    if (IS_GIVEN(KAFKA_BY_API) && exchange && !(exchange->sasl && exchange->sasl->raw))
+    if (IS_GIVEN(KAFKA_BY_API) && exchange && !kafka_has_raw_tokens(exchange))
         found |= match(KAFKA_BY_API, NULL, wmem_strdup_printf(pool, "%d", kafka_sent_key(exchange)), notes);
     if (IS_GIVEN(KAFKA_BY_CLIENT)) {
         const char *host = address_to_str(pool, &connection->from_client->source);

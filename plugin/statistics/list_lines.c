@@ -97,12 +97,6 @@ end_exchange(request *asked, wmem_strbuf_t *line)
 /* ----------------------------------------------------------------------------------------------- without a response */
 
 static bool
-is_token(const request *asked)
-{
-    return asked->row.exchange->sasl && asked->row.exchange->sasl->raw;
-}
-
-static bool
 has_gap(const request *asked)
 {
     const kafka_direction *broker = asked->row.connection->from_broker;
@@ -136,8 +130,10 @@ reason_for(const request *asked, bool is_skipped)
 {
     const kafka_connection *connection = asked->row.connection;
 
-    if (has_gap(asked) || is_skipped)
-        return has_gap(asked) ? "packets_missing" : "skipped";
+    if (has_gap(asked))
+        return "packets_missing";
+    if (is_skipped)
+        return "skipped";
     if (connection->from_broker->segments == 0)
         return "no_packets_from_broker";
     if (connection->closed_by)
@@ -150,7 +146,7 @@ static void
 end_unanswered(request *asked)
 {
     const kafka_list_row *row = &asked->row;
-    bool is_skipped = row->exchange->number < asked->backlog->last_answered && !is_token(asked);
+    bool is_skipped = row->exchange->number < asked->backlog->last_answered && !kafka_has_raw_tokens(row->exchange);
     bool is_due = is_skipped || row->connection->closed_by == KAFKA_BROKER || is_overdue(asked);
 
     if (!is_skipped)
@@ -214,7 +210,7 @@ end_skipped(const request *answered)
     for (request *oldest; (oldest = g_queue_peek_head(&answered->backlog->requests)) != answered;) {
         if (has_gap(oldest))
             end_unanswered(oldest);
-        else if (is_token(oldest))
+        else if (kafka_has_raw_tokens(oldest->row.exchange))
             end_exchange(oldest, begin_line(oldest, KAFKA_ENDS_NO_RESPONSE_EXPECTED, false));
         else
             break;

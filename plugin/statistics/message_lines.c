@@ -78,7 +78,7 @@ kafka_add_connection(wmem_strbuf_t *line, const kafka_connection *connection, co
 void
 kafka_add_api(wmem_strbuf_t *line, const kafka_api *api, const kafka_exchange *exchange, bool is_legacy)
 {
-    bool has_api = exchange && !(exchange->sasl && exchange->sasl->raw);
+    bool has_api = exchange && !kafka_has_raw_tokens(exchange);
 
     kafka_add_json_text(line, "api", api ? api->name : NULL);
     kafka_add_json_number_or_null(line, "api_key", has_api ? kafka_sent_key(exchange) : 0, has_api);

@@ -4,10 +4,8 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 from kafkashark.concealing.message_secrets import Json
-from kafkashark.tshark.runner import HEADERS_ONLY
 
 STATISTIC = 'kafka,list'
-PREFERENCES = [*HEADERS_ONLY, '-okafka.find_causes:FALSE']
 EXCHANGE, SETTINGS, COUNTS = b'{"outcome":', b'{"settings":', b'{"type":"list"'  # how the lines begin
 REASONS = {
     'broker_closed': 'no response; the broker closed the connection after {}',

@@ -56,8 +56,9 @@ MAX_FRAME = 2_000_000_000  # tshark counts packets in 31 bits
 
 def frame_ranges(text: str) -> list[range]:
     with contextlib.suppress(argparse.ArgumentTypeError):
-        if all(one[0] >= 1 and one[-1] <= MAX_FRAME for one in options.number_ranges(text)):
-            return options.number_ranges(text)
+        ranges = options.number_ranges(text)
+        if all(one[0] >= 1 and one[-1] <= MAX_FRAME for one in ranges):
+            return ranges
     raise argparse.ArgumentTypeError(f'{text!r} is not a frame number, or a range such as 54-60')
 
 
@@ -89,12 +90,16 @@ def create_parser() -> argparse.ArgumentParser:
     return parser
 
 
+def has_capture_options(arguments: argparse.Namespace) -> bool:
+    return any(getattr(arguments, option, None) for option in CAPTURE_OPTIONS)
+
+
 def parse_arguments() -> argparse.Namespace:
     parser = create_parser()
     arguments = options.parse(parser)
     if arguments.pair and (arguments.filter or not arguments.frame):
         parser.error('--pair needs --frame, and takes no filter')
-    if not arguments.files and any(getattr(arguments, name, None) for name in CAPTURE_OPTIONS):
+    if not arguments.files and has_capture_options(arguments):
         parser.error('these options need a FILE, or - for standard input')
     if re.match(r'\w+\.[\w.]+:', arguments.output or ''):
         parser.error(f"-o names the page. tshark's options follow two hyphens: -- -o {arguments.output}")
@@ -110,7 +115,7 @@ def parse_arguments() -> argparse.Namespace:
 def chosen_errors(arguments: argparse.Namespace) -> list[errors.Error]:
     """Return the error that the arguments name, or all of them. Files and the names of APIs come first."""
     first, *rest = arguments.files
-    if os.path.lexists(first) or any(getattr(arguments, option, None) for option in CAPTURE_OPTIONS):
+    if os.path.lexists(first) or has_capture_options(arguments):
         return []
     if first.lower() in errors.WORDS:
         found = [errors.require(rest.pop(0))] if rest else errors.all_errors()
@@ -126,7 +131,7 @@ def chosen_errors(arguments: argparse.Namespace) -> list[errors.Error]:
 def chosen_causes(arguments: argparse.Namespace) -> list[Json]:
     """Return the cause that the arguments name, or all of them. A name in capitals is an error's, if there is one."""
     first, *rest = arguments.files
-    if os.path.lexists(first) or any(getattr(arguments, option, None) for option in CAPTURE_OPTIONS):
+    if os.path.lexists(first) or has_capture_options(arguments):
         return []
     if first.lower() in causes.WORDS:
         if rest and (len(rest) > 1 or not causes.find(rest[0])):
@@ -162,7 +167,7 @@ def chosen_page(arguments: argparse.Namespace) -> Choice | None:
     name, *versions = first.split(':', 1)
     if not re.fullmatch(r'\w[\w-]*', name) or (os.path.lexists(first) and not os.path.isdir(first)):
         return None
-    has_selection = any(getattr(arguments, option, None) for option in CAPTURE_OPTIONS)
+    has_selection = has_capture_options(arguments)
     found = subjects.find(name)
     if os.path.isdir(first) and (has_selection or not found):
         return None

@@ -11,6 +11,7 @@ from kafkashark.base.program import INVALID, Failure
 from kafkashark.cli import exchange_lines, listing, reading
 from kafkashark.cli.inputs import Inputs
 from kafkashark.concealing.message_secrets import Concealer, Json
+from kafkashark.tshark.runner import WITHOUT_CAUSES
 
 Key = tuple[int, int, int | None]  # of a message: its frame in tshark, its TCP stream and its correlation ID
 FRAMES = 'request_frame', 'response_frame'
@@ -61,7 +62,7 @@ class Search(listing.Printing):
     """A pass for --pair, which finds both messages of each chosen exchange."""
 
     ending_signals = ()
-    preferences = exchange_lines.PREFERENCES
+    preferences = WITHOUT_CAUSES
 
     def __init__(self, arguments: argparse.Namespace, inputs: Inputs) -> None:
         if inputs.has_pipe:

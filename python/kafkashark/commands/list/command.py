@@ -7,14 +7,15 @@ import argparse
 import json
 from collections.abc import Iterator
 
-from kafkashark.base import program
+from kafkashark.base import apis, program
 from kafkashark.base.program import Failure, counted
 from kafkashark.base.wire_text import json_line
 from kafkashark.cli import exchange_lines, listing, options, reading, time_range
 from kafkashark.cli.inputs import Inputs
-from kafkashark.cli.selection import check_apis
+from kafkashark.cli.selection import is_api
 from kafkashark.commands import partial
 from kafkashark.concealing.message_secrets import Json
+from kafkashark.tshark.runner import WITHOUT_CAUSES
 
 from . import rows
 from .ranking import Ranking
@@ -37,7 +38,7 @@ MAX_SLOWEST = 50_000  # these are kept in memory
 
 class Exchanges(listing.Printing):
     noun = 'exchange'
-    preferences = exchange_lines.PREFERENCES
+    preferences = WITHOUT_CAUSES
     allows_empty = True
 
     def __init__(self, arguments: argparse.Namespace) -> None:
@@ -168,7 +169,9 @@ def create_parser() -> argparse.ArgumentParser:
 
 def list_exchanges() -> int:
     arguments = options.parse(create_parser())
-    check_apis(arguments.api)
+    for word in arguments.api:
+        if not is_api(word):  # an empty list is a success, so a mistyped name must fail
+            apis.require(word)
     return Exchanges(arguments).print_all()
 
 
