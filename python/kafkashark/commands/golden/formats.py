@@ -18,6 +18,7 @@ from xml.etree.ElementTree import Element
 from kafkashark.base.program import Failure, warn
 
 STABLE_2 = '--stable in format 2'  # a kind of text; format 3 adds the rewinds of consumers
+STABLE_KINDS = '--stable', STABLE_2
 CURRENT_KINDS = {'format 1': 'plain', STABLE_2: '--stable'}  # what --update makes of the older ones
 # Texts of format 1 have no such line, and those of --exact in format 2 only if they have options.
 FIRST_LINES = {

@@ -93,6 +93,9 @@ class Text:
             shutil.copyfileobj(source, file)
         return cls(file, path)
 
+    def differs_from(self, other: Iterable[str]) -> bool:
+        return any(own != line for own, line in itertools.zip_longest(self, other))
+
     def __iter__(self) -> Iterator[str]:
         self._file.seek(0)
         try:
