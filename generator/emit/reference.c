@@ -88,6 +88,7 @@ emit_fields(writer *w, const char *head, const GPtrArray *fields, const char *ta
         add_text(line, "default", f->default_value);
         add_text(line, "length", length_name(f->length));
         add_text(line, "filter", f->filter);
+        add_text(line, "role", f->role);
         add_text(line, "format", f->format);
         if (f->special_set)
             add_special_values(line, f->special_set);
@@ -116,9 +117,9 @@ emit_samples(writer *w, const model *m, const overlay *over, const layer *one, b
     writer_line(w, "\"%s\": {%s},", has_tags ? "tagged" : "samples", line->str);
 }
 
-/* One of our own messages is given as a layer without `reads`. */
+/* One of our own messages is given as a layer without `reads`. For an overlay, `n` is NULL. */
 static void
-emit_layer(writer *w, const model *m, const overlay *over, const layer *one, const char *purpose, bool is_last)
+emit_layer(writer *w, const model *m, const overlay *over, const layer *one, const names *n, bool is_last)
 {
     const message *body = one->message;
     g_autoptr(GString) line = g_string_new(NULL);
@@ -131,7 +132,11 @@ emit_layer(writer *w, const model *m, const overlay *over, const layer *one, con
     add_versions(line, "versions", body->valid);
     add_versions(line, "flexible", body->flexible);
     add_text(line, "file", body->overlay_file);
-    add_text(line, "purpose", purpose);
+    if (n) {
+        add_text(line, "purpose", names_text(n->glossary, body->name, ATTRIBUTE_TEXT));
+        add_text(line, "effect", names_text(n->messages, body->name, ATTRIBUTE_EFFECT));
+        add_text(line, "action", names_text(n->messages, body->name, ATTRIBUTE_ACTION));
+    }
     if (one->reads) {
         const char *separator = "";
         g_string_append_printf(line, ", \"continues\": %s, \"reads\": [", one->continues ? "true" : "false");
@@ -201,6 +206,23 @@ emit_errors(writer *w, const names *n, const char *enumeration)
     writer_line(w, "],");
 }
 
+static void
+emit_enumerations(writer *w, const names *n)
+{
+    writer_line(w, "\"enums\": {");
+    for (unsigned i = 0; i < n->enums->len; i++) {
+        const value_set *set = n->enums->pdata[i];
+        g_autoptr(GString) line = g_string_new(NULL);
+        for (unsigned j = 0; j < set->values->len; j++) {
+            const named_value *value = &g_array_index(set->values, named_value, j);
+            g_autofree char *quoted = writer_json_string(value->name);
+            g_string_append_printf(line, "%s\"%d\": %s", j ? ", " : "", value->value, quoted);
+        }
+        writer_line(w, "%s \"%s\": {%s}", i ? "," : " ", set->name, line->str);
+    }
+    writer_line(w, "},");
+}
+
 writer *
 emit_reference(const model *m, const overlay *over, const names *n)
 {
@@ -209,13 +231,13 @@ emit_reference(const model *m, const overlay *over, const names *n)
     writer_line(w, "{\"comment\": \"" EMIT_MARK " from schemas/. Do not edit.\",");
     emit_errors(w, n, "error");
     emit_errors(w, n, "legacy_error");
+    emit_enumerations(w, n);
     writer_line(w, "\"overlay\":");
     emit_reference_of_overlay(w, m, over);
     writer_line(w, ", \"schemas\": [");
     for (unsigned i = 0; i < m->messages->len; i++) {
         const layer own = { .message = m->messages->pdata[i] };
-        emit_layer(w, m, over, &own, names_text(n->glossary, own.message->name, ATTRIBUTE_TEXT),
-                   i + 1 == m->messages->len);
+        emit_layer(w, m, over, &own, n, i + 1 == m->messages->len);
     }
     writer_line(w, "]}");
     return w;

@@ -108,6 +108,7 @@ typedef struct {
 
 typedef enum {
     ATTRIBUTE_ROLE, ATTRIBUTE_FORMAT, ATTRIBUTE_FILTER, ATTRIBUTE_LABEL, ATTRIBUTE_TEXT,
+    ATTRIBUTE_EFFECT, ATTRIBUTE_ACTION,
     ATTRIBUTES
 } attribute_kind;
 
@@ -139,7 +140,7 @@ typedef struct {
     GHashTable *special_fields;
     GHashTable *fields;                 /* role, format, filter */
     GHashTable *structs;                /* Message.Struct: the last part of its filter */
-    GHashTable *messages;               /* filter, label */
+    GHashTable *messages;               /* filter, label, effect, action */
     GHashTable *glossary;               /* text */
 } names;
 

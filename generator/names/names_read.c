@@ -279,7 +279,10 @@ read_struct(names *n, cursor *c, const char *key)
 static void
 read_message(names *n, cursor *c, const char *key)
 {
-    static const char *const known[ATTRIBUTES] = { [ATTRIBUTE_FILTER] = "filter", [ATTRIBUTE_LABEL] = "label" };
+    static const char *const known[ATTRIBUTES] = {
+        [ATTRIBUTE_FILTER] = "filter", [ATTRIBUTE_LABEL] = "label", [ATTRIBUTE_EFFECT] = "effect",
+        [ATTRIBUTE_ACTION] = "action",
+    };
     const entry *e = read_entry(n->messages, c, key, known);
 
     if (e && e->attributes[ATTRIBUTE_FILTER].text)
