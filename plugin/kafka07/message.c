@@ -444,7 +444,7 @@ kafka_legacy_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree
             kafka_tap(pinfo, &m.builder.summary);
         if (kafka_list_message && !PINFO_FD_VISITED(pinfo))
             list_message(&m);
-        if (m.reader.json || m.reader.is_unselected)
+        if (m.reader.json || kafka_selection.kinds)
             kafka_end_message_json(&m.reader, &m.builder.summary, m.exchange);
         if (G_UNLIKELY(kafka_current_wire_view))
             kafka_finish_wire_view(m.tree);

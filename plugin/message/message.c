@@ -521,7 +521,7 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
     FINALLY {
         end_message(&m, transport);
         kafka_show_transport(tvb, pinfo, m.tree, &m.builder.summary);
-        if (m.reader.json || m.reader.is_unselected)
+        if (m.reader.json || kafka_selection.kinds)
             kafka_end_message_json(&m.reader, &m.builder.summary, m.exchange);
         if (G_UNLIKELY(kafka_current_wire_view))
             kafka_finish_wire_view(m.tree);

@@ -161,6 +161,10 @@ preview(const kafka_reader *r, const kafka_message_summary *message, const kafka
 bool
 kafka_rule_out(kafka_reader *r, const kafka_message_summary *message, const kafka_message *body, int16_t version)
 {
+    if (kafka_selection.keeps_writes && message->api && message->api->request->has_records) {
+        kafka_stop_message_json(r);
+        return true;
+    }
     if (!message->api || match(KAFKA_AS_CONTEXT, message->api->name, NULL, 0) ||
         (IS_GIVEN(KAFKA_AS_CONTEXT) && kafka_schema_file_of(message)))
         return false;

@@ -37,6 +37,7 @@ extern struct kafka_selection {
     int64_t selected, left_out; /* messages or records */
     int64_t unnamed;            /* those that are left out and have a topic whose name is unknown */
     bool is_count_partial;      /* the batches' headers do not tell how many records are left out */
+    bool keeps_writes;          /* all requests with records keep them in their summaries, and have no JSON */
 } kafka_selection;
 
 /** Reads FIRST-LAST. Returns the text after it, or NULL if it is no range of frames. */

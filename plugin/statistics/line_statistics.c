@@ -17,6 +17,7 @@ static struct statistic {
     stat_tap_ui ui;
 } statistics[] = {
     { .name = "kafka,connections", .start = kafka_start_connection_lines },
+    { .name = "kafka,effects", .start = kafka_start_effect_lines },
     { .name = "kafka,items", .start = kafka_start_item_lines, .has_options = true },
     { .name = "kafka,list", .start = kafka_start_list_lines, .has_options = true },
     { .name = "kafka,messages", .start = kafka_start_message_lines, .has_options = true },

@@ -70,3 +70,14 @@ kafka_format_record_content(wmem_allocator_t *scope, const kafka_exported_record
     wmem_strbuf_append_c(json, '}');
     return kafka_finish_json(scope, json);
 }
+
+bool
+kafka_lacks_records(const kafka_partition_row *row)
+{
+    unsigned count = row->values ? wmem_array_get_count(row->values) : 0;
+
+    for (unsigned i = 0; i < count; i++)
+        if (((const kafka_exported_record *)wmem_array_index(row->values, i))->is_gap)
+            return true;
+    return row->records && (row->records->count > count || (row->records->is_count_partial && count == 0));
+}

@@ -17,4 +17,7 @@ char *kafka_format_record_origin(wmem_allocator_t *scope, const packet_info *pin
 /** The end of a record's line, from the comma before its timestamp to the closing brace. Allocated in `scope`. */
 char *kafka_format_record_content(wmem_allocator_t *scope, const kafka_exported_record *record);
 
+/** Does the partition hold records that are not in its list? */
+bool kafka_lacks_records(const kafka_partition_row *row);
+
 #endif

@@ -191,16 +191,6 @@ await_response(listener *self, request *waiting)
         finish_request(self, self->waiting.head, NULL, "response not awaited");
 }
 
-/* Does the partition hold records that are not in its list? */
-static bool
-has_gap(const kafka_partition_row *row)
-{
-    for (unsigned i = 0; i < count_of(row); i++)
-        if (((const kafka_exported_record *)wmem_array_index(row->values, i))->is_gap)
-            return true;
-    return row->records && (row->records->count > count_of(row) || (row->records->is_count_partial && !count_of(row)));
-}
-
 /* Prints the selected records, or keeps them for the response. Returns true if some of them may be missing. */
 static bool
 add_records(listener *self, const packet_info *pinfo, const kafka_message_summary *message)
@@ -214,7 +204,7 @@ add_records(listener *self, const packet_info *pinfo, const kafka_message_summar
         if (!(row->records || row->values || (row->is_snapshot && !message->is_request)) ||
             !kafka_select_records(pinfo, message, row))
             continue;
-        lacks_records |= has_gap(row);
+        lacks_records |= kafka_lacks_records(row);
         if (count_of(row) > 0 && message->is_request && !kafka_is_private(api))
             keep_produced(&waiting, pinfo, message, row);
         else if (count_of(row) > 0)

@@ -1,0 +1,281 @@
+/* effect_lines.c
+ * tshark -z kafka,effects: what `kafkashark golden --effects` needs to know of a capture
+ *
+ * Each line is a JSON array, because Python parses those several times faster than objects:
+ *
+ *   ["request", CONNECTION, NUMBER, FRAME, CLIENT ID, API, EXPECTS A RESPONSE, CONTENT]
+ *   ["response", CONNECTION, NUMBER, CONTENT]
+ *   ["error", CONNECTION, FRAME, CLIENT ID, API, CODE, TOPIC]   in any response but that to a write
+ *   ["unpaired", CONNECTION, FRAME]                             a response without its request
+ *   ["connection", CONNECTION, {...}]                           a later line replaces an earlier one
+ *   ["topic", ID, NAME]                                         at the end, for each ID in the other lines
+ *
+ * The messages are the writes, those that kafka,only selects, and the requests of unknown and private APIs. CONTENT is
+ * null if a message is not decoded to its end. In a write it lists the partitions, and otherwise it has the `header`
+ * and `body` of kafka,messages.
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "statistics.h"
+
+#include <stdio.h>
+
+#include <epan/to_str.h>
+
+#include "conversation/apis.h"
+#include "conversation/connection_table.h"
+#include "conversation/topic_ids.h"
+#include "list_json.h"
+#include "message/selection.h"
+#include "message_lines.h"
+#include "record_json.h"
+#include "records/batch_json.h"
+#include "types/json_line.h"
+#include "types/labels.h"
+
+typedef struct {
+    const kafka_connection *connection;
+} watched;
+
+static void conclude(void *entry);
+
+static kafka_table connections =
+    KAFKA_TABLE_OF(watched, "connections", .lifetime = KAFKA_LASTING, .has_owners = true, .conclude = conclude);
+static GHashTable *topic_ids; /* in base64 -> the 16 bytes */
+static wmem_strbuf_t *line;
+
+static void
+begin_line(const char *kind, const kafka_connection *connection)
+{
+    wmem_strbuf_truncate(line, 0);
+    wmem_strbuf_append_c(line, '[');
+    kafka_add_json_text(line, NULL, kind);
+    if (connection)
+        kafka_add_json_number(line, NULL, (int64_t)connection->id);
+}
+
+static void
+end_line(void)
+{
+    wmem_strbuf_append_c(line, ']');
+    puts(wmem_strbuf_get_str(line));
+}
+
+/* ------------------------------------------------------------------------------------------- connections and topics */
+
+/* The last frame at which bytes of a direction could not be read, or 0. */
+static uint32_t
+last_gap(const kafka_direction *direction)
+{
+    const kafka_capture_faults *all = &direction->faults;
+    const kafka_fault *faults[] = { &all->missing, &all->truncated, &all->cut_off, &all->skipped, &all->undecrypted };
+    uint32_t frame = 0;
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(faults); i++)
+        if (faults[i]->bytes > 0)
+            frame = MAX(frame, faults[i]->last_frame);
+    return frame;
+}
+
+static void
+print_connection(const kafka_connection *connection)
+{
+    const kafka_direction *broker = connection->from_broker;
+    char client[MAX_ADDR_STR_LEN];
+
+    address_to_str_buf(&connection->from_client->source, client, sizeof client);
+    begin_line("connection", connection);
+    kafka_add_json(line, NULL, "{");
+    kafka_add_json_text(line, "client", client);
+    kafka_add_json_text(line, "client_id", connection->conversation.client_id);
+    kafka_add_broker(line, &broker->source, broker->source_port);
+    kafka_add_json_flag(line, "is_second_leg", connection->is_second_leg);
+    kafka_add_json_flag(line, "is_closed", connection->closed_by && broker->segments > 0);
+    kafka_add_json_number(line, "request_gap", last_gap(connection->from_client));
+    kafka_add_json_number(line, "response_gap", last_gap(broker));
+    wmem_strbuf_append_c(line, '}');
+    end_line();
+}
+
+static void
+conclude(void *entry)
+{
+    print_connection(((watched *)entry)->connection);
+}
+
+/* A topic as the message has it: by its name, or else by an ID whose name a later frame may have. */
+static const char *
+note_topic(wmem_allocator_t *pool, const kafka_topic_row *topic)
+{
+    if (!topic->id || !kafka_is_topic_id(topic->id) || (topic->name.length > 0 && topic->name.at != 0))
+        return kafka_span_text(pool, topic->name);
+
+    char *text = wmem_alloc(pool, KAFKA_UUID_TEXT);
+    kafka_format_uuid(text, topic->id);
+    if (!g_hash_table_contains(topic_ids, text))
+        g_hash_table_insert(topic_ids, g_strdup(text), wmem_memdup(wmem_epan_scope(), topic->id, GUID_LEN));
+    return text;
+}
+
+static void
+print_topic(void *text, void *id, void *data _U_)
+{
+    begin_line("topic", NULL);
+    kafka_add_json_text(line, NULL, text);
+    kafka_add_json_text(line, NULL, kafka_topic_name(id));
+    end_line();
+}
+
+/* ----------------------------------------------------------------------------------------------------------- writes */
+
+/* Adds PRODUCER ID, EPOCH, SEQUENCE, IS TRANSACTIONAL, IS WHOLE, [RECORD, ...]. */
+static void
+add_batch(const kafka_partition_row *row)
+{
+    unsigned count = row->values ? wmem_array_get_count(row->values) : 0;
+    const kafka_exported_record *records = count > 0 ? wmem_array_get_raw(row->values) : NULL;
+    kafka_producer producer = row->records ? row->records->producer : (kafka_producer){ .id = KAFKA_ABSENT };
+
+    kafka_add_json_number(line, NULL, count > 0 && !records->is_gap ? records->producer_id : KAFKA_ABSENT);
+    kafka_add_json_number(line, NULL, producer.epoch);
+    kafka_add_json_number(line, NULL, producer.sequence);
+    kafka_add_json_flag(line, NULL, count > 0 && records->is_transactional);
+    kafka_add_json_flag(line, NULL, !kafka_lacks_records(row));
+    kafka_add_json(line, NULL, "[");
+    for (unsigned i = 0; i < count; i++) {
+        if (records[i].is_gap)
+            continue;
+        kafka_add_json(line, NULL, "{");
+        kafka_append_record_content(line, &records[i]);
+        wmem_strbuf_append_c(line, '}');
+    }
+    wmem_strbuf_append_c(line, ']');
+}
+
+/* Each is [TOPIC, PARTITION, ...] with its batch in a request, and with ERROR, OFFSET in a response. */
+static void
+add_partitions(wmem_allocator_t *pool, const kafka_message_summary *message)
+{
+    kafka_add_json(line, NULL, "[");
+    for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
+        kafka_add_json(line, NULL, "[");
+        kafka_add_json_text(line, NULL, note_topic(pool, row->topic));
+        kafka_add_json_number(line, NULL, row->partition);
+        if (message->is_request) {
+            add_batch(row);
+        } else {
+            kafka_add_json_number(line, NULL, row->error);
+            kafka_add_json_number(line, NULL, row->offset);
+        }
+        wmem_strbuf_append_c(line, ']');
+    }
+    wmem_strbuf_append_c(line, ']');
+}
+
+/* --------------------------------------------------------------------------------------------------------- messages */
+
+static void
+add_origin(const kafka_message_summary *message)
+{
+    const kafka_exchange *exchange = message->exchange;
+
+    kafka_add_json_number(line, NULL, message->last_segment.frame);
+    kafka_add_json_text(line, NULL, exchange ? kafka_parties_of(exchange)->client_id : NULL);
+    kafka_add_json_text(line, NULL, message->api && !kafka_is_private(message->api) ? message->api->name : NULL);
+}
+
+/* `json` is NULL for a write. */
+static void
+print_message(wmem_allocator_t *pool, const kafka_message_summary *message, const char *json)
+{
+    const kafka_exchange *exchange = message->exchange;
+
+    begin_line(message->is_request ? "request" : "response", kafka_connection_of(message->conversation));
+    kafka_add_json_number(line, NULL, exchange ? exchange->number : 0);
+    if (message->is_request) {
+        add_origin(message);
+        kafka_add_json_flag(line, NULL, exchange && !exchange->no_response);
+    }
+    if (!kafka_is_decoded(message) || message->incomplete) {
+        kafka_add_json(line, NULL, "null");
+    } else if (json) {
+        kafka_add_json(line, NULL, json);
+        for (const kafka_topic_row *topic = message->topics; topic; topic = topic->next)
+            note_topic(pool, topic);
+    } else {
+        add_partitions(pool, message);
+    }
+    end_line();
+}
+
+static void
+print_errors(wmem_allocator_t *pool, const kafka_message_summary *message)
+{
+    for (const kafka_error_row *error = message->errors; error; error = error->next) {
+        begin_line("error", kafka_connection_of(message->conversation));
+        add_origin(message);
+        kafka_add_json_number(line, NULL, error->code);
+        kafka_add_json_text(line, NULL, error->topic ? note_topic(pool, error->topic) : NULL);
+        end_line();
+    }
+}
+
+static void
+add_message(wmem_allocator_t *pool, const kafka_message_json *described)
+{
+    const kafka_message_summary *message = &described->summary;
+    kafka_connection *connection = kafka_connection_of(message->conversation);
+
+    ((watched *)kafka_table_get(&connections, (kafka_key){ .first = &connection->owner }))->connection = connection;
+    if (kafka_has_raw_tokens(message->exchange) || message->incomplete == KAFKA_INCOMPLETE_CLOSED)
+        return; /* the receiver never got the whole message */
+
+    if (!message->is_request && (!message->exchange || message->exchange->request_frame == 0)) {
+        begin_line("unpaired", connection);
+        kafka_add_json_number(line, NULL, message->last_segment.frame);
+        end_line();
+    } else if (!message->api || kafka_is_private(message->api)) {
+        if (message->is_request)
+            print_message(pool, message, "null");
+    } else if (message->api->request->has_records) {
+        print_message(pool, message, NULL);
+    } else {
+        if (described->text)
+            print_message(pool, message, described->text);
+        if (!message->is_request)
+            print_errors(pool, message);
+    }
+}
+
+static tap_packet_status
+add_messages(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
+{
+    for (const kafka_message_json *message = tapped; message; message = message->next)
+        add_message(pinfo->pool, message);
+    return TAP_PACKET_REDRAW;
+}
+
+static void
+finish(void *data _U_)
+{
+    GPtrArray *open = kafka_list_connections();
+
+    for (unsigned i = 0; i < open->len; i++)
+        if (((const kafka_connection *)open->pdata[i])->is_dissected)
+            print_connection(open->pdata[i]);
+    g_ptr_array_unref(open);
+    g_hash_table_foreach(topic_ids, print_topic, NULL);
+}
+
+void
+kafka_start_effect_lines(const char *argument, const char *rest)
+{
+    if (line)
+        kafka_refuse_statistic(argument, "it can be given only once");
+    line = wmem_strbuf_new(wmem_epan_scope(), "");
+    topic_ids = g_hash_table_new(wmem_str_hash, g_str_equal);
+    kafka_lists_records = kafka_selection.keeps_writes = true;
+    kafka_listen(argument, rest, KAFKA_JSON_TAP, &connections, TL_REQUIRES_NOTHING, add_messages, NULL);
+    kafka_listen(argument, rest, "kafka", topic_ids, TL_REQUIRES_NOTHING, NULL, finish); /* it fills the summaries */
+}
