@@ -18,16 +18,19 @@ from xml.etree.ElementTree import Element
 from kafkashark.base.program import Failure, warn
 
 STABLE_2 = '--stable in format 2'  # a kind of text; format 3 adds the rewinds of consumers
+EFFECTS = '--effects'
 STABLE_KINDS = '--stable', STABLE_2
 CURRENT_KINDS = {'format 1': 'plain', STABLE_2: '--stable'}  # what --update makes of the older ones
-# Texts of format 1 have no such line, and those of --exact in format 2 only if they have options.
+# Plain texts of format 1 have no such line, and those of --exact in format 2 only if they have options.
 FIRST_LINES = {
     'plain': '# kafkashark golden, format 2',
     STABLE_2: '# kafkashark golden --stable, format 2',
     '--exact': '# kafkashark golden --exact, format 3',
     '--stable': '# kafkashark golden --stable, format 3',
+    EFFECTS: '# kafkashark golden --effects, format 1',
 }
-FIRST_LINE = re.compile(r'# kafkashark golden(?: (--stable|--exact))?( -.*)?, format [23]')  # with the options
+# Its groups are the kind, the options and the format.
+FIRST_LINE = re.compile(r'# kafkashark golden(?: (--stable|--exact|--effects))?( -.*)?, format ([123])')
 COMMENT = re.compile(r'\s*$|\s*#(?! kafkashark golden.*, format )')
 NOT_IN_VERSION_1 = (
     'tagged fields, CRCs, headers, fields named size or length, repeated writes, and messages with lost packets'
@@ -80,9 +83,11 @@ def without_edits(stored: Iterable[str]) -> Iterator[str]:
 
 
 def kind_of(first: str) -> str | None:
-    """Return the kind of the text that begins with this line: plain, format 1, --stable, STABLE_2 or --exact."""
+    """Return the kind of the text that begins with this line: plain, format 1, STABLE_2, or its option."""
     if match := FIRST_LINE.fullmatch(first.strip()):
-        if match[0].endswith('3'):
+        if match[1] == EFFECTS or match[3] == '1':
+            return EFFECTS if (match[1], match[3]) == (EFFECTS, '1') else None
+        if match[3] == '3':
             return match[1]
         return STABLE_2 if match[1] == '--stable' else match[1] or 'plain'
     return 'format 1' if first.strip().startswith('connection of ') else '--exact' if INFO_COLUMN.match(first) else None

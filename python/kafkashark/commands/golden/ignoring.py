@@ -45,7 +45,12 @@ class Ignored:
                 rests.append((path, name))
         return members.Paths(tuple(rest for rest in rests if rest[0]), self._unmatched.discard)
 
-    def _matches(self, *names: str) -> bool:
+    def paths_of(self, part: str) -> members.Paths | None:
+        """Return the paths in the key or in the value, if there are any."""
+        return self._paths[part] if self._paths[part].rests else None
+
+    def matches(self, *names: str) -> bool:
+        """Return whether something with these names is ignored. The first is its usual name."""
         if self._unmatched and len(self._seen) < MOST_SEEN:
             self._seen.add(names[0])
         if self.names.isdisjoint(names):
@@ -54,7 +59,7 @@ class Ignored:
         return True
 
     def client(self, client_id: str) -> str:
-        return MASK if self.names and self._matches(*CLIENT_ID) else client_id
+        return MASK if self.names and self.matches(*CLIENT_ID) else client_id
 
     def applied(self, message: Field) -> Field:
         """Take a message or a record."""
@@ -66,14 +71,14 @@ class Ignored:
     def _replaced(self, field: Field) -> Field:
         label = INDEX.sub('', field.label) if field.label.endswith(']') else field.label
         covering = COVERING.get(field.name, label)
-        if not field.name.startswith('kafka.avro.') and self._matches(label, field.name or label, covering):
+        if not field.name.startswith('kafka.avro.') and self.matches(label, field.name or label, covering):
             return Field(field.label, MASK, name=field.name)
         if field.name == tree.HEADER:
             key = field.get('key')
-            if self._matches(f'header.{key}', key, f'{tree.HEADER}.value'):
+            if self.matches(f'header.{key}', key, f'{tree.HEADER}.value'):
                 return field.having(one if one.label != 'value' else Field('value', MASK) for one in field.children)
             return field
-        if field.name in tree.USER_BYTES and (paths := self._paths[PARTS.get(field.name, 'value')]).rests:
+        if field.name in tree.USER_BYTES and (paths := self.paths_of(PARTS.get(field.name, 'value'))):
             field = members.replaced(field, paths)
         return self._inside(field) if field.name.startswith('kafka.') or not field.name else field
 

@@ -21,7 +21,8 @@ from . import formats
 
 # A text stores the options that select its messages, and the preferences that decode them. Ports and files describe
 # one capture. These are the names in the parsed arguments.
-STORED_OPTIONS = *options.SELECTORS, 'api', *options.FORMAT_OPTIONS, 'ignore', 'Y', 'o'
+FLAG = 'compacted'  # the only one without a value
+STORED_OPTIONS = FLAG, *options.SELECTORS, 'api', *options.FORMAT_OPTIONS, 'ignore', 'Y', 'o'
 STORED_PREFERENCE = re.compile(
     r'(kafka\.(?!topic_names|schema_folder|message_schemas|[\w.]*ports?:)[\w.]+|gui\.max_tree_items):.*'
 )
@@ -29,6 +30,7 @@ COMPARED_SECRET = re.compile(
     r'(password|token|hmac|proof|auth_bytes|config_value)\s*([!=~]|(eq|ne|in|contains|matches)\b)'
 )
 WITHHELD = '(not stored)'  # takes the place of a value with a secret or a control character
+CHUNK_SIZE = 1 << 16
 BLOCK_LINES = 50_000  # are compared at a time
 
 
@@ -44,6 +46,7 @@ def is_storable(name: str, value: str) -> bool:
 
 def options_to_store(arguments: argparse.Namespace) -> list[tuple[str, str]]:
     values = vars(arguments) | {
+        FLAG: [''] * getattr(arguments, FLAG, False),
         'Y': [re.sub(r'\s*\n\s*', ' ', arguments.Y).strip()] if arguments.Y else [],
         'o': [
             preference
@@ -57,7 +60,7 @@ def options_to_store(arguments: argparse.Namespace) -> list[tuple[str, str]]:
 
 
 def described(stored: list[tuple[str, str]]) -> str:
-    return shlex.join(word for name, value in stored for word in (flag_of(name), value))
+    return shlex.join(word for name, value in stored for word in (flag_of(name), *[value] * (name != FLAG)))
 
 
 def first_lines(kind: str, arguments: argparse.Namespace) -> list[str]:
@@ -81,7 +84,7 @@ class Text:
 
     @classmethod
     def of_lines(cls, lines: Iterable[str]) -> 'Text':
-        file = tempfile.TemporaryFile()  # noqa: SIM115
+        file = tempfile.TemporaryFile(buffering=CHUNK_SIZE)  # noqa: SIM115
         file.writelines(f'{line}\n'.encode() for line in lines)
         return cls(file)
 
@@ -95,6 +98,12 @@ class Text:
 
     def differs_from(self, other: Iterable[str]) -> bool:
         return any(own != line for own, line in itertools.zip_longest(self, other))
+
+    def chunks(self) -> Iterator[str]:
+        """Yield the text in pieces, with the ends of its lines."""
+        self._file.seek(0)
+        while chunk := self._file.read(CHUNK_SIZE):
+            yield formats.without_controls(chunk)
 
     def __iter__(self) -> Iterator[str]:
         self._file.seek(0)
@@ -118,11 +127,11 @@ class Stored:
     def _parse(self, text: str) -> list[tuple[str, str]]:
         names = {flag_of(name): name for name in STORED_OPTIONS}
         try:
-            words = shlex.split(text)
-            found = [(names[flag], value) for flag, value in zip(words[::2], words[1::2], strict=True)]
+            words = iter(shlex.split(text))
+            found = [(names[flag], '' if names[flag] == FLAG else next(words)) for flag in words]
             if all(name != 'o' or STORED_PREFERENCE.fullmatch(value) for name, value in found):
                 return found
-        except (ValueError, KeyError):
+        except (ValueError, KeyError, StopIteration):
             pass
         raise Failure(f'{self.path}: this release cannot use the options in the first line of the text')
 
@@ -130,7 +139,9 @@ class Stored:
         """Add the stored options. Those of the command line replace the stored ones of the same name."""
         for name in STORED_OPTIONS:
             values = [value for stored, value in self.options or [] if stored == name]
-            if name == 'o':
+            if name == FLAG:
+                arguments.compacted |= bool(values) and not (arguments.stable or arguments.exact)
+            elif name == 'o':
                 given = {preference.partition(':')[0] for preference in arguments.o}
                 values = [preference for preference in values if preference.partition(':')[0] not in given]
                 arguments.o = values + arguments.o

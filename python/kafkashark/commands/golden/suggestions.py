@@ -10,6 +10,7 @@ import shlex
 import sys
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
+from kafkashark.base import program
 from kafkashark.concealing.secret_apis import MASK
 
 from . import members, parsing, stored
@@ -110,11 +111,14 @@ def sentence(names: Collection[str], kept: Iterable[str] = (), words: Sequence[s
     """
     if not 0 < len(names) <= MAX_NAMES or not all(stored.is_storable('ignore', name) for name in names):
         return ''
+    verbs = 'differs. If it varies' if len(names) == 1 else 'differ. If they vary'
+    start = f'only {", ".join(sorted(names))} {verbs} between runs, write the text again with'
+    if program.is_function:
+        return f'{start} ignore={[*kept, *sorted(names)]}'
     words = sys.argv[1:] if words is None else words
     given = {*words, *map('='.join, itertools.pairwise(words))}
     added = [word for name in (*kept, *sorted(names)) if f'--ignore={name}' not in given for word in ('--ignore', name)]
     end = words.index('--') if '--' in words else len(words)
     command = ['kafkashark', 'golden', *words[:end], '--update', *added, *words[end:]]
     shown = shlex.join(word if stored.is_storable('Y', word) else '...' for word in command)
-    verbs = 'differs. If it varies' if len(names) == 1 else 'differ. If they vary'
-    return f'only {", ".join(sorted(names))} {verbs} between runs, write the text again with: {shown}'
+    return f'{start}: {shown}'

@@ -1,0 +1,112 @@
+"""Reads the lines of `-z kafka,effects`, and pairs requests with their responses.
+
+The end of a capture may name a topic or reveal a gap, so the messages wait in a temporary file until then.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import collections
+import dataclasses
+import json
+from collections.abc import Iterator
+from typing import IO, Any
+
+from kafkashark import library
+from kafkashark.cli import listing
+from kafkashark.cli.selection import only
+
+from .. import pdml
+from . import facts
+
+# The outcomes of a request without a result
+NO_RESPONSE = 'the connection was closed without a response'
+HIDDEN = 'hidden'  # by a gap in the capture, or by its end
+UNANSWERED = NO_RESPONSE, HIDDEN
+MESSAGES = b'["request"', b'["response"', b'["error"', b'["unpaired"'
+CHUNK_BYTES = 1 << 16  # are parsed at a time
+
+
+@dataclasses.dataclass(slots=True, eq=False)
+class Connection:
+    client: str
+    client_id: str | None
+    broker: str
+    is_second_leg: bool
+    is_closed: bool
+    request_gap: int  # the last frame at which bytes were missing, or 0
+    response_gap: int
+    unpaired: int = 0  # the last frame with a response that has no request, or 0
+
+
+@dataclasses.dataclass(slots=True)
+class Exchange:
+    connection: Connection
+    sent: int  # the position of the request among the messages
+    frame: int
+    client_id: str | None
+    api: str | None  # None if it is unknown or private
+    expects_response: bool = False
+    request: Any = None  # None if it is not decoded; see plugin/statistics/effect_lines.c
+    response: Any = None
+    answered: int = 0  # the position of the response, or 0
+    error: tuple[int, str | None] | None = None  # if it only reports an error code: that, and its topic
+
+    @property
+    def silence(self) -> str:
+        """Return the outcome of whatever has no result in `response`."""
+        connection = self.connection
+        has_gap = self.answered or max(connection.response_gap, connection.unpaired) >= self.frame
+        return HIDDEN if has_gap or not connection.is_closed else NO_RESPONSE
+
+
+class Exchanges:
+    def __init__(self, spool: IO[bytes]) -> None:
+        self.connections: dict[int, Connection] = {}
+        self.topics: dict[str, str | None] = {}  # names by ID
+        self._spool = spool
+
+    def read(self, capture: str, options: list[str]) -> None:
+        described = {api for api, effect in facts.effects().items() if effect.kind not in ('writes', 'prepares')}
+        words = ['-q', '-n', *listing.PREFERENCES, *options, '-zkafka,effects', *only('api', described)]
+        others = []
+        with pdml.output_of(capture, words, has_two_passes=False) as output:
+            for line in output:
+                if line.startswith(MESSAGES):
+                    self._spool.write(line)
+                else:
+                    others.append(line)
+        pdml.warn_of_omissions(others)
+        for kind, key, value in (json.loads(line) for line in others if line.startswith(b'["')):
+            if kind == 'connection':
+                self.connections[key] = Connection(**value)
+            else:
+                self.topics[key] = value
+
+    def _lines(self) -> Iterator[list[Any]]:
+        self._spool.seek(0)
+        while chunk := self._spool.readlines(CHUNK_BYTES):
+            yield from library.decode(b'[%s]' % b','.join(chunk), library.marked, parse_float=library.marked)
+
+    def __iter__(self) -> Iterator[Exchange]:
+        """Yield the exchanges in the order of their requests."""
+        queue: collections.deque[Exchange] = collections.deque()
+        waiting: dict[tuple[int, int], Exchange] = {}
+        for position, line in enumerate(self._lines(), 1):
+            kind, connection = line[0], self.connections[line[1]]
+            if connection.is_second_leg:
+                continue
+            if kind == 'request':
+                queue.append(exchange := Exchange(connection, position, *line[3:]))
+                if exchange.expects_response and exchange.api:
+                    waiting[line[1], line[2]] = exchange
+                    continue
+            elif kind == 'response':
+                if asked := waiting.pop((line[1], line[2]), None):
+                    asked.response, asked.answered = line[3], position
+            elif kind == 'error':
+                queue.append(Exchange(connection, position, line[2], line[3], line[4], error=(line[5], line[6])))
+            else:
+                connection.unpaired = line[2]
+            while queue and (queue[0].answered or not (queue[0].expects_response and queue[0].api)):
+                yield queue.popleft()
+        yield from queue

@@ -1,0 +1,82 @@
+"""What schemas/names.json says about the effects of APIs, and about their fields and errors.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import functools
+from typing import Any, NamedTuple
+
+from kafkashark.base import apis, schemas
+
+ACCEPTED = ''  # the outcome of a request without an error
+TOPIC_ROLES = 'topic_name', 'topic_id'
+
+
+class Effect(NamedTuple):
+    kind: str  # schemas/README.md lists them
+    action: str = ''  # begins with a regular verb: create topic
+
+
+class Member(NamedTuple):
+    """A field of a request or response."""
+
+    name: str
+    type: str = ''
+    role: str = ''
+    format: str = ''
+    filter: str = ''
+    default: str | None = None
+    members: dict[str, 'Member'] = {}  # of a struct, by their keys in JSON
+    roles: frozenset[str] = frozenset()  # its own, and those of all fields within it
+
+
+def reference(part: str) -> Any:
+    return apis.generated(schemas.FILE)[part]
+
+
+@functools.cache
+def effects() -> dict[str, Effect]:
+    """Return the APIs that have a part in the text, by name."""
+    return {
+        schema['name'].removesuffix('Request'): Effect(schema['effect'], schema.get('action', ''))
+        for schema in reference('schemas')
+        if 'effect' in schema
+    }
+
+
+@functools.cache
+def message(name: str) -> Member:
+    schema = next(schema for schema in reference('schemas') if schema['name'] == name)
+
+    def convert(field: dict[str, Any], inner: list[dict[str, Any]]) -> Member:
+        found = [convert(one, schema['structs'].get(one['type'].removeprefix('[]'), [])) for one in inner]
+        return Member(
+            **{key: field[key] for key in Member._fields if key in field},
+            members={one.name[0].lower() + one.name[1:]: one for one in found},
+            roles=frozenset({field.get('role', '')}).union(*(one.roles for one in found)),
+        )
+
+    return convert(schema, schema['fields'])
+
+
+@functools.cache
+def internal_topics() -> frozenset[str]:
+    """Return the topics that brokers create and write for themselves."""
+    return frozenset(schema['topic'] for schema in reference('schemas') if 'topic' in schema)
+
+
+def name_in(enumeration: str, number: int) -> str | None:
+    name: str | None = reference('enums').get(enumeration, {}).get(str(number))
+    return name
+
+
+def outcome_of(code: int) -> str:
+    return name_in('error', code) or f'error {code}' if code else ACCEPTED
+
+
+@functools.cache
+def is_transient(outcome: str) -> bool:
+    """Return whether clients try again after this error, if necessary as a new producer."""
+    return any(
+        error['retriable'] or error.get('kind') == 'fenced' for error in reference('errors') if error['name'] == outcome
+    )

@@ -1,0 +1,122 @@
+"""Writes the text of `golden --effects`: the changes, the records, and the progress of groups.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import collections
+import tempfile
+from collections.abc import Callable, Iterator
+
+from kafkashark.base.program import Failure, counted, warn
+from kafkashark.cli.inputs import Inputs
+from kafkashark.cli.selection import Selection
+
+from .. import pdml
+from ..ignoring import Ignored
+from . import facts, notation
+from .acknowledgements import Acknowledgements
+from .changes import Changes
+from .commits import Commits
+from .exchanges import CHUNK_BYTES, Exchange, Exchanges
+from .producers import Producers
+from .scope import Scope
+from .topics import TopicLines
+from .writes import Writes
+
+
+class Effects:
+    def __init__(self, scope: Scope, is_compacted: bool) -> None:
+        producers = Producers()
+        self._scope = scope
+        self._changes, self._writes = Changes(scope), Writes(scope, producers)
+        self._topics = TopicLines(scope, is_compacted)
+        self._commits = Commits(scope, producers, self._writes.topics, is_compacted)
+        self._acknowledgements = Acknowledgements(scope)
+        self._unknown: collections.Counter[int] = collections.Counter()  # requests of unknown APIs, by frame
+        self._handlers: dict[str, Callable[[Exchange], None]] = {
+            'writes': self._writes.add,
+            'commits': self._commits.add,
+            'acknowledges': self._acknowledgements.add,
+            'starts_producer': producers.start,
+            'ends_transaction': producers.end_transaction,
+            'writes_markers': self._writes.add_markers,
+            'of_broker': self._changes.add_broker,
+            **dict.fromkeys(('changes', 'creates', 'deletes', 'truncates', 'deletes_matches'), self._changes.add),
+        }
+
+    def add(self, exchange: Exchange) -> None:
+        effect = facts.effects().get(exchange.api or '')
+        if exchange.error:
+            if effect and effect.kind in ('prepares', 'starts_producer'):
+                self._changes.add_error(exchange, effect.action, *exchange.error)
+        elif effect and effect.kind != 'prepares':
+            if exchange.request is not None or effect.kind in ('starts_producer', 'writes_markers', 'of_broker'):
+                self._handlers[effect.kind](exchange)
+            elif self._scope.may_select(exchange):
+                raise Failure(f'{self._scope.request(exchange)} is incomplete or cannot be decoded')
+        elif not exchange.api and self._scope.may_select(exchange):
+            self._unknown[exchange.frame] += 1
+        exchange.request = exchange.response = None
+
+    def check_gaps(self, exchanges: Exchanges) -> None:
+        """Missing bytes from a client may have been any request."""
+        unpaired = []
+        for one in exchanges.connections.values():
+            is_left_out = one.is_second_leg or (one.client, one.client_id, one.broker) in self._changes.brokers
+            if is_left_out or not (one.request_gap or one.unpaired):
+                continue
+            if self._scope.selects_connection(one, one.client_id):
+                if one.request_gap:
+                    client = notation.name(one.client_id or one.client, is_verbatim=True)
+                    raise Failure(
+                        f'a gap in the capture may hide a write: packets of {client} are missing, cut short or not '
+                        f'decrypted at {self._scope.cite(one.request_gap)}'
+                    )
+                unpaired.append(one.unpaired)
+        if unpaired:
+            warn(f'left out: responses whose requests are not in the capture, as in {self._scope.cite(min(unpaired))}')
+
+    def _warn(self) -> None:
+        if self._unknown:
+            count, example = counted(self._unknown.total(), 'request'), self._scope.cite(min(self._unknown))
+            warn(f'left out: {count} of unknown or private APIs, which may have effects, as in {example}')
+        if self._scope.unnamed:
+            count = counted(len(self._scope.unnamed), 'topic')
+            warn(f'warning: the text has "{notation.UUID}" for {count} without a name; --topic-names supplies names')
+        if notes := self._writes.notation.notes:
+            warn(f'warning: in {counted(notes.total(), "record")}, the key or value stays bytes. {next(iter(notes))}')
+
+    def lines(self) -> Iterator[str]:
+        yield from self._changes.lines()
+        yield from self._topics.lines(self._writes.topics)
+        yield from self._commits.lines()
+        yield from self._acknowledgements.lines()
+        self._warn()
+
+
+def matching_frames(capture: str, options: list[str], condition: str) -> set[int]:
+    with pdml.output_of(capture, [*options, '-Y', condition, '-Tfields', '-eframe.number'], warns=False) as output:
+        return {int(line) for line in output if line.strip().isdigit()}
+
+
+def lines(
+    capture: str,
+    inputs: Inputs,
+    options: list[str],
+    condition: str | None,
+    selection: Selection,
+    is_compacted: bool,
+    ignored: Ignored,
+) -> Iterator[str]:
+    """Return the lines below the first one. `capture` is a file with all `inputs`, and `condition` is that of -Y."""
+    frames = matching_frames(capture, options, condition) if condition else None
+    with tempfile.TemporaryFile(buffering=CHUNK_BYTES) as spool:
+        exchanges = Exchanges(spool)
+        exchanges.read(capture, options)
+        if not exchanges.connections:
+            raise Failure(f'{inputs.label}: no Kafka messages')
+        effects = Effects(Scope(inputs, selection, frames, ignored, exchanges.topics), is_compacted)
+        for exchange in exchanges:
+            effects.add(exchange)
+    effects.check_gaps(exchanges)
+    return effects.lines()

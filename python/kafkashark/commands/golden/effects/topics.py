@@ -1,0 +1,114 @@
+"""Lists the records of each topic: those that a consumer with read_committed gets, and those that finally failed.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import collections
+import itertools
+import operator
+from collections.abc import Iterable, Iterator
+
+from kafkashark.base.program import Failure, counted, warn
+
+from . import facts
+from .exchanges import HIDDEN, NO_RESPONSE
+from .facts import ACCEPTED
+from .notation import DELETED
+from .producers import ABORTED, OPEN
+from .scope import Scope
+from .writes import NO_KEYS, Line, Topic, Write
+
+INDENT = '    '
+MAY_BE_APPENDED = NO_RESPONSE, 'REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'
+UNREAD: Line = 'null', 'null', '(records that cannot be decoded)'
+INTERMEDIATE = '(intermediate results of Kafka Streams, which --compacted leaves out)'
+
+
+class TopicLines:
+    def __init__(self, scope: Scope, is_compacted: bool) -> None:
+        self._scope, self._is_compacted = scope, is_compacted
+        self._uncommitted: list[Write] = []
+        self._repeated: list[Write] = []  # once for each record that was sent again, and may be there twice
+
+    def _runs(self, writes: Iterable[tuple[int, list[Line]]], is_compacted: bool) -> list[list[str]]:
+        """Return the lines of each key in their order. Each record without a key stands alone."""
+        has_partitions = not self._scope.ignores_partitions()
+        by_partition: dict[str, dict[str, list[str]]] = collections.defaultdict(lambda: collections.defaultdict(list))
+        alone = []
+        for partition, records in writes:
+            place = f' in partition {partition}' if has_partitions else ''
+            by_key = by_partition[place]
+            for key, shown, rest in records:
+                if key in NO_KEYS:
+                    alone.append([INDENT + rest if key == 'null' else f'{INDENT}{shown}: {rest}'])
+                else:
+                    by_key[key].append(f'{INDENT}{shown}{place if key == shown else ""}: {rest}')
+        runs = [run for by_key in by_partition.values() for run in by_key.values()]
+        return alone + ([run[-1:] for run in runs] if is_compacted else runs)
+
+    def _written(self, name: str, writes: list[Write]) -> list[list[str]]:
+        if damaged := next((write for write in writes if not write.is_whole), None):
+            raise Failure(f'the records in {self._scope.request(damaged.exchange)} cannot all be decoded')
+        is_intermediate = self._scope.is_repartition_topic(name)
+        if is_intermediate and self._is_compacted:
+            return [[INDENT + INTERMEDIATE]]
+        if not self._scope.ignores_partitions():
+            writes.sort(key=operator.attrgetter('position'))
+        runs = self._runs(((write.partition, write.records) for write in writes), self._is_compacted)
+        return list(map(sorted, runs)) if is_intermediate else runs  # several tasks write each key there
+
+    def _fault(self, write: Write) -> str:
+        """Return why a write has failed, if that does not depend on the moment at which its transaction ended."""
+        transaction, outcome = write.transaction, write.outcome
+        if not transaction or transaction.outcome == ACCEPTED:
+            return self._scope.known(outcome, write.exchange)
+        if transaction.outcome not in (OPEN, ABORTED):
+            return f'{self._scope.known(transaction.outcome, transaction.exchange)} at the commit'
+        if transaction.is_left_open and outcome in (ACCEPTED, HIDDEN):
+            self._uncommitted.append(write)
+        is_given_up = transaction.outcome == ABORTED and (outcome == NO_RESPONSE or facts.is_transient(outcome))
+        return ACCEPTED if is_given_up or outcome == HIDDEN else outcome
+
+    def _failed(self, topic: Topic) -> Iterable[tuple[Write, Line, str]]:
+        """Return the records that were not sent again after a fault. A retry may be in other batches."""
+        failed: dict[object, tuple[Write, Line, str]] = {}
+        for write in topic.writes:
+            fault = write.is_selected and (write.outcome or write.transaction) and self._fault(write)
+            if not (fault or failed):
+                continue
+            for record in write.records + [UNREAD] * (not write.is_whole):
+                identity = record[0] if self._is_compacted and record[0] not in NO_KEYS else record
+                earlier = failed.get(identity)
+                if earlier and earlier[0] is not write and write.exchange.sent > earlier[0].exchange.answered:
+                    del failed[identity]
+                    if earlier[2].startswith(MAY_BE_APPENDED) and earlier[1] == record:
+                        self._repeated.append(earlier[0])
+                if fault:
+                    failed[identity] = write, record, fault
+        return failed.values()
+
+    def lines(self, topics: dict[str, Topic]) -> Iterator[str]:
+        blocks: dict[tuple[str, str], list[list[str]]] = collections.defaultdict(list)
+        for name, topic in topics.items():
+            visible: dict[str, list[Write]] = collections.defaultdict(list)
+            deletion = self._scope.last_deletion(name)
+            for write in topic.writes:
+                if write.is_selected and write.is_visible:
+                    visible[DELETED * (write.exchange.sent < deletion)].append(write)
+            for note, writes in visible.items() if name not in facts.internal_topics() else ():
+                blocks[self._scope.topic(name) + note, ACCEPTED] += self._written(name, writes)
+            for write, record, fault in self._failed(topic):
+                blocks[self._scope.topic(name), fault] += self._runs([(write.partition, [record])], False)
+        self._warn()
+        for (name, fault), runs in sorted(blocks.items()):
+            yield f'failed to write to {name}: {fault}' if fault else f'wrote to {name}'
+            yield from itertools.chain.from_iterable(sorted(runs))
+
+    def _warn(self) -> None:
+        if self._uncommitted:
+            count = counted(sum(len(write.records) for write in self._uncommitted), 'record')
+            example = self._scope.request(self._uncommitted[0].exchange)
+            warn(f'left out: {count} of transactions that do not end in the capture, as in {example}')
+        if self._repeated:
+            count, example = counted(len(self._repeated), 'record'), self._scope.request(self._repeated[0].exchange)
+            warn(f'warning: a retry may have written {count} twice, as in {example}; the text has no such copy')
