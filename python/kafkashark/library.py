@@ -1,4 +1,4 @@
-"""The functions of the package: they yield the JSON lines of a command as dictionaries.
+"""The functions of the package: most of them yield the JSON lines of a command as dictionaries.
 
 The command runs in a process of its own, so the caller's signals and standard streams stay as they are.
 
@@ -10,12 +10,13 @@ import datetime
 import decimal
 import json
 import os
+import re
 import subprocess
 import sys
 import tempfile
 import warnings
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from typing import Any, Literal, TypedDict, Unpack, cast
+from typing import Any, Literal, NamedTuple, TypedDict, Unpack, cast
 
 from .results import Exchange
 
@@ -30,9 +31,11 @@ LAUNCH = (
     'import sys; sys.path.insert(0, sys.argv.pop(1)); from kafkashark.command import main, program; '
     'program.is_function = True; main()'
 )
+OPTIONS = {'ports': '--port', 'from_': '--from', 'filter': '-Y', 'preferences': '-o'}  # unlike their keywords
 NO_MATCH = 10  # only such a process has this exit status in place of 1
 # The JSON in a record may have numbers that Python would round or refuse. They pass through as strings in these marks.
 NUMBER_MARK = os.urandom(16).hex()
+PROGRAM_NAME = re.compile('^kafkashark([- ]golden)?: ')  # begins a line of standard error
 EMPTY_IS_NONE = 'keys', 'topic_names', 'message_schemas', 'request', 'response'
 
 
@@ -63,6 +66,30 @@ class Common(TypedDict, total=False):
     broker: Values
 
 
+class GoldenOptions(Common, total=False):
+    """The keyword arguments of golden_text() and of the fixture kafka_golden."""
+
+    stable: bool
+    compacted: bool
+    ignore: Values
+    api: Values
+    filter: str | None
+    schemas: Path | None
+    key_format: str | None
+    value_format: str | None
+    preferences: Values
+
+
+class Result(NamedTuple):
+    status: int
+    output: str
+    complaints: list[str]
+
+    def warn(self) -> None:
+        for complaint in self.complaints:
+            warnings.warn(complaint.removeprefix('warning: '), stacklevel=3)
+
+
 def decode(line: bytes, parse_huge: Callable[[str], object] = decimal.Decimal, **options: Any) -> Any:
     try:
         return json.loads(line, **options)
@@ -91,7 +118,7 @@ def as_text(value: Any) -> str:
 def options_for(arguments: Mapping[str, Any]) -> Iterator[str]:
     """Yield the options of a command for the keyword arguments of its function."""
     for keyword, given in arguments.items():
-        option = '--' + {'ports': 'port', 'from_': 'from'}.get(keyword, keyword).replace('_', '-')
+        option = OPTIONS.get(keyword, '--' + keyword.replace('_', '-'))
         if isinstance(given, bool):
             yield from [option] * given
         elif isinstance(given, float) and keyword in ('from_', 'until'):
@@ -102,10 +129,25 @@ def options_for(arguments: Mapping[str, Any]) -> Iterator[str]:
             yield from (f'{option}={as_text(value)}' for value in ([given] if is_single else given))
 
 
+def launch(words: list[str]) -> list[str]:
+    return [sys.executable, '-P', '-c', LAUNCH, os.path.dirname(os.path.dirname(__file__)), *words]
+
+
+def as_files(paths: Iterable[Path]) -> list[str]:
+    return [os.path.join('.', path) if path.startswith('-') else path for path in map(os.fsdecode, paths)]
+
+
+def complaints_in(errors: bytes) -> list[str]:
+    return [PROGRAM_NAME.sub('', line) for line in errors.decode(errors='replace').splitlines()]
+
+
+def call(words: list[str]) -> Result:
+    ended = subprocess.run(launch(words), stdin=subprocess.DEVNULL, capture_output=True)
+    return Result(ended.returncode, ended.stdout.decode().replace('\r\n', '\n'), complaints_in(ended.stderr))
+
+
 def read(words: list[str], paths: Iterable[Path], arguments: Mapping[str, Any], allow_empty: bool = False) -> Lines:
-    words += options_for(arguments)
-    files = [os.path.join('.', path) if os.fspath(path).startswith('-') else path for path in paths]
-    command = [sys.executable, '-P', '-c', LAUNCH, os.path.dirname(os.path.dirname(__file__)), *words, *files]
+    command = launch([*words, *options_for(arguments), *as_files(paths)])
     with (
         tempfile.TemporaryFile() as errors,
         subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=errors) as process,
@@ -114,7 +156,7 @@ def read(words: list[str], paths: Iterable[Path], arguments: Mapping[str, Any], 
         yield from map(decode, process.stdout)  # if the caller stops early, the closed pipe ends the command
         status = process.wait()
         errors.seek(0)
-        complaints = [line.removeprefix('kafkashark: ') for line in errors.read().decode(errors='replace').splitlines()]
+        complaints = complaints_in(errors.read())
     if status == NO_MATCH and allow_empty:
         del complaints[-1]  # it says that nothing matches
     elif status:
@@ -123,10 +165,10 @@ def read(words: list[str], paths: Iterable[Path], arguments: Mapping[str, Any], 
         warnings.warn(complaint, stacklevel=2)
 
 
-def checked(function: str, common: Common, /, **own: object) -> dict[str, object]:
+def checked(function: str, common: Common, known: type = Common, /, **own: object) -> dict[str, object]:
     """Return all keyword arguments of a function, or raise TypeError as Python would."""
     for keyword in common:
-        if keyword not in Common.__annotations__:
+        if keyword not in known.__annotations__:
             raise TypeError(f'{function}() got an unexpected keyword argument {keyword!r}')
     return {**own, **common}
 
@@ -205,3 +247,17 @@ def findings(
     Raises NoMatch if the capture lacks what a selector names, unless `allow_empty` is set.
     """
     return read(['diagnose', '--json'], paths, checked('findings', common, cause=cause, ignore=ignore), allow_empty)
+
+
+def golden_words(function: str, paths: Iterable[Path], options: GoldenOptions) -> list[str]:
+    given = checked(function, options, GoldenOptions, effects=not options.get('stable'), color='never')
+    return ['golden', *options_for(given), *as_files(paths)]
+
+
+def golden_text(*paths: Path, **options: Unpack[GoldenOptions]) -> str:
+    """Return the text of `kafkashark golden --effects`, or with `stable` that of --stable. Raises Error without one."""
+    result = call(golden_words('golden_text', paths, options))
+    if result.status:
+        raise Error('\n'.join(result.complaints), result.status)
+    result.warn()
+    return result.output
