@@ -73,6 +73,7 @@ class Runner:
 
     def fields(self, display_filter, *names):
         options = ['-Y', display_filter, '-Tfields', *(f'-e{name}' for name in names)]
+        options += ['-oip.check_checksum:TRUE', '-otcp.check_checksum:TRUE']
         return self.execute([kafkatest.TSHARK, '-r', self.capture, *options]).stdout.splitlines()
 
 

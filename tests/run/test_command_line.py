@@ -60,3 +60,13 @@ def test_capture_named_run(run, is_folder):
         assert 'Kafka diagnosis' in expected and run.execute([run.launcher, 'run', *more]).stdout == expected
     assert 'must follow --' in run.execute([run.launcher, 'run', '-o', 'a', 'true'], status=125).stderr
     assert run(['echo', 'recorded']).stdout == 'recorded\n'
+
+
+def test_control_characters_in_paths_are_escaped(run, plain):
+    name = 'a\x1b[2Jb'
+    for done in (
+        run(f'Producer(dial({plain}))', '-o', name),
+        run(['true'], '-o', f'absent/{name}', status=125),
+        run([f'absent/{name}'], status=127),
+    ):
+        assert r'a\x1b[2Jb' in done.stderr and '\x1b' not in done.stderr

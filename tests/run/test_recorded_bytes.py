@@ -76,6 +76,12 @@ def test_ipv6_and_mapped_ipv4(run, plain):
     with mock_broker.listening(host='::1') as port:
         run(f'Producer(dial({port}, host="::1")); Producer(dial({plain}, host="::ffff:127.0.0.1"))')
     assert run.fields('kafka.request_header', 'ipv6.dst', 'ip.dst') == ['::1\t', '\t127.0.0.1']
+    assert set(run.fields('tcp', 'tcp.checksum.status')) == {'1'}
+
+
+def test_checksums_are_right(run, plain):
+    run(f'Producer(dial({plain})).produce("a", 1).produce("a", 2).produce("a", 100_000)')
+    assert set(run.fields('tcp', 'ip.checksum.status', 'tcp.checksum.status')) == {'1\t1'}
 
 
 def test_late_read_has_the_time_of_the_arrival(run, plain):

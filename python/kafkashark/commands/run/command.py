@@ -6,9 +6,11 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import argparse
 import contextlib
 import sys
+from collections.abc import Iterator
 from typing import NoReturn
 
 from kafkashark.base import program, system
+from kafkashark.base.wire_text import printable
 from kafkashark.cli import options
 
 from .environment import Unsupported
@@ -30,7 +32,7 @@ The exit status is the program's. Otherwise it is 125 if there is no capture,
 
 class Parser(argparse.ArgumentParser):
     def error(self, message: str) -> NoReturn:
-        self.exit(OWN_FAILURE, f'{self.format_usage()}{self.prog}: error: {message}\n')
+        self.exit(OWN_FAILURE, f'{self.format_usage()}{self.prog}: error: {printable(message)}\n')
 
 
 def create_parser() -> argparse.ArgumentParser:
@@ -60,20 +62,31 @@ def parse(words: list[str]) -> tuple[argparse.Namespace, list[str]]:
     return arguments, words[end + 1 :]
 
 
+@contextlib.contextmanager
+def reported_failures(ports: list[int]) -> Iterator[None]:
+    """Escape the paths in a failure, and offer tcpdump where nothing can be recorded."""
+    try:
+        yield
+    except Unsupported as error:
+        raise program.Failure(f'{printable(str(error))}. Otherwise, capture with tcpdump:{tcpdump(ports)}') from error
+    except program.Failure as error:
+        raise program.Failure('\n'.join(map(printable, str(error).split('\n'))), error.status) from error
+    except OSError as error:
+        raise program.Failure(printable(program.describe(error))) from error
+
+
 def main() -> int:
     arguments, command = parse(sys.argv[1:])
     ending = 0  # of the program
 
+    @reported_failures(arguments.port)
     def record() -> int:
         nonlocal ending
-        try:
-            if not system.IS_LINUX:
-                raise Unsupported('programs can be recorded only on Linux')
-            from .session import Session  # it needs modules that Windows lacks
+        if not system.IS_LINUX:
+            raise Unsupported('programs can be recorded only on Linux')
+        from .session import Session  # it needs modules that Windows lacks
 
-            session = Session(arguments)
-        except Unsupported as error:
-            raise program.Failure(f'{error}. Otherwise, capture with tcpdump:{tcpdump(arguments.port)}') from error
+        session = Session(arguments)
         ending = session.run(command)
         try:
             notes = session.save()

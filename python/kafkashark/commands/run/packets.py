@@ -13,6 +13,7 @@ from kafkashark.capture.merging import Feed
 from kafkashark.capture.segments import MAX_SEGMENT, PUSH, RAW_IP, SYN, TcpConnection
 from kafkashark.capture.streams import CHUNK_SIZE
 
+from .checksums import with_checksums
 from .recording import Connection, Recording
 from .sockets import Step
 
@@ -71,7 +72,7 @@ class Capture(Feed):
             for start in range(0, step.size or 1, MAX_SEGMENT):
                 payload, header = header + read(step.offset + start, min(MAX_SEGMENT, step.size - start)), b''
                 options = WINDOW_SCALE + self.mark if step.flags & SYN else self.mark
-                packet = tcp.segment(step.is_from_client, step.flags, payload, len(payload), options)
+                packet = with_checksums(tcp.segment(step.is_from_client, step.flags, payload, len(payload), options))
                 writing.append_packet(output, 0, epoch + step.time, len(packet), packet)
                 if len(output) >= CHUNK_SIZE:
                     yield output

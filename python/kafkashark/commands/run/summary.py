@@ -6,9 +6,10 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import argparse
 from collections.abc import Collection, Iterable, Iterator
 
-from kafkashark.base import installation, system
+from kafkashark.base import installation
 from kafkashark.base.program import counted
-from kafkashark.commands.next_commands import as_operand
+from kafkashark.base.wire_text import printable
+from kafkashark.commands.next_commands import as_operand, typed
 
 from .environment import find_agent
 from .recording import Connection, Recording
@@ -87,15 +88,15 @@ def conclusion(path: str, selection: Selection) -> Iterator[str]:
         yield f'the capture holds {" and ".join(secrets)}, and so reveals {revealed}. Do not upload it from CI'
 
     size = counted(sum(one.size for one in selection.kafka), 'byte')
-    line = f'{path} has {counted(len(selection.kafka), "Kafka connection")} with {size}'
+    line = f'{printable(path)} has {counted(len(selection.kafka), "Kafka connection")} with {size}'
     if not selection.kafka:
-        line = f'{path} has no Kafka messages'
+        line = f'{printable(path)} has no Kafka messages'
     if selection.unread:
         line += f', and {counted(len(selection.unread), "failed or encrypted connection")}'
     if selection.left_out:
         line += f'; {len(selection.left_out):,} left out'
     if selection.kept:
-        line += f'. Next:\n    kafkashark diagnose {system.quote(as_operand(path))}'
+        line += f'. Next:\n    kafkashark diagnose {typed(as_operand(path), "FILE")}'
     if ports := [str(port) for port in ports_of(selection.kept) if port != DEFAULT_PORT]:
         line += f' --port {",".join(ports)}'
     yield line
