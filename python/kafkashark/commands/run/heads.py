@@ -14,7 +14,7 @@ from kafkashark.capture.segments import TcpConnection
 from kafkashark.capture.writing import section_block
 from kafkashark.tshark.runner import Tshark
 
-from .packets import Capture
+from .packets import MARK, Capture
 from .recording import HEAD_SIZE, Connection, Recording
 from .sockets import Step
 
@@ -43,6 +43,12 @@ class Heads(Capture):
         return TcpConnection((address, CLIENT_PORT), (address, SERVER_PORT), first)
 
 
+class KafkaHeads(Heads):
+    """The plugin decodes each connection as Kafka, whatever it contains."""
+
+    mark = MARK
+
+
 def rows(capture: Feed, display_filter: str, fields: Sequence[str]) -> Iterator[list[str]]:
     options = ['-n', '-okafka.headers_only:TRUE', '-Y', display_filter, '-Tfields', *(f'-e{name}' for name in fields)]
     with system.default_settings() as variables:
@@ -54,11 +60,16 @@ def rows(capture: Feed, display_filter: str, fields: Sequence[str]) -> Iterator[
 
 
 def dissect(
-    recording: Recording, connections: list[Connection], keys: bytes, display_filter: str, *fields: str
+    recording: Recording,
+    connections: list[Connection],
+    keys: bytes,
+    display_filter: str,
+    *fields: str,
+    heads: type[Heads] = Heads,
 ) -> Iterator[tuple[Connection, list[str]]]:
     """Yield the connection and the fields of each frame that matches."""
     if connections:
-        for address, *values in rows(Heads(recording, connections, keys), display_filter, ['ip.src', *fields]):
+        for address, *values in rows(heads(recording, connections, keys), display_filter, ['ip.src', *fields]):
             yield recording.connections[int(ipaddress.ip_address(address)) - NETWORK], values
 
 

@@ -3,7 +3,8 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-from .heads import SERVER_PORT, dissect
+from .first_exchanges import recognized
+from .heads import SERVER_PORT, Heads, KafkaHeads, dissect
 from .keys import Keys
 from .recording import Connection, Recording
 
@@ -19,12 +20,17 @@ class Selection:
         self.has_login = False
         encrypted: set[Connection] = set()  # the client has sent data in TLS
         ports, used = {*USUAL_PORTS, *named_ports}, [one for one in recording.connections if one.size]
-        for connection, values in dissect(recording, used, keys.of(used), FILTER, *FIELDS):
-            api_key, legacy_type, advertised, mechanism = values
-            (self.kafka if api_key or legacy_type else encrypted).add(connection)
-            ports.update(int(port) for port in advertised.split(',') if port)
-            self.has_login |= bool(mechanism)
-        ports.update(one.port for one in self.kafka)
+
+        def read(connections: list[Connection], heads: type[Heads]) -> None:
+            for connection, values in dissect(recording, connections, keys.of(connections), FILTER, *FIELDS, heads=heads):
+                api_key, legacy_type, advertised, mechanism = values
+                (self.kafka if api_key or legacy_type else encrypted).add(connection)
+                ports.update(int(port) for port in advertised.split(',') if port)
+                self.has_login |= bool(mechanism)
+            ports.update(one.port for one in self.kafka)
+
+        read(used, Heads)
+        read(recognized(recording, [one for one in used if one not in self.kafka], keys, ports), KafkaHeads)
         self.keys = keys.of(self.kafka)
 
         self.without_keys = {one for one in encrypted - self.kafka if not keys.of([one])}
@@ -35,3 +41,4 @@ class Selection:
         self.kept = self.kafka | self.unread
         self.doubtful = {one for one in unknown if one.port not in ports}
         self.left_out = set(recording.connections) - self.kept
+        self.unrecognized = {one for one in self.left_out if one.size and one.port in ports}

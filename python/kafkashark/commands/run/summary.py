@@ -65,7 +65,12 @@ def omissions(recording: Recording, selection: Selection, arguments: argparse.Na
         yield f'left out {counted(len(recording.unconnected), "connection")} that the program has accepted or inherited'
     if unsent := {one for one in selection.left_out - selection.doubtful if not one.client[1]}:
         yield f'{described(unsent)} failed before any packet was sent, for example for lack of a route'
-    if others := selection.left_out - selection.doubtful - unsent:
+    if odd := selection.unrecognized:
+        yield (
+            f'left out {described(odd)}, where Kafka is expected. The first bytes are no complete and valid request, '
+            f'and may belong to another protocol. To see them, use tcpdump:{tcpdump(ports_of(odd))}'
+        )
+    if others := selection.left_out - selection.doubtful - unsent - odd:
         yield f'left out {described(others)}, in which no Kafka request was recognized'
     if selection.doubtful:
         yield (
