@@ -13,6 +13,7 @@
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <linux/sockios.h>
 #include <linux/tcp.h>
 #include <netinet/in.h>
@@ -188,7 +189,7 @@ kafka_store_close(int fd)
 }
 
 static void
-for_each_descriptor(void (*visit)(int fd))
+for_each_descriptor(void (*visit)(int fd), unsigned first, unsigned last)
 {
     long folder = syscall(SYS_openat, AT_FDCWD, "/proc/self/fd", O_RDONLY | O_CLOEXEC);
     struct dirent64 entries[4];
@@ -201,7 +202,7 @@ for_each_descriptor(void (*visit)(int fd))
             int fd = 0;
             for (const char *digit = entry->d_name; *digit >= '0'; digit++)
                 fd = fd * 10 + (*digit - '0');
-            if (entry->d_type == DT_LNK)
+            if (entry->d_type == DT_LNK && (unsigned)fd >= first && (unsigned)fd <= last)
                 visit(fd);
             at += entry->d_reclen;
         }
@@ -223,14 +224,16 @@ notice_all(void)
 
     read_clock = dlsym(RTLD_NEXT, "clock_gettime");
     if (kafka_is_recording())
-        for_each_descriptor(notice_socket);
+        for_each_descriptor(notice_socket, 0, UINT_MAX);
     errno = saved;
 }
 
-/* The kernel closes the remaining sockets of a process that exits. */
-__attribute__((destructor)) static void
-close_all(void)
+void
+kafka_store_closes(unsigned first, unsigned last)
 {
+    int saved = errno;
+
     if (uses_tcp)
-        for_each_descriptor(kafka_store_close);
+        for_each_descriptor(kafka_store_close, first, last);
+    errno = saved;
 }

@@ -59,4 +59,7 @@ void kafka_store_failure(kafka_event *event, int error);
 /** To be called before a descriptor of any kind is closed. */
 void kafka_store_close(int fd);
 
+/** To be called before the descriptors from `first` to `last` are closed. */
+void kafka_store_closes(unsigned first, unsigned last);
+
 #endif

@@ -96,17 +96,3 @@ WRAPPER(int, shutdown, (int fd, int how))
         kafka_store_event(&event, NULL, 0);
     return NEXT(shutdown)(fd, how);
 }
-
-WRAPPER(int, close, (int fd))
-{
-    kafka_store_close(fd);
-    return NEXT(close)(fd);
-}
-
-/* Java closes a socket on which a thread may wait by replacing its descriptor. */
-WRAPPER(int, dup2, (int source, int fd))
-{
-    if (source != fd)
-        kafka_store_close(fd);
-    return NEXT(dup2)(source, fd);
-}
